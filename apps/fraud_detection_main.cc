@@ -13,25 +13,26 @@
 int main(int argc, char** argv) {
   using namespace bookstore;
   process::Process process({.name = "fraud_detection",
-                            .purpose = "Scores the risk of orders.",
+                            .description = "Scores the risk of orders.",
                             .listen = "127.0.0.1:7102"},
                            argc, argv);
   fraud_detection::Options options;
   options.declare(process);
   process::CheckerOptions checker(process, "fraud");
   if (const auto exit_code = checker.parse()) return *exit_code;
-  const auto key = crypto::load_platform_key(options.key_file, crypto::IfMissing::kMake);
+  const auto key = crypto::load_platform_key(options.key_file, crypto::IfMissing::kCreate);
   if (!key.ok()) return process.fail(key.status());
-  fraud_detection::RulesBook rules({options.rules, options.shadow_rules});
+  fraud_detection::ActiveRules rules({options.rules, options.shadow_rules});
   if (const auto status = rules.reload(); !status.ok()) return process.fail(status);
   const auto ip_countries = fraud_detection::IpCountries::read(options.ip_country_files());
   if (!ip_countries.ok()) return process.fail(ip_countries.status());
 
-  causality::Ledger ledger(checker.ledger(), process.clock());
+  causality::OrderRegistry ledger(checker.registry_config(), process.clock());
   fraud_detection::Service service(
       {.orders_max = checker.orders_max(), .counters = options.counters()},
       {process.clock(), process.metrics(), *key, rules, *ip_countries});
-  fraud_detection::RulesWatch watch(rules, [&](const auto& status) { service.reloaded(status); });
+  fraud_detection::RulesWatch watch(rules,
+                                    [&](const auto& status) { service.on_rules_reloaded(status); });
   // The history thread needs one connection.
   postgres::Pool pool({options.database, 1}, process.clock());
   fraud_detection::History history(
@@ -43,15 +44,15 @@ int main(int argc, char** argv) {
   rpc::Server server({.listen = process.listen()}, process.clock(), &ledger);
   service.register_on(server);
   rpc::add_clean_up(server, ledger, process.metrics(),
-                    [&](const auto& id, auto epoch) { service.forget(id, epoch); });
+                    [&](const auto& id, auto epoch) { service.drop_order(id, epoch); });
   server.export_metrics(process.metrics());
 
-  process.readiness().ask(
-      "rules", [&] { return rules.complaint(); }, /*required=*/false);
-  process.readiness().ask(
-      "history", [&] { return history.reason(); }, /*required=*/false);
+  process.readiness().add_check(
+      "rules", [&] { return rules.load_error(); }, /*required=*/false);
+  process.readiness().add_check(
+      "history", [&] { return history.degraded_reason(); }, /*required=*/false);
   // Waits up to 3 s for the history to load. Scores without it are less accurate but still valid.
-  history.wait_settled(base::Deadline::after(process.clock(), 3'000));
+  history.wait_until_idle(base::Deadline::after(process.clock(), 3'000));
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());

@@ -13,7 +13,7 @@ using namespace bookstore;
 
 int run(int argc, char** argv) {
   process::Process process({.name = "inventory",
-                            .purpose = "Holds and sells the stock of the bookstore.",
+                            .description = "Holds and sells the stock of the bookstore.",
                             .listen = "127.0.0.1:7104"},
                            argc, argv);
   std::string database;
@@ -31,7 +31,7 @@ int run(int argc, char** argv) {
   inventory::add_service(server, store, process.metrics());
   server.export_metrics(process.metrics());
 
-  process.readiness().ask("postgresql", [&probe] { return probe.trouble(); });
+  process.readiness().add_check("postgresql", [&probe] { return probe.issue(); });
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());
   telemetry::log(telemetry::Level::kInfo, "listening", {{"port", std::to_string(*port)}});

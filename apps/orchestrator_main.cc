@@ -16,15 +16,15 @@
 int main(int argc, char** argv) {
   using namespace bookstore;
   process::Process process({.name = "orchestrator",
-                            .purpose = "Serves the HTTP API for checkout, orders and books.",
+                            .description = "Serves the HTTP API for checkout, orders and books.",
                             .listen = "localhost:8080",
                             .metrics_listener = false},
                            argc, argv);
   orchestrator::Options options;
   options.declare(process);
   if (const auto exit_code = process.parse()) return *exit_code;
-  if (const auto status = options.settle(); !status.ok()) return process.fail(status);
-  const auto key = crypto::load_platform_key(options.key_file, crypto::IfMissing::kRefuse);
+  if (const auto status = options.finalize(); !status.ok()) return process.fail(status);
+  const auto key = crypto::load_platform_key(options.key_file, crypto::IfMissing::kFail);
   if (!key.ok()) return process.fail(key.status());
   const auto admin_token = options.load_admin_token();
   if (!admin_token.ok()) return process.fail(admin_token.status());
@@ -32,27 +32,28 @@ int main(int argc, char** argv) {
                                   process.random());
   if (const auto status = orchestrator::check_platform_key(backends.pool, *key); !status.ok())
     return process.fail(status);
-  backends.forced_breakers.follow();
+  backends.forced_breakers.start_polling();
   backends.export_metrics(process.metrics());
   postgres::HealthProbe probe(backends.pool);
-  process.readiness().ask("postgresql", [&probe] { return probe.trouble(); });
-  process.readiness().remark("checkouts", [&backends] { return backends.runner.complaint(); });
-  process.readiness().remark("breakers", [&backends] {
-    return orchestrator::switched_off_remark(*backends.shop.policies);
+  process.readiness().add_check("postgresql", [&probe] { return probe.issue(); });
+  process.readiness().add_warning("checkouts",
+                                  [&backends] { return backends.runner.overload_warning(); });
+  process.readiness().add_warning("breakers", [&backends] {
+    return orchestrator::forced_open_warning(*backends.context.policies);
   });
-  orchestrator::Dependencies checks(options.dependencies(backends.shop), process.readiness(),
-                                    process.clock());
-  const covers::Fetcher covers(backends.pool, process.clock(), {.may_ask = covers::is_public});
+  orchestrator::DependencyProbes checks(options.dependencies(backends.context), process.readiness(),
+                                        process.clock());
+  const covers::Fetcher covers(backends.pool, process.clock(), {.may_connect = covers::is_public});
   http::Router router;
-  orchestrator::add_routes(router, backends.shop, backends.waits, backends.overview,
+  orchestrator::add_routes(router, backends.context, backends.subscriptions, backends.status_stream,
                            process.readiness(), process.metrics());
   if (!options.pages.empty()) {
     if (const auto status = orchestrator::add_pages(router, options.pages); !status.ok())
       return process.fail(status);
   }
-  http::Server::Config door = options.door(process.listen());
-  door.body_rule = orchestrator::import_body_rule(backends.shop);
-  http::Server server(std::move(door), router, process.clock(), process.random(),
+  http::Server::Config server_config = options.server_config(process.listen());
+  server_config.body_limit_override = orchestrator::import_body_rule(backends.context);
+  http::Server server(std::move(server_config), router, process.clock(), process.random(),
                       &process.metrics());
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());
@@ -60,7 +61,7 @@ int main(int argc, char** argv) {
   telemetry::log(telemetry::Level::kInfo, "listening", {{"port", std::to_string(*port)}});
   process.set_ready(true);
   return process.run_until_stopped([&](base::Deadline deadline) {
-    backends.stop_waits();
+    backends.stop_subscriptions();
     server.shutdown(deadline);
     backends.database.stop();  // must stop before the objects that its tasks use are destroyed
   });

@@ -18,7 +18,7 @@ using namespace bookstore;
 
 int run(int argc, char** argv) {
   process::Process process({.name = "order_executor",
-                            .purpose = "Executes the orders of the bookstore exactly once.",
+                            .description = "Executes the orders of the bookstore exactly once.",
                             .listen = "127.0.0.1:7201"},
                            argc, argv);
   order_executor::Options options;
@@ -36,18 +36,18 @@ int run(int argc, char** argv) {
   order_executor::Projector projector(
       {}, [&](const auto& batch, auto deadline) { return store.project(batch, deadline); },
       process.clock());
-  orders::ForcedBreakers forced(pool, resilience::PolicyInForce::of_process());
-  forced.follow();
-  options.peers.may_ask = [&forced] { return forced.known(); };
+  orders::ForcedBreakers breaker_overrides(pool, resilience::ActivePolicy::of_process());
+  breaker_overrides.start_polling();
+  options.peers.calls_allowed = [&breaker_overrides] { return breaker_overrides.loaded(); };
   order_executor::RpcParticipants participants(options.peers, process.clock(), process.random());
-  const auto group = options.group(process.listen());
-  if (!group.ok()) return process.fail(group.status());
-  order_executor::RpcPeers peers(*group, process.clock(), process.random());
+  const auto cluster = options.transport_config(process.listen());
+  if (!cluster.ok()) return process.fail(cluster.status());
+  order_executor::GrpcTransport peers(*cluster, process.clock(), process.random());
   order_executor::Node::Config config = options.node();
-  config.peers = &peers;
+  config.transport = &peers;
   config.on_histories = order_executor::store_in(histories);
   order_executor::StatusLog status_log(process.clock());
-  config.on_status = [&](const auto& status) { status_log.look(status); };
+  config.on_status = [&](const auto& status) { status_log.update(status); };
   order_executor::Node node(config, std::move(*disk), participants, process.clock());
   std::vector<std::string> notes;
   const auto started = node.start(
@@ -61,21 +61,21 @@ int run(int argc, char** argv) {
 
   rpc::Server server({.listen = process.listen()}, process.clock());
   order_executor::add_service(server, node, participants);
-  peers.serve(server, [&](auto from, auto letters, auto tidings) {
-    node.deliver(from, std::move(letters), std::move(tidings));
+  peers.serve(server, [&](auto from, auto messages, auto metadata) {
+    node.deliver(from, std::move(messages), std::move(metadata));
   });
   server.export_metrics(process.metrics());
   order_executor::add_metrics(process.metrics(), node, projector, participants);
-  process.readiness().ask("executor", [&] { return node.status().not_ready_reason; });
-  process.readiness().ask(
+  process.readiness().add_check("executor", [&] { return node.status().not_ready_reason; });
+  process.readiness().add_check(
       "clock", [&] { return node.status().warning; }, /*required=*/false);
-  process.readiness().ask("postgresql", [&] { return probe.trouble(); });
+  process.readiness().add_check("postgresql", [&] { return probe.issue(); });
   if (const auto port = server.start(); !port.ok()) return process.fail(port.status());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   process.set_ready(true);
   return process.run_until_stopped([&](base::Deadline deadline) {
     node.stop();  // completes all pending requests, including long polls
-    peers.end_replies();
+    peers.release_held_replies();
     server.shutdown(deadline);
   });
 }

@@ -14,7 +14,7 @@ namespace {
 
 using namespace bookstore;
 
-constexpr base::DurationMs kStartMs = 10'000;
+constexpr base::DurationMs kStartupTimeoutMs = 10'000;
 // Enough for the coordinator's in-flight order batches, plus a few for the vault, the health probe
 // and late provider responses. Concurrent card writes share one connection.
 constexpr size_t kConnections = 16;
@@ -22,7 +22,7 @@ constexpr size_t kSandboxConnections = 8;
 
 int run(int argc, char** argv) {
   process::Process process({.name = "payment",
-                            .purpose = "Tokenises cards and processes payments.",
+                            .description = "Tokenises cards and processes payments.",
                             .listen = "127.0.0.1:7105"},
                            argc, argv);
   using process::Process;
@@ -41,7 +41,7 @@ int run(int argc, char** argv) {
   process.option("threads", &threads, "Worker threads", 1, 64);
   process.option("provider-threads", &provider_threads, "Maximum concurrent provider calls", 1, 64);
   if (const auto exit_code = process.parse()) return *exit_code;
-  const auto platform_key = crypto::load_platform_key(key_file, crypto::IfMissing::kMake);
+  const auto platform_key = crypto::load_platform_key(key_file, crypto::IfMissing::kCreate);
   if (!platform_key.ok()) return process.fail(platform_key.status());
 
   postgres::Pool pool({database, kConnections}, process.clock());
@@ -53,8 +53,9 @@ int run(int argc, char** argv) {
   postgres::HealthProbe probe(pool);
   payment::SandboxProvider provider(sandbox_pool, process.random());
   payment::Vault vault(pool, provider, process.random(), *platform_key, "payment");
-  const auto start_by = base::Deadline::after(process.clock(), kStartMs);
-  if (const auto status = vault.check_key(start_by); !status.ok()) return process.fail(status);
+  const auto startup_deadline = base::Deadline::after(process.clock(), kStartupTimeoutMs);
+  if (const auto status = vault.check_key(startup_deadline); !status.ok())
+    return process.fail(status);
   payment::VaultSweeper sweeper(pool, {});
   payment::Payments payments(pool, provider,
                              {.provider_threads = static_cast<size_t>(provider_threads),
@@ -65,7 +66,7 @@ int run(int argc, char** argv) {
   payment::add_metrics(process.metrics(), payments, sweeper);
   server.export_metrics(process.metrics());
 
-  process.readiness().ask("postgresql", [&probe] { return probe.trouble(); });
+  process.readiness().add_check("postgresql", [&probe] { return probe.issue(); });
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());
   telemetry::log(telemetry::Level::kInfo, "listening", {{"port", std::to_string(*port)}});

@@ -12,11 +12,11 @@
 namespace {
 
 using namespace bookstore;
-constexpr base::DurationMs kStartMs = 10'000;
+constexpr base::DurationMs kStartupTimeoutMs = 10'000;
 
 int run(int argc, char** argv) {
   process::Process process({.name = "suggestions",
-                            .purpose = "Recommends books and maintains their embeddings.",
+                            .description = "Recommends books and maintains their embeddings.",
                             .listen = "127.0.0.1:7103"},
                            argc, argv);
   std::string database, model_folder, model_revision, accepted_pgvector, precision = "fp32",
@@ -29,8 +29,10 @@ int run(int argc, char** argv) {
   process.flag("own-model", &own_model, "Accept any BERT sentence-transformers model");
   process.option("model-revision", &model_revision, "Required revision of the model");
   process.option("precision", &precision, "Inference precision: fp32, or int8 (faster)");
-  process.option("previous-model", &previous_model, "Model that serves queries until --model has embedded every book");
-  process.option("accept-pgvector", &accepted_pgvector, "Minimum pgvector version (default: 0.8.6)");
+  process.option("previous-model", &previous_model,
+                 "Model that serves queries until --model has embedded every book");
+  process.option("accept-pgvector", &accepted_pgvector,
+                 "Minimum pgvector version (default: 0.8.6)");
   process.option("threads", &threads, "Worker threads, one database connection each", 1, 64);
   process::CheckerOptions checker(process, "suggestions");
   if (const auto exit_code = checker.parse()) return *exit_code;
@@ -41,20 +43,20 @@ int run(int argc, char** argv) {
   const auto models = suggestions::Models::load(
       {model_folder, own_model, model_revision, precision}, previous_model, pool, database);
   if (!models.ok()) return process.fail(models.status());
-  suggestions::ServedModel& model = (*models)->present();
+  suggestions::ServedModel& model = (*models)->current();
   suggestions::Store store(pool, model.revision());
-  const auto start = base::Deadline::after(process.clock(), kStartMs);
+  const auto start = base::Deadline::after(process.clock(), kStartupTimeoutMs);
   if (const auto status = store.check_pgvector(accepted_pgvector, start); !status.ok())
     return process.fail(status);
   suggestions::Indexer indexer((*models)->indexer_config(), store, model.encoder(), process.clock(),
                                process.metrics());
   suggestions::SearchService search(
-      {}, (*models)->for_questions([&indexer] { return indexer.complete(); }), process.clock(),
+      {}, (*models)->for_queries([&indexer] { return indexer.complete(); }), process.clock(),
       process.metrics());
   suggestions::PurchaseFollower follower({database}, pool, process.clock(), process.metrics());
   suggestions::Service service({.orders_max = checker.orders_max()}, store, {pool, store},
                                process.clock(), process.metrics());
-  causality::Ledger ledger(checker.ledger(), process.clock());
+  causality::OrderRegistry ledger(checker.registry_config(), process.clock());
   rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
                      process.clock(), &ledger);
   service.register_on(server);
@@ -63,11 +65,11 @@ int run(int argc, char** argv) {
                     [&](const auto& id, auto epoch) { service.forget(id, epoch); });
   server.export_metrics(process.metrics());
   process::Readiness& readiness = process.readiness();
-  readiness.ask("postgresql", [&probe] { return probe.trouble(); });
-  readiness.ask(
-      "index", [&] { return indexer.behind() + model.fault(); }, /*required=*/false);
-  readiness.ask(
-      "purchases", [&] { return follower.behind(); }, /*required=*/false);
+  readiness.add_check("postgresql", [&probe] { return probe.issue(); });
+  readiness.add_check(
+      "index", [&] { return indexer.lag_reason() + model.check_error(); }, /*required=*/false);
+  readiness.add_check(
+      "purchases", [&] { return follower.lag_reason(); }, /*required=*/false);
   if (const auto port = server.start(); !port.ok()) return process.fail(port.status());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   indexer.start();

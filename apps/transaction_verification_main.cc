@@ -13,19 +13,19 @@
 int main(int argc, char** argv) {
   using namespace bookstore;
   process::Process process({.name = "transaction_verification",
-                            .purpose = "Checks cards and billing addresses before payment.",
+                            .description = "Checks cards and billing addresses before payment.",
                             .listen = "127.0.0.1:7101"},
                            argc, argv);
   process::CheckerOptions checker(process, "verification");
   if (const auto exit_code = checker.parse()) return *exit_code;
 
-  causality::Ledger ledger(checker.ledger(), process.clock());
+  causality::OrderRegistry ledger(checker.registry_config(), process.clock());
   transaction_verification::Service service({.orders_max = checker.orders_max()}, process.clock(),
                                             process.metrics());
   rpc::Server server({.listen = process.listen()}, process.clock(), &ledger);
   service.register_on(server);
   rpc::add_clean_up(server, ledger, process.metrics(),
-                    [&](const auto& id, auto epoch) { service.forget(id, epoch); });
+                    [&](const auto& id, auto epoch) { service.drop_order(id, epoch); });
   server.export_metrics(process.metrics());
 
   if (const auto status = process.start(); !status.ok()) return process.fail(status);

@@ -23,7 +23,7 @@ namespace {
 
 using ExitCode = std::shared_ptr<int>;
 
-void add_state(CLI::App& command, std::filesystem::path& state) {
+void add_state_option(CLI::App& command, std::filesystem::path& state) {
   command.add_option("--state", state, "state folder of the platform")
       ->capture_default_str()
       ->type_name("DIR");
@@ -43,26 +43,28 @@ void add_generate_catalogue(CLI::App& app, const ExitCode& exit_code) {
       "./bookstore generate-catalogue --titles 100000 > /tmp/large.csv, then ./bookstore import");
 }
 
-void add_own_platform(CLI::App* command, const std::shared_ptr<BenchOptions>& options) {
-  command->add_option("--model", options->model, "embedding model of the temporary platform")->type_name("DIR");
+void add_temporary_platform_options(CLI::App* command,
+                                    const std::shared_ptr<BenchOptions>& options) {
+  command->add_option("--model", options->model, "embedding model of the temporary platform")
+      ->type_name("DIR");
   command->add_flag("--own-model", options->own_model, "allow a model other than the pinned one");
   command->add_flag("--json", options->as_json, "print JSON; progress goes to stderr");
 }
 
-void add_benched_platform(CLI::App* command, const std::shared_ptr<BenchOptions>& options) {
+void add_platform_options(CLI::App* command, const std::shared_ptr<BenchOptions>& options) {
   command
       ->add_option("--state", options->state,
                    "measure the platform running in this state folder; the orders remain in it and "
                    "its books are restocked (default: start a temporary platform)")
       ->type_name("DIR");
-  add_own_platform(command, options);
+  add_temporary_platform_options(command, options);
 }
 
 void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
   auto options = std::make_shared<BenchOptions>();
   CLI::App* const command =
       bench.add_subcommand("checkout", "Measure checkout latency and cost under open-loop load.");
-  add_benched_platform(command, options);
+  add_platform_options(command, options);
   command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
       ->capture_default_str()
       ->check(CLI::Range(0.1, 100'000.0))
@@ -99,9 +101,9 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
 
 void add_bench_overload(CLI::App& bench, const ExitCode& exit_code) {
   auto options = std::make_shared<BenchOptions>(BenchOptions{.load_s = 15});
-  CLI::App* const command =
-      bench.add_subcommand("overload", "Measure goodput and recovery at five times the peak throughput.");
-  add_benched_platform(command, options);
+  CLI::App* const command = bench.add_subcommand(
+      "overload", "Measure goodput and recovery at five times the peak throughput.");
+  add_platform_options(command, options);
   command->add_option("--seconds", options->load_s, "duration of each of the three phases")
       ->capture_default_str()
       ->check(CLI::Range(3, 3'600))
@@ -118,7 +120,7 @@ void add_bench_outage(CLI::App& bench, const ExitCode& exit_code) {
   auto options = std::make_shared<BenchOptions>(BenchOptions{.load_s = 10});
   CLI::App* const command =
       bench.add_subcommand("outage", "Measure checkout latency while a service is down or hangs.");
-  add_own_platform(command, options);
+  add_temporary_platform_options(command, options);
   command->add_option("--seconds", options->load_s, "duration of each of the ten runs")
       ->capture_default_str()
       ->check(CLI::Range(1, 3'600))
@@ -146,14 +148,15 @@ void add_bench_verification(CLI::App& bench, const ExitCode& exit_code) {
   command->add_flag("--json", options->as_json, "print JSON");
   command->callback([=] { *exit_code = bench_verification(*options); });
   command->footer(
-      "The service runs on the first core and the closed-loop load on the second. Each order makes\n"
+      "The service runs on the first core and the closed-loop load on the second. Each order "
+      "makes\n"
       "three gRPC calls over TCP (Init, CheckBilling, CheckCard), with vector clocks.");
 }
 
 void add_bench_fraud(CLI::App& bench, const ExitCode& exit_code) {
   auto options = std::make_shared<BenchFraudOptions>();
-  CLI::App* const command = bench.add_subcommand(
-      "fraud", "Measure fraud scoring latency under open-loop load.");
+  CLI::App* const command =
+      bench.add_subcommand("fraud", "Measure fraud scoring latency under open-loop load.");
   command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
       ->capture_default_str()
       ->check(CLI::Range(0.1, 100'000.0))
@@ -175,8 +178,8 @@ void add_bench_fraud(CLI::App& bench, const ExitCode& exit_code) {
 
 void add_bench_recommend(CLI::App& bench, const ExitCode& exit_code) {
   auto options = std::make_shared<BenchRecommendOptions>();
-  CLI::App* const command = bench.add_subcommand(
-      "recommend", "Compare recommenders on a synthetic purchase history.");
+  CLI::App* const command =
+      bench.add_subcommand("recommend", "Compare recommenders on a synthetic purchase history.");
   command->add_option("--model", options->model, "folder of a sentence-transformers model")
       ->required()
       ->check(CLI::ExistingDirectory)
@@ -196,7 +199,8 @@ void add_bench_recommend(CLI::App& bench, const ExitCode& exit_code) {
   command->callback([=] { *exit_code = bench_recommend(*options); });
   command->footer(
       "Simulates 2,000 titles and 20,000 buyers over two years; the model is described in\n"
-      "bench/recommend/purchase_history.h. The last 13 weeks are the test set, the 13 weeks before\n"
+      "bench/recommend/purchase_history.h. The last 13 weeks are the test set, the 13 weeks "
+      "before\n"
       "them the validation set. Reports recall, nDCG, coverage and intra-list distance of the top\n"
       "20, with 95 % bootstrap intervals. Needs no platform. Takes a few minutes on one core.\n"
       "Exit code: 0 on success, 1 on error.");
@@ -221,8 +225,7 @@ void add_bench_embedding(CLI::App& bench, const ExitCode& exit_code) {
       ->type_name("N");
   command->add_option("--seed", options->seed, "random seed for the mixed texts and the queries")
       ->capture_default_str();
-  command
-      ->add_option("--catalogue", options->catalogue, "catalogue to take the input texts from")
+  command->add_option("--catalogue", options->catalogue, "catalogue to take the input texts from")
       ->capture_default_str()
       ->check(CLI::ExistingFile)
       ->type_name("FILE.csv");
@@ -239,7 +242,8 @@ void add_bench_embedding(CLI::App& bench, const ExitCode& exit_code) {
   command->add_flag("--json", options->as_json, "print JSON; progress goes to stderr");
   command->callback([=] { *exit_code = bench_embedding(*options); });
   command->footer(
-      "'./bookstore bench embedding --peer' installs both baselines in a virtual environment under\n"
+      "'./bookstore bench embedding --peer' installs both baselines in a virtual environment "
+      "under\n"
       ".cache (several GB) and passes --peer-python. All engines use the same texts, CPUs and\n"
       "thread count. Times include tokenization. The baselines pad batches of 32 texts.\n"
       "Exit code: 0 on success, 1 on error, 2 if the engines' vectors differ.");
@@ -249,11 +253,11 @@ void add_bench_search(CLI::App& bench, const ExitCode& exit_code) {
   auto options = std::make_shared<BenchSearchOptions>();
   CLI::App* const command = bench.add_subcommand(
       "search", "Measure search ranking quality or, with --scale, recall and latency.");
-  add_state(*command, options->state);
+  add_state_option(*command, options->state);
   command->add_option("--database", options->database, "libpq URL of the database to search")
       ->type_name("URL");
   command
-      ->add_option("--questions", options->questions,
+      ->add_option("--questions", options->queries,
                    "labelled queries (default: bench/search/queries.tsv)")
       ->check(CLI::ExistingFile)
       ->type_name("FILE.tsv");

@@ -22,13 +22,13 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr base::DurationMs kQueryMs = 30'000;
-constexpr base::DurationMs kEndMs = 60'000;
-constexpr base::DurationMs kTellEveryMs = 10'000;  // When the output is not a terminal.
-constexpr int64_t kLeadUs = 20'000;  // Delay that lets the first order start on time.
+constexpr base::DurationMs kQueryTimeoutMs = 30'000;
+constexpr base::DurationMs kDrainTimeoutMs = 60'000;
+constexpr base::DurationMs kProgressIntervalMs = 10'000;  // When the output is not a terminal.
+constexpr int64_t kStartDelayUs = 20'000;  // Delay that lets the first order start on time.
 
 // Selects moderately priced books, so that no order goes to manual review for its amount.
-constexpr postgres::Statement kEverydayBooks{
+constexpr postgres::Statement kModeratelyPricedBooks{
     "SELECT book_id, free FROM inventory.published_stock "
     "JOIN catalogue.published_books USING (book_id) "
     "WHERE price_minor BETWEEN 500 AND 2500 ORDER BY book_id LIMIT 200"};
@@ -44,13 +44,13 @@ class Bench {
         stop_(stop),
         random_(random),
         pool_({.conninfo = endpoints_.database, .connections_max = 1}, clock_),
-        ends_(endpoints_.database, clock_) {}
+        poller_(endpoints_.database, clock_) {}
 
   absl::StatusOr<BenchReport> run() {
     BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<platform::Address> orchestrators,
                                choose_orchestrators());
-    BOOKSTORE_ASSIGN_OR_RETURN(book_ids_, provide_stock());
-    BOOKSTORE_RETURN_IF_ERROR(ends_.start());
+    BOOKSTORE_ASSIGN_OR_RETURN(book_ids_, ensure_stock());
+    BOOKSTORE_RETURN_IF_ERROR(poller_.start());
     if (options_.warm_up_s > 0) {
       BOOKSTORE_RETURN_IF_ERROR(
           load("warm-up", orchestrators, options_.warm_up_s, {}, [](auto, auto&) {}));
@@ -60,24 +60,26 @@ class Bench {
     report_.orchestrators = static_cast<int>(orchestrators.size());
     report_.seconds.resize(static_cast<size_t>(options_.load_s));
     report_.books = book_ids_.size();
-    BOOKSTORE_ASSIGN_OR_RETURN(report_.before, read_platform(state_, endpoints_, pool_, clock_));
+    BOOKSTORE_ASSIGN_OR_RETURN(report_.before, sample_platform(state_, endpoints_, pool_, clock_));
     DiskProbe probe(state_.path());
-    BOOKSTORE_RETURN_IF_ERROR(load("orders", orchestrators, options_.load_s, options_.flood,
-                                   [this](size_t, const Purchase& order) { note(order); }));
+    BOOKSTORE_RETURN_IF_ERROR(
+        load("orders", orchestrators, options_.load_s, options_.burst,
+             [this](size_t, const OrderResult& order) { record_response(order); }));
     report_.syncs = probe.stop();
-    ends_.wait_for_all(base::Deadline::after(clock_, kEndMs));
-    BOOKSTORE_ASSIGN_OR_RETURN(report_.after, read_platform(state_, endpoints_, pool_, clock_));
-    ends_.stop();
-    judge_ends();
-    cli::wait_for_rest(pool_, base::Deadline::after(clock_, kEndMs))
+    poller_.wait_for_all(base::Deadline::after(clock_, kDrainTimeoutMs));
+    BOOKSTORE_ASSIGN_OR_RETURN(report_.after, sample_platform(state_, endpoints_, pool_, clock_));
+    poller_.stop();
+    record_outcomes();
+    cli::wait_until_idle(pool_, base::Deadline::after(clock_, kDrainTimeoutMs))
         .IgnoreError();  // The audit reports any unfinished orders.
     BOOKSTORE_ASSIGN_OR_RETURN(
-        report_.audit, cli::audit(pool_, base::Deadline::after(clock_, kQueryMs), promised_));
+        report_.audit,
+        cli::audit(pool_, base::Deadline::after(clock_, kQueryTimeoutMs), accepted_ids_));
     if (options_.check_causality || !options_.timelines.empty()) {
       BOOKSTORE_ASSIGN_OR_RETURN(
           report_.causality,
-          cli::check_causality(orchestrators.front(), promised_, options_.timelines, clock_,
-                               base::Deadline::after(clock_, kEndMs)));
+          cli::check_causality(orchestrators.front(), accepted_ids_, options_.timelines, clock_,
+                               base::Deadline::after(clock_, kDrainTimeoutMs)));
     }
     return std::move(report_);
   }
@@ -96,66 +98,69 @@ class Bench {
 
   // Returns the ids of the books to order. Restocks, through an import, each book that has fewer
   // free copies than twice its share of the orders plus 100.
-  absl::StatusOr<std::vector<std::string>> provide_stock() {
-    const base::Deadline deadline = base::Deadline::after(clock_, kQueryMs);
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kEverydayBooks, {}, deadline));
-    if (rows.empty()) return absl::FailedPreconditionError("no book has a price between 5 and 25; import a catalogue first");
+  absl::StatusOr<std::vector<std::string>> ensure_stock() {
+    const base::Deadline deadline = base::Deadline::after(clock_, kQueryTimeoutMs);
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kModeratelyPricedBooks, {}, deadline));
+    if (rows.empty())
+      return absl::FailedPreconditionError(
+          "no book has a price between 5 and 25; import a catalogue first");
     std::vector<std::string> all;
     for (const postgres::Row row : rows) all.push_back(row.text("book_id"));
     const size_t orders = Schedule{options_.rate_per_s,
-                                   (options_.load_s + options_.warm_up_s) * 1'000, options_.flood}
+                                   (options_.load_s + options_.warm_up_s) * 1'000, options_.burst}
                               .orders();
-    const int64_t wanted =
+    const int64_t copies_needed =
         100 + 2 * static_cast<int64_t>(orders) / static_cast<int64_t>(all.size());
-    std::vector<std::string> short_ones;
+    std::vector<std::string> low_stock_ids;
     std::map<std::string, int64_t> free_copies;
     for (const postgres::Row row : rows) {
       free_copies[row.text("book_id")] = row.int64("free");
-      if (row.int64("free") < wanted) short_ones.push_back(row.text("book_id"));
+      if (row.int64("free") < copies_needed) low_stock_ids.push_back(row.text("book_id"));
     }
     catalogue::Store store(pool_);
-    BOOKSTORE_ASSIGN_OR_RETURN(auto listed, store.get_all(short_ones, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(auto listed, store.get_all(low_stock_ids, deadline));
     std::vector<catalogue::BookRow> books;
     for (auto& [book, revision] : listed) {
       const int64_t free = std::max<int64_t>(0, free_copies[book.id]);
-      books.push_back({std::move(book), free + wanted});
+      books.push_back({std::move(book), free + copies_needed});
     }
     if (!books.empty()) {
       BOOKSTORE_RETURN_IF_ERROR(
           catalogue::import_books(books, {.recount = true}, pool_, deadline).status());
       console_.line("restocked " + std::to_string(books.size()) + " books by " +
-                    std::to_string(wanted) + " copies each");
+                    std::to_string(copies_needed) + " copies each");
     }
     return all;
   }
 
-  absl::Status load(const char* what, const std::vector<platform::Address>& orchestrators,
-                    int64_t duration_s, const Flood& flood, const Load::OnAnswer& on_answer) {
+  absl::Status load(const char* label, const std::vector<platform::Address>& orchestrators,
+                    int64_t duration_s, const Burst& burst,
+                    const LoadGenerator::OnResult& on_result) {
     LoadConfig config{.orchestrators = orchestrators,
                       .rate_per_s = options_.rate_per_s,
                       .duration_ms = duration_s * 1'000,
-                      .flood = flood,
+                      .burst = burst,
                       .book_ids = book_ids_,
                       .seed = options_.seed,
                       .connections_max = static_cast<size_t>(options_.connections_max)};
     const uint64_t total = config.schedule().orders();
-    Load load(std::move(config), clock_, random_);
-    uint64_t answered = 0;
-    const int64_t start_us = steady_us() + kLeadUs;
+    LoadGenerator load(std::move(config), clock_, random_);
+    uint64_t finished = 0;
+    const int64_t start_us = steady_us() + kStartDelayUs;
     start_us_ = start_us;
     const auto tick = [&] {
-      tell_progress({what, answered, total, (steady_us() - start_us) / 1'000});
+      report_progress({label, finished, total, (steady_us() - start_us) / 1'000});
       return !stop_.requested();
     };
     BOOKSTORE_RETURN_IF_ERROR(load.run(
         start_us,
-        [&](size_t index, const Purchase& order) {
-          ++answered;
+        [&](size_t index, const OrderResult& order) {
+          ++finished;
           if (order.status == 202) {
-            ends_.expect(order.order_id);
-            promised_.push_back(order.order_id);
+            poller_.expect(order.order_id);
+            accepted_ids_.push_back(order.order_id);
           }
-          on_answer(index, order);
+          on_result(index, order);
         },
         tick));
     console_.end_progress();
@@ -164,47 +169,48 @@ class Bench {
     return absl::OkStatus();
   }
 
-  void tell_progress(const base::Progress& progress) {
+  void report_progress(const base::Progress& progress) {
     console_.progress(progress);
-    if (console_.terminal() || progress.elapsed_ms - told_ms_ < kTellEveryMs) return;
-    told_ms_ = progress.elapsed_ms;
+    if (console_.terminal() || progress.elapsed_ms - last_progress_ms_ < kProgressIntervalMs)
+      return;
+    last_progress_ms_ = progress.elapsed_ms;
     console_.line(terminal::format_progress(progress));
   }
 
-  Stretch& second_of(int64_t at_us) {
+  IntervalStats& stats_at(int64_t at_us) {
     // Outcomes are timed by the database's clock, which may lag slightly behind ours.
     return report_.seconds.at(
         static_cast<size_t>(std::max<int64_t>(0, at_us - start_us_) / 1'000'000));
   }
 
-  void note(const Purchase& order) {
+  void record_response(const OrderResult& order) {
     ++report_.posted;
-    ++second_of(order.intended_us).due;
+    ++stats_at(order.scheduled_us).scheduled;
     const std::string status = order.status == 0 ? "none" : std::to_string(order.status);
-    ++report_.answers[status + (order.code.empty() ? "" : " " + order.code)];
-    if (order.status != 0) report_.post.record(order.answered_us - order.intended_us);
+    ++report_.responses[status + (order.code.empty() ? "" : " " + order.code)];
+    if (order.status != 0) report_.post.record(order.responded_us - order.scheduled_us);
     if (order.status != 202) return;
     ++report_.accepted;
-    second_of(order.intended_us).accepted.record(order.answered_us - order.intended_us);
-    intended_us_[order.order_id] = order.intended_us;
+    stats_at(order.scheduled_us).accepted.record(order.responded_us - order.scheduled_us);
+    scheduled_us_[order.order_id] = order.scheduled_us;
   }
 
-  void judge_ends() {
+  void record_outcomes() {
     const int64_t load_end_us = start_us_ + options_.load_s * 1'000'000;
     int64_t last_us = load_end_us;
-    for (const auto& [id, intended_us] : intended_us_) {
-      const auto end = ends_.ends().find(id);
-      if (end == ends_.ends().end()) continue;
-      const OrderEnds::End& how = end->second;
-      ++report_.ends[how.state + (how.reason.empty() ? "" : " " + how.reason)];
-      report_.completion.record(how.at_us - intended_us);
-      if (how.state == "completed" && how.at_us < load_end_us) {
+    for (const auto& [id, scheduled_us] : scheduled_us_) {
+      const auto end = poller_.outcomes().find(id);
+      if (end == poller_.outcomes().end()) continue;
+      const OutcomePoller::Outcome& outcome = end->second;
+      ++report_.outcomes[outcome.state + (outcome.reason.empty() ? "" : " " + outcome.reason)];
+      report_.completion.record(outcome.at_us - scheduled_us);
+      if (outcome.state == "completed" && outcome.at_us < load_end_us) {
         ++report_.completed_in_time;
-        ++second_of(how.at_us).completed;
+        ++stats_at(outcome.at_us).completed;
       }
-      last_us = std::max(last_us, how.at_us);
+      last_us = std::max(last_us, outcome.at_us);
     }
-    report_.never_ended = ends_.missing();
+    report_.unfinished = poller_.pending();
     report_.drain_s = static_cast<double>(last_us - load_end_us) / 1'000'000.0;
   }
 
@@ -216,26 +222,26 @@ class Bench {
   base::Random& random_;
   const base::SystemClock clock_;
   postgres::Pool pool_;
-  OrderEnds ends_;
+  OutcomePoller poller_;
   std::vector<std::string> book_ids_;
-  std::vector<std::string> promised_;  // Orders that got a 202, including the warm-up.
-  std::unordered_map<std::string, int64_t> intended_us_;
+  std::vector<std::string> accepted_ids_;  // Orders that got a 202, including the warm-up.
+  std::unordered_map<std::string, int64_t> scheduled_us_;
   int64_t start_us_ = 0;  // Start of the current load.
-  base::DurationMs told_ms_ = 0;
+  base::DurationMs last_progress_ms_ = 0;
   BenchReport report_;
 };
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<BenchedPlatform>> BenchedPlatform::open(const BenchOptions& options,
-                                                                       terminal::Console& console) {
-  std::unique_ptr<BenchedPlatform> benched(new BenchedPlatform(console));
-  benched->state_ = options.state;
-  if (options.state.empty()) BOOKSTORE_RETURN_IF_ERROR(benched->start_own(options));
-  return benched;
+absl::StatusOr<std::unique_ptr<PlatformUnderTest>> PlatformUnderTest::open(
+    const BenchOptions& options, terminal::Console& console) {
+  std::unique_ptr<PlatformUnderTest> target(new PlatformUnderTest(console));
+  target->state_ = options.state;
+  if (options.state.empty()) BOOKSTORE_RETURN_IF_ERROR(target->start_temporary(options));
+  return target;
 }
 
-absl::Status BenchedPlatform::start_own(const BenchOptions& options) {
+absl::Status PlatformUnderTest::start_temporary(const BenchOptions& options) {
   if (options.model.empty())
     return absl::FailedPreconditionError(
         "a temporary platform needs --model DIR; './bookstore bench' passes it");
@@ -244,23 +250,23 @@ absl::Status BenchedPlatform::start_own(const BenchOptions& options) {
   if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("cannot create " + folder);
   chmod(folder.c_str(), 0755);  // The PostgreSQL user must be able to traverse it.
   state_ = folder;
-  own_.emplace(platform::PlatformOptions{.state = folder,
-                                         .http_port = port.at("http"),
-                                         .model = options.model,
-                                         .own_model = options.own_model,
-                                         .default_state = false},
-               console_, stop_);
-  return own_->start();
+  temporary_.emplace(platform::PlatformOptions{.state = folder,
+                                               .http_port = port.at("http"),
+                                               .model = options.model,
+                                               .own_model = options.own_model,
+                                               .default_state = false},
+                     console_, stop_);
+  return temporary_->start();
 }
 
-BenchedPlatform::~BenchedPlatform() {
-  if (!own_) return;
-  own_->stop();
+PlatformUnderTest::~PlatformUnderTest() {
+  if (!temporary_) return;
+  temporary_->stop();
   std::error_code ignored;
   std::filesystem::remove_all(state_, ignored);
 }
 
-absl::StatusOr<BenchReport> BenchedPlatform::measure(const BenchOptions& options) {
+absl::StatusOr<BenchReport> PlatformUnderTest::measure(const BenchOptions& options) {
   const platform::StateDir state(state_);
   BOOKSTORE_ASSIGN_OR_RETURN(platform::Endpoints endpoints, platform::running_endpoints(state));
   return Bench(options, state, std::move(endpoints), console_, stop_, random_).run();
@@ -268,8 +274,8 @@ absl::StatusOr<BenchReport> BenchedPlatform::measure(const BenchOptions& options
 
 absl::StatusOr<BenchReport> measure_checkout(const BenchOptions& options,
                                              terminal::Console& console) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto benched, BenchedPlatform::open(options, console));
-  return benched->measure(options);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto target, PlatformUnderTest::open(options, console));
+  return target->measure(options);
 }
 
 int bench_checkout(const BenchOptions& options) {
@@ -279,7 +285,7 @@ int bench_checkout(const BenchOptions& options) {
   if (options.as_json) {
     std::puts(json::write(to_json(*report)).c_str());
   } else {
-    tell(*report, console);
+    print_report(*report, console);
   }
   return report->exit_code();
 }

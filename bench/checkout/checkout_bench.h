@@ -22,7 +22,7 @@ struct BenchOptions {
   double rate_per_s = 100;
   int64_t load_s = 30;
   int64_t warm_up_s = 3;
-  Flood flood = {};  // Lies within `load_s`.
+  Burst burst = {};                        // Lies within `load_s`.
   std::vector<std::string> orchestrators;  // URLs. Empty means all orchestrators.
   uint64_t seed = 1;
   int64_t connections_max = 1'000;
@@ -35,13 +35,13 @@ struct BenchOptions {
 
 // The platform under test: the one running in `options.state`, or a temporary one that this object
 // starts and stops. Not thread-safe.
-class BenchedPlatform {
+class PlatformUnderTest {
  public:
   // Starts a temporary platform if `options.state` is empty, which requires `options.model`.
   // `console` must outlive the result.
-  static absl::StatusOr<std::unique_ptr<BenchedPlatform>> open(const BenchOptions& options,
-                                                               terminal::Console& console);
-  ~BenchedPlatform();
+  static absl::StatusOr<std::unique_ptr<PlatformUnderTest>> open(const BenchOptions& options,
+                                                                 terminal::Console& console);
+  ~PlatformUnderTest();
 
   // Runs the warm-up and the measured load, waits for the orders' outcomes and audits the database.
   // Returns Cancelled after a stop signal.
@@ -49,14 +49,14 @@ class BenchedPlatform {
   platform::StateDir state() const { return platform::StateDir(state_); }
 
  private:
-  explicit BenchedPlatform(terminal::Console& console) : console_(console) {}
-  absl::Status start_own(const BenchOptions& options);
+  explicit PlatformUnderTest(terminal::Console& console) : console_(console) {}
+  absl::Status start_temporary(const BenchOptions& options);
 
   terminal::Console& console_;
   platform::StopSignal stop_;
   base::SystemRandom random_;
   std::filesystem::path state_;
-  std::optional<platform::Platform> own_;  // Its state folder is deleted on destruction.
+  std::optional<platform::Platform> temporary_;  // Its state folder is deleted on destruction.
 };
 
 // Opens the platform under test and runs one measurement on it.

@@ -8,13 +8,13 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr char kServed[] = "bookstore_rpc_served_total";
+constexpr char kServedMetric[] = "bookstore_rpc_served_total";
 constexpr double kCommitsMax = 6;
 constexpr double kRpcsMax = 13;
-constexpr double kCleanUpRpcsMax = 1;
+constexpr double kCleanupRpcsMax = 1;
 constexpr double kCheckers = 3;  // verification, fraud, suggestions
 
-using Reading = PlatformReading;
+using Sample = PlatformSample;
 
 std::string fixed(double value, int digits) {
   char text[64];
@@ -27,14 +27,14 @@ std::string ms(int64_t us) {
 
 // Returns the CPU time that `service` used during the run, or since its restart if it restarted.
 double cpu_ms(const BenchReport& report, const std::string& service) {
-  const Reading::Service& after = report.after.services.at(service);
+  const Sample::Service& after = report.after.services.at(service);
   const auto before = report.before.services.find(service);
   const bool same = before != report.before.services.end() && before->second.pid == after.pid;
   return static_cast<double>(after.cpu_ms - (same ? before->second.cpu_ms : 0));
 }
 
 // Returns the increase of a counter during the run, summed over all services.
-double growth(const BenchReport& report, const std::string& name) {
+double counter_increase(const BenchReport& report, const std::string& name) {
   double sum = 0;
   for (const auto& [service, after] : report.after.services) {
     const auto before = report.before.services.find(service);
@@ -49,21 +49,21 @@ std::map<std::string, double> calls(const BenchReport& report) {
   std::map<std::string, double> by_method;
   for (const auto& [service, after] : report.after.services) {
     for (const auto& [metric, value] : after.metrics) {
-      if (!metric.starts_with(kServed)) continue;
+      if (!metric.starts_with(kServedMetric)) continue;
       const auto before = report.before.services.find(service);
-      double grown = value;
+      double increase = value;
       if (before != report.before.services.end() && before->second.pid == after.pid &&
           before->second.metrics.contains(metric))
-        grown -= before->second.metrics.at(metric);
+        increase -= before->second.metrics.at(metric);
       const size_t from = metric.find("method=\"") + 8;
-      by_method[service + "." + metric.substr(from, metric.find('"', from) - from)] += grown;
+      by_method[service + "." + metric.substr(from, metric.find('"', from) - from)] += increase;
     }
   }
   return by_method;
 }
 
 // Returns true for long polls and index status calls, which are not made on behalf of an order.
-bool about_no_order(const std::string& method) {
+bool is_background_call(const std::string& method) {
   return method.ends_with(".IndexStatus") || method.ends_with(".Status");
 }
 
@@ -83,17 +83,17 @@ std::vector<terminal::Cell> quantile_row(const std::string& name,
   return row;
 }
 
-json::Array each_second(const BenchReport& report) {
+json::Array per_second_json(const BenchReport& report) {
   json::Array seconds;
-  for (const Stretch& second : report.seconds) {
-    seconds.push_back(json::Object{{"scheduled", second.due},
+  for (const IntervalStats& second : report.seconds) {
+    seconds.push_back(json::Object{{"scheduled", second.scheduled},
                                    {"accepted", quantiles(second.accepted)},
                                    {"completed", second.completed}});
   }
   return seconds;
 }
 
-void tell_processes(const BenchReport& report, terminal::Console& console) {
+void print_processes(const BenchReport& report, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
   double total_ms = 0;
   for (const auto& [name, service] : report.after.services) {
@@ -115,12 +115,12 @@ void tell_processes(const BenchReport& report, terminal::Console& console) {
   console.table({"process", "CPU", "CPU per order", "memory (PSS)"}, rows);
 }
 
-void tell_costs(const BenchReport& report, terminal::Console& console) {
+void print_costs(const BenchReport& report, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
   for (const auto& [name, cost] : costs_per_order(report)) {
     const bool over = (name == "database commits" && cost > kCommitsMax) ||
                       (name == "RPCs" && cost > kRpcsMax) ||
-                      (name.starts_with("cleanup RPCs") && cost > kCleanUpRpcsMax);
+                      (name.starts_with("cleanup RPCs") && cost > kCleanupRpcsMax);
     rows.push_back(
         {{name}, {fixed(cost, 2), over ? terminal::Colour::kRed : terminal::Colour::kPlain}});
   }
@@ -142,16 +142,16 @@ std::map<std::string, double> costs_per_order(const BenchReport& report) {
       per_order(before.transactions, after.transactions);
   costs["PostgreSQL fsyncs"] = per_order(before.syncs, after.syncs);
   costs["executor WAL fsyncs"] =
-      growth(report, "bookstore_executor_log_batches_total") / orders;
+      counter_increase(report, "bookstore_executor_log_batches_total") / orders;
   costs["PostgreSQL WAL, kB"] = per_order(before.wal_bytes, after.wal_bytes) / 1'000.0;
-  double rpcs = 0, others = 0, clean_up = 0;
+  double rpcs = 0, background = 0, cleanup = 0;
   for (const auto& [method, count] : calls(report)) {
-    (about_no_order(method) ? others : rpcs) += count;
-    if (method.ends_with(".Seal") || method.ends_with(".Clear")) clean_up += count;
+    (is_background_call(method) ? background : rpcs) += count;
+    if (method.ends_with(".Seal") || method.ends_with(".Clear")) cleanup += count;
   }
   costs["RPCs"] = rpcs / orders;
-  costs["background RPCs (long polls)"] = others / orders;
-  costs["cleanup RPCs per checker and 10 orders"] = 10 * clean_up / kCheckers / orders;
+  costs["background RPCs (long polls)"] = background / orders;
+  costs["cleanup RPCs per checker and 10 orders"] = 10 * cleanup / kCheckers / orders;
   return costs;
 }
 
@@ -162,51 +162,51 @@ double cpu_ms_per_order(const BenchReport& report) {
   return used_ms / static_cast<double>(std::max<uint64_t>(1, report.accepted));
 }
 
-std::string verdict(const BenchReport& report) {
-  return report.audit.ok() ? "all invariants hold" : "INVARIANT VIOLATED: " + report.audit.to_string();
+std::string audit_summary(const BenchReport& report) {
+  return report.audit.ok() ? "all invariants hold"
+                           : "INVARIANT VIOLATED: " + report.audit.to_string();
 }
 
-void tell(const BenchReport& report, terminal::Console& console) {
-  console.table(
-      {"latency from scheduled start", "p50", "p90", "p99", "p99.9", "max"},
-      {quantile_row("until response", report.post), quantile_row("until outcome", report.completion),
-       quantile_row("disk fdatasync", report.syncs)});
+void print_report(const BenchReport& report, terminal::Console& console) {
+  console.table({"latency from scheduled start", "p50", "p90", "p99", "p99.9", "max"},
+                {quantile_row("until response", report.post),
+                 quantile_row("until outcome", report.completion),
+                 quantile_row("disk fdatasync", report.syncs)});
   std::vector<std::vector<terminal::Cell>> counts;
-  for (const auto& [answer, count] : report.answers)
-    counts.push_back({{"response " + answer}, {std::to_string(count)}});
-  for (const auto& [end, count] : report.ends)
-    counts.push_back({{"outcome " + end}, {std::to_string(count)}});
-  if (!report.never_ended.empty())
+  for (const auto& [response, count] : report.responses)
+    counts.push_back({{"response " + response}, {std::to_string(count)}});
+  for (const auto& [outcome, count] : report.outcomes)
+    counts.push_back({{"outcome " + outcome}, {std::to_string(count)}});
+  if (!report.unfinished.empty())
     counts.push_back({{"accepted but unfinished", terminal::Colour::kRed},
-                      {std::to_string(report.never_ended.size()), terminal::Colour::kRed}});
+                      {std::to_string(report.unfinished.size()), terminal::Colour::kRed}});
   console.table({"orders", ""}, counts);
-  tell_processes(report, console);
-  tell_costs(report, console);
+  print_processes(report, console);
+  print_costs(report, console);
   console.line(fixed(report.rate_per_s, 1) + "/s for " + fixed(report.load_s, 0) +
                " s: " + fixed(report.accepted_per_s(), 1) + "/s accepted, " +
                fixed(report.completed_per_s(), 1) + "/s completed, drained in " +
-               fixed(report.drain_s, 2) + " s; " +
-               std::to_string(report.connections) + " connections, " +
-               std::to_string(report.books) + " books");
+               fixed(report.drain_s, 2) + " s; " + std::to_string(report.connections) +
+               " connections, " + std::to_string(report.books) + " books");
   if (report.causality) {
-    console.line(cli::causality_sentence(*report.causality));
+    console.line(cli::causality_summary(*report.causality));
     for (const std::string& problem : report.causality->problems) console.line(problem);
   }
-  console.line(verdict(report));
+  console.line(audit_summary(report));
 }
 
 json::Object to_json(const BenchReport& report) {
-  json::Object answers, ends, processes, costs, methods;
-  for (const auto& [answer, count] : report.answers) answers[answer] = count;
-  for (const auto& [end, count] : report.ends) ends[end] = count;
+  json::Object responses, outcomes, processes, costs, methods;
+  for (const auto& [response, count] : report.responses) responses[response] = count;
+  for (const auto& [outcome, count] : report.outcomes) outcomes[outcome] = count;
   for (const auto& [name, service] : report.after.services)
     processes[name] =
         json::Object{{"cpu_ms", cpu_ms(report, name)}, {"memory_bytes", service.memory_bytes}};
   for (const auto& [name, cost] : costs_per_order(report)) costs[name] = cost;
   const double orders = static_cast<double>(std::max<uint64_t>(1, report.accepted));
   for (const auto& [method, count] : calls(report)) methods[method] = count / orders;
-  json::Array never_ended;
-  for (const std::string& id : report.never_ended) never_ended.emplace_back(id);
+  json::Array unfinished;
+  for (const std::string& id : report.unfinished) unfinished.emplace_back(id);
   return {{"rate_per_s", report.rate_per_s},
           {"load_s", report.load_s},
           {"orchestrators", report.orchestrators},
@@ -217,13 +217,13 @@ json::Object to_json(const BenchReport& report) {
           {"accepted_per_s", report.accepted_per_s()},
           {"completed_per_s", report.completed_per_s()},
           {"drain_s", report.drain_s},
-          {"responses", std::move(answers)},
-          {"outcomes", std::move(ends)},
-          {"unfinished", std::move(never_ended)},
+          {"responses", std::move(responses)},
+          {"outcomes", std::move(outcomes)},
+          {"unfinished", std::move(unfinished)},
           {"post", quantiles(report.post)},
           {"completion", quantiles(report.completion)},
           {"syncs", quantiles(report.syncs)},
-          {"seconds", each_second(report)},
+          {"seconds", per_second_json(report)},
           {"processes", std::move(processes)},
           {"costs_per_order", std::move(costs)},
           {"calls_per_order", std::move(methods)},

@@ -26,18 +26,18 @@ struct BenchReport {
   size_t books = 0;
 
   uint64_t posted = 0;
-  uint64_t accepted = 0;  // Responses with status 202.
-  uint64_t completed_in_time = 0;  // Completed before the load ended.
-  std::map<std::string, uint64_t> answers;  // Counts by "202", "503 overloaded", "none", ...
-  std::map<std::string, uint64_t> ends;  // Counts by "completed", "failed out_of_stock", ...
-  LatencyHistogram post;  // Latency until the HTTP response.
-  LatencyHistogram completion;  // Latency until the order's outcome.
-  LatencyHistogram syncs;  // fdatasync latency of the disk during the run.
-  std::vector<Stretch> seconds;  // One entry per second of load.
-  std::vector<std::string> never_ended;  // Ids of accepted orders without an outcome.
-  double drain_s = 0;  // From the end of the load to the last outcome.
+  uint64_t accepted = 0;                      // Responses with status 202.
+  uint64_t completed_in_time = 0;             // Completed before the load ended.
+  std::map<std::string, uint64_t> responses;  // Counts by "202", "503 overloaded", "none", ...
+  std::map<std::string, uint64_t> outcomes;   // Counts by "completed", "failed out_of_stock", ...
+  LatencyHistogram post;                      // Latency until the HTTP response.
+  LatencyHistogram completion;                // Latency until the order's outcome.
+  LatencyHistogram syncs;                     // fdatasync latency of the disk during the run.
+  std::vector<IntervalStats> seconds;         // One entry per second of load.
+  std::vector<std::string> unfinished;        // Ids of accepted orders without an outcome.
+  double drain_s = 0;                         // From the end of the load to the last outcome.
 
-  PlatformReading before, after;
+  PlatformSample before, after;
   cli::AuditReport audit;
   std::optional<cli::CausalityReport> causality;  // Only if the check was requested.
 
@@ -45,10 +45,10 @@ struct BenchReport {
   double completed_per_s() const { return static_cast<double>(completed_in_time) / load_s; }
   // Returns accepted orders per second, including the drain time. On a saturated platform this is
   // its maximum throughput.
-  double ended_per_s() const { return static_cast<double>(accepted) / (load_s + drain_s); }
-  bool ok() const {
-    return audit.ok() && never_ended.empty() && (!causality || causality->sound());
+  double throughput_with_drain_per_s() const {
+    return static_cast<double>(accepted) / (load_s + drain_s);
   }
+  bool ok() const { return audit.ok() && unfinished.empty() && (!causality || causality->valid()); }
   int exit_code() const { return ok() ? 0 : 2; }
 };
 
@@ -59,10 +59,10 @@ std::map<std::string, double> costs_per_order(const BenchReport& report);
 double cpu_ms_per_order(const BenchReport& report);
 
 // Returns the audit result as one line of text.
-std::string verdict(const BenchReport& report);
+std::string audit_summary(const BenchReport& report);
 
 // Prints the report as tables.
-void tell(const BenchReport& report, terminal::Console& console);
+void print_report(const BenchReport& report, terminal::Console& console);
 json::Object to_json(const BenchReport& report);
 
 }  // namespace bookstore::bench

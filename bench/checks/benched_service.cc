@@ -20,28 +20,28 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr base::DurationMs kReadyMs = 10'000;
-constexpr base::DurationMs kAskMs = 1'000;
-constexpr base::DurationMs kAskEveryMs = 20;
+constexpr base::DurationMs kReadyTimeoutMs = 10'000;
+constexpr base::DurationMs kPollTimeoutMs = 1'000;
+constexpr base::DurationMs kPollIntervalMs = 20;
 
-bool says_ready(uint16_t metrics_port, const base::Clock& clock) {
+bool is_ready(uint16_t metrics_port, const base::Clock& clock) {
   http::Client client("127.0.0.1", metrics_port, clock);
-  const auto answer =
-      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kAskMs));
-  return answer.ok() && answer->status == 200;
+  const auto response =
+      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kPollTimeoutMs));
+  return response.ok() && response->status == 200;
 }
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<BenchedService>> BenchedService::start(const Config& config,
-                                                                      const base::Clock& clock,
-                                                                      base::Random& random) {
+absl::StatusOr<std::unique_ptr<ServiceUnderTest>> ServiceUnderTest::start(const Config& config,
+                                                                          const base::Clock& clock,
+                                                                          base::Random& random) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto ports,
                              platform::choose_free_ports({{config.binary, 0}}, random));
   const uint16_t port = ports.at(config.binary);
   const auto metrics_port = static_cast<uint16_t>(port + platform::kMetricsPortOffset);
   const std::string address = "127.0.0.1:" + std::to_string(port);
-  platform::ChildSpec spec;
+  platform::SubprocessSpec spec;
   spec.argv = {"/usr/bin/taskset",
                "-c",
                std::to_string(config.core),
@@ -54,24 +54,24 @@ absl::StatusOr<std::unique_ptr<BenchedService>> BenchedService::start(const Conf
                "warning"};
   spec.argv.insert(spec.argv.end(), config.arguments.begin(), config.arguments.end());
   spec.environment = config.environment;
-  BOOKSTORE_ASSIGN_OR_RETURN(platform::Child child, platform::spawn(spec));
-  std::unique_ptr<BenchedService> service(new BenchedService(std::move(child), address));
-  const base::Deadline deadline = base::Deadline::after(clock, kReadyMs);
-  while (!says_ready(metrics_port, clock)) {
+  BOOKSTORE_ASSIGN_OR_RETURN(platform::Subprocess child, platform::spawn(spec));
+  std::unique_ptr<ServiceUnderTest> service(new ServiceUnderTest(std::move(child), address));
+  const base::Deadline deadline = base::Deadline::after(clock, kReadyTimeoutMs);
+  while (!is_ready(metrics_port, clock)) {
     if (deadline.passed(clock)) {
       return absl::DeadlineExceededError(absl::StrCat(config.binary, " did not become ready"));
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(kAskEveryMs));
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));
   }
   return service;
 }
 
-BenchedService::~BenchedService() {
+ServiceUnderTest::~ServiceUnderTest() {
   kill(child_.pid, SIGKILL);
   waitpid(child_.pid, nullptr, 0);
 }
 
-int64_t BenchedService::cpu_us() const {
+int64_t ServiceUnderTest::cpu_us() const {
   std::ifstream stat(absl::StrCat("/proc/", child_.pid, "/stat"));
   std::string text;
   std::getline(stat, text);
@@ -86,12 +86,13 @@ int64_t BenchedService::cpu_us() const {
   return (user + system) * (1'000'000 / sysconf(_SC_CLK_TCK));
 }
 
-absl::Status stay_on_core(int core) {
+absl::Status pin_to_core(int core) {
   cpu_set_t cores;
   CPU_ZERO(&cores);
   CPU_SET(core, &cores);
   if (sched_setaffinity(0, sizeof cores, &cores) == 0) return absl::OkStatus();
-  return absl::FailedPreconditionError(absl::StrCat("core ", core, " is not available to this process"));
+  return absl::FailedPreconditionError(
+      absl::StrCat("core ", core, " is not available to this process"));
 }
 
 int usable_cores() {

@@ -34,8 +34,8 @@ namespace {
 namespace fraud = contracts::fraud;
 using Clock = std::chrono::steady_clock;
 
-constexpr base::DurationMs kCallMs = 5'000;
-constexpr base::DurationMs kMigrateMs = 60'000;
+constexpr base::DurationMs kCallTimeoutMs = 5'000;
+constexpr base::DurationMs kMigrateTimeoutMs = 60'000;
 constexpr uint64_t kShoppers = 20'000;  // Returning shoppers.
 constexpr uint64_t kNetworks = 4'000;
 
@@ -57,14 +57,14 @@ class Load {
     const auto start = Clock::now();
     const auto orders = static_cast<uint64_t>(rate_per_s * static_cast<double>(duration.count()));
     for (uint64_t i = 0; i < orders; ++i) {
-      const auto moment =
+      const auto scheduled =
           start + std::chrono::duration_cast<Clock::duration>(
                       std::chrono::duration<double>(static_cast<double>(i) / rate_per_s));
-      std::this_thread::sleep_until(moment);
-      begin(moment);
+      std::this_thread::sleep_until(scheduled);
+      begin(scheduled);
     }
     std::unique_lock lock(mutex_);
-    ended_.wait(lock, [this] { return running_ == 0; });
+    all_finished_.wait(lock, [this] { return running_ == 0; });
   }
 
   Report report;  // Access only while run() is not in progress.
@@ -73,7 +73,7 @@ class Load {
   struct Order {
     contracts::common::OrderKey key;
     rpc::OrderScope scope;
-    Clock::time_point began;
+    Clock::time_point scheduled_at;
   };
   using OrderPtr = std::shared_ptr<Order>;
 
@@ -81,13 +81,13 @@ class Load {
     return std::chrono::duration_cast<std::chrono::microseconds>(Clock::now() - start).count();
   }
 
-  void begin(Clock::time_point moment) {
+  void begin(Clock::time_point scheduled) {
     {
       const std::lock_guard lock(mutex_);
       ++running_;
     }
     auto order = std::make_shared<Order>();
-    order->began = moment;
+    order->scheduled_at = scheduled;
     order->key.set_order_id("ord_" + std::to_string(++orders_));
     order->key.set_attempt(1);
     order->scope = {
@@ -116,9 +116,9 @@ class Load {
     request.set_client_ip(absl::StrFormat("100.%d.%d.9", 64 + network / 256, network % 256));
     client_.call(fraud::kInit, request, options(order),
                  [this, order](const absl::StatusOr<fraud::InitReply>& reply) {
-                   const int64_t took_us = us_since(order->began);
+                   const int64_t elapsed_us = us_since(order->scheduled_at);
                    if (!reply.ok()) return end(false);
-                   score(order, took_us);
+                   score(order, elapsed_us);
                  });
   }
 
@@ -128,11 +128,11 @@ class Load {
     const auto start = Clock::now();
     client_.call(fraud::kScoreOrder, request, options(order),
                  [this, start, init_us](const absl::StatusOr<fraud::ScoreOrderReply>& reply) {
-                   const int64_t took_us = us_since(start);
+                   const int64_t elapsed_us = us_since(start);
                    if (reply.ok()) {
                      const std::lock_guard lock(mutex_);
                      report.init.record(init_us);
-                     report.score.record(took_us);
+                     report.score.record(elapsed_us);
                      ++report.scored;
                      report.degraded += reply->counters_degraded() ? 1 : 0;
                    }
@@ -141,13 +141,13 @@ class Load {
   }
 
   rpc::CallOptions options(const OrderPtr& order) const {
-    return {.deadline = base::Deadline::after(clock_, kCallMs), .order = order->scope};
+    return {.deadline = base::Deadline::after(clock_, kCallTimeoutMs), .order = order->scope};
   }
 
-  void end(bool good) {
+  void end(bool success) {
     const std::lock_guard lock(mutex_);
-    if (!good) ++report.failures;
-    if (--running_ == 0) ended_.notify_all();
+    if (!success) ++report.failures;
+    if (--running_ == 0) all_finished_.notify_all();
   }
 
   rpc::Client& client_;
@@ -155,13 +155,13 @@ class Load {
   base::Random& random_;
   std::atomic<uint64_t> orders_{0};
   std::mutex mutex_;  // Guards `running_` and `report`.
-  std::condition_variable ended_;
+  std::condition_variable all_finished_;
   int64_t running_ = 0;
 };
 
 absl::Status migrate(const std::string& database, const base::Clock& clock) {
-  const auto deadline = base::Deadline::after(clock, kMigrateMs);
-  BOOKSTORE_RETURN_IF_ERROR(platform::provide_vector_extension(database, clock, deadline));
+  const auto deadline = base::Deadline::after(clock, kMigrateTimeoutMs);
+  BOOKSTORE_RETURN_IF_ERROR(platform::ensure_vector_extension(database, clock, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
                              postgres::Connection::open(database, clock, deadline));
   return postgres::migrate(*connection, platform::project_root() / "db" / "migrations", deadline)
@@ -172,9 +172,9 @@ absl::StatusOr<Report> measure(const BenchFraudOptions& options, const std::stri
   const base::SystemClock clock;
   base::SystemRandom random;
   BOOKSTORE_RETURN_IF_ERROR(migrate(database, clock));
-  if (usable_cores() > 1) BOOKSTORE_RETURN_IF_ERROR(stay_on_core(kOwnCore));
+  if (usable_cores() > 1) BOOKSTORE_RETURN_IF_ERROR(pin_to_core(kLoadCore));
   const std::string key_file = "/tmp/bookstore-bench-fraud-" + std::to_string(getpid()) + ".key";
-  const auto service = BenchedService::start(
+  const auto service = ServiceUnderTest::start(
       {.binary = "fraud_detection",
        .arguments = {"--subjects-max", "100000", "--intents-max", "400000"},
        .environment = {"BOOKSTORE_DATABASE=" + database, "BOOKSTORE_KEY_FILE=" + key_file},
@@ -197,7 +197,7 @@ absl::StatusOr<Report> measure(const BenchFraudOptions& options, const std::stri
   postgres::Pool pool({database, 1}, clock);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool.query({"SELECT count(*) AS n FROM fraud.attempt"}, {},
-                                        base::Deadline::after(clock, kMigrateMs)));
+                                        base::Deadline::after(clock, kMigrateTimeoutMs)));
   report.stored = static_cast<uint64_t>(rows[0].int64("n"));
   return report;
 }
@@ -206,7 +206,7 @@ std::string milliseconds(int64_t us) {
   return absl::StrFormat("%.2f ms", static_cast<double>(us) / 1'000);
 }
 
-void tell(const Report& report, bool as_json, terminal::Console& console) {
+void print_report(const Report& report, bool as_json, terminal::Console& console) {
   if (as_json) {
     std::puts(json::write(json::Object{{"scored_per_s", report.scored_per_s},
                                        {"score_p50_us", report.score.quantile_us(0.5)},
@@ -241,11 +241,11 @@ int bench_fraud(const BenchFraudOptions& options) {
   terminal::Console console(options.as_json ? stderr : stdout);
   const auto work = [&](const std::string& database) -> absl::StatusOr<int> {
     BOOKSTORE_ASSIGN_OR_RETURN(const Report report, measure(options, database));
-    tell(report, options.as_json, console);
+    print_report(report, options.as_json, console);
     return report.failures == 0 ? 0 : 2;
   };
   const absl::StatusOr<int> code =
-      options.database.empty() ? platform::beside_database(work) : work(options.database);
+      options.database.empty() ? platform::with_temporary_database(work) : work(options.database);
   return code.ok() ? *code : terminal::fail(code.status());
 }
 

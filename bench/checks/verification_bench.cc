@@ -29,8 +29,8 @@ namespace {
 namespace verification = contracts::verification;
 using Clock = std::chrono::steady_clock;
 
-constexpr base::DurationMs kCallMs = 5'000;
-constexpr int kBatch = 200;  // Checks between two clock reads.
+constexpr base::DurationMs kCallTimeoutMs = 5'000;
+constexpr int kBatch = 200;      // Checks between two clock reads.
 constexpr int kBatches = 5'000;  // One million checks in total.
 
 // Returns the nanoseconds per call of `work`, as the median over all batches.
@@ -40,8 +40,8 @@ double median_ns(Work work) {
   for (int batch = 0; batch < kBatches; ++batch) {
     const auto start = Clock::now();
     for (int i = 0; i < kBatch; ++i) work(i);
-    const std::chrono::duration<double, std::nano> took = Clock::now() - start;
-    batches.push_back(took.count() / kBatch);
+    const std::chrono::duration<double, std::nano> elapsed = Clock::now() - start;
+    batches.push_back(elapsed.count() / kBatch);
   }
   std::nth_element(batches.begin(), batches.begin() + kBatches / 2, batches.end());
   return batches[kBatches / 2];
@@ -95,7 +95,7 @@ class Load {
     running_ = in_flight;
     for (int64_t i = 0; i < in_flight; ++i) next_order();
     std::unique_lock lock(mutex_);
-    ended_.wait(lock, [this] { return running_ == 0; });
+    all_finished_.wait(lock, [this] { return running_ == 0; });
   }
   uint64_t calls() const { return calls_; }
   uint64_t failures() const { return failures_; }
@@ -110,7 +110,7 @@ class Load {
   void next_order() {
     if (Clock::now() >= until_) {
       const std::lock_guard lock(mutex_);
-      if (--running_ == 0) ended_.notify_all();
+      if (--running_ == 0) all_finished_.notify_all();
       return;
     }
     auto order = std::make_shared<Order>();
@@ -151,7 +151,7 @@ class Load {
   template <class M, class Then>
   void call(const M& method, const typename M::Request& request, const OrderPtr& order, Then then) {
     client_.call(method, request,
-                 {.deadline = base::Deadline::after(clock_, kCallMs), .order = order->scope},
+                 {.deadline = base::Deadline::after(clock_, kCallTimeoutMs), .order = order->scope},
                  [this, then](const absl::StatusOr<typename M::Reply>& reply) {
                    ++calls_;
                    if (!reply.ok()) ++failures_;
@@ -165,7 +165,7 @@ class Load {
   Clock::time_point until_;
   std::atomic<uint64_t> orders_{0}, calls_{0}, failures_{0};
   std::mutex mutex_;  // Guards `running_`.
-  std::condition_variable ended_;
+  std::condition_variable all_finished_;
   int64_t running_ = 0;
 };
 
@@ -180,15 +180,15 @@ absl::StatusOr<Report> measure(const BenchVerificationOptions& options) {
   base::SystemRandom random;
   Report report;
   const bool two_cores = usable_cores() > 1;
-  if (two_cores) BOOKSTORE_RETURN_IF_ERROR(stay_on_core(kOwnCore));
+  if (two_cores) BOOKSTORE_RETURN_IF_ERROR(pin_to_core(kLoadCore));
   report.card_ns = card_check_ns(clock.wall_ms());
   report.billing_ns = billing_check_ns();
   BOOKSTORE_ASSIGN_OR_RETURN(const auto service,
-                             BenchedService::start({.binary = "transaction_verification",
-                                                    .arguments = {"--orders-max", "4000000"},
-                                                    .environment = {},
-                                                    .core = kServiceCore},
-                                                   clock, random));
+                             ServiceUnderTest::start({.binary = "transaction_verification",
+                                                      .arguments = {"--orders-max", "4000000"},
+                                                      .environment = {},
+                                                      .core = kServiceCore},
+                                                     clock, random));
   rpc::Client client({"verification", {service->address()}}, clock, random);
   Load(client, clock, "warm_").run(options.in_flight, std::chrono::milliseconds(500));  // Warm-up.
   Load load(client, clock, "ord_");
@@ -220,14 +220,13 @@ int bench_verification(const BenchVerificationOptions& options) {
                                        {"failures", report->failures}})
                   .c_str());
   } else {
-    console.table(
-        {"metric", "value"},
-        {{{"card check, median"}, {absl::StrFormat("%.0f ns", report->card_ns)}},
-         {{"billing check, median"}, {absl::StrFormat("%.0f ns", report->billing_ns)}},
-         {{"calls per second"}, {absl::StrFormat("%.0f", report->calls_per_s)}},
-         {{"core utilisation"}, {absl::StrFormat("%.0f %%", report->core_share * 100)}},
-         {{"calls per CPU second"}, {absl::StrFormat("%.0f", report->calls_per_core_s)}},
-         {{"failed calls"}, {std::to_string(report->failures)}}});
+    console.table({"metric", "value"},
+                  {{{"card check, median"}, {absl::StrFormat("%.0f ns", report->card_ns)}},
+                   {{"billing check, median"}, {absl::StrFormat("%.0f ns", report->billing_ns)}},
+                   {{"calls per second"}, {absl::StrFormat("%.0f", report->calls_per_s)}},
+                   {{"core utilisation"}, {absl::StrFormat("%.0f %%", report->core_share * 100)}},
+                   {{"calls per CPU second"}, {absl::StrFormat("%.0f", report->calls_per_core_s)}},
+                   {{"failed calls"}, {std::to_string(report->failures)}}});
   }
   return report->failures == 0 ? 0 : 2;
 }

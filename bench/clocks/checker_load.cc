@@ -22,19 +22,19 @@ namespace verification = contracts::verification;
 using causality::VectorClock;
 using std::chrono::milliseconds;
 
-constexpr base::DurationMs kCallMs = 5'000;
-constexpr size_t kListMax = 32;  // Same as the orchestrator's cleanup.
-constexpr int64_t kUnderWayMax = 200;  // Below the queue limit of a service.
+constexpr base::DurationMs kCallTimeoutMs = 5'000;
+constexpr size_t kBatchMax = 32;          // Same as the orchestrator's cleanup.
+constexpr int64_t kInFlightMax = 200;     // Below the queue limit of a service.
 constexpr base::DurationMs kBurstMs = 2;  // Orders due within this time start together.
 constexpr base::DurationMs kTickMs = 100;
 constexpr uint64_t kShoppers = 20'000;  // Returning shoppers.
 constexpr uint64_t kNetworks = 4'000;
 
 // Returns 32 bytes that stand in for an HMAC.
-std::string some_hash(uint64_t of) {
+std::string fake_hmac(uint64_t seed) {
   std::string bytes(32, '\0');
-  of = (of + 1) * 0x9e3779b97f4a7c15;
-  std::memcpy(bytes.data(), &of, sizeof of);
+  seed = (seed + 1) * 0x9e3779b97f4a7c15;
+  std::memcpy(bytes.data(), &seed, sizeof seed);
   return bytes;
 }
 
@@ -68,25 +68,25 @@ CheckerLoad::CheckerLoad(Kind kind, rpc::Client& client, const base::Clock& cloc
 void CheckerLoad::run(int64_t orders, double rate_per_s, const std::function<void(int64_t)>& tick) {
   const base::SteadyMs started_ms = clock_.steady_ms();
   base::SteadyMs tick_ms = started_ms;
-  for (int64_t ended = 0; ended < orders;) {
+  for (int64_t finished = 0; finished < orders;) {
     const base::SteadyMs now_ms = clock_.steady_ms();
     const auto due =
         static_cast<int64_t>(rate_per_s * static_cast<double>(now_ms - started_ms) / 1'000);
-    List last;
+    Batch last;
     int64_t starting = 0;
     {
       const std::lock_guard lock(mutex_);
-      starting = std::min({due, orders, ended_ + kUnderWayMax}) - begun_;
-      begun_ += std::max<int64_t>(0, starting);
+      starting = std::min({due, orders, finished_ + kInFlightMax}) - started_;
+      started_ += std::max<int64_t>(0, starting);
       // Flushes the last, partial batch.
-      if (begun_ == orders && now_ms >= tick_ms) last = std::exchange(checked_, {});
-      ended = ended_;
+      if (started_ == orders && now_ms >= tick_ms) last = std::exchange(checked_, {});
+      finished = finished_;
     }
     for (int64_t i = 0; i < starting; ++i) begin();
     if (!last.empty()) seal(last);
     if (now_ms >= tick_ms) {
       tick_ms = now_ms + kTickMs;
-      tick(ended);
+      tick(finished);
     }
     std::this_thread::sleep_for(milliseconds(kBurstMs));
   }
@@ -95,7 +95,7 @@ void CheckerLoad::run(int64_t orders, double rate_per_s, const std::function<voi
 template <class M, class Then>
 void CheckerLoad::call(const M& method, const typename M::Request& request, const OrderPtr& order,
                        Then then) {
-  rpc::CallOptions options{.deadline = base::Deadline::after(clock_, kCallMs)};
+  rpc::CallOptions options{.deadline = base::Deadline::after(clock_, kCallTimeoutMs)};
   if (order != nullptr) options.order = order->scope;
   client_.call(method, request, std::move(options), std::move(then));
 }
@@ -113,9 +113,9 @@ void CheckerLoad::begin() {
                                   order->attempt, clock_.wall_ms()};
   // Init includes the fast checks. The search for suggestions is not part of this benchmark.
   const auto then = [this, order](const auto& reply) {
-    if (reply.ok()) return checked(order);
-    failed(reply.status());
-    ended(1);
+    if (reply.ok()) return on_checked(order);
+    on_failure(reply.status());
+    on_finished(1);
   };
   switch (kind_) {
     case Kind::kVerification:
@@ -124,7 +124,7 @@ void CheckerLoad::begin() {
       const uint64_t network = random_.below(kNetworks);
       return call(
           fraud::kInit,
-          checkout::fraud_init(input, 0, some_hash(shopper), some_hash(random_.next()),
+          checkout::fraud_init(input, 0, fake_hmac(shopper), fake_hmac(random_.next()),
                                absl::StrCat("100.", 64 + network / 256, ".", network % 256, ".9")),
           order, then);
     }
@@ -133,59 +133,60 @@ void CheckerLoad::begin() {
   }
 }
 
-void CheckerLoad::checked(const OrderPtr& order) {
-  List list;
+void CheckerLoad::on_checked(const OrderPtr& order) {
+  Batch batch;
   {
     const std::lock_guard lock(mutex_);
     checked_.push_back(order);
-    if (checked_.size() == kListMax) list = std::exchange(checked_, {});
+    if (checked_.size() == kBatchMax) batch = std::exchange(checked_, {});
   }
-  if (!list.empty()) seal(list);
+  if (!batch.empty()) seal(batch);
 }
 
-void CheckerLoad::seal(const List& list) {
+void CheckerLoad::seal(const Batch& batch) {
   clean_up::SealRequest request;
-  for (const OrderPtr& order : list) {
+  for (const OrderPtr& order : batch) {
     auto& out = *request.add_orders();
     out.set_order_id(order->scope.order_id);
     out.set_attempt(order->attempt);
     out.set_clock(order->scope.recorder->send("send Seal").encode());
   }
   call(clean_up::kSeal, request, nullptr,
-       [this, list](const absl::StatusOr<clean_up::SealReply>& reply) {
-         std::vector<VectorClock> finals;
+       [this, batch](const absl::StatusOr<clean_up::SealReply>& reply) {
+         std::vector<VectorClock> final_clocks;
          for (int i = 0; reply.ok() && i < reply->orders_size(); ++i) {
            const auto clock = VectorClock::decode(reply->orders(i).clock());
            if (reply->orders(i).outcome() != clean_up::SEAL_OUTCOME_SEALED || !clock) break;
-           finals.push_back(*clock);
+           final_clocks.push_back(*clock);
          }
-         if (finals.size() == list.size()) return clear(list, finals);
-         failed(reply.ok() ? absl::InternalError("Seal did not seal every order of the batch") : reply.status());
-         ended(list.size());
+         if (final_clocks.size() == batch.size()) return clear(batch, final_clocks);
+         on_failure(reply.ok() ? absl::InternalError("Seal did not seal every order of the batch")
+                               : reply.status());
+         on_finished(batch.size());
        });
 }
 
-void CheckerLoad::clear(const List& list, const std::vector<VectorClock>& finals) {
+void CheckerLoad::clear(const Batch& batch, const std::vector<VectorClock>& final_clocks) {
   clean_up::ClearRequest request;
-  for (size_t i = 0; i < list.size(); ++i) {
+  for (size_t i = 0; i < batch.size(); ++i) {
     auto& out = *request.add_orders();
-    out.set_order_id(list[i]->scope.order_id);
-    out.set_attempt(list[i]->attempt);
-    out.set_final_clock(finals[i].encode());
+    out.set_order_id(batch[i]->scope.order_id);
+    out.set_attempt(batch[i]->attempt);
+    out.set_final_clock(final_clocks[i].encode());
   }
   call(clean_up::kClear, request, nullptr,
-       [this, size = list.size()](const absl::StatusOr<clean_up::ClearReply>& reply) {
-         if (!reply.ok()) failed(reply.status());
-         ended(size);
+       [this, size = batch.size()](const absl::StatusOr<clean_up::ClearReply>& reply) {
+         if (!reply.ok()) on_failure(reply.status());
+         on_finished(size);
        });
 }
 
-void CheckerLoad::ended(size_t orders) {
+void CheckerLoad::on_finished(size_t orders) {
   const std::lock_guard lock(mutex_);
-  ended_ += static_cast<int64_t>(orders);
+  finished_ += static_cast<int64_t>(orders);
 }
 
-void CheckerLoad::failed(const absl::Status& status) {
+void CheckerLoad::on_failure(const absl::Status& status) {
   if (++failures_ > 3) return;  // Logs only the first failures.
   telemetry::log(telemetry::Level::kError, "order_failed",
                  {{"service", std::string(name_of(kind_))}, {"error", base::describe(status)}});

@@ -42,14 +42,14 @@ class CheckerLoad {
     uint32_t attempt = 1;
   };
   using OrderPtr = std::shared_ptr<Order>;
-  using List = std::vector<OrderPtr>;
+  using Batch = std::vector<OrderPtr>;
 
   void begin();
-  void checked(const OrderPtr& order);
-  void seal(const List& list);
-  void clear(const List& list, const std::vector<causality::VectorClock>& finals);
-  void ended(size_t orders);
-  void failed(const absl::Status& status);
+  void on_checked(const OrderPtr& order);
+  void seal(const Batch& batch);
+  void clear(const Batch& batch, const std::vector<causality::VectorClock>& final_clocks);
+  void on_finished(size_t orders);
+  void on_failure(const absl::Status& status);
   template <class M, class Then>
   void call(const M& method, const typename M::Request& request, const OrderPtr& order, Then then);
 
@@ -59,8 +59,8 @@ class CheckerLoad {
   base::Random& random_;
   std::atomic<uint64_t> failures_{0};
   std::mutex mutex_;  // Guards the members below.
-  List checked_;  // Checked but not yet sealed.
-  int64_t begun_ = 0, ended_ = 0;
+  Batch checked_;     // Checked but not yet sealed.
+  int64_t started_ = 0, finished_ = 0;
 };
 
 }  // namespace bookstore::bench

@@ -21,15 +21,15 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr int kNotFlat = 2;
-constexpr double kFlat = 0.02;
-constexpr base::DurationMs kAnswerMs = 5'000;
-constexpr base::DurationMs kReadEveryMs = 1'000;
+constexpr int kExitCheckFailed = 2;
+constexpr double kSpreadMax = 0.02;
+constexpr base::DurationMs kRequestTimeoutMs = 5'000;
+constexpr base::DurationMs kSampleIntervalMs = 1'000;
 
 struct Row {
   std::string service;
   std::vector<uint64_t> pss_bytes;  // Median of the samples in each tombstone period.
-  uint64_t pss_peak_bytes = 0;  // Calls pile up briefly when the host stalls.
+  uint64_t pss_peak_bytes = 0;      // Calls pile up briefly when the host stalls.
   double orders_per_s = 0;
   uint64_t failures = 0;
   double tombstones = 0, orders_left = 0;  // From the service's metrics at the end.
@@ -38,10 +38,10 @@ struct Row {
   // Returns 1 if there are fewer than three periods.
   double spread() const {
     if (pss_bytes.size() < 3) return 1;
-    const auto [least, most] = std::minmax_element(pss_bytes.begin() + 1, pss_bytes.end());
-    return static_cast<double>(*most - *least) / static_cast<double>(*most + *least);
+    const auto [lowest, highest] = std::minmax_element(pss_bytes.begin() + 1, pss_bytes.end());
+    return static_cast<double>(*highest - *lowest) / static_cast<double>(*highest + *lowest);
   }
-  bool good() const { return spread() <= kFlat && failures == 0 && orders_left == 0; }
+  bool passed() const { return spread() <= kSpreadMax && failures == 0 && orders_left == 0; }
 };
 
 uint64_t median(std::vector<uint64_t> values) {
@@ -60,7 +60,7 @@ class Checkers {
                                options_.tombstone_s, " s"));
     BOOKSTORE_ASSIGN_OR_RETURN(
         platform_,
-        OwnPlatform::make(
+        TemporaryPlatform::make(
             {.model = options_.model,
              .own_model = options_.own_model,
              .orchestrators = 1,
@@ -89,35 +89,37 @@ class Checkers {
     CheckerLoad load(kind, client, clock_, random_);
     Row row{.service = name};
     const base::SteadyMs started_ms = clock_.steady_ms();
-    std::vector<uint64_t> readings;
-    base::DurationMs read_ms = 0;
-    load.run(options_.orders, options_.rate_per_s, [&](int64_t ended) {
+    std::vector<uint64_t> samples;
+    base::DurationMs next_sample_ms = 0;
+    load.run(options_.orders, options_.rate_per_s, [&](int64_t finished) {
       const base::DurationMs elapsed_ms = clock_.steady_ms() - started_ms;
-      if (elapsed_ms >= read_ms) {
-        read_ms += kReadEveryMs;
-        readings.push_back(platform::proportional_memory(pid));
-        row.pss_peak_bytes = std::max(row.pss_peak_bytes, readings.back());
+      if (elapsed_ms >= next_sample_ms) {
+        next_sample_ms += kSampleIntervalMs;
+        samples.push_back(platform::proportional_memory(pid));
+        row.pss_peak_bytes = std::max(row.pss_peak_bytes, samples.back());
       }
-      if (std::ssize(readings) == options_.tombstone_s) {
-        row.pss_bytes.push_back(median(std::exchange(readings, {})));
+      if (std::ssize(samples) == options_.tombstone_s) {
+        row.pss_bytes.push_back(median(std::exchange(samples, {})));
       }
-      console_.progress(
-          {name, static_cast<uint64_t>(ended), static_cast<uint64_t>(options_.orders), elapsed_ms});
+      console_.progress({name, static_cast<uint64_t>(finished),
+                         static_cast<uint64_t>(options_.orders), elapsed_ms});
     });
     console_.end_progress();
     row.orders_per_s = static_cast<double>(options_.orders) * 1'000 /
                        static_cast<double>(clock_.steady_ms() - started_ms);
     row.failures = load.failures();
-    http::Client page("127.0.0.1",
-                      static_cast<uint16_t>(endpoints.grpc.at(name) + platform::kMetricsPortOffset),
-                      clock_);
+    http::Client metrics_client(
+        "127.0.0.1", static_cast<uint16_t>(endpoints.grpc.at(name) + platform::kMetricsPortOffset),
+        clock_);
     BOOKSTORE_ASSIGN_OR_RETURN(
         const http::Response metrics,
-        page.request("GET", "/metrics", {}, "", base::Deadline::after(clock_, kAnswerMs)));
+        metrics_client.request("GET", "/metrics", {}, "",
+                               base::Deadline::after(clock_, kRequestTimeoutMs)));
     const MetricValues values = parse_metrics(metrics.body);
     row.tombstones = sum_of(values, "bookstore_order_registry_tombstones");
     row.orders_left = sum_of(values, "bookstore_order_registry_orders");
-    if (platform_->pid_of(name) != pid) return absl::AbortedError(name + " restarted during the run");
+    if (platform_->pid_of(name) != pid)
+      return absl::AbortedError(name + " restarted during the run");
     return row;
   }
 
@@ -125,7 +127,7 @@ class Checkers {
   terminal::Console& console_;
   const base::SystemClock clock_;
   base::SystemRandom random_;
-  std::unique_ptr<OwnPlatform> platform_;
+  std::unique_ptr<TemporaryPlatform> platform_;
 };
 
 std::string sizes(const Row& row) {
@@ -136,25 +138,25 @@ std::string sizes(const Row& row) {
   return text;
 }
 
-void tell(const std::vector<Row>& rows, int64_t orders, terminal::Console& console) {
+void print_report(const std::vector<Row>& rows, int64_t orders, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> cells;
   for (const Row& row : rows) {
-    cells.push_back({{row.service},
-                     {std::to_string(orders)},
-                     {absl::StrFormat("%.0f", row.orders_per_s)},
-                     {absl::StrFormat("+-%.2f %%", 100 * row.spread()),
-                      row.spread() <= kFlat ? terminal::Colour::kPlain : terminal::Colour::kRed},
-                     {absl::StrFormat("%.0f", row.tombstones)},
-                     {absl::StrFormat("%.0f", row.orders_left)},
-                     {std::to_string(row.failures)}});
+    cells.push_back(
+        {{row.service},
+         {std::to_string(orders)},
+         {absl::StrFormat("%.0f", row.orders_per_s)},
+         {absl::StrFormat("+-%.2f %%", 100 * row.spread()),
+          row.spread() <= kSpreadMax ? terminal::Colour::kPlain : terminal::Colour::kRed},
+         {absl::StrFormat("%.0f", row.tombstones)},
+         {absl::StrFormat("%.0f", row.orders_left)},
+         {std::to_string(row.failures)}});
   }
-  console.table({"service", "orders", "orders/s", "steady-state PSS spread",
-                 "tombstones", "orders left", "failed calls"},
+  console.table({"service", "orders", "orders/s", "steady-state PSS spread", "tombstones",
+                 "orders left", "failed calls"},
                 cells);
   for (const Row& row : rows)
-    console.line(absl::StrFormat("%s, MiB per tombstone period: %s; peak %.1f",
-                                 row.service, sizes(row),
-                                 static_cast<double>(row.pss_peak_bytes) / (1 << 20)));
+    console.line(absl::StrFormat("%s, MiB per tombstone period: %s; peak %.1f", row.service,
+                                 sizes(row), static_cast<double>(row.pss_peak_bytes) / (1 << 20)));
 }
 
 json::Object to_json(const Row& row) {
@@ -177,11 +179,11 @@ int bench_checkers(const BenchCheckersOptions& options) {
     for (const Row& row : *rows) all.push_back(to_json(row));
     std::puts(json::write(all).c_str());
   } else {
-    tell(*rows, options.orders, console);
+    print_report(*rows, options.orders, console);
   }
-  return std::all_of(rows->begin(), rows->end(), [](const Row& row) { return row.good(); })
+  return std::all_of(rows->begin(), rows->end(), [](const Row& row) { return row.passed(); })
              ? 0
-             : kNotFlat;
+             : kExitCheckFailed;
 }
 
 }  // namespace bookstore::bench

@@ -9,7 +9,7 @@ namespace bookstore::bench {
 
 struct BenchCheckersOptions {
   std::vector<std::string> services;  // Empty means verification, fraud and suggestions.
-  int64_t orders = 1'000'000;  // Per service.
+  int64_t orders = 1'000'000;         // Per service.
   double rate_per_s = 2'000;
   int64_t tombstone_s = 60;
   std::filesystem::path model;

@@ -32,7 +32,9 @@ void add_bench_clocks(CLI::App& bench, const std::shared_ptr<int>& exit_code) {
       ->capture_default_str()
       ->check(CLI::Range(1'000, 50'000))
       ->type_name("R");
-  command->add_option("--tombstone-seconds", options->tombstone_s, "tombstone period in simulated time")
+  command
+      ->add_option("--tombstone-seconds", options->tombstone_s,
+                   "tombstone period in simulated time")
       ->capture_default_str()
       ->check(CLI::Range(1, 900))
       ->type_name("S");
@@ -49,8 +51,8 @@ void add_bench_clocks(CLI::App& bench, const std::shared_ptr<int>& exit_code) {
 
 void add_bench_clock_pairs(CLI::App& bench, const std::shared_ptr<int>& exit_code) {
   auto options = std::make_shared<BenchClockPairsOptions>();
-  CLI::App* const command = bench.add_subcommand(
-      "clock-pairs", "Compare throughput with vector clocks on and off.");
+  CLI::App* const command =
+      bench.add_subcommand("clock-pairs", "Compare throughput with vector clocks on and off.");
   command
       ->add_option("--pairs", options->pairs,
                    "number of on/off pairs; must be even because their order alternates")
@@ -97,7 +99,8 @@ void add_bench_checkers(CLI::App& bench, const std::shared_ptr<int>& exit_code) 
       ->check(CLI::Range(1.0, 1'000'000.0))
       ->type_name("R");
   command
-      ->add_option("--tombstone-seconds", options->tombstone_s, "how long a cleared order's tombstone is kept")
+      ->add_option("--tombstone-seconds", options->tombstone_s,
+                   "how long a cleared order's tombstone is kept")
       ->capture_default_str()
       ->check(CLI::Range(1, 900))
       ->type_name("S");

@@ -19,17 +19,17 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr int kBroken = 2;
+constexpr int kExitInvariantViolated = 2;
 constexpr int64_t kWarmUpS = 3;
 
-struct Figures {
+struct RunResult {
   double orders_per_s = 0;
   double cpu_ms = 0;  // Per order.
 };
 struct Pair {
-  Figures on, off;
-  double slower() const { return off.orders_per_s / on.orders_per_s - 1; }
-  double dearer() const { return on.cpu_ms / off.cpu_ms - 1; }
+  RunResult on, off;
+  double throughput_overhead() const { return off.orders_per_s / on.orders_per_s - 1; }
+  double cpu_overhead() const { return on.cpu_ms / off.cpu_ms - 1; }
 };
 
 // A relative difference and its uncertainty.
@@ -40,10 +40,10 @@ struct Change {
 
 // Returns the mean of `of` over all rounds. The second run of a pair is faster by more than the
 // clocks cost, so the sample unit is a round: two pairs with opposite order.
-Change change(const std::vector<Pair>& pairs, double (Pair::*of)() const) {
+Change change(const std::vector<Pair>& pairs, double (Pair::*metric)() const) {
   std::vector<double> rounds;
   for (size_t i = 0; i + 1 < pairs.size(); i += 2) {
-    rounds.push_back(((pairs[i].*of)() + (pairs[i + 1].*of)()) / 2);
+    rounds.push_back(((pairs[i].*metric)() + (pairs[i + 1].*metric)()) / 2);
   }
   const auto count = static_cast<double>(rounds.size());
   Change change;
@@ -60,19 +60,19 @@ class Pairs {
       : options_(options), console_(console) {}
 
   absl::StatusOr<std::vector<Pair>> run() {
-    BOOKSTORE_ASSIGN_OR_RETURN(platform_, OwnPlatform::make({.model = options_.model,
-                                                             .own_model = options_.own_model,
-                                                             .orchestrators = 1},
-                                                            clock_, random_));
+    BOOKSTORE_ASSIGN_OR_RETURN(platform_, TemporaryPlatform::make({.model = options_.model,
+                                                                   .own_model = options_.own_model,
+                                                                   .orchestrators = 1},
+                                                                  clock_, random_));
     std::vector<Pair> pairs;
     for (int i = 0; i < options_.pairs; ++i) {
       Pair pair;
-      std::array<std::pair<const char*, Figures*>, 2> turns = {
+      std::array<std::pair<const char*, RunResult*>, 2> runs = {
           {{"BOOKSTORE_CLOCKS=on", &pair.on}, {"BOOKSTORE_CLOCKS=off", &pair.off}}};
       // Alternates the order, so that drift affects both settings equally.
-      if (i % 2 == 1) std::swap(turns[0], turns[1]);
-      for (const auto& [clocks, figures] : turns) {
-        BOOKSTORE_ASSIGN_OR_RETURN(*figures, measure(clocks));
+      if (i % 2 == 1) std::swap(runs[0], runs[1]);
+      for (const auto& [clocks, result] : runs) {
+        BOOKSTORE_ASSIGN_OR_RETURN(*result, measure(clocks));
       }
       console_.line(absl::StrFormat("pair %d of %d: on %.1f/s, %.2f ms; off %.1f/s, %.2f ms", i + 1,
                                     options_.pairs, pair.on.orders_per_s, pair.on.cpu_ms,
@@ -83,12 +83,12 @@ class Pairs {
     return pairs;
   }
 
-  bool sound() const { return sound_; }
+  bool invariants_hold() const { return invariants_hold_; }
 
  private:
   // Restarts the same platform for every run. Two separate platforms would differ persistently by
   // more than the clocks cost.
-  absl::StatusOr<Figures> measure(const std::string& clocks) {
+  absl::StatusOr<RunResult> measure(const std::string& clocks) {
     BOOKSTORE_RETURN_IF_ERROR(platform_->up({clocks}));
     BenchOptions bench;
     bench.state = platform_->state().path();
@@ -97,21 +97,21 @@ class Pairs {
     bench.warm_up_s = kWarmUpS;
     bench.connections_max = options_.connections_max;
     BOOKSTORE_ASSIGN_OR_RETURN(const BenchReport report, measure_checkout(bench, console_));
-    sound_ = sound_ && report.ok();
+    invariants_hold_ = invariants_hold_ && report.ok();
     if (report.accepted < report.posted) {
       console_.line(absl::StrCat(report.posted - report.accepted, " of ", report.posted,
                                  " orders were not accepted"));
     }
     BOOKSTORE_RETURN_IF_ERROR(platform_->down());
-    return Figures{report.ended_per_s(), cpu_ms_per_order(report)};
+    return RunResult{report.throughput_with_drain_per_s(), cpu_ms_per_order(report)};
   }
 
   const BenchClockPairsOptions& options_;
   terminal::Console& console_;
   const base::SystemClock clock_;
   base::SystemRandom random_;
-  std::unique_ptr<OwnPlatform> platform_;
-  bool sound_ = true;
+  std::unique_ptr<TemporaryPlatform> platform_;
+  bool invariants_hold_ = true;
 };
 
 std::string percent(const Change& change) {
@@ -125,8 +125,8 @@ int bench_clock_pairs(const BenchClockPairsOptions& options) {
   Pairs run(options, console);
   const auto pairs = run.run();
   if (!pairs.ok()) return terminal::fail(pairs.status());
-  const Change slower = change(*pairs, &Pair::slower);
-  const Change dearer = change(*pairs, &Pair::dearer);
+  const Change throughput_overhead = change(*pairs, &Pair::throughput_overhead);
+  const Change cpu_overhead = change(*pairs, &Pair::cpu_overhead);
   if (options.as_json) {
     json::Array rows;
     for (const Pair& pair : *pairs) {
@@ -135,20 +135,21 @@ int bench_clock_pairs(const BenchClockPairsOptions& options) {
                                   {"off_orders_per_s", pair.off.orders_per_s},
                                   {"off_cpu_ms_per_order", pair.off.cpu_ms}});
     }
-    std::puts(json::write(json::Object{{"pairs", std::move(rows)},
-                                       {"throughput_overhead", slower.mean},
-                                       {"throughput_overhead_standard_error", slower.error},
-                                       {"cpu_overhead", dearer.mean},
-                                       {"cpu_overhead_standard_error", dearer.error},
-                                       {"invariants_hold", run.sound()}})
-                  .c_str());
+    std::puts(
+        json::write(json::Object{{"pairs", std::move(rows)},
+                                 {"throughput_overhead", throughput_overhead.mean},
+                                 {"throughput_overhead_standard_error", throughput_overhead.error},
+                                 {"cpu_overhead", cpu_overhead.mean},
+                                 {"cpu_overhead_standard_error", cpu_overhead.error},
+                                 {"invariants_hold", run.invariants_hold()}})
+            .c_str());
   } else {
     console.table({"vector clock overhead", "mean of the rounds (standard error)"},
-                  {{{"throughput gain with clocks off"}, {percent(slower)}},
-                   {{"extra CPU per order with clocks on"}, {percent(dearer)}}});
-    if (!run.sound()) console.line("INVARIANT VIOLATED in the orders of a run");
+                  {{{"throughput gain with clocks off"}, {percent(throughput_overhead)}},
+                   {{"extra CPU per order with clocks on"}, {percent(cpu_overhead)}}});
+    if (!run.invariants_hold()) console.line("INVARIANT VIOLATED in the orders of a run");
   }
-  return run.sound() ? 0 : kBroken;
+  return run.invariants_hold() ? 0 : kExitInvariantViolated;
 }
 
 }  // namespace bookstore::bench

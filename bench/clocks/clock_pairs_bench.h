@@ -6,9 +6,9 @@
 namespace bookstore::bench {
 
 struct BenchClockPairsOptions {
-  int pairs = 8;  // Must be even.
-  double rate_per_s = 400;  // Offered load; chosen to saturate the host.
-  int64_t load_s = 8;  // Duration of each run.
+  int pairs = 8;                 // Must be even.
+  double rate_per_s = 400;       // Offered load; chosen to saturate the host.
+  int64_t load_s = 8;            // Duration of each run.
   int64_t connections_max = 64;  // Low enough to avoid load shedding.
   std::filesystem::path model;
   bool own_model = false;

@@ -23,7 +23,7 @@ namespace bookstore::bench {
 namespace {
 
 constexpr int kRpcsPerOrder = 8;  // Calls from a checkout to the checkers and payment.
-constexpr double kFlat = 0.02;
+constexpr double kSpreadMax = 0.02;
 
 // Returns the CPU time of this thread, which excludes other load on the host.
 double cpu_us() {
@@ -33,7 +33,7 @@ double cpu_us() {
 }
 
 // Returns a large clock: two orchestrators, all services and three executor leaders.
-causality::VectorClock ten_hosts() {
+causality::VectorClock ten_host_clock() {
   causality::VectorClock clock;
   for (const char* host :
        {"orchestrator-1", "orchestrator-2", "verification", "fraud", "suggestions", "inventory",
@@ -50,35 +50,36 @@ struct Cost {
 
 // Returns the CPU time of the clock operations of one call, on client and server together: four
 // events, and two clocks encoded and decoded.
-double us_per_rpc(int64_t rpcs, const std::string& order_id, const causality::VectorClock& known) {
-  std::optional<causality::Recorder> door, service;
+double us_per_rpc(int64_t rpcs, const std::string& order_id,
+                  const causality::VectorClock& initial_clock) {
+  std::optional<causality::Recorder> caller, service;
   const double started_us = cpu_us();
   for (int64_t i = 0; i < rpcs; ++i) {
     if (i % kRpcsPerOrder == 0) {
-      door.emplace("orchestrator-1", known);
+      caller.emplace("orchestrator-1", initial_clock);
       service.emplace("verification", causality::VectorClock());
     }
-    const auto called =
-        rpc::decode_order(rpc::encode_order({order_id, {1, 0}, door->send("send CheckBilling")}));
-    BOOKSTORE_CHECK(called.has_value(), "cannot decode the encoded call metadata");
-    service->receive("recv CheckBilling", called->clock);
-    const auto replied = causality::VectorClock::decode(
-        rpc::encode_reply_clock(service->send("send CheckBilling reply"), called->clock));
-    BOOKSTORE_CHECK(replied.has_value(), "cannot decode the encoded reply clock");
-    door->receive("recv CheckBilling reply", *replied);
+    const auto call_metadata =
+        rpc::decode_order(rpc::encode_order({order_id, {1, 0}, caller->send("send CheckBilling")}));
+    BOOKSTORE_CHECK(call_metadata.has_value(), "cannot decode the encoded call metadata");
+    service->receive("recv CheckBilling", call_metadata->clock);
+    const auto reply_clock = causality::VectorClock::decode(
+        rpc::encode_reply_clock(service->send("send CheckBilling reply"), call_metadata->clock));
+    BOOKSTORE_CHECK(reply_clock.has_value(), "cannot decode the encoded reply clock");
+    caller->receive("recv CheckBilling reply", *reply_clock);
   }
   return (cpu_us() - started_us) / static_cast<double>(rpcs);
 }
 
 // Reports the median over batches, because a shared CPU has brief slowdowns.
 Cost measure_rpcs(int64_t rpcs, const std::string& order_id) {
-  const causality::VectorClock known = ten_hosts();
+  const causality::VectorClock initial_clock = ten_host_clock();
   std::array<double, 21> batches{};
   for (double& batch : batches) {
-    batch = us_per_rpc(rpcs / std::ssize(batches), order_id, known);
+    batch = us_per_rpc(rpcs / std::ssize(batches), order_id, initial_clock);
   }
   std::sort(batches.begin(), batches.end());
-  return {batches[batches.size() / 2], rpc::encode_order({order_id, {1, 0}, known}).size()};
+  return {batches[batches.size() / 2], rpc::encode_order({order_id, {1, 0}, initial_clock}).size()};
 }
 
 int64_t pss_kb() {
@@ -99,57 +100,60 @@ struct Memory {
   // Returns 0 if there are fewer than three periods.
   double spread() const {
     if (pss_kb.size() < 3) return 0;
-    const auto [least, most] = std::minmax_element(pss_kb.begin() + 1, pss_kb.end());
-    return static_cast<double>(*most - *least) / static_cast<double>(*most + *least);
+    const auto [lowest, highest] = std::minmax_element(pss_kb.begin() + 1, pss_kb.end());
+    return static_cast<double>(*highest - *lowest) / static_cast<double>(*highest + *lowest);
   }
 };
 
 // A manually advanced clock, so that an hour of orders runs in seconds.
-class ClockOfOrders final : public base::Clock {
+class SimulatedClock final : public base::Clock {
  public:
-  base::WallMs wall_ms() const override { return 1'790'000'000'000 + passed_ms_; }
-  base::SteadyMs steady_ms() const override { return passed_ms_; }
-  void advance_one_ms() { ++passed_ms_; }
+  base::WallMs wall_ms() const override { return 1'790'000'000'000 + elapsed_ms_; }
+  base::SteadyMs steady_ms() const override { return elapsed_ms_; }
+  void advance_one_ms() { ++elapsed_ms_; }
 
  private:
-  int64_t passed_ms_ = 0;
+  int64_t elapsed_ms_ = 0;
 };
 
 // Runs each order through the life cycle that it has in a checker: Init, one check, Seal, Clear.
-Memory measure_ledger(const BenchClocksOptions& options) {
-  ClockOfOrders clock;
+Memory measure_registry(const BenchClocksOptions& options) {
+  SimulatedClock clock;
   base::SeededRandom random(1);
-  causality::Ledger ledger({.host = "fraud", .tombstone_ms = options.tombstone_s * 1'000}, clock);
+  causality::OrderRegistry registry({.host = "fraud", .tombstone_ms = options.tombstone_s * 1'000},
+                                    clock);
   Memory memory;
-  causality::VectorClock known;
-  BOOKSTORE_CHECK(known.set("orchestrator-1", 3));
+  causality::VectorClock initial_clock;
+  BOOKSTORE_CHECK(initial_clock.set("orchestrator-1", 3));
   const int64_t per_ms = std::max<int64_t>(1, options.orders_per_s / 1'000);
-  const int64_t per_tombstone_time = per_ms * options.tombstone_s * 1'000;
+  const int64_t per_tombstone_period = per_ms * options.tombstone_s * 1'000;
   const double started_us = cpu_us();
   for (int64_t i = 1; i <= options.orders; ++i) {
     const std::string id = base::make_order_id(clock, random).value;
     {
-      auto init = ledger.init(id, {1, 0}, clock.wall_ms());
+      auto init = registry.init(id, {1, 0}, clock.wall_ms());
       BOOKSTORE_CHECK(init.ok(), "the registry rejected an Init");
-      init->recorder()->receive("recv Init", known);
+      init->recorder()->receive("recv Init", initial_clock);
       init->recorder()->send("send Init reply");
     }
     {
-      auto work = ledger.begin(id, {1, 0});
-      BOOKSTORE_CHECK(work.ok(), "the registry rejected a check");
-      work->recorder()->receive("recv ScoreOrder", known);
-      work->recorder()->send("send ScoreOrder reply");
+      auto check = registry.begin(id, {1, 0});
+      BOOKSTORE_CHECK(check.ok(), "the registry rejected a check");
+      check->recorder()->receive("recv ScoreOrder", initial_clock);
+      check->recorder()->send("send ScoreOrder reply");
     }
-    const auto sealed = ledger.seal(id, 1, known);
-    BOOKSTORE_CHECK(sealed.ok() && sealed->verdict == causality::OrderLife::Seal::kSealed);
-    const auto cleared = ledger.clear(id, 1, sealed->clock);
-    BOOKSTORE_CHECK(cleared.ok() && cleared->verdict == causality::OrderLife::Clear::kCleared);
+    const auto sealed = registry.seal(id, 1, initial_clock);
+    BOOKSTORE_CHECK(sealed.ok() &&
+                    sealed->outcome == causality::OrderLifecycle::SealResult::kSealed);
+    const auto cleared = registry.clear(id, 1, sealed->clock);
+    BOOKSTORE_CHECK(cleared.ok() &&
+                    cleared->outcome == causality::OrderLifecycle::ClearResult::kCleared);
     if (i % per_ms == 0) clock.advance_one_ms();
-    if (i % per_tombstone_time == 0) memory.pss_kb.push_back(pss_kb());
+    if (i % per_tombstone_period == 0) memory.pss_kb.push_back(pss_kb());
   }
   memory.us_per_order = (cpu_us() - started_us) / static_cast<double>(options.orders);
-  memory.orders = ledger.size();
-  memory.tombstones = ledger.tombstones();
+  memory.orders = registry.size();
+  memory.tombstones = registry.tombstones();
   return memory;
 }
 
@@ -159,8 +163,8 @@ int bench_clocks(const BenchClocksOptions& options) {
   const base::SystemClock clock;
   base::SystemRandom random;
   const Cost cost = measure_rpcs(options.rpcs, base::make_order_id(clock, random).value);
-  const Memory memory = measure_ledger(options);
-  const bool flat = memory.spread() <= kFlat && memory.orders == 0;
+  const Memory memory = measure_registry(options);
+  const bool flat = memory.spread() <= kSpreadMax && memory.orders == 0;
   if (options.as_json) {
     json::Array pss;
     for (const int64_t kb : memory.pss_kb) pss.emplace_back(kb);

@@ -24,8 +24,8 @@ class Cluster {
 };
 
 // Settings and dependencies for starting a cluster. The references must outlive the cluster.
-struct ClusterPlace {
-  std::string folder;  // Parent of the cluster's temporary folder.
+struct ClusterContext {
+  std::string folder;      // Parent of the cluster's temporary folder.
   size_t connections = 1;  // Shared by all clients.
   platform::StopSignal& stop;
   const base::Clock& clock;
@@ -34,11 +34,11 @@ struct ClusterPlace {
 
 // Starts three order executors. A write is a Submit that returns ACCEPTED. Orders are not executed,
 // because there is no database, inventory or payment service.
-absl::StatusOr<std::unique_ptr<Cluster>> start_executors(const ClusterPlace& place);
+absl::StatusOr<std::unique_ptr<Cluster>> start_executors(const ClusterContext& context);
 
 // Starts three etcd members from the binary `program`. A write is a Put of the same size as a
 // Submit.
-absl::StatusOr<std::unique_ptr<Cluster>> start_etcd(const ClusterPlace& place,
+absl::StatusOr<std::unique_ptr<Cluster>> start_etcd(const ClusterContext& context,
                                                     const std::string& program);
 
 }  // namespace bookstore::bench

@@ -35,9 +35,9 @@ class Bench {
       for (ClusterRow& row : rows_) {
         // Alternates which system runs first.
         if (round % 2 == 1) BOOKSTORE_RETURN_IF_ERROR(measure_etcd(row));
-        BOOKSTORE_RETURN_IF_ERROR(measure(row.clients, row.ours, [&](const ClusterPlace& place) {
-          return start_executors(place);
-        }));
+        BOOKSTORE_RETURN_IF_ERROR(
+            measure(row.clients, row.ours,
+                    [&](const ClusterContext& context) { return start_executors(context); }));
         if (round % 2 == 0) BOOKSTORE_RETURN_IF_ERROR(measure_etcd(row));
       }
     }
@@ -47,35 +47,37 @@ class Bench {
  private:
   absl::Status measure_etcd(ClusterRow& row) {
     if (options_.etcd.empty()) return absl::OkStatus();
-    return measure(row.clients, row.etcd,
-                   [&](const ClusterPlace& place) { return start_etcd(place, options_.etcd); });
+    return measure(row.clients, row.etcd, [&](const ClusterContext& context) {
+      return start_etcd(context, options_.etcd);
+    });
   }
 
   // Starts a fresh cluster for every run, so that earlier writes do not affect it.
   template <class Start>
-  absl::Status measure(size_t clients, std::vector<ClusterFigures>& figures, const Start& start) {
-    tell_progress();
+  absl::Status measure(size_t clients, std::vector<ClusterResult>& results, const Start& start) {
+    report_progress();
     if (stop_.requested()) return absl::CancelledError("stopped");
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto cluster,
         start({options_.folder, std::min(clients, options_.connections), stop_, clock_, random_}));
     const uint64_t cpu_ms = cluster->cpu_ms();
     BOOKSTORE_ASSIGN_OR_RETURN(
-        const LoadFigures measured,
-        load({clients, kWarmUpMs, options_.seconds * base::DurationMs{1'000}},
-             [&](size_t client, auto done) { cluster->write(client, std::move(done)); }));
+        const LoadResult measured,
+        run_closed_loop(
+            {clients, kWarmUpMs, options_.seconds * base::DurationMs{1'000}},
+            [&](size_t client, auto done) { cluster->write(client, std::move(done)); }));
     const auto used_ms = static_cast<double>(cluster->cpu_ms() - cpu_ms);
-    figures.push_back({measured, used_ms * 1'000 / static_cast<double>(measured.answers)});
+    results.push_back({measured, used_ms * 1'000 / static_cast<double>(measured.responses)});
     ++done_;
-    tell_progress();
+    report_progress();
     return absl::OkStatus();
   }
 
-  void tell_progress() {
+  void report_progress() {
     const size_t kinds = options_.etcd.empty() ? 1 : 2;
     console_.progress({"measuring", done_,
                        kinds * rows_.size() * static_cast<size_t>(options_.rounds),
-                       clock_.steady_ms() - begun_ms_});
+                       clock_.steady_ms() - start_ms_});
   }
 
   const Options& options_;
@@ -83,7 +85,7 @@ class Bench {
   platform::StopSignal stop_;  // Must be constructed before any thread starts.
   const base::SystemClock clock_;
   base::SystemRandom random_;
-  const base::SteadyMs begun_ms_ = clock_.steady_ms();
+  const base::SteadyMs start_ms_ = clock_.steady_ms();
   std::vector<ClusterRow> rows_;
   uint64_t done_ = 0;
 };
@@ -104,12 +106,14 @@ int bench_cluster(const Options& options) {
 }
 
 constexpr char kFooter[] =
-    "Starts three order executors on this disk; each syncs its log before it responds. Closed-loop\n"
+    "Starts three order executors on this disk; each syncs its log before it responds. "
+    "Closed-loop\n"
     "clients submit an order, wait until it is accepted, and submit the next. The results include\n"
     "gRPC, replication to a majority and enqueueing. They exclude execution, because there is no\n"
     "database, inventory or payment service.\n"
     "\n"
-    "The baseline is three members of unmodified etcd with default settings, receiving puts of the\n"
+    "The baseline is three members of unmodified etcd with default settings, receiving puts of "
+    "the\n"
     "same size at the leader. Runs of the two alternate. etcd is built once with Go, and skipped\n"
     "if Go is missing. Results are medians over the rounds; \"vs. etcd\" is the median of the\n"
     "per-round ratios. CPU per write is the total of all three members.\n"

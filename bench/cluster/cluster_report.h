@@ -9,15 +9,15 @@
 namespace bookstore::bench {
 
 // Results of one run of `bench cluster` on one cluster.
-struct ClusterFigures {
-  LoadFigures load;
+struct ClusterResult {
+  LoadResult load;
   double cpu_us = 0;  // Per write, total of all three members.
 };
 
 // Results for one number of clients, with one entry per round.
 struct ClusterRow {
   size_t clients = 0;
-  std::vector<ClusterFigures> ours, etcd;  // `etcd` is empty if it was not measured.
+  std::vector<ClusterResult> ours, etcd;  // `etcd` is empty if it was not measured.
 };
 
 // Both functions report medians over the rounds. `rows` must not be empty.

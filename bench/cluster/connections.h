@@ -12,10 +12,10 @@ namespace bookstore::bench {
 
 // Returns a failure policy whose breakers never open, so that a slow leader is measured instead of
 // being cut off.
-inline const resilience::PolicyInForce& nobody_is_spared() {
-  static const resilience::PolicyInForce policies([] {
+inline const resilience::ActivePolicy& policy_without_breakers() {
+  static const resilience::ActivePolicy policies([] {
     resilience::FailurePolicy policy;
-    for (const resilience::Work work : resilience::kWorks)
+    for (const resilience::TrafficClass work : resilience::kTrafficClasses)
       policy.calls[{"leader", work}].breaker.mode = resilience::CircuitBreaker::Mode::kObserving;
     return policy;
   }());
@@ -26,13 +26,13 @@ inline const resilience::PolicyInForce& nobody_is_spared() {
 // cluster`.
 class Connections {
  public:
-  Connections(const std::string& address, const ClusterPlace& place) {
-    for (size_t i = 0; i < place.connections; ++i) {
+  Connections(const std::string& address, const ClusterContext& context) {
+    for (size_t i = 0; i < context.connections; ++i) {
       rpc::Client::Config config{
-          .peer = "leader", .addresses = {address}, .policies = &nobody_is_spared()};
+          .peer = "leader", .addresses = {address}, .policies = &policy_without_breakers()};
       // gRPC shares one connection among channels with equal settings, so make them differ.
       config.reconnect_max_ms += static_cast<base::DurationMs>(i);
-      all_.push_back(std::make_unique<rpc::Client>(config, place.clock, place.random));
+      all_.push_back(std::make_unique<rpc::Client>(config, context.clock, context.random));
     }
   }
 
@@ -51,7 +51,7 @@ class Connections {
     return absl::OkStatus();
   }
 
-  rpc::Client& of(size_t client) { return *all_[client % all_.size()]; }
+  rpc::Client& for_client(size_t client) { return *all_[client % all_.size()]; }
 
  private:
   std::vector<std::unique_ptr<rpc::Client>> all_;

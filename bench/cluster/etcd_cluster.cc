@@ -22,10 +22,10 @@ constexpr contracts::Method<etcdserverpb::StatusRequest, etcdserverpb::StatusRes
     "etcdserverpb.Maintenance", "Status"};
 
 constexpr int kMembers = 3;
-constexpr base::DurationMs kFormMs = 30'000;
-constexpr base::DurationMs kWriteMs = 10'000;
-constexpr base::DurationMs kAskMs = 1'000;
-constexpr base::DurationMs kAskAgainMs = 100;
+constexpr base::DurationMs kBootstrapTimeoutMs = 30'000;
+constexpr base::DurationMs kWriteTimeoutMs = 10'000;
+constexpr base::DurationMs kPollTimeoutMs = 1'000;
+constexpr base::DurationMs kPollIntervalMs = 100;
 
 std::string name_of(int member) {
   return absl::StrCat("etcd-", member);
@@ -47,23 +47,23 @@ etcdserverpb::PutRequest put_request(const base::OrderId& id) {
 class EtcdCluster final : public Cluster {
  public:
   EtcdCluster(std::unique_ptr<MemberProcesses> members, const std::string& leader,
-              const ClusterPlace& place)
+              const ClusterContext& context)
       : members_(std::move(members)),
-        clock_(place.clock),
-        random_(place.random),
-        leader_(leader, place) {}
+        clock_(context.clock),
+        random_(context.random),
+        leader_(leader, context) {}
 
   void write(size_t client, std::function<void(const absl::Status&)> done) override {
-    leader_.of(client).call(
+    leader_.for_client(client).call(
         kPut, put_request(base::make_order_id(clock_, random_)),
-        {.deadline = base::Deadline::after(clock_, kWriteMs)},
+        {.deadline = base::Deadline::after(clock_, kWriteTimeoutMs)},
         [done = std::move(done)](const absl::StatusOr<etcdserverpb::PutResponse>& reply) {
           done(reply.status());
         });
   }
 
   absl::Status open() {
-    return leader_.open(kStatus, base::Deadline::after(clock_, kFormMs), clock_);
+    return leader_.open(kStatus, base::Deadline::after(clock_, kBootstrapTimeoutMs), clock_);
   }
   uint64_t cpu_ms() const override { return members_->cpu_ms(); }
 
@@ -86,9 +86,9 @@ std::vector<std::string> command_line(const std::string& program, int member, co
   const auto peer = [&](int other) {
     return "http://" + address(ports.at(name_of(other) + "-peer"));
   };
-  std::vector<std::string> group;
+  std::vector<std::string> initial_cluster;
   for (int other = 1; other <= kMembers; ++other)
-    group.push_back(name_of(other) + "=" + peer(other));
+    initial_cluster.push_back(name_of(other) + "=" + peer(other));
   return {program,
           "--name=" + name,
           "--data-dir=" + (folder / name).string(),
@@ -96,42 +96,44 @@ std::vector<std::string> command_line(const std::string& program, int member, co
           "--advertise-client-urls=" + client,
           "--listen-peer-urls=" + peer(member),
           "--initial-advertise-peer-urls=" + peer(member),
-          "--initial-cluster=" + absl::StrJoin(group, ",")};
+          "--initial-cluster=" + absl::StrJoin(initial_cluster, ",")};
 }
 
 // Returns the leader's client address, or an empty string if there is no leader.
-std::string find_leader(const Ports& ports, const ClusterPlace& place) {
+std::string find_leader(const Ports& ports, const ClusterContext& context) {
   for (int member = 1; member <= kMembers; ++member) {
-    const std::string where = address(ports.at(name_of(member)));
-    rpc::Client client({.peer = name_of(member), .addresses = {where}}, place.clock, place.random);
-    const auto status =
-        client.call_and_wait(kStatus, {}, {.deadline = base::Deadline::after(place.clock, kAskMs)});
+    const std::string client_address = address(ports.at(name_of(member)));
+    rpc::Client client({.peer = name_of(member), .addresses = {client_address}}, context.clock,
+                       context.random);
+    const auto status = client.call_and_wait(
+        kStatus, {}, {.deadline = base::Deadline::after(context.clock, kPollTimeoutMs)});
     if (status.ok() && status->leader() != 0 && status->leader() == status->header().member_id())
-      return where;
+      return client_address;
   }
   return "";
 }
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Cluster>> start_etcd(const ClusterPlace& place,
+absl::StatusOr<std::unique_ptr<Cluster>> start_etcd(const ClusterContext& context,
                                                     const std::string& program) {
   Ports names;
   for (int member = 1; member <= kMembers; ++member)
     names[name_of(member)] = names[name_of(member) + "-peer"] = 0;
-  BOOKSTORE_ASSIGN_OR_RETURN(const Ports ports, platform::choose_free_ports(names, place.random));
-  BOOKSTORE_ASSIGN_OR_RETURN(auto members, MemberProcesses::make(place.folder));
+  BOOKSTORE_ASSIGN_OR_RETURN(const Ports ports, platform::choose_free_ports(names, context.random));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto members, MemberProcesses::make(context.folder));
   for (int member = 1; member <= kMembers; ++member) {
     BOOKSTORE_RETURN_IF_ERROR(
         members->start(name_of(member), command_line(program, member, ports, members->folder())));
   }
-  const base::Deadline deadline = base::Deadline::after(place.clock, kFormMs);
+  const base::Deadline deadline = base::Deadline::after(context.clock, kBootstrapTimeoutMs);
   std::string leader;
-  while ((leader = find_leader(ports, place)).empty()) {
-    if (deadline.passed(place.clock)) return members->explain("etcd did not elect a leader in time");
-    std::this_thread::sleep_for(std::chrono::milliseconds(kAskAgainMs));
+  while ((leader = find_leader(ports, context)).empty()) {
+    if (deadline.passed(context.clock))
+      return members->startup_error("etcd did not elect a leader in time");
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));
   }
-  auto cluster = std::make_unique<EtcdCluster>(std::move(members), leader, place);
+  auto cluster = std::make_unique<EtcdCluster>(std::move(members), leader, context);
   BOOKSTORE_RETURN_IF_ERROR(cluster->open());
   return cluster;
 }

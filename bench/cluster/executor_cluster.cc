@@ -16,25 +16,25 @@ namespace {
 namespace executor = contracts::executor;
 
 constexpr int kMembers = 3;
-constexpr base::DurationMs kFormMs = 30'000;
-constexpr base::DurationMs kWriteMs = 10'000;
+constexpr base::DurationMs kBootstrapTimeoutMs = 30'000;
+constexpr base::DurationMs kWriteTimeoutMs = 10'000;
 // Port 9 (discard) is normally closed, so connections to it fail immediately.
-constexpr char kNobody[] = "127.0.0.1:9";
+constexpr char kUnreachableAddress[] = "127.0.0.1:9";
 constexpr char kNoDatabase[] = "postgresql://127.0.0.1:9/none";
 
 class ExecutorCluster final : public Cluster {
  public:
   ExecutorCluster(std::unique_ptr<MemberProcesses> members, const std::string& leader,
-                  const ClusterPlace& place)
+                  const ClusterContext& context)
       : members_(std::move(members)),
-        clock_(place.clock),
-        random_(place.random),
-        leader_(leader, place) {}
+        clock_(context.clock),
+        random_(context.random),
+        leader_(leader, context) {}
 
   void write(size_t client, std::function<void(const absl::Status&)> done) override {
     const executor::SubmitRequest request = submit_request(base::make_order_id(clock_, random_));
-    leader_.of(client).call(
-        executor::kSubmit, request, {.deadline = base::Deadline::after(clock_, kWriteMs)},
+    leader_.for_client(client).call(
+        executor::kSubmit, request, {.deadline = base::Deadline::after(clock_, kWriteTimeoutMs)},
         [done = std::move(done)](const absl::StatusOr<executor::SubmitReply>& reply) {
           if (!reply.ok()) return done(reply.status());
           if (reply->outcome() == executor::SUBMIT_OUTCOME_ACCEPTED) return done(absl::OkStatus());
@@ -44,7 +44,8 @@ class ExecutorCluster final : public Cluster {
   }
 
   absl::Status open() {
-    return leader_.open(executor::kStatus, base::Deadline::after(clock_, kFormMs), clock_);
+    return leader_.open(executor::kStatus, base::Deadline::after(clock_, kBootstrapTimeoutMs),
+                        clock_);
   }
   uint64_t cpu_ms() const override { return members_->cpu_ms(); }
 
@@ -64,7 +65,7 @@ std::vector<std::string> command_line(int member, const platform::Endpoints& end
                                    "--listen", endpoints.grpc_address(name), "--metrics-listen",
                                    endpoints.metrics_address(name)};
   argv.insert(argv.end(), {"--data", (folder / name).string(), "--database", kNoDatabase,
-                           "--inventory", kNobody, "--payment", kNobody});
+                           "--inventory", kUnreachableAddress, "--payment", kUnreachableAddress});
   argv.insert(argv.end(), {"--cluster", "bench", "--member", std::to_string(member)});
   const std::string first = endpoints.grpc_address(platform::executor_name(1));
   if (member != 1) argv.insert(argv.end(), {"--join", "--members", "1=" + first});
@@ -72,34 +73,35 @@ std::vector<std::string> command_line(int member, const platform::Endpoints& end
 }
 
 absl::StatusOr<std::string> leader_of(const platform::Endpoints& endpoints,
-                                      const ClusterPlace& place) {
+                                      const ClusterContext& context) {
   executor_client::Client::Config config;
   for (int member = 1; member <= kMembers; ++member)
     config.members.push_back(endpoints.grpc_address(platform::executor_name(member)));
-  executor_client::Client client(config, place.clock, place.random);
-  for (const auto& member : client.status({base::Deadline::after(place.clock, kFormMs)}))
+  executor_client::Client client(config, context.clock, context.random);
+  for (const auto& member :
+       client.status({base::Deadline::after(context.clock, kBootstrapTimeoutMs)}))
     if (member.status.ok() && member.status->leader()) return member.address;
   return absl::UnavailableError("the order executors have no leader");
 }
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Cluster>> start_executors(const ClusterPlace& place) {
+absl::StatusOr<std::unique_ptr<Cluster>> start_executors(const ClusterContext& context) {
   std::map<std::string, uint16_t> names;
   for (int member = 1; member <= kMembers; ++member) names[platform::executor_name(member)] = 0;
   platform::Endpoints endpoints;
-  BOOKSTORE_ASSIGN_OR_RETURN(endpoints.grpc, platform::choose_free_ports(names, place.random));
-  BOOKSTORE_ASSIGN_OR_RETURN(auto members, MemberProcesses::make(place.folder));
+  BOOKSTORE_ASSIGN_OR_RETURN(endpoints.grpc, platform::choose_free_ports(names, context.random));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto members, MemberProcesses::make(context.folder));
   for (int member = 1; member <= kMembers; ++member) {
     BOOKSTORE_RETURN_IF_ERROR(members->start(platform::executor_name(member),
                                              command_line(member, endpoints, members->folder())));
   }
-  const absl::Status formed =
-      platform::form_executor_group(endpoints, kMembers, place.stop, place.clock, place.random,
-                                    base::Deadline::after(place.clock, kFormMs));
-  if (!formed.ok()) return members->explain(base::str(formed.message()));
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string leader, leader_of(endpoints, place));
-  auto cluster = std::make_unique<ExecutorCluster>(std::move(members), leader, place);
+  const absl::Status formed = platform::bootstrap_executor_cluster(
+      endpoints, kMembers, context.stop, context.clock, context.random,
+      base::Deadline::after(context.clock, kBootstrapTimeoutMs));
+  if (!formed.ok()) return members->startup_error(base::str(formed.message()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string leader, leader_of(endpoints, context));
+  auto cluster = std::make_unique<ExecutorCluster>(std::move(members), leader, context);
   BOOKSTORE_RETURN_IF_ERROR(cluster->open());
   return cluster;
 }

@@ -43,10 +43,10 @@ MemberProcesses::~MemberProcesses() {
 
 absl::Status MemberProcesses::start(const std::string& name, const std::vector<std::string>& argv) {
   // Output goes to a file, because an unread pipe would fill up and block the process.
-  platform::ChildSpec spec{
+  platform::SubprocessSpec spec{
       .argv = {"/bin/sh", "-c", "exec \"$@\" >\"$0\" 2>&1", (folder_ / (name + ".log")).string()}};
   spec.argv.insert(spec.argv.end(), argv.begin(), argv.end());
-  BOOKSTORE_ASSIGN_OR_RETURN(platform::Child process, platform::spawn(spec));
+  BOOKSTORE_ASSIGN_OR_RETURN(platform::Subprocess process, platform::spawn(spec));
   members_.push_back({name, std::move(process)});
   return absl::OkStatus();
 }
@@ -57,14 +57,14 @@ uint64_t MemberProcesses::cpu_ms() const {
   return all_ms;
 }
 
-absl::Status MemberProcesses::explain(const std::string& why) const {
+absl::Status MemberProcesses::startup_error(const std::string& message) const {
   for (const Member& member : members_) {
-    pollfd ended{member.process.pidfd.get(), POLLIN, 0};
-    if (::poll(&ended, 1, 0) != 1) continue;
+    pollfd exited{member.process.pidfd.get(), POLLIN, 0};
+    if (::poll(&exited, 1, 0) != 1) continue;
     return absl::UnavailableError(
         absl::StrCat(member.name, " exited: ", last_line(folder_ / (member.name + ".log"))));
   }
-  return absl::UnavailableError(why);
+  return absl::UnavailableError(message);
 }
 
 }  // namespace bookstore::bench

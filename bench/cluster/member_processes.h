@@ -27,14 +27,14 @@ class MemberProcesses {
   uint64_t cpu_ms() const;
   // Returns an Unavailable error with the last log line of a member that has exited, or with
   // `message` if all are running.
-  absl::Status explain(const std::string& why) const;
+  absl::Status startup_error(const std::string& message) const;
 
  private:
   explicit MemberProcesses(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
   struct Member {
     std::string name;
-    platform::Child process;
+    platform::Subprocess process;
   };
   const std::filesystem::path folder_;
   std::vector<Member> members_;

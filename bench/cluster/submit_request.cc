@@ -28,8 +28,8 @@ contracts::executor::SubmitRequest make_template() {
 }  // namespace
 
 contracts::executor::SubmitRequest submit_request(const base::OrderId& id) {
-  static const auto& others = *new contracts::executor::SubmitRequest(make_template());
-  contracts::executor::SubmitRequest request = others;
+  static const auto& prototype = *new contracts::executor::SubmitRequest(make_template());
+  contracts::executor::SubmitRequest request = prototype;
   request.set_order_id(id.value);
   return request;
 }

@@ -29,8 +29,8 @@ using embedding::Model;
 using embedding::Precision;
 using Texts = std::vector<std::string>;
 
-constexpr int kOtherVectors = 2;
-constexpr size_t kMixedTexts = 128, kMixedPiecesMin = 5, kMixedPiecesMax = 250;
+constexpr int kExitVectorsDiffer = 2;
+constexpr size_t kMixedTexts = 128, kMixedTokensMin = 5, kMixedTokensMax = 250;
 constexpr size_t kQueries = 40, kQueryWords = 10;
 constexpr size_t kComparedTexts = 16;
 constexpr double kCosineMin = 0.99999;
@@ -48,7 +48,7 @@ struct Engine {
     std::vector<std::vector<float>> vectors;  // Only the first `vectors_max`.
   };
   std::string name;
-  std::function<absl::StatusOr<Run>(const Texts&, size_t show)> encode;
+  std::function<absl::StatusOr<Run>(const Texts&, size_t vectors_max)> encode;
 };
 
 struct Workload {
@@ -71,19 +71,19 @@ double quantile(std::vector<double> values, double fraction) {
 
 // Pins this thread, and the threads and processes that it starts later, to the first `count`
 // available CPUs.
-absl::Status use_processors(int count) {
-  cpu_set_t given, wanted;
-  CPU_ZERO(&given);
+absl::Status pin_to_cpus(int count) {
+  cpu_set_t available, wanted;
+  CPU_ZERO(&available);
   CPU_ZERO(&wanted);
-  if (::sched_getaffinity(0, sizeof given, &given) != 0) {
+  if (::sched_getaffinity(0, sizeof available, &available) != 0) {
     return absl::ErrnoToStatus(errno, "cannot read the CPU affinity");
   }
-  if (CPU_COUNT(&given) < count) {
+  if (CPU_COUNT(&available) < count) {
     return absl::InvalidArgumentError(absl::StrCat("--threads ", count, " exceeds the ",
-                                                   CPU_COUNT(&given), " available CPUs"));
+                                                   CPU_COUNT(&available), " available CPUs"));
   }
   for (int cpu = 0; CPU_COUNT(&wanted) < count; ++cpu) {
-    if (CPU_ISSET(cpu, &given)) CPU_SET(cpu, &wanted);
+    if (CPU_ISSET(cpu, &available)) CPU_SET(cpu, &wanted);
   }
   if (::sched_setaffinity(0, sizeof wanted, &wanted) != 0) {
     return absl::ErrnoToStatus(errno, "cannot set the CPU affinity");
@@ -97,7 +97,7 @@ class Bench {
       : options_(options), console_(console), random_(options.seed) {}
 
   absl::Status run() {
-    BOOKSTORE_RETURN_IF_ERROR(use_processors(options_.threads));
+    BOOKSTORE_RETURN_IF_ERROR(pin_to_cpus(options_.threads));
     BOOKSTORE_RETURN_IF_ERROR(load_ours());
     BOOKSTORE_RETURN_IF_ERROR(make_workloads());
     if (!options_.peer_python.empty()) BOOKSTORE_RETURN_IF_ERROR(load_peer());
@@ -133,14 +133,15 @@ class Bench {
           auto loaded, embedding::load_chosen({options_.model, options_.own_model, "", name}));
       models_.push_back(std::make_unique<Model>(std::move(loaded)));
       const Model* const model = models_.back().get();
-      engines_.push_back({"ours " + name, [this, model](const Texts& texts, size_t show) {
-                            return encode_ours(*model, texts, show);
+      engines_.push_back({"ours " + name, [this, model](const Texts& texts, size_t vectors_max) {
+                            return encode_ours(*model, texts, vectors_max);
                           }});
     }
     return absl::OkStatus();
   }
 
-  absl::StatusOr<Engine::Run> encode_ours(const Model& model, const Texts& texts, size_t show) {
+  absl::StatusOr<Engine::Run> encode_ours(const Model& model, const Texts& texts,
+                                          size_t vectors_max) {
     absl::StatusOr<std::vector<std::vector<float>>> vectors;
     const double seconds = seconds_of([&] {
       if (texts.size() == 1) {
@@ -150,7 +151,7 @@ class Bench {
       }
     });
     if (!vectors.ok()) return vectors.status();
-    vectors->resize(std::min(show, vectors->size()));
+    vectors->resize(std::min(vectors_max, vectors->size()));
     return Engine::Run{seconds, *std::move(vectors)};
   }
 
@@ -165,10 +166,11 @@ class Bench {
     peer_.emplace(std::move(peer));
     for (const std::string name : {"torch", "onnxruntime"}) {
       engines_.push_back(
-          {name, [this, name](const Texts& texts, size_t show) -> absl::StatusOr<Engine::Run> {
-             auto answer = peer_->encode(name, texts, show);
-             if (!answer.ok()) return answer.status();
-             return Engine::Run{answer->seconds, std::move(answer->vectors)};
+          {name,
+           [this, name](const Texts& texts, size_t vectors_max) -> absl::StatusOr<Engine::Run> {
+             auto response = peer_->encode(name, texts, vectors_max);
+             if (!response.ok()) return response.status();
+             return Engine::Run{response->seconds, std::move(response->vectors)};
            }});
     }
     return absl::OkStatus();
@@ -176,18 +178,20 @@ class Bench {
 
   absl::Status make_workloads() {
     const Model& model = *models_.front();
-    const auto pieces_of = [&](const std::string& word) { return model.tokenise(word).size() - 2; };
+    const auto count_tokens = [&](const std::string& word) {
+      return model.tokenize(word).size() - 2;
+    };
     BOOKSTORE_ASSIGN_OR_RETURN(const Texts catalogue, catalogue_texts(options_.catalogue));
     workloads_.push_back({"catalogue", catalogue, false});
-    workloads_.push_back(
-        {"mixed 5-250",
-         mixed_texts(catalogue, kMixedTexts, kMixedPiecesMin, kMixedPiecesMax, pieces_of, random_),
-         false});
+    workloads_.push_back({"mixed 5-250",
+                          mixed_texts(catalogue, kMixedTexts, kMixedTokensMin, kMixedTokensMax,
+                                      count_tokens, random_),
+                          false});
     workloads_.push_back(
         {"10-word query", word_runs(catalogue, kQueries, kQueryWords, random_), true});
     for (Workload& workload : workloads_) {
       for (const std::string& text : workload.texts) {
-        workload.tokens += model.tokenise(text).size();
+        workload.tokens += model.tokenize(text).size();
       }
     }
     return absl::OkStatus();
@@ -201,20 +205,20 @@ class Bench {
     for (const Engine& engine : engines_) {
       BOOKSTORE_ASSIGN_OR_RETURN(auto run, engine.encode(texts, texts.size()));
       if (wanted.empty()) wanted = run.vectors;
-      double least = 1;
+      double cosine_min = 1;
       for (size_t i = 0; i < wanted.size(); ++i) {
-        least = std::min(least, std::inner_product(wanted[i].begin(), wanted[i].end(),
-                                                   run.vectors[i].begin(), 0.0));
+        cosine_min = std::min(cosine_min, std::inner_product(wanted[i].begin(), wanted[i].end(),
+                                                             run.vectors[i].begin(), 0.0));
       }
-      cosines_.push_back(least);
+      cosines_.push_back(cosine_min);
       if (engine.name != "ours int8" && engines_.front().name == "ours fp32") {
-        same_vectors_ = same_vectors_ && least >= kCosineMin;
+        same_vectors_ = same_vectors_ && cosine_min >= kCosineMin;
       }
     }
     return absl::OkStatus();
   }
 
-  absl::Status measure(Result& result, bool counts) {
+  absl::Status measure(Result& result, bool record) {
     const Workload& workload = *result.workload;
     for (size_t engine = 0; engine < engines_.size(); ++engine) {
       const size_t calls = workload.one_by_one ? workload.texts.size() : 1;
@@ -222,7 +226,7 @@ class Bench {
         const Texts one = workload.one_by_one ? Texts{workload.texts[call]} : Texts{};
         BOOKSTORE_ASSIGN_OR_RETURN(
             const auto run, engines_[engine].encode(workload.one_by_one ? one : workload.texts, 0));
-        if (counts) result.seconds[engine].push_back(run.seconds);
+        if (record) result.seconds[engine].push_back(run.seconds);
       }
     }
     return absl::OkStatus();
@@ -263,14 +267,14 @@ void Bench::print_table() const {
                            {ratio(result, i)}});
         continue;
       }
-      const double a_second = 1 / median;
+      const double runs_per_s = 1 / median;
       bulk.push_back(
           {{absl::StrCat(workload.name, ", ", workload.texts.size(), " texts of ",
                          workload.tokens / workload.texts.size(), " tokens")},
            {engines_[i].name},
-           {absl::StrFormat("%.1f", static_cast<double>(workload.texts.size()) * a_second)},
-           {absl::StrFormat("%.0f", static_cast<double>(workload.tokens) * a_second)},
-           {absl::StrFormat("%.1f", static_cast<double>(workload.tokens) * a_second *
+           {absl::StrFormat("%.1f", static_cast<double>(workload.texts.size()) * runs_per_s)},
+           {absl::StrFormat("%.0f", static_cast<double>(workload.tokens) * runs_per_s)},
+           {absl::StrFormat("%.1f", static_cast<double>(workload.tokens) * runs_per_s *
                                         models_[0]->linear_flops_per_token() / 1e9)},
            {ratio(result, i)}});
     }
@@ -281,7 +285,8 @@ void Bench::print_table() const {
                        {absl::StrFormat("%.7f", cosines_[i])}});
   }
   const std::string first = engines_[0].name + " speedup";
-  out.table({"engine", "implementation", absl::StrCat("min. cosine to ", engines_[0].name)}, engines);
+  out.table({"engine", "implementation", absl::StrCat("min. cosine to ", engines_[0].name)},
+            engines);
   out.line("");
   out.table({"texts", "engine", "texts/s", "tokens/s", "GFLOP/s", first}, bulk);
   out.line("");
@@ -291,7 +296,8 @@ void Bench::print_table() const {
                         options_.threads == 1 ? " thread" : " threads",
                         " on as many CPUs; GFLOP/s of the linear layers, ",
                         absl::StrFormat("%.1f", models_[0]->linear_flops_per_token() / 1e6),
-                        " MFLOP per token.", peer_ ? absl::StrCat(" ", peer_->versions(), ".") : ""));
+                        " MFLOP per token.",
+                        peer_ ? absl::StrCat(" ", peer_->versions(), ".") : ""));
 }
 
 std::string Bench::json() const {
@@ -339,7 +345,7 @@ int bench_embedding(const BenchEmbeddingOptions& options) {
   }
   if (bench.same_vectors()) return 0;
   terminal::fail("the engines produced different vectors");
-  return kOtherVectors;
+  return kExitVectorsDiffer;
 }
 
 }  // namespace bookstore::bench

@@ -12,10 +12,10 @@ struct BenchEmbeddingOptions {
   std::filesystem::path catalogue;  // Source of the texts, e.g. data/catalogue.csv.
   int threads = 1;
   int rounds = 5;
-  uint64_t seed = 1;  // For the mixed texts and the queries.
-  std::string precision;  // "fp32" or "int8". Empty means both.
+  uint64_t seed = 1;                  // For the mixed texts and the queries.
+  std::string precision;              // "fp32" or "int8". Empty means both.
   std::filesystem::path peer_python;  // Empty skips the baselines.
-  std::filesystem::path peer_work;  // Folder that caches the ONNX export.
+  std::filesystem::path peer_work;    // Folder that caches the ONNX export.
   bool as_json = false;
 };
 

@@ -24,7 +24,7 @@ class EmbeddingPeer {
     std::filesystem::path work;  // Folder that caches the ONNX export.
     int threads = 1;
   };
-  struct Answer {
+  struct Response {
     double seconds;  // Measured in the subprocess, so it excludes IPC.
     std::vector<std::vector<float>> vectors;
   };
@@ -36,8 +36,8 @@ class EmbeddingPeer {
   // Embeds `texts` with `engine` ("torch" or "onnxruntime") and returns the first `vectors_max`
   // vectors. Returns Unavailable if the subprocess exited, DeadlineExceeded after five minutes
   // without output, and DataLoss for a malformed response.
-  absl::StatusOr<Answer> encode(const std::string& engine, const std::vector<std::string>& texts,
-                                size_t show);
+  absl::StatusOr<Response> encode(const std::string& engine, const std::vector<std::string>& texts,
+                                  size_t vectors_max);
   // Returns the library versions, e.g. "torch 2.15.0, onnxruntime 1.32.0".
   const std::string& versions() const { return versions_; }
 
@@ -48,7 +48,7 @@ class EmbeddingPeer {
   absl::StatusOr<json::Object> receive();
 
   PeerProcess process_;
-  std::string unread_;
+  std::string buffered_;
   std::string versions_;
 };
 

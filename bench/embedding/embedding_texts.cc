@@ -29,13 +29,13 @@ absl::StatusOr<std::vector<std::string>> catalogue_texts(const std::filesystem::
   catalogue::CsvReader reader(bytes, catalogue::find_delimiter(bytes));
   catalogue::CsvRecord record;
   reader.next(record);
-  const auto table = catalogue::BookTable::read_header(record.fields);
-  if (const auto* wrong = std::get_if<std::string>(&table))
-    return absl::InvalidArgumentError(absl::StrCat(file.string(), ": ", *wrong));
+  const auto table = catalogue::BookCsvParser::read_header(record.fields);
+  if (const auto* error = std::get_if<std::string>(&table))
+    return absl::InvalidArgumentError(absl::StrCat(file.string(), ": ", *error));
   std::vector<std::string> texts;
   while (reader.next(record)) {
     if (!record.error.empty()) continue;
-    const auto read = std::get<catalogue::BookTable>(table).read(record.fields);
+    const auto read = std::get<catalogue::BookCsvParser>(table).read(record.fields);
     if (const auto* row = std::get_if<catalogue::BookRow>(&read)) {
       const catalogue::Book& book = row->book;
       texts.push_back(suggestions::book_text({.id = book.id,
@@ -50,19 +50,19 @@ absl::StatusOr<std::vector<std::string>> catalogue_texts(const std::filesystem::
 }
 
 std::vector<std::string> mixed_texts(const std::vector<std::string>& from, size_t count,
-                                     size_t first_pieces, size_t last_pieces,
-                                     const std::function<size_t(const std::string&)>& pieces_of,
+                                     size_t tokens_min, size_t tokens_max,
+                                     const std::function<size_t(const std::string&)>& count_tokens,
                                      base::Random& random) {
   const std::vector<std::string> words = words_of(from);
   std::vector<std::string> texts(count);
   for (std::string& text : texts) {
-    const size_t wanted = first_pieces + random.below(last_pieces - first_pieces + 1);
-    size_t pieces = 0;
+    const size_t target_tokens = tokens_min + random.below(tokens_max - tokens_min + 1);
+    size_t tokens = 0;
     for (size_t at = random.below(words.size());; at = (at + 1) % words.size()) {
-      const size_t more = pieces_of(words[at]);
-      if (pieces + more > wanted) break;
+      const size_t word_tokens = count_tokens(words[at]);
+      if (tokens + word_tokens > target_tokens) break;
       absl::StrAppend(&text, text.empty() ? "" : " ", words[at]);
-      pieces += more;
+      tokens += word_tokens;
     }
   }
   return texts;

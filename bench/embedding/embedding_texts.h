@@ -22,8 +22,8 @@ absl::StatusOr<std::vector<std::string>> catalogue_texts(const std::filesystem::
 // between `tokens_min` and `tokens_max` tokens. `count_tokens` returns the number of tokens of a
 // word.
 std::vector<std::string> mixed_texts(const std::vector<std::string>& from, size_t count,
-                                     size_t first_pieces, size_t last_pieces,
-                                     const std::function<size_t(const std::string&)>& pieces_of,
+                                     size_t tokens_min, size_t tokens_max,
+                                     const std::function<size_t(const std::string&)>& count_tokens,
                                      base::Random& random);
 
 // Returns `count` sequences of `words` consecutive words of `from`, at random positions.

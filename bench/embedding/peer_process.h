@@ -21,8 +21,8 @@ class PeerProcess {
  public:
   struct Config {
     std::vector<std::string> command;  // argv; the first element is the program's path.
-    std::string name;  // For error messages, e.g. "the reference tokenizer".
-    int silence_max_s = 120;
+    std::string name;                  // For error messages, e.g. "the reference tokenizer".
+    int timeout_s = 120;
   };
   static absl::StatusOr<PeerProcess> start(Config config);
   PeerProcess(PeerProcess&& other) noexcept
@@ -41,7 +41,7 @@ class PeerProcess {
   PeerProcess(std::string name, pid_t pid, platform::Fd socket)
       : name_(std::move(name)), pid_(pid), socket_(std::move(socket)) {}
 
-  absl::Status lost(int error) const;
+  absl::Status io_error(int error) const;
 
   std::string name_;
   pid_t pid_;

@@ -9,7 +9,7 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr std::chrono::milliseconds kEvery(50);
+constexpr std::chrono::milliseconds kInterval(50);
 constexpr off_t kFileMax = 4 << 20;  // Writes wrap around at this offset.
 
 }  // namespace
@@ -34,12 +34,12 @@ void DiskProbe::run() {
   const std::array<char, 4096> block{};
   off_t at = 0;
   while (!stopping_) {
-    const auto begun = Clock::now();
+    const auto start = Clock::now();
     if (pwrite(file, block.data(), block.size(), at) < 0 || fdatasync(file) != 0) break;
-    const auto took = Clock::now() - begun;
-    syncs_.record(std::chrono::duration_cast<std::chrono::microseconds>(took).count());
+    const auto elapsed = Clock::now() - start;
+    syncs_.record(std::chrono::duration_cast<std::chrono::microseconds>(elapsed).count());
     at = (at + static_cast<off_t>(block.size())) % kFileMax;
-    std::this_thread::sleep_for(kEvery);
+    std::this_thread::sleep_for(kInterval);
   }
   close(file);
   unlink(file_.c_str());

@@ -44,11 +44,11 @@ void LatencyHistogram::add(const LatencyHistogram& other) {
 }
 
 int64_t LatencyHistogram::quantile_us(double fraction) const {
-  const auto wanted = static_cast<uint64_t>(std::ceil(fraction * static_cast<double>(count_)));
+  const auto rank = static_cast<uint64_t>(std::ceil(fraction * static_cast<double>(count_)));
   uint64_t seen = 0;
   for (size_t bucket = 0; bucket < counts_.size(); ++bucket) {
     seen += counts_[bucket];
-    if (counts_[bucket] > 0 && seen >= wanted) {
+    if (counts_[bucket] > 0 && seen >= rank) {
       return std::min(max_us_, static_cast<int64_t>(upper_bound(bucket)));
     }
   }

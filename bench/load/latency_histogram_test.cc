@@ -43,9 +43,9 @@ RC_GTEST_PROP(LatencyHistogram, QuantileIsNeverTooLowAndAtMostOnePercentTooHigh,
   for (const double fraction : {0.0, 0.5, 0.9, 0.99, 0.999, 1.0}) {
     const double rank = std::ceil(fraction * static_cast<double>(durations.size()));
     const int64_t exact = durations[static_cast<size_t>(std::max(1.0, rank)) - 1];
-    const int64_t told = histogram.quantile_us(fraction);
-    RC_ASSERT(told >= exact);
-    RC_ASSERT(static_cast<double>(told) <= static_cast<double>(exact) * 1.01);
+    const int64_t reported = histogram.quantile_us(fraction);
+    RC_ASSERT(reported >= exact);
+    RC_ASSERT(static_cast<double>(reported) <= static_cast<double>(exact) * 1.01);
   }
   RC_ASSERT(histogram.quantile_us(1) == durations.back());
 }

@@ -24,9 +24,9 @@ constexpr int64_t kUsPerMs = 1'000;
 constexpr int64_t kTickUs = 100 * kUsPerMs;
 constexpr uint64_t kTimerEvent = UINT64_MAX;
 
-bool asks_for_another_try(const Purchase& purchase) {
-  return purchase.status == 0 || purchase.status == 503 || purchase.status == 429 ||
-         purchase.code == "in_progress";
+bool is_retryable(const OrderResult& result) {
+  return result.status == 0 || result.status == 503 || result.status == 429 ||
+         result.code == "in_progress";
 }
 
 }  // namespace
@@ -36,34 +36,35 @@ int64_t steady_us() {
   return duration_cast<microseconds>(steady_clock::now().time_since_epoch()).count();
 }
 
-class Load::Impl {
+class LoadGenerator::Impl {
  public:
   Impl(LoadConfig config, const base::Clock& clock, base::Random& identity)
       : config_(std::move(config)),
         clock_(clock),
         identity_(identity.next()),
-        shape_(config_.seed) {
+        book_random_(config_.seed) {
     BOOKSTORE_CHECK(!config_.orchestrators.empty() && !config_.book_ids.empty());
     BOOKSTORE_CHECK(config_.rate_per_s > 0);
     total_ = config_.schedule().orders();
   }
 
-  absl::Status run(int64_t start_us, const OnAnswer& on_answer, const std::function<bool()>& tick) {
+  absl::Status run(int64_t start_us, const OnResult& on_result, const std::function<bool()>& tick) {
     start_us_ = start_us;
-    on_answer_ = &on_answer;
+    on_result_ = &on_result;
     poll_ = platform::Fd(epoll_create1(EPOLL_CLOEXEC));
     timer_ = platform::Fd(timerfd_create(CLOCK_MONOTONIC, TFD_NONBLOCK | TFD_CLOEXEC));
-    if (!poll_.open() || !timer_.open()) return absl::UnavailableError("cannot create the epoll instance or timerfd");
+    if (!poll_.open() || !timer_.open())
+      return absl::UnavailableError("cannot create the epoll instance or timerfd");
     watch(timer_.get(), kTimerEvent, EPOLLIN);
     int64_t tick_us = start_us;
-    while (next_ < total_ || !under_way_.empty()) {
+    while (next_ < total_ || !in_flight_.empty()) {
       const int64_t now_us = steady_us();
       if (now_us >= tick_us) {
         tick_us = now_us + kTickUs;
         if (!tick()) total_ = std::min(total_, next_);
-        give_up_the_late(now_us);
+        expire_timed_out(now_us);
       }
-      begin_due(now_us);
+      start_due_orders(now_us);
       send_waiting();
       wait(std::min(tick_us, next_event_us()));
     }
@@ -75,13 +76,13 @@ class Load::Impl {
  private:
   struct Slot {
     std::optional<LoadConnection> connection;
-    uint64_t generation = 0;  // Identifies stale events of an earlier connection.
-    std::optional<size_t> purchase;  // Index of the order in flight.
+    uint64_t generation = 0;            // Identifies stale events of an earlier connection.
+    std::optional<size_t> order_index;  // Index of the order in flight.
   };
-  struct UnderWay {
-    Purchase purchase;
+  struct InFlightOrder {
+    OrderResult result;
     std::string request;  // Every attempt sends the same bytes and key.
-    int64_t last_try_us = 0;
+    int64_t last_attempt_us = 0;
     std::optional<size_t> slot;
   };
 
@@ -90,31 +91,31 @@ class Load::Impl {
     BOOKSTORE_CHECK(epoll_ctl(poll_.get(), EPOLL_CTL_ADD, fd, &event) == 0, "epoll");
   }
 
-  int64_t intended_us(size_t index) const { return start_us_ + config_.schedule().due_us(index); }
+  int64_t scheduled_us(size_t index) const { return start_us_ + config_.schedule().due_us(index); }
 
   int64_t next_event_us() const {
-    int64_t next_us = next_ < total_ ? intended_us(next_) : INT64_MAX;
-    if (!again_.empty()) next_us = std::min(next_us, again_.begin()->first);
+    int64_t next_us = next_ < total_ ? scheduled_us(next_) : INT64_MAX;
+    if (!retries_.empty()) next_us = std::min(next_us, retries_.begin()->first);
     return next_us;
   }
 
   // --- Orders
 
-  void begin_due(int64_t now_us) {
-    for (; next_ < total_ && intended_us(next_) <= now_us; ++next_) {
-      UnderWay& order = under_way_[next_];
-      order.purchase.intended_us = intended_us(next_);
-      order.request = render();
+  void start_due_orders(int64_t now_us) {
+    for (; next_ < total_ && scheduled_us(next_) <= now_us; ++next_) {
+      InFlightOrder& order = in_flight_[next_];
+      order.result.scheduled_us = scheduled_us(next_);
+      order.request = build_request();
       waiting_.push_back(next_);
     }
-    while (!again_.empty() && again_.begin()->first <= now_us) {
-      waiting_.push_back(again_.begin()->second);
-      again_.erase(again_.begin());
+    while (!retries_.empty() && retries_.begin()->first <= now_us) {
+      waiting_.push_back(retries_.begin()->second);
+      retries_.erase(retries_.begin());
     }
   }
 
-  std::string render() {
-    const std::string& book = config_.book_ids[shape_.below(config_.book_ids.size())];
+  std::string build_request() {
+    const std::string& book = config_.book_ids[book_random_.below(config_.book_ids.size())];
     const std::string body = cli::checkout_body(cli::make_shopper(clock_, identity_), {book, 1});
     return absl::StrCat("POST /v1/checkout HTTP/1.1\r\nHost: bookstore\r\n",
                         "Content-Type: application/json\r\nIdempotency-Key: bench-",
@@ -122,30 +123,30 @@ class Load::Impl {
                         "\r\n\r\n", body);
   }
 
-  void ended(size_t index) {
-    const auto found = under_way_.find(index);
-    Purchase& purchase = found->second.purchase;
+  void finish_attempt(size_t index) {
+    const auto found = in_flight_.find(index);
+    OrderResult& result = found->second.result;
     const int64_t now_us = steady_us();
-    if (purchase.status != 0) purchase.answered_us = now_us;
-    const int64_t again_us = now_us + config_.try_again_ms * kUsPerMs;
-    const bool early = again_us < purchase.intended_us + config_.insist_ms * kUsPerMs;
-    if (early && asks_for_another_try(purchase)) {
-      if (config_.on_refusal) config_.on_refusal(purchase);
-      again_.emplace(again_us, index);
+    if (result.status != 0) result.responded_us = now_us;
+    const int64_t retry_us = now_us + config_.retry_delay_ms * kUsPerMs;
+    const bool within_window = retry_us < result.scheduled_us + config_.retry_window_ms * kUsPerMs;
+    if (within_window && is_retryable(result)) {
+      if (config_.on_retry) config_.on_retry(result);
+      retries_.emplace(retry_us, index);
       return;
     }
-    (*on_answer_)(index, purchase);
-    under_way_.erase(found);
+    (*on_result_)(index, result);
+    in_flight_.erase(found);
   }
 
-  void give_up_the_late(int64_t now_us) {
-    std::vector<size_t> late;
-    for (const auto& [index, order] : under_way_) {
-      if (order.slot && now_us - order.last_try_us > config_.answer_ms * kUsPerMs) {
-        late.push_back(*order.slot);
+  void expire_timed_out(int64_t now_us) {
+    std::vector<size_t> timed_out;
+    for (const auto& [index, order] : in_flight_) {
+      if (order.slot && now_us - order.last_attempt_us > config_.response_timeout_ms * kUsPerMs) {
+        timed_out.push_back(*order.slot);
       }
     }
-    for (const size_t slot : late) lose(slot);
+    for (const size_t slot : timed_out) drop_connection(slot);
   }
 
   // --- Connections
@@ -156,12 +157,12 @@ class Load::Impl {
       if (!slot) return;
       const size_t index = waiting_.front();
       waiting_.pop_front();
-      UnderWay& order = under_way_.at(index);
+      InFlightOrder& order = in_flight_.at(index);
       order.slot = *slot;
-      order.last_try_us = steady_us();
-      order.purchase.status = 0;
-      ++order.purchase.tries;
-      slots_[*slot].purchase = index;
+      order.last_attempt_us = steady_us();
+      order.result.status = 0;
+      ++order.result.attempts;
+      slots_[*slot].order_index = index;
       slots_[*slot].connection->send(order.request);
       advance(*slot);
     }
@@ -193,31 +194,31 @@ class Load::Impl {
   }
 
   void advance(size_t slot) {
-    auto answer = slots_[slot].connection->advance();
-    if (!answer.ok()) return lose(slot);
-    if (!answer->has_value()) return;
-    const std::optional<size_t> index = std::exchange(slots_[slot].purchase, std::nullopt);
-    if (!index) return lose(slot);  // Unsolicited response.
-    UnderWay& order = under_way_.at(*index);
+    auto response = slots_[slot].connection->advance();
+    if (!response.ok()) return drop_connection(slot);
+    if (!response->has_value()) return;
+    const std::optional<size_t> index = std::exchange(slots_[slot].order_index, std::nullopt);
+    if (!index) return drop_connection(slot);  // Unsolicited response.
+    InFlightOrder& order = in_flight_.at(*index);
     order.slot.reset();
-    order.purchase.status = (*answer)->status;
-    order.purchase.code = std::move((*answer)->code);
-    order.purchase.order_id = std::move((*answer)->order_id);
-    if ((*answer)->closing) {
+    order.result.status = (*response)->status;
+    order.result.code = std::move((*response)->code);
+    order.result.order_id = std::move((*response)->order_id);
+    if ((*response)->closing) {
       close(slot);
     } else {
       idle_.push_back(slot);
     }
-    ended(*index);
+    finish_attempt(*index);
   }
 
   // Closes a broken connection and fails the attempt in flight on it, if any.
-  void lose(size_t slot) {
-    const std::optional<size_t> index = std::exchange(slots_[slot].purchase, std::nullopt);
+  void drop_connection(size_t slot) {
+    const std::optional<size_t> index = std::exchange(slots_[slot].order_index, std::nullopt);
     if (index) {
       close(slot);
-      under_way_.at(*index).slot.reset();
-      return ended(*index);
+      in_flight_.at(*index).slot.reset();
+      return finish_attempt(*index);
     }
     slots_[slot].connection.reset();  // free_slot() moves it from `idle_` to `unused_`.
   }
@@ -229,8 +230,8 @@ class Load::Impl {
   // --- Event loop
 
   void wait(int64_t until_us) {
-    const int64_t left_us = std::max<int64_t>(1, until_us - steady_us());
-    const itimerspec timer{{}, {left_us / 1'000'000, left_us % 1'000'000 * 1'000}};
+    const int64_t remaining_us = std::max<int64_t>(1, until_us - steady_us());
+    const itimerspec timer{{}, {remaining_us / 1'000'000, remaining_us % 1'000'000 * 1'000}};
     timerfd_settime(timer_.get(), 0, &timer, nullptr);
     std::array<epoll_event, 64> events;
     const int count = epoll_wait(poll_.get(), events.data(), events.size(), -1);
@@ -245,31 +246,31 @@ class Load::Impl {
   const LoadConfig config_;
   const base::Clock& clock_;
   base::SeededRandom identity_;  // SystemRandom would make a system call per digit.
-  base::SeededRandom shape_;
+  base::SeededRandom book_random_;
   size_t total_ = 0;
   int64_t start_us_ = 0;
-  const OnAnswer* on_answer_ = nullptr;
+  const OnResult* on_result_ = nullptr;
   platform::Fd poll_, timer_;
   size_t next_ = 0;  // Index of the next order to start.
-  std::map<size_t, UnderWay> under_way_;
-  std::deque<size_t> waiting_;  // Orders waiting for a connection.
-  std::multimap<int64_t, size_t> again_;  // Retry time to order index.
+  std::map<size_t, InFlightOrder> in_flight_;
+  std::deque<size_t> waiting_;              // Orders waiting for a connection.
+  std::multimap<int64_t, size_t> retries_;  // Retry time to order index.
   std::vector<Slot> slots_;
   std::deque<size_t> idle_;  // Longest idle first. May contain closed slots.
   std::vector<size_t> unused_;
   size_t opened_ = 0;
 };
 
-Load::Load(LoadConfig config, const base::Clock& clock, base::Random& identity)
+LoadGenerator::LoadGenerator(LoadConfig config, const base::Clock& clock, base::Random& identity)
     : impl_(std::make_unique<Impl>(std::move(config), clock, identity)) {}
-Load::~Load() = default;
+LoadGenerator::~LoadGenerator() = default;
 
-absl::Status Load::run(int64_t start_us, const OnAnswer& on_answer,
-                       const std::function<bool()>& tick) {
-  return impl_->run(start_us, on_answer, tick);
+absl::Status LoadGenerator::run(int64_t start_us, const OnResult& on_result,
+                                const std::function<bool()>& tick) {
+  return impl_->run(start_us, on_result, tick);
 }
 
-size_t Load::connections_opened() const {
+size_t LoadGenerator::connections_opened() const {
   return impl_->opened();
 }
 

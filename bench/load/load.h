@@ -18,32 +18,32 @@ namespace bookstore::bench {
 int64_t steady_us();
 
 // The result of one scheduled order. Times are steady_us() values.
-struct Purchase {
-  int64_t intended_us = 0;
-  int64_t answered_us = 0;  // Time of the last response; 0 if there was none.
-  int status = 0;  // HTTP status of the last attempt; 0 if it got no response.
-  std::string code;  // Problem code of an error response.
-  std::string order_id;  // Empty unless the response contains one.
-  int tries = 0;
+struct OrderResult {
+  int64_t scheduled_us = 0;
+  int64_t responded_us = 0;  // Time of the last response; 0 if there was none.
+  int status = 0;            // HTTP status of the last attempt; 0 if it got no response.
+  std::string code;          // Problem code of an error response.
+  std::string order_id;      // Empty unless the response contains one.
+  int attempts = 0;
 };
 
 struct LoadConfig {
   std::vector<platform::Address> orchestrators;  // Connections use them round-robin.
   double rate_per_s = 100;
   base::DurationMs duration_ms = 30'000;
-  Flood flood = {};
+  Burst burst = {};
   std::vector<std::string> book_ids;  // Each order buys one copy of one of these.
-  uint64_t seed = 1;  // Determines the book of each order.
+  uint64_t seed = 1;                  // Determines the book of each order.
   size_t connections_max = 1'000;
-  base::DurationMs answer_ms = 15'000;
+  base::DurationMs response_timeout_ms = 15'000;
   // Retry window, measured from the scheduled start. Within it, an order is retried with the same
   // idempotency key after a 503, a 429, a 409 in_progress or a lost connection. 0 disables retries.
-  base::DurationMs insist_ms = 0;
-  base::DurationMs try_again_ms = 100;
+  base::DurationMs retry_window_ms = 0;
+  base::DurationMs retry_delay_ms = 100;
   // If set, called with the result of each attempt that will be retried.
-  std::function<void(const Purchase&)> on_refusal;
+  std::function<void(const OrderResult&)> on_retry;
 
-  Schedule schedule() const { return {rate_per_s, duration_ms, flood}; }
+  Schedule schedule() const { return {rate_per_s, duration_ms, burst}; }
 };
 
 // An open-loop generator of POST /v1/checkout requests, used by the checkout benchmarks and the
@@ -56,22 +56,22 @@ struct LoadConfig {
 //
 // One thread drives all keep-alive connections. An order that finds no idle connection opens one,
 // up to `connections_max`, or else waits; the wait counts as latency. Not thread-safe.
-class Load {
+class LoadGenerator {
  public:
   // Called once per order with its final result. `index` is its position in the schedule.
-  using OnAnswer = std::function<void(size_t index, const Purchase&)>;
+  using OnResult = std::function<void(size_t index, const OrderResult&)>;
 
   // `identity` seeds the generated shoppers. `clock` provides the cards' expiry year and must
   // outlive this object.
-  Load(LoadConfig config, const base::Clock& clock, base::Random& identity);
-  ~Load();
-  Load(const Load&) = delete;
-  Load& operator=(const Load&) = delete;
+  LoadGenerator(LoadConfig config, const base::Clock& clock, base::Random& identity);
+  ~LoadGenerator();
+  LoadGenerator(const LoadGenerator&) = delete;
+  LoadGenerator& operator=(const LoadGenerator&) = delete;
 
   // Runs the schedule from `start_us`, a steady_us() value, and returns when every order has a
   // response or has been abandoned. Calls `tick` about every 100 ms and starts no more orders once
   // it returns false. All callbacks run on the calling thread. Call at most once.
-  absl::Status run(int64_t start_us, const OnAnswer& on_answer, const std::function<bool()>& tick);
+  absl::Status run(int64_t start_us, const OnResult& on_result, const std::function<bool()>& tick);
 
   size_t connections_opened() const;
 

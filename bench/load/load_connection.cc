@@ -17,10 +17,10 @@ namespace bookstore::bench {
 namespace {
 
 constexpr size_t kReadBytes = 16 * 1024;
-constexpr size_t kAnswerBytesMax = 1024 * 1024;
+constexpr size_t kResponseBytesMax = 1024 * 1024;
 constexpr std::string_view kOrderId = "\"id\":\"ord_";
 
-absl::Status lost(const char* what) {
+absl::Status socket_error(const char* what) {
   return absl::UnavailableError(std::string(what) + ": " + std::strerror(errno));
 }
 
@@ -53,42 +53,43 @@ std::string order_id_in(std::string_view body) {
   return std::string(body.substr(from, body.find('"', from) - from));
 }
 
-void read_problem(std::string_view body, LoadAnswer& answer) {
+void read_problem(std::string_view body, LoadResponse& response) {
   const auto problem = json::parse(body);
-  answer.code = problem.ok() ? cli::text_at(*problem, "/code") : "";
+  response.code = problem.ok() ? cli::text_at(*problem, "/code") : "";
 }
 
 }  // namespace
 
-absl::StatusOr<std::optional<LoadAnswer>> take_answer(std::string& bytes) {
+absl::StatusOr<std::optional<LoadResponse>> consume_response(std::string& bytes) {
   const size_t head_end = bytes.find("\r\n\r\n");
   if (head_end == bytes.npos) {
-    if (bytes.size() > kAnswerBytesMax) return absl::DataLossError("the response header exceeds 1 MiB");
+    if (bytes.size() > kResponseBytesMax)
+      return absl::DataLossError("the response header exceeds 1 MiB");
     return std::nullopt;
   }
   const std::string_view head(bytes.data(), head_end + 2);
   const auto status = head.starts_with("HTTP/1.1 ") ? number(head.substr(9)) : std::nullopt;
   const auto length = number(header(head, "Content-Length"));
-  if (!status || !length || *length > kAnswerBytesMax) {
+  if (!status || !length || *length > kResponseBytesMax) {
     return absl::DataLossError("the response is not HTTP/1.1 with a valid Content-Length");
   }
   const size_t size = head_end + 4 + *length;
   if (bytes.size() < size) return std::nullopt;
-  LoadAnswer answer{.status = static_cast<int>(*status)};
-  answer.closing = header(head, "Connection") == "close";
+  LoadResponse response{.status = static_cast<int>(*status)};
+  response.closing = header(head, "Connection") == "close";
   const std::string_view body(bytes.data() + head_end + 4, *length);
   if (*status < 300) {
-    answer.order_id = order_id_in(body);
+    response.order_id = order_id_in(body);
   } else {
-    read_problem(body, answer);
+    read_problem(body, response);
   }
   bytes.erase(0, size);
-  return answer;
+  return response;
 }
 
 absl::StatusOr<LoadConnection> LoadConnection::open(const platform::Address& orchestrator) {
   platform::Fd socket(::socket(AF_INET, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
-  if (!socket.open()) return lost("cannot create a socket");
+  if (!socket.open()) return socket_error("cannot create a socket");
   const int on = 1;
   setsockopt(socket.get(), IPPROTO_TCP, TCP_NODELAY, &on, sizeof on);
   sockaddr_in address{};
@@ -99,7 +100,7 @@ absl::StatusOr<LoadConnection> LoadConnection::open(const platform::Address& orc
   }
   if (connect(socket.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address) != 0 &&
       errno != EINPROGRESS) {
-    return lost("cannot connect");
+    return socket_error("cannot connect");
   }
   return LoadConnection(std::move(socket));
 }
@@ -109,30 +110,30 @@ absl::Status LoadConnection::flush() {
     const ssize_t sent = ::send(fd(), unsent_.data(), unsent_.size(), MSG_NOSIGNAL);
     if (sent < 0 && (errno == EAGAIN || errno == ENOTCONN)) return absl::OkStatus();
     if (sent < 0 && errno == EINTR) continue;
-    if (sent < 0) return lost("cannot send");
+    if (sent < 0) return socket_error("cannot send");
     unsent_.erase(0, static_cast<size_t>(sent));
   }
   return absl::OkStatus();
 }
 
-absl::StatusOr<std::optional<LoadAnswer>> LoadConnection::advance() {
+absl::StatusOr<std::optional<LoadResponse>> LoadConnection::advance() {
   BOOKSTORE_RETURN_IF_ERROR(flush());
   char buffer[kReadBytes];
   for (;;) {
     const ssize_t got = ::recv(fd(), buffer, sizeof buffer, 0);
     if (got < 0 && (errno == EAGAIN || errno == ENOTCONN)) break;
     if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return lost("cannot receive");
+    if (got < 0) return socket_error("cannot receive");
     if (got == 0) {
       // A complete response may arrive together with the end of the stream.
-      BOOKSTORE_ASSIGN_OR_RETURN(std::optional<LoadAnswer> last, take_answer(received_));
+      BOOKSTORE_ASSIGN_OR_RETURN(std::optional<LoadResponse> last, consume_response(received_));
       if (!last) return absl::UnavailableError("the server closed the connection");
       last->closing = true;
       return last;
     }
     received_.append(buffer, static_cast<size_t>(got));
   }
-  return take_answer(received_);
+  return consume_response(received_);
 }
 
 }  // namespace bookstore::bench

@@ -21,16 +21,16 @@ TEST(ConsumeResponse, WaitsForCompleteResponse) {
   std::string bytes;
   for (size_t i = 0; i + 1 < whole.size(); ++i) {
     bytes += whole[i];
-    const auto nothing = take_answer(bytes);
-    ASSERT_TRUE(nothing.ok()) << nothing.status();
-    EXPECT_FALSE(nothing->has_value()) << i;
+    const auto incomplete = consume_response(bytes);
+    ASSERT_TRUE(incomplete.ok()) << incomplete.status();
+    EXPECT_FALSE(incomplete->has_value()) << i;
   }
   bytes += whole.back();
-  const auto answer = take_answer(bytes);
-  ASSERT_TRUE(answer.ok() && answer->has_value());
-  EXPECT_EQ((*answer)->status, 202);
-  EXPECT_EQ((*answer)->order_id, "ord_01ABC");
-  EXPECT_FALSE((*answer)->closing);
+  const auto response = consume_response(bytes);
+  ASSERT_TRUE(response.ok() && response->has_value());
+  EXPECT_EQ((*response)->status, 202);
+  EXPECT_EQ((*response)->order_id, "ord_01ABC");
+  EXPECT_FALSE((*response)->closing);
   EXPECT_EQ(bytes, "");
 }
 
@@ -38,15 +38,15 @@ TEST(ConsumeResponse, ParsesProblemCode) {
   std::string bytes =
       "HTTP/1.1 503 Unavailable\r\nConnection: close\r\nContent-Length: 21\r\n\r\n"
       "{\"code\":\"overloaded\"}";
-  const auto answer = take_answer(bytes);
-  ASSERT_TRUE(answer.ok() && answer->has_value());
-  EXPECT_EQ((*answer)->code, "overloaded");
-  EXPECT_TRUE((*answer)->closing);
+  const auto response = consume_response(bytes);
+  ASSERT_TRUE(response.ok() && response->has_value());
+  EXPECT_EQ((*response)->code, "overloaded");
+  EXPECT_TRUE((*response)->closing);
 }
 
 TEST(ConsumeResponse, RejectsNonHttpData) {
   std::string bytes = "SSH-2.0-nobody\r\n\r\n";
-  EXPECT_FALSE(take_answer(bytes).ok());
+  EXPECT_FALSE(consume_response(bytes).ok());
 }
 
 TEST(LoadConnection, ReturnsResponseThatArrivesWithEndOfStream) {
@@ -88,15 +88,15 @@ class LoadGeneratorTest : public testing::Test {
     config_.book_ids = {"a-book"};
   }
   static void accept(http::Exchange& exchange) {
-    http::Response answer{.status = 202};
-    answer.body = R"({"id":"ord_01J"})";
-    exchange.respond(std::move(answer));
+    http::Response response{.status = 202};
+    response.body = R"({"id":"ord_01J"})";
+    exchange.respond(std::move(response));
   }
-  std::map<size_t, Purchase> run() {
-    std::map<size_t, Purchase> orders;
-    Load load(config_, clock_, random_);
+  std::map<size_t, OrderResult> run() {
+    std::map<size_t, OrderResult> orders;
+    LoadGenerator load(config_, clock_, random_);
     const absl::Status status = load.run(
-        steady_us(), [&](size_t i, const Purchase& order) { orders[i] = order; },
+        steady_us(), [&](size_t i, const OrderResult& order) { orders[i] = order; },
         [] { return true; });
     EXPECT_TRUE(status.ok()) << status;
     return orders;
@@ -123,7 +123,7 @@ TEST_F(LoadGeneratorTest, EachOrderHasUniqueShopperAndIdempotencyKey) {
   for (const auto& [index, order] : orders) {
     EXPECT_EQ(order.status, 202);
     EXPECT_EQ(order.order_id, "ord_01J");
-    EXPECT_EQ(order.intended_us - orders.at(0).intended_us, static_cast<int64_t>(index) * 1'000);
+    EXPECT_EQ(order.scheduled_us - orders.at(0).scheduled_us, static_cast<int64_t>(index) * 1'000);
   }
 }
 
@@ -141,9 +141,10 @@ TEST_F(LoadGeneratorTest, StallCountsAgainstEveryOrderScheduledDuringIt) {
   const auto orders = run();
   ASSERT_EQ(orders.size(), 100u);
   for (size_t i = 0; i < 50; ++i) {
-    const Purchase& order = orders.at(i);
-    EXPECT_GE(order.answered_us, stalled_until_us) << i;
-    EXPECT_GE(order.answered_us - order.intended_us, 50'000 - static_cast<int64_t>(i) * 1'000) << i;
+    const OrderResult& order = orders.at(i);
+    EXPECT_GE(order.responded_us, stalled_until_us) << i;
+    EXPECT_GE(order.responded_us - order.scheduled_us, 50'000 - static_cast<int64_t>(i) * 1'000)
+        << i;
   }
 }
 
@@ -154,23 +155,23 @@ TEST_F(LoadGeneratorTest, StoppedServerYieldsStatusZero) {
 }
 
 TEST_F(LoadGeneratorTest, RetriesWithSameIdempotencyKey) {
-  config_.insist_ms = 10'000;
+  config_.retry_window_ms = 10'000;
   config_.rate_per_s = 10;  // Schedules a single order.
-  std::vector<std::string> refusals;
-  config_.on_refusal = [&](const Purchase& order) { refusals.push_back(order.code); };
+  std::vector<std::string> retried_codes;
+  config_.on_retry = [&](const OrderResult& order) { retried_codes.push_back(order.code); };
   std::vector<std::string> keys;
   open([&](const std::shared_ptr<http::Exchange>& exchange) {
     keys.emplace_back(exchange->request().header("Idempotency-Key"));
     if (keys.size() > 2) return accept(*exchange);
-    http::Response answer{.status = keys.size() == 1 ? 503 : 429};
-    answer.body = keys.size() == 1 ? R"({"code":"no_leader"})" : R"({"code":"queue_full"})";
-    exchange->respond(std::move(answer));
+    http::Response response{.status = keys.size() == 1 ? 503 : 429};
+    response.body = keys.size() == 1 ? R"({"code":"no_leader"})" : R"({"code":"queue_full"})";
+    exchange->respond(std::move(response));
   });
   const auto orders = run();
   ASSERT_EQ(orders.size(), 1u);
   EXPECT_EQ(orders.at(0).status, 202);
-  EXPECT_EQ(orders.at(0).tries, 3);
-  EXPECT_EQ(refusals, (std::vector<std::string>{"no_leader", "queue_full"}));
+  EXPECT_EQ(orders.at(0).attempts, 3);
+  EXPECT_EQ(retried_codes, (std::vector<std::string>{"no_leader", "queue_full"}));
   ASSERT_EQ(keys.size(), 3u);
   EXPECT_EQ(keys[0], keys[1]);
   EXPECT_EQ(keys[0], keys[2]);

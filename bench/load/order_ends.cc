@@ -8,14 +8,14 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr base::DurationMs kLookEveryMs = 200;
-constexpr base::DurationMs kQueryMs = 10'000;
+constexpr base::DurationMs kOutcomePollIntervalMs = 200;
+constexpr base::DurationMs kQueryTimeoutMs = 10'000;
 constexpr size_t kIdsMax = 4'000;  // Per query. The rest wait for a later one.
-constexpr int kClockReadings = 5;
+constexpr int kClockSamples = 5;
 
 constexpr postgres::Statement kNow{
     "SELECT (extract(epoch FROM clock_timestamp()) * 1000000)::bigint AS now_us"};
-constexpr postgres::Statement kEnded{
+constexpr postgres::Statement kSelectOutcomes{
     "SELECT order_id, state, coalesce(reason, '') AS reason, "
     "(extract(epoch FROM updated_at) * 1000000)::bigint AS at_us FROM orders.orders "
     "WHERE order_id = ANY($1::text[]) AND state IN "
@@ -23,40 +23,40 @@ constexpr postgres::Statement kEnded{
 
 }  // namespace
 
-OrderEnds::OrderEnds(std::string database, const base::Clock& clock)
+OutcomePoller::OutcomePoller(std::string database, const base::Clock& clock)
     : clock_(clock), pool_({.conninfo = std::move(database), .connections_max = 1}, clock) {}
 
-OrderEnds::~OrderEnds() {
+OutcomePoller::~OutcomePoller() {
   stop();
 }
 
-absl::Status OrderEnds::start() {
-  int64_t narrowest_us = INT64_MAX;
-  for (int i = 0; i < kClockReadings; ++i) {
+absl::Status OutcomePoller::start() {
+  int64_t best_round_trip_us = INT64_MAX;
+  for (int i = 0; i < kClockSamples; ++i) {
     const int64_t before_us = steady_us();
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto now,
-                               pool_.query(kNow, {}, base::Deadline::after(clock_, kQueryMs)));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto now, pool_.query(kNow, {}, base::Deadline::after(clock_, kQueryTimeoutMs)));
     const int64_t after_us = steady_us();
-    if (after_us - before_us >= narrowest_us) continue;
-    narrowest_us = after_us - before_us;
-    database_ahead_us_ = now[0].int64("now_us") - (before_us + after_us) / 2;
+    if (after_us - before_us >= best_round_trip_us) continue;
+    best_round_trip_us = after_us - before_us;
+    database_offset_us_ = now[0].int64("now_us") - (before_us + after_us) / 2;
   }
   thread_ = std::thread([this] { run(); });
   return absl::OkStatus();
 }
 
-void OrderEnds::expect(std::string order_id) {
+void OutcomePoller::expect(std::string order_id) {
   const std::lock_guard lock(mutex_);
   expected_.insert(std::move(order_id));
 }
 
-bool OrderEnds::wait_for_all(base::Deadline deadline) {
+bool OutcomePoller::wait_for_all(base::Deadline deadline) {
   std::unique_lock lock(mutex_);
   return changed_.wait_for(lock, std::chrono::milliseconds(deadline.remaining_ms(clock_)),
                            [this] { return expected_.empty(); });
 }
 
-void OrderEnds::stop() {
+void OutcomePoller::stop() {
   {
     const std::lock_guard lock(mutex_);
     stopping_ = true;
@@ -65,28 +65,29 @@ void OrderEnds::stop() {
   if (thread_.joinable()) thread_.join();
 }
 
-size_t OrderEnds::ended() const {
+size_t OutcomePoller::finished() const {
   const std::lock_guard lock(mutex_);
-  return ends_.size();
+  return outcomes_.size();
 }
 
-std::vector<std::string> OrderEnds::missing() const {
+std::vector<std::string> OutcomePoller::pending() const {
   const std::lock_guard lock(mutex_);
   return {expected_.begin(), expected_.end()};
 }
 
-void OrderEnds::run() {
+void OutcomePoller::run() {
   std::unique_lock lock(mutex_);
   while (!stopping_) {
     lock.unlock();
-    look();
+    poll_once();
     lock.lock();
-    changed_.wait_for(lock, std::chrono::milliseconds(kLookEveryMs), [this] { return stopping_; });
+    changed_.wait_for(lock, std::chrono::milliseconds(kOutcomePollIntervalMs),
+                      [this] { return stopping_; });
   }
 }
 
 // Ignores query errors: the platform may be restarting, and the next poll retries.
-void OrderEnds::look() {
+void OutcomePoller::poll_once() {
   std::vector<std::string> ids;
   {
     const std::lock_guard lock(mutex_);
@@ -96,12 +97,14 @@ void OrderEnds::look() {
     }
   }
   if (ids.empty()) return;
-  const auto rows = pool_.query(kEnded, {ids}, base::Deadline::after(clock_, kQueryMs));
+  const auto rows =
+      pool_.query(kSelectOutcomes, {ids}, base::Deadline::after(clock_, kQueryTimeoutMs));
   if (!rows.ok()) return;
   const std::lock_guard lock(mutex_);
   for (const postgres::Row row : *rows) {
     const std::string id = row.text("order_id");
-    ends_[id] = {row.text("state"), row.text("reason"), row.int64("at_us") - database_ahead_us_};
+    outcomes_[id] = {row.text("state"), row.text("reason"),
+                     row.int64("at_us") - database_offset_us_};
     expected_.erase(id);
   }
   if (expected_.empty()) changed_.notify_all();

@@ -23,16 +23,16 @@ namespace bookstore::bench {
 // transaction, a few milliseconds before the outcome becomes visible.
 //
 // Thread-safe, except for start(), stop() and outcomes().
-class OrderEnds {
+class OutcomePoller {
  public:
-  struct End {
+  struct Outcome {
     std::string state;  // A terminal state or needs_attention.
     std::string reason;
     int64_t at_us = 0;  // Converted to steady_us() time.
   };
 
-  OrderEnds(std::string database, const base::Clock& clock);
-  ~OrderEnds();
+  OutcomePoller(std::string database, const base::Clock& clock);
+  ~OutcomePoller();
 
   // Estimates the offset of the database's clock from steady_us(), then starts the polling thread.
   absl::Status start();
@@ -43,24 +43,24 @@ class OrderEnds {
   void stop();
 
   // Returns the number of orders with an outcome.
-  size_t ended() const;
+  size_t finished() const;
   // Returns the ids of the orders that are still pending.
-  std::vector<std::string> missing() const;
+  std::vector<std::string> pending() const;
   // Returns the outcomes by order id. Call only after stop().
-  const std::unordered_map<std::string, End>& ends() const { return ends_; }
+  const std::unordered_map<std::string, Outcome>& outcomes() const { return outcomes_; }
 
  private:
   void run();
-  void look();
+  void poll_once();
 
   const base::Clock& clock_;
   postgres::Pool pool_;
-  int64_t database_ahead_us_ = 0;  // Database wall clock minus steady_us().
+  int64_t database_offset_us_ = 0;  // Database wall clock minus steady_us().
   std::thread thread_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   std::unordered_set<std::string> expected_;
-  std::unordered_map<std::string, End> ends_;
+  std::unordered_map<std::string, Outcome> outcomes_;
   bool stopping_ = false;
 };
 

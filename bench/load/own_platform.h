@@ -22,28 +22,29 @@ namespace bookstore::bench {
 // A platform in a temporary state folder, for benchmarks and chaos tests. It is started and stopped
 // through the command line, so any of its processes, including the supervisor, can be killed
 // without affecting the caller. Not thread-safe.
-class OwnPlatform {
+class TemporaryPlatform {
  public:
   struct Config {
     std::filesystem::path model;
     bool own_model = false;
     int orchestrators = 2;
     std::vector<std::string> environment = {};  // Extra NAME=value pairs for all processes.
-    bool play = false;
+    bool fault_injection = false;
   };
   // Creates the state folder and chooses the HTTP ports. Starts no process. `clock` must outlive
   // the result.
-  static absl::StatusOr<std::unique_ptr<OwnPlatform>> make(Config config, const base::Clock& clock,
-                                                           base::Random& random);
+  static absl::StatusOr<std::unique_ptr<TemporaryPlatform>> make(Config config,
+                                                                 const base::Clock& clock,
+                                                                 base::Random& random);
   // Stops the platform. Keeps the state folder unless remove() was called.
-  ~OwnPlatform();
-  OwnPlatform(const OwnPlatform&) = delete;
-  OwnPlatform& operator=(const OwnPlatform&) = delete;
+  ~TemporaryPlatform();
+  TemporaryPlatform(const TemporaryPlatform&) = delete;
+  TemporaryPlatform& operator=(const TemporaryPlatform&) = delete;
 
   // Adds a NAME=value pair for all processes. Takes effect at the next up().
   void add_environment(std::string setting) { config_.environment.push_back(std::move(setting)); }
   // Enables fault injection (`up --play`). Takes effect at the next up().
-  void allow_play() { config_.play = true; }
+  void enable_fault_injection() { config_.fault_injection = true; }
   // Assigns new ports to the services but keeps the public HTTP ports. Takes effect at the next
   // up().
   absl::Status choose_other_ports(base::Random& random);
@@ -75,8 +76,8 @@ class OwnPlatform {
   absl::Status wait_orchestrators(base::Deadline deadline);
 
  private:
-  OwnPlatform(Config config, const std::filesystem::path& folder, uint16_t http_port,
-              const base::Clock& clock);
+  TemporaryPlatform(Config config, const std::filesystem::path& folder, uint16_t http_port,
+                    const base::Clock& clock);
   absl::Status run(std::vector<std::string> arguments,
                    const std::vector<std::string>& environment = {}) const;
   bool ready(const std::string& process) const;

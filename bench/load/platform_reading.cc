@@ -14,9 +14,9 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr base::DurationMs kAnswerMs = 5'000;
+constexpr base::DurationMs kRequestTimeoutMs = 5'000;
 
-constexpr postgres::Statement kUsed{
+constexpr postgres::Statement kSelectUsage{
     "SELECT pg_snapshot_xmax(pg_current_snapshot())::text::bigint AS commits, "
     "(SELECT sum(xact_commit)::bigint FROM pg_stat_database) AS transactions, "
     "(SELECT wal_sync FROM pg_stat_wal) AS syncs, "
@@ -26,17 +26,18 @@ constexpr postgres::Statement kUsed{
 MetricValues read_metrics(uint16_t port, const base::Clock& clock) {
   http::Client client("127.0.0.1", port, clock);
   const auto page =
-      client.request("GET", "/metrics", {}, "", base::Deadline::after(clock, kAnswerMs));
+      client.request("GET", "/metrics", {}, "", base::Deadline::after(clock, kRequestTimeoutMs));
   return page.ok() && page->status == 200 ? parse_metrics(page->body) : MetricValues();
 }
 
-absl::StatusOr<PlatformReading::Database> read_database(postgres::Pool& pool,
-                                                        const base::Clock& clock) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kUsed, {}, base::Deadline::after(clock, kAnswerMs)));
+absl::StatusOr<PlatformSample::Database> read_database(postgres::Pool& pool,
+                                                       const base::Clock& clock) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool.query(kSelectUsage, {}, base::Deadline::after(clock, kRequestTimeoutMs)));
   const postgres::Row row = rows[0];
-  return PlatformReading::Database{row.int64("commits"), row.int64("transactions"),
-                                   row.int64("syncs"), row.int64("wal_bytes")};
+  return PlatformSample::Database{row.int64("commits"), row.int64("transactions"),
+                                  row.int64("syncs"), row.int64("wal_bytes")};
 }
 
 }  // namespace
@@ -62,27 +63,27 @@ double sum_of(const MetricValues& values, const std::string& name) {
   return sum;
 }
 
-absl::StatusOr<PlatformReading> read_platform(const platform::StateDir& state,
-                                              const platform::Endpoints& endpoints,
-                                              postgres::Pool& pool, const base::Clock& clock) {
-  PlatformReading reading;
-  BOOKSTORE_ASSIGN_OR_RETURN(reading.database, read_database(pool, clock));
+absl::StatusOr<PlatformSample> sample_platform(const platform::StateDir& state,
+                                               const platform::Endpoints& endpoints,
+                                               postgres::Pool& pool, const base::Clock& clock) {
+  PlatformSample sample;
+  BOOKSTORE_ASSIGN_OR_RETURN(sample.database, read_database(pool, clock));
   BOOKSTORE_ASSIGN_OR_RETURN(const platform::PlatformStatus status,
                              platform::read_status_file(state.status()));
   for (const platform::ServiceView& view : status.services) {
     if (view.pid > 0)
-      reading.services[view.name] = {
+      sample.services[view.name] = {
           view.pid, platform::cpu_time_ms(view.pid), platform::proportional_memory(view.pid), {}};
   }
   for (const auto& group : platform::service_groups(endpoints)) {
-    for (const platform::ServiceName& service : group)
-      reading.services[service.name].metrics =
+    for (const platform::ServiceInstance& service : group)
+      sample.services[service.name].metrics =
           read_metrics(platform::readiness_port(service, endpoints), clock);
   }
   // Excludes child processes, which on a temporary platform are the services themselves.
-  reading.services["bench"] = {
+  sample.services["bench"] = {
       getpid(), platform::own_cpu_time_ms(), platform::own_memory_bytes(), {}};
-  return reading;
+  return sample;
 }
 
 }  // namespace bookstore::bench

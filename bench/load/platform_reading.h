@@ -24,7 +24,7 @@ double sum_of(const MetricValues& values, const std::string& name);
 
 // A sample of the platform's cumulative resource use. The checkout benchmarks subtract two samples
 // to get the cost of a run.
-struct PlatformReading {
+struct PlatformSample {
   struct Service {
     pid_t pid = -1;
     uint64_t cpu_ms = 0;
@@ -32,9 +32,9 @@ struct PlatformReading {
     MetricValues metrics;
   };
   struct Database {
-    int64_t commits = 0;  // Write transactions, counted by transaction ids.
+    int64_t commits = 0;       // Write transactions, counted by transaction ids.
     int64_t transactions = 0;  // Includes read-only ones. Lags by up to a second.
-    int64_t syncs = 0;  // WAL syncs. Lags by up to a second.
+    int64_t syncs = 0;         // WAL syncs. Lags by up to a second.
     int64_t wal_bytes = 0;
   };
   std::map<std::string, Service> services;  // Includes "postgres" and this process, "bench".
@@ -43,8 +43,8 @@ struct PlatformReading {
 
 // Samples the platform running in `state`. Fails if the database or the status file cannot be read.
 // A service whose /metrics is unreachable gets empty metrics.
-absl::StatusOr<PlatformReading> read_platform(const platform::StateDir& state,
-                                              const platform::Endpoints& endpoints,
-                                              postgres::Pool& pool, const base::Clock& clock);
+absl::StatusOr<PlatformSample> sample_platform(const platform::StateDir& state,
+                                               const platform::Endpoints& endpoints,
+                                               postgres::Pool& pool, const base::Clock& clock);
 
 }  // namespace bookstore::bench

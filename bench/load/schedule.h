@@ -8,7 +8,7 @@
 namespace bookstore::bench {
 
 // A period within a load that has a different rate. `bench overload` uses it.
-struct Flood {
+struct Burst {
   base::DurationMs from_ms = 0;
   base::DurationMs duration_ms = 0;  // 0 means no burst.
   double rate_per_s = 0;
@@ -18,7 +18,7 @@ struct Flood {
 struct Schedule {
   double rate_per_s = 0;
   base::DurationMs duration_ms = 0;  // Includes the burst.
-  Flood flood = {};
+  Burst burst = {};
 
   // Returns the total number of orders.
   size_t orders() const;

@@ -19,8 +19,8 @@ TEST(Schedule, ConstantRateSchedulesSameCountEachSecond) {
 }
 
 TEST(Schedule, ResumesBaseRateImmediatelyAfterBurst) {
-  const Flood flood{.from_ms = 1'000, .duration_ms = 2'000, .rate_per_s = 50};
-  EXPECT_EQ(due_each_second({7, 5'000, flood}), (std::vector{7, 50, 50, 7, 7}));
+  const Burst burst{.from_ms = 1'000, .duration_ms = 2'000, .rate_per_s = 50};
+  EXPECT_EQ(due_each_second({7, 5'000, burst}), (std::vector{7, 50, 50, 7, 7}));
 }
 
 }  // namespace

@@ -15,27 +15,28 @@ raft::Options options_of(raft::NodeId id) {
 
 }  // namespace
 
-Group::Member::Member(raft::NodeId id, const raft::ConfState& config)
+InMemoryCluster::Member::Member(raft::NodeId id, const raft::ConfState& config)
     : storage(config), random(id), node(options_of(id), storage, random) {}
 
-Group::Group(int nodes, int made_up) {
+InMemoryCluster::InMemoryCluster(int nodes, int fake_voters) {
   raft::ConfState config;
-  for (int id = 1; id <= nodes + made_up; ++id) {
+  for (int id = 1; id <= nodes + fake_voters; ++id) {
     config.voters.push_back(static_cast<raft::NodeId>(id));
   }
   for (int i = 0; i < nodes; ++i) {
     members_.push_back(std::make_unique<Member>(config.voters[i], config));
   }
   members_.front()->node.campaign();
-  settle();
-  BOOKSTORE_CHECK(members_.front()->node.core().role() == raft::Role::kLeader, "node 1 was not elected");
+  run_until_idle();
+  BOOKSTORE_CHECK(members_.front()->node.core().role() == raft::Role::kLeader,
+                  "node 1 was not elected");
 }
 
-void Group::step(int proposals, std::string_view payload, bool together) {
+void InMemoryCluster::step(int proposals, std::string_view payload, bool batched) {
   raft::Node& leader = members_.front()->node;
   const raft::Index before = members_.front()->applied;
   raft::StepResult result = raft::StepResult::kOk;
-  if (together) {
+  if (batched) {
     std::vector<raft::Entry> entries(static_cast<size_t>(proposals));
     for (raft::Entry& entry : entries) entry.data = raft::Payload(payload);
     result = leader.propose(std::move(entries));
@@ -45,59 +46,59 @@ void Group::step(int proposals, std::string_view payload, bool together) {
     }
   }
   BOOKSTORE_CHECK(result == raft::StepResult::kOk, "a proposal was dropped");
-  settle();
+  run_until_idle();
   for (const auto& member : members_) {
     BOOKSTORE_CHECK(member->applied == before + static_cast<raft::Index>(proposals),
                     member->applied, " after ", before);
   }
 }
 
-void Group::settle() {
+void InMemoryCluster::run_until_idle() {
   for (bool busy = true; busy;) {
     busy = false;
     for (const auto& member : members_) {
       if (!member->node.has_ready()) continue;
-      work(*member);
+      process_ready(*member);
       busy = true;
     }
-    for (size_t i = 0; i < on_the_way_.size(); ++i) {
-      deliver(std::move(on_the_way_[i]));
+    for (size_t i = 0; i < in_flight_.size(); ++i) {
+      deliver(std::move(in_flight_[i]));
     }
-    on_the_way_.clear();
+    in_flight_.clear();
   }
 }
 
-void Group::deliver(raft::Message&& message) {
+void InMemoryCluster::deliver(raft::Message&& message) {
   if (message.to <= members_.size()) {
     (void)members_[message.to - 1]->node.step(std::move(message));
     return;
   }
-  raft::Message answer{.from = message.to, .to = message.from, .term = message.term};
+  raft::Message response{.from = message.to, .to = message.from, .term = message.term};
   if (message.type == raft::MessageType::kAppend) {
-    answer.type = raft::MessageType::kAppendResp;
-    answer.index = message.index + message.entries.size();
+    response.type = raft::MessageType::kAppendResp;
+    response.index = message.index + message.entries.size();
   } else if (message.type == raft::MessageType::kVote) {
-    answer.type = raft::MessageType::kVoteResp;
+    response.type = raft::MessageType::kVoteResp;
   } else if (message.type == raft::MessageType::kPreVote) {
-    answer.type = raft::MessageType::kPreVoteResp;
+    response.type = raft::MessageType::kPreVoteResp;
   } else {
     return;
   }
-  (void)members_[message.from - 1]->node.step(std::move(answer));
+  (void)members_[message.from - 1]->node.step(std::move(response));
 }
 
-void Group::work(Member& member) {
+void InMemoryCluster::process_ready(Member& member) {
   raft::Ready& ready = member.ready;
   member.node.ready(&ready);
   if (ready.hard_state) member.storage.set_hard_state(*ready.hard_state);
   member.storage.append(ready.entries);
-  for (raft::Message& message : ready.messages) on_the_way_.push_back(std::move(message));
+  for (raft::Message& message : ready.messages) in_flight_.push_back(std::move(message));
   if (!ready.committed_entries.empty()) member.applied = ready.committed_entries.back().index;
   member.node.advance();
   compact(member);
 }
 
-void Group::compact(Member& member) {
+void InMemoryCluster::compact(Member& member) {
   if (member.applied < member.storage.first_index() + 2 * kKeptEntries) return;
   BOOKSTORE_CHECK(member.storage.compact(member.applied - kKeptEntries));
 }

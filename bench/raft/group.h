@@ -12,15 +12,15 @@ namespace bookstore::bench {
 
 // A single-threaded Raft cluster with in-memory logs and instant message delivery, so that `bench
 // raft` measures only the Raft core. Not thread-safe.
-class Group {
+class InMemoryCluster {
  public:
   // Creates `nodes` nodes and elects the first as leader. `fake_voters` additional voters grant
   // every vote and acknowledge every append.
-  explicit Group(int nodes, int made_up = 0);
+  explicit InMemoryCluster(int nodes, int fake_voters = 0);
 
   // Proposes `payload` `proposals` times, in a single call if `batched`, and delivers messages
   // until every node has applied all the entries.
-  void step(int proposals, std::string_view payload, bool together);
+  void step(int proposals, std::string_view payload, bool batched);
 
  private:
   struct Member {
@@ -31,14 +31,14 @@ class Group {
     raft::Ready ready;  // Reused to avoid allocations.
     raft::Index applied = 0;
   };
-  void settle();
+  void run_until_idle();
   void deliver(raft::Message&& message);
-  void work(Member& member);
+  void process_ready(Member& member);
   // Keeps the log about as long as the in-memory tail of a production log.
   void compact(Member& member);
 
   std::vector<std::unique_ptr<Member>> members_;
-  std::vector<raft::Message> on_the_way_;
+  std::vector<raft::Message> in_flight_;
 };
 
 }  // namespace bookstore::bench

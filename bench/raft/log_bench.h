@@ -18,7 +18,7 @@ struct LogBenchOptions {
 // Throughput of a single writer and of the raw disk. The two are interleaved, so that background
 // I/O affects both alike.
 struct SyncRates {
-  double raw_per_s = 0;  // Baseline: write and sync of the same number of bytes.
+  double raw_per_s = 0;      // Baseline: write and sync of the same number of bytes.
   double appends_per_s = 0;  // Durable appends of one entry each.
 };
 absl::StatusOr<SyncRates> measure_one_writer(const LogBenchOptions& options);
@@ -38,7 +38,7 @@ struct Recovery {
   uint64_t entries = 0;
   double cold_s = 0;  // With a cold page cache.
   double warm_s = 0;  // With a warm page cache.
-  double processor_s = 0;  // CPU time of the warm run.
+  double cpu_s = 0;   // CPU time of the warm run.
 };
 absl::StatusOr<Recovery> measure_recovery(const LogBenchOptions& options);
 

@@ -54,16 +54,16 @@ CoreCost median(std::vector<CoreCost> rounds) {
 }
 
 // Alternates our core and the baseline, so that background load affects both alike.
-absl::StatusOr<CoreRow> measure_row(const CoreShape& shape, const Options& options) {
+absl::StatusOr<CoreRow> measure_row(const CoreWorkload& workload, const Options& options) {
   std::vector<CoreCost> ours, peers;
   for (int round = 0; round < kRounds; ++round) {
-    ours.push_back(measure_core(shape, options.seconds / kRounds));
+    ours.push_back(measure_core(workload, options.seconds / kRounds));
     if (options.peer.empty()) continue;
-    BOOKSTORE_ASSIGN_OR_RETURN(const CoreCost cost,
-                               measure_peer(options.peer, shape, options.seconds / kRounds));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const CoreCost cost, measure_etcd_raft(options.peer, workload, options.seconds / kRounds));
     peers.push_back(cost);
   }
-  CoreRow row{&shape, median(std::move(ours)), std::nullopt};
+  CoreRow row{&workload, median(std::move(ours)), std::nullopt};
   if (!peers.empty()) row.peer = median(std::move(peers));
   return row;
 }
@@ -84,9 +84,9 @@ absl::StatusOr<LogReport> measure_log(const Options& options) {
 absl::StatusOr<RaftReport> measure(const Options& options) {
   RaftReport report;
   if (options.core) {
-    for (const CoreShape& shape : core_shapes()) {
-      progress(shape.description);
-      BOOKSTORE_ASSIGN_OR_RETURN(CoreRow row, measure_row(shape, options));
+    for (const CoreWorkload& workload : core_workloads()) {
+      progress(workload.description);
+      BOOKSTORE_ASSIGN_OR_RETURN(CoreRow row, measure_row(workload, options));
       report.core.push_back(std::move(row));
     }
   }

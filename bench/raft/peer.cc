@@ -6,9 +6,9 @@
 
 namespace bookstore::bench {
 
-absl::StatusOr<CoreCost> measure_peer(const std::string& program, const CoreShape& shape,
-                                      double seconds) {
-  const std::string command = absl::StrCat("exec '", program, "' ", shape.name, " ", seconds);
+absl::StatusOr<CoreCost> measure_etcd_raft(const std::string& program, const CoreWorkload& workload,
+                                           double seconds) {
+  const std::string command = absl::StrCat("exec '", program, "' ", workload.name, " ", seconds);
   FILE* output = ::popen(command.c_str(), "r");
   CoreCost cost;
   const bool read = output != nullptr && std::fscanf(output, "%lf %lf %lf", &cost.entries_per_s,

@@ -19,8 +19,8 @@ std::string with_digits(double value, int digits) {
 
 std::string core_table(const std::vector<CoreRow>& rows) {
   const bool compared = rows.front().peer.has_value();
-  std::vector<std::string> header = {"Raft core, in memory, one thread", "entries/s",
-                                     "allocations", "bytes"};
+  std::vector<std::string> header = {"Raft core, in memory, one thread", "entries/s", "allocations",
+                                     "bytes"};
   if (compared) {
     for (const char* name : {"etcd/raft: entries/s", "allocations", "bytes", "speedup"}) {
       header.emplace_back(name);
@@ -28,7 +28,7 @@ std::string core_table(const std::vector<CoreRow>& rows) {
   }
   std::vector<std::vector<Cell>> cells;
   for (const CoreRow& row : rows) {
-    std::vector<Cell> line = {{row.shape->description}};
+    std::vector<Cell> line = {{row.workload->description}};
     const auto add = [&](const CoreCost& cost) {
       line.push_back({rate(cost.entries_per_s)});
       line.push_back({with_digits(cost.allocations, 2)});
@@ -60,7 +60,7 @@ std::string log_text(const LogReport& log) {
                      log.recovery.entries, " entries")},
        {absl::StrCat(with_digits(log.recovery.cold_s, 2), " s from disk, ",
                      with_digits(log.recovery.warm_s, 2), " s from the page cache, ",
-                     with_digits(log.recovery.processor_s, 2), " s of CPU time")}},
+                     with_digits(log.recovery.cpu_s, 2), " s of CPU time")}},
   };
   return terminal::format_table({"WAL on disk", ""}, rows, false);
 }
@@ -86,9 +86,9 @@ std::string to_json(const RaftReport& report) {
   if (!report.core.empty()) {
     json::Array core;
     for (const CoreRow& row : report.core) {
-      json::Object shape{{"workload", row.shape->name}, {"ours", cost_json(row.ours)}};
-      if (row.peer) shape["etcd_raft"] = cost_json(*row.peer);
-      core.push_back(std::move(shape));
+      json::Object workload{{"workload", row.workload->name}, {"ours", cost_json(row.ours)}};
+      if (row.peer) workload["etcd_raft"] = cost_json(*row.peer);
+      core.push_back(std::move(workload));
     }
     document["core"] = std::move(core);
   }
@@ -103,7 +103,7 @@ std::string to_json(const RaftReport& report) {
                                    {"recovered_entries", log.recovery.entries},
                                    {"recovery_from_disk_s", log.recovery.cold_s},
                                    {"recovery_from_cache_s", log.recovery.warm_s},
-                                   {"recovery_cpu_s", log.recovery.processor_s}};
+                                   {"recovery_cpu_s", log.recovery.cpu_s}};
   }
   return json::write(document) + "\n";
 }

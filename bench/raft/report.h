@@ -11,7 +11,7 @@ namespace bookstore::bench {
 
 // Results of one workload of the Raft core.
 struct CoreRow {
-  const CoreShape* shape = nullptr;
+  const CoreWorkload* workload = nullptr;
   CoreCost ours;
   std::optional<CoreCost> peer;  // etcd/raft, if it was measured.
 };

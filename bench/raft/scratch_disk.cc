@@ -59,7 +59,7 @@ ScratchDisk::~ScratchDisk() {
   if (!path_.empty()) std::filesystem::remove_all(path_, ignored);
 }
 
-absl::Status ScratchDisk::forget_cached_pages() {
+absl::Status ScratchDisk::drop_page_cache() {
   ::sync();  // Dirty pages cannot be dropped.
   for (const auto& entry : std::filesystem::directory_iterator(path_)) {
     const int file = ::open(entry.path().c_str(), O_RDONLY | O_CLOEXEC);

@@ -18,7 +18,7 @@ class ScratchDisk {
 
   order_executor::Disk& disk() { return *disk_; }
   // Evicts the folder's files from the page cache, so that the next read goes to the disk.
-  absl::Status forget_cached_pages();
+  absl::Status drop_page_cache();
 
  private:
   ScratchDisk(std::string path, std::unique_ptr<order_executor::PosixDisk> disk)

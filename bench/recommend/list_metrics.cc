@@ -17,29 +17,30 @@ double mean(std::span<const double> values) {
 }
 
 // Returns `estimate` with the 2.5th and 97.5th percentiles of `statistic` over resampled indices.
-Interval bootstrap(size_t size, double whole, size_t resamples, uint64_t seed,
+Interval bootstrap(size_t size, double estimate, size_t resamples, uint64_t seed,
                    const std::function<double(const std::vector<size_t>&)>& statistic) {
-  BOOKSTORE_CHECK(size > 0 && resamples > 0, "the bootstrap needs at least one value and one resample");
+  BOOKSTORE_CHECK(size > 0 && resamples > 0,
+                  "the bootstrap needs at least one value and one resample");
   base::SeededRandom random(seed);
-  std::vector<double> drawn;
-  std::vector<size_t> places(size);
+  std::vector<double> statistics;
+  std::vector<size_t> indices(size);
   for (size_t i = 0; i < resamples; ++i) {
-    for (size_t& place : places) place = random.below(size);
-    drawn.push_back(statistic(places));
+    for (size_t& index : indices) index = random.below(size);
+    statistics.push_back(statistic(indices));
   }
-  std::sort(drawn.begin(), drawn.end());
+  std::sort(statistics.begin(), statistics.end());
   const auto at = [&](double share) {
-    return drawn[static_cast<size_t>(share * static_cast<double>(drawn.size() - 1))];
+    return statistics[static_cast<size_t>(share * static_cast<double>(statistics.size() - 1))];
   };
-  return {whole, at(0.025), at(0.975)};
+  return {estimate, at(0.025), at(0.975)};
 }
 
 }  // namespace
 
-double recall_at(std::span<const Item> ranked, const std::set<Item>& wanted, size_t k) {
+double recall_at(std::span<const Item> ranked, const std::set<Item>& relevant, size_t k) {
   size_t found = 0;
-  for (size_t i = 0; i < ranked.size() && i < k; ++i) found += wanted.count(ranked[i]);
-  return static_cast<double>(found) / static_cast<double>(wanted.size());
+  for (size_t i = 0; i < ranked.size() && i < k; ++i) found += relevant.count(ranked[i]);
+  return static_cast<double>(found) / static_cast<double>(relevant.size());
 }
 
 double ndcg_of_gains(std::span<const double> ranked, std::vector<double> attainable, size_t k) {
@@ -55,28 +56,28 @@ double ndcg_of_gains(std::span<const double> ranked, std::vector<double> attaina
   return ideal == 0 ? 0 : discounted(ranked) / ideal;
 }
 
-double ndcg_at(std::span<const Item> ranked, const std::set<Item>& wanted, size_t k) {
+double ndcg_at(std::span<const Item> ranked, const std::set<Item>& relevant, size_t k) {
   std::vector<double> gains;
-  for (const Item item : ranked) gains.push_back(wanted.contains(item) ? 1 : 0);
-  return ndcg_of_gains(gains, std::vector<double>(wanted.size(), 1.0), k);
+  for (const Item item : ranked) gains.push_back(relevant.contains(item) ? 1 : 0);
+  return ndcg_of_gains(gains, std::vector<double>(relevant.size(), 1.0), k);
 }
 
 Interval bootstrap_mean(std::span<const double> values, size_t resamples, uint64_t seed) {
-  return bootstrap(values.size(), mean(values), resamples, seed, [&](const auto& places) {
+  return bootstrap(values.size(), mean(values), resamples, seed, [&](const auto& indices) {
     double sum = 0;
-    for (const size_t place : places) sum += values[place];
-    return sum / static_cast<double>(places.size());
+    for (const size_t index : indices) sum += values[index];
+    return sum / static_cast<double>(indices.size());
   });
 }
 
 Interval bootstrap_gain(std::span<const double> a, std::span<const double> b, size_t resamples,
                         uint64_t seed) {
   BOOKSTORE_CHECK(a.size() == b.size(), "paired samples differ in size");
-  return bootstrap(a.size(), mean(a) / mean(b) - 1, resamples, seed, [&](const auto& places) {
+  return bootstrap(a.size(), mean(a) / mean(b) - 1, resamples, seed, [&](const auto& indices) {
     double sum_a = 0, sum_b = 0;
-    for (const size_t place : places) {
-      sum_a += a[place];
-      sum_b += b[place];
+    for (const size_t index : indices) {
+      sum_a += a[index];
+      sum_b += b[index];
     }
     return sum_a / sum_b - 1;
   });

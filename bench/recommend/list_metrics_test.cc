@@ -22,23 +22,24 @@ TEST(ListMetrics, NdcgSupportsGradedGains) {
   const double third = std::log2(3.0);
   EXPECT_NEAR(ndcg_of_gains(std::vector<double>{1, 7}, {1, 7}, 10),
               (1 + 7 / third) / (7 + 1 / third), 1e-12);
-  EXPECT_DOUBLE_EQ(ndcg_of_gains(std::vector<double>{0, 7}, {7}, 1), 0) << "ranks after k must not count";
+  EXPECT_DOUBLE_EQ(ndcg_of_gains(std::vector<double>{0, 7}, {7}, 1), 0)
+      << "ranks after k must not count";
   EXPECT_DOUBLE_EQ(ndcg_of_gains(std::vector<double>{0}, {}, 10), 0);
 }
 
 RC_GTEST_PROP(ListMetrics, AreOneForIdealRankingAndZeroWithoutRelevantItems, ()) {
-  const auto wanted_number = *rc::gen::inRange<Item>(1, 15);
-  std::set<Item> wanted;
+  const auto relevant_count = *rc::gen::inRange<Item>(1, 15);
+  std::set<Item> relevant;
   std::vector<Item> best, worst;
-  for (Item i = 0; i < wanted_number; ++i) {
-    wanted.insert(i);
+  for (Item i = 0; i < relevant_count; ++i) {
+    relevant.insert(i);
     best.push_back(i);
     worst.push_back(100 + i);
   }
   const auto k = *rc::gen::inRange<size_t>(1, 20);
-  RC_ASSERT(std::abs(ndcg_at(best, wanted, k) - 1) < 1e-12);
-  RC_ASSERT(ndcg_at(worst, wanted, k) == 0);
-  RC_ASSERT(recall_at(worst, wanted, k) == 0);
+  RC_ASSERT(std::abs(ndcg_at(best, relevant, k) - 1) < 1e-12);
+  RC_ASSERT(ndcg_at(worst, relevant, k) == 0);
+  RC_ASSERT(recall_at(worst, relevant, k) == 0);
 }
 
 TEST(ListMetrics, BootstrapIntervalContainsMeanAndIsDeterministic) {

@@ -27,7 +27,7 @@ namespace bookstore::recommend {
 // during the two years, so the test set contains cold-start items. Buyers never buy an unreleased
 // title or the same title twice. The number of orders per buyer is long-tailed, and an order has 1
 // to 3 books.
-struct HistoryRule {
+struct HistoryConfig {
   size_t titles = 2'000;
   size_t buyers = 20'000;
   double weeks = 104;
@@ -45,18 +45,18 @@ struct Title {
   double released_week = 0;  // 0 if released before the simulation starts.
 };
 
-struct BoughtOrder {
+struct SimulatedOrder {
   uint32_t buyer = 0;
   double week = 0;
   std::vector<Item> titles;
 };
 
 struct PurchaseHistory {
-  std::vector<Title> titles;  // Indexed by Item.
-  std::vector<BoughtOrder> orders;  // In chronological order.
+  std::vector<Title> titles;           // Indexed by Item.
+  std::vector<SimulatedOrder> orders;  // In chronological order.
 };
 
 // Generates the history. Deterministic for a given `config`.
-PurchaseHistory simulate(const HistoryRule& rule);
+PurchaseHistory simulate(const HistoryConfig& config);
 
 }  // namespace bookstore::recommend

@@ -42,22 +42,22 @@ void print_json(const StudyResult& result, uint64_t seed) {
   std::puts(json::write(body).c_str());
 }
 
-std::string spread(const Interval& interval) {
+std::string format_interval(const Interval& interval) {
   return absl::StrFormat("%.4f  %.4f–%.4f", interval.mean, interval.low, interval.high);
 }
 
 void print_table(const StudyResult& result) {
   terminal::Console console(stdout);
-  console.line(absl::StrFormat(
-      "%d titles, %d buyers, %d orders, %d books bought; %d test queries; "
-      "%.1f %% of the test purchases are cold-start titles",
-      result.titles, result.buyers, result.orders, result.purchases, result.queries,
-      100 * result.cold_share));
+  console.line(
+      absl::StrFormat("%d titles, %d buyers, %d orders, %d books bought; %d test queries; "
+                      "%.1f %% of the test purchases are cold-start titles",
+                      result.titles, result.buyers, result.orders, result.purchases, result.queries,
+                      100 * result.cold_share));
   std::vector<std::vector<terminal::Cell>> rows;
   for (const MethodResult& method : result.methods) {
     rows.push_back({{method.name},
-                    {spread(method.recall)},
-                    {spread(method.ndcg)},
+                    {format_interval(method.recall)},
+                    {format_interval(method.ndcg)},
                     {absl::StrFormat("%.1f %%", 100 * method.coverage)},
                     {absl::StrFormat("%.3f", method.intra_list_distance)},
                     {method.parameters}});
@@ -65,12 +65,12 @@ void print_table(const StudyResult& result) {
   console.table({"method", "Recall@20  (95 %)", "nDCG@20  (95 %)", "coverage",
                  "intra-list distance", "parameters"},
                 rows);
-  const auto say_gain = [&](const char* over, const Interval& gain) {
+  const auto print_gain = [&](const char* over, const Interval& gain) {
     console.line(absl::StrFormat("ours over %s in nDCG@20: %+.1f %% (95 %%: %+.1f to %+.1f)", over,
                                  100 * gain.mean, 100 * gain.low, 100 * gain.high));
   };
-  say_gain("item_to_item", result.gain);
-  say_gain("item_to_item (any pair)", result.gain_over_any_pair);
+  print_gain("item_to_item", result.gain);
+  print_gain("item_to_item (any pair)", result.gain_over_any_pair);
 }
 
 // Returns an encoder that uses `model` and prints its progress to `console`.
@@ -80,8 +80,8 @@ recommend::Encode encode_with(const embedding::Model& model, terminal::Console& 
     const base::SteadyMs started_ms = clock.steady_ms();
     std::vector<std::vector<float>> vectors;
     while (vectors.size() < texts.size()) {
-      const size_t more = std::min(kBatch, texts.size() - vectors.size());
-      for (auto& vector : model.encode(std::span(texts).subspan(vectors.size(), more))) {
+      const size_t batch_size = std::min(kBatch, texts.size() - vectors.size());
+      for (auto& vector : model.encode(std::span(texts).subspan(vectors.size(), batch_size))) {
         vectors.push_back(std::move(vector));
       }
       console.progress({"titles", vectors.size(), texts.size(), clock.steady_ms() - started_ms});
@@ -98,17 +98,17 @@ int bench_recommend(const BenchRecommendOptions& options) {
   if (!model.ok()) return terminal::fail(model.status());
   terminal::Console progress(stderr);
   const auto encode = encode_with(*model, progress);
-  const auto say = [&](const std::string& what) { progress.line(what); };
-  recommend::StudyRule rule;
-  rule.history.seed = options.seed;
-  rule.history.loyalty = options.loyalty;
+  const auto log_progress = [&](const std::string& what) { progress.line(what); };
+  recommend::StudyConfig config;
+  config.history.seed = options.seed;
+  config.history.loyalty = options.loyalty;
   if (options.weigh) {
-    for (const auto& [ndcg, weights] : recommend::weigh(rule, encode, say)) {
+    for (const auto& [ndcg, weights] : recommend::search_weights(config, encode, log_progress)) {
       std::printf("%.4f  %s\n", ndcg, weights.c_str());
     }
     return 0;
   }
-  const StudyResult result = recommend::study(rule, encode, say);
+  const StudyResult result = recommend::study(config, encode, log_progress);
   if (options.as_json) {
     print_json(result, options.seed);
   } else {

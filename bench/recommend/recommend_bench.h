@@ -8,9 +8,9 @@ namespace bookstore::bench {
 struct BenchRecommendOptions {
   std::filesystem::path model;
   bool own_model = false;
-  uint64_t seed = 2;  // The weights were tuned on seeds 1 and 3.
+  uint64_t seed = 2;     // The weights were tuned on seeds 1 and 3.
   double loyalty = 0.2;  // See recommend::HistoryConfig.
-  bool weigh = false;  // Grid-search the weights instead of comparing methods.
+  bool weigh = false;    // Grid-search the weights instead of comparing methods.
   bool as_json = false;
 };
 

@@ -11,12 +11,12 @@
 namespace bookstore::recommend {
 namespace {
 
-HistoryRule small(uint64_t seed) {
+HistoryConfig small(uint64_t seed) {
   return {.titles = 200, .buyers = 600, .circles = 10, .circle_titles = 8, .seed = seed};
 }
 
 // A cheap stand-in for the embedding model: normalised counts of hashed character 4-grams.
-std::vector<std::vector<float>> by_words(const std::vector<std::string>& texts) {
+std::vector<std::vector<float>> ngram_vectors(const std::vector<std::string>& texts) {
   std::vector<std::vector<float>> vectors;
   for (const std::string& text : texts) {
     std::vector<float> vector(64);
@@ -45,15 +45,15 @@ TEST(PurchaseHistory, DependsOnlyOnSeed) {
 TEST(PurchaseHistory, HasNoUnreleasedOrRepeatedPurchases) {
   for (uint64_t seed = 1; seed <= 5; ++seed) {
     const PurchaseHistory history = simulate(small(seed));
-    std::map<uint32_t, std::set<Item>> shelves;
+    std::map<uint32_t, std::set<Item>> owned_by_buyer;
     double week = 0;
-    for (const BoughtOrder& order : history.orders) {
+    for (const SimulatedOrder& order : history.orders) {
       EXPECT_GE(order.week, week);
       week = order.week;
       EXPECT_FALSE(order.titles.empty());
       for (const Item item : order.titles) {
         EXPECT_LE(history.titles[item].released_week, order.week);
-        EXPECT_TRUE(shelves[order.buyer].insert(item).second);
+        EXPECT_TRUE(owned_by_buyer[order.buyer].insert(item).second);
       }
     }
   }
@@ -66,29 +66,29 @@ TEST(Study, QueriesCoverOnlyReturningBuyersInPeriod) {
   for (const Query& query : queries) {
     EXPECT_TRUE(query.week >= 50 && query.week < 70);
     EXPECT_FALSE(query.owned.empty());
-    for (const Item item : query.owned) EXPECT_FALSE(query.wanted.contains(item));
+    for (const Item item : query.owned) EXPECT_FALSE(query.relevant.contains(item));
   }
   EXPECT_EQ(queries_of(history, 50, 70, 10).size(), 10u);
 }
 
 // Removing all orders after the split must not change any recommendation.
 TEST(Study, TrainingIgnoresOrdersAfterSplit) {
-  const PurchaseHistory whole = simulate(small(3));
-  PurchaseHistory past = whole;
-  std::erase_if(past.orders, [](const BoughtOrder& order) { return order.week >= 60; });
+  const PurchaseHistory full = simulate(small(3));
+  PurchaseHistory past = full;
+  std::erase_if(past.orders, [](const SimulatedOrder& order) { return order.week >= 60; });
   std::vector<std::string> texts;
-  for (const Title& title : whole.titles) texts.push_back(title.book.title);
-  const Nearness nearness(by_words(texts));
-  const Training all(whole, 60), before(past, 60);
-  const suggestions::CoPurchaseRule pairs{.buyers_min = 1};
+  for (const Title& title : full.titles) texts.push_back(title.book.title);
+  const SimilarityMatrix similarity(ngram_vectors(texts));
+  const Training all(full, 60), before(past, 60);
+  const suggestions::CoPurchaseConfig pairs{.buyers_min = 1};
   const auto lists = [&](const Training& training) {
     std::vector<std::unique_ptr<Recommender>> recommenders;
     recommenders.push_back(popularity(training, 8));
     recommenders.push_back(item_to_item(training, pairs));
-    recommenders.push_back(by_vectors(training, nearness, 0.5));
-    recommenders.push_back(ours(training, nearness, pairs, {}));
+    recommenders.push_back(by_vectors(training, similarity, 0.5));
+    recommenders.push_back(production_recommender(training, similarity, pairs, {}));
     std::vector<std::vector<Item>> shown;
-    for (const Query& query : queries_of(whole, 60, 80, 40)) {
+    for (const Query& query : queries_of(full, 60, 80, 40)) {
       for (const auto& recommender : recommenders)
         shown.push_back(recommender->recommend(query, 20));
     }
@@ -101,13 +101,13 @@ TEST(Study, RecommendersExcludeOwnedAndUnreleasedTitles) {
   const PurchaseHistory history = simulate(small(4));
   std::vector<std::string> texts;
   for (const Title& title : history.titles) texts.push_back(title.book.title);
-  const Nearness nearness(by_words(texts));
+  const SimilarityMatrix similarity(ngram_vectors(texts));
   const Training training(history, 60);
   std::vector<std::unique_ptr<Recommender>> recommenders;
   recommenders.push_back(popularity(training, 8));
   recommenders.push_back(item_to_item(training, {.buyers_min = 1}));
-  recommenders.push_back(by_vectors(training, nearness, 0.5));
-  recommenders.push_back(ours(training, nearness, {.buyers_min = 2}, {}));
+  recommenders.push_back(by_vectors(training, similarity, 0.5));
+  recommenders.push_back(production_recommender(training, similarity, {.buyers_min = 2}, {}));
   for (const Query& query : queries_of(history, 60, 80, 40)) {
     for (const auto& recommender : recommenders) {
       const auto shown = recommender->recommend(query, 20);
@@ -122,9 +122,10 @@ TEST(Study, RecommendersExcludeOwnedAndUnreleasedTitles) {
 }
 
 TEST(Study, IsDeterministicForSameSeed) {
-  StudyRule rule{.history = small(5), .queries_max = 200, .resamples = 100};
-  const auto silent = [](const std::string&) {};
-  const StudyResult one = study(rule, by_words, silent), again = study(rule, by_words, silent);
+  StudyConfig config{.history = small(5), .queries_max = 200, .resamples = 100};
+  const auto ignore_progress = [](const std::string&) {};
+  const StudyResult one = study(config, ngram_vectors, ignore_progress),
+                    again = study(config, ngram_vectors, ignore_progress);
   ASSERT_EQ(one.methods.size(), 5u);
   for (size_t i = 0; i < one.methods.size(); ++i) {
     EXPECT_EQ(one.methods[i].ndcgs, again.methods[i].ndcgs) << one.methods[i].name;

@@ -11,14 +11,14 @@ namespace bookstore::recommend {
 namespace {
 
 constexpr size_t kNearestKept = 300;
-constexpr size_t kAnchors = 50;  // As in suggestions::Recommender.
-constexpr size_t kNearAnchors = 20;  // As in suggestions::Store.
-constexpr size_t kNearPerSuggestion = 3;  // As in suggestions::Store.
+constexpr size_t kAnchors = 50;              // As in suggestions::Recommender.
+constexpr size_t kNearAnchors = 20;          // As in suggestions::Store.
+constexpr size_t kNearPerSuggestion = 3;     // As in suggestions::Store.
 constexpr size_t kBoughtWithPerAnchor = 40;  // As in suggestions::PurchaseStore.
-constexpr size_t kByAuthorMax = 50;  // As in suggestions::PurchaseStore.
-constexpr size_t kSellingMax = 40;  // As in suggestions::PurchaseStore.
+constexpr size_t kByAuthorMax = 50;          // As in suggestions::PurchaseStore.
+constexpr size_t kSellingMax = 40;           // As in suggestions::PurchaseStore.
 
-bool may_be_shown(const PurchaseHistory& history, const Query& query, Item item) {
+bool is_eligible(const PurchaseHistory& history, const Query& query, Item item) {
   return history.titles[item].released_week <= query.week &&
          std::find(query.owned.begin(), query.owned.end(), item) == query.owned.end();
 }
@@ -28,7 +28,7 @@ std::vector<Item> best(const PurchaseHistory& history, const Query& query,
                        const std::vector<double>& scores, size_t limit) {
   std::vector<Item> items;
   for (Item item = 0; item < scores.size(); ++item) {
-    if (may_be_shown(history, query, item)) items.push_back(item);
+    if (is_eligible(history, query, item)) items.push_back(item);
   }
   const size_t kept = std::min(limit, items.size());
   std::partial_sort(
@@ -38,9 +38,9 @@ std::vector<Item> best(const PurchaseHistory& history, const Query& query,
   return items;
 }
 
-std::vector<Item> latest(const Query& query, size_t most) {
+std::vector<Item> latest(const Query& query, size_t limit) {
   std::vector<Item> anchors(query.owned.rbegin(), query.owned.rend());
-  anchors.resize(std::min(anchors.size(), most));
+  anchors.resize(std::min(anchors.size(), limit));
   return anchors;
 }
 
@@ -51,19 +51,19 @@ struct Neighbour {
 };
 using Neighbours = std::vector<std::vector<Neighbour>>;
 
-Neighbours neighbours_of(const Training& training, const suggestions::CoPurchaseRule& rule) {
+Neighbours neighbours_of(const Training& training, const suggestions::CoPurchaseConfig& config) {
   Neighbours all(training.history().titles.size());
   for (Item item = 0; item < all.size(); ++item) {
     for (const auto& [other, pair] : training.bought_with(item)) {
-      if (pair < rule.buyers_min) continue;
+      if (pair < config.buyers_min) continue;
       all[item].push_back({other, pair,
                            suggestions::co_purchase_score(pair, training.buyers(item),
-                                                          training.buyers(other), rule)});
+                                                          training.buyers(other), config)});
     }
     std::sort(all[item].begin(), all[item].end(), [](const Neighbour& a, const Neighbour& b) {
       return a.score != b.score ? a.score > b.score : a.item < b.item;
     });
-    if (all[item].size() > rule.neighbours_max) all[item].resize(rule.neighbours_max);
+    if (all[item].size() > config.neighbours_max) all[item].resize(config.neighbours_max);
   }
   return all;
 }
@@ -72,7 +72,7 @@ class Popularity final : public Recommender {
  public:
   Popularity(const Training& training, double weeks)
       : history_(training.history()), sales_(history_.titles.size()) {
-    for (const BoughtOrder& order : history_.orders) {
+    for (const SimulatedOrder& order : history_.orders) {
       if (order.week >= training.end_week() || order.week < training.end_week() - weeks) continue;
       for (const Item item : order.titles) ++sales_[item];
     }
@@ -88,8 +88,8 @@ class Popularity final : public Recommender {
 
 class ItemToItem final : public Recommender {
  public:
-  ItemToItem(const Training& training, const suggestions::CoPurchaseRule& rule)
-      : history_(training.history()), neighbours_(neighbours_of(training, rule)) {}
+  ItemToItem(const Training& training, const suggestions::CoPurchaseConfig& config)
+      : history_(training.history()), neighbours_(neighbours_of(training, config)) {}
   std::vector<Item> recommend(const Query& query, size_t limit) const override {
     std::vector<double> scores(history_.titles.size());
     for (const Item owned : query.owned) {
@@ -107,15 +107,15 @@ class ItemToItem final : public Recommender {
 
 class ByVectors final : public Recommender {
  public:
-  ByVectors(const Training& training, const Nearness& nearness, double nearest_weight)
-      : history_(training.history()), nearness_(nearness), nearest_weight_(nearest_weight) {}
+  ByVectors(const Training& training, const SimilarityMatrix& similarity, double nearest_weight)
+      : history_(training.history()), similarity_(similarity), nearest_weight_(nearest_weight) {}
   std::vector<Item> recommend(const Query& query, size_t limit) const override {
     const std::vector<Item> anchors = latest(query, kNearAnchors);
     std::vector<double> scores(history_.titles.size());
     for (Item item = 0; item < scores.size(); ++item) {
       double sum = 0, nearest = -1;
       for (const Item anchor : anchors) {
-        const double cosine = nearness_.cosine(item, anchor);
+        const double cosine = similarity_.cosine(item, anchor);
         sum += cosine;
         nearest = std::max(nearest, cosine);
       }
@@ -128,21 +128,22 @@ class ByVectors final : public Recommender {
 
  private:
   const PurchaseHistory& history_;
-  const Nearness& nearness_;
+  const SimilarityMatrix& similarity_;
   const double nearest_weight_;
 };
 
-class Ours final : public Recommender {
+class ProductionRecommender final : public Recommender {
  public:
-  Ours(const Training& training, const Nearness& nearness,
-       const suggestions::CoPurchaseRule& co_purchase, const suggestions::RankingRule& ranking)
+  ProductionRecommender(const Training& training, const SimilarityMatrix& similarity,
+                        const suggestions::CoPurchaseConfig& co_purchase,
+                        const suggestions::RankingConfig& ranking)
       : history_(training.history()),
-        nearness_(nearness),
+        similarity_(similarity),
         neighbours_(neighbours_of(training, co_purchase)),
         ranking_(ranking) {
     for (Item item = 0; item < history_.titles.size(); ++item) {
       const suggestions::Book& book = history_.titles[item].book;
-      places_[book.id] = item;
+      item_by_id_[book.id] = item;
       for (const std::string& author : book.authors) by_author_[author].push_back(item);
       const bool enough = training.buyers(item) >= co_purchase.buyers_min;
       buyers_.push_back(enough ? training.buyers(item) : 0);
@@ -177,32 +178,32 @@ class Ours final : public Recommender {
     }
     std::vector<Item> items;
     for (const auto& suggestion : suggestions::rank(anchors, {}, candidates, limit, ranking_)) {
-      items.push_back(places_.at(suggestion.book.id));
+      items.push_back(item_by_id_.at(suggestion.book.id));
     }
     return items;
   }
 
  private:
   suggestions::Candidate& at(std::map<Item, suggestions::Candidate>& found, Item item) const {
-    const auto [place, inserted] = found.try_emplace(item);
+    const auto [entry, inserted] = found.try_emplace(item);
     if (inserted) {
-      place->second.book = history_.titles[item].book;
-      place->second.free = 1;
+      entry->second.book = history_.titles[item].book;
+      entry->second.free = 1;
     }
-    return place->second;
+    return entry->second;
   }
-  void add_near(const Query& query, Item anchor, const std::vector<Item>& anchors, size_t most,
+  void add_near(const Query& query, Item anchor, const std::vector<Item>& anchors, size_t limit,
                 std::map<Item, suggestions::Candidate>& found) const {
     size_t taken = 0;
-    for (const Item item : nearness_.nearest(anchor)) {
-      if (taken == most) return;
-      if (!may_be_shown(history_, query, item)) continue;
+    for (const Item item : similarity_.nearest(anchor)) {
+      if (taken == limit) return;
+      if (!is_eligible(history_, query, item)) continue;
       ++taken;
       suggestions::Candidate& candidate = at(found, item);
       if (!candidate.similarities.empty()) continue;
       for (const Item other : anchors) {
         candidate.similarities.emplace_back(history_.titles[other].book.id,
-                                            nearness_.cosine(item, other));
+                                            similarity_.cosine(item, other));
       }
     }
   }
@@ -210,19 +211,19 @@ class Ours final : public Recommender {
                        std::map<Item, suggestions::Candidate>& found) const {
     const auto& neighbours = neighbours_[anchor];
     for (size_t i = 0; i < neighbours.size() && i < kBoughtWithPerAnchor; ++i) {
-      if (!may_be_shown(history_, query, neighbours[i].item)) continue;
+      if (!is_eligible(history_, query, neighbours[i].item)) continue;
       at(found, neighbours[i].item)
           .bought_with.push_back(
               {history_.titles[anchor].book.id, neighbours[i].buyers, neighbours[i].score});
     }
   }
   // Adds the first `limit` eligible titles of `items` as candidates, with their sales figures.
-  void add_selling(const Query& query, const std::vector<Item>& items, size_t most,
+  void add_selling(const Query& query, const std::vector<Item>& items, size_t limit,
                    std::map<Item, suggestions::Candidate>& found) const {
     size_t taken = 0;
     for (const Item item : items) {
-      if (taken == most) return;
-      if (!may_be_shown(history_, query, item)) continue;
+      if (taken == limit) return;
+      if (!is_eligible(history_, query, item)) continue;
       ++taken;
       suggestions::Candidate& candidate = at(found, item);
       candidate.buyers = buyers_[item];
@@ -231,10 +232,10 @@ class Ours final : public Recommender {
   }
 
   const PurchaseHistory& history_;
-  const Nearness& nearness_;
+  const SimilarityMatrix& similarity_;
   const Neighbours neighbours_;
-  const suggestions::RankingRule ranking_;
-  std::unordered_map<std::string, Item> places_;
+  const suggestions::RankingConfig ranking_;
+  std::unordered_map<std::string, Item> item_by_id_;
   // Titles are sorted by descending demand. Buyers and demand are 0 for titles with too few buyers.
   std::unordered_map<std::string, std::vector<Item>> by_author_;
   std::vector<Item> selling_;
@@ -250,22 +251,22 @@ Training::Training(const PurchaseHistory& history, double end_week)
       buyers_(history.titles.size()),
       demands_(history.titles.size()),
       pairs_(history.titles.size()) {
-  std::unordered_map<uint32_t, std::vector<Item>> shelves;
-  for (const BoughtOrder& order : history.orders) {
+  std::unordered_map<uint32_t, std::vector<Item>> owned_by_buyer;
+  for (const SimulatedOrder& order : history.orders) {
     if (order.week >= end_week) continue;
-    auto& shelf = shelves[order.buyer];
+    auto& owned = owned_by_buyer[order.buyer];
     // The history has no repeats.
-    shelf.insert(shelf.end(), order.titles.begin(), order.titles.end());
+    owned.insert(owned.end(), order.titles.begin(), order.titles.end());
     const double demand = suggestions::demand_of(order.week);
     for (const Item item : order.titles) {
       const bool first = buyers_[item]++ == 0;
-      demands_[item] = first ? demand : suggestions::both_demands(demands_[item], demand);
+      demands_[item] = first ? demand : suggestions::combine_demands(demands_[item], demand);
     }
   }
   std::vector<std::unordered_map<Item, int64_t>> counted(history.titles.size());
-  for (const auto& [buyer, shelf] : shelves) {
-    for (const Item item : shelf) {
-      for (const Item other : shelf) {
+  for (const auto& [buyer, owned] : owned_by_buyer) {
+    for (const Item item : owned) {
+      for (const Item other : owned) {
         if (other != item) ++counted[item][other];
       }
     }
@@ -276,10 +277,10 @@ Training::Training(const PurchaseHistory& history, double end_week)
 }
 
 double Training::demand(Item item) const {
-  return buyers_[item] == 0 ? 0 : suggestions::buyers_now(demands_[item], end_week_);
+  return buyers_[item] == 0 ? 0 : suggestions::decayed_buyers(demands_[item], end_week_);
 }
 
-Nearness::Nearness(const std::vector<std::vector<float>>& vectors)
+SimilarityMatrix::SimilarityMatrix(const std::vector<std::vector<float>>& vectors)
     : size_(vectors.size()), cosines_(size_ * size_), nearest_(size_) {
   for (size_t a = 0; a < size_; ++a) {
     for (size_t b = a; b < size_; ++b) {
@@ -308,19 +309,19 @@ std::unique_ptr<Recommender> popularity(const Training& training, double weeks) 
 }
 
 std::unique_ptr<Recommender> item_to_item(const Training& training,
-                                          const suggestions::CoPurchaseRule& rule) {
-  return std::make_unique<ItemToItem>(training, rule);
+                                          const suggestions::CoPurchaseConfig& config) {
+  return std::make_unique<ItemToItem>(training, config);
 }
 
-std::unique_ptr<Recommender> by_vectors(const Training& training, const Nearness& nearness,
-                                        double nearest_weight) {
-  return std::make_unique<ByVectors>(training, nearness, nearest_weight);
+std::unique_ptr<Recommender> by_vectors(const Training& training,
+                                        const SimilarityMatrix& similarity, double nearest_weight) {
+  return std::make_unique<ByVectors>(training, similarity, nearest_weight);
 }
 
-std::unique_ptr<Recommender> ours(const Training& training, const Nearness& nearness,
-                                  const suggestions::CoPurchaseRule& co_purchase,
-                                  const suggestions::RankingRule& ranking) {
-  return std::make_unique<Ours>(training, nearness, co_purchase, ranking);
+std::unique_ptr<Recommender> production_recommender(
+    const Training& training, const SimilarityMatrix& similarity,
+    const suggestions::CoPurchaseConfig& co_purchase, const suggestions::RankingConfig& ranking) {
+  return std::make_unique<ProductionRecommender>(training, similarity, co_purchase, ranking);
 }
 
 }  // namespace bookstore::recommend

@@ -16,7 +16,7 @@ namespace bookstore::recommend {
 struct Query {
   std::vector<Item> owned;
   double week = 0;
-  std::set<Item> wanted;  // Ground truth. Only the metrics may read it.
+  std::set<Item> relevant;  // Ground truth. Only the metrics may read it.
 };
 
 // A method compared by `bench recommend`. recommend() returns up to `limit` released titles that
@@ -50,10 +50,10 @@ class Training {
 };
 
 // The cosine similarity of every pair of titles, and each title's nearest neighbours.
-class Nearness {
+class SimilarityMatrix {
  public:
   // `vectors` are unit vectors, indexed by Item.
-  explicit Nearness(const std::vector<std::vector<float>>& vectors);
+  explicit SimilarityMatrix(const std::vector<std::vector<float>>& vectors);
   float cosine(Item a, Item b) const { return cosines_[a * size_ + b]; }
   const std::vector<Item>& nearest(Item item) const { return nearest_[item]; }
 
@@ -69,15 +69,15 @@ class Nearness {
 std::unique_ptr<Recommender> popularity(const Training& training, double weeks);
 // Baseline that ranks by the sum of co-purchase scores over all owned titles.
 std::unique_ptr<Recommender> item_to_item(const Training& training,
-                                          const suggestions::CoPurchaseRule& rule);
+                                          const suggestions::CoPurchaseConfig& config);
 // Baseline that ranks by cosine to the last 20 owned titles: `nearest_weight` times the maximum
 // plus the remaining weight times the mean.
-std::unique_ptr<Recommender> by_vectors(const Training& training, const Nearness& nearness,
-                                        double nearest_weight);
+std::unique_ptr<Recommender> by_vectors(const Training& training,
+                                        const SimilarityMatrix& similarity, double nearest_weight);
 // The production method: gathers candidates like suggestions::Recommender and ranks them with
 // suggestions::rank().
-std::unique_ptr<Recommender> ours(const Training& training, const Nearness& nearness,
-                                  const suggestions::CoPurchaseRule& co_purchase,
-                                  const suggestions::RankingRule& ranking);
+std::unique_ptr<Recommender> production_recommender(
+    const Training& training, const SimilarityMatrix& similarity,
+    const suggestions::CoPurchaseConfig& co_purchase, const suggestions::RankingConfig& ranking);
 
 }  // namespace bookstore::recommend

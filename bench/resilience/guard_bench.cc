@@ -9,13 +9,13 @@ namespace {
 
 constexpr base::SteadyMs kNowMs = 1'000'000;
 
-Guard& guard_to_all() {
-  static Guard guard({"fraud", Work::kCheckout}, PolicyInForce::of_process());
+Guard& shared_guard() {
+  static Guard guard({"fraud", TrafficClass::kCheckout}, ActivePolicy::of_process());
   return guard;
 }
 
 void guarded_call(benchmark::State& state) {
-  Guard& guard = guard_to_all();
+  Guard& guard = shared_guard();
   base::SeededRandom random(1);
   base::SteadyMs now_ms = kNowMs;
   for (auto _ : state) {
@@ -25,13 +25,13 @@ void guarded_call(benchmark::State& state) {
 }
 BENCHMARK(guarded_call)->Threads(1)->Threads(2);
 
-void spared_call(benchmark::State& state) {
-  PolicyInForce policies;
-  policies.force({"fraud", Work::kCheckout}, CircuitBreaker::Mode::kForcedOpen);
-  Guard guard({"fraud", Work::kCheckout}, policies);
+void rejected_call(benchmark::State& state) {
+  ActivePolicy policies;
+  policies.set_override({"fraud", TrafficClass::kCheckout}, CircuitBreaker::Mode::kForcedOpen);
+  Guard guard({"fraud", TrafficClass::kCheckout}, policies);
   for (auto _ : state) benchmark::DoNotOptimize(guard.admit(2'000, false, kNowMs));
 }
-BENCHMARK(spared_call);
+BENCHMARK(rejected_call);
 
 }  // namespace
 }  // namespace bookstore::resilience

@@ -15,12 +15,12 @@
 namespace bookstore::bench {
 namespace {
 
-using suggestions::Near;
+using suggestions::Neighbour;
 
-constexpr int64_t kSteps[] = {1'000, 2'000, 3'500, 5'000, 10'000, 20'000};
-constexpr base::DurationMs kStepMs = 120'000;
-constexpr size_t kNearest = 10;
-constexpr double kTie = 1e-6;
+constexpr int64_t kVectorCounts[] = {1'000, 2'000, 3'500, 5'000, 10'000, 20'000};
+constexpr base::DurationMs kStatementTimeoutMs = 120'000;
+constexpr size_t kNeighbourCount = 10;
+constexpr double kTieTolerance = 1e-6;
 
 constexpr postgres::Statement kCopy{
     "INSERT INTO suggestions.book_embedding "
@@ -32,16 +32,16 @@ constexpr postgres::Statement kRemove{
 
 // A subset of the vectors, copied to a temporary model revision and indexed. The destructor deletes
 // the copies and the index.
-class Copy {
+class VectorSubset {
  public:
-  Copy(postgres::Pool& pool, const std::string& conninfo, int64_t vectors)
+  VectorSubset(postgres::Pool& pool, const std::string& conninfo, int64_t vectors)
       : pool_(pool),
         revision_("crossover." + std::to_string(vectors)),
         index_(conninfo, revision_, pool.clock()) {}
-  ~Copy() { remove().IgnoreError(); }
+  ~VectorSubset() { remove().IgnoreError(); }
 
   const std::string& revision() const { return revision_; }
-  absl::Status make(const std::string& from, int64_t vectors) {
+  absl::Status create(const std::string& from, int64_t vectors) {
     BOOKSTORE_RETURN_IF_ERROR(remove());  // Cleans up after an interrupted run.
     BOOKSTORE_ASSIGN_OR_RETURN(const auto copied,
                                pool_.query(kCopy, {from, revision_, vectors}, deadline()));
@@ -53,7 +53,9 @@ class Copy {
   }
 
  private:
-  base::Deadline deadline() const { return base::Deadline::after(pool_.clock(), kStepMs); }
+  base::Deadline deadline() const {
+    return base::Deadline::after(pool_.clock(), kStatementTimeoutMs);
+  }
   absl::Status run(const std::string& sql) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline()));
     return lease->run(sql, deadline());
@@ -68,73 +70,77 @@ class Copy {
   const suggestions::VectorIndex index_;
 };
 
-struct Answers {
-  std::vector<std::vector<Near>> near;
+struct QueryResults {
+  std::vector<std::vector<Neighbour>> neighbours;
   double p50_ms = 0;
 };
 
-using Ask = std::function<absl::StatusOr<std::vector<Near>>(const std::vector<float>&)>;
+using SearchFunction =
+    std::function<absl::StatusOr<std::vector<Neighbour>>(const std::vector<float>&)>;
 
 // Runs all queries twice and measures only the second pass; the first warms the caches.
-absl::StatusOr<Answers> ask_all(const std::vector<std::vector<float>>& questions, const Ask& ask) {
-  Answers answers;
-  std::vector<double> taken_ms;
-  for (const bool counts : {false, true}) {
-    for (const auto& question : questions) {
+absl::StatusOr<QueryResults> run_queries(const std::vector<std::vector<float>>& queries,
+                                         const SearchFunction& run_query) {
+  QueryResults results;
+  std::vector<double> latencies_ms;
+  for (const bool measured : {false, true}) {
+    for (const auto& query : queries) {
       const auto started = std::chrono::steady_clock::now();
-      BOOKSTORE_ASSIGN_OR_RETURN(auto near, ask(question));
-      const std::chrono::duration<double, std::milli> taken =
+      BOOKSTORE_ASSIGN_OR_RETURN(auto neighbours, run_query(query));
+      const std::chrono::duration<double, std::milli> latency =
           std::chrono::steady_clock::now() - started;
-      if (!counts) continue;
-      taken_ms.push_back(taken.count());
-      answers.near.push_back(std::move(near));
+      if (!measured) continue;
+      latencies_ms.push_back(latency.count());
+      results.neighbours.push_back(std::move(neighbours));
     }
   }
-  std::sort(taken_ms.begin(), taken_ms.end());
-  answers.p50_ms = taken_ms[taken_ms.size() / 2];
-  return answers;
+  std::sort(latencies_ms.begin(), latencies_ms.end());
+  results.p50_ms = latencies_ms[latencies_ms.size() / 2];
+  return results;
 }
 
 // Returns the recall of `approximate` against `exact`. A hit that ties with the last exact
 // neighbour counts as correct.
-double recall(const Answers& found, const Answers& exact) {
-  size_t right = 0, all = 0;
-  for (size_t i = 0; i < exact.near.size(); ++i) {
-    all += exact.near[i].size();
-    for (const Near& hit : found.near[i])
-      right += hit.similarity >= exact.near[i].back().similarity - kTie;
+double recall(const QueryResults& approximate, const QueryResults& exact) {
+  size_t correct = 0, total = 0;
+  for (size_t i = 0; i < exact.neighbours.size(); ++i) {
+    total += exact.neighbours[i].size();
+    for (const Neighbour& hit : approximate.neighbours[i])
+      correct += hit.similarity >= exact.neighbours[i].back().similarity - kTieTolerance;
   }
-  return static_cast<double>(right) / static_cast<double>(std::max<size_t>(1, all));
+  return static_cast<double>(correct) / static_cast<double>(std::max<size_t>(1, total));
 }
 
 }  // namespace
 
 absl::Status bench_crossover(postgres::Pool& pool, const std::string& conninfo,
                              const std::string& revision,
-                             const std::vector<std::vector<float>>& questions, bool as_json) {
+                             const std::vector<std::vector<float>>& queries, bool as_json) {
   std::vector<std::vector<terminal::Cell>> rows;
   json::Array report;
-  for (const int64_t vectors : kSteps) {
-    Copy copy(pool, conninfo, vectors);
-    BOOKSTORE_RETURN_IF_ERROR(copy.make(revision, vectors));
-    suggestions::VectorSearch search(pool, copy.revision());
-    const auto deadline = [&] { return base::Deadline::after(pool.clock(), kStepMs); };
-    BOOKSTORE_ASSIGN_OR_RETURN(const Answers exact, ask_all(questions, [&](const auto& question) {
-                                 return search.exact(question, {}, kNearest, deadline());
+  for (const int64_t vectors : kVectorCounts) {
+    VectorSubset subset(pool, conninfo, vectors);
+    BOOKSTORE_RETURN_IF_ERROR(subset.create(revision, vectors));
+    suggestions::VectorSearch search(pool, subset.revision());
+    const auto deadline = [&] { return base::Deadline::after(pool.clock(), kStatementTimeoutMs); };
+    BOOKSTORE_ASSIGN_OR_RETURN(const QueryResults exact,
+                               run_queries(queries, [&](const auto& query) {
+                                 return search.exact(query, {}, kNeighbourCount, deadline());
                                }));
     search.set_indexed(true);
-    BOOKSTORE_ASSIGN_OR_RETURN(const Answers indexed, ask_all(questions, [&](const auto& question) {
-                                 return search.nearest(question, {}, kNearest, deadline());
+    BOOKSTORE_ASSIGN_OR_RETURN(const QueryResults indexed,
+                               run_queries(queries, [&](const auto& query) {
+                                 return search.nearest(query, {}, kNeighbourCount, deadline());
                                }));
-    const double found = recall(indexed, exact);
+    const double approximate = recall(indexed, exact);
     rows.push_back({{std::to_string(vectors)},
                     {absl::StrFormat("%.2f ms", exact.p50_ms)},
                     {absl::StrFormat("%.2f ms", indexed.p50_ms)},
-                    {absl::StrFormat("%.4f", found)}});
+                    {absl::StrFormat("%.4f", approximate)}});
     report.push_back(json::Object{{"vectors", vectors},
                                   {"exact_p50_ms", exact.p50_ms},
                                   {"index_p50_ms", indexed.p50_ms},
-                                  {"index_recall10", found}});
+                                  {"index_recall10", approximate}});
   }
   if (as_json) {
     std::puts(json::write(json::Object{{"crossover", std::move(report)}}).c_str());

@@ -16,6 +16,6 @@ namespace bookstore::bench {
 // methods, and deletes the copies. Returns FailedPrecondition if the catalogue has too few vectors.
 absl::Status bench_crossover(postgres::Pool& pool, const std::string& conninfo,
                              const std::string& revision,
-                             const std::vector<std::vector<float>>& questions, bool as_json);
+                             const std::vector<std::vector<float>>& queries, bool as_json);
 
 }  // namespace bookstore::bench

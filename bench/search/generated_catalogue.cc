@@ -17,7 +17,7 @@ using Words = std::vector<string>;
 // {n}oun, {p}lace and {f}irst name.
 struct Language {
   string code;
-  int share;  // Percentage of all books.
+  int percent;  // Percentage of all books.
   Words titles, adjectives, nouns, first_names, last_names;
 };
 
@@ -97,7 +97,7 @@ const Words kPlaces = {"Lisbon",   "Kyoto",     "Marrakesh", "Tallinn",  "Valpar
 
 // The subjects of a genre and the phrases from which its descriptions are assembled.
 struct Genre {
-  Words subjects, heroes, matters, turns, tones;
+  Words subjects, protagonists, topics, plot_twists, tones;
 };
 
 const std::vector<Genre>& genres() {
@@ -191,11 +191,11 @@ const std::vector<Genre>& genres() {
 }
 
 // Draws uniformly distributed values from a seeded generator. Each book uses its own Sampler.
-class Draw {
+class Sampler {
  public:
-  explicit Draw(uint64_t seed) : random_(seed) {}
+  explicit Sampler(uint64_t seed) : random_(seed) {}
   template <class Range>
-  const auto& of(const Range& range) {
+  const auto& pick(const Range& range) {
     return range[random_.below(std::size(range))];
   }
   int64_t between(int64_t low, int64_t high) {
@@ -207,16 +207,16 @@ class Draw {
   base::SeededRandom random_;
 };
 
-const Language& choose_language(Draw& draw) {
-  int64_t at = draw.between(1, 100);
+const Language& choose_language(Sampler& sampler) {
+  int64_t at = sampler.between(1, 100);
   for (const Language& language : languages()) {
-    at -= language.share;
+    at -= language.percent;
     if (at <= 0) return language;
   }
   return languages().front();
 }
 
-string fill(const string& pattern, const Language& language, Draw& draw) {
+string fill_pattern(const string& pattern, const Language& language, Sampler& sampler) {
   string text;
   for (size_t at = 0; at < pattern.size(); ++at) {
     if (pattern[at] != '{') {
@@ -225,38 +225,39 @@ string fill(const string& pattern, const Language& language, Draw& draw) {
     }
     switch (pattern[at + 1]) {
       case 'a':
-        text += draw.of(language.adjectives);
+        text += sampler.pick(language.adjectives);
         break;
       case 'n':
-        text += draw.of(language.nouns);
+        text += sampler.pick(language.nouns);
         break;
       case 'p':
-        text += draw.of(kPlaces);
+        text += sampler.pick(kPlaces);
         break;
       default:
-        text += draw.of(language.first_names);
+        text += sampler.pick(language.first_names);
     }
     at += 2;
   }
   return text;
 }
 
-string title_of(const Language& language, Draw& draw) {
-  string title = fill(draw.of(language.titles), language, draw);
-  if (draw.chance(12))
-    title += ": " + fill("{p}", language, draw) + " " + std::to_string(draw.between(1, 9));
+string title_of(const Language& language, Sampler& sampler) {
+  string title = fill_pattern(sampler.pick(language.titles), language, sampler);
+  if (sampler.chance(12))
+    title +=
+        ": " + fill_pattern("{p}", language, sampler) + " " + std::to_string(sampler.between(1, 9));
   return title;
 }
 
-string description_of(const Genre& genre, Draw& draw) {
-  const string& place = draw.of(kPlaces);
-  string text = draw.of(genre.heroes) + " in " + place + " looks into " + draw.of(genre.matters) +
-                " and " + draw.of(genre.turns) + ". ";
-  if (draw.chance(60)) {
-    text += "From " + place + " the trail leads to " + draw.of(kPlaces) + " and to " +
-            draw.of(genre.matters) + ". ";
+string description_of(const Genre& genre, Sampler& sampler) {
+  const string& place = sampler.pick(kPlaces);
+  string text = sampler.pick(genre.protagonists) + " in " + place + " looks into " +
+                sampler.pick(genre.topics) + " and " + sampler.pick(genre.plot_twists) + ". ";
+  if (sampler.chance(60)) {
+    text += "From " + place + " the trail leads to " + sampler.pick(kPlaces) + " and to " +
+            sampler.pick(genre.topics) + ". ";
   }
-  return text + draw.of(genre.tones);
+  return text + sampler.pick(genre.tones);
 }
 
 string isbn_of(int64_t number) {
@@ -283,30 +284,30 @@ string joined(const Words& words) {
 }  // namespace
 
 catalogue::Book GeneratedCatalogue::next() {
-  Draw draw(random_.next());
-  const Language& language = choose_language(draw);
-  const Genre& genre = draw.of(genres());
+  Sampler sampler(random_.next());
+  const Language& language = choose_language(sampler);
+  const Genre& genre = sampler.pick(genres());
   catalogue::Book book;
   char id[24];
   std::snprintf(id, sizeof id, "gen_%07lld", static_cast<long long>(++count_));
   book.id = id;
   book.isbn13 = isbn_of(count_);
-  book.title = title_of(language, draw);
-  const int64_t authors = draw.chance(15) ? 2 : 1;
+  book.title = title_of(language, sampler);
+  const int64_t authors = sampler.chance(15) ? 2 : 1;
   for (int64_t i = 0; i < authors; ++i)
-    book.authors.push_back(draw.of(language.first_names) + " " +
-                           static_cast<char>('A' + draw.between(0, 25)) + ". " +
-                           draw.of(language.last_names));
-  book.year = static_cast<int32_t>(draw.between(1890, 2026));
+    book.authors.push_back(sampler.pick(language.first_names) + " " +
+                           static_cast<char>('A' + sampler.between(0, 25)) + ". " +
+                           sampler.pick(language.last_names));
+  book.year = static_cast<int32_t>(sampler.between(1890, 2026));
   book.language = language.code;
-  book.subjects.push_back(draw.of(genre.subjects));
-  const string& other = draw.of(draw.of(genres()).subjects);
+  book.subjects.push_back(sampler.pick(genre.subjects));
+  const string& other = sampler.pick(sampler.pick(genres()).subjects);
   if (other != book.subjects[0]) book.subjects.push_back(other);
   // Adds a rare subject (0.1% of books) so that benchmarks cover a highly selective filter.
-  if (draw.between(1, 1'000) == 1) book.subjects.push_back("first editions");
-  book.description = description_of(genre, draw);
-  book.price = {"EUR", 95 + 100 * draw.between(5, 60)};
-  book.initial_stock = draw.chance(5) ? 0 : draw.between(1, 200);
+  if (sampler.between(1, 1'000) == 1) book.subjects.push_back("first editions");
+  book.description = description_of(genre, sampler);
+  book.price = {"EUR", 95 + 100 * sampler.between(5, 60)};
+  book.initial_stock = sampler.chance(5) ? 0 : sampler.between(1, 200);
   return book;
 }
 

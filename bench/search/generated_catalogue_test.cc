@@ -22,11 +22,12 @@ TEST(GeneratedCatalogue, EveryLineRoundTripsThroughCsvParser) {
   catalogue::CsvReader reader(text);
   catalogue::CsvRecord record;
   ASSERT_TRUE(reader.next(record));
-  const auto table = catalogue::BookTable::read_header(record.fields);
-  ASSERT_TRUE(std::holds_alternative<catalogue::BookTable>(table)) << std::get<std::string>(table);
+  const auto parser = catalogue::BookCsvParser::read_header(record.fields);
+  ASSERT_TRUE(std::holds_alternative<catalogue::BookCsvParser>(parser))
+      << std::get<std::string>(parser);
   for (const catalogue::Book& book : books) {
     ASSERT_TRUE(reader.next(record));
-    const auto read = std::get<catalogue::BookTable>(table).read(record.fields);
+    const auto read = std::get<catalogue::BookCsvParser>(parser).read(record.fields);
     const auto* bad = std::get_if<catalogue::BadRow>(&read);
     ASSERT_EQ(bad, nullptr) << bad->column << ' ' << bad->reason << ": " << csv_line(book);
     EXPECT_EQ(std::get<catalogue::BookRow>(read).book, book);

@@ -10,15 +10,15 @@
 namespace bookstore::bench {
 namespace {
 
-constexpr int kMeant = 2;  // Lowest grade that counts towards recall.
+constexpr int kRelevantGradeMin = 2;  // Lowest grade that counts towards recall.
 
 double gain(int grade) {
   return std::exp2(grade) - 1;
 }
 
-int grade_of(const LabelledQuestion& question, const std::string& book) {
-  const auto found = question.grades.find(book);
-  return found == question.grades.end() ? 0 : found->second;
+int grade_of(const LabelledQuery& query, const std::string& book) {
+  const auto found = query.grades.find(book);
+  return found == query.grades.end() ? 0 : found->second;
 }
 
 // Parses "bk_1=3 bk_2=1" or "none". Returns false for any other input.
@@ -38,41 +38,40 @@ bool read_grades(std::string_view text, std::map<std::string, int>& grades) {
 
 }  // namespace
 
-absl::StatusOr<std::vector<LabelledQuestion>> read_questions(std::string_view text) {
-  std::vector<LabelledQuestion> questions;
+absl::StatusOr<std::vector<LabelledQuery>> read_queries(std::string_view text) {
+  std::vector<LabelledQuery> queries;
   for (size_t number = 1; !text.empty(); ++number) {
     const std::string_view line = text.substr(0, text.find('\n'));
     text.remove_prefix(std::min(text.size(), line.size() + 1));
     if (line.empty() || line.front() == '#') continue;
     const size_t first = line.find('\t'), second = line.find('\t', first + 1);
-    LabelledQuestion question;
+    LabelledQuery query;
     if (first == std::string_view::npos || second == std::string_view::npos ||
-        !read_grades(line.substr(second + 1), question.grades)) {
+        !read_grades(line.substr(second + 1), query.grades)) {
       return absl::InvalidArgumentError(
-          absl::StrCat("line ", number, ": expected kind, query and 'book=grade …' or 'none', separated by tabs"));
+          absl::StrCat("line ", number,
+                       ": expected kind, query and 'book=grade …' or 'none', separated by tabs"));
     }
-    question.kind = line.substr(0, first);
-    question.text = line.substr(first + 1, second - first - 1);
-    questions.push_back(std::move(question));
+    query.kind = line.substr(0, first);
+    query.text = line.substr(first + 1, second - first - 1);
+    queries.push_back(std::move(query));
   }
-  return questions;
+  return queries;
 }
 
-double ndcg(const LabelledQuestion& question, const std::vector<std::string>& answers,
-            size_t depth) {
-  std::vector<double> ranked, attainable;
-  for (const std::string& answer : answers) ranked.push_back(gain(grade_of(question, answer)));
-  for (const auto& [book, grade] : question.grades) attainable.push_back(gain(grade));
-  return recommend::ndcg_of_gains(ranked, std::move(attainable), depth);
+double ndcg(const LabelledQuery& query, const std::vector<std::string>& results, size_t depth) {
+  std::vector<double> ranked, ideal;
+  for (const std::string& result : results) ranked.push_back(gain(grade_of(query, result)));
+  for (const auto& [book, grade] : query.grades) ideal.push_back(gain(grade));
+  return recommend::ndcg_of_gains(ranked, std::move(ideal), depth);
 }
 
-double recall(const LabelledQuestion& question, const std::vector<std::string>& answers,
-              size_t depth) {
-  size_t wanted = 0, found = 0;
-  for (const auto& [book, grade] : question.grades) wanted += grade >= kMeant;
-  for (size_t place = 0; place < std::min(depth, answers.size()); ++place)
-    found += grade_of(question, answers[place]) >= kMeant;
-  return wanted == 0 ? 0 : static_cast<double>(found) / static_cast<double>(wanted);
+double recall(const LabelledQuery& query, const std::vector<std::string>& results, size_t depth) {
+  size_t relevant = 0, found = 0;
+  for (const auto& [book, grade] : query.grades) relevant += grade >= kRelevantGradeMin;
+  for (size_t rank = 0; rank < std::min(depth, results.size()); ++rank)
+    found += grade_of(query, results[rank]) >= kRelevantGradeMin;
+  return relevant == 0 ? 0 : static_cast<double>(found) / static_cast<double>(relevant);
 }
 
 }  // namespace bookstore::bench

@@ -13,7 +13,7 @@ namespace bookstore::bench {
 // A query with relevance judgements, used by `bench search` to measure ranking quality. `grades`
 // maps book ids to 1 (related), 2 (relevant) or 3 (the intended book). It is empty if no book is
 // relevant; ndcg() and recall() are then meaningless.
-struct LabelledQuestion {
+struct LabelledQuery {
   std::string kind;
   std::string text;
   std::map<std::string, int> grades;
@@ -22,13 +22,11 @@ struct LabelledQuestion {
 // Parses lines of the form "kind<TAB>query<TAB>book=grade book=grade …" or
 // "kind<TAB>query<TAB>none". Skips empty lines and lines that start with '#'. Returns
 // InvalidArgument with the line number if a line is malformed.
-absl::StatusOr<std::vector<LabelledQuestion>> read_questions(std::string_view text);
+absl::StatusOr<std::vector<LabelledQuery>> read_queries(std::string_view text);
 
 // Returns the nDCG of the first `depth` results, with gain 2^grade - 1 (Burges et al. 2005).
-double ndcg(const LabelledQuestion& question, const std::vector<std::string>& answers,
-            size_t depth);
+double ndcg(const LabelledQuery& query, const std::vector<std::string>& results, size_t depth);
 // Returns the fraction of the books of grade 2 or 3 that appear in the first `depth` results.
-double recall(const LabelledQuestion& question, const std::vector<std::string>& answers,
-              size_t depth);
+double recall(const LabelledQuery& query, const std::vector<std::string>& results, size_t depth);
 
 }  // namespace bookstore::bench

@@ -7,35 +7,34 @@
 namespace bookstore::bench {
 namespace {
 
-const LabelledQuestion kQuestion{"title", "dune", {{"a", 3}, {"b", 1}}};
+const LabelledQuery kQuery{"title", "dune", {{"a", 3}, {"b", 1}}};
 
 TEST(RankingQuality, ParsesQueriesAndReportsMalformedLineNumber) {
-  const auto read =
-      read_questions("# comment\n\ntitle\tdune\ta=3 b=1\nisbn\t978 0\tc=2\nx\t?\tnone");
+  const auto read = read_queries("# comment\n\ntitle\tdune\ta=3 b=1\nisbn\t978 0\tc=2\nx\t?\tnone");
   ASSERT_TRUE(read.ok()) << read.status();
   ASSERT_EQ(read->size(), 3u);
-  EXPECT_EQ((*read)[0].grades, kQuestion.grades);
+  EXPECT_EQ((*read)[0].grades, kQuery.grades);
   EXPECT_EQ((*read)[1].text, "978 0");
   EXPECT_TRUE((*read)[2].grades.empty());
   for (const char* line : {"title\tdune", "title\tdune\ta", "title\tdune\ta=4", "title\tdune\t"})
-    EXPECT_NE(read_questions(std::string("#\n") + line).status().message().find("line 2"),
+    EXPECT_NE(read_queries(std::string("#\n") + line).status().message().find("line 2"),
               absl::string_view::npos)
         << line;
 }
 
 TEST(RankingQuality, NdcgIsOneForIdealOrderAndZeroWithoutRelevantResults) {
-  EXPECT_DOUBLE_EQ(ndcg(kQuestion, {"a", "b"}, 10), 1);
-  EXPECT_DOUBLE_EQ(ndcg(kQuestion, {"x", "y"}, 10), 0);
-  EXPECT_DOUBLE_EQ(ndcg(kQuestion, {}, 10), 0);
+  EXPECT_DOUBLE_EQ(ndcg(kQuery, {"a", "b"}, 10), 1);
+  EXPECT_DOUBLE_EQ(ndcg(kQuery, {"x", "y"}, 10), 0);
+  EXPECT_DOUBLE_EQ(ndcg(kQuery, {}, 10), 0);
   // Expected value from the definition: (7 / log2 3 + 1) / (7 + 1 / log2 3).
-  const double third = std::log2(3.0);
-  EXPECT_NEAR(ndcg(kQuestion, {"b", "a"}, 10), (1 + 7 / third) / (7 + 1 / third), 1e-12);
-  EXPECT_DOUBLE_EQ(ndcg(kQuestion, {"x", "a"}, 1), 0) << "results beyond the depth must be ignored";
+  const double log2_of_3 = std::log2(3.0);
+  EXPECT_NEAR(ndcg(kQuery, {"b", "a"}, 10), (1 + 7 / log2_of_3) / (7 + 1 / log2_of_3), 1e-12);
+  EXPECT_DOUBLE_EQ(ndcg(kQuery, {"x", "a"}, 1), 0) << "results beyond the depth must be ignored";
 }
 
 TEST(RankingQuality, RecallCountsOnlyGradesTwoAndThree) {
-  EXPECT_DOUBLE_EQ(recall(kQuestion, {"b", "a"}, 10), 1);
-  EXPECT_DOUBLE_EQ(recall(kQuestion, {"b", "a"}, 1), 0);
+  EXPECT_DOUBLE_EQ(recall(kQuery, {"b", "a"}, 10), 1);
+  EXPECT_DOUBLE_EQ(recall(kQuery, {"b", "a"}, 1), 0);
 }
 
 }  // namespace

@@ -39,10 +39,10 @@ using recommend::Interval;
 
 constexpr size_t kDepth = 10;
 constexpr size_t kResamples = 2'000;
-constexpr base::DurationMs kQuestionMs = 30'000;
-constexpr size_t kRecallQuestions = 100;
-constexpr size_t kLoadQuestions = 200;
-constexpr double kTie = 1e-6;
+constexpr base::DurationMs kQueryTimeoutMs = 30'000;
+constexpr size_t kRecallQueries = 100;
+constexpr size_t kLoadQueries = 200;
+constexpr double kTieTolerance = 1e-6;
 constexpr SearchMode kModes[] = {SearchMode::kKeyword, SearchMode::kSemantic, SearchMode::kHybrid};
 
 constexpr postgres::Statement kSample{
@@ -55,38 +55,38 @@ constexpr postgres::Statement kPrices{
 // Runs keyword search, vector search and rank fusion in this process, without the services.
 class Searcher {
  public:
-  Searcher(postgres::Pool& words, postgres::Pool& meaning, const std::string& revision)
-      : clock_(words.clock()), words_(words), vectors_(meaning, revision) {}
+  Searcher(postgres::Pool& keyword, postgres::Pool& semantic, const std::string& revision)
+      : clock_(keyword.clock()), keyword_(keyword), vectors_(semantic, revision) {}
 
   suggestions::VectorSearch& vectors() { return vectors_; }
-  base::Deadline deadline() const { return base::Deadline::after(clock_, kQuestionMs); }
+  base::Deadline deadline() const { return base::Deadline::after(clock_, kQueryTimeoutMs); }
 
-  absl::StatusOr<std::vector<catalogue::Found>> by_meaning(const std::vector<float>& vector,
-                                                           const Filters& filters,
-                                                           size_t limit) const {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto near,
+  absl::StatusOr<std::vector<catalogue::ScoredBook>> semantic_search(
+      const std::vector<float>& vector, const Filters& filters, size_t limit) const {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto neighbours,
                                vectors_.nearest(vector, filters, limit, deadline()));
-    std::vector<catalogue::Found> found;
-    for (const auto& hit : near) found.push_back({hit.book_id, hit.similarity});
+    std::vector<catalogue::ScoredBook> found;
+    for (const auto& hit : neighbours) found.push_back({hit.book_id, hit.similarity});
     return found;
   }
-  absl::StatusOr<std::vector<std::string>> answer(SearchMode mode, const std::string& question,
+  absl::StatusOr<std::vector<std::string>> search(SearchMode mode, const std::string& query,
                                                   const std::vector<float>& vector) {
     catalogue::SearchLists lists;
-    BOOKSTORE_ASSIGN_OR_RETURN(auto words, words_.search(question, {}, deadline()));
-    const bool isbn = catalogue::read_isbn(question).has_value();
-    lists.known = words.known;
-    lists.named = std::move(words.named);
-    lists.words = std::move(words.found);
+    BOOKSTORE_ASSIGN_OR_RETURN(auto keyword, keyword_.search(query, {}, deadline()));
+    const bool isbn = catalogue::read_isbn(query).has_value();
+    lists.has_known_term = keyword.has_known_term;
+    lists.exact_matches = std::move(keyword.exact_matches);
+    lists.keyword = std::move(keyword.matches);
     if (mode != SearchMode::kKeyword && !isbn) {
-      BOOKSTORE_ASSIGN_OR_RETURN(lists.meaning, by_meaning(vector, {}, catalogue::kListDepth));
+      BOOKSTORE_ASSIGN_OR_RETURN(lists.semantic,
+                                 semantic_search(vector, {}, catalogue::kListDepth));
     }
-    return catalogue::rank_answers(mode, std::move(lists));
+    return catalogue::rank_results(mode, std::move(lists));
   }
 
  private:
   const base::Clock& clock_;
-  catalogue::KeywordSearch words_;
+  catalogue::KeywordSearch keyword_;
   suggestions::VectorSearch vectors_;
 };
 
@@ -106,34 +106,34 @@ Interval interval_of(const std::vector<double>& values, uint64_t seed) {
 // Reports, for queries with and without relevant books, how many returned results and the quantiles
 // of the nearest book's cosine similarity. The similarity thresholds in
 // catalogue/search/rank_fusion.cc are derived from these figures.
-absl::StatusOr<json::Object> refusals(Searcher& searcher, const embedding::Model& model,
-                                      const std::vector<LabelledQuestion>& questions,
-                                      std::vector<std::vector<terminal::Cell>>& rows) {
+absl::StatusOr<json::Object> measure_thresholds(Searcher& searcher, const embedding::Model& model,
+                                                const std::vector<LabelledQuery>& queries,
+                                                std::vector<std::vector<terminal::Cell>>& rows) {
   json::Object report;
-  for (const bool with_answer : {true, false}) {
+  for (const bool answerable : {true, false}) {
     std::vector<double> nearest;
-    size_t answered = 0;
-    for (const LabelledQuestion& question : questions) {
-      if (question.grades.empty() == with_answer) continue;
-      const std::vector<float> vector = model.encode(question.text);
-      BOOKSTORE_ASSIGN_OR_RETURN(const auto books, searcher.by_meaning(vector, {}, 1));
+    size_t with_results = 0;
+    for (const LabelledQuery& query : queries) {
+      if (query.grades.empty() == answerable) continue;
+      const std::vector<float> vector = model.encode(query.text);
+      BOOKSTORE_ASSIGN_OR_RETURN(const auto books, searcher.semantic_search(vector, {}, 1));
       nearest.push_back(books.empty() ? 0 : books[0].score);
-      BOOKSTORE_ASSIGN_OR_RETURN(const auto answers,
-                                 searcher.answer(SearchMode::kHybrid, question.text, vector));
-      answered += answers.empty() ? 0 : 1;
+      BOOKSTORE_ASSIGN_OR_RETURN(const auto results,
+                                 searcher.search(SearchMode::kHybrid, query.text, vector));
+      with_results += results.empty() ? 0 : 1;
     }
     if (nearest.empty()) continue;
     std::sort(nearest.begin(), nearest.end());
     const auto quantile = [&](double share) {
       return nearest[static_cast<size_t>(share * static_cast<double>(nearest.size() - 1))];
     };
-    const std::string name = with_answer ? "answerable" : "unanswerable";
+    const std::string name = answerable ? "answerable" : "unanswerable";
     rows.push_back(
         {{name},
-         {absl::StrFormat("%d of %d", answered, nearest.size())},
+         {absl::StrFormat("%d of %d", with_results, nearest.size())},
          {absl::StrFormat("%.2f  %.2f  %.2f", quantile(0.05), quantile(0.5), quantile(0.95))}});
     report[name] = json::Object{{"queries", nearest.size()},
-                                {"with_results", answered},
+                                {"with_results", with_results},
                                 {"nearest_p5", quantile(0.05)},
                                 {"nearest_p50", quantile(0.5)},
                                 {"nearest_p95", quantile(0.95)}};
@@ -143,9 +143,9 @@ absl::StatusOr<json::Object> refusals(Searcher& searcher, const embedding::Model
 
 // Measures nDCG@10 and recall@10 of each search mode. Queries of each kind alternate between the
 // test split (index 1) and the tuning split (index 0).
-absl::Status quality(Searcher& searcher, const embedding::Model& model,
-                     const std::vector<LabelledQuestion>& questions,
-                     const BenchSearchOptions& options) {
+absl::Status measure_quality(Searcher& searcher, const embedding::Model& model,
+                             const std::vector<LabelledQuery>& queries,
+                             const BenchSearchOptions& options) {
   std::vector<std::vector<terminal::Cell>> rows;
   json::Object report;
   double best_single[2] = {0, 0}, hybrid[2] = {0, 0};
@@ -153,24 +153,24 @@ absl::Status quality(Searcher& searcher, const embedding::Model& model,
     std::vector<double> ndcgs[2], recalls[2];
     std::map<std::string, std::vector<double>> by_kind;
     std::map<std::string, int> seen;
-    for (const LabelledQuestion& question : questions) {
-      if (question.grades.empty()) continue;
-      BOOKSTORE_ASSIGN_OR_RETURN(const auto answers,
-                                 searcher.answer(mode, question.text, model.encode(question.text)));
-      const int half = ++seen[question.kind] % 2;
-      ndcgs[half].push_back(ndcg(question, answers, kDepth));
-      recalls[half].push_back(recall(question, answers, kDepth));
-      if (half == 1) by_kind[question.kind].push_back(ndcgs[half].back());
+    for (const LabelledQuery& query : queries) {
+      if (query.grades.empty()) continue;
+      BOOKSTORE_ASSIGN_OR_RETURN(const auto results,
+                                 searcher.search(mode, query.text, model.encode(query.text)));
+      const int split = ++seen[query.kind] % 2;
+      ndcgs[split].push_back(ndcg(query, results, kDepth));
+      recalls[split].push_back(recall(query, results, kDepth));
+      if (split == 1) by_kind[query.kind].push_back(ndcgs[split].back());
     }
     const std::string name(catalogue::to_string(mode));
-    for (const int half : {1, 0}) {
-      const Interval n = interval_of(ndcgs[half], options.seed);
-      const Interval r = interval_of(recalls[half], options.seed);
-      rows.push_back(interval_row(name + (half == 1 ? "" : " (tuning split)"), n, r));
-      report[name + (half == 1 ? "" : "_tuning")] = json::Object{{"queries", ndcgs[half].size()},
-                                                                 {"ndcg10", interval_json(n)},
-                                                                 {"recall10", interval_json(r)}};
-      double& best = mode == SearchMode::kHybrid ? hybrid[half] : best_single[half];
+    for (const int split : {1, 0}) {
+      const Interval n = interval_of(ndcgs[split], options.seed);
+      const Interval r = interval_of(recalls[split], options.seed);
+      rows.push_back(interval_row(name + (split == 1 ? "" : " (tuning split)"), n, r));
+      report[name + (split == 1 ? "" : "_tuning")] = json::Object{{"queries", ndcgs[split].size()},
+                                                                  {"ndcg10", interval_json(n)},
+                                                                  {"recall10", interval_json(r)}};
+      double& best = mode == SearchMode::kHybrid ? hybrid[split] : best_single[split];
       best = std::max(best, n.mean);
     }
     json::Object kinds;
@@ -179,40 +179,43 @@ absl::Status quality(Searcher& searcher, const embedding::Model& model,
   }
   const double gain = hybrid[1] / std::max(best_single[1], 1e-9) - 1;
   report["hybrid_over_better_single"] = gain;
-  std::vector<std::vector<terminal::Cell>> refused;
-  BOOKSTORE_ASSIGN_OR_RETURN(report["thresholds"], refusals(searcher, model, questions, refused));
+  std::vector<std::vector<terminal::Cell>> threshold_rows;
+  BOOKSTORE_ASSIGN_OR_RETURN(report["thresholds"],
+                             measure_thresholds(searcher, model, queries, threshold_rows));
   if (options.as_json) {
     std::puts(json::write(report).c_str());
     return absl::OkStatus();
   }
   terminal::Console console(stdout);
   console.table({"mode", "nDCG@10, 95 % interval", "recall@10"}, rows);
-  console.line(absl::StrFormat("nDCG gain of hybrid over the best single mode: %+.1f %%", 100 * gain));
-  console.table({"queries", "with results", "top similarity: p5, p50, p95"}, refused);
+  console.line(
+      absl::StrFormat("nDCG gain of hybrid over the best single mode: %+.1f %%", 100 * gain));
+  console.table({"queries", "with results", "top similarity: p5, p50, p95"}, threshold_rows);
   return absl::OkStatus();
 }
 
-struct Sample {
-  std::string question;
+struct SampledQuery {
+  std::string query;
   std::vector<float> vector;
 };
 
 // Samples `count` queries from the catalogue, alternating between titles and the first words of
 // descriptions.
-absl::StatusOr<std::vector<Sample>> sample(postgres::Pool& pool, const embedding::Model& model,
-                                           size_t count, uint64_t seed) {
+absl::StatusOr<std::vector<SampledQuery>> sample_queries(postgres::Pool& pool,
+                                                         const embedding::Model& model,
+                                                         size_t count, uint64_t seed) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows, pool.query(kSample, {std::to_string(seed), static_cast<int64_t>(count)},
-                                  base::Deadline::after(pool.clock(), kQuestionMs)));
-  std::vector<Sample> samples;
+                                  base::Deadline::after(pool.clock(), kQueryTimeoutMs)));
+  std::vector<SampledQuery> samples;
   for (const postgres::Row& row : rows) {
-    std::string question = row.text("title");
+    std::string query = row.text("title");
     if (samples.size() % 2 == 1) {
       const std::string description = row.text("description");
-      question =
+      query =
           description.substr(0, description.find(' ', std::min<size_t>(60, description.size())));
     }
-    samples.push_back({question, model.encode(question)});
+    samples.push_back({query, model.encode(query)});
   }
   return samples;
 }
@@ -226,7 +229,7 @@ absl::StatusOr<std::vector<Selectivity>> selectivities(postgres::Pool& pool) {
   const std::vector<double> shares = {0.001, 0.01, 0.1, 0.5, 1};
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
-      pool.query(kPrices, {shares}, base::Deadline::after(pool.clock(), kQuestionMs)));
+      pool.query(kPrices, {shares}, base::Deadline::after(pool.clock(), kQueryTimeoutMs)));
   const auto prices = postgres::parse_array(rows[0].raw("prices"));
   std::vector<Selectivity> all = {{"unfiltered", {}}};
   for (size_t i = 0; prices && i < prices->size(); ++i)
@@ -237,65 +240,70 @@ absl::StatusOr<std::vector<Selectivity>> selectivities(postgres::Pool& pool) {
 }
 
 // Measures the recall@10 of vector search against an exact scan under one filter.
-absl::StatusOr<json::Object> measure_recall(Searcher& searcher, const std::vector<Sample>& samples,
+absl::StatusOr<json::Object> measure_recall(Searcher& searcher,
+                                            const std::vector<SampledQuery>& samples,
                                             const Selectivity& selectivity,
                                             std::vector<terminal::Cell>& row) {
   double total = 0;
-  size_t short_answers = 0;
-  for (size_t i = 0; i < kRecallQuestions && i < samples.size(); ++i) {
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto truth, searcher.vectors().exact(samples[i].vector, selectivity.filters, kDepth,
-                                                   searcher.deadline()));
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto near, searcher.vectors().nearest(samples[i].vector, selectivity.filters, kDepth,
-                                                    searcher.deadline()));
-    short_answers += near.size() < truth.size();
+  size_t incomplete_results = 0;
+  for (size_t i = 0; i < kRecallQueries && i < samples.size(); ++i) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto exact_neighbours,
+                               searcher.vectors().exact(samples[i].vector, selectivity.filters,
+                                                        kDepth, searcher.deadline()));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto neighbours,
+                               searcher.vectors().nearest(samples[i].vector, selectivity.filters,
+                                                          kDepth, searcher.deadline()));
+    incomplete_results += neighbours.size() < exact_neighbours.size();
     size_t found = 0;
     // A hit that ties with the last exact neighbour counts as correct.
-    for (const auto& hit : near)
-      found += !truth.empty() && hit.similarity >= truth.back().similarity - kTie;
-    total += truth.empty() ? 1 : static_cast<double>(found) / static_cast<double>(truth.size());
+    for (const auto& hit : neighbours)
+      found += !exact_neighbours.empty() &&
+               hit.similarity >= exact_neighbours.back().similarity - kTieTolerance;
+    total += exact_neighbours.empty()
+                 ? 1
+                 : static_cast<double>(found) / static_cast<double>(exact_neighbours.size());
   }
   const double mean =
-      total / static_cast<double>(std::min(kRecallQuestions, std::max<size_t>(1, samples.size())));
-  row = {{selectivity.name}, {absl::StrFormat("%.4f", mean)}, {std::to_string(short_answers)}};
-  return json::Object{{"recall10", mean}, {"incomplete_results", short_answers}};
+      total / static_cast<double>(std::min(kRecallQueries, std::max<size_t>(1, samples.size())));
+  row = {{selectivity.name}, {absl::StrFormat("%.4f", mean)}, {std::to_string(incomplete_results)}};
+  return json::Object{{"recall10", mean}, {"incomplete_results", incomplete_results}};
 }
 
 // Runs a closed-loop load test: each client sends its next query when the previous one completes.
-absl::StatusOr<LatencyHistogram> load(const BenchSearchOptions& options,
-                                      const std::function<absl::Status(size_t)>& ask) {
-  std::vector<std::vector<int64_t>> taken_us(static_cast<size_t>(options.clients));
-  std::vector<absl::Status> failures(taken_us.size());
+absl::StatusOr<LatencyHistogram> run_load(const BenchSearchOptions& options,
+                                          const std::function<absl::Status(size_t)>& run_query) {
+  std::vector<std::vector<int64_t>> latencies_us(static_cast<size_t>(options.clients));
+  std::vector<absl::Status> failures(latencies_us.size());
   std::vector<std::thread> clients;
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(options.seconds);
-  for (size_t client = 0; client < taken_us.size(); ++client) {
+  for (size_t client = 0; client < latencies_us.size(); ++client) {
     clients.emplace_back([&, client] {
       for (size_t i = client * 31; std::chrono::steady_clock::now() < end; ++i) {
         const auto started = std::chrono::steady_clock::now();
-        if (absl::Status status = ask(i); !status.ok()) {
+        if (absl::Status status = run_query(i); !status.ok()) {
           failures[client] = std::move(status);
           return;
         }
-        taken_us[client].push_back(std::chrono::duration_cast<std::chrono::microseconds>(
-                                       std::chrono::steady_clock::now() - started)
-                                       .count());
+        latencies_us[client].push_back(std::chrono::duration_cast<std::chrono::microseconds>(
+                                           std::chrono::steady_clock::now() - started)
+                                           .count());
       }
     });
   }
   for (std::thread& client : clients) client.join();
   LatencyHistogram all;
-  for (size_t i = 0; i < taken_us.size(); ++i) {
+  for (size_t i = 0; i < latencies_us.size(); ++i) {
     BOOKSTORE_RETURN_IF_ERROR(failures[i]);
-    for (const int64_t duration_us : taken_us[i]) all.record(duration_us);
+    for (const int64_t duration_us : latencies_us[i]) all.record(duration_us);
   }
   return all;
 }
 
 // Implements `--scale`: measures recall per filter selectivity, then latency and throughput.
-absl::Status scale(Searcher& searcher, postgres::Pool& pool, const embedding::Model& model,
-                   const BenchSearchOptions& options) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto samples, sample(pool, model, kLoadQuestions, options.seed));
+absl::Status measure_scale(Searcher& searcher, postgres::Pool& pool, const embedding::Model& model,
+                           const BenchSearchOptions& options) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto samples,
+                             sample_queries(pool, model, kLoadQueries, options.seed));
   if (samples.empty()) return absl::FailedPreconditionError("the catalogue is empty");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto all, selectivities(pool));
   terminal::Console console(options.as_json ? stderr : stdout);
@@ -307,11 +315,13 @@ absl::Status scale(Searcher& searcher, postgres::Pool& pool, const embedding::Mo
   }
   if (!options.as_json) console.table({"filter", "recall@10", "incomplete results"}, rows);
   rows.clear();
-  const auto run = [&](const std::string& name,
-                       const std::function<absl::Status(const Sample&)>& ask) -> absl::Status {
-    const auto one = [&](size_t i) { return ask(samples[i % samples.size()]); };
-    for (size_t i = 0; i < samples.size(); ++i) BOOKSTORE_RETURN_IF_ERROR(one(i));  // Warm-up.
-    BOOKSTORE_ASSIGN_OR_RETURN(const LatencyHistogram histogram, load(options, one));
+  const auto run =
+      [&](const std::string& name,
+          const std::function<absl::Status(const SampledQuery&)>& run_query) -> absl::Status {
+    const auto run_sample = [&](size_t i) { return run_query(samples[i % samples.size()]); };
+    for (size_t i = 0; i < samples.size(); ++i)
+      BOOKSTORE_RETURN_IF_ERROR(run_sample(i));  // Warm-up.
+    BOOKSTORE_ASSIGN_OR_RETURN(const LatencyHistogram histogram, run_load(options, run_sample));
     const auto ms = [&](double share) {
       return static_cast<double>(histogram.quantile_us(share)) / 1'000.0;
     };
@@ -323,14 +333,14 @@ absl::Status scale(Searcher& searcher, postgres::Pool& pool, const embedding::Mo
     loads[name] = json::Object{{"p50_ms", ms(0.5)}, {"p99_ms", ms(0.99)}, {"per_s", per_s}};
     return absl::OkStatus();
   };
-  BOOKSTORE_RETURN_IF_ERROR(run("semantic, 10 nearest", [&](const Sample& asked) {
-    return searcher.by_meaning(asked.vector, {}, kDepth).status();
+  BOOKSTORE_RETURN_IF_ERROR(run("semantic, 10 nearest", [&](const SampledQuery& sampled) {
+    return searcher.semantic_search(sampled.vector, {}, kDepth).status();
   }));
-  BOOKSTORE_RETURN_IF_ERROR(run("keyword", [&](const Sample& asked) {
-    return searcher.answer(SearchMode::kKeyword, asked.question, asked.vector).status();
+  BOOKSTORE_RETURN_IF_ERROR(run("keyword", [&](const SampledQuery& sampled) {
+    return searcher.search(SearchMode::kKeyword, sampled.query, sampled.vector).status();
   }));
-  BOOKSTORE_RETURN_IF_ERROR(run("hybrid, 50 of each", [&](const Sample& asked) {
-    return searcher.answer(SearchMode::kHybrid, asked.question, asked.vector).status();
+  BOOKSTORE_RETURN_IF_ERROR(run("hybrid, 50 of each", [&](const SampledQuery& sampled) {
+    return searcher.search(SearchMode::kHybrid, sampled.query, sampled.vector).status();
   }));
   if (!options.as_json) {
     console.table({"load", "p50", "p99", "throughput"}, rows);
@@ -362,26 +372,25 @@ absl::Status run_bench(const BenchSearchOptions& options) {
           {.folder = options.model, .own = options.own_model, .precision = platform.precision}));
   const base::SystemClock clock;
   // Uses separate pools for keyword search and vector search, as the services do.
-  postgres::Pool words(postgres::pool_for_searches(platform.database), clock);
+  postgres::Pool keyword(postgres::pool_for_searches(platform.database), clock);
   postgres::Pool pool(postgres::pool_for_searches(platform.database), clock);
-  Searcher searcher(words, pool, model.revision());
+  Searcher searcher(keyword, pool, model.revision());
   const suggestions::VectorIndex index(platform.database, model.revision(), clock);
   BOOKSTORE_ASSIGN_OR_RETURN(const bool usable, index.usable());
   searcher.vectors().set_indexed(usable);
-  if (options.scale) return scale(searcher, pool, model, options);
+  if (options.scale) return measure_scale(searcher, pool, model, options);
   if (options.crossover) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto samples,
-                               sample(pool, model, kRecallQuestions, options.seed));
-    std::vector<std::vector<float>> questions;
-    for (const Sample& asked : samples) questions.push_back(asked.vector);
-    return bench_crossover(pool, platform.database, model.revision(), questions, options.as_json);
+                               sample_queries(pool, model, kRecallQueries, options.seed));
+    std::vector<std::vector<float>> queries;
+    for (const SampledQuery& sampled : samples) queries.push_back(sampled.vector);
+    return bench_crossover(pool, platform.database, model.revision(), queries, options.as_json);
   }
-  const auto file = options.questions.empty()
-                        ? platform::project_root() / "bench/search/queries.tsv"
-                        : options.questions;
+  const auto file = options.queries.empty() ? platform::project_root() / "bench/search/queries.tsv"
+                                            : options.queries;
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(file));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto questions, read_questions(text));
-  return quality(searcher, model, questions, options);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto queries, read_queries(text));
+  return measure_quality(searcher, model, queries, options);
 }
 
 }  // namespace

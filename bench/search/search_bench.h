@@ -11,12 +11,12 @@ namespace bookstore::bench {
 // Command-line options of `bench search`.
 struct BenchSearchOptions {
   std::filesystem::path state = platform::default_state_folder();
-  std::string database;  // libpq URL; empty uses the running platform's database.
-  std::filesystem::path questions;  // Empty uses bench/search/queries.tsv.
+  std::string database;           // libpq URL; empty uses the running platform's database.
+  std::filesystem::path queries;  // Empty uses bench/search/queries.tsv.
   std::filesystem::path model;
   bool own_model = false;
-  std::string precision;  // Empty uses the running platform's precision.
-  bool scale = false;  // Measure index recall and latency instead of ranking quality.
+  std::string precision;   // Empty uses the running platform's precision.
+  bool scale = false;      // Measure index recall and latency instead of ranking quality.
   bool crossover = false;  // Measure the size at which the index beats an exact scan.
   int clients = 8;
   int seconds = 10;  // Duration of each load test.

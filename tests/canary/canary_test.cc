@@ -30,15 +30,16 @@ std::string output_of(const std::string& command) {
   FILE* pipe = popen(command.c_str(), "r");
   BOOKSTORE_CHECK(pipe != nullptr, "popen() failed");
   char chunk[1 << 16];
-  while (const size_t got = fread(chunk, 1, sizeof chunk, pipe)) output.append(chunk, got);
+  while (const size_t bytes_read = fread(chunk, 1, sizeof chunk, pipe))
+    output.append(chunk, bytes_read);
   EXPECT_EQ(pclose(pipe), 0) << command;
   return output;
 }
 
-std::string replaced(std::string text, const std::string& piece, const std::string& other) {
-  const size_t at = text.find(piece);
-  EXPECT_NE(at, std::string::npos) << piece;
-  return text.replace(at, piece.size(), other);
+std::string replaced(std::string text, const std::string& from, const std::string& to) {
+  const size_t at = text.find(from);
+  EXPECT_NE(at, std::string::npos) << from;
+  return text.replace(at, from.size(), to);
 }
 
 class Canary : public RunningPlatform {
@@ -49,7 +50,7 @@ class Canary : public RunningPlatform {
     setrlimit(RLIMIT_CORE, &unlimited);
     TestPlatform::Settings settings;
     for (const auto& group : platform::service_groups()) {
-      for (const platform::ServiceName& service : group) {
+      for (const platform::ServiceInstance& service : group) {
         settings.arguments[service.name] = {"--log-level", "debug"};
       }
     }
@@ -57,7 +58,7 @@ class Canary : public RunningPlatform {
   }
 
   // Returns a new random card number and registers it with the scanner.
-  std::string marked() {
+  std::string new_canary_number() {
     const std::string number = cli::make_card_number(platform().random());
     scanner_.add_number(number);
     return number;
@@ -65,7 +66,7 @@ class Canary : public RunningPlatform {
   // Returns a checkout body for a new shopper, with a canary card number and kCode.
   std::string body(const TestBook& book = kPlenty, int64_t quantity = 1) {
     cli::Shopper buyer = shopper();
-    buyer.card_number = marked();
+    buyer.card_number = new_canary_number();
     return replaced(cli::checkout_body(buyer, {book.id, quantity}), R"("cvc":"123")",
                     absl::StrCat(R"("cvc":")", kCode, "\""));
   }
@@ -76,15 +77,15 @@ class Canary : public RunningPlatform {
       headers.add("Content-Type", "application/json");
     const auto response = client.request(method, target, headers, text, within(20'000));
     if (!response.ok()) return {.status = 0};
-    answers_ += response->body;
+    responses_ += response->body;
     for (const auto& [name, value] : response->headers)
-      absl::StrAppend(&answers_, name, ": ", value, "\n");
+      absl::StrAppend(&responses_, name, ": ", value, "\n");
     return *response;
   }
   http::Response checkout(const std::string& text) {
     return send("POST", "/v1/checkout", {{"Idempotency-Key", new_key()}}, text);
   }
-  void expect_nothing(const std::string& what, const std::vector<std::string>& found) {
+  void expect_no_leaks(const std::string& what, const std::vector<std::string>& found) {
     EXPECT_THAT(found, IsEmpty()) << what;
   }
   static fs::path data_directory() {
@@ -114,7 +115,7 @@ class Canary : public RunningPlatform {
   }
   // Forks a child that aborts with `number` in memory, in a new temporary folder. Returns the
   // folder, or an empty path if the child did not dump core.
-  static fs::path core_of_a_process_that_holds(const std::string& number) {
+  static fs::path dump_core_containing(const std::string& number) {
     std::string folder = fs::temp_directory_path() / "canary-core-XXXXXX";
     BOOKSTORE_CHECK(mkdtemp(folder.data()) != nullptr, "mkdtemp() failed");
     const pid_t child = fork();
@@ -130,7 +131,7 @@ class Canary : public RunningPlatform {
   }
 
   canary::SecretScanner scanner_;
-  std::string answers_;
+  std::string responses_;
 };
 
 TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
@@ -140,38 +141,38 @@ TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
   // Cover each checkout outcome: accepted, out of stock, invalid card and in review.
   std::vector<std::string> accepted;
   for (int i = 0; i < 5; ++i) {
-    const http::Response answer = checkout(replaced(body(), kCode, "739"));
-    EXPECT_EQ(answer.status, 202) << answer.body;
-    accepted.push_back(text_of(answer, "/id"));
+    const http::Response response = checkout(replaced(body(), kCode, "739"));
+    EXPECT_EQ(response.status, 202) << response.body;
+    accepted.push_back(text_of(response, "/id"));
   }
   EXPECT_EQ(checkout(replaced(body(kSoldOut), kCode, "739")).status, 409);
-  for (const std::string& id : accepted) end_of(id);
+  for (const std::string& id : accepted) wait_for_outcome(id);
   EXPECT_EQ(checkout(body()).status, 422) << "a four-digit code is invalid for Visa";
   std::string wrong_digit = cli::make_card_number(platform().random());
   wrong_digit.back() = wrong_digit.back() == '9' ? '0' : static_cast<char>(wrong_digit.back() + 1);
   scanner_.add_number(wrong_digit);
-  cli::Shopper mistaken = shopper();
-  mistaken.card_number = wrong_digit;
-  EXPECT_EQ(checkout(cli::checkout_body(mistaken, {kPlenty.id, 1})).status, 422);
-  cli::Shopper doubtful = shopper();
-  doubtful.email = new_key() + "@mailinator.com";
-  doubtful.card_number = marked();
-  const http::Response in_review = checkout(cli::checkout_body(doubtful, {kAlsoPlenty.id, 4}));
+  cli::Shopper mistyped = shopper();
+  mistyped.card_number = wrong_digit;
+  EXPECT_EQ(checkout(cli::checkout_body(mistyped, {kPlenty.id, 1})).status, 422);
+  cli::Shopper suspicious = shopper();
+  suspicious.email = new_key() + "@mailinator.com";
+  suspicious.card_number = new_canary_number();
+  const http::Response in_review = checkout(cli::checkout_body(suspicious, {kAlsoPlenty.id, 4}));
   EXPECT_EQ(text_of(in_review, "/status"), "in_review");
 
   // Send card numbers in other fields, in malformed bodies, in headers and in URLs.
   for (const char* field :
        {R"("name":")", R"("email":")", R"("line1":")", R"("city":")", R"("book_id":")",
         R"("cvc":")", R"("shipping_class":")", R"("country":")", R"("postal_code":")"}) {
-    const int status = checkout(replaced(body(), field, field + marked() + ".")).status;
+    const int status = checkout(replaced(body(), field, field + new_canary_number() + ".")).status;
     EXPECT_TRUE(status == 422 || status == 400) << field << " " << status;
   }
-  checkout(replaced(body(), "{", absl::StrCat("{\"", marked(), "\":1,")));
-  checkout(replaced(body(), "{", absl::StrCat("{\"note\":\"", marked(), "\",")));
-  checkout(replaced(body(), R"("quantity":1)", absl::StrCat("\"quantity\":", marked())));
-  checkout(body() + marked());
-  checkout(body().substr(0, 200) + marked());
-  const std::string number = marked();
+  checkout(replaced(body(), "{", absl::StrCat("{\"", new_canary_number(), "\":1,")));
+  checkout(replaced(body(), "{", absl::StrCat("{\"note\":\"", new_canary_number(), "\",")));
+  checkout(replaced(body(), R"("quantity":1)", absl::StrCat("\"quantity\":", new_canary_number())));
+  checkout(body() + new_canary_number());
+  checkout(body().substr(0, 200) + new_canary_number());
+  const std::string number = new_canary_number();
   send("POST", "/v1/checkout", {{"Idempotency-Key", number}, {"Content-Type", "text/plain"}},
        body());
   send("POST", "/v1/checkout", {{"Idempotency-Key", number}}, body());
@@ -181,7 +182,8 @@ TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
   send("GET", "/v1/books?cursor=" + number, {{"X-Forwarded-For", number}}, "");
   send("GET", "/" + number, {{"Authorization", "Bearer " + number}}, "");
   send("POST", "/v1/checkout", {{"Idempotency-Key", new_key()}},
-       absl::StrCat(R"({"creditCard":{"number":")", marked(), R"(","cvv":")", kCode, R"("}})"));
+       absl::StrCat(R"({"creditCard":{"number":")", new_canary_number(), R"(","cvv":")", kCode,
+                    R"("}})"));
 
   // Crash each service that handles card data. SIGABRT dumps core unless the service disables it.
   for (const char* service : {"verification", "payment", "fraud", "executor", "orchestrator"}) {
@@ -191,22 +193,22 @@ TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
     ASSERT_TRUE(platform().wait_ready(service).ok()) << service;
   }
 
-  expect_nothing("responses", scanner_.find(answers_));
+  expect_no_leaks("responses", scanner_.find(responses_));
   for (const auto& group : platform::service_groups()) {
-    for (const platform::ServiceName& service : group) {
+    for (const platform::ServiceInstance& service : group) {
       http::Client client("127.0.0.1", platform::readiness_port(service, platform().endpoints()),
                           platform().clock());
       const auto metrics = client.request("GET", "/metrics", {}, "", within(10'000));
       ASSERT_TRUE(metrics.ok()) << service.name;
-      expect_nothing(service.name + "'s metrics", scanner_.find(metrics->body));
+      expect_no_leaks(service.name + "'s metrics", scanner_.find(metrics->body));
     }
   }
   sql("CHECKPOINT");
-  expect_nothing("the database's files", scanner_.find_in_files(data_directory()));
+  expect_no_leaks("the database's files", scanner_.find_in_files(data_directory()));
   const std::string dumped = dump();
   EXPECT_THAT(dumped, ::testing::HasSubstr(accepted.front())) << "dumped the wrong database";
-  expect_nothing("a dump", scanner_.find(dumped));
-  expect_nothing("logs, order log and snapshots", scanner_.find_in_files(platform().folder()));
+  expect_no_leaks("a dump", scanner_.find(dumped));
+  expect_no_leaks("logs, order log and snapshots", scanner_.find_in_files(platform().folder()));
   EXPECT_EQ(cores().size(), cores_before) << "a service dumped core";
 }
 
@@ -216,12 +218,12 @@ TEST_F(Canary, CardNumberIsErasedFromProcessMemory) {
   // Scan after every order, because the next order's buffers could overwrite a leak.
   for (int i = 0; i < 5; ++i) {
     EXPECT_EQ(checkout(body()).status, 422) << "a four-digit code is invalid for Visa";
-    const http::Response answer = checkout(replaced(body(), kCode, "739"));
-    ASSERT_EQ(answer.status, 202) << answer.body;
-    end_of(text_of(answer, "/id"));
+    const http::Response response = checkout(replaced(body(), kCode, "739"));
+    ASSERT_EQ(response.status, 202) << response.body;
+    wait_for_outcome(text_of(response, "/id"));
     for (const auto& group : platform::service_groups()) {
-      for (const platform::ServiceName& service : group) {
-        expect_nothing(service.name, scanner_.find_in_memory(platform().view(service.name).pid));
+      for (const platform::ServiceInstance& service : group) {
+        expect_no_leaks(service.name, scanner_.find_in_memory(platform().view(service.name).pid));
       }
     }
   }
@@ -229,7 +231,7 @@ TEST_F(Canary, CardNumberIsErasedFromProcessMemory) {
 
 // Positive control: the same scans detect a number that is planted on purpose.
 TEST_F(Canary, PlantedNumberIsDetected) {
-  const std::string number = marked();
+  const std::string number = new_canary_number();
   EXPECT_THAT(scanner_.find_in_files(platform().folder()), IsEmpty());
   std::ofstream(platform().folder() / "logs/planted.log") << "card=" << number << "\n";
   EXPECT_THAT(scanner_.find_in_files(platform().folder()), Not(IsEmpty())) << "log";
@@ -248,9 +250,10 @@ TEST_F(Canary, PlantedNumberIsDetected) {
   std::ifstream pattern_file("/proc/sys/kernel/core_pattern");
   std::string pattern;
   std::getline(pattern_file, pattern);
-  const fs::path core = core_of_a_process_that_holds(number);
+  const fs::path core = dump_core_containing(number);
   if (pattern.starts_with('|') || pattern.starts_with('/')) return;  // Cores are written elsewhere.
-  ASSERT_FALSE(core.empty()) << "core dumps are disabled on this host, so the core dump check is ineffective";
+  ASSERT_FALSE(core.empty())
+      << "core dumps are disabled on this host, so the core dump check is ineffective";
   EXPECT_THAT(scanner_.find_in_files(core), Not(IsEmpty())) << "core";
   fs::remove_all(core);
 }

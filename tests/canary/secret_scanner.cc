@@ -20,7 +20,7 @@ std::string grouped(const std::string& digits, const std::string& separator) {
   return text;
 }
 
-std::string wide(const std::string& text, bool little_endian) {
+std::string to_utf16(const std::string& text, bool little_endian) {
   std::string bytes;
   for (const char c : text) bytes += little_endian ? std::string{c, '\0'} : std::string{'\0', c};
   return bytes;
@@ -29,20 +29,20 @@ std::string wide(const std::string& text, bool little_endian) {
 // Returns the base64 encoding of `text` when it starts `offset` bytes after a three-byte boundary
 // of a longer input. Omits the characters that depend on neighbouring bytes.
 std::string base64_within(const std::string& text, size_t offset) {
-  static constexpr char kLetters[] =
+  static constexpr char kAlphabet[] =
       "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/";
   const std::string padded = std::string(offset, '\0') + text;
   std::string encoded;
   for (size_t i = 0; i + 3 <= padded.size(); i += 3) {
     const auto byte = [&](size_t at) { return static_cast<unsigned char>(padded[i + at]); };
     const unsigned bits = byte(0) << 16 | byte(1) << 8 | byte(2);
-    for (const int shift : {18, 12, 6, 0}) encoded += kLetters[bits >> shift & 63];
+    for (const int shift : {18, 12, 6, 0}) encoded += kAlphabet[bits >> shift & 63];
   }
   return encoded.substr(offset == 0 ? 0 : offset + 1);
 }
 
 // Returns `digits` as packed BCD, two digits per byte.
-std::string packed(const std::string& digits) {
+std::string to_bcd(const std::string& digits) {
   std::string bytes;
   for (size_t i = 0; i + 1 < digits.size(); i += 2) {
     bytes += static_cast<char>((digits[i] - '0') << 4 | (digits[i + 1] - '0'));
@@ -53,33 +53,34 @@ std::string packed(const std::string& digits) {
 }  // namespace
 
 void SecretScanner::add_number(const std::string& number) {
-  forms_.push_back({"text", number});
-  forms_.push_back({"groups", grouped(number, " ")});
-  forms_.push_back({"groups with hyphens", grouped(number, "-")});
-  forms_.push_back({"groups, percent-encoded", grouped(number, "%20")});
-  forms_.push_back({"groups, plus-encoded", grouped(number, "+")});
-  forms_.push_back({"UTF-16, little", wide(number, true)});
-  forms_.push_back({"UTF-16, big", wide(number, false)});
-  forms_.push_back({"hexadecimal", base::to_hex(number)});
-  forms_.push_back({"BCD", packed(number)});
+  encodings_.push_back({"text", number});
+  encodings_.push_back({"groups", grouped(number, " ")});
+  encodings_.push_back({"groups with hyphens", grouped(number, "-")});
+  encodings_.push_back({"groups, percent-encoded", grouped(number, "%20")});
+  encodings_.push_back({"groups, plus-encoded", grouped(number, "+")});
+  encodings_.push_back({"UTF-16, little", to_utf16(number, true)});
+  encodings_.push_back({"UTF-16, big", to_utf16(number, false)});
+  encodings_.push_back({"hexadecimal", base::to_hex(number)});
+  encodings_.push_back({"BCD", to_bcd(number)});
   for (size_t offset = 0; offset < 3; ++offset) {
-    forms_.push_back({"base64 + " + std::to_string(offset), base64_within(number, offset)});
+    encodings_.push_back({"base64 + " + std::to_string(offset), base64_within(number, offset)});
   }
 }
 
 void SecretScanner::add_code(const std::string& code) {
   for (const char* name : {"cvc", "cvv"}) {
-    for (const char* between : {"\":\"", "\": \"", "=", ": ", ": \"", "\\\":\\\"", "=\""}) {
-      forms_.push_back({"code", name + std::string(between) + code});
+    for (const char* separator : {"\":\"", "\": \"", "=", ": ", ": \"", "\\\":\\\"", "=\""}) {
+      encodings_.push_back({"code", name + std::string(separator) + code});
     }
   }
 }
 
 std::vector<std::string> SecretScanner::find(std::string_view bytes) const {
   std::vector<std::string> found;
-  for (const Form& form : forms_) {
-    if (memmem(bytes.data(), bytes.size(), form.bytes.data(), form.bytes.size()) != nullptr) {
-      found.push_back(form.name);
+  for (const Encoding& encoding : encodings_) {
+    if (memmem(bytes.data(), bytes.size(), encoding.bytes.data(), encoding.bytes.size()) !=
+        nullptr) {
+      found.push_back(encoding.name);
     }
   }
   return found;
@@ -103,7 +104,8 @@ std::vector<std::string> SecretScanner::find_in_files(const std::filesystem::pat
       continue;
     }
     const std::string bytes{std::istreambuf_iterator<char>(file), {}};
-    for (const std::string& form : find(bytes)) found.push_back(path.string() + ": " + form);
+    for (const std::string& encoding : find(bytes))
+      found.push_back(path.string() + ": " + encoding);
   }
   return found;
 }
@@ -123,7 +125,8 @@ std::vector<std::string> SecretScanner::find_in_memory(pid_t process) const {
     memory.read(bytes.data(), static_cast<std::streamsize>(bytes.size()));
     bytes.resize(static_cast<size_t>(memory.gcount()));  // Short if unmapped meanwhile.
     searched += bytes.size();
-    for (const std::string& form : find(bytes)) found.push_back(line.substr(0, 40) + ": " + form);
+    for (const std::string& encoding : find(bytes))
+      found.push_back(line.substr(0, 40) + ": " + encoding);
   }
   if (searched == 0) found.push_back("the memory of process " + folder + " cannot be read");
   return found;

@@ -32,11 +32,11 @@ class SecretScanner {
 
  private:
   // One encoding of a secret.
-  struct Form {
+  struct Encoding {
     std::string name;
     std::string bytes;
   };
-  std::vector<Form> forms_;
+  std::vector<Encoding> encodings_;
 };
 
 }  // namespace bookstore::canary

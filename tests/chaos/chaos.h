@@ -11,13 +11,13 @@ namespace bookstore::chaos {
 // Options of `./bookstore chaos`, the Jepsen-style test that injects faults under checkout load.
 struct ChaosOptions {
   int rounds = 3;
-  int minutes = 0;  // If not 0, runs for this long in shuffled rounds and ignores `rounds`.
+  int minutes = 0;    // If not 0, runs for this long in shuffled rounds and ignores `rounds`.
   uint64_t seed = 0;  // Seeds the fault order. 0 picks a random seed.
   double rate_per_s = 50;
   int orchestrators = 2;
   std::vector<std::string> processes;  // Fault specs (fault_spec.h). Empty selects all.
-  base::DurationMs calm_ms = 700;  // Pause between recovery and the next fault.
-  std::filesystem::path history;  // File for the executor history. Empty: none is recorded.
+  base::DurationMs pause_ms = 700;     // Pause between recovery and the next fault.
+  std::filesystem::path history;       // File for the executor history. Empty: none is recorded.
   std::filesystem::path model;
   bool own_model = false;
   bool keep = false;  // Keeps the state folder even if the run passes.

@@ -25,9 +25,9 @@ namespace {
 
 constexpr int kShoppers = 5;
 constexpr int kOrdersPerShopper = 60;
-constexpr base::DurationMs kOrderEveryMs = 250;  // Four orders per second per shopper.
+constexpr base::DurationMs kOrderIntervalMs = 250;  // Four orders per second per shopper.
 constexpr int kKills = 4;
-constexpr base::DurationMs kEndMs = 120'000;
+constexpr base::DurationMs kTimeoutMs = 120'000;
 
 // A platform in a temporary folder, started through the command line as a user would.
 class TestPlatform {
@@ -56,10 +56,10 @@ class TestPlatform {
 
  private:
   bool run(std::vector<std::string> arguments) const {
-    platform::ChildSpec spec{.argv = {BOOKSTORE_BINARY}};
+    platform::SubprocessSpec spec{.argv = {BOOKSTORE_BINARY}};
     spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
     spec.argv.insert(spec.argv.end(), {"--state", state_->path().string()});
-    const auto finished = platform::run_to_end(spec);
+    const auto finished = platform::run_subprocess(spec);
     if (finished.ok() && finished->ok()) return true;
     ADD_FAILURE() << arguments[0] << ": " << (finished.ok() ? finished->output : "cannot run");
     return false;
@@ -70,37 +70,37 @@ class TestPlatform {
 };
 
 // The checkout responses of all shoppers.
-struct Answers {
+struct Responses {
   std::mutex mutex;  // Guards the members below.
   std::vector<std::string> accepted;
-  std::map<std::string, int> refused;  // Count by status and problem code.
+  std::map<std::string, int> errors;  // Count by status and problem code.
 };
 
-void note(const absl::StatusOr<http::Response>& answer, Answers& answers) {
-  const std::lock_guard lock(answers.mutex);
+void record(const absl::StatusOr<http::Response>& response, Responses& responses) {
+  const std::lock_guard lock(responses.mutex);
   const auto body =
-      answer.ok() ? json::parse(answer->body) : absl::StatusOr<json::Value>(answer.status());
+      response.ok() ? json::parse(response->body) : absl::StatusOr<json::Value>(response.status());
   if (!body.ok()) {
-    ++answers.refused["no response"];
-  } else if (answer->status == 202) {
-    answers.accepted.push_back(cli::text_at(*body, "/id"));
+    ++responses.errors["no response"];
+  } else if (response->status == 202) {
+    responses.accepted.push_back(cli::text_at(*body, "/id"));
   } else {
-    ++answers.refused[std::to_string(answer->status) + " " + cli::text_at(*body, "/code")];
+    ++responses.errors[std::to_string(response->status) + " " + cli::text_at(*body, "/code")];
   }
 }
 
-void shop_steadily(const platform::Endpoints& endpoints, Answers& answers) {
+void place_orders(const platform::Endpoints& endpoints, Responses& responses) {
   const base::SystemClock clock;
   base::SystemRandom random;
-  cli::Shop shop(endpoints, clock);
+  cli::ShopClient shop(endpoints, clock);
   auto next = std::chrono::steady_clock::now();
   for (int order = 0; order < kOrdersPerShopper; ++order) {
-    const auto book = shop.everyday_book();
+    const auto book = shop.pick_stocked_book();
     ASSERT_TRUE(book.ok()) << book.status();
-    note(shop.checkout(cli::checkout_body(cli::make_shopper(clock, random), {*book, 1}),
-                       base::make_ulid(clock, random)),
-         answers);
-    next += std::chrono::milliseconds(kOrderEveryMs);  // Paces the load.
+    record(shop.checkout(cli::checkout_body(cli::make_shopper(clock, random), {*book, 1}),
+                         base::make_ulid(clock, random)),
+           responses);
+    next += std::chrono::milliseconds(kOrderIntervalMs);  // Paces the load.
     std::this_thread::sleep_until(next);
   }
 }
@@ -113,11 +113,11 @@ TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
   const auto endpoints = platform::running_endpoints(platform.state());
   ASSERT_TRUE(endpoints.ok()) << endpoints.status();
 
-  Answers answers;
+  Responses responses;
   std::vector<std::thread> shoppers;
   for (int i = 0; i < kShoppers; ++i)
-    shoppers.emplace_back([&] { shop_steadily(*endpoints, answers); });
-  const base::DurationMs load_ms = kOrdersPerShopper * kOrderEveryMs;
+    shoppers.emplace_back([&] { place_orders(*endpoints, responses); });
+  const base::DurationMs load_ms = kOrdersPerShopper * kOrderIntervalMs;
   pid_t killed = -1;
   int kills = 0;
   for (int i = 0; i < kKills; ++i) {
@@ -128,33 +128,36 @@ TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
   }
   for (std::thread& shopper : shoppers) shopper.join();
   EXPECT_GE(kills, 2) << "the executor was rarely running when the test tried to kill it";
-  EXPECT_GE(answers.accepted.size(), 20u) << "too few orders were accepted for a meaningful result";
+  EXPECT_GE(responses.accepted.size(), 20u)
+      << "too few orders were accepted for a meaningful result";
 
   const base::SystemClock clock;
-  cli::Shop shop(*endpoints, clock);
-  const base::Deadline deadline = base::Deadline::after(clock, kEndMs);
-  std::map<std::string, std::string> ends;
-  for (const std::string& id : answers.accepted) {
+  cli::ShopClient shop(*endpoints, clock);
+  const base::Deadline deadline = base::Deadline::after(clock, kTimeoutMs);
+  std::map<std::string, std::string> final_states;
+  for (const std::string& id : responses.accepted) {
     const auto order = shop.wait_for_end(id, deadline);
     ASSERT_TRUE(order.ok()) << id << " was accepted but lost: " << order.status();
-    ends[id] = cli::text_at(*order, "/status");
-    EXPECT_EQ(ends[id], "completed") << id << " " << cli::text_at(*order, "/reason");
+    final_states[id] = cli::text_at(*order, "/status");
+    EXPECT_EQ(final_states[id], "completed") << id << " " << cli::text_at(*order, "/reason");
   }
 
   postgres::Pool pool({.conninfo = endpoints->database, .connections_max = 1}, clock);
   // A 503 outcome_unknown leaves the order in `submitting` until its lease expires and it is taken
   // over.
-  const absl::Status rest = cli::wait_for_rest(pool, base::Deadline::after(clock, kEndMs));
-  ASSERT_TRUE(rest.ok()) << rest;
-  const auto report = cli::audit(pool, base::Deadline::after(clock, kEndMs), answers.accepted);
+  const absl::Status drained = cli::wait_until_idle(pool, base::Deadline::after(clock, kTimeoutMs));
+  ASSERT_TRUE(drained.ok()) << drained;
+  const auto report =
+      cli::audit(pool, base::Deadline::after(clock, kTimeoutMs), responses.accepted);
   ASSERT_TRUE(report.ok()) << report.status();
   EXPECT_TRUE(report->ok()) << report->to_string();
 
-  std::string heard;
-  for (const auto& [what, count] : answers.refused)
-    heard += what + " x" + std::to_string(count) + "; ";
-  RecordProperty("errors", heard);
-  std::printf("%zu accepted and ended, %d kills, errors: %s\n", ends.size(), kills, heard.c_str());
+  std::string summary;
+  for (const auto& [description, count] : responses.errors)
+    summary += description + " x" + std::to_string(count) + "; ";
+  RecordProperty("errors", summary);
+  std::printf("%zu accepted and ended, %d kills, errors: %s\n", final_states.size(), kills,
+              summary.c_str());
 }
 
 }  // namespace

@@ -11,10 +11,10 @@
 namespace bookstore::chaos {
 namespace {
 
-constexpr base::DurationMs kLeaderMs = 20'000;
-constexpr base::DurationMs kLookMs = 500;
-constexpr std::chrono::milliseconds kLookAgain{20};
-constexpr uint64_t kBehindMax = 500;  // Normal replication lag at 100 orders per second.
+constexpr base::DurationMs kLeaderTimeoutMs = 20'000;
+constexpr base::DurationMs kStatusTimeoutMs = 500;
+constexpr std::chrono::milliseconds kPollInterval{20};
+constexpr uint64_t kMaxLagEntries = 500;  // Normal replication lag at 100 orders per second.
 
 std::vector<std::string> names_of(const platform::Endpoints& endpoints) {
   std::vector<std::string> names;
@@ -32,43 +32,46 @@ std::vector<std::string> addresses_of(const platform::Endpoints& endpoints) {
 
 }  // namespace
 
-Group::Group(const platform::Endpoints& endpoints, const base::Clock& clock, base::Random& random)
+ExecutorCluster::ExecutorCluster(const platform::Endpoints& endpoints, const base::Clock& clock,
+                                 base::Random& random)
     : clock_(clock),
       members_(names_of(endpoints)),
       addresses_(addresses_of(endpoints)),
       client_({.members = addresses_}, clock, random) {}
 
-absl::StatusOr<std::string> Group::leader() {
-  const base::Deadline deadline = base::Deadline::after(clock_, kLeaderMs);
+absl::StatusOr<std::string> ExecutorCluster::leader() {
+  const base::Deadline deadline = base::Deadline::after(clock_, kLeaderTimeoutMs);
   while (!deadline.passed(clock_)) {
-    const auto report =
-        executor_client::report_group(client_.status({base::Deadline::after(clock_, kLookMs)}));
+    const auto report = executor_client::report_cluster(
+        client_.status({base::Deadline::after(clock_, kStatusTimeoutMs)}));
     for (const auto& row : report.members) {
       const auto at = std::find(addresses_.begin(), addresses_.end(), row.address);
       if (row.role == "leader" && row.id == report.leader && at != addresses_.end())
         return members_[static_cast<size_t>(at - addresses_.begin())];
     }
-    std::this_thread::sleep_for(kLookAgain);
+    std::this_thread::sleep_for(kPollInterval);
   }
   return absl::DeadlineExceededError("the executor cluster has no leader");
 }
 
-absl::Status Group::wait_whole(base::Deadline deadline) {
-  std::string who = "no leader found";
+absl::Status ExecutorCluster::wait_healthy(base::Deadline deadline) {
+  std::string reason = "no leader found";
   while (!deadline.passed(clock_)) {
-    const auto report =
-        executor_client::report_group(client_.status({base::Deadline::after(clock_, kLookMs)}));
-    const auto lacking =
+    const auto report = executor_client::report_cluster(
+        client_.status({base::Deadline::after(clock_, kStatusTimeoutMs)}));
+    const auto unhealthy =
         std::find_if(report.members.begin(), report.members.end(), [](const auto& row) {
-          return (row.role != "leader" && row.role != "follower") || row.behind > kBehindMax;
+          return (row.role != "leader" && row.role != "follower") ||
+                 row.lag_entries > kMaxLagEntries;
         });
-    if (report.leader != 0 && lacking == report.members.end()) return absl::OkStatus();
-    if (lacking != report.members.end())
-      who = absl::StrCat(lacking->address, " is ", lacking->role, ", ", lacking->behind, " entries behind");
-    std::this_thread::sleep_for(kLookAgain);
+    if (report.leader != 0 && unhealthy == report.members.end()) return absl::OkStatus();
+    if (unhealthy != report.members.end())
+      reason = absl::StrCat(unhealthy->address, " is ", unhealthy->role, ", ",
+                            unhealthy->lag_entries, " entries behind");
+    std::this_thread::sleep_for(kPollInterval);
   }
   return absl::DeadlineExceededError(
-      absl::StrCat("the executor cluster did not recover in time: ", who));
+      absl::StrCat("the executor cluster did not recover in time: ", reason));
 }
 
 }  // namespace bookstore::chaos

@@ -14,16 +14,17 @@ namespace bookstore::chaos {
 
 // Observes the order executor cluster of a running platform and identifies its members by process
 // name. Used by the chaos, fault and integration tests. Not thread-safe.
-class Group {
+class ExecutorCluster {
  public:
-  Group(const platform::Endpoints& endpoints, const base::Clock& clock, base::Random& random);
+  ExecutorCluster(const platform::Endpoints& endpoints, const base::Clock& clock,
+                  base::Random& random);
 
   const std::vector<std::string>& members() const { return members_; }
   // Waits up to 20 s for a leader and returns its process name, or DeadlineExceeded.
   absl::StatusOr<std::string> leader();
   // Waits until there is a leader, all other members are followers and none lags far behind.
   // Returns DeadlineExceeded otherwise.
-  absl::Status wait_whole(base::Deadline deadline);
+  absl::Status wait_healthy(base::Deadline deadline);
 
  private:
   const base::Clock& clock_;

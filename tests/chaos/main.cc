@@ -32,13 +32,13 @@ void add_chaos(CLI::App& app, int& exit_code) {
       ->type_name("N");
   command->add_option("--seed", options->seed, "replays the order of faults")->type_name("S");
   command
-      ->add_option(
-          "--processes", options->processes,
-          "faults to inject, in order (default: kill each service, the database and the "
-          "supervisor). A bare NAME is killed; 'leader' and 'follower' select an executor")
+      ->add_option("--processes", options->processes,
+                   "faults to inject, in order (default: kill each service, the database and the "
+                   "supervisor). A bare NAME is killed; 'leader' and 'follower' select an executor")
       ->delimiter(',')
       ->type_name("NAME[:HOW],…");
-  command->add_option("--calm", options->calm_ms, "pause between recovery and the next fault, in ms")
+  command
+      ->add_option("--calm", options->pause_ms, "pause between recovery and the next fault, in ms")
       ->capture_default_str()
       ->check(CLI::Range(0, 600'000))
       ->type_name("MS");

@@ -9,8 +9,8 @@
 extern "C" int fdatasync(int file) {
   static const auto sync = reinterpret_cast<int (*)(int)>(dlsym(RTLD_NEXT, "fdatasync"));
   static const char* const data = std::getenv("BOOKSTORE_DATA");
-  static const std::string sign = data != nullptr ? std::string(data) + ".slow" : "";
-  constexpr useconds_t kSlowUs = 150'000;
-  if (!sign.empty() && access(sign.c_str(), F_OK) == 0) usleep(kSlowUs);
+  static const std::string marker = data != nullptr ? std::string(data) + ".slow" : "";
+  constexpr useconds_t kDelayUs = 150'000;
+  if (!marker.empty() && access(marker.c_str(), F_OK) == 0) usleep(kDelayUs);
   return sync(file);
 }

@@ -41,7 +41,7 @@ absl::Status SmallDisk::fill() {
       absl::StrCat("cannot fill ", filler().string(), ": ", strerror(errno)));
 }
 
-void SmallDisk::empty() {
+void SmallDisk::free_space() {
   std::error_code ignored;
   std::filesystem::remove(filler(), ignored);
 }

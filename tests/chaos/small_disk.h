@@ -20,7 +20,7 @@ class SmallDisk {
   // Writes a filler file until no space is left. Returns Unavailable on any other error.
   absl::Status fill();
   // Removes the filler file.
-  void empty();
+  void free_space();
 
  private:
   explicit SmallDisk(std::filesystem::path folder) : folder_(std::move(folder)) {}

@@ -10,83 +10,85 @@ namespace bookstore::chaos {
 namespace {
 
 // The targets that a fault kind supports.
-enum class Whom { kProcess, kExecutor, kLeader, kExecutors, kPlatform };
-struct Way {
+enum class Scope { kProcess, kExecutor, kLeader, kExecutors, kPlatform };
+struct KindInfo {
   const char* name;
-  How how;
-  Whom whom;
+  FaultKind kind;
+  Scope scope;
 };
-constexpr std::array kWays = {Way{"freeze", How::kFreeze, Whom::kProcess},
-                              Way{"cut-off", How::kCutOff, Whom::kProcess},
-                              Way{"deaf", How::kDeaf, Whom::kProcess},
-                              Way{"mute", How::kMute, Whom::kProcess},
-                              Way{"slow-link", How::kSlowLink, Whom::kProcess},
-                              Way{"minority", How::kMinority, Whom::kLeader},
-                              Way{"apart", How::kApart, Whom::kLeader},
-                              Way{"slow-disk", How::kSlowDisk, Whom::kExecutor},
-                              Way{"full-disk", How::kFullDisk, Whom::kLeader},
-                              Way{"rolling", How::kRolling, Whom::kExecutors},
-                              Way{"guest", How::kGuest, Whom::kExecutors},
-                              Way{"move", How::kMove, Whom::kPlatform}};
+constexpr std::array kKinds = {KindInfo{"freeze", FaultKind::kFreeze, Scope::kProcess},
+                               KindInfo{"cut-off", FaultKind::kIsolate, Scope::kProcess},
+                               KindInfo{"deaf", FaultKind::kDropInbound, Scope::kProcess},
+                               KindInfo{"mute", FaultKind::kDropOutbound, Scope::kProcess},
+                               KindInfo{"slow-link", FaultKind::kSlowLink, Scope::kProcess},
+                               KindInfo{"minority", FaultKind::kMinorityPartition, Scope::kLeader},
+                               KindInfo{"apart", FaultKind::kPartialPartition, Scope::kLeader},
+                               KindInfo{"slow-disk", FaultKind::kSlowDisk, Scope::kExecutor},
+                               KindInfo{"full-disk", FaultKind::kFullDisk, Scope::kLeader},
+                               KindInfo{"rolling", FaultKind::kRollingRestart, Scope::kExecutors},
+                               KindInfo{"guest", FaultKind::kAddRemoveMember, Scope::kExecutors},
+                               KindInfo{"move", FaultKind::kChangeAddresses, Scope::kPlatform}};
 
-bool is_possible(Whom whom, const std::string& who) {
-  const bool one = who != kExecutors && who != kPlatform;
-  switch (whom) {
-    case Whom::kProcess:
-      return one;
-    case Whom::kExecutor:
-      return one && (who == kLeader || who == kFollower || who.starts_with("executor"));
-    case Whom::kLeader:
-      return who == kLeader;
-    case Whom::kExecutors:
-      return who == kExecutors;
-    case Whom::kPlatform:
-      return who == kPlatform;
+bool supports_target(Scope scope, const std::string& target) {
+  const bool single_process = target != kExecutors && target != kPlatform;
+  switch (scope) {
+    case Scope::kProcess:
+      return single_process;
+    case Scope::kExecutor:
+      return single_process &&
+             (target == kLeader || target == kFollower || target.starts_with("executor"));
+    case Scope::kLeader:
+      return target == kLeader;
+    case Scope::kExecutors:
+      return target == kExecutors;
+    case Scope::kPlatform:
+      return target == kPlatform;
   }
   return false;
 }
 
-absl::StatusOr<Victim> read_victim(const std::string& text,
-                                   const std::vector<std::string>& processes) {
+absl::StatusOr<FaultSpec> parse_fault_spec(const std::string& text,
+                                           const std::vector<std::string>& processes) {
   const size_t colon = text.find(':');
-  Victim victim{.text = text, .who = text.substr(0, colon)};
-  const auto& who = victim.who;
-  if (who != kLeader && who != kFollower && who != kExecutors && who != kPlatform &&
-      std::find(processes.begin(), processes.end(), who) == processes.end()) {
+  FaultSpec spec{.text = text, .target = text.substr(0, colon)};
+  const auto& target = spec.target;
+  if (target != kLeader && target != kFollower && target != kExecutors && target != kPlatform &&
+      std::find(processes.begin(), processes.end(), target) == processes.end()) {
     return absl::InvalidArgumentError(
-        absl::StrCat("unknown target ", who, "; valid targets: ", kLeader, ", ", kFollower, ", ",
+        absl::StrCat("unknown target ", target, "; valid targets: ", kLeader, ", ", kFollower, ", ",
                      kExecutors, ", ", kPlatform, ", ", absl::StrJoin(processes, ", ")));
   }
-  if (colon == std::string::npos && who != kPlatform) return victim;
-  std::vector<std::string> possible;
-  for (const Way& way : kWays) {
-    if (!is_possible(way.whom, who)) continue;
-    possible.push_back(way.name);
-    victim.how = way.how;
-    if (colon != std::string::npos && text.substr(colon + 1) == way.name) return victim;
+  if (colon == std::string::npos && target != kPlatform) return spec;
+  std::vector<std::string> valid_kinds;
+  for (const KindInfo& info : kKinds) {
+    if (!supports_target(info.scope, target)) continue;
+    valid_kinds.push_back(info.name);
+    spec.kind = info.kind;
+    if (colon != std::string::npos && text.substr(colon + 1) == info.name) return spec;
   }
-  return absl::InvalidArgumentError(absl::StrCat("invalid fault '", text, "'; kinds for ", who,
-                                                 ": ", absl::StrJoin(possible, ", ")));
+  return absl::InvalidArgumentError(absl::StrCat("invalid fault '", text, "'; kinds for ", target,
+                                                 ": ", absl::StrJoin(valid_kinds, ", ")));
 }
 
 }  // namespace
 
-absl::StatusOr<std::vector<Victim>> read_victims(const std::vector<std::string>& texts,
-                                                 const std::vector<std::string>& processes) {
-  std::vector<Victim> victims;
+absl::StatusOr<std::vector<FaultSpec>> parse_fault_specs(
+    const std::vector<std::string>& texts, const std::vector<std::string>& processes) {
+  std::vector<FaultSpec> specs;
   for (const std::string& text : texts.empty() ? processes : texts) {
-    auto victim = read_victim(text, processes);
-    if (!victim.ok()) return victim.status();
-    victims.push_back(*std::move(victim));
+    auto spec = parse_fault_spec(text, processes);
+    if (!spec.ok()) return spec.status();
+    specs.push_back(*std::move(spec));
   }
-  return victims;
+  return specs;
 }
 
 std::vector<std::string> all_faults() {
   std::vector<std::string> faults = {kLeader, kExecutors};
-  for (const char* who : {kLeader, kFollower, kExecutors, kPlatform}) {
-    for (const Way& way : kWays) {
-      if (is_possible(way.whom, who)) faults.push_back(absl::StrCat(who, ":", way.name));
+  for (const char* target : {kLeader, kFollower, kExecutors, kPlatform}) {
+    for (const KindInfo& info : kKinds) {
+      if (supports_target(info.scope, target))
+        faults.push_back(absl::StrCat(target, ":", info.name));
     }
   }
   return faults;

@@ -9,28 +9,28 @@ namespace {
 const std::vector<std::string> kProcesses = {"payment", "executor", "executor-2"};
 
 TEST(FaultSpec, ParsesTargetAndKind) {
-  const auto victims = read_victims({"payment", "leader:minority", "platform:move"}, kProcesses);
-  ASSERT_TRUE(victims.ok()) << victims.status();
-  EXPECT_EQ(victims->at(0).how, How::kKill);
-  EXPECT_EQ(victims->at(1).who, kLeader);
-  EXPECT_EQ(victims->at(1).how, How::kMinority);
-  EXPECT_FALSE(victims->at(0).needs_network());
-  EXPECT_TRUE(victims->at(1).needs_network());
+  const auto specs = parse_fault_specs({"payment", "leader:minority", "platform:move"}, kProcesses);
+  ASSERT_TRUE(specs.ok()) << specs.status();
+  EXPECT_EQ(specs->at(0).kind, FaultKind::kKill);
+  EXPECT_EQ(specs->at(1).target, kLeader);
+  EXPECT_EQ(specs->at(1).kind, FaultKind::kMinorityPartition);
+  EXPECT_FALSE(specs->at(0).is_network_fault());
+  EXPECT_TRUE(specs->at(1).is_network_fault());
 }
 
 TEST(FaultSpec, RejectsInvalidSpecAndListsValidKinds) {
-  for (const char* wrong : {"unknown", "payment:full-disk", "follower:minority", "platform",
-                            "executors:freeze", "leader:", "payment:move"}) {
-    EXPECT_FALSE(read_victims({wrong}, kProcesses).ok()) << wrong;
+  for (const char* invalid : {"unknown", "payment:full-disk", "follower:minority", "platform",
+                              "executors:freeze", "leader:", "payment:move"}) {
+    EXPECT_FALSE(parse_fault_specs({invalid}, kProcesses).ok()) << invalid;
   }
-  EXPECT_THAT(std::string(read_victims({"platform"}, kProcesses).status().message()),
+  EXPECT_THAT(std::string(parse_fault_specs({"platform"}, kProcesses).status().message()),
               testing::HasSubstr("move"));
 }
 
 TEST(FaultSpec, AllListedFaultsParse) {
   EXPECT_GT(all_faults().size(), 15u);
-  const auto victims = read_victims(all_faults(), kProcesses);
-  EXPECT_TRUE(victims.ok()) << victims.status();
+  const auto specs = parse_fault_specs(all_faults(), kProcesses);
+  EXPECT_TRUE(specs.ok()) << specs.status();
 }
 
 }  // namespace

@@ -17,7 +17,7 @@ namespace bookstore::clean_up {
 namespace {
 
 // The state of one upstream call. It may outlive the downstream call that caused it.
-struct Forwarded {
+struct UpstreamCall {
   grpc::ClientContext context;
   grpc::ByteBuffer request, reply;
 };
@@ -48,40 +48,40 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
   grpc::GenericStub stub_;
   std::unique_ptr<grpc::Server> server_;
   int port_ = 0;
-  std::atomic<bool> good_{false};
-  std::atomic<uint64_t> calls_{0}, lost_{0}, doubled_{0};
+  std::atomic<bool> faults_disabled_{false};
+  std::atomic<uint64_t> calls_{0}, dropped_{0}, duplicated_{0};
 
  private:
   class Call final : public grpc::ServerGenericBidiReactor {
    public:
     Call(Impl& proxy, grpc::GenericCallbackServerContext* context)
         : proxy_(proxy), context_(context) {
-      const uint64_t dice = base::hash64(std::to_string(++proxy_.calls_), proxy_.config_.seed);
-      if (!proxy_.good_) {
-        const auto lost = static_cast<int>(dice % 200);  // In units of 0.5%.
-        lose_request_ = lost < proxy_.config_.lost_percent;
-        lose_reply_ = !lose_request_ && lost < 2 * proxy_.config_.lost_percent;
-        double_ = static_cast<int>((dice >> 32) % 100) < proxy_.config_.doubled_percent;
+      const uint64_t hash = base::hash64(std::to_string(++proxy_.calls_), proxy_.config_.seed);
+      if (!proxy_.faults_disabled_) {
+        const auto drop_roll = static_cast<int>(hash % 200);  // In units of 0.5%.
+        drop_request_ = drop_roll < proxy_.config_.drop_percent;
+        drop_reply_ = !drop_request_ && drop_roll < 2 * proxy_.config_.drop_percent;
+        duplicate_ = static_cast<int>((hash >> 32) % 100) < proxy_.config_.duplicate_percent;
       }
       StartRead(&request_);
     }
 
     void OnReadDone(bool ok) override {
       if (!ok) return Finish(grpc::Status(grpc::StatusCode::CANCELLED, "no request received"));
-      if (lose_request_) {
-        ++proxy_.lost_;
+      if (drop_request_) {
+        ++proxy_.dropped_;
         return Finish(grpc::Status(grpc::StatusCode::UNAVAILABLE, "request dropped by the proxy"));
       }
-      auto call = forwarded();
-      proxy_.stub_.UnaryCall(&call->context, context_->method(), grpc::StubOptions(),
-                             &call->request, &call->reply,
-                             [this, call](grpc::Status status) { answered(*call, status); });
+      auto call = make_upstream_call();
+      proxy_.stub_.UnaryCall(
+          &call->context, context_->method(), grpc::StubOptions(), &call->request, &call->reply,
+          [this, call](grpc::Status status) { on_upstream_done(*call, status); });
     }
     void OnDone() override { delete this; }
 
    private:
-    std::shared_ptr<Forwarded> forwarded() const {
-      auto call = std::make_shared<Forwarded>();
+    std::shared_ptr<UpstreamCall> make_upstream_call() const {
+      auto call = std::make_shared<UpstreamCall>();
       call->request = request_;
       call->context.set_deadline(context_->deadline());
       for (const auto& [key, value] : context_->client_metadata()) {
@@ -93,15 +93,16 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
       return call;
     }
 
-    void answered(Forwarded& call, const grpc::Status& status) {
-      if (double_) {
-        ++proxy_.doubled_;
-        auto again = forwarded();
-        proxy_.stub_.UnaryCall(&again->context, context_->method(), grpc::StubOptions(),
-                               &again->request, &again->reply, [again](grpc::Status) {});
+    void on_upstream_done(UpstreamCall& call, const grpc::Status& status) {
+      if (duplicate_) {
+        ++proxy_.duplicated_;
+        auto duplicate = make_upstream_call();
+        proxy_.stub_.UnaryCall(&duplicate->context, context_->method(), grpc::StubOptions(),
+                               &duplicate->request, &duplicate->reply,
+                               [duplicate](grpc::Status) {});
       }
-      if (lose_reply_) {
-        ++proxy_.lost_;
+      if (drop_reply_) {
+        ++proxy_.dropped_;
         return Finish(grpc::Status(grpc::StatusCode::UNAVAILABLE, "response dropped by the proxy"));
       }
       for (const auto& [key, value] : call.context.GetServerTrailingMetadata()) {
@@ -118,7 +119,7 @@ class LossyProxy::Impl final : public grpc::CallbackGenericService {
     Impl& proxy_;
     grpc::GenericCallbackServerContext* const context_;
     grpc::ByteBuffer request_, reply_;
-    bool lose_request_ = false, lose_reply_ = false, double_ = false;
+    bool drop_request_ = false, drop_reply_ = false, duplicate_ = false;
   };
 };
 
@@ -127,17 +128,17 @@ LossyProxy::LossyProxy(Config config) : impl_(std::make_unique<Impl>(std::move(c
 }
 LossyProxy::~LossyProxy() = default;
 
-void LossyProxy::become_good() {
-  impl_->good_ = true;
+void LossyProxy::disable_faults() {
+  impl_->faults_disabled_ = true;
 }
 uint64_t LossyProxy::calls() const {
   return impl_->calls_;
 }
-uint64_t LossyProxy::lost() const {
-  return impl_->lost_;
+uint64_t LossyProxy::dropped() const {
+  return impl_->dropped_;
 }
-uint64_t LossyProxy::doubled() const {
-  return impl_->doubled_;
+uint64_t LossyProxy::duplicated() const {
+  return impl_->duplicated_;
 }
 
 }  // namespace bookstore::clean_up

@@ -15,8 +15,8 @@ class LossyProxy {
   struct Config {
     std::string upstream;  // HOST:PORT
     uint64_t seed = 1;
-    int lost_percent = 20;  // Half are dropped requests, half are dropped responses.
-    int doubled_percent = 20;  // The duplicate is sent after the original call returns.
+    int drop_percent = 20;       // Half are dropped requests, half are dropped responses.
+    int duplicate_percent = 20;  // The duplicate is sent after the original call returns.
   };
   explicit LossyProxy(Config config);
   ~LossyProxy();
@@ -26,11 +26,11 @@ class LossyProxy {
   // Returns the HOST:PORT on which the proxy listens.
   const std::string& address() const { return address_; }
   // Stops dropping and duplicating new calls.
-  void become_good();
+  void disable_faults();
   // Counters since construction.
   uint64_t calls() const;
-  uint64_t lost() const;
-  uint64_t doubled() const;
+  uint64_t dropped() const;
+  uint64_t duplicated() const;
 
  private:
   class Impl;

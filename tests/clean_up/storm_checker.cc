@@ -10,15 +10,15 @@
 namespace bookstore::clean_up {
 namespace {
 
-constexpr base::DurationMs kStopMs = 200;
+constexpr base::DurationMs kShutdownTimeoutMs = 200;
 
-const char* host_of(StormChecker::Kind kind) {
+const char* host_of(InstrumentedChecker::Kind kind) {
   switch (kind) {
-    case StormChecker::Kind::kVerification:
+    case InstrumentedChecker::Kind::kVerification:
       return "verification";
-    case StormChecker::Kind::kFraud:
+    case InstrumentedChecker::Kind::kFraud:
       return "fraud";
-    case StormChecker::Kind::kSuggestions:
+    case InstrumentedChecker::Kind::kSuggestions:
       return "suggestions";
   }
   return "";
@@ -26,37 +26,38 @@ const char* host_of(StormChecker::Kind kind) {
 
 }  // namespace
 
-StormChecker::StormChecker(Kind kind, base::DurationMs tombstone_ms, const base::Clock& clock)
+InstrumentedChecker::InstrumentedChecker(Kind kind, base::DurationMs tombstone_ms,
+                                         const base::Clock& clock)
     : kind_(kind), host_(host_of(kind)), tombstone_ms_(tombstone_ms), clock_(clock) {
   start();
 }
 
-StormChecker::~StormChecker() {
+InstrumentedChecker::~InstrumentedChecker() {
   stop();
 }
 
-void StormChecker::restart() {
+void InstrumentedChecker::restart() {
   stop();
   start();
 }
 
-void StormChecker::stop() {
-  server_->shutdown(base::Deadline::after(clock_, kStopMs));
+void InstrumentedChecker::stop() {
+  server_->shutdown(base::Deadline::after(clock_, kShutdownTimeoutMs));
   server_.reset();
-  ledger_.reset();
+  registry_.reset();
 }
 
-void StormChecker::start() {
-  ++lives_;
+void InstrumentedChecker::start() {
+  ++starts_;
   metrics_ = std::make_unique<telemetry::Registry>();
-  ledger_ = std::make_unique<causality::Ledger>(
-      causality::Ledger::Config{.host = host_, .tombstone_ms = tombstone_ms_}, clock_);
-  server_ =
-      std::make_unique<rpc::Server>(rpc::Server::Config{.listen = address_}, clock_, ledger_.get());
+  registry_ = std::make_unique<causality::OrderRegistry>(
+      causality::OrderRegistry::Config{.host = host_, .tombstone_ms = tombstone_ms_}, clock_);
+  server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = address_}, clock_,
+                                          registry_.get());
   const auto serve = [this](const auto& method, bool init) {
     server_->handle(method, [this, init](rpc::ServerCall& call, const auto&) {
       using Method = std::decay_t<decltype(method)>;
-      witness(call, init);
+      log_call(call, init);
       typename Method::Reply reply;
       if constexpr (std::is_same_v<Method, std::decay_t<decltype(contracts::fraud::kScoreOrder)>>) {
         reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
@@ -88,37 +89,37 @@ void StormChecker::start() {
       serve(contracts::suggestions::kIndexStatus, false);
       break;
   }
-  rpc::add_clean_up(*server_, *ledger_, *metrics_,
+  rpc::add_clean_up(*server_, *registry_, *metrics_,
                     [this](const std::string& order_id, causality::Epoch epoch) {
                       const std::lock_guard lock(mutex_);
-                      causality::Epoch& over = over_[order_id];
-                      over = std::max(over, epoch);
+                      causality::Epoch& ended = ended_epochs_[order_id];
+                      ended = std::max(ended, epoch);
                     });
   const auto port = server_->start();
   BOOKSTORE_CHECK(port.ok(), port.status().ToString());
   address_ = absl::StrCat("127.0.0.1:", *port);
 }
 
-void StormChecker::witness(const rpc::ServerCall& call, bool init) {
+void InstrumentedChecker::log_call(const rpc::ServerCall& call, bool init) {
   const rpc::OrderScope& order = call.order();
   const std::lock_guard lock(mutex_);
-  const auto over = over_.find(order.order_id);
-  if (over != over_.end() && order.epoch <= over->second) ++resurrections_;
-  Seen& seen =
-      seen_[absl::StrCat(order.order_id, "/", order.epoch.attempt, "/", order.epoch.restart)];
-  if (init) seen = {0, static_cast<int>(order.epoch.restart), lives_};
-  ++seen.calls;
+  const auto ended = ended_epochs_.find(order.order_id);
+  if (ended != ended_epochs_.end() && order.epoch <= ended->second) ++late_calls_;
+  CallLogEntry& entry =
+      call_log_[absl::StrCat(order.order_id, "/", order.epoch.attempt, "/", order.epoch.restart)];
+  if (init) entry = {0, static_cast<int>(order.epoch.restart), starts_};
+  ++entry.calls;
 }
 
-std::map<std::string, StormChecker::Seen> StormChecker::seen() const {
+std::map<std::string, InstrumentedChecker::CallLogEntry> InstrumentedChecker::call_log() const {
   const std::lock_guard lock(mutex_);
-  return seen_;
+  return call_log_;
 }
 
-StormChecker::Left StormChecker::left() {
+InstrumentedChecker::Remaining InstrumentedChecker::remaining() {
   // A stale Init changes no state but makes the registry expire old entries.
-  static_cast<void>(ledger_->init("unused", {1, 0}, 0));
-  return {ledger_->size(), ledger_->tombstones(), ledger_->counters()};
+  static_cast<void>(registry_->init("unused", {1, 0}, 0));
+  return {registry_->size(), registry_->tombstones(), registry_->counters()};
 }
 
 }  // namespace bookstore::clean_up

@@ -49,9 +49,9 @@ using std::chrono::milliseconds;
 
 constexpr int kInFlight = 24;  // Concurrent checkouts per orchestrator.
 constexpr int kOrchestrators = 2;
-constexpr base::DurationMs kDatabaseMs = 10'000;
-constexpr base::DurationMs kSettleMs = 120'000;
-constexpr base::DurationMs kFireMs = 30'000;  // Timeout for reaching an armed crash point.
+constexpr base::DurationMs kQueryTimeoutMs = 10'000;
+constexpr base::DurationMs kCleanUpTimeoutMs = 120'000;
+constexpr base::DurationMs kCrashTimeoutMs = 30'000;  // Timeout for reaching an armed crash point.
 
 struct Options {
   int orders = 10'000;
@@ -67,7 +67,7 @@ void pause(base::DurationMs duration_ms) {
 
 // --- Orchestrator child process ------------------------------------------------------------------
 
-checkout::CheckoutRequest some_cart(uint64_t number) {
+checkout::CheckoutRequest make_request(uint64_t number) {
   checkout::CheckoutRequest request;
   request.items = {{"dune", 1}};
   request.customer = {"Ada Lovelace", absl::StrCat("ada", number, "@example.org")};
@@ -82,7 +82,7 @@ std::atomic<bool> placing{true};
 // Places orders until SIGTERM, then runs only the background workers until it is killed.
 int orchestrate(const Options& options) {
   signal(SIGTERM, [](int) { placing = false; });
-  const std::vector<std::string> at = absl::StrSplit(options.addresses, ',');
+  const std::vector<std::string> addresses = absl::StrSplit(options.addresses, ',');
   const base::SystemClock clock;
   base::SystemRandom random;
   postgres::Pool pool({options.database, 12}, clock);
@@ -90,14 +90,15 @@ int orchestrate(const Options& options) {
   orders::HistoryWriter histories({}, pool);
   const crypto::Secret key(std::string(32, 'k'));
   base::WorkerPool threads("checkout", kInFlight, kInFlight);
-  rpc::Client verification({"verification", {at[0]}}, clock, random);
-  rpc::Client fraud({"fraud", {at[1]}}, clock, random);
-  rpc::Client suggestions({"suggestions", {at[2]}}, clock, random);
-  rpc::Client payment({"payment", {at[3]}}, clock, random);
-  executor_client::Client executor({.members = {at[4]}, .leader_wait_ms = 50}, clock, random);
+  rpc::Client verification({"verification", {addresses[0]}}, clock, random);
+  rpc::Client fraud({"fraud", {addresses[1]}}, clock, random);
+  rpc::Client suggestions({"suggestions", {addresses[2]}}, clock, random);
+  rpc::Client payment({"payment", {addresses[3]}}, clock, random);
+  executor_client::Client executor({.members = {addresses[4]}, .leader_wait_ms = 50}, clock,
+                                   random);
   checkout::Runner::Config config;
   config.host = options.orchestrate;
-  config.takeover_every_ms = 100;
+  config.recovery_interval_ms = 100;
   checkout::Runner runner(config, {.verification = verification,
                                    .fraud = fraud,
                                    .suggestions = suggestions,
@@ -124,9 +125,9 @@ int orchestrate(const Options& options) {
     if (in_flight >= kInFlight) continue;
     ++in_flight;
     lock.unlock();
-    runner.run(some_cart(number),
+    runner.run(make_request(number),
                {absl::StrCat(options.orchestrate, "-", getpid(), "-", number), "", "203.0.113.9"},
-               [&](checkout::Answer) {
+               [&](checkout::Response) {
                  const std::lock_guard done(mutex);
                  --in_flight;
                  ended.notify_all();
@@ -137,42 +138,42 @@ int orchestrate(const Options& options) {
 
 // --- Test driver ---------------------------------------------------------------------------------
 
-class Storm {
+class StressTest {
  public:
-  explicit Storm(const Options& options)
+  explicit StressTest(const Options& options)
       : options_(options), random_(options.seed), database_(postgres::TestDatabase::shared()) {
-    using Kind = StormChecker::Kind;
+    using Kind = InstrumentedChecker::Kind;
     uint64_t seed = options.seed;
     for (const Kind kind : {Kind::kVerification, Kind::kFraud, Kind::kSuggestions}) {
       checkers_.push_back(
-          std::make_unique<StormChecker>(kind, options.tombstone_seconds * 1'000, clock_));
+          std::make_unique<InstrumentedChecker>(kind, options.tombstone_seconds * 1'000, clock_));
       proxies_.push_back(std::make_unique<LossyProxy>(
           LossyProxy::Config{.upstream = checkers_.back()->address(), .seed = ++seed}));
     }
     children_.resize(kOrchestrators, -1);
   }
-  ~Storm() {
+  ~StressTest() {
     for (const pid_t child : children_) {
-      if (child > 0) end(child);
+      if (child > 0) kill_child(child);
     }
   }
 
   int run() {
-    stock_up();
+    import_catalogue();
 #ifdef BOOKSTORE_CRASH_POINTS
     if (!crash_at_each_write()) return 1;
 #endif
     for (int i = 0; i < kOrchestrators; ++i) spawn(i);
-    rage();
-    for (const auto& proxy : proxies_) proxy->become_good();
+    inject_crashes();
+    for (const auto& proxy : proxies_) proxy->disable_faults();
     for (const pid_t child : children_) kill(child, SIGTERM);
-    const bool settled = settle();
-    const bool judged = judge();
-    return settled && judged ? 0 : 1;
+    const bool cleaned_up = wait_for_clean_up();
+    const bool verified = verify();
+    return cleaned_up && verified ? 0 : 1;
   }
 
  private:
-  base::Deadline deadline() const { return base::Deadline::after(clock_, kDatabaseMs); }
+  base::Deadline deadline() const { return base::Deadline::after(clock_, kQueryTimeoutMs); }
   postgres::Result sql(const char* text) {
     auto rows = database_.pool().query({text}, {}, deadline());
     BOOKSTORE_CHECK(rows.ok(), rows.status().ToString());
@@ -180,7 +181,7 @@ class Storm {
   }
   int64_t count(const char* text) { return sql(text)[0].int64("n"); }
 
-  void stock_up() {
+  void import_catalogue() {
     catalogue::Store catalogue(database_.pool());
     const std::vector<catalogue::Book> books = {{"dune",
                                                  std::nullopt,
@@ -196,9 +197,9 @@ class Storm {
   }
 
   void spawn(int index) {
-    const std::string addresses =
-        absl::StrCat(proxies_[0]->address(), ",", proxies_[1]->address(), ",",
-                     proxies_[2]->address(), ",", others_.payment, ",", others_.executor);
+    const std::string addresses = absl::StrCat(
+        proxies_[0]->address(), ",", proxies_[1]->address(), ",", proxies_[2]->address(), ",",
+        fake_services_.payment, ",", fake_services_.executor);
     const std::string name = absl::StrCat("orchestrator-", index + 1);
     const std::string database = database_.conninfo();
     const pid_t child = fork();
@@ -211,7 +212,7 @@ class Storm {
     children_[static_cast<size_t>(index)] = child;
   }
 
-  static void end(pid_t child) {
+  static void kill_child(pid_t child) {
     kill(child, SIGKILL);
     waitpid(child, nullptr, 0);
   }
@@ -228,8 +229,8 @@ class Storm {
     for (const base::DurableWrite write : {kCleanUpClaim, kFinalClock, kCleanedUp}) {
       for (const base::CrashSide side : {base::CrashSide::kBefore, base::CrashSide::kAfter}) {
         const std::string point = base::name_of({write, side});
-        std::filesystem::remove(base::CrashSwitch::fired_file(folder, 1));
-        std::ofstream(base::CrashSwitch::plan_file(folder)) << point << "\n";
+        std::filesystem::remove(base::CrashInjector::fired_file(folder, 1));
+        std::ofstream(base::CrashInjector::plan_file(folder)) << point << "\n";
         spawn(0);
         const bool crashed = wait_for_crash(children_[0]);
         std::printf("%-22s %s\n", point.c_str(), crashed ? "crashed" : "NOT REACHED");
@@ -243,11 +244,11 @@ class Storm {
   }
 
   bool wait_for_crash(pid_t& child) {
-    const auto until = base::Deadline::after(clock_, kFireMs);
+    const auto until = base::Deadline::after(clock_, kCrashTimeoutMs);
     int status = 0;
     while (waitpid(child, &status, WNOHANG) == 0) {
       if (until.passed(clock_)) {
-        end(child);
+        kill_child(child);
         break;
       }
       pause(20);
@@ -259,18 +260,18 @@ class Storm {
 
   // Kills an orchestrator about once a second and restarts a checker about every two seconds, until
   // all orders have been placed.
-  void rage() {
+  void inject_crashes() {
     int64_t placed = 0;
     for (int round = 1; placed < options_.orders; ++round) {
       pause(500 + static_cast<base::DurationMs>(random_.below(1'000)));
-      const auto victim = static_cast<int>(random_.below(kOrchestrators));
-      end(children_[static_cast<size_t>(victim)]);
+      const auto target = static_cast<int>(random_.below(kOrchestrators));
+      kill_child(children_[static_cast<size_t>(target)]);
       ++killed_;
       if (round % 2 == 0) {
         checkers_[random_.below(checkers_.size())]->restart();
         ++restarted_;
       }
-      spawn(victim);
+      spawn(target);
       placed = count("SELECT count(*) AS n FROM orders.orders");
       std::fprintf(stderr, "\r%lld of %d orders, %d orchestrators and %d checkers killed ",
                    static_cast<long long>(placed), options_.orders, killed_, restarted_);
@@ -281,8 +282,8 @@ class Storm {
   // Waits until all orders are cleaned up and the tombstones have expired. Returns false on
   // timeout. Orders of a killed orchestrator are abandoned only after ten minutes, so this
   // backdates their leases.
-  bool settle() {
-    const auto until = base::Deadline::after(clock_, kSettleMs);
+  bool wait_for_clean_up() {
+    const auto until = base::Deadline::after(clock_, kCleanUpTimeoutMs);
     while (!until.passed(clock_)) {
       pause(500);
       sql("UPDATE orders.orders SET lease_until = lease_until - interval '11 minutes' "
@@ -301,36 +302,36 @@ class Storm {
   }
 
   // Prints the results for each checker. Returns true if all checks pass.
-  bool judge() {
-    bool well = true;
+  bool verify() {
+    bool passed = true;
     std::printf("%-13s %7s %7s %10s %7s %9s %9s %8s %10s %6s %10s\n", "checker", "calls", "dropped",
                 "duplicated", "starts", "conflicts", "premature", "compared", "late calls",
                 "states", "tombstones");
     for (size_t i = 0; i < checkers_.size(); ++i) {
-      StormChecker& checker = *checkers_[i];
-      const auto left = checker.left();
+      InstrumentedChecker& checker = *checkers_[i];
+      const auto remaining = checker.remaining();
       uint64_t compared = 0;
-      const uint64_t premature = premature_at(checker, compared);
+      const uint64_t premature = count_premature_clears(checker, compared);
       std::printf("%-13s %7llu %7llu %10llu %7llu %9llu %9llu %8llu %10llu %6zu %10zu\n",
-                  checker.host().c_str(), number(proxies_[i]->calls()), number(proxies_[i]->lost()),
-                  number(proxies_[i]->doubled()), number(checker.lives()),
-                  number(left.counters.conflicts), number(premature), number(compared),
-                  number(checker.resurrections()), left.orders, left.tombstones);
-      well = well && premature == 0 && compared > 0 && checker.resurrections() == 0 &&
-             left.orders == 0 && left.tombstones == 0 && left.counters.idle == 0;
+                  checker.host().c_str(), as_ull(proxies_[i]->calls()),
+                  as_ull(proxies_[i]->dropped()), as_ull(proxies_[i]->duplicated()),
+                  as_ull(checker.starts()), as_ull(remaining.counters.conflicts), as_ull(premature),
+                  as_ull(compared), as_ull(checker.late_calls()), remaining.orders,
+                  remaining.tombstones);
+      passed = passed && premature == 0 && compared > 0 && checker.late_calls() == 0 &&
+               remaining.orders == 0 && remaining.tombstones == 0 && remaining.counters.idle == 0;
     }
-    const uint64_t unsound = unsound_timelines();
+    const uint64_t invalid = count_invalid_timelines();
     std::printf(
         "%lld orders, %d orchestrators killed, %d checkers killed: %llu invalid timelines, "
         "%s\n",
         static_cast<long long>(count("SELECT count(*) AS n FROM orders.orders")), killed_,
-        restarted_, number(unsound),
-        well && unsound == 0 ? "no state cleared early, recreated or leaked"
-                             : "FAILED");
-    return well && unsound == 0;
+        restarted_, as_ull(invalid),
+        passed && invalid == 0 ? "no state cleared early, recreated or leaked" : "FAILED");
+    return passed && invalid == 0;
   }
 
-  static unsigned long long number(uint64_t value) { return value; }
+  static unsigned long long as_ull(uint64_t value) { return value; }
 
   // Returns the number of order attempts that the checker cleared before all of their events were
   // stored, and adds the number of attempts checked to `compared`.
@@ -338,7 +339,7 @@ class Storm {
   // It may have more: a call that arrives after its deadline is recorded but reaches no handler. If
   // the checker restarted in between, it lost its events, so nothing is stored and the attempt is
   // skipped.
-  uint64_t premature_at(const StormChecker& checker, uint64_t& compared) {
+  uint64_t count_premature_clears(const InstrumentedChecker& checker, uint64_t& compared) {
     // A set, because two clean-up claims may have stored the same events.
     std::map<std::string, std::set<uint64_t>> stored;
     const auto rows = sql("SELECT order_id, attempt, events FROM orders.event");
@@ -349,28 +350,30 @@ class Storm {
         const size_t mark = event.host.find('#');
         if (event.host.substr(0, mark) != checker.host()) continue;
         const std::string restart = mark == std::string::npos ? "0" : event.host.substr(mark + 1);
-        auto& told =
+        auto& stored_events =
             stored[absl::StrCat(row.text("order_id"), "/", row.int64("attempt"), "/", restart)];
-        if (event.text.find("Seal") == std::string::npos) told.insert(event.clock.at(event.host));
+        if (event.text.find("Seal") == std::string::npos)
+          stored_events.insert(event.clock.at(event.host));
       }
     }
     uint64_t premature = 0;
-    for (const auto& [key, seen] : checker.seen()) {
+    for (const auto& [key, logged] : checker.call_log()) {
       const auto known = stored.find(key);
       if (known == stored.end()) continue;
       ++compared;
-      const size_t told = known->second.size();
-      if (told % 2 == 0 && told >= 2 * static_cast<size_t>(seen.calls)) continue;
+      const size_t stored_events = known->second.size();
+      if (stored_events % 2 == 0 && stored_events >= 2 * static_cast<size_t>(logged.calls))
+        continue;
       ++premature;
       std::printf("%s at %s: %zu events stored for %d calls\n", key.c_str(), checker.host().c_str(),
-                  told, seen.calls);
+                  stored_events, logged.calls);
     }
     return premature;
   }
 
   // Returns the number of orders whose stored timeline fails the ShiViz log validation.
-  uint64_t unsound_timelines() {
-    uint64_t unsound = 0;
+  uint64_t count_invalid_timelines() {
+    uint64_t invalid = 0;
     const auto rows = sql("SELECT order_id FROM orders.orders");
     for (const postgres::Row row : rows) {
       const auto stored =
@@ -380,20 +383,20 @@ class Storm {
       const auto log = causality::read_shiviz(
           causality::shiviz_header() +
           causality::shiviz_execution(row.text("order_id"), stored->timeline));
-      if (log.problems.empty()) continue;
-      if (++unsound <= 5) {
-        std::printf("%s: %s\n", row.text("order_id").c_str(), log.problems.front().c_str());
+      if (log.errors.empty()) continue;
+      if (++invalid <= 5) {
+        std::printf("%s: %s\n", row.text("order_id").c_str(), log.errors.front().c_str());
       }
     }
-    return unsound;
+    return invalid;
   }
 
   const Options options_;
   const base::SystemClock clock_;
   base::SeededRandom random_;
   postgres::TestDatabase& database_;
-  checkout::FakeServices others_{clock_};  // Payment and executor, which never fail here.
-  std::vector<std::unique_ptr<StormChecker>> checkers_;
+  checkout::FakeServices fake_services_{clock_};  // Payment and executor, which never fail here.
+  std::vector<std::unique_ptr<InstrumentedChecker>> checkers_;
   std::vector<std::unique_ptr<LossyProxy>> proxies_;
   std::vector<pid_t> children_;
   int killed_ = 0, restarted_ = 0;
@@ -434,7 +437,7 @@ int run(int argc, char** argv) {
     std::fprintf(stderr, "clean_up_stress: %s\n", postgres::TestDatabase::kSkipReason);
     return 1;
   }
-  return Storm(options).run();
+  return StressTest(options).run();
 }
 
 }  // namespace

@@ -33,8 +33,8 @@ std::vector<WriteCoverage> write_coverage() {
                                           kApproved,  kAborted,  kCaptureDeclined};
   std::vector<Scenario> submitted = executed;
   submitted.push_back(kNoLeader);
-  const std::vector<Scenario> decided_at_once = {kCompleted, kDeclined, kOutOfStock,
-                                                 kAborted,   kCaptureDeclined,  kNoLeader};
+  const std::vector<Scenario> decided_at_once = {kCompleted, kDeclined,        kOutOfStock,
+                                                 kAborted,   kCaptureDeclined, kNoLeader};
   const CrashPoint claimed{DurableWrite::kClaim, CrashSide::kAfter};
   const CrashPoint concluded{DurableWrite::kOutcome, CrashSide::kAfter};
   const CrashPoint logged{DurableWrite::kSubmitEntry, CrashSide::kAfter};
@@ -168,7 +168,8 @@ std::vector<Case> slice(const std::vector<Case>& cases, std::string_view seed, s
   for (const char c : seed) number = (number ^ static_cast<unsigned char>(c)) * 1099511628211u;
   base::SeededRandom random(number);
   std::map<std::string_view, std::vector<Case>> by_process;
-  for (const Case& test_case : cases) by_process[info(test_case.point.write).process].push_back(test_case);
+  for (const Case& test_case : cases)
+    by_process[info(test_case.point.write).process].push_back(test_case);
   std::vector<Case> chosen;
   while (chosen.size() < std::min(count, cases.size())) {
     for (auto& [process, left] : by_process) {

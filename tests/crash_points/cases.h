@@ -14,23 +14,25 @@ namespace bookstore::crash_points {
 // The path that an order takes, and its result, when nothing crashes.
 enum class Scenario {
   kCompleted,
-  kDeclined,  // The provider declines the authorisation: failed.
-  kOutOfStock,  // The book sells out before the order is executed: failed.
+  kDeclined,                // The provider declines the authorisation: failed.
+  kOutOfStock,              // The book sells out before the order is executed: failed.
   kCardDeclinedAtTokenise,  // The card is declined at tokenisation: 422.
-  kApproved,  // Held for review, then approved: completed.
-  kRejected,  // Held for review, then declined: rejected.
+  kApproved,                // Held for review, then approved: completed.
+  kRejected,                // Held for review, then declined: rejected.
   kAborted,  // Inventory is down, and an operator aborts the undecided order: failed.
   // The capture is declined twice, with an operator retry in between. The order needs attention
   // each time and is then aborted: failed.
   kCaptureDeclined,
-  kNoLeader,  // The executor is down at first; a retry with the same key: completed.
-  kCorrected,  // The card is declined; another card with the same key: completed.
+  kNoLeader,    // The executor is down at first; a retry with the same key: completed.
+  kCorrected,   // The card is declined; another card with the same key: completed.
   kSuperseded,  // The orchestrator crashes; a different body with the same key: completed.
 };
-inline constexpr std::array kScenarios = {
-    Scenario::kCompleted, Scenario::kDeclined,  Scenario::kOutOfStock, Scenario::kCardDeclinedAtTokenise,
-    Scenario::kApproved,  Scenario::kRejected,  Scenario::kAborted,      Scenario::kCaptureDeclined,
-    Scenario::kNoLeader,  Scenario::kCorrected, Scenario::kSuperseded};
+inline constexpr std::array kScenarios = {Scenario::kCompleted,  Scenario::kDeclined,
+                                          Scenario::kOutOfStock, Scenario::kCardDeclinedAtTokenise,
+                                          Scenario::kApproved,   Scenario::kRejected,
+                                          Scenario::kAborted,    Scenario::kCaptureDeclined,
+                                          Scenario::kNoLeader,   Scenario::kCorrected,
+                                          Scenario::kSuperseded};
 std::string_view name_of(Scenario scenario);
 // One crash point in one scenario.
 struct Case {
@@ -39,7 +41,7 @@ struct Case {
   std::vector<base::CrashPoint> prerequisites;  // Earlier crashes that are needed to reach `point`.
 
   std::string name() const;  // For example "claim.before/completed".
-  std::string plan() const;  // The contents of the plan file for base::CrashSwitch.
+  std::string plan() const;  // The contents of the plan file for base::CrashInjector.
 };
 
 // Returns true for the clean-up writes, which this suite skips: they do not affect the result of an

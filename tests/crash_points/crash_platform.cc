@@ -59,12 +59,12 @@ absl::Status CrashPlatform::start() {
 
 void CrashPlatform::remove_markers() {
   for (size_t number = 1;; ++number) {
-    if (!std::filesystem::remove(base::CrashSwitch::fired_file(folder_, number))) return;
+    if (!std::filesystem::remove(base::CrashInjector::fired_file(folder_, number))) return;
   }
 }
 
 void CrashPlatform::disarm() {
-  std::filesystem::remove(base::CrashSwitch::plan_file(folder_));
+  std::filesystem::remove(base::CrashInjector::plan_file(folder_));
   remove_markers();
 }
 
@@ -73,12 +73,12 @@ void CrashPlatform::arm(const Case& test_case) {
   // Replaces the file atomically, because a process may read it at any time.
   const auto fresh = folder_ / "plan.new";
   std::ofstream(fresh) << test_case.plan();
-  std::filesystem::rename(fresh, base::CrashSwitch::plan_file(folder_));
+  std::filesystem::rename(fresh, base::CrashInjector::plan_file(folder_));
 }
 
 size_t CrashPlatform::fired() const {
   size_t count = 0;
-  while (std::filesystem::exists(base::CrashSwitch::fired_file(folder_, count + 1))) ++count;
+  while (std::filesystem::exists(base::CrashInjector::fired_file(folder_, count + 1))) ++count;
   return count;
 }
 
@@ -96,7 +96,8 @@ absl::StatusOr<int64_t> CrashPlatform::unretired() {
       const http::Response page,
       client.request("GET", "/metrics", {}, "", base::Deadline::after(processes_->clock(), 2'000)));
   const size_t at = page.body.find(kUnretired);
-  if (at == page.body.npos) return absl::NotFoundError("the executor does not export its count of unretired orders");
+  if (at == page.body.npos)
+    return absl::NotFoundError("the executor does not export its count of unretired orders");
   int64_t count = 0;
   const char* begin = page.body.data() + at + sizeof(kUnretired) - 1;
   std::from_chars(begin, page.body.data() + page.body.size(), count);
@@ -106,7 +107,8 @@ absl::StatusOr<int64_t> CrashPlatform::unretired() {
 absl::Status CrashPlatform::wait_vault_swept(base::DurationMs timeout_ms) {
   const auto deadline = base::Deadline::after(processes_->clock(), timeout_ms);
   for (;;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto left, processes_->pool().query(kCountStaleCards, {}, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto left,
+                               processes_->pool().query(kCountStaleCards, {}, deadline));
     if (left[0].int64("n") == 0) return absl::OkStatus();
     if (deadline.remaining_ms(processes_->clock()) <= kPollIntervalMs) {
       return absl::DeadlineExceededError(std::to_string(left[0].int64("n")) +

@@ -110,7 +110,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   // Stops the services and checks their output. Sanitizers report on stderr, at the latest on exit.
   static void expect_no_sanitizer_report() {
     processes().stop();
-    const std::string printed = processes().everything_printed();
+    const std::string printed = processes().combined_output();
     for (const char* report : {"Sanitizer", "runtime error: "}) {
       const size_t at = printed.find(report);
       EXPECT_EQ(at, std::string::npos) << printed.substr(at == printed.npos ? 0 : at, 4'000);
@@ -131,7 +131,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   }
 
   // Performs the operator actions of the scenario. Called after each poll of an unfinished order.
-  void operate(const std::string& order_id, const std::string& state) {
+  void run_operator(const std::string& order_id, const std::string& state) {
     make_progress(state);
     Operator admin(processes().endpoints(), processes().clock(), platform_->admin_token());
     const Scenario scenario = GetParam().scenario;
@@ -147,11 +147,11 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     } else if (state == "executing" && scenario == Scenario::kOutOfStock && !stock_cleared_) {
       set_stock(0);
       stock_cleared_ = true;
-      processes().let_up("inventory");
+      processes().allow_restart("inventory");
     } else if (state == "executing" && scenario == Scenario::kAborted) {
       // 409 also counts: an earlier abort took effect but its response was lost.
       const int status = admin.act("abort", order_id);
-      if (status == 200 || status == 409) processes().let_up("inventory");
+      if (status == 200 || status == 409) processes().allow_restart("inventory");
     }
   }
 
@@ -161,14 +161,17 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     const size_t fired = platform_->fired();
     if (fired > fired_) {
       fired_ = fired;
-      const auto& crashed =
-          fired <= GetParam().prerequisites.size() ? GetParam().prerequisites[fired - 1] : GetParam().point;
+      const auto& crashed = fired <= GetParam().prerequisites.size()
+                                ? GetParam().prerequisites[fired - 1]
+                                : GetParam().point;
       if (info(crashed.write).process == "orchestrator") expire_leases();
     }
-    if (received == "503 no_leader" || received == "503 outcome_unknown") processes().let_up("executor");
+    if (received == "503 no_leader" || received == "503 outcome_unknown")
+      processes().allow_restart("executor");
   }
   void expire_leases() {
-    const auto expired = processes().pool().query(kExpireLeases, {shopper_.email}, query_deadline());
+    const auto expired =
+        processes().pool().query(kExpireLeases, {shopper_.email}, query_deadline());
     EXPECT_TRUE(expired.ok()) << expired.status();
   }
 
@@ -180,7 +183,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
 
   // Kills the service and prevents the supervisor from restarting it.
   void stop_service(const std::string& service) {
-    processes().keep_down(service);
+    processes().suspend_restart(service);
     const absl::Status killed = processes().kill_service(service);
     ASSERT_TRUE(killed.ok()) << killed;
     ++expected_exits_;
@@ -195,7 +198,8 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     std::string received;
     for (const auto deadline = within(kCrashTimeoutMs);
          received != "503 no_leader" && !deadline.passed(processes().clock());) {
-      const cli::Shopper other_shopper = cli::make_shopper(processes().clock(), processes().random());
+      const cli::Shopper other_shopper =
+          cli::make_shopper(processes().clock(), processes().random());
       received = describe(
           shop.checkout(cli::checkout_body(other_shopper, {integration::kPlenty.id, 1}),
                         "other-" + base::make_ulid(processes().clock(), processes().random())));
@@ -237,13 +241,15 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   void check_invariants(const std::vector<std::string>& accepted_ids) {
     // Also waits for the other shoppers' orders: one whose Submit was lost is taken over when its
     // lease expires.
-    const absl::Status drained = cli::wait_for_rest(processes().pool(), within(kResponseTimeoutMs));
+    const absl::Status drained =
+        cli::wait_until_idle(processes().pool(), within(kResponseTimeoutMs));
     ASSERT_TRUE(drained.ok()) << drained;
     const auto report = cli::audit(processes().pool(), query_deadline(), accepted_ids);
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_TRUE(report->ok()) << report->to_string();
     const auto needs_attention = report->figures.find("orders needs_attention");
-    EXPECT_TRUE(needs_attention == report->figures.end()) << "orders that need attention: " << needs_attention->second;
+    EXPECT_TRUE(needs_attention == report->figures.end())
+        << "orders that need attention: " << needs_attention->second;
   }
 
   static integration::TestPlatform& processes() { return platform_->processes(); }
@@ -275,8 +281,8 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   const std::string valid_body = cli::checkout_body(shopper_, {spec.book.id, spec.copies});
   if (!spec.card.empty()) shopper_.card_number = spec.card;
   CheckoutClient client(processes().endpoints(), processes().clock(),
-                       cli::checkout_body(shopper_, {spec.book.id, spec.copies}),
-                       "crash-" + base::make_ulid(processes().clock(), processes().random()));
+                        cli::checkout_body(shopper_, {spec.book.id, spec.copies}),
+                        "crash-" + base::make_ulid(processes().clock(), processes().random()));
   const int exits_before = platform_->exits();
   expected_exits_ = static_cast<int>(test_case.prerequisites.size()) + 1;
   if (test_case.scenario == Scenario::kNoLeader) ASSERT_NO_FATAL_FAILURE(stop_service("executor"));
@@ -304,17 +310,19 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   const std::string order_id = cli::text_at(*body, accepted ? "/id" : "/order_id");
   std::string end = "rejected";
   if (accepted) {
-    const auto ended = client.wait_for_end(order_id, within(kResponseTimeoutMs),
-                                     [&](const std::string& state) { operate(order_id, state); });
+    const auto ended =
+        client.wait_for_end(order_id, within(kResponseTimeoutMs),
+                            [&](const std::string& state) { run_operator(order_id, state); });
     ASSERT_TRUE(ended.ok()) << ended.status();
     end = *ended;
   }
   EXPECT_EQ(end, spec.end);
-  ASSERT_TRUE(wait_until_fired(test_case.prerequisites.size() + 1)) << "not reached: " << test_case.plan();
+  ASSERT_TRUE(wait_until_fired(test_case.prerequisites.size() + 1))
+      << "not reached: " << test_case.plan();
   wait_for_exits(exits_before + expected_exits_);
   const absl::Status idle = platform_->wait_idle(kResponseTimeoutMs);
   ASSERT_TRUE(idle.ok()) << idle;
-  EXPECT_EQ(platform_->exits() - exits_before, expected_exits_) << processes().unexpected_ends();
+  EXPECT_EQ(platform_->exits() - exits_before, expected_exits_) << processes().unexpected_exits();
 
   // Checks the replay only for completed orders. After a failed order, the same key starts a new
   // attempt.

@@ -14,7 +14,7 @@ namespace bookstore::crash_points {
 class CheckoutClient {
  public:
   CheckoutClient(const platform::Endpoints& endpoints, const base::Clock& clock, std::string body,
-                std::string key)
+                 std::string key)
       : clock_(clock),
         shop_(endpoints, clock),
         http_("127.0.0.1", endpoints.http_port, clock),
@@ -31,7 +31,7 @@ class CheckoutClient {
   // Polls the order until it ends and returns its state and reason, e.g. "failed card_declined".
   // Calls `on_retry` with the state after every earlier poll. Returns DeadlineExceeded on timeout.
   absl::StatusOr<std::string> wait_for_end(const std::string& order_id, base::Deadline deadline,
-                                     const std::function<void(const std::string&)>& on_retry);
+                                           const std::function<void(const std::string&)>& on_retry);
 
  private:
   const base::Clock& clock_;

@@ -25,24 +25,24 @@ std::string read(const std::filesystem::path& path) {
 
 // Returns `page` with the text between the order-states markers replaced by `drawing`, or "" if the
 // markers are missing.
-std::string with_drawing(const std::string& page, const std::string& drawing) {
+std::string with_diagram(const std::string& page, const std::string& diagram) {
   const std::string begin = "<!-- order-states -->\n", end = "<!-- /order-states -->";
   const size_t from = page.find(begin), to = page.find(end);
   if (from == std::string::npos || to == std::string::npos || to < from) return "";
-  return page.substr(0, from + begin.size()) + drawing + page.substr(to);
+  return page.substr(0, from + begin.size()) + diagram + page.substr(to);
 }
 
 // Run with BOOKSTORE_REWRITE_DOCS=1 to regenerate the diagram from the transition table, then
 // review the diff.
 TEST(Docs, StateDiagramMatchesTransitionTable) {
   const std::string page = read("docs/ARCHITECTURE.md");
-  const std::string drawn = with_drawing(page, "```mermaid\n" + orders::mermaid() + "```\n");
-  ASSERT_NE(drawn, "") << "docs/ARCHITECTURE.md has no order-states markers";
-  if (std::getenv("BOOKSTORE_REWRITE_DOCS") != nullptr && drawn != page) {
-    std::ofstream(kRoot / "docs/ARCHITECTURE.md") << drawn;
+  const std::string updated = with_diagram(page, "```mermaid\n" + orders::mermaid() + "```\n");
+  ASSERT_NE(updated, "") << "docs/ARCHITECTURE.md has no order-states markers";
+  if (std::getenv("BOOKSTORE_REWRITE_DOCS") != nullptr && updated != page) {
+    std::ofstream(kRoot / "docs/ARCHITECTURE.md") << updated;
     return;
   }
-  EXPECT_EQ(page, drawn) << "run docs_test with BOOKSTORE_REWRITE_DOCS=1";
+  EXPECT_EQ(page, updated) << "run docs_test with BOOKSTORE_REWRITE_DOCS=1";
 }
 
 // Returns README.md and the top-level pages of docs/. ADRs and measurements are historical records
@@ -62,10 +62,10 @@ TEST(Docs, ReferencedFilesExist) {
   for (const std::string& page : pages()) {
     const std::string text = read(page);
     for (std::sregex_iterator it(text.begin(), text.end(), path_pattern), end; it != end; ++it) {
-      const std::filesystem::path named = (*it)[1].str();
-      EXPECT_TRUE(std::filesystem::exists(kRoot / named) ||
-                  std::filesystem::exists((kRoot / named).string() + ".cc"))
-          << page << " references missing file " << named;
+      const std::filesystem::path path = (*it)[1].str();
+      EXPECT_TRUE(std::filesystem::exists(kRoot / path) ||
+                  std::filesystem::exists((kRoot / path).string() + ".cc"))
+          << page << " references missing file " << path;
     }
   }
 }
@@ -88,10 +88,10 @@ TEST(Docs, QuotedCodeExistsInItsFile) {
 // Operators look up log events in the table in docs/failure-model.md, so each event listed there
 // must exist in the source code.
 TEST(Docs, DocumentedLogEventsExist) {
-  std::string written;
+  std::string sources;
   for (const auto& entry : std::filesystem::recursive_directory_iterator(kRoot / "src")) {
     const std::string name = entry.path().filename();
-    if (name.ends_with(".cc") && !name.ends_with("_test.cc")) written += read(entry.path());
+    if (name.ends_with(".cc") && !name.ends_with("_test.cc")) sources += read(entry.path());
   }
   const std::string page = read("docs/failure-model.md");
   const size_t from = page.find("| Event | What it means");
@@ -103,7 +103,7 @@ TEST(Docs, DocumentedLogEventsExist) {
     const std::string cell = row.substr(0, row.find(" | "));
     for (std::sregex_iterator it(cell.begin(), cell.end(), event_pattern), end; it != end; ++it) {
       ++events;
-      EXPECT_NE(written.find("\"" + (*it)[1].str() + "\""), std::string::npos) << (*it)[1];
+      EXPECT_NE(sources.find("\"" + (*it)[1].str() + "\""), std::string::npos) << (*it)[1];
     }
   }
   EXPECT_GT(events, 20u);

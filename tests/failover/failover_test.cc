@@ -23,25 +23,25 @@ constexpr int kShoppers = 4;
 constexpr base::DurationMs kOrderEveryMs = 250;  // Four orders per second per shopper.
 // Maximum time until checkouts resume. Sized for two busy cores; an idle host needs a second or
 // two.
-constexpr base::DurationMs kSellsAgainMs = 15'000;
+constexpr base::DurationMs kRecoveryMaxMs = 15'000;
 
 // Maximum response time. Exceeds every deadline of the platform, with a margin for a busy host.
-constexpr base::DurationMs kLongestAnswerMs = 8'000;
+constexpr base::DurationMs kLatencyMaxMs = 8'000;
 
 // Records the outcome and latency of each checkout. Thread-safe.
-class Heard {
+class CheckoutStats {
  public:
-  void add(const absl::StatusOr<http::Response>& answer, base::SteadyMs asked_ms,
+  void add(const absl::StatusOr<http::Response>& response, base::SteadyMs sent_ms,
            base::SteadyMs now_ms) {
     const std::lock_guard lock(mutex_);
-    longest_ms_ = std::max(longest_ms_, now_ms - asked_ms);
-    if (answer.ok() && answer->status == 202) {
-      accepted_.push_back(text_of(answer, "/id"));
+    longest_ms_ = std::max(longest_ms_, now_ms - sent_ms);
+    if (response.ok() && response->status == 202) {
+      accepted_.push_back(text_of(response, "/id"));
       last_ms_ = now_ms;
       return;
     }
-    ++refused_[answer.ok() ? std::to_string(answer->status) + " " + text_of(answer, "/code")
-                           : "no response"];
+    ++errors_[response.ok() ? std::to_string(response->status) + " " + text_of(response, "/code")
+                            : "no response"];
   }
   std::vector<std::string> accepted() const {
     const std::lock_guard lock(mutex_);
@@ -51,27 +51,28 @@ class Heard {
     const std::lock_guard lock(mutex_);
     return last_ms_;
   }
-  size_t refusals() const {
+  size_t error_count() const {
     const std::lock_guard lock(mutex_);
     size_t all = 0;
-    for (const auto& [what, count] : refused_) all += count;
+    for (const auto& [outcome, count] : errors_) all += count;
     return all;
   }
   base::DurationMs longest_ms() const {
     const std::lock_guard lock(mutex_);
     return longest_ms_;
   }
-  std::string refused() const {
+  std::string error_summary() const {
     const std::lock_guard lock(mutex_);
     std::string text;
-    for (const auto& [what, count] : refused_) text += what + " x" + std::to_string(count) + "; ";
+    for (const auto& [outcome, count] : errors_)
+      text += outcome + " x" + std::to_string(count) + "; ";
     return text;
   }
 
  private:
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::string> accepted_;
-  std::map<std::string, int> refused_;
+  std::map<std::string, int> errors_;
   // Time of the last accepted order.
   base::SteadyMs last_ms_ = 0;
   base::DurationMs longest_ms_ = 0;  // Highest response latency.
@@ -94,36 +95,38 @@ class Failover : public ::testing::Test {
     EXPECT_EQ(readiness(), "all ready");
     EXPECT_EQ(browse().status, 200);
     for (int i = 0; i < kShoppers; ++i) {
-      shoppers_.emplace_back([this](std::stop_token stop) { shop_steadily(stop); });
+      shoppers_.emplace_back([this](std::stop_token stop) { place_orders(stop); });
     }
-    ASSERT_TRUE(wait_for_orders(kShoppers * 5, 60'000)) << heard_.refused();
+    ASSERT_TRUE(wait_for_orders(kShoppers * 5, 60'000)) << stats_.error_summary();
   }
 
   // Stops the load, waits for all orders to finish and runs the audit.
-  void close_the_shop() {
+  void stop_load_and_audit() {
     shoppers_.clear();
-    const auto by = base::Deadline::after(clock(), 60'000);
-    const absl::Status rest = cli::wait_for_rest(platform_->pool(), by);
-    ASSERT_TRUE(rest.ok()) << rest;
-    const auto report = cli::audit(platform_->pool(), by, heard_.accepted());
+    const auto deadline = base::Deadline::after(clock(), 60'000);
+    const absl::Status idle = cli::wait_until_idle(platform_->pool(), deadline);
+    ASSERT_TRUE(idle.ok()) << idle;
+    const auto report = cli::audit(platform_->pool(), deadline, stats_.accepted());
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_TRUE(report->ok()) << report->to_string();
-    EXPECT_EQ(platform_->unexpected_ends(), "");
-    EXPECT_LT(heard_.longest_ms(), kLongestAnswerMs);
+    EXPECT_EQ(platform_->unexpected_exits(), "");
+    EXPECT_LT(stats_.longest_ms(), kLatencyMaxMs);
     std::printf("%zu orders finished; slowest response: %ld ms; errors: %s\n",
-                heard_.accepted().size(), long(heard_.longest_ms()), heard_.refused().c_str());
+                stats_.accepted().size(), long(stats_.longest_ms()),
+                stats_.error_summary().c_str());
   }
 
   http::Response browse() {
     http::Client client("127.0.0.1", platform_->endpoints().http_port, clock());
-    auto answer = client.request("GET", "/v1/books", {}, "", base::Deadline::after(clock(), 5'000));
-    return answer.ok() ? *std::move(answer) : http::Response{.status = 0};
+    auto response =
+        client.request("GET", "/v1/books", {}, "", base::Deadline::after(clock(), 5'000));
+    return response.ok() ? *std::move(response) : http::Response{.status = 0};
   }
 
   // Places orders at a fixed rate. Like the shop's pages, retries each with the same key until it
   // is accepted.
-  void shop_steadily(std::stop_token stop) {
-    cli::Shop shop(platform_->endpoints(), clock());
+  void place_orders(std::stop_token stop) {
+    cli::ShopClient shop(platform_->endpoints(), clock());
     base::SystemRandom random;
     auto next = std::chrono::steady_clock::now();
     while (!stop.stop_requested()) {
@@ -131,10 +134,10 @@ class Failover : public ::testing::Test {
           cli::checkout_body(cli::make_shopper(clock(), random), {kPlenty.id, 1});
       const std::string key = base::make_ulid(clock(), random);
       for (bool accepted = false; !accepted;) {
-        const base::SteadyMs asked_ms = clock().steady_ms();
-        const auto answer = shop.checkout(body, key);
-        heard_.add(answer, asked_ms, clock().steady_ms());
-        accepted = answer.ok() && answer->status == 202;
+        const base::SteadyMs sent_ms = clock().steady_ms();
+        const auto response = shop.checkout(body, key);
+        stats_.add(response, sent_ms, clock().steady_ms());
+        accepted = response.ok() && response->status == 202;
         next += std::chrono::milliseconds(kOrderEveryMs);  // Paces the load.
         std::this_thread::sleep_until(next);
         if (stop.stop_requested()) return;
@@ -143,25 +146,25 @@ class Failover : public ::testing::Test {
   }
 
   bool wait_for_orders(size_t count, base::DurationMs within_ms) {
-    const auto by = base::Deadline::after(clock(), within_ms);
-    while (heard_.accepted().size() < count && !by.passed(clock())) {
+    const auto deadline = base::Deadline::after(clock(), within_ms);
+    while (stats_.accepted().size() < count && !deadline.passed(clock())) {
       std::this_thread::sleep_for(std::chrono::milliseconds(20));  // Polling interval.
     }
-    return heard_.accepted().size() >= count;
+    return stats_.accepted().size() >= count;
   }
 
   // Returns "all ready" if /readyz returns 200, otherwise the response body or transport error.
   std::string readiness() {
     http::Client client("127.0.0.1", platform_->endpoints().http_port, clock());
-    const auto answer =
+    const auto response =
         client.request("GET", "/readyz", {}, "", base::Deadline::after(clock(), 5'000));
-    if (!answer.ok()) return std::string(answer.status().message());
-    return answer->status == 200 ? "all ready" : answer->body;
+    if (!response.ok()) return std::string(response.status().message());
+    return response->status == 200 ? "all ready" : response->body;
   }
   // Waits up to 20 s for readiness() to contain `text`.
-  bool says(const std::string& text) {
-    const auto by = base::Deadline::after(clock(), 20'000);
-    while (readiness().find(text) == std::string::npos && !by.passed(clock())) {
+  bool wait_for_readiness_text(const std::string& text) {
+    const auto deadline = base::Deadline::after(clock(), 20'000);
+    while (readiness().find(text) == std::string::npos && !deadline.passed(clock())) {
       std::this_thread::yield();
     }
     return readiness().find(text) != std::string::npos;
@@ -171,55 +174,55 @@ class Failover : public ::testing::Test {
   TwoServers servers_;
   std::unique_ptr<chaos::SmallDisk> disk_;  // Disk of the first server; may be null.
   std::unique_ptr<TestPlatform> platform_;
-  Heard heard_;
+  CheckoutStats stats_;
   std::vector<std::jthread> shoppers_;
 };
 
 TEST_F(Failover, CheckoutsResumeAfterPromotionWithoutLosingOrders) {
   const base::SteadyMs killed_ms = clock().steady_ms();
   ASSERT_TRUE(servers_.kill(TwoServers::kFirst).ok());
-  const http::Response shelf = browse();
-  EXPECT_EQ(shelf.status, 200) << "the catalogue should be served from the cache";
-  EXPECT_TRUE(shelf.headers.has("Age"));
+  const http::Response books = browse();
+  EXPECT_EQ(books.status, 200) << "the catalogue should be served from the cache";
+  EXPECT_TRUE(books.headers.has("Age"));
   const absl::Status promoted = servers_.promote(TwoServers::kSecond);
   ASSERT_TRUE(promoted.ok()) << promoted;
   const base::SteadyMs promoted_ms = clock().steady_ms();
-  const size_t before = heard_.accepted().size();
-  ASSERT_TRUE(wait_for_orders(before + 1, kSellsAgainMs)) << heard_.refused();
+  const size_t before = stats_.accepted().size();
+  ASSERT_TRUE(wait_for_orders(before + 1, kRecoveryMaxMs)) << stats_.error_summary();
   std::printf("promoted after %ld ms, the next order accepted %ld ms later\n",
-              long(promoted_ms - killed_ms), long(heard_.last_ms() - promoted_ms));
-  EXPECT_TRUE(wait_for_orders(before + 40, 60'000)) << heard_.refused();
-  EXPECT_TRUE(says("synchronous_standby_names is empty")) << readiness();
+              long(promoted_ms - killed_ms), long(stats_.last_ms() - promoted_ms));
+  EXPECT_TRUE(wait_for_orders(before + 40, 60'000)) << stats_.error_summary();
+  EXPECT_TRUE(wait_for_readiness_text("synchronous_standby_names is empty")) << readiness();
 
   // The old primary rejoins as the standby of the new one.
   const absl::Status rejoined = servers_.rejoin(TwoServers::kFirst);
   ASSERT_TRUE(rejoined.ok()) << rejoined;
-  const absl::Status confirmed = servers_.wait_for_standby(TwoServers::kSecond, true);
+  const absl::Status confirmed = servers_.set_synchronous_replication(TwoServers::kSecond, true);
   ASSERT_TRUE(confirmed.ok()) << confirmed;
-  EXPECT_TRUE(says("all ready")) << readiness();
-  close_the_shop();
+  EXPECT_TRUE(wait_for_readiness_text("all ready")) << readiness();
+  stop_load_and_audit();
 }
 
 // A temporary database outage, with functions that start and end it.
-struct Trouble {
+struct Outage {
   const char* name;
   std::function<absl::Status(TwoServers&)> begin, end;
 };
 
-std::vector<Trouble> troubles(chaos::SmallDisk* disk) {
+std::vector<Outage> outages(chaos::SmallDisk* disk) {
   constexpr int kFirst = TwoServers::kFirst;
   const auto set = [](const char* name, const char* value) {
     return [=](TwoServers& servers) { return servers.set(kFirst, name, value); };
   };
-  const auto freeze = [](int server, bool yes) {
+  const auto freeze = [](int server, bool frozen) {
     return [=](TwoServers& servers) {
-      servers.freeze(server, yes);
+      servers.freeze(server, frozen);
       return absl::OkStatus();
     };
   };
-  std::vector<Trouble> all = {
+  std::vector<Outage> all = {
       {"restarted", [](auto& servers) { return servers.kill(kFirst); },
-       [](auto& servers) { return servers.start_again(kFirst); }},
+       [](auto& servers) { return servers.restart(kFirst); }},
       {"out of connections",
        [](auto& servers) {
          return servers.run(kFirst,
@@ -231,38 +234,38 @@ std::vector<Trouble> troubles(chaos::SmallDisk* disk) {
        set("default_transaction_read_only", "off")},
       {"frozen", freeze(kFirst, true), freeze(kFirst, false)},
       // Commits are then applied on the primary but not confirmed, so they must not be relied on.
-      {"standby frozen", freeze(TwoServers::kSecond, true),
-       freeze(TwoServers::kSecond, false)},
+      {"standby frozen", freeze(TwoServers::kSecond, true), freeze(TwoServers::kSecond, false)},
   };
   if (disk == nullptr) return all;
   all.push_back({"disk full", [disk](auto&) { return disk->fill(); },
                  [disk](auto& servers) {
-                   disk->empty();
-                   return servers.start_again(kFirst);  // PostgreSQL may have shut down.
+                   disk->free_space();
+                   return servers.restart(kFirst);  // PostgreSQL may have shut down.
                  }});
   return all;
 }
 
 TEST_F(Failover, CheckoutsResumeAfterTemporaryOutages) {
-  for (const Trouble& trouble : troubles(disk_.get())) {
-    const size_t refused = heard_.refusals();
-    const absl::Status begun = trouble.begin(servers_);
-    ASSERT_TRUE(begun.ok()) << trouble.name << ": " << begun;
-    const auto by = base::Deadline::after(clock(), 20'000);
-    while (heard_.refusals() < refused + kShoppers && !by.passed(clock())) {
-      EXPECT_EQ(browse().status, 200) << trouble.name;
+  for (const Outage& outage : outages(disk_.get())) {
+    const size_t errors_before = stats_.error_count();
+    const absl::Status begun = outage.begin(servers_);
+    ASSERT_TRUE(begun.ok()) << outage.name << ": " << begun;
+    const auto deadline = base::Deadline::after(clock(), 20'000);
+    while (stats_.error_count() < errors_before + kShoppers && !deadline.passed(clock())) {
+      EXPECT_EQ(browse().status, 200) << outage.name;
     }
-    EXPECT_GE(heard_.refusals(), refused + kShoppers) << trouble.name << ": the outage caused too few errors";
-    const absl::Status ended = trouble.end(servers_);
-    ASSERT_TRUE(ended.ok()) << trouble.name << ": " << ended;
-    const size_t before = heard_.accepted().size();
+    EXPECT_GE(stats_.error_count(), errors_before + kShoppers)
+        << outage.name << ": the outage caused too few errors";
+    const absl::Status ended = outage.end(servers_);
+    ASSERT_TRUE(ended.ok()) << outage.name << ": " << ended;
+    const size_t before = stats_.accepted().size();
     const base::SteadyMs ended_ms = clock().steady_ms();
-    EXPECT_TRUE(wait_for_orders(before + 1, kSellsAgainMs)) << trouble.name;
-    std::printf("%s: next order accepted %ld ms after the outage\n", trouble.name,
-                long(heard_.last_ms() - ended_ms));
-    EXPECT_TRUE(wait_for_orders(before + 20, 60'000)) << trouble.name;
+    EXPECT_TRUE(wait_for_orders(before + 1, kRecoveryMaxMs)) << outage.name;
+    std::printf("%s: next order accepted %ld ms after the outage\n", outage.name,
+                long(stats_.last_ms() - ended_ms));
+    EXPECT_TRUE(wait_for_orders(before + 20, 60'000)) << outage.name;
   }
-  close_the_shop();
+  stop_load_and_audit();
 }
 
 }  // namespace

@@ -8,21 +8,21 @@
 namespace bookstore::faults {
 namespace {
 
-using platform::PlayNetwork;
+using platform::FaultProxy;
 
 constexpr char kDatabase[] = "postgres";
-constexpr std::string_view kOrderBegins = "ord_";
+constexpr std::string_view kOrderIdPrefix = "ord_";
 constexpr size_t kOrderIdBytes = 30;
 
-const std::string& service_of(const PlayNetwork::Passage& passage) {
-  return passage.answer ? passage.way.from : passage.way.to;
+const std::string& service_of(const FaultProxy::ChunkInfo& chunk) {
+  return chunk.is_response ? chunk.link.from : chunk.link.to;
 }
-const std::string& caller_of(const PlayNetwork::Passage& passage) {
-  return passage.answer ? passage.way.to : passage.way.from;
+const std::string& caller_of(const FaultProxy::ChunkInfo& chunk) {
+  return chunk.is_response ? chunk.link.to : chunk.link.from;
 }
 
 // Returns the ErrorResponse message (SQLSTATE 57P03) that PostgreSQL sends during crash recovery.
-std::string recovering() {
+std::string recovery_mode_error() {
   using namespace std::string_view_literals;
   constexpr auto fields = "SFATAL\0VFATAL\0C57P03\0Mthe database system is in recovery mode\0"sv;
   const auto size = static_cast<uint32_t>(fields.size() + 1 + 4);
@@ -32,7 +32,7 @@ std::string recovering() {
   return message + '\0';
 }
 
-std::string joined(const std::vector<Frame>& frames) {
+std::string join_frames(const std::vector<Frame>& frames) {
   std::string bytes;
   for (const Frame& frame : frames) bytes += frame.bytes;
   return bytes;
@@ -42,7 +42,7 @@ std::string joined(const std::vector<Frame>& frames) {
 std::string with_errors(const std::vector<Frame>& frames) {
   std::string bytes;
   for (const Frame& frame : frames) {
-    if (!frame.of_call()) {
+    if (!frame.is_call_frame()) {
       bytes += frame.bytes;
     } else if (frame.ends_stream) {
       bytes += internal_error(frame.stream);
@@ -53,113 +53,113 @@ std::string with_errors(const std::vector<Frame>& frames) {
 
 }  // namespace
 
-void Spoiler::expect(const std::string& email) {
+void FaultInjector::track_shopper(const std::string& email) {
   const std::lock_guard lock(mutex_);
   email_ = email;
   order_id_.clear();
 }
 
-void Spoiler::begin(Target target, Way way, std::function<void()> strike) {
+void FaultInjector::begin(Target target, Mode mode, std::function<void()> trigger) {
   const std::lock_guard lock(mutex_);
   target_ = std::move(target);
-  way_ = way;
-  strike_ = std::move(strike);
-  gone_until_ms_ = std::numeric_limits<base::SteadyMs>::max();
+  mode_ = mode;
+  trigger_ = std::move(trigger);
+  outage_end_ms_ = std::numeric_limits<base::SteadyMs>::max();
 }
 
-void Spoiler::be_gone(base::DurationMs duration_ms) {
+void FaultInjector::begin_outage(base::DurationMs duration_ms) {
   const std::lock_guard lock(mutex_);
-  way_ = Way::kGone;
-  gone_until_ms_ = clock_.steady_ms() + duration_ms;
+  mode_ = Mode::kDown;
+  outage_end_ms_ = clock_.steady_ms() + duration_ms;
 }
 
-void Spoiler::end() {
+void FaultInjector::end() {
   const std::lock_guard lock(mutex_);
-  way_ = Way::kNot;
-  strike_ = nullptr;
+  mode_ = Mode::kNone;
+  trigger_ = nullptr;
 }
 
 // Extracts the order id from the first message that contains the shopper's e-mail address, which is
 // the orchestrator's claim query to PostgreSQL.
-void Spoiler::learn(std::string_view bytes) {
+void FaultInjector::extract_order_id(std::string_view bytes) {
   if (email_.empty() || !order_id_.empty() || bytes.find(email_) == bytes.npos) return;
-  const size_t at = bytes.find(kOrderBegins);
+  const size_t at = bytes.find(kOrderIdPrefix);
   if (at != bytes.npos) order_id_ = bytes.substr(at, kOrderIdBytes);
 }
 
-bool Spoiler::concerns(const PlayNetwork::Passage& passage) const {
-  return way_ != Way::kNot && service_of(passage) == target_.service &&
-         caller_of(passage).starts_with(target_.caller);
+bool FaultInjector::is_targeted(const FaultProxy::ChunkInfo& chunk) const {
+  return mode_ != Mode::kNone && service_of(chunk) == target_.service &&
+         caller_of(chunk).starts_with(target_.caller);
 }
 
-bool Spoiler::follow(const PlayNetwork::Passage& passage, Talk& talk, std::string_view bytes,
-                     const std::vector<Frame>& frames) const {
+bool FaultInjector::track_call(const FaultProxy::ChunkInfo& chunk, ConnectionState& state,
+                               std::string_view bytes, const std::vector<Frame>& frames) const {
   if (order_id_.empty()) return false;
-  if (service_of(passage) == kDatabase) {
-    if (passage.answer) return std::exchange(talk.about_order, false);
-    return talk.about_order = bytes.find(order_id_) != bytes.npos;
+  if (service_of(chunk) == kDatabase) {
+    if (chunk.is_response) return std::exchange(state.matches_order, false);
+    return state.matches_order = bytes.find(order_id_) != bytes.npos;
   }
   return std::any_of(frames.begin(), frames.end(), [&](const Frame& frame) {
-    if (!frame.of_call()) return false;
-    if (passage.answer) return talk.about_order && frame.stream == talk.stream;
+    if (!frame.is_call_frame()) return false;
+    if (chunk.is_response) return state.matches_order && frame.stream == state.stream;
     if (frame.bytes.find(order_id_) == std::string::npos) return false;
-    talk.about_order = true;
-    talk.stream = frame.stream;
+    state.matches_order = true;
+    state.stream = frame.stream;
     return true;
   });
 }
 
-bool Spoiler::pass(const PlayNetwork::Passage& passage, std::string& bytes) {
-  std::function<void()> strike;
-  bool goes_on = true;
+bool FaultInjector::intercept(const FaultProxy::ChunkInfo& chunk, std::string& bytes) {
+  std::function<void()> trigger;
+  bool keep_open = true;
   {
     const std::lock_guard lock(mutex_);
-    learn(bytes);
-    Talk& talk = talks_[passage.connection];
+    extract_order_id(bytes);
+    ConnectionState& state = connections_[chunk.connection];
     std::vector<Frame> frames;
-    if (service_of(passage) != kDatabase) {
-      frames = (passage.answer ? talk.answered : talk.asked).add(bytes);
-      bytes = joined(frames);
+    if (service_of(chunk) != kDatabase) {
+      frames = (chunk.is_response ? state.responses : state.requests).add(bytes);
+      bytes = join_frames(frames);
     }
-    const bool about_order = follow(passage, talk, bytes, frames);
-    if (concerns(passage)) goes_on = spoil(passage, about_order, frames, bytes, strike);
+    const bool matches_order = track_call(chunk, state, bytes, frames);
+    if (is_targeted(chunk)) keep_open = apply_fault(chunk, matches_order, frames, bytes, trigger);
   }
-  if (strike) strike();
-  return goes_on;
+  if (trigger) trigger();
+  return keep_open;
 }
 
-bool Spoiler::spoil(const PlayNetwork::Passage& passage, bool about_order,
-                    const std::vector<Frame>& frames, std::string& bytes,
-                    std::function<void()>& strike) {
-  switch (way_) {
-    case Way::kNot:
+bool FaultInjector::apply_fault(const FaultProxy::ChunkInfo& chunk, bool matches_order,
+                                const std::vector<Frame>& frames, std::string& bytes,
+                                std::function<void()>& trigger) {
+  switch (mode_) {
+    case Mode::kNone:
       return true;
-    case Way::kGone:
-      if (clock_.steady_ms() >= gone_until_ms_) return true;
+    case Mode::kDown:
+      if (clock_.steady_ms() >= outage_end_ms_) return true;
       bytes.clear();
       return false;
-    case Way::kErrors:
-      if (!passage.answer) return true;
+    case Mode::kErrors:
+      if (!chunk.is_response) return true;
       if (target_.service != kDatabase) {
         bytes = with_errors(frames);
         return true;
       }
-      bytes = recovering();
+      bytes = recovery_mode_error();
       return false;
-    case Way::kGarbage:
-      if (passage.answer) std::fill(bytes.begin(), bytes.end(), '\xff');
+    case Mode::kGarbage:
+      if (chunk.is_response) std::fill(bytes.begin(), bytes.end(), '\xff');
       return true;
-    case Way::kCutAnswer:
-      if (!passage.answer || !about_order) return true;
+    case Mode::kTruncateResponse:
+      if (!chunk.is_response || !matches_order) return true;
       bytes.resize(bytes.size() / 2);
-      way_ = Way::kNot;
+      mode_ = Mode::kNone;
       return false;
-    case Way::kStrikeAtRequest:
-    case Way::kStrikeAtAnswer:
-      if (passage.answer != (way_ == Way::kStrikeAtAnswer) || !about_order) return true;
+    case Mode::kTriggerOnRequest:
+    case Mode::kTriggerOnResponse:
+      if (chunk.is_response != (mode_ == Mode::kTriggerOnResponse) || !matches_order) return true;
       bytes.clear();
-      way_ = Way::kNot;
-      strike = std::exchange(strike_, nullptr);
+      mode_ = Mode::kNone;
+      trigger = std::exchange(trigger_, nullptr);
       return false;
   }
   return true;

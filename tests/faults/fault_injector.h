@@ -15,61 +15,62 @@ namespace bookstore::faults {
 // Drops or corrupts the traffic of one service, or of PostgreSQL, for the fault matrix tests. It is
 // installed as the interceptor of the platform's fault proxy, and can trigger on the request or
 // response for one particular order. Thread-safe.
-class Spoiler {
+class FaultInjector {
  public:
-  enum class Way {
-    kNot,
-    kGone,  // Resets every connection as soon as it carries data.
-    kErrors,  // Fails every RPC with INTERNAL; PostgreSQL returns a FATAL error.
-    kGarbage,  // Overwrites responses with invalid bytes.
-    kCutAnswer,  // Cuts the order's first response in half and resets the connection.
-    kStrikeAtRequest,  // Drops the order's request and runs `trigger`.
-    kStrikeAtAnswer,  // Drops the order's response and runs `trigger`.
+  enum class Mode {
+    kNone,
+    kDown,               // Resets every connection as soon as it carries data.
+    kErrors,             // Fails every RPC with INTERNAL; PostgreSQL returns a FATAL error.
+    kGarbage,            // Overwrites responses with invalid bytes.
+    kTruncateResponse,   // Cuts the order's first response in half and resets the connection.
+    kTriggerOnRequest,   // Drops the order's request and runs `trigger`.
+    kTriggerOnResponse,  // Drops the order's response and runs `trigger`.
   };
   struct Target {
     std::string service;
     std::string caller;  // Prefix of the caller's name. Empty matches all callers.
   };
 
-  explicit Spoiler(const base::Clock& clock) : clock_(clock) {}
+  explicit FaultInjector(const base::Clock& clock) : clock_(clock) {}
 
   // Tracks the next order of the shopper with this e-mail address.
-  void expect(const std::string& email);
+  void track_shopper(const std::string& email);
   // Starts injecting the fault. In the two trigger modes, `trigger` is called at most once, on the
   // proxy thread that forwards the bytes.
-  void begin(Target target, Way way, std::function<void()> strike = nullptr);
+  void begin(Target target, Mode mode, std::function<void()> trigger = nullptr);
   // Switches the current target to Mode::kDown for `duration_ms`.
-  void be_gone(base::DurationMs duration_ms);
+  void begin_outage(base::DurationMs duration_ms);
   // Stops injecting faults.
   void end();
 
   // Inspects and possibly modifies `bytes`. Returns false if the proxy must reset the connection
   // after forwarding them.
-  bool pass(const platform::PlayNetwork::Passage& passage, std::string& bytes);
+  bool intercept(const platform::FaultProxy::ChunkInfo& chunk, std::string& bytes);
 
  private:
-  struct Talk {
-    Frames asked{/*from_client=*/true}, answered{/*from_client=*/false};
-    bool about_order = false;
+  struct ConnectionState {
+    FrameParser requests{/*from_client=*/true}, responses{/*from_client=*/false};
+    bool matches_order = false;
     uint32_t stream = 0;  // HTTP/2 stream of the call for the tracked order.
   };
-  void learn(std::string_view bytes);
-  bool concerns(const platform::PlayNetwork::Passage& passage) const;
+  void extract_order_id(std::string_view bytes);
+  bool is_targeted(const platform::FaultProxy::ChunkInfo& chunk) const;
   // Tracks calls for the order. Returns true if `bytes` belong to such a request or to its
   // response.
-  bool follow(const platform::PlayNetwork::Passage& passage, Talk& talk, std::string_view bytes,
-              const std::vector<Frame>& frames) const;
-  bool spoil(const platform::PlayNetwork::Passage& passage, bool about_order,
-             const std::vector<Frame>& frames, std::string& bytes, std::function<void()>& strike);
+  bool track_call(const platform::FaultProxy::ChunkInfo& chunk, ConnectionState& state,
+                  std::string_view bytes, const std::vector<Frame>& frames) const;
+  bool apply_fault(const platform::FaultProxy::ChunkInfo& chunk, bool matches_order,
+                   const std::vector<Frame>& frames, std::string& bytes,
+                   std::function<void()>& trigger);
 
   const base::Clock& clock_;
   std::mutex mutex_;  // Guards the members below.
   std::string email_, order_id_;
   Target target_;
-  Way way_ = Way::kNot;
-  std::function<void()> strike_;
-  base::SteadyMs gone_until_ms_ = 0;
-  std::map<uint64_t, Talk> talks_;  // By connection id.
+  Mode mode_ = Mode::kNone;
+  std::function<void()> trigger_;
+  base::SteadyMs outage_end_ms_ = 0;
+  std::map<uint64_t, ConnectionState> connections_;  // By connection id.
 };
 
 }  // namespace bookstore::faults

@@ -29,22 +29,24 @@ namespace {
 
 using postgres::Statement;
 
-constexpr base::DurationMs kRequestMs = 4'000;  // Checkout deadline.
-constexpr int kMorePatient = 4;  // Multiplies the built-in call deadlines.
-constexpr base::DurationMs kAnswerMs = kRequestMs + 2'000;
-constexpr base::DurationMs kSettledMs = 1'500;  // Lets cached state from before the fault expire.
-constexpr base::DurationMs kFateMs = 5'000;  // For the expected order state during the fault.
-constexpr base::DurationMs kHealedMs = 30'000;  // For the expected order state after the fault.
-constexpr base::DurationMs kLogMs = 12'000;  // A call for an accepted order may take 10 s.
-constexpr base::DurationMs kReadyMs = 8'000;  // Longer than an election.
-constexpr base::DurationMs kRestartMs = 500;  // Simulated database restart time.
-constexpr base::DurationMs kLookAgainMs = 25;
+constexpr base::DurationMs kRequestTimeoutMs = 4'000;  // Checkout deadline.
+constexpr int kDeadlineFactor = 4;                     // Multiplies the built-in call deadlines.
+constexpr base::DurationMs kResponseTimeoutMs = kRequestTimeoutMs + 2'000;
+constexpr base::DurationMs kSettleMs = 1'500;  // Lets cached state from before the fault expire.
+constexpr base::DurationMs kStateTimeoutMs =
+    5'000;  // For the expected order state during the fault.
+constexpr base::DurationMs kRecoveryTimeoutMs =
+    30'000;                                         // For the expected order state after the fault.
+constexpr base::DurationMs kLogTimeoutMs = 12'000;  // A call for an accepted order may take 10 s.
+constexpr base::DurationMs kReadyTimeoutMs = 8'000;  // Longer than an election.
+constexpr base::DurationMs kRestartMs = 500;         // Simulated database restart time.
+constexpr base::DurationMs kPollIntervalMs = 25;
 
-constexpr Statement kNewest{
+constexpr Statement kNewestOrder{
     "SELECT order_id, concat_ws(' ', state, nullif(reason, '')) AS fate FROM orders.orders "
     "WHERE customer_email = $1 ORDER BY order_id DESC LIMIT 1"};
 // Clears the faults of the sandbox provider.
-constexpr Statement kProviderIsWell{"UPDATE sandbox.fault SET calls = 0"};
+constexpr Statement kClearProviderFaults{"UPDATE sandbox.fault SET calls = 0"};
 
 // Returns the sandbox card that triggers `fault` (see src/services/payment/README.md).
 std::string card_of(const std::string& fault) {
@@ -58,10 +60,10 @@ std::string card_of(const std::string& fault) {
 
 // Writes a failure policy with longer checkout call deadlines, so that a loaded machine does not
 // cause spurious timeouts. Returns the file's path.
-std::string patient_policy() {
+std::string write_relaxed_policy() {
   resilience::FailurePolicy policy = resilience::built_in_failure_policy();
   for (auto& [target, call] : policy.calls) {
-    if (target.second == resilience::Work::kCheckout) call.deadline_ms *= kMorePatient;
+    if (target.second == resilience::TrafficClass::kCheckout) call.deadline_ms *= kDeadlineFactor;
   }
   const std::string file =
       std::filesystem::temp_directory_path() / absl::StrCat("faults-policy-", getpid(), ".json");
@@ -77,16 +79,16 @@ std::vector<Cell> chosen_cells() {
   // Sorts by fault so that consecutive cases target different services. The log suppresses an event
   // that repeats within a short time.
   std::stable_sort(cells.begin(), cells.end(), [](const Cell& a, const Cell& b) {
-    const auto place = [](const Cell& cell) {
+    const auto rank = [](const Cell& cell) {
       return std::find(std::begin(kFaults), std::end(kFaults), cell.fault);
     };
-    return place(a) < place(b);
+    return rank(a) < rank(b);
   });
   return cells;
 }
 
 // Returns true if the fault persists, and false if it is triggered once by the order's own call.
-bool lasts(const std::string& fault) {
+bool is_persistent(const std::string& fault) {
   return fault != "reset" && fault != "restarted" && fault != "dead";
 }
 
@@ -98,76 +100,78 @@ class FaultMatrix : public integration::RunningPlatform,
                     public ::testing::WithParamInterface<Cell> {
  protected:
   static void SetUpTestSuite() {
-    start_platform({.environment = {"BOOKSTORE_FAILURE_POLICY=" + patient_policy(),
-                                    absl::StrCat("BOOKSTORE_REQUEST_TIME=", kRequestMs, "ms")},
-                    .executors = platform::kExecutorsByDefault,
-                    .meddler = [](const auto& passage, std::string& bytes) {
-                      return spoiler().pass(passage, bytes);
-                    }});
+    start_platform(
+        {.environment = {"BOOKSTORE_FAILURE_POLICY=" + write_relaxed_policy(),
+                         absl::StrCat("BOOKSTORE_REQUEST_TIME=", kRequestTimeoutMs, "ms")},
+         .executors = platform::kExecutorsByDefault,
+         .interceptor = [](const auto& chunk, std::string& bytes) {
+           return injector().intercept(chunk, bytes);
+         }});
   }
-  static Spoiler& spoiler() {
+  static FaultInjector& injector() {
     static const base::SystemClock clock;
-    static Spoiler spoiler(clock);
-    return spoiler;
+    static FaultInjector instance(clock);
+    return instance;
   }
 
   void TearDown() override {
-    mend();
+    heal();
     if (HasFailure())
-      std::printf("found: %s  %s  %s  %s  %s\n", GetParam().who.c_str(), GetParam().fault.c_str(),
-                  found_.answer.c_str(), found_.order.c_str(), found_.healed.c_str());
+      std::printf("found: %s  %s  %s  %s  %s\n", GetParam().component.c_str(),
+                  GetParam().fault.c_str(), actual_.response.c_str(),
+                  actual_.state_during_fault.c_str(), actual_.final_state.c_str());
   }
 
   // Maps a component of the matrix to the called service and the callers whose traffic is affected.
-  Spoiler::Target target_of(const std::string& who) {
-    if (who == "vault") return {"payment", "orchestrator"};
-    if (who == "payment") return {"payment", "executor"};
-    if (who == "postgresql") return {"postgres", ""};
-    if (who != "leader" && who != "follower") return {who, ""};
-    chaos::Group group(platform().endpoints(), platform().clock(), platform().random());
-    const std::string leader = group.leader().value_or("");
-    if (who == "leader") return {leader, "orchestrator"};
-    for (const std::string& member : group.members())
+  FaultInjector::Target target_of(const std::string& component) {
+    if (component == "vault") return {"payment", "orchestrator"};
+    if (component == "payment") return {"payment", "executor"};
+    if (component == "postgresql") return {"postgres", ""};
+    if (component != "leader" && component != "follower") return {component, ""};
+    chaos::ExecutorCluster cluster(platform().endpoints(), platform().clock(), platform().random());
+    const std::string leader = cluster.leader().value_or("");
+    if (component == "leader") return {leader, "orchestrator"};
+    for (const std::string& member : cluster.members())
       if (member != leader) return {member, ""};
     return {};
   }
 
-  void kill(bool for_good) {
-    if (for_good) platform().keep_down(target_.service);
+  void kill(bool permanently) {
+    if (permanently) platform().suspend_restart(target_.service);
     EXPECT_TRUE(platform().kill_service(target_.service).ok());
   }
-  void cut_off_database(base::DurationMs for_ms) {
-    spoiler().be_gone(for_ms);
-    platform().network().hang_up(target_.service);
+  void cut_off_database(base::DurationMs duration_ms) {
+    injector().begin_outage(duration_ms);
+    platform().network().close_connections(target_.service);
   }
 
-  void spoil(const std::string& fault) {
+  void inject(const std::string& fault) {
     const bool database = target_.service == "postgres";
     // "payment" fails only for the executor. The orchestrator still needs it, so it is not killed.
-    const bool process = !database && GetParam().who != "payment";
-    const auto strike = [this, database, for_good = fault == "dead"] {
-      if (database) return cut_off_database(for_good ? kHealedMs : kRestartMs);
-      kill(for_good);
+    const bool process = !database && GetParam().component != "payment";
+    const auto trigger = [this, database, permanently = fault == "dead"] {
+      if (database) return cut_off_database(permanently ? kRecoveryTimeoutMs : kRestartMs);
+      kill(permanently);
     };
     if (fault == "down" && process) return kill(/*permanently=*/true);
     if (fault == "slow") {
       for (const std::string& caller : callers()) {
-        held_up_.push_back({target_.service, caller});
-        platform().network().hold_up(held_up_.back());
+        stalled_routes_.push_back({target_.service, caller});
+        platform().network().delay_link(stalled_routes_.back());
       }
       return;
     }
-    using Way = Spoiler::Way;
-    spoiler().begin(target_,
-                    fault == "down"        ? Way::kGone
-                    : fault == "errors"    ? Way::kErrors
-                    : fault == "garbage"   ? Way::kGarbage
-                    : fault == "reset"     ? Way::kCutAnswer
-                    : fault == "restarted" ? Way::kStrikeAtRequest
-                                           : Way::kStrikeAtAnswer,
-                    strike);
+    using Mode = FaultInjector::Mode;
+    injector().begin(target_,
+                     fault == "down"        ? Mode::kDown
+                     : fault == "errors"    ? Mode::kErrors
+                     : fault == "garbage"   ? Mode::kGarbage
+                     : fault == "reset"     ? Mode::kTruncateResponse
+                     : fault == "restarted" ? Mode::kTriggerOnRequest
+                                            : Mode::kTriggerOnResponse,
+                     trigger);
     if (fault == "down" || (fault == "errors" && database))
-      platform().network().hang_up(target_.service);
+      platform().network().close_connections(target_.service);
   }
   // Returns the callers' names as the fault proxy expects them. "" matches all callers.
   std::vector<std::string> callers() const {
@@ -178,40 +182,41 @@ class FaultMatrix : public integration::RunningPlatform,
     return names.empty() ? std::vector{target_.caller} : names;
   }
 
-  void mend() {
+  void heal() {
     if (target_.service.empty()) return;
-    spoiler().end();
-    for (const auto& way : held_up_) platform().network().let_through(way);
-    held_up_.clear();
+    injector().end();
+    for (const auto& route : stalled_routes_) platform().network().restore_link(route);
+    stalled_routes_.clear();
     // Resets the connections, because corrupted bytes leave their peers in a bad protocol state.
-    platform().network().hang_up(target_.service);
-    platform().let_up(target_.service);
-    if (GetParam().who == "provider") {
-      EXPECT_TRUE(platform().pool().query(kProviderIsWell, {}, within(kFateMs)).ok());
+    platform().network().close_connections(target_.service);
+    platform().allow_restart(target_.service);
+    if (GetParam().component == "provider") {
+      EXPECT_TRUE(platform().pool().query(kClearProviderFaults, {}, within(kStateTimeoutMs)).ok());
     }
     target_ = {};
   }
 
   // Waits until another shopper's order completes and the executor cluster is healthy.
-  void expect_whole() {
-    for (const auto deadline = within(kHealedMs);;) {
-      const auto answer =
+  void expect_healthy() {
+    for (const auto deadline = within(kRecoveryTimeoutMs);;) {
+      const auto response =
           shop().checkout(cli::checkout_body(shopper(), {integration::kPlenty.id, 1}), new_key());
-      if (heard(answer) == "202" && end_of(integration::text_of(answer, "/id")) == "completed")
+      if (format_response(response) == "202" &&
+          wait_for_outcome(integration::text_of(response, "/id")) == "completed")
         break;
-      ASSERT_FALSE(deadline.passed(platform().clock())) << heard(answer);
-      pause(kLookAgainMs);
+      ASSERT_FALSE(deadline.passed(platform().clock())) << format_response(response);
+      pause(kPollIntervalMs);
     }
-    chaos::Group group(platform().endpoints(), platform().clock(), platform().random());
-    const absl::Status whole = group.wait_whole(within(kHealedMs));
-    ASSERT_TRUE(whole.ok()) << whole;
+    chaos::ExecutorCluster cluster(platform().endpoints(), platform().clock(), platform().random());
+    const absl::Status healthy = cluster.wait_healthy(within(kRecoveryTimeoutMs));
+    ASSERT_TRUE(healthy.ok()) << healthy;
   }
 
   // Formats a checkout response in the notation of matrix.txt.
-  static std::string heard(const absl::StatusOr<http::Response>& answer) {
-    if (!answer.ok()) return std::string(answer.status().message());
-    std::string text = chaos::describe_answer(*answer);
-    const auto parsed = json::parse(answer->body);
+  static std::string format_response(const absl::StatusOr<http::Response>& response) {
+    if (!response.ok()) return std::string(response.status().message());
+    std::string text = chaos::describe_response(*response);
+    const auto parsed = json::parse(response->body);
     if (!parsed.ok() || !parsed->is_object()) return text + " with a non-JSON body";
     const json::Object& body = parsed->get_object();
     if (const json::Value* services = body.if_contains("degraded"))
@@ -219,27 +224,29 @@ class FaultMatrix : public integration::RunningPlatform,
         absl::StrAppend(&text, " without ", std::string(service.as_string()));
     const json::Value* retryable = body.if_contains("retryable");
     if (retryable == nullptr) return text;
-    const bool says_when = !answer->headers.get("Retry-After").empty();
-    if (says_when != retryable->as_bool()) text += " with a wrong Retry-After";
+    const bool has_retry_after = !response->headers.get("Retry-After").empty();
+    if (has_retry_after != retryable->as_bool()) text += " with a wrong Retry-After";
     return text + (retryable->as_bool() ? " retryable" : "");
   }
 
   // Returns a column of the shopper's newest order, or "none" if there is no order.
   std::string newest(const char* column) {
-    const auto rows = platform().pool().query(kNewest, {buyer_.email}, within(kFateMs));
+    const auto rows =
+        platform().pool().query(kNewestOrder, {buyer_.email}, within(kStateTimeoutMs));
     if (!rows.ok()) return std::string(rows.status().message());
     return rows->empty() ? "none" : (*rows)[0].text(column);
   }
-  std::string fate() { return newest("fate"); }
+  std::string order_state() { return newest("fate"); }
   std::string order_id() { return newest("order_id"); }
-  void wait_for_fate(const std::string& expected, base::DurationMs within_ms) {
-    const auto deadline = within(within_ms);
-    while (fate() != expected && !deadline.passed(platform().clock())) pause(kLookAgainMs);
+  void wait_for_state(const std::string& expected, base::DurationMs timeout_ms) {
+    const auto deadline = within(timeout_ms);
+    while (order_state() != expected && !deadline.passed(platform().clock()))
+      pause(kPollIntervalMs);
   }
 
   // Aborts the order through the admin API if it needs attention, as an operator would.
-  void give_up_if_parked() {
-    if (!fate().starts_with("needs_attention")) return;
+  void abort_if_needs_attention() {
+    if (!order_state().starts_with("needs_attention")) return;
     const platform::Endpoints& endpoints = platform().endpoints();
     auto admin = cli::AdminClient::open(
         {{"127.0.0.1", endpoints.http_port}, endpoints.admin_token_file}, platform().clock());
@@ -251,21 +258,25 @@ class FaultMatrix : public integration::RunningPlatform,
   }
 
   // Expects /readyz to report, within kReadyMs, whether checkouts succeed.
-  void expect_ready(bool yes) {
+  void expect_ready(bool expected) {
     http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
-    const auto ready = [&] { return client.request("GET", "/readyz", {}, "", within(kAnswerMs)); };
-    auto answer = ready();
-    for (const auto deadline = within(kReadyMs);
-         answer.ok() && (answer->status == 200) != yes && !deadline.passed(platform().clock());
-         answer = ready())
-      pause(kLookAgainMs);
-    ASSERT_TRUE(answer.ok()) << answer.status();
-    EXPECT_EQ(answer->status, yes ? 200 : 503) << answer->body;
+    const auto ready = [&] {
+      return client.request("GET", "/readyz", {}, "", within(kResponseTimeoutMs));
+    };
+    auto response = ready();
+    for (const auto deadline = within(kReadyTimeoutMs);
+         response.ok() && (response->status == 200) != expected &&
+         !deadline.passed(platform().clock());
+         response = ready())
+      pause(kPollIntervalMs);
+    ASSERT_TRUE(response.ok()) << response.status();
+    EXPECT_EQ(response->status, expected ? 200 : 503) << response->body;
   }
 
   // Returns true if the log line has the wanted event and fields, and has either this order's id or
   // none. Lines of other orders do not count, because suppressed repeats are logged late.
-  static bool says(const std::string& line, const std::string& wanted, const std::string& order) {
+  static bool line_matches(const std::string& line, const std::string& wanted,
+                           const std::string& order) {
     const std::vector<std::string> words = absl::StrSplit(wanted, ' ');
     const auto has = [&](const std::string& word) {
       return absl::StrCat(line, " ").find(absl::StrCat(" ", word, " ")) != std::string::npos;
@@ -278,78 +289,80 @@ class FaultMatrix : public integration::RunningPlatform,
   std::string missing_in_log(const std::string& wanted, size_t since) {
     if (wanted == "-") return "";
     const std::string order = order_id();
-    for (const auto deadline = within(kLogMs);;) {
+    for (const auto deadline = within(kLogTimeoutMs);;) {
       std::string warnings;
       const std::vector<std::string> lines =
-          absl::StrSplit(platform().everything_printed().substr(since), '\n');
+          absl::StrSplit(platform().combined_output().substr(since), '\n');
       for (const std::string& line : lines) {
-        if (says(line, wanted, order)) return "";
+        if (line_matches(line, wanted, order)) return "";
         if (line.find(" level=info ") == line.npos) absl::StrAppend(&warnings, line, "\n");
       }
       if (deadline.passed(platform().clock())) return "event not logged; warnings:\n" + warnings;
-      pause(4 * kLookAgainMs);
+      pause(4 * kPollIntervalMs);
     }
   }
 
-  void expect_books_agree(const std::vector<std::string>& accepted) {
-    const absl::Status rest = cli::wait_for_rest(platform().pool(), within(kHealedMs));
-    ASSERT_TRUE(rest.ok()) << rest;
-    const auto report = cli::audit(platform().pool(), within(kHealedMs), accepted);
+  void expect_audit_passes(const std::vector<std::string>& accepted) {
+    const absl::Status drained =
+        cli::wait_until_idle(platform().pool(), within(kRecoveryTimeoutMs));
+    ASSERT_TRUE(drained.ok()) << drained;
+    const auto report = cli::audit(platform().pool(), within(kRecoveryTimeoutMs), accepted);
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_TRUE(report->ok()) << report->to_string();
-    const std::vector<std::string> ends = absl::StrSplit(platform().unexpected_ends(), '\n');
+    const std::vector<std::string> ends = absl::StrSplit(platform().unexpected_exits(), '\n');
     for (const std::string& end : ends)
       EXPECT_TRUE(end.empty() || end.find("signal 9") != end.npos) << end;
   }
 
-  Cell found_;
+  Cell actual_;
   cli::Shopper buyer_;
-  Spoiler::Target target_;
-  std::vector<platform::PlayNetwork::Way> held_up_;
+  FaultInjector::Target target_;
+  std::vector<platform::FaultProxy::Link> stalled_routes_;
 };
 
 TEST_P(FaultMatrix, ResponseOrderStateAndLogMatchMatrix) {
   const Cell& cell = GetParam();
-  ASSERT_NO_FATAL_FAILURE(expect_whole());
-  const size_t printed = platform().everything_printed().size();
+  ASSERT_NO_FATAL_FAILURE(expect_healthy());
+  const size_t printed = platform().combined_output().size();
   buyer_ = shopper();
-  target_ = target_of(cell.who);
-  if (cell.who == "provider") {
+  target_ = target_of(cell.component);
+  if (cell.component == "provider") {
     buyer_.card_number = card_of(cell.fault);
   } else {
-    spoiler().expect(buyer_.email);
-    spoil(cell.fault);
-    if (lasts(cell.fault)) pause(kSettledMs);
+    injector().track_shopper(buyer_.email);
+    inject(cell.fault);
+    if (is_persistent(cell.fault)) pause(kSettleMs);
   }
 
-  const std::string form = cli::checkout_body(buyer_, {integration::kPlenty.id, 1});
+  const std::string body = cli::checkout_body(buyer_, {integration::kPlenty.id, 1});
   const std::string key = new_key();
-  const base::SteadyMs begun_ms = platform().clock().steady_ms();
-  const auto answer = shop().checkout(form, key);
-  EXPECT_LT(platform().clock().steady_ms() - begun_ms, kAnswerMs) << "the response took too long";
-  found_.answer = heard(answer);
-  EXPECT_EQ(found_.answer, cell.answer);
-  wait_for_fate(cell.order, kFateMs);
+  const base::SteadyMs start_ms = platform().clock().steady_ms();
+  const auto response = shop().checkout(body, key);
+  EXPECT_LT(platform().clock().steady_ms() - start_ms, kResponseTimeoutMs)
+      << "the response took too long";
+  actual_.response = format_response(response);
+  EXPECT_EQ(actual_.response, cell.response);
+  wait_for_state(cell.state_during_fault, kStateTimeoutMs);
   EXPECT_EQ(missing_in_log(cell.log, printed), "") << cell.log;
-  found_.order = fate();
-  EXPECT_EQ(found_.order, cell.order) << "during the fault";
-  if (lasts(cell.fault)) expect_ready(answer.ok() && answer->status == 202);
+  actual_.state_during_fault = order_state();
+  EXPECT_EQ(actual_.state_during_fault, cell.state_during_fault) << "during the fault";
+  if (is_persistent(cell.fault)) expect_ready(response.ok() && response->status == 202);
 
-  mend();
-  chaos::PatientBuyer client(platform().endpoints(), platform().clock(), platform().random());
-  const auto bought = client.buy(form, key, within(kHealedMs));
+  heal();
+  chaos::RetryingClient client(platform().endpoints(), platform().clock(), platform().random());
+  const auto bought = client.buy(body, key, within(kRecoveryTimeoutMs));
   ASSERT_TRUE(bought.ok()) << bought.status();
-  EXPECT_EQ(bought->answer.status, 202) << bought->answer.body;
-  EXPECT_EQ(bought->dishonest, 0) << "retryable errors without retry hints";
-  ASSERT_NO_FATAL_FAILURE(give_up_if_parked());
-  wait_for_fate(cell.healed, kHealedMs);
-  found_.healed = fate();
-  EXPECT_EQ(found_.healed, cell.healed) << "after the fault";
-  expect_books_agree({integration::text_of(bought->answer, "/id")});
+  EXPECT_EQ(bought->response.status, 202) << bought->response.body;
+  EXPECT_EQ(bought->missing_retry_hints, 0) << "retryable errors without retry hints";
+  ASSERT_NO_FATAL_FAILURE(abort_if_needs_attention());
+  wait_for_state(cell.final_state, kRecoveryTimeoutMs);
+  actual_.final_state = order_state();
+  EXPECT_EQ(actual_.final_state, cell.final_state) << "after the fault";
+  expect_audit_passes({integration::text_of(bought->response, "/id")});
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, FaultMatrix, ::testing::ValuesIn(chosen_cells()),
-                         [](const auto& tried) { return tried.param.name(); });
+                         [](const auto& test_info) { return test_info.param.name(); });
 
 }  // namespace
 }  // namespace bookstore::faults

@@ -7,7 +7,7 @@ constexpr size_t kPrefaceBytes = 24;
 constexpr size_t kHeaderBytes = 9;
 constexpr char kEndStream = 0x1, kEndHeaders = 0x4;
 
-uint32_t number(std::string_view bytes) {
+uint32_t read_big_endian(std::string_view bytes) {
   uint32_t value = 0;
   for (const char byte : bytes) value = value << 8 | static_cast<unsigned char>(byte);
   return value;
@@ -26,23 +26,23 @@ std::string header(std::string_view name, std::string_view value) {
 
 }  // namespace
 
-std::vector<Frame> Frames::add(std::string_view bytes) {
-  rest_ += bytes;
+std::vector<Frame> FrameParser::add(std::string_view bytes) {
+  buffer_ += bytes;
   std::vector<Frame> frames;
-  if (preface_ && rest_.size() >= kPrefaceBytes) {
-    preface_ = false;
-    frames.push_back({.type = Frame::kPreface, .bytes = rest_.substr(0, kPrefaceBytes)});
-    rest_.erase(0, kPrefaceBytes);
+  if (preface_pending_ && buffer_.size() >= kPrefaceBytes) {
+    preface_pending_ = false;
+    frames.push_back({.type = Frame::kPreface, .bytes = buffer_.substr(0, kPrefaceBytes)});
+    buffer_.erase(0, kPrefaceBytes);
   }
-  while (!preface_ && rest_.size() >= kHeaderBytes) {
-    const std::string_view all = rest_;
-    const size_t size = kHeaderBytes + number(all.substr(0, 3));
+  while (!preface_pending_ && buffer_.size() >= kHeaderBytes) {
+    const std::string_view all = buffer_;
+    const size_t size = kHeaderBytes + read_big_endian(all.substr(0, 3));
     if (all.size() < size) break;
     frames.push_back({.type = static_cast<uint8_t>(all[3]),
                       .ends_stream = (all[4] & kEndStream) != 0,
-                      .stream = number(all.substr(5, 4)) & 0x7fffffff,
-                      .bytes = rest_.substr(0, size)});
-    rest_.erase(0, size);
+                      .stream = read_big_endian(all.substr(5, 4)) & 0x7fffffff,
+                      .bytes = buffer_.substr(0, size)});
+    buffer_.erase(0, size);
   }
   return frames;
 }
@@ -50,7 +50,8 @@ std::vector<Frame> Frames::add(std::string_view bytes) {
 std::string internal_error(uint32_t stream) {
   const std::string headers = '\x88' +  // ":status: 200" in the HPACK static table.
                               header("content-type", "application/grpc") +
-                              header("grpc-status", "13") + header("grpc-message", "injected error");
+                              header("grpc-status", "13") +
+                              header("grpc-message", "injected error");
   std::string frame = {0, 0, static_cast<char>(headers.size()), Frame::kHeaders,
                        kEndStream | kEndHeaders};
   for (const int shift : {24, 16, 8, 0}) frame += static_cast<char>(stream >> shift);

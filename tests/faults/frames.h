@@ -19,21 +19,21 @@ struct Frame {
   std::string bytes;
 
   // Returns true for frames that carry a request or response, false for control frames.
-  bool of_call() const { return type == kData || type == kHeaders; }
+  bool is_call_frame() const { return type == kData || type == kHeaders; }
 };
 
 // Splits one direction of an HTTP/2 connection into frames. Not thread-safe.
-class Frames {
+class FrameParser {
  public:
   // `from_client` is true for the client-to-server direction, which starts with the preface.
-  explicit Frames(bool of_caller) : preface_(of_caller) {}
+  explicit FrameParser(bool from_client) : preface_pending_(from_client) {}
 
   // Appends `bytes` and returns the frames that are now complete. Buffers the remainder.
   std::vector<Frame> add(std::string_view bytes);
 
  private:
-  bool preface_;  // True until the preface has been read.
-  std::string rest_;
+  bool preface_pending_;  // True until the preface has been read.
+  std::string buffer_;
 };
 
 // Returns a trailers-only gRPC response with status INTERNAL for `stream`.

@@ -29,40 +29,41 @@ bool is_fault(std::string_view name) {
   return std::find(std::begin(kFaults), std::end(kFaults), name) != std::end(kFaults);
 }
 
-std::string words_of(const std::string& who) {
-  static const std::map<std::string, std::string> kWords = {
+std::string label_of(const std::string& component) {
+  static const std::map<std::string, std::string> kLabels = {
       {"vault", "payment, before the 202"}, {"payment", "payment, after the 202"},
-      {"provider", "payment provider"}, {"leader", "executor leader"},
-      {"follower", "executor follower"},     {"postgresql", "PostgreSQL"}};
-  const auto words = kWords.find(who);
-  return words == kWords.end() ? who : words->second;
+      {"provider", "payment provider"},     {"leader", "executor leader"},
+      {"follower", "executor follower"},    {"postgresql", "PostgreSQL"}};
+  const auto label = kLabels.find(component);
+  return label == kLabels.end() ? component : label->second;
 }
 
 // Formats a response such as "503 payment_unavailable retryable" or "202 without fraud" as
 // Markdown.
-std::string hears(const Cell& cell) {
-  const std::vector<std::string> parts = absl::StrSplit(cell.answer, ' ');
+std::string format_response(const Cell& cell) {
+  const std::vector<std::string> parts = absl::StrSplit(cell.response, ' ');
   if (parts.size() < 2) return parts[0];
   if (parts[1] == "without") return absl::StrCat(parts[0], ", `degraded: [\"", parts[2], "\"]`");
   return absl::StrCat(parts[0], " `", parts[1], "`", parts.size() > 2 ? ", retryable" : "");
 }
 
-std::string fate(const Cell& cell) {
-  if (cell.order == cell.healed) return cell.order;
-  return absl::StrCat(cell.order, "; afterwards ", cell.healed);
+std::string format_state(const Cell& cell) {
+  if (cell.state_during_fault == cell.final_state) return cell.state_during_fault;
+  return absl::StrCat(cell.state_during_fault, "; afterwards ", cell.final_state);
 }
 
 std::string row_of(const Cell& cell, const std::vector<std::string>& faults, bool first) {
-  return absl::StrCat("| ", first ? words_of(cell.who) : "", " | ",
+  return absl::StrCat("| ", first ? label_of(cell.component) : "", " | ",
                       faults.size() == std::size(kFaults) ? "any" : absl::StrJoin(faults, ", "),
-                      " | ", hears(cell), " | ", fate(cell), " | ",
-                      cell.log == "-" ? "none; recovers automatically" : "`" + cell.log + "`", " |\n");
+                      " | ", format_response(cell), " | ", format_state(cell), " | ",
+                      cell.log == "-" ? "none; recovers automatically" : "`" + cell.log + "`",
+                      " |\n");
 }
 
 }  // namespace
 
 std::string Cell::name() const {
-  return who + "_" + fault;
+  return component + "_" + fault;
 }
 
 absl::StatusOr<std::vector<Cell>> read_matrix(std::string_view text) {
@@ -74,40 +75,41 @@ absl::StatusOr<std::vector<Cell>> read_matrix(std::string_view text) {
     if (line.empty() || line.front() == '#') continue;
     const std::vector<std::string> columns = columns_of(line);
     if (columns.size() != kColumns || !is_fault(columns[1]))
-      return absl::InvalidArgumentError(absl::StrCat("line ", number, " needs six columns and a known fault: ", line));
+      return absl::InvalidArgumentError(
+          absl::StrCat("line ", number, " needs six columns and a known fault: ", line));
     cells.push_back({columns[0], columns[1], columns[2], columns[3], columns[4], columns[5]});
   }
   return cells;
 }
 
 std::vector<Cell> slice(const std::vector<Cell>& cells, std::string_view seed) {
-  std::map<std::string, std::vector<Cell>> by_who;
-  for (const Cell& cell : cells) by_who[cell.who].push_back(cell);
+  std::map<std::string, std::vector<Cell>> by_component;
+  for (const Cell& cell : cells) by_component[cell.component].push_back(cell);
   std::vector<Cell> chosen;
-  for (const auto& [who, its] : by_who)
-    chosen.push_back(its[base::hash64(who, base::hash64(seed)) % its.size()]);
+  for (const auto& [component, candidate] : by_component)
+    chosen.push_back(candidate[base::hash64(component, base::hash64(seed)) % candidate.size()]);
   return chosen;
 }
 
 std::string render_matrix(const std::vector<Cell>& cells) {
   std::string text = "| Component | Fault | Checkout response | Order state | Log event |\n";
   absl::StrAppend(&text, "|---|---|---|---|---|\n");
-  std::vector<bool> told(cells.size());
+  std::vector<bool> rendered(cells.size());
   std::string last;
   for (size_t first = 0; first < cells.size(); ++first) {
-    if (told[first]) continue;
+    if (rendered[first]) continue;
     const Cell& cell = cells[first];
     std::vector<std::string> faults;
     for (size_t other = first; other < cells.size(); ++other) {
-      const Cell& its = cells[other];
-      if (its.who != cell.who || its.answer != cell.answer || fate(its) != fate(cell) ||
-          its.log != cell.log)
+      const Cell& candidate = cells[other];
+      if (candidate.component != cell.component || candidate.response != cell.response ||
+          format_state(candidate) != format_state(cell) || candidate.log != cell.log)
         continue;
-      told[other] = true;
-      faults.push_back(its.fault);
+      rendered[other] = true;
+      faults.push_back(candidate.fault);
     }
-    text += row_of(cell, faults, cell.who != last);
-    last = cell.who;
+    text += row_of(cell, faults, cell.component != last);
+    last = cell.component;
   }
   return text;
 }

@@ -13,12 +13,13 @@ namespace bookstore::faults {
 
 // One line of the matrix.
 struct Cell {
-  std::string who;  // For example "verification" or "leader".
-  std::string fault;  // One of kFaults.
-  std::string answer;  // For example "202" or "503 verification_unavailable retryable".
-  std::string order;  // State during the fault, e.g. "rejected unavailable", or "none".
-  std::string healed;  // State after the fault has ended and the client has retried.
-  std::string log;  // Expected event and fields, e.g. "call_failed peer=fraud", or "-".
+  std::string component;  // For example "verification" or "leader".
+  std::string fault;      // One of kFaults.
+  std::string response;   // For example "202" or "503 verification_unavailable retryable".
+  std::string
+      state_during_fault;   // State during the fault, e.g. "rejected unavailable", or "none".
+  std::string final_state;  // State after the fault has ended and the client has retried.
+  std::string log;          // Expected event and fields, e.g. "call_failed peer=fraud", or "-".
 
   // Returns a valid GoogleTest parameter name, e.g. "verification_down".
   std::string name() const;

@@ -24,13 +24,13 @@ std::vector<Cell> matrix() {
 }
 
 TEST(MatrixFile, ListsEveryFaultOfEveryComponentOnce) {
-  std::set<std::string> who, names;
+  std::set<std::string> components, names;
   for (const Cell& cell : matrix()) {
-    who.insert(cell.who);
+    components.insert(cell.component);
     EXPECT_TRUE(names.insert(cell.name()).second) << cell.name();
   }
-  EXPECT_EQ(names.size(), who.size() * std::size(kFaults));
-  EXPECT_EQ(who.size(), 10u);
+  EXPECT_EQ(names.size(), components.size() * std::size(kFaults));
+  EXPECT_EQ(components.size(), 10u);
 }
 
 TEST(MatrixFile, RejectsMissingColumnAndUnknownFault) {
@@ -44,13 +44,13 @@ TEST(MatrixFile, RejectsMissingColumnAndUnknownFault) {
 
 TEST(MatrixFile, SliceHasOneCellPerComponent) {
   const std::vector<Cell> cells = matrix();
-  std::set<std::string> who, names;
+  std::set<std::string> components, names;
   for (const char* seed : {"a", "b", "c", "d"}) {
     for (const Cell& cell : slice(cells, seed)) names.insert(cell.name());
   }
-  for (const Cell& cell : slice(cells, "a")) who.insert(cell.who);
-  EXPECT_EQ(who.size(), slice(cells, "a").size());
-  EXPECT_GT(names.size(), who.size()) << "different seeds must select different cells";
+  for (const Cell& cell : slice(cells, "a")) components.insert(cell.component);
+  EXPECT_EQ(components.size(), slice(cells, "a").size());
+  EXPECT_GT(names.size(), components.size()) << "different seeds must select different cells";
 }
 
 TEST(MatrixFile, EveryLogEventIsDocumented) {
@@ -70,13 +70,13 @@ TEST(MatrixFile, DocumentedTableIsCurrent) {
   const std::string page = read(file), begin = "<!-- faults -->\n", end = "<!-- /faults -->";
   const size_t from = page.find(begin), to = page.find(end);
   ASSERT_TRUE(from != page.npos && to != page.npos) << file << " lacks the <!-- faults --> markers";
-  const std::string now =
+  const std::string expected =
       page.substr(0, from + begin.size()) + render_matrix(matrix()) + page.substr(to);
-  if (std::getenv("BOOKSTORE_REWRITE_DOCS") != nullptr && now != page) {
-    std::ofstream(BOOKSTORE_SOURCE_DIR "/" + file) << now;
+  if (std::getenv("BOOKSTORE_REWRITE_DOCS") != nullptr && expected != page) {
+    std::ofstream(BOOKSTORE_SOURCE_DIR "/" + file) << expected;
     return;
   }
-  EXPECT_EQ(page, now) << "run fault_parts_test with BOOKSTORE_REWRITE_DOCS=1";
+  EXPECT_EQ(page, expected) << "run fault_parts_test with BOOKSTORE_REWRITE_DOCS=1";
 }
 
 }  // namespace

@@ -43,8 +43,8 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
                         .postal_code = lines[6],
                         .country = lines[7]};
   const std::set<std::string_view> pointers = pointers_of(check_address(address));
-  const PlainCode country(address.country);
-  const PlainCode code(address.postal_code);
+  const NormalisedCode country(address.country);
+  const NormalisedCode code(address.postal_code);
   const AddressRule* rule = find_address_rule(country.text());
   FUZZ_EXPECT((rule == nullptr) == pointers.contains("/country"));
   const bool zeros = code.text().find_first_not_of('0') == std::string_view::npos;

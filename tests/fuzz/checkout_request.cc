@@ -12,7 +12,7 @@
 namespace bookstore::checkout {
 namespace {
 
-void judge(const BadRequest& bad) {
+void check_invariants(const BadRequest& bad) {
   FUZZ_EXPECT(bad.status == 400 || bad.status == 422);
   FUZZ_EXPECT((bad.status == 422) == !bad.errors.empty());
   for (const FieldError& error : bad.errors) {
@@ -21,7 +21,7 @@ void judge(const BadRequest& bad) {
   }
 }
 
-void judge(const CheckoutRequest& request) {
+void check_invariants(const CheckoutRequest& request) {
   FUZZ_EXPECT(!request.items.empty() && request.items.size() <= 100);
   for (const Item& item : request.items) {
     FUZZ_EXPECT(item.quantity >= 1 && item.quantity <= 99);
@@ -36,7 +36,7 @@ void judge(const CheckoutRequest& request) {
   // The text fields are already normalised, and none of them contains a card number.
   for (const std::string& text : {request.customer.name, request.billing_address.line1,
                                   request.billing_address.line2, request.billing_address.city}) {
-    FUZZ_EXPECT(base::clean_text(text) == text && !holds_card_number(text));
+    FUZZ_EXPECT(base::clean_text(text) == text && !contains_card_number(text));
   }
   FUZZ_EXPECT(!request.shipping_address || request.shipping_address->address.country.size() == 2);
   FUZZ_EXPECT(!request.expected_total || request.expected_total->minor >= 0);
@@ -48,6 +48,6 @@ void judge(const CheckoutRequest& request) {
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const auto parsed =
       bookstore::checkout::parse_request({reinterpret_cast<const char*>(data), size});
-  std::visit([](const auto& result) { bookstore::checkout::judge(result); }, parsed);
+  std::visit([](const auto& result) { bookstore::checkout::check_invariants(result); }, parsed);
   return 0;
 }

@@ -21,9 +21,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     FUZZ_EXPECT(rule.weight > 0 && rule.weight < 1);
     for (const Condition& condition : rule.when) FUZZ_EXPECT(condition.feature < kFeatureCount);
   }
-  const Score nothing = score(Features{}, *rules);
-  const Score everything = score(all, *rules);
-  FUZZ_EXPECT(nothing.value == 0 && nothing.reasons.empty());
-  FUZZ_EXPECT(everything.value >= 0 && everything.value <= 1);
+  const Score zero_score = score(Features{}, *rules);
+  const Score max_score = score(all, *rules);
+  FUZZ_EXPECT(zero_score.value == 0 && zero_score.reasons.empty());
+  FUZZ_EXPECT(max_score.value >= 0 && max_score.value <= 1);
   return 0;
 }

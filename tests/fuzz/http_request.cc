@@ -11,12 +11,12 @@
 namespace bookstore::http {
 namespace {
 
-constexpr RequestReader::Limits kLimits{.header_bytes_max = 1'024, .body_bytes_max = 2'048};
+constexpr RequestReader::Limits kLimits{.max_header_bytes = 1'024, .max_body_bytes = 2'048};
 
 struct Result {
   RequestReader::State state;
-  RequestReader::Refusal refusal;
-  size_t taken = 0;
+  RequestReader::Rejection rejection;
+  size_t consumed = 0;
   Request request;
 };
 
@@ -25,12 +25,13 @@ Result read(std::string_view bytes, size_t first, size_t step) {
   Result result{};
   size_t arrived = std::min(first, bytes.size());
   for (;;) {
-    const size_t taken = reader.take(bytes.substr(result.taken, arrived - result.taken));
-    FUZZ_EXPECT(taken <= arrived - result.taken);
-    result.taken += taken;
+    const size_t consumed =
+        reader.consume(bytes.substr(result.consumed, arrived - result.consumed));
+    FUZZ_EXPECT(consumed <= arrived - result.consumed);
+    result.consumed += consumed;
     result.state = reader.state();
-    if (result.state == RequestReader::State::kRefused) {
-      result.refusal = reader.refusal();
+    if (result.state == RequestReader::State::kRejected) {
+      result.rejection = reader.rejection();
       return result;
     }
     if (result.state == RequestReader::State::kDone) {
@@ -38,7 +39,7 @@ Result read(std::string_view bytes, size_t first, size_t step) {
       return result;
     }
     // Unconsumed input is bounded: it is at most a partial header block or chunk framing line.
-    FUZZ_EXPECT(arrived - result.taken <= 1'024);
+    FUZZ_EXPECT(arrived - result.consumed <= 1'024);
     if (arrived == bytes.size()) return result;
     arrived = std::min(arrived + step, bytes.size());
   }
@@ -46,20 +47,20 @@ Result read(std::string_view bytes, size_t first, size_t step) {
 
 void expect_same(const Result& a, const Result& b) {
   FUZZ_EXPECT(a.state == b.state);
-  if (a.state == RequestReader::State::kRefused) {
-    FUZZ_EXPECT(a.refusal.status == b.refusal.status && a.refusal.code == b.refusal.code);
+  if (a.state == RequestReader::State::kRejected) {
+    FUZZ_EXPECT(a.rejection.status == b.rejection.status && a.rejection.code == b.rejection.code);
     return;
   }
   if (a.state != RequestReader::State::kDone) return;
-  FUZZ_EXPECT(a.taken == b.taken);
+  FUZZ_EXPECT(a.consumed == b.consumed);
   FUZZ_EXPECT(a.request.method == b.request.method && a.request.path == b.request.path);
   FUZZ_EXPECT(a.request.query == b.request.query && a.request.body == b.request.body);
   FUZZ_EXPECT(std::equal(a.request.headers.begin(), a.request.headers.end(),
                          b.request.headers.begin(), b.request.headers.end()));
 }
 
-void judge(const Request& request) {
-  FUZZ_EXPECT(request.body.size() <= kLimits.body_bytes_max);
+void check_invariants(const Request& request) {
+  FUZZ_EXPECT(request.body.size() <= kLimits.max_body_bytes);
   FUZZ_EXPECT(request.path == "*" || request.path.front() == '/');
   FUZZ_EXPECT(request.headers.count("Host") <= 1 && request.headers.count("Content-Length") <= 1);
   FUZZ_EXPECT(!request.headers.has("Content-Length") || !request.headers.has("Transfer-Encoding"));
@@ -79,6 +80,6 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data) + 1, size - 1);
   const Result slow = read(bytes, step, step);
   expect_same(slow, read(bytes, 3 * step, 5 * step));
-  if (slow.state == RequestReader::State::kDone) judge(slow.request);
+  if (slow.state == RequestReader::State::kDone) check_invariants(slow.request);
   return 0;
 }

@@ -32,15 +32,15 @@ void decode(std::string_view text) {
     FUZZ_EXPECT(parsed.status().message().size() < 120);
     return;
   }
-  FUZZ_EXPECT(text.size() <= limits.bytes_max);
-  FUZZ_EXPECT(depth_of(*parsed) <= limits.depth_max);
+  FUZZ_EXPECT(text.size() <= limits.max_bytes);
+  FUZZ_EXPECT(depth_of(*parsed) <= limits.max_depth);
   // Escaping can make the output longer than the input, so it is parsed with a higher size limit.
-  const Limits roomy{.bytes_max = 8 * limits.bytes_max, .depth_max = limits.depth_max};
-  const auto again = parse(write(*parsed), roomy);
+  const Limits larger_limits{.max_bytes = 8 * limits.max_bytes, .max_depth = limits.max_depth};
+  const auto again = parse(write(*parsed), larger_limits);
   FUZZ_EXPECT(again.ok());
   const std::string canonical = write_canonical(*parsed);
   FUZZ_EXPECT(canonical == write_canonical(*again));
-  const auto sorted = parse(canonical, roomy);
+  const auto sorted = parse(canonical, larger_limits);
   FUZZ_EXPECT(sorted.ok() && write_canonical(*sorted) == canonical);
 }
 

@@ -19,7 +19,7 @@ void fill(Disk& disk, std::string_view bytes) {
   FUZZ_EXPECT((*file)->write(0, bytes).ok() && (*file)->sync().ok() && disk.sync_directory().ok());
 }
 
-void recover_alone(std::string_view bytes) {
+void recover_wal(std::string_view bytes) {
   SimulatedDisk disk(1);
   fill(disk, bytes);
   const auto open = [&](std::vector<LogEntry>& entries) {
@@ -36,14 +36,15 @@ void recover_alone(std::string_view bytes) {
   FUZZ_EXPECT(first == second);
 }
 
-void recover_in_group(std::string_view bytes) {
+void recover_raft_storage(std::string_view bytes) {
   SimulatedDisk disk(1);
   fill(disk, bytes);
   std::vector<std::string> notes;
-  const auto log = GroupLog::open(disk, {.segment_size = 4'096, .kept_entries = 10}, notes);
+  const auto log = RaftStorage::open(disk, {.segment_size = 4'096, .retained_entries = 10}, notes);
   if (!log.ok()) return;
   const auto last = (*log)->storage().last_index();
-  const auto again = GroupLog::open(disk, {.segment_size = 4'096, .kept_entries = 10}, notes);
+  const auto again =
+      RaftStorage::open(disk, {.segment_size = 4'096, .retained_entries = 10}, notes);
   FUZZ_EXPECT(again.ok());
   FUZZ_EXPECT((*again)->storage().last_index() == last);
 }
@@ -52,7 +53,7 @@ void recover_in_group(std::string_view bytes) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   const std::string_view bytes(reinterpret_cast<const char*>(data), size);
-  recover_alone(bytes);
-  recover_in_group(bytes);
+  recover_wal(bytes);
+  recover_raft_storage(bytes);
   return 0;
 }

@@ -22,9 +22,9 @@ bool accepted(const absl::StatusOr<Parsed>& parsed) {
 void check_network(std::string_view text) {
   const auto config = parse_model_config(text);
   if (!accepted(config)) return;
-  FUZZ_EXPECT(config->heads > 0 && config->width % config->heads == 0);
+  FUZZ_EXPECT(config->heads > 0 && config->hidden_size % config->heads == 0);
   FUZZ_EXPECT(config->head_width() == 32 || config->head_width() == 64);
-  FUZZ_EXPECT(config->positions > 0 && config->vocabulary > 0 && config->layers > 0);
+  FUZZ_EXPECT(config->max_position_embeddings > 0 && config->vocab_size > 0 && config->layers > 0);
 }
 
 void check_modules(std::string_view text) {

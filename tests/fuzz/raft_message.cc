@@ -18,7 +18,7 @@ void check_chunk(std::string_view bytes) {
     (void)receiver.on_chunk(*chunk);
     FUZZ_EXPECT(order_executor::decode_snapshot_chunk(order_executor::encode(*chunk)).has_value());
   }
-  (void)order_executor::decode_snapshot_chunk_answer(bytes);
+  (void)order_executor::decode_snapshot_chunk_ack(bytes);
   (void)raft::decode_snapshot(bytes);
 }
 

@@ -58,7 +58,7 @@ void check_vocabulary(std::string_view lines) {
   auto vocabulary = Vocabulary::parse("[PAD]\n[UNK]\n[CLS]\n[SEP]\n[MASK]\n" + std::string(lines));
   if (!vocabulary.ok()) return;
   const Tokenizer tokenizer(std::move(*vocabulary),
-                            {.strips_accents = false, .lowers_case = false});
+                            {.strip_accents = false, .do_lower_case = false});
   check(tokenizer, lines, 256);
 }
 
@@ -74,9 +74,9 @@ extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
     return 0;
   }
   static const Vocabulary vocabulary = letters();
-  const Tokenizer tokenizer(vocabulary, {.spaces_cjk = (data[0] & 1) == 0,
-                                         .strips_accents = (data[0] & 2) == 0,
-                                         .lowers_case = (data[0] & 4) == 0});
+  const Tokenizer tokenizer(vocabulary, {.tokenize_chinese_chars = (data[0] & 1) == 0,
+                                         .strip_accents = (data[0] & 2) == 0,
+                                         .do_lower_case = (data[0] & 4) == 0});
   check(tokenizer, text, 2 + data[1]);
   return 0;
 }

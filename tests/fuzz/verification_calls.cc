@@ -19,8 +19,8 @@ namespace {
 namespace verification = contracts::verification;
 
 // Shared by all inputs. The order registry and the service are bounded, as in production.
-struct Platform {
-  Platform() {
+struct Harness {
+  Harness() {
     service.register_on(server);
     const auto port = server.start();
     FUZZ_EXPECT(port.ok());
@@ -32,13 +32,14 @@ struct Platform {
   base::SystemClock clock;
   base::SystemRandom random;
   telemetry::Registry metrics;
-  causality::Ledger ledger{{.host = "verification", .orders_max = 1'000}, clock};
+  causality::OrderRegistry registry{{.host = "verification", .orders_max = 1'000}, clock};
   transaction_verification::Service service{{.orders_max = 1'000}, clock, metrics};
-  rpc::Server server{{.listen = "127.0.0.1:0"}, clock, &ledger};
+  rpc::Server server{{.listen = "127.0.0.1:0"}, clock, &registry};
   std::optional<rpc::Client> client;
 };
 
-void judge(const absl::StatusOr<verification::CheckReply>& reply, const std::string& number) {
+void check_invariants(const absl::StatusOr<verification::CheckReply>& reply,
+                      const std::string& number) {
   if (!reply.ok()) {
     FUZZ_EXPECT(reply.status().code() != absl::StatusCode::kUnavailable &&
                 reply.status().code() != absl::StatusCode::kDeadlineExceeded &&
@@ -51,13 +52,13 @@ void judge(const absl::StatusOr<verification::CheckReply>& reply, const std::str
   }
 }
 
-void call(Platform& platform, Choices choices) {
+void call(Harness& harness, Choices choices) {
   static uint64_t serial = 0;
   const std::string order_id = "ord_" + std::to_string(++serial);
   const auto recorder = std::make_shared<causality::Recorder>("orchestrator-1");
-  const rpc::CallOptions options{.deadline = base::Deadline::after(platform.clock, 10'000),
+  const rpc::CallOptions options{.deadline = base::Deadline::after(harness.clock, 10'000),
                                  .order = {order_id, {1, 0}, recorder}};
-  const auto about_order = [&](auto& request) {
+  const auto fill_request = [&](auto& request) {
     fill(request, choices);
     // One request in eight has an order key that differs from its metadata.
     if (choices.below(8) == 0) return;
@@ -66,15 +67,17 @@ void call(Platform& platform, Choices choices) {
     request.mutable_order()->set_restart(0);
   };
   verification::InitRequest init;
-  about_order(init);
-  if (choices.below(8) != 0) init.set_issued_at_ms(platform.clock.wall_ms());
-  (void)platform.client->call_and_wait(verification::kInit, init, options);
+  fill_request(init);
+  if (choices.below(8) != 0) init.set_issued_at_ms(harness.clock.wall_ms());
+  (void)harness.client->call_and_wait(verification::kInit, init, options);
   verification::CheckBillingRequest billing;
-  about_order(billing);
-  judge(platform.client->call_and_wait(verification::kCheckBilling, billing, options), "");
+  fill_request(billing);
+  check_invariants(harness.client->call_and_wait(verification::kCheckBilling, billing, options),
+                   "");
   verification::CheckCardRequest card;
-  about_order(card);
-  judge(platform.client->call_and_wait(verification::kCheckCard, card, options), card.number());
+  fill_request(card);
+  check_invariants(harness.client->call_and_wait(verification::kCheckCard, card, options),
+                   card.number());
 }
 
 }  // namespace
@@ -82,7 +85,7 @@ void call(Platform& platform, Choices choices) {
 
 extern "C" int LLVMFuzzerTestOneInput(const uint8_t* data, size_t size) {
   using namespace bookstore;
-  static fuzz::Platform& platform = *new fuzz::Platform;
-  fuzz::call(platform, fuzz::Choices({reinterpret_cast<const char*>(data), size}));
+  static fuzz::Harness& harness = *new fuzz::Harness;
+  fuzz::call(harness, fuzz::Choices({reinterpret_cast<const char*>(data), size}));
   return 0;
 }

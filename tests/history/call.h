@@ -15,13 +15,13 @@
 // format. Recorder writes histories, and check() verifies that they are linearizable.
 namespace bookstore::history {
 
-enum class Op : uint8_t { kSubmit, kRead, kCancel };
-std::string_view to_text(Op op);
+enum class OpType : uint8_t { kSubmit, kRead, kCancel };
+std::string_view to_text(OpType op);
 
 // An invocation and its response. Times are nanoseconds on a single monotonic clock.
-struct Call {
+struct Operation {
   uint64_t client = 0;
-  Op op = Op::kRead;
+  OpType op = OpType::kRead;
   int64_t call_ns = 0;
   // Empty if the outcome is indeterminate: the operation may take effect at any time after its
   // invocation, or never.
@@ -31,23 +31,23 @@ struct Call {
   std::optional<orders::State> state = {};
   size_t line = 0;  // 1-based line number in the history file.
 
-  friend bool operator==(const Call&, const Call&) = default;
+  friend bool operator==(const Operation&, const Operation&) = default;
 };
 
 struct History {
-  std::map<std::string, std::vector<Call>> orders;  // By order id, in file order.
-  size_t calls = 0;
+  std::map<std::string, std::vector<Operation>> orders;  // By order id, in file order.
+  size_t operations = 0;
 };
 
 // Returns one line of a history file, without the newline:
 // {"client":1,"op":"submit","order":"ord_1","call_ns":100,"return_ns":180,"ok":true,"state":"accepted"}
 // `ok` and `state` are null if `return_ns` is null. `state` is "unknown" for an unknown order.
-std::string write_call(const std::string& order, const Call& call);
+std::string format_operation(const std::string& order, const Operation& operation);
 
-inline constexpr size_t kCallsMax = 5'000'000;
+inline constexpr size_t kMaxOperations = 5'000'000;
 
 // Parses a history file. Returns InvalidArgument if it is empty or has a malformed line (the
 // message gives the line number), and ResourceExhausted if it has more than `max_operations` lines.
-absl::StatusOr<History> read_history(std::istream& lines, size_t calls_max = kCallsMax);
+absl::StatusOr<History> read_history(std::istream& lines, size_t max_operations = kMaxOperations);
 
 }  // namespace bookstore::history

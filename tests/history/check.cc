@@ -10,10 +10,10 @@
 namespace bookstore::history {
 namespace {
 
-constexpr size_t kNamedMax = 5;
+constexpr size_t kMaxUndecidedListed = 5;
 
-std::string_view state_text(const Call& call) {
-  return call.state ? orders::to_text(*call.state) : "unknown";
+std::string_view state_text(const Operation& operation) {
+  return operation.state ? orders::to_text(*operation.state) : "unknown";
 }
 
 std::string_view to_text(Verdict verdict) {
@@ -34,45 +34,47 @@ std::string milliseconds(int64_t ns) {
   return text;
 }
 
-std::string table(const Contradiction& contradiction, bool coloured) {
+std::string table(const Counterexample& counterexample, bool coloured) {
   std::vector<std::vector<terminal::Cell>> rows;
-  const int64_t begin_ns = contradiction.calls.front().call_ns;
-  for (const Call& call : contradiction.calls) {
-    rows.push_back({{std::to_string(call.line)},
-                    {std::to_string(call.client)},
-                    {std::string(to_text(call.op))},
-                    {milliseconds(call.call_ns - begin_ns)},
-                    {milliseconds(*call.return_ns - begin_ns)},
-                    {std::string(state_text(call)), terminal::Colour::kRed}});
+  const int64_t begin_ns = counterexample.operations.front().call_ns;
+  for (const Operation& operation : counterexample.operations) {
+    rows.push_back({{std::to_string(operation.line)},
+                    {std::to_string(operation.client)},
+                    {std::string(to_text(operation.op))},
+                    {milliseconds(operation.call_ns - begin_ns)},
+                    {milliseconds(*operation.return_ns - begin_ns)},
+                    {std::string(state_text(operation)), terminal::Colour::kRed}});
   }
   return terminal::format_table({"line", "client", "op", "from ms", "to ms", "response"}, rows,
                                 coloured);
 }
 
-json::Object to_json(const Contradiction& contradiction) {
-  json::Array calls;
-  for (const Call& call : contradiction.calls) {
-    calls.push_back(json::Object{{"line", call.line},
-                                 {"client", call.client},
-                                 {"op", to_text(call.op)},
-                                 {"call_ns", call.call_ns},
-                                 {"return_ns", *call.return_ns},
-                                 {"state", state_text(call)}});
+json::Object to_json(const Counterexample& counterexample) {
+  json::Array operations;
+  for (const Operation& operation : counterexample.operations) {
+    operations.push_back(json::Object{{"line", operation.line},
+                                      {"client", operation.client},
+                                      {"op", to_text(operation.op)},
+                                      {"call_ns", operation.call_ns},
+                                      {"return_ns", *operation.return_ns},
+                                      {"state", state_text(operation)}});
   }
-  return {{"order", contradiction.order}, {"reason", contradiction.sentence}, {"operations", calls}};
+  return {{"order", counterexample.order},
+          {"reason", counterexample.message},
+          {"operations", operations}};
 }
 
 }  // namespace
 
 Report check(const History& history, const SearchLimits& limits) {
-  Report report{.calls = history.calls, .orders = history.orders.size()};
-  for (const auto& [order, calls] : history.orders) {
-    const Searched searched = search(calls, limits);
-    report.steps += searched.steps;
-    if (searched.verdict == Verdict::kUndecided) report.undecided.push_back(order);
-    if (searched.verdict != Verdict::kViolation) continue;
-    if (++report.violated <= kExplainedMax)
-      report.contradictions.push_back(explain(order, calls, limits));
+  Report report{.operations = history.operations, .orders = history.orders.size()};
+  for (const auto& [order, operations] : history.orders) {
+    const SearchResult result = search(operations, limits);
+    report.steps += result.steps;
+    if (result.verdict == Verdict::kUndecided) report.undecided.push_back(order);
+    if (result.verdict != Verdict::kViolation) continue;
+    if (++report.violated <= kMaxCounterexamples)
+      report.counterexamples.push_back(explain(order, operations, limits));
   }
   if (!report.undecided.empty()) report.verdict = Verdict::kUndecided;
   if (report.violated > 0) report.verdict = Verdict::kViolation;
@@ -81,13 +83,13 @@ Report check(const History& history, const SearchLimits& limits) {
 
 std::string describe(const Report& report, bool coloured) {
   std::string text;
-  for (const Contradiction& contradiction : report.contradictions) {
-    absl::StrAppend(&text, "VIOLATION in ", contradiction.order, ": ", contradiction.sentence, "\n",
-                    table(contradiction, coloured), "\n");
+  for (const Counterexample& counterexample : report.counterexamples) {
+    absl::StrAppend(&text, "VIOLATION in ", counterexample.order, ": ", counterexample.message,
+                    "\n", table(counterexample, coloured), "\n");
   }
-  for (size_t i = 0; i < std::min(report.undecided.size(), kNamedMax); ++i)
+  for (size_t i = 0; i < std::min(report.undecided.size(), kMaxUndecidedListed); ++i)
     absl::StrAppend(&text, "undecided: ", report.undecided[i], "\n");
-  absl::StrAppend(&text, report.calls, " operations on ", report.orders, " orders: ");
+  absl::StrAppend(&text, report.operations, " operations on ", report.orders, " orders: ");
   switch (report.verdict) {
     case Verdict::kLinearizable:
       return absl::StrCat(text, "linearizable\n");
@@ -97,17 +99,16 @@ std::string describe(const Report& report, bool coloured) {
       break;
   }
   return absl::StrCat(text, "undecided after ", report.steps, " steps, for ",
-                      report.undecided.size(),
-                      " orders; raise the limit with --steps\n");
+                      report.undecided.size(), " orders; raise the limit with --steps\n");
 }
 
 json::Object to_json(const Report& report) {
   json::Array violations, undecided;
-  for (const Contradiction& contradiction : report.contradictions)
-    violations.push_back(to_json(contradiction));
+  for (const Counterexample& counterexample : report.counterexamples)
+    violations.push_back(to_json(counterexample));
   for (const std::string& order : report.undecided) undecided.emplace_back(order);
   return {{"verdict", to_text(report.verdict)},
-          {"operations", report.calls},
+          {"operations", report.operations},
           {"orders", report.orders},
           {"steps", report.steps},
           {"violated", report.violated},

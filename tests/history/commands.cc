@@ -19,7 +19,7 @@
 namespace bookstore::history {
 namespace {
 
-constexpr char kVerdicts[] =
+constexpr char kExitCodeHelp[] =
     "Exit code 0: linearizable; 2: not linearizable, and a minimal counterexample is printed;\n"
     "3: undecided within the search limits; 1: the history could not be recorded or read.";
 
@@ -32,14 +32,14 @@ struct Options {
   bool as_json = false;
 };
 
-void add_judging(CLI::App& command, Options& options) {
+void add_check_options(CLI::App& command, Options& options) {
   command.add_option("--steps", options.limits.steps_max, "search step limit per order")
       ->capture_default_str()
       ->check(CLI::PositiveNumber);
   command.add_flag("--json", options.as_json, "print JSON");
 }
 
-int judge(const Options& options) {
+int check_file(const Options& options) {
   std::ifstream file(options.file);
   if (!file) return terminal::fail("cannot read " + options.file.string());
   const auto history = read_history(file);
@@ -63,52 +63,52 @@ absl::StatusOr<Recording> record(const Options& options) {
   return recorder->finish();
 }
 
-int record_and_judge(const Options& options) {
+int record_and_check(const Options& options) {
   const auto recording = record(options);
   if (!recording.ok()) return terminal::fail(recording.status());
   terminal::Console console(options.as_json ? stderr : stdout);
-  console.line(absl::StrCat(options.file.string(), ": ", recording->calls, " operations, ",
-                            recording->unanswered, " indeterminate; ",
-                            recording->accepted, " of ", recording->orders, " orders accepted"));
-  if (recording->not_seen_again > 0)
-    return terminal::fail(absl::StrCat(recording->not_seen_again,
+  console.line(absl::StrCat(options.file.string(), ": ", recording->operations, " operations, ",
+                            recording->indeterminate, " indeterminate; ", recording->accepted,
+                            " of ", recording->orders, " orders accepted"));
+  if (recording->final_read_failures > 0)
+    return terminal::fail(absl::StrCat(recording->final_read_failures,
                                        " orders failed the final read: is the "
                                        "executor running?"));
-  return judge(options);
+  return check_file(options);
 }
 
 }  // namespace
 
 void add_history_commands(CLI::App& chaos, int& exit_code) {
-  const auto to_record = std::make_shared<Options>();
+  const auto record_options = std::make_shared<Options>();
   CLI::App* const record = chaos.add_subcommand(
       "record-history", "Record a history of operations on a running executor and check it.");
-  record->add_option("--history", to_record->file, "the file to write")
+  record->add_option("--history", record_options->file, "the file to write")
       ->required()
       ->type_name("FILE");
-  record->add_option("--seconds", to_record->seconds, "duration of the recording")
+  record->add_option("--seconds", record_options->seconds, "duration of the recording")
       ->capture_default_str()
-      ->check(CLI::Range(int64_t{1}, Recorder::kLongestMs / 1'000));
-  record->add_option("--clients", to_record->clients, "number of concurrent clients")
+      ->check(CLI::Range(int64_t{1}, Recorder::kMaxDurationMs / 1'000));
+  record->add_option("--clients", record_options->clients, "number of concurrent clients")
       ->capture_default_str()
       ->check(CLI::Range(1, 256));
-  record->add_option("--state", to_record->state, "the platform's state folder")
+  record->add_option("--state", record_options->state, "the platform's state folder")
       ->capture_default_str()
       ->type_name("DIR");
-  add_judging(*record, *to_record);
-  record->callback([&exit_code, to_record] { exit_code = record_and_judge(*to_record); });
+  add_check_options(*record, *record_options);
+  record->callback([&exit_code, record_options] { exit_code = record_and_check(*record_options); });
   record->footer("Kill or pause executors during the recording. The check runs at the end.\n" +
-                 std::string(kVerdicts));
+                 std::string(kExitCodeHelp));
 
-  const auto to_check = std::make_shared<Options>();
-  CLI::App* const check = chaos.add_subcommand(
-      "check-history", "Check that a recorded history is linearizable.");
-  check->add_option("file", to_check->file, "a history file, as written by record-history")
+  const auto check_options = std::make_shared<Options>();
+  CLI::App* const check =
+      chaos.add_subcommand("check-history", "Check that a recorded history is linearizable.");
+  check->add_option("file", check_options->file, "a history file, as written by record-history")
       ->required()
       ->type_name("FILE");
-  add_judging(*check, *to_check);
-  check->callback([&exit_code, to_check] { exit_code = judge(*to_check); });
-  check->footer(kVerdicts);
+  add_check_options(*check, *check_options);
+  check->callback([&exit_code, check_options] { exit_code = check_file(*check_options); });
+  check->footer(kExitCodeHelp);
 }
 
 }  // namespace bookstore::history

@@ -7,61 +7,62 @@ namespace {
 
 namespace executor = contracts::executor;
 
-constexpr base::DurationMs kCallMs = 1'000;
+constexpr base::DurationMs kCallTimeoutMs = 1'000;
 
 // Circuit breakers never open, because a member that has just restarted is the most useful one to
 // test.
-const resilience::PolicyInForce& whoever_fails_is_asked() {
-  static const resilience::PolicyInForce policies([] {
+const resilience::ActivePolicy& policy_without_breakers() {
+  static const resilience::ActivePolicy policies([] {
     resilience::FailurePolicy policy;
-    for (const resilience::Work work : resilience::kWorks)
-      policy.calls[{"executor", work}].breaker.mode = resilience::CircuitBreaker::Mode::kObserving;
+    for (const resilience::TrafficClass traffic_class : resilience::kTrafficClasses)
+      policy.calls[{"executor", traffic_class}].breaker.mode =
+          resilience::CircuitBreaker::Mode::kObserving;
     return policy;
   }());
   return policies;
 }
 
-void refused(Call& call) {
-  call.ok = false;
+void mark_failed(Operation& operation) {
+  operation.ok = false;
 }
 
-void done(Call& call, executor::OrderState state) {
-  call.state = checkout::state_of(state);
-  call.ok = true;
+void mark_ok(Operation& operation, executor::OrderState state) {
+  operation.state = checkout::state_of(state);
+  operation.ok = true;
 }
 
-void unknown(Call& call) {
-  call.return_ns.reset();
+void mark_indeterminate(Operation& operation) {
+  operation.return_ns.reset();
 }
 
 }  // namespace
 
-MemberCalls::MemberCalls(uint64_t client, const std::vector<std::string>& members, Now now,
-                         const base::Clock& clock, base::Random& random)
+ClusterClient::ClusterClient(uint64_t client, const std::vector<std::string>& members,
+                             NowFunction now, const base::Clock& clock, base::Random& random)
     : client_(client), now_(std::move(now)), clock_(clock), random_(random) {
   for (const std::string& address : members) {
     members_.push_back(
         std::make_unique<rpc::Client>(rpc::Client::Config{.peer = "executor",
                                                           .addresses = {address},
                                                           .reconnect_max_ms = 100,
-                                                          .policies = &whoever_fails_is_asked()},
+                                                          .policies = &policy_without_breakers()},
                                       clock, random));
   }
 }
 
 template <class M>
-absl::StatusOr<typename M::Reply> MemberCalls::call(const M& method,
-                                                    const typename M::Request& request,
-                                                    size_t member, Call& call) {
-  call.client = client_;
-  call.call_ns = now_();
+absl::StatusOr<typename M::Reply> ClusterClient::invoke(const M& method,
+                                                        const typename M::Request& request,
+                                                        size_t member, Operation& operation) {
+  operation.client = client_;
+  operation.call_ns = now_();
   auto reply = members_[member]->call_and_wait(
-      method, request, {.deadline = base::Deadline::after(clock_, kCallMs)});
-  if (reply.ok()) call.return_ns = now_();
+      method, request, {.deadline = base::Deadline::after(clock_, kCallTimeoutMs)});
+  if (reply.ok()) operation.return_ns = now_();
   return reply;
 }
 
-void MemberCalls::look_elsewhere(const std::string& hint) {
+void ClusterClient::switch_leader(const std::string& hint) {
   for (size_t member = 0; member < members_.size(); ++member) {
     if (members_[member]->peers().front().address != hint) continue;
     leader_ = member;
@@ -70,73 +71,74 @@ void MemberCalls::look_elsewhere(const std::string& hint) {
   leader_ = random_.below(members_.size());
 }
 
-Call MemberCalls::submit(const executor::SubmitRequest& request) {
-  Call call{.op = Op::kSubmit};
-  const auto reply = this->call(executor::kSubmit, request, leader_, call);
+Operation ClusterClient::submit(const executor::SubmitRequest& request) {
+  Operation operation{.op = OpType::kSubmit};
+  const auto reply = this->invoke(executor::kSubmit, request, leader_, operation);
   if (!reply.ok()) {
-    look_elsewhere("");
-    return call;
+    switch_leader("");
+    return operation;
   }
   switch (reply->outcome()) {
     case executor::SUBMIT_OUTCOME_ACCEPTED:
     case executor::SUBMIT_OUTCOME_KNOWN:
-      done(call, reply->state());
+      mark_ok(operation, reply->state());
       break;
     case executor::SUBMIT_OUTCOME_NOT_LEADER:
-      look_elsewhere(reply->leader_hint());
-      refused(call);
+      switch_leader(reply->leader_hint());
+      mark_failed(operation);
       break;
     case executor::SUBMIT_OUTCOME_QUEUE_FULL:
     case executor::SUBMIT_OUTCOME_EXPIRED:
     case executor::SUBMIT_OUTCOME_DISK_FULL:
-      refused(call);
+      mark_failed(operation);
       break;
     default:
-      unknown(call);
+      mark_indeterminate(operation);
   }
-  return call;
+  return operation;
 }
 
-Call MemberCalls::cancel(const std::string& order) {
-  Call call{.op = Op::kCancel};
+Operation ClusterClient::cancel(const std::string& order) {
+  Operation operation{.op = OpType::kCancel};
   executor::AdminRequest request;
   request.set_order_id(order);
-  const auto reply = this->call(executor::kAbortOrder, request, leader_, call);
+  const auto reply = this->invoke(executor::kAbortOrder, request, leader_, operation);
   if (!reply.ok()) {
-    look_elsewhere("");
-    return call;
+    switch_leader("");
+    return operation;
   }
   switch (reply->outcome()) {
     case executor::ADMIN_OUTCOME_DONE:
-      done(call, reply->state());
+      mark_ok(operation, reply->state());
       break;
     case executor::ADMIN_OUTCOME_NOT_LEADER:
-      look_elsewhere(reply->leader_hint());
-      refused(call);
+      switch_leader(reply->leader_hint());
+      mark_failed(operation);
       break;
     case executor::ADMIN_OUTCOME_REJECTED:
     case executor::ADMIN_OUTCOME_UNKNOWN_ORDER:
-      refused(call);
+      mark_failed(operation);
       break;
     default:
-      unknown(call);
+      mark_indeterminate(operation);
   }
-  return call;
+  return operation;
 }
 
-Call MemberCalls::read(const std::string& order) {
-  Call call{.op = Op::kRead};
+Operation ClusterClient::read(const std::string& order) {
+  Operation operation{.op = OpType::kRead};
   executor::GetOrderRequest request;
   request.set_order_id(order);
-  const auto reply = this->call(executor::kGetOrder, request, random_.below(members_.size()), call);
-  if (reply.ok()) done(call, reply->state());
-  return call;
+  const auto reply =
+      this->invoke(executor::kGetOrder, request, random_.below(members_.size()), operation);
+  if (reply.ok()) mark_ok(operation, reply->state());
+  return operation;
 }
 
-base::WallMs MemberCalls::leader_time_ms() {
+base::WallMs ClusterClient::leader_time_ms() {
   for (size_t member = 0; member < members_.size(); ++member) {
-    Call call;
-    const auto reply = this->call(executor::kStatus, {}, member, call);
+    Operation operation;
+    const auto reply = this->invoke(executor::kStatus, {}, member, operation);
     if (reply.ok() && reply->leader() && reply->time_ms() > 0) return reply->time_ms();
   }
   return 0;

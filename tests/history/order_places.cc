@@ -7,12 +7,12 @@ namespace {
 
 using orders::State;
 
-struct Place {
+struct ModelState {
   std::optional<State> state = {};  // Empty if the order has not been submitted.
-  bool given_up = false;  // A cancel succeeded after execution had started.
+  bool aborted = false;             // A cancel succeeded after execution had started.
 };
 
-constexpr std::array<Place, 9> kPlaces = {{
+constexpr std::array<ModelState, 9> kModelStates = {{
     {},
     {State::kAccepted},
     {State::kExecuting},
@@ -23,84 +23,86 @@ constexpr std::array<Place, 9> kPlaces = {{
     {State::kExecuting, true},
     {State::kNeedsAttention, true},
 }};
-constexpr size_t kSets = size_t{1} << kPlaces.size();
+constexpr size_t kStateSetCount = size_t{1} << kModelStates.size();
 
-constexpr Places bit(size_t place) {
-  return Places{1} << place;
+constexpr StateSet bit(size_t index) {
+  return StateSet{1} << index;
 }
-constexpr Places kAccepted = bit(1), kUnderWay = bit(2) | bit(3), kCanceled = bit(6),
-                 kGivenUp = bit(7);
+constexpr StateSet kAccepted = bit(1), kInProgress = bit(2) | bit(3), kCanceled = bit(6),
+                   kAborted = bit(7);
 
-bool moves_by_itself(const Place& from, const Place& to) {
-  if (!from.state || !to.state || !legal_move(*from.state, *to.state)) return false;
+bool is_internal_transition(const ModelState& from, const ModelState& to) {
+  if (!from.state || !to.state || !is_legal_transition(*from.state, *to.state)) return false;
   if (to.state == State::kCanceled) return false;
-  if (from.given_up && to.state == State::kCompleted) return false;
-  return from.given_up == to.given_up || orders::terminal(*to.state);
+  if (from.aborted && to.state == State::kCompleted) return false;
+  return from.aborted == to.aborted || orders::terminal(*to.state);
 }
 
-Places submitted(Places from) {
+StateSet apply_submit(StateSet from) {
   return (from & kNotSubmitted) == 0 ? from : (from & ~kNotSubmitted) | kAccepted;
 }
 
-Places canceled(Places from) {
-  return ((from & kAccepted) != 0 ? kCanceled : 0) | ((from & kUnderWay) != 0 ? kGivenUp : 0);
+StateSet apply_cancel(StateSet from) {
+  return ((from & kAccepted) != 0 ? kCanceled : 0) | ((from & kInProgress) != 0 ? kAborted : 0);
 }
 
-Places moved_once(Places from, Unanswered unanswered) {
-  Places to = from;
-  for (size_t i = 0; i < kPlaces.size(); ++i) {
-    for (size_t j = 0; j < kPlaces.size(); ++j) {
-      if ((from & bit(i)) != 0 && moves_by_itself(kPlaces[i], kPlaces[j])) to |= bit(j);
+StateSet step_once(StateSet from, Indeterminate indeterminate) {
+  StateSet to = from;
+  for (size_t i = 0; i < kModelStates.size(); ++i) {
+    for (size_t j = 0; j < kModelStates.size(); ++j) {
+      if ((from & bit(i)) != 0 && is_internal_transition(kModelStates[i], kModelStates[j]))
+        to |= bit(j);
     }
   }
-  if (unanswered.submit) to |= submitted(from);
-  if (unanswered.cancel) to |= canceled(from);
+  if (indeterminate.submit) to |= apply_submit(from);
+  if (indeterminate.cancel) to |= apply_cancel(from);
   return to;
 }
 
-size_t row_of(Unanswered unanswered) {
-  return (unanswered.submit ? 1u : 0u) + (unanswered.cancel ? 2u : 0u);
+size_t row_of(Indeterminate indeterminate) {
+  return (indeterminate.submit ? 1u : 0u) + (indeterminate.cancel ? 2u : 0u);
 }
 
 // The transitive closure of every state set, for each of the four values of Indeterminate.
-using Table = std::array<std::array<Places, kSets>, 4>;
+using Table = std::array<std::array<StateSet, kStateSetCount>, 4>;
 
 Table make_table() {
   Table table{};
-  for (const Unanswered unanswered :
-       {Unanswered{}, Unanswered{true, false}, Unanswered{false, true}, Unanswered{true, true}}) {
-    for (size_t from = 0; from < kSets; ++from) {
-      Places all = static_cast<Places>(from);
-      for (Places more = moved_once(all, unanswered); more != all;) {
+  for (const Indeterminate indeterminate :
+       {Indeterminate{}, Indeterminate{true, false}, Indeterminate{false, true},
+        Indeterminate{true, true}}) {
+    for (size_t from = 0; from < kStateSetCount; ++from) {
+      StateSet all = static_cast<StateSet>(from);
+      for (StateSet more = step_once(all, indeterminate); more != all;) {
         all = more;
-        more = moved_once(all, unanswered);
+        more = step_once(all, indeterminate);
       }
-      table[row_of(unanswered)][from] = all;
+      table[row_of(indeterminate)][from] = all;
     }
   }
   return table;
 }
 
-Places places_called(const std::optional<State>& state) {
-  Places all = 0;
-  for (size_t i = 0; i < kPlaces.size(); ++i) {
-    if (kPlaces[i].state == state) all |= bit(i);
+StateSet states_matching(const std::optional<State>& state) {
+  StateSet all = 0;
+  for (size_t i = 0; i < kModelStates.size(); ++i) {
+    if (kModelStates[i].state == state) all |= bit(i);
   }
   return all;
 }
 
 }  // namespace
 
-Places reachable(Places from, Unanswered unanswered) {
+StateSet reachable(StateSet from, Indeterminate indeterminate) {
   static const Table kTable = make_table();
-  return kTable[row_of(unanswered)][from];
+  return kTable[row_of(indeterminate)][from];
 }
 
-Places after(const Call& call, Places from, Unanswered unanswered) {
-  Places to = reachable(from, unanswered);
-  if (call.op == Op::kSubmit) to = submitted(to);
-  if (call.op == Op::kCancel) to = canceled(to);
-  return reachable(to, unanswered) & places_called(call.state);
+StateSet apply_operation(const Operation& operation, StateSet from, Indeterminate indeterminate) {
+  StateSet to = reachable(from, indeterminate);
+  if (operation.op == OpType::kSubmit) to = apply_submit(to);
+  if (operation.op == OpType::kCancel) to = apply_cancel(to);
+  return reachable(to, indeterminate) & states_matching(operation.state);
 }
 
 }  // namespace bookstore::history

@@ -11,18 +11,18 @@
 namespace bookstore::history {
 
 // A set of model states, one bit per state.
-using Places = uint32_t;
-inline constexpr Places kNotSubmitted = 1;
+using StateSet = uint32_t;
+inline constexpr StateSet kNotSubmitted = 1;
 
 // The kinds of indeterminate operations that have been invoked so far. Each may take effect at any
 // later time, so the model treats it as one more internal transition.
-struct Unanswered {
+struct Indeterminate {
   bool submit = false;
   bool cancel = false;
 };
 
 // Returns `from` plus all states that are reachable from it by internal transitions.
-Places reachable(Places from, Unanswered unanswered);
+StateSet reachable(StateSet from, Indeterminate indeterminate);
 
 // Returns the possible states after `operation` took effect and returned its response, or 0 if that
 // response is impossible. `operation` must have an ok response.
@@ -30,6 +30,6 @@ Places reachable(Places from, Unanswered unanswered);
 //   read     Has no effect.
 //   cancel   Cancels an accepted order. Aborts an order that is executing or needs attention,
 //            which can then only fail. At most one cancel of an order succeeds.
-Places after(const Call& call, Places from, Unanswered unanswered);
+StateSet apply_operation(const Operation& operation, StateSet from, Indeterminate indeterminate);
 
 }  // namespace bookstore::history

@@ -8,12 +8,12 @@
 namespace bookstore::history {
 namespace {
 
-constexpr base::DurationMs kMakeMs = 5'000;
+constexpr base::DurationMs kTimeoutMs = 5'000;
 constexpr int64_t kPriceMinor = 1'200;
 
-static_assert(OrderSupply::kLeftAloneMs < orders::kLeaseMaxMs);
+static_assert(OrderGenerator::kLeaseMs < orders::kLeaseMaxMs);
 
-std::string some_key(base::Random& random) {
+std::string random_key(base::Random& random) {
   std::string key;
   while (key.size() < 32) key.push_back(static_cast<char>(random.next()));
   return key;
@@ -23,22 +23,22 @@ orders::Claim claim_of(const cli::Shopper& shopper, const std::string& book_id,
                        const base::Clock& clock, base::Random& random) {
   orders::Claim claim;
   claim.order_id = base::make_order_id(clock, random);
-  claim.key = {some_key(random), some_key(random), some_key(random)};
-  claim.fingerprint = some_key(random);
-  claim.customer_key = some_key(random);
+  claim.key = {random_key(random), random_key(random), random_key(random)};
+  claim.fingerprint = random_key(random);
+  claim.customer_key = random_key(random);
   claim.customer = {shopper.name, shopper.email};
   claim.billing_address = {shopper.street, "", shopper.city, "", shopper.postal_code,
                            shopper.country};
   claim.lines = {{book_id, "A book of the history", 1, kPriceMinor}};
   claim.total = {"EUR", kPriceMinor};
-  claim.lease_ms = OrderSupply::kLeftAloneMs;
+  claim.lease_ms = OrderGenerator::kLeaseMs;
   return claim;
 }
 
 }  // namespace
 
-OrderSupply::OrderSupply(const platform::Endpoints& endpoints, const base::Clock& clock,
-                         base::Random& random)
+OrderGenerator::OrderGenerator(const platform::Endpoints& endpoints, const base::Clock& clock,
+                               base::Random& random)
     : clock_(clock),
       random_(random),
       shop_(endpoints, clock),
@@ -46,15 +46,15 @@ OrderSupply::OrderSupply(const platform::Endpoints& endpoints, const base::Clock
       payment_({.peer = "payment", .addresses = {endpoints.grpc_address("payment")}}, clock,
                random) {}
 
-absl::StatusOr<contracts::executor::SubmitRequest> OrderSupply::make(
+absl::StatusOr<contracts::executor::SubmitRequest> OrderGenerator::make(
     base::WallMs accept_before_ms) {
-  const base::Deadline deadline = base::Deadline::after(clock_, kMakeMs);
+  const base::Deadline deadline = base::Deadline::after(clock_, kTimeoutMs);
   const cli::Shopper shopper = cli::make_shopper(clock_, random_);
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.everyday_book());
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.pick_stocked_book());
   const orders::Claim claim = claim_of(shopper, book_id, clock_, random_);
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string token, card_token(claim.order_id.value, shopper));
   orders::Store store(pool_);
-  BOOKSTORE_ASSIGN_OR_RETURN(const orders::Held held, store.claim(claim, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const orders::LeasedOrder held, store.claim(claim, deadline));
   contracts::executor::SubmitRequest submit =
       checkout::submit_request({.order_id = held.order_id.value,
                                 .lines = claim.lines,
@@ -66,17 +66,17 @@ absl::StatusOr<contracts::executor::SubmitRequest> OrderSupply::make(
   outcome.attempt = held.attempt;
   outcome.to = orders::State::kSubmitting;
   outcome.card_token = token;
-  outcome.answer = {202, "{}"};
+  outcome.response = {202, "{}"};
   outcome.submit_bytes = submit.SerializeAsString();
   outcome.accept_before_ms = accept_before_ms;
-  outcome.cleans_up = false;  // No checker was called.
+  outcome.needs_cleanup = false;  // No checker was called.
   BOOKSTORE_ASSIGN_OR_RETURN(const bool written, store.write_outcome(outcome, deadline));
   if (!written) return absl::AbortedError("an orchestrator took over " + held.order_id.value);
   return submit;
 }
 
-absl::StatusOr<std::string> OrderSupply::card_token(const std::string& order_id,
-                                                    const cli::Shopper& shopper) {
+absl::StatusOr<std::string> OrderGenerator::card_token(const std::string& order_id,
+                                                       const cli::Shopper& shopper) {
   contracts::payment::TokeniseRequest request;
   request.mutable_order()->set_order_id(order_id);
   request.mutable_order()->set_attempt(1);
@@ -88,9 +88,9 @@ absl::StatusOr<std::string> OrderSupply::card_token(const std::string& order_id,
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto reply,
       payment_.call_and_wait(contracts::payment::kTokenise, request,
-                             {.deadline = base::Deadline::after(clock_, kMakeMs)}));
+                             {.deadline = base::Deadline::after(clock_, kTimeoutMs)}));
   if (reply.token().empty())
-    return absl::UnknownError("the test card was declined: " + reply.refusal_code());
+    return absl::UnknownError("the test card was declined: " + reply.decline_code());
   return reply.token();
 }
 

@@ -15,12 +15,13 @@ namespace bookstore::history {
 // Creates orders for Recorder in the state in which a checkout leaves them just before Submit:
 // priced, with a card in the vault and a row in state `submitting`. They are therefore executed,
 // charged and audited like real orders. Not thread-safe.
-class OrderSupply {
+class OrderGenerator {
  public:
   // The lease on a new order. When it expires, an orchestrator takes the order over and submits it.
-  static constexpr base::DurationMs kLeftAloneMs = 55'000;
+  static constexpr base::DurationMs kLeaseMs = 55'000;
 
-  OrderSupply(const platform::Endpoints& endpoints, const base::Clock& clock, base::Random& random);
+  OrderGenerator(const platform::Endpoints& endpoints, const base::Clock& clock,
+                 base::Random& random);
 
   // Creates an order and returns its Submit request. The executor accepts the request, and retains
   // the order, until `accept_before_ms` in replicated time. Returns an error if the orchestrator,
@@ -32,7 +33,7 @@ class OrderSupply {
 
   const base::Clock& clock_;
   base::Random& random_;
-  cli::Shop shop_;
+  cli::ShopClient shop_;
   postgres::Pool pool_;
   rpc::Client payment_;
 };

@@ -20,7 +20,7 @@ struct SearchLimits {
   size_t memory_bytes_max = size_t{512} << 20;
 };
 
-struct Searched {
+struct SearchResult {
   Verdict verdict = Verdict::kUndecided;
   uint64_t steps = 0;  // Number of times an operation was tried as the next one.
 };
@@ -29,6 +29,6 @@ struct Searched {
 // takes effect between its invocation and its response, and every response matches the model
 // (Herlihy and Wing 1990). Uses the algorithm of Wing and Gong (1993) with Lowe's memoization; see
 // README.md.
-Searched search(const std::vector<Call>& calls, const SearchLimits& limits);
+SearchResult search(const std::vector<Operation>& operations, const SearchLimits& limits);
 
 }  // namespace bookstore::history

@@ -13,12 +13,12 @@ namespace {
 
 using ::testing::HasSubstr;
 
-class Answers : public RunningPlatform {
+class Responses : public RunningPlatform {
  protected:
-  http::Response ask(const std::string& method, const std::string& target,
-                     http::Headers headers = {}, const std::string& body = "") {
+  http::Response send(const std::string& method, const std::string& target,
+                      http::Headers headers = {}, const std::string& body = "") {
     http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
-    platform().hold_to_contract(client);
+    platform().enforce_contract(client);
     if (!body.empty()) headers.set("Content-Type", "application/json");
     const auto response = client.request(method, target, headers, body, within(20'000));
     EXPECT_TRUE(response.ok()) << response.status();
@@ -26,61 +26,63 @@ class Answers : public RunningPlatform {
   }
 };
 
-TEST_F(Answers, EveryGetOperationMatchesContract) {
+TEST_F(Responses, EveryGetOperationMatchesContract) {
   const json::Value document =
-      *json::parse(ask("GET", "/openapi.json").body, {.bytes_max = 1 << 20, .depth_max = 40});
+      *json::parse(send("GET", "/openapi.json").body, {.max_bytes = 1 << 20, .max_depth = 40});
   const std::string body = cli::checkout_body(shopper(), {kPlenty.id, 1});
   const std::string id = text_of(shop().checkout(body, new_key()), "/id");
-  int asked = 0;
+  int checked = 0;
   for (const auto& [path, operations] : document.at("paths").as_object()) {
     if (!operations.as_object().contains("get")) continue;
     std::string target(path);
     if (const size_t at = target.find("{id}"); at != std::string::npos) {
       target.replace(at, 4, target.find("orders") != std::string::npos ? id : kPlenty.id);
     }
-    ask("GET", target);
-    ask("GET", target, {{"Accept", "image/png"}});
-    ask("GET", target + "?limit=0&cursor=none");
-    ++asked;
+    send("GET", target);
+    send("GET", target, {{"Accept", "image/png"}});
+    send("GET", target + "?limit=0&cursor=none");
+    ++checked;
   }
-  EXPECT_GE(asked, 10);
+  EXPECT_GE(checked, 10);
 }
 
-TEST_F(Answers, MetricsUsedByAlertsAreExported) {
-  std::string pages = ask("GET", "/metrics").body;
+TEST_F(Responses, MetricsUsedByAlertsAreExported) {
+  std::string pages = send("GET", "/metrics").body;
   const auto port = static_cast<uint16_t>(platform().endpoints().grpc.at("executor") +
                                           platform::kMetricsPortOffset);
   http::Client executor("127.0.0.1", port, platform().clock());
   pages += executor.request("GET", "/metrics", {}, "", within(5'000))->body;
   const std::string rules = base::read_file("data/alerts.yml").value();
-  const std::regex figure("bookstore_[a-z_]+");
-  int asked = 0;
-  for (std::sregex_iterator it(rules.begin(), rules.end(), figure), end; it != end; ++it, ++asked)
+  const std::regex metric_name("bookstore_[a-z_]+");
+  int checked = 0;
+  for (std::sregex_iterator it(rules.begin(), rules.end(), metric_name), end; it != end;
+       ++it, ++checked)
     EXPECT_THAT(pages, HasSubstr("# TYPE " + it->str() + " "));
-  EXPECT_GE(asked, 7);
+  EXPECT_GE(checked, 7);
 }
 
-TEST_F(Answers, OrderEndpointsAgreeAndCustomerRoutesRequireToken) {
+TEST_F(Responses, OrderEndpointsAgreeAndCustomerRoutesRequireToken) {
   const std::string key = new_key();
   const http::Headers with_key = {{"Idempotency-Key", key}};
-  EXPECT_EQ(ask("GET", "/v1/checkout", with_key).status, 404);
+  EXPECT_EQ(send("GET", "/v1/checkout", with_key).status, 404);
   const http::Response bought =
-      ask("POST", "/v1/checkout", with_key, cli::checkout_body(shopper(), {kPlenty.id, 1}));
+      send("POST", "/v1/checkout", with_key, cli::checkout_body(shopper(), {kPlenty.id, 1}));
   ASSERT_EQ(bought.status, 202) << bought.body;
   const std::string id = text_of(bought, "/id");
   const http::Headers customer = {
       {"Authorization", "Bearer " + text_of(bought, "/customer_token")}};
 
-  const http::Response events = ask("GET", "/v1/orders/" + id + "/events");
-  EXPECT_THAT(events.body, HasSubstr("\"status\":\"completed\"")) << "the stream should end with the final state";
-  EXPECT_THAT(events.body, HasSubstr("data: " + ask("GET", "/v1/orders/" + id).body + "\n\n"));
-  EXPECT_EQ(text_of(ask("GET", "/v1/checkout", with_key), "/status"), "completed");
+  const http::Response events = send("GET", "/v1/orders/" + id + "/events");
+  EXPECT_THAT(events.body, HasSubstr("\"status\":\"completed\""))
+      << "the stream should end with the final state";
+  EXPECT_THAT(events.body, HasSubstr("data: " + send("GET", "/v1/orders/" + id).body + "\n\n"));
+  EXPECT_EQ(text_of(send("GET", "/v1/checkout", with_key), "/status"), "completed");
 
-  const http::Response mine = ask("GET", "/v1/customers/me/orders", customer);
+  const http::Response mine = send("GET", "/v1/customers/me/orders", customer);
   EXPECT_EQ(text_of(mine, "/items/0/id"), id);
   EXPECT_THAT(mine.body, HasSubstr("\"shipping_address\""));
-  EXPECT_EQ(ask("POST", "/v1/orders/" + id + "/cancel").status, 401);
-  EXPECT_EQ(text_of(ask("POST", "/v1/orders/" + id + "/cancel", customer), "/code"),
+  EXPECT_EQ(send("POST", "/v1/orders/" + id + "/cancel").status, 401);
+  EXPECT_EQ(text_of(send("POST", "/v1/orders/" + id + "/cancel", customer), "/code"),
             "too_late_to_cancel");
 }
 

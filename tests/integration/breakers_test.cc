@@ -21,60 +21,61 @@ class Breakers : public RunningPlatform {
                                   platform().clock())
         .value();
   }
-  static cli::AdminReply say(const std::string& mode) {
+  static cli::AdminResponse set_payment_mode(const std::string& mode) {
     return admin().post("/breakers/payment/execution/" + mode, {}, "").value();
   }
   // Waits up to 30 s until the executor leader's payment breaker satisfies `predicate`.
-  static bool payment_breaker_comes_to(const std::function<bool(const json::Value&)>& wanted) {
+  static bool wait_for_payment_breaker(const std::function<bool(const json::Value&)>& predicate) {
     for (const auto deadline = within(30'000); !deadline.passed(platform().clock());) {
-      const cli::AdminReply shown = admin().get("/breakers").value();
-      for (const json::Value& breaker : shown.body.at("items").as_array()) {
-        const bool it = breaker.at("target") == "payment" && breaker.at("traffic_class") == "execution";
-        if (it && wanted(breaker)) return true;
+      const cli::AdminResponse breakers = admin().get("/breakers").value();
+      for (const json::Value& breaker : breakers.body.at("items").as_array()) {
+        const bool it =
+            breaker.at("target") == "payment" && breaker.at("traffic_class") == "execution";
+        if (it && predicate(breaker)) return true;
       }
     }
     return false;
   }
   // Waits until the payment breaker is forced open and has rejected a call.
-  static bool spares_payment() {
-    return payment_breaker_comes_to([](const json::Value& it) {
+  static bool wait_for_rejected_payment_call() {
+    return wait_for_payment_breaker([](const json::Value& it) {
       return it.at("state") == "forced_open" && it.at("rejected") != 0;
     });
   }
   // Returns the member id of the executor leader, or 0 if there is none.
   static int64_t leader() {
-    const cli::AdminReply cluster = admin().get("/cluster").value();
+    const cli::AdminResponse cluster = admin().get("/cluster").value();
     const json::Value& id = cluster.body.at("leader");
     return id.is_null() ? 0 : id.to_number<int64_t>();
   }
 };
 
 TEST_F(Breakers, ForcedOpenBlocksChargesAcrossLeaderChangesAndRestarts) {
-  const cli::AdminReply forced = say("forced_open");
+  const cli::AdminResponse forced = set_payment_mode("forced_open");
   ASSERT_EQ(forced.status, 200) << forced.body;
   EXPECT_EQ(forced.body.at_pointer("/forced/0/traffic_class"), "execution");
   const std::string id =
       text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
-  ASSERT_TRUE(spares_payment());
+  ASSERT_TRUE(wait_for_rejected_payment_call());
 
-  const json::Value shown = admin().get("/breakers").value().body;
+  const json::Value breakers = admin().get("/breakers").value().body;
   EXPECT_EQ(std::ranges::count_if(
-                shown.at("items").as_array(),
+                breakers.at("items").as_array(),
                 [](const json::Value& one) { return one.at("state") == "forced_open"; }),
             1)
-      << shown;
+      << breakers;
 
   const int64_t first = leader();
   ASSERT_NE(first, 0);
   const std::string name = platform::executor_name(static_cast<int>(first));
-  platform().keep_down(name);
+  platform().suspend_restart(name);
   ASSERT_EQ(platform().kill_service(name), absl::OkStatus());
   for (const auto deadline = within(30'000); leader() == 0;)
     ASSERT_FALSE(deadline.passed(platform().clock()));
-  ASSERT_TRUE(spares_payment()) << "the new leader should apply the override";
+  ASSERT_TRUE(wait_for_rejected_payment_call()) << "the new leader should apply the override";
   EXPECT_EQ(shop().captures(id).value_or(-1), 0);
 
-  platform().let_up(name);
+  platform().allow_restart(name);
   for (int member = 1; member <= 3; ++member) {
     if (member != first) {
       ASSERT_EQ(platform().kill_service(platform::executor_name(member)), absl::OkStatus());
@@ -82,43 +83,45 @@ TEST_F(Breakers, ForcedOpenBlocksChargesAcrossLeaderChangesAndRestarts) {
   }
   for (const auto deadline = within(30'000); leader() == 0;)
     ASSERT_FALSE(deadline.passed(platform().clock()));
-  ASSERT_TRUE(spares_payment()) << "the override should survive a restart of all members";
+  ASSERT_TRUE(wait_for_rejected_payment_call())
+      << "the override should survive a restart of all members";
   EXPECT_EQ(shop().captures(id).value_or(-1), 0);
 
-  const cli::AdminReply released = say("automatic");
+  const cli::AdminResponse released = set_payment_mode("automatic");
   ASSERT_EQ(released.status, 200) << released.body;
   EXPECT_THAT(released.body.at("forced").as_array(), ::testing::IsEmpty());
-  EXPECT_EQ(end_of(id), "completed");
+  EXPECT_EQ(wait_for_outcome(id), "completed");
   EXPECT_EQ(shop().captures(id).value_or(-1), 1);
 }
 
 TEST_F(Breakers, OverrideIsUnconfirmedWhileFrozenPaymentHasPendingCalls) {
-  ASSERT_EQ(say("forced_open").status, 200);
+  ASSERT_EQ(set_payment_mode("forced_open").status, 200);
   const std::string id =
       text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
   const pid_t payment = platform().view("payment").pid;
   ASSERT_EQ(kill(payment, SIGSTOP), 0);
   absl::Cleanup thaw = [payment] { kill(payment, SIGCONT); };
-  ASSERT_EQ(say("automatic").status, 200);
+  ASSERT_EQ(set_payment_mode("automatic").status, 200);
   ASSERT_TRUE(
-      payment_breaker_comes_to([](const json::Value& it) { return it.at("in_flight") != 0; }));
-  EXPECT_EQ(say("forced_open").status, 202);
+      wait_for_payment_breaker([](const json::Value& it) { return it.at("in_flight") != 0; }));
+  EXPECT_EQ(set_payment_mode("forced_open").status, 202);
   ASSERT_TRUE(
-      payment_breaker_comes_to([](const json::Value& it) { return it.at("in_flight") == 0; }));
-  EXPECT_EQ(say("forced_open").status, 202)
+      wait_for_payment_breaker([](const json::Value& it) { return it.at("in_flight") == 0; }));
+  EXPECT_EQ(set_payment_mode("forced_open").status, 202)
       << "the call timed out, but payment may still read it from its socket";
   std::move(thaw).Invoke();
-  EXPECT_EQ(say("forced_open").status, 200);
-  ASSERT_EQ(say("automatic").status, 200);
-  EXPECT_EQ(end_of(id), "completed");
+  EXPECT_EQ(set_payment_mode("forced_open").status, 200);
+  ASSERT_EQ(set_payment_mode("automatic").status, 200);
+  EXPECT_EQ(wait_for_outcome(id), "completed");
 }
 
 TEST_F(Breakers, CheckoutOverrideDoesNotAffectExecutor) {
   ASSERT_EQ(admin().post("/breakers/payment/checkout/forced_open", {}, "").value().status, 200);
-  ASSERT_EQ(say("observing").status, 200) << "the leader should have loaded both overrides";
+  ASSERT_EQ(set_payment_mode("observing").status, 200)
+      << "the leader should have loaded both overrides";
   EXPECT_THAT(json::write(admin().get("/cluster").value().body.at("issues")),
               ::testing::Not(::testing::HasSubstr("breaker override")));
-  EXPECT_EQ(say("automatic").status, 200);
+  EXPECT_EQ(set_payment_mode("automatic").status, 200);
   EXPECT_EQ(admin().post("/breakers/payment/checkout/automatic", {}, "").value().status, 200);
 }
 

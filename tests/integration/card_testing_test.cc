@@ -14,16 +14,16 @@ class CardTesting : public RunningPlatform {
   // localhost, as it would from a reverse proxy.
   absl::StatusOr<http::Response> checkout_from(const std::string& address,
                                                const cli::Shopper& shopper) {
-    http::Client door("127.0.0.1", platform().endpoints().http_port, platform().clock());
-    return door.request("POST", "/v1/checkout",
-                        {{"Content-Type", "application/json"},
-                         {"Idempotency-Key", new_key()},
-                         {"X-Forwarded-For", "192.0.2.99, " + address}},
-                        cli::checkout_body(shopper, {kPlenty.id, 1}), within(30'000));
+    http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
+    return client.request("POST", "/v1/checkout",
+                          {{"Content-Type", "application/json"},
+                           {"Idempotency-Key", new_key()},
+                           {"X-Forwarded-For", "192.0.2.99, " + address}},
+                          cli::checkout_body(shopper, {kPlenty.id, 1}), within(30'000));
   }
-  int status_of(const absl::StatusOr<http::Response>& answer) {
-    EXPECT_TRUE(answer.ok()) << answer.status();
-    return answer.ok() ? answer->status : 0;
+  int status_of(const absl::StatusOr<http::Response>& response) {
+    EXPECT_TRUE(response.ok()) << response.status();
+    return response.ok() ? response->status : 0;
   }
   int64_t stored_attempts() {
     const auto rows =
@@ -34,10 +34,10 @@ class CardTesting : public RunningPlatform {
 };
 
 TEST_F(CardTesting, BlocksAttackerAcrossRestartAndAcceptsOtherShoppers) {
-  int refused = 0;
+  int rejected = 0;
   for (int card = 0; card < 50; ++card) {
     const int status = status_of(checkout_from("203.0.113.66", shopper()));
-    refused += status == 422 ? 1 : 0;
+    rejected += status == 422 ? 1 : 0;
     if (card < 12) {
       EXPECT_EQ(status, 202) << "this rate is normal for a shared office address";
     }
@@ -49,7 +49,7 @@ TEST_F(CardTesting, BlocksAttackerAcrossRestartAndAcceptsOtherShoppers) {
       EXPECT_EQ(status_of(checkout_from(address, shopper())), 202) << "a shopper at " << address;
     }
   }
-  EXPECT_GE(refused, 35);
+  EXPECT_GE(rejected, 35);
 
   // Attempts are stored asynchronously. Wait for them, so that the restarted service loads them.
   const base::Deadline deadline = within(20'000);
@@ -61,8 +61,8 @@ TEST_F(CardTesting, BlocksAttackerAcrossRestartAndAcceptsOtherShoppers) {
   // The orchestrator's circuit breaker may still be open. Until it allows a call, orders are
   // decided by the amount-based fallback.
   int status = 0;
-  const base::Deadline again = within(30'000);
-  while (status != 422 && !again.passed(platform().clock())) {
+  const base::Deadline retry_deadline = within(30'000);
+  while (status != 422 && !retry_deadline.passed(platform().clock())) {
     status = status_of(checkout_from("203.0.113.67", shopper()));
   }
   EXPECT_EQ(status, 422) << "the attacker's subnet should still be blocked";

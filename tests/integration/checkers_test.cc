@@ -22,7 +22,7 @@ constexpr auto kOrderEvery = std::chrono::milliseconds(200);  // Per buyer.
 constexpr base::DurationMs kRequestMs = 2'000;  // The orchestrator's request deadline.
 // Too expensive for the amount-based fallback: without a fraud score, the order goes to manual
 // review.
-const cli::CheckoutLine kDear{kAlsoPlenty.id, 2};
+const cli::CheckoutLine kExpensiveLine{kAlsoPlenty.id, 2};
 constexpr const char* kInstances[] = {"verification-1", "verification-2", "fraud-1", "fraud-2"};
 
 // Places orders at a fixed rate until it is stopped or destroyed. Each buyer has its own thread, so
@@ -45,10 +45,10 @@ class Buyers {
     threads_.clear();
   }
   // Waits up to 60 s for `more` additional responses. Returns false on timeout.
-  bool answer(size_t more) {
+  bool wait_for_responses(size_t more) {
     std::unique_lock lock(mutex_);
-    const size_t enough = answers_ + more;
-    return changed_.wait_for(lock, std::chrono::seconds(60), [&] { return answers_ >= enough; });
+    const size_t target = responses_ + more;
+    return changed_.wait_for(lock, std::chrono::seconds(60), [&] { return responses_ >= target; });
   }
 
   // Call these only after stop().
@@ -58,24 +58,24 @@ class Buyers {
 
  private:
   void buy() {
-    cli::Shop shop(platform_.endpoints(), platform_.clock());
-    platform_.hold_to_contract(shop);
+    cli::ShopClient shop(platform_.endpoints(), platform_.clock());
+    platform_.enforce_contract(shop);
     auto next = std::chrono::steady_clock::now();
     std::unique_lock lock(mutex_);
     while (!changed_.wait_until(lock, next += kOrderEvery, [this] { return stopping_; })) {
       lock.unlock();
       const base::SteadyMs began_ms = platform_.clock().steady_ms();
-      const auto answer = shop.checkout(cli::checkout_body(shopper_(), kDear), key_());
+      const auto response = shop.checkout(cli::checkout_body(shopper_(), kExpensiveLine), key_());
       const base::DurationMs took_ms = platform_.clock().steady_ms() - began_ms;
       lock.lock();
-      ++answers_;
+      ++responses_;
       slowest_ms_ = std::max(slowest_ms_, took_ms);
-      if (answer.ok() && answer->status == 202 && text_of(answer, "/status") == "accepted") {
-        accepted_.push_back(text_of(answer, "/id"));
+      if (response.ok() && response->status == 202 && text_of(response, "/status") == "accepted") {
+        accepted_.push_back(text_of(response, "/id"));
       } else {
-        ++others_[answer.ok() ? std::to_string(answer->status) + " " + text_of(answer, "/code") +
-                                    text_of(answer, "/status")
-                              : answer.status().ToString()];
+        ++others_[response.ok() ? std::to_string(response->status) + " " +
+                                      text_of(response, "/code") + text_of(response, "/status")
+                                : response.status().ToString()];
       }
       changed_.notify_all();
     }
@@ -87,7 +87,7 @@ class Buyers {
   std::mutex mutex_;  // Guards the members below, except threads_.
   std::condition_variable changed_;
   bool stopping_ = false;
-  size_t answers_ = 0;
+  size_t responses_ = 0;
   std::vector<std::string> accepted_;
   std::map<std::string, int> others_;
   base::DurationMs slowest_ms_ = 0;
@@ -146,7 +146,7 @@ class TwoCheckers : public RunningPlatform {
     }
     return found;
   }
-  static std::map<std::string, int> orders_of_each(
+  static std::map<std::string, int> count_orders_by_instance(
       const std::vector<std::set<std::string>>& instances_of) {
     std::map<std::string, int> orders;
     for (const auto& instances : instances_of) {
@@ -158,26 +158,26 @@ class TwoCheckers : public RunningPlatform {
 
 TEST_F(TwoCheckers, CheckoutsContinueWhileInstancesAreKilledAndFrozen) {
   Buyers buyers(shopper, new_key, platform());
-  EXPECT_TRUE(buyers.answer(50));
+  EXPECT_TRUE(buyers.wait_for_responses(50));
   // Without faults, each order uses one instance of each service, and every instance gets orders.
-  const auto all_well = instances_of_newest(40);
-  for (const auto& instances : all_well) EXPECT_EQ(instances.size(), 2u);
-  EXPECT_EQ(orders_of_each(all_well).size(), std::size(kInstances));
+  const auto baseline = instances_of_newest(40);
+  for (const auto& instances : baseline) EXPECT_EQ(instances.size(), 2u);
+  EXPECT_EQ(count_orders_by_instance(baseline).size(), std::size(kInstances));
 
   for (const std::string victim : {"verification-1", "fraud-2"}) {
     ASSERT_TRUE(platform().kill_service(victim).ok());
-    EXPECT_TRUE(buyers.answer(25));
+    EXPECT_TRUE(buyers.wait_for_responses(25));
     ASSERT_TRUE(platform().wait_ready(victim).ok());
   }
   for (const std::string victim : {"verification-1", "fraud-2"}) {
     const pid_t pid = platform().view(victim).pid;
     ASSERT_EQ(kill(pid, SIGSTOP), 0);
-    EXPECT_TRUE(buyers.answer(75));
+    EXPECT_TRUE(buyers.wait_for_responses(75));
     ASSERT_EQ(kill(pid, SIGCONT), 0);
   }
-  EXPECT_TRUE(buyers.answer(20));
+  EXPECT_TRUE(buyers.wait_for_responses(20));
   EXPECT_TRUE(eventually([] {
-    return orders_of_each(instances_of_newest(20)).size() == std::size(kInstances);
+    return count_orders_by_instance(instances_of_newest(20)).size() == std::size(kInstances);
   })) << "recovered instances should receive orders again";
   buyers.stop();
 
@@ -185,13 +185,15 @@ TEST_F(TwoCheckers, CheckoutsContinueWhileInstancesAreKilledAndFrozen) {
               static_cast<long long>(buyers.slowest_ms()));
   // On a busy host, a call may occasionally time out on both instances. Allow a few such responses.
   int others = 0;
-  for (const auto& [answer, count] : buyers.others()) {
+  for (const auto& [response, count] : buyers.others()) {
     others += count;
-    EXPECT_TRUE(answer == "503 verification_unavailable" || answer == "202 in_review") << answer;
+    EXPECT_TRUE(response == "503 verification_unavailable" || response == "202 in_review")
+        << response;
   }
   EXPECT_LE(others, 5);
   EXPECT_LE(buyers.slowest_ms(), kRequestMs + 500);
-  for (const std::string& id : buyers.accepted()) EXPECT_EQ(end_of(id), "completed") << id;
+  for (const std::string& id : buyers.accepted())
+    EXPECT_EQ(wait_for_outcome(id), "completed") << id;
   if (!platform().has_suggestions()) return;  // Cleanup also needs the suggestions service.
   EXPECT_TRUE(eventually([] {
     return sql("SELECT count(*) AS n FROM orders.cleanup_pending")[0].int64("n") == 0;
@@ -201,15 +203,15 @@ TEST_F(TwoCheckers, CheckoutsContinueWhileInstancesAreKilledAndFrozen) {
 // The fraud rules (data/fraud_rules.json) reject 16 cards within a minute from an address that was
 // not seen in the last week, even if each instance scores only eight of them.
 TEST_F(TwoCheckers, FraudInstancesShareVelocityCounters) {
-  const auto try_from = [](const std::string& address) {
-    http::Client door("127.0.0.1", platform().endpoints().http_port, platform().clock());
-    const auto answer =
-        door.request("POST", "/v1/checkout",
-                     {{"Content-Type", "application/json"},
-                      {"Idempotency-Key", new_key()},
-                      {"X-Forwarded-For", address}},
-                     cli::checkout_body(shopper(), {kPlenty.id, 1}), within(30'000));
-    return answer.ok() ? answer->status : 0;
+  const auto checkout_from = [](const std::string& address) {
+    http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
+    const auto response =
+        client.request("POST", "/v1/checkout",
+                       {{"Content-Type", "application/json"},
+                        {"Idempotency-Key", new_key()},
+                        {"X-Forwarded-For", address}},
+                       cli::checkout_body(shopper(), {kPlenty.id, 1}), within(30'000));
+    return response.ok() ? response->status : 0;
   };
   const auto rejected = [](const std::string& instance) {
     return metric(instance, "bookstore_fraud_scored_total", "reject");
@@ -217,20 +219,21 @@ TEST_F(TwoCheckers, FraudInstancesShareVelocityCounters) {
   const auto counted = [](const std::string& instance) {
     return metric(instance, "bookstore_fraud_counted_intents");
   };
-  const int64_t known_1 = counted("fraud-1"), known_2 = counted("fraud-2");
-  constexpr int kTries = 15;
-  for (int card = 0; card < kTries; ++card) try_from("203.0.113.66");
-  const base::SteadyMs tried_ms = platform().clock().steady_ms();
+  const int64_t initial_1 = counted("fraud-1"), initial_2 = counted("fraud-2");
+  constexpr int kAttempts = 15;
+  for (int card = 0; card < kAttempts; ++card) checkout_from("203.0.113.66");
+  const base::SteadyMs sent_ms = platform().clock().steady_ms();
   EXPECT_TRUE(eventually([&] {
-    return counted("fraud-1") == known_1 + kTries && counted("fraud-2") == known_2 + kTries;
+    return counted("fraud-1") == initial_1 + kAttempts &&
+           counted("fraud-2") == initial_2 + kAttempts;
   })) << "each instance should count all attempts";
   std::printf("both instances counted the last attempts after %lld ms\n",
-              static_cast<long long>(platform().clock().steady_ms() - tried_ms));
+              static_cast<long long>(platform().clock().steady_ms() - sent_ms));
   const int64_t before_1 = rejected("fraud-1"), before_2 = rejected("fraud-2");
-  for (int card = 0; card < 20; ++card) EXPECT_EQ(try_from("203.0.113.66"), 422) << card;
+  for (int card = 0; card < 20; ++card) EXPECT_EQ(checkout_from("203.0.113.66"), 422) << card;
   EXPECT_GT(rejected("fraud-1"), before_1);
   EXPECT_GT(rejected("fraud-2"), before_2);
-  EXPECT_EQ(try_from("198.51.100.7"), 202) << "other shoppers should not be blocked";
+  EXPECT_EQ(checkout_from("198.51.100.7"), 202) << "other shoppers should not be blocked";
 }
 
 }  // namespace

@@ -9,7 +9,7 @@
 namespace bookstore::integration {
 namespace {
 
-using Faults = std::vector<std::string>;
+using Violations = std::vector<std::string>;
 
 // Headers that the server may add on any route (RFC 9110). They need not be documented.
 const std::set<std::string_view> kCommonHeaders = {"Date",
@@ -27,8 +27,8 @@ const std::set<std::string_view> kCommonHeaders = {"Date",
                                                    "Access-Control-Expose-Headers"};
 
 // JSON Schema annotation keywords, which do not constrain a value.
-const std::set<std::string_view> kNotes = {"description", "example",    "examples", "format",
-                                           "default",     "deprecated", "title"};
+const std::set<std::string_view> kAnnotationKeywords = {
+    "description", "example", "examples", "format", "default", "deprecated", "title"};
 
 std::vector<std::string> segments(std::string_view path) {
   std::vector<std::string> parts;
@@ -93,32 +93,32 @@ const json::Object* Contract::find_operation(std::string_view method, std::strin
   return best;
 }
 
-Faults Contract::faults_of(std::string_view method, std::string_view target,
-                           const http::Response& response) const {
+Violations Contract::validate(std::string_view method, std::string_view target,
+                              const http::Response& response) const {
   const std::string where = std::string(method) + " " + std::string(target.substr(0, 80)) + " " +
                             std::to_string(response.status) + ": ";
   const json::Object* operation = find_operation(method, target.substr(0, target.find('?')));
   if (operation == nullptr) return {where + "the operation is not documented"};
-  const json::Value* described =
+  const json::Value* spec =
       operation->at("responses").as_object().if_contains(std::to_string(response.status));
-  if (described == nullptr) return {where + "the status is not documented"};
-  Faults faults;
-  const json::Object& promise = resolve(*described).as_object();
-  check_headers(promise, response, faults);
-  check_body(promise, response, faults);
-  for (std::string& fault : faults) fault = where + fault;
-  return faults;
+  if (spec == nullptr) return {where + "the status is not documented"};
+  Violations violations;
+  const json::Object& response_spec = resolve(*spec).as_object();
+  check_headers(response_spec, response, violations);
+  check_body(response_spec, response, violations);
+  for (std::string& violation : violations) violation = where + violation;
+  return violations;
 }
 
-void Contract::check_headers(const json::Object& described, const http::Response& response,
-                             Faults& faults) const {
-  const json::Value* headers = described.if_contains("headers");
+void Contract::check_headers(const json::Object& spec, const http::Response& response,
+                             Violations& violations) const {
+  const json::Value* headers = spec.if_contains("headers");
   for (const auto& [name, value] : response.headers) {
     const json::Value* header =
         headers != nullptr ? headers->as_object().if_contains(name) : nullptr;
     if (header == nullptr) {
       if (!kCommonHeaders.contains(name))
-        faults.push_back("the header " + name + " is not documented");
+        violations.push_back("the header " + name + " is not documented");
       continue;
     }
     const json::Value& schema = resolve(*header).at("schema");
@@ -128,101 +128,107 @@ void Contract::check_headers(const json::Object& described, const http::Response
       const auto number = json::parse(value);
       if (number.ok()) read = *number;
     }
-    check(schema, read, "the header " + name, faults);
+    check(schema, read, "the header " + name, violations);
   }
 }
 
-void Contract::check_body(const json::Object& described, const http::Response& response,
-                          Faults& faults) const {
-  const json::Value* content = described.if_contains("content");
-  const std::string_view whole = response.headers.get("Content-Type");
-  const std::string_view type = whole.substr(0, whole.find(';'));
+void Contract::check_body(const json::Object& spec, const http::Response& response,
+                          Violations& violations) const {
+  const json::Value* content = spec.if_contains("content");
+  const std::string_view content_type = response.headers.get("Content-Type");
+  const std::string_view type = content_type.substr(0, content_type.find(';'));
   if (content == nullptr) {
-    if (!response.body.empty()) faults.push_back("a body is not documented");
+    if (!response.body.empty()) violations.push_back("a body is not documented");
     return;
   }
-  const json::Value* form = content->as_object().if_contains(type);
-  if (form == nullptr)
-    return faults.push_back("the type " + std::string(type) + " is not documented");
+  const json::Value* media_type = content->as_object().if_contains(type);
+  if (media_type == nullptr)
+    return violations.push_back("the type " + std::string(type) + " is not documented");
   if (!type.ends_with("json")) return;
   const auto body =
-      json::parse(response.body, {.bytes_max = response.body.size(), .depth_max = 40});
-  if (!body.ok()) return faults.push_back("the body is not valid JSON");
-  if (const json::Value* schema = form->as_object().if_contains("schema")) {
-    check(*schema, *body, "", faults);
+      json::parse(response.body, {.max_bytes = response.body.size(), .max_depth = 40});
+  if (!body.ok()) return violations.push_back("the body is not valid JSON");
+  if (const json::Value* schema = media_type->as_object().if_contains("schema")) {
+    check(*schema, *body, "", violations);
   }
-  const json::Value* codes = described.if_contains("x-problem-codes");
+  const json::Value* codes = spec.if_contains("x-problem-codes");
   if (type != "application/problem+json" || codes == nullptr) return;
   const json::Array& known = codes->as_array();
   if (std::find(known.begin(), known.end(), body->at("code")) == known.end()) {
-    faults.push_back("the code " + json::write(body->at("code")) + " is not documented for this response");
+    violations.push_back("the code " + json::write(body->at("code")) +
+                         " is not documented for this response");
   }
 }
 
 void Contract::check(const json::Value& given, const json::Value& value, const std::string& where,
-                     Faults& faults) const {
-  const json::Value& described = resolve(given);
-  if (described.is_bool()) {
-    if (!described.get_bool()) faults.push_back(where + " is not allowed");
+                     Violations& violations) const {
+  const json::Value& spec = resolve(given);
+  if (spec.is_bool()) {
+    if (!spec.get_bool()) violations.push_back(where + " is not allowed");
     return;
   }
-  const json::Object& schema = described.as_object();
-  const auto wrong = [&](std::string_view word) {
-    faults.push_back((where.empty() ? "/" : where) + " violates `" + std::string(word) +
-                     "`: " + json::write(value).substr(0, 120));
+  const json::Object& schema = spec.as_object();
+  const auto report = [&](std::string_view keyword) {
+    violations.push_back((where.empty() ? "/" : where) + " violates `" + std::string(keyword) +
+                         "`: " + json::write(value).substr(0, 120));
   };
-  for (const auto& [word, rule] : schema) {
-    if (word == "type") {
-      bool fits = false;
-      if (rule.is_string()) fits = has_type(value, rule.get_string());
+  for (const auto& [keyword, rule] : schema) {
+    if (keyword == "type") {
+      bool type_matches = false;
+      if (rule.is_string()) type_matches = has_type(value, rule.get_string());
       if (rule.is_array()) {
-        for (const auto& type : rule.get_array()) fits = fits || has_type(value, type.as_string());
+        for (const auto& type : rule.get_array())
+          type_matches = type_matches || has_type(value, type.as_string());
       }
-      if (!fits) return wrong(word);
-    } else if (word == "const") {
-      if (value != rule) wrong(word);
-    } else if (word == "enum") {
+      if (!type_matches) return report(keyword);
+    } else if (keyword == "const") {
+      if (value != rule) report(keyword);
+    } else if (keyword == "enum") {
       const json::Array& all = rule.as_array();
-      if (std::find(all.begin(), all.end(), value) == all.end()) wrong(word);
-    } else if (word == "pattern") {
+      if (std::find(all.begin(), all.end(), value) == all.end()) report(keyword);
+    } else if (keyword == "pattern") {
       if (value.is_string() && !matches(std::string(value.get_string()), rule.as_string()))
-        wrong(word);
-    } else if (word == "minLength") {
+        report(keyword);
+    } else if (keyword == "minLength") {
       if (value.is_string() && base::utf8::count(value.get_string()) < rule.to_number<size_t>())
-        wrong(word);
-    } else if (word == "maxLength") {
+        report(keyword);
+    } else if (keyword == "maxLength") {
       if (value.is_string() && base::utf8::count(value.get_string()) > rule.to_number<size_t>())
-        wrong(word);
-    } else if (word == "minimum") {
-      if (value.is_number() && value.to_number<double>() < rule.to_number<double>()) wrong(word);
-    } else if (word == "maximum") {
-      if (value.is_number() && value.to_number<double>() > rule.to_number<double>()) wrong(word);
-    } else if (word == "minItems") {
-      if (value.is_array() && value.get_array().size() < rule.to_number<size_t>()) wrong(word);
-    } else if (word == "maxItems") {
-      if (value.is_array() && value.get_array().size() > rule.to_number<size_t>()) wrong(word);
-    } else if (word == "items") {
+        report(keyword);
+    } else if (keyword == "minimum") {
+      if (value.is_number() && value.to_number<double>() < rule.to_number<double>())
+        report(keyword);
+    } else if (keyword == "maximum") {
+      if (value.is_number() && value.to_number<double>() > rule.to_number<double>())
+        report(keyword);
+    } else if (keyword == "minItems") {
+      if (value.is_array() && value.get_array().size() < rule.to_number<size_t>()) report(keyword);
+    } else if (keyword == "maxItems") {
+      if (value.is_array() && value.get_array().size() > rule.to_number<size_t>()) report(keyword);
+    } else if (keyword == "items") {
       if (!value.is_array()) continue;
       for (size_t i = 0; i < value.get_array().size(); ++i) {
-        check(rule, value.get_array()[i], where + "/" + std::to_string(i), faults);
+        check(rule, value.get_array()[i], where + "/" + std::to_string(i), violations);
       }
-    } else if (word == "allOf") {
-      for (const auto& part : rule.as_array()) check(part, value, where, faults);
-    } else if (word == "properties" || word == "required" || word == "additionalProperties") {
+    } else if (keyword == "allOf") {
+      for (const auto& part : rule.as_array()) check(part, value, where, violations);
+    } else if (keyword == "properties" || keyword == "required" ||
+               keyword == "additionalProperties") {
       continue;  // Handled by check_object() below.
-    } else if (!kNotes.contains(word)) {
-      faults.push_back("the schema keyword " + std::string(word) + " is not supported by this validator");
+    } else if (!kAnnotationKeywords.contains(keyword)) {
+      violations.push_back("the schema keyword " + std::string(keyword) +
+                           " is not supported by this validator");
     }
   }
-  if (value.is_object()) check_object(schema, value.get_object(), where, faults);
+  if (value.is_object()) check_object(schema, value.get_object(), where, violations);
 }
 
 void Contract::check_object(const json::Object& schema, const json::Object& object,
-                            const std::string& where, Faults& faults) const {
+                            const std::string& where, Violations& violations) const {
   if (const json::Value* required = schema.if_contains("required")) {
     for (const auto& name : required->as_array()) {
       if (!object.contains(name.as_string())) {
-        faults.push_back(where + "/" + std::string(name.as_string()) + " is missing");
+        violations.push_back(where + "/" + std::string(name.as_string()) + " is missing");
       }
     }
   }
@@ -233,7 +239,7 @@ void Contract::check_object(const json::Object& schema, const json::Object& obje
     const json::Value* rule =
         properties != nullptr ? properties->as_object().if_contains(name) : nullptr;
     if (rule == nullptr) rule = others;
-    if (rule != nullptr) check(*rule, value, place, faults);
+    if (rule != nullptr) check(*rule, value, place, violations);
   }
 }
 

@@ -20,20 +20,20 @@ class Contract {
 
   // Returns one message per violation, or an empty list if `response` matches the document.
   // `target` is the request path with an optional query string.
-  std::vector<std::string> faults_of(std::string_view method, std::string_view target,
-                                     const http::Response& response) const;
+  std::vector<std::string> validate(std::string_view method, std::string_view target,
+                                    const http::Response& response) const;
 
  private:
   const json::Object* find_operation(std::string_view method, std::string_view path) const;
   const json::Value& resolve(const json::Value& value) const;
-  void check_headers(const json::Object& described, const http::Response& response,
-                     std::vector<std::string>& faults) const;
-  void check_body(const json::Object& described, const http::Response& response,
-                  std::vector<std::string>& faults) const;
+  void check_headers(const json::Object& spec, const http::Response& response,
+                     std::vector<std::string>& violations) const;
+  void check_body(const json::Object& spec, const http::Response& response,
+                  std::vector<std::string>& violations) const;
   void check(const json::Value& schema, const json::Value& value, const std::string& where,
-             std::vector<std::string>& faults) const;
+             std::vector<std::string>& violations) const;
   void check_object(const json::Object& schema, const json::Object& object,
-                    const std::string& where, std::vector<std::string>& faults) const;
+                    const std::string& where, std::vector<std::string>& violations) const;
 
   const json::Value document_;
 };

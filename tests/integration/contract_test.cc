@@ -12,7 +12,7 @@ using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 
 const Contract& contract() {
-  static const Contract& made = *new Contract(*json::parse(R"({
+  static const Contract& instance = *new Contract(*json::parse(R"({
     "paths": {
       "/things/{id}": {"get": {"responses": {
         "200": {
@@ -26,23 +26,23 @@ const Contract& contract() {
       "properties": {"id": {"type": "string", "minLength": 1, "maxLength": 3}, "kind": {"enum": ["a", "b"]},
         "count": {"type": ["integer", "null"], "minimum": 0, "maximum": 9},
         "tags": {"type": "array", "maxItems": 2, "items": {"type": "string"}}}}}}})",
-                                                           {.depth_max = 40}));
-  return made;
+                                                               {.max_depth = 40}));
+  return instance;
 }
 
-std::vector<std::string> faults(const std::string& body, http::Headers headers = {},
-                                int status = 200) {
+std::vector<std::string> violations(const std::string& body, http::Headers headers = {},
+                                    int status = 200) {
   headers.set("Content-Type", status == 404 ? "application/problem+json" : "application/json");
-  return contract().faults_of("GET", "/things/1?x=y", {status, headers, body});
+  return contract().validate("GET", "/things/1?x=y", {status, headers, body});
 }
 
 TEST(Contract, AcceptsConformingResponses) {
-  EXPECT_THAT(faults(R"({"id":"é1","kind":"a","count":null,"tags":["x"]})",
-                     {{"ETag", "\"7\""}, {"Age", "1"}}),
+  EXPECT_THAT(violations(R"({"id":"é1","kind":"a","count":null,"tags":["x"]})",
+                         {{"ETag", "\"7\""}, {"Age", "1"}}),
               IsEmpty());
-  EXPECT_THAT(faults(R"({"code":"gone"})", {}, 404), IsEmpty());
+  EXPECT_THAT(violations(R"({"code":"gone"})", {}, 404), IsEmpty());
   EXPECT_THAT(
-      contract().faults_of("GET", "/things/all", {200, {{"Content-Type", "text/plain"}}, "x"}),
+      contract().validate("GET", "/things/all", {200, {{"Content-Type", "text/plain"}}, "x"}),
       IsEmpty());
 }
 
@@ -52,15 +52,15 @@ TEST(Contract, ReportsEachViolation) {
         R"({"id":"1","more":1})", R"({"id":"1","kind":"c"})", R"({"id":"1","count":-1})",
         R"({"id":"1","count":10})", R"({"id":"1","count":1.5})", R"({"id":"1","count":"1"})",
         R"({"id":"1","tags":[1]})", R"({"id":"1","tags":["a","b","c"]})", "no JSON", ""}) {
-    EXPECT_EQ(faults(body).size(), 1u) << body;
+    EXPECT_EQ(violations(body).size(), 1u) << body;
   }
-  EXPECT_THAT(faults(R"({"id":"1"})", {{"ETag", "7"}}), ElementsAre(HasSubstr("ETag")));
-  EXPECT_THAT(faults(R"({"id":"1"})", {{"Age", "0"}}), ElementsAre(HasSubstr("Age")));
-  EXPECT_THAT(faults(R"({"id":"1"})", {{"Server", "x"}}), ElementsAre(HasSubstr("Server")));
-  EXPECT_THAT(faults(R"({"code":"other"})", {}, 404), ElementsAre(HasSubstr("other")));
-  EXPECT_THAT(faults("{}", {}, 500), ElementsAre(HasSubstr("status is not documented")));
-  EXPECT_THAT(faults("{}", {}, 304), ElementsAre(HasSubstr("a body is not documented")));
-  EXPECT_THAT(contract().faults_of("POST", "/things/1", {200, {}, ""}),
+  EXPECT_THAT(violations(R"({"id":"1"})", {{"ETag", "7"}}), ElementsAre(HasSubstr("ETag")));
+  EXPECT_THAT(violations(R"({"id":"1"})", {{"Age", "0"}}), ElementsAre(HasSubstr("Age")));
+  EXPECT_THAT(violations(R"({"id":"1"})", {{"Server", "x"}}), ElementsAre(HasSubstr("Server")));
+  EXPECT_THAT(violations(R"({"code":"other"})", {}, 404), ElementsAre(HasSubstr("other")));
+  EXPECT_THAT(violations("{}", {}, 500), ElementsAre(HasSubstr("status is not documented")));
+  EXPECT_THAT(violations("{}", {}, 304), ElementsAre(HasSubstr("a body is not documented")));
+  EXPECT_THAT(contract().validate("POST", "/things/1", {200, {}, ""}),
               ElementsAre(HasSubstr("operation")));
 }
 

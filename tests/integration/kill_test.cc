@@ -16,137 +16,137 @@ namespace {
 
 constexpr int kShoppers = 4;
 constexpr int kOrdersEach = 25;
-constexpr size_t kBeforeTheKill = 12;
+constexpr size_t kResponsesBeforeKill = 12;
 // On a busy host, a call may time out even without a kill. Allow this many unexpected 503s.
-constexpr int kOtherwiseUnavailableMax = kShoppers * kOrdersEach / 5;
+constexpr int kUnexpectedErrorsMax = kShoppers * kOrdersEach / 5;
 
 struct Victim {
   const char* service;
   // The response other than 202 that is expected while the service is down.
-  const char* refusal;
+  const char* expected_error;
 };
 
 // Collects the checkout responses of all shoppers. add() and wait_for() are thread-safe; call the
 // accessors after the shoppers have finished.
-class Answers {
+class ResponseLog {
  public:
-  void add(const absl::StatusOr<http::Response>& answer) {
+  void add(const absl::StatusOr<http::Response>& response) {
     const std::lock_guard lock(mutex_);
-    ++heard_;
-    if (answer.ok() && answer->status == 202) {
-      accepted_.push_back(text_of(answer, "/id"));
+    ++count_;
+    if (response.ok() && response->status == 202) {
+      accepted_.push_back(text_of(response, "/id"));
     } else {
-      const std::string status = answer.ok() ? std::to_string(answer->status) + " " : "";
-      ++others_[status + text_of(answer, "/code")];
-      if (!says_try_again(answer)) ++dishonest_;
+      const std::string status = response.ok() ? std::to_string(response->status) + " " : "";
+      ++others_[status + text_of(response, "/code")];
+      if (!is_retryable(response)) ++non_retryable_;
     }
     changed_.notify_all();
   }
   bool wait_for(size_t count) {
     std::unique_lock lock(mutex_);
-    return changed_.wait_for(lock, std::chrono::seconds(60), [&] { return heard_ >= count; });
+    return changed_.wait_for(lock, std::chrono::seconds(60), [&] { return count_ >= count; });
   }
   const std::vector<std::string>& accepted() const { return accepted_; }
   // Counts of the other responses by status and code, e.g. "503 verification_unavailable".
   const std::map<std::string, int>& others() const { return others_; }
   // Number of responses that are neither a 202 nor a retryable 503 with Retry-After.
-  int dishonest() const { return dishonest_; }
+  int non_retryable() const { return non_retryable_; }
 
  private:
-  static bool says_try_again(const absl::StatusOr<http::Response>& answer) {
-    if (!answer.ok() || answer->status != 503) return false;
-    const auto problem = json::parse(answer->body);
-    if (!problem.ok() || answer->headers.get("Retry-After").empty()) return false;
+  static bool is_retryable(const absl::StatusOr<http::Response>& response) {
+    if (!response.ok() || response->status != 503) return false;
+    const auto problem = json::parse(response->body);
+    if (!problem.ok() || response->headers.get("Retry-After").empty()) return false;
     const auto* retryable = problem->as_object().if_contains("retryable");
     return retryable != nullptr && retryable->is_bool() && retryable->get_bool();
   }
 
   std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
-  size_t heard_ = 0;
+  size_t count_ = 0;
   std::vector<std::string> accepted_;
   std::map<std::string, int> others_;
-  int dishonest_ = 0;
+  int non_retryable_ = 0;
 };
 
-class KillOf : public RunningPlatform, public ::testing::WithParamInterface<Victim> {
+class ServiceKill : public RunningPlatform, public ::testing::WithParamInterface<Victim> {
  protected:
-  static void shop_many(Answers& answers) {
-    cli::Shop shop(platform().endpoints(), platform().clock());
-    platform().hold_to_contract(shop);
+  static void place_orders(ResponseLog& responses) {
+    cli::ShopClient shop(platform().endpoints(), platform().clock());
+    platform().enforce_contract(shop);
     for (int i = 0; i < kOrdersEach; ++i) {
       const std::string body = cli::checkout_body(shopper(), {kPlenty.id, 1});
-      answers.add(shop.checkout(body, new_key()));
+      responses.add(shop.checkout(body, new_key()));
     }
   }
   // Returns true if a new order is accepted within 30 s and completes. Checkouts return 503 until
   // the circuit breaker allows a probe.
-  bool sells_again() {
+  bool order_completes() {
     const base::Deadline deadline = within(30'000);
     while (!deadline.passed(platform().clock())) {
-      const auto answer =
+      const auto response =
           shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
-      if (answer.ok() && answer->status == 202)
-        return end_of(text_of(answer, "/id")) == "completed";
+      if (response.ok() && response->status == 202)
+        return wait_for_outcome(text_of(response, "/id")) == "completed";
     }
     return false;
   }
 };
 
-TEST_P(KillOf, ErrorsAreRetryableAndCheckoutsResume) {
+TEST_P(ServiceKill, ErrorsAreRetryableAndCheckoutsResume) {
   const Victim victim = GetParam();
   if (victim.service == std::string("suggestions") && !platform().has_suggestions()) {
     GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
   }
-  ASSERT_TRUE(sells_again());
-  Answers answers;
+  ASSERT_TRUE(order_completes());
+  ResponseLog responses;
   std::vector<std::thread> shoppers;
-  for (int i = 0; i < kShoppers; ++i) shoppers.emplace_back([&] { shop_many(answers); });
-  const bool busy = answers.wait_for(kBeforeTheKill);
+  for (int i = 0; i < kShoppers; ++i) shoppers.emplace_back([&] { place_orders(responses); });
+  const bool busy = responses.wait_for(kResponsesBeforeKill);
   const absl::Status killed = platform().kill_service(victim.service);
   for (std::thread& shopper : shoppers) shopper.join();
   ASSERT_TRUE(busy);
   ASSERT_TRUE(killed.ok()) << killed;
 
-  int otherwise = 0;
-  for (const auto& [other, count] : answers.others()) {
+  int unexpected = 0;
+  for (const auto& [other, count] : responses.others()) {
     std::printf("%s x%d\n", other.c_str(), count);
-    if (other != victim.refusal) otherwise += count;
+    if (other != victim.expected_error) unexpected += count;
   }
-  EXPECT_EQ(answers.dishonest(), 0);
-  EXPECT_LE(otherwise, kOtherwiseUnavailableMax);
-  const absl::Status back = platform().wait_ready(victim.service);
-  EXPECT_TRUE(back.ok()) << back;
-  EXPECT_GE(answers.accepted().size(), 1u);
-  for (const std::string& id : answers.accepted()) {
-    EXPECT_EQ(end_of(id), "completed") << id;
+  EXPECT_EQ(responses.non_retryable(), 0);
+  EXPECT_LE(unexpected, kUnexpectedErrorsMax);
+  const absl::Status ready = platform().wait_ready(victim.service);
+  EXPECT_TRUE(ready.ok()) << ready;
+  EXPECT_GE(responses.accepted().size(), 1u);
+  for (const std::string& id : responses.accepted()) {
+    EXPECT_EQ(wait_for_outcome(id), "completed") << id;
     const auto captures = shop().captures(id);
     ASSERT_TRUE(captures.ok()) << captures.status();
     EXPECT_EQ(*captures, 1) << id;
   }
-  EXPECT_TRUE(sells_again());
+  EXPECT_TRUE(order_completes());
 }
 
-class KillOfTheDoor : public RunningPlatform {
+class OrchestratorKill : public RunningPlatform {
  protected:
   // Retries one checkout with the same key until it is accepted. Returns the order id, or an error
   // message after 60 s.
-  static std::string buy_once(cli::Shop& shop) {
+  static std::string buy_once(cli::ShopClient& shop) {
     const std::string body = cli::checkout_body(shopper(), {kPlenty.id, 1});
     const std::string key = new_key();
     const base::Deadline deadline = within(60'000);
     std::string last;
     while (!deadline.passed(platform().clock())) {
-      const auto answer = shop.checkout(body, key);
-      if (answer.ok() && answer->status == 202) return text_of(answer, "/id");
-      last = text_of(answer, "/code");
-      if (!answer.ok()) platform().wait_ready("orchestrator").IgnoreError();
+      const auto response = shop.checkout(body, key);
+      if (response.ok() && response->status == 202) return text_of(response, "/id");
+      last = text_of(response, "/code");
+      if (!response.ok()) platform().wait_ready("orchestrator").IgnoreError();
     }
     return "not accepted in time; last error: " + last;
   }
 };
 
-TEST_F(KillOfTheDoor, RetryWithSameKeyChargesOnce) {
+TEST_F(OrchestratorKill, RetryWithSameKeyChargesOnce) {
   constexpr int kEach = 10;
   std::mutex mutex;
   std::condition_variable changed;
@@ -154,8 +154,8 @@ TEST_F(KillOfTheDoor, RetryWithSameKeyChargesOnce) {
   std::vector<std::thread> shoppers;
   for (int i = 0; i < kShoppers; ++i) {
     shoppers.emplace_back([&] {
-      cli::Shop shop(platform().endpoints(), platform().clock());
-      platform().hold_to_contract(shop);
+      cli::ShopClient shop(platform().endpoints(), platform().clock());
+      platform().enforce_contract(shop);
       for (int order = 0; order < kEach; ++order) {
         std::string id = buy_once(shop);
         const std::lock_guard lock(mutex);
@@ -173,7 +173,7 @@ TEST_F(KillOfTheDoor, RetryWithSameKeyChargesOnce) {
   ASSERT_TRUE(killed.ok()) << killed;
   EXPECT_EQ(std::set(ids.begin(), ids.end()).size(), ids.size());
   for (const std::string& id : ids) {
-    EXPECT_EQ(end_of(id), "completed") << id;
+    EXPECT_EQ(wait_for_outcome(id), "completed") << id;
     const auto captures = shop().captures(id);
     ASSERT_TRUE(captures.ok()) << captures.status();
     EXPECT_EQ(*captures, 1) << id;
@@ -181,7 +181,7 @@ TEST_F(KillOfTheDoor, RetryWithSameKeyChargesOnce) {
 }
 
 INSTANTIATE_TEST_SUITE_P(
-    EachService, KillOf,
+    EachService, ServiceKill,
     ::testing::Values(Victim{"verification", "503 verification_unavailable"},
                       Victim{"fraud", "none: the fallback accepts small orders"},
                       Victim{"suggestions", "none: suggestions never block a checkout"},

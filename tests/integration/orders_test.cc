@@ -13,7 +13,7 @@ class Orders : public RunningPlatform {
  protected:
   void TearDown() override {
     if (!IsSkipped()) {
-      EXPECT_EQ(platform().unexpected_ends(), "");
+      EXPECT_EQ(platform().unexpected_exits(), "");
     }
   }
   absl::StatusOr<http::Response> checkout(const std::string& body) {
@@ -44,19 +44,19 @@ class Orders : public RunningPlatform {
 
 TEST_F(Orders, ValidOrderCompletesReducesStockAndChargesOnce) {
   const int64_t before = stock(kAlsoPlenty);
-  const auto answer = checkout(body_of(shopper(), kAlsoPlenty, 2));
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  ASSERT_EQ(answer->status, 202) << answer->body;
-  const std::string id = text_of(answer, "/id");
-  EXPECT_EQ(answer->headers.get("Location"), "/v1/orders/" + id);
-  EXPECT_EQ(end_of(id), "completed");
+  const auto response = checkout(body_of(shopper(), kAlsoPlenty, 2));
+  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_EQ(response->status, 202) << response->body;
+  const std::string id = text_of(response, "/id");
+  EXPECT_EQ(response->headers.get("Location"), "/v1/orders/" + id);
+  EXPECT_EQ(wait_for_outcome(id), "completed");
   EXPECT_EQ(stock(kAlsoPlenty), before - 2);
   EXPECT_EQ(captures(id), 1);
 }
 
 TEST_F(Orders, AcceptsEveryCardLengthAndReturnsLastFourDigits) {
   struct Card {
-    const char* begins;
+    const char* prefix;
     size_t digits;
     const char* cvc;
     const char* brand;
@@ -65,24 +65,24 @@ TEST_F(Orders, AcceptsEveryCardLengthAndReturnsLastFourDigits) {
                            Card{"37", 15, "1234", "amex"}, Card{"6216", 19, "123", "unionpay"},
                            Card{"9860", 16, "123", ""}}) {
     cli::Shopper buyer = shopper();
-    buyer.card_number = cli::make_card_number(platform().random(), card.begins, card.digits);
+    buyer.card_number = cli::make_card_number(platform().random(), card.prefix, card.digits);
     buyer.cvc = card.cvc;
-    const auto answer = checkout(body_of(buyer, kAlsoPlenty, 1));
-    ASSERT_TRUE(answer.ok()) << answer.status();
-    ASSERT_EQ(answer->status, 202) << card.begins << " " << answer->body;
-    const auto order = shop().wait_for_end(text_of(answer, "/id"), within(60'000));
+    const auto response = checkout(body_of(buyer, kAlsoPlenty, 1));
+    ASSERT_TRUE(response.ok()) << response.status();
+    ASSERT_EQ(response->status, 202) << card.prefix << " " << response->body;
+    const auto order = shop().wait_for_end(text_of(response, "/id"), within(60'000));
     ASSERT_TRUE(order.ok()) << order.status();
-    EXPECT_EQ(cli::text_at(*order, "/status"), "completed") << card.begins;
+    EXPECT_EQ(cli::text_at(*order, "/status"), "completed") << card.prefix;
     EXPECT_EQ(cli::text_at(*order, "/payment/brand"), card.brand);
     EXPECT_EQ(cli::text_at(*order, "/payment/last4"), buyer.card_number.substr(card.digits - 4));
   }
 }
 
 TEST_F(Orders, TimelineIsCompleteAndCleanupFinishes) {
-  const auto answer = checkout(body_of(shopper(), kAlsoPlenty, 1));
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  const std::string id = text_of(answer, "/id");
-  ASSERT_EQ(end_of(id), "completed");
+  const auto response = checkout(body_of(shopper(), kAlsoPlenty, 1));
+  ASSERT_TRUE(response.ok()) << response.status();
+  const std::string id = text_of(response, "/id");
+  ASSERT_EQ(wait_for_outcome(id), "completed");
   const auto deadline = within(20'000);
   absl::StatusOr<cli::CausalityReport> report;
   do {
@@ -93,17 +93,17 @@ TEST_F(Orders, TimelineIsCompleteAndCleanupFinishes) {
   EXPECT_EQ(report->complete, 1u) << "some host's events are missing";
   EXPECT_GE(report->events, 40u);
   for (;;) {
-    const auto left = platform().pool().query(
+    const auto pending = platform().pool().query(
         {"SELECT order_id FROM orders.cleanup_pending WHERE order_id = $1"}, {id}, deadline);
-    ASSERT_TRUE(left.ok()) << left.status();
-    if (left->empty()) break;
+    ASSERT_TRUE(pending.ok()) << pending.status();
+    if (pending->empty()) break;
   }
 }
 
 TEST_F(Orders, OrderIncludesTotalAndVectorClock) {
-  const auto answer = checkout(body_of(shopper(), kAlsoPlenty, 3));
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  const std::string id = text_of(answer, "/id");
+  const auto response = checkout(body_of(shopper(), kAlsoPlenty, 3));
+  ASSERT_TRUE(response.ok()) << response.status();
+  const std::string id = text_of(response, "/id");
   const auto order = shop().wait_for_end(id, within(60'000));
   ASSERT_TRUE(order.ok()) << order.status();
   EXPECT_EQ(order->at_pointer("/totals/grand/minor").as_int64(), 3 * kAlsoPlenty.price_minor);
@@ -120,8 +120,8 @@ TEST_F(Orders, InvalidFieldsAreRejectedWithPointerAndHoldNoStock) {
     const char* pointer;
     json::Value value;
     const char* code;
-    const char* wrong;  // Expected pointer of the first error.
-    const char* why;  // Expected code of the first error.
+    const char* error_pointer;  // Expected pointer of the first error.
+    const char* error_code;     // Expected code of the first error.
   };
   const Case cases[] = {
       {"/card/number", "4242424242424241", "card_invalid", "/card/number", "luhn_failed"},
@@ -134,13 +134,13 @@ TEST_F(Orders, InvalidFieldsAreRejectedWithPointerAndHoldNoStock) {
        "unknown_country"},
   };
   for (const Case& c : cases) {
-    const auto answer = checkout(with(good, c.pointer, c.value));
-    ASSERT_TRUE(answer.ok()) << answer.status();
-    EXPECT_EQ(answer->status, 422) << answer->body;
-    EXPECT_EQ(text_of(answer, "/code"), c.code) << answer->body;
-    EXPECT_EQ(text_of(answer, "/errors/0/pointer"), c.wrong) << answer->body;
-    EXPECT_EQ(text_of(answer, "/errors/0/code"), c.why) << answer->body;
-    EXPECT_EQ(answer->headers.get("Content-Type"), "application/problem+json");
+    const auto response = checkout(with(good, c.pointer, c.value));
+    ASSERT_TRUE(response.ok()) << response.status();
+    EXPECT_EQ(response->status, 422) << response->body;
+    EXPECT_EQ(text_of(response, "/code"), c.code) << response->body;
+    EXPECT_EQ(text_of(response, "/errors/0/pointer"), c.error_pointer) << response->body;
+    EXPECT_EQ(text_of(response, "/errors/0/code"), c.error_code) << response->body;
+    EXPECT_EQ(response->headers.get("Content-Type"), "application/problem+json");
   }
   EXPECT_EQ(stock(kAlsoPlenty), before);
 }
@@ -155,11 +155,11 @@ TEST_F(Orders, SeparateShippingAddressIsAcceptedAndValidated) {
   const auto sent = checkout(with(good, "/shipping_address", gift));
   ASSERT_TRUE(sent.ok()) << sent.status();
   ASSERT_EQ(sent->status, 202) << sent->body;
-  EXPECT_EQ(end_of(text_of(sent, "/id")), "completed");
+  EXPECT_EQ(wait_for_outcome(text_of(sent, "/id")), "completed");
   gift["postal_code"] = "80";
-  const auto refused = checkout(with(good, "/shipping_address", gift));
-  EXPECT_EQ(text_of(refused, "/code"), "billing_invalid");
-  EXPECT_EQ(text_of(refused, "/errors/0/pointer"), "/shipping_address/postal_code");
+  const auto rejected = checkout(with(good, "/shipping_address", gift));
+  EXPECT_EQ(text_of(rejected, "/code"), "billing_invalid");
+  EXPECT_EQ(text_of(rejected, "/errors/0/pointer"), "/shipping_address/postal_code");
 }
 
 TEST_F(Orders, RejectsMalformedBodyMissingKeyAndWrongTotal) {
@@ -176,50 +176,50 @@ TEST_F(Orders, RejectsMalformedBodyMissingKeyAndWrongTotal) {
 }
 
 TEST_F(Orders, CardDeclinedAtCheckoutReturns422) {
-  cli::Shopper unlucky = shopper();
-  unlucky.card_number = "4000000000000127";
-  const auto answer = checkout(body_of(unlucky, kAlsoPlenty, 1));
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  EXPECT_EQ(answer->status, 422) << answer->body;
-  EXPECT_EQ(text_of(answer, "/code"), "card_declined");
+  cli::Shopper buyer = shopper();
+  buyer.card_number = "4000000000000127";
+  const auto response = checkout(body_of(buyer, kAlsoPlenty, 1));
+  ASSERT_TRUE(response.ok()) << response.status();
+  EXPECT_EQ(response->status, 422) << response->body;
+  EXPECT_EQ(text_of(response, "/code"), "card_declined");
 }
 
 TEST_F(Orders, DeclinedPaymentFailsOrderAndReleasesStock) {
   const int64_t before = stock(kAlsoPlenty);
-  cli::Shopper broke = shopper();
-  broke.card_number = "4000000000000002";
-  const auto answer = checkout(body_of(broke, kAlsoPlenty, 5));
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  ASSERT_EQ(answer->status, 202) << answer->body;
-  const std::string id = text_of(answer, "/id");
-  EXPECT_EQ(end_of(id), "failed card_declined");
+  cli::Shopper buyer = shopper();
+  buyer.card_number = "4000000000000002";
+  const auto response = checkout(body_of(buyer, kAlsoPlenty, 5));
+  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_EQ(response->status, 202) << response->body;
+  const std::string id = text_of(response, "/id");
+  EXPECT_EQ(wait_for_outcome(id), "failed card_declined");
   EXPECT_EQ(stock(kAlsoPlenty), before);
   EXPECT_EQ(captures(id), 0);
 }
 
 TEST_F(Orders, FraudulentOrderIsDeclinedWithoutRevealingReason) {
-  cli::Shopper thief = shopper();
-  thief.email = new_key() + "@mailinator.com";
-  const auto answer = checkout(cli::checkout_body(thief, {kPlenty.id, 99}, "express"));
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  EXPECT_EQ(answer->status, 422) << answer->body;
-  EXPECT_EQ(text_of(answer, "/code"), "order_declined");
-  EXPECT_EQ(answer->body.find("disposable"), std::string::npos) << answer->body;
+  cli::Shopper buyer = shopper();
+  buyer.email = new_key() + "@mailinator.com";
+  const auto response = checkout(cli::checkout_body(buyer, {kPlenty.id, 99}, "express"));
+  ASSERT_TRUE(response.ok()) << response.status();
+  EXPECT_EQ(response->status, 422) << response->body;
+  EXPECT_EQ(text_of(response, "/code"), "order_declined");
+  EXPECT_EQ(response->body.find("disposable"), std::string::npos) << response->body;
 }
 
 TEST_F(Orders, OutOfStockIsRejectedAndKeyIsReusableForSmallerQuantity) {
   const int64_t before = stock(kFifty);
   const std::string key = new_key();
-  const cli::Shopper eager = shopper();
-  const auto answer = shop().checkout(body_of(eager, kFifty, static_cast<int>(before) + 1), key);
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  EXPECT_EQ(answer->status, 409) << answer->body;
-  EXPECT_EQ(text_of(answer, "/code"), "out_of_stock");
-  EXPECT_EQ(text_of(answer, "/errors/0/pointer"), "/items/0/quantity");
-  const auto fewer = shop().checkout(body_of(eager, kFifty, 1), key);
+  const cli::Shopper buyer = shopper();
+  const auto response = shop().checkout(body_of(buyer, kFifty, static_cast<int>(before) + 1), key);
+  ASSERT_TRUE(response.ok()) << response.status();
+  EXPECT_EQ(response->status, 409) << response->body;
+  EXPECT_EQ(text_of(response, "/code"), "out_of_stock");
+  EXPECT_EQ(text_of(response, "/errors/0/pointer"), "/items/0/quantity");
+  const auto fewer = shop().checkout(body_of(buyer, kFifty, 1), key);
   ASSERT_TRUE(fewer.ok()) << fewer.status();
   ASSERT_EQ(fewer->status, 202) << fewer->body;
-  EXPECT_EQ(end_of(text_of(fewer, "/id")), "completed");
+  EXPECT_EQ(wait_for_outcome(text_of(fewer, "/id")), "completed");
   EXPECT_EQ(stock(kFifty), before - 1);
 }
 
@@ -232,12 +232,12 @@ TEST_F(Orders, KeyIsReusableWithAnotherCardAfterDecline) {
   const auto declined = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
   ASSERT_TRUE(declined.ok()) << declined.status();
   ASSERT_EQ(declined->status, 202) << declined->body;
-  EXPECT_EQ(end_of(text_of(declined, "/id")), "failed card_declined");
+  EXPECT_EQ(wait_for_outcome(text_of(declined, "/id")), "failed card_declined");
   ada.card_number = good_card;
   const auto paid = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
   ASSERT_TRUE(paid.ok()) << paid.status();
   ASSERT_EQ(paid->status, 202) << paid->body;
-  EXPECT_EQ(end_of(text_of(paid, "/id")), "completed");
+  EXPECT_EQ(wait_for_outcome(text_of(paid, "/id")), "completed");
 }
 
 TEST_F(Orders, RepeatedKeyCreatesOneOrderAndReplaysResponse) {
@@ -250,10 +250,11 @@ TEST_F(Orders, RepeatedKeyCreatesOneOrderAndReplaysResponse) {
   EXPECT_EQ(second->status, 202);
   EXPECT_EQ(second->body, first->body);
   EXPECT_EQ(second->headers.get("Idempotency-Replayed"), "true");
-  EXPECT_EQ(end_of(text_of(first, "/id")), "completed");
+  EXPECT_EQ(wait_for_outcome(text_of(first, "/id")), "completed");
   const auto third = shop().checkout(body, key);
   ASSERT_TRUE(third.ok()) << third.status();
-  EXPECT_EQ(third->body, first->body) << "the replay should not change after the order has finished";
+  EXPECT_EQ(third->body, first->body)
+      << "the replay should not change after the order has finished";
   EXPECT_EQ(captures(text_of(first, "/id")), 1);
 }
 
@@ -263,7 +264,7 @@ TEST_F(Orders, KeyReuseWithDifferentRequestIsRejected) {
   const auto first = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
   ASSERT_TRUE(first.ok()) << first.status();
   ASSERT_EQ(first->status, 202) << first->body;
-  EXPECT_EQ(end_of(text_of(first, "/id")), "completed");
+  EXPECT_EQ(wait_for_outcome(text_of(first, "/id")), "completed");
   const auto other = shop().checkout(body_of(ada, kAlsoPlenty, 2), key);
   ASSERT_TRUE(other.ok()) << other.status();
   EXPECT_EQ(other->status, 422) << other->body;
@@ -271,9 +272,9 @@ TEST_F(Orders, KeyReuseWithDifferentRequestIsRejected) {
 }
 
 TEST_F(Orders, RejectionIsReplayed) {
-  cli::Shopper clumsy = shopper();
-  clumsy.card_number = "4242424242424241";
-  const std::string body = body_of(clumsy, kAlsoPlenty, 1);
+  cli::Shopper buyer = shopper();
+  buyer.card_number = "4242424242424241";
+  const std::string body = body_of(buyer, kAlsoPlenty, 1);
   const std::string key = new_key();
   const auto first = shop().checkout(body, key);
   const auto second = shop().checkout(body, key);
@@ -291,8 +292,8 @@ TEST_F(Orders, ConcurrentOrdersSellExactlyTheAvailableStock) {
   std::vector<std::thread> threads;
   for (int i = 0; i < kShoppers; ++i) {
     threads.emplace_back([&, i, body = body_of(shopper(), kFew, 1), key = new_key()] {
-      cli::Shop own(platform().endpoints(), platform().clock());
-      platform().hold_to_contract(own);
+      cli::ShopClient own(platform().endpoints(), platform().clock());
+      platform().enforce_contract(own);
       ids[static_cast<size_t>(i)] = text_of(own.checkout(body, key), "/id");
     });
   }
@@ -300,7 +301,7 @@ TEST_F(Orders, ConcurrentOrdersSellExactlyTheAvailableStock) {
   int64_t completed = 0;
   for (const std::string& id : ids) {
     if (id.empty()) continue;
-    const std::string end = end_of(id);
+    const std::string end = wait_for_outcome(id);
     EXPECT_TRUE(end == "completed" || end == "failed out_of_stock") << id << ": " << end;
     completed += end == "completed" ? 1 : 0;
     EXPECT_EQ(captures(id), end == "completed" ? 1 : 0) << id;
@@ -312,12 +313,12 @@ TEST_F(Orders, ConcurrentOrdersSellExactlyTheAvailableStock) {
 // The card number must not appear in plain text in any log or table. Only the vault stores it,
 // encrypted.
 TEST_F(Orders, CardNumberIsNotLoggedOrStoredInPlainText) {
-  const cli::Shopper marked = shopper();
-  const auto answer = checkout(body_of(marked, kAlsoPlenty, 1));
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  ASSERT_EQ(answer->status, 202) << answer->body;
-  ASSERT_EQ(end_of(text_of(answer, "/id")), "completed");
-  EXPECT_EQ(platform().everything_printed().find(marked.card_number), std::string::npos);
+  const cli::Shopper buyer = shopper();
+  const auto response = checkout(body_of(buyer, kAlsoPlenty, 1));
+  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_EQ(response->status, 202) << response->body;
+  ASSERT_EQ(wait_for_outcome(text_of(response, "/id")), "completed");
+  EXPECT_EQ(platform().combined_output().find(buyer.card_number), std::string::npos);
   auto connection = postgres::Connection::open(platform().endpoints().database, platform().clock(),
                                                within(10'000));
   ASSERT_TRUE(connection.ok()) << connection.status();
@@ -329,7 +330,7 @@ TEST_F(Orders, CardNumberIsNotLoggedOrStoredInPlainText) {
               "WHERE schemaname NOT IN ('pg_catalog', 'information_schema') LOOP "
               "EXECUTE format('SELECT count(*) FROM %I.%I AS r WHERE strpos(r::text, %L) > 0', "
               "place.schemaname, place.tablename, '" +
-                  marked.card_number +
+                  buyer.card_number +
                   "') INTO found; "
                   "IF found > 0 THEN RAISE EXCEPTION 'a card number in %.%', place.schemaname, "
                   "place.tablename; END IF; END LOOP; END $$",

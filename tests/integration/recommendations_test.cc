@@ -74,8 +74,8 @@ TEST_F(Recommendations, CoPurchasesAreSuggestedOnEveryEndpoint) {
     const auto second = buy(one, kAlsoPlenty, token);
     ASSERT_TRUE(second.ok()) << second.status();
     ASSERT_EQ(second->status, 202) << second->body;
-    EXPECT_EQ(end_of(text_of(first, "/id")), "completed");
-    EXPECT_EQ(end_of(text_of(second, "/id")), "completed");
+    EXPECT_EQ(wait_for_outcome(text_of(first, "/id")), "completed");
+    EXPECT_EQ(wait_for_outcome(text_of(second, "/id")), "completed");
   }
   ASSERT_TRUE(wait_counted(kPlenty, kCustomers) && wait_counted(kAlsoPlenty, kCustomers));
 
@@ -91,14 +91,14 @@ TEST_F(Recommendations, CoPurchasesAreSuggestedOnEveryEndpoint) {
   // Use a known customer, because suggestions for anonymous carts are cached for a few seconds.
   const cli::Shopper known = shopper();
   const auto before = buy(known, kFifty, "");
-  const auto answer = buy(known, kPlenty, text_of(before, "/customer_token"));
-  const json::Value in_answer = entry(answer, "/suggestions", kAlsoPlenty);
-  ASSERT_FALSE(in_answer.is_null()) << answer->body;
-  EXPECT_EQ(in_answer.at("because"), on_page.at("because"));
-  EXPECT_EQ(end_of(text_of(answer, "/id")), "completed");
-  EXPECT_EQ(end_of(text_of(before, "/id")), "completed");
+  const auto response = buy(known, kPlenty, text_of(before, "/customer_token"));
+  const json::Value in_response = entry(response, "/suggestions", kAlsoPlenty);
+  ASSERT_FALSE(in_response.is_null()) << response->body;
+  EXPECT_EQ(in_response.at("because"), on_page.at("because"));
+  EXPECT_EQ(wait_for_outcome(text_of(response, "/id")), "completed");
+  EXPECT_EQ(wait_for_outcome(text_of(before, "/id")), "completed");
   ASSERT_TRUE(wait_counted(kPlenty, kCustomers + 1) && wait_counted(kFifty, 1));
-  const auto mine = get("/v1/customers/me/recommendations", text_of(answer, "/customer_token"));
+  const auto mine = get("/v1/customers/me/recommendations", text_of(response, "/customer_token"));
   const json::Value for_me = entry(mine, "/items", kAlsoPlenty);
   ASSERT_FALSE(for_me.is_null()) << mine->body;
   EXPECT_EQ(for_me.at("because").at("kind"), "because_you_bought");

@@ -26,21 +26,21 @@ class Review : public RunningPlatform {
 
   // Returns a checkout body that the fraud rules send to review: a disposable e-mail address and a
   // total above EUR 100.
-  std::string doubtful() {
-    cli::Shopper stranger = shopper();
-    stranger.email = new_key() + "@mailinator.com";
-    return cli::checkout_body(stranger, {kAlsoPlenty.id, 4});
+  std::string suspicious_body() {
+    cli::Shopper buyer = shopper();
+    buyer.email = new_key() + "@mailinator.com";
+    return cli::checkout_body(buyer, {kAlsoPlenty.id, 4});
   }
   // Places an order that goes to review and returns its id.
   std::string order_in_review() {
-    const auto answer = shop().checkout(doubtful(), new_key());
-    EXPECT_EQ(text_of(answer, "/status"), "in_review") << (answer.ok() ? answer->body : "");
-    return text_of(answer, "/id");
+    const auto response = shop().checkout(suspicious_body(), new_key());
+    EXPECT_EQ(text_of(response, "/status"), "in_review") << (response.ok() ? response->body : "");
+    return text_of(response, "/id");
   }
   absl::StatusOr<http::Response> admin(const std::string& method, const std::string& path,
                                        const std::string& body = "") {
     http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
-    platform().hold_to_contract(client);
+    platform().enforce_contract(client);
     http::Headers headers{{"Authorization", "Bearer " + token_}};
     if (!body.empty()) headers.set("Content-Type", "application/json");
     return client.request(method, "/admin/v1/orders" + path, headers, body, within(20'000));
@@ -62,7 +62,7 @@ class Review : public RunningPlatform {
 };
 
 TEST_F(Review, ApprovedOrderExecutesOnceAndReplaysOriginalResponse) {
-  const std::string body = doubtful(), key = new_key();
+  const std::string body = suspicious_body(), key = new_key();
   const auto first = shop().checkout(body, key);
   const std::string id = text_of(first, "/id");
   ASSERT_EQ(text_of(first, "/status"), "in_review") << id;
@@ -75,7 +75,7 @@ TEST_F(Review, ApprovedOrderExecutesOnceAndReplaysOriginalResponse) {
   const auto approved = admin("POST", "/" + id + "/approve", R"({"by":"ada"})");
   ASSERT_TRUE(approved.ok()) << approved.status();
   EXPECT_EQ(approved->status, 200) << approved->body;
-  EXPECT_EQ(end_of(id), "completed");
+  EXPECT_EQ(wait_for_outcome(id), "completed");
   EXPECT_EQ(captures(id), 1);
   const auto again = shop().checkout(body, key);
   ASSERT_TRUE(again.ok()) << again.status();
@@ -86,12 +86,12 @@ TEST_F(Review, ApprovedOrderExecutesOnceAndReplaysOriginalResponse) {
 TEST_F(Review, DeclinedOrderIsNotChargedAndWakesLongPoll) {
   const std::string id = order_in_review();
   http::Client client("127.0.0.1", platform().endpoints().http_port, platform().clock());
-  platform().hold_to_contract(client);
+  platform().enforce_contract(client);
   const auto seen = client.request("GET", "/v1/orders/" + id, {}, "", within(20'000));
   ASSERT_TRUE(seen.ok()) << seen.status();
-  std::string heard;
+  std::string polled_status;
   std::thread shopper([&, etag = std::string(seen->headers.get("ETag"))] {
-    heard = text_of(
+    polled_status = text_of(
         client.request("GET", "/v1/orders/" + id, {{"Prefer", "wait=30"}, {"If-None-Match", etag}},
                        "", within(40'000)),
         "/status");
@@ -100,8 +100,8 @@ TEST_F(Review, DeclinedOrderIsNotChargedAndWakesLongPoll) {
   shopper.join();
   ASSERT_TRUE(declined.ok()) << declined.status();
   EXPECT_EQ(declined->status, 200) << declined->body;
-  EXPECT_EQ(heard, "rejected");
-  EXPECT_EQ(end_of(id), "rejected review_declined");
+  EXPECT_EQ(polled_status, "rejected");
+  EXPECT_EQ(wait_for_outcome(id), "rejected review_declined");
   EXPECT_EQ(captures(id), 0);
   payment::VaultSweeper sweeper(platform().pool(), {});
   const auto swept = sweeper.sweep(within(20'000));
@@ -156,14 +156,13 @@ TEST_F(Review, ApprovalSurvivesOrchestratorCrash) {
       .clock = order->clock,
       .lease_ms = 0,
       .submit_bytes = submit.SerializeAsString(),
-      .accept_before_ms =
-          base::SystemClock().wall_ms() - 1'000};  // Already expired at recovery.
+      .accept_before_ms = base::SystemClock().wall_ms() - 1'000};  // Already expired at recovery.
   const absl::Status killed = platform().kill_service("orchestrator");
   ASSERT_TRUE(killed.ok()) << killed;
   const auto attempt = store.decide_review(approved, within(10'000));
   ASSERT_TRUE(attempt.ok() && attempt->has_value()) << attempt.status();
   ASSERT_TRUE(platform().wait_ready("orchestrator").ok());
-  EXPECT_EQ(end_of(id), "completed");
+  EXPECT_EQ(wait_for_outcome(id), "completed");
   EXPECT_EQ(captures(id), 1);
 }
 

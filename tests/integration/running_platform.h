@@ -34,7 +34,7 @@ class RunningPlatform : public ::testing::Test {
     if (platform_ == nullptr) return;
     if (started_.ok()) check_all_timelines();
     platform_->stop();
-    const std::string printed = platform_->everything_printed();
+    const std::string printed = platform_->combined_output();
     for (const char* report : {"Sanitizer", "runtime error: "}) {
       const size_t at = printed.find(report);
       EXPECT_EQ(at, std::string::npos) << printed.substr(at == printed.npos ? 0 : at, 4'000);
@@ -45,8 +45,8 @@ class RunningPlatform : public ::testing::Test {
   void SetUp() override {
     if (platform_ == nullptr) GTEST_SKIP() << TestPlatform::reason_to_skip();
     ASSERT_TRUE(started_.ok()) << started_;
-    shop_ = std::make_unique<cli::Shop>(platform_->endpoints(), platform_->clock());
-    platform_->hold_to_contract(*shop_);
+    shop_ = std::make_unique<cli::ShopClient>(platform_->endpoints(), platform_->clock());
+    platform_->enforce_contract(*shop_);
   }
 
   // Checks that the vector clocks of every order are consistent, and that complete timelines have
@@ -68,7 +68,7 @@ class RunningPlatform : public ::testing::Test {
   }
 
   static TestPlatform& platform() { return *platform_; }
-  cli::Shop& shop() { return *shop_; }
+  cli::ShopClient& shop() { return *shop_; }
   static cli::Shopper shopper() {
     return cli::make_shopper(platform_->clock(), platform_->random());
   }
@@ -81,7 +81,7 @@ class RunningPlatform : public ::testing::Test {
 
   // Waits up to 60 s until the order is final or needs attention. Returns its status and reason,
   // e.g. "completed" or "failed out_of_stock", or an error message.
-  std::string end_of(const std::string& order_id) {
+  std::string wait_for_outcome(const std::string& order_id) {
     const auto order = shop().wait_for_end(order_id, within(60'000));
     if (!order.ok()) return std::string(order.status().message());
     const std::string reason = cli::text_at(*order, "/reason");
@@ -91,7 +91,7 @@ class RunningPlatform : public ::testing::Test {
  private:
   static inline std::unique_ptr<TestPlatform> platform_;
   static inline absl::Status started_;
-  std::unique_ptr<cli::Shop> shop_;
+  std::unique_ptr<cli::ShopClient> shop_;
 };
 
 // Returns the field at JSON Pointer `pointer` of the response body as text. Returns an error

@@ -23,7 +23,7 @@ namespace {
 constexpr base::DurationMs kStartMs = 60'000;
 constexpr base::DurationMs kProbeMs = 1'000;
 // Interval at which readiness is polled.
-constexpr base::DurationMs kAskEveryMs = 25;
+constexpr base::DurationMs kPollIntervalMs = 25;
 
 const std::filesystem::path kBinaries = BOOKSTORE_BINARIES;
 
@@ -56,7 +56,7 @@ std::string catalogue() {
 std::string TestPlatform::reason_to_skip() {
   if (!postgres::TestDatabase::available()) return postgres::TestDatabase::kSkipReason;
   for (const auto& group : platform::service_groups()) {
-    for (const platform::ServiceName& service : group) {
+    for (const platform::ServiceInstance& service : group) {
       if (!std::filesystem::exists(kBinaries / service.binary)) {
         return "bin/" + service.binary + " is not built here";
       }
@@ -68,7 +68,7 @@ std::string TestPlatform::reason_to_skip() {
 TestPlatform::TestPlatform(Settings settings)
     : settings_(std::move(settings)),
       model_(find_model()),
-      has_suggestions_(!model_.empty() && settings_.without.count("suggestions") == 0) {
+      has_suggestions_(!model_.empty() && settings_.excluded.count("suggestions") == 0) {
   endpoints_.orchestrators = settings_.orchestrators;
 }
 
@@ -87,25 +87,26 @@ void TestPlatform::stop() {
 
 absl::Status TestPlatform::start() {
   std::string folder = std::filesystem::temp_directory_path() / "bookstore-integration-XXXXXX";
-  if (mkdtemp(folder.data()) == nullptr) return absl::InternalError("cannot create a temporary folder");
+  if (mkdtemp(folder.data()) == nullptr)
+    return absl::InternalError("cannot create a temporary folder");
   state_ = std::make_unique<platform::StateDir>(folder);
   BOOKSTORE_RETURN_IF_ERROR(state_->create());
-  BOOKSTORE_RETURN_IF_ERROR(platform::provide_key_file(state_->key_file()));
-  BOOKSTORE_RETURN_IF_ERROR(platform::provide_key_file(state_->admin_token_file()));
+  BOOKSTORE_RETURN_IF_ERROR(platform::ensure_key_file(state_->key_file()));
+  BOOKSTORE_RETURN_IF_ERROR(platform::ensure_key_file(state_->admin_token_file()));
   const std::map<std::string, uint16_t> names =
       platform::default_ports({.executors = settings_.executors, .checkers = settings_.checkers});
   BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.http_port,
-                             platform::choose_free_row(endpoints_.orchestrators, random_));
-  std::set<uint16_t> promised;
-  for (int i = 1; i <= endpoints_.orchestrators; ++i) promised.insert(endpoints_.http_port_of(i));
+                             platform::choose_consecutive_ports(endpoints_.orchestrators, random_));
+  std::set<uint16_t> reserved;
+  for (int i = 1; i <= endpoints_.orchestrators; ++i) reserved.insert(endpoints_.http_port_of(i));
   BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc,
-                             platform::choose_free_ports(names, random_, promised));
+                             platform::choose_free_ports(names, random_, reserved));
   endpoints_.database = database_.conninfo();
   endpoints_.key_file = state_->key_file().string();
   endpoints_.admin_token_file = state_->admin_token_file().string();
   if (settings_.tls) {
     endpoints_.certificates = state_->certificates().string();
-    BOOKSTORE_RETURN_IF_ERROR(platform::make_certificates(endpoints_.certificates, /*days=*/1));
+    BOOKSTORE_RETURN_IF_ERROR(platform::issue_certificates(endpoints_.certificates, /*days=*/1));
   }
   BOOKSTORE_RETURN_IF_ERROR(load_catalogue());
   BOOKSTORE_RETURN_IF_ERROR(start_services());
@@ -115,19 +116,19 @@ absl::Status TestPlatform::start() {
 absl::Status TestPlatform::read_contract() {
   http::Client client("127.0.0.1", endpoints_.http_port, clock_);
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const http::Response answer,
+      const http::Response response,
       client.request("GET", "/openapi.json", {}, "", base::Deadline::after(clock_, 10'000)));
   BOOKSTORE_ASSIGN_OR_RETURN(
       json::Value document,
-      json::parse(answer.body, {.bytes_max = answer.body.size(), .depth_max = 40}));
+      json::parse(response.body, {.max_bytes = response.body.size(), .max_depth = 40}));
   contract_.emplace(std::move(document));
   return absl::OkStatus();
 }
 
-void TestPlatform::hold(const std::string& method, const std::string& target,
-                        const http::Response& response) const {
-  for (const std::string& fault : contract_->faults_of(method, target, response)) {
-    ADD_FAILURE() << fault;
+void TestPlatform::check_response(const std::string& method, const std::string& target,
+                                  const http::Response& response) const {
+  for (const std::string& violation : contract_->validate(method, target, response)) {
+    ADD_FAILURE() << violation;
   }
 }
 
@@ -139,17 +140,17 @@ absl::Status TestPlatform::load_catalogue() {
   return absl::OkStatus();
 }
 
-bool TestPlatform::wanted(const platform::ServiceName& service) const {
+bool TestPlatform::is_enabled(const platform::ServiceInstance& service) const {
   if (service.name == "suggestions") return has_suggestions_;
-  return settings_.without.count(service.name) == 0;
+  return settings_.excluded.count(service.name) == 0;
 }
 
-void TestPlatform::keep_down(const std::string& service) {
+void TestPlatform::suspend_restart(const std::string& service) {
   const std::lock_guard lock(down_mutex_);
   down_.insert(service);
 }
 
-void TestPlatform::let_up(const std::string& service) {
+void TestPlatform::allow_restart(const std::string& service) {
   const std::lock_guard lock(down_mutex_);
   down_.erase(service);
 }
@@ -160,9 +161,9 @@ bool TestPlatform::may_start(const std::string& service) const {
 }
 
 absl::Status TestPlatform::start_services() {
-  logs_ = std::make_unique<platform::LogBook>(state_->logs());
+  logs_ = std::make_unique<platform::LogCollector>(state_->logs());
   supervisor_ = std::make_unique<platform::Supervisor>(*logs_, clock_, random_);
-  if (settings_.meddler) BOOKSTORE_RETURN_IF_ERROR(stand_before_database());
+  if (settings_.interceptor) BOOKSTORE_RETURN_IF_ERROR(proxy_database());
   for (const auto& group : platform::service_groups(endpoints_))
     BOOKSTORE_RETURN_IF_ERROR(start_group(group));
   return absl::OkStatus();
@@ -170,55 +171,57 @@ absl::Status TestPlatform::start_services() {
 
 // Routes the services' database connections through the fault proxy. The test's own pool continues
 // to use the real socket.
-absl::Status TestPlatform::stand_before_database() {
-  network_ = std::make_unique<platform::PlayNetwork>(platform::callers_among(*supervisor_),
-                                                     settings_.meddler);
-  const std::filesystem::path theirs = postgres::socket_of(endpoints_.database);
-  if (theirs.empty())
+absl::Status TestPlatform::proxy_database() {
+  network_ = std::make_unique<platform::FaultProxy>(platform::make_caller_resolver(*supervisor_),
+                                                    settings_.interceptor);
+  const std::filesystem::path real_socket = postgres::socket_of(endpoints_.database);
+  if (real_socket.empty())
     return absl::FailedPreconditionError("the test database must use a Unix socket");
   const std::filesystem::path folder = state_->path() / "database";
   std::filesystem::create_directories(folder);
   endpoints_.database = postgres::with_socket_in(endpoints_.database, folder);
-  return network_->stand_before("postgres", folder / theirs.filename(), theirs);
+  return network_->add_route("postgres", folder / real_socket.filename(), real_socket);
 }
 
-absl::Status TestPlatform::start_group(const std::vector<platform::ServiceName>& group) {
+absl::Status TestPlatform::start_group(const std::vector<platform::ServiceInstance>& group) {
   std::vector<std::string>& names = started_.emplace_back();
-  for (const platform::ServiceName& service : group) {
-    if (!wanted(service)) continue;
+  for (const platform::ServiceInstance& service : group) {
+    if (!is_enabled(service)) continue;
     BOOKSTORE_ASSIGN_OR_RETURN(platform::ServiceSpec spec, spec_of(service));
     supervisor_->start(std::move(spec));
     names.push_back(service.name);
   }
   if (group.front().binary == "order_executor" && group.size() > 1) {
-    platform::StopSignal nobody;
-    BOOKSTORE_RETURN_IF_ERROR(
-        platform::form_executor_group(endpoints_, static_cast<int>(group.size()), nobody, clock_,
-                                      random_, base::Deadline::after(clock_, kStartMs)));
+    platform::StopSignal never_stop;
+    BOOKSTORE_RETURN_IF_ERROR(platform::bootstrap_executor_cluster(
+        endpoints_, static_cast<int>(group.size()), never_stop, clock_, random_,
+        base::Deadline::after(clock_, kStartMs)));
   }
   for (const std::string& name : names) BOOKSTORE_RETURN_IF_ERROR(wait_ready(name, kStartMs));
   return absl::OkStatus();
 }
 
-absl::StatusOr<platform::ServiceSpec> TestPlatform::spec_of(const platform::ServiceName& service) {
+absl::StatusOr<platform::ServiceSpec> TestPlatform::spec_of(
+    const platform::ServiceInstance& service) {
   platform::ServiceSpec spec = platform::service_spec(service, endpoints_, *state_, model_);
   spec.child.argv[0] = kBinaries / service.binary;
   for (const std::string& variable : settings_.environment)
     spec.child.environment.push_back(variable);
-  if (const auto more = settings_.arguments.find(service.name); more != settings_.arguments.end()) {
-    spec.child.argv.insert(spec.child.argv.end(), more->second.begin(), more->second.end());
+  if (const auto extra = settings_.arguments.find(service.name);
+      extra != settings_.arguments.end()) {
+    spec.child.argv.insert(spec.child.argv.end(), extra->second.begin(), extra->second.end());
   }
   if (network_ != nullptr && service.port != 0)
     BOOKSTORE_RETURN_IF_ERROR(
-        platform::stand_between(*network_, service, endpoints_, random_, spec.child));
-  spec.may_start = [this, name = service.name] { return may_start(name); };
+        platform::route_through_proxy(*network_, service, endpoints_, random_, spec.child));
+  spec.can_start = [this, name = service.name] { return may_start(name); };
   spec.restart_delay_max_ms = settings_.restart_delay_max_ms;
   return spec;
 }
 
-platform::ServiceName TestPlatform::find(const std::string& service) const {
+platform::ServiceInstance TestPlatform::find(const std::string& service) const {
   for (const auto& group : platform::service_groups(endpoints_)) {
-    for (const platform::ServiceName& name : group) {
+    for (const platform::ServiceInstance& name : group) {
       if (name.name == service) return name;
     }
   }
@@ -231,14 +234,14 @@ absl::Status TestPlatform::wait_ready(const std::string& service, base::Duration
   while (!deadline.passed(clock_)) {
     if (supervisor_->service(service).state == platform::ServiceState::kRunning) {
       http::Client client("127.0.0.1", port, clock_);
-      const auto answer =
+      const auto response =
           client.request("GET", "/readyz", {}, "", deadline.at_most(clock_, kProbeMs));
-      if (answer.ok() && answer->status == 200) return absl::OkStatus();
+      if (response.ok() && response->status == 200) return absl::OkStatus();
     }
     // Sleep for one interval. The supervisor reports starts and exits, but not readiness.
     supervisor_->wait(
         service, [](const platform::ServiceView&) { return false; },
-        deadline.at_most(clock_, kAskEveryMs));
+        deadline.at_most(clock_, kPollIntervalMs));
   }
   return absl::DeadlineExceededError(
       absl::StrCat(service, " is not ready; last log line: ", logs_->last_line(service)));
@@ -249,22 +252,25 @@ absl::Status TestPlatform::kill_service(const std::string& service, int signal) 
   if (before.pid <= 0 || kill(before.pid, signal) != 0) {
     return absl::FailedPreconditionError(service + " is not running");
   }
-  const bool gone = supervisor_->wait(
-      service, [&](const platform::ServiceView& view) { return view.ends > before.ends; },
+  const bool exited = supervisor_->wait(
+      service,
+      [&](const platform::ServiceView& view) {
+        return view.unexpected_exits > before.unexpected_exits;
+      },
       base::Deadline::after(clock_, 10'000));
-  return gone ? absl::OkStatus() : absl::DeadlineExceededError(service + " did not exit");
+  return exited ? absl::OkStatus() : absl::DeadlineExceededError(service + " did not exit");
 }
 
-std::string TestPlatform::unexpected_ends() const {
+std::string TestPlatform::unexpected_exits() const {
   if (!supervisor_) return "";
   std::string text;
   for (const platform::ServiceView& view : supervisor_->services()) {
-    if (view.ends > 0) absl::StrAppend(&text, view.name, ": ", view.last_exit, "\n");
+    if (view.unexpected_exits > 0) absl::StrAppend(&text, view.name, ": ", view.last_exit, "\n");
   }
   return text;
 }
 
-std::string TestPlatform::everything_printed() const {
+std::string TestPlatform::combined_output() const {
   const auto text = base::read_file(state_->logs() / "platform.log");
   return text.ok() ? *text : "";
 }

@@ -51,8 +51,8 @@ class TestPlatform {
 
   struct Settings {
     int orchestrators = 1;
-    int checkers = 1;  // Instances each of verification and fraud.
-    std::set<std::string> without;  // Services that are not started.
+    int checkers = 1;                      // Instances each of verification and fraud.
+    std::set<std::string> excluded;        // Services that are not started.
     std::vector<std::string> environment;  // NAME=value pairs for every service.
     std::map<std::string, std::vector<std::string>> arguments;  // Extra arguments by service.
     base::DurationMs restart_delay_max_ms = platform::kRestartDelayMaxMs;
@@ -60,7 +60,7 @@ class TestPlatform {
     int executors = 1;
     // If set, traffic to the services and the database is routed through a FaultProxy, and this
     // function may corrupt it.
-    platform::PlayNetwork::Meddler meddler = nullptr;
+    platform::FaultProxy::Interceptor interceptor = nullptr;
   };
 
   explicit TestPlatform(int orchestrators = 1)
@@ -87,42 +87,43 @@ class TestPlatform {
   // supervisor restarts it after a delay.
   absl::Status kill_service(const std::string& service, int signal = SIGKILL);
   // Prevents the supervisor from restarting the service after it exits, until allow_restart().
-  void keep_down(const std::string& service);
-  void let_up(const std::string& service);
+  void suspend_restart(const std::string& service);
+  void allow_restart(const std::string& service);
   // Validates every later response of `client` (a ShopClient or http::Client) against
   // /openapi.json, and fails the test on a violation. The platform must outlive the client.
   template <class C>
-  void hold_to_contract(C& client) const {
-    client.listen([this](const std::string& method, const std::string& target,
-                         const http::Response& response) { hold(method, target, response); });
+  void enforce_contract(C& client) const {
+    client.set_response_observer(
+        [this](const std::string& method, const std::string& target,
+               const http::Response& response) { check_response(method, target, response); });
   }
   // Returns the supervisor's status of the service.
   platform::ServiceView view(const std::string& service) const {
     return supervisor_->service(service);
   }
   // Returns the fault proxy. Requires Settings::interceptor.
-  platform::PlayNetwork& network() { return *network_; }
+  platform::FaultProxy& network() { return *network_; }
   // Waits until the service is running and its /readyz returns 200. Returns DeadlineExceeded after
   // `within_ms`.
   absl::Status wait_ready(const std::string& service, base::DurationMs within_ms = 30'000);
   // Returns the combined output of all processes so far.
-  std::string everything_printed() const;
+  std::string combined_output() const;
   // Returns one line per service that exited unexpectedly, e.g. "payment: killed by signal 11".
-  std::string unexpected_ends() const;
+  std::string unexpected_exits() const;
   // Stops the processes. Their output remains available.
   void stop();
 
  private:
   absl::Status load_catalogue();
   absl::Status read_contract();
-  void hold(const std::string& method, const std::string& target,
-            const http::Response& response) const;
+  void check_response(const std::string& method, const std::string& target,
+                      const http::Response& response) const;
   absl::Status start_services();
-  absl::Status stand_before_database();
-  absl::Status start_group(const std::vector<platform::ServiceName>& group);
-  absl::StatusOr<platform::ServiceSpec> spec_of(const platform::ServiceName& service);
-  bool wanted(const platform::ServiceName& service) const;
-  platform::ServiceName find(const std::string& service) const;
+  absl::Status proxy_database();
+  absl::Status start_group(const std::vector<platform::ServiceInstance>& group);
+  absl::StatusOr<platform::ServiceSpec> spec_of(const platform::ServiceInstance& service);
+  bool is_enabled(const platform::ServiceInstance& service) const;
+  platform::ServiceInstance find(const std::string& service) const;
 
   bool may_start(const std::string& service) const;
 
@@ -136,10 +137,10 @@ class TestPlatform {
   std::filesystem::path model_;
   bool has_suggestions_ = false;
   platform::Endpoints endpoints_;
-  std::unique_ptr<platform::LogBook> logs_;
+  std::unique_ptr<platform::LogCollector> logs_;
   std::unique_ptr<platform::Supervisor> supervisor_;
-  std::unique_ptr<platform::PlayNetwork> network_;
-  std::optional<Contract> contract_;  // Set by start().
+  std::unique_ptr<platform::FaultProxy> network_;
+  std::optional<Contract> contract_;               // Set by start().
   std::vector<std::vector<std::string>> started_;  // Service groups in start order.
 };
 

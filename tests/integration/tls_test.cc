@@ -39,33 +39,34 @@ class Tls : public RunningPlatform {
 };
 
 TEST_F(Tls, OrderCompletes) {
-  const auto answer = shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
-  ASSERT_TRUE(answer.ok()) << answer.status();
-  ASSERT_EQ(answer->status, 202) << answer->body;
-  EXPECT_EQ(end_of(text_of(answer, "/id")), "completed");
+  const auto response = shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
+  ASSERT_TRUE(response.ok()) << response.status();
+  ASSERT_EQ(response->status, 202) << response->body;
+  EXPECT_EQ(wait_for_outcome(text_of(response, "/id")), "completed");
 }
 
 TEST_F(Tls, RejectsRaftAndPrepareCallsFromOtherRoles) {
   inventory::PrepareRequest prepare;
   prepare.set_fence(uint64_t{1} << 40);
-  executor::DeliverRequest letter;
-  letter.set_from(2);
-  letter.set_to(1);
+  executor::DeliverRequest raft_request;
+  raft_request.set_from(2);
+  raft_request.set_to(1);
   for (const std::string_view role : contracts::kRoles) {
     if (role == "executor") continue;
     const TransportPtr forger = with_certificate(role);
     EXPECT_TRUE(absl::IsPermissionDenied(call(inventory::kPrepare, prepare, "inventory", forger)))
         << role;
-    EXPECT_TRUE(absl::IsPermissionDenied(call(executor::kDeliver, letter, "executor", forger)))
+    EXPECT_TRUE(
+        absl::IsPermissionDenied(call(executor::kDeliver, raft_request, "executor", forger)))
         << role;
   }
   const auto plaintext =
       std::make_shared<rpc::Transport>(rpc::Transport::Plaintext::kOnThisMachine);
   EXPECT_FALSE(call(inventory::kPrepare, prepare, "inventory", plaintext).ok());
-  EXPECT_FALSE(call(executor::kDeliver, letter, "executor", plaintext).ok());
+  EXPECT_FALSE(call(executor::kDeliver, raft_request, "executor", plaintext).ok());
   // If the forged Prepare had raised the fencing token, inventory would now reject the executor.
-  const auto answer = shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
-  EXPECT_EQ(end_of(text_of(answer, "/id")), "completed");
+  const auto response = shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key());
+  EXPECT_EQ(wait_for_outcome(text_of(response, "/id")), "completed");
 }
 
 }  // namespace

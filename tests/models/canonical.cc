@@ -10,53 +10,53 @@ namespace {
 
 using order_executor::Command;
 
-template <class Few, class Number>
-int rank(const Few& sorted, Number number) {
+template <class SmallVector, class Number>
+int rank(const SmallVector& sorted, Number number) {
   return static_cast<int>(std::lower_bound(sorted.begin(), sorted.end(), number) - sorted.begin());
 }
 
 bool alive(const Leader& leader) {
-  return leader.status == LeaderStatus::kLeads || leader.status == LeaderStatus::kDeposed;
+  return leader.status == LeaderStatus::kLeading || leader.status == LeaderStatus::kDeposed;
 }
 
-bool submits(const Worker& worker) {
+bool is_submitting(const Worker& worker) {
   return worker.pc == Pc::kStart || worker.pc == Pc::kProbe || worker.pc == Pc::kSubmit;
 }
 
-bool knows(const Worker& worker) {
+bool is_recording(const Worker& worker) {
   return worker.pc == Pc::kRecord;
 }
 
 }  // namespace
 
 // Returns true if a later transition can still read the row's accept_before.
-bool Canonical::time_matters(const Row& row) const {
+bool CanonicalEncoder::time_is_live(const Row& row) const {
   return row.exists && row.state != orders::State::kReceived &&
          row.state != orders::State::kInReview && row.state != orders::State::kRejected;
 }
 
-bool Canonical::submit_matters(const LateSubmit& late) const {
-  return late.order >= 0 && log_.machine(state_.log).time_ms() <= late.accept_before;
+bool CanonicalEncoder::submit_is_live(const LateSubmit& late) const {
+  return late.order >= 0 && log_.state_machine(state_.log).time_ms() <= late.accept_before;
 }
 
-void Canonical::gather_log(uint32_t log) {
+void CanonicalEncoder::gather_log(uint32_t log) {
   const ReplicatedLog::Node& node = log_[log];
   for (const int16_t time : node.times) past_.push_back(time);
   for (const uint16_t index : node.indexes) indexes_.push_back(index);
 }
 
-void Canonical::gather() {
+void CanonicalEncoder::gather() {
   gather_log(state_.log);
   for (const Row& row : state_.rows) {
-    if (time_matters(row)) past_.push_back(row.accept_before);
+    if (time_is_live(row)) past_.push_back(row.accept_before);
     indexes_.push_back(row.index);
   }
   for (const Worker& worker : state_.workers) {
-    if (submits(worker)) past_.push_back(worker.accept_before);
-    if (knows(worker)) indexes_.push_back(worker.known_index);
+    if (is_submitting(worker)) past_.push_back(worker.accept_before);
+    if (is_recording(worker)) indexes_.push_back(worker.known_index);
   }
   for (const LateSubmit& late : state_.late_submits) {
-    if (submit_matters(late)) past_.push_back(late.accept_before);
+    if (submit_is_live(late)) past_.push_back(late.accept_before);
   }
   for (const Leader& leader : state_.leaders) {
     if (!alive(leader)) continue;
@@ -69,7 +69,7 @@ void Canonical::gather() {
         }
       }
     }
-    for (const Waiting& waiting : leader.waiting) {
+    for (const PendingProjection& waiting : leader.projections) {
       if (waiting.present) indexes_.push_back(waiting.index);
     }
   }
@@ -78,26 +78,26 @@ void Canonical::gather() {
   indexes_.sort_unique();
 }
 
-void Canonical::put_number(uint32_t value) {
+void CanonicalEncoder::put_number(uint32_t value) {
   for (int shift = 0; shift < 24; shift += 8) put(static_cast<int>(value >> shift));
 }
 
-void Canonical::put_time(int16_t time) {
+void CanonicalEncoder::put_time(int16_t time) {
   put(time >= state_.now ? 64 + (time - state_.now) : rank(past_, time));
 }
 
-void Canonical::put_index(uint16_t index) {
+void CanonicalEncoder::put_index(uint16_t index) {
   put(rank(indexes_, index));
 }
 
-void Canonical::put_log(uint32_t log) {
+void CanonicalEncoder::put_log(uint32_t log) {
   const ReplicatedLog::Node& node = log_[log];
   put_number(node.shape);
   for (const int16_t time : node.times) put_time(time);
   for (const uint16_t index : node.indexes) put_index(index);
 }
 
-void Canonical::put_row(int order) {
+void CanonicalEncoder::put_row(int order) {
   const Row& row = state_.rows[static_cast<size_t>(order)];
   put(row.exists);
   if (!row.exists) return;
@@ -106,17 +106,17 @@ void Canonical::put_row(int order) {
   const bool leased =
       row.state == orders::State::kReceived || row.state == orders::State::kSubmitting;
   put(leased && row.lease_until > state_.now ? 1 : 0);
-  if (time_matters(row)) put_time(row.accept_before);
+  if (time_is_live(row)) put_time(row.accept_before);
   put_index(row.index);
   put(row.was_in_review);
-  put(static_cast<int>(row.answer));
+  put(static_cast<int>(row.response));
   put(row.key);
   put(row.form);
 }
 
 // Writes the present elements in sorted order, so the result does not depend on their slots.
 template <class Has, class Put>
-void Canonical::put_sorted(size_t count, Has has, Put put_one) {
+void CanonicalEncoder::put_sorted(size_t count, Has has, Put put_one) {
   std::array<std::string, 4> all;  // Short strings, which do not allocate.
   size_t present = 0;
   const size_t start = bytes_.size();
@@ -134,42 +134,42 @@ void Canonical::put_sorted(size_t count, Has has, Put put_one) {
   }
 }
 
-void Canonical::put_worker(const Worker& worker) {
+void CanonicalEncoder::put_worker(const Worker& worker) {
   put(static_cast<int>(worker.pc));
   put(worker.key);
   put(worker.form);
-  put(worker.again);
+  put(worker.lost_race);
   put(worker.replaces);
   put(worker.supersedes);
   put(worker.order);
   if (worker.order >= 0) {
     put(worker.attempt == state_.rows[static_cast<size_t>(worker.order)].attempt);
   }
-  put(worker.lease_running);
+  put(worker.lease_active);
   put(worker.first);
-  if (submits(worker)) put_time(worker.accept_before);
+  if (is_submitting(worker)) put_time(worker.accept_before);
   put(worker.submission.count);
   for (int i = 0; i < worker.submission.count; ++i) {
     put(worker.submission.events[static_cast<size_t>(i)]);
   }
   put(worker.member);
-  if (knows(worker)) {
+  if (is_recording(worker)) {
     put(static_cast<int>(worker.known));
     put_index(worker.known_index);
   }
-  put(static_cast<int>(worker.refusal));
+  put(static_cast<int>(worker.rejection));
 }
 
-void Canonical::put_slot(const CallSlot& slot) {
+void CanonicalEncoder::put_slot(const CallSlot& slot) {
   put(static_cast<int>(slot.status));
   put(slot.participant);
   put(slot.call);
   put(slot.orders);
-  for (const uint8_t answer : slot.answers) put(answer);
+  for (const uint8_t result : slot.results) put(result);
   for (const uint8_t reason : slot.reasons) put(reason);
 }
 
-void Canonical::put_leader(const Leader& leader) {
+void CanonicalEncoder::put_leader(const Leader& leader) {
   put(static_cast<int>(leader.status));
   if (!alive(leader)) return;
   put_number(leader.coordinator);
@@ -186,7 +186,7 @@ void Canonical::put_leader(const Leader& leader) {
   for (int i = 0; i < leader.pending_count; ++i) {
     put_command(leader.pending[static_cast<size_t>(i)]);
   }
-  for (const Waiting& waiting : leader.waiting) {
+  for (const PendingProjection& waiting : leader.projections) {
     put(waiting.present);
     if (!waiting.present) continue;
     put(static_cast<int>(waiting.state));
@@ -195,7 +195,7 @@ void Canonical::put_leader(const Leader& leader) {
 }
 
 // Retire is the only proposal that contains times, so only it needs normalising.
-void Canonical::put_command(uint16_t number) {
+void CanonicalEncoder::put_command(uint16_t number) {
   const auto* retire = std::get_if<order_executor::Retire>(&log_.command(number));
   put(retire != nullptr);
   if (retire == nullptr) return put_number(number);
@@ -206,7 +206,7 @@ void Canonical::put_command(uint16_t number) {
   }
 }
 
-void Canonical::put_late() {
+void CanonicalEncoder::put_late() {
   put_sorted(
       kLateMax, [&](size_t at) { return state_.late_calls[at].orders != 0; },
       [&](size_t at) {
@@ -217,14 +217,14 @@ void Canonical::put_late() {
         put(late.call);
       });
   put_sorted(
-      kLateMax, [&](size_t at) { return submit_matters(state_.late_submits[at]); },
+      kLateMax, [&](size_t at) { return submit_is_live(state_.late_submits[at]); },
       [&](size_t at) {
         put(state_.late_submits[at].order);
         put_time(state_.late_submits[at].accept_before);
       });
 }
 
-void Canonical::put_participants() {
+void CanonicalEncoder::put_participants() {
   const Inventory& stock = state_.inventory;
   put(stock.fence);
   put(stock.held);
@@ -245,9 +245,9 @@ void Canonical::put_participants() {
     for (const Job& job : row.jobs) {
       put(job.active);
       if (!job.active) continue;
-      put(job.asked_before);
+      put(job.is_retry);
       put(job.count);
-      for (int i = 0; i < job.count; ++i) put(job.answers[static_cast<size_t>(i)]);
+      for (int i = 0; i < job.count; ++i) put(job.responses[static_cast<size_t>(i)]);
     }
     const ProviderOrder& ledger = state_.provider[order];
     for (const Effect effect : ledger.authorised) put(static_cast<int>(effect));
@@ -258,22 +258,22 @@ void Canonical::put_participants() {
   }
 }
 
-void Canonical::put_faults() {
+void CanonicalEncoder::put_faults() {
   const std::array limits = {scope_.orchestrator_crashes, scope_.payment_crashes,
-                             scope_.lost_submits, scope_.lost_calls, scope_.silent_calls};
+                             scope_.lost_submits, scope_.lost_calls, scope_.provider_timeouts};
   for (size_t fault = 0; fault < limits.size(); ++fault) {
     if (limits[fault] != 255) put(state_.faults[fault]);
   }
 }
 
-void Canonical::write() {
+void CanonicalEncoder::write() {
   gather();
   put_log(state_.log);
   for (int order = 0; order < scope_.orders; ++order) put_row(order);
   for (size_t key = 0; key < static_cast<size_t>(scope_.keys); ++key) {
     put(state_.keys[key]);
-    put(static_cast<int>(state_.heard[key]));
-    put(state_.heard_order[key]);
+    put(static_cast<int>(state_.client_response[key]));
+    put(state_.client_response_order[key]);
   }
   put_sorted(
       kWorkers, [&](size_t at) { return state_.workers[at].pc != Pc::kIdle; },

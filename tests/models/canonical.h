@@ -12,7 +12,7 @@ namespace bookstore::models {
 
 // A vector of at most 48 numbers that does not allocate.
 template <class Number>
-class Few {
+class SmallVector {
  public:
   void push_back(Number number) {
     BOOKSTORE_CHECK(count_ < numbers_.size(), "SmallVector capacity exceeded");
@@ -44,9 +44,10 @@ class Few {
 // - attempt numbers: a worker's attempt either equals its row's or never will again;
 // - the assignment of work to orchestrators, or the storage order of unordered collections;
 // - values that no transition can read any more.
-class Canonical {
+class CanonicalEncoder {
  public:
-  Canonical(const Scope& scope, const ReplicatedLog& log, const State& state, std::string& bytes)
+  CanonicalEncoder(const Scope& scope, const ReplicatedLog& log, const State& state,
+                   std::string& bytes)
       : scope_(scope), log_(log), state_(state), bytes_(bytes) {}
 
   // Appends the encoding to the `bytes` passed to the constructor.
@@ -70,15 +71,15 @@ class Canonical {
   template <class Has, class Put>
   void put_sorted(size_t count, Has has, Put put_one);
   void put_worker(const Worker& worker);
-  bool time_matters(const Row& row) const;
-  bool submit_matters(const LateSubmit& late) const;
+  bool time_is_live(const Row& row) const;
+  bool submit_is_live(const LateSubmit& late) const;
 
   const Scope& scope_;
   const ReplicatedLog& log_;
   const State& state_;
   std::string& bytes_;
-  Few<int16_t> past_;
-  Few<uint16_t> indexes_;
+  SmallVector<int16_t> past_;
+  SmallVector<uint16_t> indexes_;
 };
 
 }  // namespace bookstore::models

@@ -20,7 +20,7 @@ int live_authorisations(const ProviderOrder& ledger) {
   return live;
 }
 
-bool no_verdict(Reason reason) {
+bool is_technical_rejection(Reason reason) {
   switch (reason) {
     case Reason::kUnavailable:
     case Reason::kNoLeader:
@@ -35,7 +35,7 @@ bool no_verdict(Reason reason) {
 }
 
 // Returns true if the order has passed validation and is completed or can still complete.
-bool buys(const Row& row) {
+bool is_purchase(const Row& row) {
   return row.exists && row.state != orders::State::kReceived &&
          row.state != orders::State::kRejected && row.state != orders::State::kFailed &&
          row.state != orders::State::kCanceled;
@@ -45,31 +45,33 @@ bool buys(const Row& row) {
 
 CheckoutModel::CheckoutModel(const Scope& scope)
     : scope_(scope),
-      participants_(scope_, words_),
-      executor_(scope_, words_, participants_),
-      shop_(scope_, executor_) {
-  const bool calls_fail = scope.lost_calls + scope.silent_calls + scope.payment_crashes > 0;
-  BOOKSTORE_CHECK(!scope.prompt || (!scope.stale_leader && !calls_fail && !scope.operators),
-                  "synchronous_calls excludes stale leaders, call faults and operators");
+      participants_(scope_, reasons_),
+      executor_(scope_, reasons_, participants_),
+      orchestrators_(scope_, executor_) {
+  const bool calls_fail = scope.lost_calls + scope.provider_timeouts + scope.payment_crashes > 0;
+  BOOKSTORE_CHECK(
+      !scope.synchronous_calls || (!scope.stale_leader && !calls_fail && !scope.operators),
+      "synchronous_calls excludes stale leaders, call faults and operators");
 }
 
 State CheckoutModel::initial() {
   State state{};
   state.keys.fill(-1);
-  state.heard_order.fill(-1);
+  state.client_response_order.fill(-1);
   executor_.start(state);
   return state;
 }
 
-void CheckoutModel::all_moves(const State& state, Moves& moves) {
-  if (executor_.prompt_moves(state, moves)) return participants_.moves(state, moves);
-  shop_.moves(state, moves);
-  executor_.moves(state, moves);
-  participants_.moves(state, moves);
+void CheckoutModel::all_transitions(const State& state, TransitionSink& transitions) {
+  if (executor_.synchronous_call_transitions(state, transitions))
+    return participants_.add_transitions(state, transitions);
+  orchestrators_.add_transitions(state, transitions);
+  executor_.add_transitions(state, transitions);
+  participants_.add_transitions(state, transitions);
 }
 
 void CheckoutModel::canonical(const State& state, std::string& bytes) const {
-  Canonical(scope_, executor_.log(), state, bytes).write();
+  CanonicalEncoder(scope_, executor_.log(), state, bytes).write();
 }
 
 const char* CheckoutModel::violated(const State& state) const {
@@ -85,12 +87,13 @@ const char* CheckoutModel::violated(const State& state) const {
   }
   if (holding != stock.held || consumed != stock.sold) return "stock counters differ from the rows";
   for (int order = 0; order < scope_.orders; ++order) {
-    if (const char* broken = violated_by_order(state, order)) return broken;
+    if (const char* violation = violated_by_order(state, order)) return violation;
   }
   for (int key = 0; key < scope_.keys; ++key) {
-    if (const char* broken = Shop::contradicted(scope_, state, key)) return broken;
+    if (const char* violation = Orchestrators::replay_violation(scope_, state, key))
+      return violation;
     int purchases = 0;
-    for (const Row& row : state.rows) purchases += buys(row) && row.key == key ? 1 : 0;
+    for (const Row& row : state.rows) purchases += is_purchase(row) && row.key == key ? 1 : 0;
     if (purchases > 1) return "one key has two purchases";
   }
   return nullptr;
@@ -109,7 +112,8 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
   if (!keyed && row.state != orders::State::kRejected && row.state != orders::State::kFailed) {
     return "the key of a live order was reassigned";
   }
-  if (row.was_in_review && row.state == orders::State::kRejected && no_verdict(row.reason)) {
+  if (row.was_in_review && row.state == orders::State::kRejected &&
+      is_technical_rejection(row.reason)) {
     return "a reviewed order was rejected for a technical reason";
   }
   if (row.state == orders::State::kRejected && observed.accepted) {
@@ -131,7 +135,7 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
     default:
       break;
   }
-  const auto* known = executor_.machine(state.log).order(order_id(order));
+  const auto* known = executor_.state_machine(state.log).order(order_id(order));
   if (captured && known != nullptr && known->decision == order_executor::Decision::kAbort) {
     return "captured and aborted";
   }
@@ -149,24 +153,26 @@ bool CheckoutModel::is_goal(const State& state) const {
   for (const Worker& worker : state.workers) {
     if (worker.pc != Pc::kIdle) return false;
   }
-  bool parked = false;
+  bool needs_attention = false;
   for (int order = 0; order < scope_.orders; ++order) {
     const auto at = static_cast<size_t>(order);
     const Row& row = state.rows[at];
     if (!row.exists) continue;
     const bool waits = row.state == orders::State::kNeedsAttention && !scope_.operators;
-    parked = parked || waits;
+    needs_attention = needs_attention || waits;
     if (!ended(row) && !waits) return false;
     const bool completed = row.state == orders::State::kCompleted;
     if (!waits && live_authorisations(state.provider[at]) != 0) return false;
     if (completed != (state.provider[at].captured == Effect::kApproved)) return false;
     // The client must have received a final response, or be allowed to retry with the key.
     const auto key = static_cast<size_t>(row.key);
-    const bool may_try = row.state == orders::State::kRejected && no_verdict(row.reason);
-    if (state.keys[key] == order && state.heard[key] == Answer::kNone && !may_try) return false;
+    const bool may_try =
+        row.state == orders::State::kRejected && is_technical_rejection(row.reason);
+    if (state.keys[key] == order && state.client_response[key] == Response::kNone && !may_try)
+      return false;
   }
-  if (parked) return true;
-  return state.inventory.held == 0 && executor_.machine(state.log).orders().empty();
+  if (needs_attention) return true;
+  return state.inventory.held == 0 && executor_.state_machine(state.log).orders().empty();
 }
 
 }  // namespace bookstore::models

@@ -20,24 +20,24 @@ class CheckoutModel {
   State initial();
   template <class Emit>
   void successors(const State& state, Emit emit) {
-    Moves moves(scope_, [&](State&& next, bool fault, const Label& label) {
+    TransitionSink transitions(scope_, [&](State&& next, bool fault, const Label& label) {
       emit(std::move(next), fault, [&] { return label.text(); });
     });
-    all_moves(state, moves);
+    all_transitions(state, transitions);
   }
   void canonical(const State& state, std::string& bytes) const;
   const char* violated(const State& state) const;
   bool is_goal(const State& state) const;
 
  private:
-  void all_moves(const State& state, Moves& moves);
+  void all_transitions(const State& state, TransitionSink& transitions);
   const char* violated_by_order(const State& state, int order) const;
 
   const Scope scope_;
-  Words words_;
+  ReasonTable reasons_;
   Participants participants_;
   Executor executor_;
-  Shop shop_;
+  Orchestrators orchestrators_;
 };
 
 }  // namespace bookstore::models

@@ -37,7 +37,7 @@ TEST(CheckoutModel, MutantYieldsShortCounterexample) {
 }
 
 TEST(CheckoutModel, DetectsResponseBeforeOutcomeIsDurable) {
-  EXPECT_NE(explore("late", Mutant::kAnswerBeforeOutcome).violated, "");
+  EXPECT_NE(explore("late", Mutant::kRespondBeforeOutcome).violated, "");
 }
 
 TEST(CheckoutModel, EveryMutantNamesExistingScope) {

@@ -23,39 +23,38 @@ constexpr char kHelp[] =
 
 double seconds_max = 600;
 
-Report explore(const CleanUpScope& scope) {
-  CleanUpModel model(scope);
+Report explore(const CleanupScope& scope) {
+  CleanupModel model(scope);
   return Explorer(model, {.seconds_max = seconds_max}).run();
 }
 
 bool run_scopes(bool slice, const std::string& only) {
-  bool well = true;
+  bool all_passed = true;
   std::printf("%-11s %11s %12s %6s %8s %9s  %s\n", "scope", "states", "transitions", "depth",
               "seconds", "complete", "result");
-  const auto scopes = clean_up_scopes();
-  for (const CleanUpScope& scope : scopes) {
+  const auto scopes = cleanup_scopes();
+  for (const CleanupScope& scope : scopes) {
     if (slice && &scope == &scopes.back()) continue;
     if (!only.empty() && scope.name != only) continue;
     const Report report = explore(scope);
-    const bool fine = report.complete && report.violated.empty();
+    const bool passed = report.complete && report.violated.empty();
     std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", scope.name.data(), report.states,
                 report.transitions, report.depth, report.seconds, report.complete ? "yes" : "no",
-                fine                      ? "no violation"
+                passed                    ? "no violation"
                 : report.violated.empty() ? "limit reached"
                                           : report.violated.c_str());
     for (const std::string& line : report.trace) std::printf("    %s\n", line.c_str());
     std::fflush(stdout);
-    well = well && fine;
+    all_passed = all_passed && passed;
   }
-  return well;
+  return all_passed;
 }
 
 bool run_mutants() {
   bool all_caught = true;
-  std::printf("%-52s %-10s %5s %9s  %s\n", "mutant", "scope", "trace", "states",
-              "violation");
-  for (const CleanUpMutantCase& mutant : clean_up_mutants()) {
-    for (CleanUpScope scope : clean_up_scopes()) {
+  std::printf("%-52s %-10s %5s %9s  %s\n", "mutant", "scope", "trace", "states", "violation");
+  for (const CleanupMutantCase& mutant : cleanup_mutants()) {
+    for (CleanupScope scope : cleanup_scopes()) {
       if (scope.name != mutant.scope) continue;
       scope.mutant = mutant.mutant;
       const Report report = explore(scope);
@@ -83,9 +82,9 @@ int run(int argc, char** argv) {
     } else if (std::strcmp(argv[i], "--seconds") == 0 && i + 1 < argc) {
       seconds_max = std::atof(argv[++i]);
     } else {
-      const bool asked = std::strcmp(argv[i], "--help") == 0;
-      std::fputs(kHelp, asked ? stdout : stderr);
-      return asked ? 0 : 2;
+      const bool help_requested = std::strcmp(argv[i], "--help") == 0;
+      std::fputs(kHelp, help_requested ? stdout : stderr);
+      return help_requested ? 0 : 2;
     }
   }
   return (mutants ? run_mutants() : run_scopes(slice, only)) ? 0 : 1;

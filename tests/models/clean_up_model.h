@@ -15,13 +15,13 @@
 namespace bookstore::models {
 
 // Deliberate protocol errors. Each must cause a violation.
-enum class CleanUpMutant : uint8_t {
+enum class CleanupMutant : uint8_t {
   kNone,
   kTickBeforeCompare,
   kNoTombstone,
   kNoEpoch,
   kClearWithoutCompare,
-  kSealForgetsRunningWork,
+  kSealIgnoresRunningWork,
   kTombstoneShorterThanAnInit,
   kInitOfAnyAge,
   kInitFromBeforeTheStart,
@@ -30,34 +30,34 @@ enum class CleanUpMutant : uint8_t {
 };
 
 // The size of the model and the number of faults of each kind.
-struct CleanUpScope {
+struct CleanupScope {
   std::string_view name;
-  std::string_view says;
+  std::string_view description;
   int services = 1;
   int attempts = 1;
   int coordinators = 1;
-  int restarts = 0;  // Checker restarts.
-  int crashes = 0;  // Coordinator crashes, between any two steps.
-  int lost_replies = 0;  // Lost Seal and Clear replies. Request loss is unbounded.
+  int restarts = 0;        // Checker restarts.
+  int crashes = 0;         // Coordinator crashes, between any two steps.
+  int lost_replies = 0;    // Lost Seal and Clear replies. Request loss is unbounded.
   int damaged_finals = 0;  // Final clocks that omit a checker, which must cause CONFLICT.
-  CleanUpMutant mutant = CleanUpMutant::kNone;
+  CleanupMutant mutant = CleanupMutant::kNone;
 };
 
 // Implements the Model interface of explorer.h.
-class CleanUpModel {
+class CleanupModel {
  public:
   static constexpr int kServicesMax = 3;
 
   // One checker.
   struct Service {
-    causality::OrderLife life;
-    std::string clock;  // The encoded clock of its history.
+    causality::OrderLifecycle lifecycle;
+    std::string clock;             // The encoded clock of its history.
     std::vector<uint8_t> running;  // Attempt numbers of the calls in flight.
-    int8_t expires = 0;  // The tick at which the tombstone expires.
+    int8_t expires = 0;            // The tick at which the tombstone expires.
     int16_t started_ms = 0;
     // Ghost variables, read only by the invariants.
-    uint8_t ticks = 0;  // Events recorded for the current state.
-    uint8_t buried_attempt = 0;  // Highest attempt sealed or cleared here; survives restarts.
+    uint8_t ticks = 0;           // Events recorded for the current state.
+    uint8_t closed_attempt = 0;  // Highest attempt sealed or cleared here; survives restarts.
   };
   struct Message {
     enum Kind : uint8_t { kInit, kWork, kSeal, kClear } kind;
@@ -69,9 +69,9 @@ class CleanUpModel {
   };
   // One validation attempt of an orchestrator.
   struct Session {
-    enum Phase : uint8_t { kNone, kAlive, kOver } phase = kNone;
-    uint8_t inits = 0, works = 0;  // Messages sent, one bit per checker.
-    uint8_t answered = 0;  // Acknowledged Inits, one bit per checker.
+    enum Phase : uint8_t { kNone, kAlive, kEnded } phase = kNone;
+    uint8_t inits = 0, works = 0;    // Messages sent, one bit per checker.
+    uint8_t acknowledged_inits = 0;  // Acknowledged Inits, one bit per checker.
   };
   // An orchestrator that runs the cleanup.
   struct Coordinator {
@@ -96,16 +96,16 @@ class CleanUpModel {
     Coordinator coordinators[2];
     Service services[kServicesMax];
     int8_t restarts = 0, crashes = 0, lost = 0, damaged = 0;
-    const char* broken = nullptr;
+    const char* violation = nullptr;
   };
 
-  explicit CleanUpModel(const CleanUpScope& scope) : scope_(scope) {}
+  explicit CleanupModel(const CleanupScope& scope) : scope_(scope) {}
 
   State initial() const;
   template <class Emit>
   void successors(const State& state, Emit emit);
   void canonical(const State& state, std::string& bytes) const;
-  const char* violated(const State& state) const { return state.broken; }
+  const char* violated(const State& state) const { return state.violation; }
   bool is_goal(const State& state) const;
 
  private:
@@ -114,33 +114,33 @@ class CleanUpModel {
     bool fault;
     std::string label;
   };
-  std::vector<Next> all_moves(const State& state) const;
-  void session_moves(const State& state, std::vector<Next>& moves) const;
-  void network_moves(const State& state, std::vector<Next>& moves) const;
-  void coordinator_moves(const State& state, std::vector<Next>& moves) const;
-  void world_moves(const State& state, std::vector<Next>& moves) const;
+  std::vector<Next> all_transitions(const State& state) const;
+  void session_transitions(const State& state, std::vector<Next>& transitions) const;
+  void network_transitions(const State& state, std::vector<Next>& transitions) const;
+  void coordinator_transitions(const State& state, std::vector<Next>& transitions) const;
+  void environment_transitions(const State& state, std::vector<Next>& transitions) const;
   void deliver_check(State& state, const Message& message) const;
-  void deliver_clean_up(State& state, int coordinator, const Message& message,
-                        bool reply_arrives) const;
+  void deliver_cleanup(State& state, int coordinator, const Message& message,
+                       bool reply_arrives) const;
 
-  const CleanUpScope scope_;
+  const CleanupScope scope_;
 };
 
 template <class Emit>
-void CleanUpModel::successors(const State& state, Emit emit) {
-  for (Next& next : all_moves(state)) {
+void CleanupModel::successors(const State& state, Emit emit) {
+  for (Next& next : all_transitions(state)) {
     emit(std::move(next.state), next.fault, [&next] { return next.label; });
   }
 }
 
 // Returns the scopes, the largest one last.
-std::vector<CleanUpScope> clean_up_scopes();
+std::vector<CleanupScope> cleanup_scopes();
 // A mutant and the name of the scope that must detect it.
-struct CleanUpMutantCase {
-  CleanUpMutant mutant;
+struct CleanupMutantCase {
+  CleanupMutant mutant;
   std::string_view name;
   std::string_view scope;
 };
-std::vector<CleanUpMutantCase> clean_up_mutants();
+std::vector<CleanupMutantCase> cleanup_mutants();
 
 }  // namespace bookstore::models

@@ -10,35 +10,37 @@ namespace bookstore::models {
 // transition arbitrarily. Not thread-safe.
 class Coordinators {
  public:
-  Coordinators() { fresh_ = keep(order_executor::TwoPhase(config())); }
+  Coordinators() { initial_ = intern(order_executor::TwoPhaseCommit(config())); }
 
   // Returns the number of the initial state, with which each leader starts.
-  uint32_t fresh() const { return fresh_; }
+  uint32_t initial() const { return initial_; }
 
   // Applies `change` to a copy of state `coordinator` and returns the number of the result.
   template <class Change>
   uint32_t after(uint32_t coordinator, Change change) {
-    order_executor::TwoPhase copy(known_[coordinator]);
+    order_executor::TwoPhaseCommit copy(states_[coordinator]);
     change(copy);
-    return keep(copy);
+    return intern(copy);
   }
-  const order_executor::TwoPhase& operator[](uint32_t number) const { return known_[number]; }
-  size_t size() const { return known_.size(); }
+  const order_executor::TwoPhaseCommit& operator[](uint32_t number) const {
+    return states_[number];
+  }
+  size_t size() const { return states_.size(); }
 
  private:
-  static order_executor::TwoPhase::Config config() {
-    order_executor::TwoPhase::Config config;
+  static order_executor::TwoPhaseCommit::Config config() {
+    order_executor::TwoPhaseCommit::Config config;
     config.retry_min_ms = 0;
     config.retry_max_ms = 0;
     config.begin_linger_ms = 0;
     return config;
   }
-  uint32_t keep(const order_executor::TwoPhase& coordinator) {
-    return known_.intern(coordinator.fingerprint(), [&] { return coordinator; });
+  uint32_t intern(const order_executor::TwoPhaseCommit& coordinator) {
+    return states_.intern(coordinator.fingerprint(), [&] { return coordinator; });
   }
 
-  Interner<order_executor::TwoPhase> known_;
-  uint32_t fresh_ = 0;
+  Interner<order_executor::TwoPhaseCommit> states_;
+  uint32_t initial_ = 0;
 };
 
 }  // namespace bookstore::models

@@ -28,57 +28,58 @@ const char* name_of(const CallSlot& slot) {
   return kCallNames[slot.participant][slot.call];
 }
 
-int one_of(unsigned orders) {
+int single_order(unsigned orders) {
   return orders == 2 ? 1 : orders == 1 ? 0 : -1;
 }
 
 bool alive(const Leader& leader) {
-  return leader.status == LeaderStatus::kLeads || leader.status == LeaderStatus::kDeposed;
+  return leader.status == LeaderStatus::kLeading || leader.status == LeaderStatus::kDeposed;
 }
 
 }  // namespace
 
-Executor::Executor(const Scope& scope, Words& words, const Participants& participants)
+Executor::Executor(const Scope& scope, ReasonTable& reasons, const Participants& participants)
     : scope_(scope),
-      words_(words),
+      reasons_(reasons),
       participants_(participants),
       log_(configure(scope), scope.mutant) {}
 
 void Executor::start(State& state) {
   state.log = log_.root();
-  lead(state, 0, 0);
+  become_leader(state, 0, 0);
 }
 
-void Executor::lead(State& state, int number, int16_t time) {
+void Executor::become_leader(State& state, int number, int16_t time) {
   Leader& leader = state.leaders[static_cast<size_t>(number)];
   leader = {};
-  leader.status = LeaderStatus::kLeads;
-  leader.coordinator = coordinators_.fresh();
+  leader.status = LeaderStatus::kLeading;
+  leader.coordinator = coordinators_.initial();
   leader.log = state.log;
-  commit(state, number, log_.number(order_executor::Time{}), time);
-  for (const auto& [id, order] : machine(state.log).orders()) {
-    leader.waiting[static_cast<size_t>(order_number(id))] = {true, order.state,
-                                                             static_cast<uint16_t>(order.index)};
+  commit(state, number, log_.number(order_executor::AdvanceTime{}), time);
+  for (const auto& [id, order] : state_machine(state.log).orders()) {
+    leader.projections[static_cast<size_t>(order_number(id))] = {
+        true, order.state, static_cast<uint16_t>(order.index)};
   }
 }
 
 template <class Change>
 void Executor::coordinate(State& state, int number, Change change) {
   Leader& leader = state.leaders[static_cast<size_t>(number)];
-  order_executor::Duties duties;
+  order_executor::CoordinatorActions actions;
   leader.coordinator = coordinators_.after(leader.coordinator, [&](auto& coordinator) {
     change(coordinator);
-    duties = coordinator.step(machine(leader.log), 0);
+    actions = coordinator.step(state_machine(leader.log), 0);
   });
-  take_duties(state, number, duties);
+  execute_actions(state, number, actions);
 }
 
-void Executor::take_duties(State& state, int number, const order_executor::Duties& duties) {
-  for (const order_executor::Send& list : duties.sends) send(state, number, list);
-  for (const Command& command : duties.proposals) propose(state, number, command);
+void Executor::execute_actions(State& state, int number,
+                               const order_executor::CoordinatorActions& actions) {
+  for (const order_executor::BatchRequest& batch : actions.requests) send(state, number, batch);
+  for (const Command& command : actions.proposals) propose(state, number, command);
 }
 
-void Executor::send(State& state, int number, const order_executor::Send& list) {
+void Executor::send(State& state, int number, const order_executor::BatchRequest& batch) {
   auto& slots = state.leaders[static_cast<size_t>(number)].slots;
   const auto free = std::find_if(slots.begin(), slots.end(), [](const CallSlot& slot) {
     return slot.status == SlotStatus::kFree;
@@ -86,9 +87,9 @@ void Executor::send(State& state, int number, const order_executor::Send& list) 
   BOOKSTORE_CHECK(free != slots.end(), "too many batches in flight; increase kSlots");
   *free = {};
   free->status = SlotStatus::kSent;
-  free->participant = static_cast<uint8_t>(list.participant);
-  free->call = static_cast<uint8_t>(list.call);
-  for (const base::OrderId& id : list.ids) {
+  free->participant = static_cast<uint8_t>(batch.participant);
+  free->call = static_cast<uint8_t>(batch.call);
+  for (const base::OrderId& id : batch.ids) {
     free->orders |= static_cast<uint8_t>(1u << order_number(id));
   }
 }
@@ -96,7 +97,7 @@ void Executor::send(State& state, int number, const order_executor::Send& list) 
 // Queues a proposal. A deposed leader's proposals are dropped because they can never commit.
 void Executor::propose(State& state, int number, const Command& command) {
   Leader& leader = state.leaders[static_cast<size_t>(number)];
-  if (leader.status != LeaderStatus::kLeads) return;
+  if (leader.status != LeaderStatus::kLeading) return;
   BOOKSTORE_CHECK(leader.pending_count < kPendingMax, "too many proposals; increase kPendingMax");
   leader.pending[leader.pending_count++] = log_.number(command);
   const auto* begin = std::get_if<order_executor::Begin>(&command);
@@ -127,10 +128,10 @@ const ReplicatedLog::Node& Executor::commit(State& state, int number, uint16_t c
   const ReplicatedLog::Node& node = log_[state.log];
   observe(state, node);
   std::vector<order_executor::RetiredOrder> ended;
-  for (const order_executor::Transition& moved : node.applied.transitions) {
-    leader.waiting[static_cast<size_t>(order_number(moved.id))] = {
-        true, moved.to, static_cast<uint16_t>(moved.index)};
-    if (orders::terminal(moved.to)) ended.push_back({moved.id, 0});
+  for (const order_executor::Transition& transition : node.applied.transitions) {
+    leader.projections[static_cast<size_t>(order_number(transition.id))] = {
+        true, transition.to, static_cast<uint16_t>(transition.index)};
+    if (orders::terminal(transition.to)) ended.push_back({transition.id, 0});
   }
   const Command& applied = log_.command(command);
   const auto* decide = std::get_if<order_executor::Decide>(&applied);
@@ -138,7 +139,7 @@ const ReplicatedLog::Node& Executor::commit(State& state, int number, uint16_t c
       node.applied.verdict == order_executor::Verdict::kApplied) {
     propose(state, number, order_executor::Finish{decide->id, ""});
   }
-  coordinate(state, number, [&](order_executor::TwoPhase& coordinator) {
+  coordinate(state, number, [&](order_executor::TwoPhaseCommit& coordinator) {
     coordinator.on_applied(applied);
     if (scope_.mutant == Mutant::kRetireBeforeProjection) coordinator.on_projected(ended);
   });
@@ -146,16 +147,16 @@ const ReplicatedLog::Node& Executor::commit(State& state, int number, uint16_t c
 }
 
 void Executor::observe(State& state, const ReplicatedLog::Node& node) const {
-  for (const order_executor::Transition& moved : node.applied.transitions) {
-    Observed& observed = state.observed[static_cast<size_t>(order_number(moved.id))];
-    if (moved.to == orders::State::kAccepted) {
+  for (const order_executor::Transition& transition : node.applied.transitions) {
+    Observed& observed = state.observed[static_cast<size_t>(order_number(transition.id))];
+    if (transition.to == orders::State::kAccepted) {
       if (observed.accepted) state.violated = "an order was accepted twice";
       observed.accepted = true;
     }
-    if (orders::terminal(moved.to)) observed.ended = moved.to;
-    if (moved.to == orders::State::kNeedsAttention) {
-      const auto* order = node.machine.order(moved.id);
-      if (order->park_kind == order_executor::ParkKind::kContradiction) {
+    if (orders::terminal(transition.to)) observed.ended = transition.to;
+    if (transition.to == orders::State::kNeedsAttention) {
+      const auto* order = node.state_machine.order(transition.id);
+      if (order->attention_kind == order_executor::AttentionKind::kProtocolViolation) {
         state.violated = "an order needs attention for a protocol violation";
       }
     }
@@ -166,11 +167,11 @@ std::optional<Executor::Submitted> Executor::submit(State& state, int number, in
                                                     int16_t accept_before) {
   const Leader& leader = state.leaders[static_cast<size_t>(number)];
   const auto known = find(state, number, order);
-  if (known && accept_before <= machine(leader.log).accept_before_ms(order_id(order))) {
-    return Submitted{order_executor::Verdict::kKnown, known->state,
+  if (known && accept_before <= state_machine(leader.log).accept_before_ms(order_id(order))) {
+    return Submitted{order_executor::Verdict::kDuplicate, known->state,
                      static_cast<uint16_t>(known->index)};
   }
-  if (leader.status != LeaderStatus::kLeads) return std::nullopt;
+  if (leader.status != LeaderStatus::kLeading) return std::nullopt;
   const order_executor::Submit entry{
       order_id(order), {{"book", 1}}, {"EUR", 500}, "card", orders::ShippingClass::kStandard, "",
       accept_before};
@@ -181,74 +182,76 @@ std::optional<Executor::Submitted> Executor::submit(State& state, int number, in
   return Submitted{node.applied.verdict, orders::State::kAccepted, node.index};
 }
 
-std::optional<order_executor::Known> Executor::find(const State& state, int number,
-                                                    int order) const {
+std::optional<order_executor::OrderSummary> Executor::find(const State& state, int number,
+                                                           int order) const {
   const Leader& leader = state.leaders[static_cast<size_t>(number)];
   if (!alive(leader)) return std::nullopt;
-  return machine(leader.log).find(order_id(order));
+  return state_machine(leader.log).find(order_id(order));
 }
 
-void Executor::moves(const State& state, Moves& moves) {
-  election_moves(state, moves);
+void Executor::add_transitions(const State& state, TransitionSink& transitions) {
+  election_transitions(state, transitions);
   for (int leader = 0; leader < scope_.terms; ++leader) {
     if (!alive(state.leaders[static_cast<size_t>(leader)])) continue;
-    log_moves(state, leader, moves);
-    call_moves(state, leader, moves);
-    projection_moves(state, leader, moves);
-    operator_moves(state, leader, moves);
+    log_transitions(state, leader, transitions);
+    call_transitions(state, leader, transitions);
+    projection_transitions(state, leader, transitions);
+    operator_transitions(state, leader, transitions);
   }
-  late_moves(state, moves);
+  late_transitions(state, transitions);
 }
 
-bool Executor::prompt_moves(const State& state, Moves& moves) {
-  if (!scope_.prompt) return false;
+bool Executor::synchronous_call_transitions(const State& state, TransitionSink& transitions) {
+  if (!scope_.synchronous_calls) return false;
   for (int leader = 0; leader < scope_.terms; ++leader) {
     const auto& slots = state.leaders[static_cast<size_t>(leader)].slots;
     const bool calls = std::any_of(slots.begin(), slots.end(), [](const CallSlot& slot) {
       return slot.status != SlotStatus::kFree;
     });
     if (!calls) continue;
-    call_moves(state, leader, moves);
+    call_transitions(state, leader, transitions);
     return true;
   }
   return false;
 }
 
-void Executor::election_moves(const State& state, Moves& moves) {
+void Executor::election_transitions(const State& state, TransitionSink& transitions) {
   int leading = -1;
   int next_term = -1;
   for (int leader = scope_.terms - 1; leader >= 0; --leader) {
     const LeaderStatus status = state.leaders[static_cast<size_t>(leader)].status;
-    if (status == LeaderStatus::kLeads) leading = leader;
-    if (status == LeaderStatus::kNotYet) next_term = leader;
+    if (status == LeaderStatus::kLeading) leading = leader;
+    if (status == LeaderStatus::kNotElected) next_term = leader;
     if (status == LeaderStatus::kDeposed) {
       State next = state;
-      die(next, leader);
-      moves.add(std::move(next), {"leader", leader, "steps down"});
+      stop_leader(next, leader);
+      transitions.add(std::move(next), {"leader", leader, "steps down"});
     }
   }
   if (leading < 0 && next_term >= 0) {
     State next = state;
-    lead(next, next_term, 0);  // A leader proposes no time until the database confirms its clock.
-    moves.add(std::move(next), {"leader", next_term, "replays the log and leads"});
+    become_leader(next, next_term,
+                  0);  // A leader proposes no time until the database confirms its clock.
+    transitions.add(std::move(next), {"leader", next_term, "replays the log and leads"});
   }
   if (leading >= 0 && next_term >= 0) {
     State dead = state;
-    die(dead, leading);
-    moves.add_turn(std::move(dead), {"leader", leading, "crashes"});
+    stop_leader(dead, leading);
+    transitions.add_uncounted_fault(std::move(dead), {"leader", leading, "crashes"});
     if (scope_.stale_leader) {
       State deposed = state;
       Leader& old = deposed.leaders[static_cast<size_t>(leading)];
       old.status = LeaderStatus::kDeposed;
       old.pending_count = 0;
       old.pending = {};
-      moves.add_turn(std::move(deposed), {"leader", leading, "is partitioned and keeps running"});
+      transitions.add_uncounted_fault(std::move(deposed),
+                                      {"leader", leading, "is partitioned and keeps running"});
     }
   }
 }
 
 // Stops a leader. The calls that it has sent may still arrive.
-void Executor::die(State& state, int number) {
+void Executor::stop_leader(State& state, int number) {
   Leader& leader = state.leaders[static_cast<size_t>(number)];
   for (const CallSlot& slot : leader.slots) {
     if (slot.status == SlotStatus::kSent) add_late(state, number, slot);
@@ -257,33 +260,36 @@ void Executor::die(State& state, int number) {
   leader.status = LeaderStatus::kDead;
 }
 
-void Executor::log_moves(const State& state, int number, Moves& moves) {
+void Executor::log_transitions(const State& state, int number, TransitionSink& transitions) {
   const Leader& leader = state.leaders[static_cast<size_t>(number)];
-  if (leader.status != LeaderStatus::kLeads) return;
+  if (leader.status != LeaderStatus::kLeading) return;
   if (leader.pending_count > 0) {
     State next = state;
-    Leader& then = next.leaders[static_cast<size_t>(number)];
-    const uint16_t command = then.pending[0];
-    std::copy(then.pending.begin() + 1, then.pending.end(), then.pending.begin());
-    then.pending.back() = 0;
-    --then.pending_count;
+    Leader& updated = next.leaders[static_cast<size_t>(number)];
+    const uint16_t command = updated.pending[0];
+    std::copy(updated.pending.begin() + 1, updated.pending.end(), updated.pending.begin());
+    updated.pending.back() = 0;
+    --updated.pending_count;
     commit(next, number, command, next.now);
-    moves.add(std::move(next), {"leader", number, "appends and applies", -1,
-                                order_executor::command_name(log_.command(command))});
+    transitions.add(std::move(next), {"leader", number, "appends and applies", -1,
+                                      order_executor::command_name(log_.command(command))});
   }
-  if (machine(state.log).finished_kept() > 0 && machine(state.log).time_ms() < state.now) {
+  if (state_machine(state.log).finished_count() > 0 &&
+      state_machine(state.log).time_ms() < state.now) {
     State next = state;
-    commit(next, number, log_.number(order_executor::Time{}), next.now);
-    moves.add(std::move(next), {"leader", number, "appends and applies", -1, "Time"});
+    commit(next, number, log_.number(order_executor::AdvanceTime{}), next.now);
+    transitions.add(std::move(next), {"leader", number, "appends and applies", -1, "Time"});
   }
 }
 
-order_executor::Send Executor::list_of(uint8_t participant, uint8_t call, unsigned orders) {
-  order_executor::Send list{static_cast<Participant>(participant), static_cast<Call>(call), {}};
+order_executor::BatchRequest Executor::make_batch(uint8_t participant, uint8_t call,
+                                                  unsigned orders) {
+  order_executor::BatchRequest batch{
+      static_cast<Participant>(participant), static_cast<Call>(call), {}};
   for (int order = 0; order < kOrdersMax; ++order) {
-    if (orders & (1u << order)) list.ids.push_back(order_id(order));
+    if (orders & (1u << order)) batch.ids.push_back(order_id(order));
   }
-  return list;
+  return batch;
 }
 
 void Executor::add_late(State& state, int number, const CallSlot& slot) {
@@ -301,134 +307,138 @@ void Executor::add_late(State& state, int number, const CallSlot& slot) {
 
 void Executor::lose_call(State& state, int number, CallSlot& slot) {
   if (slot.status == SlotStatus::kSent) add_late(state, number, slot);
-  const auto list = list_of(slot.participant, slot.call, slot.orders);
+  const auto batch = make_batch(slot.participant, slot.call, slot.orders);
   slot = {};
-  coordinate(state, number,
-             [&](order_executor::TwoPhase& coordinator) { coordinator.on_unavailable(list, 0); });
-}
-
-void Executor::take_answers(State& state, int number, CallSlot& slot) {
-  const auto list = list_of(slot.participant, slot.call, slot.orders);
-  std::vector<order_executor::Answer> answers;
-  for (const base::OrderId& id : list.ids) {
-    const auto order = static_cast<size_t>(order_number(id));
-    answers.push_back(
-        {id, static_cast<ParticipantState>(slot.answers[order]), words_[slot.reasons[order]]});
-  }
-  slot = {};
-  const uint32_t log = state.leaders[static_cast<size_t>(number)].log;
-  coordinate(state, number, [&](order_executor::TwoPhase& coordinator) {
-    coordinator.on_answers(machine(log), list, answers, 0);
+  coordinate(state, number, [&](order_executor::TwoPhaseCommit& coordinator) {
+    coordinator.on_unavailable(batch, 0);
   });
 }
 
-void Executor::call_moves(const State& state, int number, Moves& moves) {
+void Executor::deliver_results(State& state, int number, CallSlot& slot) {
+  const auto batch = make_batch(slot.participant, slot.call, slot.orders);
+  std::vector<order_executor::ParticipantResult> results;
+  for (const base::OrderId& id : batch.ids) {
+    const auto order = static_cast<size_t>(order_number(id));
+    results.push_back(
+        {id, static_cast<ParticipantState>(slot.results[order]), reasons_[slot.reasons[order]]});
+  }
+  slot = {};
+  const uint32_t log = state.leaders[static_cast<size_t>(number)].log;
+  coordinate(state, number, [&](order_executor::TwoPhaseCommit& coordinator) {
+    coordinator.on_results(state_machine(log), batch, results, 0);
+  });
+}
+
+void Executor::call_transitions(const State& state, int number, TransitionSink& transitions) {
   for (size_t at = 0; at < kSlots; ++at) {
     const CallSlot& slot = state.leaders[static_cast<size_t>(number)].slots[at];
     if (slot.status == SlotStatus::kFree) continue;
-    const int order = one_of(slot.orders);
-    const char* who = slot.participant == 0 ? "inventory" : "payment";
+    const int order = single_order(slot.orders);
+    const char* actor = slot.participant == 0 ? "inventory" : "payment";
     State next = state;
-    CallSlot& then = next.leaders[static_cast<size_t>(number)].slots[at];
+    CallSlot& updated = next.leaders[static_cast<size_t>(number)].slots[at];
     if (slot.status == SlotStatus::kSent) {
-      participants_.arrive(next, number, then);
-      if (scope_.prompt && then.status == SlotStatus::kAnswered) take_answers(next, number, then);
-      moves.add(std::move(next), {who, -1, name_of(slot), order, "received"});
+      participants_.deliver(next, number, updated);
+      if (scope_.synchronous_calls && updated.status == SlotStatus::kResponded)
+        deliver_results(next, number, updated);
+      transitions.add(std::move(next), {actor, -1, name_of(slot), order, "received"});
     } else if (slot.status == SlotStatus::kWaiting) {
       // While a provider job is active, the result is `pending`. That only adds behaviour in scopes
       // where provider calls can time out.
-      if (!Participants::job_active(state, slot.orders) || scope_.silent_calls > 0) {
-        participants_.finish(next, number, then);
-        if (scope_.prompt) take_answers(next, number, then);
-        moves.add(std::move(next), {who, -1, name_of(slot), order, "second transaction"});
+      if (!Participants::job_active(state, slot.orders) || scope_.provider_timeouts > 0) {
+        participants_.finish(next, number, updated);
+        if (scope_.synchronous_calls) deliver_results(next, number, updated);
+        transitions.add(std::move(next), {actor, -1, name_of(slot), order, "second transaction"});
       }
     } else {
-      take_answers(next, number, then);
-      moves.add(std::move(next), {"leader", number, "receives the result for", order, name_of(slot)});
+      deliver_results(next, number, updated);
+      transitions.add(std::move(next),
+                      {"leader", number, "receives the result for", order, name_of(slot)});
     }
     State lost = state;
     lose_call(lost, number, lost.leaders[static_cast<size_t>(number)].slots[at]);
-    moves.add_fault(std::move(lost), Fault::kLostCall,
-                    {"leader", number, "receives no result for", order, name_of(slot)});
+    transitions.add_fault(std::move(lost), Fault::kLostCall,
+                          {"leader", number, "receives no result for", order, name_of(slot)});
   }
 }
 
-void Executor::projection_moves(const State& state, int number, Moves& moves) {
+void Executor::projection_transitions(const State& state, int number, TransitionSink& transitions) {
   for (int order = 0; order < kOrdersMax; ++order) {
-    const Waiting& waiting =
-        state.leaders[static_cast<size_t>(number)].waiting[static_cast<size_t>(order)];
+    const PendingProjection& waiting =
+        state.leaders[static_cast<size_t>(number)].projections[static_cast<size_t>(order)];
     if (!waiting.present) continue;
     State next = state;
     project(next, number, order);
-    moves.add(std::move(next),
-              {"leader", number, "projects", order, orders::to_text(waiting.state).data()});
+    transitions.add(std::move(next),
+                    {"leader", number, "projects", order, orders::to_text(waiting.state).data()});
   }
 }
 
 void Executor::project(State& state, int number, int order) {
   const auto at = static_cast<size_t>(order);
-  Waiting& waiting = state.leaders[static_cast<size_t>(number)].waiting[at];
-  const Waiting moved = std::exchange(waiting, {});
+  PendingProjection& waiting = state.leaders[static_cast<size_t>(number)].projections[at];
+  const PendingProjection transition = std::exchange(waiting, {});
   Row& row = state.rows[at];
-  uint16_t index = moved.index;
-  if (scope_.mutant == Mutant::kProjectionWithoutVersion && moved.index != row.index) {
-    index = static_cast<uint16_t>(std::max(row.index + 1, moved.index + 0));
+  uint16_t index = transition.index;
+  if (scope_.mutant == Mutant::kProjectionWithoutVersion && transition.index != row.index) {
+    index = static_cast<uint16_t>(std::max(row.index + 1, transition.index + 0));
   }
-  const auto judged = orders::judge_projection({row.state, row.index}, {moved.state, index});
-  const bool forced =
-      scope_.mutant == Mutant::kProjectionLeavesTerminal && judged != orders::Projection::kKnown;
-  if (judged == orders::Projection::kIllegal) {
+  const auto projection =
+      orders::classify_projection({row.state, row.index}, {transition.state, index});
+  const bool forced = scope_.mutant == Mutant::kProjectionLeavesTerminal &&
+                      projection != orders::Projection::kKnown;
+  if (projection == orders::Projection::kIllegal) {
     state.violated = "a projection found a row in an impossible state";
   }
-  if (judged == orders::Projection::kApply || forced) {
-    if (orders::terminal(row.state) && row.state != moved.state) {
+  if (projection == orders::Projection::kApply || forced) {
+    if (orders::terminal(row.state) && row.state != transition.state) {
       state.violated = "a row left its terminal state";
     }
-    row.state = moved.state;
-    row.index = moved.index;
+    row.state = transition.state;
+    row.index = transition.index;
     row.reason = Reason::kNone;
   }
-  const bool settled = judged != orders::Projection::kIllegal && orders::terminal(row.state);
-  if (!orders::terminal(moved.state) || !settled) return;
+  const bool settled = projection != orders::Projection::kIllegal && orders::terminal(row.state);
+  if (!orders::terminal(transition.state) || !settled) return;
   const base::WallMs newest_ms =
-      scope_.mutant == Mutant::kForgottenAtOldTime ? 0 : row.accept_before;
-  coordinate(state, number, [&](order_executor::TwoPhase& coordinator) {
+      scope_.mutant == Mutant::kFinishedIdExpiresEarly ? 0 : row.accept_before;
+  coordinate(state, number, [&](order_executor::TwoPhaseCommit& coordinator) {
     coordinator.on_projected({{order_id(order), newest_ms}});
   });
 }
 
-void Executor::operator_moves(const State& state, int number, Moves& moves) {
+void Executor::operator_transitions(const State& state, int number, TransitionSink& transitions) {
   if (!scope_.operators) return;
-  if (state.leaders[static_cast<size_t>(number)].status != LeaderStatus::kLeads) return;
+  if (state.leaders[static_cast<size_t>(number)].status != LeaderStatus::kLeading) return;
   const auto entry = [&](int order, const Command& command) {
     State next = state;
     commit(next, number, log_.number(command), next.now);
-    moves.add(std::move(next),
-              {"operator", -1, "appends an entry for", order, order_executor::command_name(command)});
+    transitions.add(std::move(next), {"operator", -1, "appends an entry for", order,
+                                      order_executor::command_name(command)});
   };
   for (int order = 0; order < kOrdersMax; ++order) {
-    const order_executor::Order* known = machine(state.log).order(order_id(order));
+    const order_executor::Order* known = state_machine(state.log).order(order_id(order));
     if (known == nullptr) continue;
     const bool undecided = known->decision == Decision::kNone;
     const bool executing = known->state == orders::State::kExecuting;
-    const bool parked = known->state == orders::State::kNeedsAttention;
+    const bool needs_attention = known->state == orders::State::kNeedsAttention;
     if (known->state == orders::State::kAccepted ||
         (scope_.mutant == Mutant::kCancelAfterBegin && executing && undecided)) {
       entry(order, order_executor::Cancel{known->id, "operator"});
     }
-    if ((executing || parked) && undecided) {
+    if ((executing || needs_attention) && undecided) {
       entry(order, order_executor::Decide{known->id, Decision::kAbort,
                                           order_executor::AbortScope::kBoth, "operator", ""});
     }
-    if (!parked) continue;
+    if (!needs_attention) continue;
     entry(order, order_executor::Resume{known->id});
-    if (known->park_kind == order_executor::ParkKind::kCaptureRefused && !undecided) {
+    if (known->attention_kind == order_executor::AttentionKind::kCaptureRefused && !undecided) {
       entry(order, order_executor::Fail{known->id, "operator"});
     }
   }
 }
 
-void Executor::late_moves(const State& state, Moves& moves) {
+void Executor::late_transitions(const State& state, TransitionSink& transitions) {
   for (const LateCall& late : state.late_calls) {
     if (late.orders == 0) continue;
     State next = state;
@@ -436,9 +446,9 @@ void Executor::late_moves(const State& state, Moves& moves) {
     slot.participant = late.participant;
     slot.call = late.call;
     slot.orders = late.orders;
-    participants_.arrive(next, late.leader, slot);
-    moves.add(std::move(next), {late.participant == 0 ? "inventory" : "payment", -1, name_of(slot),
-                                one_of(late.orders), "received late"});
+    participants_.deliver(next, late.leader, slot);
+    transitions.add(std::move(next), {late.participant == 0 ? "inventory" : "payment", -1,
+                                      name_of(slot), single_order(late.orders), "received late"});
   }
 }
 

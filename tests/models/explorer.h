@@ -43,13 +43,13 @@ struct Report {
   size_t depth = 0;
   double seconds = 0;
   bool complete = false;  // True if the whole state space was explored without a violation.
-  std::string violated;  // The violation found, or empty.
+  std::string violated;   // The violation found, or empty.
   // The counterexample, one transition per line. Faults start with "!".
   std::vector<std::string> trace;
 };
 
 // The value of Report::violated for a liveness violation.
-inline constexpr const char* kNoGoodEnd = "no goal state is reachable";
+inline constexpr const char* kLivenessViolation = "no goal state is reachable";
 
 // Explores one model, which must outlive it. Call run() once. Not thread-safe.
 template <class Model>
@@ -61,7 +61,7 @@ class Explorer {
 
   Report run() {
     started_ = std::chrono::steady_clock::now();
-    see(model_.initial(), kNone, 0);
+    visit(model_.initial(), kNone, 0);
     bool stopped = false;
     while (!next_.empty() && report_.violated.empty() && !stopped) {
       std::vector<State> level = std::exchange(next_, {});
@@ -73,7 +73,7 @@ class Explorer {
       if (!next_.empty()) ++report_.depth;
     }
     report_.complete = report_.violated.empty() && !stopped;
-    if (report_.complete && bounds_.liveness) check_ends();
+    if (report_.complete && bounds_.liveness) check_liveness();
     report_.states = parents_.size();
     report_.seconds = seconds();
     return report_;
@@ -84,7 +84,7 @@ class Explorer {
 
   struct Parent {
     uint32_t state = kNone;
-    uint32_t move = 0;  // Position among the parent's successors.
+    uint32_t successor_index = 0;  // Position among the parent's successors.
   };
 
   double seconds() const {
@@ -97,30 +97,30 @@ class Explorer {
   }
 
   // Returns the state's number. A new state is also checked and queued.
-  uint32_t see(State state, uint32_t parent, uint32_t move) {
+  uint32_t visit(State state, uint32_t parent, uint32_t successor_index) {
     bytes_.clear();
     model_.canonical(state, bytes_);
-    const auto fresh = static_cast<uint32_t>(parents_.size());
-    const uint32_t number = seen_.insert(bytes_, fresh);
-    if (number != fresh) return number;
-    parents_.push_back({parent, move});
-    good_.push_back(model_.is_goal(state));
+    const auto new_number = static_cast<uint32_t>(parents_.size());
+    const uint32_t number = seen_.insert(bytes_, new_number);
+    if (number != new_number) return number;
+    parents_.push_back({parent, successor_index});
+    is_goal_.push_back(model_.is_goal(state));
     if (const char* violated = model_.violated(state)) {
       report_.violated = violated;
-      report_.trace = trace_to(fresh);
+      report_.trace = trace_to(new_number);
       report_.complete = false;
     }
     next_.push_back(std::move(state));
-    return fresh;
+    return new_number;
   }
 
   void expand(const State& state) {
     const auto number = static_cast<uint32_t>(expanded_++);
     edge_starts_.push_back(edges_.size());
-    uint32_t move = 0;
+    uint32_t successor_index = 0;
     model_.successors(state, [&](State next, bool fault, const auto&) {
       if (!report_.violated.empty()) return;
-      const uint32_t to = see(std::move(next), number, move++);
+      const uint32_t to = visit(std::move(next), number, successor_index++);
       ++report_.transitions;
       if (bounds_.liveness && to != number && !fault) edges_.push_back(to);
     });
@@ -128,7 +128,7 @@ class Explorer {
 
   // Checks that every state can reach a goal state without further faults, by a backward search
   // from the goal states.
-  void check_ends() {
+  void check_liveness() {
     edge_starts_.push_back(edges_.size());
     const size_t count = parents_.size();
     std::vector<size_t> starts(count + 1, 0);
@@ -141,47 +141,47 @@ class Explorer {
         sources[filled[edges_[i]]++] = from;
       }
     }
-    std::vector<bool> ends_well(good_);
-    std::vector<uint32_t> work;
+    std::vector<bool> reaches_goal(is_goal_);
+    std::vector<uint32_t> worklist;
     for (uint32_t i = 0; i < count; ++i) {
-      if (good_[i]) work.push_back(i);
+      if (is_goal_[i]) worklist.push_back(i);
     }
-    while (!work.empty()) {
-      const uint32_t to = work.back();
-      work.pop_back();
+    while (!worklist.empty()) {
+      const uint32_t to = worklist.back();
+      worklist.pop_back();
       for (size_t i = starts[to]; i < starts[to + 1]; ++i) {
-        if (ends_well[sources[i]]) continue;
-        ends_well[sources[i]] = true;
-        work.push_back(sources[i]);
+        if (reaches_goal[sources[i]]) continue;
+        reaches_goal[sources[i]] = true;
+        worklist.push_back(sources[i]);
       }
     }
-    const auto lost = std::find(ends_well.begin(), ends_well.end(), false);
-    if (lost == ends_well.end()) return;
-    report_.violated = kNoGoodEnd;
+    const auto stuck = std::find(reaches_goal.begin(), reaches_goal.end(), false);
+    if (stuck == reaches_goal.end()) return;
+    report_.violated = kLivenessViolation;
     report_.complete = false;
-    report_.trace = trace_to(static_cast<uint32_t>(lost - ends_well.begin()));
+    report_.trace = trace_to(static_cast<uint32_t>(stuck - reaches_goal.begin()));
   }
 
   // Replays the transitions from the initial state to state `number` and returns their labels.
   std::vector<std::string> trace_to(uint32_t number) {
-    std::vector<uint32_t> moves;
+    std::vector<uint32_t> path;
     for (uint32_t at = number; parents_[at].state != kNone; at = parents_[at].state) {
-      moves.push_back(parents_[at].move);
+      path.push_back(parents_[at].successor_index);
     }
-    std::vector<std::string> words;
+    std::vector<std::string> labels;
     State state = model_.initial();
-    for (auto chosen = moves.rbegin(); chosen != moves.rend(); ++chosen) {
-      uint32_t move = 0;
+    for (auto chosen = path.rbegin(); chosen != path.rend(); ++chosen) {
+      uint32_t successor_index = 0;
       std::optional<State> next;
       model_.successors(state, [&](State candidate, bool fault, const auto& label) {
-        if (move++ != *chosen) return;
-        words.push_back((fault ? "! " : "  ") + label());
+        if (successor_index++ != *chosen) return;
+        labels.push_back((fault ? "! " : "  ") + label());
         next = std::move(candidate);
       });
       BOOKSTORE_CHECK(next.has_value(), "successors() is not deterministic");
       state = std::move(*next);
     }
-    return words;
+    return labels;
   }
 
   Model& model_;
@@ -191,7 +191,7 @@ class Explorer {
   std::string bytes_;
   SeenStates seen_;
   std::vector<Parent> parents_;  // Indexed by state number, in order of discovery.
-  std::vector<bool> good_;
+  std::vector<bool> is_goal_;
   std::vector<State> next_;
   size_t expanded_ = 0;
   std::vector<size_t> edge_starts_;  // Offset of each expanded state's fault-free edges in edges_.

@@ -9,33 +9,33 @@ namespace {
 // A bowl of n sweets. The transitions are: take one, take two, and spill (a fault, at most once).
 struct Sweets {
   struct State {
-    int left = 0;
+    int remaining = 0;
     int spilled = 0;
   };
   int n = 10;
-  int forbidden = -1;  // Invariant: the remaining count never equals this value.
-  bool can_stick = false;  // If true, a spill causes a deadlock.
+  int forbidden = -1;                 // Invariant: the remaining count never equals this value.
+  bool deadlock_after_spill = false;  // If true, a spill causes a deadlock.
 
   State initial() const { return {n, 0}; }
   template <class Emit>
   void successors(const State& state, Emit emit) {
-    if (can_stick && state.spilled > 0) return;
+    if (deadlock_after_spill && state.spilled > 0) return;
     for (int take = 1; take <= 2; ++take) {
-      if (state.left < take) continue;
-      emit(State{state.left - take, state.spilled}, false,
+      if (state.remaining < take) continue;
+      emit(State{state.remaining - take, state.spilled}, false,
            [&] { return "take " + std::to_string(take); });
     }
     if (state.spilled < 1) {
-      emit(State{state.left, state.spilled + 1}, true, [] { return std::string("spill"); });
+      emit(State{state.remaining, state.spilled + 1}, true, [] { return std::string("spill"); });
     }
   }
   void canonical(const State& state, std::string& bytes) const {
-    bytes += std::to_string(state.left) + "/" + std::to_string(state.spilled);
+    bytes += std::to_string(state.remaining) + "/" + std::to_string(state.spilled);
   }
   const char* violated(const State& state) const {
-    return state.left == forbidden ? "forbidden number" : nullptr;
+    return state.remaining == forbidden ? "forbidden number" : nullptr;
   }
-  bool is_goal(const State& state) const { return state.left == 0; }
+  bool is_goal(const State& state) const { return state.remaining == 0; }
 };
 
 TEST(Explorer, VisitsEachStateOnceAndCountsTransitions) {
@@ -59,9 +59,9 @@ TEST(Explorer, ReturnsShortestCounterexample) {
 
 TEST(Explorer, DetectsStateThatCannotReachGoal) {
   Sweets sweets;
-  sweets.can_stick = true;
+  sweets.deadlock_after_spill = true;
   const Report report = Explorer(sweets, {}).run();
-  EXPECT_EQ(report.violated, kNoGoodEnd);
+  EXPECT_EQ(report.violated, kLivenessViolation);
   EXPECT_EQ(report.trace, std::vector<std::string>{"! spill"});
 }
 
@@ -69,10 +69,10 @@ TEST(Explorer, GoalReachableOnlyByFaultIsViolation) {
   Sweets sweets;
   sweets.n = 3;
   struct OnlyBySpilling : Sweets {
-    bool is_goal(const State& state) const { return state.spilled == 1 && state.left == 3; }
+    bool is_goal(const State& state) const { return state.spilled == 1 && state.remaining == 3; }
   } model;
   model.n = 3;
-  EXPECT_EQ(Explorer(model, {}).run().violated, kNoGoodEnd);
+  EXPECT_EQ(Explorer(model, {}).run().violated, kLivenessViolation);
 }
 
 TEST(Explorer, ReportsIncompleteAtStateLimit) {

@@ -17,8 +17,9 @@ class Interner {
   // Returns the number for `bytes`. Calls `make()` to create the value if the bytes are new.
   template <class Make>
   uint32_t intern(const std::string& bytes, Make make) {
-    const auto [found, fresh] = numbers_.try_emplace(bytes, static_cast<uint32_t>(values_.size()));
-    if (fresh) values_.push_back(std::make_unique<const Value>(make()));
+    const auto [found, inserted] =
+        numbers_.try_emplace(bytes, static_cast<uint32_t>(values_.size()));
+    if (inserted) values_.push_back(std::make_unique<const Value>(make()));
     return found->second;
   }
   const Value& operator[](uint32_t number) const { return *values_[number]; }

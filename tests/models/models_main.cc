@@ -44,7 +44,7 @@ Report explore(const Scope& scope, const Options& options) {
 }
 
 bool run_scopes(const Options& options) {
-  bool well = true;
+  bool all_passed = true;
   std::printf("%-11s %11s %12s %6s %8s %9s  %s\n", "scope", "states", "transitions", "depth",
               "seconds", "complete", "result");
   for (const Scenario& scenario : scenarios()) {
@@ -52,17 +52,17 @@ bool run_scopes(const Options& options) {
     if (options.slice && !scenario.in_slice) continue;
     if (options.scope.empty() && scenario.for_mutants) continue;
     const Report report = explore(scenario.scope, options);
-    const bool fine = report.complete && report.violated.empty();
+    const bool passed = report.complete && report.violated.empty();
     std::printf("%-11s %11zu %12zu %6zu %8.1f %9s  %s\n", scenario.scope.name.data(), report.states,
                 report.transitions, report.depth, report.seconds, report.complete ? "yes" : "no",
-                fine                      ? "no violation"
+                passed                    ? "no violation"
                 : report.violated.empty() ? "limit reached"
                                           : report.violated.c_str());
     print_trace(report);
     std::fflush(stdout);
-    well = well && fine;
+    all_passed = all_passed && passed;
   }
-  return well;
+  return all_passed;
 }
 
 Scope scope_named(std::string_view name) {
@@ -96,12 +96,12 @@ bool run_mutants(const Options& options) {
 
 int list() {
   for (const Scenario& scenario : scenarios()) {
-    std::printf("%-11s %s\n", scenario.scope.name.data(), scenario.scope.says.data());
+    std::printf("%-11s %s\n", scenario.scope.name.data(), scenario.scope.description.data());
   }
   return 0;
 }
 
-int refuse(std::string_view argument) {
+int usage_error(std::string_view argument) {
   std::fprintf(stderr, "checkout_models: %.*s: invalid argument\n%s",
                static_cast<int>(argument.size()), argument.data(), kHelp);
   return 2;
@@ -125,7 +125,7 @@ int run(int argc, char** argv) {
     } else if (argument == "--seconds" && absl::SimpleAtod(value, &options.seconds)) {
       ++i;
     } else {
-      return refuse(argument);
+      return usage_error(argument);
     }
   }
   const bool mutants = options.mutants || options.mutant >= 0;

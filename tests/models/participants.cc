@@ -11,8 +11,9 @@ using order_executor::Participant;
 using order_executor::ParticipantState;
 using payment::Outcome;
 
-constexpr std::array kWorkKinds = {payment::Work::kAuthorise, payment::Work::kCapture,
-                                   payment::Work::kCancelAndVoid};
+constexpr std::array kJobWork = {payment::ProviderAction::kAuthorise,
+                                 payment::ProviderAction::kCapture,
+                                 payment::ProviderAction::kCancelAndVoid};
 constexpr std::array kCallNames = {"authorise",
                                    "capture",
                                    "cancel the key of",
@@ -20,31 +21,31 @@ constexpr std::array kCallNames = {"authorise",
                                    "look up the authorisation of",
                                    "look up the capture of"};
 
-ParticipantState state_of(participant::Answer answer) {
-  switch (answer) {
-    case participant::Answer::kPrepared:
+ParticipantState state_of(participant::ResultCode result) {
+  switch (result) {
+    case participant::ResultCode::kPrepared:
       return ParticipantState::kPrepared;
-    case participant::Answer::kRefused:
+    case participant::ResultCode::kRefused:
       return ParticipantState::kRefused;
-    case participant::Answer::kCommitted:
+    case participant::ResultCode::kCommitted:
       return ParticipantState::kCommitted;
-    case participant::Answer::kAborted:
+    case participant::ResultCode::kAborted:
       return ParticipantState::kAborted;
-    case participant::Answer::kStaleFence:
+    case participant::ResultCode::kStaleFence:
       return ParticipantState::kStaleFence;
-    case participant::Answer::kContradiction:
-      return ParticipantState::kContradiction;
-    case participant::Answer::kPending:
+    case participant::ResultCode::kProtocolViolation:
+      return ParticipantState::kProtocolViolation;
+    case participant::ResultCode::kPending:
       return ParticipantState::kPending;
   }
   BOOKSTORE_CHECK(false, "unknown participant result");
 }
 
-int work_number(payment::Work work) {
-  return static_cast<int>(work) - static_cast<int>(payment::Work::kAuthorise);
+int work_number(payment::ProviderAction work) {
+  return static_cast<int>(work) - static_cast<int>(payment::ProviderAction::kAuthorise);
 }
 
-payment::Facts facts_of(const PaymentRow& row) {
+payment::StepOutcomes facts_of(const PaymentRow& row) {
   return {static_cast<Outcome>(row.facts[0]), static_cast<Outcome>(row.facts[1]),
           static_cast<Outcome>(row.facts[2]), static_cast<Outcome>(row.facts[3])};
 }
@@ -54,9 +55,9 @@ uint8_t bit(Step step) {
 }
 
 // Returns the steps whose ledger rows are committed before the provider is called, as a bit mask.
-uint8_t intents_of(payment::Work work) {
-  if (work == payment::Work::kAuthorise) return bit(Step::kAuthorise);
-  if (work == payment::Work::kCapture) return bit(Step::kCapture);
+uint8_t intents_of(payment::ProviderAction work) {
+  if (work == payment::ProviderAction::kAuthorise) return bit(Step::kAuthorise);
+  if (work == payment::ProviderAction::kCapture) return bit(Step::kCapture);
   return static_cast<uint8_t>(bit(Step::kCancel) | bit(Step::kVoid));
 }
 
@@ -66,7 +67,7 @@ Outcome outcome_of(Effect effect) {
 }
 
 // Returns true if the call can still change the provider's ledger.
-bool matters(const ProviderOrder& ledger, ProviderCall call) {
+bool can_take_effect(const ProviderOrder& ledger, ProviderCall call) {
   switch (call) {
     case ProviderCall::kAuthorise:
       return ledger.authorised[0] == Effect::kNothing && !ledger.closed[0];
@@ -83,7 +84,7 @@ bool matters(const ProviderOrder& ledger, ProviderCall call) {
 
 }  // namespace
 
-bool Participants::stale(const State& state, int leader, const CallSlot& slot) const {
+bool Participants::is_stale(const State& state, int leader, const CallSlot& slot) const {
   if (scope_.mutant == Mutant::kNoFence) return false;
   const uint8_t fence = fence_of(scope_, leader);
   const bool inventory = slot.participant == static_cast<uint8_t>(Participant::kInventory);
@@ -98,7 +99,7 @@ bool Participants::stale(const State& state, int leader, const CallSlot& slot) c
 }
 
 // Raises the fence and checks that no call from an older leader is accepted after a newer one.
-void Participants::obey(State& state, int leader, CallSlot& slot) const {
+void Participants::accept_fence(State& state, int leader, CallSlot& slot) const {
   const bool inventory = slot.participant == static_cast<uint8_t>(Participant::kInventory);
   uint8_t& fence = inventory ? state.inventory.fence : state.payment.fence;
   uint8_t& newest = inventory ? state.inventory.newest_leader : state.payment.newest_leader;
@@ -107,20 +108,21 @@ void Participants::obey(State& state, int leader, CallSlot& slot) const {
   newest = std::max(newest, static_cast<uint8_t>(leader));
 }
 
-void Participants::answer(CallSlot& slot, int order, ParticipantState says, uint8_t reason) const {
-  slot.answers[static_cast<size_t>(order)] = static_cast<uint8_t>(says);
+void Participants::set_result(CallSlot& slot, int order, ParticipantState participant_state,
+                              uint8_t reason) const {
+  slot.results[static_cast<size_t>(order)] = static_cast<uint8_t>(participant_state);
   slot.reasons[static_cast<size_t>(order)] = reason;
 }
 
-void Participants::arrive(State& state, int leader, CallSlot& slot) const {
-  slot.status = SlotStatus::kAnswered;
-  if (stale(state, leader, slot)) {
+void Participants::deliver(State& state, int leader, CallSlot& slot) const {
+  slot.status = SlotStatus::kResponded;
+  if (is_stale(state, leader, slot)) {
     for (int order = 0; order < kOrdersMax; ++order) {
-      if (slot.orders & (1u << order)) answer(slot, order, ParticipantState::kStaleFence, 0);
+      if (slot.orders & (1u << order)) set_result(slot, order, ParticipantState::kStaleFence, 0);
     }
     return;
   }
-  obey(state, leader, slot);
+  accept_fence(state, leader, slot);
   if (slot.participant == static_cast<uint8_t>(Participant::kInventory)) {
     inventory_call(state, leader, slot);
   } else {
@@ -129,16 +131,16 @@ void Participants::arrive(State& state, int leader, CallSlot& slot) const {
 }
 
 void Participants::finish(State& state, int leader, CallSlot& slot) const {
-  slot.status = SlotStatus::kAnswered;
-  if (stale(state, leader, slot)) {
+  slot.status = SlotStatus::kResponded;
+  if (is_stale(state, leader, slot)) {
     for (int order = 0; order < kOrdersMax; ++order) {
-      if (slot.orders & (1u << order)) answer(slot, order, ParticipantState::kStaleFence, 0);
+      if (slot.orders & (1u << order)) set_result(slot, order, ParticipantState::kStaleFence, 0);
     }
     return;
   }
-  obey(state, leader, slot);
+  accept_fence(state, leader, slot);
   payment_call(state, leader, slot, false);
-  slot.status = SlotStatus::kAnswered;
+  slot.status = SlotStatus::kResponded;
 }
 
 void Participants::inventory_call(State& state, int leader, CallSlot& slot) const {
@@ -150,21 +152,22 @@ void Participants::inventory_call(State& state, int leader, CallSlot& slot) cons
   for (int order = 0; order < kOrdersMax; ++order) {
     if ((slot.orders & (1u << order)) == 0) continue;
     const auto at = static_cast<size_t>(order);
-    const auto ask = static_cast<inventory::Ask>(slot.call);
+    const auto operation = static_cast<inventory::Phase>(slot.call);
     inventory::State before = inventory.rows[at];
-    if (scope_.mutant == Mutant::kPrepareAfterAbort && ask == inventory::Ask::kPrepare &&
+    if (scope_.mutant == Mutant::kPrepareAfterAbort && operation == inventory::Phase::kPrepare &&
         before == inventory::State::kAborted) {
       before = inventory::State::kNone;
     }
     const bool fresh = before == inventory::State::kNone;
-    const auto decision = inventory::decide(before, ask, fresh ? stock.shortage(lines) : "");
+    const auto decision = inventory::decide(before, operation, fresh ? stock.shortage(lines) : "");
     stock.apply(decision.effect, lines);
     if (decision.next == inventory::State::kRefused && fresh) {
-      inventory.reasons[at] = words_.number(decision.reason);
+      inventory.reasons[at] = reasons_.number(decision.reason);
     }
-    answer(slot, order, state_of(decision.answer),
-           decision.reason.empty() ? inventory.reasons[at] : words_.number(decision.reason));
-    if (scope_.mutant == Mutant::kAbortLeavesNoRow && fresh && ask == inventory::Ask::kAbort) {
+    set_result(slot, order, state_of(decision.code),
+               decision.reason.empty() ? inventory.reasons[at] : reasons_.number(decision.reason));
+    if (scope_.mutant == Mutant::kAbortLeavesNoRow && fresh &&
+        operation == inventory::Phase::kAbort) {
       continue;
     }
     inventory.rows[at] = decision.next;
@@ -178,49 +181,51 @@ void Participants::inventory_call(State& state, int leader, CallSlot& slot) cons
   }
 }
 
-void Participants::take_up(PaymentRow& row) const {
-  const payment::State learned = payment::learn(row.state, facts_of(row));
+void Participants::apply_facts(PaymentRow& row) const {
+  const payment::State learned = payment::apply_outcomes(row.state, facts_of(row));
   if (learned == payment::State::kRefused && row.state != learned) {
-    row.reason = words_.number("card_declined");
+    row.reason = reasons_.number("card_declined");
   }
   row.state = learned;
 }
 
 void Participants::payment_call(State& state, int leader, CallSlot& slot, bool first) const {
-  const auto ask = static_cast<payment::Ask>(slot.call);
+  const auto operation = static_cast<payment::Phase>(slot.call);
   for (int order = 0; order < kOrdersMax; ++order) {
     if ((slot.orders & (1u << order)) == 0) continue;
     PaymentRow& row = state.payment.rows[static_cast<size_t>(order)];
     const payment::State before = row.state;
     payment::State from = before;
-    if (scope_.mutant == Mutant::kPrepareAfterAbort && ask == payment::Ask::kPrepare &&
-        payment::learn(from, facts_of(row)) == payment::State::kAborted) {
+    if (scope_.mutant == Mutant::kPrepareAfterAbort && operation == payment::Phase::kPrepare &&
+        payment::apply_outcomes(from, facts_of(row)) == payment::State::kAborted) {
       from = payment::State::kNone;
     }
-    payment::Decision decision =
-        payment::decide(from, ask, {.refusal = {}, .same_payment = true, .facts = facts_of(row)});
-    if (decision.learned == payment::State::kRefused && before != decision.learned) {
-      row.reason = words_.number("card_declined");
+    payment::Decision decision = payment::decide(
+        from, operation, {.rejection = {}, .same_payment = true, .outcomes = facts_of(row)});
+    if (decision.resolved == payment::State::kRefused && before != decision.resolved) {
+      row.reason = reasons_.number("card_declined");
     }
-    row.state = first ? decision.learned : decision.next;
-    if (scope_.mutant == Mutant::kCommitBeforeCapture && decision.work == payment::Work::kCapture) {
-      decision.answer = payment::Answer::kCommitted;
+    row.state = first ? decision.resolved : decision.next;
+    if (scope_.mutant == Mutant::kCommitBeforeCapture &&
+        decision.action == payment::ProviderAction::kCapture) {
+      decision.code = payment::ResultCode::kCommitted;
     }
-    uint8_t reason = decision.reason.empty() ? 0 : words_.number(decision.reason);
-    if (decision.answer == payment::Answer::kRefused) reason = row.reason;
-    answer(slot, order, state_of(decision.answer), reason);
+    uint8_t reason = decision.reason.empty() ? 0 : reasons_.number(decision.reason);
+    if (decision.code == payment::ResultCode::kRefused) reason = row.reason;
+    set_result(slot, order, state_of(decision.code), reason);
     if (!first || decision.next == payment::State::kNone) continue;
-    const bool forgets =
-        (scope_.mutant == Mutant::kAbortLeavesNoRow && ask == payment::Ask::kAbort &&
+    const bool skips_write =
+        (scope_.mutant == Mutant::kAbortLeavesNoRow && operation == payment::Phase::kAbort &&
          from == payment::State::kNone) ||
-        (scope_.mutant == Mutant::kNoIntent && decision.work == payment::Work::kAuthorise);
-    if (!forgets) row.state = decision.next;
+        (scope_.mutant == Mutant::kNoIntent &&
+         decision.action == payment::ProviderAction::kAuthorise);
+    if (!skips_write) row.state = decision.next;
     row.fence = fence_of(scope_, leader);
-    if (decision.work == payment::Work::kNone) continue;
-    row.intents |= intents_of(decision.work);
-    Job& job = row.jobs[static_cast<size_t>(work_number(decision.work))];
-    if (!job.active) job = {.active = true, .asked_before = decision.next == before};
-    if (decision.answer == payment::Answer::kPending) slot.status = SlotStatus::kWaiting;
+    if (decision.action == payment::ProviderAction::kNone) continue;
+    row.intents |= intents_of(decision.action);
+    Job& job = row.jobs[static_cast<size_t>(work_number(decision.action))];
+    if (!job.active) job = {.active = true, .is_retry = decision.next == before};
+    if (decision.code == payment::ResultCode::kPending) slot.status = SlotStatus::kWaiting;
   }
 }
 
@@ -238,20 +243,20 @@ uint8_t Participants::late_effects(const ProviderOrder& ledger) {
   uint8_t effects = 0;
   for (int call = 0; call < 4; ++call) {
     const unsigned bit = 1u << call;
-    if ((ledger.late & bit) != 0 && matters(ledger, static_cast<ProviderCall>(call))) {
+    if ((ledger.late & bit) != 0 && can_take_effect(ledger, static_cast<ProviderCall>(call))) {
       effects |= static_cast<uint8_t>(bit);
     }
   }
   return effects;
 }
 
-std::vector<Participants::Done> Participants::execute(const ProviderOrder& before,
-                                                      ProviderCall call, int key) const {
+std::vector<Participants::ProviderResult> Participants::execute(const ProviderOrder& before,
+                                                                ProviderCall call, int key) const {
   const auto at = static_cast<size_t>(key);
-  const auto with = [&](Effect ProviderOrder::*field, bool yes, bool no) {
-    std::vector<Done> all;
+  const auto with = [&](Effect ProviderOrder::*field, bool may_approve, bool may_decline) {
+    std::vector<ProviderResult> all;
     for (const Effect effect : {Effect::kApproved, Effect::kDeclined}) {
-      if (!(effect == Effect::kApproved ? yes : no)) continue;
+      if (!(effect == Effect::kApproved ? may_approve : may_decline)) continue;
       ProviderOrder after = before;
       after.*field = effect;
       all.push_back({after, outcome_of(effect)});
@@ -266,7 +271,7 @@ std::vector<Participants::Done> Participants::execute(const ProviderOrder& befor
       if (before.authorised[at] != Effect::kNothing) {
         return {{before, outcome_of(before.authorised[at])}};
       }
-      std::vector<Done> all;
+      std::vector<ProviderResult> all;
       for (const Effect effect : {Effect::kApproved, Effect::kDeclined}) {
         if (scope_.card == Card::kGood && effect == Effect::kDeclined) continue;
         if (scope_.card == Card::kDeclined && effect == Effect::kApproved) continue;
@@ -279,7 +284,7 @@ std::vector<Participants::Done> Participants::execute(const ProviderOrder& befor
     case ProviderCall::kCapture: {
       if (before.captured != Effect::kNothing) return {{before, outcome_of(before.captured)}};
       const bool open = approved && !before.closed[0] && before.voided != Effect::kApproved;
-      return with(&ProviderOrder::captured, open, !open || scope_.capture_refusals);
+      return with(&ProviderOrder::captured, open, !open || scope_.capture_declines);
     }
     case ProviderCall::kCancel: {
       ProviderOrder after = before;
@@ -292,12 +297,12 @@ std::vector<Participants::Done> Participants::execute(const ProviderOrder& befor
       const bool open = approved && before.captured != Effect::kApproved;
       return with(&ProviderOrder::voided, open, !open);
     }
-    case ProviderCall::kLookAuthorise: {
+    case ProviderCall::kLookupAuthorise: {
       const Outcome known = outcome_of(before.authorised[0]);
       const bool closed = known == Outcome::kUnknown && before.closed[0];
       return {{before, closed ? Outcome::kClosed : known}};
     }
-    case ProviderCall::kLookCapture:
+    case ProviderCall::kLookupCapture:
       return {{before, outcome_of(before.captured)}};
   }
   BOOKSTORE_CHECK(false, "unknown provider call");
@@ -305,9 +310,9 @@ std::vector<Participants::Done> Participants::execute(const ProviderOrder& befor
 
 // Completes a job. Its results are stored only in ledger rows that were written before the call,
 // and never overwrite an earlier result.
-void Participants::end(PaymentRow& row, int work, const Talk& talk) const {
+void Participants::complete_job(PaymentRow& row, int work, const JobStatus& job_status) const {
   row.jobs[static_cast<size_t>(work)] = {};
-  for (const StepFact& fact : talk.facts) {
+  for (const StepFact& fact : job_status.facts) {
     if (fact.outcome == Outcome::kUnknown || (row.intents & bit(fact.step)) == 0) continue;
     uint8_t& stored = row.facts[static_cast<size_t>(fact.step)];
     if (stored == static_cast<uint8_t>(Outcome::kUnknown)) {
@@ -315,88 +320,93 @@ void Participants::end(PaymentRow& row, int work, const Talk& talk) const {
     }
     if (scope_.mutant == Mutant::kNoIntent && row.state == payment::State::kNone) {
       row.state = payment::State::kPreparing;
-      take_up(row);
+      apply_facts(row);
     }
   }
 }
 
-void Participants::moves(const State& state, Moves& moves) const {
+void Participants::add_transitions(const State& state, TransitionSink& transitions) const {
   bool any_job = false;
   for (int order = 0; order < kOrdersMax; ++order) {
-    for (int work = 0; work < kWorks; ++work) conversation_moves(state, order, work, moves);
-    late_moves(state, order, moves);
+    for (int work = 0; work < kJobKinds; ++work) job_transitions(state, order, work, transitions);
+    late_transitions(state, order, transitions);
     any_job = any_job || job_active(state, 1u << order);
   }
   if ((any_job || scope_.mutant == Mutant::kFenceLostOnRestart) &&
-      moves.may(state, Fault::kPaymentCrash)) {
+      transitions.allows(state, Fault::kPaymentCrash)) {
     State next = state;
     for (int order = 0; order < kOrdersMax; ++order) {
       auto& row = next.payment.rows[static_cast<size_t>(order)];
-      for (int work = 0; work < kWorks; ++work) {
+      for (int work = 0; work < kJobKinds; ++work) {
         Job& job = row.jobs[static_cast<size_t>(work)];
         if (!job.active) continue;
-        const Talk& now = talk(kWorkKinds[static_cast<size_t>(work)], job);
-        if (now.wants) {
+        const JobStatus& status = replay_job(kJobWork[static_cast<size_t>(work)], job);
+        if (status.next_call) {
           next.provider[static_cast<size_t>(order)].late |=
-              static_cast<uint8_t>(1u << static_cast<int>(*now.wants));
+              static_cast<uint8_t>(1u << static_cast<int>(*status.next_call));
         }
         job = {};
       }
     }
     if (scope_.mutant == Mutant::kFenceLostOnRestart) next.payment.fence = 0;
-    moves.add_fault(std::move(next), Fault::kPaymentCrash, {"payment", -1, "crashes, restarts"});
+    transitions.add_fault(std::move(next), Fault::kPaymentCrash,
+                          {"payment", -1, "crashes, restarts"});
   }
 }
 
-void Participants::conversation_moves(const State& state, int order, int work, Moves& moves) const {
+void Participants::job_transitions(const State& state, int order, int work,
+                                   TransitionSink& transitions) const {
   const auto at = static_cast<size_t>(order);
-  const auto kind = kWorkKinds[static_cast<size_t>(work)];
+  const auto kind = kJobWork[static_cast<size_t>(work)];
   const Job& job = state.payment.rows[at].jobs[static_cast<size_t>(work)];
   if (!job.active) return;
-  const bool new_key = scope_.mutant == Mutant::kNewProviderKey && job.asked_before &&
-                       kind == payment::Work::kAuthorise;
-  Job as_asked = job;
-  if (new_key) as_asked.asked_before = false;
-  const Talk& now = talk(kind, as_asked);
-  if (!now.wants) {
+  const bool new_key = scope_.mutant == Mutant::kNewProviderKey && job.is_retry &&
+                       kind == payment::ProviderAction::kAuthorise;
+  Job replayed_job = job;
+  if (new_key) replayed_job.is_retry = false;
+  const JobStatus& status = replay_job(kind, replayed_job);
+  if (!status.next_call) {
     State next = state;
-    end(next.payment.rows[at], work, now);
-    moves.add(std::move(next), {"payment", -1, "records the provider's results for", order,
-                                now.facts.empty() ? "none" : ""});
+    complete_job(next.payment.rows[at], work, status);
+    transitions.add(std::move(next), {"payment", -1, "records the provider's results for", order,
+                                      status.facts.empty() ? "none" : ""});
     return;
   }
-  const auto hear = [&](State& next, uint8_t answer) {
-    Job& asked = next.payment.rows[at].jobs[static_cast<size_t>(work)];
-    asked.answers[asked.count++] = answer;
+  const auto record_response = [&](State& next, uint8_t result) {
+    Job& updated_job = next.payment.rows[at].jobs[static_cast<size_t>(work)];
+    updated_job.responses[updated_job.count++] = result;
   };
-  for (const Done& done : execute(state.provider[at], *now.wants, new_key ? 1 : 0)) {
+  for (const ProviderResult& executed :
+       execute(state.provider[at], *status.next_call, new_key ? 1 : 0)) {
     State next = state;
-    next.provider[at] = done.after;
-    hear(next, static_cast<uint8_t>(done.outcome));
-    moves.add(std::move(next), {"provider", -1, kCallNames[static_cast<size_t>(*now.wants)], order,
-                                payment::name_of(done.outcome).data()});
+    next.provider[at] = executed.after;
+    record_response(next, static_cast<uint8_t>(executed.outcome));
+    transitions.add(std::move(next),
+                    {"provider", -1, kCallNames[static_cast<size_t>(*status.next_call)], order,
+                     payment::name_of(executed.outcome).data()});
   }
   State next = state;
-  if (*now.wants < ProviderCall::kLookAuthorise) {
-    next.provider[at].late |= static_cast<uint8_t>(1u << static_cast<int>(*now.wants));
+  if (*status.next_call < ProviderCall::kLookupAuthorise) {
+    next.provider[at].late |= static_cast<uint8_t>(1u << static_cast<int>(*status.next_call));
   }
-  hear(next, kNoAnswer);
-  moves.add_fault(
-      std::move(next), Fault::kSilentCall,
-      {"provider", -1, "times out on", order, kCallNames[static_cast<size_t>(*now.wants)]});
+  record_response(next, kNoResponse);
+  transitions.add_fault(
+      std::move(next), Fault::kProviderTimeout,
+      {"provider", -1, "times out on", order, kCallNames[static_cast<size_t>(*status.next_call)]});
 }
 
-void Participants::late_moves(const State& state, int order, Moves& moves) const {
+void Participants::late_transitions(const State& state, int order,
+                                    TransitionSink& transitions) const {
   const ProviderOrder& ledger = state.provider[static_cast<size_t>(order)];
   for (int call = 0; call < 4; ++call) {
     if ((ledger.late & (1u << call)) == 0) continue;
     const auto kind = static_cast<ProviderCall>(call);
-    if (!matters(ledger, kind)) continue;
-    for (const Done& done : execute(ledger, kind, 0)) {
+    if (!can_take_effect(ledger, kind)) continue;
+    for (const ProviderResult& executed : execute(ledger, kind, 0)) {
       State next = state;
-      next.provider[static_cast<size_t>(order)] = done.after;
-      moves.add(std::move(next),
-                {"provider", -1, kCallNames[static_cast<size_t>(call)], order, "late"});
+      next.provider[static_cast<size_t>(order)] = executed.after;
+      transitions.add(std::move(next),
+                      {"provider", -1, kCallNames[static_cast<size_t>(call)], order, "late"});
     }
   }
 }

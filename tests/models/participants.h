@@ -12,15 +12,15 @@ namespace bookstore::models {
 // and payment/payments.cc) and the provider (after payment/sandbox.cc).
 class Participants {
  public:
-  Participants(const Scope& scope, Words& words) : scope_(scope), words_(words) {}
+  Participants(const Scope& scope, ReasonTable& reasons) : scope_(scope), reasons_(reasons) {}
 
   // Delivers a batch to its participant. Afterwards the slot is kResponded, or kWaiting if payment
   // is waiting for the provider.
-  void arrive(State& state, int leader, CallSlot& slot) const;
+  void deliver(State& state, int leader, CallSlot& slot) const;
   // Runs payment's second transaction, using the provider results recorded so far.
   void finish(State& state, int leader, CallSlot& slot) const;
   // Adds the transitions for provider calls, job completions, timeouts, crashes and late effects.
-  void moves(const State& state, Moves& moves) const;
+  void add_transitions(const State& state, TransitionSink& transitions) const;
 
   // Returns true if any order in the bit mask `orders` has an active provider job.
   static bool job_active(const State& state, unsigned orders);
@@ -28,27 +28,28 @@ class Participants {
   static uint8_t late_effects(const ProviderOrder& ledger);
 
  private:
-  bool stale(const State& state, int leader, const CallSlot& slot) const;
-  void obey(State& state, int leader, CallSlot& slot) const;
+  bool is_stale(const State& state, int leader, const CallSlot& slot) const;
+  void accept_fence(State& state, int leader, CallSlot& slot) const;
   void inventory_call(State& state, int leader, CallSlot& slot) const;
   void payment_call(State& state, int leader, CallSlot& slot, bool first) const;
-  void answer(CallSlot& slot, int order, order_executor::ParticipantState says,
-              uint8_t reason) const;
-  void take_up(PaymentRow& row) const;
-  void conversation_moves(const State& state, int order, int work, Moves& moves) const;
-  void late_moves(const State& state, int order, Moves& moves) const;
-  void end(PaymentRow& row, int work, const Talk& talk) const;
+  void set_result(CallSlot& slot, int order, order_executor::ParticipantState participant_state,
+                  uint8_t reason) const;
+  void apply_facts(PaymentRow& row) const;
+  void job_transitions(const State& state, int order, int work, TransitionSink& transitions) const;
+  void late_transitions(const State& state, int order, TransitionSink& transitions) const;
+  void complete_job(PaymentRow& row, int work, const JobStatus& job_status) const;
 
-  struct Done {
+  struct ProviderResult {
     ProviderOrder after;
     payment::Outcome outcome;
   };
   // Returns every possible outcome of `call` at the provider. `key` is the index of the provider
   // key.
-  std::vector<Done> execute(const ProviderOrder& before, ProviderCall call, int key) const;
+  std::vector<ProviderResult> execute(const ProviderOrder& before, ProviderCall call,
+                                      int key) const;
 
   const Scope& scope_;
-  Words& words_;
+  ReasonTable& reasons_;
 };
 
 // Returns the fencing token of leader number `leader`, which is its term.

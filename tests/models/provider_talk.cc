@@ -10,7 +10,7 @@ namespace bookstore::models {
 namespace {
 
 using payment::Outcome;
-using payment::ProviderAnswer;
+using payment::ProviderResponse;
 
 const base::Money kAmount{"EUR", 500};
 
@@ -19,63 +19,64 @@ class RecordedProvider : public payment::Provider {
  public:
   explicit RecordedProvider(const Job& job) : job_(job) {}
 
-  absl::StatusOr<payment::TokeniseAnswer> tokenise(const payment::Card&, std::string_view,
-                                                   base::Deadline) override {
+  absl::StatusOr<payment::TokeniseResponse> tokenise(const payment::Card&, std::string_view,
+                                                     base::Deadline) override {
     return absl::UnimplementedError("tokenise is not modelled");
   }
-  absl::StatusOr<ProviderAnswer> authorise(const std::string&, const base::Money&,
-                                           const std::string&, base::Deadline) override {
+  absl::StatusOr<ProviderResponse> authorise(const std::string&, const base::Money&,
+                                             const std::string&, base::Deadline) override {
     return next(ProviderCall::kAuthorise);
   }
-  absl::StatusOr<ProviderAnswer> capture(const std::string&, const base::Money&, const std::string&,
-                                         base::Deadline) override {
+  absl::StatusOr<ProviderResponse> capture(const std::string&, const base::Money&,
+                                           const std::string&, base::Deadline) override {
     return next(ProviderCall::kCapture);
   }
-  absl::StatusOr<ProviderAnswer> void_authorisation(const std::string&, const std::string&,
-                                                    base::Deadline) override {
+  absl::StatusOr<ProviderResponse> void_authorisation(const std::string&, const std::string&,
+                                                      base::Deadline) override {
     return next(ProviderCall::kVoid);
   }
-  absl::StatusOr<ProviderAnswer> lookup(const std::string& key, base::Deadline) override {
+  absl::StatusOr<ProviderResponse> lookup(const std::string& key, base::Deadline) override {
     const bool capture = key == payment::step_keys("o").capture;
-    return next(capture ? ProviderCall::kLookCapture : ProviderCall::kLookAuthorise);
+    return next(capture ? ProviderCall::kLookupCapture : ProviderCall::kLookupAuthorise);
   }
-  absl::StatusOr<ProviderAnswer> cancel(const std::string&, base::Deadline) override {
+  absl::StatusOr<ProviderResponse> cancel(const std::string&, base::Deadline) override {
     return next(ProviderCall::kCancel);
   }
 
-  std::optional<ProviderCall> wants() const { return wants_; }
+  std::optional<ProviderCall> next_call() const { return next_call_; }
 
  private:
-  absl::StatusOr<ProviderAnswer> next(ProviderCall call) {
+  absl::StatusOr<ProviderResponse> next(ProviderCall call) {
     if (at_ == job_.count) {
-      if (!wants_) wants_ = call;
+      if (!next_call_) next_call_ = call;
       return absl::CancelledError("no recorded response");
     }
-    const uint8_t answer = job_.answers[at_++];
-    if (answer == kNoAnswer) return absl::DeadlineExceededError("the provider timed out");
-    ProviderAnswer said;
-    said.outcome = static_cast<Outcome>(answer);
-    said.amount = kAmount;
-    return said;
+    const uint8_t recorded = job_.responses[at_++];
+    if (recorded == kNoResponse) return absl::DeadlineExceededError("the provider timed out");
+    ProviderResponse result;
+    result.outcome = static_cast<Outcome>(recorded);
+    result.amount = kAmount;
+    return result;
   }
 
   const Job& job_;
   uint8_t at_ = 0;
-  std::optional<ProviderCall> wants_;
+  std::optional<ProviderCall> next_call_;
 };
 
-absl::StatusOr<std::vector<payment::Fact>> converse(payment::Work work, const Job& job,
-                                                    payment::Provider& provider) {
+absl::StatusOr<std::vector<payment::StepResult>> run_provider_steps(payment::ProviderAction work,
+                                                                    const Job& job,
+                                                                    payment::Provider& provider) {
   const payment::StepKeys keys = payment::step_keys("o");
   const auto deadline = base::Deadline::at(0);
   switch (work) {
-    case payment::Work::kAuthorise:
-      return payment::ask_authorise(provider, keys, "card", kAmount, job.asked_before, deadline);
-    case payment::Work::kCapture:
-      return payment::ask_capture(provider, keys, kAmount, job.asked_before, deadline);
-    case payment::Work::kCancelAndVoid:
-      return payment::ask_cancel_and_void(provider, keys, deadline);
-    case payment::Work::kNone:
+    case payment::ProviderAction::kAuthorise:
+      return payment::run_authorise(provider, keys, "card", kAmount, job.is_retry, deadline);
+    case payment::ProviderAction::kCapture:
+      return payment::run_capture(provider, keys, kAmount, job.is_retry, deadline);
+    case payment::ProviderAction::kCancelAndVoid:
+      return payment::run_cancel_and_void(provider, keys, deadline);
+    case payment::ProviderAction::kNone:
       break;
   }
   BOOKSTORE_CHECK(false, "cannot run provider steps for Work::kNone");
@@ -92,22 +93,23 @@ Step step_of(const std::string& key) {
 
 }  // namespace
 
-const Talk& talk(payment::Work work, const Job& job) {
-  static std::map<uint32_t, Talk> known;
-  uint32_t name = static_cast<uint32_t>(work) * 2 + (job.asked_before ? 1 : 0);
-  name = name * 4 + job.count;
-  for (int i = 0; i < job.count; ++i) name = name * 256 + job.answers[static_cast<size_t>(i)];
-  const auto [place, fresh] = known.try_emplace(name);
-  if (!fresh) return place->second;
+const JobStatus& replay_job(payment::ProviderAction work, const Job& job) {
+  static std::map<uint32_t, JobStatus> cache;
+  uint32_t cache_key = static_cast<uint32_t>(work) * 2 + (job.is_retry ? 1 : 0);
+  cache_key = cache_key * 4 + job.count;
+  for (int i = 0; i < job.count; ++i)
+    cache_key = cache_key * 256 + job.responses[static_cast<size_t>(i)];
+  const auto [position, inserted] = cache.try_emplace(cache_key);
+  if (!inserted) return position->second;
   RecordedProvider provider(job);
-  const auto facts = converse(work, job, provider);
-  Talk& talk = place->second;
-  talk.wants = provider.wants();
-  if (!talk.wants && facts.ok()) {
-    for (const payment::Fact& fact : *facts)
-      talk.facts.push_back({step_of(fact.key), fact.outcome});
+  const auto facts = run_provider_steps(work, job, provider);
+  JobStatus& job_status = position->second;
+  job_status.next_call = provider.next_call();
+  if (!job_status.next_call && facts.ok()) {
+    for (const payment::StepResult& fact : *facts)
+      job_status.facts.push_back({step_of(fact.key), fact.outcome});
   }
-  return talk;
+  return job_status;
 }
 
 }  // namespace bookstore::models

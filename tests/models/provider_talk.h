@@ -14,8 +14,8 @@ enum class ProviderCall : uint8_t {
   kCapture,
   kCancel,
   kVoid,
-  kLookAuthorise,
-  kLookCapture
+  kLookupAuthorise,
+  kLookupCapture
 };
 
 // The steps that have a row in payment's ledger.
@@ -27,12 +27,12 @@ struct StepFact {
 
 // The status of a provider job after its recorded responses. If `next_call` is empty, the job has
 // finished, and `facts` holds its results, if any.
-struct Talk {
-  std::optional<ProviderCall> wants;
+struct JobStatus {
+  std::optional<ProviderCall> next_call;
   std::vector<StepFact> facts;
 };
 // Replays the production steps for `work` from the start against the responses recorded in `job`.
 // The result is cached for the lifetime of the process. Not thread-safe.
-const Talk& talk(payment::Work work, const Job& job);
+const JobStatus& replay_job(payment::ProviderAction work, const Job& job);
 
 }  // namespace bookstore::models

@@ -17,8 +17,8 @@ namespace bookstore::models {
 class ReplicatedLog {
  public:
   struct Node {
-    order_executor::OrderMachine machine;
-    order_executor::Applied applied;  // The result of the last entry.
+    order_executor::OrderStateMachine state_machine;
+    order_executor::ApplyResult applied;  // The result of the last entry.
     uint32_t parent = 0;
     uint16_t command = 0;
     int16_t time = 0;
@@ -35,7 +35,9 @@ class ReplicatedLog {
 
   uint32_t root() const { return root_; }
   const Node& operator[](uint32_t log) const { return *nodes_[log]; }
-  const order_executor::OrderMachine& machine(uint32_t log) const { return nodes_[log]->machine; }
+  const order_executor::OrderStateMachine& state_machine(uint32_t log) const {
+    return nodes_[log]->state_machine;
+  }
   size_t size() const { return nodes_.size(); }
 
   // Interns `command` and returns its number.
@@ -46,12 +48,12 @@ class ReplicatedLog {
   uint32_t append(uint32_t log, uint16_t command, int16_t time);
 
  private:
-  Node grow(uint32_t log, uint16_t command, int16_t time);
-  void describe(Node& node);
+  Node make_child(uint32_t log, uint16_t command, int16_t time);
+  void compute_shape(Node& node);
   // For mutants: replays `log` with the Decide of order `id` replaced by `replacement`, or, if that
   // is null, without the order's Begin.
-  order_executor::OrderMachine rewritten(uint32_t log, const base::OrderId& id,
-                                         const order_executor::Command* replacement);
+  order_executor::OrderStateMachine rewritten(uint32_t log, const base::OrderId& id,
+                                              const order_executor::Command* replacement);
   void mutate(uint32_t log, Node& node, order_executor::Entry& entry);
 
   const Mutant mutant_;

@@ -11,44 +11,45 @@ namespace bookstore::models {
 // statements of orders/store.cc and the sequence of steps in checkout/checkout.cc and
 // checkout/submission/lease_recovery.cc. Each transition makes at most one durable write, and a
 // process may crash before or after it.
-class Shop {
+class Orchestrators {
  public:
-  Shop(const Scope& scope, Executor& executor) : scope_(scope), executor_(executor) {}
+  Orchestrators(const Scope& scope, Executor& executor) : scope_(scope), executor_(executor) {}
 
   // Adds all client and orchestrator transitions that are enabled in `state`.
-  void moves(const State& state, Moves& moves);
+  void add_transitions(const State& state, TransitionSink& transitions);
   // Checks that a retry with `key` would replay the final response that its client has received.
   // Returns the violation, or null.
-  static const char* contradicted(const Scope& scope, const State& state, int key);
+  static const char* replay_violation(const Scope& scope, const State& state, int key);
 
  private:
   using Submission = executor_client::Submission;
 
-  void client_moves(const State& state, int worker, Moves& moves);
-  void background_moves(const State& state, int worker, Moves& moves);
-  void sweep_moves(const State& state, Moves& moves);
-  void session_moves(const State& state, int worker, Moves& moves);
-  void check_moves(const State& state, int worker, Moves& moves);
-  void submission_moves(const State& state, int worker, Moves& moves);
-  void submit_moves(const State& state, int worker, Moves& moves);
-  void late_submit_moves(const State& state, Moves& moves);
+  void client_transitions(const State& state, int worker, TransitionSink& transitions);
+  void background_transitions(const State& state, int worker, TransitionSink& transitions);
+  void sweep_transitions(const State& state, TransitionSink& transitions);
+  void session_transitions(const State& state, int worker, TransitionSink& transitions);
+  void validation_transitions(const State& state, int worker, TransitionSink& transitions);
+  void submission_transitions(const State& state, int worker, TransitionSink& transitions);
+  void submit_transitions(const State& state, int worker, TransitionSink& transitions);
+  void late_submit_transitions(const State& state, TransitionSink& transitions);
 
   void find(State& state, Worker& worker, bool again = false) const;
   void claim(State& state, Worker& worker) const;
   void retake(State& state, Worker& worker) const;
   void take_over(State& state, Worker& worker) const;
   // Starts a new attempt on the row, owned by `worker`, and resubmits the order.
-  void submit_again(State& state, Worker& worker, int order) const;
+  void resubmit(State& state, Worker& worker, int order) const;
   bool write_outcome(State& state, const Worker& worker, orders::State to, Reason reason,
-                     Answer answer) const;
+                     Response response) const;
   void on_event(const State& state, int worker, const State& after, SubmissionEvent event,
-                Moves& moves, const Label& label);
-  void on_step(State& state, Worker& worker, const SubmissionMove& move) const;
+                TransitionSink& transitions, const Label& label);
+  void on_step(State& state, Worker& worker, const SubmissionStep& successor) const;
   void record(State& state, Worker& worker) const;
-  void refuse(State& state, Worker& worker) const;
-  void answer(State& state, Worker& worker, Answer answer) const;
+  void reject(State& state, Worker& worker) const;
+  void respond(State& state, Worker& worker, Response response) const;
   void free_key(State& state, int order) const;
-  void done(State& state, const char* what, Moves& moves, const State& before, int number) const;
+  void add_write_transition(State& state, const char* action, TransitionSink& transitions,
+                            const State& before, int number) const;
   void add_late(State& state, const Worker& worker) const;
 
   const Scope& scope_;
@@ -56,6 +57,6 @@ class Shop {
 };
 
 // Sets a row's state, and records a violation if orders/state.h forbids the transition.
-void move_row(State& state, int order, orders::State to);
+void set_row_state(State& state, int order, orders::State to);
 
 }  // namespace bookstore::models

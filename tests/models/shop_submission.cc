@@ -12,22 +12,22 @@ namespace {
 using executor_client::Submission;
 using Kind = Submission::Step::Kind;
 
-Reason refusal_of(std::string_view refusal) {
-  if (refusal == "queue_full") return Reason::kQueueFull;
-  if (refusal == "expired") return Reason::kExpired;
+Reason rejection_reason(std::string_view rejection) {
+  if (rejection == "queue_full") return Reason::kQueueFull;
+  if (rejection == "expired") return Reason::kExpired;
   return Reason::kNoLeader;
 }
 
-Submission::Answer answer_of(order_executor::Verdict verdict) {
+Submission::Outcome submit_outcome(order_executor::Verdict verdict) {
   switch (verdict) {
     case order_executor::Verdict::kApplied:
-      return Submission::Answer::kAccepted;
-    case order_executor::Verdict::kKnown:
-      return Submission::Answer::kKnown;
+      return Submission::Outcome::kAccepted;
+    case order_executor::Verdict::kDuplicate:
+      return Submission::Outcome::kKnown;
     case order_executor::Verdict::kExpired:
-      return Submission::Answer::kExpired;
+      return Submission::Outcome::kExpired;
     case order_executor::Verdict::kQueueFull:
-      return Submission::Answer::kQueueFull;
+      return Submission::Outcome::kQueueFull;
     default:
       break;
   }
@@ -36,30 +36,31 @@ Submission::Answer answer_of(order_executor::Verdict verdict) {
 
 }  // namespace
 
-void Shop::on_event(const State& state, int number, const State& next, SubmissionEvent event,
-                    Moves& moves, const Label& label) {
+void Orchestrators::on_event(const State& state, int number, const State& next,
+                             SubmissionEvent event, TransitionSink& transitions,
+                             const Label& label) {
   const Worker& worker = state.workers[static_cast<size_t>(number)];
-  for (const SubmissionMove& move : after(worker.submission, event)) {
-    State then = next;
-    on_step(then, then.workers[static_cast<size_t>(number)], move);
-    moves.add(std::move(then), label);
+  for (const SubmissionStep& successor : next_steps(worker.submission, event)) {
+    State updated = next;
+    on_step(updated, updated.workers[static_cast<size_t>(number)], successor);
+    transitions.add(std::move(updated), label);
   }
 }
 
-void Shop::on_step(State& state, Worker& worker, const SubmissionMove& move) const {
-  worker.submission = move.trace;
-  const int8_t asked_before = std::exchange(worker.member, -1);
-  switch (move.step.kind) {
+void Orchestrators::on_step(State& state, Worker& worker, const SubmissionStep& successor) const {
+  worker.submission = successor.trace;
+  const int8_t previous_member = std::exchange(worker.member, -1);
+  switch (successor.step.kind) {
     case Kind::kProbe:
       worker.pc = Pc::kProbe;
       return;
     case Kind::kSubmit:
       worker.pc = Pc::kSubmit;
-      worker.member = static_cast<int8_t>(move.step.member);
+      worker.member = static_cast<int8_t>(successor.step.member);
       return;
-    case Kind::kAsk:
-      worker.pc = Pc::kAsk;
-      worker.member = asked_before;
+    case Kind::kQuery:
+      worker.pc = Pc::kQuery;
+      worker.member = previous_member;
       return;
     case Kind::kAccepted:
     case Kind::kKnown:
@@ -67,22 +68,22 @@ void Shop::on_step(State& state, Worker& worker, const SubmissionMove& move) con
       return;
     case Kind::kUnknown:
       if (scope_.mutant == Mutant::kKeyFreedWhileSubmitting) free_key(state, worker.order);
-      if (scope_.mutant != Mutant::kUnknownIsRefused) {
+      if (scope_.mutant != Mutant::kUnknownIsRejected) {
         worker = {};  // 503 outcome_unknown
         return;
       }
       [[fallthrough]];
-    case Kind::kRefused: {
-      const Reason refusal = refusal_of(move.step.refusal);
-      const bool may =
-          worker.first || refusal == Reason::kExpired || scope_.mutant == Mutant::kTakeoverGivesUp;
+    case Kind::kRejected: {
+      const Reason rejection = rejection_reason(successor.step.rejection);
+      const bool can_reject = worker.first || rejection == Reason::kExpired ||
+                              scope_.mutant == Mutant::kTakeoverRejects;
       // Another attempt's Submit may still be in flight, so only expiry can reject this order.
-      if (!may) {
+      if (!can_reject) {
         worker = {};
         return;
       }
-      worker.pc = Pc::kRefuse;
-      worker.refusal = refusal;
+      worker.pc = Pc::kReject;
+      worker.rejection = rejection;
       return;
     }
     case Kind::kPause:
@@ -91,29 +92,31 @@ void Shop::on_step(State& state, Worker& worker, const SubmissionMove& move) con
   BOOKSTORE_CHECK(false, "next_steps() must not return a pause");
 }
 
-void Shop::submission_moves(const State& state, int number, Moves& moves) {
+void Orchestrators::submission_transitions(const State& state, int number,
+                                           TransitionSink& transitions) {
   const Worker& worker = state.workers[static_cast<size_t>(number)];
   const int members = std::min(scope_.terms, 2);
   if (worker.pc == Pc::kStart) {
     for (int member = 0; member < members; ++member) {
-      on_event(state, number, state, started_at(member), moves,
+      on_event(state, number, state, started_at(member), transitions,
                {"orchestrator", number, "submits to the cached leader", worker.order,
                 member == 0 ? "member 0" : "member 1"});
     }
   }
   if (worker.pc == Pc::kStart || worker.pc == Pc::kProbe) {
-    unsigned answering = 0;
+    unsigned responding = 0;
     unsigned leading = 0;
     for (int member = 0; member < members; ++member) {
       const LeaderStatus status = state.leaders[static_cast<size_t>(member)].status;
-      if (status != LeaderStatus::kDead) answering |= 1u << member;
-      if (status == LeaderStatus::kLeads || status == LeaderStatus::kDeposed) {
+      if (status != LeaderStatus::kDead) responding |= 1u << member;
+      if (status == LeaderStatus::kLeading || status == LeaderStatus::kDeposed) {
         leading |= 1u << member;
       }
     }
-    State looking = state;
-    looking.workers[static_cast<size_t>(number)].submission = after({}, started_looking())[0].trace;
-    return on_event(looking, number, looking, probed(answering, leading), moves,
+    State probing = state;
+    probing.workers[static_cast<size_t>(number)].submission =
+        next_steps({}, started_probing())[0].trace;
+    return on_event(probing, number, probing, probed(responding, leading), transitions,
                     {"orchestrator", number, "has probed the members for", worker.order});
   }
   // Pc::kQuery: looks the order up by id at every running leader.
@@ -123,41 +126,42 @@ void Shop::submission_moves(const State& state, int number, Moves& moves) {
     if (!found) continue;
     known = true;
     State next = state;
-    Worker& then = next.workers[static_cast<size_t>(number)];
-    then.known = found->state;
-    then.known_index = static_cast<uint16_t>(found->index);
-    on_event(state, number, next, asked(true, -1), moves,
+    Worker& updated = next.workers[static_cast<size_t>(number)];
+    updated.known = found->state;
+    updated.known_index = static_cast<uint16_t>(found->index);
+    on_event(state, number, next, queried(true, -1), transitions,
              {"orchestrator", number, "finds in the log", worker.order});
   }
-  on_event(state, number, state, asked(false, -1), moves,
+  on_event(state, number, state, queried(false, -1), transitions,
            {"orchestrator", number, known ? "cannot query for" : "does not find", worker.order});
   // Member numbers and terms coincide in the model, so a higher member leads a later term.
   for (int later = worker.member + 1; later < members; ++later) {
-    const bool leads = state.leaders[static_cast<size_t>(later)].status == LeaderStatus::kLeads;
+    const bool leads = state.leaders[static_cast<size_t>(later)].status == LeaderStatus::kLeading;
     if (!leads || executor_.find(state, later, worker.order)) continue;
-    on_event(state, number, state, asked(false, later), moves,
+    on_event(state, number, state, queried(false, later), transitions,
              {"orchestrator", number, "resubmits to a later leader", worker.order});
   }
 }
 
-void Shop::submit_moves(const State& state, int number, Moves& moves) {
+void Orchestrators::submit_transitions(const State& state, int number,
+                                       TransitionSink& transitions) {
   const Worker& worker = state.workers[static_cast<size_t>(number)];
   const Leader& leader = state.leaders[static_cast<size_t>(worker.member)];
-  if (leader.status == LeaderStatus::kNotYet) {
+  if (leader.status == LeaderStatus::kNotElected) {
     int hint = -1;
     for (int other = 0; other < std::min(scope_.terms, 2); ++other) {
-      if (state.leaders[static_cast<size_t>(other)].status == LeaderStatus::kLeads) hint = other;
+      if (state.leaders[static_cast<size_t>(other)].status == LeaderStatus::kLeading) hint = other;
     }
-    on_event(state, number, state, answered(Submission::Answer::kNotLeader, hint), moves,
+    on_event(state, number, state, responded(Submission::Outcome::kNotLeader, hint), transitions,
              {"orchestrator", number, "is redirected with", worker.order});
   } else if (leader.status != LeaderStatus::kDead) {
     State next = state;
     if (const auto submitted =
             executor_.submit(next, worker.member, worker.order, worker.accept_before)) {
-      Worker& then = next.workers[static_cast<size_t>(number)];
-      then.known = submitted->known;
-      then.known_index = submitted->index;
-      on_event(state, number, next, answered(answer_of(submitted->verdict), -1), moves,
+      Worker& updated = next.workers[static_cast<size_t>(number)];
+      updated.known = submitted->known;
+      updated.known_index = submitted->index;
+      on_event(state, number, next, responded(submit_outcome(submitted->verdict), -1), transitions,
                {"executor", worker.member, "processes the Submit of", worker.order});
     }
   }
@@ -165,83 +169,85 @@ void Shop::submit_moves(const State& state, int number, Moves& moves) {
   // otherwise.
   State next = state;
   add_late(next, worker);
-  for (const SubmissionMove& move : after(worker.submission, unanswered())) {
-    State then = next;
-    on_step(then, then.workers[static_cast<size_t>(number)], move);
-    const Label label{"orchestrator", number, "receives no response to its Submit of", worker.order};
-    const bool nobody =
+  for (const SubmissionStep& successor : next_steps(worker.submission, no_response())) {
+    State updated = next;
+    on_step(updated, updated.workers[static_cast<size_t>(number)], successor);
+    const Label label{"orchestrator", number, "receives no response to its Submit of",
+                      worker.order};
+    const bool leader_unavailable =
         leader.status == LeaderStatus::kDead || leader.status == LeaderStatus::kDeposed;
-    if (nobody) {
-      moves.add(std::move(then), label);
+    if (leader_unavailable) {
+      transitions.add(std::move(updated), label);
     } else {
-      moves.add_fault(std::move(then), Fault::kLostSubmit, label);
+      transitions.add_fault(std::move(updated), Fault::kLostSubmit, label);
     }
   }
 }
 
 // Records a sent Submit as late. It may arrive any number of times until its accept_before passes.
-void Shop::add_late(State& state, const Worker& worker) const {
+void Orchestrators::add_late(State& state, const Worker& worker) const {
   LateSubmit* free = nullptr;
   for (LateSubmit& late : state.late_submits) {
     if (late.order == worker.order && late.accept_before == worker.accept_before) return;
-    const bool refused = executor_.machine(state.log).time_ms() > late.accept_before;
-    if (late.order < 0 || refused) free = &late;
+    const bool rejected = executor_.state_machine(state.log).time_ms() > late.accept_before;
+    if (late.order < 0 || rejected) free = &late;
   }
   BOOKSTORE_CHECK(free != nullptr, "too many late Submits; increase kLateMax");
   *free = {worker.order, worker.accept_before};
 }
 
-void Shop::late_submit_moves(const State& state, Moves& moves) {
+void Orchestrators::late_submit_transitions(const State& state, TransitionSink& transitions) {
   for (const LateSubmit& late : state.late_submits) {
     if (late.order < 0) continue;
     for (int leader = 0; leader < scope_.terms; ++leader) {
-      if (state.leaders[static_cast<size_t>(leader)].status != LeaderStatus::kLeads) continue;
-      const auto& machine = executor_.machine(state.log);
+      if (state.leaders[static_cast<size_t>(leader)].status != LeaderStatus::kLeading) continue;
+      const auto& state_machine = executor_.state_machine(state.log);
       // The result would be KNOWN, and no entry would be appended.
-      if (late.accept_before <= machine.accept_before_ms(order_id(late.order))) continue;
+      if (late.accept_before <= state_machine.accept_before_ms(order_id(late.order))) continue;
       State next = state;
       executor_.submit(next, leader, late.order, late.accept_before);
-      moves.add(std::move(next), {"executor", leader, "processes a late Submit of", late.order});
+      transitions.add(std::move(next),
+                      {"executor", leader, "processes a late Submit of", late.order});
     }
   }
 }
 
 // Models resubmit_and_record(), which updates the row from the log. A checkout with a waiting
 // client only responds; the projection updates its row (ADR 9).
-void Shop::record(State& state, Worker& worker) const {
+void Orchestrators::record(State& state, Worker& worker) const {
   Row& row = state.rows[static_cast<size_t>(worker.order)];
-  if (worker.key >= 0) return answer(state, worker, row.answer);
+  if (worker.key >= 0) return respond(state, worker, row.response);
   if (worker.known == orders::State::kAccepted) {
     if (row.state == orders::State::kSubmitting && row.attempt == worker.attempt) {
-      move_row(state, worker.order, orders::State::kAccepted);
+      set_row_state(state, worker.order, orders::State::kAccepted);
       row.index = worker.known_index;
     }
   } else {
-    const auto judged =
-        orders::judge_projection({row.state, row.index}, {worker.known, worker.known_index});
-    if (judged == orders::Projection::kIllegal) {
+    const auto projection =
+        orders::classify_projection({row.state, row.index}, {worker.known, worker.known_index});
+    if (projection == orders::Projection::kIllegal) {
       state.violated = "a projection found a row in an impossible state";
     }
-    if (judged == orders::Projection::kApply) {
+    if (projection == orders::Projection::kApply) {
       row.state = worker.known;
       row.index = worker.known_index;
     }
   }
-  answer(state, worker, row.answer);
+  respond(state, worker, row.response);
 }
 
-void Shop::refuse(State& state, Worker& worker) const {
+void Orchestrators::reject(State& state, Worker& worker) const {
   Row& row = state.rows[static_cast<size_t>(worker.order)];
-  const bool promised = row.was_in_review && scope_.mutant != Mutant::kReviewExpires;
+  const bool was_reviewed = row.was_in_review && scope_.mutant != Mutant::kReviewExpires;
   const bool same = row.state == orders::State::kSubmitting && row.attempt == worker.attempt;
-  if (!same || promised) {
-    if (worker.key >= 0 && !promised) return find(state, worker, true);
+  if (!same || was_reviewed) {
+    if (worker.key >= 0 && !was_reviewed) return find(state, worker, true);
     worker = {};
     return;
   }
-  move_row(state, worker.order, orders::State::kRejected);
-  row.reason = worker.refusal;
-  row.answer = Answer::kNone;
+  set_row_state(state, worker.order, orders::State::kRejected);
+  row.reason = worker.rejection;
+  row.response = Response::kNone;
   worker = {};
 }
 

@@ -28,7 +28,7 @@ enum class Reason : uint8_t {
 };
 
 // Final responses to a checkout. A retry with the same key replays them.
-enum class Answer : uint8_t { kNone, kAccepted, kInReview, kRefused };
+enum class Response : uint8_t { kNone, kAccepted, kInReview, kRejected };
 
 // A row of the table orders.orders.
 struct Row {
@@ -40,7 +40,7 @@ struct Row {
   int16_t accept_before = 0;
   uint16_t index = 0;
   bool was_in_review = false;
-  Answer answer = Answer::kNone;
+  Response response = Response::kNone;
   int8_t key = 0;
   int8_t form = 0;  // Identifies the request body: 0 is the original, 1 the corrected one.
 };
@@ -59,34 +59,34 @@ enum class Pc : uint8_t {
   kClaim,
   kRetake,
   kCheck,
-  kAskExecutor,
+  kQueryExecutor,
   kTakeOver,
   kStart,  // The submission has not started.
   kProbe,  // kProbe, kSubmit and kQuery are steps of executor_client::Submission.
   kSubmit,
-  kAsk,
+  kQuery,
   kRecord,
-  kRefuse,
+  kReject,
 };
 
 // The current session of one orchestrator.
 struct Worker {
   Pc pc = Pc::kIdle;
-  int8_t key = -1;  // The key of the waiting client, or -1 if there is none.
-  int8_t form = 0;  // The client's request body; see Row::form.
-  bool again = false;  // Its compare-and-set failed, so it must not create an order.
-  int8_t replaces = -1;  // kClaim: the order that the key referred to.
+  int8_t key = -1;          // The key of the waiting client, or -1 if there is none.
+  int8_t form = 0;          // The client's request body; see Row::form.
+  bool lost_race = false;   // Its compare-and-set failed, so it must not create an order.
+  int8_t replaces = -1;     // kClaim: the order that the key referred to.
   bool supersedes = false;  // kClaim: that order is `received` and its lease has expired.
   int8_t order = -1;
   int16_t attempt = 0;
-  bool lease_running = false;  // At the time the row was read.
-  bool first = false;  // This attempt wrote `submitting`.
+  bool lease_active = false;  // At the time the row was read.
+  bool first = false;         // This attempt wrote `submitting`.
   int16_t accept_before = 0;  // The value in the submitted entry.
   SubmissionTrace submission;
   int8_t member = -1;  // kSubmit: the target member. kQuery: the previous target.
   orders::State known = orders::State::kAccepted;  // The state that the executor returned.
   uint16_t known_index = 0;
-  Reason refusal = Reason::kNone;
+  Reason rejection = Reason::kNone;
 };
 
 // A Submit that got no response and may still arrive.
@@ -95,15 +95,15 @@ struct LateSubmit {
   int16_t accept_before = 0;
 };
 
-enum class SlotStatus : uint8_t { kFree, kSent, kWaiting, kAnswered };
+enum class SlotStatus : uint8_t { kFree, kSent, kWaiting, kResponded };
 
 // A batch in flight to a participant. kWaiting means that payment is waiting for the provider.
 struct CallSlot {
   SlotStatus status = SlotStatus::kFree;
   uint8_t participant = 0;
   uint8_t call = 0;
-  uint8_t orders = 0;  // One bit per order.
-  std::array<uint8_t, kOrdersMax> answers{};  // order_executor::ParticipantState
+  uint8_t orders = 0;                         // One bit per order.
+  std::array<uint8_t, kOrdersMax> results{};  // order_executor::ParticipantState
   std::array<uint8_t, kOrdersMax> reasons{};  // Numbers in the ReasonTable.
 };
 inline constexpr int kSlots = 4;
@@ -118,31 +118,31 @@ struct LateCall {
 inline constexpr int kLateMax = 4;
 
 // The newest transition of an order that the projector has not written yet.
-struct Waiting {
+struct PendingProjection {
   bool present = false;
   orders::State state = orders::State::kAccepted;
   uint16_t index = 0;
 };
 
-enum class LeaderStatus : uint8_t { kNotYet, kLeads, kDeposed, kDead };
+enum class LeaderStatus : uint8_t { kNotElected, kLeading, kDeposed, kDead };
 inline constexpr int kPendingMax = 6;
 
 // The leader of one term.
 struct Leader {
-  LeaderStatus status = LeaderStatus::kNotYet;
+  LeaderStatus status = LeaderStatus::kNotElected;
   uint32_t log = 0;  // The log that it has applied.
   uint32_t coordinator = 0;
   std::array<CallSlot, kSlots> slots{};
   uint8_t pending_count = 0;
   std::array<uint16_t, kPendingMax> pending{};  // Proposals not yet appended.
-  std::array<Waiting, kOrdersMax> waiting{};
+  std::array<PendingProjection, kOrdersMax> projections{};
 };
 
 struct Inventory {
   std::array<inventory::State, kOrdersMax> rows{};
   std::array<uint8_t, kOrdersMax> reasons{};
   std::array<uint8_t, kOrdersMax> fences{};  // The fence stored in each row.
-  uint8_t fence = 0;  // The highest fence seen.
+  uint8_t fence = 0;                         // The highest fence seen.
   int8_t held = 0;
   int8_t sold = 0;
   uint8_t newest_leader = 0;  // Ghost variable: the newest leader that has called.
@@ -151,20 +151,20 @@ struct Inventory {
 // One sequence of provider calls, with the responses received so far.
 struct Job {
   bool active = false;
-  bool asked_before = false;
+  bool is_retry = false;
   uint8_t count = 0;
-  std::array<uint8_t, 2> answers{};  // payment::Outcome, or kNoResponse.
+  std::array<uint8_t, 2> responses{};  // payment::Outcome, or kNoResponse.
 };
-inline constexpr uint8_t kNoAnswer = 0xff;
-inline constexpr int kWorks = 3;  // Authorise; capture; cancel and void.
+inline constexpr uint8_t kNoResponse = 0xff;
+inline constexpr int kJobKinds = 3;  // Authorise; capture; cancel and void.
 
 struct PaymentRow {
   payment::State state = payment::State::kNone;
   uint8_t reason = 0;
   uint8_t fence = 0;
-  uint8_t intents = 0;  // One bit per step that has a ledger row.
+  uint8_t intents = 0;             // One bit per step that has a ledger row.
   std::array<uint8_t, 4> facts{};  // payment::Outcome by step: authorise, capture, cancel, void
-  std::array<Job, kWorks> jobs{};
+  std::array<Job, kJobKinds> jobs{};
 };
 
 struct Payment {
@@ -193,9 +193,9 @@ struct Observed {
 struct State {
   int16_t now = 0;
   std::array<Row, kOrdersMax> rows{};
-  std::array<int8_t, kOrdersMax> keys{};  // The order that each key refers to, or -1.
-  std::array<Answer, kOrdersMax> heard{};  // By key: the final response and its order.
-  std::array<int8_t, kOrdersMax> heard_order{};
+  std::array<int8_t, kOrdersMax> keys{};               // The order that each key refers to, or -1.
+  std::array<Response, kOrdersMax> client_response{};  // By key: the final response and its order.
+  std::array<int8_t, kOrdersMax> client_response_order{};
   std::array<Worker, kWorkers> workers{};
   std::array<LateSubmit, kLateMax> late_submits{};
   uint32_t log = 0;  // The committed log.
@@ -206,7 +206,7 @@ struct State {
   std::array<ProviderOrder, kOrdersMax> provider{};
   std::array<Observed, kOrdersMax> observed{};
   std::array<uint8_t, 5> faults{};  // The number of faults so far, indexed by Fault.
-  const char* violated = nullptr;  // Set by the transition that led to this state.
+  const char* violated = nullptr;   // Set by the transition that led to this state.
 };
 
 // The fault kinds that Scope limits.
@@ -215,7 +215,7 @@ enum class Fault : uint8_t {
   kPaymentCrash,
   kLostSubmit,
   kLostCall,
-  kSilentCall
+  kProviderTimeout
 };
 
 }  // namespace bookstore::models

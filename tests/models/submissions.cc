@@ -13,19 +13,19 @@ constexpr base::SteadyMs kDeadline = 1'000'000;
 
 // The upper three bits hold the event kind, the lower five its details.
 enum Base : uint8_t {
-  kLook = 0,
+  kStartProbing = 0,
   kStartAt = 32,
   kProbed = 64,
-  kUnanswered = 96,
-  kAnswered = 128,
-  kAsked = 160,
+  kTimedOut = 96,
+  kResponded = 128,
+  kQueried = 160,
   kPaused = 192
 };
 
-Submission::Step play(Submission& submission, SubmissionEvent event) {
+Submission::Step apply_event(Submission& submission, SubmissionEvent event) {
   const uint8_t detail = event & 31;
   switch (event & ~31) {
-    case kLook:
+    case kStartProbing:
       return submission.start(std::nullopt, kEarly);
     case kStartAt:
       return submission.start(detail, kEarly);
@@ -37,17 +37,17 @@ Submission::Step play(Submission& submission, SubmissionEvent event) {
       }
       return submission.probed(probes, kEarly);
     }
-    case kUnanswered:
+    case kTimedOut:
       return submission.submitted(std::nullopt, std::nullopt, kEarly);
-    case kAnswered: {
+    case kResponded: {
       std::optional<size_t> hint;
       if (detail >> 3 != 0) hint = static_cast<size_t>((detail >> 3) - 1);
-      return submission.submitted(static_cast<Submission::Answer>(detail & 7), hint, kEarly);
+      return submission.submitted(static_cast<Submission::Outcome>(detail & 7), hint, kEarly);
     }
-    case kAsked:
-      return submission.asked((detail & 1) != 0,
-                              detail < 2 ? std::nullopt : std::optional<size_t>((detail >> 1) - 1),
-                              kEarly);
+    case kQueried:
+      return submission.queried(
+          (detail & 1) != 0, detail < 2 ? std::nullopt : std::optional<size_t>((detail >> 1) - 1),
+          kEarly);
     case kPaused:
       return submission.paused(detail != 0 ? kDeadline : kEarly);
   }
@@ -62,15 +62,15 @@ void add(SubmissionTrace& trace, SubmissionEvent event) {
 
 // Returns the shortest trace that leaves the Submission in an equivalent state.
 SubmissionTrace shortened(const SubmissionTrace& trace, const Submission::Step& step) {
-  SubmissionTrace short_one;
+  SubmissionTrace minimal;
   switch (step.kind) {
     case Kind::kProbe:
-      add(short_one, started_looking());
-      return short_one;
-    case Kind::kAsk:
-      add(short_one, started_at(0));
-      add(short_one, unanswered());
-      return short_one;
+      add(minimal, started_probing());
+      return minimal;
+    case Kind::kQuery:
+      add(minimal, started_at(0));
+      add(minimal, no_response());
+      return minimal;
     case Kind::kSubmit:
       return trace;
     default:
@@ -80,44 +80,44 @@ SubmissionTrace shortened(const SubmissionTrace& trace, const Submission::Step& 
 
 }  // namespace
 
-SubmissionEvent started_looking() {
-  return kLook;
+SubmissionEvent started_probing() {
+  return kStartProbing;
 }
 SubmissionEvent started_at(int member) {
   return static_cast<uint8_t>(kStartAt + member);
 }
-SubmissionEvent probed(unsigned answering, unsigned leading) {
-  return static_cast<uint8_t>(kProbed + answering + 4 * leading);
+SubmissionEvent probed(unsigned responding, unsigned leading) {
+  return static_cast<uint8_t>(kProbed + responding + 4 * leading);
 }
-SubmissionEvent unanswered() {
-  return kUnanswered;
+SubmissionEvent no_response() {
+  return kTimedOut;
 }
-SubmissionEvent answered(Submission::Answer answer, int hint) {
-  return static_cast<uint8_t>(kAnswered + static_cast<int>(answer) + 8 * (hint + 1));
+SubmissionEvent responded(Submission::Outcome outcome, int hint) {
+  return static_cast<uint8_t>(kResponded + static_cast<int>(outcome) + 8 * (hint + 1));
 }
-SubmissionEvent asked(bool known, int later_leader) {
-  return static_cast<uint8_t>(kAsked + (known ? 1 : 0) + 2 * (later_leader + 1));
+SubmissionEvent queried(bool known, int later_leader) {
+  return static_cast<uint8_t>(kQueried + (known ? 1 : 0) + 2 * (later_leader + 1));
 }
 
-std::vector<SubmissionMove> after(const SubmissionTrace& before, SubmissionEvent event) {
+std::vector<SubmissionStep> next_steps(const SubmissionTrace& before, SubmissionEvent event) {
   SubmissionTrace trace = before;
   add(trace, event);
-  const auto played = [&](const SubmissionTrace& events) {
+  const auto replay = [&](const SubmissionTrace& events) {
     Submission submission({.members = 2, .deadline_ms = kDeadline});
     Submission::Step step;
-    for (int i = 0; i < events.count; ++i) step = play(submission, events.events[i]);
+    for (int i = 0; i < events.count; ++i) step = apply_event(submission, events.events[i]);
     return step;
   };
-  const Submission::Step step = played(trace);
+  const Submission::Step step = replay(trace);
   if (step.kind != Kind::kPause) return {{shortened(trace, step), step}};
-  std::vector<SubmissionMove> moves;
+  std::vector<SubmissionStep> steps;
   for (const bool late : {false, true}) {
     SubmissionTrace paused = trace;
     add(paused, static_cast<uint8_t>(kPaused + (late ? 1 : 0)));
-    const Submission::Step next = played(paused);
-    moves.push_back({shortened(paused, next), next});
+    const Submission::Step next = replay(paused);
+    steps.push_back({shortened(paused, next), next});
   }
-  return moves;
+  return steps;
 }
 
 }  // namespace bookstore::models

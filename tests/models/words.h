@@ -21,17 +21,17 @@ inline int order_number(const base::OrderId& id) {
 }
 
 // Interns the reason strings of participant results. Number 0 is the empty string.
-class Words {
+class ReasonTable {
  public:
-  Words() { number(""); }
-  uint8_t number(std::string_view word) {
+  ReasonTable() { number(""); }
+  uint8_t number(std::string_view reason) {
     return static_cast<uint8_t>(
-        words_.intern(std::string(word), [&] { return std::string(word); }));
+        reasons_.intern(std::string(reason), [&] { return std::string(reason); }));
   }
-  const std::string& operator[](uint8_t number) const { return words_[number]; }
+  const std::string& operator[](uint8_t number) const { return reasons_[number]; }
 
  private:
-  Interner<std::string> words_;
+  Interner<std::string> reasons_;
 };
 
 }  // namespace bookstore::models

@@ -15,25 +15,25 @@ namespace bookstore::sim {
 class DurableModel {
  public:
   // Replaces the model with the contents of `storage`.
-  void take(const raft::Storage& storage);
+  void load(const raft::Storage& storage);
   // Applies a write that the disk has acknowledged.
-  void write(const order_executor::GroupLog::Write& write);
+  void write(const order_executor::RaftStorage::Write& write);
   // Drops the entries up to and including `to`.
   void compact(raft::Index to);
   // Records that corruption has reduced the log to `found`. The previous contents stay visible to
   // contains(), because other nodes still rely on their acknowledgement.
-  void damaged(DurableModel found);
-  bool is_damaged() const { return lost_ != nullptr; }
+  void mark_corrupted(DurableModel found);
+  bool is_corrupted() const { return before_corruption_ != nullptr; }
 
   const raft::HardState& hard_state() const { return hard_; }
-  raft::Index last() const { return before_.index + terms_.size(); }
+  raft::Index last() const { return snapshot_id_.index + terms_.size(); }
   // Returns the highest index that existed at any point during the last write, even if the same
   // write replaced that entry. The acknowledgement of such an entry to an earlier leader is sent
   // only after this write.
-  raft::Index reach() const { return reach_; }
+  raft::Index peak_index() const { return peak_index_; }
   // Returns true if the entry is in the log, is covered by the snapshot, or was present before the
   // log was corrupted.
-  bool holds(raft::EntryId id) const;
+  bool contains(raft::EntryId id) const;
   std::optional<raft::Term> term(raft::Index index) const;
 
   // Describes the first item of this model, up to and including entry `until`, that `found` lacks.
@@ -43,10 +43,10 @@ class DurableModel {
 
  private:
   raft::HardState hard_;
-  raft::EntryId before_;
+  raft::EntryId snapshot_id_;
   std::vector<raft::Term> terms_;
-  raft::Index reach_ = 0;
-  std::shared_ptr<const DurableModel> lost_;  // The model before the corruption.
+  raft::Index peak_index_ = 0;
+  std::shared_ptr<const DurableModel> before_corruption_;  // The model before the corruption.
 };
 
 }  // namespace bookstore::sim

@@ -18,11 +18,11 @@ uint64_t between(base::Random& random, uint64_t from, uint64_t to) {
   return from + random.below(to - from + 1);
 }
 
-void draw_group(base::Random& random, Environment& e) {
-  constexpr size_t kFounders[] = {1, 2, 3, 3, 3, 3, 4, 5, 5, 7};
-  e.founders = kFounders[random.below(std::size(kFounders))];
-  e.universe = e.founders + (chance(random, 2) ? random.below(3) : 0);
-  e.machine = chance(random, 4) ? MachineKind::kOrders : MachineKind::kHash;
+void draw_cluster(base::Random& random, Environment& e) {
+  constexpr size_t kInitialVoterCounts[] = {1, 2, 3, 3, 3, 3, 4, 5, 5, 7};
+  e.initial_voters = kInitialVoterCounts[random.below(std::size(kInitialVoterCounts))];
+  e.node_count = e.initial_voters + (chance(random, 2) ? random.below(3) : 0);
+  e.state_machine = chance(random, 4) ? StateMachineKind::kOrders : StateMachineKind::kHash;
   e.options.election_ticks = static_cast<int>(between(random, 5, 8));
   e.options.heartbeat_ticks = 1;
   e.options.max_append_bytes = chance(random, 3) ? 256 : 64 << 10;
@@ -34,11 +34,11 @@ void draw_group(base::Random& random, Environment& e) {
   e.options.check_quorum = !e.options.pre_vote || !chance(random, 4);
   e.segment_size = between(random, 2, 48) << 10;
   e.snapshot_every = chance(random, 3) ? between(random, 8, 40) : between(random, 50, 500);
-  e.kept_entries = random.below(e.snapshot_every);
+  e.retained_entries = random.below(e.snapshot_every);
   // Each chunk waits for its acknowledgement. With 32-byte chunks, transferring a snapshot of the
   // order state machine would take longer than the log after it is retained.
-  const uint64_t pieces = e.machine == MachineKind::kOrders ? 20 : 1;
-  e.chunk_bytes = pieces * between(random, 32, 2'000);
+  const uint64_t chunk_scale = e.state_machine == StateMachineKind::kOrders ? 20 : 1;
+  e.chunk_bytes = chunk_scale * between(random, 32, 2'000);
 }
 
 void draw_network(base::Random& random, Environment& e) {
@@ -65,20 +65,20 @@ void draw_faults(base::Random& random, Environment& e) {
 }  // namespace
 
 const char* name_of(Fault fault) {
-  constexpr const char* kNames[kFaults] = {"power loss",    "power loss in a write",
-                                           "process death", "pause",
-                                           "partition",     "one-way link",
-                                           "clogged link",  "slow disk",
-                                           "sync error",    "full disk",
-                                           "bit flip",      "lost or misdirected write",
+  constexpr const char* kNames[kFaults] = {"power loss",        "power loss in a write",
+                                           "process death",     "pause",
+                                           "partition",         "one-way link",
+                                           "clogged link",      "slow disk",
+                                           "sync error",        "full disk",
+                                           "bit flip",          "lost or misdirected write",
                                            "membership change", "leadership transfer",
-                                           "unreachable",   "clock step"};
+                                           "unreachable",       "clock step"};
   return kNames[static_cast<size_t>(fault)];
 }
 
 Environment draw_environment(base::Random& random) {
   Environment e;
-  draw_group(random, e);
+  draw_cluster(random, e);
   draw_network(random, e);
   draw_faults(random, e);
   return e;
@@ -86,11 +86,12 @@ Environment draw_environment(base::Random& random) {
 
 std::string Environment::to_string() const {
   std::string text = absl::StrCat(
-      founders, " initial voters of ", universe, " nodes, ",
-      machine == MachineKind::kOrders ? "order state machine" : "hash state machine", ", election ",
-      options.election_ticks, " ticks, pre_vote ", options.pre_vote, ", check_quorum ",
-      options.check_quorum, ", snapshot every ", snapshot_every, " entries (", kept_entries,
-      " retained), segments of ", segment_size, " B, chunks of ", chunk_bytes, " B; ",
+      initial_voters, " initial voters of ", node_count, " nodes, ",
+      state_machine == StateMachineKind::kOrders ? "order state machine" : "hash state machine",
+      ", election ", options.election_ticks, " ticks, pre_vote ", options.pre_vote,
+      ", check_quorum ", options.check_quorum, ", snapshot every ", snapshot_every, " entries (",
+      retained_entries, " retained), segments of ", segment_size, " B, chunks of ", chunk_bytes,
+      " B; ",
       absl::StrFormat("loss %.1f%%, duplication %.1f%%, delay %.1f ms, tail %.1f%%, sync %.1f ms",
                       loss * 100, duplication * 100, static_cast<double>(delay_us) / 1000,
                       tail * 100, static_cast<double>(sync_us) / 1000),

@@ -17,17 +17,17 @@ void Simulation::inject(Fault fault) {
            static_cast<uint32_t>(fault));
   trace_.event(now_us_, name_of(fault));
   ++outcome_.faults[static_cast<size_t>(fault)];
-  strike(fault);
+  apply_fault(fault);
 }
 
-void Simulation::strike(Fault fault) {
+void Simulation::apply_fault(Fault fault) {
   if (fault == Fault::kPartition) return partition();
-  if (fault == Fault::kMemberChange) return change_members();
+  if (fault == Fault::kMembershipChange) return change_members();
   if (fault == Fault::kBitFlip) return flip_bit();
-  if (fault == Fault::kLyingDisk) return lie();
+  if (fault == Fault::kWriteFault) return inject_write_fault();
   Node* node = pick(true);
   if (node == nullptr) return;
-  const raft::NodeId other = 1 + random_.below(environment_.universe);
+  const raft::NodeId other = 1 + random_.below(environment_.node_count);
   const uint64_t until = now_us_ + (100 + random_.below(6'000)) * kMs;
   trace_.event(now_us_, "fault target", node->id, other, until);
   switch (fault) {
@@ -35,9 +35,9 @@ void Simulation::strike(Fault fault) {
       stop(*node, true);
       return restart_later(*node);
     case Fault::kCrashInWrite:
-      node->die_in_write = true;
+      node->crash_in_write = true;
       return;
-    case Fault::kProcessDeath:
+    case Fault::kProcessCrash:
       stop(*node, false);
       return restart_later(*node);
     case Fault::kPause:
@@ -59,11 +59,11 @@ void Simulation::strike(Fault fault) {
       node->disk->set_no_space(random_.below(3) != 0);
       return;
     case Fault::kTransfer:
-      node->member->transfer_leadership(other);
-      return settle(*node);
+      node->driver->transfer_leadership(other);
+      return process_output(*node);
     case Fault::kUnreachable:
-      node->member->report_unreachable(other);
-      return settle(*node);
+      node->driver->report_unreachable(other);
+      return process_output(*node);
     case Fault::kClockStep:
       node->tick_us =
           static_cast<uint64_t>(static_cast<double>(50 * kMs) *
@@ -79,10 +79,10 @@ void Simulation::strike(Fault fault) {
 void Simulation::partition() {
   const uint64_t until = now_us_ + (200 + random_.below(8'000)) * kMs;
   uint64_t side = random_.next();
-  const Node* leader = believed_leader();
+  const Node* leader = lowest_term_leader();
   // The hardest case is an isolated leader that has not stepped down yet.
   if (leader != nullptr && random_.below(3) == 0) side = uint64_t{1} << leader->id;
-  const raft::NodeId bridge = random_.below(environment_.universe * 2);
+  const raft::NodeId bridge = random_.below(environment_.node_count * 2);
   const bool one_way = random_.below(4) == 0;
   for (const auto& [a, node_a] : nodes_) {
     for (const auto& [b, node_b] : nodes_) {
@@ -108,26 +108,26 @@ void Simulation::change_members() {
   // Shrinking the cluster while a replica is corrupt could make that replica necessary for a
   // quorum.
   for (const auto& [id, other] : nodes_) {
-    if (other.damaged || other.doubts) return;
+    if (other.corrupted || other.repairing) return;
   }
   raft::ConfChange change;
   change.transition = static_cast<raft::Transition>(random_.below(3));
   const uint64_t count = random_.below(4);  // An empty change leaves a joint configuration.
   for (uint64_t i = 0; i < count; ++i) {
-    const raft::NodeId id = 1 + random_.below(environment_.universe);
+    const raft::NodeId id = 1 + random_.below(environment_.node_count);
     constexpr raft::ConfChangeKind kKinds[] = {
         raft::ConfChangeKind::kAddVoter, raft::ConfChangeKind::kAddVoter,
         raft::ConfChangeKind::kRemove, raft::ConfChangeKind::kAddLearner};
     raft::ConfChangeKind kind = kKinds[random_.below(4)];
     if (nodes_.at(id).failed) kind = raft::ConfChangeKind::kRemove;
-    if (kind == raft::ConfChangeKind::kAddVoter && !has_entries(node->member->node().core(), id)) {
+    if (kind == raft::ConfChangeKind::kAddVoter && !has_entries(node->driver->node().core(), id)) {
       kind = raft::ConfChangeKind::kAddLearner;
     }
     change.changes.push_back({kind, id});
   }
-  const auto result = node->member->propose_conf_change(change);
+  const auto result = node->driver->propose_conf_change(change);
   trace_.event(now_us_, "change", node->id, count, static_cast<uint64_t>(result));
-  settle(*node);
+  process_output(*node);
 }
 
 // Returns true if every configuration that any node has applied keeps its quorum after one more
@@ -137,13 +137,13 @@ bool Simulation::may_lose_another() const {
     const auto found = nodes_.find(id);
     if (found == nodes_.end()) return true;
     const Node& node = found->second;
-    return node.failed || node.damaged || node.doubts || node.disk->has_lied();
+    return node.failed || node.corrupted || node.repairing || node.disk->write_fault_injected();
   };
   for (const auto& [id, node] : nodes_) {
     const raft::ConfState& config = node.configuration;
     for (const auto* half : {&config.voters, &config.voters_outgoing}) {
-      const auto gone = static_cast<size_t>(std::count_if(half->begin(), half->end(), lost));
-      if (!half->empty() && gone + 1 > (half->size() - 1) / 2) return false;
+      const auto lost_count = static_cast<size_t>(std::count_if(half->begin(), half->end(), lost));
+      if (!half->empty() && lost_count + 1 > (half->size() - 1) / 2) return false;
     }
   }
   return true;
@@ -151,8 +151,8 @@ bool Simulation::may_lose_another() const {
 
 void Simulation::flip_bit() {
   Node* node = pick(random_.below(2) == 0);
-  if (node == nullptr || node->damaged || !may_lose_another()) return;
-  if (node->member != nullptr) stop(*node, true);
+  if (node == nullptr || node->corrupted || !may_lose_another()) return;
+  if (node->driver != nullptr) stop(*node, true);
   const auto names = node->disk->list();
   std::vector<std::string> logs;
   for (const std::string& name : *names) {
@@ -169,22 +169,22 @@ void Simulation::flip_bit() {
       const uint64_t at = random_.below(2) == 0
                               ? random_.below(end)
                               : end - 1 - random_.below(std::min<size_t>(end, 400));
-      node->disk->flip(name, at);
+      node->disk->flip_bit(name, at);
       trace_.event(now_us_, "flip", node->id, at, flips);
     }
     trace_.note(absl::StrCat("in ", name, " of node ", node->id));
-    node->damaged = true;
+    node->corrupted = true;
   }
   restart_later(*node);
 }
 
-void Simulation::lie() {
+void Simulation::inject_write_fault() {
   Node* node = pick(true);
-  if (node == nullptr || node->disk->has_lied() || !may_lose_another()) return;
-  node->disk->lie_about_next_write(random_.below(2) == 0 ? SimulatedDisk::Lie::kLost
-                                                         : SimulatedDisk::Lie::kMisdirected);
+  if (node == nullptr || node->disk->write_fault_injected() || !may_lose_another()) return;
+  node->disk->inject_write_fault(random_.below(2) == 0 ? SimulatedDisk::WriteFault::kLost
+                                                       : SimulatedDisk::WriteFault::kMisdirected);
   trace_.event(now_us_, "write fault", node->id);
-  node->damaged = true;
+  node->corrupted = true;
 }
 
 }  // namespace bookstore::sim

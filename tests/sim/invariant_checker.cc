@@ -7,77 +7,80 @@
 
 namespace bookstore::sim {
 
-void Judge::after_step(const order_executor::Member& member, const Models& models) {
-  const raft::Core& core = member.node().core();
-  Life& life = lives_[core.id()];
+void InvariantChecker::after_step(const order_executor::RaftDriver& driver, const Models& models) {
+  const raft::Core& core = driver.node().core();
+  Incarnation& incarnation = incarnations_[core.id()];
   const raft::Index committed = core.log().committed();
-  if (core.term() < life.term || committed < life.committed || member.applied() < life.applied) {
-    violated(absl::StrCat("node ", core.id(), ": term, commit or applied index decreased"));
+  if (core.term() < incarnation.term || committed < incarnation.committed ||
+      driver.applied() < incarnation.applied) {
+    report_violation(absl::StrCat("node ", core.id(), ": term, commit or applied index decreased"));
   }
-  life.term = core.term();
-  judge_member(member, models);
-  const bool leads = core.role() == raft::Role::kLeader;
-  const bool led = leads && life.role == raft::Role::kLeader && life.role_term == core.term();
-  if (leads && !led) judge_leader(core, life);
-  life.role = core.role();
-  life.role_term = core.term();
+  incarnation.term = core.term();
+  check_node(driver, models);
+  const bool is_leader = core.role() == raft::Role::kLeader;
+  const bool was_leader =
+      is_leader && incarnation.role == raft::Role::kLeader && incarnation.role_term == core.term();
+  if (is_leader && !was_leader) check_leader(core, incarnation);
+  incarnation.role = core.role();
+  incarnation.role_term = core.term();
   // A leader commits entries of earlier terms only together with one of its own (Raft paper
   // §5.4.2). The step that elects it is exempt, because votes can carry an earlier commit index.
   const raft::Term term = core.log().term(committed).value_or(0);
-  if (led && committed > life.committed && term != core.term()) {
-    violated(absl::StrCat("leader ", core.id(), " of term ", core.term(), " commits up to entry ",
-                          committed, " of term ", term));
+  if (was_leader && committed > incarnation.committed && term != core.term()) {
+    report_violation(absl::StrCat("leader ", core.id(), " of term ", core.term(),
+                                  " commits up to entry ", committed, " of term ", term));
   }
-  if (committed > life.committed) judge_commit(core, life, models);
-  life.voters = core.tracker().config().voters;
-  life.applied = member.applied();
-  if (member.applied() > committed) {
-    violated(absl::StrCat("node ", core.id(), " applied ", member.applied(), " beyond its commit ",
-                          committed));
+  if (committed > incarnation.committed) check_commit(core, incarnation, models);
+  incarnation.voters = core.tracker().config().voters;
+  incarnation.applied = driver.applied();
+  if (driver.applied() > committed) {
+    report_violation(absl::StrCat("node ", core.id(), " applied ", driver.applied(),
+                                  " beyond its commit ", committed));
   }
 }
 
 // Checks that the durable term and vote are preserved, that a node under log repair does not
 // campaign, and that the core's configuration is the applied one.
-void Judge::judge_member(const order_executor::Member& member, const Models& models) {
-  const raft::Core& core = member.node().core();
+void InvariantChecker::check_node(const order_executor::RaftDriver& driver, const Models& models) {
+  const raft::Core& core = driver.node().core();
   const auto model = models.find(core.id());
   const raft::HardState now = core.hard_state();
   if (model != models.end()) {
     const raft::HardState& durable = model->second.hard_state();
     const bool other_vote =
-        now.term == durable.term && durable.vote != raft::kNobody && now.vote != durable.vote;
+        now.term == durable.term && durable.vote != raft::kNoNode && now.vote != durable.vote;
     if (now.term < durable.term || other_vote) {
-      violated(absl::StrCat("node ", core.id(), " has lost its term ", durable.term,
-                            " or its vote for ", durable.vote));
+      report_violation(absl::StrCat("node ", core.id(), " has lost its term ", durable.term,
+                                    " or its vote for ", durable.vote));
     }
   }
-  if (core.doubt().has_value() && core.role() != raft::Role::kFollower) {
-    violated(absl::StrCat("node ", core.id(), " campaigns during log repair"));
+  if (core.log_repair().has_value() && core.role() != raft::Role::kFollower) {
+    report_violation(absl::StrCat("node ", core.id(), " campaigns during log repair"));
   }
   // The core's configuration is ahead while a snapshot is being written.
   if (core.log().unstable().snapshot() == nullptr &&
-      core.tracker().config().state() != member.configuration()) {
-    violated(absl::StrCat("node ", core.id(), " uses ", core.tracker().config().to_string(),
-                          " but has applied ", member.configuration().to_string()));
+      core.tracker().config().state() != driver.configuration()) {
+    report_violation(absl::StrCat("node ", core.id(), " uses ", core.tracker().config().to_string(),
+                                  " but has applied ", driver.configuration().to_string()));
   }
 }
 
 // Checks Election Safety and Leader Completeness (Raft paper, figure 3): a term has one leader, and
 // its log contains every entry committed in an earlier term.
-void Judge::judge_leader(const raft::Core& core, const Life& life) {
-  judge_votes(core, life);
+void InvariantChecker::check_leader(const raft::Core& core, const Incarnation& incarnation) {
+  check_votes(core, incarnation);
   const auto [leader, first] = leaders_.emplace(core.term(), core.id());
   if (!first && leader->second != core.id()) {
-    violated(absl::StrCat("two leaders of term ", core.term(), ": ", leader->second, " and ",
-                          core.id()));
+    report_violation(absl::StrCat("two leaders of term ", core.term(), ": ", leader->second,
+                                  " and ", core.id()));
   }
   const raft::Log& log = core.log();
   for (raft::Index i = log.first_index(); i <= committed_.size(); ++i) {
     if (committed_in_[i - 1] >= core.term()) break;  // Committed in this term or a later one.
     if (committed_[i - 1] != 0 && log.term(i) != committed_[i - 1]) {
-      violated(absl::StrCat("the leader ", core.id(), " of term ", core.term(),
-                            " lacks the committed entry ", i, " of term ", committed_[i - 1]));
+      report_violation(absl::StrCat("the leader ", core.id(), " of term ", core.term(),
+                                    " lacks the committed entry ", i, " of term ",
+                                    committed_[i - 1]));
       return;
     }
   }
@@ -85,7 +88,7 @@ void Judge::judge_leader(const raft::Core& core, const Life& life) {
 
 // Checks that a quorum of each half of the configuration voted for the leader. The configuration
 // may be the one before or after the step.
-void Judge::judge_votes(const raft::Core& core, const Life& life) {
+void InvariantChecker::check_votes(const raft::Core& core, const Incarnation& incarnation) {
   const auto won_half = [&](const raft::NodeSet& half) {
     const auto votes = std::count_if(half.begin(), half.end(), [&](raft::NodeId id) {
       const auto vote = votes_.find({core.term(), id});
@@ -97,22 +100,23 @@ void Judge::judge_votes(const raft::Core& core, const Life& life) {
     return won_half(both.incoming) && won_half(both.outgoing);
   };
   const raft::JointVoters& voters = core.tracker().config().voters;
-  if (!won(voters) && (life.voters.incoming.empty() || !won(life.voters))) {
-    violated(absl::StrCat("node ", core.id(), " leads term ", core.term(),
-                          " without the votes of a quorum of ", voters.to_string()));
+  if (!won(voters) && (incarnation.voters.incoming.empty() || !won(incarnation.voters))) {
+    report_violation(absl::StrCat("node ", core.id(), " leads term ", core.term(),
+                                  " without the votes of a quorum of ", voters.to_string()));
   }
 }
 
-void Judge::judge_commit(const raft::Core& core, Life& life, const Models& models) {
+void InvariantChecker::check_commit(const raft::Core& core, Incarnation& incarnation,
+                                    const Models& models) {
   const raft::Log& log = core.log();
-  const raft::Index from = std::max(life.committed + 1, log.first_index());
+  const raft::Index from = std::max(incarnation.committed + 1, log.first_index());
   for (raft::Index i = from; i <= log.committed(); ++i) {
     const raft::Term term = log.term(i).value_or(0);
     if (i <= committed_.size()) {
       // Term 0 marks an entry that was only ever observed inside a snapshot.
       if (committed_[i - 1] != term && committed_[i - 1] != 0) {
-        violated(absl::StrCat("entry ", i, " is committed with term ", committed_[i - 1],
-                              " and, at ", core.id(), ", with ", term));
+        report_violation(absl::StrCat("entry ", i, " is committed with term ", committed_[i - 1],
+                                      " and, at ", core.id(), ", with ", term));
         return;
       }
       continue;
@@ -122,20 +126,21 @@ void Judge::judge_commit(const raft::Core& core, Life& life, const Models& model
     committed_[i - 1] = term;
   }
   if (core.role() == raft::Role::kLeader) {
-    judge_quorum(core, life, {log.term(log.committed()).value_or(0), log.committed()}, models);
+    check_quorum(core, incarnation, {log.term(log.committed()).value_or(0), log.committed()},
+                 models);
   }
-  life.committed = log.committed();
+  incarnation.committed = log.committed();
 }
 
 // Checks that the entry that a leader commits is durable on a quorum of each half of its
 // configuration. The configuration before the step also counts, because the commit itself may have
 // changed it.
-void Judge::judge_quorum(const raft::Core& core, const Life& life, raft::EntryId committed,
-                         const Models& models) {
+void InvariantChecker::check_quorum(const raft::Core& core, const Incarnation& incarnation,
+                                    raft::EntryId committed, const Models& models) {
   const auto durable_on_quorum = [&](const raft::NodeSet& half) {
     const auto count = std::count_if(half.begin(), half.end(), [&](raft::NodeId id) {
       const auto model = models.find(id);
-      return model != models.end() && model->second.holds(committed);
+      return model != models.end() && model->second.contains(committed);
     });
     return half.empty() || static_cast<size_t>(count) >= raft::majority_of(half.size());
   };
@@ -143,52 +148,55 @@ void Judge::judge_quorum(const raft::Core& core, const Life& life, raft::EntryId
   const auto durable = [&](const raft::JointVoters& both) {
     return durable_on_quorum(both.incoming) && durable_on_quorum(both.outgoing);
   };
-  if (!durable(voters) && (life.voters.incoming.empty() || !durable(life.voters))) {
-    violated(absl::StrCat("leader ", core.id(), " of term ", core.term(), " commits entry ",
-                          committed.index, " which is not durable on a quorum of ",
-                          voters.to_string()));
+  if (!durable(voters) && (incarnation.voters.incoming.empty() || !durable(incarnation.voters))) {
+    report_violation(absl::StrCat("leader ", core.id(), " of term ", core.term(), " commits entry ",
+                                  committed.index, " which is not durable on a quorum of ",
+                                  voters.to_string()));
   }
 }
 
-void Judge::on_send(const raft::Core& from, const order_executor::Member::Letter& letter,
-                    const DurableModel& model) {
-  const auto* message = std::get_if<raft::Message>(&letter.content);
+void InvariantChecker::on_send(const raft::Core& from,
+                               const order_executor::RaftDriver::PeerMessage& peer_message,
+                               const DurableModel& model) {
+  const auto* message = std::get_if<raft::Message>(&peer_message.content);
   if (message == nullptr || message->reject) return;
   if (message->type == raft::MessageType::kVoteResp) on_vote(from, *message, model);
   if (message->type != raft::MessageType::kAppendResp) return;
-  if (message->index > std::max(model.last(), model.reach())) {
-    violated(absl::StrCat("node ", from.id(), " acknowledges entry ", message->index,
-                          " but is durable only up to ", model.last()));
+  if (message->index > std::max(model.last(), model.peak_index())) {
+    report_violation(absl::StrCat("node ", from.id(), " acknowledges entry ", message->index,
+                                  " but is durable only up to ", model.last()));
   }
   raft::EntryId& last = acknowledgements_[from.id()];
   if (message->term != last.term) last = {message->term, 0};
   last.index = std::max(last.index, message->index);
 }
 
-void Judge::on_vote(const raft::Core& voter, const raft::Message& vote, const DurableModel& model) {
+void InvariantChecker::on_vote(const raft::Core& voter, const raft::Message& vote,
+                               const DurableModel& model) {
   const raft::HardState& durable = model.hard_state();
   if (durable.term < vote.term || (durable.term == vote.term && durable.vote != vote.to)) {
-    violated(absl::StrCat("node ", voter.id(), " sends its vote of term ", vote.term,
-                          " before it is durable"));
+    report_violation(absl::StrCat("node ", voter.id(), " sends its vote of term ", vote.term,
+                                  " before it is durable"));
   }
-  if (voter.doubt().has_value()) {
-    violated(absl::StrCat("node ", voter.id(), " votes during log repair"));
+  if (voter.log_repair().has_value()) {
+    report_violation(absl::StrCat("node ", voter.id(), " votes during log repair"));
   }
   const auto [known, first] = votes_.emplace(std::pair(vote.term, voter.id()), vote.to);
   if (!first && known->second != vote.to) {
-    violated(absl::StrCat("node ", voter.id(), " votes for ", known->second, " and ", vote.to,
-                          " in term ", vote.term));
+    report_violation(absl::StrCat("node ", voter.id(), " votes for ", known->second, " and ",
+                                  vote.to, " in term ", vote.term));
   }
 }
 
-void Judge::on_durable(raft::NodeId node, const order_executor::GroupLog::Write& write,
-                       const DurableModel& before, const DurableModel& after) {
+void InvariantChecker::on_durable(raft::NodeId node,
+                                  const order_executor::RaftStorage::Write& write,
+                                  const DurableModel& before, const DurableModel& after) {
   const raft::EntryId acknowledged = acknowledgements_[node];
-  if (!after.is_damaged() && after.hard_state().term == acknowledged.term &&
+  if (!after.is_corrupted() && after.hard_state().term == acknowledged.term &&
       after.last() < acknowledged.index) {
-    violated(absl::StrCat("node ", node, " truncates its log to ", after.last(),
-                          " but had acknowledged ", acknowledged.index, " to the leader of term ",
-                          acknowledged.term));
+    report_violation(absl::StrCat("node ", node, " truncates its log to ", after.last(),
+                                  " but had acknowledged ", acknowledged.index,
+                                  " to the leader of term ", acknowledged.term));
   }
   // A write may overwrite entries that it appended itself.
   std::map<raft::Index, raft::Term> written_now;
@@ -200,7 +208,7 @@ void Judge::on_durable(raft::NodeId node, const order_executor::GroupLog::Write&
       const auto found = written_now.find(entry.index - 1);
       const raft::Term term_before =
           found != written_now.end() ? found->second : before.term(entry.index - 1).value_or(0);
-      judge_entry(entry, term_before);
+      check_entry(entry, term_before);
       written_now[entry.index] = entry.term;
     }
   }
@@ -208,7 +216,7 @@ void Judge::on_durable(raft::NodeId node, const order_executor::GroupLog::Write&
 
 // Checks Log Matching: entries with the same index and term have the same content and the same
 // preceding term.
-void Judge::judge_entry(const raft::Entry& entry, raft::Term term_before) {
+void InvariantChecker::check_entry(const raft::Entry& entry, raft::Term term_before) {
   const uint64_t hash = base::hash64(entry.data.bytes(), static_cast<uint64_t>(entry.kind) + 1);
   const auto [known, first] =
       written_.try_emplace({entry.index, entry.term}, Written{hash, term_before});
@@ -216,33 +224,35 @@ void Judge::judge_entry(const raft::Entry& entry, raft::Term term_before) {
   const bool other_before = term_before != 0 && known->second.term_before != 0 &&
                             known->second.term_before != term_before;
   if (known->second.hash != hash || other_before) {
-    violated(absl::StrCat("entry ", entry.index, " of term ", entry.term,
-                          " differs between nodes in its content or its predecessor"));
+    report_violation(absl::StrCat("entry ", entry.index, " of term ", entry.term,
+                                  " differs between nodes in its content or its predecessor"));
   }
 }
 
-void Judge::on_repaired(raft::NodeId node, const DurableModel& before, const DurableModel& now) {
+void InvariantChecker::on_repaired(raft::NodeId node, const DurableModel& before,
+                                   const DurableModel& now) {
   for (raft::Index i = committed_.size(); i > 0; --i) {
     const raft::EntryId entry{committed_[i - 1], i};
-    if (entry.term == 0 || !before.holds(entry) || now.holds(entry)) continue;
-    violated(absl::StrCat("node ", node, " finished log repair without entry ", i,
-                          " of term ", entry.term, ", which is committed"));
+    if (entry.term == 0 || !before.contains(entry) || now.contains(entry)) continue;
+    report_violation(absl::StrCat("node ", node, " finished log repair without entry ", i,
+                                  " of term ", entry.term, ", which is committed"));
     return;
   }
 }
 
-void Judge::on_applied(raft::NodeId node, raft::Index index, uint64_t state_hash) {
+void InvariantChecker::on_applied(raft::NodeId node, raft::Index index, uint64_t state_hash) {
   const auto [known, first] = states_.emplace(index, state_hash);
   if (!first && known->second != state_hash) {
-    violated(absl::StrCat("the state of node ", node, " after entry ", index,
-                          " differs from that of other nodes"));
+    report_violation(absl::StrCat("the state of node ", node, " after entry ", index,
+                                  " differs from that of other nodes"));
   }
 }
 
-void Judge::on_read(raft::NodeId node, raft::Index must_see, raft::Index saw) {
-  if (saw < must_see) {
-    violated(absl::StrCat("a read at node ", node, " sees entry ", saw, ", but ", must_see,
-                          " had been acknowledged when it began"));
+void InvariantChecker::on_read(raft::NodeId node, raft::Index min_read_index,
+                               raft::Index read_index) {
+  if (read_index < min_read_index) {
+    report_violation(absl::StrCat("a read at node ", node, " sees entry ", read_index, ", but ",
+                                  min_read_index, " had been acknowledged when it began"));
   }
 }
 

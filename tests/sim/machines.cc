@@ -7,10 +7,10 @@
 namespace bookstore::sim {
 namespace {
 
-using order_executor::OrderMachine;
+using order_executor::OrderStateMachine;
 
 // Keeps a chained hash of all applied entries, which exposes lost, duplicated or reordered entries.
-class HashMachine final : public JudgedMachine {
+class ChainedHashStateMachine final : public HashedStateMachine {
  public:
   void apply(raft::Index index, std::string_view entry) override {
     hash_ = base::hash64(entry, hash_ + index);
@@ -29,8 +29,8 @@ class HashMachine final : public JudgedMachine {
     base::ByteReader in(bytes);
     const uint64_t hash = in.u64();
     const uint64_t applied = in.u64();
-    const std::string filling = in.string();
-    if (!in.finished() || filling != std::string(applied % 500, static_cast<char>(hash))) {
+    const std::string padding = in.string();
+    if (!in.finished() || padding != std::string(applied % 500, static_cast<char>(hash))) {
       return false;
     }
     hash_ = hash;
@@ -45,28 +45,28 @@ class HashMachine final : public JudgedMachine {
 };
 
 // Adapts the production OrderStateMachine.
-class Orders final : public JudgedMachine {
+class OrderStateMachineAdapter final : public HashedStateMachine {
  public:
   void apply(raft::Index index, std::string_view entry) override {
     const auto decoded = order_executor::decode_entry(entry.substr(8));
     BOOKSTORE_CHECK(decoded.has_value(), "cannot decode entry ", index);
-    machine_.apply(index, *decoded);
+    state_machine_.apply(index, *decoded);
     if (on_applied) on_applied(index, entry_number(entry));
   }
-  std::string encode() const override { return machine_.encode(); }
+  std::string encode() const override { return state_machine_.encode(); }
   bool restore(std::string_view bytes) override {
-    auto machine = OrderMachine::decode(bytes);
-    if (!machine) return false;
-    machine_ = std::move(*machine);
+    auto state_machine = OrderStateMachine::decode(bytes);
+    if (!state_machine) return false;
+    state_machine_ = std::move(*state_machine);
     return true;
   }
-  uint64_t hash() const override { return machine_.state_hash(); }
+  uint64_t hash() const override { return state_machine_.state_hash(); }
 
  private:
-  OrderMachine machine_;
+  OrderStateMachine state_machine_;
 };
 
-order_executor::Command some_command(uint64_t number, base::Random& random) {
+order_executor::Command random_command(uint64_t number, base::Random& random) {
   using namespace order_executor;
   const base::OrderId id{
       absl::StrCat("order-", number - random.below(std::min<uint64_t>(number, 8)))};
@@ -94,18 +94,18 @@ order_executor::Command some_command(uint64_t number, base::Random& random) {
 
 }  // namespace
 
-std::unique_ptr<JudgedMachine> make_machine(MachineKind kind) {
-  if (kind == MachineKind::kOrders) return std::make_unique<Orders>();
-  return std::make_unique<HashMachine>();
+std::unique_ptr<HashedStateMachine> make_state_machine(StateMachineKind kind) {
+  if (kind == StateMachineKind::kOrders) return std::make_unique<OrderStateMachineAdapter>();
+  return std::make_unique<ChainedHashStateMachine>();
 }
 
-std::string make_entry(MachineKind kind, uint64_t number, uint64_t now_ms, size_t padding,
+std::string make_entry(StateMachineKind kind, uint64_t number, uint64_t now_ms, size_t padding,
                        base::Random& random) {
   base::ByteWriter out;
   out.u64(number);
-  if (kind == MachineKind::kOrders) {
+  if (kind == StateMachineKind::kOrders) {
     out.raw(order_executor::encode_entry(
-        {static_cast<base::WallMs>(now_ms), some_command(number, random)}));
+        {static_cast<base::WallMs>(now_ms), random_command(number, random)}));
   } else {
     out.raw(std::string(padding, padding % 3 == 0 ? '\0' : 'x'));
   }

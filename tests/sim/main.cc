@@ -59,7 +59,7 @@ void print_json(const Options& options, const Report& report) {
   absl::StrAppend(&text, "},\"failures\":[");
   for (const Failure& failure : report.failures) {
     absl::StrAppend(&text, &failure == &report.failures.front() ? "" : ",",
-                    "{\"seed\":", failure.seed, ",\"violation\":", json_text(failure.what),
+                    "{\"seed\":", failure.seed, ",\"violation\":", json_text(failure.violation),
                     ",\"replay\":", json_text(replay_command(options.plan, failure.seed)), "}");
   }
   std::printf("%s]}\n", text.c_str());
@@ -85,7 +85,7 @@ void print_table(const Options& options, const Report& report) {
   for (int i = 0; i < kFaults; ++i) row(name_of(static_cast<Fault>(i)), sum.faults[i]);
   for (const Failure& failure : report.failures) {
     std::printf("seed %llu: %s\n  replay: %s\n", static_cast<unsigned long long>(failure.seed),
-                failure.what.c_str(), replay_command(options.plan, failure.seed).c_str());
+                failure.violation.c_str(), replay_command(options.plan, failure.seed).c_str());
   }
   std::printf("%zu violations\n", report.failures.size());
 }
@@ -93,11 +93,11 @@ void print_table(const Options& options, const Report& report) {
 int trace(const Options& options) {
   std::string text;
   Outcome outcome;
-  const Failure failure =
-      run_one(options.plan.world, options.plan.first_seed, options.plan.minutes, &text, &outcome);
+  const Failure failure = run_one(options.plan.workload, options.plan.first_seed,
+                                  options.plan.minutes, &text, &outcome);
   std::fputs(text.c_str(), stdout);
-  std::printf("%s\n", failure.what.empty() ? "no violation" : failure.what.c_str());
-  return failure.what.empty() ? 0 : 1;
+  std::printf("%s\n", failure.violation.empty() ? "no violation" : failure.violation.c_str());
+  return failure.violation.empty() ? 0 : 1;
 }
 
 // Returns 0 if the command should run, otherwise the exit code plus 1.
@@ -105,27 +105,26 @@ int parse(int argc, char** argv, Options& options) {
   for (int i = 1; i < argc; ++i) {
     const std::string_view argument = argv[i];
     const char* value = i + 1 < argc ? argv[i + 1] : "";
-    bool understood = true;
+    bool valid = true;
     if (argument == "--help" || argument == "-h") return std::fputs(kHelp, stdout), 1;
     if (argument == "--trace") {
       options.trace = true;
     } else if (argument == "--shop") {
-      options.plan.world = World::kShop;
+      options.plan.workload = Workload::kShop;
     } else if (argument == "--json") {
       options.json = true;
     } else {
-      understood = (argument == "--seeds" && absl::SimpleAtoi(value, &options.plan.seeds)) ||
-                   (argument == "--seed" && absl::SimpleAtoi(value, &options.plan.first_seed)) ||
-                   (argument == "--twice" && absl::SimpleAtoi(value, &options.plan.twice)) ||
-                   (argument == "--jobs" && absl::SimpleAtoi(value, &options.plan.jobs)) ||
-                   (argument == "--minutes" && absl::SimpleAtod(value, &options.plan.minutes));
+      valid = (argument == "--seeds" && absl::SimpleAtoi(value, &options.plan.seeds)) ||
+              (argument == "--seed" && absl::SimpleAtoi(value, &options.plan.first_seed)) ||
+              (argument == "--twice" && absl::SimpleAtoi(value, &options.plan.twice)) ||
+              (argument == "--jobs" && absl::SimpleAtoi(value, &options.plan.jobs)) ||
+              (argument == "--minutes" && absl::SimpleAtod(value, &options.plan.minutes));
       ++i;
     }
-    const bool sensible = options.plan.seeds > 0 && options.plan.jobs > 0 &&
+    const bool in_range = options.plan.seeds > 0 && options.plan.jobs > 0 &&
                           options.plan.minutes > 0 && options.plan.minutes <= 10'000;
-    if (understood && sensible) continue;
-    std::fprintf(stderr, "sim: %s %s: invalid argument\n%s", argv[i - 1], value,
-                 kHelp);
+    if (valid && in_range) continue;
+    std::fprintf(stderr, "sim: %s %s: invalid argument\n%s", argv[i - 1], value, kHelp);
     return 3;
   }
   return 0;

@@ -12,10 +12,10 @@ void Simulation::heal() {
   for (auto& [id, node] : nodes_) {
     node.paused_until = std::min(node.paused_until, now_us_);
     node.slow_until = 0;
-    node.fail_sync = node.die_in_write = false;
+    node.fail_sync = node.crash_in_write = false;
     node.tick_us = 50 * kMs;
     node.disk->set_no_space(false);
-    if (node.member == nullptr) restart_later(node);
+    if (node.driver == nullptr) restart_later(node);
   }
 }
 
@@ -24,13 +24,13 @@ void Simulation::heal() {
 // under log repair.
 bool Simulation::can_recover() {
   for (const auto& [id, node] : nodes_) {
-    if (node.member == nullptr) continue;
-    const raft::ConfState& config = node.member->configuration();
-    const auto out = [this](raft::NodeId voter) {
-      return nodes_.at(voter).failed || (now_us_ > fault_us_ && nodes_.at(voter).doubts);
+    if (node.driver == nullptr) continue;
+    const raft::ConfState& config = node.driver->configuration();
+    const auto is_lost = [this](raft::NodeId voter) {
+      return nodes_.at(voter).failed || (now_us_ > fault_us_ && nodes_.at(voter).repairing);
     };
     for (const auto* half : {&config.voters, &config.voters_outgoing}) {
-      const auto failed = static_cast<size_t>(std::count_if(half->begin(), half->end(), out));
+      const auto failed = static_cast<size_t>(std::count_if(half->begin(), half->end(), is_lost));
       if (!half->empty() && failed > (half->size() - 1) / 2) return false;
     }
   }
@@ -43,43 +43,43 @@ bool Simulation::recovered() {
   if (final_proposal_ == 0) return false;
   const Node* leader = nullptr;
   for (const auto& [id, node] : nodes_) {
-    if (node.member == nullptr) continue;
-    const raft::Core& core = node.member->node().core();
+    if (node.driver == nullptr) continue;
+    const raft::Core& core = node.driver->node().core();
     if (core.role() != raft::Role::kLeader) continue;
-    if (leader == nullptr || core.term() > leader->member->node().core().term()) leader = &node;
+    if (leader == nullptr || core.term() > leader->driver->node().core().term()) leader = &node;
   }
   if (leader == nullptr) return false;
-  const raft::Index applied = leader->member->applied();
-  if (applied < judge_.acknowledged() ||
-      leader->member->node().core().log().last_index() != applied) {
+  const raft::Index applied = leader->driver->applied();
+  if (applied < checker_.acknowledged() ||
+      leader->driver->node().core().log().last_index() != applied) {
     return false;
   }
-  for (const auto& [id, progress] : leader->member->node().core().tracker().progress()) {
+  for (const auto& [id, progress] : leader->driver->node().core().tracker().progress()) {
     const auto found = nodes_.find(id);
     if (found == nodes_.end() || found->second.failed) continue;
     const Node& node = found->second;
-    if (node.member == nullptr || node.member->applied() != applied) return false;
-    if (node.machine->encode() != leader->machine->encode()) {
-      judge_.violated(absl::StrCat("nodes ", id, " and ", leader->id,
-                                   " have the same applied index but different states"));
+    if (node.driver == nullptr || node.driver->applied() != applied) return false;
+    if (node.state_machine->encode() != leader->state_machine->encode()) {
+      checker_.report_violation(absl::StrCat("nodes ", id, " and ", leader->id,
+                                             " have the same applied index but different states"));
     }
   }
   return true;
 }
 
-std::string Simulation::stuck() const {
+std::string Simulation::describe_nodes() const {
   std::string text;
   for (const auto& [id, node] : nodes_) {
     absl::StrAppend(&text, text.empty() ? "" : "; ", "node ", id, " ");
-    if (node.member == nullptr) {
+    if (node.driver == nullptr) {
       absl::StrAppend(&text, node.failed ? "failed" : "is down");
       continue;
     }
-    const raft::Core& core = node.member->node().core();
+    const raft::Core& core = node.driver->node().core();
     absl::StrAppend(&text, "term ", core.term(), " role ", static_cast<int>(core.role()),
                     " commit ", core.log().committed(), " last ", core.log().last_index(),
-                    " applied ", node.member->applied(), " ", core.tracker().config().to_string(),
-                    " ", node.member->abstains_because());
+                    " applied ", node.driver->applied(), " ", core.tracker().config().to_string(),
+                    " ", node.driver->abstention_reason());
   }
   return text;
 }

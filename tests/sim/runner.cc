@@ -26,7 +26,7 @@ double since(Clock::time_point start) {
 
 // A worker's report on one seed. It is sent in a single pipe write, which is atomic because it is
 // smaller than PIPE_BUF.
-struct Line {
+struct SeedRecord {
   uint64_t seed = 0;
   bool begins = false;  // True at the start of the seed, false at its end.
   bool repeated = false;
@@ -36,25 +36,25 @@ struct Line {
   char violation[600] = {};
 };
 
-void fill(Line& line, const Outcome& outcome) {
-  line.halted = outcome.halted;
+void fill(SeedRecord& record, const Outcome& outcome) {
+  record.halted = outcome.halted;
   const uint64_t counters[] = {outcome.events,    outcome.acknowledged, outcome.committed,
                                outcome.elections, outcome.reads,        outcome.restarts,
                                outcome.repairs,   outcome.snapshots};
-  std::copy(std::begin(counters), std::end(counters), line.counters);
-  std::copy(std::begin(outcome.faults), std::end(outcome.faults), line.faults);
+  std::copy(std::begin(counters), std::end(counters), record.counters);
+  std::copy(std::begin(outcome.faults), std::end(outcome.faults), record.faults);
 }
 
-void add(const Line& line, Report& report) {
+void add(const SeedRecord& record, Report& report) {
   ++report.seeds;
-  report.halted += line.halted ? 1 : 0;
-  report.repeated += line.repeated ? 1 : 0;
+  report.halted += record.halted ? 1 : 0;
+  report.repeated += record.repeated ? 1 : 0;
   uint64_t* sums[] = {&report.sum.events,    &report.sum.acknowledged, &report.sum.committed,
                       &report.sum.elections, &report.sum.reads,        &report.sum.restarts,
                       &report.sum.repairs,   &report.sum.snapshots};
-  for (size_t i = 0; i < std::size(sums); ++i) *sums[i] += line.counters[i];
-  for (int i = 0; i < kFaults; ++i) report.sum.faults[i] += line.faults[i];
-  if (line.violation[0] != '\0') report.failures.push_back({line.seed, line.violation});
+  for (size_t i = 0; i < std::size(sums); ++i) *sums[i] += record.counters[i];
+  for (int i = 0; i < kFaults; ++i) report.sum.faults[i] += record.faults[i];
+  if (record.violation[0] != '\0') report.failures.push_back({record.seed, record.violation});
 }
 
 // A forked process that runs every `jobs`-th seed. It is restarted if it crashes.
@@ -79,13 +79,13 @@ class Worker {
   int pipe() const { return pipe_; }
   // Reads one record from the pipe. Returns false once the worker has finished all of its seeds.
   bool read(Report& report) {
-    Line line;
-    const ssize_t got = ::read(pipe_, &line, sizeof(line));
-    if (got == static_cast<ssize_t>(sizeof(line))) {
-      running_ = line.begins ? line.seed : 0;
-      if (!line.begins) {
-        next_ = line.seed - plan_.first_seed + plan_.jobs;
-        add(line, report);
+    SeedRecord record;
+    const ssize_t got = ::read(pipe_, &record, sizeof(record));
+    if (got == static_cast<ssize_t>(sizeof(record))) {
+      running_ = record.begins ? record.seed : 0;
+      if (!record.begins) {
+        next_ = record.seed - plan_.first_seed + plan_.jobs;
+        add(record, report);
       }
       return true;
     }
@@ -112,25 +112,27 @@ class Worker {
 
   void work(int out) {
     for (uint64_t i = next_; i < plan_.seeds; i += plan_.jobs) {
-      Line line;
-      line.seed = plan_.first_seed + i;
-      line.begins = true;
-      if (::write(out, &line, sizeof(line)) < 0) return;
-      line.begins = false;
+      SeedRecord record;
+      record.seed = plan_.first_seed + i;
+      record.begins = true;
+      if (::write(out, &record, sizeof(record)) < 0) return;
+      record.begins = false;
       // The repeated seeds are spread evenly over the range.
-      line.repeated = plan_.twice > 0 && i % std::max<uint64_t>(plan_.seeds / plan_.twice, 1) == 0;
+      record.repeated =
+          plan_.twice > 0 && i % std::max<uint64_t>(plan_.seeds / plan_.twice, 1) == 0;
       Outcome outcome;
       std::string first;
-      Failure failure = run_one(plan_.world, line.seed, plan_.minutes,
-                                line.repeated ? &first : nullptr, &outcome);
-      if (line.repeated) {
+      Failure failure = run_one(plan_.workload, record.seed, plan_.minutes,
+                                record.repeated ? &first : nullptr, &outcome);
+      if (record.repeated) {
         std::string second;
-        (void)run_one(plan_.world, line.seed, plan_.minutes, &second, nullptr);
-        if (first != second && failure.what.empty()) failure.what = "nondeterminism: the traces differ";
+        (void)run_one(plan_.workload, record.seed, plan_.minutes, &second, nullptr);
+        if (first != second && failure.violation.empty())
+          failure.violation = "nondeterminism: the traces differ";
       }
-      fill(line, outcome);
-      std::snprintf(line.violation, sizeof(line.violation), "%s", failure.what.c_str());
-      if (::write(out, &line, sizeof(line)) < 0) return;
+      fill(record, outcome);
+      std::snprintf(record.violation, sizeof(record.violation), "%s", failure.violation.c_str());
+      if (::write(out, &record, sizeof(record)) < 0) return;
     }
   }
 
@@ -145,24 +147,24 @@ class Worker {
 // the seeds and every ten seconds. Failures are printed immediately, because a long run may be
 // interrupted before its report.
 class Progress {
-  static constexpr double kTellEveryS = 10;
+  static constexpr double kPrintIntervalS = 10;
 
  public:
   Progress(const Plan& plan, Clock::time_point start)
       : plan_(plan), start_(start), is_terminal_(::isatty(STDERR_FILENO) != 0) {}
 
   void show(const Report& report) {
-    for (; told_ < report.failures.size(); ++told_) {
-      const Failure& failure = report.failures[told_];
+    for (; printed_failures_ < report.failures.size(); ++printed_failures_) {
+      const Failure& failure = report.failures[printed_failures_];
       std::fprintf(stderr, "%sseed %llu: %s\n  replay: %s\n", is_terminal_ ? "\n" : "",
-                   static_cast<unsigned long long>(failure.seed), failure.what.c_str(),
+                   static_cast<unsigned long long>(failure.seed), failure.violation.c_str(),
                    replay_command(plan_, failure.seed).c_str());
     }
     const uint64_t tenth = 10 * report.seeds / plan_.seeds;
     const double now_s = since(start_);
-    if (!is_terminal_ && tenth == tenth_ && now_s < told_at_s_ + kTellEveryS) return;
+    if (!is_terminal_ && tenth == tenth_ && now_s < printed_at_s_ + kPrintIntervalS) return;
     tenth_ = tenth;
-    told_at_s_ = now_s;
+    printed_at_s_ = now_s;
     std::fprintf(stderr, "%s%llu of %llu seeds, %zu failed, %.0f s%s", is_terminal_ ? "\r" : "",
                  static_cast<unsigned long long>(report.seeds),
                  static_cast<unsigned long long>(plan_.seeds), report.failures.size(), now_s,
@@ -177,28 +179,30 @@ class Progress {
   const Clock::time_point start_;
   const bool is_terminal_;
   uint64_t tenth_ = 0;
-  double told_at_s_ = 0;
-  size_t told_ = 0;  // Failures already printed.
+  double printed_at_s_ = 0;
+  size_t printed_failures_ = 0;  // Failures already printed.
 };
 
 }  // namespace
 
-template <class Simulated>
-Failure run_world(uint64_t seed, double minutes, std::string* text, Outcome* outcome) {
-  Simulated simulated(seed, static_cast<uint64_t>(minutes * 60e6), text != nullptr);
-  const Outcome result = simulated.run();
+template <class Simulator>
+Failure run_simulator(uint64_t seed, double minutes, std::string* text, Outcome* outcome) {
+  Simulator simulator(seed, static_cast<uint64_t>(minutes * 60e6), text != nullptr);
+  const Outcome result = simulator.run();
   if (outcome != nullptr) *outcome = result;
-  if (text != nullptr) *text = simulated.trace_text();
+  if (text != nullptr) *text = simulator.trace_text();
   return {seed, result.violation};
 }
 
-Failure run_one(World world, uint64_t seed, double minutes, std::string* text, Outcome* outcome) {
-  if (world == World::kShop) return run_world<Shop>(seed, minutes, text, outcome);
-  return run_world<Simulation>(seed, minutes, text, outcome);
+Failure run_one(Workload workload, uint64_t seed, double minutes, std::string* text,
+                Outcome* outcome) {
+  if (workload == Workload::kShop)
+    return run_simulator<ShopSimulation>(seed, minutes, text, outcome);
+  return run_simulator<Simulation>(seed, minutes, text, outcome);
 }
 
 std::string replay_command(const Plan& plan, uint64_t seed) {
-  return absl::StrCat("./bookstore sim ", plan.world == World::kShop ? "--shop " : "",
+  return absl::StrCat("./bookstore sim ", plan.workload == Workload::kShop ? "--shop " : "",
                       "--seeds 1 --seed ", seed, " --minutes ", plan.minutes, " --trace");
 }
 

@@ -10,16 +10,16 @@
 namespace bookstore::sim {
 
 // Selects the simulator: kRaft runs Simulation (simulation.h), kShop runs ShopSimulation (shop.h).
-enum class World : uint8_t { kGroup, kShop };
+enum class Workload : uint8_t { kRaft, kShop };
 
 // The parameters of run_seeds().
 struct Plan {
-  World world = World::kGroup;
+  Workload workload = Workload::kRaft;
   uint64_t first_seed = 1;
   uint64_t seeds = 1;
   double minutes = 2;  // Simulated time with faults, per seed.
   uint64_t twice = 0;  // The number of seeds that run twice to check determinism.
-  unsigned jobs = 1;  // Worker processes.
+  unsigned jobs = 1;   // Worker processes.
   bool stop_at_first = false;
   bool progress = false;  // Print progress to stderr.
 };
@@ -27,7 +27,7 @@ struct Plan {
 // A seed and the violation that it produced.
 struct Failure {
   uint64_t seed = 0;
-  std::string what;
+  std::string violation;
 };
 
 // The result of run_seeds().
@@ -49,6 +49,7 @@ std::string replay_command(const Plan& plan, uint64_t seed);
 Report run_seeds(const Plan& plan);
 // Runs one seed in this process. The result's `violation` is empty on success. Stores the trace in
 // `text` and the counters in `outcome` unless they are null.
-Failure run_one(World world, uint64_t seed, double minutes, std::string* text, Outcome* outcome);
+Failure run_one(Workload workload, uint64_t seed, double minutes, std::string* text,
+                Outcome* outcome);
 
 }  // namespace bookstore::sim

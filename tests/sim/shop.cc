@@ -9,32 +9,33 @@
 namespace bookstore::sim {
 namespace {
 
-using order_executor::GroupLog;
-using order_executor::OrderMachine;
+using order_executor::OrderStateMachine;
+using order_executor::RaftStorage;
 using order_executor::SimulatedDisk;
 using order_executor::Transition;
 
 constexpr uint64_t kShopTickUs = 50 * kMs;
-constexpr uint64_t kPatienceUs = 120 * kSecond;  // Time allowed to become quiescent after healing.
+constexpr uint64_t kQuiescenceTimeoutUs =
+    120 * kSecond;  // Time allowed to become quiescent after healing.
 
 }  // namespace
 
-Shop::Conditions Shop::draw(base::Random& random) {
+ShopSimulation::Conditions ShopSimulation::draw(base::Random& random) {
   Conditions drawn;
-  for (int i = 0; i <= static_cast<int>(Strike::kParticipantAway); ++i) {
-    if (random.below(2) == 0) drawn.strikes.push_back(static_cast<Strike>(i));
+  for (int i = 0; i <= static_cast<int>(ShopFault::kParticipantDown); ++i) {
+    if (random.below(2) == 0) drawn.faults.push_back(static_cast<ShopFault>(i));
   }
-  if (drawn.strikes.empty()) drawn.strikes.push_back(Strike::kPowerLoss);
-  drawn.strike_every_us = (500 + random.below(2'000)) * kMs;
+  if (drawn.faults.empty()) drawn.faults.push_back(ShopFault::kPowerLoss);
+  drawn.fault_every_us = (500 + random.below(2'000)) * kMs;
   drawn.shopper_every_us = (60 + random.below(240)) * kMs;
-  drawn.sale_percent = random.below(3) == 0 ? 0 : 1 + random.below(3);
+  drawn.burst_percent = random.below(3) == 0 ? 0 : 1 + random.below(3);
   drawn.lost_percent = random.below(3) == 0 ? 0 : random.below(15);
   drawn.snapshot_every = 20 + random.below(150);
   drawn.queue.executing_capacity = static_cast<uint32_t>(2 + random.below(12));
   return drawn;
 }
 
-Shop::Shop(uint64_t seed, uint64_t fault_us, bool keep_text)
+ShopSimulation::ShopSimulation(uint64_t seed, uint64_t fault_us, bool keep_text)
     : random_(seed),
       conditions_(draw(random_)),
       fault_us_(fault_us),
@@ -42,97 +43,99 @@ Shop::Shop(uint64_t seed, uint64_t fault_us, bool keep_text)
       participants_({{"rare", 40}, {"common", 1'000'000}}) {
   constexpr raft::NodeId kSizes[] = {1, 3, 3, 3, 5};
   const raft::NodeId size = kSizes[random_.below(5)];
-  raft::ConfState group;
-  for (raft::NodeId id = 1; id <= size; ++id) group.voters.push_back(id);
-  for (const raft::NodeId id : group.voters) {
+  raft::ConfState cluster;
+  for (raft::NodeId id = 1; id <= size; ++id) cluster.voters.push_back(id);
+  for (const raft::NodeId id : cluster.voters) {
     Node& node = nodes_[id];
     node.id = id;
     node.disk = std::make_unique<SimulatedDisk>(random_.next());
     node.random = std::make_unique<base::SeededRandom>(random_.next());
     // Every third seed starts on the oldest format and performs a rolling upgrade.
-    if (seed % 3 == 0) node.agrees_to = order_executor::kFirstGroupFormat;
-    const absl::Status founded =
-        GroupLog::found(*node.disk, group, OrderMachine(node.agrees_to).encode());
-    BOOKSTORE_CHECK(founded.ok(), founded.ToString());
+    if (seed % 3 == 0) node.max_writable_format = order_executor::kOldestFormat;
+    const absl::Status bootstrapped = RaftStorage::bootstrap(
+        *node.disk, cluster, OrderStateMachine(node.max_writable_format).encode());
+    BOOKSTORE_CHECK(bootstrapped.ok(), bootstrapped.ToString());
     start(node);
   }
-  at(conditions_.shopper_every_us, [this] { shop(); });
-  at(conditions_.strike_every_us, [this] { strike(); });
-  at(kSecond, [this] { operate(); });
+  schedule(conditions_.shopper_every_us, [this] { generate_orders(); });
+  schedule(conditions_.fault_every_us, [this] { inject_fault(); });
+  schedule(kSecond, [this] { run_operator(); });
 }
 
-Outcome Shop::run() {
+Outcome ShopSimulation::run() {
   while (outcome_.violation.empty() && !events_.empty()) {
     std::pop_heap(events_.begin(), events_.end(), std::greater<>());
     const Event event = std::move(events_.back());
     events_.pop_back();
     now_us_ = event.at_us;
     if (!healed_ && now_us_ >= fault_us_) heal();
-    event.happen();
-    if (!healed_ || now_us_ < look_at_us_) continue;
-    look_at_us_ = now_us_ + kShopTickUs;
-    const std::string rest = unfinished();
-    if (rest.empty()) {
-      judge_end();
+    event.action();
+    if (!healed_ || now_us_ < next_check_us_) continue;
+    next_check_us_ = now_us_ + kShopTickUs;
+    const std::string remaining = unfinished();
+    if (remaining.empty()) {
+      check_final_state();
       break;
     }
-    if (now_us_ > fault_us_ + kPatienceUs) violated(absl::StrCat("not quiescent after healing: ", rest));
+    if (now_us_ > fault_us_ + kQuiescenceTimeoutUs)
+      report_violation(absl::StrCat("not quiescent after healing: ", remaining));
   }
   outcome_.trace_hash = trace_.hash();
   outcome_.events = trace_.events();
   return outcome_;
 }
 
-void Shop::at(uint64_t delay_us, std::function<void()> happen) {
-  events_.push_back({now_us_ + delay_us, sequence_++, std::move(happen)});
+void ShopSimulation::schedule(uint64_t delay_us, std::function<void()> action) {
+  events_.push_back({now_us_ + delay_us, sequence_++, std::move(action)});
   std::push_heap(events_.begin(), events_.end(), std::greater<>());
 }
 
-void Shop::at(Node& node, uint64_t delay_us, std::function<void()> happen) {
-  at(delay_us, [this, &node, life = node.life, happen = std::move(happen)] {
-    if (node.life != life || node.replica == nullptr) return;
-    if (node.paused_until_us <= now_us_) return happen();
-    at(node, node.paused_until_us - now_us_, happen);
+void ShopSimulation::schedule(Node& node, uint64_t delay_us, std::function<void()> action) {
+  schedule(delay_us, [this, &node, incarnation = node.incarnation, action = std::move(action)] {
+    if (node.incarnation != incarnation || node.replica == nullptr) return;
+    if (node.paused_until_us <= now_us_) return action();
+    schedule(node, node.paused_until_us - now_us_, action);
   });
 }
 
-void Shop::start(Node& node) {
-  const bool is_old = node.agrees_to < order_executor::kFormat;
-  if (++node.life > 1 && is_old && (healed_ || random_.below(3) == 0)) {
-    node.agrees_to = order_executor::kFormat;
+void ShopSimulation::start(Node& node) {
+  const bool is_old = node.max_writable_format < order_executor::kFormat;
+  if (++node.incarnation > 1 && is_old && (healed_ || random_.below(3) == 0)) {
+    node.max_writable_format = order_executor::kFormat;
   }
-  node.turns.reset();
+  node.dispatch_checker.reset();
   Replica::Config config;
-  config.agrees_to = node.agrees_to;
-  config.member.raft.id = node.id;
+  config.max_writable_format = node.max_writable_format;
+  config.driver.raft.id = node.id;
   // The same values as the executor's own options.
-  config.member.raft.election_ticks = 6;
-  config.member.raft.heartbeat_ticks = 2;
-  config.member.raft.disable_proposal_forwarding = true;
-  config.member.log.segment_size = 8'192;
-  config.member.snapshot_every = conditions_.snapshot_every;
+  config.driver.raft.election_ticks = 6;
+  config.driver.raft.heartbeat_ticks = 2;
+  config.driver.raft.disable_proposal_forwarding = true;
+  config.driver.log.segment_size = 8'192;
+  config.driver.snapshot_every = conditions_.snapshot_every;
   config.queue = conditions_.queue;
   std::vector<std::string> notes;
   auto replica = Replica::start(*node.disk, config, *node.random, now_ms(), notes);
   trace_.event(now_us_, "start", node.id, replica.ok() ? 1 : 0);
   if (!replica.ok()) {
-    if (!node.disk->died()) violated(absl::StrCat("node failed to start: ", replica.status().ToString()));
+    if (!node.disk->crashed())
+      report_violation(absl::StrCat("node failed to start: ", replica.status().ToString()));
     return stop(node);
   }
   node.replica = std::move(*replica);
-  at(node, random_.below(kShopTickUs), [this, &node] { tick(node); });
-  hear_database(node);
-  turn(node);
+  schedule(node, random_.below(kShopTickUs), [this, &node] { tick(node); });
+  report_database_time(node);
+  run_iteration(node);
 }
 
 // Simulates a power loss and schedules the restart.
-void Shop::stop(Node& node) {
+void ShopSimulation::stop(Node& node) {
   trace_.event(now_us_, "stop", node.id);
   ++outcome_.restarts;
-  ++node.life;
+  ++node.incarnation;
   // A write in flight is interrupted at a random step.
-  if (node.write != nullptr && node.replica != nullptr && !node.disk->died()) {
-    node.disk->die_after(random_.below(4));
+  if (node.write != nullptr && node.replica != nullptr && !node.disk->crashed()) {
+    node.disk->crash_after(random_.below(4));
     (void)node.replica->write(*node.write);
   }
   node.write = nullptr;
@@ -140,75 +143,78 @@ void Shop::stop(Node& node) {
   node.replica.reset();
   node.paused_until_us = 0;
   node.disk->power_loss();
-  at(random_.below(3'000) * kMs, [this, &node] { start(node); });
+  schedule(random_.below(3'000) * kMs, [this, &node] { start(node); });
 }
 
-void Shop::tick(Node& node) {
-  at(node, kShopTickUs, [this, &node] { tick(node); });
+void ShopSimulation::tick(Node& node) {
+  schedule(node, kShopTickUs, [this, &node] { tick(node); });
   node.replica->tick(now_ms());
-  turn(node);
+  run_iteration(node);
 }
 
-void Shop::hear_database(Node& node) {
-  node.replica->on_database_time(kShopOpens + now_ms(), kShopOpens + now_ms(), now_ms());
-  at(node, kSecond, [this, &node] { hear_database(node); });
+void ShopSimulation::report_database_time(Node& node) {
+  node.replica->on_database_time(kShopStartTimeMs + now_ms(), kShopStartTimeMs + now_ms(),
+                                 now_ms());
+  schedule(node, kSecond, [this, &node] { report_database_time(node); });
 }
 
-void Shop::turn(Node& node) {
+void ShopSimulation::run_iteration(Node& node) {
   node.replica->step(now_ms());
-  carry_out(node, node.replica->take_work());
+  dispatch_work(node, node.replica->take_work());
   write(node);
-  judge(node);
+  check_invariants(node);
 }
 
-void Shop::carry_out(Node& node, Replica::Work work) {
-  for (order_executor::Member::Letter& letter : work.letters) {
-    const bool lost = cut_off_.count(node.id) != cut_off_.count(letter.to) || chance(3);
+void ShopSimulation::dispatch_work(Node& node, Replica::Work work) {
+  for (order_executor::RaftDriver::PeerMessage& peer_message : work.messages) {
+    const bool lost =
+        partitioned_.count(node.id) != partitioned_.count(peer_message.to) || chance(3);
     if (lost) continue;
-    Node& to = nodes_.at(letter.to);
-    const order_executor::Tidings tidings = node.replica->tidings(now_ms());
-    at(to, within(chance(1) ? 3 * kSecond : 8 * kMs),
-       [this, &to, tidings, from = node.id, content = std::move(letter.content)] {
-         to.replica->hear(from, tidings, now_ms());
-         to.replica->receive(from, content, now_ms());
-         turn(to);
-       });
+    Node& to = nodes_.at(peer_message.to);
+    const order_executor::PeerMetadata metadata = node.replica->peer_metadata(now_ms());
+    schedule(to, random_up_to(chance(1) ? 3 * kSecond : 8 * kMs),
+             [this, &to, metadata, from = node.id, content = std::move(peer_message.content)] {
+               to.replica->receive_metadata(from, metadata, now_ms());
+               to.replica->receive(from, content, now_ms());
+               run_iteration(to);
+             });
   }
-  for (Replica::OutgoingList& list : work.calls) call(node, std::move(list));
+  for (Replica::OutgoingBatch& batch : work.calls) call(node, std::move(batch));
   const bool begins = node.term != node.replica->term() || !work.unretired.empty();
   if (node.replica->leading() && begins) {
-    judge_new_leader(node, work.unretired);
+    check_new_leader(node, work.unretired);
   }
-  judge_turns(node, work.transitions);
+  check_dispatch_order(node, work.transitions);
   for (const Transition& order : work.unretired) project(node, order);
   for (const Transition& transition : work.transitions) project(node, transition);
 }
 
-void Shop::write(Node& node) {
+void ShopSimulation::write(Node& node) {
   if (node.write == nullptr && (node.write = node.replica->next_write()) != nullptr) {
     const bool slow = now_us_ < node.slow_disk_until_us;
-    at(node, within((slow ? 400 : 6) * kMs), [this, &node] {
+    schedule(node, random_up_to((slow ? 400 : 6) * kMs), [this, &node] {
       const auto write = std::exchange(node.write, nullptr);
       const absl::Status status = node.replica->write(*write);
       BOOKSTORE_CHECK(status.ok(), status.ToString());
       node.replica->written(*write, status, now_ms());
-      turn(node);
+      run_iteration(node);
     });
   }
   if (node.save == nullptr && (node.save = node.replica->next_save()) != nullptr) {
-    at(node, within(50 * kMs), [this, &node] {
+    schedule(node, random_up_to(50 * kMs), [this, &node] {
       const auto snapshot = std::exchange(node.save, nullptr);
       ++outcome_.snapshots;
       node.replica->saved(snapshot, node.replica->save(*snapshot));
-      turn(node);
+      run_iteration(node);
     });
   }
 }
 
 // Applies a transition to the order row as the database does: an older transition never overwrites
 // a newer one. Leaving a terminal state is a violation.
-void Shop::project(Node& node, const Transition& transition) {
-  trace_.event(now_us_, "transition", node.id, transition.index, static_cast<uint64_t>(transition.to));
+void ShopSimulation::project(Node& node, const Transition& transition) {
+  trace_.event(now_us_, "transition", node.id, transition.index,
+               static_cast<uint64_t>(transition.to));
   if (trace_.keeps_text()) {
     trace_.note(absl::StrCat(transition.id.value, " ", std::string(orders::to_text(transition.to)),
                              " ", transition.reason));
@@ -216,67 +222,67 @@ void Shop::project(Node& node, const Transition& transition) {
   Row& row = rows_.try_emplace(transition.id, Row{transition.to, transition.index}).first->second;
   if (transition.index >= row.index) {
     if (orders::terminal(row.state) && row.state != transition.to) {
-      return violated(absl::StrCat(transition.id.value, " left its terminal state"));
+      return report_violation(absl::StrCat(transition.id.value, " left its terminal state"));
     }
     row = {transition.to, transition.index};
-    judge_order(transition.id, transition.to, transition.reason);
+    check_order(transition.id, transition.to, transition.reason);
   }
   if (!orders::terminal(transition.to)) return;
-  at(node, within(100 * kMs), [this, &node, id = transition.id] {
+  schedule(node, random_up_to(100 * kMs), [this, &node, id = transition.id] {
     node.replica->on_projected({{id, purchases_.at(id).submit.accept_before_ms}});
-    turn(node);
+    run_iteration(node);
   });
 }
 
 // Injects one fault and schedules the next. The leader is targeted more often, because its
 // successor must finish its incomplete work.
-void Shop::strike() {
+void ShopSimulation::inject_fault() {
   if (healed_) return;
-  at(within(2 * conditions_.strike_every_us), [this] { strike(); });
-  Node& node = random_.below(2) == 0 ? somebody() : nodes_.at(1 + random_.below(nodes_.size()));
-  const uint64_t until_us = now_us_ + within(5 * kSecond);
-  const Strike strike = conditions_.strikes[random_.below(conditions_.strikes.size())];
-  trace_.event(now_us_, "fault", static_cast<uint64_t>(strike), node.id, until_us);
-  switch (strike) {
-    case Strike::kPowerLoss:
+  schedule(random_up_to(2 * conditions_.fault_every_us), [this] { inject_fault(); });
+  Node& node = random_.below(2) == 0 ? pick_node() : nodes_.at(1 + random_.below(nodes_.size()));
+  const uint64_t until_us = now_us_ + random_up_to(5 * kSecond);
+  const ShopFault fault = conditions_.faults[random_.below(conditions_.faults.size())];
+  trace_.event(now_us_, "fault", static_cast<uint64_t>(fault), node.id, until_us);
+  switch (fault) {
+    case ShopFault::kPowerLoss:
       if (node.replica != nullptr) stop(node);
       return;
-    case Strike::kCutOff:
-      if (random_.below(2) == 0) cut_off_.clear();
-      cut_off_.insert(node.id);
-      return at(until_us - now_us_, [this, id = node.id] { cut_off_.erase(id); });
-    case Strike::kPause:
+    case ShopFault::kPartition:
+      if (random_.below(2) == 0) partitioned_.clear();
+      partitioned_.insert(node.id);
+      return schedule(until_us - now_us_, [this, id = node.id] { partitioned_.erase(id); });
+    case ShopFault::kPause:
       node.paused_until_us = until_us;
       return;
-    case Strike::kSlowDisk:
+    case ShopFault::kSlowDisk:
       node.slow_disk_until_us = until_us;
       return;
-    case Strike::kSlowCalls:
+    case ShopFault::kSlowCalls:
       node.slow_calls_until_us = until_us;
       return;
-    case Strike::kHandOver:
-      return at(node, 0, [this, &node] {
-        node.replica->hand_over(now_ms());
-        turn(node);
+    case ShopFault::kLeaderTransfer:
+      return schedule(node, 0, [this, &node] {
+        node.replica->step_down(now_ms());
+        run_iteration(node);
       });
-    case Strike::kParticipantAway:
-      away_until_us_[random_.below(2)] = until_us;
+    case ShopFault::kParticipantDown:
+      down_until_us_[random_.below(2)] = until_us;
       return;
   }
 }
 
-void Shop::heal() {
+void ShopSimulation::heal() {
   healed_ = true;
-  look_at_us_ = now_us_ + 2 * kSecond;
-  cut_off_.clear();
-  participants_.settle();
-  std::fill(std::begin(away_until_us_), std::end(away_until_us_), 0);
+  next_check_us_ = now_us_ + 2 * kSecond;
+  partitioned_.clear();
+  participants_.resolve_pending();
+  std::fill(std::begin(down_until_us_), std::end(down_until_us_), 0);
   for (auto& [id, node] : nodes_) {
     node.slow_disk_until_us = node.slow_calls_until_us = 0;
     node.paused_until_us = std::min(node.paused_until_us, now_us_);
   }
   for (auto& [id, node] : nodes_) {
-    if (node.agrees_to < order_executor::kFormat && node.replica != nullptr) stop(node);
+    if (node.max_writable_format < order_executor::kFormat && node.replica != nullptr) stop(node);
   }
 }
 

@@ -14,7 +14,7 @@ using order_executor::Participant;
 
 constexpr uint64_t kCallDeadlineUs = 2 * kSecond;
 // How long payment waits for the provider in one call.
-constexpr uint64_t kProviderPatienceUs = 1'500 * kMs;
+constexpr uint64_t kProviderWaitUs = 1'500 * kMs;
 
 size_t number_of(Participant participant) {
   return static_cast<size_t>(participant);
@@ -24,148 +24,155 @@ size_t number_of(Participant participant) {
 
 // Wraps the provider. Drops some requests and responses, and delivers some requests after the
 // caller has timed out.
-class Shop::ProviderLine final : public payment::Provider {
+class ShopSimulation::LossyProvider final : public payment::Provider {
  public:
-  explicit ProviderLine(Shop& shop) : shop_(shop), provider_(shop.participants_.provider()) {}
+  explicit LossyProvider(ShopSimulation& shop)
+      : simulation_(shop), provider_(shop.participants_.provider()) {}
 
-  absl::StatusOr<payment::TokeniseAnswer> tokenise(const payment::Card& card, std::string_view cvc,
-                                                   base::Deadline by) override {
+  absl::StatusOr<payment::TokeniseResponse> tokenise(const payment::Card& card,
+                                                     std::string_view cvc,
+                                                     base::Deadline by) override {
     return provider_.tokenise(card, cvc, by);
   }
-  absl::StatusOr<payment::ProviderAnswer> authorise(const std::string& token,
+  absl::StatusOr<payment::ProviderResponse> authorise(const std::string& token,
+                                                      const base::Money& amount,
+                                                      const std::string& key,
+                                                      base::Deadline by) override {
+    return call_with_faults([=, &to = provider_] { return to.authorise(token, amount, key, by); });
+  }
+  absl::StatusOr<payment::ProviderResponse> capture(const std::string& of,
                                                     const base::Money& amount,
                                                     const std::string& key,
                                                     base::Deadline by) override {
-    return over([=, &to = provider_] { return to.authorise(token, amount, key, by); });
+    return call_with_faults([=, &to = provider_] { return to.capture(of, amount, key, by); });
   }
-  absl::StatusOr<payment::ProviderAnswer> capture(const std::string& of, const base::Money& amount,
-                                                  const std::string& key,
-                                                  base::Deadline by) override {
-    return over([=, &to = provider_] { return to.capture(of, amount, key, by); });
+  absl::StatusOr<payment::ProviderResponse> void_authorisation(const std::string& of,
+                                                               const std::string& key,
+                                                               base::Deadline by) override {
+    return call_with_faults([=, &to = provider_] { return to.void_authorisation(of, key, by); });
   }
-  absl::StatusOr<payment::ProviderAnswer> void_authorisation(const std::string& of,
-                                                             const std::string& key,
-                                                             base::Deadline by) override {
-    return over([=, &to = provider_] { return to.void_authorisation(of, key, by); });
+  absl::StatusOr<payment::ProviderResponse> lookup(const std::string& key,
+                                                   base::Deadline by) override {
+    return call_with_faults([=, &to = provider_] { return to.lookup(key, by); });
   }
-  absl::StatusOr<payment::ProviderAnswer> lookup(const std::string& key,
-                                                 base::Deadline by) override {
-    return over([=, &to = provider_] { return to.lookup(key, by); });
-  }
-  absl::StatusOr<payment::ProviderAnswer> cancel(const std::string& key,
-                                                 base::Deadline by) override {
-    return over([=, &to = provider_] { return to.cancel(key, by); });
+  absl::StatusOr<payment::ProviderResponse> cancel(const std::string& key,
+                                                   base::Deadline by) override {
+    return call_with_faults([=, &to = provider_] { return to.cancel(key, by); });
   }
 
  private:
   template <class Call>
-  absl::StatusOr<payment::ProviderAnswer> over(Call call) {
-    const absl::Status silence = absl::DeadlineExceededError("timed out");
-    if (!shop_.chance(shop_.conditions_.lost_percent)) return call();
-    switch (shop_.random_.below(3)) {
+  absl::StatusOr<payment::ProviderResponse> call_with_faults(Call call) {
+    const absl::Status timed_out = absl::DeadlineExceededError("timed out");
+    if (!simulation_.chance(simulation_.conditions_.lost_percent)) return call();
+    switch (simulation_.random_.below(3)) {
       case 0:
-        return silence;
+        return timed_out;
       case 1:
         call().IgnoreError();
-        return silence;
+        return timed_out;
       default:
-        shop_.at(shop_.within(5 * kSecond), [call] { call().IgnoreError(); });
-        return silence;
+        simulation_.schedule(simulation_.random_up_to(5 * kSecond),
+                             [call] { call().IgnoreError(); });
+        return timed_out;
     }
   }
 
-  Shop& shop_;
+  ShopSimulation& simulation_;
   payment::InMemoryProvider& provider_;
 };
 
-void Shop::call(Node& node, Replica::OutgoingList list) {
-  judge_call(node, list.call);
-  const auto asked = std::make_shared<Asked>(Asked{&node, node.life, std::move(list)});
-  at(node, kCallDeadlineUs,
-     [this, asked] { end(asked, absl::DeadlineExceededError("timed out")); });
+void ShopSimulation::call(Node& node, Replica::OutgoingBatch batch) {
+  check_call(node, batch.call);
+  const auto pending =
+      std::make_shared<PendingCall>(PendingCall{&node, node.incarnation, std::move(batch)});
+  schedule(node, kCallDeadlineUs,
+           [this, pending] { end(pending, absl::DeadlineExceededError("timed out")); });
   if (chance(conditions_.lost_percent)) return;
   // A slow call can outlive the leader that sent it.
   const bool slow = now_us_ < node.slow_calls_until_us || chance(2);
-  at(within(slow ? 4 * kSecond : 4 * kMs), [this, asked] { arrive(asked); });
+  schedule(random_up_to(slow ? 4 * kSecond : 4 * kMs), [this, pending] { arrive(pending); });
 }
 
-void Shop::arrive(const AskedPtr& asked) {
-  const OutgoingCall& call = asked->list.call;
-  if (now_us_ < away_until_us_[number_of(call.participant)]) return;
-  if (call.participant == Participant::kPayment) return pay(asked);
+void ShopSimulation::arrive(const PendingCallPtr& pending) {
+  const OutgoingCall& call = pending->batch.call;
+  if (now_us_ < down_until_us_[number_of(call.participant)]) return;
+  if (call.participant == Participant::kPayment) return pay(pending);
   const uint64_t newest = newest_fence_[number_of(call.participant)];
-  Answers answers = participants_.ask_inventory(call);
-  judge_answers(call, newest, answers);
-  reply(asked, std::move(answers));
+  Results results = participants_.call_inventory(call);
+  check_fencing(call, newest, results);
+  reply(pending, std::move(results));
 }
 
 // Runs payment's two transactions, with the provider calls between them.
-void Shop::pay(const AskedPtr& asked) {
-  const OutgoingCall& call = asked->list.call;
+void ShopSimulation::pay(const PendingCallPtr& pending) {
+  const OutgoingCall& call = pending->batch.call;
   const uint64_t newest = newest_fence_[number_of(call.participant)];
   const auto begun = std::make_shared<order_executor::FakeParticipants::PaymentCall>(
       participants_.begin_payment(call));
   if (begun->begun.tasks.empty()) {
-    Answers answers = participants_.finish_payment(*begun);
-    judge_answers(call, newest, answers);
-    return reply(asked, std::move(answers));
+    Results results = participants_.finish_payment(*begun);
+    check_fencing(call, newest, results);
+    return reply(pending, std::move(results));
   }
   uint64_t ends_at_us = 0;
-  for (const payment::Task& task : begun->begun.tasks) {
-    ends_at_us = std::max(ends_at_us, converse(*begun, task));
+  for (const payment::ProviderTask& task : begun->begun.tasks) {
+    ends_at_us = std::max(ends_at_us, start_provider_job(*begun, task));
   }
-  at(std::min(ends_at_us - now_us_, kProviderPatienceUs), [this, asked, begun] {
-    const OutgoingCall& asked_for = asked->list.call;
-    if (now_us_ < away_until_us_[number_of(asked_for.participant)]) return;
-    const uint64_t newest_now = newest_fence_[number_of(asked_for.participant)];
-    Answers answers = participants_.finish_payment(*begun);
+  schedule(std::min(ends_at_us - now_us_, kProviderWaitUs), [this, pending, begun] {
+    const OutgoingCall& outgoing = pending->batch.call;
+    if (now_us_ < down_until_us_[number_of(outgoing.participant)]) return;
+    const uint64_t newest_now = newest_fence_[number_of(outgoing.participant)];
+    Results results = participants_.finish_payment(*begun);
     // Check only the orders with a task; the first transaction produced the other results.
-    Answers finished;
-    for (const payment::Task& task : begun->begun.tasks) finished.push_back(answers[task.index]);
-    judge_answers(asked_for, newest_now, finished);
-    reply(asked, std::move(answers));
+    Results finished;
+    for (const payment::ProviderTask& task : begun->begun.tasks)
+      finished.push_back(results[task.index]);
+    check_fencing(outgoing, newest_now, finished);
+    reply(pending, std::move(results));
   });
 }
 
 // Starts a provider job and returns its end time. At most one job runs per order and step; a
 // repeated call waits for the running one.
-uint64_t Shop::converse(const order_executor::FakeParticipants::PaymentCall& call,
-                        const payment::Task& task) {
+uint64_t ShopSimulation::start_provider_job(
+    const order_executor::FakeParticipants::PaymentCall& call, const payment::ProviderTask& task) {
   const std::string& order_id = call.orders[task.index].order_id;
-  const std::string name = order_id + ":" + std::to_string(static_cast<int>(task.work));
-  const auto [conversation, fresh] = conversations_.try_emplace(name);
-  if (!fresh) return conversation->second;
-  const uint64_t takes_us = within(chance(3) ? 4 * kSecond : 30 * kMs);
-  at(takes_us, [this, name, order_id, task] {
-    conversations_.erase(name);
-    ProviderLine line(*this);
-    const auto facts = payment::ask_provider(line, payment::step_keys(order_id), task,
-                                             base::Deadline::at(now_ms() + 5'000));
-    if (facts.ok()) participants_.learn(*facts);
+  const std::string name = order_id + ":" + std::to_string(static_cast<int>(task.action));
+  const auto [job, inserted] = provider_jobs_.try_emplace(name);
+  if (!inserted) return job->second;
+  const uint64_t duration_us = random_up_to(chance(3) ? 4 * kSecond : 30 * kMs);
+  schedule(duration_us, [this, name, order_id, task] {
+    provider_jobs_.erase(name);
+    LossyProvider lossy_provider(*this);
+    const auto facts = payment::run_provider_task(lossy_provider, payment::step_keys(order_id),
+                                                  task, base::Deadline::at(now_ms() + 5'000));
+    if (facts.ok()) participants_.record_facts(*facts);
   });
-  return conversation->second = now_us_ + takes_us;
+  return job->second = now_us_ + duration_us;
 }
 
-void Shop::reply(const AskedPtr& asked, Answers answers) {
-  for (const auto& order : asked->list.call.orders) {
-    const std::string wrong = participants_.audit(order.id);
-    if (!wrong.empty()) violated(wrong);
+void ShopSimulation::reply(const PendingCallPtr& pending, Results results) {
+  for (const auto& order : pending->batch.call.orders) {
+    const std::string violation = participants_.audit(order.id);
+    if (!violation.empty()) report_violation(violation);
   }
-  const std::string wrong = participants_.audit();
-  if (!wrong.empty()) violated(wrong);
+  const std::string violation = participants_.audit();
+  if (!violation.empty()) report_violation(violation);
   if (chance(conditions_.lost_percent)) return;
-  at(within(4 * kMs), [this, asked, answers = std::move(answers)] { end(asked, answers); });
+  schedule(random_up_to(4 * kMs),
+           [this, pending, results = std::move(results)] { end(pending, results); });
 }
 
-void Shop::end(const AskedPtr& asked, const absl::StatusOr<Answers>& answers) {
-  Node& node = *asked->node;
-  if (node.life != asked->life || node.replica == nullptr || asked->ended) return;
+void ShopSimulation::end(const PendingCallPtr& pending, const absl::StatusOr<Results>& results) {
+  Node& node = *pending->node;
+  if (node.incarnation != pending->incarnation || node.replica == nullptr || pending->ended) return;
   if (node.paused_until_us > now_us_) {
-    return at(node, 0, [this, asked, answers] { end(asked, answers); });
+    return schedule(node, 0, [this, pending, results] { end(pending, results); });
   }
-  asked->ended = true;
-  node.replica->on_reply(asked->list.send, asked->list.coordinator, answers, now_ms());
-  turn(node);
+  pending->ended = true;
+  node.replica->on_reply(pending->batch.send, pending->batch.coordinator, results, now_ms());
+  run_iteration(node);
 }
 
 }  // namespace bookstore::sim

@@ -13,15 +13,15 @@ constexpr base::DurationMs kAcceptMs = 20'000;
 
 }  // namespace
 
-void Shop::shop() {
+void ShopSimulation::generate_orders() {
   if (healed_) return;
-  at(within(2 * conditions_.shopper_every_us), [this] { shop(); });
+  schedule(random_up_to(2 * conditions_.shopper_every_us), [this] { generate_orders(); });
   // A burst of orders, as at the start of a sale, makes the queue grow.
-  const uint64_t orders = chance(conditions_.sale_percent) ? 20 + random_.below(60) : 1;
-  for (uint64_t i = 0; i < orders; ++i) buy();
+  const uint64_t orders = chance(conditions_.burst_percent) ? 20 + random_.below(60) : 1;
+  for (uint64_t i = 0; i < orders; ++i) create_order();
 }
 
-void Shop::buy() {
+void ShopSimulation::create_order() {
   constexpr const char* kBooks[] = {"rare", "common", "common", "common"};
   constexpr const char* kTokens[] = {"good", "good", "good", "declined", "pending", "no_capture"};
   const base::OrderId id{absl::StrCat("order-", purchases_.size() + 1)};
@@ -29,82 +29,85 @@ void Shop::buy() {
   const auto quantity = static_cast<uint32_t>(1 + random_.below(2));
   order.lines.push_back({kBooks[random_.below(std::size(kBooks))], quantity});
   order.shipping_class = static_cast<orders::ShippingClass>(random_.below(3));
-  order.accept_before_ms = kShopOpens + now_ms() + kAcceptMs;
+  order.accept_before_ms = kShopStartTimeMs + now_ms() + kAcceptMs;
   purchases_[id] = {std::move(order)};
   submit(id);
   // Most cancellations follow the order immediately.
-  if (chance(10)) at(within(chance(70) ? 100 * kMs : 2 * kSecond), [this, id] { cancel(id); });
+  if (chance(10))
+    schedule(random_up_to(chance(70) ? 100 * kMs : 2 * kSecond), [this, id] { cancel(id); });
   // A late duplicate: another process took the order over, or the network delayed the request.
-  if (chance(25)) at(within(kAcceptMs * kMs), [this, id] { deliver(id); });
+  if (chance(25)) schedule(random_up_to(kAcceptMs * kMs), [this, id] { deliver(id); });
 }
 
 // Submits the order, and resends it every 500 ms until it has a result.
-void Shop::submit(const base::OrderId& id) {
-  if (purchases_.at(id).told != Told::kNothing) return;
-  at(500 * kMs, [this, id] { submit(id); });
+void ShopSimulation::submit(const base::OrderId& id) {
+  if (purchases_.at(id).result != ShopperResult::kNone) return;
+  schedule(500 * kMs, [this, id] { submit(id); });
   if (!chance(5)) deliver(id);
 }
 
-void Shop::deliver(const base::OrderId& id) {
+void ShopSimulation::deliver(const base::OrderId& id) {
   Purchase& purchase = purchases_.at(id);
   const auto row = rows_.find(id);
-  const bool over = purchase.told == Told::kRefused ||
-                    (row != rows_.end() && orders::terminal(row->second.state));
+  const bool ended = purchase.result == ShopperResult::kRejected ||
+                     (row != rows_.end() && orders::terminal(row->second.state));
   // A takeover first stores a later accept_before, unless the order has ended. Its Submit may also
   // be delayed for a long time.
-  const bool taken_over = !over && chance(20);
-  if (taken_over) purchase.submit.accept_before_ms = kShopOpens + now_ms() + kAcceptMs;
-  at(within(taken_over && chance(50) ? kAcceptMs * kMs : 5 * kMs), [this, order = purchase.submit] {
-    Node& node = somebody();
-    at(node, 0, [this, &node, order] {
-      node.replica->submit(
-          order, false,
-          [this, &node, order](const auto& answer) {
-            if (answer.ok()) hear(node.replica->term(), order, *answer);
-          },
-          now_ms());
-      turn(node);
-    });
-  });
+  const bool taken_over = !ended && chance(20);
+  if (taken_over) purchase.submit.accept_before_ms = kShopStartTimeMs + now_ms() + kAcceptMs;
+  schedule(random_up_to(taken_over && chance(50) ? kAcceptMs * kMs : 5 * kMs),
+           [this, order = purchase.submit] {
+             Node& node = pick_node();
+             schedule(node, 0, [this, &node, order] {
+               node.replica->submit(
+                   order, false,
+                   [this, &node, order](const auto& result) {
+                     if (result.ok()) on_submit_result(node.replica->term(), order, *result);
+                   },
+                   now_ms());
+               run_iteration(node);
+             });
+           });
 }
 
-void Shop::hear(uint64_t term, const Submit& order, const Replica::Submitted& answer) {
-  using Heard = Replica::Outcome;
+void ShopSimulation::on_submit_result(uint64_t term, const Submit& order,
+                                      const Replica::Submitted& result) {
+  using SubmitOutcome = Replica::Outcome;
   Purchase& purchase = purchases_.at(order.id);
-  if (answer.outcome == Heard::kAccepted || answer.outcome == Heard::kKnown) {
-    if (purchase.told == Told::kRefused) {
-      violated(absl::StrCat(order.id.value, " was accepted after a final rejection"));
+  if (result.outcome == SubmitOutcome::kAccepted || result.outcome == SubmitOutcome::kKnown) {
+    if (purchase.result == ShopperResult::kRejected) {
+      report_violation(absl::StrCat(order.id.value, " was accepted after a final rejection"));
     }
-    if (purchase.told == Told::kNothing) purchase.told = Told::kAccepted;
+    if (purchase.result == ShopperResult::kNone) purchase.result = ShopperResult::kAccepted;
     purchase.accepted_in = std::min(purchase.accepted_in, term);
     ++outcome_.acknowledged;
   }
-  if (answer.outcome != Heard::kExpired || purchase.told != Told::kNothing) return;
+  if (result.outcome != SubmitOutcome::kExpired || purchase.result != ShopperResult::kNone) return;
   // The state machine eventually drops finished orders, so only the row shows whether the order was
   // accepted. A Submit with a later accept_before may also still be accepted.
   if (rows_.contains(order.id)) {
-    purchase.told = Told::kAccepted;
+    purchase.result = ShopperResult::kAccepted;
   } else if (order.accept_before_ms == purchase.submit.accept_before_ms) {
-    purchase.told = Told::kRefused;
+    purchase.result = ShopperResult::kRejected;
   }
 }
 
-void Shop::cancel(const base::OrderId& id) {
-  ++administered_;
-  Node& node = somebody();
-  at(node, within(5 * kMs), [this, &node, id] {
-    node.replica->administer(order_executor::plan_cancel, id, [this, id](const auto& answer) {
-      if (!answer.ok() || answer->outcome != Replica::AdminAnswer::Outcome::kDone) return;
-      purchases_.at(id).told = Told::kCanceled;
+void ShopSimulation::cancel(const base::OrderId& id) {
+  ++admin_requests_;
+  Node& node = pick_node();
+  schedule(node, random_up_to(5 * kMs), [this, &node, id] {
+    node.replica->administer(order_executor::plan_cancel, id, [this, id](const auto& result) {
+      if (!result.ok() || result->outcome != Replica::AdminResult::Outcome::kDone) return;
+      purchases_.at(id).result = ShopperResult::kCanceled;
     });
-    turn(node);
+    run_iteration(node);
   });
 }
 
 // Retries or aborts orders that need attention, and occasionally aborts an executing order.
-void Shop::operate() {
+void ShopSimulation::run_operator() {
   if (healed_) return;
-  at(within(2 * kSecond), [this] { operate(); });
+  schedule(random_up_to(2 * kSecond), [this] { run_operator(); });
   for (const auto& [id, row] : rows_) {
     if (row.state == orders::State::kNeedsAttention && chance(30)) {
       administer(chance(50) ? order_executor::plan_retry : order_executor::plan_abort, id);
@@ -115,16 +118,16 @@ void Shop::operate() {
   }
 }
 
-void Shop::administer(Replica::Planner plan, const base::OrderId& id) {
-  ++administered_;
-  Node& node = somebody();
-  at(node, within(5 * kMs), [this, &node, plan, id] {
+void ShopSimulation::administer(Replica::Planner plan, const base::OrderId& id) {
+  ++admin_requests_;
+  Node& node = pick_node();
+  schedule(node, random_up_to(5 * kMs), [this, &node, plan, id] {
     node.replica->administer(plan, id, [](const auto&) {});
-    turn(node);
+    run_iteration(node);
   });
 }
 
-Shop::Node& Shop::somebody() {
+ShopSimulation::Node& ShopSimulation::pick_node() {
   if (random_.below(4) != 0) {
     for (auto& [id, node] : nodes_) {
       if (node.replica != nullptr && node.replica->leading()) return node;

@@ -25,12 +25,12 @@ struct Outcome {
   uint64_t events = 0;
   uint64_t faults[kFaults] = {};
   uint64_t acknowledged = 0;  // Proposals.
-  uint64_t committed = 0;  // Entries.
-  uint64_t elections = 0;  // Elections won.
+  uint64_t committed = 0;     // Entries.
+  uint64_t elections = 0;     // Elections won.
   uint64_t reads = 0;
   uint64_t restarts = 0;
-  uint64_t repairs = 0;  // Completed log repairs.
-  uint64_t failed = 0;  // Nodes lost to write faults or unrepairable corruption.
+  uint64_t repairs = 0;    // Completed log repairs.
+  uint64_t failed = 0;     // Nodes lost to write faults or unrepairable corruption.
   uint64_t snapshots = 0;  // Snapshots installed from a leader.
 };
 
@@ -53,31 +53,31 @@ class Simulation {
   struct Node {
     raft::NodeId id = 0;
     std::unique_ptr<order_executor::SimulatedDisk> disk;
-    std::unique_ptr<JudgedMachine> machine;
-    std::unique_ptr<order_executor::Member> member;  // Null while the node is down.
+    std::unique_ptr<HashedStateMachine> state_machine;
+    std::unique_ptr<order_executor::RaftDriver> driver;  // Null while the node is down.
     std::unique_ptr<base::SeededRandom> random;
-    uint64_t life = 0;  // Events of earlier incarnations are dropped.
+    uint64_t incarnation = 0;  // Events of earlier incarnations are dropped.
     uint64_t tick_us = 0;
     uint64_t paused_until = 0;
-    uint64_t slow_until = 0;  // The disk is slow until this time.
-    bool failed = false;  // Permanently failed.
-    bool damaged = false;  // A fault has corrupted its disk.
-    bool doubts = false;  // Under log repair when last observed.
-    bool loss_is_noted = false;  // The disk records a loss; stays set for a while after the repair.
-    std::unique_ptr<const order_executor::GroupLog::Write> write;  // In flight.
+    uint64_t slow_until = 0;     // The disk is slow until this time.
+    bool failed = false;         // Permanently failed.
+    bool corrupted = false;      // A fault has corrupted its disk.
+    bool repairing = false;      // Under log repair when last observed.
+    bool loss_recorded = false;  // The disk records a loss; stays set for a while after the repair.
+    std::unique_ptr<const order_executor::RaftStorage::Write> write;  // In flight.
     raft::SnapshotPtr save;
     // The disk's contents if the last unacknowledged write did reach it.
     std::optional<DurableModel> unconfirmed;
     raft::ConfState configuration;  // The last applied one; kept while the node is down.
     bool fail_sync = false;
-    bool die_in_write = false;
+    bool crash_in_write = false;
     // The minimum index of each pending read, by context.
     std::map<std::string, raft::Index> reads;
     raft::Index saved = 0;  // The index of the newest snapshot that the disk has acknowledged.
   };
   enum class EventKind : uint8_t {
     kTick,
-    kLetter,
+    kMessage,
     kWritten,
     kSaved,
     kPropose,
@@ -90,14 +90,14 @@ class Simulation {
     uint64_t sequence;
     EventKind kind;
     raft::NodeId node;
-    uint64_t life;
+    uint64_t incarnation;
     raft::NodeId from;
-    uint32_t letter;  // An index into messages_, or the Fault.
+    uint32_t payload;  // An index into messages_, or the Fault.
     bool operator>(const Event& other) const {
       return std::tie(at_us, sequence) > std::tie(other.at_us, other.sequence);
     }
   };
-  using Letter = order_executor::Member::Letter;
+  using PeerMessage = order_executor::RaftDriver::PeerMessage;
   struct Link {
     uint64_t cut_until = 0;
     uint64_t clogged_until = 0;
@@ -105,15 +105,15 @@ class Simulation {
 
   // simulation.cc
   void schedule(uint64_t delay_us, EventKind kind, raft::NodeId node, raft::NodeId from = 0,
-                uint32_t letter = 0);
+                uint32_t peer_message = 0);
   void handle(const Event& event);
   void handle_tick(Node& node);
   void deliver(Node& node, raft::NodeId from, const std::string& bytes);
   void propose();
   void read();
   // Checks the invariants after a node's step, then processes its messages, reads and writes.
-  void settle(Node& node);
-  void send(Node& from, const Letter& letter);
+  void process_output(Node& node);
+  void send(Node& from, const PeerMessage& peer_message);
   void finish_write(Node& node);
   void finish_save(Node& node);
   bool chance(double probability);
@@ -121,24 +121,24 @@ class Simulation {
   uint64_t spread(uint64_t mean_us);
 
   // node_lifecycle.cc
-  void add_node(raft::NodeId id, bool founder);
+  void add_node(raft::NodeId id, bool is_initial_voter);
   void start(Node& node);
   void stop(Node& node, bool power_loss);
-  void judge_recovery(Node& node);
-  void give_up(Node& node, const std::string& why);
+  void check_recovery(Node& node);
+  void fail_permanently(Node& node, const std::string& reason);
   // Returns a random node that is up (or down) and has not failed, or null if there is none.
   Node* pick(bool up);
   // Returns the leader that a client with stale information would use: the one with the lowest
   // term. Returns null if there is no leader.
-  Node* believed_leader();
+  Node* lowest_term_leader();
 
   // faults.cc
   void inject(Fault fault);
-  void strike(Fault fault);
+  void apply_fault(Fault fault);
   void change_members();
   void partition();
   void flip_bit();
-  void lie();
+  void inject_write_fault();
   bool may_lose_another() const;
   void restart_later(Node& node);
 
@@ -146,21 +146,21 @@ class Simulation {
   void heal();
   bool can_recover();
   bool recovered();
-  std::string stuck() const;
+  std::string describe_nodes() const;
 
   base::SeededRandom random_;
   Environment environment_;
   const uint64_t fault_us_;
   Trace trace_;
-  Judge judge_;
-  Judge::Models models_;
+  InvariantChecker checker_;
+  InvariantChecker::Models models_;
   std::map<raft::NodeId, Node> nodes_;
   std::map<std::pair<raft::NodeId, raft::NodeId>, Link> links_;
   std::priority_queue<Event, std::vector<Event>, std::greater<>> events_;
   uint64_t sequence_ = 0;
   uint64_t now_us_ = 0;
-  std::vector<std::string> letters_;
-  std::vector<uint32_t> free_letters_;
+  std::vector<std::string> messages_;
+  std::vector<uint32_t> free_message_slots_;
   bool healed_ = false;
   uint64_t proposals_ = 0;
   uint64_t final_proposal_ = 0;  // made after healing

@@ -7,10 +7,10 @@
 namespace bookstore::sim {
 namespace {
 
-std::string told(const Plan& plan, const Report& report) {
+std::string describe_failures(const Plan& plan, const Report& report) {
   std::string text;
   for (const Failure& failure : report.failures) {
-    text += "seed " + std::to_string(failure.seed) + ": " + failure.what +
+    text += "seed " + std::to_string(failure.seed) + ": " + failure.violation +
             "\n  replay: " + replay_command(plan, failure.seed) + "\n";
   }
   return text;
@@ -20,7 +20,7 @@ TEST(Simulation, InvariantsHoldForThreeHundredSeeds) {
   const Plan plan{.first_seed = 1, .seeds = 300, .minutes = 0.5, .jobs = 2};
   const Report report = run_seeds(plan);
   EXPECT_EQ(report.seeds, 300u);
-  EXPECT_TRUE(report.failures.empty()) << told(plan, report);
+  EXPECT_TRUE(report.failures.empty()) << describe_failures(plan, report);
   // Guard against a vacuous pass: an idle simulation would also satisfy every invariant.
   EXPECT_GT(report.sum.committed, 10'000u);
   EXPECT_GT(report.sum.elections, 300u);
@@ -33,9 +33,9 @@ TEST(Simulation, InvariantsHoldForThreeHundredSeeds) {
 }
 
 TEST(ShopSimulation, ExecutesAcceptedOrdersOnceUnderFaults) {
-  const Plan plan{.world = World::kShop, .seeds = 60, .minutes = 0.5, .twice = 5, .jobs = 2};
+  const Plan plan{.workload = Workload::kShop, .seeds = 60, .minutes = 0.5, .twice = 5, .jobs = 2};
   const Report report = run_seeds(plan);
-  EXPECT_TRUE(report.failures.empty()) << told(plan, report);
+  EXPECT_TRUE(report.failures.empty()) << describe_failures(plan, report);
   EXPECT_GT(report.sum.acknowledged, 5'000u);
   EXPECT_GT(report.sum.elections, 150u);
   EXPECT_GT(report.sum.restarts, 80u);
@@ -45,8 +45,8 @@ TEST(Simulation, SameSeedGivesIdenticalTrace) {
   for (uint64_t seed = 1; seed <= 10; ++seed) {
     std::string first;
     std::string second;
-    (void)run_one(World::kGroup, seed, 0.3, &first, nullptr);
-    (void)run_one(World::kGroup, seed, 0.3, &second, nullptr);
+    (void)run_one(Workload::kRaft, seed, 0.3, &first, nullptr);
+    (void)run_one(Workload::kRaft, seed, 0.3, &second, nullptr);
     EXPECT_GT(first.size(), 1'000u);
     EXPECT_EQ(first, second) << seed;
   }
@@ -56,8 +56,8 @@ TEST(Simulation, TraceHashIsIndependentOfKeepingText) {
   Outcome kept;
   Outcome hashed;
   std::string text;
-  (void)run_one(World::kGroup, 7, 0.3, &text, &kept);
-  (void)run_one(World::kGroup, 7, 0.3, nullptr, &hashed);
+  (void)run_one(Workload::kRaft, 7, 0.3, &text, &kept);
+  (void)run_one(Workload::kRaft, 7, 0.3, nullptr, &hashed);
   EXPECT_EQ(kept.trace_hash, hashed.trace_hash);
 }
 

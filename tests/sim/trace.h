@@ -12,7 +12,7 @@ class Trace {
   explicit Trace(bool keeps_text) : keeps_text_(keeps_text) {}
 
   // Records an event. `name` is a string literal; the meaning of `a` to `d` depends on the event.
-  void event(uint64_t now_us, const char* what, uint64_t a = 0, uint64_t b = 0, uint64_t c = 0,
+  void event(uint64_t now_us, const char* name, uint64_t a = 0, uint64_t b = 0, uint64_t c = 0,
              uint64_t d = 0);
   // Adds a comment line to the text. It does not affect the hash.
   void note(const std::string& text);

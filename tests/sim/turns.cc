@@ -7,27 +7,27 @@ namespace {
 
 constexpr uint64_t kFairEvery = 10;
 // Tolerance for orders that are canceled after being chosen, which shifts their turn to the next.
-constexpr uint64_t kRaces = 3;
+constexpr uint64_t kCancelTolerance = 3;
 
 }  // namespace
 
-void Turns::enter(const base::OrderId& id, order_executor::ShippingClass shipping_class,
-                  uint64_t index, base::WallMs time_ms) {
+void DispatchChecker::enqueue(const base::OrderId& id, order_executor::ShippingClass shipping_class,
+                              uint64_t index, base::WallMs time_ms) {
   const auto offset_ms = queue_.class_offset_ms[static_cast<size_t>(shipping_class)];
   waiting_[id] = {time_ms + offset_ms, index};
 }
 
-std::string Turns::begin(const std::vector<base::OrderId>& ids, uint64_t index) {
-  std::vector<Place> places;
+std::string DispatchChecker::begin(const std::vector<base::OrderId>& ids, uint64_t index) {
+  std::vector<SortKey> sort_keys;
   for (const base::OrderId& id : ids) {
     if (const auto found = waiting_.find(id); found != waiting_.end()) {
-      places.push_back(found->second);
+      sort_keys.push_back(found->second);
       waiting_.erase(found);
     }
   }
   begun_ += ids.size();
-  const std::pair<const base::OrderId, Place>* next = nullptr;
-  const std::pair<const base::OrderId, Place>* oldest = nullptr;
+  const std::pair<const base::OrderId, SortKey>* next = nullptr;
+  const std::pair<const base::OrderId, SortKey>* oldest = nullptr;
   for (const auto& waiting : waiting_) {
     if (waiting.second.index > chosen_at_) continue;
     if (next == nullptr || waiting.second < next->second) next = &waiting;
@@ -35,9 +35,10 @@ std::string Turns::begin(const std::vector<base::OrderId>& ids, uint64_t index) 
   }
   chosen_at_ = index;
   if (next == nullptr) return "";
-  for (const Place& place : places) {
-    if (place < next->second) continue;
-    if (place.index > oldest->second.index || ++begun_for_age_ > begun_ / kFairEvery + kRaces) {
+  for (const SortKey& sort_key : sort_keys) {
+    if (sort_key < next->second) continue;
+    if (sort_key.index > oldest->second.index ||
+        ++begun_for_age_ > begun_ / kFairEvery + kCancelTolerance) {
       return absl::StrCat(next->first.value, " was skipped in the dispatch order");
     }
   }

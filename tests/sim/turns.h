@@ -14,27 +14,27 @@ namespace bookstore::sim {
 // offset of its shipping class. To prevent starvation, one order in ten must be the oldest instead,
 // and no more than that may be. A Begin entry is applied some time after its orders were chosen, so
 // orders enqueued since the previous Begin are not eligible.
-class Turns {
+class DispatchChecker {
  public:
   // `applied` is the leader's applied index when it starts leading.
-  Turns(const order_executor::Configure& queue, uint64_t applied)
+  DispatchChecker(const order_executor::Configure& queue, uint64_t applied)
       : queue_(queue), chosen_at_(applied) {}
 
-  void enter(const base::OrderId& id, order_executor::ShippingClass shipping_class, uint64_t index,
-             base::WallMs time_ms);
-  void leave(const base::OrderId& id) { waiting_.erase(id); }
+  void enqueue(const base::OrderId& id, order_executor::ShippingClass shipping_class,
+               uint64_t index, base::WallMs time_ms);
+  void remove(const base::OrderId& id) { waiting_.erase(id); }
   // Checks the Begin entry at `index`. Returns the violation, or an empty string.
   std::string begin(const std::vector<base::OrderId>& ids, uint64_t index);
 
  private:
-  struct Place {
+  struct SortKey {
     int64_t key = 0;
     uint64_t index = 0;
-    auto operator<=>(const Place&) const = default;
+    auto operator<=>(const SortKey&) const = default;
   };
 
   const order_executor::Configure queue_;
-  std::map<base::OrderId, Place> waiting_;
+  std::map<base::OrderId, SortKey> waiting_;
   uint64_t chosen_at_;  // Orders enqueued up to this index are eligible.
   uint64_t begun_ = 0;
   uint64_t begun_for_age_ = 0;

@@ -13,10 +13,10 @@ namespace bookstore::catalogue {
 
 // Metadata of a book's cover image (table catalogue.cover). `name` is derived from its content
 // hash.
-struct CoverPicture {
+struct CoverImage {
   std::string name;
   int32_t width = 0, height = 0;  // In pixels.
-  friend bool operator==(const CoverPicture&, const CoverPicture&) = default;
+  friend bool operator==(const CoverImage&, const CoverImage&) = default;
 };
 
 // A catalogue entry (table catalogue.book), shared by import, search and the HTTP API.
@@ -25,13 +25,13 @@ struct Book {
   std::optional<std::string> isbn13;
   std::string title;
   std::vector<std::string> authors;  // May be empty, e.g. for a dictionary or an atlas.
-  std::optional<int32_t> year;  // Year of first publication; negative for BCE.
-  std::string language;  // Result of language_code(); "und" if unknown.
+  std::optional<int32_t> year;       // Year of first publication; negative for BCE.
+  std::string language;              // Result of language_code(); "und" if unknown.
   std::vector<std::string> subjects;
   std::string description;  // Paragraphs are separated by line breaks.
   base::Money price;
-  int64_t initial_stock = 0;  // Stock at first import; inventory has the current level.
-  std::optional<CoverPicture> cover;  // If absent, the web pages draw a placeholder.
+  int64_t initial_stock = 0;        // Stock at first import; inventory has the current level.
+  std::optional<CoverImage> cover;  // If absent, the web pages draw a placeholder.
   friend bool operator==(const Book&, const Book&) = default;
 };
 

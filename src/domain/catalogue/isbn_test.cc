@@ -14,13 +14,13 @@ std::string digits(size_t count) {
 }
 
 // Appends the check digit, found by trying each candidate.
-std::string complete13(std::string text) {
+std::string with_check_digit13(std::string text) {
   for (char check = '0'; check <= '9'; ++check)
     if (valid_isbn13(text + check)) return text + check;
   return "none";
 }
 
-std::string complete10(const std::string& text) {
+std::string with_check_digit10(const std::string& text) {
   for (const char check : std::string("0123456789X"))
     if (read_isbn(text + check)) return text + check;
   return "none";
@@ -44,7 +44,8 @@ std::string full_width(const std::string& digits) {
 }
 
 RC_GTEST_PROP(Isbn, AnyNotationNormalizesToThirteenDigits, ()) {
-  const std::string isbn = complete13(*rc::gen::element<std::string>("978", "979") + digits(9));
+  const std::string isbn =
+      with_check_digit13(*rc::gen::element<std::string>("978", "979") + digits(9));
   RC_ASSERT(valid_isbn13(isbn));
   RC_ASSERT(read_isbn(with_separators(isbn)) == isbn);
   RC_ASSERT(read_isbn("ISBN " + isbn) == isbn);
@@ -55,18 +56,19 @@ RC_GTEST_PROP(Isbn, AnyNotationNormalizesToThirteenDigits, ()) {
 
 RC_GTEST_PROP(Isbn, Isbn10ConvertsToEquivalentIsbn13, ()) {
   const std::string body = digits(9);
-  const std::string isbn10 = complete10(body);
+  const std::string isbn10 = with_check_digit10(body);
   RC_ASSERT(isbn10.size() == 10u);
-  RC_ASSERT(read_isbn(with_separators(isbn10)) == complete13("978" + body));
+  RC_ASSERT(read_isbn(with_separators(isbn10)) == with_check_digit13("978" + body));
 }
 
 RC_GTEST_PROP(Isbn, RejectsSingleWrongDigit, ()) {
   const std::string body = digits(9);
-  const std::string isbn = *rc::gen::element(complete13("978" + body), complete10(body));
-  std::string wrong = isbn;
+  const std::string isbn =
+      *rc::gen::element(with_check_digit13("978" + body), with_check_digit10(body));
+  std::string corrupted = isbn;
   const auto at = *rc::gen::inRange<size_t>(0, isbn.size());
-  wrong[at] = static_cast<char>('0' + *rc::gen::inRange(0, 10));
-  if (wrong != isbn) RC_ASSERT(!read_isbn(wrong).has_value());
+  corrupted[at] = static_cast<char>('0' + *rc::gen::inRange(0, 10));
+  if (corrupted != isbn) RC_ASSERT(!read_isbn(corrupted).has_value());
 }
 
 TEST(Isbn, ParsesPrintedForms) {

@@ -222,23 +222,23 @@ was wen xal yao yap ypk zap zbl zen zgh znd zun zxx zza
 using Codes = std::unordered_map<std::string_view, std::string_view>;
 
 // Removes the text up to and including the next `separator` and returns it without the separator.
-std::string_view take(std::string_view& text, char separator) {
+std::string_view take_token(std::string_view& text, char separator) {
   const size_t end = text.find(separator);
   const std::string_view part = text.substr(0, end);
   text.remove_prefix(end == std::string_view::npos ? text.size() : end + 1);
   return part;
 }
 
-Codes read_table() {
+Codes build_code_map() {
   Codes codes;
   for (std::string_view rest = kLanguages; !rest.empty();) {
-    std::string_view row = take(rest, '\n');
+    std::string_view row = take_token(rest, '\n');
     const std::string_view code = row.substr(0, row.find('|'));
-    while (!row.empty()) codes.try_emplace(take(row, '|'), code);
+    while (!row.empty()) codes.try_emplace(take_token(row, '|'), code);
   }
   for (std::string_view rest = kThreeLettersOnly; !rest.empty();) {
-    for (std::string_view row = take(rest, '\n'); !row.empty();) {
-      const std::string_view code = take(row, ' ');
+    for (std::string_view row = take_token(rest, '\n'); !row.empty();) {
+      const std::string_view code = take_token(row, ' ');
       codes.try_emplace(code, code);
     }
   }
@@ -248,7 +248,7 @@ Codes read_table() {
 }  // namespace
 
 std::optional<std::string> language_code(std::string_view text) {
-  static const Codes codes = read_table();
+  static const Codes codes = build_code_map();
   std::string name = base::clean_text(text);
   for (char& c : name)
     if (c >= 'A' && c <= 'Z') c = static_cast<char>(c - 'A' + 'a');

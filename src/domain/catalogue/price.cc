@@ -11,34 +11,35 @@ namespace {
 constexpr size_t kDigitsMax = 12;  // Limit for the integer part; prevents overflow.
 
 // A currency symbol and the space-separated codes of the currencies that use it (Unicode CLDR 47).
-struct Sign {
-  std::string_view sign;
+struct CurrencySymbol {
+  std::string_view symbol;
   std::string_view currencies;
 };
-constexpr Sign kSigns[] = {{"€", "EUR"},
-                           {"£", "GBP"},
-                           {"Kč", "CZK"},
-                           {"zł", "PLN"},
-                           {"Ft", "HUF"},
-                           {"₹", "INR"},
-                           {"₺", "TRY"},
-                           {"₴", "UAH"},
-                           {"₪", "ILS"},
-                           {"₽", "RUB"},
-                           {"₫", "VND"},
-                           {"₩", "KRW KPW"},
-                           {"¥", "JPY CNY"},
-                           {"kr", "DKK ISK NOK SEK"},
-                           {"kr.", "DKK ISK"},
-                           {"Fr.", "CHF"},
-                           {"lei", "RON MDL"},
-                           {"US$", "USD"},
-                           {"R$", "BRL"},
-                           {"$",
-                            "ARS AUD BBD BMD BND BSD BZD CAD CLP COP CUP DOP FJD GYD HKD JMD "
-                            "KYD LRD MXN NAD NZD SBD SGD SRD TTD TWD USD UYU XCD"}};
+constexpr CurrencySymbol kCurrencySymbols[] = {
+    {"€", "EUR"},
+    {"£", "GBP"},
+    {"Kč", "CZK"},
+    {"zł", "PLN"},
+    {"Ft", "HUF"},
+    {"₹", "INR"},
+    {"₺", "TRY"},
+    {"₴", "UAH"},
+    {"₪", "ILS"},
+    {"₽", "RUB"},
+    {"₫", "VND"},
+    {"₩", "KRW KPW"},
+    {"¥", "JPY CNY"},
+    {"kr", "DKK ISK NOK SEK"},
+    {"kr.", "DKK ISK"},
+    {"Fr.", "CHF"},
+    {"lei", "RON MDL"},
+    {"US$", "USD"},
+    {"R$", "BRL"},
+    {"$",
+     "ARS AUD BBD BMD BND BSD BZD CAD CLP COP CUP DOP FJD GYD HKD JMD "
+     "KYD LRD MXN NAD NZD SBD SGD SRD TTD TWD USD UYU XCD"}};
 
-std::string capitals(std::string_view text) {
+std::string to_upper(std::string_view text) {
   std::string code(text);
   for (char& c : code)
     if (c >= 'a' && c <= 'z') c = static_cast<char>(c - 'a' + 'A');
@@ -48,8 +49,8 @@ std::string capitals(std::string_view text) {
 // Returns the currencies that `text` may denote, or an empty view if it is neither a symbol nor a
 // currency code. `code` is `text` in upper case.
 std::string_view currencies_of(const std::string& text, const std::string& code) {
-  for (const Sign& sign : kSigns)
-    if (sign.sign == text) return sign.currencies;
+  for (const CurrencySymbol& symbol : kCurrencySymbols)
+    if (symbol.symbol == text) return symbol.currencies;
   return base::currency_decimals(code) ? std::string_view(code) : std::string_view();
 }
 
@@ -71,7 +72,7 @@ struct Number {
 
 // Parses an integer with optional thousands separators ("1 234", "1'234") into `digits`. All
 // separators must be the same, and every group after the first must have three digits.
-bool read_groups(std::string_view text, std::string& digits) {
+bool read_digit_groups(std::string_view text, std::string& digits) {
   const size_t first = std::min(text.find_first_not_of("0123456789"), text.size());
   if (first == 0 || (first > 3 && first < text.size())) return false;
   digits = text.substr(0, first);
@@ -86,13 +87,13 @@ bool read_groups(std::string_view text, std::string& digits) {
 
 // Returns the position of the decimal separator, npos if there is none, or an error message if it
 // could also be a thousands separator. `decimals` is the currency's number of decimal places.
-std::variant<size_t, std::string> find_decimals(std::string_view text, int decimals) {
+std::variant<size_t, std::string> find_decimal_separator(std::string_view text, int decimals) {
   const size_t last = text.find_last_of(".,");
   if (last == std::string_view::npos) return last;
-  const auto times = std::count(text.begin(), text.end(), text[last]);
-  const bool alone = text.find_first_not_of("0123456789") == last;
-  if (times > 1) return std::string_view::npos;  // 1.234.567
-  if (!alone || text.size() - last - 1 != 3 || decimals == 3 || last > 3 || text[0] == '0')
+  const auto occurrences = std::count(text.begin(), text.end(), text[last]);
+  const bool only_separator = text.find_first_not_of("0123456789") == last;
+  if (occurrences > 1) return std::string_view::npos;  // 1.234.567
+  if (!only_separator || text.size() - last - 1 != 3 || decimals == 3 || last > 3 || text[0] == '0')
     return last;
   if (decimals == 0) return std::string_view::npos;
   const std::string whole(text.substr(0, last)), rest(text.substr(last + 1));
@@ -101,11 +102,12 @@ std::variant<size_t, std::string> find_decimals(std::string_view text, int decim
 }
 
 std::variant<Number, std::string> read_number(std::string_view text, int decimals) {
-  const auto found = find_decimals(text, decimals);
-  if (const auto* unclear = std::get_if<std::string>(&found)) return *unclear;
+  const auto found = find_decimal_separator(text, decimals);
+  if (const auto* ambiguity = std::get_if<std::string>(&found)) return *ambiguity;
   const size_t point = std::get<size_t>(found);
   Number number;
-  if (!read_groups(text.substr(0, point), number.whole)) return "is not a valid price; write it like 12.50";
+  if (!read_digit_groups(text.substr(0, point), number.whole))
+    return "is not a valid price; write it like 12.50";
   if (point != std::string_view::npos) number.fraction = text.substr(point + 1);
   if (!std::all_of(number.fraction.begin(), number.fraction.end(), base::is_digit))
     return "is not a valid price; write it like 12.50";
@@ -116,7 +118,7 @@ std::variant<Number, std::string> read_number(std::string_view text, int decimal
 
 std::optional<std::string> read_currency(std::string_view text) {
   const std::string cleaned = base::clean_code(text);
-  const std::string code = capitals(cleaned);
+  const std::string code = to_upper(cleaned);
   const std::string_view currencies = currencies_of(cleaned, code);
   if (currencies.size() != 3) return std::nullopt;
   return std::string(currencies);
@@ -135,15 +137,16 @@ std::variant<base::Money, std::string> read_price(std::string_view text,
   for (const std::string_view no_cents : {",-", ".-", ",--", ".--"})  // "12,-"
     if (after.starts_with(no_cents) && !after.substr(no_cents.size()).starts_with('-'))
       after = trimmed(std::string_view(after).substr(no_cents.size()));
-  for (const std::string& beside : {trimmed({cleaned.begin(), first}), after}) {
-    if (beside.empty()) continue;
-    const std::string named = capitals(beside);
-    const std::string_view currencies = currencies_of(beside, named);
+  for (const std::string& affix : {trimmed({cleaned.begin(), first}), after}) {
+    if (affix.empty()) continue;
+    const std::string affix_code = to_upper(affix);
+    const std::string_view currencies = currencies_of(affix, affix_code);
     if (currencies.empty()) return "is not a valid price; write it like 12.50";
     if (code.empty() && currencies.size() == 3) code = currencies;
-    if (code.empty()) return "has the ambiguous currency symbol '" + beside + "'; use a currency code";
+    if (code.empty())
+      return "has the ambiguous currency symbol '" + affix + "'; use a currency code";
     if (currencies.find(code) == std::string_view::npos)
-      return "is in '" + beside + "', but the currency is " + code;
+      return "is in '" + affix + "', but the currency is " + code;
   }
   if (code.empty())
     return "has no currency; add one to the row, or set it for the whole file "
@@ -151,7 +154,7 @@ std::variant<base::Money, std::string> read_price(std::string_view text,
 
   const auto decimals = static_cast<size_t>(base::currency_decimals(code).value_or(2));
   auto read = read_number({first, last}, static_cast<int>(decimals));
-  if (auto* wrong = std::get_if<std::string>(&read)) return std::move(*wrong);
+  if (auto* error = std::get_if<std::string>(&read)) return std::move(*error);
   Number& number = std::get<Number>(read);
   while (number.fraction.size() > decimals && number.fraction.back() == '0')
     number.fraction.pop_back();

@@ -55,19 +55,20 @@ TEST(Price, ParsesCurrencyFromPriceText) {
 RC_GTEST_PROP(Price, RoundTripsWithEverySeparator, ()) {
   const int64_t cents = *rc::gen::inRange<int64_t>(1, 99'999'999);
   const std::string whole = std::to_string(cents / 100);
-  const std::string two = std::to_string(100 + cents % 100).substr(1);
-  for (const char* mark : {"", ".", ",", " ", "'"}) {
+  const std::string fraction = std::to_string(100 + cents % 100).substr(1);
+  for (const char* separator : {"", ".", ",", " ", "'"}) {
     std::string grouped = whole;
     for (int at = static_cast<int>(whole.size()) - 3; at > 0; at -= 3)
-      grouped.insert(static_cast<size_t>(at), mark);
+      grouped.insert(static_cast<size_t>(at), separator);
     for (const char* point : {".", ","})
-      if (std::string_view(mark) != point) RC_ASSERT(minor(grouped + point + two) == cents);
+      if (std::string_view(separator) != point)
+        RC_ASSERT(minor(grouped + point + fraction) == cents);
   }
 }
 
 RC_GTEST_PROP(Price, ArbitraryTextYieldsPriceOrErrorMessage, (const std::string& text)) {
   const auto price = read_price(text, "EUR");
-  if (const auto* wrong = std::get_if<std::string>(&price)) RC_ASSERT(!wrong->empty());
+  if (const auto* error = std::get_if<std::string>(&price)) RC_ASSERT(!error->empty());
 }
 
 }  // namespace

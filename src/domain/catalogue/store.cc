@@ -23,55 +23,59 @@ namespace {
 
 // Pagination statements for one sort order. They sort by `column` and break ties by title and id.
 // An index provides the first key, and few books share a price or year.
-struct Pages {
-  FilteredStatement by_number;  // $1: limit, $2: offset.
-  FilteredStatement after;  // $1: limit, $2: id of the last book of the previous page.
+struct PageStatements {
+  FilteredStatement by_offset;  // $1: limit, $2: offset.
+  FilteredStatement by_cursor;  // $1: limit, $2: id of the last book of the previous page.
 
   // `column` is empty when sorting by title only.
-  Pages(const std::string& column, bool down)
-      : by_number("SELECT " BOOK_COLUMNS "FROM catalogue.book b WHERE true FILTERS ORDER BY " +
-                      order(column, down) + " LIMIT $1 OFFSET $2",
+  PageStatements(const std::string& column, bool descending)
+      : by_offset("SELECT " BOOK_COLUMNS "FROM catalogue.book b WHERE true FILTERS ORDER BY " +
+                      order(column, descending) + " LIMIT $1 OFFSET $2",
                   "b", 3),
-        after(
+        by_cursor(
             "SELECT " BOOK_COLUMNS
             "FROM catalogue.book b, (SELECT * FROM catalogue.book WHERE book_id = $2) last WHERE " +
-                behind(column, down) + " FILTERS ORDER BY " + order(column, down) + " LIMIT $1",
+                keyset_condition(column, descending) + " FILTERS ORDER BY " +
+                order(column, descending) + " LIMIT $1",
             "b", 3) {}
 
  private:
   // Returns the sort expression for `table`. Books without a year sort last in both directions.
-  static std::string value(const std::string& table, const std::string& column, bool down) {
+  static std::string value(const std::string& table, const std::string& column, bool descending) {
     if (column != "year") return table + "." + column;
-    return "coalesce(" + table + ".year, " + (down ? "-9999)" : "9999)");
+    return "coalesce(" + table + ".year, " + (descending ? "-9999)" : "9999)");
   }
-  static std::string order(const std::string& column, bool down) {
-    if (!column.empty()) return value("b", column, down) + (down ? " DESC, " : ", ") + BY_TITLE;
-    return down ? "b.title COLLATE \"C\" DESC, b.book_id COLLATE \"C\" DESC" : BY_TITLE;
+  static std::string order(const std::string& column, bool descending) {
+    if (!column.empty())
+      return value("b", column, descending) + (descending ? " DESC, " : ", ") + BY_TITLE;
+    return descending ? "b.title COLLATE \"C\" DESC, b.book_id COLLATE \"C\" DESC" : BY_TITLE;
   }
-  static std::string behind(const std::string& column, bool down) {
-    const std::string beyond = down ? " < " : " > ";
-    if (column.empty()) return "(" BY_TITLE ")" + beyond + "(" LAST_TITLE ")";
-    const std::string here = value("b", column, down), there = value("last", column, down);
-    return here + (down ? " <= " : " >= ") + there + " AND (" + here + beyond + there +
-           " OR (" BY_TITLE ") > (" LAST_TITLE "))";
+  static std::string keyset_condition(const std::string& column, bool descending) {
+    const std::string comparison = descending ? " < " : " > ";
+    if (column.empty()) return "(" BY_TITLE ")" + comparison + "(" LAST_TITLE ")";
+    const std::string row_value = value("b", column, descending),
+                      cursor_value = value("last", column, descending);
+    return row_value + (descending ? " <= " : " >= ") + cursor_value + " AND (" + row_value +
+           comparison + cursor_value + " OR (" BY_TITLE ") > (" LAST_TITLE "))";
   }
 };
 
-const Pages& pages(Sort sort) {
-  static const Pages title("", false), title_down("", true), price("price_minor", false),
-      price_down("price_minor", true), year("year", false), year_down("year", true);
+const PageStatements& page_statements(Sort sort) {
+  static const PageStatements title("", false), title_descending("", true),
+      price("price_minor", false), price_descending("price_minor", true), year("year", false),
+      year_descending("year", true);
   switch (sort) {
-    case Sort::kTitleDown:
-      return title_down;
+    case Sort::kTitleDescending:
+      return title_descending;
     case Sort::kPrice:
       return price;
-    case Sort::kPriceDown:
-      return price_down;
+    case Sort::kPriceDescending:
+      return price_descending;
     case Sort::kYear:
       return year;
-    case Sort::kYearDown:
-      return year_down;
-    case Sort::kUsual:
+    case Sort::kYearDescending:
+      return year_descending;
+    case Sort::kDefault:
     case Sort::kTitle:
       break;
   }
@@ -81,7 +85,7 @@ const Pages& pages(Sort sort) {
 constexpr postgres::Statement kGet{"SELECT " BOOK_COLUMNS
                                    "FROM catalogue.book b WHERE b.book_id = ANY($1::text[])"};
 
-constexpr postgres::Statement kKnown{
+constexpr postgres::Statement kFindForImport{
     "SELECT " BOOK_COLUMNS
     "FROM catalogue.book b WHERE b.book_id = ANY($1::text[]) OR b.isbn13 = ANY($2::text[]) "
     "ORDER BY b.book_id COLLATE \"C\""};
@@ -91,7 +95,7 @@ constexpr postgres::Statement kPrices{
     "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = ANY($1::text[])"};
 
 // Serializes catalogue writers. The lock key is "book" in ASCII.
-constexpr postgres::Statement kOneImporter{"SELECT pg_advisory_xact_lock(1651470187)"};
+constexpr postgres::Statement kTakeImportLock{"SELECT pg_advisory_xact_lock(1651470187)"};
 
 constexpr postgres::Statement kUpsert{
     "INSERT INTO catalogue.book AS b "
@@ -121,20 +125,20 @@ constexpr postgres::Statement kUpsert{
     " currency = excluded.currency, revision = excluded.revision, updated_at = now() "
     "RETURNING (b.xmax = 0) AS inserted, b.revision"};
 
-constexpr postgres::Statement kRefreshWords{
+constexpr postgres::Statement kRefreshVocabulary{
     "REFRESH MATERIALIZED VIEW CONCURRENTLY catalogue.word"};
 
-constexpr postgres::Statement kRenew{
+constexpr postgres::Statement kBumpRevision{
     "UPDATE catalogue.book SET revision = nextval('catalogue.book_revision') WHERE book_id = $1 "
     "RETURNING revision"};
 
 constexpr postgres::Statement kNotify{"SELECT pg_notify('catalogue_changed', $1::text)"};
 
 // Parses the `cover` column of BOOK_COLUMNS: "NAME WIDTH HEIGHT".
-std::optional<CoverPicture> read_cover(const std::optional<std::string>& text) {
+std::optional<CoverImage> read_cover(const std::optional<std::string>& text) {
   if (!text) return std::nullopt;
   std::istringstream fields(*text);
-  CoverPicture cover;
+  CoverImage cover;
   fields >> cover.name >> cover.width >> cover.height;
   return cover;
 }
@@ -198,26 +202,27 @@ struct UpsertColumns {
 }  // namespace
 
 void sort_books(std::vector<ListedBook>& books, Sort sort) {
-  if (sort == Sort::kUsual) return;
-  const auto first = [&](const Book& book) -> int64_t {
+  if (sort == Sort::kDefault) return;
+  const auto leading_key = [&](const Book& book) -> int64_t {
     if (sort == Sort::kPrice) return book.price.minor;
-    if (sort == Sort::kPriceDown) return -book.price.minor;
+    if (sort == Sort::kPriceDescending) return -book.price.minor;
     if (sort == Sort::kYear) return book.year.value_or(9999);
-    return sort == Sort::kYearDown ? -book.year.value_or(-9999) : 0;
+    return sort == Sort::kYearDescending ? -book.year.value_or(-9999) : 0;
   };
-  const auto place = [&](const ListedBook& listed) {
+  const auto sort_key = [&](const ListedBook& listed) {
     return std::tuple<int64_t, std::string_view, std::string_view>(
-        first(listed.book), listed.book.title, listed.book.id);
+        leading_key(listed.book), listed.book.title, listed.book.id);
   };
   std::sort(books.begin(), books.end(), [&](const ListedBook& a, const ListedBook& b) {
-    return sort == Sort::kTitleDown ? place(b) < place(a) : place(a) < place(b);
+    return sort == Sort::kTitleDescending ? sort_key(b) < sort_key(a) : sort_key(a) < sort_key(b);
   });
 }
 
 absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline deadline) {
   const size_t limit = request.limit;
   const std::string& cursor = request.cursor;
-  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageMax && request.page >= 1, "limit or page out of range; limit ", limit);
+  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageMax && request.page >= 1,
+                  "limit or page out of range; limit ", limit);
   // Fetches one extra row to detect whether there is a next page.
   std::vector<postgres::Param> params = {static_cast<int64_t>(limit + 1)};
   if (cursor.empty()) {
@@ -226,8 +231,8 @@ absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline de
     params.emplace_back(cursor);
   }
   FilteredStatement::add_params(request.filters, params);
-  const Pages& sorted = pages(request.sort);
-  const FilteredStatement& statement = cursor.empty() ? sorted.by_number : sorted.after;
+  const PageStatements& statements = page_statements(request.sort);
+  const FilteredStatement& statement = cursor.empty() ? statements.by_offset : statements.by_cursor;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool_.query(statement(request.filters), std::move(params), deadline));
   if (!cursor.empty() && rows.empty()) {
@@ -275,11 +280,11 @@ std::map<std::string, Price> Store::read_prices(const postgres::Result& rows) {
   return prices;
 }
 
-absl::StatusOr<std::vector<Book>> Store::known(postgres::Transaction& transaction,
-                                               const std::vector<std::string>& book_ids,
-                                               const std::vector<std::string>& isbns) {
-  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kOneImporter).status());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kKnown, {book_ids, isbns}));
+absl::StatusOr<std::vector<Book>> Store::find_for_import(postgres::Transaction& transaction,
+                                                         const std::vector<std::string>& book_ids,
+                                                         const std::vector<std::string>& isbns) {
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kFindForImport, {book_ids, isbns}));
   std::vector<Book> books;
   for (const postgres::Row& row : rows) books.push_back(read_book(row).book);
   return books;
@@ -288,7 +293,7 @@ absl::StatusOr<std::vector<Book>> Store::known(postgres::Transaction& transactio
 absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
                                            std::span<const Book> books) {
   const UpsertColumns columns(books);
-  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kOneImporter).status());
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kUpsert, columns.params()));
   UpsertReport report;
   int64_t revision_max = 0;
@@ -303,15 +308,15 @@ absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
   return report;
 }
 
-absl::Status Store::renew(postgres::Transaction& transaction, const std::string& book_id) {
-  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kOneImporter).status());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kRenew, {book_id}));
+absl::Status Store::bump_revision(postgres::Transaction& transaction, const std::string& book_id) {
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kBumpRevision, {book_id}));
   if (rows.empty()) return absl::OkStatus();
   return transaction.query(kNotify, {std::to_string(rows[0].int64("revision"))}).status();
 }
 
-absl::Status Store::refresh_words(base::Deadline deadline) {
-  return pool_.query(kRefreshWords, {}, deadline).status();
+absl::Status Store::refresh_vocabulary(base::Deadline deadline) {
+  return pool_.query(kRefreshVocabulary, {}, deadline).status();
 }
 
 absl::StatusOr<UpsertReport> Store::upsert(std::span<const Book> books, base::Deadline deadline) {

@@ -64,9 +64,9 @@ class Store {
 
   // Returns the books that have one of `book_ids` or `isbns`, sorted by id. Takes the import lock,
   // so no other importer can change them until `transaction` ends.
-  static absl::StatusOr<std::vector<Book>> known(postgres::Transaction& transaction,
-                                                 const std::vector<std::string>& book_ids,
-                                                 const std::vector<std::string>& isbns);
+  static absl::StatusOr<std::vector<Book>> find_for_import(postgres::Transaction& transaction,
+                                                           const std::vector<std::string>& book_ids,
+                                                           const std::vector<std::string>& isbns);
 
   // Inserts new books and updates those that differ; identical books are not written. Runs in the
   // caller's transaction so that the importer can update stock atomically with the books. Notifies
@@ -79,11 +79,11 @@ class Store {
 
   // Assigns a new revision to a book in the caller's transaction. Call it when data that is served
   // with the book but stored elsewhere, such as its cover, has changed. Ignores an unknown id.
-  static absl::Status renew(postgres::Transaction& transaction, const std::string& book_id);
+  static absl::Status bump_revision(postgres::Transaction& transaction, const std::string& book_id);
 
   // Rebuilds the vocabulary that KeywordSearch uses (materialized view catalogue.word). Call it
   // after an import. Takes about 10 µs per book and does not block readers.
-  absl::Status refresh_words(base::Deadline deadline);
+  absl::Status refresh_vocabulary(base::Deadline deadline);
 
  private:
   postgres::Pool& pool_;

@@ -81,42 +81,42 @@ TEST_F(CatalogueStore, PaginationVisitsEveryBookOnceInEachSortOrder) {
     if (at % 7 == 0) books.back().year.reset();  // Sorts last in both directions.
   }
   upsert(books);
-  using Place = std::tuple<int64_t, std::string, std::string>;
-  const std::map<Sort, std::function<Place(const Book&)>> orders = {
-      {Sort::kUsual,
+  using SortKey = std::tuple<int64_t, std::string, std::string>;
+  const std::map<Sort, std::function<SortKey(const Book&)>> orders = {
+      {Sort::kDefault,
        [](const Book& b) {
-         return Place{0, b.title, b.id};
+         return SortKey{0, b.title, b.id};
        }},
       {Sort::kPrice,
        [](const Book& b) {
-         return Place{b.price.minor, b.title, b.id};
+         return SortKey{b.price.minor, b.title, b.id};
        }},
-      {Sort::kPriceDown,
+      {Sort::kPriceDescending,
        [](const Book& b) {
-         return Place{-b.price.minor, b.title, b.id};
+         return SortKey{-b.price.minor, b.title, b.id};
        }},
       {Sort::kYear,
        [](const Book& b) {
-         return Place{b.year.value_or(9999), b.title, b.id};
+         return SortKey{b.year.value_or(9999), b.title, b.id};
        }},
-      {Sort::kYearDown, [](const Book& b) {
-         return Place{-b.year.value_or(-9999), b.title, b.id};
+      {Sort::kYearDescending, [](const Book& b) {
+         return SortKey{-b.year.value_or(-9999), b.title, b.id};
        }}};
-  for (const auto& [sort, place] : orders) {
+  for (const auto& [sort, sort_key] : orders) {
     for (const size_t limit : {1, 5, 23, 100}) {
-      std::vector<Place> seen, by_number;
+      std::vector<SortKey> seen, by_number;
       BrowseRequest request{.sort = sort, .limit = limit};
       do {
         const auto page = store().list(request, deadline());
         ASSERT_TRUE(page.ok()) << page.status();
         ASSERT_LE(page->books.size(), limit);
-        for (const ListedBook& listed : page->books) seen.push_back(place(listed.book));
+        for (const ListedBook& listed : page->books) seen.push_back(sort_key(listed.book));
         request.cursor = page->next_cursor;
       } while (!request.cursor.empty());
       for (request.page = 1; by_number.size() < books.size(); ++request.page) {
         const auto page = store().list(request, deadline());
         ASSERT_TRUE(page.ok() && !page->books.empty()) << page.status();
-        for (const ListedBook& listed : page->books) by_number.push_back(place(listed.book));
+        for (const ListedBook& listed : page->books) by_number.push_back(sort_key(listed.book));
       }
       EXPECT_EQ(seen.size(), books.size()) << "limit " << limit;
       EXPECT_TRUE(std::is_sorted(seen.begin(), seen.end())) << "limit " << limit;
@@ -128,11 +128,11 @@ TEST_F(CatalogueStore, PaginationVisitsEveryBookOnceInEachSortOrder) {
 
 TEST_F(CatalogueStore, ListsTitlesInDescendingOrder) {
   upsert({book("a", "A"), book("b", "B"), book("c", "C")});
-  const auto first = store().list({.sort = Sort::kTitleDown, .limit = 2}, deadline());
+  const auto first = store().list({.sort = Sort::kTitleDescending, .limit = 2}, deadline());
   ASSERT_TRUE(first.ok()) << first.status();
   EXPECT_EQ(first->books.front().book.id, "c");
   const auto last =
-      store().list({.sort = Sort::kTitleDown, .cursor = first->next_cursor}, deadline());
+      store().list({.sort = Sort::kTitleDescending, .cursor = first->next_cursor}, deadline());
   ASSERT_TRUE(last.ok() && last->books.size() == 1) << last.status();
   EXPECT_EQ(last->books.front().book.id, "a");
 }

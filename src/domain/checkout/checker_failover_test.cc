@@ -17,7 +17,7 @@ using testing::SizeIs;
 
 constexpr base::DurationMs kRequestMs = 15'000;
 
-class TwoOfEach : public RunnerTest {
+class CheckerFailoverTest : public RunnerTest {
  protected:
   void SetUp() override {
     RunnerTest::SetUp();
@@ -26,14 +26,14 @@ class TwoOfEach : public RunnerTest {
   }
 
   // Applies `change` to the handlers of both instances, passing the instance's index (0 or 1).
-  void set_both(const std::function<void(FakeServices::Answers&, size_t)>& change) {
+  void set_both(const std::function<void(FakeServices::Handlers&, size_t)>& change) {
     const std::array<FakeServices*, 2> both = {&platform_->services, platform_->second.get()};
     for (size_t instance = 0; instance < both.size(); ++instance)
-      both[instance]->set([&](auto& answers) { change(answers, instance); });
+      both[instance]->set([&](auto& handlers) { change(handlers, instance); });
   }
-  void note(const std::string& service, const std::string& order_id, size_t instance) {
+  void record_call(const std::string& service, const std::string& order_id, size_t instance) {
     const std::lock_guard lock(mutex_);
-    asked_[service][order_id].insert(instance);
+    instances_called_[service][order_id].insert(instance);
   }
   // Returns the `instances` column of the first order, e.g. "verification=127.0.0.1:7101".
   static std::vector<std::string> instances_in_row() {
@@ -41,21 +41,21 @@ class TwoOfEach : public RunnerTest {
   }
 
   std::mutex mutex_;  // Guards instances_called_.
-  std::map<std::string, std::map<std::string, std::set<size_t>>> asked_;
+  std::map<std::string, std::map<std::string, std::set<size_t>>> instances_called_;
 };
 
-TEST_F(TwoOfEach, OrderSticksToItsInitInstanceAndLoadIsSpread) {
-  set_both([this](FakeServices::Answers& answers, size_t instance) {
-    answers.billing = [this, instance](rpc::ServerCall& call, const auto&) {
-      note("verification", call.order().order_id, instance);
+TEST_F(CheckerFailoverTest, OrderSticksToItsInitInstanceAndLoadIsSpread) {
+  set_both([this](FakeServices::Handlers& handlers, size_t instance) {
+    handlers.billing = [this, instance](rpc::ServerCall& call, const auto&) {
+      record_call("verification", call.order().order_id, instance);
       return contracts::verification::CheckReply();
     };
-    answers.card = [this, instance](rpc::ServerCall& call, const auto&) {
-      note("verification", call.order().order_id, instance);
+    handlers.card = [this, instance](rpc::ServerCall& call, const auto&) {
+      record_call("verification", call.order().order_id, instance);
       return contracts::verification::CheckReply();
     };
-    answers.score = [this, instance](rpc::ServerCall& call, const auto&) {
-      note("fraud", call.order().order_id, instance);
+    handlers.score = [this, instance](rpc::ServerCall& call, const auto&) {
+      record_call("fraud", call.order().order_id, instance);
       contracts::fraud::ScoreOrderReply reply;
       reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
       return reply;
@@ -64,7 +64,7 @@ TEST_F(TwoOfEach, OrderSticksToItsInitInstanceAndLoadIsSpread) {
   constexpr int kOrders = 40;
   for (int i = 0; i < kOrders; ++i)
     EXPECT_EQ(checkout(cart(1), "one-of-many-orders-" + std::to_string(i)).status, 202);
-  for (const auto& [service, orders] : asked_) {
+  for (const auto& [service, orders] : instances_called_) {
     EXPECT_EQ(orders.size(), kOrders) << service;
     std::set<size_t> used;
     for (const auto& [order_id, instances] : orders) {
@@ -73,93 +73,96 @@ TEST_F(TwoOfEach, OrderSticksToItsInitInstanceAndLoadIsSpread) {
     }
     EXPECT_THAT(used, SizeIs(2)) << service;
   }
-  EXPECT_EQ(platform_->runner.counters().begun_anew, 0u);
+  EXPECT_EQ(platform_->runner.counters().checker_restarts, 0u);
 }
 
 // The first instance that receives a billing check or a score request fails from then on.
-TEST_F(TwoOfEach, StepsRestartOnOtherInstanceAfterFailure) {
+TEST_F(CheckerFailoverTest, StepsRestartOnOtherInstanceAfterFailure) {
   std::atomic<int> dead_verification{-1}, dead_fraud{-1};
-  const auto dies = [](std::atomic<int>& dead, size_t instance) {
-    int nobody = -1;
-    dead.compare_exchange_strong(nobody, static_cast<int>(instance));
+  const auto should_fail = [](std::atomic<int>& dead, size_t instance) {
+    int none = -1;
+    dead.compare_exchange_strong(none, static_cast<int>(instance));
     return dead == static_cast<int>(instance);
   };
-  set_both([&](FakeServices::Answers& answers, size_t instance) {
-    answers.billing = [&, instance](
-                          rpc::ServerCall& call,
-                          const auto&) -> absl::StatusOr<contracts::verification::CheckReply> {
-      if (dies(dead_verification, instance)) return down();
+  set_both([&](FakeServices::Handlers& handlers, size_t instance) {
+    handlers.billing = [&, instance](
+                           rpc::ServerCall& call,
+                           const auto&) -> absl::StatusOr<contracts::verification::CheckReply> {
+      if (should_fail(dead_verification, instance)) return down();
       EXPECT_EQ(call.order().epoch, (causality::Epoch{1, 1}));
       return contracts::verification::CheckReply();
     };
-    answers.score = [&, instance](
-                        rpc::ServerCall&,
-                        const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
-      if (dies(dead_fraud, instance)) return down();
+    handlers.score = [&, instance](
+                         rpc::ServerCall&,
+                         const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
+      if (should_fail(dead_fraud, instance)) return down();
       contracts::fraud::ScoreOrderReply reply;
       reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
       return reply;
     };
   });
   // The amount is large enough to need manual review if fraud detection is unavailable.
-  const Answer answer = checkout(cart(20));
-  EXPECT_EQ(answer.status, 202) << answer.body;
-  EXPECT_EQ(text(parse(answer), "status"), "accepted");
-  EXPECT_THAT(answer.body, testing::HasSubstr(R"("degraded":[])"));
-  EXPECT_EQ(platform_->runner.counters().begun_anew, 2u);
-  EXPECT_THAT(instances_in_row(), SizeIs(5)) << "2 verification, 2 fraud and 1 suggestions instance";
+  const Response response = checkout(cart(20));
+  EXPECT_EQ(response.status, 202) << response.body;
+  EXPECT_EQ(text(parse(response), "status"), "accepted");
+  EXPECT_THAT(response.body, testing::HasSubstr(R"("degraded":[])"));
+  EXPECT_EQ(platform_->runner.counters().checker_restarts, 2u);
+  EXPECT_THAT(instances_in_row(), SizeIs(5))
+      << "2 verification, 2 fraud and 1 suggestions instance";
   platform_->runner.start_workers();
-  const auto by = deadline();
-  while (platform_->runner.counters().cleaned_up == 0) ASSERT_FALSE(by.passed(platform_->clock));
+  const auto wait_deadline = deadline();
+  while (platform_->runner.counters().cleaned_up == 0)
+    ASSERT_FALSE(wait_deadline.passed(platform_->clock));
   EXPECT_EQ(count("orders.cleanup_pending"), 0);
 }
 
 // The instance hangs instead of failing, so only the call's deadline detects it.
-TEST_F(TwoOfEach, UnresponsiveInstanceCostsOneCallTimeout) {
+TEST_F(CheckerFailoverTest, UnresponsiveInstanceCostsOneCallTimeout) {
   resilience::FailurePolicy policy;
-  policy.calls[{"verification", resilience::Work::kCheckout}].deadline_ms = 1'000;
-  resilience::PolicyInForce::of_process().use(policy);
-  std::atomic<int> silent{-1};
+  policy.calls[{"verification", resilience::TrafficClass::kCheckout}].deadline_ms = 1'000;
+  resilience::ActivePolicy::of_process().use(policy);
+  std::atomic<int> unresponsive{-1};
   std::latch release(1);
-  set_both([&](FakeServices::Answers& answers, size_t instance) {
-    answers.billing = [&, instance](rpc::ServerCall&, const auto&) {
-      int nobody = -1;
-      silent.compare_exchange_strong(nobody, static_cast<int>(instance));
-      if (silent == static_cast<int>(instance)) release.wait();
+  set_both([&](FakeServices::Handlers& handlers, size_t instance) {
+    handlers.billing = [&, instance](rpc::ServerCall&, const auto&) {
+      int none = -1;
+      unresponsive.compare_exchange_strong(none, static_cast<int>(instance));
+      if (unresponsive == static_cast<int>(instance)) release.wait();
       return contracts::verification::CheckReply();
     };
   });
   EXPECT_EQ(checkout().status, 202);
-  EXPECT_EQ(platform_->runner.counters().begun_anew, 1u);
+  EXPECT_EQ(platform_->runner.counters().checker_restarts, 1u);
   release.count_down();
   platform_.reset();  // The latch must outlive the handlers.
-  resilience::PolicyInForce::of_process().use({});
+  resilience::ActivePolicy::of_process().use({});
 }
 
-TEST_F(TwoOfEach, Returns503WhenAllVerificationInstancesAreDown) {
-  set_both([](FakeServices::Answers& answers, size_t) {
-    answers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
+TEST_F(CheckerFailoverTest, Returns503WhenAllVerificationInstancesAreDown) {
+  set_both([](FakeServices::Handlers& handlers, size_t) {
+    handlers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 503);
-  EXPECT_EQ(code(answer), "verification_unavailable");
-  EXPECT_NE(header(answer, "Retry-After"), "");
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 503);
+  EXPECT_EQ(code(response), "verification_unavailable");
+  EXPECT_NE(header(response, "Retry-After"), "");
 }
 
 // Each instance counts only the orders it scored, and the reporter does not track which one that
 // was.
-TEST_F(TwoOfEach, DeclineIsReportedToAllFraudInstances) {
-  std::latch heard(2);
-  set_both([&](FakeServices::Answers& answers, size_t) {
-    answers.report = [&](rpc::ServerCall&, const auto&) {
-      heard.count_down();
+TEST_F(CheckerFailoverTest, DeclineIsReportedToAllFraudInstances) {
+  std::latch received(2);
+  set_both([&](FakeServices::Handlers& handlers, size_t) {
+    handlers.report = [&](rpc::ServerCall&, const auto&) {
+      received.count_down();
       return contracts::fraud::ReportReply();
     };
   });
   platform_->runner.report_decline("ord_1");
-  heard.wait();
-  const auto by = deadline();
-  while (platform_->runner.decline_reports().sent == 0) ASSERT_FALSE(by.passed(platform_->clock));
+  received.wait();
+  const auto wait_deadline = deadline();
+  while (platform_->runner.decline_reports().sent == 0)
+    ASSERT_FALSE(wait_deadline.passed(platform_->clock));
   EXPECT_EQ(platform_->runner.decline_reports().sent, 1u);
 }
 

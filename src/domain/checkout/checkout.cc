@@ -16,7 +16,7 @@ namespace bookstore::checkout {
 namespace {
 
 using executor_client::SubmitResult;
-using orders::KeyVerdict;
+using orders::KeyAction;
 using telemetry::Level;
 
 // A request that loses this many compare-and-set races gets `in_progress` instead of looping.
@@ -24,10 +24,10 @@ constexpr int kRoundsMax = 3;
 
 // Share of the request timeout reserved for storing the outcome and for the Submit. It is long
 // enough for a leader election.
-constexpr base::DurationMs kConcludingPercent = 35;
+constexpr base::DurationMs kCommitBudgetPercent = 35;
 
-constexpr std::string_view kKeyForm =
-        "The key must be 16 to 255 printable characters and unique to this purchase, such as a UUID.";
+constexpr std::string_view kKeyFormatHint =
+    "The key must be 16 to 255 printable characters and unique to this purchase, such as a UUID.";
 
 std::vector<std::string> book_ids(const CheckoutRequest& request) {
   std::vector<std::string> ids;
@@ -35,232 +35,246 @@ std::vector<std::string> book_ids(const CheckoutRequest& request) {
   return ids;
 }
 
-std::map<std::string, PriceTag> tags_of(std::map<std::string, catalogue::Price> prices) {
-  std::map<std::string, PriceTag> tags;
+std::map<std::string, CataloguePrice> to_catalogue_prices(
+    std::map<std::string, catalogue::Price> prices) {
+  std::map<std::string, CataloguePrice> converted;
   for (auto& [book_id, listed] : prices) {
-    tags[book_id] = {std::move(listed.title), std::move(listed.price), listed.available};
+    converted[book_id] = {std::move(listed.title), std::move(listed.price), listed.available};
   }
-  return tags;
+  return converted;
 }
 
 // Returns the problem code for a failed statement, or `fallback` if the error has no specific code.
-std::string_view problem_of_database(const absl::Status& status, std::string_view otherwise) {
+std::string_view database_problem_code(const absl::Status& status, std::string_view fallback) {
   if (postgres::disk_full(status)) return "disk_full";
-  return absl::IsResourceExhausted(status) ? "overloaded" : otherwise;
+  return absl::IsResourceExhausted(status) ? "overloaded" : fallback;
 }
 
 }  // namespace
 
-Checkout::Checkout(Shared& shared, CheckoutRequest request, RequestContext context)
-    : shared_(shared),
-      to_(shared.services),
-      config_(shared.config),
+Checkout::Checkout(Context& context, CheckoutRequest request, RequestContext request_context)
+    : context_(context),
+      services_(context.services),
+      config_(context.config),
       request_(std::move(request)),
-      context_(std::move(context)),
-      deadline_(base::Deadline::after(to_.clock, config_.request_ms)),
+      request_context_(std::move(request_context)),
+      deadline_(base::Deadline::after(services_.clock, config_.request_ms)),
       checks_deadline_(base::Deadline::at(deadline_.steady_ms() -
-                                          config_.request_ms * kConcludingPercent / 100)) {}
+                                          config_.request_ms * kCommitBudgetPercent / 100)) {}
 
-Answer Checkout::overloaded() {
-  return finished(refuse("overloaded"));
+Response Checkout::overloaded() {
+  return finalize(error_response("overloaded"));
 }
 
-Answer Checkout::run() {
-  if (context_.idempotency_key.empty()) return finished(refuse("idempotency_key_missing"));
-  if (!usable_idempotency_key(context_.idempotency_key)) {
-    return finished(refuse("idempotency_key_invalid", std::string(kKeyForm)));
+Response Checkout::run() {
+  if (request_context_.idempotency_key.empty())
+    return finalize(error_response("idempotency_key_missing"));
+  if (!valid_idempotency_key(request_context_.idempotency_key)) {
+    return finalize(error_response("idempotency_key_invalid", std::string(kKeyFormatHint)));
   }
-  key_ = shared_.keys.idempotency(context_.idempotency_key, request_.customer.email);
-  fingerprint_ = shared_.keys.fingerprint(request_.canonical_body);
+  key_ = context_.keys.idempotency(request_context_.idempotency_key, request_.customer.email);
+  fingerprint_ = context_.keys.fingerprint(request_.canonical_body);
   for (int round = 1; round <= kRoundsMax; ++round) {
-    if (auto answer = attempt(round == 1)) return finished(*std::move(answer));
+    if (auto response = attempt(round == 1)) return finalize(*std::move(response));
     order_id_.clear();  // The order may no longer own the key.
-    held_ = false;
+    leased_ = false;
   }
-  return finished(refuse("in_progress"));
+  return finalize(error_response("in_progress"));
 }
 
-std::optional<Answer> Checkout::attempt(bool first) {
+std::optional<Response> Checkout::attempt(bool first) {
   // Nearly every key is new, so the prices are fetched in the same round trip.
-  absl::StatusOr<Lookup> seen =
-      shared_.lookups.look_up({{key_, fingerprint_}, book_ids(request_)}, deadline_);
-  if (!seen.ok()) return database_failed(seen.status());
-  const std::optional<orders::KeyRecord>& used = seen->key;
-  const orders::KeyDecision known =
-      orders::decide_key(used ? std::optional(used->found) : std::nullopt);
-  int32_t refusals = known.refusals;
-  absl::StatusOr<std::optional<orders::Held>> held;
-  switch (known.verdict) {
-    case KeyVerdict::kReplay:
-      return replay(*used);
-    case KeyVerdict::kReused:
-      order_id_ = used->order_id.value;  // Lets the client show what was bought.
-      return refuse("key_reused", "This key was already used for order " + order_id_ +
-                                      ". Use a new Idempotency-Key for a new purchase.");
-    case KeyVerdict::kTooManyTries:
-      return refuse("too_many_tries",
-                    "Check the order details and send them with a new Idempotency-Key.");
-    case KeyVerdict::kInProgress:
-      return in_progress(known.retry_after_ms);
-    case KeyVerdict::kAskExecutor:
-      return finish_submitting(*used);
-    case KeyVerdict::kRetake:
-      held = to_.orders.retake(used->order_id, used->attempt, config_.lease_ms, deadline_);
-      if (held.ok() && *held)
-        count_taken_over(shared_, (*held)->order_id, (*held)->attempt, "retry");
-      refusals = used->found.refusals;
+  absl::StatusOr<KeyAndPrices> found =
+      context_.lookups.look_up({{key_, fingerprint_}, book_ids(request_)}, deadline_);
+  if (!found.ok()) return database_failed(found.status());
+  const std::optional<orders::KeyRecord>& record = found->key;
+  const orders::KeyDecision key_decision =
+      orders::decide_key(record ? std::optional(record->found) : std::nullopt);
+  int32_t rejections = key_decision.rejections;
+  absl::StatusOr<std::optional<orders::LeasedOrder>> leased;
+  switch (key_decision.action) {
+    case KeyAction::kReplay:
+      return replay(*record);
+    case KeyAction::kReused:
+      order_id_ = record->order_id.value;  // Lets the client show what was bought.
+      return error_response("key_reused", "This key was already used for order " + order_id_ +
+                                              ". Use a new Idempotency-Key for a new purchase.");
+    case KeyAction::kTooManyTries:
+      return error_response("too_many_tries",
+                            "Check the order details and send them with a new Idempotency-Key.");
+    case KeyAction::kInProgress:
+      return in_progress(key_decision.retry_after_ms);
+    case KeyAction::kQueryExecutor:
+      return finish_submitting(*record);
+    case KeyAction::kRetake:
+      leased =
+          services_.orders.retake(record->order_id, record->attempt, config_.lease_ms, deadline_);
+      if (leased.ok() && *leased)
+        count_taken_over(context_, (*leased)->order_id, (*leased)->attempt, "retry");
+      rejections = record->found.rejections;
       break;
-    case KeyVerdict::kNew:
-    case KeyVerdict::kTryAgain:
-    case KeyVerdict::kSupersede: {
+    case KeyAction::kNew:
+    case KeyAction::kTryAgain:
+    case KeyAction::kSupersede: {
       // Never create an order after losing a race. This process may have been stalled for a long
       // time, and the shopper may have left.
-      if (!first) return in_progress(orders::ask_again_ms(config_.lease_ms));
-      auto priced = price_order(*std::move(seen), known);
-      if (auto* refusal = std::get_if<Answer>(&priced)) return std::move(*refusal);
-      auto claimed = to_.orders.claim(std::get<orders::Claim>(priced), deadline_);
+      if (!first) return in_progress(orders::in_progress_retry_ms(config_.lease_ms));
+      auto priced = price_order(*std::move(found), key_decision);
+      if (auto* error = std::get_if<Response>(&priced)) return std::move(*error);
+      auto claimed = services_.orders.claim(std::get<orders::Claim>(priced), deadline_);
       // Lost the race for the key.
       if (absl::IsAlreadyExists(claimed.status())) return std::nullopt;
-      held = std::move(claimed);
+      leased = std::move(claimed);
     }
   }
-  if (!held.ok()) return database_failed(held.status());
-  if (!held->has_value()) return std::nullopt;
-  return work_on(**held, refusals);
+  if (!leased.ok()) return database_failed(leased.status());
+  if (!leased->has_value()) return std::nullopt;
+  return process_order(**leased, rejections);
 }
 
 // Validates and completes an order whose lease we hold. The lease outlasts the request's deadline.
-std::optional<Answer> Checkout::work_on(const orders::Held& order, int32_t refusals) {
+std::optional<Response> Checkout::process_order(const orders::LeasedOrder& order,
+                                                int32_t rejections) {
   order_id_ = order.order_id.value;
-  held_ = true;
+  leased_ = true;
   const auto recorder = std::make_shared<causality::Recorder>(config_.host);
   recorder->local("received");
-  Checked checked =
-      check(shared_, {order, request_, context_, refusals, checks_deadline_, recorder});
-  std::optional<Answer> answer = conclude(order, checked, recorder);
-  to_.histories.add({order_id_, order.attempt, recorder->host(), recorder->encode()});
-  to_.histories.add({order_id_, order.attempt, std::move(checked.facts.payment_host),
-                     std::move(checked.facts.payment_events)});
-  return answer;
+  ValidationReport validation = run_validation(
+      context_, {order, request_, request_context_, rejections, checks_deadline_, recorder});
+  std::optional<Response> response = finish_order(order, validation, recorder);
+  services_.histories.add({order_id_, order.attempt, recorder->host(), recorder->encode()});
+  services_.histories.add({order_id_, order.attempt, std::move(validation.outputs.payment_host),
+                           std::move(validation.outputs.payment_events)});
+  return response;
 }
 
-std::optional<Answer> Checkout::conclude(const orders::Held& order, const Checked& checked,
-                                         const std::shared_ptr<causality::Recorder>& recorder) {
+std::optional<Response> Checkout::finish_order(
+    const orders::LeasedOrder& order, const ValidationReport& validation,
+    const std::shared_ptr<causality::Recorder>& recorder) {
   // accept_before is based on the executor's clock. Fetch its time unless the client already has a
   // sample.
-  if (checked.result.kind == PlanResult::Kind::kAccept && !to_.executor.time_ms()) {
-    to_.executor.status({.deadline = deadline_, .traceparent = context_.traceparent});
+  if (validation.result.kind == ValidationResult::Kind::kAccept && !services_.executor.time_ms()) {
+    services_.executor.status({.deadline = deadline_, .traceparent = request_context_.traceparent});
   }
   // The outcome must be durable before it is sent to the shopper or the executor.
-  Decided decided = decide({.order = order,
-                            .checked = checked,
-                            .shipping_class = request_.shipping_class,
-                            .accept_before_ms = shared_.accept_before_ms(),
-                            .customer_token = customer_token(order.customer),
-                            .trace_id = telemetry::trace_id(context_.traceparent)},
-                           *recorder);
-  tell(decided.outcome, checked.silence);
-  const absl::StatusOr<bool> won = to_.orders.write_outcome(decided.outcome, deadline_);
+  CheckoutDecision decision =
+      decide({.order = order,
+              .validation = validation,
+              .shipping_class = request_.shipping_class,
+              .accept_before_ms = context_.accept_before_ms(),
+              .customer_token = customer_token(order.customer),
+              .trace_id = telemetry::trace_id(request_context_.traceparent)},
+             *recorder);
+  report_outcome(decision.outcome, validation.failure_reason);
+  const absl::StatusOr<bool> won = services_.orders.write_outcome(decision.outcome, deadline_);
   if (!won.ok()) {
     telemetry::Throttle("outcome_write_failed", "", 1'000, 10)
         .log(Level::kError, {{"order_id", order_id_}, {"error", base::describe(won.status())}});
     // If the write did not commit, the order stays `received` and its lease expires.
-    return refuse(problem_of_database(won.status(), "outcome_unknown"));
+    return error_response(database_problem_code(won.status(), "outcome_unknown"));
   }
   if (!*won) return std::nullopt;
-  shared_.outcomes.add();
-  in_review_ = decided.outcome.to == orders::State::kInReview;
-  if (decided.outcome.to != orders::State::kSubmitting) return std::move(decided.answer);
+  context_.cleanup_trigger.add();
+  in_review_ = decision.outcome.to == orders::State::kInReview;
+  if (decision.outcome.to != orders::State::kSubmitting) return std::move(decision.response);
 
   // Return 202 only once the order is in the executor's log. The projection updates the row later.
   // Until then, a retry that finds the row `submitting` queries the executor.
-  const SubmitResult result =
-      submit(shared_, decided.submit, order.attempt, recorder, deadline_, context_.traceparent);
-  return answer_submitted(result, order.attempt, /*only_try=*/true, std::move(decided.answer));
+  const SubmitResult result = submit(context_, decision.submit, order.attempt, recorder, deadline_,
+                                     request_context_.traceparent);
+  return response_for_submit(result, order.attempt, /*only_try=*/true,
+                             std::move(decision.response));
 }
 
 // Handles a retry that finds the order `submitting`: the outcome is durable, but the executor may
 // or may not have the order.
-std::optional<Answer> Checkout::finish_submitting(const orders::KeyRecord& used) {
-  using orders::ExecutorSays;
-  using orders::SubmittingVerdict;
-  order_id_ = used.order_id.value;
-  const auto view = to_.executor.get_order(
-      order_id_, {.deadline = deadline_.at_most(to_.clock, config_.executor_lookup_ms),
-                  .traceparent = context_.traceparent});
-  ExecutorSays says = ExecutorSays::kUnreachable;
-  if (view.ok()) says = state_of(view->state) ? ExecutorSays::kKnown : ExecutorSays::kUnknown;
-  switch (orders::decide_submitting(says, used.found.lease_left_ms)) {
-    case SubmittingVerdict::kReplay:
-      return replay(used);
-    case SubmittingVerdict::kOutcomeUnknown:
-      return refuse("outcome_unknown");
-    case SubmittingVerdict::kInProgress:
-      return in_progress(orders::ask_again_ms(used.found.lease_left_ms));
-    case SubmittingVerdict::kTakeOver:
+std::optional<Response> Checkout::finish_submitting(const orders::KeyRecord& record) {
+  using orders::ExecutorLookup;
+  using orders::SubmittingAction;
+  order_id_ = record.order_id.value;
+  const auto view = services_.executor.get_order(
+      order_id_, {.deadline = deadline_.at_most(services_.clock, config_.executor_lookup_ms),
+                  .traceparent = request_context_.traceparent});
+  ExecutorLookup executor_lookup = ExecutorLookup::kUnreachable;
+  if (view.ok())
+    executor_lookup = state_of(view->state) ? ExecutorLookup::kKnown : ExecutorLookup::kUnknown;
+  switch (orders::decide_submitting(executor_lookup, record.found.lease_left_ms)) {
+    case SubmittingAction::kReplay:
+      return replay(record);
+    case SubmittingAction::kOutcomeUnknown:
+      return error_response("outcome_unknown");
+    case SubmittingAction::kInProgress:
+      return in_progress(orders::in_progress_retry_ms(record.found.lease_left_ms));
+    case SubmittingAction::kTakeOver:
       break;
   }
-  const auto taken = to_.orders.take_over(used.order_id, used.attempt, config_.lease_ms,
-                                          shared_.accept_before_ms(), deadline_);
+  const auto taken = services_.orders.take_over(record.order_id, record.attempt, config_.lease_ms,
+                                                context_.accept_before_ms(), deadline_);
   if (!taken.ok()) return database_failed(taken.status());
   if (!taken->has_value()) return std::nullopt;
-  const orders::TakenOver& order = **taken;
-  held_ = true;
-  count_taken_over(shared_, order.order_id, order.attempt, "retry");
-  const SubmittedAgain submitted = submit_again(shared_, order, deadline_, context_.traceparent);
-  Answer promised =
-      with_customer_token(stored_answer(order.answer.status, order.answer.body, order.order_id),
-                          customer_token(order.customer));
-  promised.headers.emplace_back("Idempotency-Replayed", "true");
-  return answer_submitted(submitted.result, order.attempt, /*only_try=*/false, std::move(promised));
+  const orders::TakenOverOrder& order = **taken;
+  leased_ = true;
+  count_taken_over(context_, order.order_id, order.attempt, "retry");
+  const ResubmitResult submitted =
+      resubmit(context_, order, deadline_, request_context_.traceparent);
+  Response success_response = with_customer_token(
+      stored_response(order.response.status, order.response.body, order.order_id),
+      customer_token(order.customer));
+  success_response.headers.emplace_back("Idempotency-Replayed", "true");
+  return response_for_submit(submitted.result, order.attempt, /*only_try=*/false,
+                             std::move(success_response));
 }
 
-std::optional<Answer> Checkout::answer_submitted(const SubmitResult& result, int32_t attempt,
-                                                 bool only_try, Answer promised) {
-  if (result.kind == SubmitResult::Kind::kUnknown) return refuse("outcome_unknown");
-  if (result.kind != SubmitResult::Kind::kRefused) return promised;
+std::optional<Response> Checkout::response_for_submit(const SubmitResult& result, int32_t attempt,
+                                                      bool only_try, Response success_response) {
+  if (result.kind == SubmitResult::Kind::kUnknown) return error_response("outcome_unknown");
+  if (result.kind != SubmitResult::Kind::kRejected) return success_response;
   // After a takeover, an earlier Submit may still arrive, so only expiry may reject the order.
   // After any other error it is submitted again later.
-  if (!only_try && result.refusal != orders::kReasonExpired) return refuse("outcome_unknown");
-  Answer refusal = refuse(result.refusal, /*detail=*/"", result.retry_after_ms);
+  if (!only_try && result.rejection != orders::kReasonExpired)
+    return error_response("outcome_unknown");
+  Response error = error_response(result.rejection, /*detail=*/"", result.retry_after_ms);
   const std::string_view reason =
-      result.refusal == "disk_full" ? orders::kReasonUnavailable : result.refusal;
-  const auto recorded = to_.orders.reject_submitting({order_id_}, attempt, reason,
-                                                     {refusal.status, refusal.body}, deadline_);
-  if (!recorded.ok()) return refuse("outcome_unknown");
+      result.rejection == "disk_full" ? orders::kReasonUnavailable : result.rejection;
+  const auto recorded = services_.orders.reject_submitting({order_id_}, attempt, reason,
+                                                           {error.status, error.body}, deadline_);
+  if (!recorded.ok()) return error_response("outcome_unknown");
   if (!*recorded) return std::nullopt;
-  return refusal;
+  return error;
 }
 
-void Checkout::tell(const orders::Outcome& outcome, const std::string& silence) {
+void Checkout::report_outcome(const orders::Outcome& outcome, const std::string& failure_reason) {
   if (outcome.reason == "card_invalid" || outcome.reason == "card_declined") {
-    shared_.decline_reports.report(order_id_);
+    context_.decline_reports.report(order_id_);
   }
   for (const std::string& policy : outcome.policies) {
     telemetry::Throttle("policy_applied", policy, 1'000)
-        .log(Level::kWarning, {{"policy", policy}, {"order_id", order_id_}, {"reason", silence}});
+        .log(Level::kWarning,
+             {{"policy", policy}, {"order_id", order_id_}, {"reason", failure_reason}});
   }
 }
 
-std::variant<orders::Claim, Answer> Checkout::price_order(Lookup lookup,
-                                                          const orders::KeyDecision& known) {
-  if (!key_.unguessable) return refuse("idempotency_key_invalid", std::string(kKeyForm));
-  auto priced = price(request_, tags_of(std::move(lookup.prices)));
-  if (auto* unpriced = std::get_if<Unpriced>(&priced)) {
-    Problem refusal = problem(unpriced->code);
-    refusal.errors = std::move(unpriced->errors);
-    return problem_answer(refusal);
+std::variant<orders::Claim, Response> Checkout::price_order(
+    KeyAndPrices lookup, const orders::KeyDecision& key_decision) {
+  if (!key_.unguessable)
+    return error_response("idempotency_key_invalid", std::string(kKeyFormatHint));
+  auto priced = price(request_, to_catalogue_prices(std::move(lookup.prices)));
+  if (auto* pricing_error = std::get_if<PricingError>(&priced)) {
+    Problem error = problem(pricing_error->code);
+    error.errors = std::move(pricing_error->errors);
+    return problem_response(error);
   }
   // Fail before creating an order or contacting the card provider if the executor cannot accept it.
-  if (to_.executor.disk_full()) return refuse("disk_full");
-  auto& [lines, total] = std::get<Priced>(priced);
+  if (services_.executor.disk_full()) return error_response("disk_full");
+  auto& [lines, total] = std::get<PricedOrder>(priced);
   orders::Claim claim;
-  claim.order_id = base::make_order_id(to_.clock, to_.random);
+  claim.order_id = base::make_order_id(services_.clock, services_.random);
   claim.key = key_;
   claim.fingerprint = fingerprint_;
-  claim.customer_key = shared_.keys.customer(request_.customer.email);
-  claim.customer_id = context_.customer_id.empty() ? "cus_" + base::make_ulid(to_.clock, to_.random)
-                                                   : context_.customer_id;
+  claim.customer_key = context_.keys.customer(request_.customer.email);
+  claim.customer_id = request_context_.customer_id.empty()
+                          ? "cus_" + base::make_ulid(services_.clock, services_.random)
+                          : request_context_.customer_id;
   claim.customer = request_.customer;
   claim.billing_address = request_.billing_address;
   claim.shipping_address = request_.shipping_address;
@@ -270,83 +284,84 @@ std::variant<orders::Claim, Answer> Checkout::price_order(Lookup lookup,
   claim.lease_ms = config_.lease_ms;
   if (lookup.key) {
     claim.replaces = {lookup.key->order_id, lookup.key->attempt,
-                      known.verdict == KeyVerdict::kSupersede, known.refusals};
+                      key_decision.action == KeyAction::kSupersede, key_decision.rejections};
   }
   return claim;
 }
 
-Answer Checkout::replay(const orders::KeyRecord& used) {
+Response Checkout::replay(const orders::KeyRecord& record) {
   // An order in review exists only in the database, not in the Raft log, so confirm that it is
   // durable.
-  if (used.found.was_in_review) {
-    const absl::Status sure = to_.orders.make_sure(used.order_id, deadline_);
-    if (!sure.ok()) return database_failed(sure);
+  if (record.found.was_in_review) {
+    const absl::Status durable = services_.orders.ensure_durable(record.order_id, deadline_);
+    if (!durable.ok()) return database_failed(durable);
   }
-  Answer answer = stored_answer(used.answer.status, used.answer.body, used.order_id);
-  if (used.answer_is_old && used.answer.status == 202) {
+  Response response =
+      stored_response(record.response.status, record.response.body, record.order_id);
+  if (record.response_is_old && record.response.status == 202) {
     // After a day the stored response is out of date. Return the order's current state instead.
-    const auto order = to_.orders.read(used.order_id, deadline_);
+    const auto order = services_.orders.read(record.order_id, deadline_);
     if (!order.ok()) return database_failed(order.status());
-    answer = order_answer(*order);
+    response = order_response(*order);
   }
-  answer = with_customer_token(std::move(answer), customer_token(used.customer));
-  answer.headers.emplace_back("Idempotency-Replayed", "true");
+  response = with_customer_token(std::move(response), customer_token(record.customer));
+  response.headers.emplace_back("Idempotency-Replayed", "true");
   replayed_ = true;
-  return answer;
+  return response;
 }
 
 // --- Responses -----------------------------------------------------------------------------------
 
 Problem Checkout::problem(std::string_view code) const {
-  return make_problem(code, order_id_, telemetry::trace_id(context_.traceparent));
+  return make_problem(code, order_id_, telemetry::trace_id(request_context_.traceparent));
 }
 
-Answer Checkout::refuse(std::string_view code, std::string detail,
-                        base::DurationMs retry_after_ms) {
-  if (code == "outcome_unknown") ++shared_.counters.unknown;
-  Problem refusal = problem(code);
-  refusal.detail = std::move(detail);
-  refusal.retry_after_ms = std::max(refusal.retry_after_ms, retry_after_ms);
-  return problem_answer(refusal);
+Response Checkout::error_response(std::string_view code, std::string detail,
+                                  base::DurationMs retry_after_ms) {
+  if (code == "outcome_unknown") ++context_.counters.unknown;
+  Problem error = problem(code);
+  error.detail = std::move(detail);
+  error.retry_after_ms = std::max(error.retry_after_ms, retry_after_ms);
+  return problem_response(error);
 }
 
-Answer Checkout::in_progress(base::DurationMs retry_after_ms) {
+Response Checkout::in_progress(base::DurationMs retry_after_ms) {
   Problem waiting = problem("in_progress");
   waiting.retry_after_ms = retry_after_ms;
-  return problem_answer(waiting);
+  return problem_response(waiting);
 }
 
-Answer Checkout::database_failed(const absl::Status& status) {
-  const std::string_view code = problem_of_database(status, "database_unavailable");
+Response Checkout::database_failed(const absl::Status& status) {
+  const std::string_view code = database_problem_code(status, "database_unavailable");
   if (code != "overloaded") {
     telemetry::Throttle("database_failed", "", 1'000)
         .log(Level::kError, {{"error", base::describe(status)}});
   }
-  return refuse(code);
+  return error_response(code);
 }
 
 std::string Checkout::customer_token(const orders::OrderCustomer& customer) const {
   if (customer.id.empty()) return "";
-  return shared_.customer_tokens.issue(customer.id, customer.since_ms);
+  return context_.customer_tokens.issue(customer.id, customer.since_ms);
 }
 
-Answer Checkout::finished(Answer answer) {
+Response Checkout::finalize(Response response) {
   crypto::secure_zero(request_.card.number);
   crypto::secure_zero(request_.card.cvc);
   crypto::secure_zero(request_.canonical_body);
-  Runner::Counters& counters = shared_.counters;
+  Runner::Counters& counters = context_.counters;
   if (replayed_) {
     ++counters.replayed;
-  } else if (answer.status == 503) {
+  } else if (response.status == 503) {
     ++counters.unavailable;
-  } else if (!held_) {
-    ++counters.refused;
-  } else if (answer.status != 202) {
+  } else if (!leased_) {
+    ++counters.rejected_early;
+  } else if (response.status != 202) {
     ++counters.rejected;
   } else {
     ++(in_review_ ? counters.in_review : counters.accepted);
   }
-  return answer;
+  return response;
 }
 
 }  // namespace bookstore::checkout

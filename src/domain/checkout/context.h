@@ -16,12 +16,12 @@
 namespace bookstore::checkout {
 
 // Timeout for statements that are not part of a shopper's request.
-inline constexpr base::DurationMs kDatabaseMs = 2'000;
+inline constexpr base::DurationMs kDatabaseTimeoutMs = 2'000;
 
 // Configuration, services and counters shared by the checkouts and background workers of one
 // Runner. Thread-safe.
-struct Shared {
-  Shared(Runner::Config config_in, Runner::Services services_in)
+struct Context {
+  Context(Runner::Config config_in, Runner::Services services_in)
       : config(std::move(config_in)),
         services(services_in),
         keys(services.platform_key),
@@ -39,13 +39,13 @@ struct Shared {
 
   const Runner::Config config;
   const Runner::Services services;
-  const Keys keys;
+  const HmacKeys keys;
   const crypto::CustomerTokens customer_tokens;
-  Lookups lookups;
+  KeyAndPriceLookup lookups;
   DeclineReports decline_reports;
 
   Runner::Counters counters;
-  OutcomeSignal outcomes;
+  CleanupTrigger cleanup_trigger;
 };
 
 }  // namespace bookstore::checkout

@@ -13,7 +13,7 @@
 namespace bookstore::checkout {
 
 // Title, price and stock of a book, as read from the catalogue.
-struct PriceTag {
+struct CataloguePrice {
   std::string title;
   base::Money price;
   // Copies available for sale. Negative if a stock count found fewer copies than are reserved.
@@ -21,26 +21,26 @@ struct PriceTag {
   std::optional<int64_t> available;
 };
 
-struct Priced {
+struct PricedOrder {
   std::vector<orders::Line> lines;  // One per book, in order of first appearance.
   base::Money total;
 };
 
 // The reason that a request cannot be priced: a code from api/problems.h and the offending fields.
-struct Unpriced {
+struct PricingError {
   std::string code;  // validation_failed, out_of_stock, total_mismatch
   std::vector<FieldError> errors;
 };
 
 // Prices a checkout request, merging items of the same book. Uses only catalogue prices (`tags`, by
 // book id). The client's expected total is compared with the result but never charged.
-std::variant<Priced, Unpriced> price(const CheckoutRequest& request,
-                                     const std::map<std::string, PriceTag>& tags);
+std::variant<PricedOrder, PricingError> price(const CheckoutRequest& request,
+                                              const std::map<std::string, CataloguePrice>& prices);
 
 // Minimum key length for a new order. A key must be unique across shoppers: a UUID is, "order-1" is
 // not. Shorter keys are still looked up, because earlier versions accepted them.
 inline constexpr size_t kIdempotencyKeyMin = 16;
 // Returns true if `key` has 1 to 255 printable ASCII characters and no spaces.
-bool usable_idempotency_key(std::string_view key);
+bool valid_idempotency_key(std::string_view key);
 
 }  // namespace bookstore::checkout

@@ -34,13 +34,13 @@ class Client;
 
 namespace bookstore::checkout {
 
-struct ReviewCall;
-enum class ReviewVerdict;
+struct ReviewRequest;
+enum class ReviewResult;
 
 // The parts of an HTTP request, other than its body, that a checkout needs.
 struct RequestContext {
   std::string idempotency_key;  // As sent. Empty if the header was missing.
-  std::string traceparent;  // May be empty.
+  std::string traceparent;      // May be empty.
   std::string client_ip;
   std::string customer_id;  // From a verified customer token. Empty if none was sent.
 };
@@ -61,12 +61,12 @@ class Runner {
     base::DurationMs lease_ms = 5'000;
     // How long the executor may still accept a Submit after it was created.
     base::DurationMs accept_before_ms = 120'000;
-    base::DurationMs takeover_every_ms = 1'000;
+    base::DurationMs recovery_interval_ms = 1'000;
     // How long cleanup waits for more outcomes to fill a batch. A batch costs two calls per
     // checker, which from 40 orders per second is at most one call per ten orders.
-    base::DurationMs clean_up_linger_ms = 500;
+    base::DurationMs cleanup_linger_ms = 500;
     // Call timeouts, and the fallback for each unavailable service.
-    const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
+    const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
   };
   struct Services {
     rpc::Client& verification;
@@ -87,11 +87,12 @@ class Runner {
   // Exported as metrics by the orchestrator. `rejected_early` counts requests that got an error
   // response other than 503 without acquiring an order; `rejected` counts those that had one.
   struct Counters {
-    std::atomic<uint64_t> at_once_max{0};  // Gauge: the current limit on concurrent checkouts.
+    std::atomic<uint64_t> concurrency_limit{
+        0};  // Gauge: the current limit on concurrent checkouts.
     std::atomic<uint64_t> started{0}, accepted{0}, in_review{0}, rejected{0}, replayed{0},
-        refused{0}, unavailable{0}, unknown{0}, shed{0}, steps_cancelled{0}, begun_anew{0},
-        taken_over{0}, reviews_approved{0}, reviews_declined{0}, reviews_overdue{0}, cleaned_up{0},
-        clean_up_calls{0}, clean_up_conflicts{0};
+        rejected_early{0}, unavailable{0}, unknown{0}, shed{0}, steps_cancelled{0},
+        checker_restarts{0}, taken_over{0}, reviews_approved{0}, reviews_declined{0},
+        reviews_overdue{0}, cleaned_up{0}, cleanup_calls{0}, cleanup_conflicts{0};
   };
 
   // Everything in `services` must outlive the runner.
@@ -103,16 +104,17 @@ class Runner {
 
   // Returns a 503 response if the runner is shedding load, so that the caller can skip parsing the
   // request. Returns nullopt if the caller should proceed to run().
-  std::optional<Answer> shed(std::string_view traceparent);
+  std::optional<Response> shed(std::string_view traceparent);
 
   // Starts or queues a checkout. `done` is called exactly once, normally on the checkout's thread.
   // If the request is shed, `done` receives 503 `overloaded` before anything is read or written,
   // and may run on this or another caller's thread.
-  void run(CheckoutRequest request, RequestContext context, std::function<void(Answer)> done);
+  void run(CheckoutRequest request, RequestContext request_context,
+           std::function<void(Response)> done);
 
   // Applies a decision on an order in review (submission/review.h). `done` is called exactly once,
   // on a pool thread, or inline with RESOURCE_EXHAUSTED if no thread is free.
-  void review(ReviewCall call, std::function<void(absl::StatusOr<ReviewVerdict>)> done);
+  void review(ReviewRequest call, std::function<void(absl::StatusOr<ReviewResult>)> done);
 
   // Reports to fraud detection that an order failed because its card was declined. Does not block.
   void report_decline(std::string order_id);
@@ -122,7 +124,7 @@ class Runner {
 
   // Returns a warning for operators if a checkout was shed in the last 5 seconds, or else an empty
   // string.
-  std::string complaint() const;
+  std::string overload_warning() const;
   const Counters& counters() const;
   DeclineReports::Counters decline_reports() const;
 

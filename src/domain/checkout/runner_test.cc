@@ -16,12 +16,12 @@ using testing::ElementsAre;
 using testing::HasSubstr;
 
 TEST_F(RunnerTest, ValidOrderIsAcceptedAndSubmitted) {
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 202) << answer.body;
-  const json::Object body = parse(answer);
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 202) << response.body;
+  const json::Object body = parse(response);
   EXPECT_EQ(text(body, "status"), "accepted");
-  EXPECT_EQ(header(answer, "Location"), "/v1/orders/" + text(body, "id"));
-  EXPECT_THAT(answer.body, HasSubstr("A near book"));
+  EXPECT_EQ(header(response, "Location"), "/v1/orders/" + text(body, "id"));
+  EXPECT_THAT(response.body, HasSubstr("A near book"));
 
   const orders::Order order = only_order();
   // The executor's projection sets the row to `accepted` later. The checkout does not wait for it.
@@ -38,22 +38,23 @@ TEST_F(RunnerTest, ValidOrderIsAcceptedAndSubmitted) {
 }
 
 TEST_F(RunnerTest, DeclinedCardIsReportedToFraudDetection) {
-  std::promise<std::string> heard;
-  services().set([&heard](FakeServices::Answers& answers) {
-    answers.tokenise = [](rpc::ServerCall&, const contracts::payment::TokeniseRequest&) {
+  std::promise<std::string> received;
+  services().set([&received](FakeServices::Handlers& handlers) {
+    handlers.tokenise = [](rpc::ServerCall&, const contracts::payment::TokeniseRequest&) {
       contracts::payment::TokeniseReply reply;
-      reply.set_refusal_code("expired_card");
+      reply.set_decline_code("expired_card");
       return reply;
     };
-    answers.report = [&heard](rpc::ServerCall&, const contracts::fraud::ReportRequest& request) {
-      heard.set_value(request.declined_order_ids(0));
+    handlers.report = [&received](rpc::ServerCall&,
+                                  const contracts::fraud::ReportRequest& request) {
+      received.set_value(request.declined_order_ids(0));
       return contracts::fraud::ReportReply();
     };
   });
   EXPECT_EQ(checkout().status, 422);
-  auto told = heard.get_future();
-  ASSERT_EQ(told.wait_for(std::chrono::seconds(20)), std::future_status::ready);
-  EXPECT_EQ(told.get(), only_order().id.value);
+  auto reported = received.get_future();
+  ASSERT_EQ(reported.wait_for(std::chrono::seconds(20)), std::future_status::ready);
+  EXPECT_EQ(reported.get(), only_order().id.value);
 }
 
 TEST_F(RunnerTest, SubmitClockCoversEveryCheck) {
@@ -73,10 +74,10 @@ TEST_F(RunnerTest, SubmitClockCoversEveryCheck) {
 TEST_F(RunnerTest, OutOfStockIsRejectedBeforeTokenisation) {
   sql("INSERT INTO inventory.stock (book_id, listed, initial) VALUES ('dune', 1, 1) "
       "ON CONFLICT (book_id) DO UPDATE SET listed = 1, initial = 1, held = 0, sold = 0");
-  const Answer answer = checkout(cart(2));
-  EXPECT_EQ(answer.status, 409);
-  EXPECT_EQ(code(answer), "out_of_stock");
-  EXPECT_THAT(answer.body, HasSubstr("Title of dune”: only 1 left"));
+  const Response response = checkout(cart(2));
+  EXPECT_EQ(response.status, 409);
+  EXPECT_EQ(code(response), "out_of_stock");
+  EXPECT_THAT(response.body, HasSubstr("Title of dune”: only 1 left"));
   EXPECT_EQ(services().tokenised(), 0u);
   EXPECT_EQ(count("orders.orders"), 0);
   EXPECT_EQ(checkout(cart(1)).status, 202) << "the same key, one copy fewer";
@@ -90,9 +91,9 @@ TEST_F(RunnerTest, InvalidRequestCreatesNoOrder) {
       << "a short key could collide with another shopper's";
   CheckoutRequest unknown = cart();
   unknown.items.push_back({"nope", 1});
-  const Answer answer = checkout(unknown);
-  EXPECT_EQ(answer.status, 422);
-  EXPECT_THAT(answer.body, HasSubstr("/items/1/book_id"));
+  const Response response = checkout(unknown);
+  EXPECT_EQ(response.status, 422);
+  EXPECT_THAT(response.body, HasSubstr("/items/1/book_id"));
   CheckoutRequest wrong = cart();
   wrong.expected_total = base::Money{"EUR", 1};
   EXPECT_EQ(checkout(wrong).status, 409);
@@ -103,8 +104,8 @@ TEST_F(RunnerTest, InvalidRequestCreatesNoOrder) {
 TEST_F(RunnerTest, FraudRejectionCancelsCallsInFlight) {
   std::latch billing_runs(1);
   std::promise<bool> billing_cancelled;
-  set([&](FakeServices::Answers& answers) {
-    answers.billing = [&](rpc::ServerCall& call, const auto&) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.billing = [&](rpc::ServerCall& call, const auto&) {
       billing_runs.count_down();
       while (!call.cancelled() && !call.deadline().passed(platform_->clock)) {
         std::this_thread::yield();
@@ -112,7 +113,7 @@ TEST_F(RunnerTest, FraudRejectionCancelsCallsInFlight) {
       billing_cancelled.set_value(call.cancelled() && !call.deadline().passed(platform_->clock));
       return contracts::verification::CheckReply();
     };
-    answers.score = [&](rpc::ServerCall&, const auto&) {
+    handlers.score = [&](rpc::ServerCall&, const auto&) {
       billing_runs.wait();
       contracts::fraud::ScoreOrderReply reply;
       reply.set_verdict(contracts::fraud::VERDICT_REJECT);
@@ -121,23 +122,23 @@ TEST_F(RunnerTest, FraudRejectionCancelsCallsInFlight) {
       return reply;
     };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 422);
-  EXPECT_EQ(code(answer), "order_declined");
-  EXPECT_THAT(answer.body, testing::Not(HasSubstr("velocity"))) << "reasons are for operators";
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 422);
+  EXPECT_EQ(code(response), "order_declined");
+  EXPECT_THAT(response.body, testing::Not(HasSubstr("velocity"))) << "reasons are for operators";
   EXPECT_TRUE(billing_cancelled.get_future().get()) << "the billing call was not cancelled";
   EXPECT_EQ(services().tokenised(), 0u);
   EXPECT_EQ(services().submits(), 0u);
   EXPECT_EQ(only_order().reason, "order_declined");
 
-  const Answer again = checkout();
-  EXPECT_EQ(again.body, answer.body) << "a double click gets the same response";
+  const Response again = checkout();
+  EXPECT_EQ(again.body, response.body) << "a double click gets the same response";
   EXPECT_EQ(header(again, "Idempotency-Replayed"), "true");
 }
 
 TEST_F(RunnerTest, ResponseListsAllRejectedFields) {
-  set([](FakeServices::Answers& answers) {
-    answers.card = [](rpc::ServerCall&, const auto&) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.card = [](rpc::ServerCall&, const auto&) {
       contracts::verification::CheckReply reply;
       for (const char* pointer : {"/card/number", "/card/expiry_month"}) {
         auto* error = reply.add_errors();
@@ -147,41 +148,41 @@ TEST_F(RunnerTest, ResponseListsAllRejectedFields) {
       return reply;
     };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 422);
-  EXPECT_EQ(code(answer), "card_invalid");
-  EXPECT_THAT(answer.body, HasSubstr("/card/number"));
-  EXPECT_THAT(answer.body, HasSubstr("/card/expiry_month"));
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 422);
+  EXPECT_EQ(code(response), "card_invalid");
+  EXPECT_THAT(response.body, HasSubstr("/card/number"));
+  EXPECT_THAT(response.body, HasSubstr("/card/expiry_month"));
   EXPECT_EQ(services().tokenised(), 0u);
 }
 
 TEST_F(RunnerTest, TokenisationDeclineReturnsCardDeclined) {
-  set([](FakeServices::Answers& answers) {
-    answers.tokenise = [](rpc::ServerCall&, const auto&) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.tokenise = [](rpc::ServerCall&, const auto&) {
       contracts::payment::TokeniseReply reply;
-      reply.set_refusal_code("incorrect_cvc");
+      reply.set_decline_code("incorrect_cvc");
       return reply;
     };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 422);
-  EXPECT_EQ(code(answer), "card_declined");
-  EXPECT_THAT(answer.body, HasSubstr("/card/cvc"));
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 422);
+  EXPECT_EQ(code(response), "card_declined");
+  EXPECT_THAT(response.body, HasSubstr("/card/cvc"));
 }
 
 TEST_F(RunnerTest, VerificationOutageReturns503AndKeyCanBeRetried) {
-  set([](FakeServices::Answers& answers) {
-    answers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
+  set([](FakeServices::Handlers& handlers) {
+    handlers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 503);
-  EXPECT_EQ(code(answer), "verification_unavailable");
-  EXPECT_NE(header(answer, "Retry-After"), "");
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 503);
+  EXPECT_EQ(code(response), "verification_unavailable");
+  EXPECT_NE(header(response, "Retry-After"), "");
   EXPECT_EQ(only_order().reason, "unavailable");
   EXPECT_EQ(services().submits(), 0u);
 
-  set([](FakeServices::Answers& answers) { answers.billing = nullptr; });
-  const Answer again = checkout();
+  set([](FakeServices::Handlers& handlers) { handlers.billing = nullptr; });
+  const Response again = checkout();
   EXPECT_EQ(again.status, 202) << again.body;
   EXPECT_EQ(header(again, "Idempotency-Replayed"), "");
 }
@@ -189,30 +190,30 @@ TEST_F(RunnerTest, VerificationOutageReturns503AndKeyCanBeRetried) {
 TEST_F(RunnerTest, PaymentOutageFailsCheckoutAndKeyCanBeRetried) {
   const auto good = [this] {
     FakeServices::Handler<FakeServices::Tokenise> tokenise;
-    set([&](FakeServices::Answers& answers) { tokenise = answers.tokenise; });
+    set([&](FakeServices::Handlers& handlers) { tokenise = handlers.tokenise; });
     return tokenise;
   }();
-  set([](FakeServices::Answers& answers) {
-    answers.tokenise = [](rpc::ServerCall&, const auto&) { return down(); };
+  set([](FakeServices::Handlers& handlers) {
+    handlers.tokenise = [](rpc::ServerCall&, const auto&) { return down(); };
   });
   EXPECT_EQ(code(checkout()), "payment_unavailable");
-  set([&](FakeServices::Answers& answers) { answers.tokenise = good; });
+  set([&](FakeServices::Handlers& handlers) { handlers.tokenise = good; });
   EXPECT_EQ(checkout().status, 202);
 }
 
 TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
   const telemetry::CapturedLog log;
-  set([](FakeServices::Answers& answers) {
-    answers.score = [](rpc::ServerCall&, const auto&) { return down(); };
+  set([](FakeServices::Handlers& handlers) {
+    handlers.score = [](rpc::ServerCall&, const auto&) { return down(); };
   });
-  const Answer small = checkout(cart(1), "a-small-order-0001");
+  const Response small = checkout(cart(1), "a-small-order-0001");
   EXPECT_EQ(small.status, 202);
   EXPECT_EQ(text(parse(small), "status"), "accepted");
   EXPECT_THAT(log.of("policy_applied"),
               ElementsAre(HasSubstr("order_id=" + text(parse(small), "id") + " reason=")));
   EXPECT_THAT(small.body, HasSubstr(R"("degraded":["fraud"])"));
 
-  const Answer large = checkout(cart(20), "a-large-order-0001");
+  const Response large = checkout(cart(20), "a-large-order-0001");
   EXPECT_EQ(large.status, 202);
   EXPECT_EQ(text(parse(large), "status"), "in_review");
   EXPECT_EQ(services().submits(), 1u) << "an order in review is not submitted";
@@ -226,29 +227,29 @@ TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
 }
 
 TEST_F(RunnerTest, SuggestionsOutageDoesNotBlockOrder) {
-  set([](FakeServices::Answers& answers) {
-    answers.suggest = [](rpc::ServerCall&, const auto&) { return down(); };
+  set([](FakeServices::Handlers& handlers) {
+    handlers.suggest = [](rpc::ServerCall&, const auto&) { return down(); };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 202);
-  EXPECT_THAT(answer.body, HasSubstr(R"("degraded":["suggestions"])"));
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 202);
+  EXPECT_THAT(response.body, HasSubstr(R"("degraded":["suggestions"])"));
   EXPECT_EQ(only_order().degraded, (std::vector<std::string>{"suggestions"}));
 }
 
 TEST_F(RunnerTest, StepsRestartWhenCheckerLosesOrderState) {
   std::atomic<int> calls{0};
-  set([&](FakeServices::Answers& answers) {
-    answers.billing =
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.billing =
         [&](rpc::ServerCall& call,
             const auto& request) -> absl::StatusOr<contracts::verification::CheckReply> {
       if (++calls == 1) {
-        return rpc::refuse(absl::StatusCode::kFailedPrecondition, "unknown_order", "who?");
+        return rpc::make_error(absl::StatusCode::kFailedPrecondition, "unknown_order", "who?");
       }
       EXPECT_EQ(request.order().restart(), 1u);
       EXPECT_EQ(call.order().epoch, (causality::Epoch{1, 1}));
       return contracts::verification::CheckReply();
     };
-    answers.score = [](rpc::ServerCall&, const auto&) {
+    handlers.score = [](rpc::ServerCall&, const auto&) {
       contracts::fraud::ScoreOrderReply reply;
       reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
       reply.set_counters_degraded(true);
@@ -257,53 +258,54 @@ TEST_F(RunnerTest, StepsRestartWhenCheckerLosesOrderState) {
   });
   EXPECT_EQ(checkout().status, 202);
   EXPECT_EQ(calls, 2);
-  EXPECT_EQ(sql("SELECT coalesce(policy_reason, '') AS cause FROM orders.orders")[0].text("cause"), "")
+  EXPECT_EQ(sql("SELECT coalesce(policy_reason, '') AS cause FROM orders.orders")[0].text("cause"),
+            "")
       << "the restart is not the cause of the degraded fraud counters";
 }
 
 TEST_F(RunnerTest, NoLeaderRejectsOrderAndKeyCanBeRetried) {
-  set([](FakeServices::Answers& answers) {
-    answers.status = [] { return contracts::executor::StatusReply(); };
-    answers.submit = [](const auto&) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.status = [] { return contracts::executor::StatusReply(); };
+    handlers.submit = [](const auto&) {
       contracts::executor::SubmitReply reply;
       reply.set_outcome(contracts::executor::SUBMIT_OUTCOME_NOT_LEADER);
       return reply;
     };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 503);
-  EXPECT_EQ(code(answer), "no_leader");
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 503);
+  EXPECT_EQ(code(response), "no_leader");
   EXPECT_EQ(only_order().state, State::kRejected);
   EXPECT_EQ(code(checkout()), "no_leader") << "the same key may be tried again at once";
   EXPECT_EQ(count("orders.orders"), 2);
 }
 
 TEST_F(RunnerTest, FullExecutorQueueReturns429) {
-  set([](FakeServices::Answers& answers) {
-    answers.submit = [](const auto&) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.submit = [](const auto&) {
       contracts::executor::SubmitReply reply;
       reply.set_outcome(contracts::executor::SUBMIT_OUTCOME_QUEUE_FULL);
       return reply;
     };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 429);
-  EXPECT_EQ(code(answer), "queue_full");
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 429);
+  EXPECT_EQ(code(response), "queue_full");
   EXPECT_EQ(only_order().reason, "queue_full");
 }
 
 // The executor accepts the order but its response is lost. A retry with the same key finds the
 // order.
 TEST_F(RunnerTest, RetryFindsOrderAfterLostSubmitResponse) {
-  set([this](FakeServices::Answers& answers) {
-    answers.submit = [this](const contracts::executor::SubmitRequest& request)
+  set([this](FakeServices::Handlers& handlers) {
+    handlers.submit = [this](const contracts::executor::SubmitRequest& request)
         -> absl::StatusOr<contracts::executor::SubmitReply> {
-      services().remember(request);
+      services().mark_accepted(request);
       return down();
     };
   });
-  const Answer first = checkout();
-  const Answer second = checkout();
+  const Response first = checkout();
+  const Response second = checkout();
   EXPECT_EQ(second.status, 202) << second.body;
   EXPECT_TRUE(first.status == 202 || code(first) == "outcome_unknown") << first.body;
   EXPECT_EQ(services().submits(), 1u) << "a started Submit is never sent again";
@@ -315,28 +317,30 @@ TEST_F(RunnerTest, RetryFindsOrderAfterLostSubmitResponse) {
 TEST_F(RunnerTest, LeaseRecoveryResubmitsAfterUnknownSubmitResult) {
   start_platform(kShortRequestMs);
   const auto good = [this] {
-    decltype(FakeServices::Answers::submit) submit;
-    set([&](FakeServices::Answers& answers) { submit = answers.submit; });
+    decltype(FakeServices::Handlers::submit) submit;
+    set([&](FakeServices::Handlers& handlers) { submit = handlers.submit; });
     return submit;
   }();
-  set([](FakeServices::Answers& answers) { answers.submit = [](const auto&) { return down(); }; });
-  const Answer first = checkout();
+  set([](FakeServices::Handlers& handlers) {
+    handlers.submit = [](const auto&) { return down(); };
+  });
+  const Response first = checkout();
   ASSERT_EQ(code(first), "outcome_unknown") << first.body;
   EXPECT_NE(header(first, "Location"), "");
   EXPECT_EQ(only_order().state, State::kSubmitting);
   EXPECT_EQ(code(checkout()), "in_progress") << "the lease has not expired";
 
   std::latch submitted(1);
-  set([&](FakeServices::Answers& answers) {
-    answers.submit = [&, good](const contracts::executor::SubmitRequest& request) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.submit = [&, good](const contracts::executor::SubmitRequest& request) {
       submitted.count_down();
       return good(request);
     };
   });
-  lapse_leases();
+  expire_leases();
   platform_->runner.start_workers();
   submitted.wait();
-  Answer later = checkout();
+  Response later = checkout();
   while (later.status == 409) later = checkout();  // 409 while lease recovery holds the lease.
   EXPECT_EQ(later.status, 202) << later.body;
   EXPECT_EQ(services().submitted().size(), 1u);
@@ -347,17 +351,19 @@ TEST_F(RunnerTest, RetryTakesOverSubmissionWithExpiredLease) {
   const telemetry::CapturedLog log;
   start_platform(kShortRequestMs);
   const auto good = [this] {
-    decltype(FakeServices::Answers::submit) submit;
-    set([&](FakeServices::Answers& answers) { submit = answers.submit; });
+    decltype(FakeServices::Handlers::submit) submit;
+    set([&](FakeServices::Handlers& handlers) { submit = handlers.submit; });
     return submit;
   }();
-  set([](FakeServices::Answers& answers) { answers.submit = [](const auto&) { return down(); }; });
+  set([](FakeServices::Handlers& handlers) {
+    handlers.submit = [](const auto&) { return down(); };
+  });
   ASSERT_EQ(code(checkout()), "outcome_unknown");
-  set([&](FakeServices::Answers& answers) { answers.submit = good; });
-  lapse_leases();
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 202) << answer.body;
-  EXPECT_EQ(header(answer, "Idempotency-Replayed"), "true");
+  set([&](FakeServices::Handlers& handlers) { handlers.submit = good; });
+  expire_leases();
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 202) << response.body;
+  EXPECT_EQ(header(response, "Idempotency-Replayed"), "true");
   EXPECT_EQ(only_order().state, State::kSubmitting);  // Until the executor projects it.
   EXPECT_THAT(
       log.of("order_taken_over"),
@@ -368,8 +374,8 @@ TEST_F(RunnerTest, RetryTakesOverSubmissionWithExpiredLease) {
 // still arrive, so only expiry or the executor may end the order.
 TEST_F(RunnerTest, SupersededAttemptDoesNotRejectOrder) {
   std::atomic<int> submits{0};
-  set([&](FakeServices::Answers& answers) {
-    answers.submit = [&](const auto&) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.submit = [&](const auto&) {
       if (++submits == 1) {
         sql("UPDATE orders.orders SET attempt = attempt + 1, "
             "lease_until = now() - interval '1 second'");
@@ -379,8 +385,8 @@ TEST_F(RunnerTest, SupersededAttemptDoesNotRejectOrder) {
       return reply;
     };
   });
-  const Answer answer = checkout();
-  EXPECT_EQ(code(answer), "outcome_unknown") << answer.body;
+  const Response response = checkout();
+  EXPECT_EQ(code(response), "outcome_unknown") << response.body;
   EXPECT_EQ(submits, 2) << "once for each attempt";
   EXPECT_EQ(only_order().state, State::kSubmitting);
   EXPECT_EQ(count("orders.idempotency_key"), 1);
@@ -389,29 +395,29 @@ TEST_F(RunnerTest, SupersededAttemptDoesNotRejectOrder) {
 // The orchestrator crashed between the claim and the outcome. The shopper's retry completes the
 // order.
 TEST_F(RunnerTest, RetryResumesOrphanedOrderAtOriginalPrice) {
-  set([](FakeServices::Answers& answers) {
-    answers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
+  set([](FakeServices::Handlers& handlers) {
+    handlers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
   });
-  const Answer failed = checkout();
+  const Response failed = checkout();
   ASSERT_EQ(failed.status, 503);
   const std::string id = only_order().id.value;
   // Simulate the crash: state `received` with an expired lease.
   sql("UPDATE orders.orders SET state = 'received', reason = NULL, answer_status = NULL, "
       "answer_body = NULL, lease_until = now() - interval '1 second'");
   sql("UPDATE catalogue.book SET price_minor = 9900");
-  set([](FakeServices::Answers& answers) { answers.billing = nullptr; });
+  set([](FakeServices::Handlers& handlers) { handlers.billing = nullptr; });
 
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 202) << answer.body;
-  EXPECT_EQ(text(parse(answer), "id"), id);
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 202) << response.body;
+  EXPECT_EQ(text(parse(response), "id"), id);
   EXPECT_EQ(only_order().total.minor, 2'598) << "the price of the first claim stays";
   EXPECT_EQ(sql("SELECT attempt FROM orders.orders")[0].int64("attempt"), 2);
 }
 
 TEST_F(RunnerTest, CardNumberAndCvcAreNeverStoredOrReturned) {
-  const Answer answer = checkout();
-  ASSERT_EQ(answer.status, 202);
-  EXPECT_THAT(answer.body, testing::Not(HasSubstr(kCardNumber)));
+  const Response response = checkout();
+  ASSERT_EQ(response.status, 202);
+  EXPECT_THAT(response.body, testing::Not(HasSubstr(kCardNumber)));
   for (const char* table : {"orders.orders", "orders.order_line", "orders.idempotency_key"}) {
     for (const std::string& secret :
          {std::string(kCardNumber), std::string("cvc"), base::to_hex(kCardNumber)}) {
@@ -426,27 +432,27 @@ TEST_F(RunnerTest, CardNumberAndCvcAreNeverStoredOrReturned) {
 
 TEST_F(RunnerTest, CheckoutAboveLimitIsShedWithoutSideEffects) {
   start_platform(/*request_ms=*/15'000, /*checkouts_max=*/1);
-  std::latch checking(1), go_on(1);
-  set([&](auto& answers) {
-    answers.billing = [&](auto&, const auto&) -> absl::StatusOr<FakeServices::Billing::Reply> {
+  std::latch checking(1), resume(1);
+  set([&](auto& handlers) {
+    handlers.billing = [&](auto&, const auto&) -> absl::StatusOr<FakeServices::Billing::Reply> {
       checking.count_down();
-      go_on.wait();
+      resume.wait();
       return FakeServices::Billing::Reply();
     };
   });
   auto first = begin(cart(), kKey);
   checking.wait();
-  EXPECT_EQ(platform_->runner.complaint(), "");
-  const Answer second = checkout(cart(), "a-shopper-s-key-2");
-  EXPECT_THAT(platform_->runner.complaint(), HasSubstr("overloaded"));
+  EXPECT_EQ(platform_->runner.overload_warning(), "");
+  const Response second = checkout(cart(), "a-shopper-s-key-2");
+  EXPECT_THAT(platform_->runner.overload_warning(), HasSubstr("overloaded"));
   EXPECT_EQ(second.status, 503);
   EXPECT_EQ(code(second), "overloaded");
   EXPECT_EQ(header(second, "Retry-After"), "1");
   EXPECT_EQ(count("orders.orders"), 1);
-  go_on.count_down();
+  resume.count_down();
   EXPECT_EQ(first.get().status, 202);
-  set([](auto& answers) { answers.billing = nullptr; });
-  Answer again = checkout(cart(), "a-shopper-s-key-2");
+  set([](auto& handlers) { handlers.billing = nullptr; });
+  Response again = checkout(cart(), "a-shopper-s-key-2");
   while (code(again) == "overloaded")
     again = checkout(cart(), "a-shopper-s-key-2");  // Until the first frees its slot.
   EXPECT_EQ(again.status, 202) << "shedding must not use up the key";
@@ -465,9 +471,9 @@ TEST_F(RunnerTest, FullThreadPoolReturnsOverloaded) {
   busy.wait();
   while (platform_->threads.try_submit([] {})) {
   }
-  const Answer answer = checkout();
-  EXPECT_EQ(answer.status, 503);
-  EXPECT_EQ(code(answer), "overloaded");
+  const Response response = checkout();
+  EXPECT_EQ(response.status, 503);
+  EXPECT_EQ(code(response), "overloaded");
   EXPECT_THAT(log.of("checkouts_shed"),
               ElementsAre("checkouts_shed max=" + std::to_string(kThreads)));
   release.count_down();
@@ -477,12 +483,13 @@ TEST_F(RunnerTest, FullThreadPoolReturnsOverloaded) {
 TEST_F(RunnerTest, CleanupClearsOrderAtCheckersAfterOutcome) {
   platform_->runner.start_workers();
   ASSERT_EQ(checkout().status, 202);
-  const auto by = deadline();
-  while (platform_->runner.counters().cleaned_up == 0) ASSERT_FALSE(by.passed(platform_->clock));
+  const auto wait_deadline = deadline();
+  while (platform_->runner.counters().cleaned_up == 0)
+    ASSERT_FALSE(wait_deadline.passed(platform_->clock));
   EXPECT_EQ(count("orders.cleanup_pending"), 0);
   EXPECT_EQ(count("orders.event WHERE host = 'fraud'"), 1) << "one row for all three";
-  EXPECT_LE(platform_->runner.counters().clean_up_calls, 6u) << "one Seal and one Clear per checker";
-  EXPECT_EQ(platform_->runner.counters().clean_up_conflicts, 0u);
+  EXPECT_LE(platform_->runner.counters().cleanup_calls, 6u) << "one Seal and one Clear per checker";
+  EXPECT_EQ(platform_->runner.counters().cleanup_conflicts, 0u);
 }
 
 // Verification is still processing an order that fraud detection rejected, so it cannot seal the
@@ -490,13 +497,13 @@ TEST_F(RunnerTest, CleanupClearsOrderAtCheckersAfterOutcome) {
 TEST_F(RunnerTest, LogsCheckerThatDelaysCleanup) {
   const telemetry::CapturedLog log;
   std::latch billing_runs(1), release(1);
-  set([&](FakeServices::Answers& answers) {
-    answers.billing = [&](rpc::ServerCall&, const auto&) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.billing = [&](rpc::ServerCall&, const auto&) {
       billing_runs.count_down();
       release.wait();
       return contracts::verification::CheckReply();
     };
-    answers.score = [&](rpc::ServerCall&, const auto&) {
+    handlers.score = [&](rpc::ServerCall&, const auto&) {
       billing_runs.wait();
       contracts::fraud::ScoreOrderReply reply;
       reply.set_verdict(contracts::fraud::VERDICT_REJECT);
@@ -506,8 +513,8 @@ TEST_F(RunnerTest, LogsCheckerThatDelaysCleanup) {
   EXPECT_EQ(code(checkout()), "order_declined");
   sql("UPDATE orders.cleanup_pending SET tries = 20");  // About a minute of retries.
   platform_->runner.start_workers();
-  const auto by = deadline();
-  while (log.of("cleanup_delayed").empty() && !by.passed(platform_->clock)) {
+  const auto wait_deadline = deadline();
+  while (log.of("cleanup_delayed").empty() && !wait_deadline.passed(platform_->clock)) {
     std::this_thread::yield();
   }
   EXPECT_THAT(log.of("cleanup_delayed"),

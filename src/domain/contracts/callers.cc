@@ -12,7 +12,7 @@ constexpr std::string_view kDomain = ".bookstore.internal";
 
 constexpr std::array<std::string_view, 1> kOrchestrators = {"orchestrator"};
 constexpr std::array<std::string_view, 1> kExecutors = {"executor"};
-constexpr std::array<std::string_view, 2> kWhoRunsIt = {"orchestrator", "operator"};
+constexpr std::array<std::string_view, 2> kOrchestratorsAndOperators = {"orchestrator", "operator"};
 
 struct Rule {
   std::string_view service;
@@ -25,7 +25,7 @@ constexpr Rule kRules[] = {
     {clean_up::kService, "", kOrchestrators},
     {verification::kService, "", kOrchestrators},
     {fraud::kService, "", kOrchestrators},
-    {suggestions::kService, suggestions::kIndexStatus.name, kWhoRunsIt},
+    {suggestions::kService, suggestions::kIndexStatus.name, kOrchestratorsAndOperators},
     {suggestions::kService, "", kOrchestrators},
     // Calls that change stock or payments carry a fencing token, and the highest token wins. Only
     // executors may therefore send them.
@@ -34,9 +34,9 @@ constexpr Rule kRules[] = {
     {payment::kService, "", kExecutors},
     // Operators act on orders through an orchestrator, which checks the admin token. Only status
     // and cluster administration can be called directly.
-    {executor::kService, executor::kStatus.name, kWhoRunsIt},
-    {executor::kService, executor::kChangeCluster.name, kWhoRunsIt},
-    {executor::kService, executor::kConfigure.name, kWhoRunsIt},
+    {executor::kService, executor::kStatus.name, kOrchestratorsAndOperators},
+    {executor::kService, executor::kChangeCluster.name, kOrchestratorsAndOperators},
+    {executor::kService, executor::kConfigure.name, kOrchestratorsAndOperators},
     {executor::kService, "", kOrchestrators},
     // Raft messages, including votes.
     {executor::kPeersService, "", kExecutors},
@@ -56,10 +56,11 @@ std::string_view role_of(std::string_view certificate_name) {
 }
 
 std::span<const std::string_view> callers(std::string_view service, std::string_view method) {
-  const auto* rule = std::find_if(std::begin(kRules), std::end(kRules), [&](const Rule& one) {
-    return one.service == service && (one.method.empty() || one.method == method);
+  const auto* rule = std::find_if(std::begin(kRules), std::end(kRules), [&](const Rule& candidate) {
+    return candidate.service == service && (candidate.method.empty() || candidate.method == method);
   });
-  BOOKSTORE_CHECK(rule != std::end(kRules), std::string(service), " has no access rule; add one to kRules in contracts/callers.cc");
+  BOOKSTORE_CHECK(rule != std::end(kRules), std::string(service),
+                  " has no access rule; add one to kRules in contracts/callers.cc");
   return rule->callers;
 }
 

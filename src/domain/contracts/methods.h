@@ -79,7 +79,8 @@ inline constexpr Method<AdminRequest, AdminReply> kAbortOrder{kService, "AbortOr
 inline constexpr Method<AdminRequest, AdminReply> kCancelOrder{kService, "CancelOrder"};
 inline constexpr Method<GetOrderRequest, DescribeOrderReply> kDescribeOrder{kService,
                                                                             "DescribeOrder"};
-inline constexpr Method<ChangeClusterRequest, ChangeClusterReply> kChangeCluster{kService, "ChangeCluster"};
+inline constexpr Method<ChangeClusterRequest, ChangeClusterReply> kChangeCluster{kService,
+                                                                                 "ChangeCluster"};
 inline constexpr Method<ConfigureRequest, ConfigureReply> kConfigure{kService, "Configure"};
 inline constexpr char kPeersService[] = "bookstore.order_executor.v1.ExecutorPeers";
 inline constexpr Method<DeliverRequest, DeliverReply> kDeliver{kPeersService, "Deliver"};

@@ -10,18 +10,18 @@
 namespace bookstore::covers {
 
 // Limits for download(), the HTTP client that the cover fetcher uses for untrusted URLs.
-struct DownloadRule {
+struct DownloadPolicy {
   // Required. Called with the resolved IP address of every connection, including redirects, which
   // prevents DNS rebinding. Returning false blocks the connection.
-  std::function<bool(const base::IpAddress&)> may_ask;
+  std::function<bool(const base::IpAddress&)> may_connect;
   size_t bytes_max = 2 << 20;
-  base::DurationMs time_ms = 15'000;
+  base::DurationMs timeout_ms = 15'000;
 };
 
 // Sends an HTTP or HTTPS GET request, follows up to three redirects and returns the response body.
 // Returns InvalidArgument for permanent failures (malformed URL, blocked address, body too large,
 // 4xx other than 408 and 429) and Unavailable for failures that may be retried. Blocking.
 // Thread-safe.
-absl::StatusOr<std::string> download(const std::string& url, const DownloadRule& rule);
+absl::StatusOr<std::string> download(const std::string& url, const DownloadPolicy& policy);
 
 }  // namespace bookstore::covers

@@ -29,7 +29,7 @@ class DownloadTest : public testing::Test {
   void serve(const std::string& path, http::Response response) {
     router_.add("GET", path,
                 [this, response](const std::shared_ptr<http::Exchange>& exchange) {
-                  ++asked_;
+                  ++request_count_;
                   exchange->respond(response);
                 },
                 {"*/*"});
@@ -37,11 +37,11 @@ class DownloadTest : public testing::Test {
   std::string url(const std::string& path, const std::string& host = "127.0.0.1") const {
     return "http://" + host + ":" + port_ + path;
   }
-  static DownloadRule anybody() {
-    return {.may_ask = [](const base::IpAddress&) { return true; }, .bytes_max = 2'000};
+  static DownloadPolicy allow_all() {
+    return {.may_connect = [](const base::IpAddress&) { return true; }, .bytes_max = 2'000};
   }
 
-  std::atomic<int> asked_{0};
+  std::atomic<int> request_count_{0};
   const base::SystemClock clock_;
   base::SystemRandom random_;
   http::Router router_;
@@ -50,46 +50,48 @@ class DownloadTest : public testing::Test {
 };
 
 TEST_F(DownloadTest, ReturnsBodyAndFollowsRedirect) {
-  EXPECT_EQ(*download(url("/cover.jpg"), anybody()), "a picture");
-  EXPECT_EQ(*download(url("/moved"), anybody()), "a picture");
+  EXPECT_EQ(*download(url("/cover.jpg"), allow_all()), "a picture");
+  EXPECT_EQ(*download(url("/moved"), allow_all()), "a picture");
 }
 
 TEST_F(DownloadTest, DistinguishesPermanentFromTransientFailures) {
   for (const char* path : {"/large", "/gone", "/round"}) {
-    EXPECT_TRUE(absl::IsInvalidArgument(download(url(path), anybody()).status())) << path;
+    EXPECT_TRUE(absl::IsInvalidArgument(download(url(path), allow_all()).status())) << path;
   }
-  EXPECT_TRUE(absl::IsInvalidArgument(download("file:///etc/passwd", anybody()).status()));
-  EXPECT_TRUE(absl::IsUnavailable(download(url("/busy"), anybody()).status()));
-  EXPECT_TRUE(absl::IsUnavailable(download("http://127.0.0.1:1/", anybody()).status()));
+  EXPECT_TRUE(absl::IsInvalidArgument(download("file:///etc/passwd", allow_all()).status()));
+  EXPECT_TRUE(absl::IsUnavailable(download(url("/busy"), allow_all()).status()));
+  EXPECT_TRUE(absl::IsUnavailable(download("http://127.0.0.1:1/", allow_all()).status()));
 }
 
 TEST_F(DownloadTest, BlocksLoopbackInEveryNotation) {
-  asked_ = 0;
+  request_count_ = 0;
   for (const char* host : {"127.0.0.1", "localhost", "127.1", "2130706433", "0x7f.1", "0.0.0.0",
                            "[::ffff:127.0.0.1]", "[::1]"}) {
-    const auto refused = download(url("/cover.jpg", host), {.may_ask = is_public});
-    EXPECT_TRUE(absl::IsInvalidArgument(refused.status())) << host << " " << refused.status();
-    EXPECT_THAT(std::string(refused.status().message()), HasSubstr("not public")) << host;
+    const auto blocked = download(url("/cover.jpg", host), {.may_connect = is_public});
+    EXPECT_TRUE(absl::IsInvalidArgument(blocked.status())) << host << " " << blocked.status();
+    EXPECT_THAT(std::string(blocked.status().message()), HasSubstr("not public")) << host;
   }
-  EXPECT_EQ(asked_, 0);
+  EXPECT_EQ(request_count_, 0);
 }
 
 TEST_F(DownloadTest, ChecksAddressOfRedirectTarget) {
   // The policy allows the first connection and blocks the redirect to another loopback address.
   int connections = 0;
-  const DownloadRule rule{.may_ask = [&](const base::IpAddress&) { return ++connections == 1; }};
-  http::Router elsewhere;
-  elsewhere.add("GET", "/",
-                [this](const std::shared_ptr<http::Exchange>& exchange) {
-                  exchange->respond(
-                      {.status = 302, .headers = {{"Location", url("/cover.jpg", "127.0.0.2")}}});
-                },
-                {"*/*"});
-  http::Server other({.listen = "127.0.0.1:0"}, elsewhere, clock_, random_);
-  const auto refused = download("http://127.0.0.1:" + std::to_string(*other.start()) + "/", rule);
-  EXPECT_TRUE(absl::IsInvalidArgument(refused.status())) << refused.status();
+  const DownloadPolicy policy{
+      .may_connect = [&](const base::IpAddress&) { return ++connections == 1; }};
+  http::Router redirect_router;
+  redirect_router.add(
+      "GET", "/",
+      [this](const std::shared_ptr<http::Exchange>& exchange) {
+        exchange->respond(
+            {.status = 302, .headers = {{"Location", url("/cover.jpg", "127.0.0.2")}}});
+      },
+      {"*/*"});
+  http::Server other({.listen = "127.0.0.1:0"}, redirect_router, clock_, random_);
+  const auto blocked = download("http://127.0.0.1:" + std::to_string(*other.start()) + "/", policy);
+  EXPECT_TRUE(absl::IsInvalidArgument(blocked.status())) << blocked.status();
   EXPECT_EQ(connections, 2);
-  EXPECT_EQ(asked_, 0);
+  EXPECT_EQ(request_count_, 0);
 }
 
 }  // namespace

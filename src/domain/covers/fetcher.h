@@ -15,7 +15,7 @@ namespace bookstore::covers {
 class Fetcher {
  public:
   // Starts the threads. `pool` and `clock` must outlive this object.
-  Fetcher(postgres::Pool& pool, const base::Clock& clock, DownloadRule rule);
+  Fetcher(postgres::Pool& pool, const base::Clock& clock, DownloadPolicy policy);
   // Waits for the downloads in flight.
   ~Fetcher();
   Fetcher(const Fetcher&) = delete;
@@ -26,11 +26,11 @@ class Fetcher {
 
   // Processes one pending download. Returns false if none is due or the database is unavailable.
   bool fetch_next();
-  void refuse(const Wanted& wanted, const absl::Status& why);
+  void handle_failure(const DownloadJob& job, const absl::Status& error);
 
   Store store_;
   const base::Clock& clock_;
-  const DownloadRule rule_;
+  const DownloadPolicy policy_;
   std::array<base::PeriodicTask, kThreads> tasks_;
 };
 

@@ -15,7 +15,7 @@ namespace {
 using postgres::TestDatabase;
 
 // The header of a PNG image of 300 by 450 pixels.
-const std::string kPicture("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\x01\x2c\0\0\x01\xc2", 24);
+const std::string kPngHeader("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\x01\x2c\0\0\x01\xc2", 24);
 
 class FetcherTest : public testing::Test {
  protected:
@@ -23,7 +23,7 @@ class FetcherTest : public testing::Test {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     database_ = std::make_unique<TestDatabase>();
     for (const auto& [path, body] :
-         {std::pair<std::string, std::string>{"/emma.png", kPicture}, {"/page", "<html>"}}) {
+         {std::pair<std::string, std::string>{"/emma.png", kPngHeader}, {"/page", "<html>"}}) {
       router_.add("GET", path,
                   [body = body](const std::shared_ptr<http::Exchange>& exchange) {
                     exchange->respond({.status = 200, .body = body});
@@ -32,7 +32,7 @@ class FetcherTest : public testing::Test {
     }
     server_ = std::make_unique<http::Server>(http::Server::Config{.listen = "127.0.0.1:0"}, router_,
                                              clock_, random_);
-    shop_ = "http://127.0.0.1:" + std::to_string(*server_->start());
+    base_url_ = "http://127.0.0.1:" + std::to_string(*server_->start());
   }
   void import(const std::string& lines) {
     const auto report =
@@ -47,13 +47,13 @@ class FetcherTest : public testing::Test {
   // Runs a Fetcher until no download is pending.
   void fetch_all() {
     const Fetcher fetcher(database_->pool(), clock_,
-                          {.may_ask = [](const base::IpAddress&) { return true; }});
-    static constexpr postgres::Statement kWaiting{
+                          {.may_connect = [](const base::IpAddress&) { return true; }});
+    static constexpr postgres::Statement kCountPending{
         "SELECT count(*) AS n FROM catalogue.cover WHERE next_try_at IS NOT NULL"};
     const base::Deadline deadline = database_->deadline();
     while (!deadline.passed(clock_)) {
-      const auto left = database_->pool().query(kWaiting, {}, deadline);
-      if (left.ok() && (*left)[0].int64("n") == 0) return;
+      const auto pending = database_->pool().query(kCountPending, {}, deadline);
+      if (pending.ok() && (*pending)[0].int64("n") == 0) return;
       std::this_thread::yield();
     }
     FAIL() << "timed out with cover downloads still pending";
@@ -64,11 +64,11 @@ class FetcherTest : public testing::Test {
   http::Router router_;
   std::unique_ptr<http::Server> server_;
   std::unique_ptr<TestDatabase> database_;
-  std::string shop_;
+  std::string base_url_;
 };
 
 TEST_F(FetcherTest, StoresImportedCoverAndBumpsBookRevision) {
-  import("emma,Emma,9.40,EUR," + shop_ + "/emma.png\nplain,Plain,9.40,EUR,\n");
+  import("emma,Emma,9.40,EUR," + base_url_ + "/emma.png\nplain,Plain,9.40,EUR,\n");
   const int64_t before = book("emma").revision;
   EXPECT_EQ(book("emma").book.cover, std::nullopt);
   fetch_all();
@@ -79,16 +79,16 @@ TEST_F(FetcherTest, StoresImportedCoverAndBumpsBookRevision) {
   EXPECT_GT(emma.revision, before) << "cached copies of the book must be invalidated";
   const auto cover = Store(database_->pool()).read(emma.book.cover->name, database_->deadline());
   ASSERT_TRUE(cover.ok()) << cover.status();
-  EXPECT_EQ(cover->bytes, kPicture);
+  EXPECT_EQ(cover->bytes, kPngHeader);
   EXPECT_EQ(cover->content_type, "image/png");
   EXPECT_EQ(book("plain").book.cover, std::nullopt);
 }
 
 TEST_F(FetcherTest, InvalidImageKeepsPreviousCover) {
-  import("emma,Emma,9.40,EUR," + shop_ + "/emma.png\n");
+  import("emma,Emma,9.40,EUR," + base_url_ + "/emma.png\n");
   fetch_all();
   const auto cover = book("emma").book.cover;
-  import("emma,Emma,9.40,EUR," + shop_ + "/page\n");
+  import("emma,Emma,9.40,EUR," + base_url_ + "/page\n");
   fetch_all();
   EXPECT_EQ(book("emma").book.cover, cover);
   EXPECT_TRUE(absl::IsNotFound(

@@ -17,8 +17,8 @@ std::string bytes(const char (&text)[N]) {
 const std::string kPng = bytes("\x89PNG\r\n\x1a\n\0\0\0\rIHDR\0\0\0\x1e\0\0\0\x2d\x08\x02");
 const std::string kJpeg = bytes(
     "\xff\xd8\xff\xe0\0\x10JFIF\0\x01\x01\0\0\x01\0\x01\0\0"  // SOI and JFIF APP0 segment.
-    "\xff\xdb\0\x05\0\x10\x0b\xff"  // DQT segment and a fill byte.
-    "\xff\xc2\0\x11\x08\0\x2d\0\x1e\x03\x01\x22\0");  // SOF2 (progressive).
+    "\xff\xdb\0\x05\0\x10\x0b\xff"                            // DQT segment and a fill byte.
+    "\xff\xc2\0\x11\x08\0\x2d\0\x1e\x03\x01\x22\0");          // SOF2 (progressive).
 const std::string kLossy =
     bytes("RIFF\x40\0\0\0WEBPVP8 \x34\0\0\0\x10\x02\0\x9d\x01\x2a\x1e\0\x2d\0\x02\0");
 const std::string kLossless =
@@ -27,10 +27,10 @@ const std::string kExtended =
     bytes("RIFF\x40\0\0\0WEBPVP8X\x0a\0\0\0\x10\0\0\0\x1d\0\0\x2c\0\0VP8 ");
 
 TEST(ImageInfo, DetectsFormatAndDimensions) {
-  EXPECT_EQ(look_at_picture(kPng), (PictureKind{"image/png", 30, 45}));
-  EXPECT_EQ(look_at_picture(kJpeg), (PictureKind{"image/jpeg", 30, 45}));
+  EXPECT_EQ(read_image_info(kPng), (ImageInfo{"image/png", 30, 45}));
+  EXPECT_EQ(read_image_info(kJpeg), (ImageInfo{"image/jpeg", 30, 45}));
   for (const std::string& webp : {kLossy, kLossless, kExtended}) {
-    EXPECT_EQ(look_at_picture(webp), (PictureKind{"image/webp", 30, 45}));
+    EXPECT_EQ(read_image_info(webp), (ImageInfo{"image/webp", 30, 45}));
   }
 }
 
@@ -38,14 +38,14 @@ TEST(ImageInfo, RejectsOtherFormats) {
   for (const std::string& other :
        {std::string(), bytes("GIF89a\x1e\0\x2d\0"), bytes("<svg width='30' height='45'/>"),
         bytes("<!doctype html>"), bytes("\xff\xd8\xff\xda\0\x02\0\0\0\0\0\0\0\0")}) {
-    EXPECT_EQ(look_at_picture(other), std::nullopt) << other;
+    EXPECT_EQ(read_image_info(other), std::nullopt) << other;
   }
 }
 
 TEST(ImageInfo, RejectsTruncatedHeader) {
   for (const std::string& whole : {kPng, kJpeg, kLossy, kLossless, kExtended}) {
     for (size_t size = 0; size < 24; ++size) {
-      EXPECT_EQ(look_at_picture(whole.substr(0, size)), std::nullopt) << size;
+      EXPECT_EQ(read_image_info(whole.substr(0, size)), std::nullopt) << size;
     }
   }
 }

@@ -18,10 +18,10 @@ constexpr Statement kClaim{
     "WHERE book_id = (SELECT book_id FROM catalogue.cover WHERE next_try_at <= now() "
     " ORDER BY next_try_at LIMIT 1 FOR UPDATE SKIP LOCKED) "
     "RETURNING book_id, url, tries::bigint AS tries"};
-constexpr Statement kKeep{
+constexpr Statement kSave{
     "UPDATE catalogue.cover SET next_try_at = NULL, name = $3, content_type = $4, width = $5, "
     " height = $6, bytes = $7 WHERE book_id = $1 AND url = $2"};
-constexpr Statement kPutOff{
+constexpr Statement kReschedule{
     "UPDATE catalogue.cover SET next_try_at = now() + $3::bigint * interval '1 ms' "
     "WHERE book_id = $1 AND url = $2"};
 constexpr Statement kRead{
@@ -29,29 +29,29 @@ constexpr Statement kRead{
 
 }  // namespace
 
-absl::StatusOr<std::optional<Wanted>> Store::claim(base::Deadline deadline) {
+absl::StatusOr<std::optional<DownloadJob>> Store::claim(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kClaim, {kClaimMs}, deadline));
   if (rows.empty()) return std::nullopt;
-  return Wanted{rows[0].text("book_id"), rows[0].text("url"), rows[0].int64("tries")};
+  return DownloadJob{rows[0].text("book_id"), rows[0].text("url"), rows[0].int64("tries")};
 }
 
-absl::Status Store::keep(const Wanted& wanted, const PictureKind& kind, std::string_view bytes,
+absl::Status Store::save(const DownloadJob& job, const ImageInfo& image, std::string_view bytes,
                          base::Deadline deadline) {
   const std::string name = base::to_hex(crypto::sha256(bytes).substr(0, kNameBytes));
   return postgres::in_transaction(
       pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         BOOKSTORE_RETURN_IF_ERROR(
             transaction
-                .query(kKeep, {wanted.book_id, wanted.url, name, std::string(kind.content_type),
-                               kind.width, kind.height, postgres::Bytes{std::string(bytes)}})
+                .query(kSave, {job.book_id, job.url, name, std::string(image.content_type),
+                               image.width, image.height, postgres::Bytes{std::string(bytes)}})
                 .status());
-        return catalogue::Store::renew(transaction, wanted.book_id);
+        return catalogue::Store::bump_revision(transaction, job.book_id);
       });
 }
 
-absl::Status Store::put_off(const Wanted& wanted, std::optional<base::DurationMs> pause_ms,
-                            base::Deadline deadline) {
-  return pool_.query(kPutOff, {wanted.book_id, wanted.url, pause_ms}, deadline).status();
+absl::Status Store::reschedule(const DownloadJob& job, std::optional<base::DurationMs> delay_ms,
+                               base::Deadline deadline) {
+  return pool_.query(kReschedule, {job.book_id, job.url, delay_ms}, deadline).status();
 }
 
 absl::StatusOr<Cover> Store::read(const std::string& name, base::Deadline deadline) {

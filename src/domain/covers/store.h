@@ -12,9 +12,9 @@
 namespace bookstore::covers {
 
 // A claimed cover download. `attempts` includes the current attempt.
-struct Wanted {
+struct DownloadJob {
   std::string book_id, url;
-  int64_t tries = 0;
+  int64_t attempts = 0;
 };
 
 struct Cover {
@@ -30,15 +30,15 @@ class Store {
   // Time for which a claimed download is hidden from other callers of claim().
   static constexpr base::DurationMs kClaimMs = 60'000;
   // Claims the download that has been due the longest. Returns nullopt if none is due.
-  absl::StatusOr<std::optional<Wanted>> claim(base::Deadline deadline);
+  absl::StatusOr<std::optional<DownloadJob>> claim(base::Deadline deadline);
 
   // Stores the image and bumps the book's revision. Discards the image if the book's cover URL has
   // changed since the claim.
-  absl::Status keep(const Wanted& wanted, const PictureKind& kind, std::string_view bytes,
+  absl::Status save(const DownloadJob& job, const ImageInfo& image, std::string_view bytes,
                     base::Deadline deadline);
   // Schedules a retry after `delay_ms`, or abandons the download if `delay_ms` is nullopt.
-  absl::Status put_off(const Wanted& wanted, std::optional<base::DurationMs> pause_ms,
-                       base::Deadline deadline);
+  absl::Status reschedule(const DownloadJob& job, std::optional<base::DurationMs> delay_ms,
+                          base::Deadline deadline);
 
   // Returns the image with the given CoverImage::name, or NotFound.
   absl::StatusOr<Cover> read(const std::string& name, base::Deadline deadline);

@@ -23,55 +23,54 @@ void pause(base::DurationMs pause_ms) {
 }
 
 // Returns empty for an outcome unknown to this build, which the caller treats as no reply.
-std::optional<Submission::Answer> answer_of(executor::SubmitOutcome outcome) {
-  using Answer = Submission::Answer;
+std::optional<Submission::Outcome> outcome_of(executor::SubmitOutcome outcome) {
+  using Outcome = Submission::Outcome;
   switch (outcome) {
     case executor::SUBMIT_OUTCOME_ACCEPTED:
-      return Answer::kAccepted;
+      return Outcome::kAccepted;
     case executor::SUBMIT_OUTCOME_KNOWN:
-      return Answer::kKnown;
+      return Outcome::kKnown;
     case executor::SUBMIT_OUTCOME_NOT_LEADER:
-      return Answer::kNotLeader;
+      return Outcome::kNotLeader;
     case executor::SUBMIT_OUTCOME_QUEUE_FULL:
-      return Answer::kQueueFull;
+      return Outcome::kQueueFull;
     case executor::SUBMIT_OUTCOME_EXPIRED:
-      return Answer::kExpired;
+      return Outcome::kExpired;
     case executor::SUBMIT_OUTCOME_DISK_FULL:
-      return Answer::kDiskFull;
+      return Outcome::kDiskFull;
     default:
       return std::nullopt;
   }
 }
 
-bool knows_it(const executor::GetOrderReply& reply) {
+bool has_order(const executor::GetOrderReply& reply) {
   return reply.state() != executor::ORDER_STATE_UNSPECIFIED;
 }
 
-executor::GetOrderRequest named(const std::string& order_id) {
+executor::GetOrderRequest get_order_request(const std::string& order_id) {
   executor::GetOrderRequest request;
   request.set_order_id(order_id);
   return request;
 }
 
-absl::Status nobody_answered(const absl::Status& why) {
-  return absl::UnavailableError("no executor member responded: " +
-                                std::string(why.message()));
+absl::Status no_response_error(const absl::Status& cause) {
+  return absl::UnavailableError("no executor member responded: " + std::string(cause.message()));
 }
 
 // Returns the newest state among the replies; a lagging member may report an older one.
 absl::StatusOr<OrderView> view_of(const Members::Replies<GetOrder>& replies) {
   OrderView view;
-  bool answered = false;
+  bool responded = false;
   for (const auto& reply : replies) {
     if (!reply.ok()) continue;
-    answered = true;
-    if (!knows_it(*reply) || reply->index() < view.index) continue;
+    responded = true;
+    if (!has_order(*reply) || reply->index() < view.index) continue;
     view = {.state = reply->state(),
             .reason = reply->reason(),
             .index = reply->index(),
             .clock = reply->clock()};
   }
-  if (!answered) return nobody_answered(replies.back().status());
+  if (!responded) return no_response_error(replies.back().status());
   return view;
 }
 
@@ -91,9 +90,9 @@ const executor::StatusReply* leader_of(const std::vector<MemberStatus>& members)
 Client::Client(Config config, const base::Clock& clock, base::Random& random)
     : config_(std::move(config)),
       clock_(clock),
-      names_(config_.members, config_.look_up, clock, random) {}
+      names_(config_.members, config_.resolver, clock, random) {}
 
-rpc::CallOptions Client::limited(const CallScope& scope, base::DurationMs timeout_ms) const {
+rpc::CallOptions Client::call_options(const CallScope& scope, base::DurationMs timeout_ms) const {
   return {.deadline = scope.deadline.at_most(clock_, timeout_ms),
           .order = {},
           .traceparent = scope.traceparent};
@@ -105,7 +104,7 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
   using Kind = SubmitResult::Kind;
   ++submits_;
   const auto members = names_.members();
-  const base::SteadyMs begun_ms = clock_.steady_ms();
+  const base::SteadyMs started_ms = clock_.steady_ms();
   Submission submission({.members = members->size(),
                          .leader_wait_ms = config_.leader_wait_ms,
                          .pause_min_ms = config_.pause_min_ms,
@@ -113,7 +112,7 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
                          .deadline_ms = scope.deadline.steady_ms()});
   SubmitResult result;
   uint64_t sent_term = 0;
-  Step step = submission.start(members->leader(config_.leader_fresh_ms), begun_ms);
+  Step step = submission.start(members->leader(config_.leader_fresh_ms), started_ms);
   while (!step.final()) {
     if (step.kind == Step::Kind::kProbe) {
       const auto probes = probe(*members, scope, result);
@@ -121,27 +120,27 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
     } else if (step.kind == Step::Kind::kSubmit) {
       sent_term = members->term();
       step = send(*members, submission, step.member, request, scope, result);
-    } else if (step.kind == Step::Kind::kAsk) {
-      const Asked asked = ask(*members, request.order_id(), sent_term, scope, result);
-      step = submission.asked(asked.known, asked.later_leader, clock_.steady_ms());
+    } else if (step.kind == Step::Kind::kQuery) {
+      const QueryResult query = query_order(*members, request.order_id(), sent_term, scope, result);
+      step = submission.queried(query.known, query.later_leader, clock_.steady_ms());
     } else {
       pause(step.pause_ms);
       step = submission.paused(clock_.steady_ms());
     }
   }
-  const auto took_ms = [&] { return std::to_string(clock_.steady_ms() - begun_ms); };
+  const auto took_ms = [&] { return std::to_string(clock_.steady_ms() - started_ms); };
   if (step.kind == Step::Kind::kAccepted) {
     ++accepted_;
     result.kind = Kind::kAccepted;
   } else if (step.kind == Step::Kind::kKnown) {
     ++known_;
     result.kind = Kind::kKnown;
-  } else if (step.kind == Step::Kind::kRefused) {
-    ++refused_;
-    result = {.kind = Kind::kRefused,
-              .refusal = std::string(step.refusal),
+  } else if (step.kind == Step::Kind::kRejected) {
+    ++rejected_;
+    result = {.kind = Kind::kRejected,
+              .rejection = std::string(step.rejection),
               .retry_after_ms = result.retry_after_ms};
-    if (result.refusal == "no_leader") {
+    if (result.rejection == "no_leader") {
       telemetry::Throttle("no_leader_found", "", 1'000)
           .log(telemetry::Level::kWarning,
                {{"members", std::to_string(members->size())},
@@ -164,18 +163,18 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
   const auto enough = [term = members.term()](const executor::StatusReply& reply) {
     return reply.leader() && reply.term() >= term;
   };
-  const auto replies = members.ask_all(executor::kStatus, executor::StatusRequest(),
-                                       limited(scope, config_.probe_timeout_ms), enough);
-  const auto spared_ms = [](const auto& reply) {
-    return rpc::spared_for_ms(reply.status()).value_or(0);
+  const auto replies = members.call_all(executor::kStatus, executor::StatusRequest(),
+                                        call_options(scope, config_.probe_timeout_ms), enough);
+  const auto breaker_wait_ms = [](const auto& reply) {
+    return rpc::circuit_open_retry_after_ms(reply.status()).value_or(0);
   };
-  result.retry_after_ms = spared_ms(replies.front());
+  result.retry_after_ms = breaker_wait_ms(replies.front());
   std::vector<std::optional<Submission::Probe>> probes;
   for (const auto& reply : replies) {
-    result.retry_after_ms = std::min(result.retry_after_ms, spared_ms(reply));
+    result.retry_after_ms = std::min(result.retry_after_ms, breaker_wait_ms(reply));
     probes.emplace_back();
     if (!reply.ok()) continue;
-    members.heard_status(*reply);
+    members.record_status(*reply);
     probes.back() = Submission::Probe{reply->leader(), reply->term()};
   }
   return probes;
@@ -184,7 +183,7 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
 Step Client::send(Members& members, Submission& submission, size_t member,
                   const executor::SubmitRequest& request, const CallScope& scope,
                   SubmitResult& result) {
-  rpc::CallOptions options = limited(scope, config_.submit_timeout_ms);
+  rpc::CallOptions options = call_options(scope, config_.submit_timeout_ms);
   options.order = scope.order;
   options.idempotent = false;  // only the executor's own reply proves the outcome
   const auto reply =
@@ -192,58 +191,60 @@ Step Client::send(Members& members, Submission& submission, size_t member,
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (!reply.ok()) {
     members.forget_leader(member);
-    const auto spared_ms = rpc::spared_for_ms(reply.status());
-    result.retry_after_ms = spared_ms.value_or(0);
-    if (spared_ms) return submission.not_sent(now_ms);
+    const auto breaker_wait_ms = rpc::circuit_open_retry_after_ms(reply.status());
+    result.retry_after_ms = breaker_wait_ms.value_or(0);
+    if (breaker_wait_ms) return submission.not_sent(now_ms);
     return submission.submitted(std::nullopt, std::nullopt, now_ms);
   }
   result.retry_after_ms = 0;
-  members.heard_time(reply->time_ms());
-  members.heard_term(reply->term());
-  const auto answer = answer_of(reply->outcome());
-  if (answer == Submission::Answer::kNotLeader) {
+  members.record_time(reply->time_ms());
+  members.record_term(reply->term());
+  const auto outcome = outcome_of(reply->outcome());
+  if (outcome == Submission::Outcome::kNotLeader) {
     members.forget_leader(member);
-  } else if (answer && answer != Submission::Answer::kDiskFull) {
-    members.heard_leader(member);
+  } else if (outcome && outcome != Submission::Outcome::kDiskFull) {
+    members.record_leader(member);
   }
   result.state = reply->state();
   result.index = reply->index();
-  return submission.submitted(answer, members.find(reply->leader_hint()), now_ms);
+  return submission.submitted(outcome, members.find(reply->leader_hint()), now_ms);
 }
 
-Client::Asked Client::ask(Members& members, const std::string& order_id, uint64_t sent_term,
-                          const CallScope& scope, SubmitResult& result) {
-  rpc::CallOptions options = limited(scope, config_.probe_timeout_ms);
+Client::QueryResult Client::query_order(Members& members, const std::string& order_id,
+                                        uint64_t sent_term, const CallScope& scope,
+                                        SubmitResult& result) {
+  rpc::CallOptions options = call_options(scope, config_.probe_timeout_ms);
   options.order = scope.order;
   const auto leads_later = [sent_term](const executor::GetOrderReply& reply) {
     return reply.leader_term() > sent_term;
   };
   const auto replies =
-      members.ask_all(executor::kGetOrder, named(order_id), options,
-                      [&](const auto& reply) { return knows_it(reply) || leads_later(reply); });
-  Asked asked;
+      members.call_all(executor::kGetOrder, get_order_request(order_id), options,
+                       [&](const auto& reply) { return has_order(reply) || leads_later(reply); });
+  QueryResult query;
   for (size_t member = 0; member < replies.size(); ++member) {
     if (!replies[member].ok()) continue;
-    members.heard_time(replies[member]->time_ms());
-    members.heard_term(replies[member]->leader_term());
-    if (leads_later(*replies[member])) asked.later_leader = member;
+    members.record_time(replies[member]->time_ms());
+    members.record_term(replies[member]->leader_term());
+    if (leads_later(*replies[member])) query.later_leader = member;
   }
   const auto view = view_of(replies);
-  if (!view.ok() || view->state == executor::ORDER_STATE_UNSPECIFIED) return asked;
+  if (!view.ok() || view->state == executor::ORDER_STATE_UNSPECIFIED) return query;
   result.state = view->state;
   result.reason = view->reason;
   result.index = view->index;
-  asked.known = true;
-  return asked;
+  query.known = true;
+  return query;
 }
 
 // --- Reading -------------------------------------------------------------------------------------
 
 absl::StatusOr<OrderView> Client::get_order(const std::string& order_id, const CallScope& scope) {
   const auto members = names_.members();
-  rpc::CallOptions options = limited(scope, config_.probe_timeout_ms);
+  rpc::CallOptions options = call_options(scope, config_.probe_timeout_ms);
   options.order = scope.order;
-  return view_of(members->ask_all(executor::kGetOrder, named(order_id), options, knows_it));
+  return view_of(
+      members->call_all(executor::kGetOrder, get_order_request(order_id), options, has_order));
 }
 
 namespace {
@@ -251,7 +252,7 @@ namespace {
 // Returns the leader's address as reported by the followers, if none of the queried members is the
 // leader itself. This finds a member that was added after this process started. Returns an empty
 // string if there is no leader or it is among `statuses`.
-std::string leader_elsewhere(const std::vector<MemberStatus>& statuses) {
+std::string unlisted_leader(const std::vector<MemberStatus>& statuses) {
   std::string address;
   uint64_t term = 0;
   for (const MemberStatus& member : statuses) {
@@ -265,7 +266,7 @@ std::string leader_elsewhere(const std::vector<MemberStatus>& statuses) {
 }
 
 // Removes duplicates of a member that is reachable at several addresses.
-void keep_first_of_each(std::vector<MemberStatus>& statuses) {
+void remove_duplicate_members(std::vector<MemberStatus>& statuses) {
   std::set<uint64_t> seen;
   std::erase_if(statuses, [&seen](const MemberStatus& member) {
     return member.status.ok() && member.status->member() != 0 &&
@@ -276,35 +277,35 @@ void keep_first_of_each(std::vector<MemberStatus>& statuses) {
 }  // namespace
 
 std::vector<MemberStatus> Client::status(const CallScope& scope) {
-  if (someone_is_missing_) names_.look_up_again();
+  if (needs_refresh_) names_.refresh();
   const auto members = names_.members();
   executor::StatusRequest request;
   request.set_with_breakers(true);
   auto replies =
-      members->ask_all(executor::kStatus, request, limited(scope, config_.probe_timeout_ms));
+      members->call_all(executor::kStatus, request, call_options(scope, config_.probe_timeout_ms));
   std::vector<MemberStatus> statuses;
   for (size_t member = 0; member < replies.size(); ++member) {
     if (replies[member].ok()) {
-      members->heard_status(*replies[member]);
-      if (replies[member]->leader()) members->heard_leader(member);
+      members->record_status(*replies[member]);
+      if (replies[member]->leader()) members->record_leader(member);
     }
     statuses.push_back({members->address(member), std::move(replies[member])});
   }
-  const auto answers = [](const MemberStatus& member) { return member.status.ok(); };
+  const auto responded = [](const MemberStatus& member) { return member.status.ok(); };
   const auto leads = [](const MemberStatus& member) {
     return member.status.ok() && member.status->leader();
   };
-  someone_is_missing_ = !std::all_of(statuses.begin(), statuses.end(), answers) ||
-                        std::none_of(statuses.begin(), statuses.end(), leads);
-  if (const std::string leader = leader_elsewhere(statuses);
+  needs_refresh_ = !std::all_of(statuses.begin(), statuses.end(), responded) ||
+                   std::none_of(statuses.begin(), statuses.end(), leads);
+  if (const std::string leader = unlisted_leader(statuses);
       !leader.empty() && !members->find(leader))
     names_.learn(leader);
-  keep_first_of_each(statuses);
-  keep_breakers(statuses);
+  remove_duplicate_members(statuses);
+  cache_breakers(statuses);
   return statuses;
 }
 
-void Client::keep_breakers(const std::vector<MemberStatus>& statuses) {
+void Client::cache_breakers(const std::vector<MemberStatus>& statuses) {
   const executor::StatusReply* const leader = leader_of(statuses);
   if (leader == nullptr) return;
   const std::lock_guard lock(mutex_);
@@ -322,22 +323,22 @@ std::vector<rpc::BreakerReport> Client::execution_breakers() const {
 absl::StatusOr<executor::DescribeOrderReply> Client::describe_order(const std::string& order_id,
                                                                     const CallScope& scope) {
   const auto members = names_.members();
-  const auto replies = members->ask_all(executor::kDescribeOrder, named(order_id),
-                                        limited(scope, config_.probe_timeout_ms));
+  const auto replies = members->call_all(executor::kDescribeOrder, get_order_request(order_id),
+                                         call_options(scope, config_.probe_timeout_ms));
   const executor::DescribeOrderReply* newest = nullptr;
   for (const auto& reply : replies) {
     if (!reply.ok()) continue;
     if (reply->leader()) return *reply;
     if (newest == nullptr || reply->order().index() > newest->order().index()) newest = &*reply;
   }
-  if (newest == nullptr) return nobody_answered(replies.back().status());
+  if (newest == nullptr) return no_response_error(replies.back().status());
   return *newest;
 }
 
 std::string Client::leader() const {
   const auto members = names_.members();
-  constexpr base::DurationMs kEverMs = 1'000'000'000'000;
-  const auto member = members->leader(kEverMs);
+  constexpr base::DurationMs kAnyAgeMs = 1'000'000'000'000;
+  const auto member = members->leader(kAnyAgeMs);
   return member ? members->address(*member) : "";
 }
 

@@ -23,15 +23,15 @@ namespace bookstore::executor_client {
 struct SubmitResult {
   enum class Kind {
     kAccepted,  // this submission's entry is durable, applied and accepted
-    kKnown,  // an earlier attempt was accepted; see `state`
-    kRefused,  // no attempt of this submission can be in the log; see `rejection`
-    kUnknown,  // a Submit was sent and its outcome was still unknown at the deadline
+    kKnown,     // an earlier attempt was accepted; see `state`
+    kRejected,  // no attempt of this submission can be in the log; see `rejection`
+    kUnknown,   // a Submit was sent and its outcome was still unknown at the deadline
   };
   Kind kind = Kind::kUnknown;
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
-  std::string reason;  // reason for `state`; may be empty
-  uint64_t index = 0;  // log index of the entry that produced `state`
-  std::string refusal;  // if kRejected: no_leader, queue_full, expired or disk_full
+  std::string reason;     // reason for `state`; may be empty
+  uint64_t index = 0;     // log index of the entry that produced `state`
+  std::string rejection;  // if kRejected: no_leader, queue_full, expired or disk_full
   // If kRejected because circuit breakers are open, the time until one admits a call; otherwise 0.
   base::DurationMs retry_after_ms = 0;
 };
@@ -47,10 +47,10 @@ struct OrderView {
 
 // The leader's response to a retry, abort or cancel request.
 struct AdminResult {
-  enum class Kind { kDone, kRefused, kUnknownOrder };
+  enum class Kind { kDone, kRejected, kUnknownOrder };
   Kind kind = Kind::kDone;
-  std::string code;  // unless kDone: finished, decided_commit, decided_abort, ...
-  std::string sentence;  // human-readable form of `code`
+  std::string code;     // unless kDone: finished, decided_commit, decided_abort, ...
+  std::string message;  // human-readable form of `code`
   // The order's current state (kDone and kRejected only).
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
   std::string reason;
@@ -77,7 +77,7 @@ class Client {
     // which status() resolves again when a member is unreachable or there is no leader.
     std::vector<std::string> members;
     base::DurationMs submit_timeout_ms = 500;  // per Submit call
-    base::DurationMs probe_timeout_ms = 200;  // per Status or GetOrder call
+    base::DurationMs probe_timeout_ms = 200;   // per Status or GetOrder call
     // How long to search for a leader before failing with `no_leader`. Longer than one election
     // (300–600 ms).
     base::DurationMs leader_wait_ms = 700;
@@ -86,7 +86,7 @@ class Client {
     // A leader whose last response is older than this is probed before a Submit is sent, so that a
     // dead executor causes a definite rejection rather than an unknown outcome.
     base::DurationMs leader_fresh_ms = 1'000;
-    MemberNames::LookUp look_up = executor_client::look_up;
+    MemberNames::Resolver resolver = executor_client::resolve;
   };
   struct CallScope {
     base::Deadline deadline;
@@ -94,7 +94,7 @@ class Client {
     std::string traceparent = {};
   };
   struct Counters {
-    uint64_t submits = 0, accepted = 0, known = 0, refused = 0, unknown = 0;
+    uint64_t submits = 0, accepted = 0, known = 0, rejected = 0, unknown = 0;
   };
 
   // `clock` and `random` must outlive the client.
@@ -124,7 +124,7 @@ class Client {
   // Cancels a waiting order for its customer. Rejected with `begun` once execution has started.
   absl::StatusOr<AdminResult> cancel_order(const std::string& order_id, const CallScope& scope);
   // Change the membership or leader, and the queue settings. Errors are as for retry_order().
-  absl::StatusOr<contracts::executor::ChangeClusterReply> change_group(
+  absl::StatusOr<contracts::executor::ChangeClusterReply> change_cluster(
       const contracts::executor::ChangeClusterRequest& request, const CallScope& scope);
   absl::StatusOr<contracts::executor::ConfigureReply> configure(
       const contracts::executor::ConfigureRequest& request, const CallScope& scope);
@@ -146,7 +146,7 @@ class Client {
   // Returns the leader's own breakers for inventory and payment, as of the last status() call that
   // found a leader.
   std::vector<rpc::BreakerReport> execution_breakers() const;
-  Counters counters() const { return {submits_, accepted_, known_, refused_, unknown_}; }
+  Counters counters() const { return {submits_, accepted_, known_, rejected_, unknown_}; }
 
  private:
   using AdminMethod =
@@ -161,27 +161,27 @@ class Client {
                                                       SubmitResult& result);
   // Whether any member has the order, and otherwise which member leads a later term than
   // `sent_term`.
-  struct Asked {
+  struct QueryResult {
     bool known = false;
     std::optional<size_t> later_leader;
   };
-  Asked ask(Members& members, const std::string& order_id, uint64_t sent_term,
-            const CallScope& scope, SubmitResult& result);
+  QueryResult query_order(Members& members, const std::string& order_id, uint64_t sent_term,
+                          const CallScope& scope, SubmitResult& result);
 
   // Calls `method` on the leader. Retries only after errors that prove that nothing was proposed.
   template <class M>
-  absl::StatusOr<typename M::Reply> ask_leader(const M& method, const typename M::Request& request,
-                                               const CallScope& scope);
+  absl::StatusOr<typename M::Reply> call_leader(const M& method, const typename M::Request& request,
+                                                const CallScope& scope);
   absl::StatusOr<AdminResult> administer(const AdminMethod& method, const std::string& order_id,
                                          const CallScope& scope);
-  void keep_breakers(const std::vector<MemberStatus>& statuses);
-  rpc::CallOptions limited(const CallScope& scope, base::DurationMs timeout_ms) const;
+  void cache_breakers(const std::vector<MemberStatus>& statuses);
+  rpc::CallOptions call_options(const CallScope& scope, base::DurationMs timeout_ms) const;
 
   const Config config_;
   const base::Clock& clock_;
-  std::atomic<uint64_t> submits_{0}, accepted_{0}, known_{0}, refused_{0}, unknown_{0};
-  std::atomic<bool> someone_is_missing_{false};  // as of the last status() call
-  mutable std::mutex mutex_;                     // guards execution_breakers_
+  std::atomic<uint64_t> submits_{0}, accepted_{0}, known_{0}, rejected_{0}, unknown_{0};
+  std::atomic<bool> needs_refresh_{false};  // as of the last status() call
+  mutable std::mutex mutex_;                // guards execution_breakers_
   std::vector<rpc::BreakerReport> execution_breakers_;
   MemberNames names_;  // declared last: its call callbacks use the other members
 };

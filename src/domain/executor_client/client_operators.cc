@@ -19,7 +19,7 @@ absl::StatusOr<AdminResult> read_admin(const executor::AdminReply& reply) {
       result.kind = AdminResult::Kind::kDone;
       break;
     case executor::ADMIN_OUTCOME_REJECTED:
-      result.kind = AdminResult::Kind::kRefused;
+      result.kind = AdminResult::Kind::kRejected;
       break;
     case executor::ADMIN_OUTCOME_UNKNOWN_ORDER:
       result.kind = AdminResult::Kind::kUnknownOrder;
@@ -27,8 +27,8 @@ absl::StatusOr<AdminResult> read_admin(const executor::AdminReply& reply) {
     default:
       return absl::UnknownError("the executor returned an outcome unknown to this build");
   }
-  result.code = reply.refusal_code();
-  result.sentence = reply.refusal();
+  result.code = reply.rejection_code();
+  result.message = reply.rejection();
   result.state = reply.state();
   result.reason = reply.reason();
   result.index = reply.index();
@@ -54,11 +54,11 @@ absl::StatusOr<AdminResult> Client::cancel_order(const std::string& order_id,
 }
 
 template <class M>
-absl::StatusOr<typename M::Reply> Client::ask_leader(const M& method,
-                                                     const typename M::Request& request,
-                                                     const CallScope& scope) {
+absl::StatusOr<typename M::Reply> Client::call_leader(const M& method,
+                                                      const typename M::Request& request,
+                                                      const CallScope& scope) {
   const auto members = names_.members();
-  const auto look_until = scope.deadline.at_most(clock_, config_.leader_wait_ms);
+  const auto search_deadline = scope.deadline.at_most(clock_, config_.leader_wait_ms);
   for (bool first = true;; first = false) {
     auto leader = first ? members->leader(config_.leader_fresh_ms) : std::nullopt;
     SubmitResult ignored;
@@ -69,18 +69,17 @@ absl::StatusOr<typename M::Reply> Client::ask_leader(const M& method,
           method, request,
           {.deadline = scope.deadline, .order = {}, .traceparent = scope.traceparent});
       if (reply.ok() && reply->outcome() != executor::ADMIN_OUTCOME_NOT_LEADER) {
-        members->heard_leader(member);
+        members->record_leader(member);
         return reply;
       }
       members->forget_leader(member);
       if (absl::IsInvalidArgument(reply.status())) return reply;
-      if (!reply.ok() && !rpc::spared_for_ms(reply.status())) {
-        return absl::UnknownError(
-            "the executor did not respond; the outcome is unknown: " +
-            std::string(reply.status().message()));
+      if (!reply.ok() && !rpc::circuit_open_retry_after_ms(reply.status())) {
+        return absl::UnknownError("the executor did not respond; the outcome is unknown: " +
+                                  std::string(reply.status().message()));
       }
     }
-    if (look_until.passed(clock_)) {
+    if (search_deadline.passed(clock_)) {
       return absl::UnavailableError("the executor has no leader; nothing was changed");
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(config_.pause_max_ms / 2));
@@ -92,19 +91,19 @@ absl::StatusOr<AdminResult> Client::administer(const AdminMethod& method,
                                                const CallScope& scope) {
   executor::AdminRequest request;
   request.set_order_id(order_id);
-  const auto reply = ask_leader(method, request, scope);
+  const auto reply = call_leader(method, request, scope);
   if (!reply.ok()) return reply.status();
   return read_admin(*reply);
 }
 
-absl::StatusOr<executor::ChangeClusterReply> Client::change_group(
+absl::StatusOr<executor::ChangeClusterReply> Client::change_cluster(
     const executor::ChangeClusterRequest& request, const CallScope& scope) {
-  return ask_leader(executor::kChangeCluster, request, scope);
+  return call_leader(executor::kChangeCluster, request, scope);
 }
 
 absl::StatusOr<executor::ConfigureReply> Client::configure(
     const executor::ConfigureRequest& request, const CallScope& scope) {
-  return ask_leader(executor::kConfigure, request, scope);
+  return call_leader(executor::kConfigure, request, scope);
 }
 
 }  // namespace bookstore::executor_client

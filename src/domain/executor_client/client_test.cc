@@ -21,7 +21,7 @@ using Kind = SubmitResult::Kind;
 using ::testing::ElementsAre;
 using ::testing::StartsWith;
 
-constexpr const char* kNobodyListens = "127.0.0.1:1";
+constexpr const char* kClosedPort = "127.0.0.1:1";
 
 class ClientTest : public ::testing::Test {
  protected:
@@ -38,8 +38,8 @@ class ClientTest : public ::testing::Test {
     return client_->submit(request, within(within_ms));
   }
   absl::StatusOr<OrderView> get_order() { return client_->get_order("ord_1", within(5'000)); }
-  static executor::SubmitReply answer(executor::SubmitOutcome outcome,
-                                      const std::string& hint = "") {
+  static executor::SubmitReply submit_reply(executor::SubmitOutcome outcome,
+                                            const std::string& hint = "") {
     executor::SubmitReply reply;
     reply.set_outcome(outcome);
     reply.set_leader_hint(hint);
@@ -70,7 +70,7 @@ TEST_F(ClientTest, ProbesOnceAndCachesLeader) {
     ++probes;
     return leads();
   };
-  a_.submit = [](const auto&) { return answer(executor::SUBMIT_OUTCOME_NOT_LEADER); };
+  a_.submit = [](const auto&) { return submit_reply(executor::SUBMIT_OUTCOME_NOT_LEADER); };
   const std::string leader = b_.start(clock_);
   connect({a_.start(clock_), leader});
   for (int i = 0; i < 5; ++i) EXPECT_EQ(submit().kind, Kind::kAccepted);
@@ -84,8 +84,8 @@ TEST_F(ClientTest, FollowsLeaderHintFromDeposedLeader) {
   const std::string b = b_.start(clock_);
   std::atomic<bool> deposed{false};
   a_.submit = [&](const auto&) {
-    return deposed ? answer(executor::SUBMIT_OUTCOME_NOT_LEADER, b)
-                   : answer(executor::SUBMIT_OUTCOME_ACCEPTED);
+    return deposed ? submit_reply(executor::SUBMIT_OUTCOME_NOT_LEADER, b)
+                   : submit_reply(executor::SUBMIT_OUTCOME_ACCEPTED);
   };
   b_.status = [] { return follower(); };
   const std::string a = a_.start(clock_);
@@ -108,7 +108,7 @@ TEST_F(ClientTest, DiscoversNewlyAddedLeaderThroughFollowers) {
     reply.set_leader_address(newcomer);
     return reply;
   };
-  a_.submit = [](const auto&) { return answer(executor::SUBMIT_OUTCOME_NOT_LEADER); };
+  a_.submit = [](const auto&) { return submit_reply(executor::SUBMIT_OUTCOME_NOT_LEADER); };
   connect({a_.start(clock_)});
   EXPECT_EQ(client_->status(within(5'000)).size(), 1u);
   EXPECT_EQ(client_->status(within(5'000)).size(), 2u);
@@ -118,10 +118,10 @@ TEST_F(ClientTest, DiscoversNewlyAddedLeaderThroughFollowers) {
 
 TEST_F(ClientTest, UnreachableExecutorCausesDefiniteRejection) {
   const telemetry::CapturedLog log;
-  connect({kNobodyListens});
+  connect({kClosedPort});
   const SubmitResult result = submit();
-  EXPECT_EQ(result.kind, Kind::kRefused);
-  EXPECT_EQ(result.refusal, "no_leader");
+  EXPECT_EQ(result.kind, Kind::kRejected);
+  EXPECT_EQ(result.rejection, "no_leader");
   EXPECT_THAT(log.of("no_leader_found"), ElementsAre(StartsWith("no_leader_found members=1 ms=")));
 }
 
@@ -138,23 +138,23 @@ TEST_F(ClientTest, WaitsForElectionWithinLeaderWait) {
 
 TEST_F(ClientTest, PropagatesExecutorRejections) {
   std::atomic<executor::SubmitOutcome> outcome{executor::SUBMIT_OUTCOME_QUEUE_FULL};
-  a_.submit = [&](const auto&) { return answer(outcome); };
+  a_.submit = [&](const auto&) { return submit_reply(outcome); };
   connect({a_.start(clock_)});
-  EXPECT_EQ(submit().refusal, "queue_full");
+  EXPECT_EQ(submit().rejection, "queue_full");
   outcome = executor::SUBMIT_OUTCOME_EXPIRED;
-  EXPECT_EQ(submit().refusal, "expired");
+  EXPECT_EQ(submit().rejection, "expired");
   outcome = executor::SUBMIT_OUTCOME_DISK_FULL;
-  EXPECT_EQ(submit().refusal, "disk_full");
+  EXPECT_EQ(submit().rejection, "disk_full");
 }
 
 TEST_F(ClientTest, FailedSubmitIsPolledInsteadOfResent) {
-  std::atomic<int> submits{0}, asks{0};
+  std::atomic<int> submits{0}, queries{0};
   a_.submit = [&](const auto&) -> absl::StatusOr<executor::SubmitReply> {
     ++submits;
     return absl::UnavailableError("lost");
   };
   a_.get_order = [&](const auto&) {
-    return ++asks < 3 ? executor::GetOrderReply() : in_state(executor::ORDER_STATE_EXECUTING, 9);
+    return ++queries < 3 ? executor::GetOrderReply() : in_state(executor::ORDER_STATE_EXECUTING, 9);
   };
   connect({a_.start(clock_)});
   const SubmitResult result = submit();
@@ -166,7 +166,7 @@ TEST_F(ClientTest, FailedSubmitIsPolledInsteadOfResent) {
 
 TEST_F(ClientTest, LoadSheddingByServerGivesUnknownOutcome) {
   a_.submit = [](const auto&) -> absl::StatusOr<executor::SubmitReply> {
-    return rpc::refuse(absl::StatusCode::kResourceExhausted, "overloaded", "full", true);
+    return rpc::make_error(absl::StatusCode::kResourceExhausted, "overloaded", "full", true);
   };
   connect({a_.start(clock_)});
   EXPECT_EQ(submit(300).kind, Kind::kUnknown);
@@ -177,7 +177,7 @@ TEST_F(ClientTest, UnresolvedSubmitIsUnknownAtDeadline) {
   std::latch release(1);
   a_.submit = [&](const auto&) {
     release.wait();
-    return answer(executor::SUBMIT_OUTCOME_ACCEPTED);
+    return submit_reply(executor::SUBMIT_OUTCOME_ACCEPTED);
   };
   connect({a_.start(clock_)});
   EXPECT_EQ(submit(700).kind, Kind::kUnknown) << "the state machine does not have the order yet";
@@ -203,7 +203,7 @@ TEST_F(ClientTest, FollowerCanConfirmSubmittedOrder) {
 }
 
 TEST_F(ClientTest, UnrecognisedOutcomeGivesUnknownOutcome) {
-  a_.submit = [](const auto&) { return answer(executor::SUBMIT_OUTCOME_UNSPECIFIED); };
+  a_.submit = [](const auto&) { return submit_reply(executor::SUBMIT_OUTCOME_UNSPECIFIED); };
   connect({a_.start(clock_)});
   EXPECT_EQ(submit(200).kind, Kind::kUnknown);
 }
@@ -213,22 +213,22 @@ TEST_F(ClientTest, StaleLeaderIsProbedBeforeSubmit) {
       Client::Config{.members = {a_.start(clock_)}, .leader_fresh_ms = -1}, clock_, random_);
   ASSERT_EQ(submit().kind, Kind::kAccepted);
   a_.server.reset();
-  EXPECT_EQ(submit().kind, Kind::kRefused) << "no Submit was sent, so the outcome is definite";
+  EXPECT_EQ(submit().kind, Kind::kRejected) << "no Submit was sent, so the outcome is definite";
 }
 
 TEST_F(ClientTest, OpenBreakerCausesDefiniteRejection) {
-  connect({kNobodyListens});
+  connect({kClosedPort});
   for (int i = 0; i < 12; ++i) {
     const SubmitResult result = submit(200);
-    ASSERT_EQ(result.kind, Kind::kRefused);
-    ASSERT_EQ(result.refusal, "no_leader");
+    ASSERT_EQ(result.kind, Kind::kRejected);
+    ASSERT_EQ(result.rejection, "no_leader");
   }
 }
 
 TEST_F(ClientTest, GetOrderReturnsNewestStateOfAnyMember) {
   a_.get_order = [](const auto&) { return executor::GetOrderReply(); };
   b_.get_order = [](const auto&) { return in_state(executor::ORDER_STATE_COMPLETED, 7); };
-  connect({a_.start(clock_), b_.start(clock_), kNobodyListens});
+  connect({a_.start(clock_), b_.start(clock_), kClosedPort});
   const auto view = get_order();
   ASSERT_TRUE(view.ok()) << view.status();
   EXPECT_EQ(view->state, executor::ORDER_STATE_COMPLETED);
@@ -240,13 +240,13 @@ TEST_F(ClientTest, GetOrderDistinguishesUnknownOrderFromUnreachableCluster) {
   const auto unknown = get_order();
   ASSERT_TRUE(unknown.ok()) << unknown.status();
   EXPECT_EQ(unknown->state, executor::ORDER_STATE_UNSPECIFIED);
-  connect({kNobodyListens});
+  connect({kClosedPort});
   EXPECT_EQ(get_order().status().code(), absl::StatusCode::kUnavailable);
 }
 
 TEST_F(ClientTest, StatusReturnsReplyOrErrorPerMember) {
   const std::string a = a_.start(clock_);
-  connect({a, kNobodyListens});
+  connect({a, kClosedPort});
   const auto statuses = client_->status(within(5'000));
   ASSERT_EQ(statuses.size(), 2u);
   EXPECT_EQ(statuses[0].address, a);
@@ -257,13 +257,13 @@ TEST_F(ClientTest, StatusReturnsReplyOrErrorPerMember) {
 
 TEST_F(ClientTest, DnsNameIsResolvedAgainWhenMemberIsUnreachable) {
   FakeExecutor first, second;
-  std::vector<std::string> behind = {first.start(clock_), kNobodyListens};
-  int looked_up = 0;
+  std::vector<std::string> resolved = {first.start(clock_), kClosedPort};
+  int lookups = 0;
   client_ = std::make_unique<Client>(Client::Config{.members = {"dns:///executors.test:7201"},
-                                                    .look_up =
+                                                    .resolver =
                                                         [&](const auto&) {
-                                                          ++looked_up;
-                                                          return behind;
+                                                          ++lookups;
+                                                          return resolved;
                                                         }},
                                      clock_, random_);
   const auto addresses = [&] {
@@ -272,46 +272,46 @@ TEST_F(ClientTest, DnsNameIsResolvedAgainWhenMemberIsUnreachable) {
       found.push_back(member.address);
     return found;
   };
-  EXPECT_EQ(addresses(), behind);
-  behind[1] = second.start(clock_);
-  EXPECT_EQ(addresses(), behind);
-  EXPECT_EQ(looked_up, 2);
-  EXPECT_EQ(addresses(), behind);
-  EXPECT_EQ(looked_up, 2) << "no lookup while all members respond and one is the leader";
+  EXPECT_EQ(addresses(), resolved);
+  resolved[1] = second.start(clock_);
+  EXPECT_EQ(addresses(), resolved);
+  EXPECT_EQ(lookups, 2);
+  EXPECT_EQ(addresses(), resolved);
+  EXPECT_EQ(lookups, 2) << "no lookup while all members respond and one is the leader";
   EXPECT_EQ(submit().kind, Kind::kAccepted);
 }
 
 TEST_F(ClientTest, ResolveExpandsDnsNamesOnly) {
-  const auto found = look_up({"10.0.0.1:7201", "dns:///localhost:7202"});
+  const auto found = resolve({"10.0.0.1:7201", "dns:///localhost:7202"});
   ASSERT_GE(found.size(), 2u);
   EXPECT_EQ(found[0], "10.0.0.1:7201");
   EXPECT_THAT(found, ::testing::Contains("127.0.0.1:7202"));
-  EXPECT_THAT(look_up({"dns:///no-such-name.invalid:7201"}), ::testing::IsEmpty());
+  EXPECT_THAT(resolve({"dns:///no-such-name.invalid:7201"}), ::testing::IsEmpty());
 }
 
 TEST_F(ClientTest, AdminRequestGoesToLeader) {
-  std::atomic<int> followers_asked{0};
+  std::atomic<int> follower_calls{0};
   a_.status = [] { return follower(); };
   a_.abort_order = [&](const auto&) {
-    ++followers_asked;
+    ++follower_calls;
     return executor::AdminReply();
   };
   b_.abort_order = [](const auto& request) {
     EXPECT_EQ(request.order_id(), "ord_1");
     executor::AdminReply reply;
     reply.set_outcome(executor::ADMIN_OUTCOME_REJECTED);
-    reply.set_refusal_code("decided_commit");
+    reply.set_rejection_code("decided_commit");
     reply.set_state(executor::ORDER_STATE_EXECUTING);
     return reply;
   };
   connect({a_.start(clock_), b_.start(clock_)});
-  const auto refused = client_->abort_order("ord_1", within(5'000));
-  ASSERT_TRUE(refused.ok()) << refused.status();
-  EXPECT_EQ(refused->kind, AdminResult::Kind::kRefused);
-  EXPECT_EQ(refused->code, "decided_commit");
-  EXPECT_EQ(refused->state, executor::ORDER_STATE_EXECUTING);
+  const auto rejected = client_->abort_order("ord_1", within(5'000));
+  ASSERT_TRUE(rejected.ok()) << rejected.status();
+  EXPECT_EQ(rejected->kind, AdminResult::Kind::kRejected);
+  EXPECT_EQ(rejected->code, "decided_commit");
+  EXPECT_EQ(rejected->state, executor::ORDER_STATE_EXECUTING);
   EXPECT_EQ(client_->retry_order("ord_1", within(5'000))->kind, AdminResult::Kind::kDone);
-  EXPECT_EQ(followers_asked, 0);
+  EXPECT_EQ(follower_calls, 0);
 }
 
 TEST_F(ClientTest, AdminRequestFollowsLeaderChangeButIsNotRetriedAfterError) {
@@ -345,7 +345,7 @@ TEST_F(ClientTest, AdminRequestFollowsLeaderChangeButIsNotRetriedAfterError) {
 
 TEST_F(ClientTest, AdminRequestWithoutLeaderIsUnavailable) {
   a_.status = [] { return follower(); };
-  connect({a_.start(clock_), kNobodyListens});
+  connect({a_.start(clock_), kClosedPort});
   EXPECT_EQ(client_->abort_order("ord_1", within(5'000)).status().code(),
             absl::StatusCode::kUnavailable);
 }
@@ -363,14 +363,14 @@ TEST_F(ClientTest, DescribeOrderPrefersLeader) {
     reply.set_waits_for("payment prepare");
     return reply;
   };
-  connect({a_.start(clock_), kNobodyListens, b_.start(clock_)});
+  connect({a_.start(clock_), kClosedPort, b_.start(clock_)});
   const auto described = client_->describe_order("ord_1", within(5'000));
   ASSERT_TRUE(described.ok()) << described.status();
   EXPECT_EQ(described->waits_for(), "payment prepare");
 }
 
 TEST_F(ClientTest, ConcurrentSubmitsEachCompleteOnce) {
-  connect({a_.start(clock_), kNobodyListens});
+  connect({a_.start(clock_), kClosedPort});
   constexpr int kSubmits = 200;
   std::atomic<int> accepted{0};
   {
@@ -387,7 +387,7 @@ TEST_F(ClientTest, ConcurrentSubmitsEachCompleteOnce) {
   EXPECT_GT(accepted, 0);
   EXPECT_EQ(client_->counters().submits, 200u);
   EXPECT_EQ(
-      client_->counters().accepted + client_->counters().unknown + client_->counters().refused,
+      client_->counters().accepted + client_->counters().unknown + client_->counters().rejected,
       200u);
 }
 

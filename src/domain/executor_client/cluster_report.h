@@ -11,38 +11,38 @@ namespace bookstore::executor_client {
 
 // A summary of the order executor cluster, built from the members' Status replies. Shown by the
 // `cluster` commands and the admin API.
-struct GroupReport {
+struct ClusterReport {
   struct Row {
     uint64_t id = 0;  // 0 if the member is unreachable and its id is unknown
     std::string address;
     std::string role;  // leader, follower, learner, non_member or unreachable
     uint64_t term = 0, last = 0, committed = 0, applied = 0, snapshot = 0;
-    uint64_t behind = 0;  // log entries behind the leader
+    uint64_t lag_entries = 0;  // log entries behind the leader
     std::string version;
-    uint32_t reads = 0;  // 0 if unknown
+    uint32_t max_readable_format = 0;  // 0 if unknown
     // The log index of the last state hash check (0 if none yet) and this member's hash at that
     // index.
-    uint64_t compared = 0, state = 0;
-    std::string problem;  // as reported by the member, or the error of the Status call
+    uint64_t state_index = 0, state_hash = 0;
+    std::string problem;     // as reported by the member, or the error of the Status call
     double sync_p99_ms = 0;  // p99 log sync latency over the last minute
   };
-  std::string name;  // cluster name; empty without a leader
+  std::string name;     // cluster name; empty without a leader
   uint64_t leader = 0;  // 0 without a leader
   uint64_t term = 0;
   uint64_t quorum = 0;  // voters needed for a majority; 0 if the membership is unknown
   uint32_t format = 0;  // format that the cluster writes; 0 without a leader
-  uint64_t waiting = 0, executing = 0, parked = 0;  // order counts on the leader
-  std::vector<Row> members;  // sorted by id
+  uint64_t waiting = 0, executing = 0, needs_attention = 0;  // order counts on the leader
+  std::vector<Row> members;                                  // sorted by id
   // One message per problem, with the remedy where known. Empty if the cluster is healthy.
-  std::vector<std::string> why;
+  std::vector<std::string> issues;
 };
 
 // Builds the report from the result of Client::status(). Performs no I/O.
-GroupReport report_group(const std::vector<MemberStatus>& members);
+ClusterReport report_cluster(const std::vector<MemberStatus>& members);
 // Returns the report in the `Cluster` schema of openapi.json.
-json::Object to_json(const GroupReport& report);
+json::Object to_json(const ClusterReport& report);
 
 // Returns the addresses that appear in the members' replies but are not in `members`, sorted.
-std::vector<std::string> further_addresses(const std::vector<MemberStatus>& members);
+std::vector<std::string> undiscovered_addresses(const std::vector<MemberStatus>& members);
 
 }  // namespace bookstore::executor_client

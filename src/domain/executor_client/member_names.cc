@@ -16,7 +16,7 @@ namespace {
 
 constexpr std::string_view kDns = "dns:///";
 
-std::vector<std::string> addresses_behind(std::string_view name_and_port) {
+std::vector<std::string> resolve_dns_name(std::string_view name_and_port) {
   const size_t colon = name_and_port.rfind(':');
   const std::string name(name_and_port.substr(0, colon));
   const std::string port(name_and_port.substr(colon + 1));
@@ -27,13 +27,13 @@ std::vector<std::string> addresses_behind(std::string_view name_and_port) {
   if (getaddrinfo(name.c_str(), port.c_str(), &hints, &found) != 0) return {};
   const std::unique_ptr<addrinfo, decltype(&freeaddrinfo)> owner(found, freeaddrinfo);
   std::vector<std::string> addresses;
-  for (const addrinfo* one = found; one != nullptr; one = one->ai_next) {
+  for (const addrinfo* entry = found; entry != nullptr; entry = entry->ai_next) {
     char host[INET6_ADDRSTRLEN];
-    if (getnameinfo(one->ai_addr, one->ai_addrlen, host, sizeof host, nullptr, 0, NI_NUMERICHOST) !=
-        0)
+    if (getnameinfo(entry->ai_addr, entry->ai_addrlen, host, sizeof host, nullptr, 0,
+                    NI_NUMERICHOST) != 0)
       continue;
-    addresses.push_back((one->ai_family == AF_INET6 ? "[" + std::string(host) + "]" : host) + ":" +
-                        port);
+    addresses.push_back((entry->ai_family == AF_INET6 ? "[" + std::string(host) + "]" : host) +
+                        ":" + port);
   }
   return addresses;
 }
@@ -43,29 +43,29 @@ constexpr size_t kLearnedMax = 5;  // the oldest learned address is dropped beyo
 
 }  // namespace
 
-bool stands_for_all(const std::string& member) {
+bool is_dns_name(const std::string& member) {
   return member.starts_with(kDns);
 }
 
-std::vector<std::string> look_up(const std::vector<std::string>& members) {
+std::vector<std::string> resolve(const std::vector<std::string>& members) {
   std::vector<std::string> all;
   for (const std::string& member : members) {
-    if (!stands_for_all(member)) {
+    if (!is_dns_name(member)) {
       all.push_back(member);
       continue;
     }
-    std::vector<std::string> behind = addresses_behind(member.substr(kDns.size()));
-    std::sort(behind.begin(), behind.end());
-    behind.erase(std::unique(behind.begin(), behind.end()), behind.end());
-    all.insert(all.end(), behind.begin(), behind.end());
+    std::vector<std::string> resolved = resolve_dns_name(member.substr(kDns.size()));
+    std::sort(resolved.begin(), resolved.end());
+    resolved.erase(std::unique(resolved.begin(), resolved.end()), resolved.end());
+    all.insert(all.end(), resolved.begin(), resolved.end());
   }
   return all;
 }
 
-MemberNames::MemberNames(std::vector<std::string> names, LookUp look_up, const base::Clock& clock,
-                         base::Random& random)
-    : names_(std::move(names)), look_up_(std::move(look_up)), clock_(clock), random_(random) {
-  std::vector<std::string> found = look_up_(names_);
+MemberNames::MemberNames(std::vector<std::string> names, Resolver resolver,
+                         const base::Clock& clock, base::Random& random)
+    : names_(std::move(names)), resolver_(std::move(resolver)), clock_(clock), random_(random) {
+  std::vector<std::string> found = resolver_(names_);
   // If nothing resolves yet, pass the names to gRPC, which resolves them to one address later.
   if (found.empty()) found = names_;
   members_.push_back(std::make_shared<Members>(found, clock_, random_));
@@ -76,10 +76,10 @@ std::shared_ptr<Members> MemberNames::members() const {
   return members_.back();
 }
 
-void MemberNames::look_up_again() {
-  if (std::none_of(names_.begin(), names_.end(), stands_for_all)) return;
-  std::vector<std::string> found = look_up_(names_);
-  if (!found.empty()) use(std::move(found));
+void MemberNames::refresh() {
+  if (std::none_of(names_.begin(), names_.end(), is_dns_name)) return;
+  std::vector<std::string> found = resolver_(names_);
+  if (!found.empty()) replace_members(std::move(found));
 }
 
 void MemberNames::learn(const std::string& address) {
@@ -89,11 +89,11 @@ void MemberNames::learn(const std::string& address) {
     learned_.push_back(address);
     if (learned_.size() > kLearnedMax) learned_.erase(learned_.begin());
   }
-  std::vector<std::string> found = look_up_(names_);
-  use(found.empty() ? names_ : std::move(found));
+  std::vector<std::string> found = resolver_(names_);
+  replace_members(found.empty() ? names_ : std::move(found));
 }
 
-void MemberNames::use(std::vector<std::string> found) {
+void MemberNames::replace_members(std::vector<std::string> found) {
   const std::vector<std::string> before = members()->addresses();
   {
     const std::lock_guard lock(mutex_);

@@ -29,12 +29,12 @@ std::optional<size_t> Members::find(const std::string& address) const {
   return static_cast<size_t>(found - addresses_.begin());
 }
 
-void Members::heard_leader(size_t member) {
+void Members::record_leader(size_t member) {
   std::optional<size_t> before;
   {
     const std::lock_guard lock(mutex_);
     leader_ = member;
-    leader_heard_at_ms_ = clock_.steady_ms();
+    leader_seen_at_ms_ = clock_.steady_ms();
     before = std::exchange(last_leader_, member);
   }
   if (!before || *before == member) return;
@@ -49,7 +49,7 @@ void Members::forget_leader(size_t member) {
 
 std::optional<size_t> Members::leader(base::DurationMs age_max_ms) const {
   const std::lock_guard lock(mutex_);
-  if (clock_.steady_ms() - leader_heard_at_ms_ > age_max_ms) return std::nullopt;
+  if (clock_.steady_ms() - leader_seen_at_ms_ > age_max_ms) return std::nullopt;
   return leader_;
 }
 
@@ -58,21 +58,21 @@ uint64_t Members::term() const {
   return term_;
 }
 
-void Members::heard_term(uint64_t term) {
+void Members::record_term(uint64_t term) {
   const std::lock_guard lock(mutex_);
   term_ = std::max(term_, term);
 }
 
-void Members::heard_time(base::WallMs time_ms) {
+void Members::record_time(base::WallMs time_ms) {
   if (time_ms == 0) return;
   const std::lock_guard lock(mutex_);
   time_ahead_ms_ = time_ms - clock_.steady_ms();
 }
 
-void Members::heard_status(const contracts::executor::StatusReply& status) {
-  heard_term(status.term());
+void Members::record_status(const contracts::executor::StatusReply& status) {
+  record_term(status.term());
   if (!status.leader()) return;
-  heard_time(status.time_ms());
+  record_time(status.time_ms());
   const std::lock_guard lock(mutex_);
   disk_full_at_ms_.reset();
   if (status.disk_full()) disk_full_at_ms_ = clock_.steady_ms();

@@ -32,7 +32,7 @@ class Members {
   const rpc::Client& client(size_t member) const { return *clients_[member]; }
   std::optional<size_t> find(const std::string& address) const;
 
-  void heard_leader(size_t member);
+  void record_leader(size_t member);
   void forget_leader(size_t member);
   // Returns the cached leader, or empty if there is none or its last response is older than
   // `age_max_ms`.
@@ -40,11 +40,11 @@ class Members {
 
   // Returns the highest term seen in any reply.
   uint64_t term() const;
-  void heard_term(uint64_t term);
+  void record_term(uint64_t term);
 
   // Records the replicated time that a leader just reported. Ignores 0.
-  void heard_time(base::WallMs time_ms);
-  void heard_status(const contracts::executor::StatusReply& status);
+  void record_time(base::WallMs time_ms);
+  void record_status(const contracts::executor::StatusReply& status);
   // Returns the last recorded replicated time, advanced by the local steady clock.
   std::optional<base::WallMs> time_ms() const;
   // Returns true if the leader reported a full disk within the last 5 s.
@@ -56,19 +56,19 @@ class Members {
   template <class M>
   using Replies = std::vector<absl::StatusOr<typename M::Reply>>;
   template <class M>
-  Replies<M> ask_all(const M& method, const typename M::Request& request,
-                     const rpc::CallOptions& options,
-                     const std::function<bool(const typename M::Reply&)>& enough = nullptr) {
+  Replies<M> call_all(const M& method, const typename M::Request& request,
+                      const rpc::CallOptions& options,
+                      const std::function<bool(const typename M::Reply&)>& enough = nullptr) {
     using Reply = absl::StatusOr<typename M::Reply>;
-    const auto answers = std::make_shared<base::Mailbox<std::pair<size_t, Reply>>>();
+    const auto mailbox = std::make_shared<base::Mailbox<std::pair<size_t, Reply>>>();
     for (size_t member = 0; member < size(); ++member) {
-      client(member).call(method, request, options, [answers, member](Reply reply) {
-        answers->put({member, std::move(reply)});
+      client(member).call(method, request, options, [mailbox, member](Reply reply) {
+        mailbox->put({member, std::move(reply)});
       });
     }
     Replies<M> replies(size(), absl::UnavailableError("no response yet"));
     for (size_t missing = size(); missing > 0; --missing) {
-      auto [member, reply] = answers->take();
+      auto [member, reply] = mailbox->take();
       replies[member] = std::move(reply);
       if (enough && replies[member].ok() && enough(*replies[member])) break;
     }
@@ -82,7 +82,7 @@ class Members {
   mutable std::mutex mutex_;  // guards the fields below
   std::optional<size_t> leader_;
   std::optional<size_t> last_leader_;  // kept after forget_leader(), to log leader changes
-  base::SteadyMs leader_heard_at_ms_ = 0;
+  base::SteadyMs leader_seen_at_ms_ = 0;
   uint64_t term_ = 0;
   std::optional<base::DurationMs> time_ahead_ms_;  // replicated time minus the local steady clock
   std::optional<base::SteadyMs> disk_full_at_ms_;  // when a leader last reported a full disk

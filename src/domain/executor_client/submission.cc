@@ -10,7 +10,7 @@ namespace bookstore::executor_client {
 using Kind = Submission::Step::Kind;
 
 Submission::Step Submission::start(std::optional<size_t> leader, base::SteadyMs now_ms) {
-  look_until_ms_ = std::min(config_.deadline_ms, now_ms + config_.leader_wait_ms);
+  search_deadline_ms_ = std::min(config_.deadline_ms, now_ms + config_.leader_wait_ms);
   return leader ? submit_to(*leader) : Step{.kind = Kind::kProbe};
 }
 
@@ -35,66 +35,66 @@ Submission::Step Submission::probed(const std::vector<std::optional<Probe>>& pro
   redirected_.clear();
   const std::optional<size_t> leader = leader_among(probes);
   if (leader && now_ms < config_.deadline_ms) return submit_to(*leader);
-  return look_again(now_ms);
+  return probe_later(now_ms);
 }
 
-Submission::Step Submission::submitted(std::optional<Answer> answer,
+Submission::Step Submission::submitted(std::optional<Outcome> outcome,
                                        std::optional<size_t> leader_hint, base::SteadyMs now_ms) {
   in_flight_ = false;
-  if (!answer) {
+  if (!outcome) {
     unknown_ = true;
     retries_ = 0;
-    return {.kind = Kind::kAsk};
+    return {.kind = Kind::kQuery};
   }
-  switch (*answer) {
-    case Answer::kAccepted:
+  switch (*outcome) {
+    case Outcome::kAccepted:
       return {.kind = Kind::kAccepted};
-    case Answer::kKnown:
+    case Outcome::kKnown:
       return {.kind = Kind::kKnown};
-    case Answer::kExpired:  // any earlier attempt still in flight has expired too
-      return {.kind = Kind::kRefused, .refusal = "expired"};
-    case Answer::kQueueFull:
-      if (unknown_) return ask_later(now_ms);
-      return {.kind = Kind::kRefused, .refusal = "queue_full"};
-    case Answer::kDiskFull:
-      if (unknown_) return ask_later(now_ms);
-      refusal_ = "disk_full";
+    case Outcome::kExpired:  // any earlier attempt still in flight has expired too
+      return {.kind = Kind::kRejected, .rejection = "expired"};
+    case Outcome::kQueueFull:
+      if (unknown_) return query_later(now_ms);
+      return {.kind = Kind::kRejected, .rejection = "queue_full"};
+    case Outcome::kDiskFull:
+      if (unknown_) return query_later(now_ms);
+      rejection_ = "disk_full";
       // In a cluster, a member with more space may become leader. With one member, waiting cannot
       // help.
       if (config_.members == 1) return stopped();
-      return look_again(now_ms);
-    case Answer::kNotLeader:
+      return probe_later(now_ms);
+    case Outcome::kNotLeader:
       break;
   }
-  if (unknown_) return ask_later(now_ms);
-  refusal_ = "no_leader";
+  if (unknown_) return query_later(now_ms);
+  rejection_ = "no_leader";
   const bool new_hint =
       leader_hint && *leader_hint < config_.members &&
       std::find(redirected_.begin(), redirected_.end(), *leader_hint) == redirected_.end();
   if (new_hint && now_ms < config_.deadline_ms) return submit_to(*leader_hint);
-  return look_again(now_ms);
+  return probe_later(now_ms);
 }
 
 Submission::Step Submission::not_sent(base::SteadyMs now_ms) {
   in_flight_ = false;
-  return unknown_ ? ask_later(now_ms) : look_again(now_ms);
+  return unknown_ ? query_later(now_ms) : probe_later(now_ms);
 }
 
-Submission::Step Submission::asked(bool known, std::optional<size_t> later_leader,
-                                   base::SteadyMs now_ms) {
+Submission::Step Submission::queried(bool known, std::optional<size_t> later_leader,
+                                     base::SteadyMs now_ms) {
   if (known) return {.kind = Kind::kKnown};
   if (later_leader && now_ms < config_.deadline_ms) return submit_to(*later_leader);
-  return ask_later(now_ms);
+  return query_later(now_ms);
 }
 
 Submission::Step Submission::paused(base::SteadyMs now_ms) {
-  const base::SteadyMs until_ms = unknown_ ? config_.deadline_ms : look_until_ms_;
+  const base::SteadyMs until_ms = unknown_ ? config_.deadline_ms : search_deadline_ms_;
   if (now_ms >= until_ms) return stopped();
-  return {.kind = unknown_ ? Kind::kAsk : Kind::kProbe};
+  return {.kind = unknown_ ? Kind::kQuery : Kind::kProbe};
 }
 
-Submission::Step Submission::look_again(base::SteadyMs now_ms) {
-  return pause(look_until_ms_, now_ms);
+Submission::Step Submission::probe_later(base::SteadyMs now_ms) {
+  return pause(search_deadline_ms_, now_ms);
 }
 
 Submission::Step Submission::pause(base::SteadyMs until_ms, base::SteadyMs now_ms) {
@@ -106,7 +106,7 @@ Submission::Step Submission::pause(base::SteadyMs until_ms, base::SteadyMs now_m
 
 Submission::Step Submission::stopped() const {
   if (unknown_ || in_flight_) return {.kind = Kind::kUnknown};
-  return {.kind = Kind::kRefused, .refusal = refusal_};
+  return {.kind = Kind::kRejected, .rejection = rejection_};
 }
 
 }  // namespace bookstore::executor_client

@@ -25,23 +25,23 @@ class Submission {
   };
 
   // The outcomes that the executor itself returns for Submit.
-  enum class Answer { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
+  enum class Outcome { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
 
   struct Step {
     enum class Kind {
-      kProbe,  // call Status on all members, then probed()
+      kProbe,   // call Status on all members, then probed()
       kSubmit,  // send Submit to `member`, then submitted() or not_sent()
-      kAsk,  // call GetOrder on all members, then queried()
+      kQuery,   // call GetOrder on all members, then queried()
       kPause,   // wait `pause_ms`, then paused()
       kAccepted,
       kKnown,
-      kRefused,  // see `rejection`
+      kRejected,  // see `rejection`
       kUnknown,
     };
     Kind kind = Kind::kProbe;
     size_t member = 0;
     base::DurationMs pause_ms = 0;
-    std::string_view refusal = {};
+    std::string_view rejection = {};
 
     bool final() const { return kind >= Kind::kAccepted; }
   };
@@ -62,29 +62,29 @@ class Submission {
   Step start(std::optional<size_t> leader, base::SteadyMs now_ms);
   Step probed(const std::vector<std::optional<Probe>>& probes, base::SteadyMs now_ms);
   // An empty `outcome` means that the Submit was sent but ended without the executor's own reply.
-  Step submitted(std::optional<Answer> answer, std::optional<size_t> leader_hint,
+  Step submitted(std::optional<Outcome> outcome, std::optional<size_t> leader_hint,
                  base::SteadyMs now_ms);
   // Reports that the Submit never left this process.
   Step not_sent(base::SteadyMs now_ms);
   // `known` is true if any member has the order. `later_leader` is a member that leads a later term
   // than the last Submit's and does not have the order; that Submit can then never commit and may
   // be resent.
-  Step asked(bool known, std::optional<size_t> later_leader, base::SteadyMs now_ms);
+  Step queried(bool known, std::optional<size_t> later_leader, base::SteadyMs now_ms);
   Step paused(base::SteadyMs now_ms);
   // Returns the final step for a caller that gives up now.
   Step stopped() const;
 
  private:
   Step submit_to(size_t member);
-  Step look_again(base::SteadyMs now_ms);
+  Step probe_later(base::SteadyMs now_ms);
   Step pause(base::SteadyMs until_ms, base::SteadyMs now_ms);
-  Step ask_later(base::SteadyMs now_ms) { return pause(config_.deadline_ms, now_ms); }
+  Step query_later(base::SteadyMs now_ms) { return pause(config_.deadline_ms, now_ms); }
 
   const Config config_;
   int64_t retries_ = 0;  // Pauses since the backoff was last reset.
-  base::SteadyMs look_until_ms_ = 0;
+  base::SteadyMs search_deadline_ms_ = 0;
   std::vector<size_t> redirected_;  // members tried since the last probe; breaks redirect loops
-  std::string_view refusal_ = "no_leader";
+  std::string_view rejection_ = "no_leader";
   bool in_flight_ = false;  // a Submit has been sent and has not completed
   // True once a Submit has ended without a reply. It may still arrive, so rejections of later
   // attempts prove nothing, and the order is polled instead.

@@ -9,15 +9,15 @@
 namespace bookstore::executor_client {
 namespace {
 
-using Answer = Submission::Answer;
+using Outcome = Submission::Outcome;
 using Kind = Submission::Step::Kind;
 using Step = Submission::Step;
 
 constexpr base::SteadyMs kStart = 1'000;
 constexpr Submission::Config kThree{.members = 3, .deadline_ms = kStart + 2'000};
-constexpr Submission::Config kAlone{.members = 1, .deadline_ms = kStart + 2'000};
+constexpr Submission::Config kSingleNode{.members = 1, .deadline_ms = kStart + 2'000};
 
-std::vector<std::optional<Submission::Probe>> nobody(size_t members) {
+std::vector<std::optional<Submission::Probe>> no_replies(size_t members) {
   return std::vector<std::optional<Submission::Probe>>(members);
 }
 
@@ -26,7 +26,7 @@ TEST(Submission, CachedLeaderIsUsedWithoutProbe) {
   const Step step = submission.start(2, kStart);
   EXPECT_EQ(step.kind, Kind::kSubmit);
   EXPECT_EQ(step.member, 2u);
-  EXPECT_EQ(submission.submitted(Answer::kAccepted, {}, kStart + 5).kind, Kind::kAccepted);
+  EXPECT_EQ(submission.submitted(Outcome::kAccepted, {}, kStart + 5).kind, Kind::kAccepted);
 }
 
 TEST(Submission, PrefersLeaderWithHighestTerm) {
@@ -46,7 +46,7 @@ TEST(Submission, RejectsAfterLeaderWaitWithoutLeader) {
   while (!step.final()) {
     if (step.kind == Kind::kProbe) {
       ++probes;
-      step = submission.probed(nobody(3), now_ms);
+      step = submission.probed(no_replies(3), now_ms);
     } else {
       ASSERT_EQ(step.kind, Kind::kPause);
       ASSERT_GT(step.pause_ms, 0);
@@ -54,8 +54,8 @@ TEST(Submission, RejectsAfterLeaderWaitWithoutLeader) {
       step = submission.paused(now_ms);
     }
   }
-  EXPECT_EQ(step.kind, Kind::kRefused);
-  EXPECT_EQ(step.refusal, "no_leader");
+  EXPECT_EQ(step.kind, Kind::kRejected);
+  EXPECT_EQ(step.rejection, "no_leader");
   EXPECT_EQ(now_ms, kStart + 700);
   EXPECT_GE(probes, 5);
   EXPECT_LE(probes, 10) << "pauses must back off";
@@ -64,39 +64,39 @@ TEST(Submission, RejectsAfterLeaderWaitWithoutLeader) {
 TEST(Submission, DoesNotFollowLeaderHintsInLoop) {
   Submission submission(kThree);
   ASSERT_EQ(submission.start(0, kStart).kind, Kind::kSubmit);
-  const Step hinted = submission.submitted(Answer::kNotLeader, 1, kStart);
+  const Step hinted = submission.submitted(Outcome::kNotLeader, 1, kStart);
   ASSERT_EQ(hinted.kind, Kind::kSubmit);
   EXPECT_EQ(hinted.member, 1u);
-  EXPECT_EQ(submission.submitted(Answer::kNotLeader, 0, kStart).kind, Kind::kPause);
+  EXPECT_EQ(submission.submitted(Outcome::kNotLeader, 0, kStart).kind, Kind::kPause);
   EXPECT_EQ(submission.paused(kStart + 20).kind, Kind::kProbe);
 }
 
 TEST(Submission, IgnoresHintForUnknownMember) {
   Submission submission(kThree);
   submission.start(0, kStart);
-  EXPECT_EQ(submission.submitted(Answer::kNotLeader, 3, kStart).kind, Kind::kPause);
+  EXPECT_EQ(submission.submitted(Outcome::kNotLeader, 3, kStart).kind, Kind::kPause);
 }
 
 TEST(Submission, QueueFullAndExpiredAreFinal) {
-  for (const auto& [answer, refusal] :
-       {std::pair{Answer::kQueueFull, "queue_full"}, std::pair{Answer::kExpired, "expired"}}) {
+  for (const auto& [outcome, rejection] :
+       {std::pair{Outcome::kQueueFull, "queue_full"}, std::pair{Outcome::kExpired, "expired"}}) {
     Submission submission(kThree);
     submission.start(0, kStart);
-    const Step step = submission.submitted(answer, {}, kStart);
-    EXPECT_EQ(step.kind, Kind::kRefused);
-    EXPECT_EQ(step.refusal, refusal);
+    const Step step = submission.submitted(outcome, {}, kStart);
+    EXPECT_EQ(step.kind, Kind::kRejected);
+    EXPECT_EQ(step.rejection, rejection);
   }
 }
 
 TEST(Submission, DiskFullIsFinalOnlyForSingleNode) {
-  Submission alone(kAlone);
+  Submission alone(kSingleNode);
   alone.start(0, kStart);
-  const Step step = alone.submitted(Answer::kDiskFull, {}, kStart);
-  EXPECT_EQ(step.kind, Kind::kRefused);
-  EXPECT_EQ(step.refusal, "disk_full");
+  const Step step = alone.submitted(Outcome::kDiskFull, {}, kStart);
+  EXPECT_EQ(step.kind, Kind::kRejected);
+  EXPECT_EQ(step.rejection, "disk_full");
   Submission cluster(kThree);
   cluster.start(0, kStart);
-  EXPECT_EQ(cluster.submitted(Answer::kDiskFull, {}, kStart).kind, Kind::kPause);
+  EXPECT_EQ(cluster.submitted(Outcome::kDiskFull, {}, kStart).kind, Kind::kPause);
 }
 
 TEST(Submission, SubmitWithoutReplyIsPolledUntilDeadlineThenUnknown) {
@@ -105,8 +105,8 @@ TEST(Submission, SubmitWithoutReplyIsPolledUntilDeadlineThenUnknown) {
   submission.start(0, now_ms);
   Step step = submission.submitted(std::nullopt, {}, now_ms);
   while (!step.final()) {
-    if (step.kind == Kind::kAsk) {
-      step = submission.asked(false, {}, now_ms);
+    if (step.kind == Kind::kQuery) {
+      step = submission.queried(false, {}, now_ms);
     } else {
       ASSERT_EQ(step.kind, Kind::kPause);
       now_ms += step.pause_ms;
@@ -120,28 +120,28 @@ TEST(Submission, SubmitWithoutReplyIsPolledUntilDeadlineThenUnknown) {
 TEST(Submission, SubmitWithoutReplyIsKnownOnceFound) {
   Submission submission(kThree);
   submission.start(0, kStart);
-  ASSERT_EQ(submission.submitted(std::nullopt, {}, kStart).kind, Kind::kAsk);
-  ASSERT_EQ(submission.asked(false, {}, kStart).kind, Kind::kPause);
-  ASSERT_EQ(submission.paused(kStart + 20).kind, Kind::kAsk);
-  EXPECT_EQ(submission.asked(true, {}, kStart + 25).kind, Kind::kKnown);
+  ASSERT_EQ(submission.submitted(std::nullopt, {}, kStart).kind, Kind::kQuery);
+  ASSERT_EQ(submission.queried(false, {}, kStart).kind, Kind::kPause);
+  ASSERT_EQ(submission.paused(kStart + 20).kind, Kind::kQuery);
+  EXPECT_EQ(submission.queried(true, {}, kStart + 25).kind, Kind::kKnown);
 }
 
 TEST(Submission, ResendsToLaterLeaderThatLacksOrder) {
   Submission submission(kThree);
   submission.start(0, kStart);
-  ASSERT_EQ(submission.submitted(std::nullopt, {}, kStart).kind, Kind::kAsk);
-  const Step again = submission.asked(false, 2, kStart + 400);
+  ASSERT_EQ(submission.submitted(std::nullopt, {}, kStart).kind, Kind::kQuery);
+  const Step again = submission.queried(false, 2, kStart + 400);
   ASSERT_EQ(again.kind, Kind::kSubmit);
   EXPECT_EQ(again.member, 2u);
   // The first Submit may still arrive, so a full queue proves nothing.
-  EXPECT_EQ(submission.submitted(Answer::kQueueFull, {}, kStart + 401).kind, Kind::kPause);
-  EXPECT_EQ(submission.paused(kStart + 420).kind, Kind::kAsk);
+  EXPECT_EQ(submission.submitted(Outcome::kQueueFull, {}, kStart + 401).kind, Kind::kPause);
+  EXPECT_EQ(submission.paused(kStart + 420).kind, Kind::kQuery);
 }
 
 TEST(Submission, StopIsUnknownOnlyWhileSubmitIsInFlight) {
   Submission submission(kThree);
   submission.start({}, kStart);
-  EXPECT_EQ(submission.stopped().kind, Kind::kRefused);
+  EXPECT_EQ(submission.stopped().kind, Kind::kRejected);
   submission.probed({Submission::Probe{true, 1}, std::nullopt, std::nullopt}, kStart);
   EXPECT_EQ(submission.stopped().kind, Kind::kUnknown);
 }
@@ -150,9 +150,9 @@ TEST(Submission, StopIsUnknownOnlyWhileSubmitIsInFlight) {
 // not be a rejection (except `expired`, which holds for every attempt), and the Submit may be
 // resent only to a later leader that lacks the order. Every submission must terminate.
 TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
-  constexpr Answer kAnswers[] = {Answer::kAccepted,  Answer::kKnown,     Answer::kNotLeader,
-                                 Answer::kNotLeader, Answer::kNotLeader, Answer::kQueueFull,
-                                 Answer::kExpired,   Answer::kDiskFull};
+  constexpr Outcome kOutcomes[] = {Outcome::kAccepted,  Outcome::kKnown,     Outcome::kNotLeader,
+                                   Outcome::kNotLeader, Outcome::kNotLeader, Outcome::kQueueFull,
+                                   Outcome::kExpired,   Outcome::kDiskFull};
   for (uint64_t seed = 0; seed < 20'000; ++seed) {
     base::SeededRandom random(seed);
     const auto chance = [&](uint64_t percent) { return random.below(100) < percent; };
@@ -162,7 +162,7 @@ TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
         .deadline_ms = kStart + static_cast<base::SteadyMs>(random.below(1'500))};
     Submission submission(config);
     base::SteadyMs now_ms = kStart;
-    bool unanswered = false, may_send = true, expired = false;
+    bool reply_lost = false, may_send = true, expired = false;
     Step step = submission.start(
         chance(50) ? std::optional<size_t>(random.below(members)) : std::nullopt, now_ms);
     int steps = 0;
@@ -171,7 +171,7 @@ TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
       now_ms += static_cast<base::SteadyMs>(random.below(30));
       switch (step.kind) {
         case Kind::kProbe: {
-          auto probes = nobody(members);
+          auto probes = no_replies(members);
           for (auto& probe : probes) {
             if (chance(60)) probe = Submission::Probe{chance(40), random.below(5)};
           }
@@ -179,24 +179,24 @@ TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
           break;
         }
         case Kind::kSubmit: {
-          ASSERT_TRUE(!unanswered || may_send) << "seed " << seed;
+          ASSERT_TRUE(!reply_lost || may_send) << "seed " << seed;
           may_send = false;
           ASSERT_LT(step.member, members);
           if (chance(20)) {
             step = submission.not_sent(now_ms);
           } else if (chance(30)) {
-            unanswered = true;
+            reply_lost = true;
             step = submission.submitted(std::nullopt, {}, now_ms);
           } else {
-            const Answer answer = kAnswers[random.below(std::size(kAnswers))];
-            expired = answer == Answer::kExpired;
-            step = submission.submitted(answer, random.below(members + 1), now_ms);
+            const Outcome outcome = kOutcomes[random.below(std::size(kOutcomes))];
+            expired = outcome == Outcome::kExpired;
+            step = submission.submitted(outcome, random.below(members + 1), now_ms);
           }
           break;
         }
-        case Kind::kAsk:
+        case Kind::kQuery:
           may_send = chance(10);
-          step = submission.asked(
+          step = submission.queried(
               chance(10), may_send ? std::optional<size_t>(random.below(members)) : std::nullopt,
               now_ms);
           break;
@@ -205,9 +205,9 @@ TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
           step = submission.paused(now_ms);
       }
     }
-    ASSERT_FALSE(unanswered && !expired && step.kind == Kind::kRefused) << "seed " << seed;
-    ASSERT_FALSE(!unanswered && step.kind == Kind::kUnknown) << "seed " << seed;
-    ASSERT_EQ(step.kind == Kind::kRefused, !step.refusal.empty());
+    ASSERT_FALSE(reply_lost && !expired && step.kind == Kind::kRejected) << "seed " << seed;
+    ASSERT_FALSE(!reply_lost && step.kind == Kind::kUnknown) << "seed " << seed;
+    ASSERT_EQ(step.kind == Kind::kRejected, !step.rejection.empty());
   }
 }
 

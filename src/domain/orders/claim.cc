@@ -66,7 +66,7 @@ constexpr Statement kSupersede{
     "SELECT pg_notify('order_moved', order_id) FROM updated"};
 
 // Points the key at a new order. If two requests race, the second matches no row.
-constexpr Statement kHandOver{
+constexpr Statement kTransferKey{
     "UPDATE orders.idempotency_key SET order_id = $3, refusals = $4 "
     "WHERE key_hash = $1 AND order_id = $2"};
 
@@ -117,24 +117,26 @@ std::vector<Param> key_params(Claims claims) {
           postgres::column(claims, [](const Claim& claim) { return claim.order_id.value; })};
 }
 
-Held held_of(const Claim& claim, base::WallMs database_ms) {
-  return Held{claim.order_id, 1,           database_ms,
-              claim.lines,    claim.total, {claim.customer_id, database_ms}};
+LeasedOrder leased_order_of(const Claim& claim, base::WallMs database_ms) {
+  return LeasedOrder{claim.order_id, 1,           database_ms,
+                     claim.lines,    claim.total, {claim.customer_id, database_ms}};
 }
 
 }  // namespace
 
-size_t Store::add_find_keys(postgres::Batch& batch, std::span<const AskedKey* const> asked) {
+size_t Store::add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries) {
   using postgres::column;
-  return batch.add(kFindKeys,
-                   {column(asked, [](const AskedKey& of) { return Bytes{of.key.hash}; }),
-                    column(asked, [](const AskedKey& of) { return Bytes{of.key.shopper_scope}; }),
-                    column(asked, [](const AskedKey& of) { return Bytes{of.fingerprint}; }),
-                    column(asked, [](const AskedKey& of) { return of.key.unguessable ? 1 : 0; })});
+  return batch.add(
+      kFindKeys,
+      {column(queries, [](const KeyQuery& query) { return Bytes{query.key.hash}; }),
+       column(queries, [](const KeyQuery& query) { return Bytes{query.key.shopper_scope}; }),
+       column(queries, [](const KeyQuery& query) { return Bytes{query.fingerprint}; }),
+       column(queries, [](const KeyQuery& query) { return query.key.unguessable ? 1 : 0; })});
 }
 
-std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& rows, size_t asked) {
-  std::vector<std::optional<KeyRecord>> records(asked);
+std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& rows,
+                                                       size_t queries) {
+  std::vector<std::optional<KeyRecord>> records(queries);
   for (const Row& row : rows) {
     KeyRecord& record = records.at(static_cast<size_t>(row.int64("number")) - 1).emplace();
     record.found = {row.boolean("same_request"),
@@ -143,32 +145,32 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
                     row.boolean("was_in_review"),
                     row.int64("lease_left_ms"),
                     row.int64("ended_ago_ms"),
-                    answer_of(row).body.find("/card/cvc") != std::string::npos,
+                    response_of(row).body.find("/card/cvc") != std::string::npos,
                     static_cast<int32_t>(row.int64("refusals"))};
     record.order_id = {row.text("order_id")};
     record.attempt = static_cast<int32_t>(row.int64("attempt"));
-    record.answer = answer_of(row);
-    record.answer_is_old = row.boolean("response_is_old");
+    record.response = response_of(row);
+    record.response_is_old = row.boolean("response_is_old");
     record.customer = customer_of(row);
   }
   return records;
 }
 
-absl::StatusOr<std::optional<KeyRecord>> Store::find_key(const AskedKey& asked,
+absl::StatusOr<std::optional<KeyRecord>> Store::find_key(const KeyQuery& queries,
                                                          base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
-  const AskedKey* const only = &asked;
+  const KeyQuery* const only = &queries;
   const size_t at = add_find_keys(batch, std::span(&only, 1));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   return std::move(read_keys(results[at], 1).front());
 }
 
-absl::StatusOr<Held> Store::claim(const Claim& claim, base::Deadline deadline) {
+absl::StatusOr<LeasedOrder> Store::claim(const Claim& claim, base::Deadline deadline) {
   BOOKSTORE_CHECK(!claim.lines.empty(), "cannot claim an order without lines");
   if (claim.replaces.has_value()) return claim_used_key(claim, deadline);
   BOOKSTORE_ASSIGN_OR_RETURN(const base::WallMs database_ms, claims_.call(claim, deadline));
-  return held_of(claim, database_ms);
+  return leased_order_of(claim, database_ms);
 }
 
 absl::StatusOr<std::vector<base::WallMs>> Store::claim_new_keys(Claims claims,
@@ -187,8 +189,8 @@ absl::StatusOr<std::vector<base::WallMs>> Store::claim_new_keys(Claims claims,
   return std::vector(claims.size(), results[inserted][0].int64("database_ms"));
 }
 
-absl::StatusOr<Held> Store::claim_used_key(const Claim& claim, base::Deadline deadline) {
-  const Replaced& old = *claim.replaces;
+absl::StatusOr<LeasedOrder> Store::claim_used_key(const Claim& claim, base::Deadline deadline) {
+  const ReplacedOrder& old = *claim.replaces;
   const Claim* const only = &claim;
   const Claims claims(&only, 1);
   base::WallMs database_ms = 0;
@@ -197,23 +199,25 @@ absl::StatusOr<Held> Store::claim_used_key(const Claim& claim, base::Deadline de
       pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         if (old.received) {
           BOOKSTORE_ASSIGN_OR_RETURN(
-              const auto moved, transaction.query(kSupersede, {old.order_id.value, old.attempt}));
-          if (moved.empty()) return absl::AlreadyExistsError("the previous order is still being processed");
+              const auto updated, transaction.query(kSupersede, {old.order_id.value, old.attempt}));
+          if (updated.empty())
+            return absl::AlreadyExistsError("the previous order is still being processed");
         }
         BOOKSTORE_ASSIGN_OR_RETURN(const auto inserted,
                                    transaction.query(kInsertOrders, order_params(claims)));
         database_ms = inserted[0].int64("database_ms");
         BOOKSTORE_RETURN_IF_ERROR(transaction.query(kInsertLines, line_params(claims)).status());
         BOOKSTORE_ASSIGN_OR_RETURN(
-            const auto handed,
-            transaction.query(kHandOver, {Bytes{claim.key.hash}, old.order_id.value,
-                                          claim.order_id.value, old.refusals}));
-        if (handed.affected() != 1) return absl::AlreadyExistsError("another order took the idempotency key");
+            const auto transferred,
+            transaction.query(kTransferKey, {Bytes{claim.key.hash}, old.order_id.value,
+                                             claim.order_id.value, old.rejections}));
+        if (transferred.affected() != 1)
+          return absl::AlreadyExistsError("another order took the idempotency key");
         return absl::OkStatus();
       });
   if (!done.ok()) return done;
   BOOKSTORE_CRASH_AFTER(kKeyTransfer);
-  return held_of(claim, database_ms);
+  return leased_order_of(claim, database_ms);
 }
 
 }  // namespace bookstore::orders

@@ -33,11 +33,11 @@ constexpr Statement kFinish{"DELETE FROM orders.cleanup_pending WHERE order_id =
 
 }  // namespace
 
-absl::StatusOr<std::vector<CleanUpClaim>> claim_clean_up(postgres::Pool& pool, size_t limit,
-                                                         base::DurationMs lease_ms,
-                                                         base::Deadline deadline) {
+absl::StatusOr<std::vector<CleanupClaim>> claim_cleanup(postgres::Pool& pool, size_t limit,
+                                                        base::DurationMs lease_ms,
+                                                        base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kClaim, {limit, lease_ms}, deadline));
-  std::vector<CleanUpClaim> claims;
+  std::vector<CleanupClaim> claims;
   for (const Row& row : rows) {
     claims.push_back({{row.text("order_id")},
                       static_cast<int32_t>(row.int64("checked_attempt")),
@@ -49,32 +49,32 @@ absl::StatusOr<std::vector<CleanUpClaim>> claim_clean_up(postgres::Pool& pool, s
   return claims;
 }
 
-absl::StatusOr<std::vector<std::string>> write_clean_up(postgres::Pool& pool,
-                                                        std::span<const CleanUpStep> steps,
-                                                        std::vector<HistoryRow> histories,
-                                                        base::Deadline deadline) {
+absl::StatusOr<std::vector<std::string>> write_cleanup(postgres::Pool& pool,
+                                                       std::span<const CleanupStep> steps,
+                                                       std::vector<HistoryRow> histories,
+                                                       base::Deadline deadline) {
   std::vector<std::string> ids;
-  std::vector<int64_t> tries, again_ms;
+  std::vector<int64_t> tries, retry_ms;
   std::vector<Bytes> finals;
-  for (const CleanUpStep& step : steps) {
+  for (const CleanupStep& step : steps) {
     ids.push_back(step.order_id.value);
     tries.push_back(step.tries);
     finals.push_back({step.final_clock});
-    again_ms.push_back(step.again_in_ms);
+    retry_ms.push_back(step.retry_in_ms);
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
   // One batch is one transaction.
   postgres::Batch batch(*lease);
-  batch.add(kStep, {ids, tries, finals, again_ms});
+  batch.add(kStep, {ids, tries, finals, retry_ms});
   add_histories(batch, std::move(histories));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  std::vector<std::string> ours;
-  for (const Row& row : results[0]) ours.push_back(row.text("order_id"));
-  return ours;
+  std::vector<std::string> owned_ids;
+  for (const Row& row : results[0]) owned_ids.push_back(row.text("order_id"));
+  return owned_ids;
 }
 
-absl::Status finish_clean_up(postgres::Pool& pool, const std::vector<std::string>& order_ids,
-                             base::Deadline deadline) {
+absl::Status finish_cleanup(postgres::Pool& pool, const std::vector<std::string>& order_ids,
+                            base::Deadline deadline) {
   return pool.query(kFinish, {order_ids}, deadline).status();
 }
 

@@ -17,7 +17,7 @@
 namespace bookstore::orders {
 
 // An order leased to the caller for cleanup.
-struct CleanUpClaim {
+struct CleanupClaim {
   base::OrderId order_id;
   int32_t checked_attempt = 0;
   int32_t tries = 0;  // Incremented by each claim; acts as a fencing token.
@@ -27,26 +27,26 @@ struct CleanUpClaim {
 };
 
 // Leases up to `limit` due orders for `lease_ms`, longest waiting first.
-absl::StatusOr<std::vector<CleanUpClaim>> claim_clean_up(postgres::Pool& pool, size_t limit,
-                                                         base::DurationMs lease_ms,
-                                                         base::Deadline deadline);
+absl::StatusOr<std::vector<CleanupClaim>> claim_cleanup(postgres::Pool& pool, size_t limit,
+                                                        base::DurationMs lease_ms,
+                                                        base::Deadline deadline);
 
 // The progress to store for one claim.
-struct CleanUpStep {
+struct CleanupStep {
   base::OrderId order_id;
   int32_t tries = 0;
-  std::string final_clock;  // Empty: not final yet, or invalidated by a conflict.
-  base::DurationMs again_in_ms = 0;  // Delay until the next claim. 0: keep the current lease.
+  std::string final_clock;           // Empty: not final yet, or invalidated by a conflict.
+  base::DurationMs retry_in_ms = 0;  // Delay until the next claim. 0: keep the current lease.
 };
 // Stores the final clocks and leases of the claims that the caller still holds, together with
 // `histories`, in one durable transaction. Returns the order ids of those claims.
-absl::StatusOr<std::vector<std::string>> write_clean_up(postgres::Pool& pool,
-                                                        std::span<const CleanUpStep> steps,
-                                                        std::vector<HistoryRow> histories,
-                                                        base::Deadline deadline);
+absl::StatusOr<std::vector<std::string>> write_cleanup(postgres::Pool& pool,
+                                                       std::span<const CleanupStep> steps,
+                                                       std::vector<HistoryRow> histories,
+                                                       base::Deadline deadline);
 
 // Removes orders from the queue after every checker has cleared them.
-absl::Status finish_clean_up(postgres::Pool& pool, const std::vector<std::string>& order_ids,
-                             base::Deadline deadline);
+absl::Status finish_cleanup(postgres::Pool& pool, const std::vector<std::string>& order_ids,
+                            base::Deadline deadline);
 
 }  // namespace bookstore::orders

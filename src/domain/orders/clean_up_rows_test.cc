@@ -6,33 +6,33 @@
 namespace bookstore::orders {
 namespace {
 
-class CleanUpRows : public OrdersStore {
+class CleanupRows : public OrdersStore {
  protected:
   void SetUp() override {
     OrdersStore::SetUp();
     if (!IsSkipped()) sql("TRUNCATE orders.cleanup_pending");
   }
-  std::vector<CleanUpClaim> claim_all(base::DurationMs lease_ms = 5'000) {
-    auto claims = claim_clean_up(database().pool(), 32, lease_ms, deadline());
+  std::vector<CleanupClaim> claim_all(base::DurationMs lease_ms = 5'000) {
+    auto claims = claim_cleanup(database().pool(), 32, lease_ms, deadline());
     EXPECT_TRUE(claims.ok()) << claims.status();
-    return claims.value_or(std::vector<CleanUpClaim>{});
+    return claims.value_or(std::vector<CleanupClaim>{});
   }
-  std::vector<std::string> step(const CleanUpStep& step) {
-    auto ours = write_clean_up(database().pool(), {&step, 1}, {}, deadline());
-    EXPECT_TRUE(ours.ok()) << ours.status();
-    return ours.value_or(std::vector<std::string>{});
+  std::vector<std::string> step(const CleanupStep& step) {
+    auto owned_ids = write_cleanup(database().pool(), {&step, 1}, {}, deadline());
+    EXPECT_TRUE(owned_ids.ok()) << owned_ids.status();
+    return owned_ids.value_or(std::vector<std::string>{});
   }
 };
 
-TEST_F(CleanUpRows, OrderIsDueOnceOutcomeIsWritten) {
-  const Held held = claim(new_claim());
+TEST_F(CleanupRows, OrderIsDueOnceOutcomeIsWritten) {
+  const LeasedOrder leased = claim(new_claim());
   EXPECT_TRUE(claim_all().empty()) << "nothing is durable yet";
-  Outcome done = outcome(held, State::kSubmitting);
+  Outcome done = outcome(leased, State::kSubmitting);
   done.instances = {"verification=127.0.0.1:1", "fraud=127.0.0.1:2"};
   ASSERT_TRUE(write(done));
   const auto claims = claim_all();
   ASSERT_EQ(claims.size(), 1u);
-  EXPECT_EQ(claims[0].order_id.value, held.order_id.value);
+  EXPECT_EQ(claims[0].order_id.value, leased.order_id.value);
   EXPECT_EQ(claims[0].checked_attempt, 1);
   EXPECT_EQ(claims[0].tries, 1);
   EXPECT_EQ(claims[0].instances, done.instances);
@@ -41,15 +41,15 @@ TEST_F(CleanUpRows, OrderIsDueOnceOutcomeIsWritten) {
   EXPECT_TRUE(claim_all().empty()) << "the order is already leased";
 }
 
-TEST_F(CleanUpRows, RejectedOrderIsDue) {
-  const Held held = claim(new_claim());
-  ASSERT_TRUE(write(outcome(held, State::kRejected, std::string(kReasonUnavailable))));
+TEST_F(CleanupRows, RejectedOrderIsDue) {
+  const LeasedOrder leased = claim(new_claim());
+  ASSERT_TRUE(write(outcome(leased, State::kRejected, std::string(kReasonUnavailable))));
   EXPECT_EQ(claim_all().size(), 1u);
 }
 
-TEST_F(CleanUpRows, AbandonedOrderIsDue) {
+TEST_F(CleanupRows, AbandonedOrderIsDue) {
   claim(new_claim());
-  lapse_leases("11 minutes");
+  expire_leases("11 minutes");
   ASSERT_EQ(*store_->reject_abandoned(10, deadline()), 1);
   const auto claims = claim_all();
   ASSERT_EQ(claims.size(), 1u);
@@ -57,7 +57,7 @@ TEST_F(CleanUpRows, AbandonedOrderIsDue) {
   EXPECT_TRUE(claims[0].instances.empty()) << "an empty list means all instances";
 }
 
-TEST_F(CleanUpRows, NextClaimAfterLeaseExpiryGetsFinalClock) {
+TEST_F(CleanupRows, NextClaimAfterLeaseExpiryGetsFinalClock) {
   submitting();
   const auto first = claim_all(/*lease_ms=*/0);
   ASSERT_EQ(first.size(), 1u);
@@ -70,11 +70,11 @@ TEST_F(CleanUpRows, NextClaimAfterLeaseExpiryGetsFinalClock) {
   EXPECT_EQ(step({first[0].order_id, 2, "", 1}).size(), 1u) << "a conflict resets the clock";
 }
 
-TEST_F(CleanUpRows, FinishedOrderIsNotClaimedAgain) {
-  const Held held = submitting();
+TEST_F(CleanupRows, FinishedOrderIsNotClaimedAgain) {
+  const LeasedOrder leased = submitting();
   ASSERT_EQ(claim_all(0).size(), 1u);
-  ASSERT_TRUE(finish_clean_up(database().pool(), {held.order_id.value}, deadline()).ok());
-  ASSERT_TRUE(finish_clean_up(database().pool(), {held.order_id.value}, deadline()).ok());
+  ASSERT_TRUE(finish_cleanup(database().pool(), {leased.order_id.value}, deadline()).ok());
+  ASSERT_TRUE(finish_cleanup(database().pool(), {leased.order_id.value}, deadline()).ok());
   EXPECT_TRUE(claim_all().empty());
 }
 

@@ -19,7 +19,7 @@ struct CustomerOrder {
   base::WallMs updated_at_ms = 0;
   base::Money total;
   std::vector<Line> lines;
-  ShippingAddress goes_to;  // The shipping address, or else the billing address.
+  ShippingAddress destination;  // The shipping address, or else the billing address.
 };
 
 struct CustomerQuery {

@@ -17,12 +17,12 @@ class CustomerOrders : public OrdersStore {
   base::OrderId order(const std::string& customer_id, State state) {
     Claim claim = new_claim("key" + std::to_string(++keys_));
     claim.customer_id = customer_id;
-    const Held held = this->claim(claim);
-    if (state == State::kReceived) return held.order_id;
-    Outcome written = outcome(held, state, state == State::kRejected ? "card_declined" : "");
-    if (state == State::kRejected) written.answer = {422, "{}"};
+    const LeasedOrder leased = this->claim(claim);
+    if (state == State::kReceived) return leased.order_id;
+    Outcome written = outcome(leased, state, state == State::kRejected ? "card_declined" : "");
+    if (state == State::kRejected) written.response = {422, "{}"};
     EXPECT_TRUE(write(written));
-    return held.order_id;
+    return leased.order_id;
   }
   std::vector<std::string> page(const CustomerQuery& query) {
     const auto found = list_customer_orders(database().pool(), query, deadline());
@@ -64,11 +64,11 @@ TEST_F(CustomerOrders, IncludesLinesAndDestination) {
   ASSERT_TRUE(found.ok()) << found.status();
   ASSERT_EQ(found->size(), 2u);
   std::sort(found->begin(), found->end(), [](const CustomerOrder& a, const CustomerOrder& b) {
-    return a.goes_to.name < b.goes_to.name;
+    return a.destination.name < b.destination.name;
   });
-  EXPECT_EQ(found->at(0).goes_to.name, "Ada Lovelace");
-  EXPECT_EQ(found->at(0).goes_to.address.city, "London");
-  EXPECT_EQ(found->at(1).goes_to, *gift.shipping_address);
+  EXPECT_EQ(found->at(0).destination.name, "Ada Lovelace");
+  EXPECT_EQ(found->at(0).destination.address.city, "London");
+  EXPECT_EQ(found->at(1).destination, *gift.shipping_address);
   for (const CustomerOrder& order : *found) {
     EXPECT_EQ(order.state, State::kInReview);
     EXPECT_EQ(order.lines, gift.lines);

@@ -11,11 +11,11 @@
 namespace bookstore::orders {
 namespace {
 
-using resilience::PolicyInForce;
-using resilience::Work;
-using Mode = PolicyInForce::Mode;
+using resilience::ActivePolicy;
+using resilience::TrafficClass;
+using Mode = ActivePolicy::Mode;
 
-constexpr base::DurationMs kReadMs = 1'000;
+constexpr base::DurationMs kReadTimeoutMs = 1'000;
 
 constexpr postgres::Statement kAllForced{
     "SELECT target, work, mode, said_by, reason FROM orders.forced_breakers"};
@@ -26,80 +26,83 @@ constexpr postgres::Statement kForce{
 constexpr postgres::Statement kRelease{
     "DELETE FROM orders.forced_breakers WHERE target = $1 AND work = $2"};
 
-Mode mode_in(const ForcedBreakers::Words& words, const PolicyInForce::Target& target) {
-  const auto found = words.find(target);
-  return found == words.end() ? Mode::kAutomatic : found->second.mode;
+Mode mode_in(const ForcedBreakers::OverrideMap& entries, const ActivePolicy::Target& target) {
+  const auto found = entries.find(target);
+  return found == entries.end() ? Mode::kAutomatic : found->second.mode;
 }
 
 }  // namespace
 
-void ForcedBreakers::follow() {
+void ForcedBreakers::start_polling() {
   read_if_possible();
-  task_.start({.initial_delay_ms = kFollowMs}, [this](std::stop_token) {
+  task_.start({.initial_delay_ms = kPollIntervalMs}, [this](std::stop_token) {
     read_if_possible();
-    return kFollowMs;
+    return kPollIntervalMs;
   });
 }
 
-absl::Status ForcedBreakers::say(const PolicyInForce::Target& target, const Word& word,
+absl::Status ForcedBreakers::set(const ActivePolicy::Target& target, const Override& entry,
                                  base::Deadline deadline) {
-  const std::string work(resilience::to_text(target.second));
+  const std::string traffic_class(resilience::to_text(target.second));
   const auto written =
-      word.mode == Mode::kAutomatic
-          ? pool_.query(kRelease, {target.first, work}, deadline)
+      entry.mode == Mode::kAutomatic
+          ? pool_.query(kRelease, {target.first, traffic_class}, deadline)
           : pool_.query(kForce,
-                        {target.first, work, std::string(resilience::to_text(word.mode)), word.by,
-                         word.reason},
+                        {target.first, traffic_class, std::string(resilience::to_text(entry.mode)),
+                         entry.by, entry.reason},
                         deadline);
   BOOKSTORE_RETURN_IF_ERROR(written.status());
   return read(deadline);
 }
 
-bool ForcedBreakers::known() const {
+bool ForcedBreakers::loaded() const {
   const std::lock_guard lock(mutex_);
-  return words_.has_value();
+  return overrides_.has_value();
 }
 
-ForcedBreakers::Words ForcedBreakers::words() const {
+ForcedBreakers::OverrideMap ForcedBreakers::overrides() const {
   const std::lock_guard lock(mutex_);
-  return words_.value_or(Words());
+  return overrides_.value_or(OverrideMap());
 }
 
 // Ignores errors, because /readyz already reports an unavailable database.
 void ForcedBreakers::read_if_possible() {
-  read(base::Deadline::after(pool_.clock(), kReadMs)).IgnoreError();
+  read(base::Deadline::after(pool_.clock(), kReadTimeoutMs)).IgnoreError();
 }
 
 absl::Status ForcedBreakers::read(base::Deadline deadline) {
-  const std::lock_guard lock(reading_);
+  const std::lock_guard lock(read_mutex_);
   const auto rows = pool_.query(kAllForced, {}, deadline);
   constexpr std::string_view kUndefinedTable =
       "42P01";  // Not migrated yet, so there are no overrides.
   if (postgres::sqlstate(rows.status()) == kUndefinedTable) {
-    put_in_force({});
+    activate({});
     return absl::OkStatus();
   }
   BOOKSTORE_RETURN_IF_ERROR(rows.status());
-  Words words;
+  OverrideMap entries;
   for (const postgres::Row row : *rows) {
-    const auto work = std::ranges::find(resilience::kWorks, row.text("work"),
-                                        [](Work one) { return resilience::to_text(one); });
+    const auto traffic_class =
+        std::ranges::find(resilience::kTrafficClasses, row.text("work"),
+                          [](TrafficClass one) { return resilience::to_text(one); });
     const auto mode = resilience::mode_from_text(row.text("mode"));
-    if (work == resilience::kWorks.end() || !mode) continue;  // Written by a newer version.
-    words[{row.text("target"), *work}] = {*mode, row.text("said_by"), row.text("reason")};
+    if (traffic_class == resilience::kTrafficClasses.end() || !mode)
+      continue;  // Written by a newer version.
+    entries[{row.text("target"), *traffic_class}] = {*mode, row.text("said_by"),
+                                                     row.text("reason")};
   }
-  put_in_force(std::move(words));
+  activate(std::move(entries));
   return absl::OkStatus();
 }
 
-void ForcedBreakers::put_in_force(Words words) {
-  const Words before = this->words();
-  Words either = words;
+void ForcedBreakers::activate(OverrideMap entries) {
+  const OverrideMap before = this->overrides();
+  OverrideMap either = entries;
   either.insert(before.begin(), before.end());
-  for (const auto& [target, word] : either) {
-    const Mode mode = mode_in(words, target);
+  for (const auto& [target, entry] : either) {
+    const Mode mode = mode_in(entries, target);
     if (mode == mode_in(before, target)) continue;
-    policies_.force(target, mode);
+    policies_.set_override(target, mode);
     telemetry::log(telemetry::Level::kWarning, "breaker_set",
                    {{"peer", target.first},
                     {"traffic_class", std::string(resilience::to_text(target.second))},
@@ -107,7 +110,7 @@ void ForcedBreakers::put_in_force(Words words) {
   }
   // Publish last, so that loaded() implies that the overrides are active.
   const std::lock_guard lock(mutex_);
-  words_ = std::move(words);
+  overrides_ = std::move(entries);
 }
 
 }  // namespace bookstore::orders

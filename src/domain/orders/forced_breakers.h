@@ -18,41 +18,41 @@ namespace bookstore::orders {
 // database is unavailable, the overrides last read stay active. Thread-safe.
 class ForcedBreakers {
  public:
-  struct Word {
-    resilience::PolicyInForce::Mode mode =
-        resilience::PolicyInForce::Mode::kAutomatic;  // kAutomatic releases the override.
+  struct Override {
+    resilience::ActivePolicy::Mode mode =
+        resilience::ActivePolicy::Mode::kAutomatic;  // kAutomatic releases the override.
     std::string by, reason;
   };
-  using Words = std::map<resilience::PolicyInForce::Target, Word>;
-  static constexpr base::DurationMs kFollowMs = 500;
+  using OverrideMap = std::map<resilience::ActivePolicy::Target, Override>;
+  static constexpr base::DurationMs kPollIntervalMs = 500;
 
   // `pool` and `policies` must outlive this object.
-  ForcedBreakers(postgres::Pool& pool, resilience::PolicyInForce& policies)
+  ForcedBreakers(postgres::Pool& pool, resilience::ActivePolicy& policies)
       : pool_(pool), policies_(policies) {}
 
   // Attempts one read before returning, then polls every kPollIntervalMs on a background thread.
   // Call once.
-  void follow();
+  void start_polling();
   // Stores or releases an override. On OK it is durable and active in this process. After an error
   // it may or may not have been stored.
-  absl::Status say(const resilience::PolicyInForce::Target& target, const Word& word,
+  absl::Status set(const resilience::ActivePolicy::Target& target, const Override& entry,
                    base::Deadline deadline);
 
   // Returns true once the overrides have been read successfully.
-  bool known() const;
-  Words words() const;
+  bool loaded() const;
+  OverrideMap overrides() const;
 
  private:
   absl::Status read(base::Deadline deadline);
   void read_if_possible();
-  void put_in_force(Words words);
+  void activate(OverrideMap entries);
 
   postgres::Pool& pool_;
-  resilience::PolicyInForce& policies_;
+  resilience::ActivePolicy& policies_;
   // Serialises reads, so that an old result cannot overwrite a newer one. Acquired before mutex_.
-  std::mutex reading_;
+  std::mutex read_mutex_;
   mutable std::mutex mutex_;  // Guards overrides_.
-  std::optional<Words> words_;
+  std::optional<OverrideMap> overrides_;
   base::PeriodicTask task_;
 };
 

@@ -50,7 +50,7 @@ absl::Status add_events(const Row& row, std::vector<causality::Event>& events) {
 }
 
 // Returns true if `events` reach every entry of the order's vector clock.
-bool cover(const std::vector<causality::Event>& events, const std::string& clock) {
+bool covers_clock(const std::vector<causality::Event>& events, const std::string& clock) {
   std::map<std::string, uint64_t> last;
   for (const causality::Event& event : events) {
     uint64_t& newest = last[event.host];
@@ -67,13 +67,13 @@ bool cover(const std::vector<causality::Event>& events, const std::string& clock
 void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories) {
   // A row's overhead is about ten times its payload, so histories of the same order and attempt
   // share one row, stored under the smallest host name.
-  struct Shared {
+  struct MergedRow {
     std::string host, events;
   };
-  std::map<std::pair<std::string, int32_t>, Shared> rows;
+  std::map<std::pair<std::string, int32_t>, MergedRow> rows;
   for (const HistoryRow& history : histories) {
     if (history.events.empty()) continue;
-    Shared& row = rows[{history.order_id, history.attempt}];
+    MergedRow& row = rows[{history.order_id, history.attempt}];
     if (row.host.empty() || history.host < row.host) row.host = history.host;
     row.events += causality::bundle(history.host, history.events);
   }
@@ -112,10 +112,10 @@ absl::StatusOr<StoredTimeline> read_timeline(postgres::Pool& pool, const base::O
   const Row order = results[0][0];
   const bool cleaned_up = order.boolean("cleaned_up");
   const bool complete =
-      cleaned_up && terminal(state_of(order)) && cover(events, order.bytes("clock"));
+      cleaned_up && terminal(state_of(order)) && covers_clock(events, order.bytes("clock"));
   StoredTimeline stored{static_cast<int32_t>(order.int64("checked_attempt")), cleaned_up,
                         causality::make_timeline(std::move(events))};
-  stored.timeline.more_to_come = !complete;
+  stored.timeline.in_progress = !complete;
   return stored;
 }
 

@@ -33,7 +33,7 @@ absl::Status append_histories(postgres::Pool& pool, std::vector<HistoryRow> hist
 // later attempts.
 struct StoredTimeline {
   int32_t checked_attempt = 0;  // 0: no outcome yet.
-  bool cleaned_up = false;  // The checkers' events have been stored.
+  bool cleaned_up = false;      // The checkers' events have been stored.
   causality::Timeline timeline;
 };
 // Returns NotFound for an unknown order and DataLoss if a row is corrupt.

@@ -28,11 +28,11 @@ class HistoryRows : public OrdersStore {
 
 TEST_F(HistoryRows, AppendedChunksFormOneTimeline) {
   const base::OrderId id = submitting().order_id;
-  History door("orchestrator-1"), payment("payment");
-  door.local("received");
-  append({row(id, 1, door)});
-  payment.receive("recv Tokenise", door.send("send Tokenise"));
-  append({row(id, 1, door), row(id, 0, payment)});
+  History orchestrator("orchestrator-1"), payment("payment");
+  orchestrator.local("received");
+  append({row(id, 1, orchestrator)});
+  payment.receive("recv Tokenise", orchestrator.send("send Tokenise"));
+  append({row(id, 1, orchestrator), row(id, 0, payment)});
   const StoredTimeline stored = timeline(id);
   EXPECT_EQ(stored.checked_attempt, 1);
   EXPECT_TRUE(stored.timeline.missing.empty());
@@ -42,31 +42,31 @@ TEST_F(HistoryRows, AppendedChunksFormOneTimeline) {
 
 TEST_F(HistoryRows, DuplicateChunkIsDeduplicated) {
   const base::OrderId id = submitting().order_id;
-  History door("orchestrator-1");
-  door.local("received");
-  const HistoryRow piece = row(id, 1, door);
+  History orchestrator("orchestrator-1");
+  orchestrator.local("received");
+  const HistoryRow piece = row(id, 1, orchestrator);
   append({piece, piece});
   append({piece});
   EXPECT_EQ(timeline(id).timeline.events.size(), 1u);
 }
 
 TEST_F(HistoryRows, AbandonedAttemptHasSeparateTimeline) {
-  const Held held = claim(new_claim());
+  const LeasedOrder leased = claim(new_claim());
   History first("orchestrator-1"), second("orchestrator-1");
   first.local("received");
   second.local("received again");
-  append({row(held.order_id, 1, first)});
-  lapse_leases();
-  const auto again = store_->retake(held.order_id, 1, 5'000, deadline());
+  append({row(leased.order_id, 1, first)});
+  expire_leases();
+  const auto again = store_->retake(leased.order_id, 1, 5'000, deadline());
   ASSERT_TRUE(again.ok() && again->has_value()) << again.status();
-  append({row(held.order_id, 2, second)});
+  append({row(leased.order_id, 2, second)});
   ASSERT_TRUE(write(outcome(**again, State::kSubmitting)));
-  const StoredTimeline stored = timeline(held.order_id);
+  const StoredTimeline stored = timeline(leased.order_id);
   EXPECT_EQ(stored.checked_attempt, 2);
   ASSERT_EQ(stored.timeline.events.size(), 1u);
   EXPECT_EQ(stored.timeline.events[0].text, "received again");
 
-  const auto abandoned = read_abandoned_attempts(database().pool(), held.order_id, deadline());
+  const auto abandoned = read_abandoned_attempts(database().pool(), leased.order_id, deadline());
   ASSERT_TRUE(abandoned.ok()) << abandoned.status();
   ASSERT_EQ(abandoned->size(), 1u);
   EXPECT_EQ(abandoned->front().attempt, 1);
@@ -74,18 +74,18 @@ TEST_F(HistoryRows, AbandonedAttemptHasSeparateTimeline) {
 }
 
 TEST_F(HistoryRows, TimelineIsCompleteWhenOrderIsTerminalAndAllEventsAreStored) {
-  const Held held = claim(new_claim());
-  History door("orchestrator-1"), payment("payment");
-  payment.receive("recv Tokenise", door.send("send Tokenise"));
-  append({row(held.order_id, 1, door)});
-  EXPECT_FALSE(timeline(held.order_id).timeline.complete()) << "the order is not terminal";
-  Outcome refused = outcome(held, State::kRejected, "card_declined");
-  refused.clock = payment.clock().encode();
-  refused.cleans_up = false;
-  ASSERT_TRUE(write(refused));
-  EXPECT_FALSE(timeline(held.order_id).timeline.complete()) << "payment's events are missing";
-  append({row(held.order_id, 0, payment)});
-  EXPECT_TRUE(timeline(held.order_id).timeline.complete());
+  const LeasedOrder leased = claim(new_claim());
+  History orchestrator("orchestrator-1"), payment("payment");
+  payment.receive("recv Tokenise", orchestrator.send("send Tokenise"));
+  append({row(leased.order_id, 1, orchestrator)});
+  EXPECT_FALSE(timeline(leased.order_id).timeline.complete()) << "the order is not terminal";
+  Outcome rejected = outcome(leased, State::kRejected, "card_declined");
+  rejected.clock = payment.clock().encode();
+  rejected.needs_cleanup = false;
+  ASSERT_TRUE(write(rejected));
+  EXPECT_FALSE(timeline(leased.order_id).timeline.complete()) << "payment's events are missing";
+  append({row(leased.order_id, 0, payment)});
+  EXPECT_TRUE(timeline(leased.order_id).timeline.complete());
 }
 
 TEST_F(HistoryRows, UnknownOrderReturnsNotFound) {
@@ -96,13 +96,13 @@ TEST_F(HistoryRows, UnknownOrderReturnsNotFound) {
 
 TEST_F(HistoryRows, WriterFlushesQueueOnDestruction) {
   const base::OrderId id = submitting().order_id;
-  History door("orchestrator-1");
+  History orchestrator("orchestrator-1");
   {
     HistoryWriter writer({.linger_ms = 60'000}, database().pool());
-    door.local("received");
-    writer.add(row(id, 1, door));
-    door.local("submitting");
-    writer.add(row(id, 1, door));
+    orchestrator.local("received");
+    writer.add(row(id, 1, orchestrator));
+    orchestrator.local("submitting");
+    writer.add(row(id, 1, orchestrator));
   }
   EXPECT_EQ(timeline(id).timeline.events.size(), 2u);
 }

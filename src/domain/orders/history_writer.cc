@@ -76,7 +76,7 @@ void HistoryWriter::run() {
     lock.unlock();
     const absl::Status written =
         append_histories(pool_, batch, base::Deadline::after(pool_.clock(), config_.timeout_ms));
-    history_outages().note("", written, pool_.clock().steady_ms());
+    history_outages().record("", written, pool_.clock().steady_ms());
     lock.lock();
     if (written.ok()) {
       ++counters_.batches;

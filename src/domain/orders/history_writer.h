@@ -18,7 +18,7 @@ namespace bookstore::orders {
 class HistoryWriter {
  public:
   struct Config {
-    size_t orders_max = 32;  // Per transaction.
+    size_t orders_max = 32;            // Per transaction.
     base::DurationMs linger_ms = 100;  // Batching delay. A crash loses the events still queued.
     base::DurationMs timeout_ms = 5'000;
     base::DurationMs retry_ms = 500;

@@ -8,38 +8,40 @@
 namespace bookstore::orders {
 namespace {
 
-constexpr base::DurationMs kAskAgainMs = 1'000;
+constexpr base::DurationMs kInProgressRetryMs = 1'000;
 
 KeyDecision decide_received(const FoundKey& found) {
-  if (found.lease_left_ms > 0) return {KeyVerdict::kInProgress, ask_again_ms(found.lease_left_ms)};
-  if (found.same_form) return {KeyVerdict::kRetake};
-  return {KeyVerdict::kSupersede, 0, found.refusals};
+  if (found.lease_left_ms > 0)
+    return {KeyAction::kInProgress, in_progress_retry_ms(found.lease_left_ms)};
+  if (found.same_request) return {KeyAction::kRetake};
+  return {KeyAction::kSupersede, 0, found.rejections};
 }
 
 KeyDecision decide_submitting_row(const FoundKey& found) {
   // The approver of a review submits the order. The shopper already received a 202, which is
   // replayed.
-  if (found.was_in_review) return {found.same_form ? KeyVerdict::kReplay : KeyVerdict::kReused};
-  if (found.same_form) return {KeyVerdict::kAskExecutor, found.lease_left_ms};
+  if (found.was_in_review) return {found.same_request ? KeyAction::kReplay : KeyAction::kReused};
+  if (found.same_request) return {KeyAction::kQueryExecutor, found.lease_left_ms};
   // It is not yet known whether the first request led to a purchase.
-  return {KeyVerdict::kInProgress, ask_again_ms(std::max(found.lease_left_ms, kAskAgainMs))};
+  return {KeyAction::kInProgress,
+          in_progress_retry_ms(std::max(found.lease_left_ms, kInProgressRetryMs))};
 }
 
 // Handles an order that ended without a purchase. Its state is terminal, so the key is safe to
 // reuse.
-KeyDecision decide_refused(const FoundKey& found) {
-  const bool verdict = found.state == State::kFailed || is_verdict(found.reason);
-  if (!verdict) return {KeyVerdict::kTryAgain, 0, found.refusals};
-  const bool just_now = found.ended_ago_ms >= 0 && found.ended_ago_ms < kRefusalReplayedMs;
-  if (found.same_form && just_now && !found.names_security_code) return {KeyVerdict::kReplay};
-  if (found.refusals + 1 >= kRefusalsMax) return {KeyVerdict::kTooManyTries};
-  return {KeyVerdict::kTryAgain, 0, found.refusals + 1};
+KeyDecision decide_rejected(const FoundKey& found) {
+  const bool verdict = found.state == State::kFailed || is_business_rejection(found.reason);
+  if (!verdict) return {KeyAction::kTryAgain, 0, found.rejections};
+  const bool recent = found.ended_ago_ms >= 0 && found.ended_ago_ms < kRejectionReplayMs;
+  if (found.same_request && recent && !found.names_security_code) return {KeyAction::kReplay};
+  if (found.rejections + 1 >= kRejectionsMax) return {KeyAction::kTooManyTries};
+  return {KeyAction::kTryAgain, 0, found.rejections + 1};
 }
 
 }  // namespace
 
 KeyDecision decide_key(const std::optional<FoundKey>& found) {
-  if (!found.has_value()) return {KeyVerdict::kNew};
+  if (!found.has_value()) return {KeyAction::kNew};
   switch (found->state) {
     case State::kReceived:
       return decide_received(*found);
@@ -47,29 +49,29 @@ KeyDecision decide_key(const std::optional<FoundKey>& found) {
       return decide_submitting_row(*found);
     case State::kRejected:
     case State::kFailed:
-      return decide_refused(*found);
+      return decide_rejected(*found);
     case State::kInReview:
     case State::kAccepted:
     case State::kExecuting:
     case State::kCompleted:
     case State::kNeedsAttention:
     case State::kCanceled:
-      return {found->same_form ? KeyVerdict::kReplay : KeyVerdict::kReused};
+      return {found->same_request ? KeyAction::kReplay : KeyAction::kReused};
   }
   BOOKSTORE_CHECK(false, "state ", static_cast<int>(found->state));
-  return {KeyVerdict::kReused};
+  return {KeyAction::kReused};
 }
 
-KeyReport report_key(const std::optional<FoundKey>& found) {
-  if (!found.has_value()) return KeyReport::kNothing;
+KeyStatus key_status(const std::optional<FoundKey>& found) {
+  if (!found.has_value()) return KeyStatus::kNoPurchase;
   switch (found->state) {
     case State::kReceived:
-      return found->lease_left_ms > 0 ? KeyReport::kInProgress : KeyReport::kNothing;
+      return found->lease_left_ms > 0 ? KeyStatus::kInProgress : KeyStatus::kNoPurchase;
     case State::kSubmitting:
-      return found->was_in_review ? KeyReport::kOrder : KeyReport::kInProgress;
+      return found->was_in_review ? KeyStatus::kOrder : KeyStatus::kInProgress;
     case State::kRejected:
-      if (found->was_in_review) return KeyReport::kOrder;  // The shopper received a 202.
-      return is_verdict(found->reason) ? KeyReport::kRefused : KeyReport::kNothing;
+      if (found->was_in_review) return KeyStatus::kOrder;  // The shopper received a 202.
+      return is_business_rejection(found->reason) ? KeyStatus::kRejected : KeyStatus::kNoPurchase;
     case State::kInReview:
     case State::kAccepted:
     case State::kExecuting:
@@ -79,24 +81,24 @@ KeyReport report_key(const std::optional<FoundKey>& found) {
     case State::kCanceled:
       break;
   }
-  return KeyReport::kOrder;
+  return KeyStatus::kOrder;
 }
 
-base::DurationMs ask_again_ms(base::DurationMs lease_left_ms) {
-  return std::min(lease_left_ms, kAskAgainMs);
+base::DurationMs in_progress_retry_ms(base::DurationMs lease_left_ms) {
+  return std::min(lease_left_ms, kInProgressRetryMs);
 }
 
-SubmittingVerdict decide_submitting(ExecutorSays says, base::DurationMs lease_left_ms) {
-  switch (says) {
-    case ExecutorSays::kKnown:
-      return SubmittingVerdict::kReplay;
-    case ExecutorSays::kUnreachable:
-      return SubmittingVerdict::kOutcomeUnknown;
-    case ExecutorSays::kUnknown:
-      return lease_left_ms > 0 ? SubmittingVerdict::kInProgress : SubmittingVerdict::kTakeOver;
+SubmittingAction decide_submitting(ExecutorLookup lookup, base::DurationMs lease_left_ms) {
+  switch (lookup) {
+    case ExecutorLookup::kKnown:
+      return SubmittingAction::kReplay;
+    case ExecutorLookup::kUnreachable:
+      return SubmittingAction::kOutcomeUnknown;
+    case ExecutorLookup::kUnknown:
+      return lease_left_ms > 0 ? SubmittingAction::kInProgress : SubmittingAction::kTakeOver;
   }
-  BOOKSTORE_CHECK(false, "executor lookup ", static_cast<int>(says));
-  return SubmittingVerdict::kOutcomeUnknown;
+  BOOKSTORE_CHECK(false, "executor lookup ", static_cast<int>(lookup));
+  return SubmittingAction::kOutcomeUnknown;
 }
 
 }  // namespace bookstore::orders

@@ -14,7 +14,7 @@ namespace bookstore::orders {
 
 // The state of a used key and its order, read in one statement.
 struct FoundKey {
-  bool same_form = false;  // The request matches the order's, ignoring the security code.
+  bool same_request = false;  // The request matches the order's, ignoring the security code.
   State state = State::kReceived;
   std::string reason;
   bool was_in_review = false;
@@ -23,54 +23,54 @@ struct FoundKey {
   // The rejection concerns the security code. The code is never stored, so a matching request may
   // contain a corrected one.
   bool names_security_code = false;
-  int32_t refusals = 0;  // Business rejections of earlier orders under this key.
+  int32_t rejections = 0;  // Business rejections of earlier orders under this key.
 };
 
-enum class KeyVerdict {
-  kNew,  // The key is unused.
-  kTryAgain,  // The order ended without a purchase. A new order takes over the key.
-  kSupersede,  // Different request, expired lease: reject the old order, then as kTryAgain.
-  kReused,  // 422 key_reused: the key was used for a different purchase.
-  kInProgress,    // 409 in_progress with Retry-After
-  kRetake,  // Validate the same order again as attempt + 1, at the same prices.
-  kReplay,  // Return the stored response, byte for byte.
-  kAskExecutor,  // The outcome is durable. Check whether the executor has the order.
-  kTooManyTries,  // 429: kRejectionsMax business rejections under this key.
+enum class KeyAction {
+  kNew,            // The key is unused.
+  kTryAgain,       // The order ended without a purchase. A new order takes over the key.
+  kSupersede,      // Different request, expired lease: reject the old order, then as kTryAgain.
+  kReused,         // 422 key_reused: the key was used for a different purchase.
+  kInProgress,     // 409 in_progress with Retry-After
+  kRetake,         // Validate the same order again as attempt + 1, at the same prices.
+  kReplay,         // Return the stored response, byte for byte.
+  kQueryExecutor,  // The outcome is durable. Check whether the executor has the order.
+  kTooManyTries,   // 429: kRejectionsMax business rejections under this key.
 };
 struct KeyDecision {
-  KeyVerdict verdict;
+  KeyAction action;
   base::DurationMs retry_after_ms = 0;  // For kInProgress.
-  int32_t refusals = 0;  // For kTryAgain and kSupersede: the count to store with the key.
+  int32_t rejections = 0;  // For kTryAgain and kSupersede: the count to store with the key.
 };
 // `found` is empty if the key is unused.
 KeyDecision decide_key(const std::optional<FoundKey>& found);
 
 // The status of a key, for a client that lost the response and only wants to look it up.
-enum class KeyReport {
-  kNothing,  // Nothing was ordered or is in progress. The request may be sent again.
+enum class KeyStatus {
+  kNoPurchase,  // Nothing was ordered or is in progress. The request may be sent again.
   kInProgress,  // Retry shortly.
-  kRefused,  // Business rejection. The stored response has the details.
-  kOrder,  // An order exists. See its state.
+  kRejected,    // Business rejection. The stored response has the details.
+  kOrder,       // An order exists. See its state.
 };
-KeyReport report_key(const std::optional<FoundKey>& found);
+KeyStatus key_status(const std::optional<FoundKey>& found);
 
 // For this long, an identical request gets the rejection replayed. This covers double clicks and
 // lost responses.
-inline constexpr base::DurationMs kRefusalReplayedMs = 10'000;
-inline constexpr int32_t kRefusalsMax = 10;
+inline constexpr base::DurationMs kRejectionReplayMs = 10'000;
+inline constexpr int32_t kRejectionsMax = 10;
 
 // Returns the Retry-After delay for an order in progress: one second, in which a live attempt
 // normally finishes, or the remaining lease if that is shorter.
-base::DurationMs ask_again_ms(base::DurationMs lease_left_ms);
+base::DurationMs in_progress_retry_ms(base::DurationMs lease_left_ms);
 
 // The result of looking the order up at the executor, after KeyAction::kQueryExecutor.
-enum class ExecutorSays { kKnown, kUnknown, kUnreachable };
-enum class SubmittingVerdict {
+enum class ExecutorLookup { kKnown, kUnknown, kUnreachable };
+enum class SubmittingAction {
   kReplay,
-  kInProgress,  // The current attempt still holds the lease.
-  kTakeOver,  // Resend the stored Submit as attempt + 1.
+  kInProgress,      // The current attempt still holds the lease.
+  kTakeOver,        // Resend the stored Submit as attempt + 1.
   kOutcomeUnknown,  // 503 outcome_unknown
 };
-SubmittingVerdict decide_submitting(ExecutorSays says, base::DurationMs lease_left_ms);
+SubmittingAction decide_submitting(ExecutorLookup lookup, base::DurationMs lease_left_ms);
 
 }  // namespace bookstore::orders

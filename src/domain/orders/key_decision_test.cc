@@ -9,27 +9,27 @@
 namespace bookstore::orders {
 namespace {
 
-using Verdict = KeyVerdict;
+using Action = KeyAction;
 
 TEST(KeyDecision, UnusedKeyIsNew) {
-  EXPECT_EQ(decide_key(std::nullopt).verdict, Verdict::kNew);
+  EXPECT_EQ(decide_key(std::nullopt).action, Action::kNew);
 }
 
 // Compares every combination of record fields with a hand-written table.
 TEST(KeyDecision, MatchesDecisionTable) {
   struct Expected {
-    Verdict same_running, same_lapsed, other_running, other_lapsed;
+    Action same_running, same_expired, other_running, other_expired;
   };
-  const Expected bought = {Verdict::kReplay, Verdict::kReplay, Verdict::kReused, Verdict::kReused};
-  const Expected refused = {Verdict::kTryAgain, Verdict::kTryAgain, Verdict::kTryAgain,
-                            Verdict::kTryAgain};
+  const Expected bought = {Action::kReplay, Action::kReplay, Action::kReused, Action::kReused};
+  const Expected rejected = {Action::kTryAgain, Action::kTryAgain, Action::kTryAgain,
+                             Action::kTryAgain};
   const std::map<State, Expected> table = {
       {State::kReceived,
-       {Verdict::kInProgress, Verdict::kRetake, Verdict::kInProgress, Verdict::kSupersede}},
+       {Action::kInProgress, Action::kRetake, Action::kInProgress, Action::kSupersede}},
       {State::kSubmitting,
-       {Verdict::kAskExecutor, Verdict::kAskExecutor, Verdict::kInProgress, Verdict::kInProgress}},
-      {State::kRejected, refused},
-      {State::kFailed, refused},
+       {Action::kQueryExecutor, Action::kQueryExecutor, Action::kInProgress, Action::kInProgress}},
+      {State::kRejected, rejected},
+      {State::kFailed, rejected},
       {State::kInReview, bought},
       {State::kAccepted, bought},
       {State::kExecuting, bought},
@@ -43,13 +43,13 @@ TEST(KeyDecision, MatchesDecisionTable) {
       for (const bool reviewed : {false, true}) {
         for (const base::DurationMs lease_left_ms : {0, 1, 4'999}) {
           const FoundKey found{same, state, "order_declined", reviewed, lease_left_ms, 60'000};
-          Verdict want = same
-                             ? (lease_left_ms > 0 ? expected.same_running : expected.same_lapsed)
-                             : (lease_left_ms > 0 ? expected.other_running : expected.other_lapsed);
+          Action want = same
+                            ? (lease_left_ms > 0 ? expected.same_running : expected.same_expired)
+                            : (lease_left_ms > 0 ? expected.other_running : expected.other_expired);
           if (state == State::kSubmitting && reviewed) {
-            want = same ? Verdict::kReplay : Verdict::kReused;
+            want = same ? Action::kReplay : Action::kReused;
           }
-          EXPECT_EQ(decide_key(found).verdict, want)
+          EXPECT_EQ(decide_key(found).action, want)
               << to_text(state) << " same=" << same << " reviewed=" << reviewed
               << " lease=" << lease_left_ms;
         }
@@ -61,38 +61,38 @@ TEST(KeyDecision, MatchesDecisionTable) {
 TEST(KeyDecision, RejectionIsReplayedBrieflyThenRetried) {
   for (const State state : {State::kRejected, State::kFailed}) {
     FoundKey found{true, state, "card_declined", false, 0, 300};
-    EXPECT_EQ(decide_key(found).verdict, Verdict::kReplay);
-    found.ended_ago_ms = kRefusalReplayedMs;
-    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain);
+    EXPECT_EQ(decide_key(found).action, Action::kReplay);
+    found.ended_ago_ms = kRejectionReplayMs;
+    EXPECT_EQ(decide_key(found).action, Action::kTryAgain);
     found.ended_ago_ms = -3'600'000;
-    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "the clock went back by an hour";
+    EXPECT_EQ(decide_key(found).action, Action::kTryAgain) << "the clock went back by an hour";
     found.ended_ago_ms = 300;
     found.names_security_code = true;
-    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "the CVC may have changed";
+    EXPECT_EQ(decide_key(found).action, Action::kTryAgain) << "the CVC may have changed";
     found.names_security_code = false;
-    found.same_form = false;
-    EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << "a corrected request is not replayed";
+    found.same_request = false;
+    EXPECT_EQ(decide_key(found).action, Action::kTryAgain) << "a corrected request is not replayed";
   }
 }
 
 TEST(KeyDecision, OnlyBusinessRejectionsCountTowardLimit) {
   FoundKey found{false, State::kRejected, "card_invalid", false, 0, 60'000};
-  for (int32_t refusals = 0; refusals + 1 < kRefusalsMax; ++refusals) {
-    found.refusals = refusals;
+  for (int32_t rejections = 0; rejections + 1 < kRejectionsMax; ++rejections) {
+    found.rejections = rejections;
     const KeyDecision decision = decide_key(found);
-    ASSERT_EQ(decision.verdict, Verdict::kTryAgain);
-    EXPECT_EQ(decision.refusals, refusals + 1);
+    ASSERT_EQ(decision.action, Action::kTryAgain);
+    EXPECT_EQ(decision.rejections, rejections + 1);
   }
-  found.refusals = kRefusalsMax - 1;
-  EXPECT_EQ(decide_key(found).verdict, Verdict::kTooManyTries);
+  found.rejections = kRejectionsMax - 1;
+  EXPECT_EQ(decide_key(found).action, Action::kTooManyTries);
   for (const std::string_view reason : {kReasonUnavailable, kReasonNoLeader, kReasonQueueFull,
                                         kReasonExpired, kReasonAbandoned, kReasonSuperseded}) {
     found.reason = reason;
     for (const bool same : {false, true}) {
-      found.same_form = same;
+      found.same_request = same;
       found.ended_ago_ms = 1;
-      EXPECT_EQ(decide_key(found).verdict, Verdict::kTryAgain) << reason;
-      EXPECT_EQ(decide_key(found).refusals, kRefusalsMax - 1) << reason << " must not count";
+      EXPECT_EQ(decide_key(found).action, Action::kTryAgain) << reason;
+      EXPECT_EQ(decide_key(found).rejections, kRejectionsMax - 1) << reason << " must not count";
     }
   }
 }
@@ -105,43 +105,43 @@ TEST(KeyDecision, RetryAfterIsCappedByRemainingLease) {
 }
 
 TEST(KeyStatus, ReportsNoPurchaseOnlyWhenCertain) {
-  EXPECT_EQ(report_key(std::nullopt), KeyReport::kNothing);
+  EXPECT_EQ(key_status(std::nullopt), KeyStatus::kNoPurchase);
   for (const State state : kStates) {
     const FoundKey found{false, state, "card_declined", false, 100, 0};
-    const KeyReport want = state == State::kReceived || state == State::kSubmitting
-                               ? KeyReport::kInProgress
-                           : state == State::kRejected ? KeyReport::kRefused
-                                                       : KeyReport::kOrder;
-    EXPECT_EQ(report_key(found), want) << to_text(state);
+    const KeyStatus want = state == State::kReceived || state == State::kSubmitting
+                               ? KeyStatus::kInProgress
+                           : state == State::kRejected ? KeyStatus::kRejected
+                                                       : KeyStatus::kOrder;
+    EXPECT_EQ(key_status(found), want) << to_text(state);
   }
-  EXPECT_EQ(report_key(FoundKey{false, State::kReceived, "", false, 0}), KeyReport::kNothing);
-  EXPECT_EQ(report_key(FoundKey{false, State::kSubmitting, "", false, 0}), KeyReport::kInProgress)
+  EXPECT_EQ(key_status(FoundKey{false, State::kReceived, "", false, 0}), KeyStatus::kNoPurchase);
+  EXPECT_EQ(key_status(FoundKey{false, State::kSubmitting, "", false, 0}), KeyStatus::kInProgress)
       << "lease recovery will resubmit it";
-  EXPECT_EQ(report_key(FoundKey{false, State::kSubmitting, "", true, 0}), KeyReport::kOrder);
-  EXPECT_EQ(report_key(FoundKey{false, State::kRejected, "review_declined", true, 0}),
-            KeyReport::kOrder);
-  EXPECT_EQ(report_key(FoundKey{false, State::kRejected, std::string(kReasonExpired), false, 0}),
-            KeyReport::kNothing);
+  EXPECT_EQ(key_status(FoundKey{false, State::kSubmitting, "", true, 0}), KeyStatus::kOrder);
+  EXPECT_EQ(key_status(FoundKey{false, State::kRejected, "review_declined", true, 0}),
+            KeyStatus::kOrder);
+  EXPECT_EQ(key_status(FoundKey{false, State::kRejected, std::string(kReasonExpired), false, 0}),
+            KeyStatus::kNoPurchase);
 }
 
 TEST(KeyDecision, SubmittingOrderDependsOnExecutorLookup) {
-  using Says = ExecutorSays;
-  using Then = SubmittingVerdict;
+  using Lookup = ExecutorLookup;
+  using Then = SubmittingAction;
   struct Case {
-    Says says;
+    Lookup lookup;
     base::DurationMs lease_left_ms;
     Then then;
   };
   for (const Case& c : std::vector<Case>{
-           {Says::kKnown, 100, Then::kReplay},
-           {Says::kKnown, 0, Then::kReplay},
-           {Says::kUnknown, 100, Then::kInProgress},
-           {Says::kUnknown, 0, Then::kTakeOver},
-           {Says::kUnreachable, 100, Then::kOutcomeUnknown},
-           {Says::kUnreachable, 0, Then::kOutcomeUnknown},
+           {Lookup::kKnown, 100, Then::kReplay},
+           {Lookup::kKnown, 0, Then::kReplay},
+           {Lookup::kUnknown, 100, Then::kInProgress},
+           {Lookup::kUnknown, 0, Then::kTakeOver},
+           {Lookup::kUnreachable, 100, Then::kOutcomeUnknown},
+           {Lookup::kUnreachable, 0, Then::kOutcomeUnknown},
        }) {
-    EXPECT_EQ(decide_submitting(c.says, c.lease_left_ms), c.then)
-        << static_cast<int>(c.says) << " with " << c.lease_left_ms << " ms";
+    EXPECT_EQ(decide_submitting(c.lookup, c.lease_left_ms), c.then)
+        << static_cast<int>(c.lookup) << " with " << c.lease_left_ms << " ms";
   }
 }
 

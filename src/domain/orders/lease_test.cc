@@ -18,22 +18,22 @@ class Lease : public OrdersStore {
 
 TEST_F(Lease, RetryRetakesOrderAfterClockIsSetBack) {
   const Claim claimed = new_claim();
-  const Held held = claim(claimed);
+  const LeasedOrder leased = claim(claimed);
   EXPECT_GT(find(claimed)->found.lease_left_ms, 0);
-  EXPECT_FALSE(store_->retake(held.order_id, 1, 5'000, deadline())->has_value());
+  EXPECT_FALSE(store_->retake(leased.order_id, 1, 5'000, deadline())->has_value());
   set_clock_back();
   EXPECT_EQ(find(claimed)->found.lease_left_ms, 0);
-  EXPECT_TRUE(store_->retake(held.order_id, 1, 5'000, deadline())->has_value());
+  EXPECT_TRUE(store_->retake(leased.order_id, 1, 5'000, deadline())->has_value());
   EXPECT_GT(find(claimed)->found.lease_left_ms, 0) << "the new lease is active";
 }
 
 TEST_F(Lease, SubmittingOrderIsTakenOverAfterClockIsSetBack) {
-  const Held named = submitting();
-  const Held swept = submitting();
-  EXPECT_TRUE(store_->take_over_lapsed(10, 5'000, 0, deadline())->empty());
+  const LeasedOrder named = submitting();
+  const LeasedOrder swept = submitting();
+  EXPECT_TRUE(store_->take_over_expired(10, 5'000, 0, deadline())->empty());
   set_clock_back();
   EXPECT_TRUE(store_->take_over(named.order_id, 1, 5'000, 0, deadline())->has_value());
-  const auto taken = store_->take_over_lapsed(10, 5'000, 0, deadline());
+  const auto taken = store_->take_over_expired(10, 5'000, 0, deadline());
   ASSERT_TRUE(taken.ok()) << taken.status();
   ASSERT_EQ(taken->size(), 1u);
   EXPECT_EQ(taken->front().order_id, swept.order_id);
@@ -42,19 +42,19 @@ TEST_F(Lease, SubmittingOrderIsTakenOverAfterClockIsSetBack) {
 TEST_F(Lease, CleanupResumesAfterClockIsSetBack) {
   sql("TRUNCATE orders.cleanup_pending");
   submitting();
-  ASSERT_EQ(claim_clean_up(database().pool(), 32, 5'000, deadline())->size(), 1u);
-  EXPECT_TRUE(claim_clean_up(database().pool(), 32, 5'000, deadline())->empty());
+  ASSERT_EQ(claim_cleanup(database().pool(), 32, 5'000, deadline())->size(), 1u);
+  EXPECT_TRUE(claim_cleanup(database().pool(), 32, 5'000, deadline())->empty());
   set_clock_back();
-  EXPECT_EQ(claim_clean_up(database().pool(), 32, 5'000, deadline())->size(), 1u);
+  EXPECT_EQ(claim_cleanup(database().pool(), 32, 5'000, deadline())->size(), 1u);
 }
 
 TEST_F(Lease, AbandonedOrderIsRejectedTenMinutesAfterClockIsSetBack) {
-  const Held held = claim(new_claim());
+  const LeasedOrder leased = claim(new_claim());
   set_clock_back();
   EXPECT_EQ(*store_->reject_abandoned(10, deadline()), 0) << "the order may still be in progress";
-  lapse_leases("10 minutes");
+  expire_leases("10 minutes");
   EXPECT_EQ(*store_->reject_abandoned(10, deadline()), 1);
-  EXPECT_EQ(read(held.order_id).reason, "abandoned");
+  EXPECT_EQ(read(leased.order_id).reason, "abandoned");
 }
 
 }  // namespace

@@ -37,7 +37,7 @@ constexpr Statement kView{
 constexpr Statement kOldestFirst{LISTED "state = $1 AND order_id > $2 ORDER BY order_id LIMIT $3"};
 constexpr Statement kNewestFirst{LISTED
                                  "state = $1 AND order_id < $2 ORDER BY order_id DESC LIMIT $3"};
-constexpr Statement kFound{
+constexpr Statement kSearch{
     LISTED
     "order_id < $1 AND ($3 = '' OR state = $3) AND (customer_email = lower($4) "
     // Every search word must occur in the name.
@@ -106,22 +106,22 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
   view.accept_before_ms = row.maybe_int64("accept_before");
   view.executor_index = static_cast<uint64_t>(row.int64("executor_index"));
   if (const auto status = row.maybe_int64("answer_status")) {
-    view.answer_status = static_cast<int>(*status);
+    view.response_status = static_cast<int>(*status);
   }
-  view.key_refusals = row.maybe_int64("key_refusals");
+  view.key_rejections = row.maybe_int64("key_refusals");
   return view;
 }
 
 absl::StatusOr<std::vector<ListedOrder>> list_orders(postgres::Pool& pool, const ListQuery& query,
                                                      base::Deadline deadline) {
-  const bool oldest_first = query.about.empty() && query.state && !terminal(*query.state);
+  const bool oldest_first = query.search.empty() && query.state && !terminal(*query.state);
   const std::string after = query.after.empty() && !oldest_first ? kLast : query.after;
   const std::string state(query.state ? to_text(*query.state) : "");
   const auto read = [&] {
-    if (!query.about.empty()) {
-      const auto whole = base::parse_order_id(query.about);
-      return pool.query(kFound, {after, query.limit, state, query.about, whole ? whole->value : ""},
-                        deadline);
+    if (!query.search.empty()) {
+      const auto whole = base::parse_order_id(query.search);
+      return pool.query(
+          kSearch, {after, query.limit, state, query.search, whole ? whole->value : ""}, deadline);
     }
     if (!query.state) return pool.query(kAllNewestFirst, {after, query.limit}, deadline);
     return pool.query(oldest_first ? kOldestFirst : kNewestFirst, {state, after, query.limit},
@@ -139,7 +139,7 @@ absl::StatusOr<WaitingOrders> count_waiting_orders(postgres::Pool& pool, base::D
   for (const Row& row : rows) {
     const std::string state = row.text("state");
     const WaitingOrders::Group group{row.int64("orders"), row.maybe_int64("oldest")};
-    if (state == "any") waiting.ever_an_order = group.orders > 0;
+    if (state == "any") waiting.has_orders = group.orders > 0;
     if (state == "in_review") waiting.in_review = group;
     if (state == "accepted") waiting.accepted[row.text("shipping_class")] = group;
     if (state != "needs_attention") continue;

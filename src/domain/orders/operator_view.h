@@ -23,7 +23,7 @@ struct OperatorView {
   int32_t attempt = 0;
   std::optional<int32_t> checked_attempt;
   base::DurationMs lease_left_ms = 0;  // By the database clock. 0: expired.
-  std::string fraud_verdict;  // Empty if there is no score.
+  std::string fraud_verdict;           // Empty if there is no score.
   std::optional<double> fraud_score;
   std::vector<std::string> fraud_reasons;
   std::vector<std::string> policies;
@@ -35,10 +35,10 @@ struct OperatorView {
   std::string review_note;
   std::optional<base::WallMs> accept_before_ms;
   uint64_t executor_index = 0;
-  std::optional<int> answer_status;  // HTTP status of the checkout's response.
+  std::optional<int> response_status;  // HTTP status of the checkout's response.
   // Earlier business rejections under the order's idempotency key. Empty if a later order has taken
   // over the key.
-  std::optional<int64_t> key_refusals;
+  std::optional<int64_t> key_rejections;
 };
 
 // Returns NotFound for an unknown order.
@@ -49,7 +49,7 @@ struct ListQuery {
   std::optional<State> state;  // Empty: all states.
   // Matches words of the customer's name, a full e-mail address, or an order id or its suffix.
   // Empty: no filter. A search scans orders from the newest until the page is full.
-  std::string about;
+  std::string search;
   std::string after;  // Last id of the previous page. Empty for the first page.
   size_t limit = 50;
 };
@@ -81,7 +81,7 @@ struct WaitingOrders {
   // Accepted orders whose execution has not started, by shipping class. Every class has an entry.
   std::map<std::string, Group> accepted;
   Group needs_attention, in_review;
-  bool ever_an_order = false;
+  bool has_orders = false;
 };
 
 absl::StatusOr<WaitingOrders> count_waiting_orders(postgres::Pool& pool, base::Deadline deadline);

@@ -22,16 +22,16 @@ class OperatorViews : public OrdersStore {
     return ids;
   }
   base::OrderId order(State state) {
-    const Held held = claim(new_claim("key" + std::to_string(++keys_)));
-    if (state == State::kReceived) return held.order_id;
-    Outcome written = outcome(held, state, state == State::kRejected ? "order_declined" : "");
+    const LeasedOrder leased = claim(new_claim("key" + std::to_string(++keys_)));
+    if (state == State::kReceived) return leased.order_id;
+    Outcome written = outcome(leased, state, state == State::kRejected ? "order_declined" : "");
     written.fraud_verdict = "review";
     written.fraud_score = 0.75;
     written.fraud_reasons = {"velocity_card"};
     written.policies = {"a_policy"};
     written.policy_reason = "score: UNAVAILABLE";
     EXPECT_TRUE(write(written));
-    return held.order_id;
+    return leased.order_id;
   }
 };
 
@@ -55,13 +55,13 @@ TEST_F(OperatorViews, ShowsAllNonSecretFields) {
   ASSERT_TRUE(view->review_until_ms);
   EXPECT_NEAR(static_cast<double>(*view->review_until_ms - view->order.updated_at_ms),
               static_cast<double>(7 * kDayMs), 5'000);
-  EXPECT_EQ(view->key_refusals, 0);
-  EXPECT_EQ(view->answer_status, 202);
+  EXPECT_EQ(view->key_rejections, 0);
+  EXPECT_EQ(view->response_status, 202);
   EXPECT_FALSE(view->reviewed_at_ms || view->accept_before_ms);
 
   const auto young = read_operator_view(database().pool(), order(State::kReceived), deadline());
   ASSERT_TRUE(young.ok()) << young.status();
-  EXPECT_FALSE(young->fraud_score || young->answer_status || young->checked_attempt);
+  EXPECT_FALSE(young->fraud_score || young->response_status || young->checked_attempt);
   EXPECT_TRUE(absl::IsNotFound(
       read_operator_view(database().pool(), {"ord_00000000000000000000000000"}, deadline())
           .status()));
@@ -70,14 +70,14 @@ TEST_F(OperatorViews, ShowsAllNonSecretFields) {
 TEST_F(OperatorViews, CountsWaitingOrdersByState) {
   auto waiting = count_waiting_orders(database().pool(), deadline());
   ASSERT_TRUE(waiting.ok()) << waiting.status();
-  EXPECT_FALSE(waiting->ever_an_order);
+  EXPECT_FALSE(waiting->has_orders);
   EXPECT_EQ(waiting->accepted.size(), 3u) << "empty classes are listed too";
   const base::OrderId first = order(State::kInReview);
   order(State::kInReview);
   order(State::kRejected);
   waiting = count_waiting_orders(database().pool(), deadline());
   ASSERT_TRUE(waiting.ok()) << waiting.status();
-  EXPECT_TRUE(waiting->ever_an_order);
+  EXPECT_TRUE(waiting->has_orders);
   EXPECT_EQ(waiting->in_review.orders, 2);
   EXPECT_EQ(waiting->in_review.oldest_ms,
             read_operator_view(database().pool(), first, deadline())->order.updated_at_ms);
@@ -99,20 +99,20 @@ TEST_F(OperatorViews, SearchMatchesNameEmailAndOrderId) {
   Claim other = new_claim("another");
   other.customer = {"Gräce O’Hopper", "grace@example.org"};
   const base::OrderId his = claim(other).order_id;
-  const auto about = [this](const std::string& text, std::optional<State> state = {}) {
-    return page({.state = state, .about = text});
+  const auto search = [this](const std::string& text, std::optional<State> state = {}) {
+    return page({.state = state, .search = text});
   };
   using Ids = std::vector<std::string>;
   for (const char* name : {"hopper", "ohopper grace", "O'Hopper, Grace", "GRACE"}) {
-    EXPECT_EQ(about(name), Ids{his.value}) << name;
+    EXPECT_EQ(search(name), Ids{his.value}) << name;
   }
-  EXPECT_EQ(about("Grace@Example.org"), Ids{his.value});
-  EXPECT_EQ(about("example.org"), Ids{}) << "an e-mail address must match in full";
-  EXPECT_EQ(about(his.value), Ids{his.value});
-  EXPECT_EQ(about(hers.value.substr(hers.value.size() - 6)), Ids{hers.value});
-  EXPECT_EQ(about("ada", State::kInReview), Ids{hers.value});
-  EXPECT_EQ(about("ada", State::kCompleted), Ids{});
-  EXPECT_EQ(about("%"), Ids{});
+  EXPECT_EQ(search("Grace@Example.org"), Ids{his.value});
+  EXPECT_EQ(search("example.org"), Ids{}) << "an e-mail address must match in full";
+  EXPECT_EQ(search(his.value), Ids{his.value});
+  EXPECT_EQ(search(hers.value.substr(hers.value.size() - 6)), Ids{hers.value});
+  EXPECT_EQ(search("ada", State::kInReview), Ids{hers.value});
+  EXPECT_EQ(search("ada", State::kCompleted), Ids{});
+  EXPECT_EQ(search("%"), Ids{});
 }
 
 TEST_F(OperatorViews, PagesWaitingOrdersOldestFirstAndTerminalNewestFirst) {

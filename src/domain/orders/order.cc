@@ -34,7 +34,7 @@ std::optional<base::Money> total_of(const std::vector<Line>& lines, const std::s
   return total;
 }
 
-bool is_verdict(std::string_view rejection_reason) {
+bool is_business_rejection(std::string_view rejection_reason) {
   return rejection_reason != kReasonUnavailable && rejection_reason != kReasonNoLeader &&
          rejection_reason != kReasonQueueFull && rejection_reason != kReasonExpired &&
          rejection_reason != kReasonAbandoned && rejection_reason != kReasonSuperseded;

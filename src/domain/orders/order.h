@@ -54,7 +54,7 @@ std::optional<ShippingClass> shipping_class_from_text(std::string_view text);
 struct Order {
   base::OrderId id;
   State state = State::kReceived;
-  std::string reason;  // Empty unless rejected, failed, canceled or needing attention.
+  std::string reason;    // Empty unless rejected, failed, canceled or needing attention.
   int64_t revision = 1;  // Used as the ETag.
   base::WallMs created_at_ms = 0;
   base::WallMs updated_at_ms = 0;
@@ -80,7 +80,7 @@ inline constexpr std::string_view kReasonExpired = "expired";
 inline constexpr std::string_view kReasonAbandoned = "abandoned";
 inline constexpr std::string_view kReasonSuperseded = "superseded";  // By a corrected request.
 // Returns true unless `rejection_reason` is one of the reasons above.
-bool is_verdict(std::string_view rejection_reason);
+bool is_business_rejection(std::string_view rejection_reason);
 
 // Reasons for ending an order in manual review. Its stored response remains the original 202.
 inline constexpr std::string_view kReasonReviewDeclined = "review_declined";

@@ -78,20 +78,20 @@ std::vector<Param> outcome_params(Outcomes outcomes) {
           lists(&Outcome::policies),
           lists(&Outcome::degraded),
           column(&Outcome::suggestions_json),
-          column([](const Outcome& outcome) { return outcome.answer.status; }),
-          column([](const Outcome& outcome) { return Bytes{outcome.answer.body}; }),
+          column([](const Outcome& outcome) { return outcome.response.status; }),
+          column([](const Outcome& outcome) { return Bytes{outcome.response.body}; }),
           bytes(&Outcome::submit_bytes),
           column(&Outcome::accept_before_ms),
           bytes(&Outcome::clock),
           lists(&Outcome::instances),
-          column([](const Outcome& outcome) { return outcome.cleans_up ? 1 : 0; }),
+          column([](const Outcome& outcome) { return outcome.needs_cleanup ? 1 : 0; }),
           texts(&Outcome::policy_reason)};
 }
 
 }  // namespace
 
 absl::StatusOr<bool> Store::write_outcome(const Outcome& outcome, base::Deadline deadline) {
-  BOOKSTORE_CHECK(legal_move(State::kReceived, outcome.to), "outcome ",
+  BOOKSTORE_CHECK(is_legal_transition(State::kReceived, outcome.to), "outcome ",
                   base::absl_view(to_text(outcome.to)));
   return outcomes_.call(outcome, deadline);
 }

@@ -30,7 +30,8 @@ constexpr Statement kProject{
     " AND o.state || '>' || t.state = ANY($5::text[]) RETURNING o.order_id, o.state) "
     "SELECT t.order_id, updated.order_id IS NOT NULL AS applied, o.state, o.executor_index, "
     " (extract(epoch FROM o.accept_before) * 1000)::bigint AS accept_before_ms, "
-    " (SELECT pg_notify('orders_completed', '') FROM updated m WHERE m.state = 'completed' LIMIT 1), "
+    " (SELECT pg_notify('orders_completed', '') FROM updated m WHERE m.state = 'completed' LIMIT "
+    "1), "
     " pg_notify('order_moved', concat_ws(' ', t.order_id, nullif(t.reason, ''))) "
     "FROM t LEFT JOIN updated ON updated.order_id = t.order_id LEFT JOIN orders.orders o "
     "ON o.order_id = t.order_id AND o.order_id = ANY($1::text[])"};
@@ -131,8 +132,9 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
         for (const Row& row : rows) {
           if (row.is_null("state") || row.boolean("applied")) continue;
           const Transition& transition = by_id.at(row.text("order_id"));
-          if (judge_projection({state_of(row), static_cast<uint64_t>(row.int64("executor_index"))},
-                               {transition.state, transition.index}) == Projection::kApply) {
+          if (classify_projection(
+                  {state_of(row), static_cast<uint64_t>(row.int64("executor_index"))},
+                  {transition.state, transition.index}) == Projection::kApply) {
             return absl::AbortedError("an order changed during projection; retry");
           }
         }
@@ -145,8 +147,8 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
     }
     const Transition& transition = by_id.at(row.text("order_id"));
     const Projection verdict =
-        judge_projection({state_of(row), static_cast<uint64_t>(row.int64("executor_index"))},
-                         {transition.state, transition.index});
+        classify_projection({state_of(row), static_cast<uint64_t>(row.int64("executor_index"))},
+                            {transition.state, transition.index});
     if (terminal(transition.state) && settles(verdict, row)) {
       report.settled.push_back(
           {transition.order_id, row.maybe_int64("accept_before_ms").value_or(0)});
@@ -166,7 +168,7 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
         break;
     }
   }
-  illegal_moves_ += report.illegal;
+  illegal_transitions_ += report.illegal;
   return report;
 }
 

@@ -34,8 +34,8 @@ constexpr Statement kDecideReview{
     "WHERE order_id = $1 AND state = 'in_review' AND revision = $2 RETURNING order_id, attempt) "
     "SELECT attempt, pg_notify('order_moved', order_id) FROM decided"};
 
-Reviewed read_reviewed(const Row& row) {
-  Reviewed order;
+OrderForReview read_reviewed(const Row& row) {
+  OrderForReview order;
   order.order_id = {row.text("order_id")};
   order.state = state_of(row);
   order.revision = row.int64("revision");
@@ -50,35 +50,36 @@ Reviewed read_reviewed(const Row& row) {
 
 }  // namespace
 
-absl::StatusOr<Reviewed> Store::read_review(const base::OrderId& order_id,
-                                            base::Deadline deadline) {
+absl::StatusOr<OrderForReview> Store::read_review(const base::OrderId& order_id,
+                                                  base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
   batch.add(kReadReview, {order_id.value});
   batch.add(kOrderLines, {order_id.value});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (results[0].empty()) return absl::NotFoundError("no such order");
-  Reviewed order = read_reviewed(results[0][0]);
+  OrderForReview order = read_reviewed(results[0][0]);
   order.lines = read_lines(results[1]);
   return order;
 }
 
-absl::StatusOr<std::vector<Reviewed>> Store::overdue_reviews(size_t limit,
-                                                             base::Deadline deadline) {
+absl::StatusOr<std::vector<OrderForReview>> Store::overdue_reviews(size_t limit,
+                                                                   base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kOverdueReviews, {limit}, deadline));
-  std::vector<Reviewed> overdue;
+  std::vector<OrderForReview> overdue;
   for (const Row& row : rows) overdue.push_back(read_reviewed(row));
   return overdue;
 }
 
 absl::StatusOr<std::optional<int32_t>> Store::decide_review(const ReviewDecision& decision,
                                                             base::Deadline deadline) {
-  BOOKSTORE_CHECK(legal_move(State::kInReview, decision.to), "review to ",
+  BOOKSTORE_CHECK(is_legal_transition(State::kInReview, decision.to), "review to ",
                   base::absl_view(to_text(decision.to)));
   const bool approved = decision.to == State::kSubmitting;
   // An approval has no reason. Any other decision must give a business rejection reason.
-  BOOKSTORE_CHECK(approved == decision.reason.empty() && (approved || is_verdict(decision.reason)),
-                  "reason ", decision.reason);
+  BOOKSTORE_CHECK(
+      approved == decision.reason.empty() && (approved || is_business_rejection(decision.reason)),
+      "reason ", decision.reason);
   BOOKSTORE_CRASH_BEFORE(kReview);
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,

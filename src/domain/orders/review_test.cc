@@ -11,19 +11,19 @@ namespace {
 class Review : public OrdersStore {
  protected:
   base::OrderId in_review() {
-    const Held held = claim(new_claim("review" + std::to_string(++keys_)));
-    Outcome waiting = outcome(held, State::kInReview);
+    const LeasedOrder leased = claim(new_claim("review" + std::to_string(++keys_)));
+    Outcome waiting = outcome(leased, State::kInReview);
     waiting.card_token = "tok";
-    waiting.answer = {202, R"({"status":"in_review"})"};
+    waiting.response = {202, R"({"status":"in_review"})"};
     EXPECT_TRUE(write(waiting));
-    return held.order_id;
+    return leased.order_id;
   }
-  Reviewed look(const base::OrderId& id) {
+  OrderForReview read_for_review(const base::OrderId& id) {
     auto order = store_->read_review(id, deadline());
     EXPECT_TRUE(order.ok()) << order.status();
-    return order.value_or(Reviewed{});
+    return order.value_or(OrderForReview{});
   }
-  ReviewDecision approval(const Reviewed& order) {
+  ReviewDecision approval(const OrderForReview& order) {
     return {.order_id = order.order_id,
             .revision = order.revision,
             .to = State::kSubmitting,
@@ -35,7 +35,8 @@ class Review : public OrdersStore {
             .submit_bytes = "approved",
             .accept_before_ms = clock_.wall_ms() + 120'000};
   }
-  ReviewDecision refusal(const Reviewed& order, std::string_view reason = kReasonReviewDeclined) {
+  ReviewDecision rejection(const OrderForReview& order,
+                           std::string_view reason = kReasonReviewDeclined) {
     return {.order_id = order.order_id,
             .revision = order.revision,
             .to = State::kRejected,
@@ -49,7 +50,7 @@ class Review : public OrdersStore {
     EXPECT_TRUE(attempt.ok()) << attempt.status();
     return attempt.value_or(std::nullopt);
   }
-  static void days_pass(int days) {
+  static void advance_days(int days) {
     sql("UPDATE orders.orders SET review_until = review_until - interval '" + std::to_string(days) +
         " days'");
   }
@@ -57,7 +58,7 @@ class Review : public OrdersStore {
 
 TEST_F(Review, ReadReturnsAllFieldsNeededForSubmit) {
   const base::OrderId id = in_review();
-  const Reviewed order = look(id);
+  const OrderForReview order = read_for_review(id);
   EXPECT_EQ(order.state, State::kInReview);
   EXPECT_EQ(order.revision, 2);
   EXPECT_EQ(order.lines, new_claim().lines);
@@ -70,41 +71,41 @@ TEST_F(Review, ReadReturnsAllFieldsNeededForSubmit) {
 
 TEST_F(Review, ApprovalStartsNewAttemptAndLease) {
   const base::OrderId id = in_review();
-  lapse_leases();  // The checkout's lease expired long ago.
-  const Reviewed order = look(id);
+  expire_leases();  // The checkout's lease expired long ago.
+  const OrderForReview order = read_for_review(id);
   EXPECT_EQ(decide(approval(order)), 2);
   EXPECT_EQ(read(id).state, State::kSubmitting);
   EXPECT_EQ(read(id).revision, 3);
-  EXPECT_TRUE(store_->take_over_lapsed(100, 5'000, 120'000, deadline())->empty())
+  EXPECT_TRUE(store_->take_over_expired(100, 5'000, 120'000, deadline())->empty())
       << "the approver holds the lease";
   EXPECT_TRUE(*store_->accept(id, 2, 7, std::string("\x01\x00", 2), deadline()));
 }
 
 TEST_F(Review, DeclinedOrderKeepsKeyAndOriginalResponse) {
   const Claim claimed = new_claim();
-  const Held held = claim(claimed);
-  Outcome waiting = outcome(held, State::kInReview);
-  waiting.answer = {202, "the shopper's 202"};
+  const LeasedOrder leased = claim(claimed);
+  Outcome waiting = outcome(leased, State::kInReview);
+  waiting.response = {202, "the shopper's 202"};
   ASSERT_TRUE(write(waiting));
-  EXPECT_TRUE(decide(refusal(look(held.order_id))));
-  const Order order = read(held.order_id);
+  EXPECT_TRUE(decide(rejection(read_for_review(leased.order_id))));
+  const Order order = read(leased.order_id);
   EXPECT_EQ(order.state, State::kRejected);
   EXPECT_EQ(order.reason, kReasonReviewDeclined);
   const auto record = find(claimed);
   ASSERT_TRUE(record.has_value());
-  EXPECT_EQ(decide_key(record->found).verdict, KeyVerdict::kReplay);
-  EXPECT_EQ(record->answer.status, 202);
-  EXPECT_EQ(record->answer.body, "the shopper's 202");
+  EXPECT_EQ(decide_key(record->found).action, KeyAction::kReplay);
+  EXPECT_EQ(record->response.status, 202);
+  EXPECT_EQ(record->response.body, "the shopper's 202");
 }
 
 TEST_F(Review, OneOfConcurrentDecisionsWins) {
   const base::OrderId id = in_review();
-  const Reviewed order = look(id);
+  const OrderForReview order = read_for_review(id);
   std::atomic<int> won{0};
   std::vector<std::thread> operators;
   for (int at = 0; at < 6; ++at) {
     operators.emplace_back([&, approves = at % 2 == 0] {
-      if (decide(approves ? approval(order) : refusal(order))) ++won;
+      if (decide(approves ? approval(order) : rejection(order))) ++won;
     });
   }
   for (std::thread& each : operators) each.join();
@@ -114,22 +115,22 @@ TEST_F(Review, OneOfConcurrentDecisionsWins) {
 
 TEST_F(Review, DecisionFailsOnStaleRevisionOrDecidedOrder) {
   const base::OrderId id = in_review();
-  const Reviewed order = look(id);
+  const OrderForReview order = read_for_review(id);
   ReviewDecision stale = approval(order);
   ++stale.revision;
   EXPECT_FALSE(decide(stale));
-  EXPECT_TRUE(decide(refusal(order)));
+  EXPECT_TRUE(decide(rejection(order)));
   EXPECT_FALSE(decide(approval(order)));
-  EXPECT_FALSE(decide(approval(look(id)))) << "the revision alone is not enough";
+  EXPECT_FALSE(decide(approval(read_for_review(id)))) << "the revision alone is not enough";
   EXPECT_EQ(read(id).state, State::kRejected);
 }
 
 TEST_F(Review, ReviewIsOverdueAfterSevenDays) {
   const base::OrderId old = in_review();
-  days_pass(4);
+  advance_days(4);
   const base::OrderId young = in_review();
   EXPECT_TRUE(store_->overdue_reviews(10, deadline())->empty());
-  days_pass(3);
+  advance_days(3);
   const auto overdue = store_->overdue_reviews(10, deadline());
   ASSERT_TRUE(overdue.ok()) << overdue.status();
   ASSERT_EQ(overdue->size(), 1u);
@@ -140,16 +141,16 @@ TEST_F(Review, ReviewIsOverdueAfterSevenDays) {
 // The approval's accept_before passed while the executor was unreachable.
 TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
   const base::OrderId approved = in_review();
-  ReviewDecision decision = approval(look(approved));
+  ReviewDecision decision = approval(read_for_review(approved));
   decision.accept_before_ms -= 1'000'000;
   ASSERT_TRUE(decide(decision));
-  const Held plain = submitting();
-  lapse_leases();
+  const LeasedOrder plain = submitting();
+  expire_leases();
   const base::WallMs later_ms = clock_.wall_ms() + 120'000;
-  const auto taken = store_->take_over_lapsed(10, 5'000, later_ms, deadline());
+  const auto taken = store_->take_over_expired(10, 5'000, later_ms, deadline());
   ASSERT_TRUE(taken.ok()) << taken.status();
   ASSERT_EQ(taken->size(), 2u);
-  for (const TakenOver& order : *taken) {
+  for (const TakenOverOrder& order : *taken) {
     const bool is_plain = order.order_id == plain.order_id;
     EXPECT_EQ(order.was_in_review, !is_plain);
     const auto row = database().pool().query(
@@ -167,7 +168,7 @@ TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
 
 TEST_F(Review, RejectSubmittingIgnoresApprovedOrder) {
   const base::OrderId id = in_review();
-  ASSERT_TRUE(decide(approval(look(id))));
+  ASSERT_TRUE(decide(approval(read_for_review(id))));
   for (const std::string_view reason : {kReasonNoLeader, kReasonQueueFull, kReasonExpired}) {
     EXPECT_FALSE(*store_->reject_submitting(id, 2, reason, {503, "{}"}, deadline())) << reason;
   }

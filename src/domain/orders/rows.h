@@ -23,7 +23,7 @@ inline std::optional<std::string> text_or_null(const std::string& text) {
   return text.empty() ? std::nullopt : std::optional(text);
 }
 
-inline StoredAnswer answer_of(const postgres::Row& row) {
+inline StoredResponse response_of(const postgres::Row& row) {
   return {static_cast<int>(row.maybe_int64("answer_status").value_or(0)),
           row.maybe_bytes("answer_body").value_or("")};
 }

@@ -7,7 +7,7 @@
 namespace bookstore::orders {
 namespace {
 
-constexpr Move kMoves[] = {
+constexpr StateTransition kTransitions[] = {
     {State::kReceived, State::kRejected},
     {State::kReceived, State::kInReview},
     {State::kReceived, State::kSubmitting},
@@ -39,7 +39,8 @@ using Reach = std::array<std::array<bool, kStateCount>, kStateCount>;
 // Computes the transitive closure of the transitions (Warshall 1962).
 constexpr Reach closure() {
   Reach reach{};
-  for (const Move& move : kMoves) reach[index_of(move.from)][index_of(move.to)] = true;
+  for (const StateTransition& transition : kTransitions)
+    reach[index_of(transition.from)][index_of(transition.to)] = true;
   for (size_t via = 0; via < kStateCount; ++via) {
     for (size_t from = 0; from < kStateCount; ++from) {
       for (size_t to = 0; to < kStateCount; ++to) {
@@ -53,13 +54,13 @@ constexpr Reach kReach = closure();
 
 }  // namespace
 
-std::span<const Move> moves() {
-  return kMoves;
+std::span<const StateTransition> legal_transitions() {
+  return kTransitions;
 }
 
-bool legal_move(State from, State to) {
-  for (const Move& move : kMoves) {
-    if (move.from == from && move.to == to) return true;
+bool is_legal_transition(State from, State to) {
+  for (const StateTransition& transition : kTransitions) {
+    if (transition.from == from && transition.to == to) return true;
   }
   return false;
 }
@@ -69,8 +70,8 @@ bool legal_path(State from, State to) {
 }
 
 bool terminal(State state) {
-  for (const Move& move : kMoves) {
-    if (move.from == state) return false;
+  for (const StateTransition& transition : kTransitions) {
+    if (transition.from == state) return false;
   }
   return true;
 }
@@ -87,7 +88,7 @@ std::optional<State> state_from_text(std::string_view text) {
   return std::nullopt;
 }
 
-Projection judge_projection(const Projected& row, const Projected& transition) {
+Projection classify_projection(const Projected& row, const Projected& transition) {
   if (transition.executor_index < row.executor_index) return Projection::kOlder;
   if (transition.executor_index == row.executor_index && transition.state == row.state) {
     return Projection::kKnown;
@@ -115,8 +116,11 @@ std::span<const std::string> paths_text() {
 
 std::string mermaid() {
   std::string drawing = "stateDiagram-v2\n  [*] --> received\n";
-  for (const Move& move : kMoves) {
-    drawing.append("  ").append(to_text(move.from)).append(" --> ").append(to_text(move.to));
+  for (const StateTransition& transition : kTransitions) {
+    drawing.append("  ")
+        .append(to_text(transition.from))
+        .append(" --> ")
+        .append(to_text(transition.to));
     drawing.append("\n");
   }
   for (const State state : kStates) {

@@ -13,16 +13,16 @@
 namespace bookstore::orders {
 
 enum class State : uint8_t {
-  kReceived,  // Claimed and priced; validation is in progress.
-  kRejected,  // Terminal. Never executed; see the order's reason.
-  kInReview,  // Waiting for manual review; not charged.
-  kSubmitting,  // The outcome is durable; the executor may or may not have the order.
-  kAccepted,  // In the executor's log; will be executed exactly once.
-  kExecuting,  // Two-phase commit has started.
-  kCompleted,  // Terminal. Payment captured and stock consumed.
-  kFailed,  // Terminal. Nothing charged and stock released.
+  kReceived,        // Claimed and priced; validation is in progress.
+  kRejected,        // Terminal. Never executed; see the order's reason.
+  kInReview,        // Waiting for manual review; not charged.
+  kSubmitting,      // The outcome is durable; the executor may or may not have the order.
+  kAccepted,        // In the executor's log; will be executed exactly once.
+  kExecuting,       // Two-phase commit has started.
+  kCompleted,       // Terminal. Payment captured and stock consumed.
+  kFailed,          // Terminal. Nothing charged and stock released.
   kNeedsAttention,  // Execution is suspended for an operator; see the order's reason.
-  kCanceled,  // Terminal. Canceled before execution started.
+  kCanceled,        // Terminal. Canceled before execution started.
 };
 inline constexpr size_t kStateCount = 10;
 
@@ -31,15 +31,15 @@ inline constexpr std::array<State, kStateCount> kStates = {
     State::kAccepted,       State::kExecuting, State::kCompleted, State::kFailed,
     State::kNeedsAttention, State::kCanceled};
 
-struct Move {
+struct StateTransition {
   State from;
   State to;
-  friend bool operator==(const Move&, const Move&) = default;
+  friend bool operator==(const StateTransition&, const StateTransition&) = default;
 };
 
 // Returns every legal single transition, in lifecycle order.
-std::span<const Move> moves();
-bool legal_move(State from, State to);
+std::span<const StateTransition> legal_transitions();
+bool is_legal_transition(State from, State to);
 
 // Returns true if one or more legal transitions lead from `from` to `to`. Only executing and
 // needs_attention have a path to themselves.
@@ -56,16 +56,16 @@ std::optional<State> state_from_text(std::string_view text);
 // overwrites a newer one and a terminal state is never left. Intermediate states may be skipped if
 // the table has a path.
 enum class Projection {
-  kApply,  // The row takes the new state and index.
-  kKnown,  // The row already has this index and state.
-  kOlder,  // The row has a newer index.
+  kApply,    // The row takes the new state and index.
+  kKnown,    // The row already has this index and state.
+  kOlder,    // The row has a newer index.
   kIllegal,  // No legal path. The transition is rejected and counted.
 };
 struct Projected {
   State state;
   uint64_t executor_index = 0;  // 0: the row was never projected.
 };
-Projection judge_projection(const Projected& row, const Projected& transition);
+Projection classify_projection(const Projected& row, const Projected& transition);
 
 // Returns "from>to" (e.g. "submitting>accepted") for every pair of states with a path, for use in
 // SQL.

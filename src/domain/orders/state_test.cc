@@ -20,11 +20,11 @@ TEST(OrderStates, TransitionTableMatchesDesign) {
       "executing>needs_attention", "needs_attention>executing", "needs_attention>failed",
   };
   std::set<std::string> table;
-  for (const Move& move : moves()) {
-    table.insert(std::string(to_text(move.from)) + ">" + std::string(to_text(move.to)));
+  for (const StateTransition& transition : legal_transitions()) {
+    table.insert(std::string(to_text(transition.from)) + ">" + std::string(to_text(transition.to)));
   }
   EXPECT_EQ(table, design);
-  EXPECT_EQ(moves().size(), design.size()) << "a transition is listed twice";
+  EXPECT_EQ(legal_transitions().size(), design.size()) << "a transition is listed twice";
 }
 
 TEST(OrderStates, ExactlyFourStatesAreTerminal) {
@@ -55,7 +55,7 @@ TEST(OrderStates, LegalPathMatchesGraphReachability) {
       const State at = open.back();
       open.pop_back();
       for (const State next : kStates) {
-        if (legal_move(at, next) && reached.insert(next).second) open.push_back(next);
+        if (is_legal_transition(at, next) && reached.insert(next).second) open.push_back(next);
       }
     }
     for (const State end : kStates) {
@@ -89,7 +89,7 @@ TEST(Projection, AnyDeliveryOrderEndsInNewestState) {
     while (!terminal(at) && history.size() < 12) {
       std::vector<State> next;
       for (const State state : kStates) {
-        if (legal_move(at, state) && state != State::kRejected) next.push_back(state);
+        if (is_legal_transition(at, state) && state != State::kRejected) next.push_back(state);
       }
       at = next[random.below(next.size())];
       index += 1 + random.below(5);
@@ -100,7 +100,7 @@ TEST(Projection, AnyDeliveryOrderEndsInNewestState) {
     uint64_t newest = 0;
     for (int delivery = 0; delivery < 40; ++delivery) {
       const Projected& transition = history[random.below(history.size())];
-      const Projection verdict = judge_projection(row, transition);
+      const Projection verdict = classify_projection(row, transition);
       if (transition.executor_index > newest) {
         ASSERT_EQ(verdict, Projection::kApply) << "seed " << seed;
         newest = transition.executor_index;
@@ -118,14 +118,15 @@ TEST(Projection, TerminalStateIsNeverLeft) {
   for (const State end : kStates) {
     if (!terminal(end)) continue;
     for (const State to : kStates) {
-      EXPECT_EQ(judge_projection({end, 7}, {to, 8}), Projection::kIllegal)
+      EXPECT_EQ(classify_projection({end, 7}, {to, 8}), Projection::kIllegal)
           << to_text(end) << " to " << to_text(to);
     }
   }
 }
 
 TEST(Projection, DifferentStateAtSameIndexIsIllegal) {
-  EXPECT_EQ(judge_projection({State::kExecuting, 7}, {State::kCompleted, 7}), Projection::kIllegal);
+  EXPECT_EQ(classify_projection({State::kExecuting, 7}, {State::kCompleted, 7}),
+            Projection::kIllegal);
 }
 
 TEST(OrderStates, PathsTextListsExactlyTheLegalPaths) {
@@ -144,10 +145,10 @@ TEST(OrderStates, DiagramShowsEachTransitionOnce) {
   for (size_t at = drawing.find("-->"); at != std::string::npos; at = drawing.find("-->", at + 1)) {
     ++arrows;
   }
-  EXPECT_EQ(arrows, moves().size() + 1 + 4) << "transitions, one start and four ends";
-  for (const Move& move : moves()) {
-    const std::string line =
-        "  " + std::string(to_text(move.from)) + " --> " + std::string(to_text(move.to)) + "\n";
+  EXPECT_EQ(arrows, legal_transitions().size() + 1 + 4) << "transitions, one start and four ends";
+  for (const StateTransition& transition : legal_transitions()) {
+    const std::string line = "  " + std::string(to_text(transition.from)) + " --> " +
+                             std::string(to_text(transition.to)) + "\n";
     EXPECT_NE(drawing.find(line), std::string::npos) << line;
   }
 }

@@ -56,9 +56,9 @@ Store::Store(postgres::Pool& pool)
         return write_outcomes(outcomes, deadline);
       }) {}
 
-absl::StatusOr<std::optional<Held>> Store::retake(const base::OrderId& order_id, int32_t attempt,
-                                                  base::DurationMs lease_ms,
-                                                  base::Deadline deadline) {
+absl::StatusOr<std::optional<LeasedOrder>> Store::retake(const base::OrderId& order_id,
+                                                         int32_t attempt, base::DurationMs lease_ms,
+                                                         base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
   batch.add(kRetake, {order_id.value, attempt, lease_ms});
@@ -66,14 +66,14 @@ absl::StatusOr<std::optional<Held>> Store::retake(const base::OrderId& order_id,
   BOOKSTORE_CRASH_BEFORE(kRetake);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   BOOKSTORE_CRASH_AFTER(kRetake);
-  if (results[0].empty()) return std::optional<Held>();
+  if (results[0].empty()) return std::optional<LeasedOrder>();
   const Row row = results[0][0];
-  return Held{order_id,
-              static_cast<int32_t>(row.int64("attempt")),
-              row.int64("database_ms"),
-              read_lines(results[1]),
-              {row.text("currency"), row.int64("total_minor")},
-              customer_of(row)};
+  return LeasedOrder{order_id,
+                     static_cast<int32_t>(row.int64("attempt")),
+                     row.int64("database_ms"),
+                     read_lines(results[1]),
+                     {row.text("currency"), row.int64("total_minor")},
+                     customer_of(row)};
 }
 
 absl::StatusOr<bool> Store::accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
@@ -87,19 +87,21 @@ absl::StatusOr<bool> Store::accept(const base::OrderId& order_id, int32_t attemp
 }
 
 absl::StatusOr<bool> Store::reject_submitting(const base::OrderId& order_id, int32_t attempt,
-                                              std::string_view reason, const StoredAnswer& answer,
+                                              std::string_view reason,
+                                              const StoredResponse& response,
                                               base::Deadline deadline) {
-  BOOKSTORE_CHECK(!is_verdict(reason), "reason ", base::absl_view(reason));
+  BOOKSTORE_CHECK(!is_business_rejection(reason), "reason ", base::absl_view(reason));
   BOOKSTORE_CRASH_BEFORE(kGiveUp);
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto moved,
+      const auto updated,
       pool_.query(kRejectSubmitting,
-                  {order_id.value, attempt, reason, answer.status, Bytes{answer.body}}, deadline));
+                  {order_id.value, attempt, reason, response.status, Bytes{response.body}},
+                  deadline));
   BOOKSTORE_CRASH_AFTER(kGiveUp);
-  return !moved.empty();
+  return !updated.empty();
 }
 
-absl::Status Store::make_sure(const base::OrderId& order_id, base::Deadline deadline) {
+absl::Status Store::ensure_durable(const base::OrderId& order_id, base::Deadline deadline) {
   return pool_.query(kLockOrder, {order_id.value}, deadline).status();
 }
 

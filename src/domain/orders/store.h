@@ -20,20 +20,20 @@ namespace bookstore::orders {
 // The stored form of an Idempotency-Key. The strings are 32-byte HMACs.
 struct Key {
   std::string scope;  // HMAC of the route.
-  std::string hash;  // HMAC of the key that the client sent.
+  std::string hash;   // HMAC of the key that the client sent.
   // HMAC of route and e-mail address: the scope of records from before the 16-character minimum.
   std::string shopper_scope;
   bool unguessable = true;  // 16 or more characters; matches regardless of the e-mail address.
 };
 
 // A key to look up, and the request to compare with the key's order.
-struct AskedKey {
+struct KeyQuery {
   Key key;
   std::string fingerprint;  // HMAC of the canonical body.
 };
 
 // The checkout's HTTP response, kept for replay.
-struct StoredAnswer {
+struct StoredResponse {
   int status = 0;  // 0: the order has no response yet.
   std::string body;
 };
@@ -49,26 +49,26 @@ struct KeyRecord {
   FoundKey found;
   base::OrderId order_id;
   int32_t attempt = 0;
-  StoredAnswer answer;
-  bool answer_is_old = false;  // The order is more than 24 hours old.
+  StoredResponse response;
+  bool response_is_old = false;  // The order is more than 24 hours old.
   OrderCustomer customer;
 };
 
 // The order whose key a new order takes over, after decide_key() returned kTryAgain or kSupersede.
-struct Replaced {
+struct ReplacedOrder {
   base::OrderId order_id;
   int32_t attempt = 0;
-  bool received = false;  // For kSupersede: reject the order if its lease is still expired.
-  int32_t refusals = 0;  // The count to store with the key.
+  bool received = false;   // For kSupersede: reject the order if its lease is still expired.
+  int32_t rejections = 0;  // The count to store with the key.
 };
 
 // A new, priced order to insert.
 struct Claim {
   base::OrderId order_id;
   Key key;
-  std::string fingerprint;  // HMAC of the canonical body, 32 bytes.
+  std::string fingerprint;   // HMAC of the canonical body, 32 bytes.
   std::string customer_key;  // HMAC of the e-mail address.
-  std::string customer_id;  // From the request's customer token, or newly generated.
+  std::string customer_id;   // From the request's customer token, or newly generated.
   Customer customer;
   Address billing_address;
   std::optional<ShippingAddress> shipping_address;
@@ -76,11 +76,11 @@ struct Claim {
   std::vector<Line> lines;  // At least one; each for a different book.
   base::Money total;
   base::DurationMs lease_ms = 0;
-  std::optional<Replaced> replaces;  // Empty if the key is new.
+  std::optional<ReplacedOrder> replaces;  // Empty if the key is new.
 };
 
 // A `received` order whose lease this process holds.
-struct Held {
+struct LeasedOrder {
   base::OrderId order_id;
   int32_t attempt = 0;
   base::WallMs database_ms = 0;  // Database time when the lease was acquired.
@@ -95,7 +95,7 @@ struct Outcome {
   base::OrderId order_id;
   int32_t attempt = 0;
   State to = State::kRejected;  // rejected, in_review or submitting
-  std::string reason;  // Only if rejected.
+  std::string reason;           // Only if rejected.
   std::string card_token, card_brand, card_last4;
   std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
   double fraud_score = 0;
@@ -104,17 +104,17 @@ struct Outcome {
   std::string policy_reason;  // Which services failed, and how. May be empty.
   std::vector<std::string> degraded;
   std::string suggestions_json = "[]";
-  StoredAnswer answer;
-  std::string submit_bytes;  // Only if submitting.
+  StoredResponse response;
+  std::string submit_bytes;           // Only if submitting.
   base::WallMs accept_before_ms = 0;  // Only if submitting. On the executor's clock.
   std::string clock;
   // Checker instances that received the order, as "verification=HOST:PORT".
   std::vector<std::string> instances;
-  bool cleans_up = true;  // Whether to queue cleanup at the checkers.
+  bool needs_cleanup = true;  // Whether to queue cleanup at the checkers.
 };
 
 // A `submitting` order whose expired lease this process has taken over.
-struct TakenOver {
+struct TakenOverOrder {
   base::OrderId order_id;
   int32_t attempt = 0;
   std::string submit_bytes;
@@ -123,12 +123,12 @@ struct TakenOver {
   base::WallMs accept_before_ms = 0;
   bool was_in_review = false;
   std::string clock;
-  StoredAnswer answer;
+  StoredResponse response;
   OrderCustomer customer;
 };
 
 // An order as read for a review decision, with all fields needed to build its Submit.
-struct Reviewed {
+struct OrderForReview {
   base::OrderId order_id;
   State state = State::kInReview;
   int64_t revision = 0;
@@ -144,12 +144,12 @@ struct ReviewDecision {
   base::OrderId order_id;
   int64_t revision = 0;
   State to = State::kRejected;  // submitting (as attempt + 1), rejected or canceled.
-  std::string reason;  // Empty if submitting.
-  std::string by;  // An operator's name, "customer" or "sweep".
-  std::string note;  // May be empty.
+  std::string reason;           // Empty if submitting.
+  std::string by;               // An operator's name, "customer" or "sweep".
+  std::string note;             // May be empty.
   std::string clock;
   base::DurationMs lease_ms = 0;  // This and the next two fields: only if submitting.
-  std::string submit_bytes;  // Must contain accept_before_ms.
+  std::string submit_bytes;       // Must contain accept_before_ms.
   base::WallMs accept_before_ms = 0;
 };
 
@@ -175,8 +175,8 @@ struct ProjectionReport {
   size_t applied = 0;
   size_t known = 0;
   size_t older = 0;
-  size_t illegal = 0;  // Rejected: the table has no path.
-  size_t unknown = 0;  // No such row.
+  size_t illegal = 0;               // Rejected: the table has no path.
+  size_t unknown = 0;               // No such row.
   std::vector<SettledRow> settled;  // Excludes illegal and unknown transitions.
 };
 
@@ -201,16 +201,18 @@ class Store {
 
   // Adds a key lookup to `batch` and returns the index of its result. read_keys() converts that
   // result to one entry per query, in order, which is empty for an unused key.
-  static size_t add_find_keys(postgres::Batch& batch, std::span<const AskedKey* const> asked);
+  static size_t add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries);
   static std::vector<std::optional<KeyRecord>> read_keys(const postgres::Result& rows,
-                                                         size_t asked);
-  absl::StatusOr<std::optional<KeyRecord>> find_key(const AskedKey& asked, base::Deadline deadline);
+                                                         size_t queries);
+  absl::StatusOr<std::optional<KeyRecord>> find_key(const KeyQuery& queries,
+                                                    base::Deadline deadline);
   // Inserts the order as `received`, attempt 1, and claims its key or takes it over from
   // `claim.replaces`, in one transaction. Returns AlreadyExists if another request won the race.
-  absl::StatusOr<Held> claim(const Claim& claim, base::Deadline deadline);
+  absl::StatusOr<LeasedOrder> claim(const Claim& claim, base::Deadline deadline);
   // Takes a new lease, as attempt + 1, on a `received` order whose lease has expired.
-  absl::StatusOr<std::optional<Held>> retake(const base::OrderId& order_id, int32_t attempt,
-                                             base::DurationMs lease_ms, base::Deadline deadline);
+  absl::StatusOr<std::optional<LeasedOrder>> retake(const base::OrderId& order_id, int32_t attempt,
+                                                    base::DurationMs lease_ms,
+                                                    base::Deadline deadline);
 
   // Changes received → `outcome.to` if `outcome.attempt` is still current. Concurrent calls are
   // batched.
@@ -222,27 +224,31 @@ class Store {
   // Changes submitting → rejected if `attempt` is still current and the order was never in review.
   // `reason` must not be a business rejection.
   absl::StatusOr<bool> reject_submitting(const base::OrderId& order_id, int32_t attempt,
-                                         std::string_view reason, const StoredAnswer& answer,
+                                         std::string_view reason, const StoredResponse& response,
                                          base::Deadline deadline);
 
   // Take a new lease, as attempt + 1, on `submitting` orders whose lease has expired: one given
   // order for a client retry, or the oldest ones for lease recovery. An order that was in review
   // never expires, so it gets the new `accept_before_ms`.
-  absl::StatusOr<std::optional<TakenOver>> take_over(const base::OrderId& order_id, int32_t attempt,
-                                                     base::DurationMs lease_ms,
-                                                     base::WallMs accept_before_ms,
-                                                     base::Deadline deadline);
-  absl::StatusOr<std::vector<TakenOver>> take_over_lapsed(size_t limit, base::DurationMs lease_ms,
+  absl::StatusOr<std::optional<TakenOverOrder>> take_over(const base::OrderId& order_id,
+                                                          int32_t attempt,
+                                                          base::DurationMs lease_ms,
                                                           base::WallMs accept_before_ms,
                                                           base::Deadline deadline);
+  absl::StatusOr<std::vector<TakenOverOrder>> take_over_expired(size_t limit,
+                                                                base::DurationMs lease_ms,
+                                                                base::WallMs accept_before_ms,
+                                                                base::Deadline deadline);
   // Rejects as `abandoned` up to `limit` `received` orders whose lease expired at least 10 minutes
   // ago. Returns the number rejected.
   absl::StatusOr<int64_t> reject_abandoned(size_t limit, base::Deadline deadline);
 
   // Reads an order in any state. Returns NotFound if it does not exist.
-  absl::StatusOr<Reviewed> read_review(const base::OrderId& order_id, base::Deadline deadline);
+  absl::StatusOr<OrderForReview> read_review(const base::OrderId& order_id,
+                                             base::Deadline deadline);
   // Returns up to `limit` orders that have been in review for over seven days, most overdue first.
-  absl::StatusOr<std::vector<Reviewed>> overdue_reviews(size_t limit, base::Deadline deadline);
+  absl::StatusOr<std::vector<OrderForReview>> overdue_reviews(size_t limit,
+                                                              base::Deadline deadline);
   // Stores the decision. Returns the order's attempt number, or nullopt if the compare-and-set
   // failed.
   absl::StatusOr<std::optional<int32_t>> decide_review(const ReviewDecision& decision,
@@ -250,7 +256,7 @@ class Store {
 
   // Waits until the order's row is as durable as our own commits, even if its writer never received
   // an acknowledgement. It takes a row lock, which is a write and therefore waits for the standby.
-  absl::Status make_sure(const base::OrderId& order_id, base::Deadline deadline);
+  absl::Status ensure_durable(const base::OrderId& order_id, base::Deadline deadline);
 
   // Returns NotFound if the order does not exist.
   absl::StatusOr<Order> read(const base::OrderId& order_id, base::Deadline deadline);
@@ -265,20 +271,20 @@ class Store {
                                                      base::Deadline deadline);
 
   // Returns the number of illegal transitions rejected since startup. It should stay 0.
-  uint64_t illegal_moves() const { return illegal_moves_.load(); }
+  uint64_t illegal_transitions() const { return illegal_transitions_.load(); }
 
  private:
   absl::StatusOr<std::vector<base::WallMs>> claim_new_keys(std::span<const Claim* const> claims,
                                                            base::Deadline deadline);
   absl::StatusOr<std::vector<bool>> write_outcomes(std::span<const Outcome* const> outcomes,
                                                    base::Deadline deadline);
-  absl::StatusOr<Held> claim_used_key(const Claim& claim, base::Deadline deadline);
-  absl::StatusOr<std::vector<TakenOver>> take_over_rows(absl::StatusOr<postgres::Result> rows);
+  absl::StatusOr<LeasedOrder> claim_used_key(const Claim& claim, base::Deadline deadline);
+  absl::StatusOr<std::vector<TakenOverOrder>> take_over_rows(absl::StatusOr<postgres::Result> rows);
 
   postgres::Pool& pool_;
   postgres::Combiner<Claim, base::WallMs> claims_;  // Returns the database time of the claim.
   postgres::Combiner<Outcome, bool> outcomes_;
-  std::atomic<uint64_t> illegal_moves_{0};
+  std::atomic<uint64_t> illegal_transitions_{0};
 };
 
 }  // namespace bookstore::orders

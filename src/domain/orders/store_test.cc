@@ -17,9 +17,10 @@ namespace {
 
 TEST_F(OrdersStore, ClaimedOrderCanBeReadBack) {
   const Claim claimed = new_claim();
-  const Held held = claim(claimed);
-  EXPECT_EQ(held.attempt, 1);
-  EXPECT_NEAR(static_cast<double>(held.database_ms), static_cast<double>(clock_.wall_ms()), 5'000);
+  const LeasedOrder leased = claim(claimed);
+  EXPECT_EQ(leased.attempt, 1);
+  EXPECT_NEAR(static_cast<double>(leased.database_ms), static_cast<double>(clock_.wall_ms()),
+              5'000);
 
   const Order order = read(claimed.order_id);
   EXPECT_EQ(order.state, State::kReceived);
@@ -31,11 +32,11 @@ TEST_F(OrdersStore, ClaimedOrderCanBeReadBack) {
   const auto record = find(claimed);
   ASSERT_TRUE(record.has_value());
   EXPECT_EQ(record->order_id, claimed.order_id);
-  EXPECT_TRUE(record->found.same_form);
-  EXPECT_FALSE(record->answer_is_old);
+  EXPECT_TRUE(record->found.same_request);
+  EXPECT_FALSE(record->response_is_old);
   EXPECT_GT(record->found.lease_left_ms, 0);
   EXPECT_LE(record->found.lease_left_ms, 5'000);
-  EXPECT_EQ(decide_key(record->found).verdict, KeyVerdict::kInProgress);
+  EXPECT_EQ(decide_key(record->found).action, KeyAction::kInProgress);
   EXPECT_EQ(store_->read({"ord_00000000000000000000000000"}, deadline()).status().code(),
             absl::StatusCode::kNotFound);
 }
@@ -48,9 +49,9 @@ TEST_F(OrdersStore, OneOfConcurrentClaimsWithSameKeyWins) {
   std::vector<std::thread> threads;
   for (const Claim& each : claims) {
     threads.emplace_back([&, each] {
-      const auto held = store_->claim(each, deadline());
-      if (held.ok()) ++won;
-      if (held.status().code() == absl::StatusCode::kAlreadyExists) ++lost;
+      const auto leased = store_->claim(each, deadline());
+      if (leased.ok()) ++won;
+      if (leased.status().code() == absl::StatusCode::kAlreadyExists) ++lost;
     });
   }
   for (std::thread& thread : threads) thread.join();
@@ -65,18 +66,18 @@ TEST_F(OrdersStore, DetectsKeyReuseWithDifferentRequest) {
   Claim claimed = new_claim();
   write(outcome(claim(claimed), State::kInReview));
   claimed.fingerprint = std::string(32, 'g');
-  EXPECT_EQ(decide_key(find(claimed)->found).verdict, KeyVerdict::kReused);
+  EXPECT_EQ(decide_key(find(claimed)->found).action, KeyAction::kReused);
 }
 
 TEST_F(OrdersStore, ExpiredLeaseIsRetakenOnceAtSamePrices) {
   const Claim claimed = new_claim();
-  const Held first = claim(claimed);
+  const LeasedOrder first = claim(claimed);
   auto early = store_->retake(first.order_id, 1, 5'000, deadline());
   ASSERT_TRUE(early.ok());
   EXPECT_FALSE(early->has_value()) << "the lease had not expired";
 
-  lapse_leases();
-  EXPECT_EQ(decide_key(find(claimed)->found).verdict, KeyVerdict::kRetake);
+  expire_leases();
+  EXPECT_EQ(decide_key(find(claimed)->found).action, KeyAction::kRetake);
   auto second = store_->retake(first.order_id, 1, 5'000, deadline());
   ASSERT_TRUE(second.ok() && second->has_value());
   EXPECT_EQ((*second)->attempt, 2);
@@ -90,8 +91,8 @@ TEST_F(OrdersStore, ExpiredLeaseIsRetakenOnceAtSamePrices) {
 
 TEST_F(OrdersStore, OutcomeIsWrittenOnceAndResponseIsPreserved) {
   const Claim claimed = new_claim();
-  const Held held = claim(claimed);
-  Outcome written = outcome(held, State::kSubmitting);
+  const LeasedOrder leased = claim(claimed);
+  Outcome written = outcome(leased, State::kSubmitting);
   written.card_brand = "visa";
   written.card_last4 = "4242";
   written.card_token = "tok";
@@ -99,15 +100,15 @@ TEST_F(OrdersStore, OutcomeIsWrittenOnceAndResponseIsPreserved) {
   written.fraud_score = 0.07;
   written.degraded = {"suggestions"};
   written.suggestions_json = R"([{"book_id":"bk_0003"}])";
-  written.answer.body = "{\"exact\": \"bytes \xC3\xA9\"}\n";
+  written.response.body = "{\"exact\": \"bytes \xC3\xA9\"}\n";
   EXPECT_TRUE(write(written));
   EXPECT_FALSE(write(written)) << "written twice";
 
   const auto record = find(claimed);
-  EXPECT_EQ(record->answer.status, 202);
-  EXPECT_EQ(record->answer.body, written.answer.body);
-  EXPECT_EQ(decide_key(record->found).verdict, KeyVerdict::kAskExecutor);
-  const Order order = read(held.order_id);
+  EXPECT_EQ(record->response.status, 202);
+  EXPECT_EQ(record->response.body, written.response.body);
+  EXPECT_EQ(decide_key(record->found).action, KeyAction::kQueryExecutor);
+  const Order order = read(leased.order_id);
   EXPECT_EQ(order.state, State::kSubmitting);
   EXPECT_EQ(order.revision, 2);
   EXPECT_EQ(order.card_last4, "4242");
@@ -118,18 +119,18 @@ TEST_F(OrdersStore, OutcomeIsWrittenOnceAndResponseIsPreserved) {
 
 TEST_F(OrdersStore, KeyOfRejectedOrderIsTransferredWithRejectionCount) {
   const Claim declined = new_claim("declined");
-  const Held first = claim(declined);
+  const LeasedOrder first = claim(declined);
   EXPECT_TRUE(write(outcome(first, State::kRejected, "order_declined")));
-  EXPECT_EQ(decide_key(find(declined)->found).verdict, KeyVerdict::kReplay);
+  EXPECT_EQ(decide_key(find(declined)->found).action, KeyAction::kReplay);
 
   Claim corrected = new_claim("declined");
   corrected.fingerprint = std::string(32, 'g');
   const KeyDecision decision = decide_key(find(corrected)->found);
-  ASSERT_EQ(decision.verdict, KeyVerdict::kTryAgain);
-  corrected.replaces = Replaced{first.order_id, 1, false, decision.refusals};
+  ASSERT_EQ(decision.action, KeyAction::kTryAgain);
+  corrected.replaces = ReplacedOrder{first.order_id, 1, false, decision.rejections};
   EXPECT_EQ(claim(corrected).attempt, 1);
   EXPECT_EQ(find(corrected)->order_id, corrected.order_id);
-  EXPECT_EQ(find(corrected)->found.refusals, 1);
+  EXPECT_EQ(find(corrected)->found.rejections, 1);
 
   Claim other_tab = new_claim("declined");
   other_tab.replaces = corrected.replaces;
@@ -139,20 +140,20 @@ TEST_F(OrdersStore, KeyOfRejectedOrderIsTransferredWithRejectionCount) {
 
 TEST_F(OrdersStore, OneOfConcurrentCorrectionsGetsKey) {
   const Claim declined = new_claim();
-  const Held first = claim(declined);
+  const LeasedOrder first = claim(declined);
   write(outcome(first, State::kRejected, "card_declined"));
   std::vector<Claim> tabs;
   for (int at = 0; at < 6; ++at) {
     tabs.push_back(new_claim());
-    tabs.back().replaces = Replaced{first.order_id, 1, false, 1};
+    tabs.back().replaces = ReplacedOrder{first.order_id, 1, false, 1};
   }
   std::atomic<int> won{0}, lost{0};
   std::vector<std::thread> threads;
   for (const Claim& tab : tabs) {
     threads.emplace_back([&, tab] {
-      const auto held = store_->claim(tab, deadline());
-      if (held.ok()) ++won;
-      if (held.status().code() == absl::StatusCode::kAlreadyExists) ++lost;
+      const auto leased = store_->claim(tab, deadline());
+      if (leased.ok()) ++won;
+      if (leased.status().code() == absl::StatusCode::kAlreadyExists) ++lost;
     });
   }
   for (std::thread& thread : threads) thread.join();
@@ -162,14 +163,14 @@ TEST_F(OrdersStore, OneOfConcurrentCorrectionsGetsKey) {
 
 TEST_F(OrdersStore, CorrectedRequestSupersedesOrderWithExpiredLease) {
   const Claim left = new_claim();
-  const Held old = claim(left);
+  const LeasedOrder old = claim(left);
   Claim corrected = new_claim();
   corrected.fingerprint = std::string(32, 'g');
-  corrected.replaces = Replaced{old.order_id, 1, true, 0};
+  corrected.replaces = ReplacedOrder{old.order_id, 1, true, 0};
   EXPECT_EQ(store_->claim(corrected, deadline()).status().code(), absl::StatusCode::kAlreadyExists)
       << "the lease has not expired";
-  lapse_leases();
-  EXPECT_EQ(decide_key(find(corrected)->found).verdict, KeyVerdict::kSupersede);
+  expire_leases();
+  EXPECT_EQ(decide_key(find(corrected)->found).action, KeyAction::kSupersede);
   claim(corrected);
   EXPECT_EQ(read(old.order_id).state, State::kRejected);
   EXPECT_EQ(read(old.order_id).reason, "superseded");
@@ -195,84 +196,84 @@ TEST_F(OrdersStore, LegacyShortKeyMatchesOnlyItsShopper) {
 }
 
 TEST_F(OrdersStore, OnlyCurrentAttemptCanAccept) {
-  const Held held = submitting();
-  EXPECT_FALSE(*store_->accept(held.order_id, held.attempt + 1, 7, "c", deadline()));
-  EXPECT_TRUE(*store_->accept(held.order_id, held.attempt, 7, "c", deadline()));
-  EXPECT_FALSE(*store_->accept(held.order_id, held.attempt, 7, "c", deadline()));
-  EXPECT_EQ(read(held.order_id).state, State::kAccepted);
-  EXPECT_EQ(read(held.order_id).revision, 3);
+  const LeasedOrder leased = submitting();
+  EXPECT_FALSE(*store_->accept(leased.order_id, leased.attempt + 1, 7, "c", deadline()));
+  EXPECT_TRUE(*store_->accept(leased.order_id, leased.attempt, 7, "c", deadline()));
+  EXPECT_FALSE(*store_->accept(leased.order_id, leased.attempt, 7, "c", deadline()));
+  EXPECT_EQ(read(leased.order_id).state, State::kAccepted);
+  EXPECT_EQ(read(leased.order_id).revision, 3);
 }
 
 TEST_F(OrdersStore, RejectedSubmissionCanBeRetriedImmediately) {
   const Claim claimed = new_claim();
-  const Held held = claim(claimed);
-  write(outcome(held, State::kSubmitting));
+  const LeasedOrder leased = claim(claimed);
+  write(outcome(leased, State::kSubmitting));
   EXPECT_TRUE(
-      *store_->reject_submitting(held.order_id, 1, kReasonNoLeader, {503, "{}"}, deadline()));
-  EXPECT_EQ(read(held.order_id).state, State::kRejected);
-  EXPECT_EQ(read(held.order_id).reason, "no_leader");
-  EXPECT_EQ(decide_key(find(claimed)->found).verdict, KeyVerdict::kTryAgain);
+      *store_->reject_submitting(leased.order_id, 1, kReasonNoLeader, {503, "{}"}, deadline()));
+  EXPECT_EQ(read(leased.order_id).state, State::kRejected);
+  EXPECT_EQ(read(leased.order_id).reason, "no_leader");
+  EXPECT_EQ(decide_key(find(claimed)->found).action, KeyAction::kTryAgain);
 }
 
 TEST_F(OrdersStore, EachExpiredSubmissionIsTakenOverByOneWorker) {
   std::set<std::string> expected;
   for (int at = 0; at < 10; ++at) expected.insert(submitting().order_id.value);
-  EXPECT_TRUE(store_->take_over_lapsed(100, 5'000, 120'000, deadline())->empty())
+  EXPECT_TRUE(store_->take_over_expired(100, 5'000, 120'000, deadline())->empty())
       << "the leases have not expired";
-  lapse_leases();
+  expire_leases();
 
-  std::vector<std::vector<TakenOver>> taken(4);
+  std::vector<std::vector<TakenOverOrder>> taken(4);
   std::vector<std::thread> workers;
   for (auto& mine : taken) {
-    workers.emplace_back([&] { mine = *store_->take_over_lapsed(4, 5'000, 120'000, deadline()); });
+    workers.emplace_back([&] { mine = *store_->take_over_expired(4, 5'000, 120'000, deadline()); });
   }
   for (std::thread& worker : workers) worker.join();
   std::multiset<std::string> seen;
   for (const auto& mine : taken) {
-    for (const TakenOver& each : mine) {
+    for (const TakenOverOrder& each : mine) {
       seen.insert(each.order_id.value);
       EXPECT_EQ(each.attempt, 2);
       EXPECT_EQ(each.submit_bytes, std::string("sub\0mit", 7));
-      EXPECT_EQ(each.answer.status, 202);
+      EXPECT_EQ(each.response.status, 202);
     }
   }
   EXPECT_EQ(std::set<std::string>(seen.begin(), seen.end()).size(), seen.size()) << "taken twice";
-  const auto left = store_->take_over_lapsed(100, 5'000, 120'000, deadline());
+  const auto left = store_->take_over_expired(100, 5'000, 120'000, deadline());
   ASSERT_TRUE(left.ok()) << left.status();
-  for (const TakenOver& each : *left) seen.insert(each.order_id.value);
+  for (const TakenOverOrder& each : *left) seen.insert(each.order_id.value);
   EXPECT_EQ(std::set<std::string>(seen.begin(), seen.end()), expected);
 }
 
 TEST_F(OrdersStore, OldAttemptCannotRejectAfterTakeover) {
-  const Held held = submitting();
-  lapse_leases();
-  const auto taken = store_->take_over(held.order_id, 1, 5'000, 120'000, deadline());
+  const LeasedOrder leased = submitting();
+  expire_leases();
+  const auto taken = store_->take_over(leased.order_id, 1, 5'000, 120'000, deadline());
   ASSERT_TRUE(taken.ok() && taken->has_value());
   EXPECT_EQ((*taken)->attempt, 2);
-  EXPECT_FALSE(store_->take_over(held.order_id, 2, 5'000, 120'000, deadline())->has_value());
+  EXPECT_FALSE(store_->take_over(leased.order_id, 2, 5'000, 120'000, deadline())->has_value());
   EXPECT_FALSE(
-      *store_->reject_submitting(held.order_id, 1, kReasonNoLeader, {503, "{}"}, deadline()));
-  EXPECT_EQ(read(held.order_id).state, State::kSubmitting);
+      *store_->reject_submitting(leased.order_id, 1, kReasonNoLeader, {503, "{}"}, deadline()));
+  EXPECT_EQ(read(leased.order_id).state, State::kSubmitting);
 }
 
 TEST_F(OrdersStore, OrderIsAbandonedOnlyTenMinutesAfterLeaseExpiry) {
   const Claim old = new_claim("old");
   claim(old);
-  lapse_leases("11 minutes");
+  expire_leases("11 minutes");
   const Claim young = new_claim("young");
   claim(young);
-  lapse_leases("1 minute");
+  expire_leases("1 minute");
   EXPECT_EQ(*store_->reject_abandoned(10, deadline()), 1);
   EXPECT_EQ(read(old.order_id).reason, "abandoned");
   EXPECT_EQ(read(young.order_id).state, State::kReceived);
-  EXPECT_EQ(decide_key(find(old)->found).verdict, KeyVerdict::kTryAgain);
-  EXPECT_EQ(decide_key(find(young)->found).verdict, KeyVerdict::kRetake);
+  EXPECT_EQ(decide_key(find(old)->found).action, KeyAction::kTryAgain);
+  EXPECT_EQ(decide_key(find(young)->found).action, KeyAction::kRetake);
 }
 
 // Projects random batches of transitions and compares the rows and the report with
 // classify_projection().
 TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
-  std::vector<Held> orders;
+  std::vector<LeasedOrder> orders;
   for (int at = 0; at < 6; ++at) orders.push_back(submitting());
   std::vector<Projected> model(orders.size(), {State::kSubmitting, 0});
   constexpr std::array kTargets = {State::kAccepted,       State::kExecuting, State::kCompleted,
@@ -286,7 +287,7 @@ TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
       if (!chosen.insert(at).second) continue;
       const Projected to{kTargets[random_.below(kTargets.size())], 1 + random_.below(40)};
       batch.push_back({orders[at].order_id, to.state, "", to.executor_index});
-      switch (judge_projection(model[at], to)) {
+      switch (classify_projection(model[at], to)) {
         case Projection::kApply:
           model[at] = to;
           ++expected.applied;
@@ -315,25 +316,25 @@ TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
 }
 
 TEST_F(OrdersStore, ProjectionUsesNewestTransitionInBatch) {
-  const Held held = submitting();
+  const LeasedOrder leased = submitting();
   const auto report =
-      store_->project({{{held.order_id, State::kCompleted, "", 9},
-                        {held.order_id, State::kAccepted, "", 5},
-                        {held.order_id, State::kExecuting, "", 6},
+      store_->project({{{leased.order_id, State::kCompleted, "", 9},
+                        {leased.order_id, State::kAccepted, "", 5},
+                        {leased.order_id, State::kExecuting, "", 6},
                         {{"ord_00000000000000000000000000"}, State::kFailed, "", 1}}},
                       deadline());
   ASSERT_TRUE(report.ok()) << report.status();
   EXPECT_EQ(report->applied, 1u);
   EXPECT_EQ(report->unknown, 1u);
-  EXPECT_EQ(read(held.order_id).state, State::kCompleted);
-  EXPECT_EQ(read(held.order_id).revision, 4) << "the skipped accepted state counts as revision 3";
+  EXPECT_EQ(read(leased.order_id).state, State::kCompleted);
+  EXPECT_EQ(read(leased.order_id).revision, 4) << "the skipped accepted state counts as revision 3";
 }
 
 // The executor keeps a finished order's id until the row's latest accept_before (docs/adr/0006).
 TEST_F(OrdersStore, TerminalProjectionReportsLatestAcceptBefore) {
-  const Held held = submitting();
+  const LeasedOrder leased = submitting();
   const auto accept_before = [&](State state, uint64_t index) {
-    const std::vector<Transition> batch = {{held.order_id, state, "", index}};
+    const std::vector<Transition> batch = {{leased.order_id, state, "", index}};
     const auto report = store_->project(batch, deadline());
     EXPECT_TRUE(report.ok()) << report.status();
     return report->settled.empty() ? 0 : report->settled[0].accept_before_ms;
@@ -343,35 +344,35 @@ TEST_F(OrdersStore, TerminalProjectionReportsLatestAcceptBefore) {
   constexpr postgres::Statement kTakenOver{
       "UPDATE orders.orders SET accept_before = accept_before + interval '1 hour' "
       "WHERE order_id = $1"};
-  ASSERT_TRUE(database().pool().query(kTakenOver, {held.order_id.value}, deadline()).ok());
-  const base::WallMs newest_ms = held.database_ms + 120'000 + 3'600'000;
+  ASSERT_TRUE(database().pool().query(kTakenOver, {leased.order_id.value}, deadline()).ok());
+  const base::WallMs newest_ms = leased.database_ms + 120'000 + 3'600'000;
   EXPECT_EQ(accept_before(State::kCompleted, 6), newest_ms);
   EXPECT_EQ(accept_before(State::kCompleted, 6), newest_ms) << "projected once more";
   EXPECT_EQ(accept_before(State::kFailed, 9), 0) << "illegal: this order must not be retired";
 }
 
 TEST_F(OrdersStore, ProjectionMergesVectorClocks) {
-  const Held held = submitting();
-  causality::VectorClock row, moved;
+  const LeasedOrder leased = submitting();
+  causality::VectorClock row, updated;
   ASSERT_TRUE(row.tick("orchestrator-1") && row.tick("orchestrator-1"));
-  ASSERT_TRUE(moved.tick("orchestrator-1") && moved.tick("executor-1.1"));
-  ASSERT_TRUE(store_->accept(held.order_id, 1, 5, row.encode(), deadline()).value_or(false));
+  ASSERT_TRUE(updated.tick("orchestrator-1") && updated.tick("executor-1.1"));
+  ASSERT_TRUE(store_->accept(leased.order_id, 1, 5, row.encode(), deadline()).value_or(false));
   ASSERT_TRUE(
-      store_->project({{{held.order_id, State::kExecuting, "", 6, moved.encode()}}}, deadline())
+      store_->project({{{leased.order_id, State::kExecuting, "", 6, updated.encode()}}}, deadline())
           .ok());
-  const auto clock = causality::VectorClock::decode(read(held.order_id).clock);
+  const auto clock = causality::VectorClock::decode(read(leased.order_id).clock);
   ASSERT_TRUE(clock.has_value());
   EXPECT_EQ(clock->at("orchestrator-1"), 2u);
   EXPECT_EQ(clock->at("executor-1.1"), 1u);
   // A transition without a clock leaves the row's clock unchanged.
-  ASSERT_TRUE(store_->project({{{held.order_id, State::kCompleted, "", 7}}}, deadline()).ok());
-  EXPECT_EQ(read(held.order_id).clock, clock->encode());
+  ASSERT_TRUE(store_->project({{{leased.order_id, State::kCompleted, "", 7}}}, deadline()).ok());
+  EXPECT_EQ(read(leased.order_id).clock, clock->encode());
 }
 
 TEST_F(OrdersStore, UnfinishedOrdersAreListedInPages) {
   std::set<std::string> expected;
   for (int at = 0; at < 5; ++at) expected.insert(submitting().order_id.value);
-  const Held done = submitting();
+  const LeasedOrder done = submitting();
   const std::vector<Transition> end = {{done.order_id, State::kFailed, "out_of_stock", 3}};
   ASSERT_TRUE(store_->project(end, deadline()).ok());
   EXPECT_EQ(read(done.order_id).reason, "out_of_stock");

@@ -34,7 +34,7 @@ constexpr Statement kTakeOver{
   "ARRAY(SELECT order_id FROM orders.orders WHERE state = 'submitting' AND " lease \
   " ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED)"
 
-constexpr Statement kTakeOverLapsed{
+constexpr Statement kTakeOverExpired{
     TAKE_OVER
     "WHERE order_id = ANY((" OLDEST_SUBMITTING("lease_until <= now()") " || " OLDEST_SUBMITTING(
         LEASE_IS_STRANDED("lease_until")) ")[1:$1::bigint]) " TAKEN_OVER};
@@ -57,10 +57,10 @@ constexpr Statement kRejectAbandoned{
 
 }  // namespace
 
-absl::StatusOr<std::vector<TakenOver>> Store::take_over_rows(
+absl::StatusOr<std::vector<TakenOverOrder>> Store::take_over_rows(
     absl::StatusOr<postgres::Result> rows) {
   if (!rows.ok()) return rows.status();
-  std::vector<TakenOver> taken;
+  std::vector<TakenOverOrder> taken;
   for (const Row& row : *rows) {
     taken.push_back({{row.text("order_id")},
                      static_cast<int32_t>(row.int64("attempt")),
@@ -68,32 +68,32 @@ absl::StatusOr<std::vector<TakenOver>> Store::take_over_rows(
                      row.int64("accept_before_ms"),
                      row.boolean("was_in_review"),
                      row.bytes("clock"),
-                     answer_of(row),
+                     response_of(row),
                      customer_of(row)});
   }
   return taken;
 }
 
-absl::StatusOr<std::optional<TakenOver>> Store::take_over(const base::OrderId& order_id,
-                                                          int32_t attempt,
-                                                          base::DurationMs lease_ms,
-                                                          base::WallMs accept_before_ms,
-                                                          base::Deadline deadline) {
+absl::StatusOr<std::optional<TakenOverOrder>> Store::take_over(const base::OrderId& order_id,
+                                                               int32_t attempt,
+                                                               base::DurationMs lease_ms,
+                                                               base::WallMs accept_before_ms,
+                                                               base::Deadline deadline) {
   BOOKSTORE_CRASH_BEFORE(kTakeOver);
   BOOKSTORE_ASSIGN_OR_RETURN(
       auto taken, take_over_rows(pool_.query(
                       kTakeOver, {order_id.value, lease_ms, accept_before_ms, attempt}, deadline)));
   BOOKSTORE_CRASH_AFTER(kTakeOver);
-  if (taken.empty()) return std::optional<TakenOver>();
+  if (taken.empty()) return std::optional<TakenOverOrder>();
   return std::move(taken.front());
 }
 
-absl::StatusOr<std::vector<TakenOver>> Store::take_over_lapsed(size_t limit,
-                                                               base::DurationMs lease_ms,
-                                                               base::WallMs accept_before_ms,
-                                                               base::Deadline deadline) {
+absl::StatusOr<std::vector<TakenOverOrder>> Store::take_over_expired(size_t limit,
+                                                                     base::DurationMs lease_ms,
+                                                                     base::WallMs accept_before_ms,
+                                                                     base::Deadline deadline) {
   auto taken =
-      take_over_rows(pool_.query(kTakeOverLapsed, {limit, lease_ms, accept_before_ms}, deadline));
+      take_over_rows(pool_.query(kTakeOverExpired, {limit, lease_ms, accept_before_ms}, deadline));
   if (taken.ok() && !taken->empty()) BOOKSTORE_CRASH_AFTER(kTakeOver);
   return taken;
 }

@@ -9,20 +9,20 @@
 namespace bookstore::participant {
 namespace {
 
-constexpr std::array<std::string_view, 3> kAskNames = {"Prepare", "Commit", "Abort"};
-constexpr std::array<std::string_view, kAnswers.size()> kAnswerNames = {
+constexpr std::array<std::string_view, 3> kPhaseNames = {"Prepare", "Commit", "Abort"};
+constexpr std::array<std::string_view, kResultCodes.size()> kResultCodeNames = {
     "prepared", "refused", "committed", "aborted", "stale_fence", "protocol_violation", "pending"};
 
 }  // namespace
 
-std::string_view name_of(Ask ask) {
-  return kAskNames[static_cast<size_t>(ask)];
+std::string_view name_of(Phase phase) {
+  return kPhaseNames[static_cast<size_t>(phase)];
 }
-std::string_view name_of(Answer answer) {
-  return kAnswerNames[static_cast<size_t>(answer)];
+std::string_view name_of(ResultCode result) {
+  return kResultCodeNames[static_cast<size_t>(result)];
 }
 
-absl::Status check_call(uint64_t fence, const std::vector<std::string_view>& order_ids) {
+absl::Status validate_call(uint64_t fence, const std::vector<std::string_view>& order_ids) {
   if (order_ids.size() > kBatchOrdersMax) {
     return absl::InvalidArgumentError(
         absl::StrCat("too many orders; send at most ", kBatchOrdersMax, " per call"));

@@ -16,29 +16,30 @@ namespace bookstore::participant {
 inline constexpr size_t kBatchOrdersMax = 32;  // Maximum number of orders in one call.
 
 // The two-phase commit request that the coordinator sends for an order.
-enum class Ask { kPrepare, kCommit, kAbort };
+enum class Phase { kPrepare, kCommit, kAbort };
 // A participant's result for one order.
-enum class Answer {
+enum class ResultCode {
   kPrepared,  // Votes to commit.
-  kRefused,  // Votes to abort.
+  kRefused,   // Votes to abort.
   kCommitted,
   kAborted,
-  kStaleFence,  // The fencing token is outdated; the call had no effect.
-  kContradiction,  // The request cannot be carried out in the order's state.
-  kPending  // The payment provider has not responded yet; retry the call.
+  kStaleFence,         // The fencing token is outdated; the call had no effect.
+  kProtocolViolation,  // The request cannot be carried out in the order's state.
+  kPending             // The payment provider has not responded yet; retry the call.
 };
-inline constexpr std::array kAnswers = {
-    Answer::kPrepared,   Answer::kRefused,       Answer::kCommitted, Answer::kAborted,
-    Answer::kStaleFence, Answer::kContradiction, Answer::kPending};
+inline constexpr std::array kResultCodes = {ResultCode::kPrepared,   ResultCode::kRefused,
+                                            ResultCode::kCommitted,  ResultCode::kAborted,
+                                            ResultCode::kStaleFence, ResultCode::kProtocolViolation,
+                                            ResultCode::kPending};
 
 // Return the names used in logs, metric labels and vector clock events.
-std::string_view name_of(Ask ask);
-std::string_view name_of(Answer answer);
+std::string_view name_of(Phase phase);
+std::string_view name_of(ResultCode result);
 
 // The result for one order of a batch.
-struct OrderAnswer {
+struct OrderResult {
   std::string order_id;
-  Answer answer = Answer::kContradiction;
+  ResultCode code = ResultCode::kProtocolViolation;
   // Reason code of a vote to abort or of a protocol violation.
   std::string reason;
   // The order's vector clock after the reply's send event, and the events that this call recorded.
@@ -50,6 +51,6 @@ struct OrderAnswer {
 // Validates the parts of a call that all participants share. Returns INVALID_ARGUMENT if there are
 // more than kBatchOrdersMax orders, if the fencing token `fence` is not in [1, 2^63), or if an
 // order id is malformed or repeated. Each participant validates the contents of the orders itself.
-absl::Status check_call(uint64_t fence, const std::vector<std::string_view>& order_ids);
+absl::Status validate_call(uint64_t fence, const std::vector<std::string_view>& order_ids);
 
 }  // namespace bookstore::participant

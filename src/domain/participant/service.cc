@@ -8,21 +8,21 @@ namespace {
 
 namespace wire = contracts::common;
 
-wire::ParticipantState to_wire(Answer answer) {
-  switch (answer) {
-    case Answer::kPrepared:
+wire::ParticipantState to_wire(ResultCode result) {
+  switch (result) {
+    case ResultCode::kPrepared:
       return wire::PARTICIPANT_STATE_PREPARED;
-    case Answer::kRefused:
+    case ResultCode::kRefused:
       return wire::PARTICIPANT_STATE_REFUSED;
-    case Answer::kCommitted:
+    case ResultCode::kCommitted:
       return wire::PARTICIPANT_STATE_COMMITTED;
-    case Answer::kAborted:
+    case ResultCode::kAborted:
       return wire::PARTICIPANT_STATE_ABORTED;
-    case Answer::kStaleFence:
+    case ResultCode::kStaleFence:
       return wire::PARTICIPANT_STATE_STALE_FENCE;
-    case Answer::kContradiction:
+    case ResultCode::kProtocolViolation:
       return wire::PARTICIPANT_STATE_PROTOCOL_VIOLATION;
-    case Answer::kPending:
+    case ResultCode::kPending:
       return wire::PARTICIPANT_STATE_PENDING;
   }
   BOOKSTORE_CHECK(false, "invalid participant result code");
@@ -30,34 +30,36 @@ wire::ParticipantState to_wire(Answer answer) {
 
 }  // namespace
 
-Answers::Answers(telemetry::Registry& metrics, std::string_view name, Ask ask) : ask_(ask) {
-  for (const Answer answer : kAnswers) {
-    counters_[answer] = &metrics.counter(
-        "bookstore_" + std::string(name) + "_results_total", "Per-order results returned to the two-phase commit coordinator",
-        {{"method", std::string(name_of(ask))}, {"result", std::string(name_of(answer))}});
+ReplyWriter::ReplyWriter(telemetry::Registry& metrics, std::string_view name, Phase phase)
+    : phase_(phase) {
+  for (const ResultCode result : kResultCodes) {
+    counters_[result] = &metrics.counter(
+        "bookstore_" + std::string(name) + "_results_total",
+        "Per-order results returned to the two-phase commit coordinator",
+        {{"method", std::string(name_of(phase))}, {"result", std::string(name_of(result))}});
   }
 }
 
-wire::ParticipantReply Answers::write(const std::vector<OrderAnswer>& answers) const {
+wire::ParticipantReply ReplyWriter::write(const std::vector<OrderResult>& writer) const {
   wire::ParticipantReply reply;
-  for (const OrderAnswer& answer : answers) {
-    counters_.at(answer.answer)->increment();
+  for (const OrderResult& result : writer) {
+    counters_.at(result.code)->increment();
     auto& order = *reply.add_orders();
-    order.set_order_id(answer.order_id);
-    order.set_state(to_wire(answer.answer));
-    order.set_reason(answer.reason);
-    if (!answer.events.empty()) order.set_clock(answer.clock.encode());
-    for (const causality::Event& event : answer.events) {
+    order.set_order_id(result.order_id);
+    order.set_state(to_wire(result.code));
+    order.set_reason(result.reason);
+    if (!result.events.empty()) order.set_clock(result.clock.encode());
+    for (const causality::Event& event : result.events) {
       auto& out = *order.add_events();
       out.set_host(event.host);
       out.set_clock(event.clock.encode());
       out.set_text(event.text);
     }
-    if (answer.answer != Answer::kContradiction) continue;
+    if (result.code != ResultCode::kProtocolViolation) continue;
     telemetry::log(telemetry::Level::kWarning, "protocol_violation",
-                   {{"order_id", answer.order_id},
-                    {"method", std::string(name_of(ask_))},
-                    {"reason", answer.reason}});
+                   {{"order_id", result.order_id},
+                    {"method", std::string(name_of(phase_))},
+                    {"reason", result.reason}});
   }
   return reply;
 }

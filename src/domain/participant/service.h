@@ -19,15 +19,15 @@ namespace bookstore::participant {
 
 // Converts the results of one RPC method to its reply. Counts every result in
 // bookstore_<name>_results_total and logs a warning for each protocol violation. Thread-safe.
-class Answers {
+class ReplyWriter {
  public:
   // `name` is "inventory" or "payment". `metrics` must outlive the writer.
-  Answers(telemetry::Registry& metrics, std::string_view name, Ask ask);
-  contracts::common::ParticipantReply write(const std::vector<OrderAnswer>& answers) const;
+  ReplyWriter(telemetry::Registry& metrics, std::string_view name, Phase phase);
+  contracts::common::ParticipantReply write(const std::vector<OrderResult>& writer) const;
 
  private:
-  Ask ask_;
-  std::map<Answer, telemetry::Counter*> counters_;
+  Phase phase_;
+  std::map<ResultCode, telemetry::Counter*> counters_;
 };
 
 // Registers the handler of one participant method (Prepare, Commit or Abort) with `server`.
@@ -37,10 +37,10 @@ class Answers {
 // deadline)` then executes the batch. A malformed vector clock fails the whole call with
 // INVALID_ARGUMENT. Everything that `fill` and `call` refer to must outlive the server's last call.
 template <class OrderCall, class M, class Fill, class Call>
-void add_method(rpc::Server& server, Answers answers, const M& method, Ask ask, Fill fill,
+void add_method(rpc::Server& server, ReplyWriter writer, const M& method, Phase phase, Fill fill,
                 Call call) {
   server.handle(method,
-                [ask, fill, call, answers = std::move(answers)](rpc::ServerCall& context,
+                [phase, fill, call, writer = std::move(writer)](rpc::ServerCall& context,
                                                                 const typename M::Request& request)
                     -> absl::StatusOr<contracts::common::ParticipantReply> {
                   std::vector<OrderCall> orders;
@@ -54,8 +54,8 @@ void add_method(rpc::Server& server, Answers answers, const M& method, Ask ask, 
                     fill(from, order);
                   }
                   BOOKSTORE_ASSIGN_OR_RETURN(
-                      const auto answered, call(ask, request.fence(), orders, context.deadline()));
-                  return answers.write(answered);
+                      const auto results, call(phase, request.fence(), orders, context.deadline()));
+                  return writer.write(results);
                 });
 }
 

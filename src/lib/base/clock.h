@@ -8,7 +8,7 @@ namespace bookstore::base {
 // Durations and time points in milliseconds. Wall time is UTC and can jump, so it is used for
 // timestamps. Steady time is monotonic and local to a process, so it is used to measure intervals.
 using DurationMs = int64_t;
-using WallMs = int64_t;  // Milliseconds since 1970-01-01T00:00:00Z.
+using WallMs = int64_t;    // Milliseconds since 1970-01-01T00:00:00Z.
 using SteadyMs = int64_t;  // Milliseconds since an arbitrary origin.
 
 // Source of the current time. It is injected so that tests and the simulator can control time.

@@ -51,31 +51,31 @@ struct CrashPoint {
 // Returns the name of a crash point, such as "claim.before".
 std::string name_of(CrashPoint point);
 // Returns the crash point with the given name, or nullopt if there is none.
-std::optional<CrashPoint> crash_point_named(std::string_view name);
+std::optional<CrashPoint> parse_crash_point(std::string_view name);
 // Returns both crash points of every durable write.
 std::vector<CrashPoint> all_crash_points();
 
 // One step of a crash plan: crash when `point` is reached for the `hit_count`-th time. Each process
 // counts separately, starting when it first reads the plan.
-struct ArmedPoint {
+struct CrashPlanStep {
   CrashPoint point;
-  int passing = 1;
+  int hit_count = 1;
 };
 // Parses a crash plan, which has one "point[:hit_count]" per line. Empty lines and lines that start
 // with '#' are skipped, but changing a comment still resets the hit counts. Returns nullopt if a
 // line is malformed.
-std::optional<std::vector<ArmedPoint>> parse_crash_plan(std::string_view text);
+std::optional<std::vector<CrashPlanStep>> parse_crash_plan(std::string_view text);
 
 // Executes the crash plan that a test writes to the file `plan` in a shared folder. The steps are
 // armed one at a time, in order. The process that triggers step N creates the file `fired-N`
 // exclusively and durably, then kills itself. Each step therefore fires exactly once, across all
 // processes and restarts. Thread-safe.
-class CrashSwitch {
+class CrashInjector {
  public:
-  explicit CrashSwitch(std::filesystem::path folder) : folder_(std::move(folder)) {}
+  explicit CrashInjector(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
   // Records that `point` was reached. Does not return if this triggers the armed step.
-  void pass(CrashPoint point);
+  void hit(CrashPoint point);
 
   static std::filesystem::path plan_file(const std::filesystem::path& folder);
   static std::filesystem::path fired_file(const std::filesystem::path& folder, size_t number);
@@ -83,12 +83,12 @@ class CrashSwitch {
  private:
   // Counts a hit and returns true if it triggers the armed step, whose 1-based index is stored in
   // `number`.
-  bool due(CrashPoint point, size_t& number);
+  bool should_crash(CrashPoint point, size_t& number);
 
   const std::filesystem::path folder_;
-  std::mutex mutex_;  // Guards the members below.
-  std::string plan_;  // The plan text as last read.
-  std::map<size_t, int> passed_;  // Hits so far, by step number.
+  std::mutex mutex_;            // Guards the members below.
+  std::string plan_;            // The plan text as last read.
+  std::map<size_t, int> hits_;  // Hits so far, by step number.
 };
 
 #ifdef BOOKSTORE_CRASH_POINTS

@@ -10,9 +10,9 @@ TEST(Currency, ReturnsDecimalsOnlyForCirculatingCurrencies) {
   EXPECT_EQ(currency_decimals("HUF"), 2);
   EXPECT_EQ(currency_decimals("ISK"), 0);
   EXPECT_EQ(currency_decimals("TND"), 3);
-  for (const char* none :
+  for (const char* code :
        {"", "EU", "EURO", "eur", "XXX", "XAU", "DEM", "ZZZ", "UR ", "R G", "OPC"})
-    EXPECT_EQ(currency_decimals(none), std::nullopt) << none;
+    EXPECT_EQ(currency_decimals(code), std::nullopt) << code;
 }
 
 }  // namespace

@@ -10,45 +10,45 @@
 // entries, the `crash-points` test suite crashes at each one, and docs/failure-model.md states the
 // invariants that must hold afterwards.
 //   X(enumerator, name, writing process, description of the data written)
-#define BOOKSTORE_DURABLE_WRITES(X)                                                               \
-  X(kClaim, "claim", "orchestrator", "order row, order lines and idempotency key")                    \
+#define BOOKSTORE_DURABLE_WRITES(X)                                                              \
+  X(kClaim, "claim", "orchestrator", "order row, order lines and idempotency key")               \
   X(kRetake, "retake", "orchestrator", "new attempt and lease of a lapsed order")                \
-  X(kOutcome, "outcome", "orchestrator", "verdicts, stored response and Submit request")   \
+  X(kOutcome, "outcome", "orchestrator", "verdicts, stored response and Submit request")         \
   X(kKeyTransfer, "key_transfer", "orchestrator", "key moved from an unsold order to a new one") \
-  X(kGiveUp, "give_up", "orchestrator", "order rejected, as no executor accepted it")                          \
-  X(kReview, "review", "orchestrator", "manual review decision")              \
+  X(kGiveUp, "give_up", "orchestrator", "order rejected, as no executor accepted it")            \
+  X(kReview, "review", "orchestrator", "manual review decision")                                 \
   X(kTakeOver, "take_over", "orchestrator", "new attempt and lease of a submitting order")       \
-  X(kSubmit, "submit", "orchestrator",                                                            \
-    "no local write; the RPC that transfers the order to the executor")                                 \
-  X(kAccept, "accept", "orchestrator", "order row in state accepted")                                   \
-  X(kCleanUpClaim, "clean_up_claim", "orchestrator", "claim on the order's checker clean-up")   \
-  X(kFinalClock, "final_clock", "orchestrator", "final clocks and events of the checkers")         \
-  X(kCleanedUp, "cleaned_up", "orchestrator", "completion of the checker clean-up")                   \
-  X(kVault, "vault", "payment", "vault row of a tokenised card")                                \
-  X(kVaultSweep, "vault_sweep", "payment", "deletion of a finished order's vault row")             \
-  X(kAuthoriseIntent, "authorise_intent", "payment", "row preparing, intent to authorise")        \
-  X(kAuthorise, "authorise", "payment", "authorisation at the provider")                       \
-  X(kAuthorised, "authorised", "payment", "row prepared or refused, per the provider")        \
-  X(kCaptureIntent, "capture_intent", "payment", "row committing, intent to capture")             \
-  X(kCapture, "capture", "payment", "capture at the provider")                                 \
-  X(kCaptured, "captured", "payment", "row committed or capture_refused")                         \
-  X(kVoidIntent, "void_intent", "payment", "row aborting, intents to cancel and void")            \
-  X(kCancel, "cancel", "payment", "key closed at the provider")                                    \
-  X(kVoid, "void", "payment", "void at the provider")                                          \
-  X(kVoided, "voided", "payment", "row aborted")                                                  \
-  X(kHold, "hold", "inventory", "stock held, or the rejection")                                     \
-  X(kConsume, "consume", "inventory", "held stock sold")                                          \
-  X(kRelease, "release", "inventory", "held stock released")                                    \
-  X(kSubmitEntry, "submit_entry", "executor", "Raft entry: order submitted")                            \
-  X(kBeginEntry, "begin_entry", "executor", "Raft entry: two-phase commit started")                     \
-  X(kDecideEntry, "decide_entry", "executor", "Raft entry: COMMIT or ABORT decision")                                  \
-  X(kFinishEntry, "finish_entry", "executor", "Raft entry: all participants acknowledged")               \
-  X(kNeedsAttentionEntry, "needs_attention_entry", "executor", "Raft entry: needs attention")                       \
-  X(kResumeEntry, "resume_entry", "executor", "Raft entry: order retried by an operator")            \
-  X(kFailEntry, "fail_entry", "executor", "Raft entry: order failed by an operator")                  \
-  X(kRetireEntry, "retire_entry", "executor", "Raft entry: terminal row stored, order evicted")    \
-  X(kTimeEntry, "time_entry", "executor", "Raft entry: replicated time")                                      \
-  X(kLeadEntry, "lead_entry", "executor", "term of a new leader")                                  \
+  X(kSubmit, "submit", "orchestrator",                                                           \
+    "no local write; the RPC that transfers the order to the executor")                          \
+  X(kAccept, "accept", "orchestrator", "order row in state accepted")                            \
+  X(kCleanUpClaim, "clean_up_claim", "orchestrator", "claim on the order's checker clean-up")    \
+  X(kFinalClock, "final_clock", "orchestrator", "final clocks and events of the checkers")       \
+  X(kCleanedUp, "cleaned_up", "orchestrator", "completion of the checker clean-up")              \
+  X(kVault, "vault", "payment", "vault row of a tokenised card")                                 \
+  X(kVaultSweep, "vault_sweep", "payment", "deletion of a finished order's vault row")           \
+  X(kAuthoriseIntent, "authorise_intent", "payment", "row preparing, intent to authorise")       \
+  X(kAuthorise, "authorise", "payment", "authorisation at the provider")                         \
+  X(kAuthorised, "authorised", "payment", "row prepared or refused, per the provider")           \
+  X(kCaptureIntent, "capture_intent", "payment", "row committing, intent to capture")            \
+  X(kCapture, "capture", "payment", "capture at the provider")                                   \
+  X(kCaptured, "captured", "payment", "row committed or capture_refused")                        \
+  X(kVoidIntent, "void_intent", "payment", "row aborting, intents to cancel and void")           \
+  X(kCancel, "cancel", "payment", "key closed at the provider")                                  \
+  X(kVoid, "void", "payment", "void at the provider")                                            \
+  X(kVoided, "voided", "payment", "row aborted")                                                 \
+  X(kHold, "hold", "inventory", "stock held, or the rejection")                                  \
+  X(kConsume, "consume", "inventory", "held stock sold")                                         \
+  X(kRelease, "release", "inventory", "held stock released")                                     \
+  X(kSubmitEntry, "submit_entry", "executor", "Raft entry: order submitted")                     \
+  X(kBeginEntry, "begin_entry", "executor", "Raft entry: two-phase commit started")              \
+  X(kDecideEntry, "decide_entry", "executor", "Raft entry: COMMIT or ABORT decision")            \
+  X(kFinishEntry, "finish_entry", "executor", "Raft entry: all participants acknowledged")       \
+  X(kNeedsAttentionEntry, "needs_attention_entry", "executor", "Raft entry: needs attention")    \
+  X(kResumeEntry, "resume_entry", "executor", "Raft entry: order retried by an operator")        \
+  X(kFailEntry, "fail_entry", "executor", "Raft entry: order failed by an operator")             \
+  X(kRetireEntry, "retire_entry", "executor", "Raft entry: terminal row stored, order evicted")  \
+  X(kTimeEntry, "time_entry", "executor", "Raft entry: replicated time")                         \
+  X(kLeadEntry, "lead_entry", "executor", "term of a new leader")                                \
   X(kProjection, "projection", "executor", "state transitions in the order rows")
 
 namespace bookstore::base {
@@ -63,7 +63,7 @@ enum class DurableWrite : uint8_t {
 struct DurableWriteInfo {
   std::string_view name;
   std::string_view process;
-  std::string_view what;
+  std::string_view description;
 };
 inline constexpr std::array kDurableWrites = {
 #define X(enumerator, name, process, description) DurableWriteInfo{name, process, description},

@@ -33,9 +33,9 @@ class ExpiringMap {
     if (found == entries_.end() && entries_.size() >= config_.capacity) return false;
     const uint64_t generation = ++last_generation_;
     entries_.insert_or_assign(key, Entry{std::move(value), generation});
-    order_.push_back({now_ms + config_.lifetime_ms, generation, key});
+    expiry_queue_.push_back({now_ms + config_.lifetime_ms, generation, key});
     // Replacing an entry leaves a stale queue item. Compaction keeps the queue bounded.
-    if (order_.size() > 2 * entries_.size() + 16) compact();
+    if (expiry_queue_.size() > 2 * entries_.size() + 16) compact();
     return true;
   }
 
@@ -52,7 +52,7 @@ class ExpiringMap {
   void erase(const std::string& key) {
     const std::lock_guard lock(mutex_);
     entries_.erase(key);
-    if (order_.size() > 2 * entries_.size() + 16) compact();
+    if (expiry_queue_.size() > 2 * entries_.size() + 16) compact();
   }
 
   // Returns the number of entries, including expired ones that have not been removed yet.
@@ -66,34 +66,34 @@ class ExpiringMap {
     Value value;
     uint64_t generation;
   };
-  struct Place {
+  struct ExpiryItem {
     SteadyMs expires_at_ms;
     uint64_t generation;
     std::string key;
   };
-  bool current(const Place& place) const {
-    const auto found = entries_.find(place.key);
-    return found != entries_.end() && found->second.generation == place.generation;
+  bool is_current(const ExpiryItem& item) const {
+    const auto found = entries_.find(item.key);
+    return found != entries_.end() && found->second.generation == item.generation;
   }
   void drop_expired(SteadyMs now_ms) {
-    while (!order_.empty() && order_.front().expires_at_ms <= now_ms) {
-      if (current(order_.front())) entries_.erase(order_.front().key);
-      order_.pop_front();
+    while (!expiry_queue_.empty() && expiry_queue_.front().expires_at_ms <= now_ms) {
+      if (is_current(expiry_queue_.front())) entries_.erase(expiry_queue_.front().key);
+      expiry_queue_.pop_front();
     }
   }
   void compact() {
-    std::deque<Place> kept;
-    for (Place& place : order_) {
-      if (current(place)) kept.push_back(std::move(place));
+    std::deque<ExpiryItem> kept;
+    for (ExpiryItem& item : expiry_queue_) {
+      if (is_current(item)) kept.push_back(std::move(item));
     }
-    order_ = std::move(kept);
+    expiry_queue_ = std::move(kept);
   }
 
   const Config config_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::unordered_map<std::string, Entry> entries_;
   // Sorted by expiry time. An item is stale unless its generation matches that of the entry.
-  std::deque<Place> order_;
+  std::deque<ExpiryItem> expiry_queue_;
   uint64_t last_generation_ = 0;
 };
 

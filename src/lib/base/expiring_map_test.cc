@@ -48,9 +48,9 @@ TEST(ExpiringMap, MatchesReferenceModelOnRandomOperations) {
       std::erase_if(model, [&](const auto& entry) { return entry.second.second <= now_ms; });
       const std::string key(1, static_cast<char>('a' + random.below(8)));
       if (random.below(2) == 0) {
-        const bool room = model.contains(key) || model.size() < config.capacity;
-        ASSERT_EQ(map.put(key, step, now_ms), room) << "seed " << seed << " step " << step;
-        if (room) model[key] = {step, now_ms + config.lifetime_ms};
+        const bool fits = model.contains(key) || model.size() < config.capacity;
+        ASSERT_EQ(map.put(key, step, now_ms), fits) << "seed " << seed << " step " << step;
+        if (fits) model[key] = {step, now_ms + config.lifetime_ms};
       } else {
         const auto found = map.find(key, now_ms);
         ASSERT_EQ(found.has_value(), model.contains(key)) << "seed " << seed << " step " << step;

@@ -10,7 +10,7 @@ std::optional<uint64_t> free_space(const std::string& folder) {
   return static_cast<uint64_t>(status.f_bavail) * status.f_frsize;
 }
 
-std::string mebibytes(uint64_t bytes) {
+std::string format_mebibytes(uint64_t bytes) {
   return std::to_string(bytes >> 20) + " MiB";
 }
 

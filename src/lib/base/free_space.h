@@ -11,6 +11,6 @@ namespace bookstore::base {
 std::optional<uint64_t> free_space(const std::string& folder);
 
 // Formats a size in whole mebibytes, rounded down, such as "12 MiB".
-std::string mebibytes(uint64_t bytes);
+std::string format_mebibytes(uint64_t bytes);
 
 }  // namespace bookstore::base

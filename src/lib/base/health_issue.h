@@ -8,21 +8,21 @@ namespace bookstore::base {
 
 // The result of a health check: the reason why a component is not ready, or empty if it is healthy.
 // Programs must distinguish causes by `code`, because the wording of `reason` may change.
-struct Trouble {
+struct HealthIssue {
   static constexpr std::string_view kFailing = "failing";  // No more specific cause is known.
-  static constexpr std::string_view kNotAsked = "not_checked";
+  static constexpr std::string_view kNotChecked = "not_checked";
 
-  Trouble() = default;
+  HealthIssue() = default;
   // Creates an issue with the code kFailing. Implicit, because most callers have only a message. An
   // empty message means that there is no issue.
-  Trouble(std::string sentence) : Trouble(kFailing, std::move(sentence)) {}
-  Trouble(std::string_view cause, std::string sentence)
-      : code(sentence.empty() ? "" : cause), reason(std::move(sentence)) {}
+  HealthIssue(std::string message) : HealthIssue(kFailing, std::move(message)) {}
+  HealthIssue(std::string_view cause, std::string message)
+      : code(message.empty() ? "" : cause), reason(std::move(message)) {}
   // Returns the initial result, used until the first check has completed.
-  static Trouble not_asked() { return {kNotAsked, "not checked yet"}; }
+  static HealthIssue not_checked() { return {kNotChecked, "not checked yet"}; }
 
   // Returns true if there is no issue.
-  bool none() const { return reason.empty(); }
+  bool empty() const { return reason.empty(); }
 
   std::string code;  // Machine-readable cause. Empty if and only if `reason` is empty.
   // Human-readable message.

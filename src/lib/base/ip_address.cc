@@ -9,14 +9,14 @@
 namespace bookstore::base {
 namespace {
 
-constexpr size_t kTextBytesMax = 45;  // Length of the longest IPv6 notation.
+constexpr size_t kMaxTextBytes = 45;  // Length of the longest IPv6 notation.
 constexpr int kMappedBits = 96;
 constexpr std::array<uint8_t, 12> kMappedPrefix = {0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0xff, 0xff};
 
 }  // namespace
 
 std::optional<IpAddress> IpAddress::parse(std::string_view text) {
-  if (text.empty() || text.size() > kTextBytesMax) return std::nullopt;
+  if (text.empty() || text.size() > kMaxTextBytes) return std::nullopt;
   if (text.find('\0') != std::string_view::npos) return std::nullopt;
   const std::string terminated(text);
   IpAddress address;
@@ -34,10 +34,10 @@ bool IpAddress::is_ipv4() const {
 
 IpAddress IpAddress::network(int bits) const {
   IpAddress result = *this;
-  const int kept = std::clamp(is_ipv4() ? kMappedBits + bits : bits, 0, 128);
-  for (int at = 0; at < 16; ++at) {
-    const int bits_here = std::clamp(kept - at * 8, 0, 8);
-    result.bytes_[static_cast<size_t>(at)] &= static_cast<uint8_t>(0xff00 >> bits_here);
+  const int prefix_bits = std::clamp(is_ipv4() ? kMappedBits + bits : bits, 0, 128);
+  for (int i = 0; i < 16; ++i) {
+    const int bits_here = std::clamp(prefix_bits - i * 8, 0, 8);
+    result.bytes_[static_cast<size_t>(i)] &= static_cast<uint8_t>(0xff00 >> bits_here);
   }
   return result;
 }
@@ -59,13 +59,13 @@ std::optional<IpNetwork> IpNetwork::parse(std::string_view text) {
   const size_t slash = text.find('/');
   const auto address = IpAddress::parse(text.substr(0, slash));
   if (!address) return std::nullopt;
-  const int bits_max = address->is_ipv4() ? 32 : 128;
-  if (slash == std::string_view::npos) return IpNetwork{*address, bits_max};
+  const int max_bits = address->is_ipv4() ? 32 : 128;
+  if (slash == std::string_view::npos) return IpNetwork{*address, max_bits};
   const std::string_view digits = text.substr(slash + 1);
   int bits = -1;
   const auto [end, error] = std::from_chars(digits.data(), digits.data() + digits.size(), bits);
   if (error != std::errc() || end != digits.data() + digits.size()) return std::nullopt;
-  if (bits < 0 || bits > bits_max || address->network(bits) != *address) return std::nullopt;
+  if (bits < 0 || bits > max_bits || address->network(bits) != *address) return std::nullopt;
   return IpNetwork{*address, bits};
 }
 

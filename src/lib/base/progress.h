@@ -9,7 +9,7 @@ namespace bookstore::base {
 
 // A progress report of a long-running operation: `done` out of `total` units are complete.
 struct Progress {
-  std::string what;
+  std::string description;
   uint64_t done = 0;
   uint64_t total = 0;
   DurationMs elapsed_ms = 0;

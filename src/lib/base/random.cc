@@ -8,8 +8,8 @@ namespace bookstore::base {
 
 uint64_t SystemRandom::next() {
   uint64_t value = 0;
-  const ssize_t got = getrandom(&value, sizeof value, 0);
-  BOOKSTORE_CHECK(got == sizeof value, "getrandom returned ", got, " bytes");
+  const ssize_t bytes_read = getrandom(&value, sizeof value, 0);
+  BOOKSTORE_CHECK(bytes_read == sizeof value, "getrandom returned ", bytes_read, " bytes");
   return value;
 }
 

@@ -34,7 +34,7 @@ class BlockQueue {
   bool empty() const { return begin_ == end_; }
 
  private:
-  T& at(size_t place) const { return blocks_[place / kBlock][place % kBlock]; }
+  T& at(size_t position) const { return blocks_[position / kBlock][position % kBlock]; }
 
   std::deque<std::unique_ptr<T[]>> blocks_;
   std::unique_ptr<T[]> spare_;

@@ -13,12 +13,12 @@ namespace {
 
 constexpr uint8_t kHistoryFormat = 1;
 constexpr uint8_t kBundle = 2;
-constexpr size_t kBytesUsual = 256;  // Typical size of an order's events at a checker.
+constexpr size_t kTypicalBytes = 256;  // Typical size of an order's events at a checker.
 constexpr std::string_view kNotMerged = " (clock too large, not merged)";
 
 // Returns true if BOOKSTORE_CLOCKS=off is set. Clocks then never tick and no events are recorded.
 // This exists only to measure the overhead of vector clocks.
-bool switched_off() {
+bool clocks_disabled() {
   static const bool off = [] {
     const char* const text = std::getenv("BOOKSTORE_CLOCKS");
     return text != nullptr && std::string_view(text) == "off";
@@ -63,25 +63,29 @@ void append(std::string& bytes, const VectorClock& before, const VectorClock& af
 
 }  // namespace
 
-History::History(std::string_view host, const VectorClock& known)
-    : host_(host), name_(name_of(host_)), one_tick_(tick_of(name_)), base_(known), clock_(known) {
-  bytes_.reserve(kBytesUsual);
+History::History(std::string_view host, const VectorClock& initial)
+    : host_(host),
+      name_(name_of(host_)),
+      one_tick_(tick_of(name_)),
+      base_(initial),
+      clock_(initial) {
+  bytes_.reserve(kTypicalBytes);
 }
 
 void History::tick(std::string_view text) {
-  if (switched_off()) return;
-  if (told_ >= kEventsMax) {
-    if (!clock_.tick(name_)) ++lost_;
+  if (clocks_disabled()) return;
+  if (total_events_ >= kEventsMax) {
+    if (!clock_.tick(name_)) ++dropped_events_;
     return;
   }
   if (!clock_.tick(name_)) {
-    ++lost_;
+    ++dropped_events_;
     return;
   }
   bytes_ += one_tick_;
   append_text(bytes_, text);
   ++events_;
-  ++told_;
+  ++total_events_;
 }
 
 void History::local(std::string_view text) {
@@ -94,22 +98,22 @@ const VectorClock& History::send(std::string_view text) {
 }
 
 void History::receive(std::string_view text, const VectorClock& incoming) {
-  if (switched_off()) return;
+  if (clocks_disabled()) return;
   const VectorClock before = clock_;
   const bool merged = clock_.merge(incoming);
   if (!clock_.tick(name_)) {
     clock_ = before;
-    ++lost_;
+    ++dropped_events_;
     return;
   }
-  if (told_ >= kEventsMax) return;
+  if (total_events_ >= kEventsMax) return;
   if (merged) {
     append(bytes_, before, clock_, text);
   } else {
     append(bytes_, before, clock_, std::string(text) + std::string(kNotMerged));
   }
   ++events_;
-  ++told_;
+  ++total_events_;
 }
 
 std::vector<Event> History::events() const {
@@ -173,10 +177,10 @@ std::optional<std::vector<Event>> decode_bundles(std::string_view bytes) {
   base::ByteReader reader(bytes);
   while (reader.remaining() > 0) {
     const uint8_t format = reader.u8();
-    const std::string other = reader.string();
-    auto theirs = decode_events(other, reader.string());
-    if (format != kBundle || !reader.ok() || !HostName::of(other) || !theirs) return {};
-    std::move(theirs->begin(), theirs->end(), std::back_inserter(events));
+    const std::string host = reader.string();
+    auto host_events = decode_events(host, reader.string());
+    if (format != kBundle || !reader.ok() || !HostName::of(host) || !host_events) return {};
+    std::move(host_events->begin(), host_events->end(), std::back_inserter(events));
   }
   return events;
 }

@@ -27,7 +27,7 @@ class History {
  public:
   // `initial` is the clock to resume from, such as one stored in a database row or a log entry.
   // CHECK-fails if `host` is not a valid HostName.
-  explicit History(std::string_view host, const VectorClock& known = {});
+  explicit History(std::string_view host, const VectorClock& initial = {});
 
   // Records a local event.
   void local(std::string_view text);
@@ -44,7 +44,7 @@ class History {
   std::vector<Event> events() const;
   bool empty() const { return events_ == 0; }
   // Returns the number of events dropped because the clock already had kHostsMax other hosts.
-  uint64_t lost() const { return lost_; }
+  uint64_t dropped_events() const { return dropped_events_; }
 
   // Encodes the events since construction or the last take() as one chunk, or returns an empty
   // string if there are none. A stored history grows by concatenating chunks.
@@ -57,14 +57,14 @@ class History {
   void tick(std::string_view text);
 
   const std::string host_;
-  const HostName name_;  // Parsed form of host_.
+  const HostName name_;         // Parsed form of host_.
   const std::string one_tick_;  // Encoded delta for one tick of this host.
-  VectorClock base_;  // Clock before the first event in bytes_.
-  VectorClock clock_;  // Clock after the last event.
-  std::string bytes_;  // Per event: the clock delta, then the text.
-  size_t events_ = 0;  // Number of events in bytes_.
-  size_t told_ = 0;  // Number of events since construction.
-  uint64_t lost_ = 0;
+  VectorClock base_;            // Clock before the first event in bytes_.
+  VectorClock clock_;           // Clock after the last event.
+  std::string bytes_;           // Per event: the clock delta, then the text.
+  size_t events_ = 0;           // Number of events in bytes_.
+  size_t total_events_ = 0;     // Number of events since construction.
+  uint64_t dropped_events_ = 0;
 };
 
 // Decodes any number of concatenated chunks written by `host`. Returns nullopt if they are

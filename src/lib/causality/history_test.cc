@@ -18,11 +18,11 @@ void expect_same(const std::vector<Event>& a, const std::vector<Event>& b) {
 
 TEST(History, EventsRoundTrip) {
   base::SeededRandom random(7);
-  VectorClock known;
-  ASSERT_TRUE(known.tick("payment"));
-  History history("fraud", known);
-  std::vector<Event> told;
-  VectorClock other = known;
+  VectorClock initial;
+  ASSERT_TRUE(initial.tick("payment"));
+  History history("fraud", initial);
+  std::vector<Event> expected;
+  VectorClock other = initial;
   for (int i = 0; i < 50; ++i) {
     const std::string text = "step " + std::to_string(i);
     if (random.below(2) == 0) {
@@ -31,14 +31,14 @@ TEST(History, EventsRoundTrip) {
     } else {
       history.local(text);
     }
-    told.push_back({"fraud", history.clock(), text});
+    expected.push_back({"fraud", history.clock(), text});
   }
   const auto read = decode_events("fraud", history.encode());
   ASSERT_TRUE(read.has_value());
-  expect_same(*read, told);
-  const auto again = decode_events("fraud", encode_events(told));
+  expect_same(*read, expected);
+  const auto again = decode_events("fraud", encode_events(expected));
   ASSERT_TRUE(again.has_value());
-  expect_same(*again, told);
+  expect_same(*again, expected);
 }
 
 TEST(History, ConcatenatedChunksDecodeAsOneHistory) {
@@ -70,7 +70,7 @@ TEST(History, HostLimitDropsEventOrSkipsMerge) {
   for (int i = 0; i < 16; ++i) ASSERT_TRUE(full.tick("host-" + std::to_string(i)));
   History history("fraud", full);
   history.local("score");
-  EXPECT_EQ(history.lost(), 1u);
+  EXPECT_EQ(history.dropped_events(), 1u);
   EXPECT_EQ(history.clock(), full);
   EXPECT_TRUE(history.empty());
   History other("fraud");
@@ -102,10 +102,10 @@ TEST(History, CorruptInputIsRejectedOrDecodesToValidEvents) {
 }
 
 TEST(History, BundlesPreserveHosts) {
-  History door("orchestrator-1"), fraud("fraud");
-  fraud.receive("recv Init", door.send("send Init"));
+  History orchestrator("orchestrator-1"), fraud("fraud");
+  fraud.receive("recv Init", orchestrator.send("send Init"));
   const std::string both =
-      bundle("orchestrator-1", door.encode()) + bundle("fraud", fraud.encode());
+      bundle("orchestrator-1", orchestrator.encode()) + bundle("fraud", fraud.encode());
   const auto events = decode_bundles(both);
   ASSERT_TRUE(events.has_value());
   ASSERT_EQ(events->size(), 2u);

@@ -19,11 +19,12 @@ std::string written(const HostName& host) {
 
 // Returns a name of any valid length with a service prefix, a near miss or no prefix.
 std::string random_name(base::SeededRandom& random) {
-  constexpr std::array<std::string_view, 8> kBegins = {
+  constexpr std::array<std::string_view, 8> kPrefixes = {
       "", "executor", "executo", "fraud", "orchestrator", "verification", "x", "payments-of-"};
-  std::string name(kBegins[random.below(kBegins.size())]);
+  std::string name(kPrefixes[random.below(kPrefixes.size())]);
   const size_t room = HostName::kLengthMax - name.size();
-  for (size_t left = random.below(room + 1); left > 0; --left) name += "az09._#-"[random.below(8)];
+  for (size_t remaining = random.below(room + 1); remaining > 0; --remaining)
+    name += "az09._#-"[random.below(8)];
   return name.empty() ? "a" : name;
 }
 
@@ -60,11 +61,11 @@ TEST(HostName, RejectsInvalidCharactersAndLengths) {
 }
 
 TEST(HostName, RejectsNonCanonicalWireForm) {
-  constexpr uint8_t kNoService = 0xff, kBeyond = 7;
+  constexpr uint8_t kNoService = 0xff, kUnknownCode = 7;
   HostName host;
   EXPECT_FALSE(host.read(kNoService, "fraud")) << "service prefix is not abbreviated";
   EXPECT_FALSE(host.read(kNoService, "")) << "empty name";
-  EXPECT_FALSE(host.read(kBeyond, "-1")) << "unknown service code";
+  EXPECT_FALSE(host.read(kUnknownCode, "-1")) << "unknown service code";
   EXPECT_TRUE(host.read(kNoService, "fraught"));
 }
 

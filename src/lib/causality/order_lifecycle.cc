@@ -6,73 +6,76 @@
 
 namespace bookstore::causality {
 
-OrderLife::Init OrderLife::init(Epoch epoch_in, const InitTimes& times) {
+OrderLifecycle::InitResult OrderLifecycle::init(Epoch epoch_in, const InitTimes& times) {
   if (times.issued_at_ms < times.started_at_ms ||
       times.issued_at_ms < times.now_ms - times.age_max_ms) {
-    return Init::kTooOld;
+    return InitResult::kTooOld;
   }
-  if (phase != Phase::kUnknown && epoch_in <= highest) return Init::kStaleEpoch;
-  *this = OrderLife();
+  if (phase != Phase::kUnknown && epoch_in <= highest) return InitResult::kStaleEpoch;
+  *this = OrderLifecycle();
   phase = Phase::kActive;
   epoch = highest = epoch_in;
   running = 1;
-  return Init::kMade;
+  return InitResult::kCreated;
 }
 
-OrderLife::Work OrderLife::begin(Epoch epoch_in) {
-  if (phase == Phase::kTombstone) return epoch_in <= highest ? Work::kCleared : Work::kUnknown;
-  if (phase == Phase::kUnknown) return Work::kUnknown;
-  if (epoch_in < epoch) return Work::kCleared;
-  if (phase == Phase::kSealed || sealing) return Work::kSealed;
-  if (epoch_in != epoch) return Work::kUnknown;
+OrderLifecycle::BeginResult OrderLifecycle::begin(Epoch epoch_in) {
+  if (phase == Phase::kTombstone)
+    return epoch_in <= highest ? BeginResult::kCleared : BeginResult::kUnknown;
+  if (phase == Phase::kUnknown) return BeginResult::kUnknown;
+  if (epoch_in < epoch) return BeginResult::kCleared;
+  if (phase == Phase::kSealed || sealing) return BeginResult::kSealed;
+  if (epoch_in != epoch) return BeginResult::kUnknown;
   ++running;
-  return Work::kBegun;
+  return BeginResult::kBegun;
 }
 
-void OrderLife::end(Epoch epoch_in) {
+void OrderLifecycle::end(Epoch epoch_in) {
   // Ignore calls of an earlier epoch, whose state has been discarded.
   if (!has_state() || epoch_in != epoch) return;
   BOOKSTORE_CHECK(running > 0, "end() called without a matching begin()");
   --running;
 }
 
-OrderLife::Seal OrderLife::seal(uint32_t attempt, const VectorClock& incoming, History* history) {
+OrderLifecycle::SealResult OrderLifecycle::seal(uint32_t attempt, const VectorClock& incoming,
+                                                History* history) {
   if (phase == Phase::kUnknown) {
-    bury(attempt);
-    return Seal::kUnknown;
+    make_tombstone(attempt);
+    return SealResult::kUnknown;
   }
   if (phase == Phase::kTombstone) {
-    bury(attempt);
-    return Seal::kCleared;
+    make_tombstone(attempt);
+    return SealResult::kCleared;
   }
   // A later attempt is active, so the epochs that this Seal covers are already discarded.
-  if (epoch.attempt > attempt) return Seal::kCleared;
-  if (phase == Phase::kSealed) return Seal::kSealed;
+  if (epoch.attempt > attempt) return SealResult::kCleared;
+  if (phase == Phase::kSealed) return SealResult::kSealed;
   sealing = true;
-  highest = std::max(highest, all_of(attempt));
-  if (running > 0) return Seal::kBusy;
+  highest = std::max(highest, last_epoch_of(attempt));
+  if (running > 0) return SealResult::kBusy;
   history->receive("recv Seal", incoming);
   history->send("send Seal reply");
   sealing = false;
   phase = Phase::kSealed;
-  return Seal::kSealed;
+  return SealResult::kSealed;
 }
 
-OrderLife::Clear OrderLife::clear(uint32_t attempt, const VectorClock& final,
-                                  const History* history) {
+OrderLifecycle::ClearResult OrderLifecycle::clear(uint32_t attempt, const VectorClock& final,
+                                                  const History* history) {
   if (phase == Phase::kUnknown) {
-    bury(attempt);
-    return Clear::kUnknown;
+    make_tombstone(attempt);
+    return ClearResult::kUnknown;
   }
-  if (has_state() && epoch.attempt > attempt) return Clear::kCleared;
-  if (has_state() && (running > 0 || !history->clock().covered_by(final))) return Clear::kConflict;
-  bury(attempt);
-  return Clear::kCleared;
+  if (has_state() && epoch.attempt > attempt) return ClearResult::kCleared;
+  if (has_state() && (running > 0 || !history->clock().covered_by(final)))
+    return ClearResult::kConflict;
+  make_tombstone(attempt);
+  return ClearResult::kCleared;
 }
 
-void OrderLife::bury(uint32_t attempt) {
-  const Epoch until = std::max({highest, epoch, all_of(attempt)});
-  *this = OrderLife();
+void OrderLifecycle::make_tombstone(uint32_t attempt) {
+  const Epoch until = std::max({highest, epoch, last_epoch_of(attempt)});
+  *this = OrderLifecycle();
   phase = Phase::kTombstone;
   highest = until;
 }

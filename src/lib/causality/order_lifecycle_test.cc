@@ -5,98 +5,99 @@
 namespace bookstore::causality {
 namespace {
 
-using Init = OrderLife::Init;
-using Seal = OrderLife::Seal;
-using Clear = OrderLife::Clear;
-using Work = OrderLife::Work;
+using InitResult = OrderLifecycle::InitResult;
+using SealResult = OrderLifecycle::SealResult;
+using ClearResult = OrderLifecycle::ClearResult;
+using BeginResult = OrderLifecycle::BeginResult;
 
-class OrderLifeTest : public ::testing::Test {
+class OrderLifecycleTest : public ::testing::Test {
  protected:
   void init(Epoch epoch) {
-    ASSERT_EQ(life_.init(epoch, now()), Init::kMade);
+    ASSERT_EQ(lifecycle_.init(epoch, now()), InitResult::kCreated);
     history_.local("recv Init");
-    life_.end(epoch);
+    lifecycle_.end(epoch);
   }
-  static OrderLife::InitTimes now() { return {1'000, 1'000, 0, 60'000}; }
-  Seal seal(uint32_t attempt) { return life_.seal(attempt, {}, &history_); }
-  Clear clear(uint32_t attempt, const VectorClock& final) {
-    return life_.clear(attempt, final, &history_);
+  static OrderLifecycle::InitTimes now() { return {1'000, 1'000, 0, 60'000}; }
+  SealResult seal(uint32_t attempt) { return lifecycle_.seal(attempt, {}, &history_); }
+  ClearResult clear(uint32_t attempt, const VectorClock& final) {
+    return lifecycle_.clear(attempt, final, &history_);
   }
 
-  OrderLife life_;
+  OrderLifecycle lifecycle_;
   History history_{"fraud"};
 };
 
-TEST_F(OrderLifeTest, TransitionsFromActiveToSealedToTombstone) {
+TEST_F(OrderLifecycleTest, TransitionsFromActiveToSealedToTombstone) {
   init({1, 0});
-  ASSERT_EQ(life_.begin({1, 0}), Work::kBegun);
-  life_.end({1, 0});
-  ASSERT_EQ(seal(1), Seal::kSealed);
-  EXPECT_EQ(life_.begin({1, 0}), Work::kSealed);
-  ASSERT_EQ(clear(1, history_.clock()), Clear::kCleared);
-  EXPECT_EQ(life_.begin({1, 0}), Work::kCleared);
-  EXPECT_EQ(life_.init({1, 7}, now()), Init::kStaleEpoch) << "a cleared attempt cannot be restarted";
+  ASSERT_EQ(lifecycle_.begin({1, 0}), BeginResult::kBegun);
+  lifecycle_.end({1, 0});
+  ASSERT_EQ(seal(1), SealResult::kSealed);
+  EXPECT_EQ(lifecycle_.begin({1, 0}), BeginResult::kSealed);
+  ASSERT_EQ(clear(1, history_.clock()), ClearResult::kCleared);
+  EXPECT_EQ(lifecycle_.begin({1, 0}), BeginResult::kCleared);
+  EXPECT_EQ(lifecycle_.init({1, 7}, now()), InitResult::kStaleEpoch)
+      << "a cleared attempt cannot be restarted";
 }
 
-TEST_F(OrderLifeTest, SealWaitsForRunningCallsAndRejectsNewOnes) {
+TEST_F(OrderLifecycleTest, SealWaitsForRunningCallsAndRejectsNewOnes) {
   init({1, 0});
-  ASSERT_EQ(life_.begin({1, 0}), Work::kBegun);
-  EXPECT_EQ(seal(1), Seal::kBusy);
-  EXPECT_EQ(life_.begin({1, 0}), Work::kSealed);
-  life_.end({1, 0});
-  EXPECT_EQ(seal(1), Seal::kSealed);
+  ASSERT_EQ(lifecycle_.begin({1, 0}), BeginResult::kBegun);
+  EXPECT_EQ(seal(1), SealResult::kBusy);
+  EXPECT_EQ(lifecycle_.begin({1, 0}), BeginResult::kSealed);
+  lifecycle_.end({1, 0});
+  EXPECT_EQ(seal(1), SealResult::kSealed);
 }
 
-TEST_F(OrderLifeTest, RepeatedSealDoesNotTick) {
+TEST_F(OrderLifecycleTest, RepeatedSealDoesNotTick) {
   init({1, 0});
-  ASSERT_EQ(seal(1), Seal::kSealed);
+  ASSERT_EQ(seal(1), SealResult::kSealed);
   const VectorClock before = history_.clock();
-  ASSERT_EQ(seal(1), Seal::kSealed);
+  ASSERT_EQ(seal(1), SealResult::kSealed);
   EXPECT_EQ(history_.clock(), before);
 }
 
-TEST_F(OrderLifeTest, ClearWithStaleClockConflictsWithoutTicking) {
+TEST_F(OrderLifecycleTest, ClearWithStaleClockConflictsWithoutTicking) {
   init({1, 0});
   const VectorClock early = history_.clock();
-  ASSERT_EQ(seal(1), Seal::kSealed);
+  ASSERT_EQ(seal(1), SealResult::kSealed);
   const VectorClock local = history_.clock();
-  EXPECT_EQ(clear(1, early), Clear::kConflict);
+  EXPECT_EQ(clear(1, early), ClearResult::kConflict);
   EXPECT_EQ(history_.clock(), local);
-  EXPECT_EQ(clear(1, local), Clear::kCleared);
-  EXPECT_EQ(clear(1, local), Clear::kCleared) << "Clear is idempotent";
+  EXPECT_EQ(clear(1, local), ClearResult::kCleared);
+  EXPECT_EQ(clear(1, local), ClearResult::kCleared) << "Clear is idempotent";
 }
 
-TEST_F(OrderLifeTest, ClearWithRunningCallConflicts) {
+TEST_F(OrderLifecycleTest, ClearWithRunningCallConflicts) {
   init({1, 0});
-  ASSERT_EQ(life_.begin({1, 0}), Work::kBegun);
-  EXPECT_EQ(clear(1, history_.clock()), Clear::kConflict);
+  ASSERT_EQ(lifecycle_.begin({1, 0}), BeginResult::kBegun);
+  EXPECT_EQ(clear(1, history_.clock()), ClearResult::kConflict);
 }
 
-TEST_F(OrderLifeTest, SealOfUnknownOrderCreatesTombstone) {
-  EXPECT_EQ(seal(1), Seal::kUnknown);
-  EXPECT_EQ(life_.init({1, 0}, now()), Init::kStaleEpoch);
-  EXPECT_EQ(seal(1), Seal::kCleared);
+TEST_F(OrderLifecycleTest, SealOfUnknownOrderCreatesTombstone) {
+  EXPECT_EQ(seal(1), SealResult::kUnknown);
+  EXPECT_EQ(lifecycle_.init({1, 0}, now()), InitResult::kStaleEpoch);
+  EXPECT_EQ(seal(1), SealResult::kCleared);
 }
 
-TEST_F(OrderLifeTest, CleanUpOfEarlierAttemptLeavesLaterAttemptActive) {
+TEST_F(OrderLifecycleTest, CleanUpOfEarlierAttemptLeavesLaterAttemptActive) {
   init({2, 0});
-  EXPECT_EQ(seal(1), Seal::kCleared);
-  EXPECT_EQ(clear(1, history_.clock()), Clear::kCleared);
-  EXPECT_EQ(life_.begin({2, 0}), Work::kBegun);
-  EXPECT_EQ(life_.begin({1, 0}), Work::kCleared) << "lower epochs count as cleared";
+  EXPECT_EQ(seal(1), SealResult::kCleared);
+  EXPECT_EQ(clear(1, history_.clock()), ClearResult::kCleared);
+  EXPECT_EQ(lifecycle_.begin({2, 0}), BeginResult::kBegun);
+  EXPECT_EQ(lifecycle_.begin({1, 0}), BeginResult::kCleared) << "lower epochs count as cleared";
 }
 
-TEST_F(OrderLifeTest, IgnoresEndOfCallFromEarlierEpoch) {
-  ASSERT_EQ(life_.init({1, 0}, now()), Init::kMade);  // This Init is still running.
+TEST_F(OrderLifecycleTest, IgnoresEndOfCallFromEarlierEpoch) {
+  ASSERT_EQ(lifecycle_.init({1, 0}, now()), InitResult::kCreated);  // This Init is still running.
   init({1, 1});
-  life_.end({1, 0});
-  EXPECT_EQ(life_.running, 0u);
+  lifecycle_.end({1, 0});
+  EXPECT_EQ(lifecycle_.running, 0u);
 }
 
-TEST_F(OrderLifeTest, RejectsInitIssuedBeforeProcessStartOrTooLongAgo) {
-  EXPECT_EQ(life_.init({1, 0}, {999, 1'000, 1'000, 60'000}), Init::kTooOld);
-  EXPECT_EQ(life_.init({1, 0}, {1'000, 61'001, 0, 60'000}), Init::kTooOld);
-  EXPECT_EQ(life_.init({1, 0}, {1'000, 61'000, 0, 60'000}), Init::kMade);
+TEST_F(OrderLifecycleTest, RejectsInitIssuedBeforeProcessStartOrTooLongAgo) {
+  EXPECT_EQ(lifecycle_.init({1, 0}, {999, 1'000, 1'000, 60'000}), InitResult::kTooOld);
+  EXPECT_EQ(lifecycle_.init({1, 0}, {1'000, 61'001, 0, 60'000}), InitResult::kTooOld);
+  EXPECT_EQ(lifecycle_.init({1, 0}, {1'000, 61'000, 0, 60'000}), InitResult::kCreated);
 }
 
 }  // namespace

@@ -13,232 +13,238 @@ std::string host_of(const std::string& host, Epoch epoch) {
   return epoch.restart == 0 ? host : absl::StrCat(host, "#", epoch.restart);
 }
 
-absl::Status full(size_t orders) {
-  return absl::ResourceExhaustedError(absl::StrCat("registry_full: ", orders, " orders and tombstones stored; retry later"));
+absl::Status capacity_error(size_t orders) {
+  return absl::ResourceExhaustedError(
+      absl::StrCat("registry_full: ", orders, " orders and tombstones stored; retry later"));
 }
 
 }  // namespace
 
-Ledger::Work& Ledger::Work::operator=(Work&& other) noexcept {
+OrderRegistry::Call& OrderRegistry::Call::operator=(Call&& other) noexcept {
   if (this == &other) return *this;
   end();
-  ledger_ = std::exchange(other.ledger_, nullptr);
+  registry_ = std::exchange(other.registry_, nullptr);
   order_id_ = std::move(other.order_id_);
   epoch_ = other.epoch_;
   recorder_ = std::move(other.recorder_);
   return *this;
 }
 
-void Ledger::Work::end() {
-  if (Ledger* const ledger = std::exchange(ledger_, nullptr)) ledger->end(order_id_, epoch_);
+void OrderRegistry::Call::end() {
+  if (OrderRegistry* const registry = std::exchange(registry_, nullptr))
+    registry->end(order_id_, epoch_);
 }
 
-Ledger::Ledger(Config config, const base::Clock& clock)
+OrderRegistry::OrderRegistry(Config config, const base::Clock& clock)
     : config_(std::move(config)), clock_(clock), started_at_ms_(clock.steady_ms()) {}
 
-void Ledger::on_dropped(std::function<void(const std::string&, Epoch)> told) {
-  told_ = std::move(told);
+void OrderRegistry::on_dropped(std::function<void(const std::string&, Epoch)> callback) {
+  on_dropped_ = std::move(callback);
 }
 
-void Ledger::tell(const DroppedList& dropped) const {
-  if (!told_) return;
-  for (const Dropped& order : dropped) told_(order.order_id, order.epoch);
+void OrderRegistry::notify_dropped(const DroppedList& dropped) const {
+  if (!on_dropped_) return;
+  for (const Dropped& order : dropped) on_dropped_(order.order_id, order.epoch);
 }
 
-OrderLife Ledger::life_locked(const std::string& order_id) const {
-  if (const auto found = states_.find(order_id); found != states_.end()) return found->second.life;
-  OrderLife life;
+OrderLifecycle OrderRegistry::lifecycle_locked(const std::string& order_id) const {
+  if (const auto found = states_.find(order_id); found != states_.end())
+    return found->second.lifecycle;
+  OrderLifecycle lifecycle;
   if (const auto covers = tombstones_.find(order_id)) {
-    life.phase = Phase::kTombstone;
-    life.highest = *covers;
+    lifecycle.phase = Phase::kTombstone;
+    lifecycle.highest = *covers;
   }
-  return life;
+  return lifecycle;
 }
 
-bool Ledger::full_locked() const {
+bool OrderRegistry::full_locked() const {
   return states_.size() + tombstones_.size() >= config_.tombstones_max;
 }
 
-void Ledger::bury_locked(const std::string& order_id, const OrderLife& life, DroppedList& dropped) {
+void OrderRegistry::make_tombstone_locked(const std::string& order_id,
+                                          const OrderLifecycle& lifecycle, DroppedList& dropped) {
   if (const auto found = states_.find(order_id); found != states_.end()) {
-    dropped.push_back({order_id, found->second.life.epoch});
-    by_age_.erase(found->second.place);
+    dropped.push_back({order_id, found->second.lifecycle.epoch});
+    by_age_.erase(found->second.position);
     states_.erase(found);
   }
-  tombstones_.put(order_id, life.highest, clock_.steady_ms() + config_.tombstone_ms);
+  tombstones_.put(order_id, lifecycle.highest, clock_.steady_ms() + config_.tombstone_ms);
 }
 
-void Ledger::expire_locked(DroppedList& dropped) {
+void OrderRegistry::expire_locked(DroppedList& dropped) {
   const base::SteadyMs now_ms = clock_.steady_ms();
   tombstones_.drop_expired(now_ms);
   while (!by_age_.empty()) {
     State& oldest = states_.at(by_age_.front());
     if (oldest.since_ms + config_.idle_max_ms > now_ms) return;
     const std::string order_id = by_age_.front();
-    OrderLife buried = oldest.life;
-    buried.phase = Phase::kTombstone;
-    bury_locked(order_id, buried, dropped);
+    OrderLifecycle tombstone = oldest.lifecycle;
+    tombstone.phase = Phase::kTombstone;
+    make_tombstone_locked(order_id, tombstone, dropped);
     ++counters_.idle;
   }
 }
 
-absl::StatusOr<Ledger::Work> Ledger::init(const std::string& order_id, Epoch epoch,
-                                          base::WallMs issued_at_ms) {
+absl::StatusOr<OrderRegistry::Call> OrderRegistry::init(const std::string& order_id, Epoch epoch,
+                                                        base::WallMs issued_at_ms) {
   DroppedList dropped;
-  absl::Status refused;
+  absl::Status error;
   std::shared_ptr<Recorder> recorder;
   {
     const std::lock_guard lock(mutex_);
     expire_locked(dropped);
     const auto found = states_.find(order_id);
-    OrderLife life = life_locked(order_id);
-    const Phase before = life.phase;
+    OrderLifecycle lifecycle = lifecycle_locked(order_id);
+    const Phase before = lifecycle.phase;
     // Derive the process start time from the current wall clock, which may have been adjusted
     // since.
     const base::WallMs now_ms = clock_.wall_ms();
     // Subtract 1 ms because three readings truncated to milliseconds can add up to 1 ms too late.
     // No request arrives within the first millisecond of a process.
     const base::WallMs started_ms = now_ms - (clock_.steady_ms() - started_at_ms_) - 1;
-    const auto verdict =
-        life.init(epoch, {issued_at_ms, now_ms, started_ms, config_.init_age_max_ms});
-    if (verdict == OrderLife::Init::kTooOld) {
-      ++counters_.refused_stale;
-      refused = absl::FailedPreconditionError(
+    const auto outcome =
+        lifecycle.init(epoch, {issued_at_ms, now_ms, started_ms, config_.init_age_max_ms});
+    if (outcome == OrderLifecycle::InitResult::kTooOld) {
+      ++counters_.rejected_stale;
+      error = absl::FailedPreconditionError(
           absl::StrCat("stale_init: Init of ", order_id, " was issued too long ago"));
-    } else if (verdict == OrderLife::Init::kStaleEpoch) {
-      ++(before == Phase::kActive ? counters_.refused_stale : counters_.refused_late);
-      refused = absl::FailedPreconditionError(
-          absl::StrCat("stale_epoch: ", order_id, " already has attempt ", life.highest.attempt));
+    } else if (outcome == OrderLifecycle::InitResult::kStaleEpoch) {
+      ++(before == Phase::kActive ? counters_.rejected_stale : counters_.rejected_late);
+      error = absl::FailedPreconditionError(absl::StrCat(
+          "stale_epoch: ", order_id, " already has attempt ", lifecycle.highest.attempt));
     } else if (found == states_.end() && (states_.size() >= config_.orders_max ||
                                           (before == Phase::kUnknown && full_locked()))) {
       ++counters_.full;
-      refused = full(states_.size() + tombstones_.size());
+      error = capacity_error(states_.size() + tombstones_.size());
     } else {
       recorder = std::make_shared<Recorder>(host_of(config_.host, epoch));
       if (found != states_.end()) {
-        dropped.push_back({order_id, found->second.life.epoch});
-        by_age_.erase(found->second.place);
+        dropped.push_back({order_id, found->second.lifecycle.epoch});
+        by_age_.erase(found->second.position);
       }
       tombstones_.remove(order_id);
       by_age_.push_back(order_id);
-      states_[order_id] = {life, recorder, clock_.steady_ms(), std::prev(by_age_.end())};
+      states_[order_id] = {lifecycle, recorder, clock_.steady_ms(), std::prev(by_age_.end())};
     }
   }
-  tell(dropped);
-  if (!refused.ok()) return refused;
-  return Work(this, order_id, epoch, std::move(recorder));
+  notify_dropped(dropped);
+  if (!error.ok()) return error;
+  return Call(this, order_id, epoch, std::move(recorder));
 }
 
-absl::StatusOr<Ledger::Work> Ledger::begin(const std::string& order_id, Epoch epoch) {
+absl::StatusOr<OrderRegistry::Call> OrderRegistry::begin(const std::string& order_id, Epoch epoch) {
   const std::lock_guard lock(mutex_);
   const auto found = states_.find(order_id);
-  OrderLife none;
-  if (found == states_.end()) none = life_locked(order_id);
-  OrderLife& life = found == states_.end() ? none : found->second.life;
-  switch (life.begin(epoch)) {
-    case OrderLife::Work::kBegun:
-      return Work(this, order_id, epoch, found->second.recorder);
-    case OrderLife::Work::kUnknown:
+  OrderLifecycle stateless;
+  if (found == states_.end()) stateless = lifecycle_locked(order_id);
+  OrderLifecycle& lifecycle = found == states_.end() ? stateless : found->second.lifecycle;
+  switch (lifecycle.begin(epoch)) {
+    case OrderLifecycle::BeginResult::kBegun:
+      return Call(this, order_id, epoch, found->second.recorder);
+    case OrderLifecycle::BeginResult::kUnknown:
       return absl::FailedPreconditionError(
           absl::StrCat("unknown_order: ", order_id, " was not initialised here"));
-    case OrderLife::Work::kSealed:
-    case OrderLife::Work::kCleared:
+    case OrderLifecycle::BeginResult::kSealed:
+    case OrderLifecycle::BeginResult::kCleared:
       break;
   }
-  ++counters_.refused_late;
+  ++counters_.rejected_late;
   return absl::FailedPreconditionError(
       absl::StrCat("sealed_order: ", order_id, " accepts no more calls for this attempt"));
 }
 
-void Ledger::end(const std::string& order_id, Epoch epoch) {
+void OrderRegistry::end(const std::string& order_id, Epoch epoch) {
   const std::lock_guard lock(mutex_);
   const auto found = states_.find(order_id);
-  if (found != states_.end()) found->second.life.end(epoch);
+  if (found != states_.end()) found->second.lifecycle.end(epoch);
 }
 
-absl::StatusOr<Ledger::Sealed> Ledger::seal(const std::string& order_id, uint32_t attempt,
-                                            const VectorClock& incoming) {
+absl::StatusOr<OrderRegistry::Sealed> OrderRegistry::seal(const std::string& order_id,
+                                                          uint32_t attempt,
+                                                          const VectorClock& incoming) {
   DroppedList dropped;
   Sealed sealed;
-  absl::Status refused;
+  absl::Status error;
   {
     const std::lock_guard lock(mutex_);
     expire_locked(dropped);
     const auto found = states_.find(order_id);
-    OrderLife life = life_locked(order_id);
-    if (life.phase == Phase::kUnknown && full_locked()) {
+    OrderLifecycle lifecycle = lifecycle_locked(order_id);
+    if (lifecycle.phase == Phase::kUnknown && full_locked()) {
       ++counters_.full;
-      refused = full(states_.size() + tombstones_.size());
+      error = capacity_error(states_.size() + tombstones_.size());
     } else if (found != states_.end()) {
       State& state = found->second;
-      const Phase before = state.life.phase;
+      const Phase before = state.lifecycle.phase;
       state.recorder->locked([&](History& history) {
-        sealed.verdict = state.life.seal(attempt, incoming, &history);
-        if (sealed.verdict != OrderLife::Seal::kSealed) return;
+        sealed.outcome = state.lifecycle.seal(attempt, incoming, &history);
+        if (sealed.outcome != OrderLifecycle::SealResult::kSealed) return;
         sealed.clock = history.clock();
         sealed.events = history.encode();
       });
       sealed.host = state.recorder->host();
-      if (sealed.verdict == OrderLife::Seal::kBusy) ++counters_.busy;
-      if (sealed.verdict == OrderLife::Seal::kSealed && before != Phase::kSealed) {
+      if (sealed.outcome == OrderLifecycle::SealResult::kBusy) ++counters_.busy;
+      if (sealed.outcome == OrderLifecycle::SealResult::kSealed && before != Phase::kSealed) {
         ++counters_.sealed;
-        dropped.push_back({order_id, state.life.epoch});
+        dropped.push_back({order_id, state.lifecycle.epoch});
       }
     } else {
-      sealed.verdict = life.seal(attempt, incoming, nullptr);
-      if (sealed.verdict == OrderLife::Seal::kUnknown) ++counters_.unknown;
-      bury_locked(order_id, life, dropped);
+      sealed.outcome = lifecycle.seal(attempt, incoming, nullptr);
+      if (sealed.outcome == OrderLifecycle::SealResult::kUnknown) ++counters_.unknown;
+      make_tombstone_locked(order_id, lifecycle, dropped);
     }
   }
-  tell(dropped);
-  if (!refused.ok()) return refused;
+  notify_dropped(dropped);
+  if (!error.ok()) return error;
   return sealed;
 }
 
-absl::StatusOr<Ledger::Cleared> Ledger::clear(const std::string& order_id, uint32_t attempt,
-                                              const VectorClock& final) {
+absl::StatusOr<OrderRegistry::Cleared> OrderRegistry::clear(const std::string& order_id,
+                                                            uint32_t attempt,
+                                                            const VectorClock& final) {
   DroppedList dropped;
   Cleared cleared;
-  absl::Status refused;
+  absl::Status error;
   {
     const std::lock_guard lock(mutex_);
     expire_locked(dropped);
     const auto found = states_.find(order_id);
-    OrderLife life = life_locked(order_id);
-    if (life.phase == Phase::kUnknown && full_locked()) {
+    OrderLifecycle lifecycle = lifecycle_locked(order_id);
+    if (lifecycle.phase == Phase::kUnknown && full_locked()) {
       ++counters_.full;
-      refused = full(states_.size() + tombstones_.size());
+      error = capacity_error(states_.size() + tombstones_.size());
     } else if (found == states_.end()) {
-      cleared.verdict = life.clear(attempt, final, nullptr);
+      cleared.outcome = lifecycle.clear(attempt, final, nullptr);
     } else {
       found->second.recorder->locked([&](History& history) {
-        cleared.verdict = life.clear(attempt, final, &history);
+        cleared.outcome = lifecycle.clear(attempt, final, &history);
         cleared.clock = history.clock();
       });
     }
-    if (cleared.verdict == OrderLife::Clear::kConflict) ++counters_.conflicts;
-    if (refused.ok() && cleared.verdict == OrderLife::Clear::kUnknown) ++counters_.unknown;
-    if (refused.ok() && life.phase == Phase::kTombstone) {
+    if (cleared.outcome == OrderLifecycle::ClearResult::kConflict) ++counters_.conflicts;
+    if (error.ok() && cleared.outcome == OrderLifecycle::ClearResult::kUnknown) ++counters_.unknown;
+    if (error.ok() && lifecycle.phase == Phase::kTombstone) {
       if (found != states_.end()) ++counters_.cleared;
-      bury_locked(order_id, life, dropped);
+      make_tombstone_locked(order_id, lifecycle, dropped);
     }
   }
-  tell(dropped);
-  if (!refused.ok()) return refused;
+  notify_dropped(dropped);
+  if (!error.ok()) return error;
   return cleared;
 }
 
-size_t Ledger::size() const {
+size_t OrderRegistry::size() const {
   const std::lock_guard lock(mutex_);
   return states_.size();
 }
 
-size_t Ledger::tombstones() const {
+size_t OrderRegistry::tombstones() const {
   const std::lock_guard lock(mutex_);
   return tombstones_.size();
 }
 
-Ledger::Counters Ledger::counters() const {
+OrderRegistry::Counters OrderRegistry::counters() const {
   const std::lock_guard lock(mutex_);
   return counters_;
 }

@@ -24,7 +24,7 @@ namespace bookstore::causality {
 // Memory is bounded. Init is rejected if there are already orders_max orders, or if there would be
 // no capacity for the order's tombstone. State that is never cleaned up is replaced by a tombstone
 // idle_max_ms after its Init, long after its last possible call, and is counted in Counters::idle.
-class Ledger {
+class OrderRegistry {
  public:
   struct Config {
     // This checker's host name in vector clocks.
@@ -38,64 +38,65 @@ class Ledger {
   };
   struct Counters {
     uint64_t sealed = 0, cleared = 0, unknown = 0, busy = 0, conflicts = 0;
-    uint64_t refused_late = 0;  // Calls and Inits that arrived after Seal or Clear.
-    uint64_t refused_stale = 0;  // Inits that were too old or had a stale epoch.
+    uint64_t rejected_late = 0;   // Calls and Inits that arrived after Seal or Clear.
+    uint64_t rejected_stale = 0;  // Inits that were too old or had a stale epoch.
     uint64_t full = 0, idle = 0;
   };
 
   // RAII handle for a call in flight for an order. The order cannot be sealed until the handle is
   // ended or destroyed. Must not outlive the registry.
-  class Work {
+  class Call {
    public:
-    Work() = default;
-    Work(Work&& other) noexcept { *this = std::move(other); }
-    Work& operator=(Work&& other) noexcept;
-    ~Work() { end(); }
+    Call() = default;
+    Call(Call&& other) noexcept { *this = std::move(other); }
+    Call& operator=(Call&& other) noexcept;
+    ~Call() { end(); }
     const std::shared_ptr<Recorder>& recorder() const { return recorder_; }
     void end();
 
    private:
-    friend class Ledger;
-    Work(Ledger* ledger, std::string order_id, Epoch epoch, std::shared_ptr<Recorder> recorder)
-        : ledger_(ledger),
+    friend class OrderRegistry;
+    Call(OrderRegistry* registry, std::string order_id, Epoch epoch,
+         std::shared_ptr<Recorder> recorder)
+        : registry_(registry),
           order_id_(std::move(order_id)),
           epoch_(epoch),
           recorder_(std::move(recorder)) {}
 
-    Ledger* ledger_ = nullptr;  // Null if the call has ended or never began.
+    OrderRegistry* registry_ = nullptr;  // Null if the call has ended or never began.
     std::string order_id_;
     Epoch epoch_;
     std::shared_ptr<Recorder> recorder_;
   };
 
   struct Sealed {
-    OrderLife::Seal verdict = OrderLife::Seal::kUnknown;
-    VectorClock clock;  // If kSealed: the clock after the reply event.
-    std::string host;  // If kSealed.
+    OrderLifecycle::SealResult outcome = OrderLifecycle::SealResult::kUnknown;
+    VectorClock clock;   // If kSealed: the clock after the reply event.
+    std::string host;    // If kSealed.
     std::string events;  // If kSealed: encoded chunks (history.h).
   };
   struct Cleared {
-    OrderLife::Clear verdict = OrderLife::Clear::kUnknown;
+    OrderLifecycle::ClearResult outcome = OrderLifecycle::ClearResult::kUnknown;
     VectorClock clock;  // If kConflict: the local clock.
   };
 
   // `clock` must outlive the registry.
-  Ledger(Config config, const base::Clock& clock);
+  OrderRegistry(Config config, const base::Clock& clock);
 
   // Sets a callback that runs when an order's epoch is sealed, replaced, cleared or expired, so
   // that the service can release its own data. It may run more than once for an epoch. It runs on
   // the calling thread, without the lock held. Set it before any other call; this method is not
   // thread-safe.
-  void on_dropped(std::function<void(const std::string& order_id, Epoch)> told);
+  void on_dropped(std::function<void(const std::string& order_id, Epoch)> callback);
 
   // Creates state for `epoch`, replacing that of any earlier epoch, and begins the Init call.
   // Returns FailedPrecondition with `stale_init` (older than init_age_max_ms, or issued before this
   // process started) or `stale_epoch` (not above the highest epoch seen). Returns ResourceExhausted
   // at capacity.
-  absl::StatusOr<Work> init(const std::string& order_id, Epoch epoch, base::WallMs issued_at_ms);
+  absl::StatusOr<Call> init(const std::string& order_id, Epoch epoch, base::WallMs issued_at_ms);
   // Begins a call. Returns FailedPrecondition with `unknown_order` if this epoch was not
   // initialised, or with `sealed_order` if it was superseded or its clean-up has started.
-  absl::StatusOr<Work> begin(const std::string& order_id, Epoch epoch);
+  absl::StatusOr<Call> begin(const std::string& order_id, Epoch epoch);
 
   // The two clean-up steps (docs/adr/0023); see OrderLifecycle. Both return ResourceExhausted if
   // the order is unknown and there is no capacity for its tombstone.
@@ -111,10 +112,10 @@ class Ledger {
 
  private:
   struct State {
-    OrderLife life;
+    OrderLifecycle lifecycle;
     std::shared_ptr<Recorder> recorder;
     base::SteadyMs since_ms = 0;
-    std::list<std::string>::iterator place;  // Position in by_age_.
+    std::list<std::string>::iterator position;  // Position in by_age_.
   };
   using States = std::unordered_map<std::string, State>;
   struct Dropped {
@@ -125,17 +126,18 @@ class Ledger {
 
   void end(const std::string& order_id, Epoch epoch);
   void expire_locked(DroppedList& dropped);
-  OrderLife life_locked(const std::string& order_id) const;
+  OrderLifecycle lifecycle_locked(const std::string& order_id) const;
   bool full_locked() const;
-  void bury_locked(const std::string& order_id, const OrderLife& life, DroppedList& dropped);
-  void tell(const DroppedList& dropped) const;
+  void make_tombstone_locked(const std::string& order_id, const OrderLifecycle& lifecycle,
+                             DroppedList& dropped);
+  void notify_dropped(const DroppedList& dropped) const;
 
   const Config config_;
   const base::Clock& clock_;
   const base::SteadyMs started_at_ms_;
-  std::function<void(const std::string&, Epoch)> told_;
-  mutable std::mutex mutex_;  // Guards the fields below.
-  States states_;  // Active and sealed orders.
+  std::function<void(const std::string&, Epoch)> on_dropped_;
+  mutable std::mutex mutex_;       // Guards the fields below.
+  States states_;                  // Active and sealed orders.
   std::list<std::string> by_age_;  // Keys of states_, oldest Init first.
   Tombstones tombstones_;
   Counters counters_;

@@ -64,10 +64,10 @@ void run_once(uint64_t seed) {
   for (int i = 0; i < kEventsPerRun; ++i) {
     Host& host = hosts[random.below(hosts.size())];
     int sender = -1;
-    const uint64_t what = random.below(5);
-    if (what == 0) {
+    const uint64_t action = random.below(5);
+    if (action == 0) {
       host.history.local("step");
-    } else if (what <= 2 || in_flight.empty()) {
+    } else if (action <= 2 || in_flight.empty()) {
       in_flight.push_back({i, host.history.send("send")});
       if (random.below(5) == 0) in_flight.pop_back();  // The message is lost.
     } else {

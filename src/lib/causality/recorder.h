@@ -14,7 +14,8 @@ namespace bookstore::causality {
 // one from the OrderRegistry.
 class Recorder {
  public:
-  explicit Recorder(std::string_view host, const VectorClock& known = {}) : history_(host, known) {}
+  explicit Recorder(std::string_view host, const VectorClock& initial = {})
+      : history_(host, initial) {}
 
   // See History for the methods below.
   void local(std::string_view text) {

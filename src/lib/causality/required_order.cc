@@ -9,20 +9,20 @@ namespace {
 
 // Maps the event of a check that ran inside Init to the reply event of the equivalent separate
 // call.
-std::string_view meaning_of(std::string_view text) {
+std::string_view canonical_text(std::string_view text) {
   if (text == "billing checked") return "send CheckBilling reply";
   return text == "scored" ? "send ScoreOrder reply" : text;
 }
 
 // Returns true if `event` has this text and belongs to any instance of `host`. The suffixes `#k`,
 // `-N` and `.T` identify the instance.
-bool is(const Event& event, std::string_view host, std::string_view text) {
+bool matches(const Event& event, std::string_view host, std::string_view text) {
   if (!event.host.starts_with(host)) return false;
   const std::string_view rest = std::string_view(event.host).substr(host.size());
-  return meaning_of(event.text) == text && (rest.empty() || rest[0] == '-' || rest[0] == '#');
+  return canonical_text(event.text) == text && (rest.empty() || rest[0] == '-' || rest[0] == '#');
 }
 
-bool before(const Event& a, const Event& b) {
+bool happens_before(const Event& a, const Event& b) {
   return a.clock.compare(b.clock) == Order::kBefore;
 }
 
@@ -55,48 +55,48 @@ constexpr std::string_view kOutcomes[] = {"submitting", "in_review", "rejected"}
 constexpr std::string_view kChecks[] = {"Init",       "CheckBilling", "CheckCard",
                                         "ScoreOrder", "Tokenise",     "Suggest"};
 
-class Checker {
+class OrderValidator {
  public:
-  explicit Checker(const std::vector<Event>& events) : events_(events) {}
+  explicit OrderValidator(const std::vector<Event>& events) : events_(events) {}
 
   std::vector<std::string> run() {
     for (const Rule& rule : kRules) check(rule);
     check_outcome();
-    return std::move(broken_);
+    return std::move(violations_);
   }
 
  private:
-  void broken(const Event& then, std::string_view without) {
-    broken_.push_back(then.host + ": '" + then.text + "' is not after '" + std::string(without) +
-                      "'");
+  void add_violation(const Event& then, std::string_view required_predecessor) {
+    violations_.push_back(then.host + ": '" + then.text + "' is not after '" +
+                          std::string(required_predecessor) + "'");
   }
 
   void check(const Rule& rule) {
     for (const Event& then : events_) {
-      if (!is(then, rule.then_host, rule.then_text)) continue;
+      if (!matches(then, rule.then_host, rule.then_text)) continue;
       const bool found = std::any_of(events_.begin(), events_.end(), [&](const Event& first) {
-        return is(first, rule.first_host, rule.first_text) && before(first, then) &&
+        return matches(first, rule.first_host, rule.first_text) && happens_before(first, then) &&
                (!rule.same_host || first.host == then.host);
       });
-      if (found || excused(rule, then)) continue;
-      broken(then, rule.first_text);
+      if (found || is_exempt(rule, then)) continue;
+      add_violation(then, rule.first_text);
     }
   }
 
   // Suggest may run without a fraud score if a failed or rejected call happened before it.
-  bool excused(const Rule& rule, const Event& then) const {
+  bool is_exempt(const Rule& rule, const Event& then) const {
     if (rule.first_text != "send ScoreOrder reply") return false;
     return std::any_of(events_.begin(), events_.end(), [&](const Event& failed) {
-      return is(failed, "orchestrator", failed.text) &&
+      return matches(failed, "orchestrator", failed.text) &&
              (failed.text.starts_with("ScoreOrder failed") ||
               failed.text.starts_with("Init failed") || failed.text.ends_with("spared")) &&
-             before(failed, then);
+             happens_before(failed, then);
     });
   }
 
   bool is_outcome(const Event& event) const {
     return std::any_of(std::begin(kOutcomes), std::end(kOutcomes),
-                       [&](std::string_view text) { return is(event, "orchestrator", text); });
+                       [&](std::string_view text) { return matches(event, "orchestrator", text); });
   }
 
   // Every check's reply must happen before the outcome, and the outcome before Submit and Seal.
@@ -104,31 +104,36 @@ class Checker {
   void check_outcome() {
     const Event* outcome = nullptr;
     for (const Event& event : events_) {
-      if (is_outcome(event) && (outcome == nullptr || before(event, *outcome))) outcome = &event;
+      if (is_outcome(event) && (outcome == nullptr || happens_before(event, *outcome)))
+        outcome = &event;
     }
     for (const Event& event : events_) {
       for (const std::string_view check : kChecks) {
-        const bool verdict = is(event, "orchestrator", "recv " + std::string(check) + " reply");
-        if (verdict && outcome != nullptr && !before(event, *outcome)) {
-          broken(*outcome, event.text);
+        const bool is_check_reply =
+            matches(event, "orchestrator", "recv " + std::string(check) + " reply");
+        if (is_check_reply && outcome != nullptr && !happens_before(event, *outcome)) {
+          add_violation(*outcome, event.text);
         }
       }
-      const bool later = is(event, "orchestrator", "send Submit") ||
-                         is(event, "orchestrator", "send Seal") || event.text == "recv Seal";
+      const bool requires_outcome = matches(event, "orchestrator", "send Submit") ||
+                                    matches(event, "orchestrator", "send Seal") ||
+                                    event.text == "recv Seal";
       // An order whose checks never finished has no outcome but may still be sealed.
-      if (later && outcome == nullptr && event.text == "send Submit") broken(event, "an outcome");
-      if (later && outcome != nullptr && !before(*outcome, event)) broken(event, outcome->text);
+      if (requires_outcome && outcome == nullptr && event.text == "send Submit")
+        add_violation(event, "an outcome");
+      if (requires_outcome && outcome != nullptr && !happens_before(*outcome, event))
+        add_violation(event, outcome->text);
     }
   }
 
   const std::vector<Event>& events_;
-  std::vector<std::string> broken_;
+  std::vector<std::string> violations_;
 };
 
 }  // namespace
 
-std::vector<std::string> broken_order(const std::vector<Event>& events) {
-  return Checker(events).run();
+std::vector<std::string> find_order_violations(const std::vector<Event>& events) {
+  return OrderValidator(events).run();
 }
 
 }  // namespace bookstore::causality

@@ -9,20 +9,20 @@ namespace {
 class RequiredOrder : public ::testing::Test {
  protected:
   void call(History& service, const std::string& name) {
-    service.receive("recv " + name, door_.send("send " + name));
-    door_.receive("recv " + name + " reply", service.send("send " + name + " reply"));
+    service.receive("recv " + name, orchestrator_.send("send " + name));
+    orchestrator_.receive("recv " + name + " reply", service.send("send " + name + " reply"));
   }
-  std::vector<std::string> broken() const {
+  std::vector<std::string> violations() const {
     std::vector<Event> events;
-    for (const History* host : {&door_, &verification_, &payment_, &executor_}) {
+    for (const History* host : {&orchestrator_, &verification_, &payment_, &executor_}) {
       for (Event& event : host->events()) {
         events.push_back(std::move(event));
       }
     }
-    return broken_order(events);
+    return find_order_violations(events);
   }
 
-  History door_{"orchestrator-1"}, verification_{"verification"}, payment_{"payment"},
+  History orchestrator_{"orchestrator-1"}, verification_{"verification"}, payment_{"payment"},
       executor_{"executor-1.4"};
 };
 
@@ -31,48 +31,50 @@ TEST_F(RequiredOrder, AcceptsValidCheckout) {
   call(verification_, "CheckBilling");
   call(verification_, "CheckCard");
   call(payment_, "Tokenise");
-  door_.local("submitting");
-  executor_.receive("recv Submit", door_.send("send Submit"));
+  orchestrator_.local("submitting");
+  executor_.receive("recv Submit", orchestrator_.send("send Submit"));
   executor_.local("decide COMMIT");
   payment_.receive("recv Commit", executor_.send("send Commit"));
   call(verification_, "Seal");
-  EXPECT_EQ(broken(), std::vector<std::string>());
+  EXPECT_EQ(violations(), std::vector<std::string>());
 }
 
 TEST_F(RequiredOrder, DetectsCardCheckWithoutBillingCheck) {
   call(verification_, "Init");
-  const VectorClock early = door_.send("send CheckCard");
+  const VectorClock early = orchestrator_.send("send CheckCard");
   History other("verification", verification_.clock());
   verification_.receive("recv CheckCard", early);
-  EXPECT_EQ(broken(), std::vector<std::string>{
-                          "verification: 'recv CheckCard' is not after 'send CheckBilling reply'"});
+  EXPECT_EQ(violations(),
+            std::vector<std::string>{
+                "verification: 'recv CheckCard' is not after 'send CheckBilling reply'"});
 }
 
 TEST_F(RequiredOrder, DetectsCommitWithoutDecision) {
   payment_.receive("recv Commit", executor_.send("send Commit"));
-  EXPECT_EQ(broken(),
+  EXPECT_EQ(violations(),
             std::vector<std::string>{"payment: 'recv Commit' is not after 'decide COMMIT'"});
 }
 
 TEST_F(RequiredOrder, DetectsCheckReplyAfterOutcome) {
   call(verification_, "Init");
-  door_.local("submitting");
+  orchestrator_.local("submitting");
   call(verification_, "CheckBilling");
-  EXPECT_EQ(broken(), std::vector<std::string>{
-                          "orchestrator-1: 'submitting' is not after 'recv CheckBilling reply'"});
+  EXPECT_EQ(violations(),
+            std::vector<std::string>{
+                "orchestrator-1: 'submitting' is not after 'recv CheckBilling reply'"});
 }
 
 TEST_F(RequiredOrder, DetectsSubmitWithoutOutcome) {
-  door_.send("send Submit");
-  EXPECT_EQ(broken().size(), 1u);
+  orchestrator_.send("send Submit");
+  EXPECT_EQ(violations().size(), 1u);
 }
 
 TEST_F(RequiredOrder, AcceptsBillingCheckInsideInit) {
-  verification_.receive("recv Init", door_.send("send Init"));
+  verification_.receive("recv Init", orchestrator_.send("send Init"));
   verification_.local("billing checked");
-  door_.receive("recv Init reply", verification_.send("send Init reply"));
+  orchestrator_.receive("recv Init reply", verification_.send("send Init reply"));
   call(verification_, "CheckCard");
-  EXPECT_EQ(broken(), std::vector<std::string>());
+  EXPECT_EQ(violations(), std::vector<std::string>());
 }
 
 }  // namespace

@@ -9,10 +9,10 @@ namespace bookstore::causality {
 namespace {
 
 constexpr std::string_view kDefaultParser = R"((?<event>.*)\n(?<host>\S*) (?<clock>{.*}))";
-constexpr size_t kProblemsMax = 100;
+constexpr size_t kErrorsMax = 100;
 
-std::string in_line(size_t number, std::string_view what) {
-  return "line " + std::to_string(number) + ": " + std::string(what);
+std::string with_line_number(size_t number, std::string_view message) {
+  return "line " + std::to_string(number) + ": " + std::string(message);
 }
 
 // Parses a clock such as {"a":1, "b":2}: strict JSON whose values are non-negative integers.
@@ -36,16 +36,16 @@ class ClockReader {
       } while (take(','));
       if (!take('}')) return "invalid clock: expected '}'";
     }
-    spaces();
+    skip_spaces();
     return text_.empty() ? nullptr : "invalid clock: unexpected text after '}'";
   }
 
  private:
-  void spaces() {
+  void skip_spaces() {
     while (!text_.empty() && (text_[0] == ' ' || text_[0] == '\t')) text_.remove_prefix(1);
   }
   bool take(char c) {
-    spaces();
+    skip_spaces();
     if (text_.empty() || text_[0] != c) return false;
     text_.remove_prefix(1);
     return true;
@@ -60,7 +60,7 @@ class ClockReader {
     return host;
   }
   std::optional<uint64_t> number() {
-    spaces();
+    skip_spaces();
     uint64_t value = 0;
     const auto [end, error] = std::from_chars(text_.data(), text_.data() + text_.size(), value);
     if (error != std::errc()) return std::nullopt;
@@ -79,16 +79,16 @@ class Reader {
 
   ShivizLog read() {
     if (text_.find('\r') != std::string_view::npos) {
-      problem(1, "ShiViz cannot parse carriage returns; use LF line endings");
+      report_error(1, "ShiViz cannot parse carriage returns; use LF line endings");
     }
     const std::string_view parser = line();
     const std::string_view delimiter = line();
     if (parser != kShivizParser && parser != kDefaultParser) {
-      problem(1, "unsupported regular expression for events");
+      report_error(1, "unsupported regular expression for events");
       return std::move(log_);
     }
     if (!delimiter.empty() && delimiter != kShivizDelimiter) {
-      problem(2, "unsupported execution delimiter");
+      report_error(2, "unsupported execution delimiter");
       return std::move(log_);
     }
     host_first_ = parser == kShivizParser;
@@ -96,7 +96,7 @@ class Reader {
     if (!delimited_) begin("");
     while (!text_.empty()) next();
     end();
-    if (log_.executions.empty()) problem(number_, "log contains no execution");
+    if (log_.executions.empty()) report_error(number_, "log contains no execution");
     return std::move(log_);
   }
 
@@ -108,8 +108,8 @@ class Reader {
     ++number_;
     return taken;
   }
-  void problem(size_t number, std::string_view what) {
-    if (log_.problems.size() < kProblemsMax) log_.problems.push_back(in_line(number, what));
+  void report_error(size_t number, std::string_view message) {
+    if (log_.errors.size() < kErrorsMax) log_.errors.push_back(with_line_number(number, message));
   }
 
   void next() {
@@ -120,30 +120,31 @@ class Reader {
     }
     if (first.empty() && text_.empty()) return;
     const size_t number = number_;
-    if (text_.empty() && !host_first_) return problem(number, "event has no clock line");
+    if (text_.empty() && !host_first_) return report_error(number, "event has no clock line");
     const std::string_view second = line();
     const std::string_view head = host_first_ ? first : second;
     const std::string_view event = host_first_ ? second : first;
     const size_t space = head.find(" {");
     if (space == std::string_view::npos || !head.ends_with('}')) {
-      return problem(number, "expected 'host {clock}'");
+      return report_error(number, "expected 'host {clock}'");
     }
-    if (log_.executions.empty()) return problem(number, "event before the first delimiter");
+    if (log_.executions.empty()) return report_error(number, "event before the first delimiter");
     add(number, head.substr(0, space), head.substr(space + 1), event);
   }
 
   void begin(std::string label) {
     end();
-    if (!labels_.insert(label).second) problem(number_, "duplicate label '" + label + "'");
+    if (!labels_.insert(label).second) report_error(number_, "duplicate label '" + label + "'");
     log_.executions.push_back({std::move(label), {}, {}});
     lines_.clear();
   }
 
   void add(size_t number, std::string_view host, std::string_view json, std::string_view text) {
-    if (!HostName::of(host)) return problem(number, "invalid host name");
+    if (!HostName::of(host)) return report_error(number, "invalid host name");
     Event event{std::string(host), {}, std::string(text)};
-    if (const char* wrong = ClockReader(json).read(event.clock)) return problem(number, wrong);
-    if (event.clock.at(host) == 0) return problem(number, "clock does not include its own host");
+    if (const char* error = ClockReader(json).read(event.clock)) return report_error(number, error);
+    if (event.clock.at(host) == 0)
+      return report_error(number, "clock does not include its own host");
     if (host == kShivizCommentHost) log_.executions.back().comments.push_back(event.text);
     log_.executions.back().events.push_back(std::move(event));
     lines_.push_back(number);
@@ -159,12 +160,12 @@ class Reader {
       const Event& event = events[i];
       ++events_of[event.host];
       if (!by_host[event.host].emplace(event.clock.at(event.host), &event).second) {
-        problem(lines_[i], "duplicate counter for host " + event.host);
+        report_error(lines_[i], "duplicate counter for host " + event.host);
       }
     }
     for (const auto& [host, numbered] : by_host) {
       if (numbered.size() == events_of[host] && numbered.rbegin()->first != numbered.size()) {
-        problem(number_, "the counters of " + std::string(host) + " have a gap");
+        report_error(number_, "the counters of " + std::string(host) + " have a gap");
       }
     }
     for (size_t i = 0; i < events.size(); ++i) check(events[i], lines_[i], by_host);
@@ -172,8 +173,8 @@ class Reader {
       const Event* previous = nullptr;
       for (const auto& [counter, event] : numbered) {
         if (previous != nullptr && !previous->clock.covered_by(event->clock)) {
-          problem(number_, "event " + std::to_string(counter) + " of " + std::string(host) +
-                               " does not cover the clock of the previous event");
+          report_error(number_, "event " + std::to_string(counter) + " of " + std::string(host) +
+                                    " does not cover the clock of the previous event");
         }
         previous = event;
       }
@@ -185,21 +186,21 @@ class Reader {
     for (const VectorClock::Entry& entry : event.clock) {
       const auto host = by_host.find(entry.host());
       if (host == by_host.end()) {
-        problem(number, "host " + std::string(entry.host()) + " has no events");
+        report_error(number, "host " + std::string(entry.host()) + " has no events");
         continue;
       }
       if (entry.count > host->second.rbegin()->first) {
-        problem(number, "clock refers to a missing event of " + std::string(entry.host()));
+        report_error(number, "clock refers to a missing event of " + std::string(entry.host()));
         continue;
       }
-      const auto known = host->second.find(entry.count);
-      if (known == host->second.end()) continue;  // The gap was already reported.
-      if (!known->second->clock.covered_by(event.clock)) {
-        problem(number, "clock does not cover the clock of event " + std::to_string(entry.count) + " of " +
-                            std::string(entry.host()));
+      const auto referenced = host->second.find(entry.count);
+      if (referenced == host->second.end()) continue;  // The gap was already reported.
+      if (!referenced->second->clock.covered_by(event.clock)) {
+        report_error(number, "clock does not cover the clock of event " +
+                                 std::to_string(entry.count) + " of " + std::string(entry.host()));
       }
-      if (known->second != &event && event.clock.covered_by(known->second->clock)) {
-        problem(number, "causal cycle: two events happen before each other");
+      if (referenced->second != &event && event.clock.covered_by(referenced->second->clock)) {
+        report_error(number, "causal cycle: two events happen before each other");
       }
     }
   }

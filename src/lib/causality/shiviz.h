@@ -23,7 +23,7 @@ std::string shiviz_header();
 std::string shiviz_execution(std::string_view label, const Timeline& timeline);
 
 struct ShivizExecution {
-  std::string label;  // Empty if the log has no delimiters.
+  std::string label;          // Empty if the log has no delimiters.
   std::vector<Event> events;  // In file order.
   std::vector<std::string> comments;
 };
@@ -32,7 +32,7 @@ struct ShivizLog {
   std::vector<ShivizExecution> executions;
   // Errors that ShiViz would report, and causal inconsistencies that it would not detect, each with
   // a line number. Empty if the log is valid.
-  std::vector<std::string> problems;
+  std::vector<std::string> errors;
 };
 
 // Parses a log that uses kShivizParser or ShiViz's default expression, and checks that:

@@ -7,16 +7,16 @@ namespace {
 
 constexpr char kHead[] = "(?<host>\\S*) (?<clock>{.*})\\n(?<event>.*)\n=== (?<trace>.*) ===\n";
 
-std::vector<std::string> problems(const std::string& executions) {
-  return read_shiviz(kHead + executions).problems;
+std::vector<std::string> errors(const std::string& executions) {
+  return read_shiviz(kHead + executions).errors;
 }
 
 TEST(Shiviz, ExportRoundTrips) {
-  History door("orchestrator-1"), fraud("fraud");
-  fraud.receive("recv ScoreOrder", door.send("send ScoreOrder"));
-  door.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
+  History orchestrator("orchestrator-1"), fraud("fraud");
+  fraud.receive("recv ScoreOrder", orchestrator.send("send ScoreOrder"));
+  orchestrator.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
   std::vector<Event> events;
-  for (const History* history : {&door, &fraud}) {
+  for (const History* history : {&orchestrator, &fraud}) {
     for (Event& event : history->events()) {
       events.push_back(std::move(event));
     }
@@ -25,7 +25,7 @@ TEST(Shiviz, ExportRoundTrips) {
                            shiviz_execution("ord_2", make_timeline(events));
   EXPECT_TRUE(text.starts_with(kHead)) << text;
   const ShivizLog log = read_shiviz(text);
-  EXPECT_EQ(log.problems, std::vector<std::string>());
+  EXPECT_EQ(log.errors, std::vector<std::string>());
   ASSERT_EQ(log.executions.size(), 2u);
   EXPECT_EQ(log.executions[0].label, "ord_1");
   ASSERT_EQ(log.executions[0].events.size(), 4u);
@@ -35,7 +35,7 @@ TEST(Shiviz, ExportRoundTrips) {
 TEST(Shiviz, ParsesDefaultExpressionWithTextFirst) {
   const ShivizLog log =
       read_shiviz("(?<event>.*)\\n(?<host>\\S*) (?<clock>{.*})\n\nhello\na {\"a\": 1}\n");
-  EXPECT_EQ(log.problems, std::vector<std::string>());
+  EXPECT_EQ(log.errors, std::vector<std::string>());
   EXPECT_EQ(log.executions.at(0).events.at(0).text, "hello");
 }
 
@@ -58,26 +58,25 @@ TEST(Shiviz, ReportsLogsThatShivizRejects) {
       {"no clock", "=== x ===\nhello\nworld\n"},
       {"no execution", ""},
   };
-  for (const auto& [what, execution] : kCases) EXPECT_FALSE(problems(execution).empty()) << what;
-  EXPECT_FALSE(read_shiviz("").problems.empty());
-  EXPECT_FALSE(read_shiviz("(?<event>.*)\n\nx\n").problems.empty());
+  for (const auto& [what, execution] : kCases) EXPECT_FALSE(errors(execution).empty()) << what;
+  EXPECT_FALSE(read_shiviz("").errors.empty());
+  EXPECT_FALSE(read_shiviz("(?<event>.*)\n\nx\n").errors.empty());
 }
 
 TEST(Shiviz, ReportsCausalInconsistencies) {
-  EXPECT_FALSE(problems("=== x ===\na {\"a\":1}\none\nb {\"b\":1, \"a\":1}\nrecv\n"
-                        "c {\"c\":1, \"b\":1}\nrecv\n")
+  EXPECT_FALSE(errors("=== x ===\na {\"a\":1}\none\nb {\"b\":1, \"a\":1}\nrecv\n"
+                      "c {\"c\":1, \"b\":1}\nrecv\n")
                    .empty())
       << "a receive did not merge the sender's clock";
   EXPECT_FALSE(
-      problems("=== x ===\nb {\"b\":1}\ns\na {\"a\":1, \"b\":1}\none\na {\"a\":2}\ntwo\n").empty())
+      errors("=== x ===\nb {\"b\":1}\ns\na {\"a\":1, \"b\":1}\none\na {\"a\":2}\ntwo\n").empty())
       << "a clock decreased";
-  EXPECT_FALSE(
-      problems("=== x ===\na {\"a\":1, \"b\":1}\none\nb {\"b\":1, \"a\":1}\ntwo\n").empty())
+  EXPECT_FALSE(errors("=== x ===\na {\"a\":1, \"b\":1}\none\nb {\"b\":1, \"a\":1}\ntwo\n").empty())
       << "causal cycle";
 }
 
 TEST(Shiviz, AcceptsZeroCountersAndEmptyText) {
-  EXPECT_EQ(problems("=== x ===\na {\"a\":1, \"b\":0}\n\n"), std::vector<std::string>());
+  EXPECT_EQ(errors("=== x ===\na {\"a\":1, \"b\":0}\n\n"), std::vector<std::string>());
 }
 
 }  // namespace

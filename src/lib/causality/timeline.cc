@@ -9,13 +9,13 @@
 namespace bookstore::causality {
 namespace {
 
-uint64_t own(const Event& event) {
+uint64_t own_counter(const Event& event) {
   return event.clock.at(event.host);
 }
 
 // The sum of a clock's counters strictly increases along happens-before, so sorting by it yields a
 // causal order.
-uint64_t known_events(const Event& event) {
+uint64_t counter_sum(const Event& event) {
   uint64_t sum = 0;
   for (const VectorClock::Entry& entry : event.clock) sum += entry.count;
   return sum;
@@ -25,18 +25,19 @@ uint64_t known_events(const Event& event) {
 
 Timeline make_timeline(std::vector<Event> events) {
   std::map<std::string, std::map<uint64_t, const Event*>, std::less<>> by_host;
-  std::map<std::string, uint64_t, std::less<>> named;  // Highest counter of each host in any clock.
+  std::map<std::string, uint64_t, std::less<>>
+      highest_counters;  // Highest counter of each host in any clock.
   for (const Event& event : events) {
-    by_host[event.host].try_emplace(own(event), &event);
+    by_host[event.host].try_emplace(own_counter(event), &event);
     for (const VectorClock::Entry& entry : event.clock) {
-      uint64_t& highest = named[std::string(entry.host())];
+      uint64_t& highest = highest_counters[std::string(entry.host())];
       highest = std::max(highest, entry.count);
     }
   }
   // The sorted counters of each host's events. A counter's new value is its rank in this list.
   std::map<std::string, std::vector<uint64_t>, std::less<>> present;
   Timeline timeline;
-  for (const auto& [host, highest] : named) {
+  for (const auto& [host, highest] : highest_counters) {
     std::vector<uint64_t>& counters = present[host];
     if (const auto found = by_host.find(host); found != by_host.end()) {
       for (const auto& [counter, event] : found->second) counters.push_back(counter);
@@ -57,8 +58,8 @@ Timeline make_timeline(std::vector<Event> events) {
     }
   }
   std::sort(timeline.events.begin(), timeline.events.end(), [](const Event& a, const Event& b) {
-    return std::tuple(known_events(a), std::string_view(a.host), own(a)) <
-           std::tuple(known_events(b), std::string_view(b.host), own(b));
+    return std::tuple(counter_sum(a), std::string_view(a.host), own_counter(a)) <
+           std::tuple(counter_sum(b), std::string_view(b.host), own_counter(b));
   });
   return timeline;
 }
@@ -70,7 +71,7 @@ std::string missing_text(const Timeline& timeline) {
             (events == 1 ? " event of " : " events of ") + host;
   }
   if (text.empty()) {
-    return timeline.more_to_come ? "incomplete: try again when the order has finished" : "";
+    return timeline.in_progress ? "incomplete: try again when the order has finished" : "";
   }
   return text + " missing (lost in a crash or not stored yet); the rest are renumbered";
 }

@@ -25,8 +25,8 @@ struct Timeline {
   std::vector<Event> events;
   std::vector<Missing> missing;  // Sorted by host.
   // True if the order is still in progress or its last events are not stored yet.
-  bool more_to_come = false;
-  bool complete() const { return missing.empty() && !more_to_come; }
+  bool in_progress = false;
+  bool complete() const { return missing.empty() && !in_progress; }
 };
 
 // Builds a timeline from events in any order. Duplicates (same host and own counter) are dropped.

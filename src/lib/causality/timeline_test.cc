@@ -12,7 +12,7 @@ namespace bookstore::causality {
 namespace {
 
 // Returns the events of five hosts that exchange random messages.
-std::vector<Event> some_run(base::SeededRandom& random) {
+std::vector<Event> random_execution(base::SeededRandom& random) {
   std::vector<History> hosts;
   for (const char* name : {"a", "b", "c", "d", "e"}) hosts.emplace_back(name);
   std::vector<VectorClock> sent;
@@ -34,7 +34,7 @@ std::vector<Event> some_run(base::SeededRandom& random) {
 TEST(Timeline, SortsCausallyAndDropsDuplicates) {
   for (uint64_t seed = 1; seed <= 50; ++seed) {
     base::SeededRandom random(seed);
-    std::vector<Event> events = some_run(random);
+    std::vector<Event> events = random_execution(random);
     for (size_t i = events.size(); i > 1; --i) std::swap(events[i - 1], events[random.below(i)]);
     events.push_back(events.front());  // A duplicate.
     const Timeline timeline = make_timeline(events);
@@ -53,17 +53,18 @@ TEST(Timeline, SortsCausallyAndDropsDuplicates) {
 TEST(Timeline, RenumberingPreservesHappensBefore) {
   for (uint64_t seed = 1; seed <= 100; ++seed) {
     base::SeededRandom random(seed);
-    const std::vector<Event> events = some_run(random);
+    const std::vector<Event> events = random_execution(random);
     std::vector<Event> kept;
-    const uint64_t dead = random.below(6);  // This host loses all its events; 5 means none.
+    const uint64_t crashed_host = random.below(6);  // This host loses all its events; 5 means none.
     for (const Event& event : events) {
-      const bool lost = event.host[0] == static_cast<char>('a' + dead) || random.below(8) == 0;
+      const bool lost =
+          event.host[0] == static_cast<char>('a' + crashed_host) || random.below(8) == 0;
       if (!lost) kept.push_back(event);
     }
     const Timeline timeline = make_timeline(kept);
     ASSERT_EQ(timeline.events.size(), kept.size());
     const ShivizLog log = read_shiviz(shiviz_header() + shiviz_execution("order", timeline));
-    ASSERT_TRUE(log.problems.empty()) << "seed " << seed << ": " << log.problems.front();
+    ASSERT_TRUE(log.errors.empty()) << "seed " << seed << ": " << log.errors.front();
     ASSERT_EQ(log.executions.at(0).comments.size(), timeline.complete() ? 0u : 1u);
     std::map<std::pair<std::string, uint64_t>, const Event*> renumbered;
     for (const Event& event : timeline.events) {
@@ -82,10 +83,10 @@ TEST(Timeline, RenumberingPreservesHappensBefore) {
 }
 
 TEST(Timeline, ReportsMissingEvents) {
-  History fraud("fraud"), door("orchestrator-1");
+  History fraud("fraud"), orchestrator("orchestrator-1");
   fraud.send("one");
-  door.receive("recv", fraud.send("two"));
-  const Timeline timeline = make_timeline(door.events());
+  orchestrator.receive("recv", fraud.send("two"));
+  const Timeline timeline = make_timeline(orchestrator.events());
   EXPECT_EQ(timeline.missing, (std::vector<Timeline::Missing>{{"fraud", 2}}));
   EXPECT_EQ(timeline.events.at(0).clock.to_json(), R"({"orchestrator-1":1})");
   EXPECT_EQ(missing_text(timeline),

@@ -32,30 +32,30 @@ class Tombstones {
   size_t size() const { return count_; }
 
  private:
-  struct Name {
+  struct Key {
     uint64_t high, low;
-    friend bool operator==(const Name&, const Name&) = default;
+    friend bool operator==(const Key&, const Key&) = default;
   };
-  struct Stone {
-    Name name;
+  struct Record {
+    Key key;
     base::SteadyMs expires_at_ms;
     Epoch covers;
     bool used;  // False once removed; the record stays queued until it expires.
   };
-  static_assert(sizeof(Stone) + 3 * sizeof(uint32_t) <= kBytesMax);
+  static_assert(sizeof(Record) + 3 * sizeof(uint32_t) <= kBytesMax);
   static constexpr uint32_t kEmpty = UINT32_MAX;
 
-  static Name name_of(std::string_view order_id);
-  Stone& stone(uint32_t place) { return stones_[place - first_]; }
-  const Stone& stone(uint32_t place) const { return stones_[place - first_]; }
+  static Key key_of(std::string_view order_id);
+  Record& record(uint32_t sequence) { return records_[sequence - first_]; }
+  const Record& record(uint32_t sequence) const { return records_[sequence - first_]; }
   // Returns the slot that holds `key`, or the empty slot where it would be inserted.
-  size_t slot_of(const Name& name) const;
-  void take_out(size_t slot);
+  size_t slot_of(const Key& key) const;
+  void erase_slot(size_t slot);
   void resize(size_t slots);
 
   // Ordered by expiry. Records are addressed by a sequence number that wraps around, which is safe
   // because there are far fewer than 2^32 of them.
-  BlockQueue<Stone> stones_;
+  BlockQueue<Record> records_;
   uint32_t first_ = 0;  // Sequence number of records_.front().
   // Hash table of sequence numbers with linear probing. The size is a power of two, and the load
   // factor is at most 2/3.

@@ -12,22 +12,22 @@ namespace bookstore::causality {
 namespace {
 
 TEST(Tombstones, AreFoundUntilExpiry) {
-  Tombstones stones;
-  stones.put("o1", {1, 0}, 100);
-  stones.put("o2", {2, 3}, 200);
-  EXPECT_EQ(stones.find("o1"), (Epoch{1, 0}));
-  stones.drop_expired(100);
-  EXPECT_FALSE(stones.find("o1"));
-  EXPECT_EQ(stones.find("o2"), (Epoch{2, 3}));
-  stones.put("o2", {2, 1}, 300);
-  EXPECT_EQ(stones.find("o2"), (Epoch{2, 3})) << "the covered epoch never decreases";
+  Tombstones tombstones;
+  tombstones.put("o1", {1, 0}, 100);
+  tombstones.put("o2", {2, 3}, 200);
+  EXPECT_EQ(tombstones.find("o1"), (Epoch{1, 0}));
+  tombstones.drop_expired(100);
+  EXPECT_FALSE(tombstones.find("o1"));
+  EXPECT_EQ(tombstones.find("o2"), (Epoch{2, 3}));
+  tombstones.put("o2", {2, 1}, 300);
+  EXPECT_EQ(tombstones.find("o2"), (Epoch{2, 3})) << "the covered epoch never decreases";
 }
 
 // Compares with std::map over many rounds of insertion, removal and expiry.
 TEST(Tombstones, MatchMapUnderRandomOperations) {
   for (uint64_t seed = 1; seed <= 20; ++seed) {
     base::SeededRandom random(seed);
-    Tombstones stones;
+    Tombstones tombstones;
     struct Plain {
       Epoch covers;
       base::SteadyMs expires_at_ms;
@@ -37,23 +37,24 @@ TEST(Tombstones, MatchMapUnderRandomOperations) {
     for (int i = 0; i < 5'000; ++i) {
       const std::string id = "o" + std::to_string(random.below(3'000));
       now_ms += static_cast<base::SteadyMs>(random.below(3));
-      stones.drop_expired(now_ms);
+      tombstones.drop_expired(now_ms);
       std::erase_if(plain, [&](const auto& one) { return one.second.expires_at_ms <= now_ms; });
       if (random.below(10) == 0) {
-        stones.remove(id);
+        tombstones.remove(id);
         plain.erase(id);
       } else if (random.below(2) == 0) {
         const Epoch covers{static_cast<uint32_t>(random.below(3)), 0};
-        stones.put(id, covers, now_ms + 500);
+        tombstones.put(id, covers, now_ms + 500);
         const auto [known, fresh] = plain.try_emplace(id, Plain{covers, now_ms + 500});
         if (!fresh) known->second.covers = std::max(known->second.covers, covers);
       }
       const auto known = plain.find(id);
-      ASSERT_EQ(stones.find(id).has_value(), known != plain.end()) << "seed " << seed << " " << i;
+      ASSERT_EQ(tombstones.find(id).has_value(), known != plain.end())
+          << "seed " << seed << " " << i;
       if (known != plain.end()) {
-        ASSERT_EQ(*stones.find(id), known->second.covers);
+        ASSERT_EQ(*tombstones.find(id), known->second.covers);
       }
-      ASSERT_EQ(stones.size(), plain.size()) << "seed " << seed << " " << i;
+      ASSERT_EQ(tombstones.size(), plain.size()) << "seed " << seed << " " << i;
     }
   }
 }
@@ -62,8 +63,8 @@ TEST(Tombstones, MatchMapUnderRandomOperations) {
 TEST(Tombstones, UseAtMost64HeapBytesEach) {
   for (const int count : {30'000, 100'000, 262'144, 300'000}) {
     const size_t before = mallinfo2().uordblks + mallinfo2().hblkhd;
-    Tombstones stones;
-    for (int i = 0; i < count; ++i) stones.put("ord_" + std::to_string(i), {1, 0}, 1'000);
+    Tombstones tombstones;
+    for (int i = 0; i < count; ++i) tombstones.put("ord_" + std::to_string(i), {1, 0}, 1'000);
     const size_t after = mallinfo2().uordblks + mallinfo2().hblkhd;
     EXPECT_LE((after - before) / static_cast<size_t>(count), Tombstones::kBytesMax) << count;
   }

@@ -9,10 +9,10 @@ namespace bookstore::causality {
 namespace {
 
 constexpr uint8_t kClockFormat = 1;
-constexpr size_t kNumberMax = 10;  // Maximum size of a varint.
-constexpr size_t kEntryMax = HostName::kWireMax + kNumberMax;
+constexpr size_t kVarintBytesMax = 10;  // Maximum size of a varint.
+constexpr size_t kEntryMax = HostName::kWireMax + kVarintBytesMax;
 
-char* write_number(char* at, uint64_t number) {
+char* write_varint(char* at, uint64_t number) {
   for (; number >= 0x80; number >>= 7) *at++ = static_cast<char>(number | 0x80);
   *at++ = static_cast<char>(number);
   return at;
@@ -23,13 +23,13 @@ char* write_number(char* at, uint64_t number) {
 VectorClock::Entry* VectorClock::find_or_insert(const HostName& host) {
   Entry* const first = entries_.data();
   Entry* const last = first + size_;
-  Entry* const place = std::find_if(first, last, [&](const Entry& e) { return e.name >= host; });
-  if (place != last && place->name == host) return place;
+  Entry* const position = std::find_if(first, last, [&](const Entry& e) { return e.name >= host; });
+  if (position != last && position->name == host) return position;
   if (size_ == kHostsMax) return nullptr;
-  std::move_backward(place, last, last + 1);
-  *place = {host, 0};
+  std::move_backward(position, last, last + 1);
+  *position = {host, 0};
   ++size_;
-  return place;
+  return position;
 }
 
 bool VectorClock::tick(const HostName& host) {
@@ -45,32 +45,32 @@ bool VectorClock::tick(std::string_view host) {
 }
 
 bool VectorClock::merge(const VectorClock& other) {
-  std::array<uint8_t, kHostsMax> place;  // For each entry of `other`, its index in this clock.
-  size_t unknown = 0, at = 0;
+  std::array<uint8_t, kHostsMax> position;  // For each entry of `other`, its index in this clock.
+  size_t new_hosts = 0, at = 0;
   for (size_t theirs = 0; theirs < other.size_; ++theirs) {
     auto order = std::strong_ordering::greater;
     while (at < size_ && (order = entries_[at].name <=> other.entries_[theirs].name) < 0) ++at;
-    place[theirs] = static_cast<uint8_t>(at);
+    position[theirs] = static_cast<uint8_t>(at);
     const bool same = at < size_ && order == 0;
     at += same ? 1 : 0;
-    unknown += same ? 0 : 1;
+    new_hosts += same ? 0 : 1;
   }
-  if (size_ + unknown > kHostsMax) return false;  // Fail before modifying anything.
-  if (unknown > 0) {
-    insert_from(other, unknown);
+  if (size_ + new_hosts > kHostsMax) return false;  // Fail before modifying anything.
+  if (new_hosts > 0) {
+    insert_from(other, new_hosts);
     return true;
   }
   for (size_t theirs = 0; theirs < other.size_; ++theirs) {
-    uint64_t& count = entries_[place[theirs]].count;
+    uint64_t& count = entries_[position[theirs]].count;
     count = std::max(count, other.entries_[theirs].count);
   }
   return true;
 }
 
 // Merges in place from the back. `new_hosts` is the number of hosts that only `other` has.
-void VectorClock::insert_from(const VectorClock& other, size_t unknown) {
+void VectorClock::insert_from(const VectorClock& other, size_t new_hosts) {
   size_t mine = size_, theirs = other.size_;
-  size_ += unknown;
+  size_ += new_hosts;
   for (size_t to = size_; theirs > 0;) {
     const Entry& entry = other.entries_[theirs - 1];
     const auto order =
@@ -93,10 +93,10 @@ bool VectorClock::set(std::string_view host, uint64_t count) {
     return entry != nullptr;
   }
   Entry* const last = entries_.data() + size_;
-  Entry* const place =
+  Entry* const position =
       std::find_if(entries_.data(), last, [&](const Entry& entry) { return entry.name == *name; });
-  if (place == last) return true;
-  std::move(place + 1, last, place);
+  if (position == last) return true;
+  std::move(position + 1, last, position);
   --size_;
   return true;
 }
@@ -120,16 +120,16 @@ bool VectorClock::covered_by(const VectorClock& other) const {
   return true;
 }
 
-VectorClock VectorClock::beyond(const VectorClock& known) const {
-  VectorClock news;
+VectorClock VectorClock::delta_since(const VectorClock& known) const {
+  VectorClock delta;
   const Entry* theirs = known.begin();
   for (const Entry& entry : *this) {
     while (theirs != known.end() && theirs->name < entry.name) ++theirs;
     const bool covered =
         theirs != known.end() && theirs->name == entry.name && theirs->count >= entry.count;
-    if (!covered) news.entries_[news.size_++] = entry;
+    if (!covered) delta.entries_[delta.size_++] = entry;
   }
-  return news;
+  return delta;
 }
 
 Order VectorClock::compare(const VectorClock& other) const {
@@ -145,7 +145,7 @@ std::string VectorClock::encode() const {
   char* at = bytes.data();
   *at++ = kClockFormat;
   *at++ = static_cast<char>(size_);
-  for (const Entry& entry : *this) at = write_number(entry.name.write(at), entry.count);
+  for (const Entry& entry : *this) at = write_varint(entry.name.write(at), entry.count);
   return {bytes.data(), at};
 }
 
@@ -192,9 +192,9 @@ void VectorClock::append_changes(const VectorClock& before, std::string& bytes) 
   for (const Entry& entry : *this) {
     while (known != before.end() && known->name < entry.name) ++known;
     const bool same = known != before.end() && known->name == entry.name;
-    const uint64_t by = entry.count - (same ? known->count : 0);
-    if (by == 0) continue;
-    at = write_number(entry.name.write(at), by);
+    const uint64_t increment = entry.count - (same ? known->count : 0);
+    if (increment == 0) continue;
+    at = write_varint(entry.name.write(at), increment);
     ++changed;
   }
   changes[0] = changed;
@@ -208,11 +208,11 @@ bool VectorClock::read_changes(base::ByteReader& reader) {
     const uint8_t code = reader.u8();
     HostName name;
     if (!name.read(code, reader.raw(reader.varint()))) return false;
-    const uint64_t by = reader.varint();
-    if (!reader.ok() || by == 0) return false;
+    const uint64_t increment = reader.varint();
+    if (!reader.ok() || increment == 0) return false;
     Entry* const entry = find_or_insert(name);
-    if (entry == nullptr || entry->count + by < by) return false;
-    entry->count += by;
+    if (entry == nullptr || entry->count + increment < increment) return false;
+    entry->count += increment;
   }
   return true;
 }

@@ -58,7 +58,7 @@ class VectorClock {
   // Returns the entries that exceed those in `known`. For any clock that covers `known`, merging
   // the result is equivalent to merging this whole clock. Responses use it to omit what the request
   // carried.
-  VectorClock beyond(const VectorClock& known) const;
+  VectorClock delta_since(const VectorClock& known) const;
 
   // Returns the wire form: a version byte, the number of hosts, then each host's name and varint
   // counter in sorted order.
@@ -90,7 +90,7 @@ class VectorClock {
 
  private:
   Entry* find_or_insert(const HostName& host);
-  void insert_from(const VectorClock& other, size_t unknown);
+  void insert_from(const VectorClock& other, size_t new_hosts);
 
   // Invariant: entries_[0, size_) are strictly sorted by host and have counts above 0. The
   // remaining entries are never read, so they are neither initialized nor copied, which halves the

@@ -77,25 +77,25 @@ TEST(VectorClock, WireFormRoundTripsAndRejectsNonCanonicalInput) {
 // A response may omit the entries that the caller already sent.
 TEST(VectorClock, MergingDeltaEqualsMergingWholeClock) {
   base::SeededRandom random(5);
-  const auto learn = [&](VectorClock& clock) {
+  const auto tick_randomly = [&](VectorClock& clock) {
     for (uint64_t ticks = random.below(6); ticks > 0; --ticks) {
       ASSERT_TRUE(clock.tick("host-" + std::to_string(random.below(8))));
     }
   };
   for (int i = 0; i < 20'000; ++i) {
     VectorClock call, reply, caller;
-    learn(call);
-    learn(reply);
+    tick_randomly(call);
+    tick_randomly(reply);
     if (i % 2 == 0) {
       ASSERT_TRUE(reply.merge(call));
     }
-    learn(caller);
+    tick_randomly(caller);
     ASSERT_TRUE(caller.merge(call));
-    VectorClock by_all = caller, by_news = caller;
-    const VectorClock news = reply.beyond(call);
-    ASSERT_TRUE(by_all.merge(reply) && by_news.merge(news));
-    ASSERT_EQ(by_news, by_all) << i;
-    for (const auto& entry : news) ASSERT_GT(entry.count, call.at(entry.host()));
+    VectorClock merged_full = caller, merged_delta = caller;
+    const VectorClock delta = reply.delta_since(call);
+    ASSERT_TRUE(merged_full.merge(reply) && merged_delta.merge(delta));
+    ASSERT_EQ(merged_delta, merged_full) << i;
+    for (const auto& entry : delta) ASSERT_GT(entry.count, call.at(entry.host()));
   }
 }
 

@@ -27,12 +27,12 @@ absl::StatusOr<Identity> make_authority(std::string_view name, int days);
 absl::StatusOr<Identity> issue(const Identity& authority, std::string_view dns_name, int days);
 
 // The subject alternative names and expiry time of a certificate.
-struct CertificateFacts {
+struct CertificateInfo {
   std::vector<std::string> dns_names;
   base::WallMs valid_until_ms = 0;
 };
 // Reads the first certificate in a PEM file. Returns FAILED_PRECONDITION if there is none.
-absl::StatusOr<CertificateFacts> read_certificate(const std::filesystem::path& file);
+absl::StatusOr<CertificateInfo> read_certificate(const std::filesystem::path& file);
 
 // Verifies that a process can use these PEM files for TLS: the key matches the certificate and is
 // accessible only to its owner, and the certificate is currently valid and chains to a CA in

@@ -27,9 +27,9 @@ class CertificateTest : public ::testing::Test {
     std::filesystem::permissions(path, std::filesystem::perms(0600));
     return path;
   }
-  std::string refusal(const std::filesystem::path& authorities,
-                      const std::filesystem::path& certificate,
-                      const std::filesystem::path& key) const {
+  std::string identity_error(const std::filesystem::path& authorities,
+                             const std::filesystem::path& certificate,
+                             const std::filesystem::path& key) const {
     return base::str(check_identity(authorities, certificate, key).message());
   }
 
@@ -41,32 +41,33 @@ class CertificateTest : public ::testing::Test {
 TEST_F(CertificateTest, IssuedCertificateIsTrustedByItsAuthority) {
   const Identity issued = issue(authority_, "fraud.bookstore.internal", 5).value();
   const auto authorities = write("ca.pem", authority_.certificate);
-  const auto both = write("fraud.pem", std::string(issued.key.reveal()) + issued.certificate);
-  EXPECT_EQ(refusal(authorities, both, both), "");
-  const auto facts = read_certificate(both);
-  ASSERT_TRUE(facts.ok()) << facts.status();
-  EXPECT_THAT(facts->dns_names, ElementsAre("fraud.bookstore.internal"));
+  const auto bundle = write("fraud.pem", std::string(issued.key.reveal()) + issued.certificate);
+  EXPECT_EQ(identity_error(authorities, bundle, bundle), "");
+  const auto info = read_certificate(bundle);
+  ASSERT_TRUE(info.ok()) << info.status();
+  EXPECT_THAT(info->dns_names, ElementsAre("fraud.bookstore.internal"));
   const base::WallMs in_5_days_ms = base::SystemClock().wall_ms() + 5 * kDayMs;
-  EXPECT_NEAR(static_cast<double>(facts->valid_until_ms), static_cast<double>(in_5_days_ms),
-              60'000);
+  EXPECT_NEAR(static_cast<double>(info->valid_until_ms), static_cast<double>(in_5_days_ms), 60'000);
 }
 
 TEST_F(CertificateTest, EachMisconfigurationHasSpecificError) {
-  const Identity stranger = make_authority("Another shop", 10).value();
+  const Identity other_authority = make_authority("Another shop", 10).value();
   const Identity issued = issue(authority_, "fraud.bookstore.internal", 5).value();
   const auto authorities = write("ca.pem", authority_.certificate);
   const auto certificate = write("fraud.pem", issued.certificate);
   const auto key = write("fraud.key", issued.key.reveal());
-  EXPECT_EQ(refusal(authorities, certificate, key), "");
-  EXPECT_THAT(refusal(authorities, certificate, write("other.key", stranger.key.reveal())),
-              HasSubstr("does not match the certificate"));
-  EXPECT_THAT(refusal(authorities, certificate, certificate), HasSubstr("contains no PEM private key"));
-  EXPECT_THAT(refusal(authorities, key, key), HasSubstr("contains no PEM certificate"));
-  EXPECT_THAT(refusal(folder_ / "none", certificate, key), HasSubstr("No such file"));
-  EXPECT_THAT(refusal(write("stranger.pem", stranger.certificate), certificate, key),
+  EXPECT_EQ(identity_error(authorities, certificate, key), "");
+  EXPECT_THAT(
+      identity_error(authorities, certificate, write("other.key", other_authority.key.reveal())),
+      HasSubstr("does not match the certificate"));
+  EXPECT_THAT(identity_error(authorities, certificate, certificate),
+              HasSubstr("contains no PEM private key"));
+  EXPECT_THAT(identity_error(authorities, key, key), HasSubstr("contains no PEM certificate"));
+  EXPECT_THAT(identity_error(folder_ / "none", certificate, key), HasSubstr("No such file"));
+  EXPECT_THAT(identity_error(write("stranger.pem", other_authority.certificate), certificate, key),
               HasSubstr("is not trusted by"));
   std::filesystem::permissions(key, std::filesystem::perms(0644));
-  EXPECT_THAT(refusal(authorities, certificate, key), HasSubstr("chmod 600"));
+  EXPECT_THAT(identity_error(authorities, certificate, key), HasSubstr("chmod 600"));
 }
 
 TEST_F(CertificateTest, LeafCannotOutliveOrActAsAuthority) {
@@ -74,9 +75,9 @@ TEST_F(CertificateTest, LeafCannotOutliveOrActAsAuthority) {
   EXPECT_EQ(read_certificate(write("long.pem", issued.certificate))->valid_until_ms,
             read_certificate(write("ca.pem", authority_.certificate))->valid_until_ms);
   const Identity forged = issue(issued, "executor.bookstore.internal", 5).value();
-  const auto both = write(
+  const auto bundle = write(
       "forged.pem", std::string(forged.key.reveal()) + forged.certificate + issued.certificate);
-  EXPECT_THAT(refusal(folder_ / "ca.pem", both, both), HasSubstr("is not trusted by"));
+  EXPECT_THAT(identity_error(folder_ / "ca.pem", bundle, bundle), HasSubstr("is not trusted by"));
 }
 
 }  // namespace

@@ -141,38 +141,38 @@ class PlatformKeyTest : public ::testing::Test {
     std::ofstream(file_) << text;
     chmod(file_.c_str(), mode);
   }
-  void expect_refused(const std::string& words) {
-    const auto key = load_platform_key(file_, IfMissing::kRefuse);
+  void expect_load_error(const std::string& expected_message) {
+    const auto key = load_platform_key(file_, IfMissing::kFail);
     EXPECT_EQ(key.status().code(), absl::StatusCode::kFailedPrecondition);
-    EXPECT_THAT(base::str(key.status().message()), HasSubstr(words));
+    EXPECT_THAT(base::str(key.status().message()), HasSubstr(expected_message));
   }
   std::string file_;
 };
 
 TEST_F(PlatformKeyTest, KeyIsCreatedOnceAndOnlyOnRequest) {
-  expect_refused("No such file");
-  const auto made = load_platform_key(file_, IfMissing::kMake);
-  ASSERT_TRUE(made.ok()) << made.status();
-  EXPECT_EQ(made->size(), 32u);
+  expect_load_error("No such file");
+  const auto created = load_platform_key(file_, IfMissing::kCreate);
+  ASSERT_TRUE(created.ok()) << created.status();
+  EXPECT_EQ(created->size(), 32u);
   struct stat info {};
   ASSERT_EQ(stat(file_.c_str(), &info), 0);
   EXPECT_EQ(info.st_mode & 0777, 0600u);
   EXPECT_EQ(info.st_nlink, 1u);
-  EXPECT_EQ(load_platform_key(file_, IfMissing::kMake)->reveal(), made->reveal());
+  EXPECT_EQ(load_platform_key(file_, IfMissing::kCreate)->reveal(), created->reveal());
 }
 
 TEST_F(PlatformKeyTest, ConcurrentCreatorsGetSameKey) {
   std::latch start(8);
   std::vector<std::string> keys(8);
-  std::vector<std::thread> makers;
+  std::vector<std::thread> creators;
   for (auto& key : keys) {
-    makers.emplace_back([&] {
+    creators.emplace_back([&] {
       start.arrive_and_wait();
-      const auto made = load_platform_key(file_, IfMissing::kMake);
-      if (made.ok()) key = made->reveal();
+      const auto created = load_platform_key(file_, IfMissing::kCreate);
+      if (created.ok()) key = created->reveal();
     });
   }
-  for (auto& maker : makers) maker.join();
+  for (auto& creator : creators) creator.join();
   EXPECT_EQ(keys[0].size(), 32u);
   for (const auto& key : keys) EXPECT_EQ(key, keys[0]);
 }
@@ -180,12 +180,12 @@ TEST_F(PlatformKeyTest, ConcurrentCreatorsGetSameKey) {
 TEST_F(PlatformKeyTest, RejectsInsecureOrMalformedFileWithoutQuotingIt) {
   const std::string hex(64, 'a');
   write(hex + "\n", 0640);
-  expect_refused("is accessible to other users");
-  for (const std::string& wrong : {std::string(), std::string(63, 'a'), std::string(65, 'a'),
-                                   hex + "\n\n\n\n", std::string(63, 'a') + "g"}) {
-    write(wrong);
-    expect_refused("must contain exactly 64 hex digits");
-    EXPECT_THAT(base::str(load_platform_key(file_, IfMissing::kMake).status().message()),
+  expect_load_error("is accessible to other users");
+  for (const std::string& malformed : {std::string(), std::string(63, 'a'), std::string(65, 'a'),
+                                       hex + "\n\n\n\n", std::string(63, 'a') + "g"}) {
+    write(malformed);
+    expect_load_error("must contain exactly 64 hex digits");
+    EXPECT_THAT(base::str(load_platform_key(file_, IfMissing::kCreate).status().message()),
                 Not(HasSubstr("aaaa")));
   }
 }
@@ -193,9 +193,9 @@ TEST_F(PlatformKeyTest, RejectsInsecureOrMalformedFileWithoutQuotingIt) {
 TEST_F(PlatformKeyTest, EnvironmentVariableOverridesFile) {
   write(std::string(64, 'a') + "\n");
   setenv(kPlatformKeyVariable, std::string(64, 'b').c_str(), 1);
-  EXPECT_EQ(load_platform_key(file_, IfMissing::kRefuse)->reveal(), std::string(32, '\xbb'));
+  EXPECT_EQ(load_platform_key(file_, IfMissing::kFail)->reveal(), std::string(32, '\xbb'));
   setenv(kPlatformKeyVariable, "too short", 1);
-  expect_refused("BOOKSTORE_PLATFORM_KEY");
+  expect_load_error("BOOKSTORE_PLATFORM_KEY");
 }
 
 TEST(DeriveKey, KeysAreDeterministicAndDifferByPurpose) {

@@ -14,11 +14,11 @@ namespace {
 constexpr std::string_view kVersion = "v1.";
 constexpr std::string_view kIdPrefix = "cus_";
 constexpr size_t kIdSize = 30;
-constexpr size_t kTokenSizeMax = 128;
+constexpr size_t kMaxTokenSize = 128;
 
 // Parses a positive decimal number. Rejects signs and leading zeros, so that each time has exactly
 // one encoding.
-std::optional<int64_t> seconds_of(std::string_view text) {
+std::optional<int64_t> parse_seconds(std::string_view text) {
   if (text.empty() || text.front() < '1' || text.front() > '9') return std::nullopt;
   int64_t seconds = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), seconds);
@@ -43,18 +43,19 @@ std::string CustomerTokens::signature(std::string_view signed_part) const {
 }
 
 std::string CustomerTokens::issue(std::string_view customer_id, base::WallMs since_ms) const {
-  BOOKSTORE_CHECK(valid_customer_id(customer_id), "invalid customer id of ", customer_id.size(), " bytes");
+  BOOKSTORE_CHECK(valid_customer_id(customer_id), "invalid customer id of ", customer_id.size(),
+                  " bytes");
   std::string token(kVersion);
   token += customer_id;
   token += '.';
   token += std::to_string((since_ms + kCustomerTokenLifetimeMs) / 1'000);
-  const std::string signed_with = signature(token);
-  return token + '.' + signed_with;
+  const std::string mac = signature(token);
+  return token + '.' + mac;
 }
 
-std::optional<std::string> CustomerTokens::customer_of(std::string_view token,
-                                                       base::WallMs now_ms) const {
-  if (token.size() > kTokenSizeMax) return std::nullopt;
+std::optional<std::string> CustomerTokens::verify(std::string_view token,
+                                                  base::WallMs now_ms) const {
+  if (token.size() > kMaxTokenSize) return std::nullopt;
   const size_t last_dot = token.rfind('.');
   if (last_dot == std::string_view::npos) return std::nullopt;
   std::string_view fields = token.substr(0, last_dot);
@@ -65,8 +66,8 @@ std::optional<std::string> CustomerTokens::customer_of(std::string_view token,
   if (dot == std::string_view::npos || !valid_customer_id(fields.substr(0, dot))) {
     return std::nullopt;
   }
-  const auto ends_s = seconds_of(fields.substr(dot + 1));
-  if (!ends_s || now_ms / 1'000 >= *ends_s) return std::nullopt;
+  const auto expiry_seconds = parse_seconds(fields.substr(dot + 1));
+  if (!expiry_seconds || now_ms / 1'000 >= *expiry_seconds) return std::nullopt;
   return std::string(fields.substr(0, dot));
 }
 

@@ -30,7 +30,7 @@ class CustomerTokens {
 
   // Returns the customer id of an authentic, unexpired token, or nullopt without giving a reason.
   // Compares the HMAC in constant time.
-  std::optional<std::string> customer_of(std::string_view token, base::WallMs now_ms) const;
+  std::optional<std::string> verify(std::string_view token, base::WallMs now_ms) const;
 
  private:
   std::string signature(std::string_view signed_part) const;

@@ -13,17 +13,17 @@ namespace {
 constexpr char kCustomer[] = "cus_01J8ZQ4T5V6W7X8Y9ZABCDEFGH";
 constexpr base::WallMs kSinceMs = 1'760'000'000'000;
 
-Secret key(char of) {
-  return Secret(std::string(kPlatformKeySize, of));
+Secret key(char fill) {
+  return Secret(std::string(kPlatformKeySize, fill));
 }
 
 TEST(CustomerToken, IsValidForThirtyDays) {
   const CustomerTokens tokens(key('k'));
   const std::string token = tokens.issue(kCustomer, kSinceMs);
   const base::WallMs end_ms = kSinceMs + 30LL * 86'400'000;
-  EXPECT_EQ(tokens.customer_of(token, kSinceMs), kCustomer);
-  EXPECT_EQ(tokens.customer_of(token, end_ms - 1), kCustomer);
-  EXPECT_EQ(tokens.customer_of(token, end_ms), std::nullopt);
+  EXPECT_EQ(tokens.verify(token, kSinceMs), kCustomer);
+  EXPECT_EQ(tokens.verify(token, end_ms - 1), kCustomer);
+  EXPECT_EQ(tokens.verify(token, end_ms), std::nullopt);
 }
 
 TEST(CustomerToken, IsDeterministic) {
@@ -33,7 +33,7 @@ TEST(CustomerToken, IsDeterministic) {
 
 TEST(CustomerToken, RejectsTokenSignedWithOtherKey) {
   const std::string token = CustomerTokens(key('o')).issue(kCustomer, kSinceMs);
-  EXPECT_EQ(CustomerTokens(key('k')).customer_of(token, kSinceMs), std::nullopt);
+  EXPECT_EQ(CustomerTokens(key('k')).verify(token, kSinceMs), std::nullopt);
 }
 
 RC_GTEST_PROP(CustomerToken, RejectsTokenWithAnyByteChanged, ()) {
@@ -42,27 +42,27 @@ RC_GTEST_PROP(CustomerToken, RejectsTokenWithAnyByteChanged, ()) {
   const auto at = *rc::gen::inRange<size_t>(0, token.size());
   const auto other = *rc::gen::suchThat<char>([&](char c) { return c != token[at]; });
   token[at] = other;
-  RC_ASSERT(!tokens.customer_of(token, kSinceMs).has_value());
+  RC_ASSERT(!tokens.verify(token, kSinceMs).has_value());
 }
 
 RC_GTEST_PROP(CustomerToken, RejectsArbitraryText, (const std::string& text)) {
-  RC_ASSERT(!CustomerTokens(key('k')).customer_of(text, kSinceMs).has_value());
+  RC_ASSERT(!CustomerTokens(key('k')).verify(text, kSinceMs).has_value());
 }
 
 // Even with a valid signature, each customer id and expiry time has only one accepted encoding.
 TEST(CustomerToken, RejectsNonCanonicalFields) {
   const Secret derived = derive_key(key('k'), "customer token");
-  const auto signed_as = [&](const std::string& fields) {
+  const auto sign = [&](const std::string& fields) {
     return fields + "." + base::to_hex(hmac_sha256(derived.reveal(), fields));
   };
   const CustomerTokens tokens(key('k'));
   const std::string id = kCustomer;
-  EXPECT_TRUE(tokens.customer_of(signed_as("v1." + id + ".1999999999"), kSinceMs).has_value());
+  EXPECT_TRUE(tokens.verify(sign("v1." + id + ".1999999999"), kSinceMs).has_value());
   for (const std::string& fields : {"v2." + id + ".1999999999", "v1." + id, "v1." + id + ".",
                                     "v1." + id + ".+1999999999", "v1." + id + ".01999999999",
                                     "v1." + id + ".1999999999x", std::string("v1.cus_1.1999999999"),
                                     "v1." + id + ".99999999999999999999", std::string("v1.")}) {
-    EXPECT_FALSE(tokens.customer_of(signed_as(fields), kSinceMs).has_value()) << fields;
+    EXPECT_FALSE(tokens.verify(sign(fields), kSinceMs).has_value()) << fields;
   }
 }
 

@@ -15,8 +15,8 @@ void Sha256::Free::operator()(evp_md_ctx_st* context) const {
   EVP_MD_CTX_free(context);
 }
 
-void Sha256::update(std::string_view piece) {
-  BOOKSTORE_CHECK(EVP_DigestUpdate(context_.get(), piece.data(), piece.size()) == 1);
+void Sha256::update(std::string_view data) {
+  BOOKSTORE_CHECK(EVP_DigestUpdate(context_.get(), data.data(), data.size()) == 1);
 }
 
 std::string Sha256::finish() {

@@ -23,7 +23,7 @@ std::string sha256(std::string_view message);
 class Sha256 {
  public:
   Sha256();
-  void update(std::string_view piece);
+  void update(std::string_view data);
   // Returns the digest as 32 raw bytes. Must be called only once, after the last update().
   std::string finish();
 

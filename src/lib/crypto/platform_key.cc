@@ -44,9 +44,9 @@ class File {
   int fd_;
 };
 
-absl::Status file_error(const std::filesystem::path& file, std::string_view what) {
+absl::Status file_error(const std::filesystem::path& file, std::string_view message) {
   return absl::FailedPreconditionError(
-      absl::StrCat("key file ", file.string(), ": ", base::absl_view(what)));
+      absl::StrCat("key file ", file.string(), ": ", base::absl_view(message)));
 }
 
 absl::Status check_owner_and_mode(int fd, const std::filesystem::path& file) {
@@ -67,11 +67,11 @@ absl::StatusOr<Secret> read_key(int fd, const std::filesystem::path& file) {
   char buffer[kHexSize + 3];  // A key, CR LF, and one extra byte to detect longer files.
   size_t size = 0;
   while (size < sizeof buffer) {
-    const ssize_t got = read(fd, buffer + size, sizeof buffer - size);
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return file_error(file, strerror(errno));
-    if (got == 0) break;
-    size += static_cast<size_t>(got);
+    const ssize_t bytes_read = read(fd, buffer + size, sizeof buffer - size);
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0) return file_error(file, strerror(errno));
+    if (bytes_read == 0) break;
+    size += static_cast<size_t>(bytes_read);
   }
   auto key = parse_key({buffer, size});
   secure_zero(buffer, sizeof buffer);
@@ -122,10 +122,10 @@ absl::StatusOr<Secret> load_platform_key(const std::filesystem::path& file, IfMi
     return absl::FailedPreconditionError(
         absl::StrCat(kPlatformKeyVariable, " must contain exactly 64 hex digits"));
   }
-  for (bool made = false;; made = true) {
+  for (bool created = false;; created = true) {
     const File in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
     if (in.is_open()) return read_key(in.fd(), file);
-    if (errno != ENOENT || made || if_missing == IfMissing::kRefuse) {
+    if (errno != ENOENT || created || if_missing == IfMissing::kFail) {
       return file_error(file, strerror(errno));
     }
     BOOKSTORE_RETURN_IF_ERROR(create_key_file(file));

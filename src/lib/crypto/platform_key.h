@@ -16,7 +16,7 @@ inline constexpr size_t kPlatformKeySize = 32;
 inline constexpr char kPlatformKeyVariable[] = "BOOKSTORE_PLATFORM_KEY";
 
 // Selects whether load_platform_key() fails or creates the key file when it does not exist.
-enum class IfMissing { kRefuse, kMake };
+enum class IfMissing { kFail, kCreate };
 
 // Loads the platform key, as 64 hex digits, from BOOKSTORE_PLATFORM_KEY if that is set, and
 // otherwise from `file`. With IfMissing::kCreate, a missing file is created with a random key;

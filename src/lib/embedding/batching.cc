@@ -27,19 +27,19 @@ std::vector<Batch> plan_batches(std::span<const size_t> lengths, size_t tokens_m
 }
 
 bool run_jobs(size_t count, size_t threads, const std::function<void(size_t)>& job,
-              const std::function<bool(size_t done)>& tick) {
+              const std::function<bool(size_t done)>& on_progress) {
   std::mutex mutex;  // Guards the counters and `stopped`.
   std::condition_variable changed;
   size_t next = 0, done = 0, running = 0;
   bool stopped = false;
 
-  const auto work = [&] {
+  const auto worker_loop = [&] {
     std::unique_lock lock(mutex);
     while (next < count && !stopped) {
-      const size_t mine = next++;
+      const size_t index = next++;
       ++running;
       lock.unlock();
-      job(mine);
+      job(index);
       lock.lock();
       --running;
       ++done;
@@ -48,17 +48,17 @@ bool run_jobs(size_t count, size_t threads, const std::function<void(size_t)>& j
   };
   std::vector<std::jthread> workers;
   for (size_t i = 0; i < std::min(std::max<size_t>(threads, 1), count); ++i) {
-    workers.emplace_back(work);
+    workers.emplace_back(worker_loop);
   }
   std::unique_lock lock(mutex);
-  size_t told = 0;
-  while (done > told || running > 0 || (next < count && !stopped)) {
-    changed.wait(lock, [&] { return done > told; });
-    told = done;
+  size_t reported = 0;
+  while (done > reported || running > 0 || (next < count && !stopped)) {
+    changed.wait(lock, [&] { return done > reported; });
+    reported = done;
     lock.unlock();
-    const bool go_on = tick(told);
+    const bool keep_running = on_progress(reported);
     lock.lock();
-    stopped = stopped || !go_on;
+    stopped = stopped || !keep_running;
   }
   return !stopped;
 }

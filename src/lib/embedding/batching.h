@@ -27,6 +27,6 @@ std::vector<Batch> plan_batches(std::span<const size_t> lengths, size_t tokens_m
 // `on_progress` is called on the calling thread with the number of finished jobs. If it returns
 // false, no further job starts, jobs in flight finish, and the function returns false.
 bool run_jobs(size_t count, size_t threads, const std::function<void(size_t)>& job,
-              const std::function<bool(size_t done)>& tick);
+              const std::function<bool(size_t done)>& on_progress);
 
 }  // namespace bookstore::embedding

@@ -12,8 +12,8 @@ namespace bookstore::embedding {
 namespace {
 
 RC_GTEST_PROP(Batching, PlacesEveryTextOnceWithinTokenBudget,
-              (std::vector<uint8_t> given, uint8_t budget)) {
-  const std::vector<size_t> lengths(given.begin(), given.end());
+              (std::vector<uint8_t> input, uint8_t budget)) {
+  const std::vector<size_t> lengths(input.begin(), input.end());
   std::set<size_t> seen;
   size_t longest_before = 255;
   for (const Batch& batch : plan_batches(lengths, budget)) {
@@ -31,8 +31,8 @@ RC_GTEST_PROP(Batching, PlacesEveryTextOnceWithinTokenBudget,
 }
 
 RC_GTEST_PROP(Batching, StartsNewBatchOnlyWhenBudgetIsExceeded,
-              (std::vector<uint8_t> given, uint8_t budget)) {
-  const std::vector<size_t> lengths(given.begin(), given.end());
+              (std::vector<uint8_t> input, uint8_t budget)) {
+  const std::vector<size_t> lengths(input.begin(), input.end());
   const auto batches = plan_batches(lengths, budget);
   for (size_t i = 1; i < batches.size(); ++i) {
     size_t tokens = lengths[batches[i].front()];
@@ -45,15 +45,15 @@ TEST(Jobs, RunsEachJobOnceForAnyThreadCount) {
   for (const size_t threads : {0, 1, 2, 7, 64}) {
     for (const size_t count : {0, 1, 2, 50}) {
       std::vector<std::atomic<int>> runs(count);
-      size_t told = 0;
+      size_t reported = 0;
       EXPECT_TRUE(run_jobs(
           count, threads, [&](size_t index) { ++runs[index]; },
           [&](size_t done) {
-            EXPECT_GT(done, told);
-            told = done;
+            EXPECT_GT(done, reported);
+            reported = done;
             return true;
           }));
-      EXPECT_EQ(told, count);
+      EXPECT_EQ(reported, count);
       for (const auto& times : runs) EXPECT_EQ(times, 1);
     }
   }
@@ -63,16 +63,17 @@ TEST(Jobs, RunsEachJobOnceForAnyThreadCount) {
 // is waiting and one that started before the cancellation was recorded.
 TEST(Jobs, StartsNoJobAfterCancellation) {
   constexpr size_t kStopAt = 3;
-  std::atomic<size_t> started = 0, ticked = 0;
+  std::atomic<size_t> started = 0, reported_done = 0;
   EXPECT_FALSE(run_jobs(
       1'000, 1,
       [&](size_t index) {
         ++started;
-        for (size_t seen = ticked; seen < index; seen = ticked) ticked.wait(seen);
+        for (size_t seen = reported_done; seen < index; seen = reported_done)
+          reported_done.wait(seen);
       },
       [&](size_t done) {
-        ticked = done;
-        ticked.notify_all();
+        reported_done = done;
+        reported_done.notify_all();
         return done < kStopAt;
       }));
   EXPECT_GE(started, kStopAt);

@@ -13,7 +13,7 @@ namespace bookstore::embedding {
 
 // Progress of encode_all().
 struct BulkProgress {
-  size_t done;  // Texts encoded so far.
+  size_t done;   // Texts encoded so far.
   size_t total;  // Texts passed in.
 };
 

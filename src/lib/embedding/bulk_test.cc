@@ -30,15 +30,15 @@ class Bulk : public testing::Test {
 TEST_F(Bulk, MatchesSingleEncodingForAnyThreadCount) {
   // More than kWindowTexts, so that a second window starts in the middle of the input.
   const auto texts = short_random_texts(5'000);
-  std::vector<std::vector<float>> wanted;
-  for (size_t i = 0; i < texts.size(); i += 97) wanted.push_back(model_.encode(texts[i]));
+  std::vector<std::vector<float>> expected;
+  for (size_t i = 0; i < texts.size(); i += 97) expected.push_back(model_.encode(texts[i]));
   for (const size_t threads : {1, 4}) {
     const auto vectors = encode_all(model_, texts, threads);
     ASSERT_TRUE(vectors.ok()) << vectors.status();
     ASSERT_EQ(vectors->size(), texts.size());
     for (size_t i = 0; i < texts.size(); i += 97) {
-      for (size_t d = 0; d < model_.width(); ++d) {
-        ASSERT_NEAR((*vectors)[i][d], wanted[i / 97][d], 2e-6) << i;
+      for (size_t d = 0; d < model_.dimension(); ++d) {
+        ASSERT_NEAR((*vectors)[i][d], expected[i / 97][d], 2e-6) << i;
       }
     }
   }
@@ -46,26 +46,26 @@ TEST_F(Bulk, MatchesSingleEncodingForAnyThreadCount) {
 
 TEST_F(Bulk, ReportsMonotonicProgressUpToTotal) {
   const auto texts = short_random_texts(4'200);
-  size_t told = 0;
+  size_t reported = 0;
   const auto vectors = encode_all(model_, texts, 2, [&](const BulkProgress& progress) {
     EXPECT_EQ(progress.total, texts.size());
-    EXPECT_GE(progress.done, told);
-    told = progress.done;
+    EXPECT_GE(progress.done, reported);
+    reported = progress.done;
     return true;
   });
   EXPECT_TRUE(vectors.ok());
-  EXPECT_EQ(told, texts.size());
+  EXPECT_EQ(reported, texts.size());
 }
 
 TEST_F(Bulk, IsCancelledWhenProgressCallbackReturnsFalse) {
   const auto texts = short_random_texts(4'200);
-  size_t told = 0;
+  size_t reported = 0;
   const auto vectors = encode_all(model_, texts, 2, [&](const BulkProgress& progress) {
-    told = progress.done;
+    reported = progress.done;
     return false;
   });
   EXPECT_EQ(vectors.status().code(), absl::StatusCode::kCancelled);
-  EXPECT_LT(told, texts.size());
+  EXPECT_LT(reported, texts.size());
 }
 
 TEST_F(Bulk, ReturnsNoVectorsForEmptyInput) {

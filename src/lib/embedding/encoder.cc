@@ -25,36 +25,38 @@ constexpr size_t kIdleWorkspacesMax = 4;
 // Number of LayerNorm output columns that stay in fp32 under int8. BERT has a few outlier columns
 // whose values are ten times larger than the rest. Each costs one fused multiply-add per output
 // element; eight columns gave no measurable gain over four.
-constexpr size_t kKeptColumns = 4;
+constexpr size_t kOutlierColumns = 4;
 
 // Returns an upper bound on the size of all layers' weights in any layout. A layout pads the
 // columns by at most one panel.
 size_t arena_bytes(const ModelConfig& config, Precision precision) {
   constexpr size_t kPanelMax = 64, kMatrices = 4;
-  const auto numbers = [](size_t in, size_t out) { return in * (out + kPanelMax); };
-  const size_t width = config.width, inner = config.inner_width;
-  return config.layers * ((precision == Precision::kInt8 ? 1 : sizeof(float)) *
-                              (numbers(width, 3 * width) + numbers(width, width) +
-                               numbers(width, inner) + numbers(inner, width)) +
-                          kMatrices * WeightArena::kAlignment);
+  const auto element_count = [](size_t in, size_t out) { return in * (out + kPanelMax); };
+  const size_t width = config.hidden_size, intermediate = config.intermediate_size;
+  return config.layers *
+         ((precision == Precision::kInt8 ? 1 : sizeof(float)) *
+              (element_count(width, 3 * width) + element_count(width, width) +
+               element_count(width, intermediate) + element_count(intermediate, width)) +
+          kMatrices * WeightArena::kAlignment);
 }
 
 }  // namespace
 
 // Buffers for one forward pass.
 struct Encoder::Workspace {
-  std::vector<float> rows;     // [rows × width], the residual stream
-  std::vector<float> middle;   // [rows × 3·width] and [rows × width], or [rows × inner_width]
-  std::vector<float> scratch;  // For attention.
-  Linear::Scratch bytes;  // For int8 layers.
+  std::vector<float> rows;  // [rows × width], the residual stream
+  std::vector<float>
+      activations;  // [rows × 3·width] and [rows × width], or [rows × intermediate_size]
+  std::vector<float> scratch;    // For attention.
+  Linear::Scratch int8_scratch;  // For int8 layers.
 
   void grow(const ModelConfig& config, size_t row_count, size_t text_tokens_max) {
-    const size_t middle_width = std::max(4 * config.width, config.inner_width);
+    const size_t middle_width = std::max(4 * config.hidden_size, config.intermediate_size);
     const auto at_least = [](std::vector<float>& buffer, size_t size) {
       if (buffer.size() < size) buffer.resize(size);
     };
-    at_least(rows, row_count * config.width);
-    at_least(middle, row_count * middle_width);
+    at_least(rows, row_count * config.hidden_size);
+    at_least(activations, row_count * middle_width);
     at_least(scratch, attention_scratch(text_tokens_max, config.head_width()));
   }
 };
@@ -73,26 +75,27 @@ class Encoder::Weights {
     return tensors_.floats(prefix_ + name, shape);
   }
 
-  absl::StatusOr<Norm> norm(const std::string& name, uint64_t width) const {
+  absl::StatusOr<LayerNorm> norm(const std::string& name, uint64_t width) const {
     // Checkpoints converted from TensorFlow name these tensors gamma and beta.
     const bool old_names = tensors_.find(prefix_ + name + ".gamma") != nullptr;
     BOOKSTORE_ASSIGN_OR_RETURN(const auto weight,
                                get(name + (old_names ? ".gamma" : ".weight"), {width}));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto bias,
                                get(name + (old_names ? ".beta" : ".bias"), {width}));
-    return Norm{{weight.begin(), weight.end()}, {bias.begin(), bias.end()}};
+    return LayerNorm{{weight.begin(), weight.end()}, {bias.begin(), bias.end()}};
   }
 
   // `input_norm` is the LayerNorm that produces this layer's input, or null.
   absl::StatusOr<LinearPtr> linear(const std::string& name, const Linear::Shape& shape,
-                                   const Norm* before) const {
+                                   const LayerNorm* input_norm) const {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto weight, get(name + ".weight", {shape.out, shape.in}));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto bias, get(name + ".bias", {shape.out}));
-    return make_linear(shape, weight, bias, before);
+    return make_linear(shape, weight, bias, input_norm);
   }
 
   // Fuses the query, key and value projections into one matrix multiplication.
-  absl::StatusOr<LinearPtr> qkv(const std::string& name, uint64_t width, const Norm& before) const {
+  absl::StatusOr<LinearPtr> qkv(const std::string& name, uint64_t width,
+                                const LayerNorm& input_norm) const {
     std::vector<float> weight, bias;
     for (const char* part : {"query", "key", "value"}) {
       BOOKSTORE_ASSIGN_OR_RETURN(const auto w, get(name + part + ".weight", {width, width}));
@@ -100,48 +103,51 @@ class Encoder::Weights {
       weight.insert(weight.end(), w.begin(), w.end());
       bias.insert(bias.end(), b.begin(), b.end());
     }
-    return make_linear({width, 3 * width, After::kNothing}, weight, bias, &before);
+    return make_linear({width, 3 * width, PostOp::kNone}, weight, bias, &input_norm);
   }
 
-  absl::StatusOr<Layer> layer(size_t index, const ModelConfig& config, const Norm& before) const {
+  absl::StatusOr<Layer> layer(size_t index, const ModelConfig& config,
+                              const LayerNorm& input_norm) const {
     const std::string name = absl::StrCat("encoder.layer.", index, ".");
-    const uint64_t width = config.width, inner = config.inner_width;
+    const uint64_t width = config.hidden_size, intermediate = config.intermediate_size;
     Layer layer;
-    BOOKSTORE_ASSIGN_OR_RETURN(layer.qkv, qkv(name + "attention.self.", width, before));
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        layer.attention_out,
-        linear(name + "attention.output.dense", {width, width, After::kAddToDestination}, nullptr));
+    BOOKSTORE_ASSIGN_OR_RETURN(layer.qkv, qkv(name + "attention.self.", width, input_norm));
+    BOOKSTORE_ASSIGN_OR_RETURN(layer.attention_out,
+                               linear(name + "attention.output.dense",
+                                      {width, width, PostOp::kAddToDestination}, nullptr));
     BOOKSTORE_ASSIGN_OR_RETURN(layer.attention_norm,
                                norm(name + "attention.output.LayerNorm", width));
+    BOOKSTORE_ASSIGN_OR_RETURN(layer.intermediate,
+                               linear(name + "intermediate.dense",
+                                      {width, intermediate, PostOp::kGelu}, &layer.attention_norm));
     BOOKSTORE_ASSIGN_OR_RETURN(
-        layer.inner,
-        linear(name + "intermediate.dense", {width, inner, After::kGelu}, &layer.attention_norm));
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        layer.inner_out,
-        linear(name + "output.dense", {inner, width, After::kAddToDestination}, nullptr));
-    BOOKSTORE_ASSIGN_OR_RETURN(layer.inner_norm, norm(name + "output.LayerNorm", width));
+        layer.output,
+        linear(name + "output.dense", {intermediate, width, PostOp::kAddToDestination}, nullptr));
+    BOOKSTORE_ASSIGN_OR_RETURN(layer.output_norm, norm(name + "output.LayerNorm", width));
     return layer;
   }
 
  private:
   absl::StatusOr<LinearPtr> make_linear(const Linear::Shape& shape, std::span<const float> weight,
-                                        std::span<const float> bias, const Norm* before) const {
+                                        std::span<const float> bias,
+                                        const LayerNorm* input_norm) const {
     if (precision_ == Precision::kFloat32) return make_float_linear(shape, weight, bias, arena_);
-    const auto kept = before == nullptr ? std::vector<size_t>() : largest_columns(*before);
-    return make_byte_linear(shape, weight, bias, kept, arena_);
+    const auto outliers =
+        input_norm == nullptr ? std::vector<size_t>() : largest_columns(*input_norm);
+    return make_byte_linear(shape, weight, bias, outliers, arena_);
   }
 
   // Returns the columns in which the LayerNorm's output can be largest, assuming that normalised
   // values rarely exceed 4.
-  static std::vector<size_t> largest_columns(const Norm& norm) {
-    const auto reach = [&](size_t column) {
+  static std::vector<size_t> largest_columns(const LayerNorm& norm) {
+    const auto max_magnitude = [&](size_t column) {
       return 4 * std::abs(norm.weight[column]) + std::abs(norm.bias[column]);
     };
     std::vector<size_t> columns(norm.weight.size());
     std::iota(columns.begin(), columns.end(), size_t{0});
-    std::partial_sort(columns.begin(), columns.begin() + kKeptColumns, columns.end(),
-                      [&](size_t a, size_t b) { return reach(a) > reach(b); });
-    columns.resize(kKeptColumns);
+    std::partial_sort(columns.begin(), columns.begin() + kOutlierColumns, columns.end(),
+                      [&](size_t a, size_t b) { return max_magnitude(a) > max_magnitude(b); });
+    columns.resize(kOutlierColumns);
     return columns;
   }
 
@@ -166,17 +172,20 @@ absl::StatusOr<Encoder> Encoder::make(const ModelConfig& config, Precision preci
   BOOKSTORE_ASSIGN_OR_RETURN(const SafeTensors tensors, SafeTensors::parse(file.bytes()));
   Encoder encoder(config, precision, std::move(file));
   const Weights weights(tensors, precision, encoder.arena_);
-  const uint64_t width = config.width;
+  const uint64_t width = config.hidden_size;
   const auto table = [&](const char* name, uint64_t rows) {
     return weights.get(absl::StrCat("embeddings.", name, "_embeddings.weight"), {rows, width});
   };
-  BOOKSTORE_ASSIGN_OR_RETURN(encoder.words_, table("word", config.vocabulary));
-  BOOKSTORE_ASSIGN_OR_RETURN(encoder.positions_, table("position", config.positions));
-  BOOKSTORE_ASSIGN_OR_RETURN(encoder.token_type_, table("token_type", config.token_types));
+  BOOKSTORE_ASSIGN_OR_RETURN(encoder.word_embeddings_, table("word", config.vocab_size));
+  BOOKSTORE_ASSIGN_OR_RETURN(encoder.position_embeddings_,
+                             table("position", config.max_position_embeddings));
+  BOOKSTORE_ASSIGN_OR_RETURN(encoder.token_type_embeddings_,
+                             table("token_type", config.type_vocab_size));
   BOOKSTORE_ASSIGN_OR_RETURN(encoder.embedding_norm_, weights.norm("embeddings.LayerNorm", width));
   for (size_t index = 0; index < config.layers; ++index) {
-    const Norm& before = index == 0 ? encoder.embedding_norm_ : encoder.layers_.back().inner_norm;
-    BOOKSTORE_ASSIGN_OR_RETURN(auto layer, weights.layer(index, config, before));
+    const LayerNorm& input_norm =
+        index == 0 ? encoder.embedding_norm_ : encoder.layers_.back().output_norm;
+    BOOKSTORE_ASSIGN_OR_RETURN(auto layer, weights.layer(index, config, input_norm));
     encoder.layers_.push_back(std::move(layer));
   }
   // The layer weights have been copied. Only the embedding rows in use will be paged in again.
@@ -184,7 +193,7 @@ absl::StatusOr<Encoder> Encoder::make(const ModelConfig& config, Precision preci
   return encoder;
 }
 
-std::unique_ptr<Encoder::Workspace> Encoder::borrow() const {
+std::unique_ptr<Encoder::Workspace> Encoder::acquire_workspace() const {
   const std::lock_guard lock(*mutex_);
   if (idle_.empty()) return std::make_unique<Workspace>();
   auto workspace = std::move(idle_.back());
@@ -192,7 +201,7 @@ std::unique_ptr<Encoder::Workspace> Encoder::borrow() const {
   return workspace;
 }
 
-void Encoder::give_back(std::unique_ptr<Workspace> workspace) const {
+void Encoder::release_workspace(std::unique_ptr<Workspace> workspace) const {
   const std::lock_guard lock(*mutex_);
   if (idle_.size() < kIdleWorkspacesMax) idle_.push_back(std::move(workspace));
 }
@@ -200,7 +209,7 @@ void Encoder::give_back(std::unique_ptr<Workspace> workspace) const {
 std::vector<std::vector<float>> Encoder::encode(std::span<const std::vector<TokenId>> texts) const {
   std::vector<std::vector<float>> result;
   result.reserve(texts.size());
-  auto workspace = borrow();
+  auto workspace = acquire_workspace();
   size_t passes = 0;
   for (; !texts.empty(); ++passes) {
     size_t count = 0, tokens = 0;
@@ -210,7 +219,7 @@ std::vector<std::vector<float>> Encoder::encode(std::span<const std::vector<Toke
     encode_pass(texts.first(count), tokens, *workspace, result);
     texts = texts.subspan(count);
   }
-  give_back(std::move(workspace));
+  release_workspace(std::move(workspace));
   if (passes >= kBulkPasses) file_.release_pages();
   return result;
 }
@@ -219,7 +228,7 @@ void Encoder::encode_pass(std::span<const std::vector<TokenId>> texts, size_t to
                           Workspace& workspace, std::vector<std::vector<float>>& out) const {
   size_t text_tokens_max = 0;
   for (const auto& text : texts) {
-    BOOKSTORE_CHECK(!text.empty() && text.size() <= config_.positions, text.size());
+    BOOKSTORE_CHECK(!text.empty() && text.size() <= config_.max_position_embeddings, text.size());
     text_tokens_max = std::max(text_tokens_max, text.size());
   }
   const size_t rows = tokens;
@@ -229,63 +238,67 @@ void Encoder::encode_pass(std::span<const std::vector<TokenId>> texts, size_t to
   const float* first = workspace.rows.data();
   for (const auto& text : texts) {
     out.push_back(pool(first, text.size()));
-    first += text.size() * config_.width;
+    first += text.size() * config_.hidden_size;
   }
 }
 
 void Encoder::embed(std::span<const std::vector<TokenId>> texts, float* rows) const {
-  const size_t width = config_.width;
+  const size_t width = config_.hidden_size;
   float* row = rows;
   for (const auto& text : texts) {
     for (size_t position = 0; position < text.size(); ++position, row += width) {
       const size_t id = static_cast<size_t>(text[position]);
-      BOOKSTORE_CHECK(id < config_.vocabulary, id);
-      const float* word = &words_[id * width];
-      const float* place = &positions_[position * width];
-      for (size_t i = 0; i < width; ++i) row[i] = word[i] + place[i] + token_type_[i];
+      BOOKSTORE_CHECK(id < config_.vocab_size, id);
+      const float* word = &word_embeddings_[id * width];
+      const float* position_embedding = &position_embeddings_[position * width];
+      for (size_t i = 0; i < width; ++i)
+        row[i] = word[i] + position_embedding[i] + token_type_embeddings_[i];
     }
   }
   kernels_->layer_norm(rows, static_cast<size_t>(row - rows) / width, width,
-                       embedding_norm_.weight.data(), embedding_norm_.bias.data(), config_.epsilon);
+                       embedding_norm_.weight.data(), embedding_norm_.bias.data(),
+                       config_.layer_norm_eps);
 }
 
 void Encoder::run_layer(const Layer& layer, std::span<const std::vector<TokenId>> texts,
                         size_t rows, Workspace& workspace) const {
-  const size_t width = config_.width;
+  const size_t width = config_.hidden_size;
   float* x = workspace.rows.data();
-  float* middle = workspace.middle.data();
-  const auto normalise = [&](const Norm& norm) {
-    kernels_->layer_norm(x, rows, width, norm.weight.data(), norm.bias.data(), config_.epsilon);
+  float* activations = workspace.activations.data();
+  const auto normalise = [&](const LayerNorm& norm) {
+    kernels_->layer_norm(x, rows, width, norm.weight.data(), norm.bias.data(),
+                         config_.layer_norm_eps);
   };
-  float* context = middle + rows * 3 * width;
-  layer.qkv->run(x, rows, middle, workspace.bytes);
+  float* context = activations + rows * 3 * width;
+  layer.qkv->run(x, rows, activations, workspace.int8_scratch);
   size_t row = 0;
   for (const auto& text : texts) {
-    kernels_->attention(middle + row * 3 * width,
+    kernels_->attention(activations + row * 3 * width,
                         {text.size(), config_.heads, config_.head_width()},
                         workspace.scratch.data(), context + row * width);
     row += text.size();
   }
-  layer.attention_out->run(context, rows, x, workspace.bytes);
+  layer.attention_out->run(context, rows, x, workspace.int8_scratch);
   normalise(layer.attention_norm);
-  layer.inner->run(x, rows, middle, workspace.bytes);
-  layer.inner_out->run(middle, rows, x, workspace.bytes);
-  normalise(layer.inner_norm);
+  layer.intermediate->run(x, rows, activations, workspace.int8_scratch);
+  layer.output->run(activations, rows, x, workspace.int8_scratch);
+  normalise(layer.output_norm);
 }
 
 std::vector<float> Encoder::pool(const float* rows, size_t tokens) const {
   const size_t pooled = config_.pooling == Pooling::kCls ? 1 : tokens;
-  std::vector<double> mean(config_.width);
+  std::vector<double> mean(config_.hidden_size);
   for (size_t token = 0; token < pooled; ++token) {
-    for (size_t i = 0; i < config_.width; ++i) mean[i] += rows[token * config_.width + i];
+    for (size_t i = 0; i < config_.hidden_size; ++i)
+      mean[i] += rows[token * config_.hidden_size + i];
   }
   double squares = 0;
   for (double& value : mean) {
     value /= static_cast<double>(pooled);
     squares += value * value;
   }
-  const double length = config_.unit_length ? std::max(std::sqrt(squares), 1e-12) : 1;
-  std::vector<float> result(config_.width);
+  const double length = config_.normalize ? std::max(std::sqrt(squares), 1e-12) : 1;
+  std::vector<float> result(config_.hidden_size);
   for (size_t i = 0; i < result.size(); ++i) result[i] = static_cast<float>(mean[i] / length);
   return result;
 }

@@ -49,21 +49,21 @@ class Encoder {
   std::string implementation() const;
 
  private:
-  struct Norm {
+  struct LayerNorm {
     std::vector<float> weight, bias;
   };
   using LinearPtr = std::unique_ptr<const Linear>;
   struct Layer {
-    LinearPtr qkv, attention_out, inner, inner_out;
-    Norm attention_norm, inner_norm;
+    LinearPtr qkv, attention_out, intermediate, output;
+    LayerNorm attention_norm, output_norm;
   };
   struct Workspace;
   class Weights;
 
   Encoder(const ModelConfig& config, Precision precision, MappedFile file);
 
-  std::unique_ptr<Workspace> borrow() const;
-  void give_back(std::unique_ptr<Workspace> workspace) const;
+  std::unique_ptr<Workspace> acquire_workspace() const;
+  void release_workspace(std::unique_ptr<Workspace> workspace) const;
   void encode_pass(std::span<const std::vector<TokenId>> texts, size_t tokens, Workspace& workspace,
                    std::vector<std::vector<float>>& out) const;
   void embed(std::span<const std::vector<TokenId>> texts, float* rows) const;
@@ -75,8 +75,8 @@ class Encoder {
   Precision precision_;
   const Kernels* kernels_;
   MappedFile file_;  // Backs the three spans below.
-  std::span<const float> words_, positions_, token_type_;
-  Norm embedding_norm_;
+  std::span<const float> word_embeddings_, position_embeddings_, token_type_embeddings_;
+  LayerNorm embedding_norm_;
   WeightArena arena_;  // Backs the weights of layers_.
   std::vector<Layer> layers_;
   std::unique_ptr<std::mutex> mutex_;  // Guards idle_.

@@ -34,7 +34,7 @@ struct GoldenLine {
 };
 
 GoldenLine parse_line(const std::string& line) {
-  const auto value = json::parse(line, {.bytes_max = 1 << 20});
+  const auto value = json::parse(line, {.max_bytes = 1 << 20});
   EXPECT_TRUE(value.ok()) << value.status();
   const auto& object = value->get_object();
   GoldenLine golden{std::string(object.at("text").get_string()), {}, {}};
@@ -83,12 +83,12 @@ TEST_F(Golden, TokenIdsAndVectorsMatchReference) {
   constexpr double kCosineMin = 0.99999;
   double worst = 1;
   for (const GoldenLine& line : lines_) {
-    EXPECT_EQ(model_->tokenise(line.text, SpecialTokens::kAsIds), line.ids) << line.text;
+    EXPECT_EQ(model_->tokenize(line.text, SpecialTokens::kAsIds), line.ids) << line.text;
     const auto vector = model_->encode(line.text, SpecialTokens::kAsIds);
     ASSERT_EQ(vector.size(), line.embedding.size());
-    const double near = cosine(vector, line.embedding);
-    EXPECT_GE(near, kCosineMin) << line.text;
-    worst = std::min(worst, near);
+    const double similarity = cosine(vector, line.embedding);
+    EXPECT_GE(similarity, kCosineMin) << line.text;
+    worst = std::min(worst, similarity);
   }
   std::cout << "smallest cosine: 1 - " << 1 - worst << "\n";
 }
@@ -112,9 +112,10 @@ TEST_F(Golden, Int8MeetsDocumentedCosineSimilarity) {
                                    model_->revision().substr(model_->revision().rfind('.')));
   double total = 0, worst = 1;
   for (const GoldenLine& line : lines_) {
-    const double near = cosine(model->encode(line.text, SpecialTokens::kAsIds), line.embedding);
-    total += near;
-    worst = std::min(worst, near);
+    const double similarity =
+        cosine(model->encode(line.text, SpecialTokens::kAsIds), line.embedding);
+    total += similarity;
+    worst = std::min(worst, similarity);
   }
   const double mean = total / static_cast<double>(lines_.size());
   EXPECT_GE(mean, 0.99);

@@ -16,31 +16,34 @@ namespace {
 constexpr int kPipelineVersion = 2;
 constexpr size_t kRevisionHashLength = 12;
 // Sequence length for a model whose files do not specify one.
-constexpr size_t kTokensMaxUnsaid = 256;
+constexpr size_t kDefaultTokensMax = 256;
 
 absl::Status check_vocabulary(const Vocabulary& vocabulary, const ModelConfig& config) {
-  if (vocabulary.size() <= config.vocabulary) return absl::OkStatus();
+  if (vocabulary.size() <= config.vocab_size) return absl::OkStatus();
   return absl::InvalidArgumentError(absl::StrCat("the vocabulary has ", vocabulary.size(),
-                                                 " tokens, but vocab_size in config.json is ", config.vocabulary));
+                                                 " tokens, but vocab_size in config.json is ",
+                                                 config.vocab_size));
 }
 
 // Validates the settings from files that the manifest's checksums do not cover.
-absl::Status check_use(const ModelConfig& config, const ModelFiles::Texts& texts,
-                       const Manifest& manifest) {
-  const auto wrong = [&](const std::string& what) {
+absl::Status check_pinned_settings(const ModelConfig& config,
+                                   const ModelFiles::SequenceConfig& texts,
+                                   const Manifest& manifest) {
+  const auto mismatch_error = [&](const std::string& message) {
     return absl::FailedPreconditionError(
-        absl::StrCat(base::absl_view(manifest.name), " has a non-standard setting: ", what,
+        absl::StrCat(base::absl_view(manifest.name), " has a non-standard setting: ", message,
                      "; revert the setting, or start with --own-model to use it"));
   };
   if (texts.tokens_max != manifest.tokens_max) {
-    return wrong(absl::StrCat("texts are truncated to ", texts.tokens_max, " tokens instead of ",
-                              manifest.tokens_max));
+    return mismatch_error(absl::StrCat("texts are truncated to ", texts.tokens_max,
+                                       " tokens instead of ", manifest.tokens_max));
   }
   if (texts.options != TokenizerOptions()) {
-    return wrong("tokenizer_config.json changes the handling of case, accents or Chinese characters");
+    return mismatch_error(
+        "tokenizer_config.json changes the handling of case, accents or Chinese characters");
   }
-  if (config.pooling != Pooling::kMean) return wrong("the pooling mode is not mean");
-  if (!config.unit_length) return wrong("modules.json has no Normalize module");
+  if (config.pooling != Pooling::kMean) return mismatch_error("the pooling mode is not mean");
+  if (!config.normalize) return mismatch_error("modules.json has no Normalize module");
   return absl::OkStatus();
 }
 
@@ -52,13 +55,14 @@ struct Model::Impl {
   Encoder encoder;
   std::string revision;
 
-  static absl::StatusOr<Model> make(const ModelConfig& config, const ModelFiles::Texts& texts,
-                                    ModelFiles files, Precision precision, std::string revision);
+  static absl::StatusOr<Model> make(const ModelConfig& config,
+                                    const ModelFiles::SequenceConfig& texts, ModelFiles files,
+                                    Precision precision, std::string revision);
 };
 
-absl::StatusOr<Model> Model::Impl::make(const ModelConfig& config, const ModelFiles::Texts& texts,
-                                        ModelFiles files, Precision precision,
-                                        std::string revision) {
+absl::StatusOr<Model> Model::Impl::make(const ModelConfig& config,
+                                        const ModelFiles::SequenceConfig& texts, ModelFiles files,
+                                        Precision precision, std::string revision) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto tokens, files.tokens());
   BOOKSTORE_ASSIGN_OR_RETURN(auto vocabulary, Vocabulary::make(tokens));
   BOOKSTORE_RETURN_IF_ERROR(check_vocabulary(vocabulary, config));
@@ -76,8 +80,8 @@ absl::StatusOr<Model> Model::load(const std::filesystem::path& folder, const Man
   BOOKSTORE_ASSIGN_OR_RETURN(auto files, ModelFiles::open(folder));
   BOOKSTORE_RETURN_IF_ERROR(files.check(manifest));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto config, files.config());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto texts, files.texts(config, manifest.tokens_max));
-  BOOKSTORE_RETURN_IF_ERROR(check_use(config, texts, manifest));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto texts, files.sequence_config(config, manifest.tokens_max));
+  BOOKSTORE_RETURN_IF_ERROR(check_pinned_settings(config, texts, manifest));
   std::string revision(manifest.name);
   for (const ManifestFile& file : manifest.files) {
     if (file.name != ModelFiles::kWeights) continue;
@@ -90,8 +94,8 @@ absl::StatusOr<Model> Model::load_unpinned(const std::filesystem::path& folder, 
                                            Precision precision) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto files, ModelFiles::open(folder));
   BOOKSTORE_ASSIGN_OR_RETURN(auto config, files.config());
-  if (length == VectorLength::kUnit) config.unit_length = true;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto texts, files.texts(config, kTokensMaxUnsaid));
+  if (length == VectorLength::kUnit) config.normalize = true;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto texts, files.sequence_config(config, kDefaultTokensMax));
   std::string revision = absl::StrCat("own-", files.digest().substr(0, kRevisionHashLength));
   return Impl::make(config, texts, std::move(files), precision, std::move(revision));
 }
@@ -105,7 +109,7 @@ std::vector<std::vector<float>> Model::encode(std::span<const std::string> texts
                                               SpecialTokens specials) const {
   std::vector<std::vector<TokenId>> ids;
   ids.reserve(texts.size());
-  for (const std::string& text : texts) ids.push_back(tokenise(text, specials));
+  for (const std::string& text : texts) ids.push_back(tokenize(text, specials));
   return encode_ids(ids);
 }
 
@@ -122,12 +126,12 @@ void Model::release_pages() const {
   impl_->encoder.release_pages();
 }
 
-std::vector<TokenId> Model::tokenise(std::string_view text, SpecialTokens specials) const {
+std::vector<TokenId> Model::tokenize(std::string_view text, SpecialTokens specials) const {
   return impl_->tokenizer.encode(text, impl_->tokens_max, specials);
 }
 
-size_t Model::width() const {
-  return impl_->encoder.config().width;
+size_t Model::dimension() const {
+  return impl_->encoder.config().hidden_size;
 }
 size_t Model::tokens_max() const {
   return impl_->tokens_max;
@@ -140,7 +144,8 @@ const std::string& Model::revision() const {
 }
 double Model::linear_flops_per_token() const {
   const ModelConfig& config = impl_->encoder.config();
-  const size_t weights = 4 * config.width * config.width + 2 * config.width * config.inner_width;
+  const size_t weights = 4 * config.hidden_size * config.hidden_size +
+                         2 * config.hidden_size * config.intermediate_size;
   return 2.0 * static_cast<double>(config.layers * weights);
 }
 std::string Model::implementation() const {

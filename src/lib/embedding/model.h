@@ -17,7 +17,7 @@ namespace bookstore::embedding {
 
 // Selects the output of a model that has no Normalize module.
 enum class VectorLength {
-  kUnit,  // Normalise anyway, so that the inner product equals the cosine similarity.
+  kUnit,       // Normalise anyway, so that the inner product equals the cosine similarity.
   kAsTrained,  // Apply only the modules in modules.json.
 };
 
@@ -57,13 +57,13 @@ class Model {
   std::vector<std::vector<float>> encode_ids(std::span<const std::vector<TokenId>> texts) const;
 
   // Returns the token ids that encode() uses: [CLS] … [SEP], truncated to tokens_max().
-  std::vector<TokenId> tokenise(std::string_view text,
+  std::vector<TokenId> tokenize(std::string_view text,
                                 SpecialTokens specials = SpecialTokens::kAsText) const;
 
   // Releases the resident pages of the embedding tables. Call it after bulk encoding.
   void release_pages() const;
 
-  size_t width() const;
+  size_t dimension() const;
   size_t tokens_max() const;
   const Tokenizer& tokenizer() const;
   // Identifies the weights, vocabulary, precision and pipeline version. Store it with each vector,
@@ -84,8 +84,8 @@ class Model {
 // Model selection from the command line.
 struct ModelChoice {
   std::filesystem::path folder;
-  bool own = false;  // Accept any model, not only the pinned one (--own-model).
-  std::string revision;  // Required revision. Empty accepts any.
+  bool own = false;                // Accept any model, not only the pinned one (--own-model).
+  std::string revision;            // Required revision. Empty accepts any.
   std::string precision = "fp32";  // "fp32" or "int8".
 };
 // Loads the selected model. In addition to the errors of Model::load(), returns InvalidArgument for

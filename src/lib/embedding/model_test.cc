@@ -34,12 +34,12 @@ std::vector<std::string> random_texts(size_t count) {
 }
 
 // Expects each element to be within 2e-6 times the vector's L2 norm.
-void expect_near(const std::vector<float>& got, const std::vector<double>& wanted) {
-  ASSERT_EQ(got.size(), wanted.size());
+void expect_near(const std::vector<float>& actual, const std::vector<double>& expected) {
+  ASSERT_EQ(actual.size(), expected.size());
   double squares = 0;
-  for (const double x : wanted) squares += x * x;
-  for (size_t i = 0; i < got.size(); ++i) {
-    ASSERT_NEAR(got[i], wanted[i], 2e-6 * std::sqrt(squares)) << i;
+  for (const double x : expected) squares += x * x;
+  for (size_t i = 0; i < actual.size(); ++i) {
+    ASSERT_NEAR(actual[i], expected[i], 2e-6 * std::sqrt(squares)) << i;
   }
 }
 
@@ -54,7 +54,7 @@ TEST(Model, MatchesReferenceForAllTensorNamingSchemes) {
     const auto model = Model::load_unpinned(tiny.folder());
     ASSERT_TRUE(model.ok()) << model.status();
     for (const char* text : {"", "a", "book shops", "a book. A shop. unknown", "[MASK]"}) {
-      expect_near(model->encode(text), tiny.encode(model->tokenise(text)));
+      expect_near(model->encode(text), tiny.encode(model->tokenize(text)));
     }
   }
 }
@@ -67,9 +67,9 @@ TEST(Model, BatchMatchesIndividualEncoding) {
   const auto vectors = model->encode(texts);
   ASSERT_EQ(vectors.size(), texts.size());
   for (size_t i = 0; i < texts.size(); ++i) {
-    const auto alone = model->encode(texts[i]);
-    expect_near(alone, {vectors[i].begin(), vectors[i].end()});
-    EXPECT_LE(model->tokenise(texts[i]).size(), model->tokens_max());
+    const auto single = model->encode(texts[i]);
+    expect_near(single, {vectors[i].begin(), vectors[i].end()});
+    EXPECT_LE(model->tokenize(texts[i]).size(), model->tokens_max());
   }
   EXPECT_TRUE(model->encode(std::span<const std::string>()).empty());
 }
@@ -79,35 +79,35 @@ TEST(Model, ConcurrentEncodingGivesIdenticalVectors) {
   const auto model = Model::load_unpinned(tiny.folder());
   ASSERT_TRUE(model.ok()) << model.status();
   const auto texts = random_texts(20);
-  const auto wanted = model->encode(texts);
-  std::vector<std::vector<std::vector<float>>> got(6);
+  const auto expected = model->encode(texts);
+  std::vector<std::vector<std::vector<float>>> actual(6);
   {
     std::vector<std::jthread> threads;
-    for (auto& mine : got) threads.emplace_back([&] { mine = model->encode(texts); });
+    for (auto& result : actual) threads.emplace_back([&] { result = model->encode(texts); });
   }
-  for (const auto& mine : got) EXPECT_EQ(mine, wanted);
+  for (const auto& result : actual) EXPECT_EQ(result, expected);
 }
 
 // A cased model with CLS pooling, in the folder layout that sentence-transformers writes.
-const TinyModel::Form kCasedForm = {.cased = true,
-                                    .first_token = true,
-                                    .unit_length = false,
-                                    .transformer_path = "0_Transformer",
-                                    .has_modules = true};
+const TinyModel::Options kCasedOptions = {.cased = true,
+                                          .cls_pooling = true,
+                                          .normalize = false,
+                                          .transformer_path = "0_Transformer",
+                                          .has_modules = true};
 
 TEST(Model, AppliesTokenizerAndPoolingConfig) {
-  const TinyModel tiny(kCasedForm);
+  const TinyModel tiny(kCasedOptions);
   const auto model = Model::load_unpinned(tiny.folder(), VectorLength::kAsTrained);
   ASSERT_TRUE(model.ok()) << model.status();
   EXPECT_EQ(model->tokens_max(), TinyModel::kPositions);
-  EXPECT_EQ(model->tokenise("Book book aé"), (std::vector<TokenId>{2, 10, 6, 5, 12, 3}));
+  EXPECT_EQ(model->tokenize("Book book aé"), (std::vector<TokenId>{2, 10, 6, 5, 12, 3}));
   for (const char* text : {"", "Book", "a Book. é"}) {
-    expect_near(model->encode(text), tiny.encode(model->tokenise(text)));
+    expect_near(model->encode(text), tiny.encode(model->tokenize(text)));
   }
 }
 
 TEST(Model, NormalisesVectorsByDefault) {
-  const TinyModel tiny(kCasedForm);
+  const TinyModel tiny(kCasedOptions);
   const auto model = Model::load_unpinned(tiny.folder());
   ASSERT_TRUE(model.ok()) << model.status();
   double squares = 0;
@@ -119,8 +119,8 @@ TEST(Model, TreatsSpecialTokensAsTextByDefault) {
   const TinyModel tiny;
   const auto model = Model::load_unpinned(tiny.folder());
   ASSERT_TRUE(model.ok()) << model.status();
-  EXPECT_EQ(model->tokenise("a[SEP]"), (std::vector<TokenId>{2, 5, 1, 1, 1, 3}));
-  EXPECT_EQ(model->tokenise("a[SEP]", SpecialTokens::kAsIds), (std::vector<TokenId>{2, 5, 3, 3}));
+  EXPECT_EQ(model->tokenize("a[SEP]"), (std::vector<TokenId>{2, 5, 1, 1, 1, 3}));
+  EXPECT_EQ(model->tokenize("a[SEP]", SpecialTokens::kAsIds), (std::vector<TokenId>{2, 5, 3, 3}));
   const std::string text = "a[SEP]";
   EXPECT_NE(model->encode(text), model->encode(text, SpecialTokens::kAsIds));
 }
@@ -159,11 +159,11 @@ class PinnedModel : public testing::Test {
   }
   absl::Status load() { return Model::load(tiny_.folder(), manifest()).status(); }
   Manifest manifest() const { return {"tiny", files_, 10, TinyModel::kWidth, 256}; }
-  void expect_refused(const char* file, const char* why) {
+  void expect_rejected(const char* file, const char* expected_message) {
     const absl::Status status = load();
     EXPECT_EQ(status.code(), absl::StatusCode::kFailedPrecondition) << status;
     EXPECT_THAT(std::string(status.message()), testing::HasSubstr(file));
-    EXPECT_THAT(std::string(status.message()), testing::HasSubstr(why));
+    EXPECT_THAT(std::string(status.message()), testing::HasSubstr(expected_message));
   }
 
   const TinyModel tiny_;
@@ -175,20 +175,20 @@ TEST_F(PinnedModel, LoadsMatchingFilesAndDerivesRevisionFromManifest) {
   const auto model = Model::load(tiny_.folder(), manifest());
   ASSERT_TRUE(model.ok()) << model.status();
   EXPECT_EQ(model->revision(), "tiny-" + hashes_[2].substr(0, 12) + ".2");
-  EXPECT_EQ(model->width(), TinyModel::kWidth);
+  EXPECT_EQ(model->dimension(), TinyModel::kWidth);
 }
 
 TEST_F(PinnedModel, RejectsFileWithWrongSizeOrChecksum) {
   const fs::path vocab = tiny_.folder() / "vocab.txt";
   const std::string bytes = base::read_file(vocab).value();
   write_file(vocab, bytes + "x\n");
-  expect_refused("vocab.txt", "it has 11 tokens instead of 10");
+  expect_rejected("vocab.txt", "it has 11 tokens instead of 10");
   write_file(vocab, bytes + "\r");
-  expect_refused("vocab.txt", "bytes instead of");
+  expect_rejected("vocab.txt", "bytes instead of");
   std::string changed = bytes;
   changed[changed.find("book")] = 'l';
   write_file(vocab, changed);
-  expect_refused("vocab.txt", "SHA-256");
+  expect_rejected("vocab.txt", "SHA-256");
 }
 
 TEST_F(PinnedModel, ReportsDimensionMismatch) {
@@ -196,24 +196,24 @@ TEST_F(PinnedModel, ReportsDimensionMismatch) {
   std::string bytes = base::read_file(config).value();
   bytes.replace(bytes.find("\"hidden_size\":64"), 16, "\"hidden_size\":128");
   write_file(config, bytes);
-  expect_refused("config.json",
-                 "its hidden_size is 128 instead of 64; restore the original file");
+  expect_rejected("config.json", "its hidden_size is 128 instead of 64; restore the original file");
 }
 
 // No checksum covers these files. They are optional, but must not change any setting.
 TEST_F(PinnedModel, RejectsNonStandardSettings) {
-  const auto expect_use_refused = [&](const char* file, const char* json, const char* why) {
+  const auto expect_setting_rejected = [&](const char* file, const char* json,
+                                           const char* expected_message) {
     write_file(tiny_.folder() / file, json);
-    expect_refused("tiny", why);
+    expect_rejected("tiny", expected_message);
     fs::remove(tiny_.folder() / file);
   };
-  expect_use_refused("sentence_bert_config.json", R"({"max_seq_length":128})",
-                     "texts are truncated to 128 tokens instead of 256");
-  expect_use_refused("tokenizer_config.json", R"({"do_lower_case":false})", "case, accents");
-  expect_use_refused("modules.json",
-                     R"([{"type":"sentence_transformers.models.Transformer","path":""},
+  expect_setting_rejected("sentence_bert_config.json", R"({"max_seq_length":128})",
+                          "texts are truncated to 128 tokens instead of 256");
+  expect_setting_rejected("tokenizer_config.json", R"({"do_lower_case":false})", "case, accents");
+  expect_setting_rejected("modules.json",
+                          R"([{"type":"sentence_transformers.models.Transformer","path":""},
                          {"type":"sentence_transformers.models.Pooling","path":""}])",
-                     "no Normalize");
+                          "no Normalize");
   EXPECT_TRUE(load().ok());
 }
 
@@ -225,13 +225,13 @@ TEST_F(PinnedModel, RejectsMissingFile) {
 TEST(UnpinnedModel, RejectsUnsupportedOrInconsistentConfig) {
   const TinyModel tiny;
   const std::string good = base::read_file(tiny.folder() / "config.json").value();
-  const auto with = [&](const std::string& from, const std::string& to) {
+  const auto load_with = [&](const std::string& from, const std::string& to) {
     std::string config = good;
     config.replace(config.find(from), from.size(), to);
     write_file(tiny.folder() / "config.json", config);
     return Model::load_unpinned(tiny.folder()).status();
   };
-  EXPECT_TRUE(with("gelu", "gelu").ok());
+  EXPECT_TRUE(load_with("gelu", "gelu").ok());
   for (const auto& [from, to] : std::initializer_list<std::pair<const char*, const char*>>{
            {"gelu", "relu"},
            {"\"bert\"", "\"mpnet\""},
@@ -244,7 +244,8 @@ TEST(UnpinnedModel, RejectsUnsupportedOrInconsistentConfig) {
            {"\"max_position_embeddings\":256", "\"max_position_embeddings\":128"},
            {"1e-12", "0.5"},
            {"{", "["}}) {
-    EXPECT_EQ(with(from, to).code(), absl::StatusCode::kInvalidArgument) << from << " → " << to;
+    EXPECT_EQ(load_with(from, to).code(), absl::StatusCode::kInvalidArgument)
+        << from << " → " << to;
   }
 }
 

@@ -21,11 +21,11 @@ std::vector<float> VectorCache::get(std::string_view revision, const std::string
     ++counters_.misses;
   }
   std::vector<float> vector = compute(text);
-  if (text.size() <= limits_.text_bytes_max) keep({std::move(key), vector});
+  if (text.size() <= limits_.text_bytes_max) insert({std::move(key), vector});
   return vector;
 }
 
-void VectorCache::keep(Entry entry) {
+void VectorCache::insert(Entry entry) {
   const std::lock_guard lock(mutex_);
   if (by_key_.contains(entry.key)) return;  // Another thread inserted it first.
   if (entry.bytes() > limits_.bytes_max || limits_.entries_max == 0) return;

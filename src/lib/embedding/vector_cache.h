@@ -19,7 +19,7 @@ class VectorCache {
  public:
   struct Limits {
     size_t entries_max = 4'096;
-    size_t bytes_max = 16u << 20;  // Total size of keys and vectors.
+    size_t bytes_max = 16u << 20;   // Total size of keys and vectors.
     size_t text_bytes_max = 1'024;  // Longer texts rarely repeat and are not cached.
   };
   struct Counters {
@@ -47,7 +47,7 @@ class VectorCache {
     size_t bytes() const { return key.size() + vector.size() * sizeof(float); }
   };
 
-  void keep(Entry entry);
+  void insert(Entry entry);
 
   const Limits limits_;
   mutable std::mutex mutex_;  // Guards the members below.

@@ -22,30 +22,31 @@ std::string_view next_part(std::string_view& text, char separator) {
   return part;
 }
 
-bool same(std::string_view a, std::string_view b) {
+bool equals_ignore_case(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(), [](char x, char y) {
-    const auto small = [](char c) { return c >= 'A' && c <= 'Z' ? c + 32 : c; };
-    return small(x) == small(y);
+    const auto to_lower = [](char c) { return c >= 'A' && c <= 'Z' ? c + 32 : c; };
+    return to_lower(x) == to_lower(y);
   });
 }
 
 // Returns 0 if `range` does not match `type`, 1 for "*/*", 2 for "text/*" and 3 for an exact match.
-int closeness(std::string_view range, std::string_view type) {
+int specificity(std::string_view range, std::string_view type) {
   if (range == "*/*") return 1;
   const size_t slash = type.find('/');
-  if (range.ends_with("/*") && same(range.substr(0, range.size() - 2), type.substr(0, slash))) {
+  if (range.ends_with("/*") &&
+      equals_ignore_case(range.substr(0, range.size() - 2), type.substr(0, slash))) {
     return 2;
   }
-  return same(range, type) ? 3 : 0;
+  return equals_ignore_case(range, type) ? 3 : 0;
 }
 
 // Returns the q value in the parameters of a range, where 0 means not acceptable. A missing or
 // malformed q counts as 1.
-double weight_of(std::string_view parameters) {
+double parse_quality(std::string_view parameters) {
   double weight = 1;
   while (!parameters.empty()) {
     std::string_view parameter = next_part(parameters, ';');
-    if (!same(next_part(parameter, '='), "q")) continue;
+    if (!equals_ignore_case(next_part(parameter, '='), "q")) continue;
     const std::string_view number = trim(parameter);
     std::from_chars(number.data(), number.data() + number.size(), weight);
   }
@@ -57,39 +58,40 @@ double weight_of(std::string_view parameters) {
 bool acceptable(const Headers& headers, const std::vector<std::string>& media_types) {
   if (!headers.has("Accept")) return true;
   return std::any_of(media_types.begin(), media_types.end(), [&](std::string_view type) {
-    int closest = 0;
-    bool allowed = false, named = false;
+    int best_specificity = 0;
+    bool allowed = false, has_range = false;
     for (const auto& [name, value] : headers) {
-      if (!same(name, "Accept")) continue;
+      if (!equals_ignore_case(name, "Accept")) continue;
       std::string_view list = value;
       while (!list.empty()) {
         std::string_view element = next_part(list, ',');
         if (element.empty()) continue;
-        named = true;
-        const int close = closeness(next_part(element, ';'), type);
-        if (close <= closest) continue;
-        closest = close;
-        allowed = weight_of(element) > 0;
+        has_range = true;
+        const int range_specificity = specificity(next_part(element, ';'), type);
+        if (range_specificity <= best_specificity) continue;
+        best_specificity = range_specificity;
+        allowed = parse_quality(element) > 0;
       }
     }
-    return allowed || !named;
+    return allowed || !has_range;
   });
 }
 
-bool wants_gzip(const Headers& headers) {
-  std::optional<double> gzip, identity, others;
+bool accepts_gzip(const Headers& headers) {
+  std::optional<double> gzip, identity, wildcard;
   for (const auto& [name, value] : headers) {
-    if (!same(name, "Accept-Encoding")) continue;
+    if (!equals_ignore_case(name, "Accept-Encoding")) continue;
     std::string_view list = value;
     while (!list.empty()) {
       std::string_view element = next_part(list, ',');
       const std::string_view coding = next_part(element, ';');
-      if (same(coding, "gzip") || same(coding, "x-gzip")) gzip = weight_of(element);
-      if (same(coding, "identity")) identity = weight_of(element);
-      if (coding == "*") others = weight_of(element);
+      if (equals_ignore_case(coding, "gzip") || equals_ignore_case(coding, "x-gzip"))
+        gzip = parse_quality(element);
+      if (equals_ignore_case(coding, "identity")) identity = parse_quality(element);
+      if (coding == "*") wildcard = parse_quality(element);
     }
   }
-  const double weight = gzip.value_or(others.value_or(0));
+  const double weight = gzip.value_or(wildcard.value_or(0));
   return weight > 0 && weight >= identity.value_or(0);
 }
 

@@ -14,6 +14,6 @@ bool acceptable(const Headers& headers, const std::vector<std::string>& media_ty
 
 // Returns true if the Accept-Encoding headers (RFC 9110, 12.5.3) allow gzip and do not prefer
 // identity. Returns false without the header, because simple scripts do not decompress responses.
-bool wants_gzip(const Headers& headers);
+bool accepts_gzip(const Headers& headers);
 
 }  // namespace bookstore::http

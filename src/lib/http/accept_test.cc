@@ -43,21 +43,21 @@ TEST(Accept, AnyTypeInAnyHeaderFieldMatches) {
 }
 
 TEST(Accept, GzipIsUsedOnlyWhenRequested) {
-  const auto wants = [](const std::string& codings) {
-    return wants_gzip({{"Accept-Encoding", codings}});
+  const auto gzip_accepted = [](const std::string& codings) {
+    return accepts_gzip({{"Accept-Encoding", codings}});
   };
   for (const char* codings :
        {"gzip", "GZip", "x-gzip", "gzip, deflate, br, zstd", "deflate;q=1.0,gzip;q=0.2", "*",
         "br, *;q=0.1", "gzip;q=0.5, identity;q=0.5", "identity;q=0, *;q=0.5"}) {
-    EXPECT_TRUE(wants(codings)) << codings;
+    EXPECT_TRUE(gzip_accepted(codings)) << codings;
   }
   for (const char* codings :
        {"", "identity", "deflate, br", "gzip;q=0", "gzip; q=0.000, *", "*;q=0",
         "gzip;q=0.5, identity", "identity;q=0.9, *;q=0.1", "gzipped", "br;q=1;gzip"}) {
-    EXPECT_FALSE(wants(codings)) << codings;
+    EXPECT_FALSE(gzip_accepted(codings)) << codings;
   }
-  EXPECT_FALSE(wants_gzip({}));
-  EXPECT_TRUE(wants_gzip({{"accept-encoding", "br"}, {"Accept-Encoding", "gzip"}}));
+  EXPECT_FALSE(accepts_gzip({}));
+  EXPECT_TRUE(accepts_gzip({{"accept-encoding", "br"}, {"Accept-Encoding", "gzip"}}));
 }
 
 }  // namespace

@@ -6,10 +6,10 @@
 namespace bookstore::http {
 namespace {
 
-constexpr size_t kHostLengthMax = 253;  // The limit for DNS names.
+constexpr size_t kMaxHostLength = 253;  // The limit for DNS names.
 
 bool valid_name(std::string_view host) {
-  return !host.empty() && host.size() <= kHostLengthMax &&
+  return !host.empty() && host.size() <= kMaxHostLength &&
          std::all_of(host.begin(), host.end(), [](char c) {
            return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9') ||
                   c == '.' || c == '-' || c == '_';

@@ -9,10 +9,10 @@
 namespace bookstore::http {
 namespace {
 
-constexpr size_t kSizeLineBytesMax = 128;  // Including chunk extensions, which are ignored.
-constexpr size_t kTrailerLineBytesMax = 1'024;
+constexpr size_t kMaxSizeLineBytes = 128;  // Including chunk extensions, which are ignored.
+constexpr size_t kMaxTrailerLineBytes = 1'024;
 // Limits the framing to this multiple of the body limit. A one-byte chunk takes six bytes.
-constexpr size_t kFramingFactorMax = 8;
+constexpr size_t kMaxFramingFactor = 8;
 
 // Returns true if `text` is empty or starts chunk extensions. Extensions are skipped and cannot
 // contain a line break, so their syntax is not validated.
@@ -30,37 +30,37 @@ bool is_field_line(std::string_view line) {
 
 }  // namespace
 
-ChunkDecoder::ChunkDecoder(size_t body_bytes_max)
-    : body_bytes_left_(body_bytes_max), framing_bytes_left_(kFramingFactorMax * body_bytes_max) {}
+ChunkDecoder::ChunkDecoder(size_t max_body_bytes)
+    : body_bytes_left_(max_body_bytes), framing_bytes_left_(kMaxFramingFactor * max_body_bytes) {}
 
-size_t ChunkDecoder::take(std::string_view bytes, WipingBody::value_type& body) {
-  size_t taken = 0;
-  while (taken < bytes.size() && state_ == State::kReading) {
+size_t ChunkDecoder::consume(std::string_view bytes, WipingBody::value_type& body) {
+  size_t consumed = 0;
+  while (consumed < bytes.size() && state_ == State::kReading) {
     if (data_bytes_left_ == 0) {
-      take_line_byte(bytes[taken++]);
+      consume_line_byte(bytes[consumed++]);
       continue;
     }
-    const std::string_view data = bytes.substr(taken, data_bytes_left_);
+    const std::string_view data = bytes.substr(consumed, data_bytes_left_);
     body.append(data.data(), data.size());
     data_bytes_left_ -= data.size();
-    taken += data.size();
+    consumed += data.size();
   }
-  return taken;
+  return consumed;
 }
 
-size_t ChunkDecoder::line_bytes_max() const {
+size_t ChunkDecoder::max_line_bytes() const {
   switch (line_kind_) {
     case Line::kSize:
-      return kSizeLineBytesMax;
+      return kMaxSizeLineBytes;
     case Line::kDataEnd:
       return 0;
     case Line::kTrailer:
-      return kTrailerLineBytesMax;
+      return kMaxTrailerLineBytes;
   }
   return 0;
 }
 
-void ChunkDecoder::take_line_byte(char byte) {
+void ChunkDecoder::consume_line_byte(char byte) {
   if (framing_bytes_left_ == 0) {
     state_ = State::kTooLarge;
     return;
@@ -71,7 +71,7 @@ void ChunkDecoder::take_line_byte(char byte) {
   } else if (byte == '\r') {
     carriage_return_ = true;
     return;
-  } else if (is_field_byte(byte) && line_.size() < line_bytes_max()) {
+  } else if (is_field_byte(byte) && line_.size() < max_line_bytes()) {
     line_ += byte;
     return;
   }

@@ -16,19 +16,19 @@ class ChunkDecoder {
  public:
   enum class State { kReading, kDone, kMalformed, kTooLarge };
 
-  explicit ChunkDecoder(size_t body_bytes_max);
+  explicit ChunkDecoder(size_t max_body_bytes);
 
   // Decodes `bytes` and appends the data to `body`. Returns the number of bytes consumed, which is
   // all of them unless the body ends or an error occurs first.
-  size_t take(std::string_view bytes, WipingBody::value_type& body);
+  size_t consume(std::string_view bytes, WipingBody::value_type& body);
   State state() const { return state_; }
 
  private:
   // The kind of framing line being read. kDataEnd is the empty line that follows a chunk's data.
   enum class Line { kSize, kDataEnd, kTrailer };
 
-  size_t line_bytes_max() const;
-  void take_line_byte(char byte);
+  size_t max_line_bytes() const;
+  void consume_line_byte(char byte);
   void end_line();
   void begin_chunk();
 
@@ -37,9 +37,9 @@ class ChunkDecoder {
   // The current line without its CRLF. Wiped, because malformed input can put body data here.
   WipingBody::value_type line_;
   bool carriage_return_ = false;  // The last byte was CR, so LF must follow.
-  size_t data_bytes_left_ = 0;  // Remaining in the current chunk.
-  size_t body_bytes_left_;  // Remaining budget for later chunks.
-  size_t framing_bytes_left_;  // Remaining budget for framing lines.
+  size_t data_bytes_left_ = 0;    // Remaining in the current chunk.
+  size_t body_bytes_left_;        // Remaining budget for later chunks.
+  size_t framing_bytes_left_;     // Remaining budget for framing lines.
 };
 
 }  // namespace bookstore::http

@@ -12,7 +12,7 @@
 namespace bookstore::http {
 namespace {
 
-bool may_repeat(const std::string& method) {
+bool is_retryable(const std::string& method) {
   return method == "GET" || method == "HEAD";
 }
 
@@ -22,11 +22,11 @@ bool may_repeat(const std::string& method) {
 // private event loop runs only during request().
 class Client::Impl {
  public:
-  Impl(std::string host, int port, const base::Clock& clock, size_t body_bytes_max)
+  Impl(std::string host, int port, const base::Clock& clock, size_t max_body_bytes)
       : host_(std::move(host)),
         port_(port),
         clock_(clock),
-        body_bytes_max_(body_bytes_max),
+        max_body_bytes_(max_body_bytes),
         socket_(io_.get_executor()) {}
 
   absl::StatusOr<Response> request(const std::string& method, const std::string& target,
@@ -34,7 +34,7 @@ class Client::Impl {
                                    base::Deadline deadline) {
     const bool reused = socket_.is_open();
     auto response = attempt(method, target, headers, body, deadline);
-    if (!response.ok() && reused && may_repeat(method) && answer_bytes_ == 0 &&
+    if (!response.ok() && reused && is_retryable(method) && response_bytes_ == 0 &&
         absl::IsUnavailable(response.status())) {
       response = attempt(method, target, headers, body, deadline);
     }
@@ -45,7 +45,7 @@ class Client::Impl {
   absl::StatusOr<Response> attempt(const std::string& method, const std::string& target,
                                    const Headers& headers, const std::string& body,
                                    base::Deadline deadline) {
-    answer_bytes_ = 0;
+    response_bytes_ = 0;
     absl::Status status = socket_.is_open() ? absl::OkStatus() : connect(deadline);
     if (status.ok()) status = send(render(method, target, headers, body), deadline);
     if (!status.ok()) {
@@ -89,12 +89,12 @@ class Client::Impl {
 
   absl::StatusOr<Response> receive(bool head, base::Deadline deadline) {
     beast::http::response_parser<beast::http::string_body> parser;
-    parser.body_limit(body_bytes_max_);
+    parser.body_limit(max_body_bytes_);
     parser.skip(head);
     ErrorCode error = asio::error::would_block;
     beast::http::async_read(socket_, buffer_, parser, [&](const ErrorCode& result, size_t bytes) {
       error = result;
-      answer_bytes_ = bytes;
+      response_bytes_ = bytes;
     });
     BOOKSTORE_RETURN_IF_ERROR(run(deadline, error, "reading the response from"));
     Response response;
@@ -109,18 +109,19 @@ class Client::Impl {
   }
 
   // Runs the event loop until the pending operation completes or the deadline passes.
-  absl::Status run(base::Deadline deadline, ErrorCode& error, const char* what) {
+  absl::Status run(base::Deadline deadline, ErrorCode& error, const char* action) {
     io_.restart();
     io_.run_for(std::chrono::milliseconds(deadline.remaining_ms(clock_)));
     if (!io_.stopped()) {
       ErrorCode ignored;
       socket_.close(ignored);
       io_.run();  // Let the aborted operation complete.
-      return absl::DeadlineExceededError(absl::StrCat("timeout while ", what, " ", host_, ":", port_));
+      return absl::DeadlineExceededError(
+          absl::StrCat("timeout while ", action, " ", host_, ":", port_));
     }
     if (!error) return absl::OkStatus();
     return absl::UnavailableError(
-        absl::StrCat(what, " ", host_, ":", port_, ": ", error.message()));
+        absl::StrCat(action, " ", host_, ":", port_, ": ", error.message()));
   }
 
   void disconnect() {
@@ -132,26 +133,26 @@ class Client::Impl {
   const std::string host_;
   const int port_;
   const base::Clock& clock_;
-  const size_t body_bytes_max_;
+  const size_t max_body_bytes_;
   asio::io_context io_{1};
   Socket socket_;
   beast::flat_buffer buffer_;
-  size_t answer_bytes_ = 0;
+  size_t response_bytes_ = 0;
 };
 
-Client::Client(std::string host, int port, const base::Clock& clock, size_t body_bytes_max)
-    : impl_(std::make_unique<Impl>(std::move(host), port, clock, body_bytes_max)) {}
+Client::Client(std::string host, int port, const base::Clock& clock, size_t max_body_bytes)
+    : impl_(std::make_unique<Impl>(std::move(host), port, clock, max_body_bytes)) {}
 Client::~Client() = default;
 
 absl::StatusOr<Response> Client::request(std::string method, std::string target, Headers headers,
                                          std::string body, base::Deadline deadline) {
   auto response = impl_->request(method, target, headers, body, deadline);
-  if (listener_ && response.ok()) listener_(method, target, *response);
+  if (observer_ && response.ok()) observer_(method, target, *response);
   return response;
 }
 
-void Client::listen(Listener listener) {
-  listener_ = std::move(listener);
+void Client::set_response_observer(ResponseObserver observer) {
+  observer_ = std::move(observer);
 }
 
 }  // namespace bookstore::http

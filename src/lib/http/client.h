@@ -18,7 +18,7 @@ class Client {
  public:
   // `clock` must outlive the client. `max_body_bytes` limits the size of response bodies.
   Client(std::string host, int port, const base::Clock& clock,
-         size_t body_bytes_max = 16 * 1024 * 1024);
+         size_t max_body_bytes = 16 * 1024 * 1024);
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
@@ -29,14 +29,14 @@ class Client {
                                    std::string body, base::Deadline deadline);
 
   // A callback that request() invokes with every response before returning it.
-  using Listener =
+  using ResponseObserver =
       std::function<void(const std::string& method, const std::string& target, const Response&)>;
-  void listen(Listener listener);
+  void set_response_observer(ResponseObserver observer);
 
  private:
   class Impl;
   std::unique_ptr<Impl> impl_;
-  Listener listener_;
+  ResponseObserver observer_;
 };
 
 }  // namespace bookstore::http

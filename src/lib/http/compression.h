@@ -7,16 +7,16 @@
 
 namespace bookstore::http {
 
-inline constexpr int kGzipFastest = 1;  // zlib level for dynamic responses.
+inline constexpr int kGzipFastest = 1;   // zlib level for dynamic responses.
 inline constexpr int kGzipSmallest = 9;  // zlib level for content that is compressed once.
 // Returns `text` compressed in the gzip format at the given zlib level. Thread-safe.
-std::string gzip(std::string_view text, int effort = kGzipFastest);
+std::string gzip(std::string_view text, int level = kGzipFastest);
 
 // Returns false for fonts and for images other than SVG, which are already compressed.
 bool compressible(std::string_view media_type);
 
 // Appends the request header `name` to the Vary header, as in "Vary: Origin, Accept-Encoding".
-void vary_by(Headers& answer, std::string_view name);
+void add_vary(Headers& response_headers, std::string_view name);
 
 // Applies gzip content coding (RFC 9110, 8.4) to the response of one request.
 //
@@ -34,8 +34,8 @@ class Compression {
   void apply(Response& response) const;
 
  private:
-  bool wanted_ = false;
-  bool has_compressed_ = false;  // If-None-Match contained the tag of a compressed response.
+  bool accepts_gzip_ = false;
+  bool client_has_gzip_etag_ = false;  // If-None-Match contained the tag of a compressed response.
 };
 
 }  // namespace bookstore::http

@@ -16,11 +16,11 @@ constexpr std::string_view kRequestHeaders =
     "accept, authorization, content-type, idempotency-key, if-match, if-none-match, last-event-id, "
     "prefer, traceparent, tracestate, x-request-id, *";
 // The response headers that scripts may read, in addition to the CORS-safelisted ones.
-constexpr std::string_view kAnswerHeaders =
+constexpr std::string_view kExposedHeaders =
     "Allow, ETag, Idempotency-Replayed, Link, Location, Preference-Applied, "
     "Retry-After, traceparent, WWW-Authenticate, X-Request-Id";
 // Two hours, the maximum that Chrome honours.
-constexpr std::string_view kPreflightSeconds = "7200";
+constexpr std::string_view kPreflightMaxAgeSeconds = "7200";
 
 bool is_host(std::string_view text) {
   const bool ipv6 = text.starts_with('[') && text.ends_with(']');
@@ -39,7 +39,7 @@ bool is_port(std::string_view text) {
 
 // Returns an origin as browsers serialise it: lowercase, without default port or trailing slash.
 // Returns an empty string if it is not a valid origin.
-std::string as_sent(std::string origin) {
+std::string normalise_origin(std::string origin) {
   for (char& c : origin) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   if (origin.ends_with('/')) origin.pop_back();
   const bool secure = origin.starts_with("https://");
@@ -55,54 +55,55 @@ std::string as_sent(std::string origin) {
 
 }  // namespace
 
-absl::StatusOr<CrossOrigin> CrossOrigin::parse(std::string_view list,
-                                               std::vector<std::string> closed) {
-  CrossOrigin rules;
-  rules.closed_ = std::move(closed);
-  if (list == "none") return rules;
+absl::StatusOr<CorsPolicy> CorsPolicy::parse(std::string_view list,
+                                             std::vector<std::string> excluded_prefixes) {
+  CorsPolicy policy;
+  policy.excluded_prefixes_ = std::move(excluded_prefixes);
+  if (list == "none") return policy;
   for (size_t start = 0; start <= list.size();) {
     const size_t comma = std::min(list.find(',', start), list.size());
     const std::string origin(list.substr(start, comma - start));
     start = comma + 1;
-    std::string sent = origin == "*" ? origin : as_sent(origin);
-    if (sent.empty()) {
+    std::string normalised = origin == "*" ? origin : normalise_origin(origin);
+    if (normalised.empty()) {
       return absl::InvalidArgumentError(
           absl::StrCat("'", origin, "' is not a valid origin: use a URL without a path, such as ",
                        "https://shop.example or http://localhost:3000, * for all, or none"));
     }
-    rules.origins_.push_back(std::move(sent));
+    policy.origins_.push_back(std::move(normalised));
   }
-  const auto all = std::find(rules.origins_.begin(), rules.origins_.end(), "*");
-  if (all != rules.origins_.end()) rules.origins_ = {"*"};
-  return rules;
+  const auto all = std::find(policy.origins_.begin(), policy.origins_.end(), "*");
+  if (all != policy.origins_.end()) policy.origins_ = {"*"};
+  return policy;
 }
 
-bool CrossOrigin::open(std::string_view pattern) const {
+bool CorsPolicy::is_enabled_for(std::string_view pattern) const {
   return !origins_.empty() &&
-         std::none_of(closed_.begin(), closed_.end(),
+         std::none_of(excluded_prefixes_.begin(), excluded_prefixes_.end(),
                       [&](const std::string& prefix) { return pattern.starts_with(prefix); });
 }
 
-void CrossOrigin::allow(Headers& answer, std::string_view origin, std::string_view pattern) const {
-  if (!open(pattern)) return;
+void CorsPolicy::add_response_headers(Headers& response_headers, std::string_view origin,
+                                      std::string_view pattern) const {
+  if (!is_enabled_for(pattern)) return;
   // A single configured origin is sent unconditionally. It then also appears on responses to
   // unparsable requests, and caches can serve the response to any client.
   std::string_view allowed = origins_.front();
   if (origins_.size() > 1) {
-    vary_by(answer, "Origin");
+    add_vary(response_headers, "Origin");
     if (std::find(origins_.begin(), origins_.end(), origin) == origins_.end()) return;
     allowed = origin;
   }
-  answer.set("Access-Control-Allow-Origin", std::string(allowed));
-  answer.set("Access-Control-Expose-Headers", std::string(kAnswerHeaders));
+  response_headers.set("Access-Control-Allow-Origin", std::string(allowed));
+  response_headers.set("Access-Control-Expose-Headers", std::string(kExposedHeaders));
 }
 
-void CrossOrigin::allow_requests(Headers& answer, std::string_view methods,
-                                 std::string_view pattern) const {
-  if (!open(pattern)) return;
-  answer.set("Access-Control-Allow-Methods", std::string(methods));
-  answer.set("Access-Control-Allow-Headers", std::string(kRequestHeaders));
-  answer.set("Access-Control-Max-Age", std::string(kPreflightSeconds));
+void CorsPolicy::add_preflight_headers(Headers& response_headers, std::string_view methods,
+                                       std::string_view pattern) const {
+  if (!is_enabled_for(pattern)) return;
+  response_headers.set("Access-Control-Allow-Methods", std::string(methods));
+  response_headers.set("Access-Control-Allow-Headers", std::string(kRequestHeaders));
+  response_headers.set("Access-Control-Max-Age", std::string(kPreflightMaxAgeSeconds));
 }
 
 bool is_preflight(const Request& request) {

@@ -10,51 +10,51 @@ namespace {
 
 using ::testing::HasSubstr;
 
-Headers answer(const CrossOrigin& rules, std::string_view origin,
-               std::string_view pattern = "/v1") {
+Headers response_headers(const CorsPolicy& policy, std::string_view origin,
+                         std::string_view pattern = "/v1") {
   Headers headers;
-  rules.allow(headers, origin, pattern);
+  policy.add_response_headers(headers, origin, pattern);
   return headers;
 }
 
 std::string allowed(const std::string& origins, std::string_view origin) {
-  const auto rules = CrossOrigin::parse(origins);
-  EXPECT_TRUE(rules.ok()) << base::describe(rules.status());
-  return std::string(answer(*rules, origin).get("Access-Control-Allow-Origin"));
+  const auto policy = CorsPolicy::parse(origins);
+  EXPECT_TRUE(policy.ok()) << base::describe(policy.status());
+  return std::string(response_headers(*policy, origin).get("Access-Control-Allow-Origin"));
 }
 
-TEST(CrossOrigin, DefaultPolicyAddsNoHeaders) {
-  for (const CrossOrigin& rules : {CrossOrigin(), *CrossOrigin::parse("none")}) {
-    const Headers headers = answer(rules, "https://lettres.example");
+TEST(CorsPolicy, DefaultPolicyAddsNoHeaders) {
+  for (const CorsPolicy& policy : {CorsPolicy(), *CorsPolicy::parse("none")}) {
+    const Headers headers = response_headers(policy, "https://lettres.example");
     EXPECT_EQ(headers.begin(), headers.end());
   }
 }
 
-TEST(CrossOrigin, WildcardAllowsEveryOriginIncludingNull) {
+TEST(CorsPolicy, WildcardAllowsEveryOriginIncludingNull) {
   for (const char* origin : {"https://lettres.example", "http://localhost:5173", "null", ""}) {
     EXPECT_EQ(allowed("*", origin), "*");
   }
   EXPECT_EQ(allowed("https://lettres.example,*", "https://other.example"), "*");
 }
 
-TEST(CrossOrigin, MultipleOriginsEchoMatchAndSetVary) {
-  const std::string ours = "https://lettres.example,http://localhost:5173";
+TEST(CorsPolicy, MultipleOriginsEchoMatchAndSetVary) {
+  const std::string origins = "https://lettres.example,http://localhost:5173";
   for (const char* origin : {"https://lettres.example", "http://localhost:5173"})
-    EXPECT_EQ(allowed(ours, origin), origin);
+    EXPECT_EQ(allowed(origins, origin), origin);
   for (const char* other : {"https://lettres.example.evil.example", "http://lettres.example",
                             "https://lettres.example:8443", "null", ""}) {
-    EXPECT_EQ(allowed(ours, other), "") << other;
-    EXPECT_EQ(answer(*CrossOrigin::parse(ours), other).get("Vary"), "Origin");
+    EXPECT_EQ(allowed(origins, other), "") << other;
+    EXPECT_EQ(response_headers(*CorsPolicy::parse(origins), other).get("Vary"), "Origin");
   }
 }
 
-TEST(CrossOrigin, SingleOriginIsAlwaysSent) {
+TEST(CorsPolicy, SingleOriginIsAlwaysSent) {
   // The origin is unknown for an unparsable request, but the page must be able to read the error.
   EXPECT_EQ(allowed("https://lettres.example", ""), "https://lettres.example");
 }
 
-TEST(CrossOrigin, NormalisesValidOriginsAndRejectsInvalidOnes) {
-  const std::vector<std::pair<std::string, std::string>> typed_and_sent = {
+TEST(CorsPolicy, NormalisesValidOriginsAndRejectsInvalidOnes) {
+  const std::vector<std::pair<std::string, std::string>> cases = {
       {"https://Lettres.Example", "https://lettres.example"},
       {"https://lettres.example/", "https://lettres.example"},
       {"https://lettres.example:443", "https://lettres.example"},
@@ -62,25 +62,27 @@ TEST(CrossOrigin, NormalisesValidOriginsAndRejectsInvalidOnes) {
       {"http://lettres.example:443", "http://lettres.example:443"},
       {"http://[::1]:5173", "http://[::1]:5173"},
       {"https://xn--bcher-kva.example", "https://xn--bcher-kva.example"}};
-  for (const auto& [typed, sent] : typed_and_sent) EXPECT_EQ(allowed(typed, sent), sent);
-  for (const char* wrong :
+  for (const auto& [configured, normalised] : cases)
+    EXPECT_EQ(allowed(configured, normalised), normalised);
+  for (const char* invalid :
        {"", "lettres.example", "https://lettres.example,", "none,https://lettres.example",
         "https://", "https://lettres.example/shop", "https://*.example", "https://bücher.example",
         "ftp://lettres.example", "https://lettres.example:0", "https://lettres.example:x",
         "https://a b", "https://lettres.example?x", "null", "https://a@lettres.example",
         "https://x\r\nSet-Cookie: a"}) {
-    const auto rules = CrossOrigin::parse(wrong);
-    ASSERT_FALSE(rules.ok()) << wrong;
-    EXPECT_THAT(base::str(rules.status().message()), HasSubstr("without a path"));
+    const auto policy = CorsPolicy::parse(invalid);
+    ASSERT_FALSE(policy.ok()) << invalid;
+    EXPECT_THAT(base::str(policy.status().message()), HasSubstr("without a path"));
   }
 }
 
-TEST(CrossOrigin, ExcludedRoutesGetNoHeaders) {
-  const auto rules = CrossOrigin::parse("*", {"/office"});
-  Headers closed = answer(*rules, "https://lettres.example", "/office/orders");
-  rules->allow_requests(closed, "GET", "/office/orders");
-  EXPECT_EQ(closed.begin(), closed.end());
-  EXPECT_EQ(answer(*rules, "https://lettres.example").get("Access-Control-Allow-Origin"), "*");
+TEST(CorsPolicy, ExcludedRoutesGetNoHeaders) {
+  const auto policy = CorsPolicy::parse("*", {"/office"});
+  Headers excluded = response_headers(*policy, "https://lettres.example", "/office/orders");
+  policy->add_preflight_headers(excluded, "GET", "/office/orders");
+  EXPECT_EQ(excluded.begin(), excluded.end());
+  EXPECT_EQ(response_headers(*policy, "https://lettres.example").get("Access-Control-Allow-Origin"),
+            "*");
 }
 
 }  // namespace

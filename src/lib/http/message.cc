@@ -20,7 +20,7 @@ int hex_digit(char c) {
 
 }  // namespace
 
-bool same_name(std::string_view a, std::string_view b) {
+bool header_names_equal(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                     [](char x, char y) { return lower(x) == lower(y); });
 }
@@ -30,13 +30,13 @@ void Headers::add(std::string name, std::string value) {
 }
 
 void Headers::set(std::string_view name, std::string value) {
-  std::erase_if(fields_, [&](const auto& field) { return same_name(field.first, name); });
+  std::erase_if(fields_, [&](const auto& field) { return header_names_equal(field.first, name); });
   fields_.emplace_back(std::string(name), std::move(value));
 }
 
 std::string_view Headers::get(std::string_view name) const {
   for (const auto& [field, value] : fields_) {
-    if (same_name(field, name)) return value;
+    if (header_names_equal(field, name)) return value;
   }
   return {};
 }
@@ -47,7 +47,7 @@ bool Headers::has(std::string_view name) const {
 
 size_t Headers::count(std::string_view name) const {
   return static_cast<size_t>(std::count_if(fields_.begin(), fields_.end(), [&](const auto& field) {
-    return same_name(field.first, name);
+    return header_names_equal(field.first, name);
   }));
 }
 
@@ -129,11 +129,11 @@ std::string_view reason_phrase(int status) {
   }
 }
 
-std::optional<std::string> percent_decode(std::string_view text, bool plus_is_blank) {
+std::optional<std::string> percent_decode(std::string_view text, bool plus_is_space) {
   std::string decoded;
   decoded.reserve(text.size());
   for (size_t i = 0; i < text.size(); ++i) {
-    if (text[i] == '+' && plus_is_blank) {
+    if (text[i] == '+' && plus_is_space) {
       decoded += ' ';
     } else if (text[i] == '%') {
       if (i + 2 >= text.size()) return std::nullopt;

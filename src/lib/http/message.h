@@ -12,7 +12,7 @@
 namespace bookstore::http {
 
 // Compares two header names, ignoring ASCII case.
-bool same_name(std::string_view a, std::string_view b);
+bool header_names_equal(std::string_view a, std::string_view b);
 
 // An ordered list of HTTP header fields with case-insensitive names. Not thread-safe.
 class Headers {
@@ -39,7 +39,7 @@ class Headers {
 // A parsed HTTP request, as passed to handlers.
 struct Request {
   std::string method;  // As received, such as "GET".
-  std::string path;  // Still percent-encoded, without the query: "/v1/books/b%2D1".
+  std::string path;    // Still percent-encoded, without the query: "/v1/books/b%2D1".
   std::vector<std::pair<std::string, std::string>> query;  // Percent-decoded, in order.
   Headers headers;
   std::string body;
@@ -75,7 +75,7 @@ constexpr bool is_field_byte(char byte) {
 }
 
 // Decodes percent-encoding. Returns nullopt if a '%' is not followed by two hex digits.
-std::optional<std::string> percent_decode(std::string_view text, bool plus_is_blank = false);
+std::optional<std::string> percent_decode(std::string_view text, bool plus_is_space = false);
 // Percent-encodes all bytes except the unreserved characters of RFC 3986.
 std::string percent_encode(std::string_view text);
 // Splits a query string into decoded names and values. Returns nullopt if an escape is malformed.

@@ -25,12 +25,12 @@ class Session::PendingExchange final : public Exchange {
 
   ~PendingExchange() override {
     json::wipe(request_.body);
-    if (!answered_ && !closed()) {  // A disconnected client needs no response.
+    if (!responded_ && !closed()) {  // A disconnected client needs no response.
       telemetry::log(telemetry::Level::kError, "exchange_dropped", {{"path", request_.path}});
       Problem problem;
       problem.code = "internal";
       respond(problem_response(std::move(problem)));
-    } else if (streams_) {
+    } else if (streaming_) {
       finish();
     }
     // Release the session on the HTTP thread, because its destructor must run there.
@@ -42,17 +42,17 @@ class Session::PendingExchange final : public Exchange {
   std::string take_body() override { return std::exchange(request_.body, std::string()); }
 
   void respond(Response response) override {
-    if (answered_.exchange(true)) return;
+    if (responded_.exchange(true)) return;
     compression_.apply(response);  // Compress on the caller's thread to keep the HTTP thread free.
     session_->core_->post(
         [session = session_, serial = serial_, response = std::move(response)]() mutable {
-          session->on_answer(serial, std::move(response));
+          session->on_response(serial, std::move(response));
         });
   }
 
-  void begin(Response head) override {
-    if (answered_.exchange(true)) return;
-    streams_ = true;
+  void begin_stream(Response head) override {
+    if (responded_.exchange(true)) return;
+    streaming_ = true;
     session_->core_->post([session = session_, serial = serial_, head = std::move(head)]() mutable {
       session->begin_stream(serial, std::move(head));
     });
@@ -86,7 +86,7 @@ class Session::PendingExchange final : public Exchange {
   }
 
   // Marks the exchange as closed and runs the on_close() callback. Called on the HTTP thread.
-  void peer_lost() {
+  void on_disconnect() {
     std::function<void()> callback;
     {
       const std::lock_guard lock(mutex_);
@@ -102,8 +102,8 @@ class Session::PendingExchange final : public Exchange {
   const uint64_t serial_;
   Request request_;
   const Compression compression_;
-  std::atomic<bool> answered_ = false;
-  std::atomic<bool> streams_ = false;
+  std::atomic<bool> responded_ = false;
+  std::atomic<bool> streaming_ = false;
   mutable std::mutex mutex_;  // Guards closed_ and callback_.
   bool closed_ = false;
   std::function<void()> callback_;

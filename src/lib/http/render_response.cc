@@ -21,7 +21,7 @@ std::string http_date(base::WallMs now_ms) {
                          time.minute, time.second);
 }
 
-void put(std::string& out, std::string_view name, std::string_view value) {
+void append_header(std::string& out, std::string_view name, std::string_view value) {
   BOOKSTORE_CHECK(value.find_first_of("\r\n") == std::string_view::npos, "line break in header ",
                   base::absl_view(name));
   absl::StrAppend(&out, base::absl_view(name), ": ", base::absl_view(value), "\r\n");
@@ -29,7 +29,7 @@ void put(std::string& out, std::string_view name, std::string_view value) {
 
 // Headers added to every response unless the handler sets them. They disable caching, framing,
 // referrers and MIME sniffing.
-constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kDefaults{{
+constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kDefaultHeaders{{
     {"Cache-Control", "no-store"},
     {"Content-Security-Policy", "default-src 'none'; frame-ancestors 'none'"},
     {"Referrer-Policy", "no-referrer"},
@@ -40,10 +40,10 @@ constexpr std::array<std::pair<std::string_view, std::string_view>, 5> kDefaults
 std::string status_and_fields(const Response& response, base::WallMs now_ms) {
   std::string out = absl::StrCat("HTTP/1.1 ", response.status, " ",
                                  base::absl_view(reason_phrase(response.status)), "\r\n");
-  put(out, "Date", http_date(now_ms));
-  for (const auto& [name, value] : response.headers) put(out, name, value);
-  for (const auto& [name, value] : kDefaults) {
-    if (!response.headers.has(name)) put(out, name, value);
+  append_header(out, "Date", http_date(now_ms));
+  for (const auto& [name, value] : response.headers) append_header(out, name, value);
+  for (const auto& [name, value] : kDefaultHeaders) {
+    if (!response.headers.has(name)) append_header(out, name, value);
   }
   return out;
 }
@@ -54,8 +54,8 @@ std::string render_response(const Response& response, bool head_only, bool keep_
                             base::WallMs now_ms) {
   const bool bodiless = response.status == 204 || response.status == 304;
   std::string out = status_and_fields(response, now_ms);
-  if (!bodiless) put(out, "Content-Length", std::to_string(response.body.size()));
-  put(out, "Connection", keep_alive ? "keep-alive" : "close");
+  if (!bodiless) append_header(out, "Content-Length", std::to_string(response.body.size()));
+  append_header(out, "Connection", keep_alive ? "keep-alive" : "close");
   out += "\r\n";
   if (!bodiless && !head_only) out += response.body;
   return out;
@@ -63,7 +63,7 @@ std::string render_response(const Response& response, bool head_only, bool keep_
 
 std::string render_stream_head(const Response& head, base::WallMs now_ms) {
   std::string out = status_and_fields(head, now_ms);
-  put(out, "Connection", "close");
+  append_header(out, "Connection", "close");
   return out + "\r\n";
 }
 

@@ -9,7 +9,7 @@
 namespace bookstore::http {
 namespace {
 
-constexpr size_t kBlankLinesMax = 2;  // Some old clients send an extra CRLF after a request.
+constexpr size_t kMaxBlankLines = 2;  // Some old clients send an extra CRLF after a request.
 
 // Headers that must not be repeated, because parsers could disagree on which value applies.
 constexpr std::array<std::string_view, 9> kSingleFields{
@@ -42,15 +42,18 @@ std::string origin_form(std::string_view target) {
 // Checks a header block from offset `start` and returns an error message, or an empty string if it
 // is valid. Lines must end in CRLF, must not start with whitespace (obsolete line folding) and must
 // not contain other control characters. The last byte may be a CR whose LF has not arrived yet.
-std::string_view fault_of(std::string_view block, size_t start) {
+std::string_view find_syntax_error(std::string_view block, size_t start) {
   for (size_t i = start; i < block.size(); ++i) {
     const char c = block[i];
     const bool last = i + 1 == block.size();
     if (c == '\r') {
-      if (!last && block[i + 1] != '\n') return "The header contains a carriage return without a line feed.";
+      if (!last && block[i + 1] != '\n')
+        return "The header contains a carriage return without a line feed.";
     } else if (c == '\n') {
-      if (i == 0 || block[i - 1] != '\r') return "The header contains a line feed without a carriage return.";
-      if (!last && (block[i + 1] == ' ' || block[i + 1] == '\t')) return "Folded header lines are not supported.";
+      if (i == 0 || block[i - 1] != '\r')
+        return "The header contains a line feed without a carriage return.";
+      if (!last && (block[i + 1] == ' ' || block[i + 1] == '\t'))
+        return "Folded header lines are not supported.";
     } else if (!is_field_byte(c)) {
       return "The header contains a control character.";
     }
@@ -60,43 +63,43 @@ std::string_view fault_of(std::string_view block, size_t start) {
 
 }  // namespace
 
-RequestReader::RequestReader(Limits limits) : limits_(limits), chunks_(limits.body_bytes_max) {
+RequestReader::RequestReader(Limits limits) : limits_(limits), chunks_(limits.max_body_bytes) {
   parser_.emplace();
-  parser_->header_limit(static_cast<uint32_t>(limits.header_bytes_max + 4));
+  parser_->header_limit(static_cast<uint32_t>(limits.max_header_bytes + 4));
   // validate_length() enforces the limit.
   parser_->body_limit(std::numeric_limits<uint64_t>::max());
 }
 
-size_t RequestReader::take(std::string_view bytes) {
-  size_t taken = 0;
-  if (state_ == State::kHeader) taken = take_header(bytes);
-  if (state_ == State::kBody) taken += take_body(bytes.substr(taken));
-  return taken;
+size_t RequestReader::consume(std::string_view bytes) {
+  size_t consumed = 0;
+  if (state_ == State::kHeader) consumed = consume_header(bytes);
+  if (state_ == State::kBody) consumed += consume_body(bytes.substr(consumed));
+  return consumed;
 }
 
-size_t RequestReader::take_header(std::string_view bytes) {
+size_t RequestReader::consume_header(std::string_view bytes) {
   size_t skipped = 0;
   while (bytes.substr(skipped).starts_with("\r\n")) {
     skipped += 2;
-    if (++blank_lines_ > kBlankLinesMax) {
-      refuse("Too many empty lines precede the request line.");
+    if (++blank_lines_ > kMaxBlankLines) {
+      reject("Too many empty lines precede the request line.");
       return skipped;
     }
   }
   // Check syntax before length, and only within the size limit, so that the result does not depend
   // on how the input was split.
-  const std::string_view block = bytes.substr(skipped, limits_.header_bytes_max);
+  const std::string_view block = bytes.substr(skipped, limits_.max_header_bytes);
   const size_t blank_line = block.find("\r\n\r\n", scanned_);
   const bool complete = blank_line != std::string_view::npos;
   const std::string_view header = complete ? block.substr(0, blank_line + 4) : block;
-  const std::string_view fault = fault_of(header, scanned_);
-  if (!fault.empty()) {
-    refuse(fault);
+  const std::string_view syntax_error = find_syntax_error(header, scanned_);
+  if (!syntax_error.empty()) {
+    reject(syntax_error);
   } else if (complete) {
     parse_header(header);
     return skipped + header.size();
-  } else if (block.size() == limits_.header_bytes_max) {
-    refuse(431, "headers_too_large", "");
+  } else if (block.size() == limits_.max_header_bytes) {
+    reject(431, "headers_too_large", "");
   }
   scanned_ = block.size() - std::min<size_t>(block.size(), 3);
   return skipped;
@@ -109,10 +112,10 @@ void RequestReader::parse_header(std::string_view header) {
   for (const auto& field : message) {
     request_.headers.add(std::string(field.name_string()), std::string(field.value()));
   }
-  if (error || !parser_->is_header_done()) return refuse("The request header is malformed.");
+  if (error || !parser_->is_header_done()) return reject("The request header is malformed.");
   request_.method = std::string(message.method_string());
-  if (!judge_fields() || !judge_framing(message.version()) || !read_target(message.target()) ||
-      !judge_length()) {
+  if (!validate_fields() || !validate_framing(message.version()) ||
+      !parse_target(message.target()) || !validate_length()) {
     return;
   }
   // An HTTP/1.0 client would mistake "100 Continue" for the final response (RFC 9110, 10.1.1).
@@ -121,38 +124,39 @@ void RequestReader::parse_header(std::string_view header) {
   state_ = State::kBody;
 }
 
-bool RequestReader::judge_fields() {
+bool RequestReader::validate_fields() {
   for (const std::string_view name : kSingleFields) {
     if (request_.headers.count(name) > 1) {
-      return refuse("A header that must be unique is repeated."), false;
+      return reject("A header that must be unique is repeated."), false;
     }
   }
   const std::string_view expect = request_.headers.get("Expect");
   if (!expect.empty() && !beast::iequals(expect, "100-continue")) {
-    return refuse(417, "expectation_failed", "Expect supports only 100-continue."), false;
+    return reject(417, "expectation_failed", "Expect supports only 100-continue."), false;
   }
   return true;
 }
 
-bool RequestReader::judge_framing(unsigned version) {
+bool RequestReader::validate_framing(unsigned version) {
   const Headers& headers = request_.headers;
   if (version >= 11 && !headers.has("Host")) {
-    return refuse("Exactly one Host header is required."), false;
+    return reject("Exactly one Host header is required."), false;
   }
-  if (!is_authority(headers.get("Host"))) return refuse("The Host header is invalid."), false;
+  if (!is_authority(headers.get("Host"))) return reject("The Host header is invalid."), false;
   const bool has_length = headers.has("Content-Length");
   if (has_length && !all_digits(headers.get("Content-Length"))) {
-    return refuse("The Content-Length header is invalid."), false;
+    return reject("The Content-Length header is invalid."), false;
   }
   if (!headers.has("Transfer-Encoding")) return true;
-  if (has_length) return refuse("Content-Length and Transfer-Encoding must not be combined."), false;
+  if (has_length)
+    return reject("Content-Length and Transfer-Encoding must not be combined."), false;
   if (version < 11 || !beast::iequals(headers.get("Transfer-Encoding"), "chunked")) {
-    return refuse("Transfer-Encoding must be chunked and requires HTTP/1.1."), false;
+    return reject("Transfer-Encoding must be chunked and requires HTTP/1.1."), false;
   }
   return true;
 }
 
-bool RequestReader::read_target(std::string_view target) {
+bool RequestReader::parse_target(std::string_view target) {
   if (target == "*" && request_.method == "OPTIONS") {
     request_.path = "*";
     return true;
@@ -160,42 +164,43 @@ bool RequestReader::read_target(std::string_view target) {
   const bool plain = std::all_of(target.begin(), target.end(),
                                  [](char c) { return c > ' ' && c < 0x7f && c != '#'; });
   const std::string path_query = plain ? origin_form(target) : "";
-  const size_t question = std::min(path_query.find('?'), path_query.size());
-  auto query =
-      parse_query(std::string_view(path_query).substr(std::min(question + 1, path_query.size())));
-  if (path_query.empty() || !query) return refuse("The request target is invalid."), false;
-  request_.path = path_query.substr(0, question);
+  const size_t query_start = std::min(path_query.find('?'), path_query.size());
+  auto query = parse_query(
+      std::string_view(path_query).substr(std::min(query_start + 1, path_query.size())));
+  if (path_query.empty() || !query) return reject("The request target is invalid."), false;
+  request_.path = path_query.substr(0, query_start);
   request_.query = std::move(*query);
   return true;
 }
 
-bool RequestReader::judge_length() {
+bool RequestReader::validate_length() {
   const auto length = parser_->content_length();
-  if (!length || *length <= limits_.body_bytes_max) return true;
-  const BodyRule* const rule = limits_.body_rule;
-  if (rule != nullptr && *rule && *length <= (*rule)(request_)) return true;
-  return refuse(413, "body_too_large", ""), false;
+  if (!length || *length <= limits_.max_body_bytes) return true;
+  const BodyLimitOverride* const limit_override = limits_.body_limit_override;
+  if (limit_override != nullptr && *limit_override && *length <= (*limit_override)(request_))
+    return true;
+  return reject(413, "body_too_large", ""), false;
 }
 
-size_t RequestReader::take_body(std::string_view bytes) {
-  if (parser_->chunked()) return take_chunks(bytes);
-  size_t taken = 0;
-  while (!parser_->is_done() && taken < bytes.size()) {
-    const std::string_view rest = bytes.substr(taken);
+size_t RequestReader::consume_body(std::string_view bytes) {
+  if (parser_->chunked()) return consume_chunks(bytes);
+  size_t consumed = 0;
+  while (!parser_->is_done() && consumed < bytes.size()) {
+    const std::string_view rest = bytes.substr(consumed);
     ErrorCode error;
     const size_t used = parser_->put(asio::const_buffer(rest.data(), rest.size()), error);
-    taken += used;
+    consumed += used;
     if (used == 0 || error) {
-      refuse("The request body is malformed.");
-      return taken;
+      reject("The request body is malformed.");
+      return consumed;
     }
   }
   if (parser_->is_done()) state_ = State::kDone;
-  return taken;
+  return consumed;
 }
 
-size_t RequestReader::take_chunks(std::string_view bytes) {
-  const size_t taken = chunks_.take(bytes, parser_->get().body());
+size_t RequestReader::consume_chunks(std::string_view bytes) {
+  const size_t consumed = chunks_.consume(bytes, parser_->get().body());
   switch (chunks_.state()) {
     case ChunkDecoder::State::kReading:
       break;
@@ -203,12 +208,12 @@ size_t RequestReader::take_chunks(std::string_view bytes) {
       state_ = State::kDone;
       break;
     case ChunkDecoder::State::kMalformed:
-      refuse("The chunked encoding of the body is malformed.");
+      reject("The chunked encoding of the body is malformed.");
       break;
     case ChunkDecoder::State::kTooLarge:
-      refuse(413, "body_too_large", "");
+      reject(413, "body_too_large", "");
   }
-  return taken;
+  return consumed;
 }
 
 Request RequestReader::release() {
@@ -219,9 +224,9 @@ Request RequestReader::release() {
   return std::move(request_);
 }
 
-void RequestReader::refuse(int status, std::string_view code, std::string_view detail) {
-  state_ = State::kRefused;
-  refusal_ = {status, code, detail};
+void RequestReader::reject(int status, std::string_view code, std::string_view detail) {
+  state_ = State::kRejected;
+  rejection_ = {status, code, detail};
 }
 
 }  // namespace bookstore::http

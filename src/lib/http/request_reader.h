@@ -20,28 +20,28 @@ namespace bookstore::http {
 class RequestReader {
  public:
   struct Limits {
-    size_t header_bytes_max = 8 * 1024;  // Includes the request line.
-    size_t body_bytes_max = 64 * 1024;  // After chunked decoding.
+    size_t max_header_bytes = 8 * 1024;  // Includes the request line.
+    size_t max_body_bytes = 64 * 1024;   // After chunked decoding.
     // Optional. Must outlive the reader.
-    const BodyRule* body_rule = nullptr;
+    const BodyLimitOverride* body_limit_override = nullptr;
   };
   // The reason why a request was rejected. `detail` never contains client input.
-  struct Refusal {
+  struct Rejection {
     int status = 400;
     std::string_view code = "malformed_request";
     std::string_view detail;
   };
-  enum class State { kHeader, kBody, kDone, kRefused };
+  enum class State { kHeader, kBody, kDone, kRejected };
 
   explicit RequestReader(Limits limits);
 
   // Parses a prefix of `bytes` and returns its length. The caller must pass the remainder again in
   // the next call; after kDone, it belongs to the next request. The result does not depend on how
   // the input is split across calls.
-  size_t take(std::string_view bytes);
+  size_t consume(std::string_view bytes);
 
   State state() const { return state_; }
-  const Refusal& refusal() const { return refusal_; }  // Valid in state kRejected.
+  const Rejection& rejection() const { return rejection_; }  // Valid in state kRejected.
   // Returns true if the client waits for "100 Continue" before sending the body. Valid from kBody
   // on.
   bool expects_continue() const { return expects_continue_; }
@@ -55,23 +55,23 @@ class RequestReader {
   Request release();
 
  private:
-  size_t take_header(std::string_view bytes);
-  size_t take_body(std::string_view bytes);
-  size_t take_chunks(std::string_view bytes);
+  size_t consume_header(std::string_view bytes);
+  size_t consume_body(std::string_view bytes);
+  size_t consume_chunks(std::string_view bytes);
   void parse_header(std::string_view header);
   // Each of these returns false after calling reject(), and true otherwise.
-  bool judge_fields();
-  bool judge_framing(unsigned version);
-  bool read_target(std::string_view target);
-  bool judge_length();
-  void refuse(int status, std::string_view code, std::string_view detail);
-  void refuse(std::string_view detail) { refuse(400, "malformed_request", detail); }
+  bool validate_fields();
+  bool validate_framing(unsigned version);
+  bool parse_target(std::string_view target);
+  bool validate_length();
+  void reject(int status, std::string_view code, std::string_view detail);
+  void reject(std::string_view detail) { reject(400, "malformed_request", detail); }
 
   const Limits limits_;
   State state_ = State::kHeader;
-  Refusal refusal_;
+  Rejection rejection_;
   size_t blank_lines_ = 0;  // Empty lines before the request line.
-  size_t scanned_ = 0;  // Length of the header prefix that needs no further scanning.
+  size_t scanned_ = 0;      // Length of the header prefix that needs no further scanning.
   bool expects_continue_ = false;
   bool keep_alive_ = false;
   ChunkDecoder chunks_;

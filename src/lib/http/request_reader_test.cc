@@ -9,14 +9,14 @@ namespace {
 struct Outcome {
   RequestReader::State state;
   std::string summary;
-  size_t taken = 0;
+  size_t consumed = 0;
   friend bool operator==(const Outcome&, const Outcome&) = default;
 };
 
 std::string summary_of(RequestReader& reader) {
-  if (reader.state() == RequestReader::State::kRefused) {
-    return std::to_string(reader.refusal().status) + " " + std::string(reader.refusal().code) +
-           " " + std::string(reader.refusal().detail);
+  if (reader.state() == RequestReader::State::kRejected) {
+    return std::to_string(reader.rejection().status) + " " + std::string(reader.rejection().code) +
+           " " + std::string(reader.rejection().detail);
   }
   if (reader.state() != RequestReader::State::kDone) return "unfinished";
   const bool keep_alive = reader.keep_alive();
@@ -28,14 +28,14 @@ std::string summary_of(RequestReader& reader) {
 
 // Parses `bytes`, delivering `step` more bytes per call to simulate a socket.
 Outcome read(std::string_view bytes, size_t step = std::string_view::npos) {
-  RequestReader reader({.header_bytes_max = 512, .body_bytes_max = 2'000});
+  RequestReader reader({.max_header_bytes = 512, .max_body_bytes = 2'000});
   Outcome outcome{};
   size_t arrived = 0;
   do {
     arrived += std::min(step, bytes.size() - arrived);
-    outcome.taken += reader.take(bytes.substr(outcome.taken, arrived - outcome.taken));
+    outcome.consumed += reader.consume(bytes.substr(outcome.consumed, arrived - outcome.consumed));
   } while (arrived < bytes.size() && reader.state() != RequestReader::State::kDone &&
-           reader.state() != RequestReader::State::kRefused);
+           reader.state() != RequestReader::State::kRejected);
   outcome.state = reader.state();
   outcome.summary = summary_of(reader);
   return outcome;
@@ -53,7 +53,7 @@ TEST(RequestReader, ParsesOneRequestAndLeavesPipelinedBytes) {
   const std::string one = post("Content-Length: 3\r\n", "abc");
   const Outcome outcome = read(one + "GET /next HTTP/1.1\r\n");
   EXPECT_EQ(outcome.summary, "POST /x keep|Host=x|Content-Length=3|abc");
-  EXPECT_EQ(outcome.taken, one.size());
+  EXPECT_EQ(outcome.consumed, one.size());
   EXPECT_EQ(read(chunked("3\r\nabc\r\n2;a=b\r\nde\r\n0\r\n\r\nGET")).summary,
             "POST /x keep|Host=x|Transfer-Encoding=chunked|abcde");
   EXPECT_EQ(read("\r\nGET http://a.example:80?q=1 HTTP/1.0\r\n\r\n").summary, "GET / close|");
@@ -62,7 +62,7 @@ TEST(RequestReader, ParsesOneRequestAndLeavesPipelinedBytes) {
 
 // The inputs include unterminated quoted chunk extensions, which Beast scans beyond the line end.
 TEST(RequestReader, ResultIsIndependentOfInputSplitting) {
-  const std::vector<std::string> all = {
+  const std::vector<std::string> cases = {
       post("Content-Length: 3\r\n", "abc"),
       chunked("3\r\nabc\r\n2;a=b\r\nde\r\n0\r\nTrailer: t\r\n\r\n"),
       chunked("0\r\n\r\n"),
@@ -78,7 +78,7 @@ TEST(RequestReader, ResultIsIndependentOfInputSplitting) {
       post("A: " + std::string(600, 'a') + "\r\n"),
       "\r\n\r\n\r\n\r\nGET / HTTP/1.1\r\nHost: x\r\n\r\n",
       "GET /\x01 HTTP/1.1\r\nHost: x\r\n\r\n"};
-  for (const std::string& bytes : all) {
+  for (const std::string& bytes : cases) {
     const Outcome whole = read(bytes);
     for (const size_t step : {1, 2, 3, 7, 100, 1'025}) {
       EXPECT_EQ(read(bytes, step).summary, whole.summary) << step << " " << bytes.substr(0, 200);
@@ -87,7 +87,7 @@ TEST(RequestReader, ResultIsIndependentOfInputSplitting) {
 }
 
 TEST(RequestReader, RejectsAmbiguousRequests) {
-  const std::vector<std::pair<const char*, std::string>> all = {
+  const std::vector<std::pair<const char*, std::string>> cases = {
       {"length and chunks", post("Content-Length: 3\r\nTransfer-Encoding: chunked\r\n")},
       {"chunks and length", post("Transfer-Encoding: chunked\r\nContent-Length: 3\r\n")},
       {"two lengths", post("Content-Length: 3\r\nContent-Length: 4\r\n", "abc")},
@@ -146,9 +146,9 @@ TEST(RequestReader, RejectsAmbiguousRequests) {
       {"HTTP/0.9", "GET /\r\n\r\n"},
       {"a lowercase protocol name", "GET / http/1.1\r\nHost: x\r\n\r\n"},
       {"TLS", std::string("\x16\x03\x01\x02\x00\x01\x00\x01\xfc\x03\x03", 11)}};
-  for (const auto& [what, bytes] : all) {
-    EXPECT_EQ(read(bytes).state, RequestReader::State::kRefused) << what;
-    EXPECT_EQ(read(bytes).summary.substr(0, 22), "400 malformed_request ") << what;
+  for (const auto& [description, bytes] : cases) {
+    EXPECT_EQ(read(bytes).state, RequestReader::State::kRejected) << description;
+    EXPECT_EQ(read(bytes).summary.substr(0, 22), "400 malformed_request ") << description;
   }
 }
 
@@ -169,16 +169,16 @@ TEST(RequestReader, LimitsAreExact) {
 }
 
 TEST(RequestReader, BodyLimitOverrideRaisesLimitForSelectedRequests) {
-  const BodyRule rule = [](const Request& request) {
+  const BodyLimitOverride limit_override = [](const Request& request) {
     return request.path == "/import" && request.header("Authorization") == "me" ? 3'000 : 0;
   };
-  const auto state = [&](const std::string& path, const std::string& who, size_t bytes) {
-    RequestReader reader({.body_bytes_max = 2'000, .body_rule = &rule});
-    const std::string request = "POST " + path + " HTTP/1.1\r\nHost: x\r\nAuthorization: " + who +
-                                "\r\nContent-Length: " + std::to_string(bytes) + "\r\n\r\n" +
-                                std::string(bytes, 'x');
-    reader.take(request);
-    return reader.state() == RequestReader::State::kDone ? 200 : reader.refusal().status;
+  const auto state = [&](const std::string& path, const std::string& authorization, size_t bytes) {
+    RequestReader reader({.max_body_bytes = 2'000, .body_limit_override = &limit_override});
+    const std::string request =
+        "POST " + path + " HTTP/1.1\r\nHost: x\r\nAuthorization: " + authorization +
+        "\r\nContent-Length: " + std::to_string(bytes) + "\r\n\r\n" + std::string(bytes, 'x');
+    reader.consume(request);
+    return reader.state() == RequestReader::State::kDone ? 200 : reader.rejection().status;
   };
   EXPECT_EQ(state("/import", "me", 3'000), 200);
   EXPECT_EQ(state("/import", "me", 3'001), 413);
@@ -202,7 +202,7 @@ TEST(RequestReader, DiscardsTrailerFields) {
 TEST(RequestReader, HandlesExpectHeader) {
   RequestReader reader({});
   const std::string header = post("Content-Length: 3\r\nExpect: 100-continue\r\n");
-  EXPECT_EQ(reader.take(header), header.size());
+  EXPECT_EQ(reader.consume(header), header.size());
   EXPECT_EQ(reader.state(), RequestReader::State::kBody);
   EXPECT_TRUE(reader.expects_continue());
   EXPECT_EQ(read(post("Expect: 200-ok\r\n")).summary.substr(0, 22), "417 expectation_failed");

@@ -23,23 +23,24 @@ bool is_param(const std::string& segment) {
   return segment.size() > 2 && segment[0] == '{';
 }
 
-bool fits(const std::vector<std::string>& pattern, const std::vector<std::string>& path) {
+bool matches(const std::vector<std::string>& pattern, const std::vector<std::string>& path) {
   return std::equal(pattern.begin(), pattern.end(), path.begin(), path.end(),
-                    [](const std::string& want, const std::string& have) {
-                      return is_param(want) ? !have.empty() : want == have;
+                    [](const std::string& pattern_segment, const std::string& path_segment) {
+                      return is_param(pattern_segment) ? !path_segment.empty()
+                                                       : pattern_segment == path_segment;
                     });
 }
 
 // Compares two patterns that match the same path. Returns true if `a` has a literal at the first
 // position where only one of them has a parameter.
-bool more_literal(const std::vector<std::string>& a, const std::vector<std::string>& b) {
+bool is_more_specific(const std::vector<std::string>& a, const std::vector<std::string>& b) {
   for (size_t i = 0; i < a.size(); ++i) {
     if (is_param(a[i]) != is_param(b[i])) return is_param(b[i]);
   }
   return false;
 }
 
-std::string allow_of(std::set<std::string> methods) {
+std::string allow_header(std::set<std::string> methods) {
   if (methods.contains("GET")) methods.insert("HEAD");
   methods.insert("OPTIONS");
   std::string allow;
@@ -53,8 +54,8 @@ void Router::add(std::string method, std::string pattern, Handler handler,
                  std::vector<std::string> produces) {
   BOOKSTORE_CHECK(!pattern.empty() && pattern[0] == '/', pattern);
   for (const Entry& entry : entries_) {
-    BOOKSTORE_CHECK(entry.method != method || entry.pattern != pattern, "duplicate route ",
-                    method, " ", pattern);
+    BOOKSTORE_CHECK(entry.method != method || entry.pattern != pattern, "duplicate route ", method,
+                    " ", pattern);
   }
   std::vector<std::string> segments = split_path(pattern);
   entries_.push_back({std::move(method), std::move(pattern), std::move(segments),
@@ -72,7 +73,7 @@ Router::Match Router::match(std::string_view method, std::string_view path) cons
     std::set<std::string> methods;
     for (const Entry& entry : entries_) methods.insert(entry.method);
     match.kind = Match::Kind::kOptions;
-    match.allow = allow_of(std::move(methods));
+    match.allow = allow_header(std::move(methods));
     return match;
   }
   if (path.empty() || path[0] != '/') {
@@ -91,8 +92,8 @@ Router::Match Router::match(std::string_view method, std::string_view path) cons
   // Select the pattern first, then look up the method among the routes with that pattern.
   const Entry* best = nullptr;
   for (const Entry& entry : entries_) {
-    if (!fits(entry.segments, segments)) continue;
-    if (best == nullptr || more_literal(entry.segments, best->segments)) best = &entry;
+    if (!matches(entry.segments, segments)) continue;
+    if (best == nullptr || is_more_specific(entry.segments, best->segments)) best = &entry;
   }
   if (best == nullptr) return match;
 
@@ -106,15 +107,16 @@ Router::Match Router::match(std::string_view method, std::string_view path) cons
     match.handler = &entry.handler;
     match.produces = &entry.produces;
   }
-  match.allow = allow_of(std::move(methods));
+  match.allow = allow_header(std::move(methods));
   if (match.handler == nullptr) {
     match.kind = method == "OPTIONS" ? Match::Kind::kOptions : Match::Kind::kMethodNotAllowed;
     return match;
   }
   match.kind = Match::Kind::kHandler;
   for (size_t i = 0; i < segments.size(); ++i) {
-    const std::string& want = best->segments[i];
-    if (is_param(want)) match.path_params[want.substr(1, want.size() - 2)] = segments[i];
+    const std::string& pattern_segment = best->segments[i];
+    if (is_param(pattern_segment))
+      match.path_params[pattern_segment.substr(1, pattern_segment.size() - 2)] = segments[i];
   }
   return match;
 }

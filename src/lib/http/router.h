@@ -27,7 +27,7 @@ class Exchange {
   // of `head`, and each send() immediately sends one or more complete events. finish() or
   // destroying the exchange ends the stream. Calls take effect in order. If the client reads too
   // slowly or the server's stream limit is reached, closed() becomes true.
-  virtual void begin(Response head) = 0;
+  virtual void begin_stream(Response head) = 0;
   virtual void send(std::string events) = 0;
   virtual void finish() = 0;
   // Returns true if the connection was closed before the response was complete.
@@ -66,7 +66,7 @@ class Router {
   struct Match {
     enum class Kind { kHandler, kOptions, kMethodNotAllowed, kNotFound, kBadPath };
     Kind kind = Kind::kNotFound;
-    const Handler* handler = nullptr;  // Set for kHandler.
+    const Handler* handler = nullptr;                    // Set for kHandler.
     const std::vector<std::string>* produces = nullptr;  // Set for kHandler.
     std::string pattern;  // The route's pattern, used as a metric label. Empty if no route matched.
     std::map<std::string, std::string> path_params;
@@ -78,10 +78,10 @@ class Router {
 
   // Produces the response, such as an HTML page, for a path that has no route. If it is unset or
   // returns nullopt, the server responds with a 404 problem.
-  using Nowhere = std::function<std::optional<Response>(const Request&)>;
-  void set_nowhere(Nowhere nowhere) { nowhere_ = std::move(nowhere); }
-  std::optional<Response> nowhere(const Request& request) const {
-    return nowhere_ ? nowhere_(request) : std::nullopt;
+  using NotFoundHandler = std::function<std::optional<Response>(const Request&)>;
+  void set_not_found_handler(NotFoundHandler handler) { not_found_handler_ = std::move(handler); }
+  std::optional<Response> not_found_response(const Request& request) const {
+    return not_found_handler_ ? not_found_handler_(request) : std::nullopt;
   }
 
   // Returns all registered routes. A test compares them with /openapi.json.
@@ -96,7 +96,7 @@ class Router {
     std::vector<std::string> produces;
   };
   std::vector<Entry> entries_;
-  Nowhere nowhere_;
+  NotFoundHandler not_found_handler_;
 };
 
 }  // namespace bookstore::http

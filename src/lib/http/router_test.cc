@@ -10,12 +10,12 @@ using Kind = Router::Match::Kind;
 class RouterTest : public ::testing::Test {
  protected:
   RouterTest() {
-    const Handler nothing = [](const std::shared_ptr<Exchange>&) {};
-    router_.add("GET", "/v1/books", nothing);
-    router_.add("GET", "/v1/books/{id}", nothing);
-    router_.add("GET", "/v1/books/popular", nothing);
-    router_.add("GET", "/v1/books/{id}/similar", nothing);
-    router_.add("POST", "/v1/checkout", nothing);
+    const Handler no_op = [](const std::shared_ptr<Exchange>&) {};
+    router_.add("GET", "/v1/books", no_op);
+    router_.add("GET", "/v1/books/{id}", no_op);
+    router_.add("GET", "/v1/books/popular", no_op);
+    router_.add("GET", "/v1/books/{id}/similar", no_op);
+    router_.add("POST", "/v1/checkout", no_op);
   }
   Router router_;
 };

@@ -23,11 +23,11 @@ using Acceptor = asio::basic_socket_acceptor<Tcp, Executor>;
 
 // Up to this many connections above the limit get a 503. Further ones are closed without a
 // response.
-constexpr size_t kShedAtOnceMax = 64;
+constexpr size_t kMaxShedConnections = 64;
 // Delay after a failed accept, for example when file descriptors are exhausted.
-constexpr base::DurationMs kAcceptPauseMs = 100;
+constexpr base::DurationMs kAcceptRetryMs = 100;
 // Throttling window for warnings about connection limits.
-constexpr base::DurationMs kLimitEveryMs = 5'000;
+constexpr base::DurationMs kLimitLogWindowMs = 5'000;
 
 absl::Status bind_error(const ErrorCode& error, const std::string& listen) {
   if (error == asio::error::address_in_use) {
@@ -40,8 +40,8 @@ absl::Status bind_error(const ErrorCode& error, const std::string& listen) {
 }
 
 // A listening socket and the timer that delays the retry of a failed accept.
-struct Door {
-  explicit Door(const Executor& executor) : acceptor(executor), pause(executor) {}
+struct Listener {
+  explicit Listener(const Executor& executor) : acceptor(executor), retry_timer(executor) {}
 
   ErrorCode open(const Tcp::endpoint& endpoint) {
     ErrorCode error;
@@ -53,11 +53,11 @@ struct Door {
   }
 
   Acceptor acceptor;  // Used only by the HTTP thread after start().
-  Timer pause;
+  Timer retry_timer;
 };
 
 // Returns true for the bind errors of a host without IPv6 or without its loopback address.
-bool has_no_such_address(const ErrorCode& error) {
+bool is_address_unavailable(const ErrorCode& error) {
   return error == asio::error::address_family_not_supported ||
          error == boost::system::errc::address_not_available;
 }
@@ -73,17 +73,17 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   void shutdown(base::Deadline deadline);
 
  private:
-  std::vector<Tcp::endpoint> endpoints_of(const Address& address);
-  void accept(Door& door);
-  void on_accept(Door& door, const ErrorCode& error, Socket socket);
+  std::vector<Tcp::endpoint> resolve_endpoints(const Address& address);
+  void accept(Listener& listener);
+  void on_accept(Listener& listener, const ErrorCode& error, Socket socket);
   void run();
   void close_longest_idle();
-  void close_everything();
-  void tell_limit(std::string_view event, const std::string& reason);
+  void close_all_sessions();
+  void log_connection_limit(std::string_view event, const std::string& reason);
 
   const std::shared_ptr<ServerCore> core_;
   asio::executor_work_guard<Executor> work_;
-  std::list<Door> doors_;  // All use the same port.
+  std::list<Listener> listeners_;  // All use the same port.
   std::thread thread_;
 
   std::mutex mutex_;  // Guards finished_.
@@ -93,7 +93,7 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
 
 // Returns the endpoints to bind, or none if the host cannot be resolved. Like browsers, treats
 // `localhost` as both loopback addresses regardless of /etc/hosts.
-std::vector<Tcp::endpoint> Server::Impl::endpoints_of(const Address& address) {
+std::vector<Tcp::endpoint> Server::Impl::resolve_endpoints(const Address& address) {
   const auto port = static_cast<uint16_t>(address.port);
   if (address.host == "localhost") {
     return {{asio::ip::address_v4::loopback(), port}, {asio::ip::address_v6::loopback(), port}};
@@ -110,21 +110,21 @@ absl::StatusOr<int> Server::Impl::start() {
   const std::string& listen = core_->config.listen;
   const auto address = parse_address(listen);
   if (!address) return absl::InvalidArgumentError(absl::StrCat("'", listen, "' is not HOST:PORT"));
-  const std::vector<Tcp::endpoint> endpoints = endpoints_of(*address);
+  const std::vector<Tcp::endpoint> endpoints = resolve_endpoints(*address);
   if (endpoints.empty()) return absl::InvalidArgumentError("unknown host in " + listen);
   uint16_t port = endpoints.front().port();
   for (const Tcp::endpoint& endpoint : endpoints) {
-    Door& door = doors_.emplace_back(core_->io.get_executor());
-    const ErrorCode error = door.open({endpoint.address(), port});
-    if (error && doors_.size() > 1 && has_no_such_address(error)) {
-      doors_.pop_back();
+    Listener& listener = listeners_.emplace_back(core_->io.get_executor());
+    const ErrorCode error = listener.open({endpoint.address(), port});
+    if (error && listeners_.size() > 1 && is_address_unavailable(error)) {
+      listeners_.pop_back();
       continue;
     }
     if (error) return bind_error(error, listen);
     ErrorCode ignored;
-    port = door.acceptor.local_endpoint(ignored).port();
+    port = listener.acceptor.local_endpoint(ignored).port();
   }
-  for (Door& door : doors_) accept(door);
+  for (Listener& listener : listeners_) accept(listener);
   thread_ = std::thread([this] { run(); });
   return port;
 }
@@ -145,37 +145,37 @@ void Server::Impl::run() {
   finished_changed_.notify_all();
 }
 
-void Server::Impl::accept(Door& door) {
-  door.acceptor.async_accept(core_->io.get_executor(),
-                             [this, &door](const ErrorCode& error, Socket socket) {
-                               on_accept(door, error, std::move(socket));
-                             });
+void Server::Impl::accept(Listener& listener) {
+  listener.acceptor.async_accept(core_->io.get_executor(),
+                                 [this, &listener](const ErrorCode& error, Socket socket) {
+                                   on_accept(listener, error, std::move(socket));
+                                 });
 }
 
-void Server::Impl::on_accept(Door& door, const ErrorCode& error, Socket socket) {
+void Server::Impl::on_accept(Listener& listener, const ErrorCode& error, Socket socket) {
   if (core_->draining || error == asio::error::operation_aborted) return;
   if (error) {
-    tell_limit("accept_failed", error.message());
-    door.pause.expires_after(std::chrono::milliseconds(kAcceptPauseMs));
-    door.pause.async_wait([this, &door](const ErrorCode& canceled) {
-      if (!canceled) accept(door);
+    log_connection_limit("accept_failed", error.message());
+    listener.retry_timer.expires_after(std::chrono::milliseconds(kAcceptRetryMs));
+    listener.retry_timer.async_wait([this, &listener](const ErrorCode& canceled) {
+      if (!canceled) accept(listener);
     });
     return;
   }
-  if (core_->sessions.size() >= core_->config.connections_max) close_longest_idle();
+  if (core_->sessions.size() >= core_->config.max_connections) close_longest_idle();
   const size_t open = core_->sessions.size();
-  if (open >= core_->config.connections_max) tell_limit("connection_limit_reached", "");
-  if (open < core_->config.connections_max) {
+  if (open >= core_->config.max_connections) log_connection_limit("connection_limit_reached", "");
+  if (open < core_->config.max_connections) {
     std::make_shared<Session>(core_, std::move(socket))->start();
-  } else if (open < core_->config.connections_max + kShedAtOnceMax) {
+  } else if (open < core_->config.max_connections + kMaxShedConnections) {
     std::make_shared<Session>(core_, std::move(socket))->shed();
   }  // Otherwise the socket is closed when it goes out of scope.
-  accept(door);
+  accept(listener);
 }
 
 // Logs a throttled warning for a connection that was rejected or could not be accepted.
-void Server::Impl::tell_limit(std::string_view event, const std::string& reason) {
-  telemetry::Throttle(event, core_->config.listen, kLimitEveryMs)
+void Server::Impl::log_connection_limit(std::string_view event, const std::string& reason) {
+  telemetry::Throttle(event, core_->config.listen, kLimitLogWindowMs)
       .log(telemetry::Level::kWarning, {{"listen", core_->config.listen},
                                         {"open", std::to_string(core_->sessions.size())},
                                         {"error", reason}});
@@ -190,14 +190,14 @@ void Server::Impl::close_longest_idle() {
   if (longest != nullptr) longest->close();
 }
 
-void Server::Impl::close_everything() {
+void Server::Impl::close_all_sessions() {
   // Iterate over a copy, because close() removes the session from the set.
   const std::vector<Session*> sessions(core_->sessions.begin(), core_->sessions.end());
-  const auto unanswered = std::count_if(sessions.begin(), sessions.end(),
-                                        [](const Session* session) { return session->handling(); });
-  if (unanswered > 0) {
+  const auto in_flight = std::count_if(sessions.begin(), sessions.end(),
+                                       [](const Session* session) { return session->handling(); });
+  if (in_flight > 0) {
     telemetry::log(telemetry::Level::kWarning, "requests_aborted_at_shutdown",
-                   {{"listen", core_->config.listen}, {"in_flight", std::to_string(unanswered)}});
+                   {{"listen", core_->config.listen}, {"in_flight", std::to_string(in_flight)}});
   }
   for (Session* session : sessions) {
     if (core_->sessions.contains(session)) session->close();
@@ -209,9 +209,9 @@ void Server::Impl::shutdown(base::Deadline deadline) {
   core_->post([this] {
     core_->draining = true;
     ErrorCode ignored;
-    for (Door& door : doors_) {
-      door.acceptor.close(ignored);
-      door.pause.cancel();
+    for (Listener& listener : listeners_) {
+      listener.acceptor.close(ignored);
+      listener.retry_timer.cancel();
     }
     const std::vector<Session*> sessions(core_->sessions.begin(), core_->sessions.end());
     for (Session* session : sessions) {
@@ -221,9 +221,9 @@ void Server::Impl::shutdown(base::Deadline deadline) {
   });
   {
     std::unique_lock lock(mutex_);
-    const auto left = std::chrono::milliseconds(deadline.remaining_ms(core_->clock));
-    if (!finished_changed_.wait_for(lock, left, [this] { return finished_; })) {
-      core_->post([this] { close_everything(); });
+    const auto remaining = std::chrono::milliseconds(deadline.remaining_ms(core_->clock));
+    if (!finished_changed_.wait_for(lock, remaining, [this] { return finished_; })) {
+      core_->post([this] { close_all_sessions(); });
     }
   }
   thread_.join();

@@ -47,24 +47,24 @@ class Server {
     // HOST:PORT. Port 0 selects a free port. `localhost` binds 127.0.0.1 and, if available, ::1,
     // because a browser may use either.
     std::string listen;
-    size_t body_bytes_max = 64 * 1024;
-    BodyRule body_rule = nullptr;  // Optional. Called on the HTTP thread.
-    size_t header_bytes_max = 8 * 1024;
-    size_t connections_max = 1'024;
+    size_t max_body_bytes = 64 * 1024;
+    BodyLimitOverride body_limit_override = nullptr;  // Optional. Called on the HTTP thread.
+    size_t max_header_bytes = 8 * 1024;
+    size_t max_connections = 1'024;
     // Limits the time to receive a request, and the wait for a new connection's first byte.
-    base::DurationMs request_ms = 10'000;
-    base::DurationMs idle_ms = 60'000;  // Between requests on a keep-alive connection.
-    base::DurationMs handler_ms = 40'000;  // Must exceed the longest `Prefer: wait`.
-    base::DurationMs write_ms = 10'000;
+    base::DurationMs request_timeout_ms = 10'000;
+    base::DurationMs idle_timeout_ms = 60'000;     // Between requests on a keep-alive connection.
+    base::DurationMs handler_timeout_ms = 40'000;  // Must exceed the longest `Prefer: wait`.
+    base::DurationMs write_timeout_ms = 10'000;
     // Event streams are never idle, so they could occupy every connection without their own limit.
     // Further streams get 503 `overloaded`.
-    size_t streams_max = 768;
+    size_t max_streams = 768;
     // A stream is closed if more than this is queued for a slow reader.
-    size_t stream_bytes_max = 256 * 1024;
+    size_t max_stream_queue_bytes = 256 * 1024;
     // Maximum interval between writes on a stream. Heartbeats keep proxies from closing the
     // connection and detect dead clients.
     base::DurationMs heartbeat_ms = 15'000;
-    CrossOrigin cross_origin;  // The CORS policy.
+    CorsPolicy cross_origin;  // The CORS policy.
   };
 
   // `router`, `clock`, `random` and `metrics` must outlive the server. `metrics` may be null.

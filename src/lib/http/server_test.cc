@@ -35,7 +35,7 @@ TEST_F(ServerTest, KeepAliveConnectionServesManyRequests) {
   Client client("127.0.0.1", port_, clock_);
   for (int i = 0; i < 50; ++i) {
     const std::string body(static_cast<size_t>(i) * 100, 'x');
-    const auto response = client.request("POST", "/echo/a%20b", {}, body, soon());
+    const auto response = client.request("POST", "/echo/a%20b", {}, body, test_deadline());
     ASSERT_TRUE(response.ok()) << base::describe(response.status());
     EXPECT_EQ(response->body, "a b:" + body);
   }
@@ -48,7 +48,7 @@ TEST_F(ServerTest, PipelinedResponsesKeepRequestOrder) {
       "GET /later HTTP/1.1\r\nHost: x\r\n\r\n"
       "POST /echo/second HTTP/1.1\r\nHost: x\r\nContent-Length: 3\r\n\r\nabc"
       "GET /hello HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
-  const auto first = shelf_.take();
+  const auto first = pending_exchanges_.take();
   ASSERT_NE(first, nullptr);
   std::thread([first] { first->respond(text_response(200, "first")); }).join();
   const std::string text = connection.read();
@@ -69,10 +69,10 @@ TEST_F(ServerTest, HeadReturnsGetHeadersWithoutBody) {
 
 TEST_F(ServerTest, UnsupportedMethodAndOptionsReturnAllowHeader) {
   start();
-  const Response refused = get("/hello", "DELETE");
-  EXPECT_EQ(refused.status, 405);
-  EXPECT_EQ(refused.headers.get("Allow"), "GET, HEAD, OPTIONS");
-  EXPECT_THAT(refused.body, HasSubstr("\"code\":\"method_not_allowed\""));
+  const Response rejected = get("/hello", "DELETE");
+  EXPECT_EQ(rejected.status, 405);
+  EXPECT_EQ(rejected.headers.get("Allow"), "GET, HEAD, OPTIONS");
+  EXPECT_THAT(rejected.body, HasSubstr("\"code\":\"method_not_allowed\""));
   const Response options = get("/echo/x", "OPTIONS");
   EXPECT_EQ(options.status, 204);
   EXPECT_EQ(options.headers.get("Allow"), "OPTIONS, POST");
@@ -108,22 +108,22 @@ TEST_F(ServerTest, MalformedRequestReturns400Problem) {
 
 TEST_F(ServerTest, TruncatedRequestReturns400AndEmptyConnectionIsClosed) {
   start();
-  RawConnection cut(port_);
-  cut.send("POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nabc");
-  cut.finish_sending();
-  EXPECT_THAT(cut.read(), StartsWith("HTTP/1.1 400"));
-  RawConnection nothing(port_);
-  nothing.finish_sending();
-  EXPECT_EQ(nothing.read(), "");
+  RawConnection truncated(port_);
+  truncated.send("POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nabc");
+  truncated.finish_sending();
+  EXPECT_THAT(truncated.read(), StartsWith("HTTP/1.1 400"));
+  RawConnection empty_connection(port_);
+  empty_connection.finish_sending();
+  EXPECT_EQ(empty_connection.read(), "");
 }
 
 TEST_F(ServerTest, BodyLimitAppliesToPlainAndChunkedBodies) {
-  config_.body_bytes_max = 1'000;
+  config_.max_body_bytes = 1'000;
   start();
   Client client("127.0.0.1", port_, clock_);
-  auto response = client.request("POST", "/echo/x", {}, std::string(1'000, 'x'), soon());
+  auto response = client.request("POST", "/echo/x", {}, std::string(1'000, 'x'), test_deadline());
   EXPECT_EQ(response->status, 200);
-  response = client.request("POST", "/echo/x", {}, std::string(1'001, 'x'), soon());
+  response = client.request("POST", "/echo/x", {}, std::string(1'001, 'x'), test_deadline());
   EXPECT_EQ(response->status, 413);
   const std::string chunk = "1f4\r\n" + std::string(500, 'x') + "\r\n";
   const std::string text =
@@ -140,7 +140,7 @@ TEST_F(ServerTest, OversizedHeaderReturns431) {
 }
 
 TEST_F(ServerTest, SlowHeaderReturns408) {
-  config_.request_ms = 50;
+  config_.request_timeout_ms = 50;
   start();
   RawConnection connection(port_);
   connection.send("GET /hello HTTP/1.1\r\nHos");
@@ -148,7 +148,7 @@ TEST_F(ServerTest, SlowHeaderReturns408) {
 }
 
 TEST_F(ServerTest, IdleConnectionIsClosed) {
-  config_.idle_ms = 50;
+  config_.idle_timeout_ms = 50;
   start();
   RawConnection connection(port_);
   connection.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -156,14 +156,14 @@ TEST_F(ServerTest, IdleConnectionIsClosed) {
 }
 
 TEST_F(ServerTest, ConnectionWithoutRequestIsClosed) {
-  config_.request_ms = 50;
+  config_.request_timeout_ms = 50;
   start();
   RawConnection connection(port_);
   EXPECT_EQ(connection.read(), "");
 }
 
 TEST_F(ServerTest, SlowBodyReturns408) {
-  config_.request_ms = 50;
+  config_.request_timeout_ms = 50;
   start();
   RawConnection connection(port_);
   connection.send("POST /echo/x HTTP/1.1\r\nHost: x\r\nContent-Length: 10\r\n\r\nabc");
@@ -171,7 +171,7 @@ TEST_F(ServerTest, SlowBodyReturns408) {
 }
 
 TEST_F(ServerTest, StalledReaderIsDisconnected) {
-  config_.write_ms = 50;
+  config_.write_timeout_ms = 50;
   const std::string large(64 << 20, 'x');
   router_.add("GET", "/large", [&large](const std::shared_ptr<Exchange>& exchange) {
     exchange->respond(text_response(200, large));
@@ -185,17 +185,17 @@ TEST_F(ServerTest, StalledReaderIsDisconnected) {
   RawConnection other(port_);  // The server keeps serving other clients.
   other.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
   EXPECT_THAT(other.read("hello"), HasSubstr("200 OK"));
-  server_->shutdown(soon());  // Returns once the last connection is closed.
+  server_->shutdown(test_deadline());  // Returns once the last connection is closed.
   EXPECT_LT(connection.read().size(), large.size());
 }
 
 TEST_F(ServerTest, HandlerTimeoutReturns503AndDiscardsLateResponse) {
   const telemetry::CapturedLog log;
-  config_.handler_ms = 50;
+  config_.handler_timeout_ms = 50;
   start();
   RawConnection connection(port_);
   connection.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-  const auto late = shelf_.take();
+  const auto late = pending_exchanges_.take();
   EXPECT_THAT(connection.read("\"retryable\":true}"), HasSubstr("\"code\":\"timeout\""));
   late->respond(text_response(200, "too late"));
   connection.send("GET /hello HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
@@ -227,7 +227,7 @@ TEST_F(ServerTest, HalfClosedClientReceivesResponse) {
   RawConnection connection(port_);
   connection.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
   connection.finish_sending();
-  const auto exchange = shelf_.take();
+  const auto exchange = pending_exchanges_.take();
   ASSERT_NE(exchange, nullptr);
   exchange->respond(text_response(200, "delayed"));
   EXPECT_THAT(connection.read(), HasSubstr("delayed"));
@@ -237,7 +237,7 @@ TEST_F(ServerTest, DisconnectIsDetectedWhileHandlerRuns) {
   start();
   RawConnection connection(port_);
   connection.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-  const auto exchange = shelf_.take();
+  const auto exchange = pending_exchanges_.take();
   ASSERT_NE(exchange, nullptr);
   std::mutex mutex;
   std::condition_variable changed;
@@ -250,17 +250,17 @@ TEST_F(ServerTest, DisconnectIsDetectedWhileHandlerRuns) {
   connection.reset();
   std::unique_lock lock(mutex);
   EXPECT_TRUE(
-      changed.wait_for(lock, std::chrono::milliseconds(kPatienceMs), [&] { return noticed; }));
+      changed.wait_for(lock, std::chrono::milliseconds(kTestTimeoutMs), [&] { return noticed; }));
   EXPECT_TRUE(exchange->closed());
 }
 
 TEST_F(ServerTest, ConnectionAboveLimitGets503) {
   const telemetry::CapturedLog log;
-  config_.connections_max = 1;
+  config_.max_connections = 1;
   start();
   RawConnection first(port_);
   first.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-  const auto busy = shelf_.take();
+  const auto busy = pending_exchanges_.take();
   ASSERT_NE(busy, nullptr);
   RawConnection second(port_);
   EXPECT_THAT(second.read(), HasSubstr("\"code\":\"overloaded\""));
@@ -273,30 +273,29 @@ TEST_F(ServerTest, ConnectionAboveLimitGets503) {
 TEST_F(ServerTest, DescriptorExhaustionIsLoggedAndAcceptResumes) {
   const telemetry::CapturedLog log;
   start();
-  rlimit usual{};
-  ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &usual), 0);
+  rlimit original_limit{};
+  ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &original_limit), 0);
   const int next = dup(STDERR_FILENO);  // The descriptor that the client socket will get.
   close(next);
-  const rlimit one_more{static_cast<rlim_t>(next) + 1, usual.rlim_max};
+  const rlimit one_more{static_cast<rlim_t>(next) + 1, original_limit.rlim_max};
   ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &one_more), 0);
   RawConnection connection(port_);
   connection.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
-  const auto by = base::Deadline::after(clock_, 20'000);
-  while (log.of("accept_failed").empty() && !by.passed(clock_))
-    std::this_thread::yield();
-  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &usual), 0);
+  const auto deadline = base::Deadline::after(clock_, 20'000);
+  while (log.of("accept_failed").empty() && !deadline.passed(clock_)) std::this_thread::yield();
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &original_limit), 0);
   EXPECT_THAT(log.of("accept_failed"), ElementsAre(HasSubstr("error=\"Too many open")));
   EXPECT_THAT(connection.read("hello"), HasSubstr("200 OK"));
 }
 
 TEST_F(ServerTest, LongestIdleConnectionIsEvictedAtLimit) {
-  config_.connections_max = 2;
+  config_.max_connections = 2;
   start();
   RawConnection oldest(port_), newer(port_);
   oldest.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
   oldest.read("hello");
   newer.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-  const auto busy = shelf_.take();
+  const auto busy = pending_exchanges_.take();
   ASSERT_NE(busy, nullptr);
   RawConnection third(port_);
   third.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
@@ -319,48 +318,50 @@ TEST_F(ServerTest, ConnectionIsClosedAfterMalformedRequest) {
 TEST_F(ServerTest, UnacceptableMediaTypeReturns406) {
   start();
   Client client("127.0.0.1", port_, clock_);
-  const auto ask = [&](const std::string& accept) {
-    return client.request("GET", "/hello", {{"Accept", accept}}, "", soon())->status;
+  const auto send_request = [&](const std::string& accept) {
+    return client.request("GET", "/hello", {{"Accept", accept}}, "", test_deadline())->status;
   };
-  EXPECT_EQ(ask("text/plain, text/html"), 200);
-  EXPECT_EQ(ask("text/html"), 406);
-  EXPECT_EQ(ask("text/plain;q=0, */*"), 406);
+  EXPECT_EQ(send_request("text/plain, text/html"), 200);
+  EXPECT_EQ(send_request("text/html"), 406);
+  EXPECT_EQ(send_request("text/plain;q=0, */*"), 406);
 }
 
 TEST_F(ServerTest, PropagatesOnlyValidTraceparent) {
   start();
   Client client("127.0.0.1", port_, clock_);
   const std::string trace = "4bf92f3577b34da6a3ce929d0e0e4736", span = "00f067aa0ba902b7";
-  const auto ask = [&](Headers headers) {
-    return client.request("GET", "/hello", std::move(headers), "", soon())->headers;
+  const auto send_request = [&](Headers headers) {
+    return client.request("GET", "/hello", std::move(headers), "", test_deadline())->headers;
   };
-  const Headers child = ask({{"traceparent", "00-" + trace + "-" + span + "-01"}});
+  const Headers child = send_request({{"traceparent", "00-" + trace + "-" + span + "-01"}});
   EXPECT_THAT(std::string(child.get("traceparent")), HasSubstr(trace));
   EXPECT_THAT(std::string(child.get("traceparent")), Not(HasSubstr(span)));
   EXPECT_EQ(child.get("X-Request-Id"), trace);
   for (const std::string& bad :
        {"00-" + trace + "-" + span, "ff-" + trace + "-" + span + "-01",
         "00-" + std::string(32, '0') + "-" + span + "-01", std::string("nonsense")}) {
-    EXPECT_THAT(std::string(ask({{"traceparent", bad}}).get("traceparent")), Not(HasSubstr(trace)));
+    EXPECT_THAT(std::string(send_request({{"traceparent", bad}}).get("traceparent")),
+                Not(HasSubstr(trace)));
   }
-  const Headers twice = ask({{"traceparent", "00-" + trace + "-" + span + "-01"},
-                             {"traceparent", "00-" + trace + "-" + span + "-01"}});
+  const Headers twice = send_request({{"traceparent", "00-" + trace + "-" + span + "-01"},
+                                      {"traceparent", "00-" + trace + "-" + span + "-01"}});
   EXPECT_THAT(std::string(twice.get("traceparent")), Not(HasSubstr(trace)));
 }
 
 TEST_F(ServerTest, EchoesOnlySafeRequestId) {
   start();
   Client client("127.0.0.1", port_, clock_);
-  const auto ask = [&](const std::string& id) {
-    const auto response = client.request("GET", "/nothing", {{"X-Request-Id", id}}, "", soon());
+  const auto send_request = [&](const std::string& id) {
+    const auto response =
+        client.request("GET", "/nothing", {{"X-Request-Id", id}}, "", test_deadline());
     return std::string(response->headers.get("X-Request-Id"));
   };
-  EXPECT_EQ(ask("order-42_a.b"), "order-42_a.b");
-  EXPECT_EQ(ask(std::string(128, 'a')), std::string(128, 'a'));
+  EXPECT_EQ(send_request("order-42_a.b"), "order-42_a.b");
+  EXPECT_EQ(send_request(std::string(128, 'a')), std::string(128, 'a'));
   for (const std::string& bad :
        {std::string(129, 'a'), std::string("a b"), std::string("a-4012888888881881"),
         std::string("a\"b"), std::string("<script>")}) {
-    EXPECT_EQ(ask(bad).size(), 32u) << bad;
+    EXPECT_EQ(send_request(bad).size(), 32u) << bad;
   }
 }
 
@@ -368,9 +369,9 @@ TEST_F(ServerTest, ShutdownFinishesInFlightRequestsAndRejectsNewConnections) {
   start();
   RawConnection idle(port_), busy(port_);
   busy.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-  const auto exchange = shelf_.take();
+  const auto exchange = pending_exchanges_.take();
   ASSERT_NE(exchange, nullptr);
-  std::thread stopper([&] { server_->shutdown(soon()); });
+  std::thread stopper([&] { server_->shutdown(test_deadline()); });
   EXPECT_EQ(idle.read(), "");  // Draining closes idle connections immediately.
   EXPECT_FALSE(RawConnection(port_).connected());
   exchange->respond(text_response(200, "finished"));
@@ -383,7 +384,7 @@ TEST_F(ServerTest, ShutdownClosesUnfinishedRequestsAtDeadline) {
   start();
   RawConnection busy(port_);
   busy.send("GET /later HTTP/1.1\r\nHost: x\r\n\r\n");
-  const auto exchange = shelf_.take();
+  const auto exchange = pending_exchanges_.take();
   ASSERT_NE(exchange, nullptr);
   server_->shutdown(base::Deadline::after(clock_, 20));
   EXPECT_EQ(busy.read(), "");
@@ -412,11 +413,11 @@ TEST_F(ServerTest, ResponsesAreCountedByRouteAndStatus) {
 }
 
 TEST_F(ServerTest, ClientReconnectsAfterIdleClose) {
-  config_.idle_ms = 20;
+  config_.idle_timeout_ms = 20;
   start();
   Client client("127.0.0.1", port_, clock_);
   for (int i = 0; i < 3; ++i) {
-    const auto response = client.request("GET", "/hello", {}, "", soon());
+    const auto response = client.request("GET", "/hello", {}, "", test_deadline());
     ASSERT_TRUE(response.ok()) << base::describe(response.status());
     RawConnection idle(port_);
     idle.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");

@@ -14,12 +14,12 @@ namespace bookstore::http {
 namespace {
 
 constexpr base::DurationMs kLingerMs = 2'000;
-constexpr size_t kLingerBytesMax = 1 << 20;
+constexpr size_t kMaxLingerBytes = 1 << 20;
 constexpr size_t kReadBytes = 8 * 1024;
 // Throttling window for timeout warnings, per route.
-constexpr base::DurationMs kTimedOutEveryMs = 5'000;
+constexpr base::DurationMs kTimeoutLogWindowMs = 5'000;
 
-Problem problem_of(int status, std::string code, std::string detail = "") {
+Problem make_problem(int status, std::string code, std::string detail = "") {
   Problem problem;
   problem.status = status;
   problem.code = std::move(code);
@@ -27,24 +27,24 @@ Problem problem_of(int status, std::string code, std::string detail = "") {
   return problem;
 }
 
-constexpr size_t kRequestIdMax = 128;
+constexpr size_t kMaxRequestIdLength = 128;
 
 }  // namespace
 
-std::string request_id_of(const Request& request) {
+std::string select_request_id(const Request& request) {
   const std::string_view given = request.header("X-Request-Id");
-  const bool usable = !given.empty() && given.size() <= kRequestIdMax &&
+  const bool usable = !given.empty() && given.size() <= kMaxRequestIdLength &&
                       std::all_of(given.begin(), given.end(), [](char c) {
                         return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') ||
                                (c >= '0' && c <= '9') || c == '.' || c == '_' || c == '-';
                       });
   // The id is logged, so reject runs of 13 or more digits, which could be a card number.
-  size_t digits = 0, digits_max = 0;
+  size_t digits = 0, max_digits = 0;
   for (const char c : given) {
     digits = c >= '0' && c <= '9' ? digits + 1 : 0;
-    digits_max = std::max(digits_max, digits);
+    max_digits = std::max(max_digits, digits);
   }
-  return usable && digits_max < 13 ? std::string(given) : telemetry::trace_id(request.traceparent);
+  return usable && max_digits < 13 ? std::string(given) : telemetry::trace_id(request.traceparent);
 }
 
 void ServerCore::post(std::function<void()> task) {
@@ -52,20 +52,22 @@ void ServerCore::post(std::function<void()> task) {
   if (!stopped) asio::post(io, std::move(task));
 }
 
-void ServerCore::count(const std::string& pattern, int status, base::DurationMs duration_ms) {
+void ServerCore::record_response(const std::string& pattern, int status,
+                                 base::DurationMs duration_ms) {
   if (metrics == nullptr) return;
   const std::string route = pattern.empty() ? "none" : pattern;
-  telemetry::Counter*& answered = answers[{route, status}];
-  if (answered == nullptr) {
-    answered = &metrics->counter("bookstore_http_requests_total", "HTTP responses by route and status code.",
-                                 {{"route", route}, {"status", std::to_string(status)}});
+  telemetry::Counter*& counter = response_counters[{route, status}];
+  if (counter == nullptr) {
+    counter = &metrics->counter("bookstore_http_requests_total",
+                                "HTTP responses by route and status code.",
+                                {{"route", route}, {"status", std::to_string(status)}});
   }
-  answered->increment();
+  counter->increment();
   telemetry::Histogram*& duration = durations[route];
   if (duration == nullptr) {
-    duration = &metrics->histogram(
-        "bookstore_http_request_duration_seconds",
-        "Time from the first byte of a request to its response.", {{"route", route}});
+    duration = &metrics->histogram("bookstore_http_request_duration_seconds",
+                                   "Time from the first byte of a request to its response.",
+                                   {{"route", route}});
   }
   duration->observe(static_cast<double>(duration_ms) / 1'000);
 }
@@ -74,7 +76,7 @@ Session::Session(std::shared_ptr<ServerCore> core, Socket socket)
     : core_(std::move(core)),
       socket_(std::move(socket)),
       timer_(core_->io.get_executor()),
-      buffer_(core_->config.header_bytes_max + core_->config.body_bytes_max + kReadBytes) {
+      buffer_(core_->config.max_header_bytes + core_->config.max_body_bytes + kReadBytes) {
   ErrorCode error;
   const auto endpoint = socket_.remote_endpoint(error);
   if (!error) remote_address_ = endpoint.address().to_string();
@@ -99,14 +101,14 @@ void Session::on_timeout() {
       socket_.cancel(ignored);
       return;
     case Phase::kHandling: {
-      Problem problem = problem_of(503, "timeout", "The server did not respond in time.");
+      Problem problem = make_problem(503, "timeout", "The server did not respond in time.");
       problem.retryable = true;
-      telemetry::Throttle("handler_timed_out", pattern_, kTimedOutEveryMs)
+      telemetry::Throttle("handler_timed_out", pattern_, kTimeoutLogWindowMs)
           .log(telemetry::Level::kWarning,
                {{"route", pattern_},
                 {"ms", std::to_string(core_->clock.steady_ms() - started_ms_)},
                 {"request_id", request_id_}});
-      on_answer(exchange_serial_, problem_response(problem));
+      on_response(exchange_serial_, problem_response(problem));
       return;
     }
     case Phase::kStreaming:
@@ -130,17 +132,17 @@ void Session::close() {
   timer_.cancel();
   ErrorCode ignored;
   socket_.close(ignored);
-  if (const auto exchange = exchange_.lock()) exchange->peer_lost();
+  if (const auto exchange = exchange_.lock()) exchange->on_disconnect();
 }
 
 void Session::shed() {
   keep_alive_ = false;
-  Problem problem = problem_of(503, "overloaded", "Too many connections.");
+  Problem problem = make_problem(503, "overloaded", "Too many connections.");
   problem.retryable = true;
   problem.retry_after_ms = 1'000;
   traceparent_ = telemetry::make_traceparent(core_->random);
   request_id_ = problem.trace_id = telemetry::trace_id(traceparent_);
-  core_->count("", problem.status, 0);
+  core_->record_response("", problem.status, 0);
   write(problem_response(problem));
 }
 
@@ -154,7 +156,7 @@ void Session::wait_for_request() {
   if (core_->draining) return close();
   if (buffer_.size() > 0) return read_request();  // A pipelined request is already buffered.
   // A new connection gets the shorter request timeout instead of the keep-alive timeout.
-  enter(Phase::kIdle, is_first_ ? core_->config.request_ms : core_->config.idle_ms);
+  enter(Phase::kIdle, is_first_ ? core_->config.request_timeout_ms : core_->config.idle_timeout_ms);
   socket_.async_read_some(buffer_.prepare(kReadBytes),
                           [self = shared_from_this()](const ErrorCode& error, size_t bytes) {
                             if (error || self->phase_ == Phase::kClosed) return self->close();
@@ -164,30 +166,32 @@ void Session::wait_for_request() {
 }
 
 void Session::read_request() {
-  enter(Phase::kReading, core_->config.request_ms);
+  enter(Phase::kReading, core_->config.request_timeout_ms);
   is_first_ = false;
   pattern_.clear();
   origin_.clear();
   traceparent_.clear();
   request_id_.clear();
-  invited_ = false;
+  continue_sent_ = false;
   started_ms_ = core_->clock.steady_ms();
-  reader_.emplace(RequestReader::Limits{core_->config.header_bytes_max,
-                                        core_->config.body_bytes_max, &core_->config.body_rule});
+  reader_.emplace(RequestReader::Limits{core_->config.max_header_bytes,
+                                        core_->config.max_body_bytes,
+                                        &core_->config.body_limit_override});
   read_more();
 }
 
 void Session::read_more() {
   const auto unread = buffer_.data();
-  buffer_.consume(reader_->take({static_cast<const char*>(unread.data()), unread.size()}));
+  buffer_.consume(reader_->consume({static_cast<const char*>(unread.data()), unread.size()}));
   switch (reader_->state()) {
-    case RequestReader::State::kRefused:
-      return refuse(reader_->refusal());
+    case RequestReader::State::kRejected:
+      return reject(reader_->rejection());
     case RequestReader::State::kDone:
       keep_alive_ = reader_->keep_alive() && !core_->draining;
       return on_request(reader_->release());
     case RequestReader::State::kBody:
-      if (reader_->expects_continue() && !invited_ && buffer_.size() == 0) return invite_body();
+      if (reader_->expects_continue() && !continue_sent_ && buffer_.size() == 0)
+        return send_continue();
       break;
     case RequestReader::State::kHeader:
       break;
@@ -201,18 +205,18 @@ void Session::read_more() {
 void Session::on_bytes(const ErrorCode& error, size_t bytes) {
   if (phase_ == Phase::kClosed) return;
   if (timed_out_) {
-    return refuse({408, "request_timeout", "The request did not arrive in time."});
+    return reject({408, "request_timeout", "The request did not arrive in time."});
   }
   if (error == asio::error::eof) {
-    return refuse({400, "malformed_request", "The request is incomplete."});
+    return reject({400, "malformed_request", "The request is incomplete."});
   }
   if (error) return close();
   buffer_.commit(bytes);
   read_more();
 }
 
-void Session::invite_body() {
-  invited_ = true;
+void Session::send_continue() {
+  continue_sent_ = true;
   out_ = "HTTP/1.1 100 Continue\r\n\r\n";
   asio::async_write(socket_, asio::buffer(out_),
                     [self = shared_from_this()](const ErrorCode& error, size_t) {
@@ -223,7 +227,7 @@ void Session::invite_body() {
 
 void Session::on_request(Request request) {
   reader_.reset();
-  forget_consumed_bytes();
+  wipe_consumed_bytes();
   is_head_ = request.method == "HEAD";
   origin_ = std::string(request.header("Origin"));
   request.remote_address = remote_address_;
@@ -232,12 +236,12 @@ void Session::on_request(Request request) {
       headers.count("traceparent") == 1 ? headers.get("traceparent") : std::string_view(),
       core_->random);
   traceparent_ = request.traceparent;
-  request_id_ = request_id_of(request);
+  request_id_ = select_request_id(request);
   dispatch(std::move(request));
 }
 
 // Replaces the read buffer, which zeroes the bytes of the parsed request. Keeps pipelined data.
-void Session::forget_consumed_bytes() {
+void Session::wipe_consumed_bytes() {
   WipingBuffer rest(buffer_.max_size());
   if (buffer_.size() > 0) {
     const auto target = rest.prepare(buffer_.size());
@@ -248,48 +252,49 @@ void Session::forget_consumed_bytes() {
 
 // Responds with an error and closes the connection, because the start of the next request is
 // ambiguous after a parse error.
-void Session::refuse(const RequestReader::Refusal& refusal) {
+void Session::reject(const RequestReader::Rejection& rejection) {
   Problem problem =
-      problem_of(refusal.status, std::string(refusal.code), std::string(refusal.detail));
+      make_problem(rejection.status, std::string(rejection.code), std::string(rejection.detail));
   origin_ = std::string(reader_->origin());
   reader_.reset();
   keep_alive_ = false;
   traceparent_ = telemetry::make_traceparent(core_->random);
   request_id_ = problem.trace_id = telemetry::trace_id(traceparent_);
-  core_->count("", problem.status, 0);
+  core_->record_response("", problem.status, 0);
   write(problem_response(std::move(problem)));
 }
 
-void Session::refuse_route(int status, std::string code, const std::string& allow) {
-  Problem problem = problem_of(status, std::move(code));
+void Session::reject_route(int status, std::string code, const std::string& allow) {
+  Problem problem = make_problem(status, std::move(code));
   problem.trace_id = telemetry::trace_id(traceparent_);
   Response response = problem_response(std::move(problem));
   if (!allow.empty()) response.headers.set("Allow", allow);
-  on_answer(exchange_serial_, std::move(response));
+  on_response(exchange_serial_, std::move(response));
 }
 
 void Session::dispatch(Request request) {
   Router::Match match = core_->router.match(request.method, request.path);
   pattern_ = match.pattern;
-  enter(Phase::kHandling, core_->config.handler_ms);
+  enter(Phase::kHandling, core_->config.handler_timeout_ms);
   const uint64_t serial = ++exchange_serial_;
   if (match.kind != Router::Match::Kind::kHandler) json::wipe(request.body);
   switch (match.kind) {
     case Router::Match::Kind::kNotFound:
-      if (auto page = core_->router.nowhere(request)) return on_answer(serial, *std::move(page));
-      return refuse_route(404, "no_such_route");
+      if (auto page = core_->router.not_found_response(request))
+        return on_response(serial, *std::move(page));
+      return reject_route(404, "no_such_route");
     case Router::Match::Kind::kBadPath:
-      return refuse_route(400, "malformed_request");
+      return reject_route(400, "malformed_request");
     case Router::Match::Kind::kMethodNotAllowed:
-      return refuse_route(405, "method_not_allowed", match.allow);
+      return reject_route(405, "method_not_allowed", match.allow);
     case Router::Match::Kind::kOptions:
-      return on_answer(serial, options_answer(request, match));
+      return on_response(serial, options_response(request, match));
     case Router::Match::Kind::kHandler:
       break;
   }
   if (!acceptable(request.headers, *match.produces)) {
     json::wipe(request.body);
-    return refuse_route(406, "not_acceptable");
+    return reject_route(406, "not_acceptable");
   }
   request.path_params = std::move(match.path_params);
   auto exchange = std::make_shared<PendingExchange>(shared_from_this(), serial, std::move(request));
@@ -300,14 +305,14 @@ void Session::dispatch(Request request) {
   } catch (const std::exception& error) {  // A handler bug. Log it and respond with 500.
     telemetry::log(telemetry::Level::kError, "handler_exception",
                    {{"route", pattern_}, {"error", error.what()}});
-    exchange->respond(problem_response(problem_of(500, "internal")));
+    exchange->respond(problem_response(make_problem(500, "internal")));
   }
 }
 
-Response Session::options_answer(const Request& request, const Router::Match& match) const {
+Response Session::options_response(const Request& request, const Router::Match& match) const {
   Response response{204, {{"Allow", match.allow}}, ""};
   if (is_preflight(request)) {
-    core_->config.cross_origin.allow_requests(response.headers, match.allow, match.pattern);
+    core_->config.cross_origin.add_preflight_headers(response.headers, match.allow, match.pattern);
   }
   return response;
 }
@@ -339,15 +344,15 @@ void Session::on_readable(const ErrorCode& error) {
   close();
 }
 
-void Session::on_answer(uint64_t serial, Response response) {
+void Session::on_response(uint64_t serial, Response response) {
   if (serial != exchange_serial_ || phase_ != Phase::kHandling) return;
-  tell_answered(response.status);
+  log_response(response.status);
   write(std::move(response));
 }
 
-void Session::tell_answered(int status) {
+void Session::log_response(int status) {
   const base::DurationMs duration_ms = core_->clock.steady_ms() - started_ms_;
-  core_->count(pattern_, status, duration_ms);
+  core_->record_response(pattern_, status, duration_ms);
   telemetry::log(telemetry::Level::kDebug, "request_completed",
                  {{"route", pattern_},
                   {"status", std::to_string(status)},
@@ -361,11 +366,11 @@ void Session::add_common_headers(Headers& headers) const {
     headers.set("traceparent", traceparent_);
     headers.set("X-Request-Id", request_id_);
   }
-  core_->config.cross_origin.allow(headers, origin_, pattern_);
+  core_->config.cross_origin.add_response_headers(headers, origin_, pattern_);
 }
 
 void Session::write(Response response) {
-  enter(Phase::kWriting, core_->config.write_ms);
+  enter(Phase::kWriting, core_->config.write_timeout_ms);
   if (core_->draining) keep_alive_ = false;
   add_common_headers(response.headers);
   out_ = render_response(response, is_head_, keep_alive_, core_->clock.wall_ms());
@@ -395,8 +400,8 @@ void Session::linger() {
   buffer_.clear();
   socket_.async_read_some(buffer_.prepare(kReadBytes),
                           [self = shared_from_this()](const ErrorCode& error, size_t n) {
-                            self->lingered_bytes_ += n;
-                            if (error || self->lingered_bytes_ > kLingerBytesMax)
+                            self->discarded_bytes_ += n;
+                            if (error || self->discarded_bytes_ > kMaxLingerBytes)
                               return self->close();
                             self->linger();
                           });

@@ -31,8 +31,8 @@ struct ServerCore {
   // Runs `task` on the HTTP thread, or discards it if the server has stopped. Thread-safe.
   void post(std::function<void()> task);
   // Records the metrics of one response. `pattern` is empty if no route matched.
-  void count(const std::string& pattern, int status, base::DurationMs duration_ms);
-  void count_streams(size_t open);
+  void record_response(const std::string& pattern, int status, base::DurationMs duration_ms);
+  void set_open_streams(size_t open);
 
   const Server::Config config;
   const Router& router;
@@ -44,7 +44,7 @@ struct ServerCore {
   bool draining = false;
   size_t streams = 0;  // Open event streams.
   // Cached metrics, because registry lookups take locks. Bounded by the routes and statuses in use.
-  std::map<std::pair<std::string, int>, telemetry::Counter*> answers;
+  std::map<std::pair<std::string, int>, telemetry::Counter*> response_counters;
   std::map<std::string, telemetry::Histogram*> durations;
 
   std::mutex mutex;  // Guards `stopped`.
@@ -71,7 +71,7 @@ class Session : public std::enable_shared_from_this<Session> {
   void close();
 
   // Writes the response of exchange number `serial`. Ignored if that exchange is no longer current.
-  void on_answer(uint64_t serial, Response response);
+  void on_response(uint64_t serial, Response response);
   // The streaming counterparts of on_response(), defined in session_stream.cc.
   void begin_stream(uint64_t serial, Response head);
   void add_to_stream(uint64_t serial, std::string_view events);
@@ -89,15 +89,15 @@ class Session : public std::enable_shared_from_this<Session> {
   void read_request();
   void read_more();
   void on_bytes(const ErrorCode& error, size_t bytes);
-  void invite_body();
+  void send_continue();
   void on_request(Request request);
-  void refuse(const RequestReader::Refusal& refusal);
+  void reject(const RequestReader::Rejection& rejection);
   void dispatch(Request request);
-  void refuse_route(int status, std::string code, const std::string& allow = "");
-  Response options_answer(const Request& request, const Router::Match& match) const;
+  void reject_route(int status, std::string code, const std::string& allow = "");
+  Response options_response(const Request& request, const Router::Match& match) const;
   void watch_peer();
   void on_readable(const ErrorCode& error);
-  void tell_answered(int status);
+  void log_response(int status);
   void add_common_headers(Headers& headers) const;
   void write(Response response);
   void on_written(const ErrorCode& error);
@@ -107,7 +107,7 @@ class Session : public std::enable_shared_from_this<Session> {
   void leave_stream();
   void end_connection();
   void linger();
-  void forget_consumed_bytes();
+  void wipe_consumed_bytes();
 
   const std::shared_ptr<ServerCore> core_;
   Socket socket_;
@@ -115,11 +115,11 @@ class Session : public std::enable_shared_from_this<Session> {
   std::string remote_address_;
   WipingBuffer buffer_;
   std::optional<RequestReader> reader_;  // Set during kReading.
-  bool invited_ = false;  // "100 Continue" was sent for this request.
-  std::string out_;  // The bytes being written.
-  std::string queued_;  // Stream data waiting to be written.
-  bool stream_writes_ = false;
-  bool stream_finishes_ = false;  // End the stream once queued_ is written.
+  bool continue_sent_ = false;           // "100 Continue" was sent for this request.
+  std::string out_;                      // The bytes being written.
+  std::string queued_;                   // Stream data waiting to be written.
+  bool stream_write_pending_ = false;
+  bool stream_finishing_ = false;  // End the stream once queued_ is written.
 
   Phase phase_ = Phase::kIdle;
   uint64_t timer_serial_ = 0;  // Identifies the current timer, so that stale timeouts are ignored.
@@ -129,7 +129,7 @@ class Session : public std::enable_shared_from_this<Session> {
   bool keep_alive_ = true;
   bool is_head_ = false;
   bool peer_watched_ = false;
-  size_t lingered_bytes_ = 0;
+  size_t discarded_bytes_ = 0;
   bool is_first_ = true;  // No request has been received on this connection yet.
   // Properties of the current request, for metrics, logs and response headers.
   std::string pattern_;
@@ -142,7 +142,7 @@ class Session : public std::enable_shared_from_this<Session> {
 
 // Returns the client's X-Request-Id if it has 1 to 128 characters of [A-Za-z0-9._-] and no run of
 // 13 digits. Otherwise returns the trace id.
-std::string request_id_of(const Request& request);
+std::string select_request_id(const Request& request);
 
 // Serialises a response. `head_only` omits the body but keeps its Content-Length.
 std::string render_response(const Response& response, bool head_only, bool keep_alive,

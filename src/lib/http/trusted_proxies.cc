@@ -9,7 +9,7 @@ namespace {
 
 constexpr std::string_view kLoopback = "127.0.0.0/8,::1";
 // Longer than any real proxy chain. Hops further to the left are ignored.
-constexpr size_t kHopsMax = 32;
+constexpr size_t kMaxHops = 32;
 
 std::string_view trimmed(std::string_view text) {
   const size_t first = text.find_first_not_of(" \t");
@@ -30,13 +30,13 @@ std::string hop_host(std::string_view hop) {
 std::vector<std::string> hops_from_the_right(const Headers& headers) {
   std::string list;
   for (const auto& [name, value] : headers) {
-    if (!same_name(name, "x-forwarded-for")) continue;
+    if (!header_names_equal(name, "x-forwarded-for")) continue;
     if (!list.empty()) list += ',';
     list += value;
   }
   std::vector<std::string> hops;
   std::string_view rest = list;
-  while (!rest.empty() && hops.size() < kHopsMax) {
+  while (!rest.empty() && hops.size() < kMaxHops) {
     const size_t comma = rest.rfind(',');
     hops.push_back(hop_host(comma == std::string_view::npos ? rest : rest.substr(comma + 1)));
     rest = comma == std::string_view::npos ? std::string_view() : rest.substr(0, comma);
@@ -67,7 +67,7 @@ bool TrustedProxies::trusts(const base::IpAddress& address) const {
                      [&](const base::IpNetwork& network) { return network.contains(address); });
 }
 
-std::string TrustedProxies::client_of(const Request& request) const {
+std::string TrustedProxies::client_address(const Request& request) const {
   std::string client = request.remote_address;
   const auto peer = base::IpAddress::parse(client);
   if (!peer || !trusts(*peer)) return client;

@@ -23,7 +23,7 @@ class TrustedProxies {
   // in which case it is the rightmost untrusted hop in X-Forwarded-For, or the leftmost hop if all
   // are trusted. A malformed hop and everything to its left are ignored, because they may be
   // forged. A hop may have a port ("192.0.2.1:80", "[2001:db8::1]:80").
-  std::string client_of(const Request& request) const;
+  std::string client_address(const Request& request) const;
 
  private:
   explicit TrustedProxies(std::vector<base::IpNetwork> networks) : networks_(std::move(networks)) {}

@@ -13,13 +13,13 @@ namespace bookstore::json {
 
 // Limits and options for parse().
 struct Limits {
-  size_t bytes_max = 64 * 1024;
-  size_t depth_max = 16;  // Maximum nesting depth. Zero allows only a scalar.
+  size_t max_bytes = 64 * 1024;
+  size_t max_depth = 16;  // Maximum nesting depth. Zero allows only a scalar.
   // If true, numbers beyond 2^53 are rounded to the nearest double instead of rejected. Needed for
   // third-party files that write "no limit" as 1e30.
-  bool rounds_integers = false;
+  bool round_large_numbers = false;
   // If true, errors give a line number instead of a byte offset. Intended for hand-edited files.
-  bool names_line = false;
+  bool report_line_number = false;
 };
 
 // Parses exactly one JSON document. Rejects trailing data, invalid UTF-8, duplicate keys, and

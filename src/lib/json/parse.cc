@@ -19,7 +19,7 @@ namespace {
 
 namespace bj = boost::json;
 
-constexpr int64_t kExactIntegerMax = int64_t{1} << 53;
+constexpr int64_t kMaxExactInteger = int64_t{1} << 53;
 
 // A heap memory resource that zeroes memory before freeing it.
 class WipingResource final : public bj::memory_resource {
@@ -54,12 +54,12 @@ class StrictHandler {
   static constexpr std::size_t max_key_size = bj::string::max_size();
   static constexpr std::size_t max_string_size = bj::string::max_size();
 
-  explicit StrictHandler(bool rounds_integers)
-      : stack_(bj::storage_ptr(&wiping_resource())), rounds_integers_(rounds_integers) {
+  explicit StrictHandler(bool round_large_numbers)
+      : stack_(bj::storage_ptr(&wiping_resource())), round_large_numbers_(round_large_numbers) {
     stack_.reset(bj::storage_ptr(&wiping_resource()));
   }
   bj::value release() { return stack_.release(); }
-  std::string_view what() const { return what_; }
+  std::string_view error_message() const { return error_message_; }
 
   bool on_document_begin(bj::error_code&) { return true; }
   bool on_document_end(bj::error_code&) { return true; }
@@ -86,7 +86,7 @@ class StrictHandler {
     key_.append(part.data(), part.size());
     const bool added = keys_.back().insert(std::move(key_)).second;
     key_.clear();
-    if (!added) return refuse("duplicate key", error);
+    if (!added) return reject("duplicate key", error);
     stack_.push_key(part);
     return true;
   }
@@ -104,24 +104,26 @@ class StrictHandler {
   }
   bool on_int64(int64_t number, bj::string_view, bj::error_code& error) {
     wipe(number_);
-    if (number > kExactIntegerMax || number < -kExactIntegerMax) {
-      return on_wide(static_cast<double>(number), error);
+    if (number > kMaxExactInteger || number < -kMaxExactInteger) {
+      return on_large_number(static_cast<double>(number), error);
     }
     stack_.push_int64(number);
     return true;
   }
   bool on_uint64(uint64_t number, bj::string_view, bj::error_code& error) {
     wipe(number_);
-    return on_wide(static_cast<double>(number), error);  // Called only for values above INT64_MAX.
+    return on_large_number(static_cast<double>(number),
+                           error);  // Called only for values above INT64_MAX.
   }
   bool on_double(double number, bj::string_view part, bj::error_code& error) {
-    if (!std::isfinite(number)) return refuse(kNumberTooLarge, error);
+    if (!std::isfinite(number)) return reject(kNumberTooLarge, error);
     // Parse the number again with std::from_chars. Boost.JSON's conversion can be wrong in the last
     // bits, which would break round trips. On underflow, its result of zero is kept.
     number_.append(part.data(), part.size());
     std::from_chars(number_.data(), number_.data() + number_.size(), number);
     wipe(number_);
-    if (std::abs(number) > static_cast<double>(kExactIntegerMax)) return on_wide(number, error);
+    if (std::abs(number) > static_cast<double>(kMaxExactInteger))
+      return on_large_number(number, error);
     if (number == 0) {
       stack_.push_int64(0);  // Normalise 0.0 and -0.0 to the integer 0.
     } else {
@@ -143,45 +145,45 @@ class StrictHandler {
  private:
   static constexpr std::string_view kNumberTooLarge = "number beyond 2^53";
 
-  bool on_wide(double number, bj::error_code& error) {
-    if (!rounds_integers_) return refuse(kNumberTooLarge, error);
+  bool on_large_number(double number, bj::error_code& error) {
+    if (!round_large_numbers_) return reject(kNumberTooLarge, error);
     stack_.push_double(number);
     return true;
   }
-  bool refuse(std::string_view what, bj::error_code& error) {
-    what_ = what;
+  bool reject(std::string_view message, bj::error_code& error) {
+    error_message_ = message;
     error = bj::error::syntax;
     return false;
   }
 
   bj::value_stack stack_;
-  const bool rounds_integers_;
+  const bool round_large_numbers_;
   std::vector<std::set<std::string>> keys_;  // Keys seen in each open object.
-  std::string key_;  // The key being read.
-  std::string number_;  // The number being read.
-  std::string_view what_;
+  std::string key_;                          // The key being read.
+  std::string number_;                       // The number being read.
+  std::string_view error_message_;
 };
 
 }  // namespace
 
 absl::StatusOr<Value> parse(std::string_view text, const Limits& limits) {
-  if (text.size() > limits.bytes_max) {
-    return absl::InvalidArgumentError(absl::StrCat("longer than ", limits.bytes_max, " bytes"));
+  if (text.size() > limits.max_bytes) {
+    return absl::InvalidArgumentError(absl::StrCat("longer than ", limits.max_bytes, " bytes"));
   }
   bj::parse_options options;
-  options.max_depth = limits.depth_max;
-  bj::basic_parser<StrictHandler> parser(options, limits.rounds_integers);
+  options.max_depth = limits.max_depth;
+  bj::basic_parser<StrictHandler> parser(options, limits.round_large_numbers);
   bj::error_code error;
   const std::size_t read = parser.write_some(/*more=*/false, text.data(), text.size(), error);
   if (!error && read < text.size()) error = bj::error::extra_data;
   if (!error) return parser.handler().release();
-  const std::string place =
-      limits.names_line
+  const std::string position =
+      limits.report_line_number
           ? absl::StrCat(" in line ", 1 + std::ranges::count(text.substr(0, read), '\n'))
           : absl::StrCat(" at byte ", read);
-  const std::string_view own = parser.handler().what();
-  return absl::InvalidArgumentError(
-      absl::StrCat(own.empty() ? error.message() : std::string(own), place));
+  const std::string_view rule_violation = parser.handler().error_message();
+  return absl::InvalidArgumentError(absl::StrCat(
+      rule_violation.empty() ? error.message() : std::string(rule_violation), position));
 }
 
 }  // namespace bookstore::json

@@ -6,7 +6,7 @@
 namespace bookstore::json {
 namespace {
 
-std::string refusal(std::string_view text, const Limits& limits = {}) {
+std::string parse_error(std::string_view text, const Limits& limits = {}) {
   const auto parsed = parse(text, limits);
   EXPECT_EQ(parsed.status().code(), absl::StatusCode::kInvalidArgument) << text;
   return base::str(parsed.status().message());
@@ -23,9 +23,9 @@ TEST(JsonParse, ParsesEveryValueType) {
 }
 
 TEST(JsonParse, RejectsNestedAndEscapedDuplicateKeys) {
-  EXPECT_EQ(refusal(R"({"a":1,"a":1})"), "duplicate key at byte 9");
-  EXPECT_EQ(refusal(R"([{"x":{"a":1,"b":2,"a":3}}])").substr(0, 13), "duplicate key");
-  EXPECT_EQ(refusal(R"({"a":1,"\u0061":2})").substr(0, 13), "duplicate key");
+  EXPECT_EQ(parse_error(R"({"a":1,"a":1})"), "duplicate key at byte 9");
+  EXPECT_EQ(parse_error(R"([{"x":{"a":1,"b":2,"a":3}}])").substr(0, 13), "duplicate key");
+  EXPECT_EQ(parse_error(R"({"a":1,"\u0061":2})").substr(0, 13), "duplicate key");
 }
 
 TEST(JsonParse, AllowsSameKeyInDifferentObjects) {
@@ -35,8 +35,8 @@ TEST(JsonParse, AllowsSameKeyInDifferentObjects) {
 TEST(JsonParse, DepthLimitIsExact) {
   EXPECT_TRUE(parse(nested(16)).ok());
   EXPECT_FALSE(parse(nested(17)).ok());
-  EXPECT_TRUE(parse("7", {.depth_max = 0}).ok());
-  EXPECT_FALSE(parse("[]", {.depth_max = 0}).ok());
+  EXPECT_TRUE(parse("7", {.max_depth = 0}).ok());
+  EXPECT_FALSE(parse("[]", {.max_depth = 0}).ok());
 }
 
 TEST(JsonParse, RejectsNumbersBeyondExactIntegerRange) {
@@ -44,20 +44,20 @@ TEST(JsonParse, RejectsNumbersBeyondExactIntegerRange) {
   EXPECT_TRUE(parse("-9007199254740992").ok());
   for (const char* text : {"9007199254740993", "-9007199254740993", "18446744073709551615",
                            "99999999999999999999999", "1e16", "1e400", "-1e400"}) {
-    EXPECT_EQ(refusal(text).substr(0, 18), "number beyond 2^53") << text;
+    EXPECT_EQ(parse_error(text).substr(0, 18), "number beyond 2^53") << text;
   }
 }
 
 TEST(JsonParse, RoundsLargeIntegersWhenEnabled) {
   const auto rounded = [](std::string_view text) {
-    const auto value = parse(text, {.rounds_integers = true});
+    const auto value = parse(text, {.round_large_numbers = true});
     return value.ok() ? value->to_number<double>() : 0.0;
   };
   EXPECT_EQ(rounded("1000000000000000019884624838656"), 1e30);
   EXPECT_EQ(rounded("18446744073709551615"), 18446744073709551616.0);
   EXPECT_EQ(rounded("-9007199254740993"), -9007199254740992.0);
   EXPECT_EQ(rounded("512"), 512.0);
-  EXPECT_FALSE(parse("1e400", {.rounds_integers = true}).ok());
+  EXPECT_FALSE(parse("1e400", {.round_large_numbers = true}).ok());
 }
 
 // Regression test from fuzzing: a body and its canonical form must parse to the same document.
@@ -81,13 +81,13 @@ TEST(JsonParse, RejectsMalformedInput) {
 }
 
 TEST(JsonParse, RejectsInputAboveSizeLimit) {
-  EXPECT_EQ(refusal("[1,2,3]", {.bytes_max = 6}), "longer than 6 bytes");
-  EXPECT_TRUE(parse("[1,2,3]", {.bytes_max = 7}).ok());
+  EXPECT_EQ(parse_error("[1,2,3]", {.max_bytes = 6}), "longer than 6 bytes");
+  EXPECT_TRUE(parse("[1,2,3]", {.max_bytes = 7}).ok());
 }
 
 TEST(JsonParse, ErrorDoesNotQuoteInput) {
   const std::string message =
-      refusal(R"({"number":"4111111111111111","number":"4111111111111111"})");
+      parse_error(R"({"number":"4111111111111111","number":"4111111111111111"})");
   EXPECT_EQ(message.find("4111"), std::string::npos);
 }
 

@@ -5,7 +5,7 @@
 namespace bookstore::json {
 namespace {
 
-void put_text(Object& object, const char* name, const std::string& text) {
+void set_if_not_empty(Object& object, const char* name, const std::string& text) {
   if (!text.empty()) object[name] = text;
 }
 
@@ -23,17 +23,17 @@ std::string render_problem(const Problem& problem) {
   body["title"] = problem.title;
   body["status"] = problem.status;
   body["code"] = problem.code;
-  put_text(body, "detail", problem.detail);
-  put_text(body, "instance", problem.instance);
-  put_text(body, "order_id", problem.order_id);
-  put_text(body, "trace_id", problem.trace_id);
+  set_if_not_empty(body, "detail", problem.detail);
+  set_if_not_empty(body, "instance", problem.instance);
+  set_if_not_empty(body, "order_id", problem.order_id);
+  set_if_not_empty(body, "trace_id", problem.trace_id);
   if (!problem.errors.empty()) {
     Array errors;
     for (const ProblemError& error : problem.errors) {
       Object item;
       item["pointer"] = error.pointer;
       item["code"] = error.code;
-      put_text(item, "detail", error.detail);
+      set_if_not_empty(item, "detail", error.detail);
       errors.push_back(std::move(item));
     }
     body["errors"] = std::move(errors);

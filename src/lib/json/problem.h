@@ -12,7 +12,7 @@ struct ProblemError {
   // JSON Pointer (RFC 6901) into the body, or a name like "header:Idempotency-Key" or
   // "query:limit".
   std::string pointer;
-  std::string code;  // Stable snake_case identifier.
+  std::string code;    // Stable snake_case identifier.
   std::string detail;  // Human-readable message. May be empty.
   friend bool operator==(const ProblemError&, const ProblemError&) = default;
 };
@@ -22,8 +22,8 @@ struct ProblemError {
 struct Problem {
   int status = 500;
   std::string code;
-  std::string title;  // The same for every occurrence of `code`.
-  std::string detail;  // Specific to this occurrence.
+  std::string title;     // The same for every occurrence of `code`.
+  std::string detail;    // Specific to this occurrence.
   std::string instance;  // The affected resource, such as "/v1/orders/ord_…".
   std::string order_id;
   std::string trace_id;

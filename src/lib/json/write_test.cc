@@ -21,31 +21,31 @@ Value scalar(int choice, int64_t number, const std::string& text) {
   }
 }
 
-std::string some_text() {
+std::string random_text() {
   return *rc::gen::container<std::string>(rc::gen::inRange<char>(0, 127));
 }
 
-Value some_value(int depth) {
+Value random_value(int depth) {
   const int choice = *rc::gen::inRange(0, depth > 0 ? 7 : 5);
-  if (choice < 5) return scalar(choice, *rc::gen::arbitrary<int64_t>(), some_text());
+  if (choice < 5) return scalar(choice, *rc::gen::arbitrary<int64_t>(), random_text());
   const int size = *rc::gen::inRange(0, 4);
   if (choice == 5) {
     Array array;
-    for (int i = 0; i < size; ++i) array.push_back(some_value(depth - 1));
+    for (int i = 0; i < size; ++i) array.push_back(random_value(depth - 1));
     return array;
   }
   Object object;
-  for (int i = 0; i < size; ++i) object[some_text()] = some_value(depth - 1);
+  for (int i = 0; i < size; ++i) object[random_text()] = random_value(depth - 1);
   return object;
 }
 
 TEST(JsonWrite, RandomValuesRoundTrip) {
   EXPECT_TRUE(rc::check([] {
-    const Value value = some_value(4);
-    const auto again = parse(write(value));
-    RC_ASSERT(again.ok());
-    RC_ASSERT(write(*again) == write(value));
-    RC_ASSERT(write_canonical(*again) == write_canonical(value));
+    const Value value = random_value(4);
+    const auto reparsed = parse(write(value));
+    RC_ASSERT(reparsed.ok());
+    RC_ASSERT(write(*reparsed) == write(value));
+    RC_ASSERT(write_canonical(*reparsed) == write_canonical(value));
   }));
 }
 

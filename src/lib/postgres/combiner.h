@@ -25,9 +25,9 @@ struct CombinerConfig {
   // Interval between batches while the arrival rate exceeds busy_per_second.
   base::DurationMs gather_ms = 15;
   double busy_per_second = 150;
-  size_t together_max = 32;
+  size_t batch_size_max = 32;
   // A request with less time left runs alone, because a batch uses its earliest deadline.
-  base::DurationMs hurry_ms = 100;
+  base::DurationMs run_alone_below_ms = 100;
 };
 
 // Merges concurrent requests from several threads into one database call, because a statement for
@@ -51,18 +51,18 @@ class Combiner {
   // SQLSTATE also if the deadline expires in the queue. If the database rejects a batch and rolls
   // it back, each request is rerun alone, so that only the offending one fails.
   absl::StatusOr<Reply> call(const Request& request, base::Deadline deadline) {
-    if (in_a_hurry(deadline)) return run_alone(request, deadline);
-    Caller me{&request, deadline};
+    if (deadline_is_near(deadline)) return run_alone(request, deadline);
+    Caller self{&request, deadline};
     std::unique_lock lock(mutex_);
-    waiting_.push_back(&me);
-    note_arrival();
-    if (running_ && !wait(me, lock)) {
+    waiting_.push_back(&self);
+    record_arrival();
+    if (running_ && !wait(self, lock)) {
       return absl::DeadlineExceededError("database: timed out waiting for an earlier batch");
     }
-    if (me.turn == Turn::kWaits || me.turn == Turn::kLeads) lead(me, lock);
+    if (self.state == State::kQueued || self.state == State::kLeader) run_batch(self, lock);
     lock.unlock();
-    if (me.turn == Turn::kAlone) return run_alone(request, deadline);
-    return *std::move(me.reply);
+    if (self.state == State::kRunAlone) return run_alone(request, deadline);
+    return *std::move(self.reply);
   }
 
   // Returns the number of queued callers.
@@ -74,81 +74,83 @@ class Combiner {
  private:
   // kInBatch: another thread is running the request, under a deadline. kLeader: this caller runs
   // the next batch, including its own request. kRunAlone: it must run its request by itself.
-  enum class Turn { kWaits, kTaken, kLeads, kDone, kAlone };
+  enum class State { kQueued, kInBatch, kLeader, kDone, kRunAlone };
   struct Caller {
     const Request* request;
     base::Deadline deadline;
-    Turn turn = Turn::kWaits;
-    std::condition_variable called;
+    State state = State::kQueued;
+    std::condition_variable wakeup;
     std::optional<absl::StatusOr<Reply>> reply;  // Set in state kDone.
 
-    void call(Turn next) {
-      turn = next;
-      called.notify_one();  // Must hold the lock: the Caller is on a stack frame that may then end.
+    void wake(State next) {
+      state = next;
+      wakeup.notify_one();  // Must hold the lock: the Caller is on a stack frame that may then end.
     }
   };
 
   // Returns false if the deadline expired while the request was still queued.
-  bool wait(Caller& me, std::unique_lock<std::mutex>& lock) {
-    const std::chrono::milliseconds patience(me.deadline.remaining_ms(clock_));
-    me.called.wait_for(lock, patience, [&] { return me.turn != Turn::kWaits; });
-    if (me.turn == Turn::kWaits) {
-      std::erase(waiting_, &me);
+  bool wait(Caller& self, std::unique_lock<std::mutex>& lock) {
+    const std::chrono::milliseconds timeout(self.deadline.remaining_ms(clock_));
+    self.wakeup.wait_for(lock, timeout, [&] { return self.state != State::kQueued; });
+    if (self.state == State::kQueued) {
+      std::erase(waiting_, &self);
       return false;
     }
-    me.called.wait(lock, [&] { return me.turn != Turn::kTaken; });
+    self.wakeup.wait(lock, [&] { return self.state != State::kInBatch; });
     return true;
   }
 
-  void note_arrival() {
+  void record_arrival() {
     const base::SteadyMs now_ms = clock_.steady_ms();
-    const double gap_ms = static_cast<double>(std::min<base::DurationMs>(now_ms - came_ms_, 1'000));
+    const double gap_ms =
+        static_cast<double>(std::min<base::DurationMs>(now_ms - last_arrival_ms_, 1'000));
     mean_gap_ms_ += (gap_ms - mean_gap_ms_) / 32;  // Moving average over about 32 arrivals.
-    came_ms_ = now_ms;
-    if (gathering_ != nullptr && enough()) gathering_->called.notify_one();
+    last_arrival_ms_ = now_ms;
+    if (gathering_ != nullptr && batch_is_full()) gathering_->wakeup.notify_one();
   }
 
-  bool enough() const { return waiting_.size() >= config_.together_max; }
+  bool batch_is_full() const { return waiting_.size() >= config_.batch_size_max; }
 
-  void gather(Caller& me, std::unique_lock<std::mutex>& lock) {
-    const base::DurationMs left_ms = ran_ms_ + config_.gather_ms - clock_.steady_ms();
-    if (left_ms <= 0 || mean_gap_ms_ * config_.busy_per_second > 1'000) return;
-    gathering_ = &me;
-    me.called.wait_for(lock, std::chrono::milliseconds(left_ms), [this] { return enough(); });
+  void gather(Caller& self, std::unique_lock<std::mutex>& lock) {
+    const base::DurationMs remaining_ms = last_run_ms_ + config_.gather_ms - clock_.steady_ms();
+    if (remaining_ms <= 0 || mean_gap_ms_ * config_.busy_per_second > 1'000) return;
+    gathering_ = &self;
+    self.wakeup.wait_for(lock, std::chrono::milliseconds(remaining_ms),
+                         [this] { return batch_is_full(); });
     gathering_ = nullptr;
   }
 
-  bool in_a_hurry(base::Deadline deadline) const {
-    return deadline.remaining_ms(clock_) < config_.hurry_ms;
+  bool deadline_is_near(base::Deadline deadline) const {
+    return deadline.remaining_ms(clock_) < config_.run_alone_below_ms;
   }
 
   // Makes the callers whose deadline came close while they were queued run alone.
-  void send_off_the_hurried() {
+  void dispatch_urgent_callers() {
     for (Caller* caller : waiting_) {
-      if (in_a_hurry(caller->deadline)) caller->call(Turn::kAlone);
+      if (deadline_is_near(caller->deadline)) caller->wake(State::kRunAlone);
     }
-    std::erase_if(waiting_, [](const Caller* caller) { return caller->turn == Turn::kAlone; });
+    std::erase_if(waiting_, [](const Caller* caller) { return caller->state == State::kRunAlone; });
   }
 
-  void hand_over() {
+  void wake_next_leader() {
     running_ = !waiting_.empty();
-    if (running_) waiting_.front()->call(Turn::kLeads);
+    if (running_) waiting_.front()->wake(State::kLeader);
   }
 
-  void lead(Caller& me, std::unique_lock<std::mutex>& lock) {
+  void run_batch(Caller& self, std::unique_lock<std::mutex>& lock) {
     running_ = true;
-    gather(me, lock);
-    send_off_the_hurried();
+    gather(self, lock);
+    dispatch_urgent_callers();
     // This caller has too little time left to run a batch.
-    if (me.turn == Turn::kAlone) return hand_over();
-    ran_ms_ = clock_.steady_ms();
-    const auto end = waiting_.begin() + std::min(waiting_.size(), config_.together_max);
-    const std::vector<Caller*> together(waiting_.begin(), end);
+    if (self.state == State::kRunAlone) return wake_next_leader();
+    last_run_ms_ = clock_.steady_ms();
+    const auto end = waiting_.begin() + std::min(waiting_.size(), config_.batch_size_max);
+    const std::vector<Caller*> batch(waiting_.begin(), end);
     waiting_.erase(waiting_.begin(), end);
-    base::Deadline deadline = together.front()->deadline;
+    base::Deadline deadline = batch.front()->deadline;
     std::vector<const Request*> requests;
-    for (Caller* caller : together) {
-      caller->turn = Turn::kTaken;
+    for (Caller* caller : batch) {
+      caller->state = State::kInBatch;
       requests.push_back(caller->request);
       if (caller->deadline.steady_ms() < deadline.steady_ms()) deadline = caller->deadline;
     }
@@ -156,12 +158,12 @@ class Combiner {
     absl::StatusOr<std::vector<Reply>> replies = run_(requests, deadline);
     BOOKSTORE_CHECK(!replies.ok() || replies->size() == requests.size());
     lock.lock();
-    hand_over();
-    const bool apart = together.size() > 1 && changed_nothing(replies.status());
-    for (size_t i = 0; i < together.size(); ++i) {
-      if (replies.ok()) together[i]->reply = static_cast<Reply>(std::move((*replies)[i]));
-      if (!replies.ok()) together[i]->reply = replies.status();
-      together[i]->call(apart ? Turn::kAlone : Turn::kDone);
+    wake_next_leader();
+    const bool rerun_separately = batch.size() > 1 && was_rolled_back(replies.status());
+    for (size_t i = 0; i < batch.size(); ++i) {
+      if (replies.ok()) batch[i]->reply = static_cast<Reply>(std::move((*replies)[i]));
+      if (!replies.ok()) batch[i]->reply = replies.status();
+      batch[i]->wake(rerun_separately ? State::kRunAlone : State::kDone);
     }
   }
 
@@ -177,11 +179,11 @@ class Combiner {
   const CombinerConfig config_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::deque<Caller*> waiting_;
-  Caller* gathering_ = nullptr;  // The leader, while it waits for more requests.
-  base::SteadyMs ran_ms_ = 0;  // Start of the last batch.
-  base::SteadyMs came_ms_ = 0;
+  Caller* gathering_ = nullptr;     // The leader, while it waits for more requests.
+  base::SteadyMs last_run_ms_ = 0;  // Start of the last batch.
+  base::SteadyMs last_arrival_ms_ = 0;
   double mean_gap_ms_ = 1'000;  // Mean time between arrivals.
-  bool running_ = false;  // A leader is active or has been woken.
+  bool running_ = false;        // A leader is active or has been woken.
 };
 
 }  // namespace bookstore::postgres

@@ -27,16 +27,16 @@ class CombinerTest : public ::testing::Test {
     std::unique_lock lock(mutex_);
     runs_.push_back(numbers);
     changed_.notify_all();
-    changed_.wait(lock, [this] { return open_; });
+    changed_.wait(lock, [this] { return unblocked_; });
     for (const int number : numbers) {
-      if (number == refused_) return refusal_;
+      if (number == failing_number_) return failure_;
     }
     for (int& number : numbers) number *= 2;
     return numbers;
   }
-  std::future<absl::StatusOr<int>> call(int number, base::DurationMs patience_ms = 60'000) {
+  std::future<absl::StatusOr<int>> call(int number, base::DurationMs timeout_ms = 60'000) {
     return std::async(std::launch::async, [=, this] {
-      return combiner_.call(number, base::Deadline::after(clock_, patience_ms));
+      return combiner_.call(number, base::Deadline::after(clock_, timeout_ms));
     });
   }
   void wait_for_runs(size_t runs) {
@@ -44,23 +44,23 @@ class CombinerTest : public ::testing::Test {
     ASSERT_TRUE(
         changed_.wait_for(lock, std::chrono::minutes(1), [&] { return runs_.size() >= runs; }));
   }
-  void open() {
+  void unblock() {
     const std::lock_guard lock(mutex_);
-    open_ = true;
+    unblocked_ = true;
     changed_.notify_all();
   }
   // Starts one call that blocks, queues `numbers` behind it with long deadlines, and then unblocks
   // the database. Returns the futures of all calls.
-  std::vector<std::future<absl::StatusOr<int>>> behind_the_first(std::vector<int> numbers) {
+  std::vector<std::future<absl::StatusOr<int>>> queue_behind_first_call(std::vector<int> numbers) {
     std::vector<std::future<absl::StatusOr<int>>> calls;
     calls.push_back(call(0));
     wait_for_runs(1);
     for (const int number : numbers) calls.push_back(call(number));
-    const auto patience = base::Deadline::after(clock_, 60'000);
-    while (combiner_.waiting() < numbers.size() && !patience.passed(clock_))
+    const auto timeout = base::Deadline::after(clock_, 60'000);
+    while (combiner_.waiting() < numbers.size() && !timeout.passed(clock_))
       std::this_thread::yield();
     EXPECT_EQ(combiner_.waiting(), numbers.size());
-    open();
+    unblock();
     return calls;
   }
 
@@ -68,41 +68,42 @@ class CombinerTest : public ::testing::Test {
   std::mutex mutex_;
   std::condition_variable changed_;
   std::vector<std::vector<int>> runs_;
-  bool open_ = false;
-  int refused_ = -1;
-  absl::Status refusal_;
+  bool unblocked_ = false;
+  int failing_number_ = -1;
+  absl::Status failure_;
   Numbers::Run runner() {
     return [this](auto requests, auto deadline) { return run(requests, deadline); };
   }
-  Numbers combiner_{clock_, runner(), {.gather_ms = 0, .together_max = 3, .hurry_ms = 0}};
+  Numbers combiner_{
+      clock_, runner(), {.gather_ms = 0, .batch_size_max = 3, .run_alone_below_ms = 0}};
 };
 
 TEST_F(CombinerTest, SequentialCallsRunUnbatched) {
-  open();
+  unblock();
   EXPECT_EQ(*call(21).get(), 42);
   EXPECT_EQ(*call(4).get(), 8);
   EXPECT_THAT(runs_, ElementsAre(ElementsAre(21), ElementsAre(4)));
 }
 
 TEST_F(CombinerTest, QueuedCallsAreBatchedAndGetOwnReplies) {
-  auto calls = behind_the_first({1, 2, 3, 4});
+  auto calls = queue_behind_first_call({1, 2, 3, 4});
   for (size_t i = 0; i < calls.size(); ++i) EXPECT_EQ(*calls[i].get(), 2 * static_cast<int>(i));
   EXPECT_THAT(runs_, ElementsAre(SizeIs(1), SizeIs(3), SizeIs(1)));  // At most three per batch.
 }
 
 TEST_F(CombinerTest, RejectedRequestDoesNotFailOthers) {
-  refused_ = 2;
-  refusal_ = make_status("23505", "duplicate key", "a_key");
-  auto calls = behind_the_first({1, 2, 3});
+  failing_number_ = 2;
+  failure_ = make_status("23505", "duplicate key", "a_key");
+  auto calls = queue_behind_first_call({1, 2, 3});
   EXPECT_EQ(*calls[1].get(), 2);
   EXPECT_EQ(calls[2].get().status().code(), absl::StatusCode::kAlreadyExists);
   EXPECT_EQ(*calls[3].get(), 6);
 }
 
 TEST_F(CombinerTest, BatchWithUnknownOutcomeIsNotRerun) {
-  refused_ = 2;
-  refusal_ = absl::UnavailableError("connection lost");
-  auto calls = behind_the_first({1, 2, 3});
+  failing_number_ = 2;
+  failure_ = absl::UnavailableError("connection lost");
+  auto calls = queue_behind_first_call({1, 2, 3});
   for (size_t i = 1; i < calls.size(); ++i)
     EXPECT_TRUE(absl::IsUnavailable(calls[i].get().status()));
   EXPECT_THAT(runs_, SizeIs(2));
@@ -112,7 +113,7 @@ TEST_F(CombinerTest, QueuedCallTimesOutAtItsDeadline) {
   auto first = call(0);
   wait_for_runs(1);
   EXPECT_TRUE(absl::IsDeadlineExceeded(call(1, /*timeout_ms=*/20).get().status()));
-  open();
+  unblock();
   EXPECT_TRUE(first.get().ok());
   EXPECT_EQ(*call(5).get(), 10);  // The timed-out request is never run.
   EXPECT_THAT(runs_, ElementsAre(ElementsAre(0), ElementsAre(5)));
@@ -120,43 +121,44 @@ TEST_F(CombinerTest, QueuedCallTimesOutAtItsDeadline) {
 
 // Otherwise its short deadline would apply to the whole batch.
 TEST_F(CombinerTest, CallWithShortDeadlineRunsAlone) {
-  Numbers patient(clock_, runner(), {.hurry_ms = 30'000});
+  Numbers combiner(clock_, runner(), {.run_alone_below_ms = 30'000});
   auto first = std::async(std::launch::async,
-                          [&] { return patient.call(0, base::Deadline::after(clock_, 60'000)); });
+                          [&] { return combiner.call(0, base::Deadline::after(clock_, 60'000)); });
   wait_for_runs(1);
-  auto hurried = std::async(std::launch::async,
-                            [&] { return patient.call(1, base::Deadline::after(clock_, 20'000)); });
+  auto urgent = std::async(std::launch::async,
+                           [&] { return combiner.call(1, base::Deadline::after(clock_, 20'000)); });
   wait_for_runs(2);  // The first call is still running.
-  open();
+  unblock();
   EXPECT_TRUE(first.get().ok());
-  EXPECT_EQ(*hurried.get(), 2);
+  EXPECT_EQ(*urgent.get(), 2);
 }
 
 TEST_F(CombinerTest, CallWhoseDeadlineNearsInQueueRunsAlone) {
   base::FakeClock clock;
-  Numbers patient(clock, runner(), {.gather_ms = 0, .hurry_ms = 30'000});
+  Numbers combiner(clock, runner(), {.gather_ms = 0, .run_alone_below_ms = 30'000});
   std::vector<std::future<absl::StatusOr<int>>> calls;
-  const auto patience = base::Deadline::after(clock_, 30'000);
+  const auto timeout = base::Deadline::after(clock_, 30'000);
   for (int number = 0; number < 5; ++number) {
     const auto deadline = base::Deadline::after(clock, number % 2 == 1 ? 40'000 : 90'000);
-    calls.push_back(std::async(std::launch::async, [&patient, number, deadline] {
-      return patient.call(number, deadline);
+    calls.push_back(std::async(std::launch::async, [&combiner, number, deadline] {
+      return combiner.call(number, deadline);
     }));
     wait_for_runs(1);
-    while (patient.waiting() < calls.size() - 1 && !patience.passed(clock_))
+    while (combiner.waiting() < calls.size() - 1 && !timeout.passed(clock_))
       std::this_thread::yield();
   }
   clock.advance(20'000);
-  open();
+  unblock();
   for (auto& call : calls) EXPECT_TRUE(call.get().ok());
   EXPECT_THAT(runs_, ::testing::UnorderedElementsAre(ElementsAre(0), ElementsAre(1), ElementsAre(3),
                                                      ElementsAre(2, 4)));
 }
 
 TEST_F(CombinerTest, UnderLoadWaitsUntilBatchIsFull) {
-  open();
-  Numbers busy(clock_, runner(),
-               {.gather_ms = 30'000, .busy_per_second = 0, .together_max = 3, .hurry_ms = 0});
+  unblock();
+  Numbers busy(
+      clock_, runner(),
+      {.gather_ms = 30'000, .busy_per_second = 0, .batch_size_max = 3, .run_alone_below_ms = 0});
   const auto call_busy = [&](int number) {
     return std::async(std::launch::async, [&busy, this, number] {
       return busy.call(number, base::Deadline::after(clock_, 60'000));
@@ -172,7 +174,7 @@ TEST_F(CombinerTest, UnderLoadWaitsUntilBatchIsFull) {
 }
 
 TEST_F(CombinerTest, ConcurrentCallersEachGetOwnReply) {
-  open();
+  unblock();
   std::vector<std::thread> threads;
   for (int thread = 0; thread < 100; ++thread) {
     threads.emplace_back([this, thread] {

@@ -20,7 +20,7 @@ namespace bookstore::postgres {
 namespace {
 
 // After the first writable server is found, how long to wait for the others.
-constexpr base::DurationMs kOthersMs = 100;
+constexpr base::DurationMs kOtherServersWaitMs = 100;
 
 // Each promotion of a standby starts a new timeline, whose ID is the prefix of the WAL file name.
 constexpr char kTimeline[] = "SELECT left(pg_walfile_name(pg_current_wal_insert_lsn()), 8)";
@@ -79,58 +79,63 @@ PGconn* start(const Settings& settings) {
 // the server's timeline.
 class Candidate {
  public:
-  Candidate(const Settings& settings, bool alone)
-      : connection_(start(settings), PQfinish), alone_(alone) {
-    if (PQstatus(connection_.get()) == CONNECTION_BAD) state_ = State::kRefused;
+  Candidate(const Settings& settings, bool only_server)
+      : connection_(start(settings), PQfinish), only_server_(only_server) {
+    if (PQstatus(connection_.get()) == CONNECTION_BAD) state_ = State::kFailed;
   }
 
   bool open() const { return state_ == State::kOpen; }
-  bool pending() const { return state_ == State::kConnecting || state_ == State::kAsked; }
+  bool pending() const {
+    return state_ == State::kConnecting || state_ == State::kQueryingTimeline;
+  }
   bool is_standby() const {
-    const char* const says = PQparameterStatus(connection_.get(), "in_hot_standby");
-    return says != nullptr && std::string_view(says) == "on";
+    const char* const value = PQparameterStatus(connection_.get(), "in_hot_standby");
+    return value != nullptr && std::string_view(value) == "on";
   }
   uint32_t timeline() const { return timeline_; }
-  void refuse(std::string why) {
-    state_ = State::kRefused;
-    why_ = std::move(why);
+  void fail(std::string message) {
+    state_ = State::kFailed;
+    error_ = std::move(message);
   }
-  std::string why() const { return why_.empty() ? connection_message(connection_.get()) : why_; }
+  std::string error() const {
+    return error_.empty() ? connection_message(connection_.get()) : error_;
+  }
   PGconn* release() { return connection_.release(); }
-  pollfd wanted() const {
+  pollfd poll_entry() const {
     return {.fd = PQsocket(connection_.get()),
             .events = static_cast<short>(reading_ ? POLLIN : POLLOUT),
             .revents = 0};
   }
 
-  void go_on() {
-    if (state_ == State::kAsked) return hear();
+  void advance() {
+    if (state_ == State::kQueryingTimeline) return read_timeline();
     const PostgresPollingStatusType next = PQconnectPoll(connection_.get());
     reading_ = next == PGRES_POLLING_READING;
-    if (next == PGRES_POLLING_FAILED) state_ = State::kRefused;
+    if (next == PGRES_POLLING_FAILED) state_ = State::kFailed;
     if (next != PGRES_POLLING_OK) return;
-    if (alone_) {
+    if (only_server_) {
       state_ = State::kOpen;
       return;
     }
     // The query is small enough for a new socket's buffer, so no flush is needed.
     reading_ = true;
-    state_ = PQsendQuery(connection_.get(), kTimeline) == 1 ? State::kAsked : State::kRefused;
+    state_ =
+        PQsendQuery(connection_.get(), kTimeline) == 1 ? State::kQueryingTimeline : State::kFailed;
   }
 
  private:
-  enum class State { kConnecting, kAsked, kOpen, kRefused };
+  enum class State { kConnecting, kQueryingTimeline, kOpen, kFailed };
 
-  void hear() {
+  void read_timeline() {
     if (PQconsumeInput(connection_.get()) == 0) {
-      state_ = State::kRefused;
+      state_ = State::kFailed;
       return;
     }
     while (PQisBusy(connection_.get()) == 0) {
       const std::unique_ptr<PGresult, void (*)(PGresult*)> result(PQgetResult(connection_.get()),
                                                                   PQclear);
       if (result == nullptr) {
-        state_ = timeline_ > 0 ? State::kOpen : State::kRefused;
+        state_ = timeline_ > 0 ? State::kOpen : State::kFailed;
         return;
       }
       if (PQresultStatus(result.get()) != PGRES_TUPLES_OK) continue;
@@ -140,11 +145,11 @@ class Candidate {
   }
 
   std::unique_ptr<PGconn, void (*)(PGconn*)> connection_;
-  bool alone_;
+  bool only_server_;
   State state_ = State::kConnecting;
   bool reading_ = false;
   uint32_t timeline_ = 0;
-  std::string why_;
+  std::string error_;
 };
 
 // The highest timeline that this process has seen for each conninfo. Thread-safe.
@@ -175,13 +180,13 @@ bool wait_for_any(std::vector<Candidate>& candidates, const base::Clock& clock,
   std::vector<Candidate*> pending;
   for (Candidate& candidate : candidates) {
     if (!candidate.pending()) continue;
-    sockets.push_back(candidate.wanted());
+    sockets.push_back(candidate.poll_entry());
     pending.push_back(&candidate);
   }
   const base::DurationMs wait_ms = std::min<base::DurationMs>(deadline.remaining_ms(clock), 60'000);
   const int ready = poll(sockets.data(), sockets.size(), static_cast<int>(wait_ms));
   for (size_t i = 0; ready > 0 && i < sockets.size(); ++i) {
-    if (sockets[i].revents != 0) pending[i]->go_on();
+    if (sockets[i].revents != 0) pending[i]->advance();
   }
   return ready != 0 || !deadline.passed(clock);
 }
@@ -200,11 +205,11 @@ bool any_pending(const std::vector<Candidate>& candidates) {
                      [](const Candidate& candidate) { return candidate.pending(); });
 }
 
-absl::Status nobody(const std::vector<Candidate>& candidates) {
+absl::Status no_primary_error(const std::vector<Candidate>& candidates) {
   std::string reasons;
   for (const Candidate& candidate : candidates) {
     if (candidate.pending()) continue;
-    absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", candidate.why());
+    absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", candidate.error());
   }
   if (any_pending(candidates))
     absl::StrAppend(&reasons, reasons.empty() ? "" : "; ", "no connection within the deadline");
@@ -230,7 +235,7 @@ std::string connection_message(const pg_conn* connection) {
   return one_line(PQerrorMessage(connection));
 }
 
-bool names_several_servers(const std::string& conninfo) {
+bool has_multiple_hosts(const std::string& conninfo) {
   return servers_of(conninfo).size() > 1;
 }
 
@@ -239,19 +244,18 @@ absl::StatusOr<pg_conn*> connect_to_primary(const std::string& conninfo, const b
   const std::vector<Settings> servers = servers_of(conninfo);
   std::vector<Candidate> candidates;
   for (const Settings& server : servers) candidates.emplace_back(server, servers.size() == 1);
-  std::optional<base::Deadline> others_by;
+  std::optional<base::Deadline> others_deadline;
   while (any_pending(candidates)) {
-    if (!others_by && newest_open(candidates) != nullptr) {
-      others_by = deadline.at_most(clock, kOthersMs);
+    if (!others_deadline && newest_open(candidates) != nullptr) {
+      others_deadline = deadline.at_most(clock, kOtherServersWaitMs);
     }
-    if (!wait_for_any(candidates, clock, others_by.value_or(deadline))) break;
+    if (!wait_for_any(candidates, clock, others_deadline.value_or(deadline))) break;
   }
   Candidate* const best = newest_open(candidates);
-  if (best == nullptr) return nobody(candidates);
+  if (best == nullptr) return no_primary_error(candidates);
   if (servers.size() > 1 && !timelines().admit(conninfo, best->timeline())) {
-    best->refuse(
-        "the only writable server is a former primary: another was promoted since");
-    return nobody(candidates);
+    best->fail("the only writable server is a former primary: another was promoted since");
+    return no_primary_error(candidates);
   }
   return best->release();
 }

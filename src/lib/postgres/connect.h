@@ -13,7 +13,7 @@ struct pg_conn;
 namespace bookstore::postgres {
 
 // Returns true if `conninfo` lists more than one host, that is, a primary and its standbys.
-bool names_several_servers(const std::string& conninfo);
+bool has_multiple_hosts(const std::string& conninfo);
 
 // Connects to the current primary. The caller owns the returned connection. Returns UNAVAILABLE,
 // with each server's error, if no primary is reachable before `deadline`.

@@ -24,9 +24,9 @@ namespace {
 constexpr base::DurationMs kCancelGraceMs = 500;
 constexpr size_t kCancelsMax = 8;  // Concurrent cancel requests per process.
 // Wait for a cancel request after the result.
-constexpr std::chrono::milliseconds kCancelArrives(100);
+constexpr std::chrono::milliseconds kCancelDeliveryTimeout(100);
 constexpr char kReadOnlyState[] = "25006";
-constexpr base::DurationMs kUnreplicatedEveryMs = 5'000;
+constexpr base::DurationMs kUnreplicatedLogIntervalMs = 5'000;
 
 struct ClearResult {
   void operator()(PGresult* result) const { PQclear(result); }
@@ -42,7 +42,7 @@ std::string_view field(const PGresult* result, int code) {
 // The commit then reports success, but exists only on the primary and is lost in a failover. The
 // message may be translated, so the source function is checked; the text is a fallback for builds
 // that renamed the function.
-bool tells_of_no_standby(const PGresult* notice) {
+bool is_replication_warning(const PGresult* notice) {
   return field(notice, PG_DIAG_SOURCE_FUNCTION) == "SyncRepWaitForLSN" ||
          field(notice, PG_DIAG_MESSAGE_PRIMARY).find("wait for synchronous replication") !=
              std::string_view::npos;
@@ -80,7 +80,7 @@ short poll_socket(int fd, short events, const base::Clock& clock, base::Deadline
 }  // namespace
 
 // Wait state of one command. `deadline` is extended once, when the cancel request is sent.
-struct Connection::Waiting {
+struct Connection::WaitState {
   base::Deadline deadline;
   bool canceled = false;
 };
@@ -106,7 +106,7 @@ absl::Status Connection::start_session(base::Deadline deadline) {
   PQsetNoticeReceiver(
       connection_,
       [](void* self, const PGresult* notice) {
-        if (tells_of_no_standby(notice)) static_cast<Connection*>(self)->unreplicated_ = true;
+        if (is_replication_warning(notice)) static_cast<Connection*>(self)->unreplicated_ = true;
       },
       this);
   if (PQsetnonblocking(connection_, 1) != 0) {
@@ -120,8 +120,8 @@ absl::Status Connection::start_session(base::Deadline deadline) {
       absl::StrCat(
           "SET plan_cache_mode = force_generic_plan; SET enable_seqscan = off; SET jit = off; "
           "SET statement_timeout = ",
-          kServerTimeoutMs, "; SET idle_in_transaction_session_timeout = ", kSilentTransactionMs,
-          "; SET bytea_output = 'hex'; SET timezone = 'UTC'"),
+          kServerTimeoutMs, "; SET idle_in_transaction_session_timeout = ",
+          kIdleTransactionTimeoutMs, "; SET bytea_output = 'hex'; SET timezone = 'UTC'"),
       deadline);
 }
 
@@ -149,9 +149,9 @@ bool Connection::alive() {
   return !broken_;
 }
 
-absl::Status Connection::mark_broken(absl::Status why) {
+absl::Status Connection::mark_broken(absl::Status error) {
   broken_ = true;
-  return why;
+  return error;
 }
 
 // Sends a best-effort cancel request; the grace period bounds the wait either way. PQcancel blocks
@@ -177,32 +177,34 @@ void Connection::request_cancel() {
 absl::Status Connection::end_command(absl::Status status) {
   // A cancel request that is still in flight could cancel the next command.
   if (cancel_arrived_.valid() &&
-      std::exchange(cancel_arrived_, {}).wait_for(kCancelArrives) != std::future_status::ready) {
+      std::exchange(cancel_arrived_, {}).wait_for(kCancelDeliveryTimeout) !=
+          std::future_status::ready) {
     broken_ = true;
   }
   // The server has become a standby or was made read-only. A new connection will find the primary.
   if (sqlstate(status) == kReadOnlyState) broken_ = true;
   if (std::exchange(unreplicated_, false) && status.ok()) {
-    telemetry::Throttle("commit_not_replicated", "", kUnreplicatedEveryMs)
+    telemetry::Throttle("commit_not_replicated", "", kUnreplicatedLogIntervalMs)
         .log(telemetry::Level::kWarning);
     return mark_broken(not_replicated());
   }
   return status;
 }
 
-absl::Status Connection::wait_readable(Waiting& waiting) {
+absl::Status Connection::wait_readable(WaitState& wait_state) {
   while (true) {
     const int unsent = PQflush(connection_);
     if (unsent < 0) return mark_broken(make_status("", connection_message(connection_), ""));
     const short wanted = static_cast<short>(POLLIN | (unsent > 0 ? POLLOUT : 0));
-    const short ready = poll_socket(PQsocket(connection_), wanted, clock_, waiting.deadline);
+    const short ready = poll_socket(PQsocket(connection_), wanted, clock_, wait_state.deadline);
     if (ready == 0) {
-      if (waiting.canceled) {
-        return mark_broken(absl::DeadlineExceededError("database: no response within the deadline"));
+      if (wait_state.canceled) {
+        return mark_broken(
+            absl::DeadlineExceededError("database: no response within the deadline"));
       }
-      waiting.canceled = true;
+      wait_state.canceled = true;
       request_cancel();
-      waiting.deadline = base::Deadline::after(clock_, kCancelGraceMs);
+      wait_state.deadline = base::Deadline::after(clock_, kCancelGraceMs);
       continue;
     }
     if ((ready & (POLLIN | POLLERR | POLLHUP)) != 0) {
@@ -213,10 +215,10 @@ absl::Status Connection::wait_readable(Waiting& waiting) {
 }
 
 // Returns the next PGresult of the current command, or null at its end. The caller owns it.
-absl::StatusOr<pg_result*> Connection::next_result(Waiting& waiting) {
+absl::StatusOr<pg_result*> Connection::next_result(WaitState& wait_state) {
   PQflush(connection_);
   while (PQisBusy(connection_) != 0) {
-    BOOKSTORE_RETURN_IF_ERROR(wait_readable(waiting));
+    BOOKSTORE_RETURN_IF_ERROR(wait_readable(wait_state));
     if (PQstatus(connection_) == CONNECTION_BAD) break;
   }
   return PQgetResult(connection_);
@@ -230,25 +232,25 @@ absl::StatusOr<Result> Connection::query(const Statement& statement, std::vector
   return std::move(results->front());
 }
 
-absl::Status Connection::send_opening(base::Deadline deadline) {
-  return opening_.empty() ? absl::OkStatus() : pipeline({}, deadline).status();
+absl::Status Connection::send_deferred_begin(base::Deadline deadline) {
+  return deferred_begin_.empty() ? absl::OkStatus() : pipeline({}, deadline).status();
 }
 
 absl::Status Connection::run(const std::string& sql, base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(send_opening(deadline));
+  BOOKSTORE_RETURN_IF_ERROR(send_deferred_begin(deadline));
   if (broken_) return absl::UnavailableError("database: the connection is broken");
   if (PQsendQuery(connection_, sql.c_str()) == 0) {
     return mark_broken(make_status("", connection_message(connection_), ""));
   }
-  Waiting waiting{deadline};
-  return finish_command(waiting);
+  WaitState wait_state{deadline};
+  return finish_command(wait_state);
 }
 
 // Reads all remaining results of the command and returns the first error.
-absl::Status Connection::finish_command(Waiting& waiting) {
+absl::Status Connection::finish_command(WaitState& wait_state) {
   absl::Status first;
   while (true) {
-    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(waiting));
+    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(wait_state));
     if (raw == nullptr) break;
     const OwnedResult result(raw);
     if (PQresultStatus(raw) == PGRES_FATAL_ERROR && first.ok()) first = error_of(raw);
@@ -260,7 +262,7 @@ absl::Status Connection::finish_command(Waiting& waiting) {
   return end_command(std::move(first));
 }
 
-absl::Status Connection::put_copy_data(std::string_view data, Waiting& waiting) {
+absl::Status Connection::put_copy_data(std::string_view data, WaitState& wait_state) {
   constexpr size_t kPieceBytes = 256 * 1024;
   while (!data.empty()) {
     const std::string_view piece = data.substr(0, kPieceBytes);
@@ -270,7 +272,7 @@ absl::Status Connection::put_copy_data(std::string_view data, Waiting& waiting) 
     // Flush before queueing more, so that a slow server cannot make libpq's buffer grow.
     for (int unsent = PQflush(connection_); unsent != 0; unsent = PQflush(connection_)) {
       if (unsent < 0) return mark_broken(make_status("", connection_message(connection_), ""));
-      if (poll_socket(PQsocket(connection_), POLLIN | POLLOUT, clock_, waiting.deadline) == 0)
+      if (poll_socket(PQsocket(connection_), POLLIN | POLLOUT, clock_, wait_state.deadline) == 0)
         return mark_broken(absl::DeadlineExceededError("database: timed out sending COPY data"));
       PQconsumeInput(connection_);
     }
@@ -280,30 +282,30 @@ absl::Status Connection::put_copy_data(std::string_view data, Waiting& waiting) 
 
 absl::Status Connection::copy_in(const std::string& sql, std::string_view data,
                                  base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(send_opening(deadline));
+  BOOKSTORE_RETURN_IF_ERROR(send_deferred_begin(deadline));
   if (broken_) return absl::UnavailableError("database: the connection is broken");
   if (PQsendQuery(connection_, sql.c_str()) == 0) {
     return mark_broken(make_status("", connection_message(connection_), ""));
   }
-  Waiting waiting{deadline};
+  WaitState wait_state{deadline};
   {
-    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(waiting));
+    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(wait_state));
     const OwnedResult result(raw);
     if (raw == nullptr || PQresultStatus(raw) != PGRES_COPY_IN) {
       const absl::Status status =
           raw == nullptr ? absl::InternalError("database: COPY did not start") : error_of(raw);
-      const absl::Status rest = finish_command(waiting);
+      const absl::Status rest = finish_command(wait_state);
       return rest.ok() ? status : rest;
     }
   }
-  BOOKSTORE_RETURN_IF_ERROR(put_copy_data(data, waiting));
+  BOOKSTORE_RETURN_IF_ERROR(put_copy_data(data, wait_state));
   while (true) {
     const int ended = PQputCopyEnd(connection_, nullptr);
     if (ended < 0) return mark_broken(make_status("", connection_message(connection_), ""));
     if (ended > 0) break;
-    BOOKSTORE_RETURN_IF_ERROR(wait_readable(waiting));
+    BOOKSTORE_RETURN_IF_ERROR(wait_readable(wait_state));
   }
-  return finish_command(waiting);
+  return finish_command(wait_state);
 }
 
 // Queues the statements and a sync, preparing those that are new to this connection. Appends one
@@ -350,7 +352,7 @@ absl::StatusOr<std::vector<Result>> Connection::pipeline(std::span<const Item> i
                                                          base::Deadline deadline) {
   if (broken_) return absl::UnavailableError("database: the connection is broken");
   BOOKSTORE_CHECK(PQenterPipelineMode(connection_) == 1, "a command is still running");
-  const std::vector<Item> opening = std::exchange(opening_, {});
+  const std::vector<Item> opening = std::exchange(deferred_begin_, {});
   std::vector<const Item*> all;
   for (const Item& item : opening) all.push_back(&item);
   for (const Item& item : items) all.push_back(&item);
@@ -358,14 +360,14 @@ absl::StatusOr<std::vector<Result>> Connection::pipeline(std::span<const Item> i
   std::vector<std::pair<std::string, std::string>> prepared;
   if (absl::Status sent = send_pipeline(all, prepared); !sent.ok()) return mark_broken(sent);
 
-  Waiting waiting{deadline};
+  WaitState wait_state{deadline};
   std::vector<Result> results;
   absl::Status first;
   size_t prepares_done = 0;
   std::optional<size_t> failed_at;
   // Results arrive in message order: a result and a null for each message, then the sync.
   for (bool synced = false; !synced;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(waiting));
+    BOOKSTORE_ASSIGN_OR_RETURN(PGresult * raw, next_result(wait_state));
     if (PQstatus(connection_) == CONNECTION_BAD) {
       const OwnedResult result(raw);
       return mark_broken(raw != nullptr && PQresultStatus(raw) == PGRES_FATAL_ERROR

@@ -39,7 +39,7 @@ inline constexpr size_t kBatchMax = 4096;
 inline constexpr base::DurationMs kServerTimeoutMs = 60'000;
 // Server-side idle_in_transaction_session_timeout. A process that stalls inside a transaction holds
 // locks that the next executor leader or another orchestrator needs.
-inline constexpr base::DurationMs kSilentTransactionMs = 2'000;
+inline constexpr base::DurationMs kIdleTransactionTimeoutMs = 2'000;
 
 // One PostgreSQL session. Not thread-safe.
 //
@@ -84,35 +84,35 @@ class Connection {
     std::string_view sql;
     std::vector<Param> params;
   };
-  struct Waiting;
+  struct WaitState;
 
   Connection(pg_conn* connection, const base::Clock& clock);
 
   // Defers a transaction's opening statements until the next statement, to save a round trip.
-  void open_with(std::vector<Item> opening) { opening_ = std::move(opening); }
+  void defer_begin(std::vector<Item> opening) { deferred_begin_ = std::move(opening); }
   // Discards the deferred statements. Returns true if there were any, in which case the server has
   // no transaction to end.
-  bool drop_opening() { return !std::exchange(opening_, {}).empty(); }
-  absl::Status send_opening(base::Deadline deadline);
+  bool drop_deferred_begin() { return !std::exchange(deferred_begin_, {}).empty(); }
+  absl::Status send_deferred_begin(base::Deadline deadline);
 
   absl::StatusOr<std::vector<Result>> pipeline(std::span<const Item> items,
                                                base::Deadline deadline);
   absl::Status send_pipeline(std::span<const Item* const> items,
                              std::vector<std::pair<std::string, std::string>>& prepared);
-  absl::StatusOr<pg_result*> next_result(Waiting& waiting);
-  absl::Status wait_readable(Waiting& waiting);
-  absl::Status put_copy_data(std::string_view data, Waiting& waiting);
-  absl::Status finish_command(Waiting& waiting);
+  absl::StatusOr<pg_result*> next_result(WaitState& wait_state);
+  absl::Status wait_readable(WaitState& wait_state);
+  absl::Status put_copy_data(std::string_view data, WaitState& wait_state);
+  absl::Status finish_command(WaitState& wait_state);
   absl::Status end_command(absl::Status status);
   absl::Status start_session(base::Deadline deadline);
-  absl::Status mark_broken(absl::Status why);
+  absl::Status mark_broken(absl::Status error);
   void request_cancel();
 
   pg_conn* connection_;
   const base::Clock& clock_;
   bool broken_ = false;
-  std::vector<Item> opening_;  // BEGIN and its settings, not sent yet.
-  bool unreplicated_ = false;  // The standby did not confirm the current command's commit.
+  std::vector<Item> deferred_begin_;  // BEGIN and its settings, not sent yet.
+  bool unreplicated_ = false;         // The standby did not confirm the current command's commit.
   std::future<void> cancel_arrived_;  // Valid if the current command was cancelled.
   std::unordered_map<std::string, std::string> prepared_;  // Maps SQL text to its server-side name.
 };

@@ -44,10 +44,9 @@ absl::Status make_status(std::string_view sqlstate, std::string_view primary_mes
   const bool quotes_values = sqlstate.substr(0, 2) == "22";
   absl::Status status(
       code_of(sqlstate),
-      absl::StrCat(
-          "database: ", quotes_values ? "invalid value" : base::absl_view(primary_message),
-          " (", base::absl_view(sqlstate), constraint.empty() ? "" : ", constraint ",
-          base::absl_view(constraint), ")"));
+      absl::StrCat("database: ", quotes_values ? "invalid value" : base::absl_view(primary_message),
+                   " (", base::absl_view(sqlstate), constraint.empty() ? "" : ", constraint ",
+                   base::absl_view(constraint), ")"));
   status.SetPayload(kSqlstateUrl, absl::Cord(base::absl_view(sqlstate)));
   if (!constraint.empty()) {
     status.SetPayload(kConstraintUrl, absl::Cord(base::absl_view(constraint)));
@@ -66,7 +65,7 @@ std::string sqlstate(const absl::Status& status) {
 bool disk_full(const absl::Status& status) {
   return sqlstate(status) == "53100";
 }
-bool changed_nothing(const absl::Status& status) {
+bool was_rolled_back(const absl::Status& status) {
   // After UNAVAILABLE the transaction may have committed, and a full disk affects all requests.
   return !sqlstate(status).empty() && !absl::IsUnavailable(status) &&
          !absl::IsResourceExhausted(status);

@@ -30,7 +30,7 @@ std::string sqlstate(const absl::Status& status);
 bool disk_full(const absl::Status& status);
 // Returns true if the server rolled the transaction back for a reason that may be specific to its
 // statements, so that a subset of them may succeed.
-bool changed_nothing(const absl::Status& status);
+bool was_rolled_back(const absl::Status& status);
 // Returns the name of the violated constraint, or empty if there is none.
 std::string constraint(const absl::Status& status);
 

@@ -28,11 +28,11 @@ constexpr char kRemedy[] =
     "restart the standby, or run without it (as a superuser on the primary): "
     "ALTER SYSTEM SET synchronous_standby_names = '', then SELECT pg_reload_conf()";
 
-base::Trouble commits_wait(const std::string& why) {
+base::HealthIssue commits_blocked_issue(const std::string& why) {
   return {kNoStandby, absl::StrCat(why, ", and every commit waits for one; ", kRemedy)};
 }
 
-base::Trouble one_server(const std::string& why) {
+base::HealthIssue one_server_issue(const std::string& why) {
   return {kOneServer, absl::StrCat(why, ", so new orders are stored on one server only")};
 }
 
@@ -40,19 +40,20 @@ bool commits_ignore_standbys(const Row& row) {
   return row.raw("waits") == "off" || row.raw("waits") == "local";
 }
 
-base::Trouble read_waiting(const Row& row) {
+base::HealthIssue read_waiting(const Row& row) {
   if (row.raw("names").empty() || commits_ignore_standbys(row)) return {};
   // Every role can see that a standby is attached, but not its sync state.
   if (row.int64(row.boolean("may_see") ? "synchronous" : "attached") > 0) return {};
-  return commits_wait("no standby: none of synchronous_standby_names (" + row.text("names") +
-                      ") is attached");
+  return commits_blocked_issue("no standby: none of synchronous_standby_names (" +
+                               row.text("names") + ") is attached");
 }
 
-base::Trouble read_standbys(const Row& row) {
-  if (base::Trouble waiting = read_waiting(row); !waiting.none()) return waiting;
-  if (row.raw("names").empty()) return one_server("no standby: synchronous_standby_names is empty");
+base::HealthIssue read_standbys(const Row& row) {
+  if (base::HealthIssue waiting = read_waiting(row); !waiting.empty()) return waiting;
+  if (row.raw("names").empty())
+    return one_server_issue("no standby: synchronous_standby_names is empty");
   if (commits_ignore_standbys(row))
-    return one_server("no standby: synchronous_commit is " + row.text("waits"));
+    return one_server_issue("no standby: synchronous_commit is " + row.text("waits"));
   if (!row.boolean("may_see")) {
     return absl::StrCat(
         "this role cannot read the replication status: GRANT pg_read_all_stats "
@@ -64,32 +65,33 @@ base::Trouble read_standbys(const Row& row) {
 
 }  // namespace
 
-absl::StatusOr<base::Trouble> why_no_standby(Connection& connection, base::Deadline deadline) {
+absl::StatusOr<base::HealthIssue> check_standby(Connection& connection, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
   return read_standbys(rows[0]);
 }
 
-absl::StatusOr<base::Trouble> why_commits_wait(Connection& connection, base::Deadline deadline) {
+absl::StatusOr<base::HealthIssue> check_commits_blocked(Connection& connection,
+                                                        base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection.query(kStandbys, {}, deadline));
   return read_waiting(rows[0]);
 }
 
 HealthProbe::HealthProbe(Pool& pool, base::DurationMs interval_ms, base::DurationMs timeout_ms)
-    : pool_(pool), wants_standby_(names_several_servers(pool.conninfo())), timeout_ms_(timeout_ms) {
+    : pool_(pool), wants_standby_(has_multiple_hosts(pool.conninfo())), timeout_ms_(timeout_ms) {
   task_.start({}, [this, interval_ms](std::stop_token) {
-    const absl::StatusOr<base::Trouble> result = ask();
+    const absl::StatusOr<base::HealthIssue> result = check();
     const std::lock_guard lock(mutex_);
-    trouble_ = result.ok() ? *result : base::Trouble(base::describe(result.status()));
+    issue_ = result.ok() ? *result : base::HealthIssue(base::describe(result.status()));
     return interval_ms;
   });
 }
 
-base::Trouble HealthProbe::trouble() const {
+base::HealthIssue HealthProbe::issue() const {
   const std::lock_guard lock(mutex_);
-  return trouble_;
+  return issue_;
 }
 
-absl::StatusOr<base::Trouble> HealthProbe::ask() {
+absl::StatusOr<base::HealthIssue> HealthProbe::check() {
   const base::Deadline deadline = base::Deadline::after(pool_.clock(), timeout_ms_);
   if (!lease_.has_value() || !(*lease_)->alive()) {
     lease_.reset();
@@ -97,22 +99,22 @@ absl::StatusOr<base::Trouble> HealthProbe::ask() {
     if (!lease.ok()) return lease.status();
     lease_.emplace(*std::move(lease));
   }
-  auto trouble =
-      wants_standby_ ? why_no_standby(**lease_, deadline) : why_commits_wait(**lease_, deadline);
-  if (trouble.ok() && trouble->none()) trouble = why_standby_is_silent(deadline);
-  if (!trouble.ok()) lease_.reset();
-  return trouble;
+  auto issue = wants_standby_ ? check_standby(**lease_, deadline)
+                              : check_commits_blocked(**lease_, deadline);
+  if (issue.ok() && issue->empty()) issue = check_standby_progress(deadline);
+  if (!issue.ok()) lease_.reset();
+  return issue;
 }
 
 // A standby host that loses power does not close its connection. The primary lists it as streaming
 // for a minute (wal_sender_timeout), during which all commits block.
-absl::StatusOr<base::Trouble> HealthProbe::why_standby_is_silent(base::Deadline deadline) {
+absl::StatusOr<base::HealthIssue> HealthProbe::check_standby_progress(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, (*lease_)->query(kStandbyBehind, {}, deadline));
   const base::SteadyMs now_ms = pool_.clock().steady_ms();
   const std::string position = rows.empty() ? "" : rows[0].text("position");
   if (std::exchange(standby_position_, position) != position) standby_moved_ms_ = now_ms;
-  if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return base::Trouble();
-  return commits_wait("no responsive standby");
+  if (position.empty() || now_ms - standby_moved_ms_ < timeout_ms_) return base::HealthIssue();
+  return commits_blocked_issue("no responsive standby");
 }
 
 }  // namespace bookstore::postgres

@@ -19,10 +19,11 @@ inline constexpr std::string_view kOneServer = "one_server";
 
 // Checks that a synchronous standby confirms commits. Returns the issue if none does, or an empty
 // issue if one does.
-absl::StatusOr<base::Trouble> why_no_standby(Connection& connection, base::Deadline deadline);
+absl::StatusOr<base::HealthIssue> check_standby(Connection& connection, base::Deadline deadline);
 // Checks only for the worst case, which also matters to single-server setups: the server is
 // configured to wait for a standby that is not attached, so reads succeed and all commits block.
-absl::StatusOr<base::Trouble> why_commits_wait(Connection& connection, base::Deadline deadline);
+absl::StatusOr<base::HealthIssue> check_commits_blocked(Connection& connection,
+                                                        base::Deadline deadline);
 
 // Polls the database on a background thread, so that /readyz can report its health without
 // blocking. It holds one connection of the pool permanently, to distinguish a busy pool from a hung
@@ -41,11 +42,11 @@ class HealthProbe {
   HealthProbe& operator=(const HealthProbe&) = delete;
 
   // Returns the result of the last check; empty if it found no issue. Non-blocking and thread-safe.
-  base::Trouble trouble() const;
+  base::HealthIssue issue() const;
 
  private:
-  absl::StatusOr<base::Trouble> ask();
-  absl::StatusOr<base::Trouble> why_standby_is_silent(base::Deadline deadline);
+  absl::StatusOr<base::HealthIssue> check();
+  absl::StatusOr<base::HealthIssue> check_standby_progress(base::Deadline deadline);
 
   Pool& pool_;
   const bool wants_standby_;
@@ -55,7 +56,7 @@ class HealthProbe {
   std::string standby_position_;
   base::SteadyMs standby_moved_ms_ = 0;
   mutable std::mutex mutex_;  // Guards issue_.
-  base::Trouble trouble_ = base::Trouble::not_asked();
+  base::HealthIssue issue_ = base::HealthIssue::not_checked();
   base::PeriodicTask task_;
 };
 

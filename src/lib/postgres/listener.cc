@@ -18,8 +18,8 @@ namespace {
 
 // A stalled or dead server is indistinguishable from one without notifications, so the server is
 // pinged after this long without data.
-constexpr base::DurationMs kSilenceMs = 5'000;
-constexpr base::DurationMs kAnswerMs = 2'000;
+constexpr base::DurationMs kPingIntervalMs = 5'000;
+constexpr base::DurationMs kPingTimeoutMs = 2'000;
 
 bool is_channel_name(const std::string& name) {
   return !name.empty() && std::all_of(name.begin(), name.end(), [](char c) {
@@ -27,7 +27,7 @@ bool is_channel_name(const std::string& name) {
   });
 }
 
-OutageLog& deafness() {
+OutageLog& listener_outages() {
   static OutageLog& log = *new OutageLog("listener_lost", "listener_recovered");
   return log;
 }
@@ -40,7 +40,7 @@ absl::StatusOr<std::unique_ptr<Listener>> Listener::open(const std::string& conn
                                                          base::Deadline deadline) {
   const std::string names = absl::StrJoin(channels, ",");
   auto connection = listen(conninfo, channels, clock, deadline);
-  deafness().note(names, connection.status(), clock.steady_ms(), names);
+  listener_outages().record(names, connection.status(), clock.steady_ms(), names);
   if (!connection.ok()) return connection.status();
   const int wake_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK);
   if (wake_fd < 0) return absl::ResourceExhaustedError("no file descriptor for a listener");
@@ -77,43 +77,44 @@ absl::StatusOr<std::optional<Notification>> Listener::wait(base::Deadline deadli
       return std::optional(std::move(out));
     }
     const base::Clock& clock = connection_->clock();
-    const base::DurationMs silent_ms = clock.steady_ms() - heard_ms_;
-    if (silent_ms >= kSilenceMs) {
-      BOOKSTORE_RETURN_IF_ERROR(ask());
+    const base::DurationMs idle_ms = clock.steady_ms() - last_received_ms_;
+    if (idle_ms >= kPingIntervalMs) {
+      BOOKSTORE_RETURN_IF_ERROR(ping());
       continue;
     }
     pollfd entries[] = {{.fd = PQsocket(connection), .events = POLLIN, .revents = 0},
                         {.fd = wake_fd_, .events = POLLIN, .revents = 0}};
-    const auto wait_ms = std::min(deadline.remaining_ms(clock), kSilenceMs - silent_ms);
+    const auto wait_ms = std::min(deadline.remaining_ms(clock), kPingIntervalMs - idle_ms);
     const int ready = poll(entries, 2, static_cast<int>(wait_ms));
     if (ready < 0 && errno != EINTR) return absl::UnavailableError("listener: poll failed");
     if (entries[1].revents != 0) return absl::CancelledError("listener: interrupted");
     if (ready == 0 && deadline.passed(clock)) return std::optional<Notification>();
-    if (ready > 0 && PQconsumeInput(connection) == 0) return lost();
-    if (ready > 0) heard_ms_ = clock.steady_ms();
+    if (ready > 0 && PQconsumeInput(connection) == 0) return mark_lost();
+    if (ready > 0) last_received_ms_ = clock.steady_ms();
   }
 }
 
-absl::Status Listener::ask() {
+absl::Status Listener::ping() {
   const base::Clock& clock = connection_->clock();
-  if (!connection_->run("SELECT 1", base::Deadline::after(clock, kAnswerMs)).ok()) return lost();
-  heard_ms_ = clock.steady_ms();
+  if (!connection_->run("SELECT 1", base::Deadline::after(clock, kPingTimeoutMs)).ok())
+    return mark_lost();
+  last_received_ms_ = clock.steady_ms();
   return absl::OkStatus();
 }
 
-absl::Status Listener::lost() {
+absl::Status Listener::mark_lost() {
   connection_->broken_ = true;
   absl::Status lost = absl::UnavailableError("listener: connection lost");
-  deafness().note(channels_, lost, connection_->clock().steady_ms(), channels_);
+  listener_outages().record(channels_, lost, connection_->clock().steady_ms(), channels_);
   return lost;
 }
 
 absl::StatusOr<bool> Listener::wait_for_any(base::Deadline deadline, base::DurationMs gather_ms) {
-  BOOKSTORE_ASSIGN_OR_RETURN(auto heard, wait(deadline));
-  if (!heard) return false;
+  BOOKSTORE_ASSIGN_OR_RETURN(auto notification, wait(deadline));
+  if (!notification) return false;
   const auto gathered = base::Deadline::after(connection_->clock(), gather_ms);
-  while (heard) {
-    BOOKSTORE_ASSIGN_OR_RETURN(heard, wait(gathered));
+  while (notification) {
+    BOOKSTORE_ASSIGN_OR_RETURN(notification, wait(gathered));
   }
   return true;
 }

@@ -42,18 +42,18 @@ class Listener {
       : channels_(std::move(channels)),
         connection_(std::move(connection)),
         wake_fd_(wake_fd),
-        heard_ms_(connection_->clock().steady_ms()) {}
+        last_received_ms_(connection_->clock().steady_ms()) {}
 
   static absl::StatusOr<std::unique_ptr<Connection>> listen(
       const std::string& conninfo, const std::vector<std::string>& channels,
       const base::Clock& clock, base::Deadline deadline);
-  absl::Status ask();
-  absl::Status lost();
+  absl::Status ping();
+  absl::Status mark_lost();
 
   const std::string channels_;  // Comma-separated, for the log.
   std::unique_ptr<Connection> connection_;
-  int wake_fd_;  // An eventfd.
-  base::SteadyMs heard_ms_ = 0;  // When the server last sent data.
+  int wake_fd_;                          // An eventfd.
+  base::SteadyMs last_received_ms_ = 0;  // When the server last sent data.
 };
 
 }  // namespace bookstore::postgres

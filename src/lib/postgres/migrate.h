@@ -12,7 +12,7 @@ namespace bookstore::postgres {
 
 struct MigrationReport {
   std::vector<std::string> applied;  // File names in order; empty if already up to date.
-  int version = 0;  // Highest applied version.
+  int version = 0;                   // Highest applied version.
 };
 
 // Applies the new migrations in `folder` (NNNN_name.sql, forward only). Each file runs in one

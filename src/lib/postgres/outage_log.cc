@@ -5,18 +5,18 @@
 
 namespace bookstore::postgres {
 
-void OutageLog::note(const std::string& key, const absl::Status& status, base::SteadyMs now_ms,
-                     const std::string& channel) {
+void OutageLog::record(const std::string& key, const absl::Status& status, base::SteadyMs now_ms,
+                       const std::string& channel) {
   const std::lock_guard lock(mutex_);
   const auto since = since_ms_.find(key);
   if (status.ok() == (since == since_ms_.end())) return;
   if (!status.ok()) {
     since_ms_[key] = now_ms;
-    telemetry::log(telemetry::Level::kWarning, lost_,
+    telemetry::log(telemetry::Level::kWarning, lost_event_,
                    {{"channel", channel}, {"error", base::describe(status)}});
     return;
   }
-  telemetry::log(telemetry::Level::kInfo, back_,
+  telemetry::log(telemetry::Level::kInfo, recovered_event_,
                  {{"channel", channel}, {"down_ms", std::to_string(now_ms - since->second)}});
   since_ms_.erase(since);
 }

@@ -15,17 +15,18 @@ namespace bookstore::postgres {
 class OutageLog {
  public:
   // Takes the names of the two log events, which must be string literals.
-  OutageLog(std::string_view lost, std::string_view back) : lost_(lost), back_(back) {}
+  OutageLog(std::string_view lost_event, std::string_view recovered_event)
+      : lost_event_(lost_event), recovered_event_(recovered_event) {}
 
   // Records the result of a connection attempt to `key`. Logs the first failure, and the first
   // success after it with the downtime. `key` may contain a password and is never logged; `channel`
   // is logged if it is not empty.
-  void note(const std::string& key, const absl::Status& status, base::SteadyMs now_ms,
-            const std::string& channel = "");
+  void record(const std::string& key, const absl::Status& status, base::SteadyMs now_ms,
+              const std::string& channel = "");
 
  private:
-  const std::string_view lost_;
-  const std::string_view back_;
+  const std::string_view lost_event_;
+  const std::string_view recovered_event_;
   std::mutex mutex_;  // Guards since_ms_.
   std::map<std::string, base::SteadyMs> since_ms_;
 };

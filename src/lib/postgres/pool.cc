@@ -15,10 +15,10 @@ namespace {
 
 // Shorter waits for a connection are normal and are not logged.
 constexpr base::DurationMs kLongWaitMs = 1'000;
-constexpr base::DurationMs kExhaustedEveryMs = 5'000;
+constexpr base::DurationMs kExhaustedLogIntervalMs = 5'000;
 
-void tell_exhausted(size_t connections, size_t still_waiting, base::DurationMs waited_ms) {
-  telemetry::Throttle("pool_exhausted", std::to_string(connections), kExhaustedEveryMs)
+void log_exhausted(size_t connections, size_t still_waiting, base::DurationMs waited_ms) {
+  telemetry::Throttle("pool_exhausted", std::to_string(connections), kExhaustedLogIntervalMs)
       .log(telemetry::Level::kWarning, {{"connections", std::to_string(connections)},
                                         {"waited_ms", std::to_string(waited_ms)},
                                         {"still_waiting", std::to_string(still_waiting)}});
@@ -32,7 +32,7 @@ OutageLog& outages() {
 }  // namespace
 
 Lease::~Lease() {
-  if (connection_ != nullptr) pool_->give_back(std::move(connection_));
+  if (connection_ != nullptr) pool_->release(std::move(connection_));
 }
 
 PoolOptions pool_for_searches(std::string conninfo) {
@@ -45,26 +45,26 @@ Pool::Pool(PoolOptions options, const base::Clock& clock)
 }
 
 Pool::~Pool() {
-  BOOKSTORE_CHECK(lent() == 0, "a lease outlives its pool");
+  BOOKSTORE_CHECK(in_use() == 0, "a lease outlives its pool");
 }
 
 // Waits for a slot. Returns an idle connection, or null if the caller must open one.
-absl::StatusOr<std::unique_ptr<Connection>> Pool::take_turn(base::Deadline deadline) {
+absl::StatusOr<std::unique_ptr<Connection>> Pool::acquire_slot(base::Deadline deadline) {
   std::unique_lock lock(mutex_);
-  if (lent_ < options_.connections_max) {
-    ++lent_;
+  if (in_use_ < options_.connections_max) {
+    ++in_use_;
   } else {
-    Waiting me;
-    waiting_.push_back(&me);
+    Waiter self;
+    waiting_.push_back(&self);
     const base::SteadyMs since_ms = clock_.steady_ms();
-    const std::chrono::milliseconds patience(deadline.remaining_ms(clock_));
-    const bool served = me.called.wait_for(lock, patience, [&] { return me.lent; });
-    if (!served) std::erase(waiting_, &me);
+    const std::chrono::milliseconds timeout(deadline.remaining_ms(clock_));
+    const bool served = self.wakeup.wait_for(lock, timeout, [&] { return self.granted; });
+    if (!served) std::erase(waiting_, &self);
     const base::DurationMs waited_ms = clock_.steady_ms() - since_ms;
     if (!served || waited_ms >= kLongWaitMs) {
       const size_t still_waiting = waiting_.size();
       lock.unlock();
-      tell_exhausted(options_.connections_max, still_waiting, waited_ms);
+      log_exhausted(options_.connections_max, still_waiting, waited_ms);
       lock.lock();
     }
     if (!served)
@@ -77,11 +77,11 @@ absl::StatusOr<std::unique_ptr<Connection>> Pool::take_turn(base::Deadline deadl
 }
 
 absl::StatusOr<Lease> Pool::acquire(base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection, take_turn(deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection, acquire_slot(deadline));
   if (connection == nullptr || !connection->alive()) {
     auto opened = connect(deadline);
     if (!opened.ok()) {
-      give_back(nullptr);
+      release(nullptr);
       return opened.status();
     }
     connection = *std::move(opened);
@@ -92,17 +92,18 @@ absl::StatusOr<Lease> Pool::acquire(base::Deadline deadline) {
 absl::StatusOr<std::unique_ptr<Connection>> Pool::connect(base::Deadline deadline) {
   {
     const std::lock_guard lock(mutex_);
-    if (!refusal_.ok() && clock_.steady_ms() < refused_until_ms_) return refusal_;
+    if (!connect_error_.ok() && clock_.steady_ms() < connect_paused_until_ms_)
+      return connect_error_;
   }
-  const bool in_a_hurry = deadline.remaining_ms(clock_) < kLongWaitMs;
+  const bool short_deadline = deadline.remaining_ms(clock_) < kLongWaitMs;
   auto opened = Connection::open(options_.conninfo, clock_, deadline);
   // Running out of a short deadline is no evidence of an outage.
-  if (!in_a_hurry || !deadline.passed(clock_))
-    outages().note(options_.conninfo, opened.status(), clock_.steady_ms());
+  if (!short_deadline || !deadline.passed(clock_))
+    outages().record(options_.conninfo, opened.status(), clock_.steady_ms());
   const std::lock_guard lock(mutex_);
   // Cache only UNAVAILABLE. A timeout depends on this caller's deadline, not on the next caller's.
-  refusal_ = absl::IsUnavailable(opened.status()) ? opened.status() : absl::OkStatus();
-  refused_until_ms_ = clock_.steady_ms() + kConnectPauseMs;
+  connect_error_ = absl::IsUnavailable(opened.status()) ? opened.status() : absl::OkStatus();
+  connect_paused_until_ms_ = clock_.steady_ms() + kConnectPauseMs;
   return opened;
 }
 
@@ -113,9 +114,9 @@ absl::StatusOr<Result> Pool::query(const Statement& statement, std::vector<Param
   return (*lease)->query(statement, std::move(params), deadline);
 }
 
-size_t Pool::lent() const {
+size_t Pool::in_use() const {
   const std::lock_guard lock(mutex_);
-  return lent_;
+  return in_use_;
 }
 
 size_t Pool::waiting() const {
@@ -123,7 +124,7 @@ size_t Pool::waiting() const {
   return waiting_.size();
 }
 
-void Pool::give_back(std::unique_ptr<Connection> connection) {
+void Pool::release(std::unique_ptr<Connection> connection) {
   // Unusable connections are closed outside the lock. A broken connection implies that the idle
   // ones are broken too, and each would otherwise cost a caller its deadline.
   std::vector<std::unique_ptr<Connection>> stale;
@@ -133,13 +134,13 @@ void Pool::give_back(std::unique_ptr<Connection> connection) {
   if (server_lost) stale.swap(idle_);
   if (connection != nullptr) idle_.push_back(std::move(connection));
   if (waiting_.empty()) {
-    --lent_;
+    --in_use_;
     return;
   }
-  Waiting* next = waiting_.front();
+  Waiter* next = waiting_.front();
   waiting_.pop_front();
-  next->lent = true;
-  next->called.notify_one();  // Must hold the lock: `next` is destroyed once its thread wakes.
+  next->granted = true;
+  next->wakeup.notify_one();  // Must hold the lock: `next` is destroyed once its thread wakes.
 }
 
 }  // namespace bookstore::postgres

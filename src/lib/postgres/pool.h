@@ -71,29 +71,29 @@ class Pool {
                                base::Deadline deadline);
 
   // Return the number of connections in use and of callers waiting for one. For metrics.
-  size_t lent() const;
+  size_t in_use() const;
   size_t waiting() const;
   const base::Clock& clock() const { return clock_; }
   const std::string& conninfo() const { return options_.conninfo; }
 
  private:
   friend class Lease;
-  struct Waiting {
-    std::condition_variable called;
-    bool lent = false;  // A slot has been handed to this waiter.
+  struct Waiter {
+    std::condition_variable wakeup;
+    bool granted = false;  // A slot has been handed to this waiter.
   };
-  absl::StatusOr<std::unique_ptr<Connection>> take_turn(base::Deadline deadline);
-  void give_back(std::unique_ptr<Connection> connection);
+  absl::StatusOr<std::unique_ptr<Connection>> acquire_slot(base::Deadline deadline);
+  void release(std::unique_ptr<Connection> connection);
   absl::StatusOr<std::unique_ptr<Connection>> connect(base::Deadline deadline);
 
   const PoolOptions options_;
   const base::Clock& clock_;
-  mutable std::mutex mutex_;  // Guards the members below.
-  std::deque<Waiting*> waiting_;  // FIFO; empty while in_use_ is below the maximum.
+  mutable std::mutex mutex_;     // Guards the members below.
+  std::deque<Waiter*> waiting_;  // FIFO; empty while in_use_ is below the maximum.
   std::vector<std::unique_ptr<Connection>> idle_;
-  size_t lent_ = 0;
-  absl::Status refusal_;  // Cached error of the last connect; OK if there is none.
-  base::SteadyMs refused_until_ms_ = 0;
+  size_t in_use_ = 0;
+  absl::Status connect_error_;  // Cached error of the last connect; OK if there is none.
+  base::SteadyMs connect_paused_until_ms_ = 0;
 };
 
 inline constexpr int kTransactionTriesMax = 5;

@@ -28,10 +28,11 @@ using ::testing::HasSubstr;
 using ::testing::MatchesRegex;
 
 // A TCP listener in place of a database. It either closes each connection or never responds.
-class NoDatabase {
+class FaultyServer {
  public:
-  enum class Manner { kHangsUp, kHangs };
-  explicit NoDatabase(Manner manner) : listener_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
+  enum class Behaviour { kCloses, kHangs };
+  explicit FaultyServer(Behaviour behaviour)
+      : listener_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
     sockaddr_in address{};
     address.sin_family = AF_INET;
     address.sin_addr.s_addr = htonl(INADDR_LOOPBACK);
@@ -41,10 +42,10 @@ class NoDatabase {
     EXPECT_EQ(getsockname(listener_, reinterpret_cast<sockaddr*>(&address), &size), 0);
     conninfo_ = "host=127.0.0.1 sslmode=disable gssencmode=disable user=x dbname=x port=" +
                 std::to_string(ntohs(address.sin_port));
-    thread_ = std::thread([this, manner] {
+    thread_ = std::thread([this, behaviour] {
       for (int client; (client = accept4(listener_, nullptr, nullptr, SOCK_CLOEXEC)) >= 0;) {
         ++calls_;
-        if (manner == Manner::kHangsUp) {
+        if (behaviour == Behaviour::kCloses) {
           close(client);
         } else {
           waiting_.push_back(client);
@@ -52,7 +53,7 @@ class NoDatabase {
       }
     });
   }
-  ~NoDatabase() {
+  ~FaultyServer() {
     shutdown(listener_, SHUT_RDWR);
     thread_.join();
     for (const int client : waiting_) close(client);
@@ -71,18 +72,18 @@ class NoDatabase {
 
 TEST(Pool, CachesConnectErrorDuringPause) {
   const telemetry::CapturedLog log;
-  const NoDatabase down(NoDatabase::Manner::kHangsUp);
+  const FaultyServer down(FaultyServer::Behaviour::kCloses);
   base::FakeClock clock;
   Pool pool({down.conninfo(), 4}, clock);
-  const auto ask = [&] {
+  const auto run_query = [&] {
     return pool.query({"SELECT 1"}, {}, base::Deadline::after(clock, 5'000));
   };
-  const absl::Status first = ask().status();
+  const absl::Status first = run_query().status();
   EXPECT_EQ(first.code(), absl::StatusCode::kUnavailable) << first;
-  for (int i = 0; i < 50; ++i) EXPECT_EQ(ask().status(), first);
+  for (int i = 0; i < 50; ++i) EXPECT_EQ(run_query().status(), first);
   EXPECT_EQ(down.calls(), 1);
   clock.advance(Pool::kConnectPauseMs);
-  EXPECT_FALSE(ask().ok());
+  EXPECT_FALSE(run_query().ok());
   EXPECT_EQ(down.calls(), 2) << "the pool must reconnect after the pause";
   EXPECT_THAT(log.of("database_lost"),
               ElementsAre(HasSubstr("database_lost error=\"UNAVAILABLE: ")));
@@ -94,23 +95,23 @@ TEST(Pool, LogsRecoveryWithDowntime) {
   const TestDatabase database(/*migrated=*/false);
   base::FakeClock clock;
   Pool pool({database.conninfo(), 1}, clock);
-  const auto ask = [&] {
+  const auto run_query = [&] {
     return pool.query({"SELECT 1"}, {}, base::Deadline::after(clock, 20'000)).ok();
   };
-  ASSERT_TRUE(ask());
-  database.let_in(false);
-  EXPECT_FALSE(ask());
+  ASSERT_TRUE(run_query());
+  database.allow_connections(false);
+  EXPECT_FALSE(run_query());
   clock.advance(7'000);
-  database.let_in(true);
-  EXPECT_TRUE(ask());
+  database.allow_connections(true);
+  EXPECT_TRUE(run_query());
   EXPECT_EQ(log.of("database_lost").size(), 1u);
   EXPECT_THAT(log.of("database_recovered"), ElementsAre("database_recovered down_ms=7000"));
 }
 
 // Waits until the probe's readiness equals `ready`. Returns false after ten seconds.
-bool becomes(const HealthProbe& probe, bool ready) {
+bool wait_for_readiness(const HealthProbe& probe, bool ready) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
-  while (probe.trouble().reason.empty() != ready) {
+  while (probe.issue().reason.empty() != ready) {
     if (std::chrono::steady_clock::now() > end) return false;
     std::this_thread::yield();
   }
@@ -138,7 +139,7 @@ TEST(Pool, ServesWaitersInFifoOrder) {
   lease.reset();
   for (std::thread& other : others) other.join();
   EXPECT_EQ(served, "abagain");
-  EXPECT_EQ(pool.lent(), 0u);
+  EXPECT_EQ(pool.in_use(), 0u);
 }
 
 TEST(Pool, TimedOutWaiterLeavesQueue) {
@@ -160,14 +161,14 @@ TEST(Pool, TimedOutWaiterLeavesQueue) {
 }
 
 TEST(HealthProbe, HungDatabaseIsNotReady) {
-  const NoDatabase hung(NoDatabase::Manner::kHangs);
+  const FaultyServer hung(FaultyServer::Behaviour::kHangs);
   const base::SystemClock clock;
   Pool pool({hung.conninfo(), 2}, clock);
   const HealthProbe probe(pool, 5, 50);
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   while (hung.calls() < 3 && std::chrono::steady_clock::now() < end) std::this_thread::yield();
   ASSERT_GE(hung.calls(), 3) << "the probe must keep reconnecting";
-  EXPECT_NE(probe.trouble().reason, "");
+  EXPECT_NE(probe.issue().reason, "");
 }
 
 TEST(HealthProbe, BusyPoolIsReady) {
@@ -175,11 +176,11 @@ TEST(HealthProbe, BusyPoolIsReady) {
   TestDatabase database(/*migrated=*/false);
   Pool pool({database.conninfo(), 2}, database.clock());
   const HealthProbe probe(pool, 5, 2'000);
-  ASSERT_TRUE(becomes(probe, true)) << probe.trouble().reason;
+  ASSERT_TRUE(wait_for_readiness(probe, true)) << probe.issue().reason;
   const auto busy = pool.acquire(database.deadline());
   ASSERT_TRUE(busy.ok()) << busy.status();
-  EXPECT_EQ(pool.lent(), 2u) << "the probe holds one connection";
-  EXPECT_EQ(probe.trouble().reason, "");
+  EXPECT_EQ(pool.in_use(), 2u) << "the probe holds one connection";
+  EXPECT_EQ(probe.issue().reason, "");
 }
 
 TEST(HealthProbe, ReplacesConnectionClosedByServer) {
@@ -187,7 +188,7 @@ TEST(HealthProbe, ReplacesConnectionClosedByServer) {
   TestDatabase database(/*migrated=*/false);
   Pool pool({database.conninfo(), 1}, database.clock());
   const HealthProbe probe(pool, 5, 2'000);
-  ASSERT_TRUE(becomes(probe, true)) << probe.trouble().reason;
+  ASSERT_TRUE(wait_for_readiness(probe, true)) << probe.issue().reason;
   auto other = Connection::open(database.conninfo(), database.clock(), database.deadline());
   ASSERT_TRUE(other.ok()) << other.status();
   const absl::Status ended = (*other)->run(
@@ -195,7 +196,7 @@ TEST(HealthProbe, ReplacesConnectionClosedByServer) {
       "WHERE datname = current_database() AND pid <> pg_backend_pid()",
       database.deadline());
   ASSERT_TRUE(ended.ok()) << ended;
-  EXPECT_TRUE(becomes(probe, true)) << probe.trouble().reason;
+  EXPECT_TRUE(wait_for_readiness(probe, true)) << probe.issue().reason;
 }
 
 // The kernel still accepts connections for a frozen server, but neither queries nor cancel requests
@@ -208,18 +209,18 @@ TEST(Pool, QueryOnFrozenDatabaseEndsSoonAfterDeadline) {
   const std::filesystem::path folder =
       std::filesystem::temp_directory_path() / ("frozen." + std::to_string(getpid()));
   std::filesystem::create_directories(folder);
-  platform::PlayNetwork network([](uint16_t, uint16_t) { return std::string(); });
-  ASSERT_TRUE(network.stand_before("postgres", folder / socket.filename(), socket).ok());
+  platform::FaultProxy network([](uint16_t, uint16_t) { return std::string(); });
+  ASSERT_TRUE(network.add_route("postgres", folder / socket.filename(), socket).ok());
   const base::SystemClock clock;
   Pool pool({with_socket_in(conninfo, folder), 1}, clock);
   ASSERT_TRUE(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()).ok());
 
-  network.hold_up({"postgres", ""});
+  network.delay_link({"postgres", ""});
   const base::SteadyMs begun_ms = clock.steady_ms();
   const auto late = pool.query({"SELECT 1"}, {}, base::Deadline::after(clock, 100));
   EXPECT_TRUE(absl::IsDeadlineExceeded(late.status())) << late.status();
   EXPECT_LT(clock.steady_ms() - begun_ms, 5'000);
-  network.let_through({"postgres", ""});
+  network.restore_link({"postgres", ""});
   EXPECT_TRUE(pool.query({"SELECT 1"}, {}, TestDatabase::shared().deadline()).ok());
   std::filesystem::remove_all(folder);
 }

@@ -120,10 +120,10 @@ TEST_F(PostgresTest, ErrorsMapToCodesAndOmitValues) {
 }
 
 TEST_F(PostgresTest, UnreachableServerIsUnavailableAndPasswordIsHidden) {
-  const auto nobody =
+  const auto unreachable =
       Connection::open("host=/nowhere dbname=x password=hunter2", database_->clock(), in_ms(2'000));
-  EXPECT_EQ(nobody.status().code(), absl::StatusCode::kUnavailable);
-  EXPECT_THAT(base::str(nobody.status().message()), Not(HasSubstr("hunter2")));
+  EXPECT_EQ(unreachable.status().code(), absl::StatusCode::kUnavailable);
+  EXPECT_THAT(base::str(unreachable.status().message()), Not(HasSubstr("hunter2")));
 }
 
 TEST_F(PostgresTest, BatchIsAtomic) {
@@ -208,7 +208,7 @@ TEST_F(PostgresTest, IdleTransactionLosesItsLocks) {
 
   const auto other = open();
   const auto waited = other->query({"UPDATE shelf SET copies = 3 WHERE id = 1"}, {},
-                                   in_ms(5 * kSilentTransactionMs));
+                                   in_ms(5 * kIdleTransactionTimeoutMs));
   EXPECT_TRUE(waited.ok()) << waited.status();
   EXPECT_FALSE(frozen->commit().ok());
 }
@@ -246,7 +246,7 @@ TEST_F(PostgresTest, PoolLimitsConnectionsAndReplacesBrokenOnes) {
     auto second = pool.acquire(deadline());
     ASSERT_TRUE(first.ok() && second.ok());
     EXPECT_EQ(pool.acquire(in_ms(20)).status().code(), absl::StatusCode::kDeadlineExceeded);
-    EXPECT_EQ(pool.lent(), 2u);
+    EXPECT_EQ(pool.in_use(), 2u);
   }
   // Terminate the idle sessions, as a server restart would.
   run("SELECT count(pg_terminate_backend(pid, 5000)) FROM pg_stat_activity"
@@ -285,10 +285,10 @@ TEST_F(PostgresTest, ListenerReceivesNotificationAndCanBeInterrupted) {
   ASSERT_TRUE(listener.ok()) << listener.status();
   EXPECT_EQ(*(*listener)->wait(in_ms(0)), std::nullopt);
   run("NOTIFY orders, 'one'");
-  const auto heard = (*listener)->wait(deadline());
-  ASSERT_TRUE(heard.ok() && heard->has_value());
-  EXPECT_EQ((*heard)->channel, "orders");
-  EXPECT_EQ((*heard)->payload, "one");
+  const auto received = (*listener)->wait(deadline());
+  ASSERT_TRUE(received.ok() && received->has_value());
+  EXPECT_EQ((*received)->channel, "orders");
+  EXPECT_EQ((*received)->payload, "one");
 
   std::thread other([&] { (*listener)->interrupt(); });
   EXPECT_EQ((*listener)->wait(deadline()).status().code(), absl::StatusCode::kCancelled);
@@ -326,8 +326,8 @@ TEST_F(PostgresTest, SlowStatementIsLoggedWithoutParameters) {
   ASSERT_TRUE(
       connection_->query({"SELECT pg_sleep($1),\n  $2::text"}, {0.5, "Rosa"}, deadline()).ok());
   EXPECT_THAT(log.of("statement_slow"),
-              ElementsAre(MatchesRegex(
-                  "statement_slow duration_ms=[0-9]+ statement=\"SELECT pg_sleep\\(\\$1\\), \\$2::text\"")));
+              ElementsAre(MatchesRegex("statement_slow duration_ms=[0-9]+ statement=\"SELECT "
+                                       "pg_sleep\\(\\$1\\), \\$2::text\"")));
 }
 
 class MigrateTest : public PostgresTest {
@@ -350,7 +350,7 @@ class MigrateTest : public PostgresTest {
     return migrate(*connection_, folder_, deadline());
   }
   // Expects migration to fail with a message that contains `words`.
-  void expect_refused(const std::string& words) {
+  void expect_rejected(const std::string& words) {
     const auto report = migrate_now();
     EXPECT_EQ(report.status().code(), absl::StatusCode::kFailedPrecondition) << report.status();
     EXPECT_THAT(base::str(report.status().message()), HasSubstr(words));
@@ -391,16 +391,16 @@ TEST_F(MigrateTest, RejectsChangedMissingOrMisnumberedFiles) {
   ASSERT_TRUE(migrate_now().ok());
 
   write("0001_a.sql", "CREATE TABLE a (x bigint);");
-  expect_refused("0001_a.sql was changed after it was applied");
+  expect_rejected("0001_a.sql was changed after it was applied");
   write("0001_a.sql", "CREATE TABLE a (x int);");
   write("0002_b.sql", "CREATE TABLE b (x int);");
-  expect_refused("0002_b.sql is new, but sorts before");
+  expect_rejected("0002_b.sql is new, but sorts before");
   std::filesystem::remove(folder_ / "0002_b.sql");
   std::filesystem::remove(folder_ / "0003_c.sql");
-  expect_refused("0003_c.sql, which this program does not know");
+  expect_rejected("0003_c.sql, which this program does not know");
   write("0003_c.sql", "CREATE TABLE c (x int);");
   write("0003_d.sql", "");
-  expect_refused("have the same number");
+  expect_rejected("have the same number");
 }
 
 TEST_F(MigrateTest, ConcurrentRunsApplyFileOnce) {

@@ -46,7 +46,7 @@ class StandbyTest : public ::testing::Test {
     return (*rows)[0].int64("sold");
   }
   // Returns the port of the server that a new connection reaches, or the error message.
-  std::string leads_to() {
+  std::string connected_port() {
     auto connection = Connection::open(servers_.conninfo(), servers_.clock(), in_ms(5'000));
     if (!connection.ok()) return std::string(connection.status().message());
     return std::string((*(*connection)->query(kPort, {}, servers_.deadline()))[0].raw("port"));
@@ -56,11 +56,11 @@ class StandbyTest : public ::testing::Test {
     const size_t begins = conninfo.rfind(':') + 1;
     return conninfo.substr(begins, conninfo.rfind('/') - begins);
   }
-  std::string reason_once(const HealthProbe& probe, bool ready) const {
-    const base::Deadline noticed = servers_.deadline();
-    while (probe.trouble().reason.empty() != ready && !noticed.passed(servers_.clock()))
+  std::string wait_for_reason(const HealthProbe& probe, bool ready) const {
+    const base::Deadline give_up_at = servers_.deadline();
+    while (probe.issue().reason.empty() != ready && !give_up_at.passed(servers_.clock()))
       std::this_thread::yield();
-    return probe.trouble().reason;
+    return probe.issue().reason;
   }
 
   TwoServers servers_;
@@ -68,8 +68,8 @@ class StandbyTest : public ::testing::Test {
 
 // PostgreSQL reports success for each of these commits and only adds a warning.
 TEST_F(StandbyTest, CommitNotConfirmedByStandbyHasUnknownOutcome) {
-  using Way = std::function<absl::Status(Connection&, base::Deadline)>;
-  const std::vector<std::pair<const char*, Way>> ways = {
+  using CommitPath = std::function<absl::Status(Connection&, base::Deadline)>;
+  const std::vector<std::pair<const char*, CommitPath>> paths = {
       {"a statement",
        [](Connection& connection, auto by) { return connection.query(kSell, {1}, by).status(); }},
       {"a batch",
@@ -97,9 +97,9 @@ TEST_F(StandbyTest, CommitNotConfirmedByStandbyHasUnknownOutcome) {
        }}};
   const telemetry::CapturedLog log;
   servers_.freeze(kSecond, true);
-  for (const auto& [name, way] : ways) {
+  for (const auto& [name, commit] : paths) {
     const auto connection = open();
-    const absl::Status status = way(*connection, in_ms(300));
+    const absl::Status status = commit(*connection, in_ms(300));
     EXPECT_EQ(status.code(), absl::StatusCode::kDeadlineExceeded) << name << ": " << status;
     EXPECT_THAT(std::string(status.message()), HasSubstr("no synchronous standby")) << name;
     EXPECT_TRUE(connection->broken()) << name;
@@ -107,35 +107,35 @@ TEST_F(StandbyTest, CommitNotConfirmedByStandbyHasUnknownOutcome) {
   EXPECT_EQ(sold(), 6) << "the primary has all rows, although they are not replicated";
   EXPECT_THAT(log.of("commit_not_replicated"), SizeIs(1));
   servers_.freeze(kSecond, false);
-  for (const auto& [name, way] : ways) {
-    const absl::Status status = way(*open(), servers_.deadline());
+  for (const auto& [name, commit] : paths) {
+    const absl::Status status = commit(*open(), servers_.deadline());
     EXPECT_TRUE(status.ok()) << name << ": " << status;
   }
 }
 
 TEST_F(StandbyTest, StandbyCheckReportsWhyReplicationIsMissing) {
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
-  const auto trouble = [&] { return *why_no_standby(**pool.acquire(in_ms(5'000)), in_ms(5'000)); };
-  const auto reason = [&] { return trouble().reason; };
+  const auto issue = [&] { return *check_standby(**pool.acquire(in_ms(5'000)), in_ms(5'000)); };
+  const auto reason = [&] { return issue().reason; };
   EXPECT_EQ(reason(), "");
   ASSERT_TRUE(servers_.run(kFirst, "CREATE ROLE clerk LOGIN").ok());
   std::string as_clerk = servers_.conninfo();
   as_clerk.replace(as_clerk.find("//shop"), 6, "//clerk");
   {
     Pool clerk({as_clerk, 1}, servers_.clock());
-    EXPECT_THAT(why_no_standby(**clerk.acquire(in_ms(5'000)), in_ms(5'000))->reason,
+    EXPECT_THAT(check_standby(**clerk.acquire(in_ms(5'000)), in_ms(5'000))->reason,
                 HasSubstr("GRANT pg_read_all_stats TO \"clerk\""));
   }
   ASSERT_TRUE(servers_.kill(kSecond).ok());
-  const base::Deadline noticed = servers_.deadline();
-  while (reason().empty() && !noticed.passed(servers_.clock())) std::this_thread::yield();
+  const base::Deadline give_up_at = servers_.deadline();
+  while (reason().empty() && !give_up_at.passed(servers_.clock())) std::this_thread::yield();
   EXPECT_THAT(reason(), HasSubstr("(*) is attached"));
-  ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
-  while (reason().find("empty") == std::string::npos && !noticed.passed(servers_.clock())) {
+  ASSERT_TRUE(servers_.set_synchronous_replication(kFirst, false).ok());
+  while (reason().find("empty") == std::string::npos && !give_up_at.passed(servers_.clock())) {
     std::this_thread::yield();
   }
   EXPECT_THAT(reason(), HasSubstr("synchronous_standby_names is empty"));
-  EXPECT_EQ(trouble().code, kOneServer);
+  EXPECT_EQ(issue().code, kOneServer);
 }
 
 TEST_F(StandbyTest, SingleHostProbeIsNotReadyWhileCommitsBlock) {
@@ -144,36 +144,36 @@ TEST_F(StandbyTest, SingleHostProbeIsNotReadyWhileCommitsBlock) {
   as_clerk.replace(as_clerk.find("//postgres"), 10, "//clerk");
   Pool pool({as_clerk, 2}, servers_.clock());
   const HealthProbe probe(pool, /*interval_ms=*/10);
-  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
+  EXPECT_EQ(wait_for_reason(probe, /*ready=*/true), "");
   ASSERT_TRUE(servers_.kill(kSecond).ok());
-  EXPECT_THAT(reason_once(probe, /*ready=*/false),
+  EXPECT_THAT(wait_for_reason(probe, /*ready=*/false),
               HasSubstr("ALTER SYSTEM SET synchronous_standby_names"));
-  EXPECT_EQ(probe.trouble().code, kNoStandby);
-  ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
-  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
+  EXPECT_EQ(probe.issue().code, kNoStandby);
+  ASSERT_TRUE(servers_.set_synchronous_replication(kFirst, false).ok());
+  EXPECT_EQ(wait_for_reason(probe, /*ready=*/true), "");
 }
 
 TEST_F(StandbyTest, ProbeDetectsFrozenStandbyBeforeItDisconnects) {
   Pool pool({servers_.conninfo(), 2}, servers_.clock());
   const HealthProbe probe(pool, /*interval_ms=*/10);
-  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
+  EXPECT_EQ(wait_for_reason(probe, /*ready=*/true), "");
   servers_.freeze(kSecond, true);
   EXPECT_FALSE(open()->query(kSell, {1}, in_ms(300)).ok());
-  EXPECT_THAT(reason_once(probe, /*ready=*/false), HasSubstr("no responsive standby"));
+  EXPECT_THAT(wait_for_reason(probe, /*ready=*/false), HasSubstr("no responsive standby"));
   servers_.freeze(kSecond, false);
-  EXPECT_EQ(reason_once(probe, /*ready=*/true), "");
+  EXPECT_EQ(wait_for_reason(probe, /*ready=*/true), "");
 }
 
 TEST_F(StandbyTest, ConnectErrorMentionsUnpromotedStandby) {
   EXPECT_THAT(open()->server(), ::testing::EndsWith(":" + port_of(kFirst)));
   ASSERT_TRUE(servers_.kill(kFirst).ok());
-  EXPECT_THAT(leads_to(), HasSubstr("only a standby is reachable"));
+  EXPECT_THAT(connected_port(), HasSubstr("only a standby is reachable"));
   ASSERT_TRUE(servers_.kill(kSecond).ok());
-  EXPECT_THAT(leads_to(), ::testing::Not(HasSubstr("promote")));
+  EXPECT_THAT(connected_port(), ::testing::Not(HasSubstr("promote")));
 }
 
 TEST_F(StandbyTest, PoolDiscardsConnectionsToReadOnlyServer) {
-  ASSERT_TRUE(servers_.wait_for_standby(kFirst, false).ok());
+  ASSERT_TRUE(servers_.set_synchronous_replication(kFirst, false).ok());
   Pool pool({servers_.conninfo(), 3}, servers_.clock());
   {
     const auto one = pool.acquire(servers_.deadline()), another = pool.acquire(servers_.deadline());
@@ -201,12 +201,12 @@ TEST_F(StandbyTest, ConnectionsFollowPromotedServer) {
       Listener::open(servers_.conninfo(), {"orders"}, servers_.clock(), servers_.deadline());
   ASSERT_TRUE(listener.ok()) << listener.status();
   ASSERT_TRUE(pool.query(kSell, {1}, servers_.deadline()).ok());
-  EXPECT_EQ(leads_to(), port_of(kFirst));
+  EXPECT_EQ(connected_port(), port_of(kFirst));
 
   // Freeze the primary. Its kernel still accepts connections.
   servers_.freeze(kFirst, true);
   ASSERT_TRUE(servers_.promote(kSecond).ok());
-  EXPECT_EQ(leads_to(), port_of(kSecond));
+  EXPECT_EQ(connected_port(), port_of(kSecond));
   EXPECT_EQ(pool.query(kSell, {2}, in_ms(200)).status().code(),
             absl::StatusCode::kDeadlineExceeded);
   EXPECT_TRUE(pool.query(kSell, {3}, in_ms(2'000)).ok()) << "one timeout must reset the whole pool";
@@ -216,10 +216,10 @@ TEST_F(StandbyTest, ConnectionsFollowPromotedServer) {
   // The former primary restarts and still accepts writes.
   servers_.freeze(kFirst, false);
   ASSERT_TRUE(servers_.kill(kFirst).ok());
-  ASSERT_TRUE(servers_.start_again(kFirst).ok());
-  for (int i = 0; i < 5; ++i) EXPECT_EQ(leads_to(), port_of(kSecond));
+  ASSERT_TRUE(servers_.restart(kFirst).ok());
+  for (int i = 0; i < 5; ++i) EXPECT_EQ(connected_port(), port_of(kSecond));
   ASSERT_TRUE(servers_.kill(kSecond).ok());
-  EXPECT_THAT(leads_to(), HasSubstr("former primary"));
+  EXPECT_THAT(connected_port(), HasSubstr("former primary"));
 }
 
 }  // namespace

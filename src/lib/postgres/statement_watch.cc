@@ -5,15 +5,15 @@
 namespace bookstore::postgres {
 namespace {
 
-constexpr size_t kBeginningMax = 100;
-constexpr base::DurationMs kSlowEveryMs = 5'000;  // Log throttle, per statement.
+constexpr size_t kPrefixBytesMax = 100;
+constexpr base::DurationMs kSlowLogIntervalMs = 5'000;  // Log throttle, per statement.
 
 }  // namespace
 
-std::string beginning_of(std::string_view sql) {
+std::string statement_prefix(std::string_view sql) {
   std::string text;
   for (const char c : sql) {
-    if (text.size() == kBeginningMax) return text + "…";
+    if (text.size() == kPrefixBytesMax) return text + "…";
     const bool blank = c == ' ' || c == '\n' || c == '\t';
     if (blank && (text.empty() || text.back() == ' ')) continue;
     text += blank ? ' ' : c;
@@ -21,9 +21,9 @@ std::string beginning_of(std::string_view sql) {
   return text;
 }
 
-void StatementWatch::tell() const {
-  const std::string statement = beginning_of(sql_);
-  telemetry::Throttle("statement_slow", statement, kSlowEveryMs)
+void StatementWatch::log_slow() const {
+  const std::string statement = statement_prefix(sql_);
+  telemetry::Throttle("statement_slow", statement, kSlowLogIntervalMs)
       .log(telemetry::Level::kWarning,
            {{"duration_ms", std::to_string(clock_.steady_ms() - started_ms_)},
             {"statement", statement},

@@ -17,13 +17,13 @@ class StatementWatch {
   StatementWatch(const base::Clock& clock, std::string_view sql, size_t statements)
       : clock_(clock), sql_(sql), statements_(statements), started_ms_(clock.steady_ms()) {}
   ~StatementWatch() {
-    if (clock_.steady_ms() - started_ms_ >= kSlowMs) tell();
+    if (clock_.steady_ms() - started_ms_ >= kSlowMs) log_slow();
   }
   StatementWatch(const StatementWatch&) = delete;
   StatementWatch& operator=(const StatementWatch&) = delete;
 
  private:
-  void tell() const;
+  void log_slow() const;
 
   const base::Clock& clock_;
   const std::string_view sql_;
@@ -32,6 +32,6 @@ class StatementWatch {
 };
 
 // Returns the first 100 bytes of `sql`, with whitespace collapsed.
-std::string beginning_of(std::string_view sql);
+std::string statement_prefix(std::string_view sql);
 
 }  // namespace bookstore::postgres

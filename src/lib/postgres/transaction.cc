@@ -34,21 +34,21 @@ absl::StatusOr<Transaction> Transaction::begin(Connection& connection, base::Dea
 
 absl::StatusOr<Transaction> Transaction::begin(Connection& connection, base::Deadline deadline,
                                                Options options) {
-  BOOKSTORE_CHECK(!connection.in_transaction() && connection.opening_.empty(),
+  BOOKSTORE_CHECK(!connection.in_transaction() && connection.deferred_begin_.empty(),
                   "a transaction is open on this connection");
-  const base::DurationMs left_ms =
+  const base::DurationMs remaining_ms =
       std::min(deadline.remaining_ms(connection.clock()), kServerTimeoutMs);
-  if (left_ms == 0) return absl::DeadlineExceededError("database: no time left to begin");
+  if (remaining_ms == 0) return absl::DeadlineExceededError("database: no time left to begin");
   // The server-side timeout ends a lock wait at the deadline even if the cancel request is lost.
   std::vector<Connection::Item> opening = {{begin_sql(options.isolation), {}},
-                                           {kTimeout, {std::to_string(left_ms)}}};
+                                           {kTimeout, {std::to_string(remaining_ms)}}};
   if (options.durability == Durability::kRelaxed) opening.push_back({kRelaxed.sql, {}});
-  connection.open_with(std::move(opening));
+  connection.defer_begin(std::move(opening));
   return Transaction(connection, deadline);
 }
 
 Transaction::~Transaction() {
-  if (connection_ == nullptr || connection_->drop_opening() || connection_->broken()) return;
+  if (connection_ == nullptr || connection_->drop_deferred_begin() || connection_->broken()) return;
   const auto rollback_by = base::Deadline::after(connection_->clock(), kRollbackMs);
   // A failure marks the connection as broken.
   connection_->run("ROLLBACK", rollback_by).IgnoreError();
@@ -65,7 +65,7 @@ absl::Status Transaction::commit() {
     return absl::AbortedError("database: a statement of the transaction failed");
   }
   Connection& connection = *std::exchange(connection_, nullptr);
-  if (connection.drop_opening()) return absl::OkStatus();  // No statement was sent.
+  if (connection.drop_deferred_begin()) return absl::OkStatus();  // No statement was sent.
   return connection.run("COMMIT", deadline_);
 }
 

@@ -8,8 +8,8 @@ CheckerOptions::CheckerOptions(Process& process, std::string host)
     : process_(process), host_(std::move(host)) {
   process_.option("clock-host", &host_, "Host name in vector clocks; unique per instance");
   process_.option("orders-max", &orders_max_, "Maximum orders awaiting clean-up", 1, 10'000'000);
-  process_.option("tombstone-seconds", &tombstone_seconds_, "How long calls for a cleaned-up order are rejected",
-                  1, 86'400);
+  process_.option("tombstone-seconds", &tombstone_seconds_,
+                  "How long calls for a cleaned-up order are rejected", 1, 86'400);
 }
 
 std::optional<int> CheckerOptions::parse() {
@@ -22,7 +22,7 @@ std::optional<int> CheckerOptions::parse() {
       "--clock-host must be 1 to 19 characters of a-z, 0-9, '.', '_', '#' and '-'"));
 }
 
-causality::Ledger::Config CheckerOptions::ledger() const {
+causality::OrderRegistry::Config CheckerOptions::registry_config() const {
   return {.host = host_, .tombstone_ms = tombstone_seconds_ * 1'000, .orders_max = orders_max()};
 }
 

@@ -20,7 +20,7 @@ class CheckerOptions {
   // Calls Process::parse() and validates these options. Returns an exit code if the process must
   // exit.
   std::optional<int> parse();
-  causality::Ledger::Config ledger() const;
+  causality::OrderRegistry::Config registry_config() const;
   size_t orders_max() const { return static_cast<size_t>(orders_max_); }
 
  private:

@@ -10,11 +10,11 @@ http::Response readiness_response(const Readiness::Report& report) {
   for (const Readiness::Check& check : report.checks) {
     json::Object item;
     item["name"] = check.name;
-    item["ready"] = check.trouble.none();
+    item["ready"] = check.issue.empty();
     item["required"] = check.required;
-    if (!check.trouble.none()) {
-      item["code"] = check.trouble.code;
-      item["reason"] = check.trouble.reason;
+    if (!check.issue.empty()) {
+      item["code"] = check.issue.code;
+      item["reason"] = check.issue.reason;
     }
     checks.push_back(std::move(item));
   }
@@ -28,7 +28,8 @@ http::Response readiness_response(const Readiness::Report& report) {
 
 void add_health_routes(http::Router& router, const Readiness& readiness,
                        telemetry::Registry& metrics) {
-  metrics.export_level("bookstore_ready", "1 if the process is ready (/readyz returns 200), else 0.", {},
+  metrics.export_gauge("bookstore_ready",
+                       "1 if the process is ready (/readyz returns 200), else 0.", {},
                        [&readiness] { return readiness.report().ready ? 1.0 : 0.0; });
   router.add("GET", "/healthz", [](const std::shared_ptr<http::Exchange>& exchange) {
     json::Object body;

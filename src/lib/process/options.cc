@@ -45,7 +45,7 @@ CLI::Validator check(std::function<std::string(const std::string&)> error_of) {
 }
 
 // Matches both forms of a connection string: postgresql://user:secret@host and key=value.
-bool may_hold_a_secret(const std::string& value) {
+bool may_contain_secret(const std::string& value) {
   return value.find_first_of("@=") != std::string::npos;
 }
 
@@ -64,8 +64,8 @@ std::optional<base::DurationMs> parse_duration(const std::string& text) {
   return std::nullopt;
 }
 
-Options::Options(const std::string& name, const std::string& purpose)
-    : name_(name), app_(std::make_unique<CLI::App>(purpose, name)) {
+Options::Options(const std::string& name, const std::string& description)
+    : name_(name), app_(std::make_unique<CLI::App>(description, name)) {
   app_->set_config("--config", "", "Configuration file (TOML or INI)");
   app_->allow_config_extras(CLI::config_extras_mode::error);
   app_->set_version_flag("--version", name + " " + version());
@@ -74,14 +74,14 @@ Options::Options(const std::string& name, const std::string& purpose)
 
 Options::~Options() = default;
 
-std::string Options::given() const {
+std::string Options::summary() const {
   std::string text;
   for (const CLI::Option* option : app_->get_options()) {
     if (option->count() == 0) continue;
     const std::string value = option->as<std::string>();
     if (value == option->get_default_str()) continue;
     text += (text.empty() ? "--" : " --") + option->get_single_name();
-    text += may_hold_a_secret(value) ? " …" : "=" + value;
+    text += may_contain_secret(value) ? " …" : "=" + value;
   }
   return text;
 }
@@ -132,12 +132,12 @@ void Options::addresses(const std::string& name, std::vector<std::string>* value
   lists_.emplace_back(name, value);
 }
 
-std::vector<Options::Address> Options::called() const {
-  std::vector<Address> called;
+std::vector<Options::Address> Options::peer_addresses() const {
+  std::vector<Address> peers;
   for (const auto& [option, list] : lists_) {
-    for (const std::string& address : *list) called.push_back({option, address});
+    for (const std::string& address : *list) peers.push_back({option, address});
   }
-  return called;
+  return peers;
 }
 
 void Options::duration(const std::string& name, base::DurationMs* value_ms, const std::string& help,
@@ -169,8 +169,8 @@ std::optional<int> Options::parse(int argc, const char* const* argv) {
   try {
     app_->parse(argc, argv);
     return std::nullopt;
-  } catch (const CLI::Success& asked) {  // --help, --version
-    return app_->exit(asked);
+  } catch (const CLI::Success& success) {  // --help, --version
+    return app_->exit(success);
   } catch (const CLI::ParseError& error) {
     std::fprintf(stderr, "%s: %s\n", name_.c_str(), error.what());
     return kExitWrongOption;

@@ -20,7 +20,7 @@ namespace bookstore::process {
 // the parsed value and must outlive this object. Not thread-safe.
 class Options {
  public:
-  Options(const std::string& name, const std::string& purpose);
+  Options(const std::string& name, const std::string& description);
   ~Options();
 
   void text(const std::string& name, std::string* value, const std::string& help, bool required,
@@ -42,11 +42,11 @@ class Options {
     std::string value;  // HOST:PORT
   };
   // Returns the entries of all address-list options, i.e. the peers to call. Call after parse().
-  std::vector<Address> called() const;
+  std::vector<Address> peer_addresses() const;
 
   // Returns the options that differ from their defaults, for logging: "--threads=8 --database …".
   // Omits values that may contain a password. Call after parse().
-  std::string given() const;
+  std::string summary() const;
 
   // Returns nullopt if the process should continue. Otherwise returns the exit code: 0 after
   // printing --help or --version, 2 after printing an error to stderr.

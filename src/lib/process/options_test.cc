@@ -18,7 +18,7 @@ class OptionsTest : public ::testing::Test {
   OptionsTest() {
     options_.text("database", &database_, "PostgreSQL URL", /*required=*/false);
     options_.integer("threads", &threads_, "Pool size", 1, 64);
-    options_.flag("loud", &loud_, "Verbose output");
+    options_.flag("loud", &verbose_, "Verbose output");
     options_.address("listen", &listen_, "Where to serve", false, /*from_environment=*/false);
     options_.addresses("executor", &executors_, "Members", false);
     options_.duration("drain", &drain_ms_, "Grace", 0, 60'000);
@@ -28,7 +28,7 @@ class OptionsTest : public ::testing::Test {
     arguments.insert(arguments.begin(), "fraud");
     return options_.parse(static_cast<int>(arguments.size()), arguments.data());
   }
-  std::string refusal(std::vector<const char*> arguments) {
+  std::string parse_error(std::vector<const char*> arguments) {
     ::testing::internal::CaptureStderr();
     EXPECT_EQ(parse(std::move(arguments)), 2);
     return ::testing::internal::GetCapturedStderr();
@@ -37,7 +37,7 @@ class OptionsTest : public ::testing::Test {
   Options options_{"fraud", "Scores orders."};
   std::string database_ = "default", listen_ = "127.0.0.1:7102", level_ = "info";
   int64_t threads_ = 4;
-  bool loud_ = false;
+  bool verbose_ = false;
   std::vector<std::string> executors_;
   base::DurationMs drain_ms_ = 10'000;
 };
@@ -52,7 +52,7 @@ TEST_F(OptionsTest, SummaryOmitsSecretsAndDefaults) {
   ASSERT_EQ(parse({"--database", "postgresql://shop:hunter2@db/shop", "--threads=8", "--loud",
                    "--log-level", "info"}),
             std::nullopt);
-  EXPECT_EQ(options_.given(), "--database … --threads=8 --loud=true");
+  EXPECT_EQ(options_.summary(), "--database … --threads=8 --loud=true");
 }
 
 TEST_F(OptionsTest, ParsesEveryOptionType) {
@@ -61,7 +61,7 @@ TEST_F(OptionsTest, ParsesEveryOptionType) {
             std::nullopt);
   EXPECT_EQ(database_, "postgresql:///x");
   EXPECT_EQ(threads_, 8);
-  EXPECT_TRUE(loud_);
+  EXPECT_TRUE(verbose_);
   EXPECT_EQ(listen_, "[::1]:0");
   EXPECT_THAT(executors_, ElementsAre("a:1", "b:2"));
   EXPECT_EQ(drain_ms_, 2'000);
@@ -69,13 +69,13 @@ TEST_F(OptionsTest, ParsesEveryOptionType) {
 }
 
 TEST_F(OptionsTest, InvalidValueErrorNamesTheOption) {
-  EXPECT_EQ(refusal({"--listen", "here"}), "fraud: --listen: 'here' is not HOST:PORT\n");
-  EXPECT_THAT(refusal({"--threads", "65"}), HasSubstr("--threads"));
-  EXPECT_THAT(refusal({"--executor", "a:1,b"}), HasSubstr("'b' is not HOST:PORT"));
-  EXPECT_THAT(refusal({"--drain", "2 days"}), HasSubstr("is not a duration"));
-  EXPECT_THAT(refusal({"--drain", "2m"}), HasSubstr("is not between 0ms and 60000ms"));
-  EXPECT_THAT(refusal({"--log-level", "shout"}), HasSubstr("--log-level"));
-  EXPECT_THAT(refusal({"--unknown"}), HasSubstr("--unknown"));
+  EXPECT_EQ(parse_error({"--listen", "here"}), "fraud: --listen: 'here' is not HOST:PORT\n");
+  EXPECT_THAT(parse_error({"--threads", "65"}), HasSubstr("--threads"));
+  EXPECT_THAT(parse_error({"--executor", "a:1,b"}), HasSubstr("'b' is not HOST:PORT"));
+  EXPECT_THAT(parse_error({"--drain", "2 days"}), HasSubstr("is not a duration"));
+  EXPECT_THAT(parse_error({"--drain", "2m"}), HasSubstr("is not between 0ms and 60000ms"));
+  EXPECT_THAT(parse_error({"--log-level", "shout"}), HasSubstr("--log-level"));
+  EXPECT_THAT(parse_error({"--unknown"}), HasSubstr("--unknown"));
 }
 
 TEST_F(OptionsTest, FlagOverridesFileAndFileOverridesEnvironment) {
@@ -88,17 +88,17 @@ TEST_F(OptionsTest, FlagOverridesFileAndFileOverridesEnvironment) {
   unsetenv("BOOKSTORE_LOUD");
   EXPECT_EQ(database_, "from-file");
   EXPECT_EQ(threads_, 3);
-  EXPECT_TRUE(loud_);
+  EXPECT_TRUE(verbose_);
 }
 
 TEST_F(OptionsTest, RejectsUnknownConfigKey) {
   const std::string file = ::testing::TempDir() + "/options_test_unknown.toml";
   std::ofstream(file) << "databse = \"typo\"\n";
-  EXPECT_THAT(refusal({"--config", file.c_str()}), HasSubstr("databse"));
+  EXPECT_THAT(parse_error({"--config", file.c_str()}), HasSubstr("databse"));
 }
 
 TEST_F(OptionsTest, RejectsMissingConfigFile) {
-  EXPECT_THAT(refusal({"--config", "/nonexistent/x.toml"}), HasSubstr("/nonexistent/x.toml"));
+  EXPECT_THAT(parse_error({"--config", "/nonexistent/x.toml"}), HasSubstr("/nonexistent/x.toml"));
 }
 
 TEST(RequiredOption, ReportsErrorWhenMissing) {

@@ -19,16 +19,16 @@ class PolicyOptions {
   void declare(Options& options);
   // Activates the policy. Call after Options::parse(). If the file is invalid, falls back to the
   // last valid copy; returns an error if there is none.
-  absl::Status settle();
+  absl::Status apply();
   // Reports an invalid policy file as a readiness warning and a gauge, so that operators can fix it
   // before it blocks the next `up`. Also exports the number of breaker overrides.
-  static void report_to(Readiness& readiness, telemetry::Registry& metrics);
+  static void add_monitoring(Readiness& readiness, telemetry::Registry& metrics);
 
  private:
   // Reloads the file. An invalid file leaves the active policy unchanged and is reported in the log
   // and by GET /admin/v1/policy.
-  void read_again();
-  void take(resilience::FailurePolicy policy);
+  void reload();
+  void activate(resilience::FailurePolicy policy);
 
   std::string file_;
   // Path of this process's copy of the last valid policy, so that it can restart while `file_` is

@@ -27,7 +27,7 @@ class PolicyOptionsTest : public ::testing::Test {
   PolicyOptionsTest() { std::filesystem::create_directories(folder_); }
   ~PolicyOptionsTest() override {
     policy_.reset();
-    in_force_.use({});
+    active_policy_.use({});
     std::filesystem::remove_all(folder_);
   }
 
@@ -45,16 +45,16 @@ class PolicyOptionsTest : public ::testing::Test {
     const std::string copy = "--failure-policy-copy=" + (folder_ / "copy.json").string();
     const char* const arguments[] = {"orchestrator", value.c_str(), copy.c_str()};
     EXPECT_EQ(options.parse(3, arguments), std::nullopt);
-    return base::str(policy_->settle().message());
+    return base::str(policy_->apply().message());
   }
-  bool comes_true(const std::function<bool()>& condition) const {
+  bool eventually(const std::function<bool()>& condition) const {
     const auto deadline = base::Deadline::after(clock_, 20'000);
     while (!condition() && !deadline.passed(clock_)) std::this_thread::yield();
     return condition();
   }
 
   const base::SystemClock clock_;
-  resilience::PolicyInForce& in_force_ = resilience::PolicyInForce::of_process();
+  resilience::ActivePolicy& active_policy_ = resilience::ActivePolicy::of_process();
   const std::filesystem::path folder_ =
       std::filesystem::temp_directory_path() / ("policy_options." + std::to_string(getpid()));
   const std::filesystem::path file_ = folder_ / "policy.json";
@@ -70,28 +70,28 @@ TEST_F(PolicyOptionsTest, ReloadsValidChangeAndKeepsPolicyOnInvalidChange) {
   const telemetry::CapturedLog log;
   write("first", 1'000);
   ASSERT_EQ(start(), "");
-  EXPECT_EQ(in_force_.now()->small_minor, 1'000);
+  EXPECT_EQ(active_policy_.current()->small_minor, 1'000);
   write("second", 2'000);
-  EXPECT_TRUE(comes_true([this] { return in_force_.now()->name == "second"; }));
+  EXPECT_TRUE(eventually([this] { return active_policy_.current()->name == "second"; }));
   write("third", -1);
-  EXPECT_TRUE(comes_true([this] { return !in_force_.complaint().empty(); }));
-  EXPECT_EQ(in_force_.now()->small_minor, 2'000);
-  EXPECT_TRUE(comes_true([&log] { return !log.of("failure_policy_rejected").empty(); }));
+  EXPECT_TRUE(eventually([this] { return !active_policy_.load_error().empty(); }));
+  EXPECT_EQ(active_policy_.current()->small_minor, 2'000);
+  EXPECT_TRUE(eventually([&log] { return !log.of("failure_policy_rejected").empty(); }));
   EXPECT_THAT(log.of("failure_policy_rejected"), ElementsAre(HasSubstr("active_policy=second")));
   write("fourth", 4'000);
-  EXPECT_TRUE(comes_true([this] { return in_force_.now()->name == "fourth"; }));
-  EXPECT_THAT(in_force_.complaint(), IsEmpty());
+  EXPECT_TRUE(eventually([this] { return active_policy_.current()->name == "fourth"; }));
+  EXPECT_THAT(active_policy_.load_error(), IsEmpty());
 }
 
 TEST_F(PolicyOptionsTest, RestartWithInvalidFileUsesLastValidPolicy) {
   write("good", 1'000);
   ASSERT_EQ(start(), "");
   policy_.reset();
-  in_force_.use({});
+  active_policy_.use({});
   write("invalid", -1);
   EXPECT_EQ(start(), "");
-  EXPECT_EQ(in_force_.now()->name, "good");
-  EXPECT_THAT(in_force_.complaint(), HasSubstr("small_minor"));
+  EXPECT_EQ(active_policy_.current()->name, "good");
+  EXPECT_THAT(active_policy_.load_error(), HasSubstr("small_minor"));
 }
 
 TEST_F(PolicyOptionsTest, DetectsChangeAndDeletionBehindSymlink) {
@@ -100,9 +100,10 @@ TEST_F(PolicyOptionsTest, DetectsChangeAndDeletionBehindSymlink) {
   write("first", 1'000);
   ASSERT_EQ(start(), "");
   write("second", 2'000);
-  EXPECT_TRUE(comes_true([this] { return in_force_.now()->name == "second"; }));
+  EXPECT_TRUE(eventually([this] { return active_policy_.current()->name == "second"; }));
   std::filesystem::remove(real);
-  EXPECT_TRUE(comes_true([this] { return in_force_.complaint().starts_with("cannot read "); }));
+  EXPECT_TRUE(
+      eventually([this] { return active_policy_.load_error().starts_with("cannot read "); }));
 }
 
 }  // namespace

@@ -53,13 +53,13 @@ int wait_for_stop() {
   for (;;) {
     const int signal_number = sigtimedwait(&signals, nullptr, &pause);
     if (signal_number > 0) return signal_number;
-    telemetry::flush_throttled(telemetry::Spans::kOver);
+    telemetry::flush_throttled(telemetry::FlushScope::kExpired);
   }
 }
 
 // Raises the soft open-file limit. At the usual default of 1,024, HTTP connections could use up the
 // descriptors needed for the database and other services.
-void allow_open_files() {
+void raise_open_file_limit() {
   rlimit files{};
   if (getrlimit(RLIMIT_NOFILE, &files) != 0) return;
   files.rlim_cur = files.rlim_max;
@@ -83,7 +83,7 @@ class Process::Impl {
       : config(std::move(config_in)),
         argc(argc_in),
         argv(argv_in),
-        options(config.name, config.purpose),
+        options(config.name, config.description),
         listen(config.listen) {}
 
   const Config config;
@@ -112,7 +112,7 @@ Process::Process(Config config, int argc, const char* const* argv)
   const sigset_t signals = stop_signals();
   pthread_sigmask(SIG_BLOCK, &signals, nullptr);
   signal(SIGPIPE, SIG_IGN);
-  allow_open_files();
+  raise_open_file_limit();
   impl_->readiness.set("process", "starting");
   Options& options = impl_->options;
   options.address("listen", &impl_->listen, "Listen address (port 0 selects a free port)",
@@ -165,20 +165,20 @@ std::optional<int> Process::parse() {
   if (const auto exit_code = impl_->options.parse(impl_->argc, impl_->argv)) return exit_code;
   telemetry::init_log(impl_->config.name, *telemetry::parse_level(impl_->log_level));
   telemetry::log(telemetry::Level::kInfo, "started",
-                 {{"version", version()}, {"options", impl_->options.given()}});
-  std::vector<Options::Address> addresses = impl_->options.called();
+                 {{"version", version()}, {"options", impl_->options.summary()}});
+  std::vector<Options::Address> addresses = impl_->options.peer_addresses();
   // Without a metrics listener, --listen is an HTTP address, to which the gRPC transport rules do
   // not apply.
   if (impl_->config.metrics_listener) addresses.push_back({"listen", impl_->listen});
-  if (const auto status = impl_->transport.settle(addresses, impl_->clock); !status.ok())
+  if (const auto status = impl_->transport.apply(addresses, impl_->clock); !status.ok())
     return fail(status);
   if (impl_->transport.encrypted()) {
-    impl_->readiness.ask(
-        "certificate", [this] { return impl_->transport.complaint(impl_->clock); },
+    impl_->readiness.add_check(
+        "certificate", [this] { return impl_->transport.certificate_warning(impl_->clock); },
         /*required=*/false);
   }
-  if (const auto status = impl_->policy.settle(); !status.ok()) return fail(status);
-  PolicyOptions::report_to(impl_->readiness, metrics());
+  if (const auto status = impl_->policy.apply(); !status.ok()) return fail(status);
+  PolicyOptions::add_monitoring(impl_->readiness, metrics());
   return std::nullopt;
 }
 
@@ -207,7 +207,7 @@ absl::Status Process::start() {
   if (impl_->metrics_listen.empty()) impl_->metrics_listen = default_metrics_listen(impl_->listen);
   add_health_routes(impl_->router, impl_->readiness, impl_->metrics);
   impl_->server = std::make_unique<http::Server>(
-      http::Server::Config{.listen = impl_->metrics_listen, .connections_max = 64}, impl_->router,
+      http::Server::Config{.listen = impl_->metrics_listen, .max_connections = 64}, impl_->router,
       impl_->clock, impl_->random);
   const auto port = impl_->server->start();
   if (!port.ok()) return port.status();
@@ -241,13 +241,13 @@ int Process::run_until_stopped(std::function<void(base::Deadline)> drain) {
   telemetry::log(reason.empty() ? telemetry::Level::kInfo : telemetry::Level::kError, "stopping",
                  {{"reason", reason.empty() ? strsignal(signal_number) : reason}});
   set_ready(false, "stopping");
-  const base::SteadyMs began_ms = impl_->clock.steady_ms();
-  const base::Deadline deadline = base::Deadline::at(began_ms + kDrainMs);
+  const base::SteadyMs start_ms = impl_->clock.steady_ms();
+  const base::Deadline deadline = base::Deadline::at(start_ms + kDrainMs);
   drain(deadline);
   if (impl_->server) impl_->server->shutdown(deadline);
-  telemetry::flush_throttled(telemetry::Spans::kAll);
+  telemetry::flush_throttled(telemetry::FlushScope::kAll);
   telemetry::log(telemetry::Level::kInfo, "drained",
-                 {{"ms", std::to_string(impl_->clock.steady_ms() - began_ms)}});
+                 {{"ms", std::to_string(impl_->clock.steady_ms() - start_ms)}});
   return reason.empty() ? 0 : kExitFailed;
 }
 

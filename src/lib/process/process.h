@@ -39,9 +39,9 @@ namespace bookstore::process {
 class Process {
  public:
   struct Config {
-    std::string name;  // name of the binary, in snake_case
-    std::string purpose;  // one-line description for --help
-    std::string listen;   // default of --listen
+    std::string name;         // name of the binary, in snake_case
+    std::string description;  // one-line description for --help
+    std::string listen;       // default of --listen
     // Whether to serve /metrics, /healthz and /readyz on --metrics-listen (default: the host of
     // --listen and its port + 1000; any free port if that port is 0). False for a process that
     // serves them on its main listener.

@@ -40,7 +40,7 @@ class LoggedPort {
 std::unique_ptr<Process> make_process() {
   static const char* const arguments[] = {"fraud", "--listen", "127.0.0.1:0"};
   auto process = std::make_unique<Process>(
-      Process::Config{.name = "fraud", .purpose = "Scores.", .listen = "127.0.0.1:7102"}, 3,
+      Process::Config{.name = "fraud", .description = "Scores.", .listen = "127.0.0.1:7102"}, 3,
       arguments);
   EXPECT_EQ(process->parse(), std::nullopt);
   return process;
@@ -69,7 +69,7 @@ TEST(Process, ServesHealthReadinessAndMetricsOnItsOwnPort) {
   EXPECT_THAT(get("/readyz").body, HasSubstr("\"reason\":\"starting\""));
   process->set_ready(true);
   EXPECT_EQ(get("/readyz").status, 200);
-  process->readiness().ask("database", [] { return std::string("connection refused"); });
+  process->readiness().add_check("database", [] { return std::string("connection refused"); });
   EXPECT_EQ(get("/readyz").body,
             R"({"ready":false,"checks":[{"name":"process","ready":true,"required":true},)"
             R"({"name":"database","ready":false,"required":true,)"
@@ -107,7 +107,8 @@ TEST(Process, LogsVersionAtStartAndFlushesLogAfterDrain) {
   process->run_until_stopped([](base::Deadline) {
     for (int i = 0; i < 3; ++i) telemetry::Throttle("cut", "", 60'000).log(telemetry::Level::kInfo);
   });
-  EXPECT_THAT(log.of("cut"), ElementsAre("cut", "cut suppressed=1")) << "throttled lines must be flushed at exit";
+  EXPECT_THAT(log.of("cut"), ElementsAre("cut", "cut suppressed=1"))
+      << "throttled lines must be flushed at exit";
   EXPECT_THAT(log.of("drained"), ElementsAre(MatchesRegex("drained ms=[0-9]+")));
 }
 

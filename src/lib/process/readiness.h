@@ -16,21 +16,21 @@ class Readiness {
  public:
   struct Check {
     std::string name;
-    base::Trouble trouble;  // empty if the check passes
+    base::HealthIssue issue;  // empty if the check passes
     bool required = true;
-    bool remark = false;  // a warning about the process itself, not about a dependency
+    bool is_warning = false;  // a warning about the process itself, not about a dependency
   };
   // Sets the state of the required check `name`. An empty `reason` means ready.
   void set(const std::string& name, std::string reason);
   // Adds a check whose callback runs on each report(). The callback must not block, and the objects
   // that it uses must outlive the last report. If `required` is false, an issue is reported but the
   // process stays ready (degraded).
-  void ask(std::string name, std::function<base::Trouble()> trouble, bool required = true);
+  void add_check(std::string name, std::function<base::HealthIssue()> issue, bool required = true);
   // As above, for a dependency that is required only while `required_now` returns true.
-  void ask(std::string name, std::function<base::Trouble()> trouble,
-           std::function<bool()> required_now);
+  void add_check(std::string name, std::function<base::HealthIssue()> issue,
+                 std::function<bool()> required_now);
   // Adds a warning. It never affects readiness and is reported only while there is an issue.
-  void remark(std::string name, std::function<base::Trouble()> trouble);
+  void add_warning(std::string name, std::function<base::HealthIssue()> issue);
 
   struct Report {
     bool ready = true;
@@ -40,14 +40,14 @@ class Readiness {
   Report report() const;
 
  private:
-  struct Asked {
+  struct CallbackCheck {
     std::string name;
-    std::function<base::Trouble()> trouble;
+    std::function<base::HealthIssue()> callback;
     std::function<bool()> required;  // null for a warning
   };
   mutable std::mutex mutex_;  // guards both vectors
-  std::vector<std::pair<std::string, std::string>> told_;
-  std::vector<Asked> asked_;
+  std::vector<std::pair<std::string, std::string>> states_;
+  std::vector<CallbackCheck> callbacks_;
 };
 
 }  // namespace bookstore::process

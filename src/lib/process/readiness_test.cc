@@ -9,7 +9,7 @@ TEST(Readiness, NotReadyWhileAnyRequiredCheckFails) {
   Readiness readiness;
   std::string database = "connection refused";
   readiness.set("process", "starting");
-  readiness.ask("database", [&] { return database; });
+  readiness.add_check("database", [&] { return database; });
   EXPECT_FALSE(readiness.report().ready);
   readiness.set("process", "");
   EXPECT_FALSE(readiness.report().ready);
@@ -19,24 +19,24 @@ TEST(Readiness, NotReadyWhileAnyRequiredCheckFails) {
 
 TEST(Readiness, FailingOptionalCheckIsReportedButStaysReady) {
   Readiness readiness;
-  readiness.ask(
-      "suggestions", [] { return base::Trouble("unreachable", "connection refused"); },
+  readiness.add_check(
+      "suggestions", [] { return base::HealthIssue("unreachable", "connection refused"); },
       /*required=*/false);
   const auto report = readiness.report();
   EXPECT_TRUE(report.ready);
   ASSERT_EQ(report.checks.size(), 1u);
-  EXPECT_EQ(report.checks[0].trouble.reason, "connection refused");
-  EXPECT_EQ(report.checks[0].trouble.code, "unreachable");
+  EXPECT_EQ(report.checks[0].issue.reason, "connection refused");
+  EXPECT_EQ(report.checks[0].issue.code, "unreachable");
 }
 
 TEST(Readiness, WarningIsReportedOnlyWhileSetAndStaysReady) {
   Readiness readiness;
   std::string text;
-  readiness.remark("failure policy", [&] { return text; });
+  readiness.add_warning("failure policy", [&] { return text; });
   EXPECT_TRUE(readiness.report().checks.empty());
   text = "the file is invalid";
-  EXPECT_EQ(readiness.report().checks.at(0).trouble.reason, text);
-  EXPECT_EQ(readiness.report().checks.at(0).trouble.code, "failing");
+  EXPECT_EQ(readiness.report().checks.at(0).issue.reason, text);
+  EXPECT_EQ(readiness.report().checks.at(0).issue.code, "failing");
   EXPECT_TRUE(readiness.report().ready);
 }
 

@@ -35,12 +35,11 @@ void TransportOptions::declare(Options& options) {
       /*required=*/false);
 }
 
-absl::Status TransportOptions::settle(const std::vector<Options::Address>& addresses,
-                                      const base::Clock& clock) {
+absl::Status TransportOptions::apply(const std::vector<Options::Address>& addresses,
+                                     const base::Clock& clock) {
   const bool files = encrypted() || !authorities_.empty() || !key_.empty();
   if (files && plaintext_) {
-    return absl::InvalidArgumentError(
-        "--plaintext and --tls-certificate are mutually exclusive");
+    return absl::InvalidArgumentError("--plaintext and --tls-certificate are mutually exclusive");
   }
   if (files) return use_files(clock);
   using rpc::Transport;
@@ -53,44 +52,43 @@ absl::Status TransportOptions::settle(const std::vector<Options::Address>& addre
   }
   Transport::use(transport);
   if (plaintext_) {
-    telemetry::log(telemetry::Level::kWarning, "plaintext_enabled",
-                   {{"reason",
-                     "--plaintext: any client with network access can read card data and submit orders"}});
+    telemetry::log(
+        telemetry::Level::kWarning, "plaintext_enabled",
+        {{"reason",
+          "--plaintext: any client with network access can read card data and submit orders"}});
   }
   return absl::OkStatus();
 }
 
 absl::Status TransportOptions::use_files(const base::Clock& clock) {
   if (!encrypted() || authorities_.empty()) {
-    return absl::InvalidArgumentError(
-        "--tls-ca and --tls-certificate must be specified together");
+    return absl::InvalidArgumentError("--tls-ca and --tls-certificate must be specified together");
   }
   if (key_.empty()) key_ = certificate_;
   BOOKSTORE_RETURN_IF_ERROR(crypto::check_identity(authorities_, certificate_, key_));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto facts, crypto::read_certificate(certificate_));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto info, crypto::read_certificate(certificate_));
   const auto role =
-      std::find_if(facts.dns_names.begin(), facts.dns_names.end(),
+      std::find_if(info.dns_names.begin(), info.dns_names.end(),
                    [](const auto& name) { return !contracts::role_of(name).empty(); });
-  if (role == facts.dns_names.end()) {
-    return absl::FailedPreconditionError(
-        absl::StrCat(certificate_,
-                     " names no role, so peers would reject it: it needs a DNS name such as ",
-                     contracts::certificate_name("executor")));
+  if (role == info.dns_names.end()) {
+    return absl::FailedPreconditionError(absl::StrCat(
+        certificate_, " names no role, so peers would reject it: it needs a DNS name such as ",
+        contracts::certificate_name("executor")));
   }
   rpc::Transport::use(std::make_shared<const rpc::Transport>(
       rpc::Transport::Files{authorities_, certificate_, key_}));
   telemetry::log(telemetry::Level::kInfo, "certificate_loaded",
-                 {{"name", *role}, {"valid_until", base::format_rfc3339(facts.valid_until_ms)}});
-  if (const std::string why = complaint(clock); !why.empty())
-    telemetry::log(telemetry::Level::kWarning, "certificate_expiring", {{"reason", why}});
+                 {{"name", *role}, {"valid_until", base::format_rfc3339(info.valid_until_ms)}});
+  if (const std::string reason = certificate_warning(clock); !reason.empty())
+    telemetry::log(telemetry::Level::kWarning, "certificate_expiring", {{"reason", reason}});
   return absl::OkStatus();
 }
 
-std::string TransportOptions::complaint(const base::Clock& clock) const {
-  const auto facts = crypto::read_certificate(certificate_);
-  if (!facts.ok()) return base::str(facts.status().message());
-  if (facts->valid_until_ms - clock.wall_ms() > kRenewBeforeMs) return "";
-  return absl::StrCat(certificate_, " is valid until ", base::format_rfc3339(facts->valid_until_ms),
+std::string TransportOptions::certificate_warning(const base::Clock& clock) const {
+  const auto info = crypto::read_certificate(certificate_);
+  if (!info.ok()) return base::str(info.status().message());
+  if (info->valid_until_ms - clock.wall_ms() > kRenewBeforeMs) return "";
+  return absl::StrCat(certificate_, " is valid until ", base::format_rfc3339(info->valid_until_ms),
                       ": renew it (no restart is needed)");
 }
 

@@ -17,11 +17,11 @@ class TransportOptions {
   // Installs the transport. Call after Options::parse() and before creating any server or client.
   // `addresses` are the gRPC listen address and the peers. Returns an error if the TLS files are
   // invalid, or if traffic would leave this host unencrypted without --plaintext.
-  absl::Status settle(const std::vector<Options::Address>& addresses, const base::Clock& clock);
+  absl::Status apply(const std::vector<Options::Address>& addresses, const base::Clock& clock);
 
   bool encrypted() const { return !certificate_.empty(); }
   // Returns a warning if the certificate is unreadable or expires within 14 days, otherwise "".
-  std::string complaint(const base::Clock& clock) const;
+  std::string certificate_warning(const base::Clock& clock) const;
 
  private:
   absl::Status use_files(const base::Clock& clock);

@@ -40,9 +40,9 @@ class TransportOptionsTest : public ::testing::Test {
     transport.declare(options);
     arguments.insert(arguments.begin(), "order_executor");
     EXPECT_EQ(options.parse(static_cast<int>(arguments.size()), arguments.data()), std::nullopt);
-    std::vector<Options::Address> addresses = options.called();
+    std::vector<Options::Address> addresses = options.peer_addresses();
     addresses.push_back({"listen", listen});
-    return base::str(transport.settle(addresses, clock_).message());
+    return base::str(transport.apply(addresses, clock_).message());
   }
   std::string write(const std::string& name, const std::string& text) const {
     const auto path = folder_ / name;
@@ -87,7 +87,8 @@ TEST_F(TransportOptionsTest, PlaintextLogsWarningAtStart) {
 TEST_F(TransportOptionsTest, RejectsInvalidTlsConfiguration) {
   const std::string authorities = write("ca.pem", authority_.certificate);
   const std::string nameless = issue("shop.example.org", 90);
-  EXPECT_THAT(start({"--tls-ca", authorities.c_str()}, "127.0.0.1:1"), HasSubstr("specified together"));
+  EXPECT_THAT(start({"--tls-ca", authorities.c_str()}, "127.0.0.1:1"),
+              HasSubstr("specified together"));
   EXPECT_THAT(start({"--tls-ca", authorities.c_str(), "--plaintext"}, "127.0.0.1:1"),
               HasSubstr("mutually exclusive"));
   EXPECT_THAT(start({"--tls-ca", authorities.c_str(), "--tls-certificate", nameless.c_str()},

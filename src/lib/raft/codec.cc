@@ -73,7 +73,8 @@ bool read(base::ByteReader& in, Entry& entry) {
 }  // namespace
 
 std::string encode(const Message& message) {
-  BOOKSTORE_CHECK(!is_local(message.type) && message.responses.empty(), "cannot encode a local storage message");
+  BOOKSTORE_CHECK(!is_local(message.type) && message.responses.empty(),
+                  "cannot encode a local storage message");
   base::ByteWriter out;
   out.u8(kMessageVersion);
   out.u8(static_cast<uint8_t>(message.type));

@@ -5,14 +5,14 @@
 namespace bookstore::raft {
 namespace {
 
-Options checked(Options options) {
-  BOOKSTORE_CHECK(options.problem().empty(), options.problem());
+Options validate_and_fill_defaults(Options options) {
+  BOOKSTORE_CHECK(options.validation_error().empty(), options.validation_error());
   if (options.max_committed_bytes == 0) options.max_committed_bytes = options.max_append_bytes;
   if (options.max_uncommitted_bytes == 0) options.max_uncommitted_bytes = kNoLimit;
   return options;
 }
 
-bool carries_its_own_term(MessageType type) {
+bool has_explicit_term(MessageType type) {
   return type == MessageType::kVote || type == MessageType::kVoteResp ||
          type == MessageType::kPreVote || type == MessageType::kPreVoteResp;
 }
@@ -20,12 +20,12 @@ bool carries_its_own_term(MessageType type) {
 }  // namespace
 
 Core::Core(const Options& options, const Storage& storage, base::Random& random)
-    : options_(checked(options)),
+    : options_(validate_and_fill_defaults(options)),
       random_(random),
       log_(storage, options_.max_committed_bytes),
       tracker_(Inflights(options_.max_inflight_messages, options_.max_inflight_bytes)) {
-  const Storage::Start start = storage.start();
-  switch_to(Changer(tracker_, log_.last_index()).restore(start.config));
+  const Storage::InitialState start = storage.initial_state();
+  switch_to_config(Changer(tracker_, log_.last_index()).restore(start.config));
   if (!start.hard_state.empty()) {
     // The stored commit index may be behind the snapshot, because a change of only the commit index
     // is not synced.
@@ -33,19 +33,19 @@ Core::Core(const Options& options, const Storage& storage, base::Random& random)
     term_ = start.hard_state.term;
     vote_ = start.hard_state.vote;
   }
-  if (options_.lost_after.has_value()) doubt_.emplace(*options_.lost_after, random_.next());
+  if (options_.lost_after.has_value()) log_repair_.emplace(*options_.lost_after, random_.next());
   if (options_.applied > 0) {
     log_.commit_to(options_.applied);  // Applied entries are committed.
     log_.applied_to(options_.applied, 0);
   }
-  become_follower(term_, kNobody);
+  become_follower(term_, kNoNode);
 }
 
 // Queues a message. Votes and append responses, including those addressed to this node, go to
 // after_append so that they are sent only once the state they acknowledge is durable.
 void Core::send(Message&& message) {
-  if (message.from == kNobody) message.from = id();
-  if (carries_its_own_term(message.type)) {
+  if (message.from == kNoNode) message.from = id();
+  if (has_explicit_term(message.type)) {
     BOOKSTORE_CHECK(message.term != 0, "vote message has no term");
   } else {
     BOOKSTORE_CHECK(message.term == 0, "term must not be set by the caller: ", message.term);
@@ -53,7 +53,7 @@ void Core::send(Message&& message) {
     // independent of terms, so these carry no term.
     const bool any_term =
         message.type == MessageType::kPropose || message.type == MessageType::kReadIndex ||
-        message.type == MessageType::kDoubt || message.type == MessageType::kDoubtResp;
+        message.type == MessageType::kRepair || message.type == MessageType::kRepairResp;
     if (!any_term) message.term = term_;
   }
   switch (message.type) {
@@ -69,7 +69,7 @@ void Core::send(Message&& message) {
 }
 
 StepResult Core::step(Message&& message) {
-  if (!heed_term(message)) return StepResult::kOk;
+  if (!handle_term(message)) return StepResult::kOk;
   switch (message.type) {
     case MessageType::kStorageAppendResp:
       handle_storage_append_resp(message);
@@ -82,13 +82,13 @@ StepResult Core::step(Message&& message) {
       return StepResult::kOk;
     case MessageType::kVote:
     case MessageType::kPreVote:
-      answer_vote_request(message);
+      handle_vote_request(message);
       return StepResult::kOk;
-    case MessageType::kDoubt:
-      answer_doubt(message);
+    case MessageType::kRepair:
+      handle_repair_request(message);
       return StepResult::kOk;
-    case MessageType::kDoubtResp:
-      take_doubt_answer(message);
+    case MessageType::kRepairResp:
+      handle_repair_resp(message);
       return StepResult::kOk;
     default:
       return step_role(message);
@@ -97,14 +97,14 @@ StepResult Core::step(Message&& message) {
 
 // Handles the message's term (paper §5.1): a higher term makes this node a follower, and a lower
 // term is rejected. Returns false if the message must not be processed further.
-bool Core::heed_term(const Message& message) {
+bool Core::handle_term(const Message& message) {
   if (message.term == 0 || message.term == term_) return true;
-  if (message.term > term_) return heed_higher_term(message);
-  answer_lower_term(message);
+  if (message.term > term_) return handle_higher_term(message);
+  handle_lower_term(message);
   return false;
 }
 
-bool Core::heed_higher_term(const Message& message) {
+bool Core::handle_higher_term(const Message& message) {
   const bool vote_request =
       message.type == MessageType::kVote || message.type == MessageType::kPreVote;
   // Ignore vote requests while the leader is active, so that a partitioned node cannot raise the
@@ -116,11 +116,11 @@ bool Core::heed_higher_term(const Message& message) {
   const bool from_leader = message.type == MessageType::kAppend ||
                            message.type == MessageType::kHeartbeat ||
                            message.type == MessageType::kSnapshot;
-  become_follower(message.term, from_leader ? message.from : kNobody);
+  become_follower(message.term, from_leader ? message.from : kNoNode);
   return true;
 }
 
-void Core::answer_lower_term(const Message& message) {
+void Core::handle_lower_term(const Message& message) {
   switch (message.type) {
     case MessageType::kHeartbeat:
     case MessageType::kAppend:
@@ -162,22 +162,22 @@ void Core::reset(Term term) {
   BOOKSTORE_CHECK(term >= term_, "term ", term_, " cannot decrease to ", term);
   if (term != term_) {
     term_ = term;
-    vote_ = kNobody;
-    if (in_doubt()) doubt_->new_term();
+    vote_ = kNoNode;
+    if (is_repairing()) log_repair_->reset_for_new_term();
   }
-  lead_ = kNobody;
-  transferee_ = kNobody;
+  lead_ = kNoNode;
+  transferee_ = kNoNode;
   election_elapsed_ = 0;
   heartbeat_elapsed_ = 0;
-  draw_election_timeout();
+  reset_randomized_election_timeout();
   tracker_.restart(id(), log_.last_index());
   pending_conf_index_ = 0;
   uncommitted_bytes_ = 0;
   reads_.clear();
-  early_reads_.clear();
+  deferred_reads_.clear();
 }
 
-void Core::draw_election_timeout() {
+void Core::reset_randomized_election_timeout() {
   const auto spread = random_.below(static_cast<uint64_t>(options_.election_ticks));
   election_timeout_ = options_.election_ticks + static_cast<int>(spread);
 }
@@ -192,7 +192,7 @@ void Core::become_follower(Term term, NodeId lead) {
 void Core::become_pre_candidate() {
   BOOKSTORE_CHECK(role_ != Role::kLeader, "term ", term_);
   tracker_.reset_votes();
-  lead_ = kNobody;
+  lead_ = kNoNode;
   role_ = Role::kPreCandidate;
 }
 
@@ -215,8 +215,8 @@ void Core::become_leader() {
   // Any entry in the log may be a configuration change, so accept no new change until all of them
   // are applied.
   pending_conf_index_ = log_.last_index();
-  std::vector<Entry> nothing(1);  // The no-op entry commits entries of earlier terms (paper §8).
-  const bool appended = append_own(nothing);
+  std::vector<Entry> no_op(1);  // The no-op entry commits entries of earlier terms (paper §8).
+  const bool appended = append_as_leader(no_op);
   BOOKSTORE_CHECK(appended, "the leader's no-op entry was dropped");
 }
 

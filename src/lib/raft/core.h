@@ -24,7 +24,7 @@ enum class StepResult : uint8_t {
   kProposalDropped,
   // The change is invalid, another change is unapplied, or the configuration is joint. An empty
   // entry was appended in its place.
-  kConfChangeRefused,
+  kConfChangeRejected,
   kReadDropped,   // No leader is known, or max_pending_reads is reached.
   kLocalMessage,  // A storage message whose sender is not a storage thread.
   kUnknownPeer,   // A response from a node outside the configuration.
@@ -55,7 +55,7 @@ class Core {
   void tick();
   void campaign();
   void report_unreachable(NodeId peer);
-  void report_snapshot(NodeId peer, bool arrived);
+  void report_snapshot(NodeId peer, bool delivered);
   ConfState apply_conf_change(const ConfChange& change);
 
   // Records that entries up to `index` were applied. `entry_bytes` and `payload_bytes` are their
@@ -77,7 +77,7 @@ class Core {
   Log& log() { return log_; }
   const Tracker& tracker() const { return tracker_; }
   // Non-empty while this node may have lost entries that it acknowledged (raft/log_repair.h).
-  const std::optional<Doubt>& doubt() const { return doubt_; }
+  const std::optional<LogRepair>& log_repair() const { return log_repair_; }
 
   // Output, drained by Node. `messages` may be sent immediately. `after_append` holds votes and
   // append responses, which may be sent only once the hard state and all entries appended so far
@@ -91,33 +91,33 @@ class Core {
 
   // core.cc
   void send(Message&& message);
-  bool heed_term(const Message& message);
-  bool heed_higher_term(const Message& message);
-  void answer_lower_term(const Message& message);
+  bool handle_term(const Message& message);
+  bool handle_higher_term(const Message& message);
+  void handle_lower_term(const Message& message);
   StepResult step_role(Message& message);
   void reset(Term term);
   void become_follower(Term term, NodeId lead);
   void become_pre_candidate();
   void become_candidate();
   void become_leader();
-  void draw_election_timeout();
+  void reset_randomized_election_timeout();
 
   // election.cc
-  void hup(Election election);
-  void run_for(Election election);
+  void maybe_campaign(Election election);
+  void start_election(Election election);
   bool promotable() const;
   bool in_lease() const;
-  void learn_commit(const Message& message);
-  void answer_vote_request(const Message& message);
+  void commit_from_vote_message(const Message& message);
+  void handle_vote_request(const Message& message);
   StepResult step_candidate(Message& message);
-  void take_vote(const Message& message);
+  void handle_vote_resp(const Message& message);
   void tick_follower();
   void tick_leader();
   void check_quorum();
 
   // follower.cc
   StepResult step_follower(Message& message);
-  StepResult forward_to_leader(Message& message, StepResult otherwise);
+  StepResult forward_to_leader(Message& message, StepResult result_if_no_leader);
   void forget_leader();
   void handle_append(const Message& message);
   void handle_heartbeat(const Message& message);
@@ -126,17 +126,17 @@ class Core {
   void handle_storage_append_resp(const Message& message);
 
   // repair.cc
-  bool in_doubt() const { return doubt_.has_value(); }
-  void ask(NodeId peer);
-  void ask_voters();
-  void answer_doubt(const Message& message);
-  void take_doubt_answer(const Message& message);
-  void dispel_doubt_if_repaired();
+  bool is_repairing() const { return log_repair_.has_value(); }
+  void send_repair_request(NodeId peer);
+  void broadcast_repair_request();
+  void handle_repair_request(const Message& message);
+  void handle_repair_resp(const Message& message);
+  void maybe_finish_repair();
 
   // leader.cc
   StepResult step_leader(Message& message);
   StepResult propose(std::vector<Entry>& entries);
-  bool append_own(std::vector<Entry>& entries);
+  bool append_as_leader(std::vector<Entry>& entries);
   void handle_append_resp(const Message& message, Progress& peer);
   void handle_rejection(const Message& message, Progress& peer);
   void handle_acknowledgement(const Message& message, Progress& peer);
@@ -152,19 +152,19 @@ class Core {
   void send_heartbeat(NodeId to, uint64_t read_round);
   void broadcast_heartbeat(uint64_t read_round);
   bool maybe_commit();
-  bool grow_uncommitted(uint64_t bytes);
+  bool increase_uncommitted_size(uint64_t bytes);
 
   // membership.cc
-  std::string refusal(const ConfChange& change) const;
-  ConfState switch_to(ChangedConfiguration to);
-  void leave_joint_if_due();
+  std::string validate_conf_change(const ConfChange& change) const;
+  ConfState switch_to_config(ChangedConfiguration to);
+  void maybe_leave_joint();
 
   // reads.cc
   StepResult handle_read_request(Message& message);
   void start_read(const Message& message);
-  void answer_read(NodeId from, const Payload& context, Index index);
-  void release_waiting_reads();
-  bool committed_in_own_term() const;
+  void respond_to_read(NodeId from, const Payload& context, Index index);
+  void release_deferred_reads();
+  bool committed_in_current_term() const;
 
   Options options_;
   base::Random& random_;
@@ -173,12 +173,12 @@ class Core {
 
   // Invariant: term_ never decreases; vote_ is set at most once per term (paper fig. 2).
   Term term_ = 0;
-  NodeId vote_ = kNobody;
+  NodeId vote_ = kNoNode;
   Role role_ = Role::kFollower;
   // Invariant: lead_ is id() on a leader and kNoNode on a candidate.
-  NodeId lead_ = kNobody;
+  NodeId lead_ = kNoNode;
   // Target of the leader transfer in progress, if any. Proposals are dropped while it is set.
-  NodeId transferee_ = kNobody;
+  NodeId transferee_ = kNoNode;
 
   // Leader only. At most one configuration change may be unapplied, so none is accepted until this
   // index is applied. A new leader sets it to its last index, because any inherited entry may be a
@@ -195,11 +195,11 @@ class Core {
   int election_timeout_ = 0;  // In ticks; randomized again by every reset().
 
   // Invariant: while set, this node neither grants votes nor campaigns.
-  std::optional<Doubt> doubt_;
+  std::optional<LogRepair> log_repair_;
 
   ReadQueue reads_;
   // Reads received before this leader committed an entry of its term (thesis §6.4, step 1).
-  std::vector<Message> early_reads_;
+  std::vector<Message> deferred_reads_;
 };
 
 }  // namespace bookstore::raft

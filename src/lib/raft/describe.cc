@@ -37,7 +37,7 @@ void describe_to(std::string* out, const std::string& indent, const Message& mes
                   message.index);
   if (message.reject) absl::StrAppend(out, " Rejected (Hint: ", message.reject_hint, ")");
   if (message.commit != 0) absl::StrAppend(out, " Commit:", message.commit);
-  if (message.vote != kNobody) absl::StrAppend(out, " Vote:", message.vote);
+  if (message.vote != kNoNode) absl::StrAppend(out, " Vote:", message.vote);
   if (message.entries.size() == 1) {
     absl::StrAppend(out, " Entries:[", describe(message.entries.front()), "]");
   } else if (!message.entries.empty()) {
@@ -93,7 +93,7 @@ const char* name_of(StepResult result) {
       return "ok";
     case StepResult::kProposalDropped:
       return "raft proposal dropped";
-    case StepResult::kConfChangeRefused:
+    case StepResult::kConfChangeRejected:
       return "raft: configuration change rejected";
     case StepResult::kReadDropped:
       return "raft: read dropped";
@@ -108,7 +108,7 @@ const char* name_of(StepResult result) {
 }
 
 std::string name_of(NodeId id) {
-  if (id == kNobody) return "None";
+  if (id == kNoNode) return "None";
   if (id == kAppendThread) return "AppendThread";
   if (id == kApplyThread) return "ApplyThread";
   return absl::StrCat(id);
@@ -157,7 +157,7 @@ std::string describe(const Snapshot& snapshot) {
 
 std::string describe(const HardState& state) {
   std::string text = absl::StrCat("Term:", state.term);
-  if (state.vote != kNobody) absl::StrAppend(&text, " Vote:", state.vote);
+  if (state.vote != kNoNode) absl::StrAppend(&text, " Vote:", state.vote);
   return absl::StrCat(text, " Commit:", state.commit);
 }
 

@@ -13,14 +13,14 @@ namespace bookstore::raft {
 namespace {
 
 TEST(Describe, StepResultsHaveDistinctMessages) {
-  std::set<std::string> sentences;
+  std::set<std::string> messages;
   for (const StepResult result :
-       {StepResult::kOk, StepResult::kProposalDropped, StepResult::kConfChangeRefused,
+       {StepResult::kOk, StepResult::kProposalDropped, StepResult::kConfChangeRejected,
         StepResult::kReadDropped, StepResult::kLocalMessage, StepResult::kUnknownPeer,
         StepResult::kMalformed}) {
-    sentences.insert(name_of(result));
+    messages.insert(name_of(result));
   }
-  EXPECT_EQ(sentences.size(), 7u);
+  EXPECT_EQ(messages.size(), 7u);
 }
 
 TEST(Describe, ReadyListsReadStates) {
@@ -32,9 +32,9 @@ TEST(Describe, ReadyListsReadStates) {
 TEST(Options, RejectsInflightBytesBelowAppendBytes) {
   Options options;
   options.id = 1;
-  EXPECT_EQ(options.problem(), "");
+  EXPECT_EQ(options.validation_error(), "");
   options.max_inflight_bytes = options.max_append_bytes - 1;
-  EXPECT_NE(options.problem().find("max_inflight_bytes"), std::string::npos);
+  EXPECT_NE(options.validation_error().find("max_inflight_bytes"), std::string::npos);
 }
 
 TEST(Candidate, DropsReadsWithoutLeader) {

@@ -11,9 +11,9 @@ void Core::tick() {
 
 void Core::tick_follower() {
   ++election_elapsed_;
-  if (!(in_doubt() || promotable()) || election_elapsed_ < election_timeout_) return;
+  if (!(is_repairing() || promotable()) || election_elapsed_ < election_timeout_) return;
   election_elapsed_ = 0;
-  in_doubt() ? ask_voters() : campaign();
+  is_repairing() ? broadcast_repair_request() : campaign();
 }
 
 void Core::tick_leader() {
@@ -23,7 +23,7 @@ void Core::tick_leader() {
     election_elapsed_ = 0;
     if (options_.check_quorum) check_quorum();
     // Abort a leader transfer that did not finish within an election timeout.
-    if (role_ == Role::kLeader) transferee_ = kNobody;
+    if (role_ == Role::kLeader) transferee_ = kNoNode;
   }
   if (role_ != Role::kLeader || heartbeat_elapsed_ < options_.heartbeat_ticks) return;
   heartbeat_elapsed_ = 0;
@@ -32,43 +32,43 @@ void Core::tick_leader() {
 
 // Steps down unless a quorum has responded within the last election timeout.
 void Core::check_quorum() {
-  if (!tracker_.quorum_active()) become_follower(term_, kNobody);
+  if (!tracker_.quorum_active()) become_follower(term_, kNoNode);
   for (auto& [peer, progress] : tracker_.progress()) {
     if (peer != id()) progress.recently_active = false;
   }
 }
 
 void Core::campaign() {
-  hup(options_.pre_vote ? Election::kPreVote : Election::kVote);
+  maybe_campaign(options_.pre_vote ? Election::kPreVote : Election::kVote);
 }
 
 bool Core::promotable() const {
   const Progress* self = tracker_.find(id());
-  if (in_doubt()) return false;
+  if (is_repairing()) return false;
   return self != nullptr && !self->is_learner && log_.unstable().snapshot() == nullptr;
 }
 
-void Core::hup(Election election) {
+void Core::maybe_campaign(Election election) {
   if (role_ == Role::kLeader || !promotable()) return;
   // With a committed but unapplied change, votes would be counted in the old configuration.
   if (log_.has_unapplied_conf_change()) return;
-  run_for(election);
+  start_election(election);
 }
 
-void Core::run_for(Election election) {
-  const bool asking = election == Election::kPreVote;
-  asking ? become_pre_candidate() : become_candidate();
-  const Term term = asking ? term_ + 1 : term_;
+void Core::start_election(Election election) {
+  const bool is_pre_vote = election == Election::kPreVote;
+  is_pre_vote ? become_pre_candidate() : become_candidate();
+  const Term term = is_pre_vote ? term_ + 1 : term_;
   const EntryId last = log_.last_id();
   for (const NodeId voter : tracker_.config().voters.all()) {
     if (voter == id()) {
       // The node's own vote, like any other, counts only once it is durable.
-      send({.type = asking ? MessageType::kPreVoteResp : MessageType::kVoteResp,
+      send({.type = is_pre_vote ? MessageType::kPreVoteResp : MessageType::kVoteResp,
             .to = voter,
             .term = term});
       continue;
     }
-    send({.type = asking ? MessageType::kPreVote : MessageType::kVote,
+    send({.type = is_pre_vote ? MessageType::kPreVote : MessageType::kVote,
           .to = voter,
           .term = term,
           .log_term = last.term,
@@ -79,42 +79,42 @@ void Core::run_for(Election election) {
 }
 
 bool Core::in_lease() const {
-  return options_.check_quorum && lead_ != kNobody && election_elapsed_ < options_.election_ticks;
+  return options_.check_quorum && lead_ != kNoNode && election_elapsed_ < options_.election_ticks;
 }
 
 // Advances the commit index from a vote request or response. Without a leader, this is the only way
 // to learn that a configuration change is committed. An election in the old configuration may need
 // members that are down, or that reject this node because they hold entries that were never
 // committed (etcd#12359).
-void Core::learn_commit(const Message& message) {
-  if (role_ == Role::kLeader || !log_.holds(message.known_commit)) return;
+void Core::commit_from_vote_message(const Message& message) {
+  if (role_ == Role::kLeader || !log_.contains(message.known_commit)) return;
   log_.commit_to(message.known_commit.index);
   // Abandon the election, because its votes belong to a superseded configuration.
   if (role_ != Role::kFollower && log_.has_unapplied_conf_change()) {
-    become_follower(term_, kNobody);
+    become_follower(term_, kNoNode);
   }
 }
 
 // Learners vote too. A learner may have been promoted without having applied the change yet, and no
 // leader might be electable without its vote.
-void Core::answer_vote_request(const Message& message) {
-  const bool asking = message.type == MessageType::kPreVote;
-  const bool free = vote_ == message.from || (vote_ == kNobody && lead_ == kNobody) ||
-                    (asking && message.term > term_);
+void Core::handle_vote_request(const Message& message) {
+  const bool is_pre_vote = message.type == MessageType::kPreVote;
+  const bool can_vote = vote_ == message.from || (vote_ == kNoNode && lead_ == kNoNode) ||
+                        (is_pre_vote && message.term > term_);
   const bool up_to_date = log_.is_up_to_date({message.log_term, message.index});
   // During log repair, this node may have acknowledged entries that its log no longer holds.
-  const bool granted = free && up_to_date && !in_doubt();
-  learn_commit(message);
+  const bool granted = can_vote && up_to_date && !is_repairing();
+  commit_from_vote_message(message);
   // A rejection must carry a term, and there is none before the first election, so drop the
   // request.
   if (!granted && term_ == 0) return;
   // A grant carries the requested term; a rejection carries this node's term.
-  send({.type = asking ? MessageType::kPreVoteResp : MessageType::kVoteResp,
+  send({.type = is_pre_vote ? MessageType::kPreVoteResp : MessageType::kVoteResp,
         .to = message.from,
         .term = granted ? message.term : term_,
         .reject = !granted,
         .known_commit = log_.committed_id()});
-  if (!granted || asking) return;
+  if (!granted || is_pre_vote) return;
   election_elapsed_ = 0;
   vote_ = message.from;
 }
@@ -132,29 +132,29 @@ StepResult Core::step_candidate(Message& message) {
       become_follower(message.term, message.from);
       return step_follower(message);
     case MessageType::kVoteResp:
-      if (role_ == Role::kCandidate) take_vote(message);
+      if (role_ == Role::kCandidate) handle_vote_resp(message);
       return StepResult::kOk;
     case MessageType::kPreVoteResp:
-      if (role_ == Role::kPreCandidate) take_vote(message);
+      if (role_ == Role::kPreCandidate) handle_vote_resp(message);
       return StepResult::kOk;
     default:
       return StepResult::kOk;
   }
 }
 
-void Core::take_vote(const Message& message) {
-  learn_commit(message);
+void Core::handle_vote_resp(const Message& message) {
+  commit_from_vote_message(message);
   if (role_ == Role::kFollower) return;
   tracker_.record_vote(message.from, !message.reject);
   switch (tracker_.tally()) {
     case VoteResult::kPending:
       break;
     case VoteResult::kLost:
-      become_follower(term_, kNobody);
+      become_follower(term_, kNoNode);
       break;
     case VoteResult::kWon:
       if (role_ == Role::kPreCandidate) {
-        run_for(Election::kVote);
+        start_election(Election::kVote);
       } else if (tracker_.has_vote_of(id())) {
         // Wait for the node's own vote to be durable, even if a quorum of peers has responded.
         // Otherwise it could lead, crash, restart without a record of this term, win the same term

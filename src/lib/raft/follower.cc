@@ -32,7 +32,7 @@ StepResult Core::step_follower(Message& message) {
     case MessageType::kTimeoutNow:
       // Skip PreVote: the leader requested this election, so the node is not rejoining after a
       // partition.
-      hup(Election::kTransfer);
+      maybe_campaign(Election::kTransfer);
       return StepResult::kOk;
     case MessageType::kForgetLeader:
       forget_leader();
@@ -42,8 +42,8 @@ StepResult Core::step_follower(Message& message) {
   }
 }
 
-StepResult Core::forward_to_leader(Message& message, StepResult otherwise) {
-  if (lead_ == kNobody) return otherwise;
+StepResult Core::forward_to_leader(Message& message, StepResult result_if_no_leader) {
+  if (lead_ == kNoNode) return result_if_no_leader;
   message.to = lead_;
   message.term = 0;
   send(std::move(message));
@@ -54,32 +54,32 @@ StepResult Core::forward_to_leader(Message& message, StepResult otherwise) {
 // immediately when the leader is known to be down. Does nothing with lease reads, where the leader
 // relies on followers not voting during its lease.
 void Core::forget_leader() {
-  if (options_.read_mode != ReadMode::kLease) lead_ = kNobody;
+  if (options_.read_mode != ReadMode::kLease) lead_ = kNoNode;
 }
 
 void Core::handle_append(const Message& message) {
   Message reply{.type = MessageType::kAppendResp, .to = message.from};
   if (message.index < log_.committed()) {
     reply.index = log_.committed();
-  } else if (const auto last =
-                 log_.follow({message.log_term, message.index}, message.entries, message.commit)) {
+  } else if (const auto last = log_.maybe_append({message.log_term, message.index}, message.entries,
+                                                 message.commit)) {
     reply.index = *last;
   } else {
     // The hint is the last local entry whose term does not exceed the leader's term at that index.
     // It lets the leader skip whole conflicting terms at once (paper §5.3, last part).
-    const EntryId meeting =
-        log_.last_not_above(std::min(message.index, log_.last_index()), message.log_term);
+    const EntryId hint =
+        log_.find_conflict_by_term(std::min(message.index, log_.last_index()), message.log_term);
     reply.index = message.index;
     reply.reject = true;
-    reply.reject_hint = meeting.index;
-    reply.log_term = meeting.term;
+    reply.reject_hint = hint.index;
+    reply.log_term = hint.term;
   }
-  if (in_doubt()) {
+  if (is_repairing()) {
     // A delayed acknowledgement from before the corruption may have raised the leader's match index
     // again, so repeat the repair request.
-    if (reply.reject) ask(message.from);
-    if (!reply.reject) doubt_->confirmed(reply.index);
-    dispel_doubt_if_repaired();
+    if (reply.reject) send_repair_request(message.from);
+    if (!reply.reject) log_repair_->record_match(reply.index);
+    maybe_finish_repair();
   }
   send(std::move(reply));
 }
@@ -87,16 +87,16 @@ void Core::handle_append(const Message& message) {
 void Core::handle_heartbeat(const Message& message) {
   // During log repair, the leader's match index may exceed the local log, so its commit index is
   // not safe to use.
-  if (!in_doubt()) log_.commit_to(message.commit);
-  if (in_doubt() && !doubt_->knows_leaders_end()) ask(message.from);
+  if (!is_repairing()) log_.commit_to(message.commit);
+  if (is_repairing() && !log_repair_->has_leader_last_index()) send_repair_request(message.from);
   send({.type = MessageType::kHeartbeatResp, .to = message.from, .read_round = message.read_round});
 }
 
 void Core::handle_snapshot(const Message& message) {
   const bool restored = message.snapshot != nullptr && restore(message.snapshot);
-  const Index ours = restored ? log_.last_index() : log_.committed();
-  if (in_doubt()) doubt_->confirmed(ours);
-  send({.type = MessageType::kAppendResp, .to = message.from, .index = ours});
+  const Index match_index = restored ? log_.last_index() : log_.committed();
+  if (is_repairing()) log_repair_->record_match(match_index);
+  send({.type = MessageType::kAppendResp, .to = message.from, .index = match_index});
 }
 
 // Installs the snapshot. Returns false if the log already covers it. A snapshot whose configuration
@@ -105,7 +105,7 @@ void Core::handle_snapshot(const Message& message) {
 bool Core::restore(const SnapshotPtr& snapshot) {
   BOOKSTORE_CHECK(role_ == Role::kFollower, "term ", term_);
   if (snapshot->at.index <= log_.committed()) return false;
-  if (log_.holds(snapshot->at)) {
+  if (log_.contains(snapshot->at)) {
     // The log already has these entries, so only advance the commit index.
     log_.commit_to(snapshot->at.index);
     return false;
@@ -113,14 +113,14 @@ bool Core::restore(const SnapshotPtr& snapshot) {
   log_.restore(snapshot);
   // The snapshot's configuration replaces the current one entirely (openraft#1808).
   tracker_ = Tracker(Inflights(options_.max_inflight_messages, options_.max_inflight_bytes));
-  switch_to(Changer(tracker_, log_.last_index()).restore(snapshot->config));
+  switch_to_config(Changer(tracker_, log_.last_index()).restore(snapshot->config));
   return true;
 }
 
 void Core::handle_storage_append_resp(const Message& message) {
   if (message.index != 0) log_.unstable().stable_to({message.log_term, message.index});
   if (message.snapshot != nullptr) applied_snapshot(message.snapshot->at.index);
-  dispel_doubt_if_repaired();
+  maybe_finish_repair();
 }
 
 }  // namespace bookstore::raft

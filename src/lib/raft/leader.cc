@@ -7,9 +7,9 @@ namespace bookstore::raft {
 StepResult Core::step_leader(Message& message) {
   if (message.type == MessageType::kPropose) return propose(message.entries);
   if (message.type == MessageType::kReadIndex) return handle_read_request(message);
-  const bool rival =
+  const bool from_other_leader =
       message.type == MessageType::kAppend || message.type == MessageType::kHeartbeat;
-  BOOKSTORE_CHECK(!rival, message.from, " is a second leader in term ", term_,
+  BOOKSTORE_CHECK(!from_other_leader, message.from, " is a second leader in term ", term_,
                   ": a member has lost persistent state");
   Progress* peer = tracker_.find(message.from);
   if (peer == nullptr) return StepResult::kOk;
@@ -32,34 +32,34 @@ StepResult Core::step_leader(Message& message) {
 StepResult Core::propose(std::vector<Entry>& entries) {
   BOOKSTORE_CHECK(!entries.empty(), "proposal has no entries");
   // If this leader was removed or is transferring leadership, new entries might be lost.
-  if (tracker_.find(id()) == nullptr || transferee_ != kNobody) return StepResult::kProposalDropped;
+  if (tracker_.find(id()) == nullptr || transferee_ != kNoNode) return StepResult::kProposalDropped;
   StepResult result = StepResult::kOk;
   for (size_t i = 0; i < entries.size(); ++i) {
     if (!entries[i].is_conf_change()) continue;
     const auto change = ConfChange::decode(entries[i].data.bytes());
-    const bool refused = !change.has_value() ||
-                         (!options_.disable_conf_change_validation && !refusal(*change).empty());
-    if (refused) {
+    const bool rejected = !change.has_value() || (!options_.disable_conf_change_validation &&
+                                                  !validate_conf_change(*change).empty());
+    if (rejected) {
       entries[i] = Entry{};
-      result = StepResult::kConfChangeRefused;
+      result = StepResult::kConfChangeRejected;
     } else {
       pending_conf_index_ = log_.last_index() + i + 1;
     }
   }
-  if (!append_own(entries)) return StepResult::kProposalDropped;
+  if (!append_as_leader(entries)) return StepResult::kProposalDropped;
   broadcast_append();
   return result;
 }
 
 // Assigns term and indexes to `entries` and appends them. Returns false, without appending, if
 // max_uncommitted_bytes would be exceeded.
-bool Core::append_own(std::vector<Entry>& entries) {
+bool Core::append_as_leader(std::vector<Entry>& entries) {
   Index index = log_.last_index();
   for (Entry& entry : entries) {
     entry.term = term_;
     entry.index = ++index;
   }
-  if (!grow_uncommitted(payload_bytes(entries))) return false;
+  if (!increase_uncommitted_size(payload_bytes(entries))) return false;
   log_.append(entries);
   // The leader counts towards the quorum only once the entries are durable locally.
   send({.type = MessageType::kAppendResp, .to = id(), .index = index});
@@ -75,7 +75,7 @@ void Core::handle_rejection(const Message& message, Progress& peer) {
   Index hint = message.reject_hint;
   // The follower's entries up to the hint have terms of at most log_term, so skip all local entries
   // with a higher term.
-  if (message.log_term > 0) hint = log_.last_not_above(hint, message.log_term).index;
+  if (message.log_term > 0) hint = log_.find_conflict_by_term(hint, message.log_term).index;
   if (!peer.decrease(message.index, hint)) return;
   if (peer.state() == ProgressState::kReplicate) peer.become_probe();
   send_append(message.from);
@@ -84,9 +84,9 @@ void Core::handle_rejection(const Message& message, Progress& peer) {
 void Core::handle_acknowledgement(const Message& message, Progress& peer) {
   // An acknowledgement of the current match index also ends probing (etcd's
   // heartbeat_resp_recovers_from_probing).
-  const bool news = peer.update(message.index) ||
-                    (peer.match() == message.index && peer.state() == ProgressState::kProbe);
-  if (!news) return;
+  const bool made_progress = peer.update(message.index) || (peer.match() == message.index &&
+                                                            peer.state() == ProgressState::kProbe);
+  if (!made_progress) return;
   if (peer.state() == ProgressState::kProbe) {
     peer.become_replicate();
   } else if (peer.state() == ProgressState::kReplicate) {
@@ -101,7 +101,7 @@ void Core::handle_acknowledgement(const Message& message, Progress& peer) {
     peer.become_probe();
   }
   if (maybe_commit()) {
-    release_waiting_reads();
+    release_deferred_reads();
     broadcast_append();
   } else if (message.from != id() && peer.can_bump_commit(log_.committed())) {
     send_append(message.from);
@@ -125,14 +125,14 @@ void Core::handle_heartbeat_resp(const Message& message, Progress& peer) {
   }
   if (message.read_round == 0 || options_.read_mode != ReadMode::kQuorum) return;
   reads_.acknowledge(message.from, message.read_round);
-  for (const ReadQueue::Read& read : reads_.take_proved(tracker_.config().voters)) {
-    answer_read(read.from, read.context, read.index);
+  for (const ReadQueue::Read& read : reads_.take_confirmed(tracker_.config().voters)) {
+    respond_to_read(read.from, read.context, read.index);
   }
 }
 
 void Core::handle_transfer(NodeId to, const Progress& peer) {
   if (peer.is_learner || transferee_ == to) return;
-  transferee_ = kNobody;
+  transferee_ = kNoNode;
   if (to == id()) return;
   // The transfer must finish within one election timeout.
   election_elapsed_ = 0;
@@ -156,10 +156,10 @@ void Core::report_unreachable(NodeId peer) {
   }
 }
 
-void Core::report_snapshot(NodeId peer, bool arrived) {
+void Core::report_snapshot(NodeId peer, bool delivered) {
   Progress* progress = role_ == Role::kLeader ? tracker_.find(peer) : nullptr;
   if (progress == nullptr || progress->state() != ProgressState::kSnapshot) return;
-  if (!arrived) progress->snapshot_failed();
+  if (!delivered) progress->snapshot_failed();
   progress->become_probe();
   // After a success, wait for the follower's acknowledgement. After a failure, wait for the next
   // heartbeat before retrying.

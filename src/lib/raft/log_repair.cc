@@ -6,31 +6,31 @@
 
 namespace bookstore::raft {
 
-void Doubt::new_term() {
+void LogRepair::reset_for_new_term() {
   leader_last_.reset();
-  confirmed_ = 0;
+  match_ = 0;
 }
 
-void Doubt::confirmed(Index index) {
-  confirmed_ = std::max(confirmed_, index);
+void LogRepair::record_match(Index index) {
+  match_ = std::max(match_, index);
 }
 
-bool Doubt::repaired(Index durable) const {
-  return leader_last_.has_value() && std::min(confirmed_, durable) >= *leader_last_;
+bool LogRepair::is_complete(Index durable) const {
+  return leader_last_.has_value() && std::min(match_, durable) >= *leader_last_;
 }
 
-bool Doubt::everybody_lost(NodeId self, const JointVoters& voters) const {
-  const auto too_few_left = [&](const NodeSet& half) {
+bool LogRepair::quorum_lost(NodeId self, const JointVoters& voters) const {
+  const auto lacks_majority = [&](const NodeSet& half) {
     const auto lost = std::count_if(half.begin(), half.end(), [&](NodeId id) {
-      const auto answer = doubts_.find(id);
-      return id == self || (answer != doubts_.end() && answer->second);
+      const auto found = repairing_voters_.find(id);
+      return id == self || (found != repairing_voters_.end() && found->second);
     });
     return !half.empty() && half.size() - static_cast<size_t>(lost) < majority_of(half.size());
   };
-  return too_few_left(voters.incoming) || too_few_left(voters.outgoing);
+  return lacks_majority(voters.incoming) || lacks_majority(voters.outgoing);
 }
 
-std::string Doubt::to_string() const {
+std::string LogRepair::to_string() const {
   return absl::StrCat("entries after ", after_, " in this node's log may be lost");
 }
 

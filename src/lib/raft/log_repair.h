@@ -19,41 +19,41 @@ namespace bookstore::raft {
 // committed in earlier terms and every entry that this node can have acknowledged in this term.
 //
 // Owned by Core. Not thread-safe.
-class Doubt {
+class LogRepair {
  public:
   // `nonce` is echoed in repair responses. It distinguishes them from responses to requests sent
   // before a restart, whose last index may be out of date.
-  Doubt(Index after, uint64_t question) : after_(after), question_(question) {}
+  LogRepair(Index after, uint64_t nonce) : after_(after), nonce_(nonce) {}
 
-  uint64_t question() const { return question_; }
+  uint64_t nonce() const { return nonce_; }
 
   // Discards the leader's last index and the match index, which are valid for one term only.
-  void new_term();
+  void reset_for_new_term();
   // Records the last index that the current term's leader reported in response to this nonce.
-  void leader_ends_at(Index last) { leader_last_ = last; }
-  bool knows_leaders_end() const { return leader_last_.has_value(); }
+  void set_leader_last_index(Index last) { leader_last_ = last; }
+  bool has_leader_last_index() const { return leader_last_.has_value(); }
   // Records that the local log matches the leader's up to `index`.
-  void confirmed(Index index);
+  void record_match(Index index);
   // Returns the last index known to be intact: `after`, or the match index of this term if higher.
-  Index holds_until() const { return std::max(after_, confirmed_); }
+  Index last_intact_index() const { return std::max(after_, match_); }
   // Returns true if the repair is complete. `durable` is the last durable index of the local log.
-  bool repaired(Index durable) const;
+  bool is_complete(Index durable) const;
 
   // Records whether `voter` is repairing its own log.
-  void heard(NodeId voter, bool doubts) { doubts_[voter] = doubts; }
+  void record_voter_state(NodeId voter, bool repairing) { repairing_voters_[voter] = repairing; }
   // Returns true if so many voters, including `self`, are repairing that the rest are not a quorum.
   // No leader can then be elected without operator action.
-  bool everybody_lost(NodeId self, const JointVoters& voters) const;
+  bool quorum_lost(NodeId self, const JointVoters& voters) const;
 
   // Example: "entries after 5 in this node's log may be lost"
   std::string to_string() const;
 
  private:
   Index after_;
-  uint64_t question_;
+  uint64_t nonce_;
   std::optional<Index> leader_last_;
-  Index confirmed_ = 0;
-  std::map<NodeId, bool> doubts_;
+  Index match_ = 0;
+  std::map<NodeId, bool> repairing_voters_;
 };
 
 }  // namespace bookstore::raft

@@ -9,49 +9,49 @@
 namespace bookstore::raft {
 namespace {
 
-const JointVoters kThree{{1, 2, 3}, {}};
+const JointVoters kThreeVoters{{1, 2, 3}, {}};
 
 TEST(LogRepair, CompletesWhenLeadersLogIsDurable) {
-  Doubt doubt(5, 77);
-  doubt.confirmed(9);
-  EXPECT_FALSE(doubt.repaired(9)) << "the leader's last index is unknown";
-  doubt.leader_ends_at(10);
-  EXPECT_FALSE(doubt.repaired(20)) << "only 9 of the 20 entries match the leader's";
-  doubt.confirmed(10);
-  EXPECT_FALSE(doubt.repaired(9)) << "the last entry is not durable yet";
-  EXPECT_TRUE(doubt.repaired(10));
+  LogRepair repair(5, 77);
+  repair.record_match(9);
+  EXPECT_FALSE(repair.is_complete(9)) << "the leader's last index is unknown";
+  repair.set_leader_last_index(10);
+  EXPECT_FALSE(repair.is_complete(20)) << "only 9 of the 20 entries match the leader's";
+  repair.record_match(10);
+  EXPECT_FALSE(repair.is_complete(9)) << "the last entry is not durable yet";
+  EXPECT_TRUE(repair.is_complete(10));
 }
 
 TEST(LogRepair, NewTermDiscardsProgress) {
-  Doubt doubt(5, 77);
-  doubt.leader_ends_at(6);
-  doubt.confirmed(6);
-  doubt.new_term();
-  EXPECT_FALSE(doubt.repaired(6));
-  doubt.leader_ends_at(7);
-  EXPECT_FALSE(doubt.repaired(7));
+  LogRepair repair(5, 77);
+  repair.set_leader_last_index(6);
+  repair.record_match(6);
+  repair.reset_for_new_term();
+  EXPECT_FALSE(repair.is_complete(6));
+  repair.set_leader_last_index(7);
+  EXPECT_FALSE(repair.is_complete(7));
 }
 
 TEST(LogRepair, DetectsLostQuorum) {
-  Doubt doubt(5, 77);
-  doubt.heard(3, false);
-  EXPECT_FALSE(doubt.everybody_lost(1, kThree));
-  doubt.heard(2, true);
-  EXPECT_TRUE(doubt.everybody_lost(1, kThree));
+  LogRepair repair(5, 77);
+  repair.record_voter_state(3, false);
+  EXPECT_FALSE(repair.quorum_lost(1, kThreeVoters));
+  repair.record_voter_state(2, true);
+  EXPECT_TRUE(repair.quorum_lost(1, kThreeVoters));
 }
 
 // One of three nodes, with a corrupt log. Entries 1 to 3 are intact. Entries 4 and 5 of term 1 are
 // present, but the lost records may have overwritten them.
-class Damaged : public testing::Test {
+class LogRepairNodeTest : public testing::Test {
  protected:
-  Damaged() : storage_(ConfState{{1, 2, 3}, {}, {}, {}, false}) {
+  LogRepairNodeTest() : storage_(ConfState{{1, 2, 3}, {}, {}, {}, false}) {
     for (Index index = 1; index <= 5; ++index) {
       Entry entry;
       entry.term = 1;
       entry.index = index;
       storage_.append({&entry, 1});
     }
-    storage_.set_hard_state({2, kNobody, 3});
+    storage_.set_hard_state({2, kNoNode, 3});
     node_.emplace(Options{.id = 1, .lost_after = 3}, storage_, random_);
     process();
   }
@@ -79,13 +79,13 @@ class Damaged : public testing::Test {
   Message heartbeat() {
     return {.type = MessageType::kHeartbeat, .from = 2, .to = 1, .term = 3, .commit = 6};
   }
-  Message leader_ends_at(Index last) {
-    return {.type = MessageType::kDoubtResp,
+  Message leader_repair_resp(Index last) {
+    return {.type = MessageType::kRepairResp,
             .from = 2,
             .to = 1,
             .log_term = 3,
             .index = last,
-            .read_round = node_->core().doubt()->question()};
+            .read_round = node_->core().log_repair()->nonce()};
   }
   Message append(Index after, Term after_term, size_t count) {
     Message message{.type = MessageType::kAppend,
@@ -109,7 +109,7 @@ class Damaged : public testing::Test {
   std::optional<Node> node_;
 };
 
-TEST_F(Damaged, RejectsVoteEvenForLongerLog) {
+TEST_F(LogRepairNodeTest, RejectsVoteEvenForLongerLog) {
   const auto sent = step(vote_request(100));
   ASSERT_EQ(sent.size(), 1u);
   EXPECT_EQ(sent[0].type, MessageType::kVoteResp);
@@ -127,41 +127,41 @@ TEST(LogRepair, DropsPreVoteBeforeFirstElection) {
   EXPECT_FALSE(node.has_ready() && !node.ready().messages.empty());
 }
 
-TEST_F(Damaged, SendsRepairRequestsInsteadOfCampaigning) {
+TEST_F(LogRepairNodeTest, SendsRepairRequestsInsteadOfCampaigning) {
   std::vector<Message> sent;
   for (int i = 0; i < 40 && sent.empty(); ++i) {
     node_->tick();
     sent = process();
   }
   ASSERT_EQ(sent.size(), 2u);
-  EXPECT_EQ(sent[0].type, MessageType::kDoubt);
+  EXPECT_EQ(sent[0].type, MessageType::kRepair);
   EXPECT_EQ(node_->core().role(), Role::kFollower);
   node_->campaign();
   EXPECT_TRUE(process().empty());
 }
 
-TEST_F(Damaged, SendsRepairRequestOnHeartbeatUntilLeaderResponds) {
+TEST_F(LogRepairNodeTest, SendsRepairRequestOnHeartbeatUntilLeaderResponds) {
   const auto sent = step(heartbeat());
   ASSERT_EQ(sent.size(), 2u);
-  EXPECT_EQ(sent[0].type, MessageType::kDoubt);
+  EXPECT_EQ(sent[0].type, MessageType::kRepair);
   EXPECT_EQ(sent[0].index, 3u);
   EXPECT_EQ(sent[1].type, MessageType::kHeartbeatResp);
-  step(leader_ends_at(6));
+  step(leader_repair_resp(6));
   EXPECT_EQ(step(heartbeat()).size(), 1u) << "the repair request is not repeated";
 }
 
-TEST_F(Damaged, IgnoresCommitIndexInHeartbeat) {
+TEST_F(LogRepairNodeTest, IgnoresCommitIndexInHeartbeat) {
   step(heartbeat());
   EXPECT_EQ(node_->core().log().committed(), 3u);
 }
 
-TEST_F(Damaged, VotesAgainAfterReceivingLeadersWholeLog) {
+TEST_F(LogRepairNodeTest, VotesAgainAfterReceivingLeadersWholeLog) {
   step(heartbeat());
-  step(leader_ends_at(6));
+  step(leader_repair_resp(6));
   step(append(3, 1, 2));
-  EXPECT_TRUE(node_->core().doubt().has_value()) << "entry 6 is still missing";
+  EXPECT_TRUE(node_->core().log_repair().has_value()) << "entry 6 is still missing";
   step(append(5, 3, 1));
-  EXPECT_FALSE(node_->core().doubt().has_value());
+  EXPECT_FALSE(node_->core().log_repair().has_value());
   Message request = vote_request(100);
   request.by_transfer = true;  // Bypasses the leader lease.
   const auto sent = step(request);
@@ -172,37 +172,37 @@ TEST_F(Damaged, VotesAgainAfterReceivingLeadersWholeLog) {
 // The local log is as long as the leader's from the start, but holds entries that the lost records
 // overwrote. If length were enough, the node would vote for a candidate that lacks entry 4 of term
 // 2.
-TEST_F(Damaged, EqualLogLengthDoesNotCompleteRepair) {
+TEST_F(LogRepairNodeTest, EqualLogLengthDoesNotCompleteRepair) {
   step(heartbeat());
-  step(leader_ends_at(5));
+  step(leader_repair_resp(5));
   step(append(3, 1, 0));
-  EXPECT_TRUE(node_->core().doubt().has_value()) << "the logs match only up to index 3";
+  EXPECT_TRUE(node_->core().log_repair().has_value()) << "the logs match only up to index 3";
   step(append(3, 1, 2));
-  EXPECT_FALSE(node_->core().doubt().has_value());
+  EXPECT_FALSE(node_->core().log_repair().has_value());
   EXPECT_EQ(node_->core().log().term(5), 3u);
 }
 
-TEST_F(Damaged, IgnoresResponseWithWrongNonceOrNotFromCurrentLeader) {
+TEST_F(LogRepairNodeTest, IgnoresResponseWithWrongNonceOrNotFromCurrentLeader) {
   step(heartbeat());
   step(append(3, 1, 2));
-  Message other_life = leader_ends_at(4);
-  other_life.read_round ^= 1;
-  step(other_life);
-  Message no_leader = leader_ends_at(4);
+  Message wrong_nonce = leader_repair_resp(4);
+  wrong_nonce.read_round ^= 1;
+  step(wrong_nonce);
+  Message no_leader = leader_repair_resp(4);
   no_leader.log_term = 0;  // A non-leader may have lost, in a restart, entries that it sent.
   step(no_leader);
-  Message earlier_term = leader_ends_at(4);
+  Message earlier_term = leader_repair_resp(4);
   earlier_term.log_term = 2;
   step(earlier_term);
-  EXPECT_TRUE(node_->core().doubt().has_value());
-  step(leader_ends_at(5));
-  EXPECT_FALSE(node_->core().doubt().has_value());
+  EXPECT_TRUE(node_->core().log_repair().has_value());
+  step(leader_repair_resp(5));
+  EXPECT_FALSE(node_->core().log_repair().has_value());
 }
 
-TEST_F(Damaged, RepairResponseReportsOwnRepair) {
-  const auto sent = step({.type = MessageType::kDoubt, .from = 3, .to = 1});
+TEST_F(LogRepairNodeTest, RepairResponseReportsOwnRepair) {
+  const auto sent = step({.type = MessageType::kRepair, .from = 3, .to = 1});
   ASSERT_EQ(sent.size(), 1u);
-  EXPECT_EQ(sent[0].type, MessageType::kDoubtResp);
+  EXPECT_EQ(sent[0].type, MessageType::kRepairResp);
   EXPECT_EQ(sent[0].index, 5u);
   EXPECT_EQ(sent[0].log_term, 0u) << "the node is not a leader";
   EXPECT_TRUE(sent[0].reject);
@@ -210,13 +210,13 @@ TEST_F(Damaged, RepairResponseReportsOwnRepair) {
 
 // A delayed acknowledgement from before the corruption raises the leader's match index again, so
 // the node must repeat its repair request.
-TEST_F(Damaged, RepeatsRepairRequestWhenRejectingAppend) {
+TEST_F(LogRepairNodeTest, RepeatsRepairRequestWhenRejectingAppend) {
   step(heartbeat());
-  step(leader_ends_at(9));
+  step(leader_repair_resp(9));
   step(append(3, 1, 1));
   const auto sent = step(append(8, 3, 1));
   ASSERT_EQ(sent.size(), 2u);
-  EXPECT_EQ(sent[0].type, MessageType::kDoubt);
+  EXPECT_EQ(sent[0].type, MessageType::kRepair);
   EXPECT_EQ(sent[0].index, 4u) << "entries received since the corruption are intact";
   EXPECT_TRUE(sent[1].reject);
 }
@@ -251,9 +251,9 @@ TEST(LogRepair, LeaderResetsMatchAndProbesFromIntactIndex) {
   step({.type = MessageType::kAppendResp, .term = 1, .index = 6});
   ASSERT_EQ(leader.core().tracker().find(2)->match(), 6u);
 
-  const auto sent = step({.type = MessageType::kDoubt, .index = 3, .read_round = 77});
+  const auto sent = step({.type = MessageType::kRepair, .index = 3, .read_round = 77});
   ASSERT_EQ(sent.size(), 2u);
-  EXPECT_EQ(sent[0].type, MessageType::kDoubtResp);
+  EXPECT_EQ(sent[0].type, MessageType::kRepairResp);
   EXPECT_EQ(sent[0].index, 6u);
   EXPECT_EQ(sent[0].log_term, 1u);
   EXPECT_EQ(sent[0].read_round, 77u);

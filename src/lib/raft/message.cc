@@ -14,8 +14,8 @@ bool needs_term(MessageType type) {
     case MessageType::kStorageApplyResp:
     case MessageType::kStorageAppend:
     case MessageType::kStorageAppendResp:
-    case MessageType::kDoubt:
-    case MessageType::kDoubtResp:
+    case MessageType::kRepair:
+    case MessageType::kRepairResp:
       return false;
     default:
       return true;
@@ -36,7 +36,7 @@ bool is_malformed(const Message& message) {
       return false;
     case MessageType::kSnapshot:
       return message.snapshot == nullptr || message.snapshot->empty() ||
-             !Configuration::from_unchecked(message.snapshot->config).problem().empty();
+             !Configuration::from_unchecked(message.snapshot->config).validation_error().empty();
     default:
       return false;
   }
@@ -61,7 +61,7 @@ bool is_response(MessageType type) {
     case MessageType::kPreVoteResp:
     case MessageType::kHeartbeatResp:
     case MessageType::kReadIndexResp:
-    case MessageType::kDoubtResp:
+    case MessageType::kRepairResp:
       return true;
     default:
       return false;

@@ -14,7 +14,7 @@ namespace bookstore::raft {
 // written as one record.
 struct HardState {
   Term term = 0;
-  NodeId vote = kNobody;
+  NodeId vote = kNoNode;
   Index commit = 0;
 
   bool empty() const { return *this == HardState{}; }
@@ -34,30 +34,30 @@ using SnapshotPtr = std::shared_ptr<const Snapshot>;
 // The comments name the Message fields that each type uses. The numeric values are part of the wire
 // format.
 enum class MessageType : uint8_t {
-  kPropose,           // To the leader: entries.
-  kAppend,            // AppendEntries: entries after (log_term, index); commit.
-  kAppendResp,        // The log matches up to index; or reject, reject_hint and log_term.
-  kVote,              // RequestVote: the candidate's last entry is (log_term, index).
-  kVoteResp,          // reject is set if the vote is not granted.
-  kPreVote,           // Like kVote, but changes neither term nor vote (thesis §9.6).
-  kPreVoteResp,       // Like kVoteResp.
-  kSnapshot,          // InstallSnapshot: snapshot.
-  kHeartbeat,         // commit, read_round.
-  kHeartbeatResp,     // Echoes read_round.
-  kTransferLeader,    // To the leader: from is the transferee.
-  kTimeoutNow,        // Makes the transferee campaign immediately (thesis §3.10).
-  kReadIndex,         // To the leader: entries[0] holds the request context.
-  kReadIndexResp,     // index is the read index; entries[0] holds the context.
-  kForgetLeader,      // See Node::forget_leader().
-  kStorageAppend,     // To kAppendThread: persist hard state, entries and snapshot.
-  kStorageAppendResp, // The log is durable up to (log_term, index).
-  kStorageApply,      // To kApplyThread: apply entries.
-  kStorageApplyResp,  // entries were applied.
+  kPropose,            // To the leader: entries.
+  kAppend,             // AppendEntries: entries after (log_term, index); commit.
+  kAppendResp,         // The log matches up to index; or reject, reject_hint and log_term.
+  kVote,               // RequestVote: the candidate's last entry is (log_term, index).
+  kVoteResp,           // reject is set if the vote is not granted.
+  kPreVote,            // Like kVote, but changes neither term nor vote (thesis §9.6).
+  kPreVoteResp,        // Like kVoteResp.
+  kSnapshot,           // InstallSnapshot: snapshot.
+  kHeartbeat,          // commit, read_round.
+  kHeartbeatResp,      // Echoes read_round.
+  kTransferLeader,     // To the leader: from is the transferee.
+  kTimeoutNow,         // Makes the transferee campaign immediately (thesis §3.10).
+  kReadIndex,          // To the leader: entries[0] holds the request context.
+  kReadIndexResp,      // index is the read index; entries[0] holds the context.
+  kForgetLeader,       // See Node::forget_leader().
+  kStorageAppend,      // To kAppendThread: persist hard state, entries and snapshot.
+  kStorageAppendResp,  // The log is durable up to (log_term, index).
+  kStorageApply,       // To kApplyThread: apply entries.
+  kStorageApplyResp,   // entries were applied.
   // Log repair request (raft/log_repair.h): the sender may have lost entries after index.
-  kDoubt,
+  kRepair,
   // index is the sender's last index. log_term is its term if it is the leader, otherwise 0. reject
   // is set if the sender is repairing its own log.
-  kDoubtResp,
+  kRepairResp,
 };
 constexpr int kMessageTypes = 21;
 
@@ -65,19 +65,19 @@ constexpr int kMessageTypes = 21;
 // uses. The transport may drop, duplicate and reorder messages, but must not deliver a partial one.
 struct Message {
   MessageType type = MessageType::kPropose;
-  NodeId from = kNobody;
-  NodeId to = kNobody;
+  NodeId from = kNoNode;
+  NodeId to = kNoNode;
   Term term = 0;  // 0 for local messages, proposals, reads and repair messages.
   Term log_term = 0;
   Index index = 0;
   std::vector<Entry> entries;
   Index commit = 0;
-  NodeId vote = kNobody;  // kStorageAppend: the hard state's vote.
+  NodeId vote = kNoNode;  // kStorageAppend: the hard state's vote.
   bool reject = false;
   Index reject_hint = 0;
   bool by_transfer = false;  // Vote requests: the election is part of a leader transfer.
-  uint64_t read_round = 0;  // Heartbeats: ReadIndex round, or 0. Repair messages: the nonce.
-  EntryId known_commit;  // Vote requests and responses: the sender's last committed entry.
+  uint64_t read_round = 0;   // Heartbeats: ReadIndex round, or 0. Repair messages: the nonce.
+  EntryId known_commit;      // Vote requests and responses: the sender's last committed entry.
   SnapshotPtr snapshot;
   std::vector<Message> responses;  // Storage requests: sent, in order, once the work is done.
 };

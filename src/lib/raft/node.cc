@@ -63,9 +63,9 @@ bool Node::has_ready() const {
 }
 
 Ready Node::ready() {
-  Ready made;
-  ready(&made);
-  return made;
+  Ready result;
+  ready(&result);
+  return result;
 }
 
 void Node::ready(Ready* out) {
@@ -96,8 +96,8 @@ void Node::ready(Ready* out) {
     if (!ready.committed_entries.empty()) ready.messages.push_back(storage_apply(ready));
   } else {
     for (Message& message : core_.after_append) {
-      auto& place = message.to == core_.id() ? steps_on_advance_ : ready.messages;
-      place.push_back(std::move(message));
+      auto& destination = message.to == core_.id() ? steps_on_advance_ : ready.messages;
+      destination.push_back(std::move(message));
     }
     core_.after_append.clear();
   }
@@ -124,7 +124,8 @@ void Node::accept(const Ready& ready) {
 }
 
 void Node::advance() {
-  BOOKSTORE_CHECK(!core_.options().asynchronous_writes, "advance() must not be called with asynchronous writes");
+  BOOKSTORE_CHECK(!core_.options().asynchronous_writes,
+                  "advance() must not be called with asynchronous writes");
   BOOKSTORE_CHECK(advancing_, "advance() called without ready()");
   advancing_ = false;
   for (Message& message : steps_on_advance_) core_.step(std::move(message));
@@ -173,11 +174,11 @@ Message Node::storage_append_resp(const Ready& ready) const {
 }
 
 Message Node::storage_apply(const Ready& ready) const {
-  Message done{.type = MessageType::kStorageApplyResp, .from = kApplyThread, .to = core_.id()};
-  done.entries = ready.committed_entries;
+  Message response{.type = MessageType::kStorageApplyResp, .from = kApplyThread, .to = core_.id()};
+  response.entries = ready.committed_entries;
   Message message{.type = MessageType::kStorageApply, .from = core_.id(), .to = kApplyThread};
   message.entries = ready.committed_entries;
-  message.responses.push_back(std::move(done));
+  message.responses.push_back(std::move(response));
   return message;
 }
 

@@ -43,7 +43,7 @@ class Node {
   void report_unreachable(NodeId peer) { core_.report_unreachable(peer); }
   // Reports the outcome of a snapshot transfer. Replication to `peer` is paused until this call or
   // an acknowledgement.
-  void report_snapshot(NodeId peer, bool arrived) { core_.report_snapshot(peer, arrived); }
+  void report_snapshot(NodeId peer, bool delivered) { core_.report_snapshot(peer, delivered); }
   // Applies a committed configuration change. Call it once for each such entry, and store the
   // result in the next snapshot. To reject a change, pass it with its node ids set to 0.
   ConfState apply_conf_change(const ConfChange& change) { return core_.apply_conf_change(change); }

@@ -15,13 +15,13 @@ NodeSet::NodeSet(const std::vector<NodeId>& ids) : ids_(ids) {
 }
 
 void NodeSet::insert(NodeId id) {
-  const auto place = std::lower_bound(ids_.begin(), ids_.end(), id);
-  if (place == ids_.end() || *place != id) ids_.insert(place, id);
+  const auto position = std::lower_bound(ids_.begin(), ids_.end(), id);
+  if (position == ids_.end() || *position != id) ids_.insert(position, id);
 }
 
 void NodeSet::erase(NodeId id) {
-  const auto place = std::lower_bound(ids_.begin(), ids_.end(), id);
-  if (place != ids_.end() && *place == id) ids_.erase(place);
+  const auto position = std::lower_bound(ids_.begin(), ids_.end(), id);
+  if (position != ids_.end() && *position == id) ids_.erase(position);
 }
 
 bool NodeSet::contains(NodeId id) const {

@@ -19,7 +19,7 @@ ConfState voters(std::vector<NodeId> ids) {
 }
 
 // Persists and advances until the node has no more work. Returns the messages sent.
-std::vector<Message> settle(Node& node, MemoryStorage& storage) {
+std::vector<Message> process_until_idle(Node& node, MemoryStorage& storage) {
   std::vector<Message> sent;
   while (node.has_ready()) {
     Ready ready = node.ready();
@@ -39,7 +39,8 @@ TEST(Node, IsDeterministic) {
     Node node({.id = 1}, storage, random);
     for (int i = 0; i < 60; ++i) {
       node.tick();
-      for (const Message& message : settle(node, storage)) text += describe(message) + "\n";
+      for (const Message& message : process_until_idle(node, storage))
+        text += describe(message) + "\n";
     }
     return text;
   };
@@ -59,18 +60,18 @@ TEST(Node, RandomizedElectionTimeoutsRarelyCollide) {
     return ticks;
   };
   std::set<int> seen;
-  int met = 0;
+  int collisions = 0;
   for (int round = 0; round < 1'000; ++round) {
-    const int three[] = {ticks_until_it_campaigns(), ticks_until_it_campaigns(),
-                         ticks_until_it_campaigns()};
-    seen.insert(std::begin(three), std::end(three));
-    const int first = *std::min_element(std::begin(three), std::end(three));
-    met += std::count(std::begin(three), std::end(three), first) > 1 ? 1 : 0;
+    const int timeouts[] = {ticks_until_it_campaigns(), ticks_until_it_campaigns(),
+                            ticks_until_it_campaigns()};
+    seen.insert(std::begin(timeouts), std::end(timeouts));
+    const int first = *std::min_element(std::begin(timeouts), std::end(timeouts));
+    collisions += std::count(std::begin(timeouts), std::end(timeouts), first) > 1 ? 1 : 0;
   }
   EXPECT_EQ(*seen.begin(), 10);
   EXPECT_EQ(*seen.rbegin(), 19);
   EXPECT_EQ(seen.size(), 10u);
-  EXPECT_LT(met, 200) << "collisions in 1,000 elections with three nodes";
+  EXPECT_LT(collisions, 200) << "collisions in 1,000 elections with three nodes";
 }
 
 TEST(Node, RejectsInvalidNetworkMessages) {
@@ -99,18 +100,18 @@ TEST(Node, LeaderLimitsUncommittedBytes) {
   MemoryStorage storage(voters({1, 2, 3}));
   Node node({.id = 1, .max_uncommitted_bytes = 10, .pre_vote = false}, storage, random);
   node.campaign();
-  settle(node, storage);
+  process_until_idle(node, storage);
   ASSERT_EQ(node.step({.type = MessageType::kVoteResp, .from = 2, .to = 1, .term = 1}),
             StepResult::kOk);
   ASSERT_EQ(node.core().role(), Role::kLeader);
   EXPECT_EQ(node.propose("a proposal of any size is taken alone"), StepResult::kOk);
   EXPECT_EQ(node.propose("more"), StepResult::kProposalDropped);
   EXPECT_EQ(node.propose(""), StepResult::kOk) << "empty proposals are always accepted";
-  settle(node, storage);
+  process_until_idle(node, storage);
   ASSERT_EQ(
       node.step({.type = MessageType::kAppendResp, .from = 2, .to = 1, .term = 1, .index = 3}),
       StepResult::kOk);
-  settle(node, storage);
+  process_until_idle(node, storage);
   EXPECT_EQ(node.propose("more"), StepResult::kOk) << "applying entries frees the quota";
 }
 
@@ -148,7 +149,8 @@ TEST(Node, CandidateBecomesLeaderOnlyAfterOwnVoteIsDurable) {
     ASSERT_EQ(node.step({.type = MessageType::kVoteResp, .from = voter, .to = 1, .term = 1}),
               StepResult::kOk);
   }
-  EXPECT_EQ(node.core().role(), Role::kCandidate) << "it has a quorum, but its own vote is not durable";
+  EXPECT_EQ(node.core().role(), Role::kCandidate)
+      << "it has a quorum, but its own vote is not durable";
   for (const Message& response : write->responses) ASSERT_EQ(node.step(response), StepResult::kOk);
   EXPECT_EQ(node.core().role(), Role::kLeader);
 }
@@ -163,7 +165,7 @@ TEST(Node, DoesNotCampaignWithUnappliedConfChange) {
   ASSERT_EQ(node.step(append), StepResult::kOk);
   node.campaign();
   EXPECT_EQ(node.core().role(), Role::kFollower);
-  settle(node, storage);
+  process_until_idle(node, storage);
   node.campaign();
   EXPECT_EQ(node.core().role(), Role::kCandidate);
 }
@@ -173,11 +175,11 @@ TEST(Node, DoesNotCampaignWithUnappliedConfChange) {
 TEST(Node, RejectsLowerTermPreVoteWithCurrentTerm) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2}));
-  storage.set_hard_state({5, kNobody, 0});
+  storage.set_hard_state({5, kNoNode, 0});
   Node node({.id = 1}, storage, random);
   ASSERT_EQ(node.step({.type = MessageType::kPreVote, .from = 2, .to = 1, .term = 3}),
             StepResult::kOk);
-  const std::vector<Message> sent = settle(node, storage);
+  const std::vector<Message> sent = process_until_idle(node, storage);
   ASSERT_THAT(sent, SizeIs(1));
   EXPECT_EQ(describe(sent.front()), "1->2 MsgPreVoteResp Term:5 Log:0/0 Rejected (Hint: 0)");
 }
@@ -189,7 +191,7 @@ TEST(Node, CommitIndexChangeAloneNeedsNoSync) {
   Message append{.type = MessageType::kAppend, .from = 2, .to = 1, .term = 1};
   append.entries.push_back({1, 1, EntryKind::kNormal, Payload("a")});
   ASSERT_EQ(node.step(append), StepResult::kOk);
-  settle(node, storage);
+  process_until_idle(node, storage);
   ASSERT_EQ(
       node.step({.type = MessageType::kHeartbeat, .from = 2, .to = 1, .term = 1, .commit = 1}),
       StepResult::kOk);
@@ -205,26 +207,26 @@ TEST(Node, SendsNewerSnapshotWhenLogIsCompactedDuringTransfer) {
   MemoryStorage storage(config);
   Node node({.id = 1}, storage, random);
   node.campaign();
-  settle(node, storage);
+  process_until_idle(node, storage);
   const auto snapshot_at = [&](Index index) {
-    storage.keep(std::make_shared<Snapshot>(Snapshot{{1, index}, config, {}}));
+    storage.set_snapshot(std::make_shared<Snapshot>(Snapshot{{1, index}, config, {}}));
     ASSERT_TRUE(storage.compact(index));
   };
   const auto snapshots_sent = [&] {
     std::string text;
-    for (const Message& message : settle(node, storage)) {
+    for (const Message& message : process_until_idle(node, storage)) {
       if (message.type == MessageType::kSnapshot) text += describe(*message.snapshot);
     }
     return text;
   };
   ASSERT_EQ(node.propose("a"), StepResult::kOk);
-  settle(node, storage);
+  process_until_idle(node, storage);
   snapshot_at(2);
   ASSERT_EQ(node.step({.type = MessageType::kHeartbeatResp, .from = 2, .to = 1, .term = 1}),
             StepResult::kOk);
   EXPECT_THAT(snapshots_sent(), ::testing::StartsWith("Index:2 "));
   ASSERT_EQ(node.propose("b"), StepResult::kOk);
-  settle(node, storage);
+  process_until_idle(node, storage);
   snapshot_at(3);
   ASSERT_EQ(
       node.step({.type = MessageType::kAppendResp, .from = 2, .to = 1, .term = 1, .index = 2}),
@@ -248,7 +250,7 @@ TEST(Node, DropsReadsBeyondPendingLimit) {
   MemoryStorage storage(voters({1, 2, 3}));
   Node node({.id = 1, .max_pending_reads = 2, .pre_vote = false}, storage, random);
   node.campaign();
-  settle(node, storage);
+  process_until_idle(node, storage);
   ASSERT_EQ(node.step({.type = MessageType::kVoteResp, .from = 2, .to = 1, .term = 1}),
             StepResult::kOk);
   EXPECT_EQ(node.read_index("a"), StepResult::kOk);
@@ -261,18 +263,20 @@ TEST(NodeDeathTest, AbortsOnSecondLeaderInSameTerm) {
   MemoryStorage storage(voters({1}));
   Node node({.id = 1}, storage, random);
   node.campaign();
-  settle(node, storage);
+  process_until_idle(node, storage);
   ASSERT_EQ(node.core().role(), Role::kLeader);
   EXPECT_DEATH((void)node.step({.type = MessageType::kHeartbeat, .from = 2, .to = 1, .term = 1}),
                "is a second leader in term");
 }
 
 TEST(Options, ValidationNamesInvalidField) {
-  EXPECT_EQ(Options{}.problem(), "id: must not be 0 or a storage thread id");
-  EXPECT_EQ((Options{.id = 1}).problem(), "");
-  EXPECT_THAT((Options{.id = 1, .election_ticks = 1}).problem(), ::testing::StartsWith("election"));
-  EXPECT_THAT((Options{.id = 1, .check_quorum = false, .read_mode = ReadMode::kLease}).problem(),
-              ::testing::HasSubstr("lease"));
+  EXPECT_EQ(Options{}.validation_error(), "id: must not be 0 or a storage thread id");
+  EXPECT_EQ((Options{.id = 1}).validation_error(), "");
+  EXPECT_THAT((Options{.id = 1, .election_ticks = 1}).validation_error(),
+              ::testing::StartsWith("election"));
+  EXPECT_THAT(
+      (Options{.id = 1, .check_quorum = false, .read_mode = ReadMode::kLease}).validation_error(),
+      ::testing::HasSubstr("lease"));
 }
 
 TEST(ReadQueue, RoundNeedsBothMajoritiesInJointConfig) {
@@ -283,11 +287,12 @@ TEST(ReadQueue, RoundNeedsBothMajoritiesInJointConfig) {
   const uint64_t second = reads.add({1, Payload("b"), 8}, 1);
   reads.acknowledge(3, second);
   reads.acknowledge(9, second + 100);  // This round was never started.
-  EXPECT_THAT(reads.take_proved(joint), IsEmpty()) << "only node 3 of the outgoing voters responded";
+  EXPECT_THAT(reads.take_confirmed(joint), IsEmpty())
+      << "only node 3 of the outgoing voters responded";
   reads.acknowledge(4, first);
-  const auto proved = reads.take_proved(joint);
-  ASSERT_THAT(proved, SizeIs(1));
-  EXPECT_EQ(proved.front().index, 7u);
+  const auto confirmed = reads.take_confirmed(joint);
+  ASSERT_THAT(confirmed, SizeIs(1));
+  EXPECT_EQ(confirmed.front().index, 7u);
   EXPECT_EQ(reads.size(), 1u);
 }
 

@@ -16,7 +16,7 @@ enum class ReadMode : uint8_t { kQuorum, kLease };
 
 // Options configures a Node.
 struct Options {
-  NodeId id = kNobody;
+  NodeId id = kNoNode;
   // A follower campaigns after a random number of ticks in [election_ticks, 2 * election_ticks)
   // without a message from the leader.
   int election_ticks = 10;
@@ -31,12 +31,12 @@ struct Options {
   // may be in flight. If false, each Ready is persisted and applied before advance().
   bool asynchronous_writes = false;
 
-  uint64_t max_append_bytes = 1 << 20;  // Entry bytes per append message.
-  uint64_t max_committed_bytes = 0;  // Entry bytes being applied; 0: max_append_bytes.
+  uint64_t max_append_bytes = 1 << 20;        // Entry bytes per append message.
+  uint64_t max_committed_bytes = 0;           // Entry bytes being applied; 0: max_append_bytes.
   uint64_t max_uncommitted_bytes = 64 << 20;  // Leader drops proposals beyond this; 0: no limit.
-  size_t max_inflight_messages = 256;  // Unacknowledged appends per follower.
-  uint64_t max_inflight_bytes = 0;  // Their payload bytes; 0: no limit.
-  size_t max_pending_reads = 4096;  // Reads waiting for leadership confirmation.
+  size_t max_inflight_messages = 256;         // Unacknowledged appends per follower.
+  uint64_t max_inflight_bytes = 0;            // Their payload bytes; 0: no limit.
+  size_t max_pending_reads = 4096;            // Reads waiting for leadership confirmation.
 
   // Together, these stop a partitioned node from deposing a healthy leader and make a partitioned
   // leader step down (thesis §6.2, §9.6).
@@ -54,7 +54,7 @@ struct Options {
   bool step_down_on_removal = true;
 
   // Returns a description of the first invalid field, or an empty string if all are valid.
-  std::string problem() const;
+  std::string validation_error() const;
 };
 
 }  // namespace bookstore::raft

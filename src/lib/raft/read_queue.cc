@@ -12,17 +12,17 @@ uint64_t ReadQueue::add(Read read, NodeId self) {
 
 void ReadQueue::acknowledge(NodeId from, uint64_t round) {
   if (round > round_) return;  // This round was never started.
-  uint64_t& known = acknowledged_[from];
-  known = std::max(known, round);
+  uint64_t& highest = acknowledged_[from];
+  highest = std::max(highest, round);
 }
 
-std::vector<ReadQueue::Read> ReadQueue::take_proved(const JointVoters& voters) {
-  const uint64_t proved = committed_index(voters, [this](NodeId id) -> std::optional<Index> {
+std::vector<ReadQueue::Read> ReadQueue::take_confirmed(const JointVoters& voters) {
+  const uint64_t confirmed = committed_index(voters, [this](NodeId id) -> std::optional<Index> {
     const auto found = acknowledged_.find(id);
     return found == acknowledged_.end() ? std::nullopt : std::optional(found->second);
   });
   std::vector<Read> reads;
-  while (!waiting_.empty() && waiting_.front().round <= proved) {
+  while (!waiting_.empty() && waiting_.front().round <= confirmed) {
     reads.push_back(std::move(waiting_.front().read));
     waiting_.pop_front();
   }

@@ -19,9 +19,9 @@ namespace bookstore::raft {
 class ReadQueue {
  public:
   struct Read {
-    NodeId from;  // Requesting node; this node for a local read.
+    NodeId from;      // Requesting node; this node for a local read.
     Payload context;  // Opaque; returned to the requester.
-    Index index;  // Commit index when the read was queued.
+    Index index;      // Commit index when the read was queued.
   };
 
   // Queues `read` in a new round, acknowledges the round for `self` and returns it.
@@ -29,7 +29,7 @@ class ReadQueue {
   // Records a heartbeat response. Ignores rounds that have not been started.
   void acknowledge(NodeId from, uint64_t round);
   // Removes and returns the reads whose round a quorum has acknowledged, oldest first.
-  std::vector<Read> take_proved(const JointVoters& voters);
+  std::vector<Read> take_confirmed(const JointVoters& voters);
 
   // Returns the round to send in heartbeats, or 0 if no read is pending.
   uint64_t newest_round() const { return waiting_.empty() ? 0 : round_; }

@@ -11,7 +11,7 @@ enum class Role : uint8_t { kFollower, kCandidate, kLeader, kPreCandidate };
 
 // SoftState is the volatile state of a node. It need not be persisted.
 struct SoftState {
-  NodeId lead = kNobody;
+  NodeId lead = kNoNode;
   Role role = Role::kFollower;
   friend bool operator==(const SoftState&, const SoftState&) = default;
 };

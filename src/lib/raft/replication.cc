@@ -70,12 +70,12 @@ void Core::broadcast_heartbeat(uint64_t read_round) {
 }
 
 bool Core::maybe_commit() {
-  return log_.commit_own(tracker_.committed(), term_);
+  return log_.maybe_commit(tracker_.committed(), term_);
 }
 
 // Adds `bytes` to the uncommitted size, or returns false if that would exceed the limit. Always
 // accepts empty proposals, and a proposal of any size when nothing is uncommitted.
-bool Core::grow_uncommitted(uint64_t bytes) {
+bool Core::increase_uncommitted_size(uint64_t bytes) {
   if (uncommitted_bytes_ > 0 && bytes > 0 &&
       uncommitted_bytes_ + bytes > options_.max_uncommitted_bytes) {
     return false;
@@ -86,7 +86,7 @@ bool Core::grow_uncommitted(uint64_t bytes) {
 
 void Core::applied_to(Index index, uint64_t entry_bytes, uint64_t payload_bytes) {
   log_.applied_to(std::max(index, log_.applied()), entry_bytes);
-  leave_joint_if_due();
+  maybe_leave_joint();
   uncommitted_bytes_ -= std::min(uncommitted_bytes_, payload_bytes);
 }
 

@@ -10,12 +10,12 @@ using NodeId = uint64_t;
 using Term = uint64_t;
 using Index = uint64_t;
 
-inline constexpr NodeId kNobody = 0;
+inline constexpr NodeId kNoNode = 0;
 // Pseudo node ids that address the local storage threads (Options::asynchronous_writes).
 inline constexpr NodeId kAppendThread = std::numeric_limits<NodeId>::max();
 inline constexpr NodeId kApplyThread = std::numeric_limits<NodeId>::max() - 1;
 
-inline constexpr Index kEveryIndex = std::numeric_limits<Index>::max();
+inline constexpr Index kMaxIndex = std::numeric_limits<Index>::max();
 inline constexpr uint64_t kNoLimit = std::numeric_limits<uint64_t>::max();
 
 inline bool is_local_thread(NodeId id) {

@@ -7,81 +7,82 @@
 namespace bookstore::resilience {
 namespace {
 
-constexpr double kSteepest = 0.5;  // Lower bound of the gradient in one window.
-constexpr double kSmoothing = 0.2;  // Weight of one window's target in the new limit.
+constexpr double kGradientMin = 0.5;  // Lower bound of the gradient in one window.
+constexpr double kSmoothing = 0.2;    // Weight of one window's target in the new limit.
 
 // Admission thresholds of a traffic class, in percent of the limit.
-struct Room {
-  int64_t all;  // Admitted while fewer calls of all classes are in flight,
-  int64_t own;  // or while fewer calls of its own class are.
+struct Quota {
+  int64_t total;     // Admitted while fewer calls of all classes are in flight,
+  int64_t reserved;  // or while fewer calls of its own class are.
 };
-Room room_of(Work work) {
-  switch (work) {
-    case Work::kCheckout:
-    case Work::kExecution:
-      return {.all = 150, .own = 80};
-    case Work::kBrowse:
-      return {.all = 100, .own = 15};
-    case Work::kBackground:
-    case Work::kConsensus:
+Quota quota_of(TrafficClass traffic_class) {
+  switch (traffic_class) {
+    case TrafficClass::kCheckout:
+    case TrafficClass::kExecution:
+      return {.total = 150, .reserved = 80};
+    case TrafficClass::kBrowse:
+      return {.total = 100, .reserved = 15};
+    case TrafficClass::kBackground:
+    case TrafficClass::kConsensus:
       break;
   }
-  return {.all = 100, .own = 5};
+  return {.total = 100, .reserved = 5};
 }
 
 }  // namespace
 
-AdaptiveLimit::Config AdaptiveLimit::of_pool(size_t threads, size_t queue) {
-  const auto most = static_cast<int64_t>(threads + queue);
-  return {.min = std::min(most, 2 * static_cast<int64_t>(threads)), .max = most};
+AdaptiveLimit::Config AdaptiveLimit::for_pool(size_t threads, size_t queue) {
+  const auto capacity = static_cast<int64_t>(threads + queue);
+  return {.min = std::min(capacity, 2 * static_cast<int64_t>(threads)), .max = capacity};
 }
 
 AdaptiveLimit::AdaptiveLimit(const Config& config)
     : config_(config), limit_(static_cast<double>(config.max)) {}
 
-bool AdaptiveLimit::enter(Work work) {
+bool AdaptiveLimit::try_acquire(TrafficClass traffic_class) {
   const std::lock_guard lock(mutex_);
-  int64_t& inside = inside_[static_cast<size_t>(work)];
+  int64_t& in_flight = in_flight_[static_cast<size_t>(traffic_class)];
   const auto limit = static_cast<int64_t>(limit_);
-  const Room room = room_of(work);
-  const int64_t own = std::max<int64_t>(1, limit * room.own / 100);
-  if (inside_all_ >= limit * room.all / 100 && inside >= own) return false;
-  ++inside;
-  ++inside_all_;
+  const Quota quota = quota_of(traffic_class);
+  const int64_t reserved = std::max<int64_t>(1, limit * quota.reserved / 100);
+  if (total_in_flight_ >= limit * quota.total / 100 && in_flight >= reserved) return false;
+  ++in_flight;
+  ++total_in_flight_;
   return true;
 }
 
-void AdaptiveLimit::abandon(Work work) {
+void AdaptiveLimit::abandon(TrafficClass traffic_class) {
   const std::lock_guard lock(mutex_);
-  --inside_[static_cast<size_t>(work)];
-  --inside_all_;
+  --in_flight_[static_cast<size_t>(traffic_class)];
+  --total_in_flight_;
 }
 
-void AdaptiveLimit::leave(Work work, base::DurationMs waited_ms, base::DurationMs worked_ms,
-                          base::SteadyMs now_ms) {
+void AdaptiveLimit::release(TrafficClass traffic_class, base::DurationMs queue_ms,
+                            base::DurationMs service_ms, base::SteadyMs now_ms) {
   const std::lock_guard lock(mutex_);
-  --inside_[static_cast<size_t>(work)];
-  --inside_all_;
+  --in_flight_[static_cast<size_t>(traffic_class)];
+  --total_in_flight_;
   ++calls_;
-  waited_ms_ += waited_ms;
-  worked_ms_ += worked_ms;
-  if (calls_ >= config_.window_calls && now_ms - window_began_ms_ >= config_.window_ms)
-    judge_locked(now_ms);
+  queue_ms_ += queue_ms;
+  service_ms_ += service_ms;
+  if (calls_ >= config_.window_calls && now_ms - window_started_ms_ >= config_.window_ms)
+    update_limit_locked(now_ms);
 }
 
-void AdaptiveLimit::judge_locked(base::SteadyMs now_ms) {
+void AdaptiveLimit::update_limit_locked(base::SteadyMs now_ms) {
   const double calls = static_cast<double>(calls_);
-  const double work_ms = static_cast<double>(worked_ms_) / calls;
-  const double wait_ms = static_cast<double>(waited_ms_) / calls;
+  const double mean_service_ms = static_cast<double>(service_ms_) / calls;
+  const double mean_queue_ms = static_cast<double>(queue_ms_) / calls;
   const double gradient =
-      std::clamp((work_ms + static_cast<double>(config_.tolerated_ms)) / (work_ms + wait_ms + 1e-9),
-                 kSteepest, 1.0);
-  const double wanted = limit_ * gradient + std::sqrt(limit_);
+      std::clamp((mean_service_ms + static_cast<double>(config_.tolerated_queue_ms)) /
+                     (mean_service_ms + mean_queue_ms + 1e-9),
+                 kGradientMin, 1.0);
+  const double target = limit_ * gradient + std::sqrt(limit_);
   // The limit also grows while it is not in use, so that a single burst is queued and not shed.
-  limit_ = std::clamp(limit_ + kSmoothing * (wanted - limit_), static_cast<double>(config_.min),
+  limit_ = std::clamp(limit_ + kSmoothing * (target - limit_), static_cast<double>(config_.min),
                       static_cast<double>(config_.max));
-  window_began_ms_ = now_ms;
-  calls_ = waited_ms_ = worked_ms_ = 0;
+  window_started_ms_ = now_ms;
+  calls_ = queue_ms_ = service_ms_ = 0;
 }
 
 int64_t AdaptiveLimit::limit() const {
@@ -89,18 +90,19 @@ int64_t AdaptiveLimit::limit() const {
   return static_cast<int64_t>(limit_);
 }
 
-bool submit_within(AdaptiveLimit& limit, base::WorkerPool& pool, Work work,
+bool submit_within(AdaptiveLimit& limit, base::WorkerPool& pool, TrafficClass traffic_class,
                    const base::Clock& clock, std::function<void()> task) {
-  if (!limit.enter(work)) return false;
-  const base::SteadyMs came_ms = clock.steady_ms();
-  const bool taken = pool.try_submit([&limit, &clock, work, came_ms, task = std::move(task)] {
-    const base::SteadyMs began_ms = clock.steady_ms();
-    task();
-    const base::SteadyMs ended_ms = clock.steady_ms();
-    limit.leave(work, began_ms - came_ms, ended_ms - began_ms, ended_ms);
-  });
-  if (!taken) limit.abandon(work);
-  return taken;
+  if (!limit.try_acquire(traffic_class)) return false;
+  const base::SteadyMs arrived_ms = clock.steady_ms();
+  const bool submitted =
+      pool.try_submit([&limit, &clock, traffic_class, arrived_ms, task = std::move(task)] {
+        const base::SteadyMs started_ms = clock.steady_ms();
+        task();
+        const base::SteadyMs ended_ms = clock.steady_ms();
+        limit.release(traffic_class, started_ms - arrived_ms, ended_ms - started_ms, ended_ms);
+      });
+  if (!submitted) limit.abandon(traffic_class);
+  return submitted;
 }
 
 }  // namespace bookstore::resilience

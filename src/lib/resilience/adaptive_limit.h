@@ -25,44 +25,45 @@ class AdaptiveLimit {
   struct Config {
     int64_t min = 8;  // Above the thread count, so that threads do not idle between calls.
     int64_t max = 256;
-    base::DurationMs tolerated_ms = 10;  // Queue time that never lowers the limit.
-    base::DurationMs window_ms = 100;  // Minimum time between two updates of the limit.
+    base::DurationMs tolerated_queue_ms = 10;  // Queue time that never lowers the limit.
+    base::DurationMs window_ms = 100;          // Minimum time between two updates of the limit.
     // Minimum number of calls between two updates.
     int64_t window_calls = 20;
   };
   // Returns the configuration for a pool with `threads` threads and `queue` queue slots.
-  static Config of_pool(size_t threads, size_t queue);
+  static Config for_pool(size_t threads, size_t queue);
 
   explicit AdaptiveLimit(const Config& config);
 
   // Takes a slot, or returns false if the call must be shed. Checkout and execution calls are
   // admitted up to 150% of the limit, other calls up to 100%. Each traffic class also has a
   // reserved share that the other classes cannot take.
-  bool enter(Work work);
+  bool try_acquire(TrafficClass traffic_class);
   // After a successful try_acquire(), call exactly one of these two. abandon() is for a call that
   // never started: it records no sample, because a rejection must not count as a fast call.
-  void abandon(Work work);
-  void leave(Work work, base::DurationMs waited_ms, base::DurationMs worked_ms,
-             base::SteadyMs now_ms);
+  void abandon(TrafficClass traffic_class);
+  void release(TrafficClass traffic_class, base::DurationMs queue_ms, base::DurationMs service_ms,
+               base::SteadyMs now_ms);
 
   int64_t limit() const;
 
  private:
-  void judge_locked(base::SteadyMs now_ms);
+  void update_limit_locked(base::SteadyMs now_ms);
 
   const Config config_;
   mutable std::mutex mutex_;  // Guards the members below.
   double limit_;
-  std::array<int64_t, kWorks.size()> inside_{};
-  int64_t inside_all_ = 0;
-  base::SteadyMs window_began_ms_ = 0;
+  std::array<int64_t, kTrafficClasses.size()> in_flight_{};
+  int64_t total_in_flight_ = 0;
+  base::SteadyMs window_started_ms_ = 0;
   int64_t calls_ = 0;
-  base::DurationMs waited_ms_ = 0, worked_ms_ = 0;
+  base::DurationMs queue_ms_ = 0, service_ms_ = 0;
 };
 
 // Runs `task` on `pool` under `limit` and records its queue and service time. Returns false without
 // running it if the limit or the pool rejects it. `limit` and `clock` must outlive the task.
-[[nodiscard]] bool submit_within(AdaptiveLimit& limit, base::WorkerPool& pool, Work work,
-                                 const base::Clock& clock, std::function<void()> task);
+[[nodiscard]] bool submit_within(AdaptiveLimit& limit, base::WorkerPool& pool,
+                                 TrafficClass traffic_class, const base::Clock& clock,
+                                 std::function<void()> task);
 
 }  // namespace bookstore::resilience

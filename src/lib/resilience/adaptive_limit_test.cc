@@ -18,20 +18,20 @@ namespace {
 class SimulatedServer {
  public:
   static constexpr int kThreads = 4;
-  static constexpr double kWorkMs = 10;
-  static constexpr double kPatienceMs = 250;
+  static constexpr double kServiceMs = 10;
+  static constexpr double kTimeoutMs = 250;
 
   struct Result {
     double good_per_second = 0;  // Calls completed before their timeout.
-    double p99_ms = 0;  // Latency of those calls.
-    double checkouts_good = 0;  // Fraction of checkouts completed in time.
+    double p99_ms = 0;           // Latency of those calls.
+    double checkouts_good = 0;   // Fraction of checkouts completed in time.
   };
 
   explicit SimulatedServer(const AdaptiveLimit::Config& config) : limit_(config) {}
 
   // `load` is a multiple of the server's capacity. One call in ten is a checkout.
   Result run(double load, double seconds) {
-    const double every_ms = kWorkMs / kThreads / load;
+    const double every_ms = kServiceMs / kThreads / load;
     std::vector<double> good;
     int64_t checkouts = 0, checkouts_good = 0;
     const double end_ms = now_ms_ + 1'000 * seconds;
@@ -40,18 +40,21 @@ class SimulatedServer {
         const Running ended = busy_.top();
         busy_.pop();
         now_ms_ = ended.ends_ms;
-        limit_.leave(ended.work, whole(ended.began_ms) - whole(ended.came_ms),
-                     whole(now_ms_) - whole(ended.began_ms), whole(now_ms_));
-        if (now_ms_ - ended.came_ms <= kPatienceMs) {
-          good.push_back(now_ms_ - ended.came_ms);
-          checkouts_good += ended.work == Work::kCheckout ? 1 : 0;
+        limit_.release(ended.traffic_class,
+                       truncate_ms(ended.started_ms) - truncate_ms(ended.arrived_ms),
+                       truncate_ms(now_ms_) - truncate_ms(ended.started_ms), truncate_ms(now_ms_));
+        if (now_ms_ - ended.arrived_ms <= kTimeoutMs) {
+          good.push_back(now_ms_ - ended.arrived_ms);
+          checkouts_good += ended.traffic_class == TrafficClass::kCheckout ? 1 : 0;
         }
       } else {
         now_ms_ = next_ms;
         next_ms += exponential(every_ms);
-        const Work work = random_.below(10) == 0 ? Work::kCheckout : Work::kBrowse;
-        checkouts += work == Work::kCheckout ? 1 : 0;
-        if (limit_.enter(work)) line_.push_back({.work = work, .came_ms = now_ms_});
+        const TrafficClass traffic_class =
+            random_.below(10) == 0 ? TrafficClass::kCheckout : TrafficClass::kBrowse;
+        checkouts += traffic_class == TrafficClass::kCheckout ? 1 : 0;
+        if (limit_.try_acquire(traffic_class))
+          queue_.push_back({.traffic_class = traffic_class, .arrived_ms = now_ms_});
       }
       begin_next();
     }
@@ -63,20 +66,20 @@ class SimulatedServer {
 
  private:
   struct Running {
-    Work work;
-    double came_ms = 0, began_ms = 0, ends_ms = 0;
+    TrafficClass traffic_class;
+    double arrived_ms = 0, started_ms = 0, ends_ms = 0;
     bool operator<(const Running& other) const { return ends_ms > other.ends_ms; }
   };
-  static int64_t whole(double ms) { return static_cast<int64_t>(ms); }
+  static int64_t truncate_ms(double ms) { return static_cast<int64_t>(ms); }
   double exponential(double mean) {
     return -mean * std::log((static_cast<double>(random_.below(1'000'000)) + 1) / 1'000'001);
   }
   void begin_next() {
-    while (busy_.size() < kThreads && !line_.empty()) {
-      Running next = line_.front();
-      line_.pop_front();
-      next.began_ms = now_ms_;
-      next.ends_ms = now_ms_ + exponential(kWorkMs);
+    while (busy_.size() < kThreads && !queue_.empty()) {
+      Running next = queue_.front();
+      queue_.pop_front();
+      next.started_ms = now_ms_;
+      next.ends_ms = now_ms_ + exponential(kServiceMs);
       busy_.push(next);
     }
   }
@@ -84,21 +87,21 @@ class SimulatedServer {
   AdaptiveLimit limit_;
   base::SeededRandom random_{7};
   double now_ms_ = 1'000;
-  std::deque<Running> line_;
+  std::deque<Running> queue_;
   std::priority_queue<Running> busy_;
 };
 
-const AdaptiveLimit::Config kConfig = AdaptiveLimit::of_pool(SimulatedServer::kThreads, 1'024);
+const AdaptiveLimit::Config kConfig = AdaptiveLimit::for_pool(SimulatedServer::kThreads, 1'024);
 
 TEST(AdaptiveLimitSimulation, KeepsGoodputAndLatencyAtFiveTimesCapacity) {
-  const auto calm = SimulatedServer(kConfig).run(0.5, 60);
+  const auto half_load = SimulatedServer(kConfig).run(0.5, 60);
   const auto full = SimulatedServer(kConfig).run(1.0, 60);
   SimulatedServer server(kConfig);
   server.run(5, 5);  // Lets the limit converge.
-  const auto flooded = server.run(5, 300);
-  EXPECT_GE(flooded.good_per_second, 0.9 * full.good_per_second);
-  EXPECT_LE(flooded.p99_ms, 2 * calm.p99_ms);
-  EXPECT_GE(flooded.checkouts_good, 0.95) << "browse overload must not starve checkouts";
+  const auto overloaded = server.run(5, 300);
+  EXPECT_GE(overloaded.good_per_second, 0.9 * full.good_per_second);
+  EXPECT_LE(overloaded.p99_ms, 2 * half_load.p99_ms);
+  EXPECT_GE(overloaded.checkouts_good, 0.95) << "browse overload must not starve checkouts";
   EXPECT_GE(server.run(0.5, 60).checkouts_good, 0.999) << "the server must recover after overload";
 }
 
@@ -116,24 +119,25 @@ TEST(AdaptiveLimit, ReleasesSlotWhenPoolRejectsTask) {
   base::WorkerPool pool("test", 1, 0);
   AdaptiveLimit limit({.min = 1, .max = 2});
   pool.stop();
-  for (int i = 0; i < 5; ++i) EXPECT_FALSE(submit_within(limit, pool, Work::kBrowse, clock, [] {}));
-  EXPECT_TRUE(limit.enter(Work::kBrowse));
+  for (int i = 0; i < 5; ++i)
+    EXPECT_FALSE(submit_within(limit, pool, TrafficClass::kBrowse, clock, [] {}));
+  EXPECT_TRUE(limit.try_acquire(TrafficClass::kBrowse));
 }
 
 // A call that the pool rejected must not count as a call with zero latency.
 TEST(AdaptiveLimit, FallsWithLongQueueTimesDespiteAbandonedCalls) {
   AdaptiveLimit limit({.min = 4, .max = 100});
   for (base::SteadyMs now_ms = 0; now_ms < 5'000; now_ms += 5) {
-    ASSERT_TRUE(limit.enter(Work::kCheckout));
-    limit.leave(Work::kCheckout, 450, 50, now_ms);
-    for (int refused = 0; refused < 20; ++refused) {
-      if (limit.enter(Work::kCheckout)) limit.abandon(Work::kCheckout);
+    ASSERT_TRUE(limit.try_acquire(TrafficClass::kCheckout));
+    limit.release(TrafficClass::kCheckout, 450, 50, now_ms);
+    for (int rejected = 0; rejected < 20; ++rejected) {
+      if (limit.try_acquire(TrafficClass::kCheckout)) limit.abandon(TrafficClass::kCheckout);
     }
   }
   EXPECT_LT(limit.limit(), 30);
   for (base::SteadyMs now_ms = 5'000; now_ms < 15'000; now_ms += 5) {
-    ASSERT_TRUE(limit.enter(Work::kCheckout));
-    limit.leave(Work::kCheckout, 0, 20, now_ms);
+    ASSERT_TRUE(limit.try_acquire(TrafficClass::kCheckout));
+    limit.release(TrafficClass::kCheckout, 0, 20, now_ms);
   }
   EXPECT_EQ(limit.limit(), 100);
 }

@@ -16,19 +16,19 @@ namespace bookstore::resilience {
 struct AdmissionConfig {
   LatencyLimit::Config limit = {};  // Its `max` bounds running plus queued requests.
   // Saturation for longer than this counts as overload.
-  base::DurationMs patience_ms = 1'000;
+  base::DurationMs max_queue_ms = 1'000;
   // Percentage of the limit that applies while more requests are shed than served. The full limit
   // has headroom for normal bursts; using it continuously adds latency and almost no throughput.
-  int64_t swamped_percent = 75;
+  int64_t heavy_overload_percent = 75;
   // Maximum queue time during overload: just enough to refill slots when many requests end at once.
-  base::DurationMs flood_patience_ms = 20;
+  base::DurationMs overload_max_queue_ms = 20;
   // Maximum queue length during overload, in percent of the limit.
-  int64_t flood_line_percent = 30;
-  base::DurationMs ebb_ms = 200;  // Overload ends after this long without a rejection.
+  int64_t overload_queue_percent = 30;
+  base::DurationMs recovery_ms = 200;  // Overload ends after this long without a rejection.
   // Overload that recurs within this time means that load is slightly above capacity. For this long
   // after each further rejection, overload is detected sooner: after the slots have been busy for
   // twice the tolerated latency.
-  base::DurationMs relapse_ms = 5'000;
+  base::DurationMs recurrence_window_ms = 5'000;
 };
 
 // Admission control for requests that consist of calls to other services; used for checkouts.
@@ -47,105 +47,108 @@ template <class Request>
 class Admission {
  public:
   // The requests that the caller must now start or reject.
-  struct Turn {
+  struct Decision {
     std::vector<Request> run;  // Call leave() once for each when it ends.
-    std::vector<Request> refused;
+    std::vector<Request> rejected;
   };
 
   explicit Admission(const AdmissionConfig& config) : config_(config), limit_(config.limit) {}
 
   // Returns true if a new request must be shed at once, even before it is parsed. In that case, do
   // not call arrive() for it.
-  bool sheds(base::SteadyMs now_ms) {
-    if (!flooded(now_ms) || line_.empty() || overdue(line_.front(), now_ms)) return false;
-    if (100 * std::ssize(line_) < config_.flood_line_percent * limit()) return false;
-    note_refusals(1, now_ms);
+  bool try_shed(base::SteadyMs now_ms) {
+    if (!overloaded(now_ms) || queue_.empty() || overdue(queue_.front(), now_ms)) return false;
+    if (100 * std::ssize(queue_) < config_.overload_queue_percent * limit()) return false;
+    record_rejections(1, now_ms);
     return true;
   }
 
   // Queues a new request. The result may contain it as well as older requests.
-  Turn arrive(Request request, base::SteadyMs now_ms) {
-    line_.push_back({std::move(request), now_ms});
-    return next_turn(now_ms);
+  Decision arrive(Request request, base::SteadyMs now_ms) {
+    queue_.push_back({std::move(request), now_ms});
+    return decide(now_ms);
   }
 
   // Frees the slot of a running request. Pass no `duration_ms` if the request could not start, so
   // that it adds no latency sample.
-  Turn leave(std::optional<base::DurationMs> took_ms, base::SteadyMs now_ms) {
+  Decision leave(std::optional<base::DurationMs> duration_ms, base::SteadyMs now_ms) {
     --running_;
-    if (took_ms) limit_.note(*took_ms, full_since_ms_ || flooded(now_ms), now_ms);
-    return next_turn(now_ms);
+    if (duration_ms) limit_.record(*duration_ms, full_since_ms_ || overloaded(now_ms), now_ms);
+    return decide(now_ms);
   }
 
   // Returns the current concurrency limit.
   int64_t limit() const {
-    const int64_t whole = limit_.value();
-    return excess_ > kSwampedExcess ? std::max<int64_t>(1, whole * config_.swamped_percent / 100)
-                                    : whole;
+    const int64_t full_limit = limit_.value();
+    return excess_ > kHeavyOverloadExcess
+               ? std::max<int64_t>(1, full_limit * config_.heavy_overload_percent / 100)
+               : full_limit;
   }
 
  private:
-  static constexpr int64_t kSwampedExcess = 40;
+  static constexpr int64_t kHeavyOverloadExcess = 40;
 
-  struct Waiting {
+  struct QueuedRequest {
     Request request;
     base::SteadyMs since_ms;
   };
 
-  bool flooded(base::SteadyMs now_ms) const {
-    return (refused_ms_ && now_ms - *refused_ms_ < config_.ebb_ms) ||
-           (full_since_ms_ && now_ms - *full_since_ms_ > patience_ms(now_ms));
+  bool overloaded(base::SteadyMs now_ms) const {
+    return (last_rejection_ms_ && now_ms - *last_rejection_ms_ < config_.recovery_ms) ||
+           (full_since_ms_ && now_ms - *full_since_ms_ > effective_max_queue_ms(now_ms));
   }
-  base::DurationMs patience_ms(base::SteadyMs now_ms) const {
-    if (now_ms >= relapse_until_ms_) return config_.patience_ms;
-    return std::min(config_.patience_ms, 2 * limit_.tolerated_ms());
+  base::DurationMs effective_max_queue_ms(base::SteadyMs now_ms) const {
+    if (now_ms >= recurring_until_ms_) return config_.max_queue_ms;
+    return std::min(config_.max_queue_ms, 2 * limit_.tolerated_ms());
   }
-  void note_refusals(int64_t count, base::SteadyMs now_ms) {
-    excess_ = std::min(excess_ + count, 2 * kSwampedExcess);
-    const base::DurationMs calm_ms = now_ms - refused_ms_.value_or(now_ms);
-    const bool is_back = config_.ebb_ms <= calm_ms && calm_ms < config_.relapse_ms;
-    if (is_back || now_ms < relapse_until_ms_) relapse_until_ms_ = now_ms + config_.relapse_ms;
-    refused_ms_ = now_ms;
+  void record_rejections(int64_t count, base::SteadyMs now_ms) {
+    excess_ = std::min(excess_ + count, 2 * kHeavyOverloadExcess);
+    const base::DurationMs since_rejection_ms = now_ms - last_rejection_ms_.value_or(now_ms);
+    const bool recurred = config_.recovery_ms <= since_rejection_ms &&
+                          since_rejection_ms < config_.recurrence_window_ms;
+    if (recurred || now_ms < recurring_until_ms_)
+      recurring_until_ms_ = now_ms + config_.recurrence_window_ms;
+    last_rejection_ms_ = now_ms;
   }
-  bool overdue(const Waiting& waiting, base::SteadyMs now_ms) const {
-    return now_ms - waiting.since_ms > config_.flood_patience_ms;
+  bool overdue(const QueuedRequest& queued, base::SteadyMs now_ms) const {
+    return now_ms - queued.since_ms > config_.overload_max_queue_ms;
   }
 
-  Turn next_turn(base::SteadyMs now_ms) {
-    Turn turn{.refused = take_hopeless(now_ms)};
+  Decision decide(base::SteadyMs now_ms) {
+    Decision decision{.rejected = take_rejected(now_ms)};
     if (running_ >= limit()) {
       if (!full_since_ms_) full_since_ms_ = now_ms;
-      return turn;
+      return decision;
     }
-    while (!line_.empty() && running_ < limit()) {
-      turn.run.push_back(std::move(line_.back().request));
-      line_.pop_back();
+    while (!queue_.empty() && running_ < limit()) {
+      decision.run.push_back(std::move(queue_.back().request));
+      queue_.pop_back();
       ++running_;
       if (excess_ > 0) --excess_;
     }
     if (running_ < limit()) full_since_ms_.reset();
-    return turn;
+    return decision;
   }
 
-  std::vector<Request> take_hopeless(base::SteadyMs now_ms) {
-    const bool flood = flooded(now_ms);
-    std::vector<Request> hopeless;
-    while (!line_.empty() && (running_ + std::ssize(line_) > config_.limit.max ||
-                              (flood && overdue(line_.front(), now_ms)))) {
-      hopeless.push_back(std::move(line_.front().request));
-      line_.pop_front();
+  std::vector<Request> take_rejected(base::SteadyMs now_ms) {
+    const bool overload = overloaded(now_ms);
+    std::vector<Request> rejected;
+    while (!queue_.empty() && (running_ + std::ssize(queue_) > config_.limit.max ||
+                               (overload && overdue(queue_.front(), now_ms)))) {
+      rejected.push_back(std::move(queue_.front().request));
+      queue_.pop_front();
     }
-    if (flood && !hopeless.empty()) note_refusals(std::ssize(hopeless), now_ms);
-    return hopeless;
+    if (overload && !rejected.empty()) record_rejections(std::ssize(rejected), now_ms);
+    return rejected;
   }
 
   const AdmissionConfig config_;
   LatencyLimit limit_;
-  int64_t running_ = 0;  // Positive whenever the queue is not empty.
-  std::deque<Waiting> line_;  // Oldest first.
-  std::optional<base::SteadyMs> full_since_ms_;  // Since when all slots have been busy.
-  std::optional<base::SteadyMs> refused_ms_;  // Time of the last rejection due to overload.
-  base::SteadyMs relapse_until_ms_ = 0;
+  int64_t running_ = 0;                              // Positive whenever the queue is not empty.
+  std::deque<QueuedRequest> queue_;                  // Oldest first.
+  std::optional<base::SteadyMs> full_since_ms_;      // Since when all slots have been busy.
+  std::optional<base::SteadyMs> last_rejection_ms_;  // Time of the last rejection due to overload.
+  base::SteadyMs recurring_until_ms_ = 0;
   int64_t excess_ = 0;  // Recent overload rejections minus admitted requests.
 };
 

@@ -45,8 +45,8 @@ TEST(Allocation, CounterDetectsAllocation) {
 }
 
 TEST(Allocation, GuardedCallsDoNotAllocateOnSuccessOrFailure) {
-  PolicyInForce policies;
-  Guard guard({"fraud", Work::kCheckout}, policies);
+  ActivePolicy policies;
+  Guard guard({"fraud", TrafficClass::kCheckout}, policies);
   EXPECT_EQ(allocations_of_calls(guard, CircuitBreaker::Outcome::kSuccess, 1'000), 0u);
   EXPECT_EQ(allocations_of_calls(guard, CircuitBreaker::Outcome::kFailure, 1'000), 0u);
   EXPECT_NE(guard.breaker().state(), CircuitBreaker::State::kClosed);

@@ -8,7 +8,7 @@
 namespace bookstore::resilience {
 namespace {
 
-CircuitBreaker::State first_state(CircuitBreaker::Mode mode) {
+CircuitBreaker::State initial_state(CircuitBreaker::Mode mode) {
   switch (mode) {
     case CircuitBreaker::Mode::kForcedOpen:
       return CircuitBreaker::State::kForcedOpen;
@@ -39,62 +39,63 @@ std::string_view to_text(CircuitBreaker::State state) {
 }
 
 CircuitBreaker::CircuitBreaker(const Config& config) : config_(config) {
-  enter_locked(first_state(config.mode));
+  enter_locked(initial_state(config.mode));
 }
 
 // Every state transition starts a new generation, which invalidates all outstanding permits.
 void CircuitBreaker::enter_locked(State state) {
   state_ = state;
   ++generation_;
-  trials_.fill(Trial{});
-  good_trials_ = 0;
-  silences_ = 0;
-  const bool everybody = state == State::kClosed || state == State::kObserving;
-  passing_.store(everybody ? generation_ : 0, std::memory_order_release);
+  probes_.fill(ProbeSlot{});
+  successful_probes_ = 0;
+  consecutive_timeouts_ = 0;
+  const bool admits_all = state == State::kClosed || state == State::kObserving;
+  admitting_generation_.store(admits_all ? generation_ : 0, std::memory_order_release);
 }
 
 std::optional<CircuitBreaker::Permit> CircuitBreaker::acquire(base::SteadyMs now_ms,
                                                               base::DurationMs lease_ms) {
-  if (const uint64_t generation = passing_.load(std::memory_order_acquire); generation != 0)
+  if (const uint64_t generation = admitting_generation_.load(std::memory_order_acquire);
+      generation != 0)
     return Permit{generation, now_ms, 0};
   const std::lock_guard lock(mutex_);
   if (state_ == State::kOpen && now_ms >= open_until_ms_) enter_locked(State::kHalfOpen);
   std::optional<Permit> permit;
   if (state_ == State::kHalfOpen) {
-    permit = try_locked(now_ms, lease_ms);
+    permit = acquire_probe_locked(now_ms, lease_ms);
   } else if (state_ == State::kClosed || state_ == State::kObserving) {
     permit = Permit{generation_, now_ms, 0};  // The breaker closed after the fast-path check.
   }
-  if (!permit) ++refused_;
+  if (!permit) ++rejected_;
   return permit;
 }
 
-bool CircuitBreaker::lets_pass(base::SteadyMs now_ms) const {
-  if (passing_.load(std::memory_order_acquire) != 0) return true;
+bool CircuitBreaker::would_admit(base::SteadyMs now_ms) const {
+  if (admitting_generation_.load(std::memory_order_acquire) != 0) return true;
   const std::lock_guard lock(mutex_);
   if (state_ == State::kOpen) return now_ms >= open_until_ms_;
-  if (state_ == State::kHalfOpen) return free_trial_locked(now_ms) < trials_.size();
+  if (state_ == State::kHalfOpen) return free_probe_slot_locked(now_ms) < probes_.size();
   return state_ != State::kForcedOpen;
 }
 
 // Returns the index of a free probe slot, or probes_.size() if the allowed probes are all in
 // flight.
-size_t CircuitBreaker::free_trial_locked(base::SteadyMs now_ms) const {
-  const int64_t at_once = good_trials_ == 0 ? 1 : std::min(config_.trials, kTrialsMax);
-  const auto end = trials_.begin() + at_once;
-  const auto free = std::find_if(trials_.begin(), end, [now_ms](const Trial& trial) {
-    return trial.number == 0 || now_ms >= trial.lease_until_ms;
+size_t CircuitBreaker::free_probe_slot_locked(base::SteadyMs now_ms) const {
+  const int64_t max_concurrent = successful_probes_ == 0 ? 1 : std::min(config_.probes, kProbesMax);
+  const auto end = probes_.begin() + max_concurrent;
+  const auto free = std::find_if(probes_.begin(), end, [now_ms](const ProbeSlot& probe) {
+    return probe.number == 0 || now_ms >= probe.lease_until_ms;
   });
-  return free == end ? trials_.size() : static_cast<size_t>(free - trials_.begin());
+  return free == end ? probes_.size() : static_cast<size_t>(free - probes_.begin());
 }
 
-std::optional<CircuitBreaker::Permit> CircuitBreaker::try_locked(base::SteadyMs now_ms,
-                                                                 base::DurationMs lease_ms) {
-  const size_t free = free_trial_locked(now_ms);
-  if (free == trials_.size()) return {};
-  if (++last_trial_ == 0) ++last_trial_;
-  trials_[free] = {last_trial_, now_ms + std::max<base::DurationMs>(1, lease_ms)};
-  return Permit{generation_, now_ms, last_trial_};
+std::optional<CircuitBreaker::Permit> CircuitBreaker::acquire_probe_locked(
+    base::SteadyMs now_ms, base::DurationMs lease_ms) {
+  const size_t free = free_probe_slot_locked(now_ms);
+  if (free == probes_.size()) return {};
+  if (++last_probe_ == 0) ++last_probe_;
+  probes_[free] = {last_probe_, now_ms + std::max<base::DurationMs>(1, lease_ms)};
+  return Permit{generation_, now_ms, last_probe_};
 }
 
 std::optional<CircuitBreaker::Change> CircuitBreaker::report(const Permit& permit, Outcome outcome,
@@ -103,44 +104,43 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::report(const Permit& permi
   const std::lock_guard lock(mutex_);
   if (permit.generation != generation_) return {};
   const bool slow = now_ms - permit.started_at_ms >= config_.slow_ms;
-  if (state_ == State::kHalfOpen) return judge_trial_locked(permit, outcome, slow, now_ms, random);
+  if (state_ == State::kHalfOpen) return report_probe_locked(permit, outcome, slow, now_ms, random);
   if (outcome == Outcome::kIgnored) return {};
   count_locked(outcome, slow, now_ms);
-  silences_ = outcome == Outcome::kSilence ? silences_ + 1 : 0;
-  if (silences_ == 1) first_silence_ms_ = now_ms;
+  consecutive_timeouts_ = outcome == Outcome::kTimeout ? consecutive_timeouts_ + 1 : 0;
+  if (consecutive_timeouts_ == 1) first_timeout_ms_ = now_ms;
   if (state_ != State::kClosed || (outcome == Outcome::kSuccess && !slow)) return {};
   const Bucket recent = sum_locked(now_ms);
   // Any number of concurrent timeouts can stem from one short pause. The peer counts as hung only
   // if this call started after the first of the timeouts ended.
-  const bool hangs = silences_ >= config_.calls_min && permit.started_at_ms >= first_silence_ms_;
+  const bool hangs =
+      consecutive_timeouts_ >= config_.calls_min && permit.started_at_ms >= first_timeout_ms_;
   const bool tripped =
       hangs || (recent.calls >= config_.calls_min &&
                 (100 * int64_t{recent.failures} >= config_.failure_percent * recent.calls ||
                  100 * int64_t{recent.slow} >= config_.slow_percent * recent.calls));
   if (!tripped) return {};
   tripped_at_ms_ = now_ms;
-  refused_ = 0;
+  rejected_ = 0;
   consecutive_opens_ = 0;
   open_locked(now_ms, random);
   return Change{State::kOpen, recent.calls, recent.failures, recent.slow, open_until_ms_ - now_ms};
 }
 
-std::optional<CircuitBreaker::Change> CircuitBreaker::judge_trial_locked(const Permit& permit,
-                                                                         Outcome outcome, bool slow,
-                                                                         base::SteadyMs now_ms,
-                                                                         base::Random& random) {
-  const auto trial = std::find_if(trials_.begin(), trials_.end(), [&permit](const Trial& one) {
-    return one.number == permit.trial;
+std::optional<CircuitBreaker::Change> CircuitBreaker::report_probe_locked(
+    const Permit& permit, Outcome outcome, bool slow, base::SteadyMs now_ms, base::Random& random) {
+  const auto probe = std::find_if(probes_.begin(), probes_.end(), [&permit](const ProbeSlot& one) {
+    return one.number == permit.probe;
   });
   // The lease expired and another probe took the slot.
-  if (trial == trials_.end() || permit.trial == 0) return {};
-  *trial = Trial{};
+  if (probe == probes_.end() || permit.probe == 0) return {};
+  *probe = ProbeSlot{};
   if (outcome == Outcome::kIgnored) return {};
   if (outcome != Outcome::kSuccess || slow) {
     open_locked(now_ms, random);
     return {};
   }
-  if (++good_trials_ < std::min(config_.trials, kTrialsMax)) return {};
+  if (++successful_probes_ < std::min(config_.probes, kProbesMax)) return {};
   return close_locked(now_ms);
 }
 
@@ -158,7 +158,7 @@ CircuitBreaker::Change CircuitBreaker::close_locked(base::SteadyMs now_ms) {
   consecutive_opens_ = 0;
   closed_at_ms_ = now_ms;
   buckets_.fill(Bucket{});
-  return {.to = State::kClosed, .ms = now_ms - tripped_at_ms_, .refused = refused_};
+  return {.to = State::kClosed, .duration_ms = now_ms - tripped_at_ms_, .rejected = rejected_};
 }
 
 void CircuitBreaker::count_locked(Outcome outcome, bool slow, base::SteadyMs now_ms) {
@@ -187,9 +187,9 @@ void CircuitBreaker::configure(const Config& config, base::SteadyMs now_ms) {
   const Config before = std::exchange(config_, config);
   if (config.window_ms != before.window_ms) buckets_.fill(Bucket{});
   if (config.mode == before.mode) return;
-  enter_locked(first_state(config.mode));
+  enter_locked(initial_state(config.mode));
   consecutive_opens_ = 0;
-  refused_ = 0;
+  rejected_ = 0;
   tripped_at_ms_ = now_ms;
   closed_at_ms_ = now_ms;
 }
@@ -199,25 +199,25 @@ CircuitBreaker::State CircuitBreaker::state() const {
   return state_;
 }
 
-CircuitBreaker::View CircuitBreaker::view(base::SteadyMs now_ms) const {
+CircuitBreaker::Snapshot CircuitBreaker::snapshot(base::SteadyMs now_ms) const {
   const std::lock_guard lock(mutex_);
   const Bucket recent = sum_locked(now_ms);
-  View view{.state = state_,
-            .since_ms = closed_at_ms_,
-            .calls = recent.calls,
-            .failures = recent.failures,
-            .slow = recent.slow,
-            .refused = refused_};
-  if (state_ == State::kOpen || state_ == State::kHalfOpen) view.since_ms = tripped_at_ms_;
+  Snapshot result{.state = state_,
+                  .since_ms = closed_at_ms_,
+                  .calls = recent.calls,
+                  .failures = recent.failures,
+                  .slow = recent.slow,
+                  .rejected = rejected_};
+  if (state_ == State::kOpen || state_ == State::kHalfOpen) result.since_ms = tripped_at_ms_;
   if (state_ == State::kOpen) {
-    view.trial_in_ms = std::max<base::DurationMs>(0, open_until_ms_ - now_ms);
+    result.probe_in_ms = std::max<base::DurationMs>(0, open_until_ms_ - now_ms);
   }
-  return view;
+  return result;
 }
 
 base::DurationMs CircuitBreaker::retry_after_ms(base::SteadyMs now_ms) const {
   const std::lock_guard lock(mutex_);
-  if (state_ == State::kForcedOpen) return kForcedAskAgainMs;
+  if (state_ == State::kForcedOpen) return kForcedOpenRetryAfterMs;
   base::SteadyMs until_ms = open_until_ms_;
   if (state_ == State::kHalfOpen) {
     until_ms = now_ms + config_.open_min_ms;  // Probes usually finish before their leases end.

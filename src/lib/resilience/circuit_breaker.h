@@ -26,7 +26,7 @@ class CircuitBreaker {
   enum class Mode {
     kAutomatic,
     kForcedOpen,  // Rejects all calls, regardless of their outcomes.
-    kObserving,  // Admits all calls and only counts them.
+    kObserving,   // Admits all calls and only counts them.
   };
   struct Config {
     Mode mode = Mode::kAutomatic;
@@ -42,48 +42,49 @@ class CircuitBreaker {
     base::DurationMs open_max_ms = 5'000;
     // Number of successful probes that close the breaker. The first probe runs alone, because it
     // may wait out a full timeout. "trials" in the policy file.
-    int64_t trials = 3;
+    int64_t probes = 3;
 
     bool operator==(const Config&) const = default;
   };
-  static constexpr int64_t kTrialsMax = 16;
+  static constexpr int64_t kProbesMax = 16;
 
   enum class State { kClosed, kOpen, kHalfOpen, kForcedOpen, kObserving };
   static constexpr std::array kStates = {State::kClosed, State::kOpen, State::kHalfOpen,
                                          State::kForcedOpen, State::kObserving};
   // kTimeout is a failure that used up the caller's deadline. kIgnored is an outcome that the
   // caller caused itself, such as a cancellation; it is not counted.
-  enum class Outcome { kSuccess, kFailure, kSilence, kIgnored };
+  enum class Outcome { kSuccess, kFailure, kTimeout, kIgnored };
 
   // Permission for one call, to be passed to report().
   struct Permit {
     uint64_t generation = 0;
     base::SteadyMs started_at_ms = 0;
-    uint32_t trial = 0;  // Probe number; 0 for an ordinary call.
+    uint32_t probe = 0;  // Probe number; 0 for an ordinary call.
 
-    bool is_trial() const { return trial != 0; }
+    bool is_probe() const { return probe != 0; }
   };
   // The start or end of an outage, for logging. An outage lasts from the trip to the last
   // successful probe, regardless of failed probes in between.
   struct Change {
-    State to = State::kClosed;  // kOpen or kClosed.
+    State to = State::kClosed;                   // kOpen or kClosed.
     uint32_t calls = 0, failures = 0, slow = 0;  // kOpen: the counts in the window.
-    base::DurationMs ms = 0;  // kOpen: time until the first probe. kClosed: length of the outage.
-    uint64_t refused = 0;  // kClosed: calls rejected during the outage.
+    base::DurationMs duration_ms =
+        0;                  // kOpen: time until the first probe. kClosed: length of the outage.
+    uint64_t rejected = 0;  // kClosed: calls rejected during the outage.
   };
 
   // The breaker's state and counters, for status reports.
-  struct View {
+  struct Snapshot {
     State state = State::kClosed;
     // Time of the trip while open or half-open; otherwise of the last close or mode change. Empty
     // if none of these has happened.
     std::optional<base::SteadyMs> since_ms;
     uint32_t calls = 0, failures = 0, slow = 0;  // Counts in the window.
-    uint64_t refused = 0;  // Calls rejected since the last trip.
+    uint64_t rejected = 0;                       // Calls rejected since the last trip.
     // kOpen: time until a probe is admitted; 0 if the next call is one.
-    base::DurationMs trial_in_ms = 0;
+    base::DurationMs probe_in_ms = 0;
 
-    bool operator==(const View&) const = default;
+    bool operator==(const Snapshot&) const = default;
   };
 
   explicit CircuitBreaker(const Config& config);
@@ -93,7 +94,7 @@ class CircuitBreaker {
   // slot to another probe, and its outcome is then ignored.
   std::optional<Permit> acquire(base::SteadyMs now_ms, base::DurationMs lease_ms);
   // Returns whether acquire() would issue a permit now, without changing state. For load balancing.
-  bool lets_pass(base::SteadyMs now_ms) const;
+  bool would_admit(base::SteadyMs now_ms) const;
   // Records the outcome of a call. Returns a Change if this starts or ends an outage.
   std::optional<Change> report(const Permit& permit, Outcome outcome, base::SteadyMs now_ms,
                                base::Random& random);
@@ -105,7 +106,7 @@ class CircuitBreaker {
   // Returns the state as of the last call. An open breaker becomes half-open only in acquire(),
   // even if its open period has already ended.
   State state() const;
-  View view(base::SteadyMs now_ms) const;
+  Snapshot snapshot(base::SteadyMs now_ms) const;
   // Returns how long a rejected caller should wait before it retries; at least 1 ms.
   base::DurationMs retry_after_ms(base::SteadyMs now_ms) const;
 
@@ -114,26 +115,26 @@ class CircuitBreaker {
     int64_t number = -1;  // Time divided by the bucket length, a tenth of the window.
     uint32_t calls = 0, failures = 0, slow = 0;
   };
-  struct Trial {
+  struct ProbeSlot {
     uint32_t number = 0;  // 0 if the slot is free.
     base::SteadyMs lease_until_ms = 0;
   };
   static constexpr size_t kBuckets = 10;
-  static constexpr base::DurationMs kForcedAskAgainMs = 5'000;
+  static constexpr base::DurationMs kForcedOpenRetryAfterMs = 5'000;
 
   void enter_locked(State state);
   void open_locked(base::SteadyMs now_ms, base::Random& random);
   Change close_locked(base::SteadyMs now_ms);
-  std::optional<Permit> try_locked(base::SteadyMs now_ms, base::DurationMs lease_ms);
-  size_t free_trial_locked(base::SteadyMs now_ms) const;
-  std::optional<Change> judge_trial_locked(const Permit& permit, Outcome outcome, bool slow,
-                                           base::SteadyMs now_ms, base::Random& random);
+  std::optional<Permit> acquire_probe_locked(base::SteadyMs now_ms, base::DurationMs lease_ms);
+  size_t free_probe_slot_locked(base::SteadyMs now_ms) const;
+  std::optional<Change> report_probe_locked(const Permit& permit, Outcome outcome, bool slow,
+                                            base::SteadyMs now_ms, base::Random& random);
   void count_locked(Outcome outcome, bool slow, base::SteadyMs now_ms);
   Bucket sum_locked(base::SteadyMs now_ms) const;
 
   // The current generation if all calls are admitted, otherwise 0. Lock-free fast path of
   // acquire().
-  std::atomic<uint64_t> passing_{0};
+  std::atomic<uint64_t> admitting_generation_{0};
 
   mutable std::mutex mutex_;  // Guards the members below.
   Config config_;
@@ -143,13 +144,13 @@ class CircuitBreaker {
   base::SteadyMs open_until_ms_ = 0;
   base::SteadyMs tripped_at_ms_ = 0;
   std::optional<base::SteadyMs> closed_at_ms_;
-  uint64_t refused_ = 0;  // Since the last trip.
-  int64_t silences_ = 0;
-  base::SteadyMs first_silence_ms_ = 0;  // End of the first consecutive timeout.
+  uint64_t rejected_ = 0;  // Since the last trip.
+  int64_t consecutive_timeouts_ = 0;
+  base::SteadyMs first_timeout_ms_ = 0;  // End of the first consecutive timeout.
   // Used only while half-open.
-  std::array<Trial, kTrialsMax> trials_{};
-  uint32_t last_trial_ = 0;
-  int64_t good_trials_ = 0;
+  std::array<ProbeSlot, kProbesMax> probes_{};
+  uint32_t last_probe_ = 0;
+  int64_t successful_probes_ = 0;
   std::array<Bucket, kBuckets> buckets_{};
 };
 

@@ -14,10 +14,10 @@ using State = CircuitBreaker::State;
 
 class CircuitBreakerTest : public ::testing::Test {
  protected:
-  void call(Outcome outcome, base::DurationMs took_ms = 1) {
+  void call(Outcome outcome, base::DurationMs duration_ms = 1) {
     const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
     ASSERT_TRUE(permit);
-    now_ms_ += took_ms;
+    now_ms_ += duration_ms;
     breaker_.report(*permit, outcome, now_ms_, random_);
   }
   void trip() {
@@ -42,11 +42,11 @@ TEST_F(CircuitBreakerTest, OpensOnlyAfterMinimumNumberOfCalls) {
 
 TEST_F(CircuitBreakerTest, ConsecutiveTimeoutsOpenDespiteEarlierSuccesses) {
   for (int i = 0; i < 1'000; ++i) call(Outcome::kSuccess);
-  for (int i = 0; i < 19; ++i) call(Outcome::kSilence);
+  for (int i = 0; i < 19; ++i) call(Outcome::kTimeout);
   call(Outcome::kSuccess);  // Resets the count of consecutive timeouts.
-  for (int i = 0; i < 19; ++i) call(Outcome::kSilence);
+  for (int i = 0; i < 19; ++i) call(Outcome::kTimeout);
   EXPECT_EQ(breaker_.state(), State::kClosed);
-  call(Outcome::kSilence);
+  call(Outcome::kTimeout);
   EXPECT_EQ(breaker_.state(), State::kOpen);
 }
 
@@ -55,47 +55,47 @@ TEST_F(CircuitBreakerTest, ConcurrentTimeoutsFromOnePauseDoNotOpen) {
   std::vector<CircuitBreaker::Permit> waiting;
   for (int i = 0; i < 40; ++i) waiting.push_back(*breaker_.acquire(now_ms_, kLeaseMs));
   now_ms_ += 300;
-  for (const auto& permit : waiting) breaker_.report(permit, Outcome::kSilence, now_ms_, random_);
+  for (const auto& permit : waiting) breaker_.report(permit, Outcome::kTimeout, now_ms_, random_);
   EXPECT_EQ(breaker_.state(), State::kClosed);
-  call(Outcome::kSilence, 300);
+  call(Outcome::kTimeout, 300);
   EXPECT_EQ(breaker_.state(), State::kOpen) << "a call started after the pause timed out too";
 }
 
 TEST_F(CircuitBreakerTest, SnapshotShowsOneOutageFromTripToClose) {
-  EXPECT_EQ(breaker_.view(now_ms_).since_ms, std::nullopt);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).since_ms, std::nullopt);
   trip();
   const base::SteadyMs tripped_ms = now_ms_;
-  EXPECT_EQ(breaker_.view(now_ms_).failures, 20u);
-  EXPECT_GT(breaker_.view(now_ms_).trial_in_ms, 0);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).failures, 20u);
+  EXPECT_GT(breaker_.snapshot(now_ms_).probe_in_ms, 0);
   EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs));
   wait_until_open_time_is_over();
   call(Outcome::kFailure);
-  EXPECT_EQ(breaker_.view(now_ms_).since_ms, tripped_ms);
-  EXPECT_EQ(breaker_.view(now_ms_).refused, 1u);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).since_ms, tripped_ms);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).rejected, 1u);
   wait_until_open_time_is_over();
   for (int i = 0; i < 3; ++i) call(Outcome::kSuccess);
-  EXPECT_EQ(breaker_.view(now_ms_).state, State::kClosed);
-  EXPECT_EQ(breaker_.view(now_ms_).since_ms, now_ms_);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).state, State::kClosed);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).since_ms, now_ms_);
 }
 
 TEST_F(CircuitBreakerTest, WouldAdmitPredictsAcquireWithoutChangingState) {
-  EXPECT_TRUE(breaker_.lets_pass(now_ms_));
+  EXPECT_TRUE(breaker_.would_admit(now_ms_));
   trip();
-  EXPECT_FALSE(breaker_.lets_pass(now_ms_));
+  EXPECT_FALSE(breaker_.would_admit(now_ms_));
   wait_until_open_time_is_over();
-  EXPECT_TRUE(breaker_.lets_pass(now_ms_));
+  EXPECT_TRUE(breaker_.would_admit(now_ms_));
   EXPECT_EQ(breaker_.state(), State::kOpen) << "only acquire() makes it half-open";
   call(Outcome::kSuccess);
-  std::vector<CircuitBreaker::Permit> trials;
-  while (breaker_.lets_pass(now_ms_)) trials.push_back(*breaker_.acquire(now_ms_, kLeaseMs));
-  EXPECT_EQ(trials.size(), 3u);
+  std::vector<CircuitBreaker::Permit> probes;
+  while (breaker_.would_admit(now_ms_)) probes.push_back(*breaker_.acquire(now_ms_, kLeaseMs));
+  EXPECT_EQ(probes.size(), 3u);
   EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs));
-  for (const auto& trial : trials) breaker_.report(trial, Outcome::kSuccess, now_ms_, random_);
-  EXPECT_TRUE(breaker_.lets_pass(now_ms_));
+  for (const auto& probe : probes) breaker_.report(probe, Outcome::kSuccess, now_ms_, random_);
+  EXPECT_TRUE(breaker_.would_admit(now_ms_));
   breaker_.configure({.mode = CircuitBreaker::Mode::kForcedOpen}, now_ms_);
-  EXPECT_FALSE(breaker_.lets_pass(now_ms_));
+  EXPECT_FALSE(breaker_.would_admit(now_ms_));
   breaker_.configure({.mode = CircuitBreaker::Mode::kObserving}, now_ms_);
-  EXPECT_TRUE(breaker_.lets_pass(now_ms_));
+  EXPECT_TRUE(breaker_.would_admit(now_ms_));
 }
 
 TEST_F(CircuitBreakerTest, FailuresOutsideWindowAreNotCounted) {
@@ -128,35 +128,35 @@ TEST_F(CircuitBreakerTest, FailedProbeExtendsOpenPeriodAndThreeSuccessesClose) {
 // An outage must produce two log lines, not one per probe.
 TEST_F(CircuitBreakerTest, ReportsChangeOnlyAtStartAndEndOfOutage) {
   std::vector<CircuitBreaker::Change> changes;
-  const auto ask = [&](Outcome outcome) {
+  const auto try_call = [&](Outcome outcome) {
     const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
     if (!permit) return;
     if (const auto change = breaker_.report(*permit, outcome, now_ms_, random_))
       changes.push_back(*change);
   };
-  for (int i = 0; i < 25; ++i) ask(Outcome::kFailure);  // The last five are rejected.
+  for (int i = 0; i < 25; ++i) try_call(Outcome::kFailure);  // The last five are rejected.
   ASSERT_EQ(changes.size(), 1u);
   EXPECT_EQ(changes[0].to, State::kOpen);
   EXPECT_EQ(changes[0].failures, 20u);
-  EXPECT_EQ(changes[0].ms, breaker_.retry_after_ms(now_ms_));
+  EXPECT_EQ(changes[0].duration_ms, breaker_.retry_after_ms(now_ms_));
   const base::SteadyMs tripped_at_ms = now_ms_;
   wait_until_open_time_is_over();
-  ask(Outcome::kFailure);
+  try_call(Outcome::kFailure);
   EXPECT_EQ(changes.size(), 1u) << "a failed probe belongs to the same outage";
   wait_until_open_time_is_over();
-  for (int i = 0; i < 3; ++i) ask(Outcome::kSuccess);
+  for (int i = 0; i < 3; ++i) try_call(Outcome::kSuccess);
   ASSERT_EQ(changes.size(), 2u);
   EXPECT_EQ(changes[1].to, State::kClosed);
-  EXPECT_EQ(changes[1].ms, now_ms_ - tripped_at_ms);
-  EXPECT_EQ(changes[1].refused, 5u);
+  EXPECT_EQ(changes[1].duration_ms, now_ms_ - tripped_at_ms);
+  EXPECT_EQ(changes[1].rejected, 5u);
 }
 
 TEST_F(CircuitBreakerTest, IgnoresOutcomeFromEarlierGeneration) {
   const auto slow_call = breaker_.acquire(now_ms_, kLeaseMs);
   trip();
   wait_until_open_time_is_over();
-  const auto trial = breaker_.acquire(now_ms_, kLeaseMs);
-  ASSERT_TRUE(trial);
+  const auto probe = breaker_.acquire(now_ms_, kLeaseMs);
+  ASSERT_TRUE(probe);
   breaker_.report(*slow_call, Outcome::kFailure, now_ms_, random_);
   EXPECT_EQ(breaker_.state(), State::kHalfOpen);
 }
@@ -190,19 +190,19 @@ TEST_F(CircuitBreakerTest, ForcedOpenRejectsCallsAndInvalidatesPermits) {
   EXPECT_EQ(breaker_.state(), State::kForcedOpen);
   now_ms_ += 3'600'000;
   EXPECT_FALSE(breaker_.acquire(now_ms_, kLeaseMs)) << "forced open must admit no probe";
-  EXPECT_EQ(breaker_.view(now_ms_).since_ms, now_ms_ - 3'600'000);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).since_ms, now_ms_ - 3'600'000);
   breaker_.configure({}, now_ms_);
   breaker_.report(*before, Outcome::kFailure, now_ms_, random_);
-  EXPECT_EQ(breaker_.view(now_ms_).calls, 0u);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).calls, 0u);
   call(Outcome::kSuccess);
-  EXPECT_EQ(breaker_.view(now_ms_).calls, 1u);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).calls, 1u);
 }
 
 TEST_F(CircuitBreakerTest, ObservingModeCountsAndAdmitsAllCalls) {
   breaker_.configure({.mode = CircuitBreaker::Mode::kObserving}, now_ms_);
   for (int i = 0; i < 100; ++i) call(Outcome::kFailure);
   EXPECT_EQ(breaker_.state(), State::kObserving);
-  EXPECT_EQ(breaker_.view(now_ms_).failures, 100u);
+  EXPECT_EQ(breaker_.snapshot(now_ms_).failures, 100u);
 }
 
 // Runs one random history on a virtual clock, with callers that are slow, cancel or never report,
@@ -215,16 +215,16 @@ class RandomHistory {
     for (int step = 0; step < 40 && !testing::Test::HasFailure(); ++step) {
       now_ms_ += below(30);
       if (below(60) == 0) force();
-      if (below(3) != 0) ask();
+      if (below(3) != 0) start_call();
       if (below(3) != 0 && !running_.empty()) finish();
     }
-    come_to_rest();
+    check_recovery();
   }
 
  private:
   struct Call {
     CircuitBreaker::Permit permit;
-    int life;  // Number of state transitions seen before it was admitted.
+    int generation;  // Number of state transitions seen before it was admitted.
     base::SteadyMs lease_until_ms;
   };
   static constexpr base::DurationMs kLeaseMs = 50;
@@ -234,40 +234,41 @@ class RandomHistory {
   void force() {
     config_.mode = static_cast<CircuitBreaker::Mode>(below(3));
     breaker_.configure(config_, now_ms_);
-    look();
+    observe_state();
   }
-  void ask() {
+  void start_call() {
     const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
-    look();
+    observe_state();
     if (!permit) return;
-    running_.push_back({*permit, life_, now_ms_ + kLeaseMs});
+    running_.push_back({*permit, generation_, now_ms_ + kLeaseMs});
     if (state_ != State::kHalfOpen) return;
-    const auto trials = std::count_if(running_.begin(), running_.end(), [this](const Call& call) {
-      return call.life == life_ && now_ms_ < call.lease_until_ms;
+    const auto probes = std::count_if(running_.begin(), running_.end(), [this](const Call& call) {
+      return call.generation == generation_ && now_ms_ < call.lease_until_ms;
     });
-    EXPECT_LE(trials, config_.trials);
+    EXPECT_LE(probes, config_.probes);
   }
   void finish() {
     const auto call = running_.begin() + below(running_.size());
-    const auto before = breaker_.view(now_ms_);
+    const auto before = breaker_.snapshot(now_ms_);
     breaker_.report(call->permit, static_cast<Outcome>(below(4)), now_ms_, random_);
-    if (call->life != life_) {
-      EXPECT_EQ(breaker_.view(now_ms_), before) << "an outcome from an earlier state was counted";
+    if (call->generation != generation_) {
+      EXPECT_EQ(breaker_.snapshot(now_ms_), before)
+          << "an outcome from an earlier state was counted";
     }
     running_.erase(call);
-    look();
+    observe_state();
   }
-  void look() {
+  void observe_state() {
     if (breaker_.state() == state_) return;
     state_ = breaker_.state();
-    ++life_;
+    ++generation_;
   }
   // Checks liveness: after one open period and one lease the breaker admits probes, and it closes
   // if they succeed.
-  void come_to_rest() {
+  void check_recovery() {
     if (config_.mode != CircuitBreaker::Mode::kAutomatic) return;
     now_ms_ += config_.open_max_ms * 12 / 10 + kLeaseMs;
-    for (int64_t call = 0; call < config_.trials; ++call) {
+    for (int64_t call = 0; call < config_.probes; ++call) {
       const auto permit = breaker_.acquire(now_ms_, kLeaseMs);
       ASSERT_TRUE(permit) << "the breaker admits no probe";
       breaker_.report(*permit, Outcome::kSuccess, now_ms_, random_);
@@ -281,12 +282,12 @@ class RandomHistory {
                                  .slow_ms = 60,
                                  .open_min_ms = 10,
                                  .open_max_ms = 80,
-                                 .trials = 2};
+                                 .probes = 2};
   CircuitBreaker breaker_{config_};
   base::SteadyMs now_ms_ = 1'000;
   std::vector<Call> running_;
   State state_ = State::kClosed;
-  int life_ = 0;
+  int generation_ = 0;
 };
 
 // BOOKSTORE_HISTORIES=1000000 takes ten seconds.

@@ -2,83 +2,84 @@
 
 namespace bookstore::resilience {
 
-std::string_view to_text(Work work) {
-  switch (work) {
-    case Work::kCheckout:
+std::string_view to_text(TrafficClass traffic_class) {
+  switch (traffic_class) {
+    case TrafficClass::kCheckout:
       return "checkout";
-    case Work::kExecution:
+    case TrafficClass::kExecution:
       return "execution";
-    case Work::kBrowse:
+    case TrafficClass::kBrowse:
       return "browse";
-    case Work::kBackground:
+    case TrafficClass::kBackground:
       return "background";
-    case Work::kConsensus:
+    case TrafficClass::kConsensus:
       return "consensus";
   }
   return "";
 }
 
-CallPolicy FailurePolicy::of(const Target& target) const {
+CallPolicy FailurePolicy::for_target(const Target& target) const {
   const auto found = calls.find(target);
   CallPolicy policy = found == calls.end() ? CallPolicy() : found->second;
   // An open breaker would block Raft messages for longer than an election takes.
-  if (target.second == Work::kConsensus) policy.breaker.mode = CircuitBreaker::Mode::kObserving;
+  if (target.second == TrafficClass::kConsensus)
+    policy.breaker.mode = CircuitBreaker::Mode::kObserving;
   return policy;
 }
 
-PolicyInForce::PolicyInForce(FailurePolicy policy)
+ActivePolicy::ActivePolicy(FailurePolicy policy)
     : policy_(std::make_shared<const FailurePolicy>(std::move(policy))) {}
 
-PolicyInForce& PolicyInForce::of_process() {
-  static PolicyInForce policy;
+ActivePolicy& ActivePolicy::of_process() {
+  static ActivePolicy policy;
   return policy;
 }
 
-std::shared_ptr<const FailurePolicy> PolicyInForce::now() const {
+std::shared_ptr<const FailurePolicy> ActivePolicy::current() const {
   const std::lock_guard lock(mutex_);
   return policy_;
 }
 
-void PolicyInForce::use(FailurePolicy policy) {
+void ActivePolicy::use(FailurePolicy policy) {
   auto next = std::make_shared<const FailurePolicy>(std::move(policy));
   const std::lock_guard lock(mutex_);
   policy_ = std::move(next);
-  complaint_.clear();
+  load_error_.clear();
   ++version_;
 }
 
-void PolicyInForce::refuse(std::string why) {
+void ActivePolicy::set_load_error(std::string error) {
   const std::lock_guard lock(mutex_);
-  complaint_ = std::move(why);
+  load_error_ = std::move(error);
 }
 
-std::string PolicyInForce::complaint() const {
+std::string ActivePolicy::load_error() const {
   const std::lock_guard lock(mutex_);
-  return complaint_;
+  return load_error_;
 }
 
-void PolicyInForce::force(const Target& target, Mode mode) {
-  if (mode == Mode::kAutomatic) return release(target);
+void ActivePolicy::set_override(const Target& target, Mode mode) {
+  if (mode == Mode::kAutomatic) return clear_override(target);
   const std::lock_guard lock(mutex_);
-  forced_[target] = mode;
+  overrides_[target] = mode;
   ++version_;
 }
 
-void PolicyInForce::release(const Target& target) {
+void ActivePolicy::clear_override(const Target& target) {
   const std::lock_guard lock(mutex_);
-  forced_.erase(target);
+  overrides_.erase(target);
   ++version_;
 }
 
-std::map<PolicyInForce::Target, PolicyInForce::Mode> PolicyInForce::forced() const {
+std::map<ActivePolicy::Target, ActivePolicy::Mode> ActivePolicy::overrides() const {
   const std::lock_guard lock(mutex_);
-  return forced_;
+  return overrides_;
 }
 
-CallPolicy PolicyInForce::of(const Target& target) const {
+CallPolicy ActivePolicy::for_target(const Target& target) const {
   const std::lock_guard lock(mutex_);
-  CallPolicy policy = policy_->of(target);
-  if (const auto forced = forced_.find(target); forced != forced_.end())
+  CallPolicy policy = policy_->for_target(target);
+  if (const auto forced = overrides_.find(target); forced != overrides_.end())
     policy.breaker.mode = forced->second;
   return policy;
 }

@@ -18,24 +18,25 @@ namespace bookstore::resilience {
 
 // The purpose of a call. Each traffic class has its own circuit breaker per target, so that slow
 // searches, for example, cannot block the checks of an order.
-enum class Work : uint8_t {
-  kCheckout,  // A shopper is waiting for the checkout response.
-  kExecution,  // An accepted order is being executed.
-  kBrowse,  // A shopper is waiting for a page.
+enum class TrafficClass : uint8_t {
+  kCheckout,    // A shopper is waiting for the checkout response.
+  kExecution,   // An accepted order is being executed.
+  kBrowse,      // A shopper is waiting for a page.
   kBackground,  // Maintenance and operator calls.
-  kConsensus,  // Raft traffic between executors, which has its own failure detection.
+  kConsensus,   // Raft traffic between executors, which has its own failure detection.
 };
-inline constexpr std::array kWorks = {Work::kCheckout, Work::kExecution, Work::kBrowse,
-                                      Work::kBackground, Work::kConsensus};
-std::string_view to_text(Work work);
+inline constexpr std::array kTrafficClasses = {TrafficClass::kCheckout, TrafficClass::kExecution,
+                                               TrafficClass::kBrowse, TrafficClass::kBackground,
+                                               TrafficClass::kConsensus};
+std::string_view to_text(TrafficClass traffic_class);
 
 // Deadline, retry, hedging and breaker settings for one target and traffic class.
 struct CallPolicy {
   base::DurationMs deadline_ms = 60'000;  // For one call, including its retries.
   // Time reserved for this call while earlier calls run. With less remaining, it is not started.
-  // "least_ms" in the policy file.
-  base::DurationMs least_ms = 0;
-  int64_t retries = 2;  // Maximum per call; idempotent calls only.
+  // "min_remaining_ms" in the policy file.
+  base::DurationMs min_remaining_ms = 0;
+  int64_t retries = 2;         // Maximum per call; idempotent calls only.
   int64_t retry_percent = 10;  // Long-run limit on retries, in percent of calls (RetryBudget).
   base::DurationMs hedge_after_ms = 0;  // Delay before a hedged request; 0 disables hedging.
   CircuitBreaker::Config breaker = {};
@@ -43,59 +44,59 @@ struct CallPolicy {
 
 // How checkout handles an order while fraud detection is unavailable. Verification and the card
 // vault have no such fallback: without them, no order is accepted.
-enum class WithoutFraud : uint8_t { kAcceptSmall, kReview, kRefuse };
+enum class FraudFallback : uint8_t { kAcceptSmall, kReview, kRefuse };
 
 // In-memory form of data/failure_policy.json. The defaults are lenient; they apply to tests and to
 // targets that the file does not list.
 struct FailurePolicy {
-  using Target = std::pair<std::string, Work>;
+  using Target = std::pair<std::string, TrafficClass>;
 
   std::string name = "none";
   std::map<Target, CallPolicy> calls;
-  WithoutFraud without_fraud = WithoutFraud::kAcceptSmall;
+  FraudFallback fraud_fallback = FraudFallback::kAcceptSmall;
   int64_t small_minor = 5'000;  // Largest amount that kAcceptSmall accepts, in minor units.
   // For display only; each entry of `calls` has its own copy.
   CircuitBreaker::Config common_breaker = {};
 
   // Returns the policy for `target`, or the defaults. Breakers for kConsensus only observe.
-  CallPolicy of(const Target& target) const;
+  CallPolicy for_target(const Target& target) const;
 };
 
 // The failure policy that a process currently uses, plus the operators' breaker overrides.
 // Thread-safe.
-class PolicyInForce {
+class ActivePolicy {
  public:
   using Target = FailurePolicy::Target;
   using Mode = CircuitBreaker::Mode;
 
-  explicit PolicyInForce(FailurePolicy policy = {});
+  explicit ActivePolicy(FailurePolicy policy = {});
 
   // Returns the process-wide instance, the default for all clients and checkouts.
-  static PolicyInForce& of_process();
+  static ActivePolicy& of_process();
 
-  std::shared_ptr<const FailurePolicy> now() const;
+  std::shared_ptr<const FailurePolicy> current() const;
   // Replaces the policy and clears load_error(). Overrides stay in effect.
   void use(FailurePolicy policy);
   // Records why a newer policy file was rejected. The current policy stays active.
-  void refuse(std::string why);
-  std::string complaint() const;
+  void set_load_error(std::string error);
+  std::string load_error() const;
 
   // Overrides the breaker mode of the policy file until clear_override() is called (see
   // orders/forced_breakers.h). Mode::kAutomatic clears the override.
-  void force(const Target& target, Mode mode);
-  void release(const Target& target);
-  std::map<Target, Mode> forced() const;
+  void set_override(const Target& target, Mode mode);
+  void clear_override(const Target& target);
+  std::map<Target, Mode> overrides() const;
 
   // Returns the policy for `target` with any override applied.
-  CallPolicy of(const Target& target) const;
+  CallPolicy for_target(const Target& target) const;
   // Returns a number that increases with every change of the policy or the overrides.
   uint64_t version() const { return version_.load(std::memory_order_acquire); }
 
  private:
   mutable std::mutex mutex_;  // Guards the members below.
   std::shared_ptr<const FailurePolicy> policy_;
-  std::string complaint_;
-  std::map<Target, Mode> forced_;
+  std::string load_error_;
+  std::map<Target, Mode> overrides_;
   std::atomic<uint64_t> version_{1};
 };
 

@@ -17,19 +17,19 @@ namespace bookstore::resilience {
 class Guard {
  public:
   // `policies` must outlive the guard.
-  Guard(FailurePolicy::Target target, const PolicyInForce& policies);
+  Guard(FailurePolicy::Target target, const ActivePolicy& policies);
 
   struct Admission {
     // The smaller of the caller's remaining time and the policy's deadline.
-    base::DurationMs time_ms = 0;
+    base::DurationMs timeout_ms = 0;
     std::optional<CircuitBreaker::Permit> permit;
     // True if the caller had little time left, so that a timeout must not count against the target.
-    bool hurried = false;
+    bool deadline_near = false;
   };
   // Decides whether a call may start. `remaining_ms` is the time until the caller's deadline; a
   // long poll may use all of it. If the result has no permit, either too little time remains
   // (`timeout_ms` is 0) or the breaker rejected the call.
-  Admission admit(base::DurationMs left_ms, bool long_poll, base::SteadyMs now_ms);
+  Admission admit(base::DurationMs remaining_ms, bool long_poll, base::SteadyMs now_ms);
   // Returns whether a call that was retried `retries` times may be retried again, and if so charges
   // the retry budget. A half-open probe is never retried.
   bool may_retry(const CircuitBreaker::Permit& permit, int retries);
@@ -44,14 +44,14 @@ class Guard {
   const CircuitBreaker& breaker() const { return breaker_; }
   const FailurePolicy::Target& target() const { return target_; }
   // Applies policy changes made since the last call. Call it before reading the breaker's state.
-  void follow(base::SteadyMs now_ms);
+  void refresh(base::SteadyMs now_ms);
 
  private:
   const FailurePolicy::Target target_;
-  const PolicyInForce& policies_;
-  std::mutex following_;
+  const ActivePolicy& policies_;
+  std::mutex refresh_mutex_;
   std::atomic<uint64_t> version_;
-  std::atomic<base::DurationMs> deadline_ms_, least_ms_, hedge_after_ms_;
+  std::atomic<base::DurationMs> deadline_ms_, min_remaining_ms_, hedge_after_ms_;
   std::atomic<int64_t> retries_, retry_percent_;
   CircuitBreaker breaker_;
   RetryBudget budget_;

@@ -19,30 +19,31 @@ class LatencyLimit {
   struct Config {
     int64_t min = 40;  // Also the initial limit.
     int64_t max = 256;
-    base::DurationMs quick_ms = 50;  // Latency that is tolerated regardless of the baseline.
+    base::DurationMs min_tolerated_ms =
+        50;  // Latency that is tolerated regardless of the baseline.
   };
 
   explicit LatencyLimit(const Config& config);
 
   // Records a completed request. `saturated` is true if the limit is keeping other requests out.
-  void note(base::DurationMs took_ms, bool full, base::SteadyMs now_ms);
+  void record(base::DurationMs duration_ms, bool saturated, base::SteadyMs now_ms);
   int64_t value() const { return static_cast<int64_t>(limit_); }
   // Returns the mean latency above which the limit falls.
   base::DurationMs tolerated_ms() const;
 
  private:
   struct Window {
-    base::SteadyMs began_ms = 0;
+    base::SteadyMs started_ms = 0;
     int64_t requests = 0;
-    base::DurationMs took_ms = 0;  // Sum over the window's requests.
-    bool full = false;
+    base::DurationMs duration_ms = 0;  // Sum over the window's requests.
+    bool saturated = false;
   };
-  void learn(double usual_ms);
-  void judge(double mean_ms, bool full);
+  void update_baseline(double sample_ms);
+  void update_limit(double mean_ms, bool saturated);
 
   const Config config_;
   double limit_;
-  double usual_ms_ = 0;  // 0 until the first window has ended.
+  double baseline_ms_ = 0;  // 0 until the first window has ended.
   Window window_;
 };
 

@@ -22,7 +22,7 @@ constexpr size_t kFileBytesMax = 64 * 1024;
 constexpr size_t kNameBytesMax = 48;
 // A checkout makes up to four sequential calls and has 1.3 s of its 2 s for them. With a larger
 // reserve per call, the first call would never start.
-constexpr base::DurationMs kCheckoutLeastMaxMs = 250;
+constexpr base::DurationMs kCheckoutReserveMaxMs = 250;
 
 template <class T>
 struct Number {
@@ -39,11 +39,11 @@ constexpr Number<Breaker> kBreakerNumbers[] = {
     {"slow_ms", &Breaker::slow_ms, 1, 60'000},
     {"open_min_ms", &Breaker::open_min_ms, 1, 60'000},
     {"open_max_ms", &Breaker::open_max_ms, 1, 600'000},
-    {"trials", &Breaker::trials, 1, CircuitBreaker::kTrialsMax},
+    {"trials", &Breaker::probes, 1, CircuitBreaker::kProbesMax},
 };
 constexpr Number<CallPolicy> kCallNumbers[] = {
     {"deadline_ms", &CallPolicy::deadline_ms, 10, 60'000},
-    {"least_ms", &CallPolicy::least_ms, 0, 10'000},
+    {"least_ms", &CallPolicy::min_remaining_ms, 0, 10'000},
     {"retries", &CallPolicy::retries, 0, 5},
     {"retry_percent", &CallPolicy::retry_percent, 0, 20},
 };
@@ -58,37 +58,46 @@ struct Choice {
 constexpr Choice kModes[] = {{"automatic", static_cast<int>(Mode::kAutomatic)},
                              {"forced_open", static_cast<int>(Mode::kForcedOpen)},
                              {"observing", static_cast<int>(Mode::kObserving)}};
-constexpr Choice kWithoutFraud[] = {{"accept_small", static_cast<int>(WithoutFraud::kAcceptSmall)},
-                                    {"review", static_cast<int>(WithoutFraud::kReview)},
-                                    {"refuse", static_cast<int>(WithoutFraud::kRefuse)}};
+constexpr Choice kFraudFallbacks[] = {
+    {"accept_small", static_cast<int>(FraudFallback::kAcceptSmall)},
+    {"review", static_cast<int>(FraudFallback::kReview)},
+    {"refuse", static_cast<int>(FraudFallback::kRefuse)}};
 // Where only one fallback is safe, the file must still state it, as documentation.
 constexpr Choice kRefuse[] = {{"refuse", 0}};
-constexpr Choice kGoOn[] = {{"go_on", 0}};
+constexpr Choice kContinue[] = {{"go_on", 0}};
 constexpr Choice kWait[] = {{"wait", 0}};
 
 // A target and traffic class that the file must configure, with the fallbacks that it allows.
-struct Place {
+struct CallSpec {
   std::string_view target;
-  Work work;
-  std::span<const Choice> without_it;  // Empty if no order depends on the call.
+  TrafficClass traffic_class;
+  std::span<const Choice> fallbacks;  // Empty if no order depends on the call.
 
   // Only these calls are safe to run twice concurrently.
-  bool may_hedge() const { return target == "suggestions" && work != Work::kBackground; }
+  bool may_hedge() const {
+    return target == "suggestions" && traffic_class != TrafficClass::kBackground;
+  }
 };
-const std::vector<Place>& places() {
-  static const std::vector<Place> kPlaces = {
-      {"verification", Work::kCheckout, kRefuse}, {"verification", Work::kBackground, {}},
-      {"fraud", Work::kCheckout, kWithoutFraud},  {"fraud", Work::kBackground, {}},
-      {"suggestions", Work::kCheckout, kGoOn},    {"suggestions", Work::kBrowse, {}},
-      {"suggestions", Work::kBackground, {}},     {"payment", Work::kCheckout, kRefuse},
-      {"payment", Work::kExecution, kWait},       {"inventory", Work::kExecution, kWait},
-      {"executor", Work::kCheckout, kRefuse},     {"executor", Work::kBackground, {}},
+const std::vector<CallSpec>& call_specs() {
+  static const std::vector<CallSpec> kCallSpecs = {
+      {"verification", TrafficClass::kCheckout, kRefuse},
+      {"verification", TrafficClass::kBackground, {}},
+      {"fraud", TrafficClass::kCheckout, kFraudFallbacks},
+      {"fraud", TrafficClass::kBackground, {}},
+      {"suggestions", TrafficClass::kCheckout, kContinue},
+      {"suggestions", TrafficClass::kBrowse, {}},
+      {"suggestions", TrafficClass::kBackground, {}},
+      {"payment", TrafficClass::kCheckout, kRefuse},
+      {"payment", TrafficClass::kExecution, kWait},
+      {"inventory", TrafficClass::kExecution, kWait},
+      {"executor", TrafficClass::kCheckout, kRefuse},
+      {"executor", TrafficClass::kBackground, {}},
   };
-  return kPlaces;
+  return kCallSpecs;
 }
 
-absl::Status wrong(const std::string& pointer, const std::string& what) {
-  return absl::InvalidArgumentError(absl::StrCat(pointer.empty() ? "/" : pointer, ": ", what));
+absl::Status field_error(const std::string& pointer, const std::string& message) {
+  return absl::InvalidArgumentError(absl::StrCat(pointer.empty() ? "/" : pointer, ": ", message));
 }
 
 // Reads one JSON object of the file. Members are removed as they are read, so that
@@ -96,17 +105,17 @@ absl::Status wrong(const std::string& pointer, const std::string& what) {
 class Fields {
  public:
   static absl::StatusOr<Fields> of(const json::Value* value, std::string pointer) {
-    if (value == nullptr) return wrong(pointer, "is missing");
-    if (!value->is_object()) return wrong(pointer, "must be an object");
+    if (value == nullptr) return field_error(pointer, "is missing");
+    if (!value->is_object()) return field_error(pointer, "must be an object");
     return Fields(value->get_object(), std::move(pointer));
   }
 
   const json::Value* take(std::string_view name) {
-    const auto found = std::find_if(left_.begin(), left_.end(),
+    const auto found = std::find_if(unread_.begin(), unread_.end(),
                                     [name](const Member& member) { return member.first == name; });
-    if (found == left_.end()) return nullptr;
+    if (found == unread_.end()) return nullptr;
     const json::Value* value = found->second;
-    left_.erase(found);
+    unread_.erase(found);
     return value;
   }
   absl::StatusOr<Fields> object(std::string_view name) { return of(take(name), at(name)); }
@@ -114,11 +123,12 @@ class Fields {
   template <class T>
   absl::Status number(const Number<T>& field, T& into, bool required) {
     const json::Value* value = take(field.name);
-    if (value == nullptr) return required ? wrong(at(field.name), "is missing") : absl::OkStatus();
-    const bool whole = value->is_int64();
-    if (!whole || value->get_int64() < field.min || value->get_int64() > field.max) {
-      return wrong(at(field.name),
-                   absl::StrCat("must be a whole number from ", field.min, " to ", field.max));
+    if (value == nullptr)
+      return required ? field_error(at(field.name), "is missing") : absl::OkStatus();
+    const bool is_integer = value->is_int64();
+    if (!is_integer || value->get_int64() < field.min || value->get_int64() > field.max) {
+      return field_error(at(field.name), absl::StrCat("must be a whole number from ", field.min,
+                                                      " to ", field.max));
     }
     into.*field.value = value->get_int64();
     return absl::OkStatus();
@@ -137,11 +147,11 @@ class Fields {
       }
       names.emplace_back(choice.name);
     }
-    return wrong(at(name), absl::StrCat("must be ", absl::StrJoin(names, " or ")));
+    return field_error(at(name), absl::StrCat("must be ", absl::StrJoin(names, " or ")));
   }
-  absl::Status nothing_else() const {
-    if (left_.empty()) return absl::OkStatus();
-    return wrong(at(left_.front().first), "is not a known field");
+  absl::Status check_no_unknown_fields() const {
+    if (unread_.empty()) return absl::OkStatus();
+    return field_error(at(unread_.front().first), "is not a known field");
   }
   std::string at(std::string_view name) const { return pointer_ + "/" + std::string(name); }
 
@@ -150,11 +160,11 @@ class Fields {
 
   Fields(const json::Object& object, std::string pointer) : pointer_(std::move(pointer)) {
     for (const auto& member : object)
-      left_.emplace_back(std::string(member.key().data(), member.key().size()), &member.value());
+      unread_.emplace_back(std::string(member.key().data(), member.key().size()), &member.value());
   }
 
   std::string pointer_;
-  std::vector<Member> left_;
+  std::vector<Member> unread_;
 };
 
 absl::Status read_breaker(Fields fields, bool all, Breaker& breaker) {
@@ -162,57 +172,60 @@ absl::Status read_breaker(Fields fields, bool all, Breaker& breaker) {
     BOOKSTORE_RETURN_IF_ERROR(fields.number(number, breaker, all));
   BOOKSTORE_RETURN_IF_ERROR(fields.choice("mode", kModes, breaker.mode, all));
   if (breaker.open_max_ms < breaker.open_min_ms)
-    return wrong(fields.at("open_max_ms"), "must not be below open_min_ms");
-  return fields.nothing_else();
+    return field_error(fields.at("open_max_ms"), "must not be below open_min_ms");
+  return fields.check_no_unknown_fields();
 }
 
 // `call` must already hold the common breaker configuration, which the entry may override.
-absl::Status read_call(const Place& place, Fields fields, CallPolicy& call, FailurePolicy& policy) {
+absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
+                       FailurePolicy& policy) {
   for (const auto& number : kCallNumbers)
     BOOKSTORE_RETURN_IF_ERROR(fields.number(number, call, /*required=*/true));
-  if (call.least_ms > call.deadline_ms)
-    return wrong(fields.at("least_ms"), "must not be above deadline_ms");
-  if (place.work == Work::kCheckout && call.least_ms > kCheckoutLeastMaxMs) {
-    return wrong(fields.at("least_ms"), absl::StrCat("must not be above ", kCheckoutLeastMaxMs,
-                                                     ": all calls of a checkout share its 2 s"));
+  if (call.min_remaining_ms > call.deadline_ms)
+    return field_error(fields.at("least_ms"), "must not be above deadline_ms");
+  if (spec.traffic_class == TrafficClass::kCheckout &&
+      call.min_remaining_ms > kCheckoutReserveMaxMs) {
+    return field_error(fields.at("least_ms"),
+                       absl::StrCat("must not be above ", kCheckoutReserveMaxMs,
+                                    ": all calls of a checkout share its 2 s"));
   }
   BOOKSTORE_RETURN_IF_ERROR(fields.number(kHedge, call, /*required=*/false));
-  if (call.hedge_after_ms > 0 && !place.may_hedge())
-    return wrong(fields.at(kHedge.name), "only suggestions for checkout and browse may be hedged");
+  if (call.hedge_after_ms > 0 && !spec.may_hedge())
+    return field_error(fields.at(kHedge.name),
+                       "only suggestions for checkout and browse may be hedged");
   if (call.hedge_after_ms >= call.deadline_ms)
-    return wrong(fields.at(kHedge.name), "must be below deadline_ms, or 0 for no hedge");
+    return field_error(fields.at(kHedge.name), "must be below deadline_ms, or 0 for no hedge");
   if (const json::Value* own = fields.take("breaker"); own != nullptr) {
     BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, Fields::of(own, fields.at("breaker")));
     BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/false, call.breaker));
   }
-  if (place.without_it.data() == kWithoutFraud) {
+  if (spec.fallbacks.data() == kFraudFallbacks) {
     BOOKSTORE_RETURN_IF_ERROR(
-        fields.choice("without_it", place.without_it, policy.without_fraud, /*required=*/true));
+        fields.choice("without_it", spec.fallbacks, policy.fraud_fallback, /*required=*/true));
     BOOKSTORE_RETURN_IF_ERROR(fields.number(kSmall, policy, /*required=*/true));
-  } else if (!place.without_it.empty()) {
+  } else if (!spec.fallbacks.empty()) {
     int only = 0;
-    BOOKSTORE_RETURN_IF_ERROR(
-        fields.choice("without_it", place.without_it, only, /*required=*/true));
+    BOOKSTORE_RETURN_IF_ERROR(fields.choice("without_it", spec.fallbacks, only, /*required=*/true));
   }
-  return fields.nothing_else();
+  return fields.check_no_unknown_fields();
 }
 
 absl::Status read_calls(Fields fields, FailurePolicy& policy) {
   std::optional<Fields> target;
   std::string_view name;
-  for (const Place& place : places()) {  // Entries of one target are adjacent.
-    if (place.target != name) {
-      if (target) BOOKSTORE_RETURN_IF_ERROR(target->nothing_else());
-      name = place.target;
+  for (const CallSpec& spec : call_specs()) {  // Entries of one target are adjacent.
+    if (spec.target != name) {
+      if (target) BOOKSTORE_RETURN_IF_ERROR(target->check_no_unknown_fields());
+      name = spec.target;
       BOOKSTORE_ASSIGN_OR_RETURN(target, fields.object(name));
     }
-    BOOKSTORE_ASSIGN_OR_RETURN(Fields call, target->object(to_text(place.work)));
-    CallPolicy& into = policy.calls[{std::string(name), place.work}];
+    BOOKSTORE_ASSIGN_OR_RETURN(Fields call, target->object(to_text(spec.traffic_class)));
+    CallPolicy& into = policy.calls[{std::string(name), spec.traffic_class}];
     into.breaker = policy.common_breaker;
-    BOOKSTORE_RETURN_IF_ERROR(read_call(place, std::move(call), into, policy));
+    BOOKSTORE_RETURN_IF_ERROR(read_call(spec, std::move(call), into, policy));
   }
-  BOOKSTORE_RETURN_IF_ERROR(target->nothing_else());
-  return fields.nothing_else();
+  BOOKSTORE_RETURN_IF_ERROR(target->check_no_unknown_fields());
+  return fields.check_no_unknown_fields();
 }
 
 std::string_view name_of(std::span<const Choice> choices, int value) {
@@ -236,21 +249,22 @@ json::Object breaker_json(const Breaker& breaker) {
 }  // namespace
 
 absl::StatusOr<FailurePolicy> parse_failure_policy(std::string_view text) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document,
-                             json::parse(text, {.bytes_max = kFileBytesMax, .names_line = true}));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const json::Value document,
+      json::parse(text, {.max_bytes = kFileBytesMax, .report_line_number = true}));
   BOOKSTORE_ASSIGN_OR_RETURN(Fields fields, Fields::of(&document, ""));
   FailurePolicy policy;
   const json::Value* name = fields.take("name");
   if (name == nullptr || !name->is_string() || name->get_string().empty() ||
       name->get_string().size() > kNameBytesMax) {
-    return wrong("/name", "must be a string of 1 to 48 bytes");
+    return field_error("/name", "must be a string of 1 to 48 bytes");
   }
   policy.name = std::string(name->get_string().c_str());
   BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, fields.object("breaker"));
   BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/true, policy.common_breaker));
   BOOKSTORE_ASSIGN_OR_RETURN(Fields calls, fields.object("calls"));
   BOOKSTORE_RETURN_IF_ERROR(read_calls(std::move(calls), policy));
-  BOOKSTORE_RETURN_IF_ERROR(fields.nothing_else());
+  BOOKSTORE_RETURN_IF_ERROR(fields.check_no_unknown_fields());
   return policy;
 }
 
@@ -285,21 +299,21 @@ std::optional<Mode> mode_from_text(std::string_view text) {
 
 json::Object to_json(const FailurePolicy& policy) {
   json::Object calls;
-  for (const Place& place : places()) {
-    const CallPolicy call = policy.of({std::string(place.target), place.work});
+  for (const CallSpec& spec : call_specs()) {
+    const CallPolicy call = policy.for_target({std::string(spec.target), spec.traffic_class});
     json::Object object;
-    if (place.without_it.data() == kWithoutFraud) {
-      object["without_it"] = name_of(kWithoutFraud, static_cast<int>(policy.without_fraud));
+    if (spec.fallbacks.data() == kFraudFallbacks) {
+      object["without_it"] = name_of(kFraudFallbacks, static_cast<int>(policy.fraud_fallback));
       object[kSmall.name] = policy.small_minor;
-    } else if (!place.without_it.empty()) {
-      object["without_it"] = place.without_it.front().name;
+    } else if (!spec.fallbacks.empty()) {
+      object["without_it"] = spec.fallbacks.front().name;
     }
     write_numbers<CallPolicy>(kCallNumbers, call, object);
-    if (place.may_hedge()) object[kHedge.name] = call.hedge_after_ms;
+    if (spec.may_hedge()) object[kHedge.name] = call.hedge_after_ms;
     object["breaker"] = breaker_json(call.breaker);
-    json::Value& target = calls[place.target];
+    json::Value& target = calls[spec.target];
     if (target.is_null()) target = json::Object();
-    target.get_object()[to_text(place.work)] = std::move(object);
+    target.get_object()[to_text(spec.traffic_class)] = std::move(object);
   }
   return {{"name", policy.name},
           {"breaker", breaker_json(policy.common_breaker)},

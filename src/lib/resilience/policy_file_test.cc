@@ -11,7 +11,7 @@ namespace bookstore::resilience {
 namespace {
 
 // Returns the built-in policy with the value at `pointer` replaced, or removed if `value` is null.
-std::string with(const std::string& pointer, json::Value value) {
+std::string policy_with(const std::string& pointer, json::Value value) {
   json::Value document = *json::parse(built_in_policy_text());
   const size_t end = pointer.rfind('/');
   json::Object& object = document.at_pointer(pointer.substr(0, end)).as_object();
@@ -24,18 +24,20 @@ std::string with(const std::string& pointer, json::Value value) {
   return json::write(document);
 }
 
-std::string complaint(const std::string& text) {
+std::string parse_error(const std::string& text) {
   return base::str(parse_failure_policy(text).status().message());
 }
 
 TEST(PolicyFile, BuiltInPolicyHasExpectedValues) {
-  const FailurePolicy& house = built_in_failure_policy();
-  EXPECT_EQ(house.of({"verification", Work::kCheckout}).deadline_ms, 250);
-  EXPECT_EQ(house.of({"verification", Work::kCheckout}).breaker.open_max_ms, 5'000);
-  EXPECT_EQ(house.of({"payment", Work::kExecution}).breaker.slow_ms, 5'000);
-  EXPECT_EQ(house.of({"payment", Work::kExecution}).breaker.calls_min, 20) << "inherited";
-  EXPECT_EQ(house.without_fraud, FailurePolicy().without_fraud);
-  EXPECT_EQ(house.small_minor, FailurePolicy().small_minor);
+  const FailurePolicy& built_in = built_in_failure_policy();
+  EXPECT_EQ(built_in.for_target({"verification", TrafficClass::kCheckout}).deadline_ms, 250);
+  EXPECT_EQ(built_in.for_target({"verification", TrafficClass::kCheckout}).breaker.open_max_ms,
+            5'000);
+  EXPECT_EQ(built_in.for_target({"payment", TrafficClass::kExecution}).breaker.slow_ms, 5'000);
+  EXPECT_EQ(built_in.for_target({"payment", TrafficClass::kExecution}).breaker.calls_min, 20)
+      << "inherited";
+  EXPECT_EQ(built_in.fraud_fallback, FailurePolicy().fraud_fallback);
+  EXPECT_EQ(built_in.small_minor, FailurePolicy().small_minor);
 }
 
 TEST(PolicyFile, JsonRoundTrips) {
@@ -46,35 +48,36 @@ TEST(PolicyFile, JsonRoundTrips) {
 }
 
 TEST(PolicyFile, RejectsUnsafeFallbacks) {
-  for (const char* place :
+  for (const char* pointer :
        {"/calls/verification/checkout/without_it", "/calls/payment/checkout/without_it",
         "/calls/executor/checkout/without_it"}) {
-    for (const char* wish : {"go_on", "accept_small", "review", "wait"})
-      EXPECT_EQ(complaint(with(place, wish)), std::string(place) + ": must be refuse");
+    for (const char* fallback : {"go_on", "accept_small", "review", "wait"})
+      EXPECT_EQ(parse_error(policy_with(pointer, fallback)),
+                std::string(pointer) + ": must be refuse");
   }
 }
 
 TEST(PolicyFile, ErrorsNameInvalidField) {
-  EXPECT_EQ(complaint(with("/calls/fraud/checkout/retries", 6)),
+  EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/retries", 6)),
             "/calls/fraud/checkout/retries: must be a whole number from 0 to 5");
-  EXPECT_EQ(complaint(with("/calls/fraud/checkout/retries", "2")),
+  EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/retries", "2")),
             "/calls/fraud/checkout/retries: must be a whole number from 0 to 5");
-  EXPECT_EQ(complaint(with("/calls/fraud/checkout/retries", nullptr)),
+  EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/retries", nullptr)),
             "/calls/fraud/checkout/retries: is missing");
-  EXPECT_EQ(complaint(with("/calls/fraud/checkout/deadline", 1)),
+  EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/deadline", 1)),
             "/calls/fraud/checkout/deadline: is not a known field");
-  EXPECT_EQ(complaint(with("/calls/fraud/checkout/without_it", "accept")),
+  EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/without_it", "accept")),
             "/calls/fraud/checkout/without_it: must be accept_small or review or refuse");
-  EXPECT_EQ(complaint(with("/calls/payment/execution/breaker/open_max_ms", 1)),
+  EXPECT_EQ(parse_error(policy_with("/calls/payment/execution/breaker/open_max_ms", 1)),
             "/calls/payment/execution/breaker/open_max_ms: must not be below open_min_ms");
-  EXPECT_EQ(complaint(with("/calls/frod", json::Object())),
+  EXPECT_EQ(parse_error(policy_with("/calls/frod", json::Object())),
             "/calls/frod: is not a known field");
-  EXPECT_EQ(complaint(with("/calls/inventory", nullptr)), "/calls/inventory: is missing");
-  EXPECT_EQ(complaint(with("/breaker/mode", "off")),
+  EXPECT_EQ(parse_error(policy_with("/calls/inventory", nullptr)), "/calls/inventory: is missing");
+  EXPECT_EQ(parse_error(policy_with("/breaker/mode", "off")),
             "/breaker/mode: must be automatic or forced_open or observing");
   EXPECT_FALSE(parse_failure_policy("{").ok());
-  EXPECT_EQ(complaint("{\n\"name\": \"x\"\n\"calls\": {}}"), "syntax error in line 3");
-  EXPECT_EQ(complaint(with("/calls/payment/checkout/least_ms", 300)),
+  EXPECT_EQ(parse_error("{\n\"name\": \"x\"\n\"calls\": {}}"), "syntax error in line 3");
+  EXPECT_EQ(parse_error(policy_with("/calls/payment/checkout/least_ms", 300)),
             "/calls/payment/checkout/least_ms: must not be above 250: all calls of a checkout "
             "share its 2 s");
   EXPECT_EQ(base::str(read_failure_policy("/").status().message()),
@@ -84,17 +87,17 @@ TEST(PolicyFile, ErrorsNameInvalidField) {
 }
 
 TEST(PolicyFile, AllowsHedgingOnlyForSuggestionsWithinDeadline) {
-  EXPECT_EQ(complaint(with("/calls/suggestions/browse/hedge_after_ms", 100)), "");
+  EXPECT_EQ(parse_error(policy_with("/calls/suggestions/browse/hedge_after_ms", 100)), "");
   EXPECT_EQ(
-      complaint(with("/calls/suggestions/browse/hedge_after_ms", 1'000)),
+      parse_error(policy_with("/calls/suggestions/browse/hedge_after_ms", 1'000)),
       "/calls/suggestions/browse/hedge_after_ms: must be below deadline_ms, or 0 for no hedge");
-  EXPECT_EQ(complaint(with("/calls/payment/checkout/hedge_after_ms", 100)),
+  EXPECT_EQ(parse_error(policy_with("/calls/payment/checkout/hedge_after_ms", 100)),
             "/calls/payment/checkout/hedge_after_ms: only suggestions for checkout and browse may "
             "be hedged");
 }
 
 TEST(PolicyFile, JsonIncludesCommonBreakerSettings) {
-  const json::Value shown = to_json(*parse_failure_policy(with("/breaker/calls_min", 7)));
+  const json::Value shown = to_json(*parse_failure_policy(policy_with("/breaker/calls_min", 7)));
   EXPECT_EQ(shown.at_pointer("/breaker/calls_min").as_int64(), 7);
 }
 

@@ -16,17 +16,18 @@ class RetryBudget {
 
   // Credits `percent` hundredths of a token for one call.
   void on_call(int64_t percent) {
-    int64_t now = hundredths_.load(std::memory_order_relaxed);
-    if (now >= kFull) return;  // The common case needs no write.
-    while (!hundredths_.compare_exchange_weak(now, std::min(kFull, now + percent),
+    int64_t current = hundredths_.load(std::memory_order_relaxed);
+    if (current >= kFull) return;  // The common case needs no write.
+    while (!hundredths_.compare_exchange_weak(current, std::min(kFull, current + percent),
                                               std::memory_order_relaxed)) {
     }
   }
   // Spends one token. Returns false if none is available.
-  bool take() {
-    int64_t now = hundredths_.load(std::memory_order_relaxed);
-    while (now >= 100) {
-      if (hundredths_.compare_exchange_weak(now, now - 100, std::memory_order_relaxed)) return true;
+  bool try_spend() {
+    int64_t current = hundredths_.load(std::memory_order_relaxed);
+    while (current >= 100) {
+      if (hundredths_.compare_exchange_weak(current, current - 100, std::memory_order_relaxed))
+        return true;
     }
     return false;
   }

@@ -12,8 +12,8 @@ void log_change(const resilience::FailurePolicy::Target& target,
     telemetry::log(telemetry::Level::kInfo, "breaker_closed",
                    {{"peer", target.first},
                     {"traffic_class", std::string(resilience::to_text(target.second))},
-                    {"open_ms", std::to_string(change.ms)},
-                    {"rejected", std::to_string(change.refused)}});
+                    {"open_ms", std::to_string(change.duration_ms)},
+                    {"rejected", std::to_string(change.rejected)}});
     return;
   }
   telemetry::log(telemetry::Level::kWarning, "breaker_opened",
@@ -23,18 +23,18 @@ void log_change(const resilience::FailurePolicy::Target& target,
                   {"failures", std::to_string(change.failures)},
                   {"slow", std::to_string(change.slow)},
                   {"last_error", last.ok() ? "" : base::describe(last)},
-                  {"probe_in_ms", std::to_string(change.ms)}});
+                  {"probe_in_ms", std::to_string(change.duration_ms)}});
 }
 
 }  // namespace
 
-void BreakerChanges::note(const resilience::FailurePolicy::Target& target, base::WallMs now_ms,
-                          const resilience::CircuitBreaker::Change& change,
-                          const absl::Status& last) {
+void BreakerChanges::record(const resilience::FailurePolicy::Target& target, base::WallMs now_ms,
+                            const resilience::CircuitBreaker::Change& change,
+                            const absl::Status& last) {
   log_change(target, change, last);
   const std::lock_guard lock(mutex_);
   changes_.push_back({now_ms, change, last.ok() ? "" : base::describe(last)});
-  if (changes_.size() > kKept) changes_.pop_front();
+  if (changes_.size() > kChangesMax) changes_.pop_front();
 }
 
 std::vector<BreakerReport::Change> BreakerChanges::latest() const {

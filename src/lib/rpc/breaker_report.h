@@ -24,25 +24,25 @@ struct BreakerReport {
   std::string peer;  // The service, as named in the failure policy.
   std::string name;  // The instance (Client::Peer::name).
   std::string address;
-  resilience::Work work = resilience::Work::kCheckout;
-  resilience::CircuitBreaker::View now;
-  bool by_operator = false;  // An override set the state, not call outcomes or the policy file.
-  base::WallMs since_ms = 0;  // When the state began; 0 if the breaker never tripped.
+  resilience::TrafficClass traffic_class = resilience::TrafficClass::kCheckout;
+  resilience::CircuitBreaker::Snapshot snapshot;
+  bool by_operator = false;     // An override set the state, not call outcomes or the policy file.
+  base::WallMs since_ms = 0;    // When the state began; 0 if the breaker never tripped.
   std::vector<Change> changes;  // Oldest first.
   // Calls of all classes in flight to the instance. Opening a breaker does not cancel them.
-  uint32_t under_way = 0;
+  uint32_t in_flight = 0;
 };
 
 // Logs when a breaker opens or closes, and keeps the latest changes for reports. Thread-safe.
 class BreakerChanges {
  public:
   // `last` is the status of the call that caused the change.
-  void note(const resilience::FailurePolicy::Target& target, base::WallMs now_ms,
-            const resilience::CircuitBreaker::Change& change, const absl::Status& last);
+  void record(const resilience::FailurePolicy::Target& target, base::WallMs now_ms,
+              const resilience::CircuitBreaker::Change& change, const absl::Status& last);
   std::vector<BreakerReport::Change> latest() const;
 
  private:
-  static constexpr size_t kKept = 50;
+  static constexpr size_t kChangesMax = 50;
 
   mutable std::mutex mutex_;  // Guards changes_.
   std::deque<BreakerReport::Change> changes_;

@@ -32,16 +32,16 @@ std::optional<Value> value_named(const std::array<Value, kCount>& values, std::s
 contracts::common::Breaker write_breaker(const BreakerReport& report) {
   contracts::common::Breaker breaker;
   breaker.set_target(report.peer);
-  breaker.set_work(std::string(resilience::to_text(report.work)));
+  breaker.set_traffic_class(std::string(resilience::to_text(report.traffic_class)));
   breaker.set_name(report.name);
   breaker.set_address(report.address);
-  breaker.set_state(std::string(resilience::to_text(report.now.state)));
+  breaker.set_state(std::string(resilience::to_text(report.snapshot.state)));
   breaker.set_by_operator(report.by_operator);
   breaker.set_since_ms(report.since_ms);
-  write_calls(report.now, *breaker.mutable_calls());
-  breaker.set_under_way(report.under_way);
-  breaker.set_refused(report.now.refused);
-  breaker.set_trial_in_ms(report.now.trial_in_ms);
+  write_calls(report.snapshot, *breaker.mutable_calls());
+  breaker.set_in_flight(report.in_flight);
+  breaker.set_rejected(report.snapshot.rejected);
+  breaker.set_probe_in_ms(report.snapshot.probe_in_ms);
   for (const BreakerReport::Change& from : report.changes) {
     auto& to = *breaker.add_changes();
     to.set_at_ms(from.at_ms);
@@ -53,21 +53,21 @@ contracts::common::Breaker write_breaker(const BreakerReport& report) {
 }
 
 std::optional<BreakerReport> read_breaker(const contracts::common::Breaker& breaker) {
-  const auto work = value_named(resilience::kWorks, breaker.work());
+  const auto traffic_class = value_named(resilience::kTrafficClasses, breaker.traffic_class());
   const auto state = value_named(CircuitBreaker::kStates, breaker.state());
-  if (!work || !state) return std::nullopt;
+  if (!traffic_class || !state) return std::nullopt;
   BreakerReport report;
   report.peer = breaker.target();
-  report.work = *work;
+  report.traffic_class = *traffic_class;
   report.name = breaker.name();
   report.address = breaker.address();
-  report.now.state = *state;
+  report.snapshot.state = *state;
   report.by_operator = breaker.by_operator();
   report.since_ms = breaker.since_ms();
-  read_calls(breaker.calls(), report.now);
-  report.under_way = breaker.under_way();
-  report.now.refused = breaker.refused();
-  report.now.trial_in_ms = breaker.trial_in_ms();
+  read_calls(breaker.calls(), report.snapshot);
+  report.in_flight = breaker.in_flight();
+  report.snapshot.rejected = breaker.rejected();
+  report.snapshot.probe_in_ms = breaker.probe_in_ms();
   for (const auto& from : breaker.changes()) {
     BreakerReport::Change& to = report.changes.emplace_back();
     to.at_ms = from.at_ms();

@@ -18,7 +18,7 @@ struct OrderScope {
   std::shared_ptr<causality::Recorder> recorder;
 
   // Records a local event, if there is a recorder.
-  void note(const std::string& text) const {
+  void record(const std::string& text) const {
     if (recorder) recorder->local(text);
   }
 };

@@ -16,23 +16,23 @@
 namespace bookstore::rpc {
 namespace {
 
-constexpr base::DurationMs kRefusedEveryMs = 5'000;  // Log throttle, per method.
+constexpr base::DurationMs kRejectedLogIntervalMs = 5'000;  // Log throttle, per method.
 
 }  // namespace
 
 absl::Status check_caller(const grpc::AuthContext& caller, const std::string& method,
                           std::span<const std::string_view> roles) {
-  std::string shown;
+  std::string names;
   for (const grpc::string_ref& name : caller.FindPropertyValues(GRPC_PEER_DNS_PROPERTY_NAME)) {
     const std::string_view role = contracts::role_of({name.data(), name.size()});
     if (std::find(roles.begin(), roles.end(), role) != roles.end()) return absl::OkStatus();
-    absl::StrAppend(&shown, shown.empty() ? "" : ",", std::string(name.data(), name.size()));
+    absl::StrAppend(&names, names.empty() ? "" : ",", std::string(name.data(), name.size()));
   }
-  telemetry::Throttle("caller_rejected", method, kRefusedEveryMs)
-      .log(telemetry::Level::kWarning, {{"method", method}, {"certificate", shown}});
-  return refuse(absl::StatusCode::kPermissionDenied, "wrong_role",
-                absl::StrCat("the certificate of ", shown.empty() ? "an unnamed caller" : shown,
-                             " does not allow ", method));
+  telemetry::Throttle("caller_rejected", method, kRejectedLogIntervalMs)
+      .log(telemetry::Level::kWarning, {{"method", method}, {"certificate", names}});
+  return make_error(absl::StatusCode::kPermissionDenied, "wrong_role",
+                    absl::StrCat("the certificate of ", names.empty() ? "an unnamed caller" : names,
+                                 " does not allow ", method));
 }
 
 void expect_role(std::string_view role, grpc::ChannelArguments& arguments) {

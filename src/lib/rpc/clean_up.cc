@@ -10,108 +10,110 @@ namespace bookstore::rpc {
 namespace {
 
 namespace wire = contracts::clean_up;
-using causality::Ledger;
-using causality::OrderLife;
+using causality::OrderLifecycle;
+using causality::OrderRegistry;
 using causality::VectorClock;
 
 constexpr int kOrdersMax = 32;
 
-absl::Status too_long() {
-  return refuse(absl::StatusCode::kInvalidArgument, "list_too_long", "the request must list 1 to 32 orders");
+absl::Status invalid_list_size() {
+  return make_error(absl::StatusCode::kInvalidArgument, "list_too_long",
+                    "the request must list 1 to 32 orders");
 }
 
 absl::Status bad_order() {
-  return refuse(absl::StatusCode::kInvalidArgument, "bad_order",
-                "each order needs an id, an attempt and a valid vector clock");
+  return make_error(absl::StatusCode::kInvalidArgument, "bad_order",
+                    "each order needs an id, an attempt and a valid vector clock");
 }
 
-wire::SealOutcome outcome_of(const absl::StatusOr<Ledger::Sealed>& sealed) {
+wire::SealOutcome outcome_of(const absl::StatusOr<OrderRegistry::Sealed>& sealed) {
   if (!sealed.ok()) return wire::SEAL_OUTCOME_FULL;
-  switch (sealed->verdict) {
-    case OrderLife::Seal::kSealed:
+  switch (sealed->outcome) {
+    case OrderLifecycle::SealResult::kSealed:
       return wire::SEAL_OUTCOME_SEALED;
-    case OrderLife::Seal::kBusy:
+    case OrderLifecycle::SealResult::kBusy:
       return wire::SEAL_OUTCOME_BUSY;
-    case OrderLife::Seal::kCleared:
+    case OrderLifecycle::SealResult::kCleared:
       return wire::SEAL_OUTCOME_CLEARED;
-    case OrderLife::Seal::kUnknown:
+    case OrderLifecycle::SealResult::kUnknown:
       break;
   }
   return wire::SEAL_OUTCOME_UNKNOWN;
 }
 
-wire::ClearOutcome outcome_of(const absl::StatusOr<Ledger::Cleared>& cleared) {
+wire::ClearOutcome outcome_of(const absl::StatusOr<OrderRegistry::Cleared>& cleared) {
   if (!cleared.ok()) return wire::CLEAR_OUTCOME_FULL;
-  switch (cleared->verdict) {
-    case OrderLife::Clear::kCleared:
+  switch (cleared->outcome) {
+    case OrderLifecycle::ClearResult::kCleared:
       return wire::CLEAR_OUTCOME_CLEARED;
-    case OrderLife::Clear::kConflict:
+    case OrderLifecycle::ClearResult::kConflict:
       return wire::CLEAR_OUTCOME_CONFLICT;
-    case OrderLife::Clear::kUnknown:
+    case OrderLifecycle::ClearResult::kUnknown:
       break;
   }
   return wire::CLEAR_OUTCOME_UNKNOWN;
 }
 
-absl::StatusOr<wire::SealReply> seal(Ledger& ledger, const wire::SealRequest& request) {
-  if (request.orders().empty() || request.orders_size() > kOrdersMax) return too_long();
+absl::StatusOr<wire::SealReply> seal(OrderRegistry& ledger, const wire::SealRequest& request) {
+  if (request.orders().empty() || request.orders_size() > kOrdersMax) return invalid_list_size();
   wire::SealReply reply;
   for (const wire::SealOrder& order : request.orders()) {
     const auto incoming = VectorClock::decode(order.clock());
     if (!incoming || order.order_id().empty() || order.attempt() == 0) return bad_order();
     auto sealed = ledger.seal(order.order_id(), order.attempt(), *incoming);
-    wire::SealedOrder& answer = *reply.add_orders();
-    answer.set_order_id(order.order_id());
-    answer.set_outcome(outcome_of(sealed));
-    if (answer.outcome() != wire::SEAL_OUTCOME_SEALED) continue;
-    answer.set_clock(sealed->clock.encode());
-    answer.set_host(std::move(sealed->host));
-    answer.set_events(std::move(sealed->events));
+    wire::SealedOrder& result = *reply.add_orders();
+    result.set_order_id(order.order_id());
+    result.set_outcome(outcome_of(sealed));
+    if (result.outcome() != wire::SEAL_OUTCOME_SEALED) continue;
+    result.set_clock(sealed->clock.encode());
+    result.set_host(std::move(sealed->host));
+    result.set_events(std::move(sealed->events));
   }
   return reply;
 }
 
-absl::StatusOr<wire::ClearReply> clear(Ledger& ledger, const wire::ClearRequest& request) {
-  if (request.orders().empty() || request.orders_size() > kOrdersMax) return too_long();
+absl::StatusOr<wire::ClearReply> clear(OrderRegistry& ledger, const wire::ClearRequest& request) {
+  if (request.orders().empty() || request.orders_size() > kOrdersMax) return invalid_list_size();
   wire::ClearReply reply;
   for (const wire::ClearOrder& order : request.orders()) {
     const auto final = VectorClock::decode(order.final_clock());
     if (!final || order.order_id().empty() || order.attempt() == 0) return bad_order();
     const auto cleared = ledger.clear(order.order_id(), order.attempt(), *final);
-    wire::ClearedOrder& answer = *reply.add_orders();
-    answer.set_order_id(order.order_id());
-    answer.set_outcome(outcome_of(cleared));
-    if (answer.outcome() == wire::CLEAR_OUTCOME_CONFLICT) answer.set_clock(cleared->clock.encode());
+    wire::ClearedOrder& result = *reply.add_orders();
+    result.set_order_id(order.order_id());
+    result.set_outcome(outcome_of(cleared));
+    if (result.outcome() == wire::CLEAR_OUTCOME_CONFLICT) result.set_clock(cleared->clock.encode());
   }
   return reply;
 }
 
-void export_metrics(const Ledger& ledger, telemetry::Registry& metrics) {
-  metrics.export_level("bookstore_order_registry_orders", "Active or sealed orders in the registry.", {},
+void export_metrics(const OrderRegistry& ledger, telemetry::Registry& metrics) {
+  metrics.export_gauge("bookstore_order_registry_orders",
+                       "Active or sealed orders in the registry.", {},
                        [&ledger] { return static_cast<double>(ledger.size()); });
-  metrics.export_level("bookstore_order_registry_tombstones", "Tombstones of cleared orders.",
-                       {}, [&ledger] { return static_cast<double>(ledger.tombstones()); });
-  const auto count = [&](const char* what, uint64_t Ledger::Counters::*counter) {
-    metrics.export_total("bookstore_order_registry_events_total", "Order registry events, by type.",
-                         {{"event", what}},
-                         [&ledger, counter] { return ledger.counters().*counter; });
+  metrics.export_gauge("bookstore_order_registry_tombstones", "Tombstones of cleared orders.", {},
+                       [&ledger] { return static_cast<double>(ledger.tombstones()); });
+  const auto count = [&](const char* what, uint64_t OrderRegistry::Counters::*counter) {
+    metrics.export_counter("bookstore_order_registry_events_total",
+                           "Order registry events, by type.", {{"event", what}},
+                           [&ledger, counter] { return ledger.counters().*counter; });
   };
-  count("sealed", &Ledger::Counters::sealed);
-  count("cleared", &Ledger::Counters::cleared);
-  count("unknown", &Ledger::Counters::unknown);
-  count("busy", &Ledger::Counters::busy);
-  count("conflict", &Ledger::Counters::conflicts);
-  count("rejected_late", &Ledger::Counters::refused_late);
-  count("rejected_stale", &Ledger::Counters::refused_stale);
-  count("rejected_full", &Ledger::Counters::full);
-  count("idle_expired", &Ledger::Counters::idle);
+  count("sealed", &OrderRegistry::Counters::sealed);
+  count("cleared", &OrderRegistry::Counters::cleared);
+  count("unknown", &OrderRegistry::Counters::unknown);
+  count("busy", &OrderRegistry::Counters::busy);
+  count("conflict", &OrderRegistry::Counters::conflicts);
+  count("rejected_late", &OrderRegistry::Counters::rejected_late);
+  count("rejected_stale", &OrderRegistry::Counters::rejected_stale);
+  count("rejected_full", &OrderRegistry::Counters::full);
+  count("idle_expired", &OrderRegistry::Counters::idle);
 }
 
 }  // namespace
 
-void add_clean_up(Server& server, causality::Ledger& ledger, telemetry::Registry& metrics,
-                  Forget forget) {
-  if (forget) ledger.on_dropped(std::move(forget));
+void add_clean_up(Server& server, causality::OrderRegistry& ledger, telemetry::Registry& metrics,
+                  OnDropped on_dropped) {
+  if (on_dropped) ledger.on_dropped(std::move(on_dropped));
   // These handlers never block, so they run directly on gRPC's threads.
   server.handle_async(wire::kSeal, [&ledger](auto, const wire::SealRequest& request, auto respond) {
     respond(seal(ledger, request));

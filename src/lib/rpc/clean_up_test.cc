@@ -1,4 +1,4 @@
-// Tests the CleanUp service of a checker over a real socket.
+// Tests the CleanupWorker service of a checker over a real socket.
 #include "rpc/clean_up.h"
 
 #include <gtest/gtest.h>
@@ -74,7 +74,7 @@ class CleanUpTest : public ::testing::Test {
   base::SystemRandom random_;
   telemetry::Registry metrics_;
   std::function<void()> score_;
-  causality::Ledger ledger_{{.host = "fraud"}, clock_};
+  causality::OrderRegistry ledger_{{.host = "fraud"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   Server server_{{.listen = "127.0.0.1:0"}, clock_, &ledger_};

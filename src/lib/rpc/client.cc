@@ -29,10 +29,11 @@ std::chrono::system_clock::time_point in_ms(base::DurationMs duration_ms) {
   return std::chrono::system_clock::now() + std::chrono::milliseconds(duration_ms);
 }
 
-bool worth_another_attempt(const absl::Status& status) {
+bool is_retryable(const absl::Status& status) {
   if (status.code() == absl::StatusCode::kUnavailable) return true;
-  const auto refusal = refusal_of(status);
-  return status.code() == absl::StatusCode::kResourceExhausted && refusal && refusal->retryable;
+  const auto error_detail = error_detail_of(status);
+  return status.code() == absl::StatusCode::kResourceExhausted && error_detail &&
+         error_detail->retryable;
 }
 
 }  // namespace
@@ -85,30 +86,30 @@ class Client::Impl : public std::enable_shared_from_this<Client::Impl> {
 // breaker.
 class Client::Impl::Attempts final : public Call, public std::enable_shared_from_this<Attempts> {
  public:
-  Attempts(std::shared_ptr<Impl> client, resilience::Work work, std::string method,
+  Attempts(std::shared_ptr<Impl> client, resilience::TrafficClass traffic_class, std::string method,
            std::string name, grpc::ByteBuffer request, CallOptions options)
       : client_(std::move(client)),
-        work_(work),
+        traffic_class_(traffic_class),
         instance_(client_->instances_.find(options.instance)),
         method_(std::move(method)),
         name_(std::move(name)),
         request_(std::move(request)),
         options_(std::move(options)) {
-    if (instance_ == nullptr) instance_ = &client_->instances_.choose(work_, nullptr);
+    if (instance_ == nullptr) instance_ = &client_->instances_.choose(traffic_class_, nullptr);
   }
 
   // Starts the call; may be called once. The returned handle also covers the hedged request, if
   // any.
   CallHandle start(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
     // Init is never hedged: the server would reject the duplicate because its epoch is taken.
-    const bool harmless = options_.idempotent && name_ != "Init";
+    const bool hedgeable = options_.idempotent && name_ != "Init";
     const base::DurationMs after_ms =
-        harmless ? line().guard.hedge_after_ms(client_->clock_.steady_ms()) : 0;
-    if (after_ms == 0) return start_alone(reply, std::move(done));
+        hedgeable ? guard_entry().guard.hedge_after_ms(client_->clock_.steady_ms()) : 0;
+    if (after_ms == 0) return start_unhedged(reply, std::move(done));
     const auto both = std::make_shared<HedgedCall>(reply);
     client_->enter(both);
     both->start(
-        std::bind_front(&Attempts::start_alone, this), after_ms,
+        std::bind_front(&Attempts::start_unhedged, this), after_ms,
         std::bind_front(&Attempts::start_as_hedge, make_hedge()),
         [client = client_, call = both.get(), done = std::move(done)](absl::Status status) mutable {
           std::exchange(done, nullptr)(std::move(status));
@@ -133,26 +134,27 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   }
 
  private:
-  Guards::Line& line() { return instance_->guards().of(work_); }
+  Guards::Entry& guard_entry() { return instance_->guards().of(traffic_class_); }
 
   // Prepares the hedged request. It shares the original deadline and prefers another instance
   // unless the call is pinned.
   std::shared_ptr<Attempts> make_hedge() {
     CallOptions options = options_;
-    options.deadline = options.deadline.at_most(client_->clock_, line().guard.deadline_ms());
+    options.deadline = options.deadline.at_most(client_->clock_, guard_entry().guard.deadline_ms());
     options.idempotent = false;  // A hedged request is not retried.
     if (options.instance.empty())
-      options.instance = client_->instances_.choose(work_, instance_).address();
-    return std::make_shared<Attempts>(client_, work_, method_, name_, request_, std::move(options));
+      options.instance = client_->instances_.choose(traffic_class_, instance_).address();
+    return std::make_shared<Attempts>(client_, traffic_class_, method_, name_, request_,
+                                      std::move(options));
   }
 
   CallHandle start_as_hedge(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
-    if (!line().guard.may_hedge()) return nullptr;
-    ++instance_->tally.hedges;
-    return start_alone(reply, std::move(done));
+    if (!guard_entry().guard.may_hedge()) return nullptr;
+    ++instance_->counters.hedges;
+    return start_unhedged(reply, std::move(done));
   }
 
-  CallHandle start_alone(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
+  CallHandle start_unhedged(google::protobuf::MessageLite* reply, HedgedCall::Done done) {
     reply_ = reply;
     done_ = std::move(done);
     first_attempt();
@@ -175,33 +177,34 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
 
   // Acquires a breaker permit for the current instance, or returns the error for the caller.
   absl::Status admit() {
-    ++instance_->tally.calls;
-    known_to_be_gone_ = instance_->unreachable();
-    if (options_.order.recorder == nullptr) ++instance_->tally.without_order;
+    ++instance_->counters.calls;
+    was_unreachable_ = instance_->unreachable();
+    if (options_.order.recorder == nullptr) ++instance_->counters.without_order;
     const base::SteadyMs now_ms = client_->clock_.steady_ms();
-    const auto admission = line().guard.admit(options_.deadline.remaining_ms(client_->clock_),
-                                              options_.long_poll, now_ms);
+    const auto admission = guard_entry().guard.admit(
+        options_.deadline.remaining_ms(client_->clock_), options_.long_poll, now_ms);
     permit_ = admission.permit;
-    hurried_ = admission.hurried;
+    deadline_near_ = admission.deadline_near;
     if (permit_) {
-      ++instance_->tally.under_way;
-      options_.deadline = options_.deadline.at_most(client_->clock_, admission.time_ms);
+      ++instance_->counters.in_flight;
+      options_.deadline = options_.deadline.at_most(client_->clock_, admission.timeout_ms);
       return absl::OkStatus();
     }
-    if (admission.time_ms == 0) {
+    if (admission.timeout_ms == 0) {
       return absl::DeadlineExceededError(
           absl::StrCat("too little time was left to call ", instance_->name()));
     }
-    ++instance_->tally.refused;
-    return spared(now_ms);
+    ++instance_->counters.rejected;
+    return circuit_open_error(now_ms);
   }
-  absl::Status spared(base::SteadyMs now_ms) {
-    const resilience::CircuitBreaker& breaker = line().guard.breaker();
+  absl::Status circuit_open_error(base::SteadyMs now_ms) {
+    const resilience::CircuitBreaker& breaker = guard_entry().guard.breaker();
     const bool forced = breaker.state() == resilience::CircuitBreaker::State::kForcedOpen;
-    return refuse(absl::StatusCode::kUnavailable, kCircuitOpen,
-                  absl::StrCat(instance_->name(), forced ? ": circuit breaker is forced open"
-                                                         : ": circuit breaker is open after too many failures"),
-                  true, breaker.retry_after_ms(now_ms));
+    return make_error(absl::StatusCode::kUnavailable, kCircuitOpen,
+                      absl::StrCat(instance_->name(),
+                                   forced ? ": circuit breaker is forced open"
+                                          : ": circuit breaker is open after too many failures"),
+                      true, breaker.retry_after_ms(now_ms));
   }
 
   void attempt() {
@@ -229,12 +232,12 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     }
     std::function<void(grpc::Status)> ended = [self = shared_from_this(),
                                                context](const grpc::Status& ended_with) {
-      const CalledByGrpc called;
+      const GrpcCallbackScope callback_scope;
       absl::Status status = from_grpc(ended_with);
-      self->instance_->note(status);
+      self->instance_->update_reachability(status);
       self->attempt_ended(*context, std::move(status));
     };
-    give_to_grpc();
+    tsan_release_to_grpc();
     instance_->stub().UnaryCall(context.get(), method_, grpc::StubOptions(), &request_, &response_,
                                 std::move(ended));
   }
@@ -248,32 +251,30 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     {
       const std::lock_guard lock(mutex_);
       context_.reset();
-      again = !cancelled_ && options_.idempotent && worth_another_attempt(status) && !in_vain();
+      again = !cancelled_ && options_.idempotent && is_retryable(status) && !retry_is_futile();
     }
     const base::DurationMs pause_ms = backoff_ms();
     if (!again || options_.deadline.remaining_ms(client_->clock_) <= pause_ms ||
-        !line().guard.may_retry(*permit_, attempts_ - 1)) {
+        !guard_entry().guard.may_retry(*permit_, attempts_ - 1)) {
       finish(std::move(status));
       return;
     }
-    ++instance_->tally.retries;
-    after(pause_ms, [status = std::move(status)](Attempts& self) { self.attempt_again(status); });
+    ++instance_->counters.retries;
+    after(pause_ms, [status = std::move(status)](Attempts& self) { self.retry(status); });
   }
 
-  bool may_go_elsewhere() const {
-    return options_.instance.empty() && client_->instances_.size() > 1;
-  }
+  bool can_fail_over() const { return options_.instance.empty() && client_->instances_.size() > 1; }
   // An instance that was unreachable before this call and still is will not recover within the
   // backoff, so a retry would only delay the shopper.
-  bool in_vain() const {
-    return known_to_be_gone_ && instance_->unreachable() && !may_go_elsewhere();
+  bool retry_is_futile() const {
+    return was_unreachable_ && instance_->unreachable() && !can_fail_over();
   }
 
   // Retries, at another instance if there is one and the call is not pinned.
-  void attempt_again(const absl::Status& last) {
-    if (may_go_elsewhere()) {
-      settle(last, /*by_us=*/false);
-      instance_ = &client_->instances_.choose(work_, instance_);
+  void retry(const absl::Status& last) {
+    if (can_fail_over()) {
+      report_outcome(last, /*cancelled_locally=*/false);
+      instance_ = &client_->instances_.choose(traffic_class_, instance_);
       if (!admit().ok()) return finish(last);
     }
     attempt();
@@ -312,14 +313,14 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     }
     std::function<void(bool)> ended = [self = shared_from_this(),
                                        then = std::move(then)](bool fired) {
-      const CalledByGrpc called;
+      const GrpcCallbackScope callback_scope;
       if (fired) {
         then(*self);
       } else {
         self->finish(absl::CancelledError("cancelled by the caller"));
       }
     };
-    give_to_grpc();
+    tsan_release_to_grpc();
     alarm->Set(in_ms(pause_ms), std::move(ended));
   }
 
@@ -332,32 +333,32 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
       cancelled = cancelled_;
       alarm = std::move(alarm_);
     }
-    settle(status, cancelled && status.code() == absl::StatusCode::kCancelled);
+    report_outcome(status, cancelled && status.code() == absl::StatusCode::kCancelled);
     const auto client = client_;
     std::exchange(done_, nullptr)(std::move(status));
     client->leave(this);
   }
 
   // Reports the final outcome at the current instance to its counters and its breaker.
-  void settle(const absl::Status& status, bool by_us) {
-    if (!status.ok() && !by_us) ++instance_->tally.failures;
+  void report_outcome(const absl::Status& status, bool cancelled_locally) {
+    if (!status.ok() && !cancelled_locally) ++instance_->counters.failures;
     if (!permit_) return;
-    --instance_->tally.under_way;
-    instance_->guards().report(line(), {.permit = *std::exchange(permit_, std::nullopt),
-                                        .method = name_,
-                                        .order_id = options_.order.order_id,
-                                        .status = status,
-                                        .attempts = attempts_,
-                                        .cancelled_by_us = by_us,
-                                        .hurried = hurried_,
-                                        .long_poll = options_.long_poll});
+    --instance_->counters.in_flight;
+    instance_->guards().report(guard_entry(), {.permit = *std::exchange(permit_, std::nullopt),
+                                               .method = name_,
+                                               .order_id = options_.order.order_id,
+                                               .status = status,
+                                               .attempts = attempts_,
+                                               .cancelled_by_us = cancelled_locally,
+                                               .deadline_near = deadline_near_,
+                                               .long_poll = options_.long_poll});
   }
 
   const std::shared_ptr<Impl> client_;
-  const resilience::Work work_;
-  Instance* instance_;  // Target of the current attempt.
-  bool known_to_be_gone_ = false;  // State of the instance at admission.
-  bool hurried_ = false;
+  const resilience::TrafficClass traffic_class_;
+  Instance* instance_;            // Target of the current attempt.
+  bool was_unreachable_ = false;  // State of the instance at admission.
+  bool deadline_near_ = false;
   const std::string method_;
   const std::string name_;
   const grpc::ByteBuffer request_;
@@ -371,7 +372,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   int attempts_ = 0;
   bool cancelled_ = false;
   std::shared_ptr<grpc::ClientContext> context_;  // Context of the attempt in flight.
-  std::shared_ptr<grpc::Alarm> alarm_;  // Backoff timer between attempts.
+  std::shared_ptr<grpc::Alarm> alarm_;            // Backoff timer between attempts.
 };
 
 Client::Client(Config config, const base::Clock& clock, base::Random& random)
@@ -385,7 +386,7 @@ CallHandle Client::start(const char* service, const char* name,
                          const google::protobuf::MessageLite& request,
                          google::protobuf::MessageLite* reply, CallOptions options,
                          std::function<void(absl::Status)> done) {
-  auto attempts = std::make_shared<Impl::Attempts>(impl_, work_of(service, name),
+  auto attempts = std::make_shared<Impl::Attempts>(impl_, traffic_class_of(service, name),
                                                    absl::StrCat("/", service, "/", name), name,
                                                    to_buffer(request), std::move(options));
   return attempts->start(reply, std::move(done));
@@ -412,9 +413,9 @@ const std::vector<Client::Peer>& Client::peers() const {
   return impl_->instances_.peers();
 }
 
-const std::string& Client::choose(std::string_view but_not) const {
+const std::string& Client::choose(std::string_view avoid) const {
   Instances& instances = impl_->instances_;
-  return instances.choose(resilience::Work::kCheckout, instances.find(but_not)).address();
+  return instances.choose(resilience::TrafficClass::kCheckout, instances.find(avoid)).address();
 }
 
 std::vector<BreakerReport> Client::breakers() const {
@@ -422,7 +423,7 @@ std::vector<BreakerReport> Client::breakers() const {
   for (size_t at = 0; at < impl_->instances_.size(); ++at) {
     Instance& instance = impl_->instances_[at];
     for (BreakerReport& breaker : instance.guards().reports()) {
-      breaker.under_way = static_cast<uint32_t>(instance.tally.under_way);
+      breaker.in_flight = static_cast<uint32_t>(instance.counters.in_flight);
       breakers.push_back(std::move(breaker));
     }
   }
@@ -430,9 +431,9 @@ std::vector<BreakerReport> Client::breakers() const {
 }
 
 Client::Counters Client::counters(size_t peer) const {
-  const Instance::Tally& tally = impl_->instances_[peer].tally;
-  return {tally.calls,  tally.failures, tally.retries,
-          tally.hedges, tally.refused,  tally.without_order};
+  const Instance::Counters& counters = impl_->instances_[peer].counters;
+  return {counters.calls,  counters.failures, counters.retries,
+          counters.hedges, counters.rejected, counters.without_order};
 }
 
 Client::Counters Client::counters() const {
@@ -443,7 +444,7 @@ Client::Counters Client::counters() const {
     sum.failures += one.failures;
     sum.retries += one.retries;
     sum.hedges += one.hedges;
-    sum.refused_by_breaker += one.refused_by_breaker;
+    sum.rejected_by_breaker += one.rejected_by_breaker;
     sum.without_order += one.without_order;
   }
   return sum;

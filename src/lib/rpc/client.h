@@ -40,18 +40,18 @@ using CallHandle = std::shared_ptr<Call>;
 class Client {
  public:
   struct Config {
-    std::string peer;  // Name in logs, metrics and events, such as "fraud".
-    std::vector<std::string> addresses;         // HOST:PORT
+    std::string peer;                    // Name in logs, metrics and events, such as "fraud".
+    std::vector<std::string> addresses;  // HOST:PORT
     base::DurationMs reconnect_max_ms = 1'000;  // Maximum reconnect backoff.
     // Role that the server's certificate must name (contracts/callers.h); defaults to `peer`.
     std::string role = {};
     std::shared_ptr<const Transport> transport = Transport::of_process();
-    const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
+    const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
     // The breaker of this class is always reported; the others only once used or overridden.
-    resilience::Work main_work = resilience::Work::kCheckout;
+    resilience::TrafficClass main_traffic_class = resilience::TrafficClass::kCheckout;
   };
   struct Counters {
-    uint64_t calls = 0, failures = 0, retries = 0, hedges = 0, refused_by_breaker = 0,
+    uint64_t calls = 0, failures = 0, retries = 0, hedges = 0, rejected_by_breaker = 0,
              without_order = 0;
   };
   // One instance of the service, with its own breakers and counters. Multiple instances are named
@@ -99,10 +99,10 @@ class Client {
   const std::vector<Peer>& peers() const;
   // Returns the address of the instance that should handle a new order (load_balancer.h). `avoid`
   // is the address of an instance that has already failed this order.
-  const std::string& choose(std::string_view but_not = {}) const;
+  const std::string& choose(std::string_view avoid = {}) const;
   // Returns one report per instance and traffic class.
   std::vector<BreakerReport> breakers() const;
-  Counters counters() const;  // Sum over all instances.
+  Counters counters() const;             // Sum over all instances.
   Counters counters(size_t peer) const;  // `peer` is an index into peers().
 
  private:

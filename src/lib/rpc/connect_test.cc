@@ -20,9 +20,10 @@ namespace {
 namespace fraud = contracts::fraud;
 
 // TCP proxy to `backend_port` that serves one connection at a time, each after a delay of 500 ms.
-class BusyDoor {
+class SlowProxy {
  public:
-  explicit BusyDoor(int behind) : behind_(behind), listener_(socket(AF_INET, SOCK_STREAM, 0)) {
+  explicit SlowProxy(int backend_port)
+      : backend_port_(backend_port), listener_(socket(AF_INET, SOCK_STREAM, 0)) {
     sockaddr_in address = loopback(0);
     EXPECT_EQ(bind(listener_, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
     EXPECT_EQ(listen(listener_, 64), 0);
@@ -31,7 +32,7 @@ class BusyDoor {
     port_ = ntohs(address.sin_port);
     thread_ = std::thread([this] { serve(); });
   }
-  ~BusyDoor() {
+  ~SlowProxy() {
     shutdown(listener_, SHUT_RDWR);
     shutdown(caller_, SHUT_RDWR);  // gRPC keeps its first connection open.
     thread_.join();
@@ -54,9 +55,9 @@ class BusyDoor {
       caller_ = caller;
       poll(nullptr, 0, 500);
       const int service = socket(AF_INET, SOCK_STREAM, 0);
-      const sockaddr_in address = loopback(behind_);
+      const sockaddr_in address = loopback(backend_port_);
       EXPECT_EQ(connect(service, reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
-      while (carry(caller, service)) {
+      while (forward(caller, service)) {
       }
       close(service);
       close(caller);
@@ -64,7 +65,7 @@ class BusyDoor {
   }
 
   // Forwards pending bytes in both directions. Returns false once either side has closed.
-  static bool carry(int one, int other) {
+  static bool forward(int one, int other) {
     std::array<pollfd, 2> ends = {pollfd{one, POLLIN, 0}, pollfd{other, POLLIN, 0}};
     poll(ends.data(), ends.size(), -1);
     std::array<char, 4096> bytes;
@@ -77,7 +78,7 @@ class BusyDoor {
     return true;
   }
 
-  const int behind_, listener_;
+  const int backend_port_, listener_;
   int port_ = 0;
   std::atomic<int> caller_ = -1;
   std::thread thread_;
@@ -88,7 +89,7 @@ class BusyDoor {
 TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
   const base::SystemClock clock;
   base::SystemRandom random;
-  causality::Ledger ledger({.host = "fraud"}, clock);
+  causality::OrderRegistry ledger({.host = "fraud"}, clock);
   Server server({.listen = "127.0.0.1:0"}, clock, &ledger);
   server.handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
     return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
@@ -101,9 +102,9 @@ TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
   });
   const auto port = server.start();
   ASSERT_TRUE(port.ok()) << port.status();
-  const BusyDoor door(*port);
+  const SlowProxy proxy(*port);
   Client client({.peer = "fraud",
-                 .addresses = {"127.0.0.1:" + std::to_string(door.port())},
+                 .addresses = {"127.0.0.1:" + std::to_string(proxy.port())},
                  .reconnect_max_ms = 200},
                 clock, random);
   absl::Status status = absl::UnavailableError("no call made yet");

@@ -11,17 +11,18 @@ namespace {
 
 using resilience::CircuitBreaker;
 using resilience::Guard;
-using resilience::Work;
+using resilience::TrafficClass;
 
-constexpr base::DurationMs kFailedEveryMs = 5'000;  // Log throttle, per peer.
+constexpr base::DurationMs kFailedLogIntervalMs = 5'000;  // Log throttle, per peer.
 
 // Only unavailability, overload, timeouts and internal errors count against a peer. A rejection of
 // the request shows that the peer works, and counts as a success.
-CircuitBreaker::Outcome outcome_of(const Guards::Ended& ended) {
-  if (ended.cancelled_by_us) return CircuitBreaker::Outcome::kIgnored;
-  switch (ended.status.code()) {
+CircuitBreaker::Outcome outcome_of(const Guards::CallResult& result) {
+  if (result.cancelled_by_us) return CircuitBreaker::Outcome::kIgnored;
+  switch (result.status.code()) {
     case absl::StatusCode::kDeadlineExceeded:
-      return ended.hurried ? CircuitBreaker::Outcome::kIgnored : CircuitBreaker::Outcome::kSilence;
+      return result.deadline_near ? CircuitBreaker::Outcome::kIgnored
+                                  : CircuitBreaker::Outcome::kTimeout;
     case absl::StatusCode::kUnavailable:
     case absl::StatusCode::kInternal:
     case absl::StatusCode::kUnknown:
@@ -32,8 +33,8 @@ CircuitBreaker::Outcome outcome_of(const Guards::Ended& ended) {
   }
 }
 
-Guard guard_of(const Client::Config& config, Work work) {
-  return Guard({config.role.empty() ? config.peer : config.role, work}, *config.policies);
+Guard guard_of(const Client::Config& config, TrafficClass traffic_class) {
+  return Guard({config.role.empty() ? config.peer : config.role, traffic_class}, *config.policies);
 }
 
 }  // namespace
@@ -44,64 +45,66 @@ Guards::Guards(const Client::Config& config, Client::Peer peer, const base::Cloc
       peer_(std::move(peer)),
       clock_(clock),
       random_(random),
-      lines_{{{guard_of(config, Work::kCheckout)},
-              {guard_of(config, Work::kExecution)},
-              {guard_of(config, Work::kBrowse)},
-              {guard_of(config, Work::kBackground)},
-              {guard_of(config, Work::kConsensus)}}} {}
+      entries_{{{guard_of(config, TrafficClass::kCheckout)},
+                {guard_of(config, TrafficClass::kExecution)},
+                {guard_of(config, TrafficClass::kBrowse)},
+                {guard_of(config, TrafficClass::kBackground)},
+                {guard_of(config, TrafficClass::kConsensus)}}} {}
 
-Guards::Line& Guards::of(Work work) {
-  Line& line = lines_[static_cast<size_t>(work)];
-  if (!line.used.load(std::memory_order_relaxed)) line.used = true;
-  return line;
+Guards::Entry& Guards::of(TrafficClass traffic_class) {
+  Entry& entry = entries_[static_cast<size_t>(traffic_class)];
+  if (!entry.used.load(std::memory_order_relaxed)) entry.used = true;
+  return entry;
 }
 
-bool Guards::lets_pass(Work work, base::SteadyMs now_ms) const {
-  return lines_[static_cast<size_t>(work)].guard.breaker().lets_pass(now_ms);
+bool Guards::would_admit(TrafficClass traffic_class, base::SteadyMs now_ms) const {
+  return entries_[static_cast<size_t>(traffic_class)].guard.breaker().would_admit(now_ms);
 }
 
-void Guards::report(Line& line, Ended ended) {
+void Guards::report(Entry& entry, CallResult result) {
   const base::SteadyMs now_ms = clock_.steady_ms();
-  const auto outcome = outcome_of(ended);
+  const auto outcome = outcome_of(result);
   if (outcome == CircuitBreaker::Outcome::kFailure ||
-      outcome == CircuitBreaker::Outcome::kSilence) {
-    const base::DurationMs took_ms = now_ms - ended.permit.started_at_ms;
-    telemetry::Throttle("call_failed", peer_.name, kFailedEveryMs)
+      outcome == CircuitBreaker::Outcome::kTimeout) {
+    const base::DurationMs duration_ms = now_ms - result.permit.started_at_ms;
+    telemetry::Throttle("call_failed", peer_.name, kFailedLogIntervalMs)
         .log(telemetry::Level::kWarning, {{"peer", peer_.name},
-                                          {"method", std::string(ended.method)},
-                                          {"order_id", std::string(ended.order_id)},
-                                          {"status", base::describe(ended.status)},
-                                          {"attempts", std::to_string(ended.attempts)},
-                                          {"duration_ms", std::to_string(took_ms)}});
+                                          {"method", std::string(result.method)},
+                                          {"order_id", std::string(result.order_id)},
+                                          {"status", base::describe(result.status)},
+                                          {"attempts", std::to_string(result.attempts)},
+                                          {"duration_ms", std::to_string(duration_ms)}});
   }
-  if (ended.long_poll) ended.permit.started_at_ms = now_ms;
-  const auto change = line.guard.breaker().report(ended.permit, outcome, now_ms, random_);
+  if (result.long_poll) result.permit.started_at_ms = now_ms;
+  const auto change = entry.guard.breaker().report(result.permit, outcome, now_ms, random_);
   if (!change) return;
-  line.changes.note({peer_.name, line.guard.target().second}, clock_.wall_ms(), *change,
-                    ended.status);
+  entry.changes.record({peer_.name, entry.guard.target().second}, clock_.wall_ms(), *change,
+                       result.status);
 }
 
 std::vector<BreakerReport> Guards::reports() {
   const base::SteadyMs now_ms = clock_.steady_ms();
-  const auto forced = config_.policies->forced();
+  const auto forced = config_.policies->overrides();
   std::vector<BreakerReport> reports;
-  for (Line& line : lines_) {
-    const Work work = line.guard.target().second;
-    const bool by_operator = forced.contains(line.guard.target());
+  for (Entry& entry : entries_) {
+    const TrafficClass traffic_class = entry.guard.target().second;
+    const bool by_operator = forced.contains(entry.guard.target());
     // Every process receives every override, but only executors make execution calls. Report an
     // unused breaker only if its override applies to this kind of process.
-    const bool concerns_us =
-        by_operator && (work == Work::kExecution) == (config_.main_work == Work::kExecution);
-    if (!line.used && work != config_.main_work && !concerns_us) continue;
-    line.guard.follow(now_ms);
+    const bool override_applies =
+        by_operator && (traffic_class == TrafficClass::kExecution) ==
+                           (config_.main_traffic_class == TrafficClass::kExecution);
+    if (!entry.used && traffic_class != config_.main_traffic_class && !override_applies) continue;
+    entry.guard.refresh(now_ms);
     BreakerReport report{.peer = config_.peer,
                          .name = peer_.name,
                          .address = peer_.address,
-                         .work = work,
-                         .now = line.guard.breaker().view(now_ms),
+                         .traffic_class = traffic_class,
+                         .snapshot = entry.guard.breaker().snapshot(now_ms),
                          .by_operator = by_operator,
-                         .changes = line.changes.latest()};
-    if (report.now.since_ms) report.since_ms = clock_.wall_ms() - (now_ms - *report.now.since_ms);
+                         .changes = entry.changes.latest()};
+    if (report.snapshot.since_ms)
+      report.since_ms = clock_.wall_ms() - (now_ms - *report.snapshot.since_ms);
     reports.push_back(std::move(report));
   }
   return reports;

@@ -23,29 +23,29 @@ class Guards {
   Guards(const Client::Config& config, Client::Peer peer, const base::Clock& clock,
          base::Random& random);
 
-  struct Line {
+  struct Entry {
     resilience::Guard guard;
     BreakerChanges changes = {};
     std::atomic<bool> used{false};
   };
   // Returns the entry of a traffic class and marks it as used, so that reports() includes it.
-  Line& of(resilience::Work work);
+  Entry& of(resilience::TrafficClass traffic_class);
   // Returns whether the breaker of that traffic class would admit a call now.
-  bool lets_pass(resilience::Work work, base::SteadyMs now_ms) const;
+  bool would_admit(resilience::TrafficClass traffic_class, base::SteadyMs now_ms) const;
 
   // The result of an admitted call.
-  struct Ended {
+  struct CallResult {
     resilience::CircuitBreaker::Permit permit;
     std::string_view method;
     std::string_view order_id;
     const absl::Status& status;
     int attempts = 0;
     bool cancelled_by_us = false;
-    bool hurried = false;  // See resilience::Guard::Admission.
+    bool deadline_near = false;  // See resilience::Guard::Admission.
     bool long_poll = false;
   };
   // Reports the result to the breaker, and logs it if it counts as a failure of the peer.
-  void report(Line& line, Ended ended);
+  void report(Entry& entry, CallResult result);
 
   std::vector<BreakerReport> reports();
 
@@ -54,7 +54,7 @@ class Guards {
   const Client::Peer peer_;
   const base::Clock& clock_;
   base::Random& random_;
-  std::array<Line, resilience::kWorks.size()> lines_;
+  std::array<Entry, resilience::kTrafficClasses.size()> entries_;
 };
 
 }  // namespace bookstore::rpc

@@ -19,7 +19,7 @@ constexpr char kCheck[] = "/grpc.health.v1.Health/Check";
 
 // Compares the reply with the encoding of HealthCheckResponse{status: SERVING}, a single varint
 // field. The protocol is frozen, and the gRPC library does not include its generated code.
-bool says_serving(const grpc::ByteBuffer& reply) {
+bool is_serving(const grpc::ByteBuffer& reply) {
   grpc::Slice bytes;
   if (!reply.DumpToSingleSlice(&bytes).ok()) return false;
   return bytes.size() == 2 && bytes.begin()[0] == 0x08 && bytes.begin()[1] == 0x01;
@@ -40,7 +40,7 @@ class HealthCheck::Impl {
         grpc::CreateCustomChannel(address_, transport->for_channel(), arguments));
   }
 
-  absl::Status ask(base::Deadline deadline) {
+  absl::Status check(base::Deadline deadline) {
     grpc::ClientContext context;
     context.set_deadline(std::chrono::system_clock::now() +
                          std::chrono::milliseconds(deadline.remaining_ms(clock_)));
@@ -48,17 +48,16 @@ class HealthCheck::Impl {
     const grpc::ByteBuffer request(&empty, 1);
     grpc::ByteBuffer reply;
     std::promise<grpc::Status> ended;
-    give_to_grpc();
+    tsan_release_to_grpc();
     stub_->UnaryCall(&context, kCheck, {}, &request, &reply, [&](grpc::Status status) {
-      const CalledByGrpc called;
+      const GrpcCallbackScope callback_scope;
       ended.set_value(std::move(status));
     });
     const grpc::Status status = ended.get_future().get();
     if (status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED)
       return absl::DeadlineExceededError(address_ + " does not respond");
     if (!status.ok()) return absl::UnavailableError(address_ + " cannot be reached");
-    if (!says_serving(reply))
-      return absl::FailedPreconditionError(address_ + " reports NOT_SERVING");
+    if (!is_serving(reply)) return absl::FailedPreconditionError(address_ + " reports NOT_SERVING");
     return absl::OkStatus();
   }
 
@@ -72,8 +71,8 @@ HealthCheck::HealthCheck(const std::string& role, std::string address, const bas
     : impl_(std::make_unique<Impl>(role, std::move(address), clock)) {}
 HealthCheck::~HealthCheck() = default;
 
-absl::Status HealthCheck::ask(base::Deadline deadline) {
-  return impl_->ask(deadline);
+absl::Status HealthCheck::check(base::Deadline deadline) {
+  return impl_->check(deadline);
 }
 
 }  // namespace bookstore::rpc

@@ -22,7 +22,7 @@ class HealthCheck {
   // Blocks until `deadline` at most. Returns OK if the server is SERVING, DEADLINE_EXCEEDED on a
   // timeout, UNAVAILABLE on any other call failure and FAILED_PRECONDITION if it is not serving.
   // Error messages include the address.
-  absl::Status ask(base::Deadline deadline);
+  absl::Status check(base::Deadline deadline);
 
  private:
   class Impl;

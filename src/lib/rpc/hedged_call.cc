@@ -13,20 +13,21 @@ void HedgedCall::start(const Begin& first, base::DurationMs hedge_after_ms, Begi
   hedge_reply_.reset(reply_->New());
   begin(kFirst, first);
   const auto alarm = std::make_shared<grpc::Alarm>();
-  std::function<void(bool)> rings = [weak = weak_from_this(), hedge = std::move(hedge)](bool due) {
-    const CalledByGrpc called;
+  std::function<void(bool)> on_alarm = [weak = weak_from_this(),
+                                        hedge = std::move(hedge)](bool due) {
+    const GrpcCallbackScope callback_scope;
     if (const auto self = weak.lock(); self && due) self->hedge_now(hedge);
   };
-  give_to_grpc();
+  tsan_release_to_grpc();
   alarm->Set(std::chrono::system_clock::now() + std::chrono::milliseconds(hedge_after_ms),
-             std::move(rings));
+             std::move(on_alarm));
   const std::lock_guard lock(mutex_);
-  if (!over_) alarm_ = alarm;
+  if (!finished_) alarm_ = alarm;
 }
 
 void HedgedCall::cancel() {
   std::unique_lock lock(mutex_);
-  over_ = true;
+  finished_ = true;
   const auto alarm = std::move(alarm_);  // Destroying the alarm cancels it.
   const auto calls = std::exchange(calls_, {});
   lock.unlock();
@@ -35,13 +36,13 @@ void HedgedCall::cancel() {
   }
 }
 
-void HedgedCall::begin(Which which, const Begin& how) {
-  const CallHandle call = how(which == kFirst ? reply_ : hedge_reply_.get(),
-                              [self = shared_from_this(), which](absl::Status status) {
-                                self->ended(which, std::move(status));
-                              });
+void HedgedCall::begin(Which which, const Begin& start_call) {
+  const CallHandle call = start_call(which == kFirst ? reply_ : hedge_reply_.get(),
+                                     [self = shared_from_this(), which](absl::Status status) {
+                                       self->ended(which, std::move(status));
+                                     });
   if (call == nullptr) return ended(which, absl::CancelledError("not started"));
-  if (const std::lock_guard lock(mutex_); !over_) {
+  if (const std::lock_guard lock(mutex_); !finished_) {
     calls_[which] = call;
     return;
   }
@@ -51,7 +52,7 @@ void HedgedCall::begin(Which which, const Begin& how) {
 void HedgedCall::hedge_now(const Begin& hedge) {
   {
     const std::lock_guard lock(mutex_);
-    if (over_ || running_ == 0) return;
+    if (finished_ || running_ == 0) return;
     ++running_;
   }
   begin(kHedge, hedge);

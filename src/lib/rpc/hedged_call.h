@@ -34,7 +34,7 @@ class HedgedCall final : public Call, public std::enable_shared_from_this<Hedged
 
  private:
   enum Which { kFirst, kHedge };
-  void begin(Which which, const Begin& how);
+  void begin(Which which, const Begin& start_call);
   void hedge_now(const Begin& hedge);
   void ended(Which which, absl::Status status);
 
@@ -46,7 +46,7 @@ class HedgedCall final : public Call, public std::enable_shared_from_this<Hedged
   std::shared_ptr<grpc::Alarm> alarm_;
   std::array<CallHandle, 2> calls_;
   int running_ = 1;
-  bool over_ = false;  // Once set, no call starts and running calls are cancelled.
+  bool finished_ = false;  // Once set, no call starts and running calls are cancelled.
   std::optional<Which> winner_;
   absl::Status first_status_;
 };

@@ -24,9 +24,9 @@ class HedgedCallTest : public ::testing::Test {
     server_.handle(fraud::kReport, [](ServerCall&, const auto&) { return fraud::ReportReply(); });
     server_.handle_async(fraud::kScoreOrder, [this](auto, auto, Respond respond) {
       // Responds on destruction if the test has not, because shutdown waits for all responses.
-      arrived_.put(std::shared_ptr<Respond>(new Respond(std::move(respond)), [](Respond* left) {
-        if (*left) (*left)(absl::CancelledError("abandoned by the test"));
-        delete left;
+      arrived_.put(std::shared_ptr<Respond>(new Respond(std::move(respond)), [](Respond* pending) {
+        if (*pending) (*pending)(absl::CancelledError("abandoned by the test"));
+        delete pending;
       }));
     });
     client_.emplace(
@@ -36,13 +36,13 @@ class HedgedCallTest : public ::testing::Test {
         clock_, random_);
   }
 
-  std::future<Reply> ask(base::DurationMs time_ms = 20'000, bool idempotent = true) {
-    const auto heard = std::make_shared<std::promise<Reply>>();
-    auto future = heard->get_future();
+  std::future<Reply> start_call(base::DurationMs time_ms = 20'000, bool idempotent = true) {
+    const auto result = std::make_shared<std::promise<Reply>>();
+    auto future = result->get_future();
     call_ = client_->call(
         fraud::kScoreOrder, {},
         {.deadline = base::Deadline::after(clock_, time_ms), .idempotent = idempotent},
-        [heard](Reply reply) { heard->set_value(std::move(reply)); });
+        [result](Reply reply) { result->set_value(std::move(reply)); });
     return future;
   }
   static Reply scored(double score) {
@@ -50,14 +50,14 @@ class HedgedCallTest : public ::testing::Test {
     reply.set_score(score);
     return reply;
   }
-  static void answer(const std::shared_ptr<Respond>& call, Reply reply) {
+  static void send_reply(const std::shared_ptr<Respond>& call, Reply reply) {
     std::exchange(*call, nullptr)(std::move(reply));
   }
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  resilience::PolicyInForce policies_{{.calls = {{{"fraud", resilience::Work::kCheckout},
-                                                  {.retry_percent = 0, .hedge_after_ms = 5}}}}};
+  resilience::ActivePolicy policies_{{.calls = {{{"fraud", resilience::TrafficClass::kCheckout},
+                                                 {.retry_percent = 0, .hedge_after_ms = 5}}}}};
   Server server_{{.listen = "127.0.0.1:0"}, clock_};
   base::Mailbox<std::shared_ptr<Respond>> arrived_;
   std::optional<Client> client_;
@@ -65,51 +65,51 @@ class HedgedCallTest : public ::testing::Test {
 };
 
 TEST_F(HedgedCallTest, FirstResponseWinsAndLoserIsNotCountedAsFailure) {
-  for (const size_t answering : {0, 1}) {
-    auto heard = ask();
+  for (const size_t winner : {0, 1}) {
+    auto result = start_call();
     const std::array calls = {arrived_.take(), arrived_.take()};
-    answer(calls[answering], scored(0.5));
-    EXPECT_EQ(heard.get().value().score(), 0.5);
+    send_reply(calls[winner], scored(0.5));
+    EXPECT_EQ(result.get().value().score(), 0.5);
   }
   EXPECT_EQ(client_->counters().hedges, 2u);
   EXPECT_EQ(client_->counters().failures, 0u);
 }
 
 TEST_F(HedgedCallTest, WaitsForOtherCallWhenOneFails) {
-  auto heard = ask();
+  auto result = start_call();
   const std::array calls = {arrived_.take(), arrived_.take()};
-  answer(calls[0], absl::InternalError("broken"));
-  answer(calls[1], scored(0.5));
-  EXPECT_TRUE(heard.get().ok());
+  send_reply(calls[0], absl::InternalError("broken"));
+  send_reply(calls[1], scored(0.5));
+  EXPECT_TRUE(result.get().ok());
 }
 
 TEST_F(HedgedCallTest, CancelEndsBothCalls) {
-  auto heard = ask();
+  auto result = start_call();
   const std::array calls = {arrived_.take(), arrived_.take()};
   call_->cancel();
-  EXPECT_TRUE(absl::IsCancelled(heard.get().status()));
+  EXPECT_TRUE(absl::IsCancelled(result.get().status()));
 }
 
 TEST_F(HedgedCallTest, ClientDestructionEndsBothCalls) {
-  auto heard = ask();
+  auto result = start_call();
   const std::array calls = {arrived_.take(), arrived_.take()};
   client_.reset();
-  EXPECT_EQ(heard.wait_for(std::chrono::seconds(0)), std::future_status::ready);
+  EXPECT_EQ(result.wait_for(std::chrono::seconds(0)), std::future_status::ready);
 }
 
 TEST_F(HedgedCallTest, RetryBudgetLimitsHedgedRequests) {
   for (int i = 0; i < resilience::RetryBudget::kReserve; ++i) {
-    auto heard = ask();
+    auto result = start_call();
     const std::array calls = {arrived_.take(), arrived_.take()};
-    answer(calls[1], scored(0.5));
-    heard.wait();
+    send_reply(calls[1], scored(0.5));
+    result.wait();
   }
-  EXPECT_TRUE(absl::IsDeadlineExceeded(ask(300).get().status()));
+  EXPECT_TRUE(absl::IsDeadlineExceeded(start_call(300).get().status()));
   EXPECT_EQ(client_->counters().hedges, uint64_t{resilience::RetryBudget::kReserve});
 }
 
 TEST_F(HedgedCallTest, NonIdempotentCallIsNotHedged) {
-  EXPECT_TRUE(absl::IsDeadlineExceeded(ask(300, /*idempotent=*/false).get().status()));
+  EXPECT_TRUE(absl::IsDeadlineExceeded(start_call(300, /*idempotent=*/false).get().status()));
   EXPECT_EQ(client_->counters().hedges, 0u);
 }
 

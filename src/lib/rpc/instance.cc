@@ -17,7 +17,7 @@
 namespace bookstore::rpc {
 namespace {
 
-constexpr int kNameAgainMs = 1'000;
+constexpr int kResolveIntervalMs = 1'000;
 // Timeout of one connection attempt: three round trips on a busy host. With a shorter timeout,
 // abandoned handshakes add load to a slow server, which then never becomes reachable. A process
 // that is down refuses the connection at once.
@@ -36,7 +36,7 @@ std::shared_ptr<grpc::Channel> make_channel(const Client::Config& config,
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kHandshakeMs);
   arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, reconnect_ms);
   // Re-resolve names quickly to find a server with a new address. gRPC's default is 30 s.
-  arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, kNameAgainMs);
+  arguments.SetInt(GRPC_ARG_DNS_MIN_TIME_BETWEEN_RESOLUTIONS_MS, kResolveIntervalMs);
   if (config.transport->encrypted())
     expect_role(config.role.empty() ? config.peer : config.role, arguments);
   return grpc::CreateCustomChannel(config.transport->target(address),
@@ -82,15 +82,15 @@ grpc::GenericStub& Instance::stub() {
   return stub_;
 }
 
-void Instance::note(const absl::Status& status) {
+void Instance::update_reachability(const absl::Status& status) {
   if (absl::IsCancelled(status)) return;  // A local cancellation is no evidence of reachability.
-  const bool there =
+  const bool reachable =
       status.ok() || channel_->GetState(/*try_to_connect=*/false) == GRPC_CHANNEL_READY;
   base::SteadyMs lost_at_ms = lost_at_ms_;
-  if (there == (lost_at_ms == 0)) return;
+  if (reachable == (lost_at_ms == 0)) return;
   const base::SteadyMs now_ms = clock_.steady_ms();
-  if (!lost_at_ms_.compare_exchange_strong(lost_at_ms, there ? 0 : now_ms)) return;
-  if (there) {
+  if (!lost_at_ms_.compare_exchange_strong(lost_at_ms, reachable ? 0 : now_ms)) return;
+  if (reachable) {
     telemetry::log(telemetry::Level::kInfo, "peer_recovered",
                    {{"peer", peer_.name},
                     {"address", peer_.address},
@@ -114,17 +114,17 @@ Instance* Instances::find(std::string_view address) {
   return nullptr;
 }
 
-Instance& Instances::choose(resilience::Work work, const Instance* but_not) {
+Instance& Instances::choose(resilience::TrafficClass traffic_class, const Instance* avoid) {
   if (all_.size() == 1) return all_.front();
   const base::SteadyMs now_ms = clock_.steady_ms();
   std::vector<Candidate> candidates;
-  std::optional<size_t> excepted;
+  std::optional<size_t> avoided;
   for (size_t at = 0; at < all_.size(); ++at) {
-    candidates.push_back({.lets_pass = all_[at].guards().lets_pass(work, now_ms),
-                          .under_way = all_[at].tally.under_way});
-    if (&all_[at] == but_not) excepted = at;
+    candidates.push_back({.would_admit = all_[at].guards().would_admit(traffic_class, now_ms),
+                          .in_flight = all_[at].counters.in_flight});
+    if (&all_[at] == avoid) avoided = at;
   }
-  return all_[rpc::choose(candidates, excepted, random_)];
+  return all_[rpc::choose(candidates, avoided, random_)];
 }
 
 }  // namespace bookstore::rpc

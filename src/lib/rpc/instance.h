@@ -29,12 +29,12 @@ class Instance {
   Instance(const Client::Config& client, const Client::Peer& peer, const base::Clock& clock,
            base::Random& random);
 
-  struct Tally {
-    std::atomic<uint64_t> calls{0}, failures{0}, retries{0}, hedges{0}, refused{0},
+  struct Counters {
+    std::atomic<uint64_t> calls{0}, failures{0}, retries{0}, hedges{0}, rejected{0},
         without_order{0};
-    std::atomic<int> under_way{0};
+    std::atomic<int> in_flight{0};
   };
-  Tally tally;
+  Counters counters;
 
   const std::string& name() const { return peer_.name; }
   const std::string& address() const { return peer_.address; }
@@ -44,7 +44,7 @@ class Instance {
   grpc::GenericStub& stub();
   // Updates reachability from the status of an attempt, and logs each transition. An error returned
   // over a working connection counts as reachable.
-  void note(const absl::Status& status);
+  void update_reachability(const absl::Status& status);
   // Returns true if the last attempt failed and the channel was not connected.
   bool unreachable() const { return lost_at_ms_ != 0; }
 
@@ -67,7 +67,7 @@ class Instances {
   // Returns the instance at `address`, or null if there is none.
   Instance* find(std::string_view address);
   // Picks the instance for a call of that traffic class (load_balancer.h). `avoid` may be null.
-  Instance& choose(resilience::Work work, const Instance* but_not);
+  Instance& choose(resilience::TrafficClass traffic_class, const Instance* avoid);
 
   size_t size() const { return all_.size(); }
   Instance& operator[](size_t at) { return all_[at]; }

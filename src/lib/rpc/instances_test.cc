@@ -22,14 +22,14 @@ class InstancesTest : public ::testing::Test {
     std::vector<std::string> addresses;
     for (size_t at = 0; at < servers_.size(); ++at) {
       servers_[at] = std::make_unique<Server>(Server::Config{.listen = "127.0.0.1:0"}, clock_);
-      const auto answer =
+      const auto handler =
           [this, at](ServerCall&,
                      const fraud::ScoreOrderRequest&) -> absl::StatusOr<fraud::ScoreOrderReply> {
-        ++asked_[at];
+        ++calls_[at];
         if (down_ == static_cast<int>(at)) return absl::UnavailableError("down");
         return fraud::ScoreOrderReply();
       };
-      servers_[at]->handle(fraud::kScoreOrder, answer);
+      servers_[at]->handle(fraud::kScoreOrder, handler);
       servers_[at]->handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
         return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
       });
@@ -43,7 +43,7 @@ class InstancesTest : public ::testing::Test {
   }
   ~InstancesTest() override { client_.reset(); }
 
-  absl::Status ask(std::string instance = {}) {
+  absl::Status score(std::string instance = {}) {
     return client_
         ->call_and_wait(fraud::kScoreOrder, {},
                         {.deadline = base::Deadline::after(clock_, 5'000),
@@ -53,7 +53,7 @@ class InstancesTest : public ::testing::Test {
   }
   State breaker_of(const std::string& name) const {
     for (const BreakerReport& breaker : client_->breakers()) {
-      if (breaker.name == name) return breaker.now.state;
+      if (breaker.name == name) return breaker.snapshot.state;
     }
     ADD_FAILURE() << "there is no " << name;
     return State::kClosed;
@@ -62,7 +62,7 @@ class InstancesTest : public ::testing::Test {
   base::SystemClock clock_;
   base::SeededRandom random_{1};
   std::atomic<int> down_{-1};
-  std::array<std::atomic<int>, 2> asked_{};
+  std::array<std::atomic<int>, 2> calls_{};
   std::array<std::unique_ptr<Server>, 2> servers_;
   std::unique_ptr<Client> client_;
 };
@@ -70,23 +70,23 @@ class InstancesTest : public ::testing::Test {
 TEST_F(InstancesTest, UnpinnedCallFailsOverToOtherInstance) {
   down_ = 0;
   constexpr int kCalls = 10;  // The retry budget's reserve covers one retry for each.
-  for (int i = 0; i < kCalls; ++i) EXPECT_TRUE(ask().ok());
-  EXPECT_GT(asked_[0], 0);
-  EXPECT_EQ(asked_[1], kCalls);
-  EXPECT_EQ(client_->counters(0).failures, static_cast<uint64_t>(asked_[0]));
+  for (int i = 0; i < kCalls; ++i) EXPECT_TRUE(score().ok());
+  EXPECT_GT(calls_[0], 0);
+  EXPECT_EQ(calls_[1], kCalls);
+  EXPECT_EQ(client_->counters(0).failures, static_cast<uint64_t>(calls_[0]));
   EXPECT_EQ(client_->counters(1).failures, 0u);
 }
 
 TEST_F(InstancesTest, InstanceWithOpenBreakerIsNotChosen) {
   down_ = 1;
   const std::string bad = client_->peers()[1].address, good = client_->peers()[0].address;
-  while (breaker_of("fraud-2") == State::kClosed) EXPECT_FALSE(ask(bad).ok());
+  while (breaker_of("fraud-2") == State::kClosed) EXPECT_FALSE(score(bad).ok());
   EXPECT_EQ(breaker_of("fraud-1"), State::kClosed);
-  const int asked = asked_[1];
+  const int calls_before = calls_[1];
   EXPECT_EQ(client_->choose(), good);
   EXPECT_EQ(client_->choose(good), good) << "the avoided instance beats an open breaker";
-  EXPECT_TRUE(ask().ok());
-  EXPECT_EQ(asked_[1], asked);
+  EXPECT_TRUE(score().ok());
+  EXPECT_EQ(calls_[1], calls_before);
 }
 
 TEST_F(InstancesTest, ChooseSkipsAvoidedAddress) {
@@ -99,12 +99,12 @@ TEST_F(InstancesTest, ChooseSkipsAvoidedAddress) {
 
 TEST_F(InstancesTest, PinnedCallToUnreachableInstanceIsNotRetried) {
   servers_[0].reset();
-  const std::string gone = client_->peers()[0].address;
-  EXPECT_FALSE(ask(gone).ok());
+  const std::string stopped = client_->peers()[0].address;
+  EXPECT_FALSE(score(stopped).ok());
   EXPECT_EQ(client_->counters().retries, 2u) << "the first failure may be transient";
-  EXPECT_FALSE(ask(gone).ok());
+  EXPECT_FALSE(score(stopped).ok());
   EXPECT_EQ(client_->counters().retries, 2u);
-  for (int i = 0; i < 8; ++i) EXPECT_TRUE(ask().ok()) << "unpinned calls must fail over";
+  for (int i = 0; i < 8; ++i) EXPECT_TRUE(score().ok()) << "unpinned calls must fail over";
 }
 
 }  // namespace

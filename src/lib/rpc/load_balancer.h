@@ -10,8 +10,8 @@ namespace bookstore::rpc {
 
 // An instance that the load balancer can choose.
 struct Candidate {
-  bool lets_pass = true;  // Whether its circuit breaker would admit a call.
-  int under_way = 0;  // This client's calls in flight to it.
+  bool would_admit = true;  // Whether its circuit breaker would admit a call.
+  int in_flight = 0;        // This client's calls in flight to it.
 };
 
 // Returns the index of the candidate to call. Samples two eligible candidates and takes the one
@@ -20,7 +20,7 @@ struct Candidate {
 //
 // `avoid` is a candidate that has already failed this caller; it is chosen only if no other is
 // eligible. If none is eligible, the choice is random. `candidates` must not be empty.
-size_t choose(std::span<const Candidate> candidates, std::optional<size_t> but_not,
+size_t choose(std::span<const Candidate> candidates, std::optional<size_t> avoid,
               base::Random& random);
 
 }  // namespace bookstore::rpc

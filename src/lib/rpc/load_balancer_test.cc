@@ -12,12 +12,12 @@ class LoadBalancerTest : public ::testing::Test {
  protected:
   // Returns how often each candidate is chosen in 1,000 runs.
   std::map<size_t, int> choose_often(const std::vector<Candidate>& candidates,
-                                     std::optional<size_t> but_not = {}) {
+                                     std::optional<size_t> avoid = {}) {
     std::map<size_t, int> chosen;
-    for (int i = 0; i < 1'000; ++i) ++chosen[choose(candidates, but_not, random_)];
+    for (int i = 0; i < 1'000; ++i) ++chosen[choose(candidates, avoid, random_)];
     return chosen;
   }
-  using Only = std::map<size_t, int>;
+  using Counts = std::map<size_t, int>;
 
   base::SeededRandom random_{1};
 };
@@ -29,25 +29,25 @@ TEST_F(LoadBalancerTest, SpreadsCallsOverIdleInstances) {
 }
 
 TEST_F(LoadBalancerTest, PrefersInstanceWithFewerCallsInFlight) {
-  EXPECT_EQ(choose_often({{.under_way = 1}, {.under_way = 0}}), (Only{{1, 1'000}}));
-  EXPECT_EQ(choose_often({{.under_way = 3}, {.under_way = 4}}), (Only{{0, 1'000}}));
+  EXPECT_EQ(choose_often({{.in_flight = 1}, {.in_flight = 0}}), (Counts{{1, 1'000}}));
+  EXPECT_EQ(choose_often({{.in_flight = 3}, {.in_flight = 4}}), (Counts{{0, 1'000}}));
 }
 
 TEST_F(LoadBalancerTest, SkipsIdleInstanceWithOpenBreaker) {
-  EXPECT_EQ(choose_often({{.lets_pass = false}, {.under_way = 9}}), (Only{{1, 1'000}}));
+  EXPECT_EQ(choose_often({{.would_admit = false}, {.in_flight = 9}}), (Counts{{1, 1'000}}));
 }
 
 TEST_F(LoadBalancerTest, ChoosesAvoidedInstanceOnlyAsLastResort) {
-  EXPECT_EQ(choose_often({{}, {.under_way = 9}}, 0), (Only{{1, 1'000}}));
-  EXPECT_EQ(choose_often({{}, {.lets_pass = false}}, 0), (Only{{0, 1'000}}));
+  EXPECT_EQ(choose_often({{}, {.in_flight = 9}}, 0), (Counts{{1, 1'000}}));
+  EXPECT_EQ(choose_often({{}, {.would_admit = false}}, 0), (Counts{{0, 1'000}}));
 }
 
 TEST_F(LoadBalancerTest, ChoosesRandomlyWhenAllBreakersAreOpen) {
-  EXPECT_EQ(choose_often({{.lets_pass = false}, {.lets_pass = false}}, 0).size(), 2u);
+  EXPECT_EQ(choose_often({{.would_admit = false}, {.would_admit = false}}, 0).size(), 2u);
 }
 
 TEST_F(LoadBalancerTest, AlwaysChoosesOnlyInstance) {
-  EXPECT_EQ(choose_often({{.lets_pass = false}}, 0), (Only{{0, 1'000}}));
+  EXPECT_EQ(choose_often({{.would_admit = false}}, 0), (Counts{{0, 1'000}}));
 }
 
 }  // namespace

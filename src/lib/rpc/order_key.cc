@@ -19,18 +19,18 @@ absl::Status check_same_order(const ServerCall& call, const common::v1::OrderKey
                     (scope.order_id == order.order_id() && scope.epoch.attempt == order.attempt() &&
                      scope.epoch.restart == order.restart());
   if (!order.order_id().empty() && same) return absl::OkStatus();
-  return refuse(absl::StatusCode::kInvalidArgument, "order_mismatch",
-                "the message and its metadata name different orders, or none");
+  return make_error(absl::StatusCode::kInvalidArgument, "order_mismatch",
+                    "the message and its metadata name different orders, or none");
 }
 
 absl::Status unknown_order() {
-  return refuse(absl::StatusCode::kFailedPrecondition, "unknown_order",
-                "the order was not initialised here", true);
+  return make_error(absl::StatusCode::kFailedPrecondition, "unknown_order",
+                    "the order was not initialised here", true);
 }
 
 absl::Status too_many_orders() {
-  return refuse(absl::StatusCode::kResourceExhausted, "too_many_orders",
-                "too many orders are being checked here", true, 1'000);
+  return make_error(absl::StatusCode::kResourceExhausted, "too_many_orders",
+                    "too many orders are being checked here", true, 1'000);
 }
 
 }  // namespace bookstore::rpc

@@ -28,7 +28,7 @@ std::optional<OrderMetadata> decode_order(std::string_view bytes) {
 
 std::string encode_reply_clock(const causality::VectorClock& clock,
                                const causality::VectorClock& incoming) {
-  return clock.beyond(incoming).encode();
+  return clock.delta_since(incoming).encode();
 }
 
 }  // namespace bookstore::rpc

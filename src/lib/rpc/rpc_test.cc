@@ -54,7 +54,7 @@ class RpcTest : public ::testing::Test {
   CallOptions within(base::DurationMs duration_ms) {
     return {.deadline = base::Deadline::after(clock_, duration_ms)};
   }
-  CallOptions about(const std::string& order_id, causality::Epoch epoch = {1, 0}) {
+  CallOptions options_for_order(const std::string& order_id, causality::Epoch epoch = {1, 0}) {
     CallOptions options = within(5'000);
     options.order = {order_id, epoch, recorder_};
     return options;
@@ -71,14 +71,14 @@ class RpcTest : public ::testing::Test {
   }
 
   // Destroys the server, which waits for its handlers. Declare it after the variables they capture.
-  struct HandlersEnd {
+  struct ServerStopper {
     std::unique_ptr<Server>& server;
-    ~HandlersEnd() { server.reset(); }
+    ~ServerStopper() { server.reset(); }
   };
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  causality::Ledger ledger_{{.host = "fraud"}, clock_};
+  causality::OrderRegistry ledger_{{.host = "fraud"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   std::unique_ptr<Server> server_;
@@ -91,9 +91,9 @@ TEST_F(RpcTest, CallReturnsReplyAndExchangesClocks) {
     call.order().recorder->local("score 0.25");
     return scored(0.25);
   });
-  const auto begun = client_->call_and_wait(fraud::kInit, issued_now(), about("ord_1"));
+  const auto begun = client_->call_and_wait(fraud::kInit, issued_now(), options_for_order("ord_1"));
   ASSERT_TRUE(begun.ok()) << begun.status();
-  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, about("ord_1"));
+  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, options_for_order("ord_1"));
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_EQ(reply->score(), 0.25);
   // The client has two sends and two receives. The server has two of each plus the score event.
@@ -106,25 +106,25 @@ TEST_F(RpcTest, ServerRejectsCallForUninitialisedOrder) {
     ADD_FAILURE() << "the handler must not run";
     return scored(0);
   });
-  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, about("ord_1"));
+  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, options_for_order("ord_1"));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed FAILED_PRECONDITION");
 }
 
 TEST_F(RpcTest, ErrorDetailReachesClient) {
   serve([](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
-    return refuse(absl::StatusCode::kUnavailable, "warming_up", "not yet", true, 250);
+    return make_error(absl::StatusCode::kUnavailable, "warming_up", "not yet", true, 250);
   });
   const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(5'000));
-  const auto refusal = refusal_of(reply.status());
-  ASSERT_TRUE(refusal) << reply.status();
-  EXPECT_EQ(refusal->code, "warming_up");
-  EXPECT_EQ(refusal->retry_after_ms, 250);
+  const auto error_detail = error_detail_of(reply.status());
+  ASSERT_TRUE(error_detail) << reply.status();
+  EXPECT_EQ(error_detail->code, "warming_up");
+  EXPECT_EQ(error_detail->retry_after_ms, 250);
 }
 
 TEST_F(RpcTest, CancellationReachesHandlerAndEndsCall) {
   std::latch entered(1), left(1);
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall& call) {
     entered.count_down();
     const auto deadline = base::Deadline::after(clock_, 5'000);
@@ -140,7 +140,7 @@ TEST_F(RpcTest, CancellationReachesHandlerAndEndsCall) {
   call->cancel();
   EXPECT_EQ(ended.get_future().get().code(), absl::StatusCode::kCancelled);
   left.wait();
-  EXPECT_EQ(client_->breakers().front().now.state, resilience::CircuitBreaker::State::kClosed);
+  EXPECT_EQ(client_->breakers().front().snapshot.state, resilience::CircuitBreaker::State::kClosed);
   EXPECT_EQ(client_->counters().failures, 0u) << "a local cancellation is not a peer failure";
   server_->shutdown(base::Deadline::after(clock_, 5'000));  // Waits until the call is counted.
   telemetry::Registry metrics;
@@ -151,7 +151,7 @@ TEST_F(RpcTest, CancellationReachesHandlerAndEndsCall) {
 
 TEST_F(RpcTest, DeadlineEndsCallWithBlockedHandler) {
   std::latch release(1);
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) {
     release.wait();
     return scored(0);
@@ -163,14 +163,14 @@ TEST_F(RpcTest, DeadlineEndsCallWithBlockedHandler) {
 
 TEST_F(RpcTest, TimeoutWithNearlyExpiredDeadlineIsNotPeerFailure) {
   std::latch release(1);
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) {
     release.wait();
     return scored(0);
   });
-  const auto failures_after = [&](base::DurationMs left_ms) {
-    EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, within(left_ms)).ok());
-    return client_->breakers().at(0).now.failures;
+  const auto failures_after = [&](base::DurationMs remaining_ms) {
+    EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, within(remaining_ms)).ok());
+    return client_->breakers().at(0).snapshot.failures;
   };
   EXPECT_EQ(failures_after(30), 0u);
   EXPECT_EQ(failures_after(300), 1u);
@@ -180,28 +180,28 @@ TEST_F(RpcTest, TimeoutWithNearlyExpiredDeadlineIsNotPeerFailure) {
 TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
   std::latch entered(1);
   std::atomic<bool> first_entered{false};
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall& call) {
     if (!first_entered.exchange(true)) entered.count_down();
     const auto deadline = base::Deadline::after(clock_, 5'000);
     while (!call.cancelled() && !deadline.passed(clock_)) std::this_thread::yield();
     return scored(0);
   });
-  ASSERT_TRUE(client_->call_and_wait(fraud::kInit, issued_now(), about("ord_1")).ok());
+  ASSERT_TRUE(client_->call_and_wait(fraud::kInit, issued_now(), options_for_order("ord_1")).ok());
   std::promise<void> ended;
-  const auto call =
-      client_->call(fraud::kScoreOrder, {}, about("ord_1"), [&](auto) { ended.set_value(); });
+  const auto call = client_->call(fraud::kScoreOrder, {}, options_for_order("ord_1"),
+                                  [&](auto) { ended.set_value(); });
   entered.wait();
   call->cancel();
   ended.get_future().wait();
   EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed CANCELLED");
-  CallOptions hurried = about("ord_1");
-  hurried.deadline = base::Deadline::after(clock_, 50);
-  EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, hurried).ok());
+  CallOptions short_deadline = options_for_order("ord_1");
+  short_deadline.deadline = base::Deadline::after(clock_, 50);
+  EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, short_deadline).ok());
   EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed DEADLINE_EXCEEDED");
   // The server's history contains the reply that the client never received. The second call may not
   // have arrived at all.
-  causality::Ledger::Sealed sealed;
+  causality::OrderRegistry::Sealed sealed;
   const auto deadline = base::Deadline::after(clock_, 5'000);
   while (sealed.events.empty() && !deadline.passed(clock_)) {
     sealed = *ledger_.seal("ord_1", 1, recorder_->clock());  // Busy until the handlers return.
@@ -215,13 +215,13 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
 
 TEST_F(RpcTest, IdempotentCallIsRetriedWithSendEventPerAttempt) {
   std::atomic<int> attempts{0};
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
     if (++attempts < 3) return absl::UnavailableError("not yet");
     return scored(0.5);
   });
-  ASSERT_TRUE(client_->call_and_wait(fraud::kInit, issued_now(), about("ord_1")).ok());
-  CallOptions options = about("ord_1");
+  ASSERT_TRUE(client_->call_and_wait(fraud::kInit, issued_now(), options_for_order("ord_1")).ok());
+  CallOptions options = options_for_order("ord_1");
   options.idempotent = true;
   ASSERT_TRUE(client_->call_and_wait(fraud::kScoreOrder, {}, options).ok());
   EXPECT_EQ(attempts, 3);
@@ -233,7 +233,7 @@ TEST_F(RpcTest, IdempotentCallIsRetriedWithSendEventPerAttempt) {
 
 TEST_F(RpcTest, NonIdempotentCallIsNotRetried) {
   std::atomic<int> attempts{0};
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
     ++attempts;
     return absl::UnavailableError("no");
@@ -246,7 +246,7 @@ TEST_F(RpcTest, FullServerShedsCallImmediately) {
   const telemetry::CapturedLog log;
   std::latch entered(1), release(1);
   std::atomic<bool> first_entered{false};
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve(
       [&](ServerCall&) {
         if (!first_entered.exchange(true)) entered.count_down();
@@ -262,12 +262,12 @@ TEST_F(RpcTest, FullServerShedsCallImmediately) {
   // the queue keeps its slot, so the third call at the latest is rejected.
   auto second =
       client_->call(fraud::kScoreOrder, {}, within(10'000), [&](auto) { ended.count_down(); });
-  absl::Status refused;
-  for (int i = 0; i < 3 && refused.code() != absl::StatusCode::kResourceExhausted; ++i) {
-    refused = client_->call_and_wait(fraud::kScoreOrder, {}, within(300)).status();
+  absl::Status rejected;
+  for (int i = 0; i < 3 && rejected.code() != absl::StatusCode::kResourceExhausted; ++i) {
+    rejected = client_->call_and_wait(fraud::kScoreOrder, {}, within(300)).status();
   }
-  EXPECT_EQ(refused.code(), absl::StatusCode::kResourceExhausted) << refused;
-  EXPECT_EQ(refusal_of(refused)->code, "overloaded");
+  EXPECT_EQ(rejected.code(), absl::StatusCode::kResourceExhausted) << rejected;
+  EXPECT_EQ(error_detail_of(rejected)->code, "overloaded");
   EXPECT_THAT(log.of("server_overloaded"),
               ElementsAre("server_overloaded method=ScoreOrder queued=1"));
   release.count_down();
@@ -277,16 +277,16 @@ TEST_F(RpcTest, FullServerShedsCallImmediately) {
 TEST_F(RpcTest, UnreachablePeerOpensBreaker) {
   const telemetry::CapturedLog log;
   connect("127.0.0.1:1");  // Nothing listens on this port.
-  int refused = 0;
-  for (int i = 0; i < 60 && refused == 0; ++i) {
+  int rejected = 0;
+  for (int i = 0; i < 60 && rejected == 0; ++i) {
     const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(500));
     ASSERT_FALSE(reply.ok());
-    const auto refusal = refusal_of(reply.status());
-    refused += refusal && refusal->code == "circuit_open" ? 1 : 0;
+    const auto error_detail = error_detail_of(reply.status());
+    rejected += error_detail && error_detail->code == "circuit_open" ? 1 : 0;
   }
-  EXPECT_EQ(refused, 1);
+  EXPECT_EQ(rejected, 1);
   const BreakerReport report = client_->breakers().front();
-  EXPECT_EQ(report.now.state, resilience::CircuitBreaker::State::kOpen);
+  EXPECT_EQ(report.snapshot.state, resilience::CircuitBreaker::State::kOpen);
   ASSERT_EQ(report.changes.size(), 1u);
   EXPECT_EQ(report.changes[0].change.failures, 20u);
   EXPECT_NE(report.changes[0].last_error, "");
@@ -294,25 +294,25 @@ TEST_F(RpcTest, UnreachablePeerOpensBreaker) {
   // Twenty calls failed, but each event is logged only once.
   EXPECT_THAT(log.of("peer_unreachable"),
               ElementsAre(HasSubstr("peer=fraud address=127.0.0.1:1 error=\"UNAVAILABLE: ")));
-  EXPECT_THAT(
-      log.of("breaker_opened"),
-      ElementsAre(MatchesRegex("breaker_opened peer=fraud traffic_class=checkout calls=20 failures=20 "
-                               "slow=[0-9]+ last_error=\"UNAVAILABLE: .*\" probe_in_ms=[0-9]+")));
+  EXPECT_THAT(log.of("breaker_opened"),
+              ElementsAre(MatchesRegex(
+                  "breaker_opened peer=fraud traffic_class=checkout calls=20 failures=20 "
+                  "slow=[0-9]+ last_error=\"UNAVAILABLE: .*\" probe_in_ms=[0-9]+")));
   ASSERT_GE(log.of("call_failed").size(), 1u);
   EXPECT_THAT(log.of("call_failed")[0], HasSubstr("peer=fraud method=ScoreOrder status="));
 }
 
 TEST_F(RpcTest, CallWithExpiredDeadlineIsNotSent) {
-  std::atomic<int> asked{0};
-  const HandlersEnd handlers_end{server_};
+  std::atomic<int> calls{0};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) {
-    ++asked;
+    ++calls;
     return scored(0);
   });
   const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(0));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kDeadlineExceeded);
-  EXPECT_EQ(asked, 0);
-  EXPECT_EQ(client_->breakers().front().now.calls, 0u) << "it must not count against the peer";
+  EXPECT_EQ(calls, 0);
+  EXPECT_EQ(client_->breakers().front().snapshot.calls, 0u) << "it must not count against the peer";
 }
 
 TEST_F(RpcTest, BackgroundFailuresDoNotOpenCheckoutBreaker) {
@@ -321,29 +321,31 @@ TEST_F(RpcTest, BackgroundFailuresDoNotOpenCheckoutBreaker) {
     EXPECT_FALSE(client_->call_and_wait(fraud::kReport, {}, within(500)).ok());
   const auto breakers = client_->breakers();
   ASSERT_EQ(breakers.size(), 2u);
-  EXPECT_EQ(breakers[0].now.state, resilience::CircuitBreaker::State::kClosed);
-  EXPECT_EQ(breakers[1].work, resilience::Work::kBackground);
-  EXPECT_EQ(breakers[1].now.state, resilience::CircuitBreaker::State::kOpen);
+  EXPECT_EQ(breakers[0].snapshot.state, resilience::CircuitBreaker::State::kClosed);
+  EXPECT_EQ(breakers[1].traffic_class, resilience::TrafficClass::kBackground);
+  EXPECT_EQ(breakers[1].snapshot.state, resilience::CircuitBreaker::State::kOpen);
 }
 
 TEST_F(RpcTest, PeerRecoveryIsLoggedWithDowntime) {
   const telemetry::CapturedLog log;
   serve([](ServerCall&) { return scored(0); });
   const std::string address = "127.0.0.1:" + std::to_string(port_);
-  resilience::FailurePolicy soon;
-  soon.calls[{"fraud", resilience::Work::kCheckout}].breaker = {
+  resilience::FailurePolicy policy;
+  policy.calls[{"fraud", resilience::TrafficClass::kCheckout}].breaker = {
       .calls_min = 2, .slow_ms = 60'000, .open_min_ms = 1};
-  const resilience::PolicyInForce policies(soon);
+  const resilience::ActivePolicy policies(policy);
   Client client({.peer = "fraud", .addresses = {address}, .policies = &policies}, clock_, random_);
-  const auto ask = [&] { return client.call_and_wait(fraud::kScoreOrder, {}, within(500)).ok(); };
-  ASSERT_TRUE(ask());
+  const auto call_succeeds = [&] {
+    return client.call_and_wait(fraud::kScoreOrder, {}, within(500)).ok();
+  };
+  ASSERT_TRUE(call_succeeds());
   EXPECT_TRUE(log.of("peer_recovered").empty()) << "the peer has not been down yet";
   client_.reset();
   server_.reset();
-  while (log.of("breaker_opened").empty()) ASSERT_FALSE(ask());
+  while (log.of("breaker_opened").empty()) ASSERT_FALSE(call_succeeds());
   serve([](ServerCall&) { return scored(0); }, {.listen = address});
   const auto deadline = base::Deadline::after(clock_, 20'000);
-  while (log.of("breaker_closed").empty() && !deadline.passed(clock_)) ask();
+  while (log.of("breaker_closed").empty() && !deadline.passed(clock_)) call_succeeds();
   EXPECT_THAT(log.of("peer_recovered"),
               ElementsAre(MatchesRegex("peer_recovered peer=fraud address=.* down_ms=[0-9]+")));
   EXPECT_THAT(log.of("breaker_closed"),
@@ -386,10 +388,10 @@ TEST_F(RpcTest, HealthServiceReflectsServingState) {
     const grpc::ByteBuffer request(&empty, 1);
     grpc::ByteBuffer response;
     std::promise<grpc::Status> ended;
-    give_to_grpc();
+    tsan_release_to_grpc();
     stub.UnaryCall(&context, "/grpc.health.v1.Health/Check", {}, &request, &response,
                    [&](grpc::Status status) {
-                     const CalledByGrpc called;
+                     const GrpcCallbackScope callback_scope;
                      ended.set_value(status);
                    });
     EXPECT_TRUE(ended.get_future().get().ok());
@@ -404,7 +406,7 @@ TEST_F(RpcTest, HealthServiceReflectsServingState) {
 
 TEST_F(RpcTest, ShutdownLetsRunningCallFinish) {
   std::latch entered(1), release(1);
-  const HandlersEnd handlers_end{server_};
+  const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) {
     entered.count_down();
     release.wait();

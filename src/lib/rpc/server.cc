@@ -37,14 +37,15 @@ namespace {
 
 // Upper bound on a call's deadline, which also applies to calls that have none.
 constexpr base::DurationMs kDeadlineMaxMs = 60'000;
-constexpr base::DurationMs kOverloadedEveryMs = 5'000;  // Log throttle, per method.
+constexpr base::DurationMs kOverloadedLogIntervalMs = 5'000;  // Log throttle, per method.
 constexpr base::SteadyMs kNotDraining = std::numeric_limits<base::SteadyMs>::max();
 
 base::Deadline deadline_of(const grpc::CallbackServerContext& context, const base::Clock& clock) {
   using std::chrono::milliseconds;
   const auto left = context.deadline() - std::chrono::system_clock::now();
-  const auto left_ms = std::chrono::duration_cast<milliseconds>(left).count();
-  return base::Deadline::after(clock, std::clamp<base::DurationMs>(left_ms, 0, kDeadlineMaxMs));
+  const auto remaining_ms = std::chrono::duration_cast<milliseconds>(left).count();
+  return base::Deadline::after(clock,
+                               std::clamp<base::DurationMs>(remaining_ms, 0, kDeadlineMaxMs));
 }
 
 std::string metadata_of(const grpc::CallbackServerContext& context, const char* key) {
@@ -74,7 +75,8 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
 
   // Decodes the order metadata and, if there is an order registry, records the receive event. Init
   // creates the order's state; every Init request has an issued_at_ms field for that purpose.
-  absl::Status admit(causality::Ledger* ledger, const google::protobuf::MessageLite& request) {
+  absl::Status admit(causality::OrderRegistry* ledger,
+                     const google::protobuf::MessageLite& request) {
     const std::string bytes = metadata_of(*context_, kOrderKey);
     if (bytes.empty()) return absl::OkStatus();
     const auto metadata = decode_order(bytes);
@@ -83,11 +85,12 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
     order_.order_id = metadata->order_id;
     order_.epoch = metadata->epoch;
     if (ledger == nullptr) return absl::OkStatus();
-    auto begun = name_ == "Init" ? ledger->init(order_.order_id, order_.epoch, issued_at_ms(request))
-                                : ledger->begin(order_.order_id, order_.epoch);
+    auto begun = name_ == "Init"
+                     ? ledger->init(order_.order_id, order_.epoch, issued_at_ms(request))
+                     : ledger->begin(order_.order_id, order_.epoch);
     if (!begun.ok()) return begun.status();
-    work_ = *std::move(begun);
-    order_.recorder = work_.recorder();
+    activity_ = *std::move(begun);
+    order_.recorder = activity_.recorder();
     order_.recorder->receive("recv " + name_, incoming_);
     return absl::OkStatus();
   }
@@ -95,11 +98,11 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   void respond(const absl::Status& status, const google::protobuf::MessageLite* reply) {
     BOOKSTORE_CHECK(!responded_.exchange(true), name_, " responded twice");
     if (order_.recorder) reply_clock_ = order_.recorder->send("send " + name_ + " reply");
-    work_.end();  // This call records no further events.
+    activity_.end();  // This call records no further events.
     if (reply_clock_)
       context_->AddTrailingMetadata(kClockKey, encode_reply_clock(*reply_clock_, incoming_));
     if (status.ok()) *response_ = to_buffer(*reply);
-    give_to_grpc();
+    tsan_release_to_grpc();
     Finish(to_grpc(status));
   }
 
@@ -111,11 +114,11 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   void set_reply_clock(const causality::VectorClock& clock) override { reply_clock_ = clock; }
 
   void OnCancel() override {
-    const CalledByGrpc called;
+    const GrpcCallbackScope callback_scope;
     cancelled_ = true;
   }
   void OnDone() override {
-    const CalledByGrpc called;
+    const GrpcCallbackScope callback_scope;
     // Counted here and not in respond(): a fast handler responds before gRPC reports the
     // cancellation.
     if (cancelled_) ++cancellations_;
@@ -141,7 +144,7 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
   const base::Deadline deadline_;
   const std::string traceparent_;
   OrderScope order_;
-  causality::Ledger::Work work_;
+  causality::OrderRegistry::Call activity_;
   causality::VectorClock incoming_;
   std::optional<causality::VectorClock> reply_clock_;
   std::atomic<bool> cancelled_{false};
@@ -174,11 +177,11 @@ class ByteService final : public grpc::Service {
 
 class Server::Impl {
  public:
-  Impl(Config config, const base::Clock& clock, causality::Ledger* ledger)
+  Impl(Config config, const base::Clock& clock, causality::OrderRegistry* ledger)
       : config_(std::move(config)),
         clock_(clock),
         ledger_(ledger),
-        limit_(resilience::AdaptiveLimit::of_pool(config_.threads, config_.queue_capacity)),
+        limit_(resilience::AdaptiveLimit::for_pool(config_.threads, config_.queue_capacity)),
         pool_("rpc", config_.threads, config_.queue_capacity) {}
 
   ~Impl() { shutdown(base::Deadline::after(clock_, 0)); }
@@ -193,16 +196,16 @@ class Server::Impl {
     BOOKSTORE_CHECK(handled_[service].insert(name).second, name, " is handled twice");
     services_[service].add(
         absl::StrCat("/", service, "/", name),
-        [this, handler = Handler{name, blocking, work_of(service, name),
+        [this, handler = Handler{name, blocking, traffic_class_of(service, name),
                                  contracts::callers(service, name), served_[name],
                                  std::move(make_request), std::move(invoke)}](
             grpc::CallbackServerContext* context, const grpc::ByteBuffer* request,
             grpc::ByteBuffer* response) {
-          const CalledByGrpc called;
+          const GrpcCallbackScope callback_scope;
           auto call = std::make_shared<CallImpl>(context, response, handler.name,
                                                  handler.served.cancelled, clock_);
           call->keep(call);
-          arrived(call, *request, handler);
+          dispatch(call, *request, handler);
           return static_cast<grpc::ServerUnaryReactor*>(call.get());
         });
   }
@@ -223,13 +226,12 @@ class Server::Impl {
     builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);  // Its statistics are never read.
     builder.SetMaxReceiveMessageSize(static_cast<int>(config_.message_bytes_max));
     for (auto& [name, service] : services_) builder.RegisterService(&service);
-    give_to_grpc();
+    tsan_release_to_grpc();
     server_ = builder.BuildAndStart();
     if (server_ == nullptr || port == 0) {
       server_.reset();
-      return absl::AlreadyExistsError(
-          absl::StrCat("cannot listen on ", config_.listen,
-                       ": the port is in use or the address is not local"));
+      return absl::AlreadyExistsError(absl::StrCat(
+          "cannot listen on ", config_.listen, ": the port is in use or the address is not local"));
     }
     set_serving(true);
     return port;
@@ -250,55 +252,56 @@ class Server::Impl {
                       std::chrono::milliseconds(deadline.remaining_ms(clock_)));
     pool_.stop();  // Stop the pool first: running handlers still respond through the server.
     server_.reset();
-    take_from_grpc();
+    tsan_acquire_from_grpc();
     for (const auto& [method, served] : served_) {
-      if (served.cut == 0) continue;
-      telemetry::log(telemetry::Level::kWarning, "calls_cancelled_at_shutdown",
-                     {{"method", method}, {"running", std::to_string(served.cut)}});
+      if (served.cancelled_at_shutdown == 0) continue;
+      telemetry::log(
+          telemetry::Level::kWarning, "calls_cancelled_at_shutdown",
+          {{"method", method}, {"running", std::to_string(served.cancelled_at_shutdown)}});
     }
   }
 
   // Counters of one method.
-  struct Served {
+  struct MethodCounters {
     std::atomic<uint64_t> calls{0}, without_order{0};
     // Cancelled by the client or timed out before the reply was sent.
     std::atomic<uint64_t> cancelled{0};
-    std::atomic<uint64_t> cut{0};  // Still running at the drain deadline.
+    std::atomic<uint64_t> cancelled_at_shutdown{0};  // Still running at the drain deadline.
   };
 
   std::atomic<uint64_t> calls_{0}, failures_{0}, overloaded_{0}, without_order_{0};
-  std::map<std::string, Served> served_;  // No keys are added after start().
+  std::map<std::string, MethodCounters> served_;  // No keys are added after start().
 
  private:
   struct Handler {
     std::string name;
     bool blocking;
-    resilience::Work work;
+    resilience::TrafficClass traffic_class;
     std::span<const std::string_view> callers;  // Roles that may call the method.
-    Served& served;
+    MethodCounters& served;
     MakeRequest make_request;
     Invoke invoke;
   };
 
-  void arrived(const std::shared_ptr<CallImpl>& call, const grpc::ByteBuffer& bytes,
-               const Handler& handler) {
+  void dispatch(const std::shared_ptr<CallImpl>& call, const grpc::ByteBuffer& bytes,
+                const Handler& handler) {
     ++calls_;
     ++handler.served.calls;
     std::shared_ptr<google::protobuf::MessageLite> request = handler.make_request();
     // Parse before the role check, so that the buffer is zeroed for every caller.
-    const bool readable = from_buffer(bytes, request.get());
+    const bool parsed = from_buffer(bytes, request.get());
     if (config_.transport->encrypted()) {
-      if (absl::Status may = call->check_role(handler.callers); !may.ok()) {
-        answer(call, may, nullptr);
+      if (absl::Status authorised = call->check_role(handler.callers); !authorised.ok()) {
+        send_reply(call, authorised, nullptr);
         return;
       }
     }
-    if (!readable) {
-      answer(call, absl::InvalidArgumentError("cannot parse the request"), nullptr);
+    if (!parsed) {
+      send_reply(call, absl::InvalidArgumentError("cannot parse the request"), nullptr);
       return;
     }
     if (absl::Status admitted = call->admit(ledger_, *request); !admitted.ok()) {
-      answer(call, admitted, nullptr);
+      send_reply(call, admitted, nullptr);
       return;
     }
     if (call->order().order_id.empty()) {
@@ -307,35 +310,37 @@ class Server::Impl {
     }
     auto run = [this, call, request, &invoke = handler.invoke] {
       if (call->cancelled() || call->deadline().passed(clock_)) {
-        answer(call, absl::DeadlineExceededError("the deadline expired before the handler started"),
-               nullptr);
+        send_reply(call,
+                   absl::DeadlineExceededError("the deadline expired before the handler started"),
+                   nullptr);
         return;
       }
       invoke(call, request.get(),
              [this, call](const absl::Status& status, const google::protobuf::MessageLite* reply) {
-               answer(call, status, reply);
+               send_reply(call, status, reply);
              });
     };
     if (!handler.blocking) {
       run();
-    } else if (!resilience::submit_within(limit_, pool_, handler.work, clock_, std::move(run))) {
+    } else if (!resilience::submit_within(limit_, pool_, handler.traffic_class, clock_,
+                                          std::move(run))) {
       ++overloaded_;
-      telemetry::Throttle("server_overloaded", call->name(), kOverloadedEveryMs)
+      telemetry::Throttle("server_overloaded", call->name(), kOverloadedLogIntervalMs)
           .log(telemetry::Level::kWarning, {{"method", call->name()},
                                             {"order_id", call->order().order_id},
                                             {"queued", std::to_string(pool_.queued())}});
-      answer(call,
-             refuse(absl::StatusCode::kResourceExhausted, "overloaded",
-                    "the server is overloaded; retry later", true, 50),
-             nullptr);
+      send_reply(call,
+                 make_error(absl::StatusCode::kResourceExhausted, "overloaded",
+                            "the server is overloaded; retry later", true, 50),
+                 nullptr);
     }
   }
 
-  void answer(const std::shared_ptr<CallImpl>& call, const absl::Status& status,
-              const google::protobuf::MessageLite* reply) {
+  void send_reply(const std::shared_ptr<CallImpl>& call, const absl::Status& status,
+                  const google::protobuf::MessageLite* reply) {
     if (!status.ok()) ++failures_;
     if (drain_ends_ms_ != kNotDraining && call->cancelled() && clock_.steady_ms() >= drain_ends_ms_)
-      ++served_.at(call->name()).cut;
+      ++served_.at(call->name()).cancelled_at_shutdown;
     call->respond(status, reply);
   }
 
@@ -352,7 +357,7 @@ class Server::Impl {
 
   const Config config_;
   const base::Clock& clock_;
-  causality::Ledger* const ledger_;
+  causality::OrderRegistry* const ledger_;
   resilience::AdaptiveLimit limit_;
   base::WorkerPool pool_;
   std::map<std::string, std::set<std::string>> handled_;
@@ -361,7 +366,7 @@ class Server::Impl {
   std::atomic<base::SteadyMs> drain_ends_ms_{kNotDraining};
 };
 
-Server::Server(Config config, const base::Clock& clock, causality::Ledger* ledger)
+Server::Server(Config config, const base::Clock& clock, causality::OrderRegistry* ledger)
     : impl_(std::make_unique<Impl>(std::move(config), clock, ledger)) {}
 
 Server::~Server() = default;
@@ -389,9 +394,9 @@ void Server::export_metrics(telemetry::Registry& metrics) const {
   for (const auto& [method, served] : impl_->served_) {
     auto& counter =
         metrics.counter("bookstore_rpc_served_total", "Calls served.", {{"method", method}});
-    auto& without_order = metrics.counter("bookstore_rpc_served_without_order_total",
-                                          "Calls served without order metadata.",
-                                          {{"method", method}});
+    auto& without_order =
+        metrics.counter("bookstore_rpc_served_without_order_total",
+                        "Calls served without order metadata.", {{"method", method}});
     auto& cancelled =
         metrics.counter("bookstore_rpc_served_cancelled_total",
                         "Calls cancelled or timed out before the reply.", {{"method", method}});

@@ -8,44 +8,46 @@
 namespace bookstore::rpc {
 namespace {
 
-using resilience::Work;
+using resilience::TrafficClass;
 
-struct WorkRule {
+struct TrafficClassRule {
   std::string_view service;
   std::string_view method;  // Empty matches any method. The first matching rule applies.
-  Work work;
+  TrafficClass traffic_class;
 };
 
-constexpr WorkRule kWorkRules[] = {
-    {contracts::verification::kService, "", Work::kCheckout},
-    {contracts::fraud::kService, contracts::fraud::kReport.name, Work::kBackground},
-    {contracts::fraud::kService, "", Work::kCheckout},
-    {contracts::suggestions::kService, contracts::suggestions::kInit.name, Work::kCheckout},
-    {contracts::suggestions::kService, contracts::suggestions::kSuggest.name, Work::kCheckout},
+constexpr TrafficClassRule kTrafficClassRules[] = {
+    {contracts::verification::kService, "", TrafficClass::kCheckout},
+    {contracts::fraud::kService, contracts::fraud::kReport.name, TrafficClass::kBackground},
+    {contracts::fraud::kService, "", TrafficClass::kCheckout},
+    {contracts::suggestions::kService, contracts::suggestions::kInit.name, TrafficClass::kCheckout},
+    {contracts::suggestions::kService, contracts::suggestions::kSuggest.name,
+     TrafficClass::kCheckout},
     {contracts::suggestions::kService, contracts::suggestions::kIndexStatus.name,
-     Work::kBackground},
-    {contracts::suggestions::kService, "", Work::kBrowse},
-    {contracts::payment::kService, contracts::payment::kTokenise.name, Work::kCheckout},
-    {contracts::payment::kService, "", Work::kExecution},
-    {contracts::inventory::kService, "", Work::kExecution},
-    {contracts::executor::kService, contracts::executor::kSubmit.name, Work::kCheckout},
-    {contracts::executor::kService, "", Work::kBackground},
-    {contracts::executor::kPeersService, "", Work::kConsensus},
-    {contracts::clean_up::kService, "", Work::kBackground},
+     TrafficClass::kBackground},
+    {contracts::suggestions::kService, "", TrafficClass::kBrowse},
+    {contracts::payment::kService, contracts::payment::kTokenise.name, TrafficClass::kCheckout},
+    {contracts::payment::kService, "", TrafficClass::kExecution},
+    {contracts::inventory::kService, "", TrafficClass::kExecution},
+    {contracts::executor::kService, contracts::executor::kSubmit.name, TrafficClass::kCheckout},
+    {contracts::executor::kService, "", TrafficClass::kBackground},
+    {contracts::executor::kPeersService, "", TrafficClass::kConsensus},
+    {contracts::clean_up::kService, "", TrafficClass::kBackground},
 };
 
 }  // namespace
 
-Work work_of(std::string_view service, std::string_view method) {
+TrafficClass traffic_class_of(std::string_view service, std::string_view method) {
   // Third-party services, such as etcd in `bench cluster`.
-  if (!service.starts_with("bookstore.")) return Work::kBackground;
+  if (!service.starts_with("bookstore.")) return TrafficClass::kBackground;
   const auto* rule =
-      std::find_if(std::begin(kWorkRules), std::end(kWorkRules), [&](const WorkRule& one) {
-        return one.service == service && (one.method.empty() || one.method == method);
-      });
-  BOOKSTORE_CHECK(rule != std::end(kWorkRules), std::string(service),
+      std::find_if(std::begin(kTrafficClassRules), std::end(kTrafficClassRules),
+                   [&](const TrafficClassRule& one) {
+                     return one.service == service && (one.method.empty() || one.method == method);
+                   });
+  BOOKSTORE_CHECK(rule != std::end(kTrafficClassRules), std::string(service),
                   " has no traffic class: add a rule to rpc/traffic_class.cc");
-  return rule->work;
+  return rule->traffic_class;
 }
 
 }  // namespace bookstore::rpc

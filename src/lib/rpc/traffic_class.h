@@ -8,6 +8,6 @@ namespace bookstore::rpc {
 
 // Returns the traffic class of a method, which selects its failure policy and load-shedding
 // priority. CHECK-fails for a bookstore service without a rule in traffic_class.cc.
-resilience::Work work_of(std::string_view service, std::string_view method);
+resilience::TrafficClass traffic_class_of(std::string_view service, std::string_view method);
 
 }  // namespace bookstore::rpc

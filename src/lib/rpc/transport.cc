@@ -15,7 +15,7 @@
 namespace bookstore::rpc {
 namespace {
 
-constexpr unsigned kLookAgainSeconds = 1;
+constexpr unsigned kReloadIntervalSeconds = 1;
 
 // `address` is HOST:PORT or unix:PATH. Host names other than "localhost" are treated as remote.
 bool on_this_machine(std::string_view address) {
@@ -46,14 +46,14 @@ std::shared_ptr<const Transport>& process_transport() {
 
 }  // namespace
 
-Transport::Transport(Plaintext plaintext, std::vector<std::string> neighbours)
-    : plaintext_(plaintext), neighbours_(std::move(neighbours)) {}
+Transport::Transport(Plaintext plaintext, std::vector<std::string> local_peers)
+    : plaintext_(plaintext), local_peers_(std::move(local_peers)) {}
 
 Transport::Transport(const Files& files) {
   using grpc::experimental::TlsChannelCredentialsOptions;
   using grpc::experimental::TlsServerCredentialsOptions;
   const auto provider = std::make_shared<grpc::experimental::FileWatcherCertificateProvider>(
-      files.key, files.certificate, files.authorities, kLookAgainSeconds);
+      files.key, files.certificate, files.authorities, kReloadIntervalSeconds);
   TlsServerCredentialsOptions serving = with_files(TlsServerCredentialsOptions(provider));
   serving.set_cert_request_type(GRPC_SSL_REQUEST_AND_REQUIRE_CLIENT_CERTIFICATE_AND_VERIFY);
   server_ = grpc::experimental::TlsServerCredentials(serving);
@@ -91,7 +91,7 @@ std::string Transport::unix_socket(std::string_view address) const {
 
 std::string Transport::target(const std::string& address) const {
   const std::string socket = unix_socket(address);
-  return socket.empty() || std::ranges::count(neighbours_, address) == 0 ? address : socket;
+  return socket.empty() || std::ranges::count(local_peers_, address) == 0 ? address : socket;
 }
 
 std::shared_ptr<grpc::ChannelCredentials> Transport::for_channel() const {

@@ -28,7 +28,7 @@ class Transport {
   };
   // Selects plaintext. `local_peers` lists the HOST:PORT of servers to call via their
   // unix_socket().
-  explicit Transport(Plaintext plaintext, std::vector<std::string> neighbours = {});
+  explicit Transport(Plaintext plaintext, std::vector<std::string> local_peers = {});
   // Selects mutual TLS. New connections use replaced files within two seconds.
   explicit Transport(const Files& files);
   ~Transport();
@@ -57,7 +57,7 @@ class Transport {
 
  private:
   const Plaintext plaintext_ = Plaintext::kOnThisMachine;
-  const std::vector<std::string> neighbours_;
+  const std::vector<std::string> local_peers_;
   std::shared_ptr<grpc::ChannelCredentials> channel_;  // Null for plaintext.
   std::shared_ptr<grpc::ServerCredentials> server_;
 };

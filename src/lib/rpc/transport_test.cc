@@ -98,7 +98,7 @@ class TransportTest : public ::testing::Test {
     request.set_fence(fence);
     return client_->call_and_wait(inventory::kPrepare, request, within(5'000)).status();
   }
-  void expect_powerless() {
+  void expect_calls_rejected() {
     EXPECT_FALSE(vote().ok());
     EXPECT_FALSE(raise_fence(1'000).ok());
     EXPECT_EQ(votes_, 0);
@@ -131,26 +131,26 @@ TEST_F(TransportTest, RejectsOtherRoles) {
   for (const std::string_view role : contracts::kRoles) {
     if (role == "executor") continue;
     connect(with_certificate(role));
-    const auto refusal = refusal_of(vote());
-    ASSERT_TRUE(refusal) << role;
-    EXPECT_EQ(refusal->code, "wrong_role");
-    expect_powerless();
+    const auto error_detail = error_detail_of(vote());
+    ASSERT_TRUE(error_detail) << role;
+    EXPECT_EQ(error_detail->code, "wrong_role");
+    expect_calls_rejected();
   }
 }
 
 TEST_F(TransportTest, RejectsCertificateFromOtherAuthority) {
   serve(with_certificate("executor"));
-  const auto stranger = crypto::make_authority("Test shop", 1).value();
-  const std::string forged = write_identity("forged.pem", stranger, "executor");
+  const auto other_authority = crypto::make_authority("Test shop", 1).value();
+  const std::string forged = write_identity("forged.pem", other_authority, "executor");
   // The client trusts the server's authority, so the rejection must come from the server.
   connect(std::make_shared<Transport>(Transport::Files{folder_ / "ca.pem", forged, forged}));
-  expect_powerless();
+  expect_calls_rejected();
 }
 
 TEST_F(TransportTest, RejectsPlaintextClient) {
   serve(with_certificate("executor"));
   connect(std::make_shared<Transport>(Transport::Plaintext::kOnThisMachine));
-  expect_powerless();
+  expect_calls_rejected();
 }
 
 TEST_F(TransportTest, RejectsClientWithoutCertificate) {
@@ -165,10 +165,10 @@ TEST_F(TransportTest, RejectsClientWithoutCertificate) {
   const grpc::ByteBuffer request(&empty, 1);
   grpc::ByteBuffer response;
   std::promise<grpc::Status> ended;
-  give_to_grpc();
+  tsan_release_to_grpc();
   stub.UnaryCall(&context, "/bookstore.order_executor.v1.ExecutorPeers/Deliver", {}, &request,
                  &response, [&](grpc::Status status) {
-                   const CalledByGrpc called;
+                   const GrpcCallbackScope callback_scope;
                    ended.set_value(std::move(status));
                  });
   EXPECT_EQ(ended.get_future().get().error_code(), grpc::StatusCode::UNAVAILABLE);
@@ -179,11 +179,11 @@ TEST_F(TransportTest, HealthCheckAcceptsAnyRoleAndVerifiesServerRole) {
   serve(with_certificate("executor"));
   const TransportPtr before = Transport::of_process();
   Transport::use(with_certificate("fraud"));
-  const auto ask = [&](const std::string& role) {
-    return HealthCheck(role, address_, clock_).ask(base::Deadline::after(clock_, 5'000));
+  const auto check_health = [&](const std::string& role) {
+    return HealthCheck(role, address_, clock_).check(base::Deadline::after(clock_, 5'000));
   };
-  EXPECT_TRUE(ask("executor").ok()) << ask("executor");
-  EXPECT_FALSE(ask("payment").ok());
+  EXPECT_TRUE(check_health("executor").ok()) << check_health("executor");
+  EXPECT_FALSE(check_health("payment").ok());
   Transport::use(before);
 }
 
@@ -216,7 +216,7 @@ TEST_F(TransportTest, ReloadsRenewedCertificatesWithoutRestart) {
   const std::string old = write_identity("old.pem", authority_, "executor");
   votes_ = 0;
   connect(std::make_shared<Transport>(Transport::Files{folder_ / "both.pem", old, old}));
-  expect_powerless();
+  expect_calls_rejected();
 }
 
 TEST_F(TransportTest, PlaintextIsLoopbackOnlyByDefault) {
@@ -224,11 +224,11 @@ TEST_F(TransportTest, PlaintextIsLoopbackOnlyByDefault) {
   for (const char* own :
        {"127.0.0.1:7201", "127.9.9.9:0", "localhost:7201", "[::1]:7201", "unix:/run/x"})
     EXPECT_TRUE(plain.allows(own).ok()) << own;
-  const Transport aloud(Transport::Plaintext::kEverywhere);
+  const Transport unrestricted(Transport::Plaintext::kEverywhere);
   for (const char* other : {"0.0.0.0:7201", "[::]:7201", "10.0.0.5:7201", "[2001:db8::1]:7201",
                             "executor.shop.example:7201", "localhost.example.org:7201"}) {
     EXPECT_TRUE(absl::IsFailedPrecondition(plain.allows(other))) << other;
-    EXPECT_TRUE(aloud.allows(other).ok()) << other;
+    EXPECT_TRUE(unrestricted.allows(other).ok()) << other;
   }
 }
 

@@ -18,25 +18,25 @@ namespace bookstore::rpc {
 inline char grpc_sync_address;
 
 // Call before a gRPC function that starts or completes an operation.
-inline void give_to_grpc() {
+inline void tsan_release_to_grpc() {
   __tsan_release(&grpc_sync_address);
 }
 // Call after a gRPC function that waits.
-inline void take_from_grpc() {
+inline void tsan_acquire_from_grpc() {
   __tsan_acquire(&grpc_sync_address);
 }
 #else
-inline void give_to_grpc() {}
-inline void take_from_grpc() {}
+inline void tsan_release_to_grpc() {}
+inline void tsan_acquire_from_grpc() {}
 #endif
 
 // Declare one at the top of every callback that gRPC invokes.
-class [[maybe_unused]] CalledByGrpc {
+class [[maybe_unused]] GrpcCallbackScope {
  public:
-  CalledByGrpc() { take_from_grpc(); }
-  ~CalledByGrpc() { give_to_grpc(); }
-  CalledByGrpc(const CalledByGrpc&) = delete;
-  CalledByGrpc& operator=(const CalledByGrpc&) = delete;
+  GrpcCallbackScope() { tsan_acquire_from_grpc(); }
+  ~GrpcCallbackScope() { tsan_release_to_grpc(); }
+  GrpcCallbackScope(const GrpcCallbackScope&) = delete;
+  GrpcCallbackScope& operator=(const GrpcCallbackScope&) = delete;
 };
 
 }  // namespace bookstore::rpc

@@ -17,7 +17,7 @@ namespace {
 constexpr char kDetailUrl[] = "type.googleapis.com/bookstore.common.v1.ErrorDetail";
 
 void zero_and_free(void* bytes, size_t size) {
-  const CalledByGrpc called;
+  const GrpcCallbackScope callback_scope;
   ::explicit_bzero(bytes, size);
   std::free(bytes);
 }
@@ -38,15 +38,15 @@ bool parse(const std::vector<grpc::Slice>& slices, google::protobuf::MessageLite
   for (const grpc::Slice& slice : slices) {
     bytes.append(reinterpret_cast<const char*>(slice.begin()), slice.size());
   }
-  const bool readable = message->ParseFromString(bytes);
+  const bool parsed = message->ParseFromString(bytes);
   ::explicit_bzero(bytes.data(), bytes.size());
-  return readable;
+  return parsed;
 }
 
 }  // namespace
 
-absl::Status refuse(absl::StatusCode status_code, std::string_view code, std::string_view message,
-                    bool retryable, int64_t retry_after_ms) {
+absl::Status make_error(absl::StatusCode status_code, std::string_view code,
+                        std::string_view message, bool retryable, int64_t retry_after_ms) {
   absl::Status status(status_code, base::absl_view(message));
   common::v1::ErrorDetail detail;
   detail.set_code(std::string(code));
@@ -56,17 +56,17 @@ absl::Status refuse(absl::StatusCode status_code, std::string_view code, std::st
   return status;
 }
 
-std::optional<Refusal> refusal_of(const absl::Status& status) {
+std::optional<ErrorDetail> error_detail_of(const absl::Status& status) {
   const auto payload = status.GetPayload(kDetailUrl);
   common::v1::ErrorDetail detail;
   if (!payload || !detail.ParseFromString(std::string(*payload))) return {};
-  return Refusal{detail.code(), detail.retryable(), detail.retry_after_ms()};
+  return ErrorDetail{detail.code(), detail.retryable(), detail.retry_after_ms()};
 }
 
-std::optional<int64_t> spared_for_ms(const absl::Status& status) {
-  const auto refusal = refusal_of(status);
-  if (!refusal || refusal->code != kCircuitOpen) return std::nullopt;
-  return refusal->retry_after_ms;
+std::optional<int64_t> circuit_open_retry_after_ms(const absl::Status& status) {
+  const auto error_detail = error_detail_of(status);
+  if (!error_detail || error_detail->code != kCircuitOpen) return std::nullopt;
+  return error_detail->retry_after_ms;
 }
 
 grpc::Status to_grpc(const absl::Status& status) {
@@ -97,9 +97,9 @@ grpc::ByteBuffer to_buffer(const google::protobuf::MessageLite& message) {
 bool from_buffer(const grpc::ByteBuffer& buffer, google::protobuf::MessageLite* message) {
   std::vector<grpc::Slice> slices;
   if (!buffer.Dump(&slices).ok()) return false;
-  const bool readable = parse(slices, message);
+  const bool parsed = parse(slices, message);
   for (const grpc::Slice& slice : slices) zero(slice);
-  return readable;
+  return parsed;
 }
 
 }  // namespace bookstore::rpc

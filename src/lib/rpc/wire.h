@@ -12,7 +12,7 @@ namespace bookstore::rpc {
 
 inline constexpr char kOrderKey[] = "bookstore-order-bin";  // Request: order id, epoch, clock.
 inline constexpr char kClockKey[] = "bookstore-clock-bin";  // Reply trailer: clock delta.
-inline constexpr char kTraceKey[] = "traceparent";  // W3C Trace Context, level 1.
+inline constexpr char kTraceKey[] = "traceparent";          // W3C Trace Context, level 1.
 
 grpc::Status to_grpc(const absl::Status& status);
 absl::Status from_grpc(const grpc::Status& status);

@@ -114,7 +114,7 @@ void init_log(std::string service, Level level) {
   state().logger.set_level(to_spdlog(level));
 }
 
-bool worth_a_line(Level level) {
+bool should_log(Level level) {
   return state().logger.should_log(to_spdlog(level));
 }
 
@@ -138,11 +138,11 @@ void write_event(Level level, const std::string& text) {
 }
 
 void log(Level level, std::string_view event, std::initializer_list<Field> fields) {
-  if (worth_a_line(level)) write_event(level, format_event(event, fields));
+  if (should_log(level)) write_event(level, format_event(event, fields));
 }
 
 void set_log_sink(std::function<void(const std::string&)> sink) {
-  forget_throttled();
+  reset_throttling();
   state().sink->replace(std::move(sink));
 }
 

@@ -15,18 +15,18 @@ void Counter::increment(uint64_t n) {
 }
 
 void Counter::raise_to(uint64_t total) {
-  const double difference = static_cast<double>(total) - counter_.Value();
-  if (difference > 0) counter_.Increment(difference);
+  const double delta = static_cast<double>(total) - counter_.Value();
+  if (delta > 0) counter_.Increment(delta);
 }
 
 void Gauge::set(double value) {
   gauge_.Set(value);
 }
-void Gauge::add(double difference) {
-  gauge_.Increment(difference);
+void Gauge::add(double delta) {
+  gauge_.Increment(delta);
 }
-void Histogram::observe(double milliseconds) {
-  histogram_.Observe(milliseconds);
+void Histogram::observe(double value) {
+  histogram_.Observe(value);
 }
 
 class Registry::Impl {
@@ -63,10 +63,10 @@ Gauge& Registry::gauge(const std::string& name, const std::string& help, const L
 }
 
 Histogram& Registry::histogram(const std::string& name, const std::string& help,
-                               const Labels& labels, const std::vector<double>& buckets_ms) {
+                               const Labels& labels, const std::vector<double>& buckets) {
   auto& family = prometheus::BuildHistogram().Name(name).Help(help).Register(impl_->registry);
   const std::lock_guard lock(impl_->mutex);
-  return Impl::wrap(impl_->histograms, family.Add(labels, buckets_ms));
+  return Impl::wrap(impl_->histograms, family.Add(labels, buckets));
 }
 
 void Registry::on_collect(std::function<void()> collect) {
@@ -74,17 +74,17 @@ void Registry::on_collect(std::function<void()> collect) {
   impl_->collectors.push_back(std::move(collect));
 }
 
-void Registry::export_total(const std::string& name, const std::string& help, const Labels& labels,
-                            std::function<uint64_t()> total) {
+void Registry::export_counter(const std::string& name, const std::string& help,
+                              const Labels& labels, std::function<uint64_t()> total) {
   on_collect([&counter = counter(name, help, labels), total = std::move(total)] {
     counter.raise_to(total());
   });
 }
 
-void Registry::export_level(const std::string& name, const std::string& help, const Labels& labels,
-                            std::function<double()> level) {
+void Registry::export_gauge(const std::string& name, const std::string& help, const Labels& labels,
+                            std::function<double()> value) {
   on_collect(
-      [&gauge = gauge(name, help, labels), level = std::move(level)] { gauge.set(level()); });
+      [&gauge = gauge(name, help, labels), value = std::move(value)] { gauge.set(value()); });
 }
 
 std::string Registry::render() {

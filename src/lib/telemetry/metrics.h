@@ -35,7 +35,7 @@ class Gauge {
  public:
   explicit Gauge(prometheus::Gauge& gauge) : gauge_(gauge) {}
   void set(double value);
-  void add(double difference);
+  void add(double delta);
 
  private:
   prometheus::Gauge& gauge_;
@@ -45,7 +45,7 @@ class Gauge {
 class Histogram {
  public:
   explicit Histogram(prometheus::Histogram& histogram) : histogram_(histogram) {}
-  void observe(double milliseconds);
+  void observe(double value);
 
  private:
   prometheus::Histogram& histogram_;
@@ -66,17 +66,17 @@ class Registry {
   Gauge& gauge(const std::string& name, const std::string& help, const Labels& labels = {});
   // `buckets` are upper bounds in ascending order. The default is for values in seconds.
   Histogram& histogram(const std::string& name, const std::string& help, const Labels& labels = {},
-                       const std::vector<double>& buckets_ms = default_buckets_seconds());
+                       const std::vector<double>& buckets = default_buckets_seconds());
 
   // Registers a callback that runs at the start of every render(), for values that are cheaper to
   // compute on demand. Everything it references must outlive the last render().
   void on_collect(std::function<void()> collect);
 
   // Register a counter or gauge whose value is read from the given callback on every render().
-  void export_total(const std::string& name, const std::string& help, const Labels& labels,
-                    std::function<uint64_t()> total);
-  void export_level(const std::string& name, const std::string& help, const Labels& labels,
-                    std::function<double()> level);
+  void export_counter(const std::string& name, const std::string& help, const Labels& labels,
+                      std::function<uint64_t()> total);
+  void export_gauge(const std::string& name, const std::string& help, const Labels& labels,
+                    std::function<double()> value);
 
   // Returns all metrics in the Prometheus text exposition format 0.0.4.
   std::string render();

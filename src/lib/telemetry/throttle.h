@@ -31,21 +31,22 @@ class Throttle {
   // Each `key` of an event, such as a peer or a method, is limited separately; it may be empty.
   // `max_lines` is the number of lines logged per window. Raise it if individual occurrences
   // matter, for example because each names an order.
-  Throttle(std::string_view event, std::string_view key, base::DurationMs every_ms, int lines = 1);
+  Throttle(std::string_view event, std::string_view key, base::DurationMs window_ms,
+           int max_lines = 1);
   void log(Level level, std::initializer_list<Field> fields = {}) const;
 
  private:
   const std::string event_;
   const std::string id_;  // Event name and key.
-  const base::DurationMs every_ms_;
-  const int lines_;
+  const base::DurationMs window_ms_;
+  const int max_lines_;
 };
 
 // Selects the windows that flush_throttled() flushes.
-enum class Spans { kOver, kAll };
+enum class FlushScope { kExpired, kAll };
 // Logs the last suppressed line of each selected window. process::Process calls this every second
 // and at exit. Otherwise a count would not be logged until its event occurs again. Thread-safe.
-void flush_throttled(Spans spans);
+void flush_throttled(FlushScope scope);
 
 // The rate-limiting logic of Throttle, without clock or I/O. Memory is bounded: once there are
 // `max_windows` windows, all new ids share one. Not thread-safe.
@@ -56,31 +57,31 @@ class ThrottleTable {
     std::string text;
   };
   // A line to log now, and the number of other lines that were suppressed in its window.
-  struct Due {
+  struct PendingLine {
     Line line;
-    uint64_t more;
+    uint64_t suppressed;
   };
-  explicit ThrottleTable(size_t spans_max = 256) : spans_max_(spans_max) {}
+  explicit ThrottleTable(size_t max_windows = 256) : max_windows_(max_windows) {}
 
   // Records an occurrence of `id`. Returns nullopt if the line is suppressed. Otherwise the caller
   // must log it, and the result is the number of suppressed lines to report with it.
-  std::optional<uint64_t> offer(const std::string& id, base::DurationMs every_ms, int lines,
+  std::optional<uint64_t> offer(const std::string& id, base::DurationMs window_ms, int max_lines,
                                 const Line& line, base::SteadyMs now_ms);
   // Ends the selected windows and returns the last suppressed line of each that has one.
-  std::vector<Due> take_due(Spans spans, base::SteadyMs now_ms);
+  std::vector<PendingLine> take_due(FlushScope scope, base::SteadyMs now_ms);
 
  private:
-  struct Span {
-    base::SteadyMs ends_ms = 0;
-    base::DurationMs every_ms = 0;
+  struct Window {
+    base::SteadyMs end_ms = 0;
+    base::DurationMs window_ms = 0;
     int written = 0;
-    uint64_t swallowed = 0;
+    uint64_t suppressed = 0;
     Line last;  // The most recent suppressed line.
   };
-  Span& span_of(const std::string& id, base::SteadyMs now_ms);
+  Window& find_or_add_window(const std::string& id, base::SteadyMs now_ms);
 
-  size_t spans_max_;
-  std::unordered_map<std::string, Span> spans_;
+  size_t max_windows_;
+  std::unordered_map<std::string, Window> windows_;
 };
 
 }  // namespace bookstore::telemetry

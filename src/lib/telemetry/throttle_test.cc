@@ -25,14 +25,16 @@ TEST(ThrottleTable, EveryLineIsWrittenOrCounted) {
       now_ms += random() % 30;
       const std::string id = "e " + std::to_string(random() % 8);
       ++offered;
-      if (const auto more = table.offer(id, 100, lines, {Level::kInfo, id}, now_ms)) {
-        accounted += 1 + *more;
+      if (const auto suppressed = table.offer(id, 100, lines, {Level::kInfo, id}, now_ms)) {
+        accounted += 1 + *suppressed;
       }
       if (random() % 10 == 0) {
-        for (const auto& due : table.take_due(Spans::kOver, now_ms)) accounted += 1 + due.more;
+        for (const auto& due : table.take_due(FlushScope::kExpired, now_ms))
+          accounted += 1 + due.suppressed;
       }
     }
-    for (const auto& due : table.take_due(Spans::kAll, now_ms)) accounted += 1 + due.more;
+    for (const auto& due : table.take_due(FlushScope::kAll, now_ms))
+      accounted += 1 + due.suppressed;
     EXPECT_EQ(accounted, offered);
   }
 }
@@ -42,11 +44,11 @@ TEST(ThrottleTable, FlushesLastSuppressedLineWhenWindowEnds) {
   EXPECT_EQ(table.offer("shed", 1'000, 1, {Level::kWarning, "first"}, 0), 0u);
   EXPECT_EQ(table.offer("shed", 1'000, 1, {Level::kWarning, "second"}, 10), std::nullopt);
   EXPECT_EQ(table.offer("shed", 1'000, 1, {Level::kWarning, "third"}, 20), std::nullopt);
-  EXPECT_TRUE(table.take_due(Spans::kOver, 999).empty());
-  const auto due = table.take_due(Spans::kOver, 1'000);
+  EXPECT_TRUE(table.take_due(FlushScope::kExpired, 999).empty());
+  const auto due = table.take_due(FlushScope::kExpired, 1'000);
   ASSERT_EQ(due.size(), 1u);
   EXPECT_EQ(due[0].line.text, "third");
-  EXPECT_EQ(due[0].more, 1u);
+  EXPECT_EQ(due[0].suppressed, 1u);
   // The flushed line used up the next window's allowance.
   EXPECT_EQ(table.offer("shed", 1'000, 1, {Level::kWarning, "fourth"}, 1'500), std::nullopt);
 }
@@ -65,7 +67,7 @@ TEST(Throttle, LimitsEachKeySeparately) {
     Throttle("gave_up", peer, 60'000).log(Level::kWarning, {{"peer", peer}});
   }
   EXPECT_THAT(log.of("gave_up"), ElementsAre("gave_up peer=fraud", "gave_up peer=payment"));
-  flush_throttled(Spans::kAll);
+  flush_throttled(FlushScope::kAll);
   EXPECT_EQ(log.of("gave_up").back(), "gave_up peer=fraud suppressed=1");
 }
 

@@ -45,8 +45,8 @@ int fail(const absl::Status& status) {
   return fail(base::view(status.message()));
 }
 
-int fail(std::string_view sentence) {
-  std::fprintf(stderr, "bookstore: %.*s\n", static_cast<int>(sentence.size()), sentence.data());
+int fail(std::string_view message) {
+  std::fprintf(stderr, "bookstore: %.*s\n", static_cast<int>(message.size()), message.data());
   return 1;
 }
 

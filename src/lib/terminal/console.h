@@ -35,6 +35,6 @@ class Console {
 
 // Prints "bookstore: <message>" to stderr and returns the exit code 1.
 int fail(const absl::Status& status);
-int fail(std::string_view sentence);
+int fail(std::string_view message);
 
 }  // namespace bookstore::terminal

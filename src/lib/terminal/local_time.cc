@@ -4,7 +4,7 @@
 
 namespace bookstore::terminal {
 
-std::optional<base::WallMs> read_local_time(const std::string& text) {
+std::optional<base::WallMs> parse_local_time(const std::string& text) {
   for (const char* format :
        {"%Y-%m-%d %H:%M:%S", "%Y-%m-%dT%H:%M:%S", "%Y-%m-%d %H:%M", "%Y-%m-%dT%H:%M"}) {
     std::tm time{};
@@ -12,11 +12,11 @@ std::optional<base::WallMs> read_local_time(const std::string& text) {
     if (end == nullptr) continue;
     const std::string rest = end;
     if (rest != "" && rest != "Z") continue;
-    std::tm same = time;
-    same.tm_isdst = -1;  // lets mktime() determine daylight saving time
-    const std::time_t seconds = rest == "Z" ? timegm(&same) : std::mktime(&same);
+    std::tm normalised = time;
+    normalised.tm_isdst = -1;  // lets mktime() determine daylight saving time
+    const std::time_t seconds = rest == "Z" ? timegm(&normalised) : std::mktime(&normalised);
     // Rejects dates that were normalised, such as 31 June to 1 July.
-    if (seconds == -1 || same.tm_mday != time.tm_mday) return std::nullopt;
+    if (seconds == -1 || normalised.tm_mday != time.tm_mday) return std::nullopt;
     return base::WallMs{seconds} * 1'000;
   }
   return std::nullopt;

@@ -32,7 +32,7 @@ std::string_view code(Colour colour) {
 }
 
 void append_cell(std::string& line, const Cell& cell, size_t column_width, bool coloured) {
-  line += paint(cell.colour, cell.text, coloured);
+  line += colourise(cell.colour, cell.text, coloured);
   line.append(column_width - base::utf8::count(cell.text) + 2, ' ');
 }
 
@@ -43,7 +43,7 @@ void append_line(std::string& out, std::string line) {
 
 }  // namespace
 
-std::string paint(Colour colour, std::string_view text, bool coloured) {
+std::string colourise(Colour colour, std::string_view text, bool coloured) {
   if (!coloured || colour == Colour::kPlain) return std::string(text);
   return "\x1b[" + std::string(code(colour)) + "m" + std::string(text) + "\x1b[0m";
 }
@@ -91,7 +91,7 @@ std::string format_progress(const base::Progress& progress) {
   const uint64_t total = std::max(progress.total, progress.done);
   const size_t filled = total == 0 ? kBarWidth : kBarWidth * progress.done / total;
   std::string line =
-      absl::StrFormat("%-10s [%s%s] %3d %%  %d/%d", progress.what, std::string(filled, '#'),
+      absl::StrFormat("%-10s [%s%s] %3d %%  %d/%d", progress.description, std::string(filled, '#'),
                       std::string(kBarWidth - filled, '-'),
                       total == 0 ? 100 : 100 * progress.done / total, progress.done, total);
   if (progress.elapsed_ms <= 0 || progress.done == 0) return line;
@@ -99,9 +99,9 @@ std::string format_progress(const base::Progress& progress) {
       1000.0 * static_cast<double>(progress.done) / static_cast<double>(progress.elapsed_ms);
   absl::StrAppendFormat(&line, "  %.0f/s", per_second);
   if (progress.done < total) {
-    const auto left_ms = static_cast<base::DurationMs>(
+    const auto remaining_ms = static_cast<base::DurationMs>(
         1000.0 * static_cast<double>(total - progress.done) / per_second);
-    absl::StrAppendFormat(&line, "  %s left", format_duration(left_ms));
+    absl::StrAppendFormat(&line, "  %s left", format_duration(remaining_ms));
   }
   return line;
 }

@@ -11,7 +11,7 @@ namespace bookstore::terminal {
 // Pure functions that format text for terminal output; used by Console and the command-line tools.
 // ANSI colour codes are emitted only if `coloured` is true.
 enum class Colour { kPlain, kBold, kDim, kGreen, kYellow, kRed, kCyan };
-std::string paint(Colour colour, std::string_view text, bool coloured);
+std::string colourise(Colour colour, std::string_view text, bool coloured);
 
 struct Cell {
   std::string text;

@@ -5,10 +5,10 @@
 
 namespace bookstore::fraud_detection {
 
-RulesBook::RulesBook(Config config)
+ActiveRules::ActiveRules(Config config)
     : config_(std::move(config)), rules_(std::make_shared<const RuleSet>(built_in_rules())) {}
 
-absl::Status RulesBook::reload() {
+absl::Status ActiveRules::reload() {
   absl::Status status;
   const auto read = [&status](const std::filesystem::path& file) {
     std::shared_ptr<const RuleSet> set;
@@ -26,29 +26,29 @@ absl::Status RulesBook::reload() {
   const std::lock_guard lock(mutex_);
   if (rules != nullptr) rules_ = rules;
   if (shadow != nullptr) shadow_ = shadow;
-  complaint_ = status.ok() ? std::string()
-                           : base::str(status.message()) + " (rule set " + rules_->version +
-                                 " remains active)";
+  load_error_ = status.ok() ? std::string()
+                            : base::str(status.message()) + " (rule set " + rules_->version +
+                                  " remains active)";
   return status;
 }
 
-std::shared_ptr<const RuleSet> RulesBook::rules() const {
+std::shared_ptr<const RuleSet> ActiveRules::rules() const {
   const std::lock_guard lock(mutex_);
   return rules_;
 }
 
-std::shared_ptr<const RuleSet> RulesBook::shadow() const {
+std::shared_ptr<const RuleSet> ActiveRules::shadow() const {
   const std::lock_guard lock(mutex_);
   return shadow_;
 }
 
-std::string RulesBook::complaint() const {
+std::string ActiveRules::load_error() const {
   const std::lock_guard lock(mutex_);
-  return complaint_;
+  return load_error_;
 }
 
-RulesWatch::RulesWatch(RulesBook& book, std::function<void(const absl::Status&)> reloaded)
-    : watch_({book.config().file, book.config().shadow},
-             [&book, reloaded = std::move(reloaded)] { reloaded(book.reload()); }) {}
+RulesWatch::RulesWatch(ActiveRules& rules, std::function<void(const absl::Status&)> on_reload)
+    : watch_({rules.config().file, rules.config().shadow},
+             [&rules, on_reload = std::move(on_reload)] { on_reload(rules.reload()); }) {}
 
 }  // namespace bookstore::fraud_detection

@@ -15,13 +15,13 @@ namespace bookstore::fraud_detection {
 // Holds the active fraud rule set, which decides verdicts, and an optional shadow rule set, which
 // is evaluated only for metrics. Starts with the built-in rules; call reload() to load the files.
 // Thread-safe.
-class RulesBook {
+class ActiveRules {
  public:
   struct Config {
-    std::filesystem::path file;  // If empty, the built-in rules are used.
+    std::filesystem::path file;    // If empty, the built-in rules are used.
     std::filesystem::path shadow;  // If empty, there is no shadow rule set.
   };
-  explicit RulesBook(Config config);
+  explicit ActiveRules(Config config);
 
   // Reads both files. An invalid file leaves its previous rule set in place and does not affect the
   // other file. Returns the first error.
@@ -30,7 +30,7 @@ class RulesBook {
   std::shared_ptr<const RuleSet> rules() const;
   std::shared_ptr<const RuleSet> shadow() const;  // Null if there is no shadow rule set.
   // Returns the error of the last reload, or an empty string if it succeeded.
-  std::string complaint() const;
+  std::string load_error() const;
   const Config& config() const { return config_; }
 
  private:
@@ -38,7 +38,7 @@ class RulesBook {
   mutable std::mutex mutex_;  // Guards the members below.
   std::shared_ptr<const RuleSet> rules_;
   std::shared_ptr<const RuleSet> shadow_;
-  std::string complaint_;
+  std::string load_error_;
 };
 
 // Reloads an ActiveRules whenever one of its files changes on disk.
@@ -46,7 +46,7 @@ class RulesWatch {
  public:
   // Calls `on_reload` with the result of each reload. `rules` and anything that `on_reload`
   // references must outlive this object.
-  RulesWatch(RulesBook& book, std::function<void(const absl::Status&)> reloaded);
+  RulesWatch(ActiveRules& rules, std::function<void(const absl::Status&)> on_reload);
 
  private:
   process::FileWatch watch_;

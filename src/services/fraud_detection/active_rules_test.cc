@@ -16,77 +16,78 @@ std::string rules_text(const std::string& version) {
              "rules":[{"code":"much","when":{"amount":10},"weight":0.3}]})";
 }
 
-class RulesBookTest : public ::testing::Test {
+class ActiveRulesTest : public ::testing::Test {
  protected:
-  RulesBookTest() {
+  ActiveRulesTest() {
     std::string folder = ::testing::TempDir() + "active_rules_XXXXXX";
     folder_ = mkdtemp(folder.data());
   }
-  ~RulesBookTest() override { std::filesystem::remove_all(folder_); }
+  ~ActiveRulesTest() override { std::filesystem::remove_all(folder_); }
   void write(const std::string& name, const std::string& text) {
     std::ofstream(folder_ / name) << text;
   }
   std::filesystem::path folder_;
 };
 
-TEST_F(RulesBookTest, UsesBuiltInRulesAndNoShadowWithoutFiles) {
-  RulesBook book({});
-  EXPECT_TRUE(book.reload().ok());
-  EXPECT_EQ(book.rules()->version, built_in_rules().version);
-  EXPECT_EQ(book.shadow(), nullptr);
-  EXPECT_EQ(book.complaint(), "");
+TEST_F(ActiveRulesTest, UsesBuiltInRulesAndNoShadowWithoutFiles) {
+  ActiveRules rules({});
+  EXPECT_TRUE(rules.reload().ok());
+  EXPECT_EQ(rules.rules()->version, built_in_rules().version);
+  EXPECT_EQ(rules.shadow(), nullptr);
+  EXPECT_EQ(rules.load_error(), "");
 }
 
-TEST_F(RulesBookTest, InvalidFileKeepsPreviousRulesAndReportsError) {
+TEST_F(ActiveRulesTest, InvalidFileKeepsPreviousRulesAndReportsError) {
   write("rules.json", rules_text("first"));
   write("shadow.json", rules_text("bold"));
-  RulesBook book({folder_ / "rules.json", folder_ / "shadow.json"});
-  ASSERT_TRUE(book.reload().ok());
-  EXPECT_EQ(book.rules()->version, "first");
-  EXPECT_EQ(book.shadow()->version, "bold");
+  ActiveRules rules({folder_ / "rules.json", folder_ / "shadow.json"});
+  ASSERT_TRUE(rules.reload().ok());
+  EXPECT_EQ(rules.rules()->version, "first");
+  EXPECT_EQ(rules.shadow()->version, "bold");
   write("rules.json", rules_text("second") + "}");
   write("shadow.json", rules_text("bolder"));
-  EXPECT_FALSE(book.reload().ok());
-  EXPECT_EQ(book.rules()->version, "first");
-  EXPECT_EQ(book.shadow()->version, "bolder") << "the shadow file is valid";
-  EXPECT_NE(book.complaint().find("rules.json"), std::string::npos) << book.complaint();
-  EXPECT_NE(book.complaint().find("first remains active"), std::string::npos) << book.complaint();
+  EXPECT_FALSE(rules.reload().ok());
+  EXPECT_EQ(rules.rules()->version, "first");
+  EXPECT_EQ(rules.shadow()->version, "bolder") << "the shadow file is valid";
+  EXPECT_NE(rules.load_error().find("rules.json"), std::string::npos) << rules.load_error();
+  EXPECT_NE(rules.load_error().find("first remains active"), std::string::npos)
+      << rules.load_error();
   write("rules.json", rules_text("third"));
-  ASSERT_TRUE(book.reload().ok());
-  EXPECT_EQ(book.rules()->version, "third");
-  EXPECT_EQ(book.complaint(), "");
+  ASSERT_TRUE(rules.reload().ok());
+  EXPECT_EQ(rules.rules()->version, "third");
+  EXPECT_EQ(rules.load_error(), "");
 }
 
-TEST_F(RulesBookTest, ReloadsFileAfterWriteOrRename) {
+TEST_F(ActiveRulesTest, ReloadsFileAfterWriteOrRename) {
   write("rules.json", rules_text("first"));
-  RulesBook book({folder_ / "rules.json", {}});
-  ASSERT_TRUE(book.reload().ok());
+  ActiveRules rules({folder_ / "rules.json", {}});
+  ASSERT_TRUE(rules.reload().ok());
   std::mutex mutex;
-  std::condition_variable heard;
+  std::condition_variable reload_done;
   int reloads = 0;
-  int refused = 0;
-  RulesWatch watch(book, [&](const absl::Status& status) {
+  int rejected = 0;
+  RulesWatch watch(rules, [&](const absl::Status& status) {
     const std::lock_guard lock(mutex);
     ++reloads;
-    refused += status.ok() ? 0 : 1;
-    heard.notify_all();
+    rejected += status.ok() ? 0 : 1;
+    reload_done.notify_all();
   });
   const auto wait_for_reloads = [&](int count) {
     std::unique_lock lock(mutex);
-    return heard.wait_for(lock, std::chrono::seconds(20), [&] { return reloads >= count; });
+    return reload_done.wait_for(lock, std::chrono::seconds(20), [&] { return reloads >= count; });
   };
   write("rules.json", rules_text("second"));
   ASSERT_TRUE(wait_for_reloads(1));
-  EXPECT_EQ(book.rules()->version, "second");
+  EXPECT_EQ(rules.rules()->version, "second");
   write("rules.json.new", rules_text("third"));
   std::filesystem::rename(folder_ / "rules.json.new", folder_ / "rules.json");
   ASSERT_TRUE(wait_for_reloads(2));
-  EXPECT_EQ(book.rules()->version, "third");
+  EXPECT_EQ(rules.rules()->version, "third");
   write("rules.json", "{");
   ASSERT_TRUE(wait_for_reloads(3));
-  EXPECT_EQ(book.rules()->version, "third");
+  EXPECT_EQ(rules.rules()->version, "third");
   const std::lock_guard lock(mutex);
-  EXPECT_EQ(refused, 1);
+  EXPECT_EQ(rejected, 1);
 }
 
 }  // namespace

@@ -6,68 +6,69 @@ namespace bookstore::fraud_detection {
 namespace {
 
 // The kinds of subject that have distinct counts, in the order of SubjectCounts::distinct.
-constexpr std::array<Subject, 3> kPartnerSubjects = {Subject::kCard, Subject::kEmail,
-                                                     Subject::kAddress};
-constexpr size_t kEmailAt = static_cast<size_t>(Subject::kEmail);
+constexpr std::array<Subject, 3> kLinkedKinds = {Subject::kCard, Subject::kEmail,
+                                                 Subject::kAddress};
+constexpr size_t kEmailIndex = static_cast<size_t>(Subject::kEmail);
 
 }  // namespace
 
-void Counters::Partners::see(SubjectKey partner, base::WallMs at_ms) {
-  const auto found = std::find_if(seen_.begin(), seen_.end(),
-                                  [&](const Seen& seen) { return seen.partner == partner; });
-  if (found != seen_.end()) {
+void Counters::LinkedSubjects::add(SubjectKey linked_key, base::WallMs at_ms) {
+  const auto found = std::find_if(entries_.begin(), entries_.end(), [&](const Entry& entry) {
+    return entry.linked_key == linked_key;
+  });
+  if (found != entries_.end()) {
     found->at_ms = std::max(found->at_ms, at_ms);
-  } else if (seen_.size() < kPartnersMax) {
-    seen_.push_back({partner, at_ms});
+  } else if (entries_.size() < kLinkedMax) {
+    entries_.push_back({linked_key, at_ms});
   } else {
     // Evicts the oldest entry. Ties are broken by key, so that the result does not depend on the
     // order of arrival.
     const auto oldest =
-        std::min_element(seen_.begin(), seen_.end(), [](const Seen& a, const Seen& b) {
-          return std::pair(a.at_ms, a.partner) < std::pair(b.at_ms, b.partner);
+        std::min_element(entries_.begin(), entries_.end(), [](const Entry& a, const Entry& b) {
+          return std::pair(a.at_ms, a.linked_key) < std::pair(b.at_ms, b.linked_key);
         });
-    if (std::pair(oldest->at_ms, oldest->partner) < std::pair(at_ms, partner)) {
-      *oldest = {partner, at_ms};
+    if (std::pair(oldest->at_ms, oldest->linked_key) < std::pair(at_ms, linked_key)) {
+      *oldest = {linked_key, at_ms};
     }
   }
 }
 
-WindowCounts Counters::Partners::different(base::WallMs now_ms) const {
+WindowCounts Counters::LinkedSubjects::distinct_counts(base::WallMs now_ms) const {
   WindowCounts counts{};
-  for (const Seen& seen : seen_) {
+  for (const Entry& entry : entries_) {
     for (size_t window = 0; window < kWindowCount; ++window) {
-      if (now_ms - seen.at_ms < kWindowMs[window]) ++counts[window];
+      if (now_ms - entry.at_ms < kWindowMs[window]) ++counts[window];
     }
   }
   return counts;
 }
 
 Counters::Counters(Config config) : intents_(config.intents_max), orders_(config.intents_max) {
-  for (auto& records : records_) records = std::make_unique<Recent<Record>>(config.subjects_max);
+  for (auto& records : records_) records = std::make_unique<LruMap<Record>>(config.subjects_max);
 }
 
 bool Counters::record(const Attempt& attempt) {
   bool is_new = true;
   if (attempt.intent != 0) {
-    Intent& intent = intents_.use(attempt.intent, &is_new);
+    Intent& intent = intents_.get_or_insert(attempt.intent, &is_new);
     if (is_new) intent.attempt = attempt;
-    if (attempt.order != 0) orders_.use(attempt.order) = attempt.intent;
+    if (attempt.order != 0) orders_.get_or_insert(attempt.order) = attempt.intent;
   }
   if (!is_new) return false;
   for (size_t subject = 0; subject < kSubjectCount; ++subject) {
-    if (attempt.keys[subject] == kNobody) continue;
+    if (attempt.keys[subject] == kNoSubject) continue;
     bool first = false;
-    Record& record = records(subject).use(attempt.keys[subject], &first);
+    Record& record = records(subject).get_or_insert(attempt.keys[subject], &first);
     if (first || attempt.at_ms < record.first_ms) {
       record.first_ms = attempt.at_ms;
       record.first_intent = attempt.intent;
     }
     record.attempts.add(attempt.at_ms);
-    for (size_t kind = 0; kind < kPartnerSubjects.size(); ++kind) {
-      const SubjectKey partner = attempt.keys[static_cast<size_t>(kPartnerSubjects[kind])];
-      if (partner != kNobody) record.partners[kind].see(partner, attempt.at_ms);
+    for (size_t kind = 0; kind < kLinkedKinds.size(); ++kind) {
+      const SubjectKey linked_key = attempt.keys[static_cast<size_t>(kLinkedKinds[kind])];
+      if (linked_key != kNoSubject) record.linked[kind].add(linked_key, attempt.at_ms);
     }
-    if (subject != kEmailAt) continue;
+    if (subject != kEmailIndex) continue;
     if (record.currency == 0) record.currency = attempt.currency;
     if (record.currency == attempt.currency) {
       ++record.orders;
@@ -88,7 +89,7 @@ bool Counters::decline(uint64_t order, base::WallMs at_ms) {
     if (record == nullptr) continue;
     if (record->declines == nullptr) record->declines = std::make_unique<WindowCounter>();
     record->declines->add(at_ms);
-    if (subject == kEmailAt && record->currency == attempt.currency && record->orders > 0) {
+    if (subject == kEmailIndex && record->currency == attempt.currency && record->orders > 0) {
       --record->orders;
       record->amount_minor -= attempt.amount_minor;
     }
@@ -101,19 +102,19 @@ uint64_t Counters::intent_of(uint64_t order) const {
   return intent == nullptr ? 0 : *intent;
 }
 
-Counts Counters::look(const Attempt& attempt, base::WallMs now_ms) const {
+Counts Counters::get_counts(const Attempt& attempt, base::WallMs now_ms) const {
   Counts counts;
   for (size_t subject = 0; subject < kSubjectCount; ++subject) {
     const Record* record = records_[subject]->find(attempt.keys[subject]);
     if (record == nullptr) continue;
-    SubjectCounts& of = counts.of[subject];
-    of.attempts = record->attempts.counts(now_ms);
-    if (record->declines != nullptr) of.declines = record->declines->counts(now_ms);
-    for (size_t kind = 0; kind < record->partners.size(); ++kind) {
-      of.distinct[kind] = record->partners[kind].different(now_ms);
+    SubjectCounts& subject_counts = counts.by_subject[subject];
+    subject_counts.attempts = record->attempts.counts(now_ms);
+    if (record->declines != nullptr) subject_counts.declines = record->declines->counts(now_ms);
+    for (size_t kind = 0; kind < record->linked.size(); ++kind) {
+      subject_counts.distinct[kind] = record->linked[kind].distinct_counts(now_ms);
     }
-    of.first_use = record->first_intent == attempt.intent;
-    if (subject != kEmailAt || record->currency != attempt.currency) continue;
+    subject_counts.first_use = record->first_intent == attempt.intent;
+    if (subject != kEmailIndex || record->currency != attempt.currency) continue;
     const Intent* intent = intents_.find(attempt.intent);
     if (intent == nullptr || intent->declined || record->orders == 0) continue;
     // Excludes this attempt from the mean.
@@ -132,9 +133,9 @@ size_t Counters::subjects() const {
   return sum;
 }
 
-uint64_t Counters::forgotten() const {
-  uint64_t sum = intents_.forgotten();
-  for (const auto& records : records_) sum += records->forgotten();
+uint64_t Counters::evictions() const {
+  uint64_t sum = intents_.evictions();
+  for (const auto& records : records_) sum += records->evictions();
   return sum;
 }
 

@@ -20,13 +20,13 @@ inline constexpr size_t kSubjectCount = 5;
 inline constexpr std::array<std::string_view, kSubjectCount> kSubjectNames = {
     "card", "email", "address", "network", "recipient"};
 using SubjectKey = uint64_t;
-inline constexpr SubjectKey kNobody = 0;  // Key of an absent subject, which is not counted.
+inline constexpr SubjectKey kNoSubject = 0;  // Key of an absent subject, which is not counted.
 
 // One purchase attempt. `intent` is the same for all retries of a purchase, even after its
 // idempotency key was released, so retries during an outage do not raise a shopper's counts.
 struct Attempt {
   uint64_t intent = 0;  // HMAC. Attempts with intent 0 are never deduplicated.
-  uint64_t order = 0;  // HMAC of the order id. Declines are reported by this key.
+  uint64_t order = 0;   // HMAC of the order id. Declines are reported by this key.
   base::WallMs at_ms = 0;
   // Indexed by Subject.
   std::array<SubjectKey, kSubjectCount> keys{};
@@ -45,7 +45,7 @@ struct SubjectCounts {
 // The counts from which the features of one attempt are computed.
 struct Counts {
   // Indexed by Subject.
-  std::array<SubjectCounts, kSubjectCount> of{};
+  std::array<SubjectCounts, kSubjectCount> by_subject{};
   // Number and mean amount of the e-mail's other attempts in this currency that were not declined.
   uint32_t customer_orders = 0;
   double customer_mean_minor = 0;
@@ -63,7 +63,7 @@ class Counters {
     size_t subjects_max = 50'000;  // Per kind of subject. About 0.35 KB each.
     size_t intents_max = 200'000;  // About 0.2 KB each.
   };
-  static constexpr size_t kPartnersMax = 16;
+  static constexpr size_t kLinkedMax = 16;
 
   explicit Counters(Config config);
 
@@ -76,32 +76,32 @@ class Counters {
   // Returns the intent of the order's attempt, or 0 if the order is unknown.
   uint64_t intent_of(uint64_t order) const;
   // Returns the counts of the attempt's subjects for the sliding windows that end at `now_ms`.
-  Counts look(const Attempt& attempt, base::WallMs now_ms) const;
+  Counts get_counts(const Attempt& attempt, base::WallMs now_ms) const;
 
   size_t subjects() const;
   size_t intents() const { return intents_.size(); }
   // Returns the total number of subjects and intents evicted.
-  uint64_t forgotten() const;
+  uint64_t evictions() const;
 
  private:
   // The most recent distinct subjects of one kind that appeared in an attempt with a given subject,
   // such as the cards used with an e-mail, and when each was last seen.
-  class Partners {
+  class LinkedSubjects {
    public:
-    void see(SubjectKey partner, base::WallMs at_ms);
-    WindowCounts different(base::WallMs now_ms) const;
+    void add(SubjectKey linked_key, base::WallMs at_ms);
+    WindowCounts distinct_counts(base::WallMs now_ms) const;
 
    private:
-    struct Seen {
-      SubjectKey partner;
+    struct Entry {
+      SubjectKey linked_key;
       base::WallMs at_ms;
     };
-    absl::InlinedVector<Seen, 1> seen_;  // At most kLinkedMax. Most subjects have one.
+    absl::InlinedVector<Entry, 1> entries_;  // At most kLinkedMax. Most subjects have one.
   };
   struct Record {
     WindowCounter attempts;
     std::unique_ptr<WindowCounter> declines;  // Allocated on first use; most subjects have none.
-    std::array<Partners, 3> partners;
+    std::array<LinkedSubjects, 3> linked;
     base::WallMs first_ms = 0;
     uint64_t first_intent = 0;
     // E-mail subjects only: totals of the orders in the first currency seen.
@@ -114,11 +114,11 @@ class Counters {
     bool declined = false;
   };
 
-  Recent<Record>& records(size_t subject) { return *records_[subject]; }
+  LruMap<Record>& records(size_t subject) { return *records_[subject]; }
 
-  std::array<std::unique_ptr<Recent<Record>>, kSubjectCount> records_;
-  Recent<Intent> intents_;
-  Recent<uint64_t> orders_;  // Maps an order key to its intent.
+  std::array<std::unique_ptr<LruMap<Record>>, kSubjectCount> records_;
+  LruMap<Intent> intents_;
+  LruMap<uint64_t> orders_;  // Maps an order key to its intent.
 };
 
 }  // namespace bookstore::fraud_detection

@@ -30,12 +30,13 @@ Attempt attempt(uint64_t intent, uint64_t card = 10, uint64_t email = 20) {
 TEST(Counters, CountsIncludeCurrentAttempt) {
   Counters counters({});
   EXPECT_TRUE(counters.record(attempt(1)));
-  const Counts counts = counters.look(attempt(1), kNow);
-  for (const SubjectCounts& of : counts.of) {
-    EXPECT_EQ(of.attempts, (WindowCounts{1, 1, 1, 1, 1}));
-    EXPECT_EQ(of.declines, (WindowCounts{}));
-    for (const WindowCounts& different : of.distinct) EXPECT_EQ(different[kDay], 1u);
-    EXPECT_TRUE(of.first_use);
+  const Counts counts = counters.get_counts(attempt(1), kNow);
+  for (const SubjectCounts& subject_counts : counts.by_subject) {
+    EXPECT_EQ(subject_counts.attempts, (WindowCounts{1, 1, 1, 1, 1}));
+    EXPECT_EQ(subject_counts.declines, (WindowCounts{}));
+    for (const WindowCounts& distinct_counts : subject_counts.distinct)
+      EXPECT_EQ(distinct_counts[kDay], 1u);
+    EXPECT_TRUE(subject_counts.first_use);
   }
 }
 
@@ -43,31 +44,32 @@ TEST(Counters, CountsIncludeCurrentAttempt) {
 TEST(Counters, RetriesOfOneIntentCountOnce) {
   Counters counters({});
   for (uint64_t round = 0; round < 50; ++round) {
-    Attempt again = attempt(1);
-    again.order = 1'000 + round;
-    again.at_ms += static_cast<base::WallMs>(round);
-    EXPECT_EQ(counters.record(again), round == 0);
+    Attempt retry = attempt(1);
+    retry.order = 1'000 + round;
+    retry.at_ms += static_cast<base::WallMs>(round);
+    EXPECT_EQ(counters.record(retry), round == 0);
   }
-  const Counts counts = counters.look(attempt(1), kNow);
-  EXPECT_EQ(counts.of[kCard].attempts[kHour], 1u);
-  EXPECT_TRUE(counts.of[kCard].first_use);
+  const Counts counts = counters.get_counts(attempt(1), kNow);
+  EXPECT_EQ(counts.by_subject[kCard].attempts[kHour], 1u);
+  EXPECT_TRUE(counts.by_subject[kCard].first_use);
   EXPECT_TRUE(counters.decline(1'049, kNow)) << "the newest order is linked to the intent";
   EXPECT_FALSE(counters.decline(1'000, kNow)) << "an intent is declined at most once";
-  EXPECT_EQ(counters.look(attempt(1), kNow).of[kCard].declines[kHour], 1u);
+  EXPECT_EQ(counters.get_counts(attempt(1), kNow).by_subject[kCard].declines[kHour], 1u);
 }
 
 TEST(Counters, CountsDistinctLinkedSubjectsPerWindow) {
   Counters counters({});
   for (uint64_t card = 1; card <= 5; ++card) {
-    Attempt one = attempt(card, 100 + card);
-    one.at_ms = kNow - static_cast<base::WallMs>(card - 1) * 30 * kMinuteMs;
-    counters.record(one);
+    Attempt item = attempt(card, 100 + card);
+    item.at_ms = kNow - static_cast<base::WallMs>(card - 1) * 30 * kMinuteMs;
+    counters.record(item);
   }
-  const SubjectCounts email = counters.look(attempt(1), kNow).of[kEmail];
+  const SubjectCounts email = counters.get_counts(attempt(1), kNow).by_subject[kEmail];
   EXPECT_EQ(email.distinct[kCards], (WindowCounts{1, 1, 2, 5, 5}));
   EXPECT_EQ(email.distinct[kEmails][kDay], 1u);
-  EXPECT_EQ(counters.look(attempt(1), kNow + 25 * kHourMs).of[kEmail].distinct[kCards],
-            (WindowCounts{0, 0, 0, 0, 5}));
+  EXPECT_EQ(
+      counters.get_counts(attempt(1), kNow + 25 * kHourMs).by_subject[kEmail].distinct[kCards],
+      (WindowCounts{0, 0, 0, 0, 5}));
 }
 
 TEST(Counters, DeclineCountsForEverySubjectOfAttempt) {
@@ -77,25 +79,25 @@ TEST(Counters, DeclineCountsForEverySubjectOfAttempt) {
   EXPECT_TRUE(counters.decline(1'001, kNow));
   EXPECT_FALSE(counters.decline(1'001, kNow)) << "duplicate report";
   EXPECT_FALSE(counters.decline(9'999, kNow)) << "unknown order";
-  const Counts second = counters.look(attempt(2, 102), kNow);
-  EXPECT_EQ(second.of[kCard].declines[kHour], 0u);
-  EXPECT_EQ(second.of[kEmail].declines[kHour], 1u);
-  EXPECT_EQ(second.of[kNetwork].declines[kHour], 1u);
+  const Counts second = counters.get_counts(attempt(2, 102), kNow);
+  EXPECT_EQ(second.by_subject[kCard].declines[kHour], 0u);
+  EXPECT_EQ(second.by_subject[kEmail].declines[kHour], 1u);
+  EXPECT_EQ(second.by_subject[kNetwork].declines[kHour], 1u);
 }
 
 TEST(Counters, CustomerMeanExcludesCurrentAndDeclinedOrders) {
   Counters counters({});
   for (uint64_t intent = 1; intent <= 4; ++intent) {
-    Attempt one = attempt(intent);
-    one.amount_minor = intent == 4 ? 50'000 : 1'000 * static_cast<int64_t>(intent);
-    counters.record(one);
+    Attempt item = attempt(intent);
+    item.amount_minor = intent == 4 ? 50'000 : 1'000 * static_cast<int64_t>(intent);
+    counters.record(item);
   }
-  const Counts counts = counters.look(attempt(4), kNow);
+  const Counts counts = counters.get_counts(attempt(4), kNow);
   EXPECT_EQ(counts.customer_orders, 3u);
   EXPECT_DOUBLE_EQ(counts.customer_mean_minor, 2'000);
   counters.decline(1'003, kNow);
-  EXPECT_EQ(counters.look(attempt(4), kNow).customer_orders, 2u);
-  EXPECT_DOUBLE_EQ(counters.look(attempt(4), kNow).customer_mean_minor, 1'500);
+  EXPECT_EQ(counters.get_counts(attempt(4), kNow).customer_orders, 2u);
+  EXPECT_DOUBLE_EQ(counters.get_counts(attempt(4), kNow).customer_mean_minor, 1'500);
 }
 
 TEST(Counters, AbsentSubjectsAreNotCounted) {
@@ -110,25 +112,25 @@ TEST(Counters, AbsentSubjectsAreNotCounted) {
 TEST(Counters, EvictsLeastRecentlyUsedSubjectAtLimit) {
   Counters counters({.subjects_max = 100, .intents_max = 1'000});
   uint64_t intent = 0;
-  const auto see = [&](uint64_t card) {
+  const auto record_card = [&](uint64_t card) {
     counters.record({.intent = ++intent, .at_ms = kNow, .keys = {card, 0, 0, 0}});
-    return counters.look({.intent = intent, .keys = {card, 0, 0, 0}}, kNow).of[kCard];
+    return counters.get_counts({.intent = intent, .keys = {card, 0, 0, 0}}, kNow).by_subject[kCard];
   };
-  for (uint64_t card = 1; card <= 100; ++card) see(card);
-  see(1);  // Makes card 1 the most recently used.
-  for (uint64_t card = 101; card <= 199; ++card) see(card);
+  for (uint64_t card = 1; card <= 100; ++card) record_card(card);
+  record_card(1);  // Makes card 1 the most recently used.
+  for (uint64_t card = 101; card <= 199; ++card) record_card(card);
   EXPECT_EQ(counters.subjects(), 100u);
-  EXPECT_EQ(counters.forgotten(), 99u);
-  EXPECT_EQ(see(1).attempts[kHour], 3u);
-  EXPECT_EQ(see(2).attempts[kHour], 1u)
-      << "card 2 was evicted, so its count restarts";
+  EXPECT_EQ(counters.evictions(), 99u);
+  EXPECT_EQ(record_card(1).attempts[kHour], 3u);
+  EXPECT_EQ(record_card(2).attempts[kHour], 1u) << "card 2 was evicted, so its count restarts";
 }
 
 TEST(Counters, DistinctCountIsCappedAtSixteen) {
   Counters counters({.subjects_max = 10, .intents_max = 10});
   for (uint64_t card = 1; card <= 10'000; ++card) counters.record(attempt(card, card));
-  EXPECT_EQ(counters.look(attempt(10'000, 10'000), kNow).of[kEmail].distinct[kCards][kDay],
-            Counters::kPartnersMax);
+  EXPECT_EQ(
+      counters.get_counts(attempt(10'000, 10'000), kNow).by_subject[kEmail].distinct[kCards][kDay],
+      Counters::kLinkedMax);
 }
 
 // After a restart, attempts are loaded in a different order than they happened, and some are loaded
@@ -138,11 +140,11 @@ TEST(Counters, CountsAreIndependentOfArrivalOrder) {
     base::SeededRandom random(seed);
     std::vector<Attempt> attempts;
     for (uint64_t intent = 1; intent <= 200; ++intent) {
-      Attempt one = attempt(intent, 1 + random.below(20), 1 + random.below(10));
-      one.at_ms = kNow - static_cast<base::WallMs>(random.below(3 * kHourMs)) - 1;
-      one.keys[2] = 1 + random.below(5);
-      one.amount_minor = static_cast<int64_t>(random.below(10'000));
-      attempts.push_back(one);
+      Attempt item = attempt(intent, 1 + random.below(20), 1 + random.below(10));
+      item.at_ms = kNow - static_cast<base::WallMs>(random.below(3 * kHourMs)) - 1;
+      item.keys[2] = 1 + random.below(5);
+      item.amount_minor = static_cast<int64_t>(random.below(10'000));
+      attempts.push_back(item);
     }
     std::vector<Attempt> shuffled = attempts;
     for (size_t i = shuffled.size() - 1; i > 0; --i) {
@@ -150,24 +152,28 @@ TEST(Counters, CountsAreIndependentOfArrivalOrder) {
     }
     Counters live({});
     Counters rebuilt({});
-    for (const Attempt& one : attempts) live.record(one);
-    for (const Attempt& one : shuffled) rebuilt.record(one);
-    for (const Attempt& one : attempts) rebuilt.record(one);
-    for (const Attempt& one : attempts) {
-      if (one.amount_minor % 3 != 0) continue;
-      live.decline(one.order, one.at_ms + 50);
-      rebuilt.decline(one.order, one.at_ms + 50);
+    for (const Attempt& item : attempts) live.record(item);
+    for (const Attempt& item : shuffled) rebuilt.record(item);
+    for (const Attempt& item : attempts) rebuilt.record(item);
+    for (const Attempt& item : attempts) {
+      if (item.amount_minor % 3 != 0) continue;
+      live.decline(item.order, item.at_ms + 50);
+      rebuilt.decline(item.order, item.at_ms + 50);
     }
-    for (const Attempt& one : attempts) {
-      const Counts a = live.look(one, kNow);
-      const Counts b = rebuilt.look(one, kNow);
+    for (const Attempt& item : attempts) {
+      const Counts a = live.get_counts(item, kNow);
+      const Counts b = rebuilt.get_counts(item, kNow);
       ASSERT_EQ(a.customer_orders, b.customer_orders);
       ASSERT_DOUBLE_EQ(a.customer_mean_minor, b.customer_mean_minor);
       for (size_t subject = 0; subject < kSubjectCount; ++subject) {
-        ASSERT_EQ(a.of[subject].attempts, b.of[subject].attempts) << "seed " << seed;
-        ASSERT_EQ(a.of[subject].declines, b.of[subject].declines) << "seed " << seed;
-        ASSERT_EQ(a.of[subject].distinct, b.of[subject].distinct) << "seed " << seed;
-        ASSERT_EQ(a.of[subject].first_use, b.of[subject].first_use) << "seed " << seed;
+        ASSERT_EQ(a.by_subject[subject].attempts, b.by_subject[subject].attempts)
+            << "seed " << seed;
+        ASSERT_EQ(a.by_subject[subject].declines, b.by_subject[subject].declines)
+            << "seed " << seed;
+        ASSERT_EQ(a.by_subject[subject].distinct, b.by_subject[subject].distinct)
+            << "seed " << seed;
+        ASSERT_EQ(a.by_subject[subject].first_use, b.by_subject[subject].first_use)
+            << "seed " << seed;
       }
     }
   }

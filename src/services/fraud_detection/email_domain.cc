@@ -75,17 +75,17 @@ constexpr auto kFreeMail = std::to_array<std::string_view>({
 });
 
 // Two-letter TLDs that do not indicate the user's country, sorted.
-constexpr auto kGenericCodes = std::to_array<std::string_view>(
+constexpr auto kGenericTlds = std::to_array<std::string_view>(
     {"ac", "ag", "ai", "am", "as", "bz", "cc", "cd", "cf", "co", "cx", "dj", "eu", "fm",
      "ga", "gd", "gg", "gl", "gq", "gs", "im", "io", "je", "la", "li", "ly", "me", "ml",
      "mn", "ms", "mu", "nu", "pm", "pw", "re", "sc", "sh", "so", "st", "su", "sx", "tc",
      "tf", "tk", "tl", "tm", "to", "tv", "vc", "vg", "vu", "wf", "ws", "yt"});
-static_assert(std::is_sorted(kGenericCodes.begin(), kGenericCodes.end()));
+static_assert(std::is_sorted(kGenericTlds.begin(), kGenericTlds.end()));
 
-char small(char c) {
+char to_lower(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
 }
-char capital(char c) {
+char to_upper(char c) {
   return c >= 'a' && c <= 'z' ? static_cast<char>(c - 32) : c;
 }
 
@@ -95,7 +95,7 @@ std::string email_domain(std::string_view email) {
   const size_t at = email.rfind('@');
   if (at == std::string_view::npos) return {};
   std::string domain(email.substr(at + 1));
-  std::transform(domain.begin(), domain.end(), domain.begin(), small);
+  std::transform(domain.begin(), domain.end(), domain.begin(), to_lower);
   return domain;
 }
 
@@ -116,10 +116,10 @@ DomainClass classify_domain(std::string_view domain) {
 std::string country_of_domain(std::string_view domain) {
   const size_t dot = domain.rfind('.');
   if (dot == std::string_view::npos || domain.size() - dot - 1 != 2) return {};
-  const std::string_view ending = domain.substr(dot + 1);
-  if (std::binary_search(kGenericCodes.begin(), kGenericCodes.end(), ending)) return {};
-  if (ending == "uk") return "GB";
-  return {capital(ending[0]), capital(ending[1])};
+  const std::string_view tld = domain.substr(dot + 1);
+  if (std::binary_search(kGenericTlds.begin(), kGenericTlds.end(), tld)) return {};
+  if (tld == "uk") return "GB";
+  return {to_upper(tld[0]), to_upper(tld[1])};
 }
 
 }  // namespace bookstore::fraud_detection

@@ -9,7 +9,7 @@ namespace bookstore::fraud_detection {
 // file are thread-safe.
 enum class DomainClass {
   kOrdinary,
-  kFree,  // A free webmail provider. Anonymous, but used by most shoppers.
+  kFree,        // A free webmail provider. Anonymous, but used by most shoppers.
   kDisposable,  // A provider of temporary, often public, mailboxes.
 };
 

@@ -8,8 +8,8 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-constexpr uint32_t kOrdersForAMean = 3;
-constexpr uint32_t kDeclinesForAShare = 3;
+constexpr uint32_t kMinOrdersForMean = 3;
+constexpr uint32_t kMinDeclinesForShare = 3;
 constexpr int kNightEndHour = 5;
 
 constexpr std::array<std::string_view, kPlainFeatureCount> kPlainNames = {
@@ -44,11 +44,11 @@ constexpr auto kTestBins = std::to_array<std::string_view>(
 constexpr auto kEuroCountries = std::to_array<std::string_view>(
     {"AD", "AT", "BE", "BG", "CY", "DE", "EE", "ES", "FI", "FR", "GR", "HR", "IE", "IT",
      "LT", "LU", "LV", "MC", "ME", "MT", "NL", "PT", "SI", "SK", "SM", "VA", "XK"});
-struct CurrencyHome {
+struct CurrencyCountry {
   std::string_view currency;
   std::string_view country;
 };
-constexpr auto kCurrencyHomes = std::to_array<CurrencyHome>({
+constexpr auto kCurrencyCountries = std::to_array<CurrencyCountry>({
     {"AUD", "AU"},
     {"BRL", "BR"},
     {"CAD", "CA"},
@@ -73,8 +73,8 @@ bool foreign_currency(std::string_view currency, std::string_view country) {
     return !country.empty() &&
            std::find(kEuroCountries.begin(), kEuroCountries.end(), country) == kEuroCountries.end();
   }
-  for (const CurrencyHome& home : kCurrencyHomes) {
-    if (home.currency == currency) return home.country != country;
+  for (const CurrencyCountry& entry : kCurrencyCountries) {
+    if (entry.currency == currency) return entry.country != country;
   }
   return false;
 }
@@ -85,7 +85,7 @@ bool at_night(std::string_view country, base::WallMs at_ms) {
          base::civil_from_wall(at_ms + *offset_minutes * kMinuteMs).hour < kNightEndHour;
 }
 
-uint32_t in(const WindowCounts& counts, Window window) {
+uint32_t count_in(const WindowCounts& counts, Window window) {
   return counts[static_cast<size_t>(window)];
 }
 
@@ -93,16 +93,17 @@ uint32_t in(const WindowCounts& counts, Window window) {
 // campuses, mobile carriers and unconfigured proxies put thousands of shoppers behind one IP
 // address, but they are busy every day. Card testing appears as a sudden burst.
 double network_surge(const SubjectCounts& network) {
-  constexpr double kHoursBefore = 6 * 24;
-  const uint32_t week = in(network.attempts, Window::k7d), day = in(network.attempts, Window::k24h);
-  const double usual_per_hour = (week > day ? week - day : 0) / kHoursBefore;
-  return in(network.attempts, Window::k1h) / std::max(usual_per_hour, 1.0);
+  constexpr double kBaselineHours = 6 * 24;
+  const uint32_t week = count_in(network.attempts, Window::k7d),
+                 day = count_in(network.attempts, Window::k24h);
+  const double baseline_per_hour = (week > day ? week - day : 0) / kBaselineHours;
+  return count_in(network.attempts, Window::k1h) / std::max(baseline_per_hour, 1.0);
 }
 
 double declined_share(const SubjectCounts& network) {
-  const uint32_t declines = in(network.declines, Window::k1h);
-  const uint32_t attempts = in(network.attempts, Window::k1h);
-  if (declines < kDeclinesForAShare) return 0;
+  const uint32_t declines = count_in(network.declines, Window::k1h);
+  const uint32_t attempts = count_in(network.attempts, Window::k1h);
+  if (declines < kMinDeclinesForShare) return 0;
   return declines < attempts ? static_cast<double>(declines) / attempts : 1;
 }
 
@@ -112,9 +113,10 @@ constexpr size_t count_index(size_t subject, size_t kind, size_t window) {
 
 void add_counts(const Counts& counts, Features& features) {
   for (size_t subject = 0; subject < kSubjectCount; ++subject) {
-    const SubjectCounts& of = counts.of[subject];
+    const SubjectCounts& subject_counts = counts.by_subject[subject];
     const std::array<const WindowCounts*, kCountNames.size()> kinds = {
-        &of.attempts, &of.declines, &of.distinct[0], &of.distinct[1], &of.distinct[2]};
+        &subject_counts.attempts, &subject_counts.declines, &subject_counts.distinct[0],
+        &subject_counts.distinct[1], &subject_counts.distinct[2]};
     for (size_t kind = 0; kind < kinds.size(); ++kind) {
       for (size_t window = 0; window < kWindowCount; ++window) {
         features[count_index(subject, kind, window)] = (*kinds[kind])[window];
@@ -142,7 +144,7 @@ std::string feature_name(size_t index) {
          std::string(kWindowNames[window]);
 }
 
-bool public_test_card(std::string_view bin) {
+bool is_public_test_card(std::string_view bin) {
   return std::find(kTestBins.begin(), kTestBins.end(), bin) != kTestBins.end();
 }
 
@@ -166,16 +168,17 @@ Features features_of(const Order& order, const Counts& counts) {
   set(Feature::kForeignCurrency, foreign_currency(order.currency, order.country));
   set(Feature::kReportedCard,
       std::find(kReportedBins.begin(), kReportedBins.end(), order.card_bin) != kReportedBins.end());
-  set(Feature::kCardFirstUse, counts.of[static_cast<size_t>(Subject::kCard)].first_use);
-  set(Feature::kAddressFirstUse, counts.of[static_cast<size_t>(Subject::kAddress)].first_use);
+  set(Feature::kCardFirstUse, counts.by_subject[static_cast<size_t>(Subject::kCard)].first_use);
+  set(Feature::kAddressFirstUse,
+      counts.by_subject[static_cast<size_t>(Subject::kAddress)].first_use);
   set(Feature::kNight, at_night(order.country, order.at_ms));
-  if (counts.customer_orders >= kOrdersForAMean && counts.customer_mean_minor > 0) {
+  if (counts.customer_orders >= kMinOrdersForMean && counts.customer_mean_minor > 0) {
     set(Feature::kAmountOverMean,
         static_cast<double>(order.amount_minor) / counts.customer_mean_minor);
   }
   set(Feature::kGift, !order.shipping_country.empty());
   set(Feature::kShippingCountryDiffers, differs(order.shipping_country));
-  const SubjectCounts& network = counts.of[static_cast<size_t>(Subject::kNetwork)];
+  const SubjectCounts& network = counts.by_subject[static_cast<size_t>(Subject::kNetwork)];
   set(Feature::kNetworkSurge, network_surge(network));
   set(Feature::kNetworkDeclinedShare, declined_share(network));
   add_counts(counts, features);

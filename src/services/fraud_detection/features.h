@@ -17,14 +17,14 @@ namespace bookstore::fraud_detection {
 // this file are thread-safe.
 struct Order {
   std::string_view email;
-  std::string_view country;  // Billing country, ISO 3166-1 alpha-2.
+  std::string_view country;                // Billing country, ISO 3166-1 alpha-2.
   std::string_view shipping_country = {};  // Empty unless the order is a gift.
-  std::string_view currency;  // ISO 4217. Assumed to have two decimals.
+  std::string_view currency;               // ISO 4217. Assumed to have two decimals.
   int64_t amount_minor = 0;
   uint32_t quantity_max = 0;  // Largest quantity of any one title.
-  uint32_t items = 0;  // Total quantity of all titles.
+  uint32_t items = 0;         // Total quantity of all titles.
   bool express = false;
-  std::string_view card_bin;  // First six digits of the card number (IIN).
+  std::string_view card_bin;    // First six digits of the card number (IIN).
   std::string_view ip_country;  // Country of the client's IP address. Empty if unknown.
   base::WallMs at_ms = 0;
 };
@@ -45,9 +45,9 @@ enum class Feature : size_t {
   kReportedCard,
   kCardFirstUse,
   kAddressFirstUse,
-  kNight,  // 0:00 to 4:59 in the billing country. 0 if its UTC offset is unknown.
+  kNight,           // 0:00 to 4:59 in the billing country. 0 if its UTC offset is unknown.
   kAmountOverMean,  // Amount divided by the customer's mean. 0 below three earlier orders.
-  kGift,  // The order has a separate shipping address.
+  kGift,            // The order has a separate shipping address.
   kShippingCountryDiffers,
   // Attempts in the last hour, divided by the hourly mean of the six days before the last 24 hours
   // (at least 1).
@@ -78,6 +78,6 @@ Features features_of(const Order& order, const Counts& counts);
 
 // Returns true if `bin` is the IIN of a test card number published by payment providers. Many
 // people use the same test numbers, so their velocity is not a fraud signal.
-bool public_test_card(std::string_view bin);
+bool is_public_test_card(std::string_view bin);
 
 }  // namespace bookstore::fraud_detection

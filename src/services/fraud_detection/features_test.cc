@@ -29,9 +29,9 @@ TEST(Features, NamesAreUniqueAndRoundTrip) {
 
 TEST(Features, VelocityFeaturesAreFoundByName) {
   Counts counts;
-  counts.of[static_cast<size_t>(Subject::kNetwork)].attempts = {0, 1, 2, 3, 4};
-  counts.of[static_cast<size_t>(Subject::kEmail)].declines = {0, 5, 6, 7, 8};
-  counts.of[static_cast<size_t>(Subject::kAddress)].distinct[0] = {0, 9, 10, 11, 12};
+  counts.by_subject[static_cast<size_t>(Subject::kNetwork)].attempts = {0, 1, 2, 3, 4};
+  counts.by_subject[static_cast<size_t>(Subject::kEmail)].declines = {0, 5, 6, 7, 8};
+  counts.by_subject[static_cast<size_t>(Subject::kAddress)].distinct[0] = {0, 9, 10, 11, 12};
   EXPECT_EQ(value(ordinary_order(), "network_attempts_10min", counts), 1);
   EXPECT_EQ(value(ordinary_order(), "network_attempts_7d", counts), 4);
   EXPECT_EQ(value(ordinary_order(), "email_declines_1h", counts), 6);
@@ -72,7 +72,7 @@ TEST(Features, DetectsGiftAndForeignShippingCountry) {
 
 TEST(Features, ConstantlyBusyNetworkHasNoSurge) {
   Counts counts;
-  SubjectCounts& network = counts.of[static_cast<size_t>(Subject::kNetwork)];
+  SubjectCounts& network = counts.by_subject[static_cast<size_t>(Subject::kNetwork)];
   network.attempts = {20, 40, 50, 50, 50};
   EXPECT_EQ(value(ordinary_order(), "network_surge", counts), 50) << "no attempts before today";
   network.attempts = {20, 40, 50, 600, 600 + 50 * 6 * 24};
@@ -81,7 +81,7 @@ TEST(Features, ConstantlyBusyNetworkHasNoSurge) {
 
 TEST(Features, DeclinedShareIsZeroBelowThreeDeclines) {
   Counts counts;
-  SubjectCounts& network = counts.of[static_cast<size_t>(Subject::kNetwork)];
+  SubjectCounts& network = counts.by_subject[static_cast<size_t>(Subject::kNetwork)];
   network.attempts = {0, 4, 4, 4, 4};
   network.declines = {0, 2, 2, 2, 2};
   EXPECT_EQ(value(ordinary_order(), "network_declined_share", counts), 0);

@@ -11,10 +11,10 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-constexpr base::DurationMs kDatabaseMs = 5'000;
+constexpr base::DurationMs kDatabaseTimeoutMs = 5'000;
 constexpr base::DurationMs kRetryMs = 1'000;
-constexpr base::DurationMs kSweepEveryMs = kMinuteMs;
-constexpr base::DurationMs kDroppedEveryMs = 10'000;
+constexpr base::DurationMs kSweepIntervalMs = kMinuteMs;
+constexpr base::DurationMs kDroppedLogIntervalMs = 10'000;
 constexpr int64_t kSweepRowsMax = 5'000;
 constexpr int64_t kPageRows = 20'000;
 
@@ -31,7 +31,7 @@ constexpr postgres::Statement kSnapshot{
     " FROM pg_current_snapshot() AS now"};
 // Selects rows by the id of the transaction that last wrote them. The upper bound excludes rows of
 // a restored database, whose transaction ids can lie in the future.
-constexpr postgres::Statement kNews{
+constexpr postgres::Statement kNewRows{
     "SELECT intent, order_key, at_ms, card, email, address, network, recipient, currency,"
     " amount_minor, declined_at_ms, written_in AS mark FROM fraud.attempt"
     " WHERE (written_in, intent) > ($1::xid8, $2)"
@@ -59,7 +59,7 @@ postgres::OutageLog& outages() {
 }
 
 // Converts a key to bigint, keeping its bits. PostgreSQL has no unsigned integers.
-int64_t stored(uint64_t key) {
+int64_t to_bigint(uint64_t key) {
   return static_cast<int64_t>(key);
 }
 uint64_t read_key(const postgres::Row& row, std::string_view column) {
@@ -78,12 +78,12 @@ Attempt read_attempt(const postgres::Row& row) {
 
 }  // namespace
 
-History::History(postgres::Pool& pool, Config config, Loaded loaded,
-                 std::function<void()> wrong_key)
+History::History(postgres::Pool& pool, Config config, PageCallback loaded,
+                 std::function<void()> on_wrong_key)
     : pool_(pool),
       config_(std::move(config)),
-      loaded_(std::move(loaded)),
-      wrong_key_(std::move(wrong_key)),
+      on_page_(std::move(loaded)),
+      on_wrong_key_(std::move(on_wrong_key)),
       thread_([this] { run(); }) {}
 
 History::~History() {
@@ -111,100 +111,102 @@ void History::enqueue(Item item) {
     wake = queue_.empty() || queue_.size() + 1 == config_.batch_max;
     if (queue_.size() >= config_.queue_max) {
       queue_.pop_front();
-      dropped = ++counters_.dropped;
+      dropped = ++stats_.dropped;
     }
     queue_.push_back(std::move(item));
   }
   if (dropped > 0) {
-    telemetry::Throttle("attempts_dropped", "", kDroppedEveryMs)
-        .log(telemetry::Level::kWarning, {{"queued", std::to_string(config_.queue_max)},
-                                          {"dropped", std::to_string(dropped)}});
+    telemetry::Throttle("attempts_dropped", "", kDroppedLogIntervalMs)
+        .log(telemetry::Level::kWarning,
+             {{"queued", std::to_string(config_.queue_max)}, {"dropped", std::to_string(dropped)}});
   }
   if (wake) wake_.notify_one();
 }
 
-std::string History::reason() const {
+std::string History::degraded_reason() const {
   const std::lock_guard lock(mutex_);
-  return reason_.empty() ? no_news_reason_ : reason_;
+  return last_error_.empty() ? poll_error_ : last_error_;
 }
 
-History::Counters History::counters() const {
+History::Stats History::stats() const {
   const std::lock_guard lock(mutex_);
-  Counters counters = counters_;
-  counters.queued = queue_.size();
-  return counters;
+  Stats result = stats_;
+  result.queued = queue_.size();
+  return result;
 }
 
-bool History::wait_settled(base::Deadline deadline) {
+bool History::wait_until_idle(base::Deadline deadline) {
   std::unique_lock lock(mutex_);
-  const auto settled = [this] { return is_loaded_ && queue_.empty() && !writing_; };
-  return settled_.wait_for(lock, std::chrono::milliseconds(deadline.remaining_ms(pool_.clock())),
-                           settled);
+  const auto is_idle = [this] { return is_loaded_ && queue_.empty() && !writing_; };
+  return idle_.wait_for(lock, std::chrono::milliseconds(deadline.remaining_ms(pool_.clock())),
+                        is_idle);
 }
 
-void History::note(const absl::Status& status, const char* what) {
-  outages().note("", status.ok() ? status : base::annotate(status, what),
-                 pool_.clock().steady_ms());
+void History::record_result(const absl::Status& status, const char* action) {
+  outages().record("", status.ok() ? status : base::annotate(status, action),
+                   pool_.clock().steady_ms());
   const std::lock_guard lock(mutex_);
-  if (!status.ok()) ++counters_.failures;
-  reason_ = status.ok() ? std::string() : base::str(status.message());
+  if (!status.ok()) ++stats_.failures;
+  last_error_ = status.ok() ? std::string() : base::str(status.message());
 }
 
 void History::run() {
   base::SteadyMs sweep_at_ms = 0;
   for (;;) {
-    if (!is_loaded_) read_back();
+    if (!is_loaded_) initial_load();
     const base::SteadyMs now_ms = pool_.clock().steady_ms();
     if (is_loaded_ && now_ms >= sweep_at_ms) {
-      sweep_at_ms = now_ms + kSweepEveryMs;
+      sweep_at_ms = now_ms + kSweepIntervalMs;
       const absl::Status status = sweep();
-      if (!status.ok()) note(status, "deleting expired attempts");
+      if (!status.ok()) record_result(status, "deleting expired attempts");
     }
-    if (is_loaded_ && until_news_ms() == 0) share();
+    if (is_loaded_ && until_next_poll_ms() == 0) poll();
     std::vector<Item> batch;
     if (!next_batch(batch)) return;
     if (batch.empty()) continue;
     const absl::Status status = write(batch);
-    note(status, "writing");
-    if (!settle(std::move(batch), status.ok())) return;
+    record_result(status, "writing");
+    if (!finish_batch(std::move(batch), status.ok())) return;
   }
 }
 
-void History::read_back() {
+void History::initial_load() {
   const absl::Status status = load();
-  note(status, "loading");
+  record_result(status, "loading");
   if (!status.ok()) return;
   {
     const std::lock_guard lock(mutex_);
     is_loaded_ = true;
   }
-  settled_.notify_all();
+  idle_.notify_all();
 }
 
-base::DurationMs History::until_news_ms() const {
-  if (config_.share_every_ms == 0) return kSweepEveryMs;
-  return std::max<base::DurationMs>(0, news_at_ms_ - pool_.clock().steady_ms());
+base::DurationMs History::until_next_poll_ms() const {
+  if (config_.poll_interval_ms == 0) return kSweepIntervalMs;
+  return std::max<base::DurationMs>(0, next_poll_ms_ - pool_.clock().steady_ms());
 }
 
-void History::share() {
-  const absl::Status status = read_news();
-  news_at_ms_ = pool_.clock().steady_ms() + config_.share_every_ms;
+void History::poll() {
+  const absl::Status status = read_new_rows();
+  next_poll_ms_ = pool_.clock().steady_ms() + config_.poll_interval_ms;
   const std::lock_guard lock(mutex_);
-  if (!status.ok()) ++counters_.failures;
-  no_news_reason_ = status.ok() ? "" : "polling the attempts of other instances: " + base::str(status.message());
+  if (!status.ok()) ++stats_.failures;
+  poll_error_ =
+      status.ok() ? "" : "polling the attempts of other instances: " + base::str(status.message());
 }
 
 // Waits for the first item, then up to `flush_ms` for more, and moves them into `batch`, which
 // stays empty on a timeout. Returns false if the thread should exit.
 bool History::next_batch(std::vector<Item>& batch) {
-  const auto at_most = [this](base::DurationMs wait_ms) {
-    return std::chrono::milliseconds(std::min(wait_ms, until_news_ms()));
+  const auto wait_limit = [this](base::DurationMs wait_ms) {
+    return std::chrono::milliseconds(std::min(wait_ms, until_next_poll_ms()));
   };
   std::unique_lock lock(mutex_);
-  wake_.wait_for(lock, is_loaded_ ? at_most(kSweepEveryMs) : std::chrono::milliseconds(kRetryMs),
+  wake_.wait_for(lock,
+                 is_loaded_ ? wait_limit(kSweepIntervalMs) : std::chrono::milliseconds(kRetryMs),
                  [this] { return stopping_ || (is_loaded_ && !queue_.empty()); });
   if (!queue_.empty() && is_loaded_) {
-    wake_.wait_for(lock, at_most(config_.flush_ms),
+    wake_.wait_for(lock, wait_limit(config_.flush_ms),
                    [this] { return stopping_ || queue_.size() >= config_.batch_max; });
   }
   if (stopping_ && (queue_.empty() || !is_loaded_)) return false;
@@ -218,13 +220,13 @@ bool History::next_batch(std::vector<Item>& batch) {
 
 // Updates the queue after a write. A failed batch returns to the front of the queue, as far as it
 // fits, and is retried after a delay. Returns false if the thread should exit.
-bool History::settle(std::vector<Item> batch, bool written) {
+bool History::finish_batch(std::vector<Item> batch, bool written) {
   std::unique_lock lock(mutex_);
   writing_ = false;
   if (written) {
-    counters_.written += batch.size();
+    stats_.written += batch.size();
     lock.unlock();
-    settled_.notify_all();
+    idle_.notify_all();
     return true;
   }
   if (stopping_) return false;
@@ -232,7 +234,7 @@ bool History::settle(std::vector<Item> batch, bool written) {
     if (queue_.size() < config_.queue_max) {
       queue_.push_front(std::move(*item));
     } else {
-      ++counters_.dropped;
+      ++stats_.dropped;
     }
   }
   wake_.wait_for(lock, std::chrono::milliseconds(kRetryMs), [this] { return stopping_; });
@@ -240,44 +242,47 @@ bool History::settle(std::vector<Item> batch, bool written) {
 }
 
 absl::Status History::load() {
-  const auto deadline = [this] { return base::Deadline::after(pool_.clock(), kDatabaseMs); };
+  const auto deadline = [this] { return base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs); };
   if (!config_.key_check.empty()) {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                                pool_.query(kCheckKey, {config_.key_check}, deadline()));
     if (rows[0].raw("value") != config_.key_check) {
-      if (!std::exchange(told_wrong_key_, true)) wrong_key_();
-      return absl::FailedPreconditionError("the database was created with a different platform key");
+      if (!std::exchange(wrong_key_reported_, true)) on_wrong_key_();
+      return absl::FailedPreconditionError(
+          "the database was created with a different platform key");
     }
   }
   // Takes the snapshot before the first page, so that the first poll finds the rows that were
   // written during the load.
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto now, pool_.query(kSnapshot, {}, deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto snapshot, pool_.query(kSnapshot, {}, deadline()));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto oldest,
-                             pool_.query(kOldest, {config_.rebuild_max}, deadline()));
+                             pool_.query(kOldest, {config_.load_max}, deadline()));
   const int64_t at_ms =
       std::max(oldest[0].int64("at_ms"), pool_.clock().wall_ms() - config_.retention_ms);
-  BOOKSTORE_RETURN_IF_ERROR(read_pages(kPage, at_ms, INT64_MIN, &Counters::loaded));
-  unread_.on_read(now[0].int64("oldest"), now[0].int64("next"), pool_.clock().steady_ms());
+  BOOKSTORE_RETURN_IF_ERROR(read_pages(kPage, at_ms, INT64_MIN, &Stats::loaded));
+  watermark_.on_read(snapshot[0].int64("oldest"), snapshot[0].int64("next"),
+                     pool_.clock().steady_ms());
   return absl::OkStatus();
 }
 
 // Reads the rows written since the watermark. These include this instance's own rows, which the
 // counters deduplicate.
-absl::Status History::read_news() {
-  const auto deadline = base::Deadline::after(pool_.clock(), kDatabaseMs);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto now, pool_.query(kSnapshot, {}, deadline));
-  BOOKSTORE_RETURN_IF_ERROR(read_pages(kNews, unread_.from() - 1, INT64_MAX, &Counters::shared));
-  unread_.on_read(now[0].int64("oldest"), now[0].int64("next"), pool_.clock().steady_ms());
+absl::Status History::read_new_rows() {
+  const auto deadline = base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto snapshot, pool_.query(kSnapshot, {}, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(read_pages(kNewRows, watermark_.from() - 1, INT64_MAX, &Stats::shared));
+  watermark_.on_read(snapshot[0].int64("oldest"), snapshot[0].int64("next"),
+                     pool_.clock().steady_ms());
   return absl::OkStatus();
 }
 
 // Reads all rows after the keyset cursor (mark, intent) and passes them to the callback in pages.
 absl::Status History::read_pages(const postgres::Statement& next_page, int64_t mark, int64_t intent,
-                                 uint64_t Counters::*count) {
+                                 uint64_t Stats::*count) {
   for (;;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                               pool_.query(next_page, {mark, intent, kPageRows},
-                                           base::Deadline::after(pool_.clock(), kDatabaseMs)));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto rows, pool_.query(next_page, {mark, intent, kPageRows},
+                                     base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs)));
     if (rows.empty()) return absl::OkStatus();
     Page page;
     for (size_t i = 0; i < rows.rows(); ++i) {
@@ -286,11 +291,11 @@ absl::Status History::read_pages(const postgres::Statement& next_page, int64_t m
         page.declined_orders.emplace_back(page.attempts.back().order, *declined_at_ms);
       }
     }
-    loaded_(page);
+    on_page_(page);
     mark = rows[rows.rows() - 1].int64("mark");
-    intent = stored(page.attempts.back().intent);
+    intent = to_bigint(page.attempts.back().intent);
     const std::lock_guard lock(mutex_);
-    counters_.*count += page.attempts.size();
+    stats_.*count += page.attempts.size();
     if (static_cast<int64_t>(page.attempts.size()) < kPageRows) return absl::OkStatus();
     if (stopping_) return absl::CancelledError("stopping");
   }
@@ -302,25 +307,25 @@ absl::Status History::write(const std::vector<Item>& items) {
   std::vector<int64_t> declined, declined_at;
   for (auto item = items.rbegin(); item != items.rend(); ++item) {
     if (!item->is_attempt) {
-      declined.push_back(stored(item->declined.intent));
+      declined.push_back(to_bigint(item->declined.intent));
       declined_at.push_back(item->declined.at_ms);
       continue;
     }
     const Attempt& attempt = item->attempt;
-    const auto same = std::find(intent.begin(), intent.end(), stored(attempt.intent));
-    if (same != intent.end()) continue;
-    intent.push_back(stored(attempt.intent));
-    order.push_back(stored(attempt.order));
+    const auto duplicate = std::find(intent.begin(), intent.end(), to_bigint(attempt.intent));
+    if (duplicate != intent.end()) continue;
+    intent.push_back(to_bigint(attempt.intent));
+    order.push_back(to_bigint(attempt.order));
     at.push_back(attempt.at_ms);
-    card.push_back(stored(attempt.keys[0]));
-    email.push_back(stored(attempt.keys[1]));
-    address.push_back(stored(attempt.keys[2]));
-    network.push_back(stored(attempt.keys[3]));
-    recipient.push_back(stored(attempt.keys[4]));
+    card.push_back(to_bigint(attempt.keys[0]));
+    email.push_back(to_bigint(attempt.keys[1]));
+    address.push_back(to_bigint(attempt.keys[2]));
+    network.push_back(to_bigint(attempt.keys[3]));
+    recipient.push_back(to_bigint(attempt.keys[4]));
     currency.push_back(attempt.currency);
     amount.push_back(attempt.amount_minor);
   }
-  return postgres::in_transaction(pool_, base::Deadline::after(pool_.clock(), kDatabaseMs),
+  return postgres::in_transaction(pool_, base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs),
                                   [&](postgres::Transaction& transaction) -> absl::Status {
                                     postgres::Batch batch = transaction.batch();
                                     if (!intent.empty()) {
@@ -337,7 +342,8 @@ absl::Status History::write(const std::vector<Item>& items) {
 absl::Status History::sweep() {
   const int64_t before_ms = pool_.clock().wall_ms() - config_.retention_ms;
   return pool_
-      .query(kSweep, {before_ms, kSweepRowsMax}, base::Deadline::after(pool_.clock(), kDatabaseMs))
+      .query(kSweep, {before_ms, kSweepRowsMax},
+             base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs))
       .status();
 }
 

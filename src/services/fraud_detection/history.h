@@ -34,10 +34,10 @@ class History {
     size_t queue_max = 20'000;
     // Interval at which queued items are written and the rows of other instances are polled. 0
     // disables polling.
-    base::DurationMs share_every_ms = 0;
+    base::DurationMs poll_interval_ms = 0;
     base::DurationMs retention_ms = int64_t{30} * 24 * kHourMs;
     // Loads at most this many of the newest attempts at startup, which takes about two seconds.
-    int64_t rebuild_max = 500'000;
+    int64_t load_max = 500'000;
     // crypto::key_check_value of the platform key. Stored subject keys are only valid under that
     // key. Empty skips the check.
     std::string key_check;
@@ -52,15 +52,16 @@ class History {
     std::vector<Attempt> attempts;
     std::vector<std::pair<uint64_t, base::WallMs>> declined_orders;
   };
-  using Loaded = std::function<void(const Page&)>;
-  struct Counters {
+  using PageCallback = std::function<void(const Page&)>;
+  struct Stats {
     uint64_t written = 0, dropped = 0, failures = 0, loaded = 0, shared = 0;
     size_t queued = 0;
   };
 
   // Starts the background thread. `on_wrong_key` is called at most once, if the database was
   // created with a different platform key. `pool` must outlive this object.
-  History(postgres::Pool& pool, Config config, Loaded loaded, std::function<void()> wrong_key);
+  History(postgres::Pool& pool, Config config, PageCallback loaded,
+          std::function<void()> on_wrong_key);
   ~History();  // Flushes the queue if the database is available.
   History(const History&) = delete;
   History& operator=(const History&) = delete;
@@ -71,11 +72,11 @@ class History {
 
   // Returns why the history is degraded. Returns an empty string if the initial load has finished
   // and the last write and the last poll succeeded.
-  std::string reason() const;
+  std::string degraded_reason() const;
   // Blocks until the initial load has finished and all queued items are written. Returns false if
   // the deadline passes first.
-  bool wait_settled(base::Deadline deadline);
-  Counters counters() const;
+  bool wait_until_idle(base::Deadline deadline);
+  Stats stats() const;
 
  private:
   struct Item {
@@ -84,38 +85,38 @@ class History {
     Declined declined;
   };
   void run();
-  void read_back();
-  void share();
-  base::DurationMs until_news_ms() const;
+  void initial_load();
+  void poll();
+  base::DurationMs until_next_poll_ms() const;
   bool next_batch(std::vector<Item>& batch);
-  bool settle(std::vector<Item> batch, bool written);
+  bool finish_batch(std::vector<Item> batch, bool written);
   void enqueue(Item item);
   absl::Status load();
-  absl::Status read_news();
+  absl::Status read_new_rows();
   absl::Status read_pages(const postgres::Statement& next_page, int64_t mark, int64_t intent,
-                          uint64_t Counters::*count);
+                          uint64_t Stats::*count);
   absl::Status write(const std::vector<Item>& items);
   absl::Status sweep();
-  void note(const absl::Status& status, const char* what);
+  void record_result(const absl::Status& status, const char* action);
 
   postgres::Pool& pool_;
   const Config config_;
-  const Loaded loaded_;
-  const std::function<void()> wrong_key_;
+  const PageCallback on_page_;
+  const std::function<void()> on_wrong_key_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable wake_;
-  std::condition_variable settled_;
+  std::condition_variable idle_;
   std::deque<Item> queue_;
   bool is_loaded_ = false;  // Written only by the background thread, which may read it unlocked.
   bool writing_ = false;
   bool stopping_ = false;
   // The next three members are used only by the background thread.
-  bool told_wrong_key_ = false;
-  Unread unread_;
-  base::SteadyMs news_at_ms_ = 0;  // Time of the next poll.
-  std::string reason_ = "the attempt history is not loaded yet";
-  std::string no_news_reason_;
-  Counters counters_;
+  bool wrong_key_reported_ = false;
+  ReadWatermark watermark_;
+  base::SteadyMs next_poll_ms_ = 0;  // Time of the next poll.
+  std::string last_error_ = "the attempt history is not loaded yet";
+  std::string poll_error_;
+  Stats stats_;
   std::thread thread_;
 };
 

@@ -48,9 +48,9 @@ class HistoryTest : public ::testing::Test {
       const std::lock_guard lock(mutex);
       if (counters.decline(order, at_ms)) history.decline({counters.intent_of(order), at_ms});
     }
-    Counts look(const Attempt& attempt, base::WallMs now_ms) {
+    Counts get_counts(const Attempt& attempt, base::WallMs now_ms) {
       const std::lock_guard lock(mutex);
-      return counters.look(attempt, now_ms);
+      return counters.get_counts(attempt, now_ms);
     }
 
     std::mutex mutex;  // Guards `counters`.
@@ -62,10 +62,10 @@ class HistoryTest : public ::testing::Test {
     return std::make_unique<Process>(database_->pool(), std::move(config));
   }
   // Returns true if the counts of card 9 reach the given values before the deadline.
-  bool counts_within(Process& process, uint32_t attempts, uint32_t declines) {
+  bool wait_for_counts(Process& process, uint32_t attempts, uint32_t declines) {
     const base::Deadline deadline = database_->deadline();
     while (!deadline.passed(database_->clock())) {
-      const SubjectCounts card = process.look(attempt(1, 9), now_ms_).of[0];
+      const SubjectCounts card = process.get_counts(attempt(1, 9), now_ms_).by_subject[0];
       EXPECT_LE(card.attempts[3], attempts) << "counted twice";
       if (card.attempts[3] == attempts && card.declines[3] == declines) return true;
       std::this_thread::yield();
@@ -87,56 +87,56 @@ class HistoryTest : public ::testing::Test {
 
 TEST_F(HistoryTest, RestartRestoresCounters) {
   auto first = start({.flush_ms = 5});
-  ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
-  EXPECT_EQ(first->history.reason(), "");
+  ASSERT_TRUE(first->history.wait_until_idle(database_->deadline()));
+  EXPECT_EQ(first->history.degraded_reason(), "");
   for (uint64_t intent = 1; intent <= 700; ++intent)
     first->attempt(attempt(intent, intent % 9 + 1));
   for (uint64_t intent = 1; intent <= 5; ++intent) first->attempt(attempt(intent, intent % 9 + 1));
   for (uint64_t order = 1'001; order <= 1'040; ++order) first->decline(order, now_ms_);
-  ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
-  const Counts before = first->look(attempt(700, 3), now_ms_);
+  ASSERT_TRUE(first->history.wait_until_idle(database_->deadline()));
+  const Counts before = first->get_counts(attempt(700, 3), now_ms_);
   first.reset();
 
   auto second = start();
-  ASSERT_TRUE(second->history.wait_settled(database_->deadline()));
-  const Counts after = second->look(attempt(700, 3), now_ms_);
+  ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));
+  const Counts after = second->get_counts(attempt(700, 3), now_ms_);
   for (size_t subject = 0; subject < kSubjectCount; ++subject) {
-    EXPECT_EQ(after.of[subject].attempts, before.of[subject].attempts) << subject;
-    EXPECT_EQ(after.of[subject].declines, before.of[subject].declines) << subject;
-    EXPECT_EQ(after.of[subject].distinct, before.of[subject].distinct) << subject;
+    EXPECT_EQ(after.by_subject[subject].attempts, before.by_subject[subject].attempts) << subject;
+    EXPECT_EQ(after.by_subject[subject].declines, before.by_subject[subject].declines) << subject;
+    EXPECT_EQ(after.by_subject[subject].distinct, before.by_subject[subject].distinct) << subject;
   }
-  EXPECT_EQ(after.of[1].attempts[1], 700u);
-  EXPECT_EQ(after.of[1].declines[1], 40u);
+  EXPECT_EQ(after.by_subject[1].attempts[1], 700u);
+  EXPECT_EQ(after.by_subject[1].declines[1], 40u);
   EXPECT_EQ(after.customer_orders, before.customer_orders);
-  EXPECT_EQ(second->history.counters().loaded, 700u);
+  EXPECT_EQ(second->history.stats().loaded, 700u);
   EXPECT_FALSE(second->counters.record(attempt(1, 2))) << "the intent was counted before";
 }
 
 TEST_F(HistoryTest, DestructorFlushesQueue) {
   auto first = start({.flush_ms = 60'000});
-  ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
+  ASSERT_TRUE(first->history.wait_until_idle(database_->deadline()));
   first->attempt(attempt(1, 1));
   first.reset();
   auto second = start();
-  ASSERT_TRUE(second->history.wait_settled(database_->deadline()));
-  EXPECT_EQ(second->history.counters().loaded, 1u);
+  ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));
+  EXPECT_EQ(second->history.stats().loaded, 1u);
 }
 
 TEST_F(HistoryTest, LoadsOnlyNewestAttemptsAndDeletesExpiredOnes) {
   auto first = start({.flush_ms = 5});
-  ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
+  ASSERT_TRUE(first->history.wait_until_idle(database_->deadline()));
   for (uint64_t intent = 1; intent <= 50; ++intent) first->attempt(attempt(intent, intent));
-  ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
+  ASSERT_TRUE(first->history.wait_until_idle(database_->deadline()));
   first.reset();
-  auto second = start({.rebuild_max = 10});
-  ASSERT_TRUE(second->history.wait_settled(database_->deadline()));
-  EXPECT_EQ(second->history.counters().loaded, 10u);
-  EXPECT_TRUE(second->look(attempt(1, 1), now_ms_).of[0].attempts[1] == 1);
-  EXPECT_TRUE(second->look(attempt(50, 50), now_ms_).of[0].attempts[1] == 0);
+  auto second = start({.load_max = 10});
+  ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));
+  EXPECT_EQ(second->history.stats().loaded, 10u);
+  EXPECT_TRUE(second->get_counts(attempt(1, 1), now_ms_).by_subject[0].attempts[1] == 1);
+  EXPECT_TRUE(second->get_counts(attempt(50, 50), now_ms_).by_subject[0].attempts[1] == 0);
   second.reset();
   // With a negative retention, every row has expired.
   auto third = start({.retention_ms = -1'000});
-  ASSERT_TRUE(third->history.wait_settled(database_->deadline()));
+  ASSERT_TRUE(third->history.wait_until_idle(database_->deadline()));
   third.reset();
   const auto rows = database_->pool().query({"SELECT count(*) AS n FROM fraud.attempt"}, {},
                                             database_->deadline());
@@ -145,21 +145,21 @@ TEST_F(HistoryTest, LoadsOnlyNewestAttemptsAndDeletesExpiredOnes) {
 }
 
 TEST_F(HistoryTest, CountersOfSeveralInstancesConverge) {
-  auto first = start({.share_every_ms = 5});
-  auto second = start({.share_every_ms = 5});
-  ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
-  ASSERT_TRUE(second->history.wait_settled(database_->deadline()));
+  auto first = start({.poll_interval_ms = 5});
+  auto second = start({.poll_interval_ms = 5});
+  ASSERT_TRUE(first->history.wait_until_idle(database_->deadline()));
+  ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));
   // Thirty attempts with one card alternate between the instances. One is then recorded again.
   for (uint64_t intent = 1; intent <= 30; ++intent)
     (intent % 2 == 0 ? first : second)->attempt(attempt(intent, 9));
   second->attempt(attempt(2, 9));
-  EXPECT_TRUE(counts_within(*first, 30, 0));
-  EXPECT_TRUE(counts_within(*second, 30, 0));
+  EXPECT_TRUE(wait_for_counts(*first, 30, 0));
+  EXPECT_TRUE(wait_for_counts(*second, 30, 0));
   first->decline(1'002, now_ms_);
   second->decline(1'001, now_ms_);
-  EXPECT_TRUE(counts_within(*first, 30, 2));
-  EXPECT_TRUE(counts_within(*second, 30, 2));
-  EXPECT_EQ(first->history.reason(), "");
+  EXPECT_TRUE(wait_for_counts(*first, 30, 2));
+  EXPECT_TRUE(wait_for_counts(*second, 30, 2));
+  EXPECT_EQ(first->history.degraded_reason(), "");
 }
 
 // An index build or an import can keep PostgreSQL's oldest transaction open for a long time.
@@ -172,35 +172,35 @@ TEST_F(HistoryTest, UnrelatedLongTransactionDoesNotDelayPolling) {
                         " SELECT pg_current_xact_id()",
                         database_->deadline())
                   .ok());
-  auto first = start({.share_every_ms = 5});
-  auto second = start({.share_every_ms = 5});
-  ASSERT_TRUE(second->history.wait_settled(database_->deadline()));
+  auto first = start({.poll_interval_ms = 5});
+  auto second = start({.poll_interval_ms = 5});
+  ASSERT_TRUE(second->history.wait_until_idle(database_->deadline()));
   for (uint64_t intent = 1; intent <= 3; ++intent) {
     first->attempt(attempt(intent, 9));
-    EXPECT_TRUE(counts_within(*second, static_cast<uint32_t>(intent), 0));
+    EXPECT_TRUE(wait_for_counts(*second, static_cast<uint32_t>(intent), 0));
   }
 }
 
 TEST_F(HistoryTest, RejectsDatabaseOfDifferentPlatformKey) {
   auto first = start({.key_check = "ours"});
-  ASSERT_TRUE(first->history.wait_settled(database_->deadline()));
+  ASSERT_TRUE(first->history.wait_until_idle(database_->deadline()));
   first.reset();
   auto second = start({.key_check = "theirs"});
   EXPECT_EQ(second->wrong_key.get_future().wait_for(std::chrono::seconds(20)),
             std::future_status::ready);
-  EXPECT_EQ(second->history.counters().loaded, 0u);
-  EXPECT_NE(second->history.reason(), "");
+  EXPECT_EQ(second->history.stats().loaded, 0u);
+  EXPECT_NE(second->history.degraded_reason(), "");
 }
 
 TEST_F(HistoryTest, LogsOutageOnceAndThenRecovery) {
   auto process = start({.flush_ms = 5});
-  ASSERT_TRUE(process->history.wait_settled(database_->deadline()));
+  ASSERT_TRUE(process->history.wait_until_idle(database_->deadline()));
   const telemetry::CapturedLog log;  // An earlier test may have ended during an outage.
-  database_->let_in(false);
+  database_->allow_connections(false);
   process->attempt(attempt(1, 1));
   while (log.of("attempt_write_failed").empty()) std::this_thread::yield();
-  database_->let_in(true);
-  ASSERT_TRUE(process->history.wait_settled(database_->deadline()));
+  database_->allow_connections(true);
+  ASSERT_TRUE(process->history.wait_until_idle(database_->deadline()));
   process.reset();
   EXPECT_THAT(log.of("attempt_write_failed"),
               ElementsAre(HasSubstr("error=\"UNAVAILABLE: writing: ")));
@@ -216,10 +216,10 @@ TEST(History, DropsOldestItemsWithoutBlockingWhenDatabaseIsDown) {
   for (uint64_t intent = 1; intent <= 1'000; ++intent) {
     history.record({.intent = intent, .at_ms = 1});
   }
-  const History::Counters counters = history.counters();
+  const History::Stats counters = history.stats();
   EXPECT_EQ(counters.queued, 100u);
   EXPECT_EQ(counters.dropped, 900u);
-  EXPECT_NE(history.reason(), "");
+  EXPECT_NE(history.degraded_reason(), "");
   EXPECT_THAT(log.of("attempts_dropped"), ElementsAre("attempts_dropped queued=100 dropped=1"));
 }
 

@@ -11,7 +11,7 @@ namespace bookstore::fraud_detection {
 namespace {
 
 // Parses one bound of a range, such as "16777216" or "2001:200::".
-std::optional<base::IpAddress> parse_end(std::string_view text) {
+std::optional<base::IpAddress> parse_bound(std::string_view text) {
   uint32_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size()) {
@@ -41,9 +41,9 @@ absl::Status IpCountries::add_file(const std::filesystem::path& file) {
     const std::string_view text = line;
     const size_t first = text.find(',');
     const size_t second = first == text.npos ? text.npos : text.find(',', first + 1);
-    const auto from = parse_end(text.substr(0, first));
-    const auto to =
-        second == text.npos ? std::nullopt : parse_end(text.substr(first + 1, second - first - 1));
+    const auto from = parse_bound(text.substr(0, first));
+    const auto to = second == text.npos ? std::nullopt
+                                        : parse_bound(text.substr(first + 1, second - first - 1));
     if (!from || !to || *to < *from || text.size() != second + 3) {
       return absl::InvalidArgumentError(
           absl::StrCat(file.string(), ":", number, ": expected FROM,TO,CC"));

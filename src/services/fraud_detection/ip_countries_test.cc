@@ -45,7 +45,8 @@ TEST_F(IpCountriesTest, MalformedLineIsReportedWithLineNumber) {
     const auto read =
         IpCountries::read({file("bad", "16777216,16777471,AU\n" + std::string(line))});
     EXPECT_EQ(read.status().code(), absl::StatusCode::kInvalidArgument) << line;
-    EXPECT_NE(read.status().message().find("bad:2: expected FROM,TO,CC"), absl::string_view::npos) << line;
+    EXPECT_NE(read.status().message().find("bad:2: expected FROM,TO,CC"), absl::string_view::npos)
+        << line;
   }
   EXPECT_FALSE(IpCountries::read({"/nowhere/geoip"}).ok());
   EXPECT_EQ(country_of(IpCountries(), "1.0.0.0"), "");

@@ -17,9 +17,9 @@ namespace bookstore::fraud_detection {
 // insertion nor eviction allocates. Small long-lived allocations would otherwise be interleaved
 // with short-lived per-request ones and fragment the heap.
 template <class Value>
-class Recent {
+class LruMap {
  public:
-  explicit Recent(size_t capacity) : capacity_(capacity) {
+  explicit LruMap(size_t capacity) : capacity_(capacity) {
     BOOKSTORE_CHECK(capacity > 0 && capacity < kNone, capacity);
     items_.reserve(capacity);
     index_.reserve(capacity + 1);  // A new key is inserted before the oldest is evicted.
@@ -27,11 +27,11 @@ class Recent {
 
   // Returns the value for `key`, default-constructed if the key is new, and marks it as most
   // recently used. Sets `*is_new` if given. The reference is valid until the next call.
-  Value& use(uint64_t key, bool* is_new = nullptr) {
+  Value& get_or_insert(uint64_t key, bool* is_new = nullptr) {
     const auto [found, inserted] = index_.try_emplace(key, kNone);
     if (is_new != nullptr) *is_new = inserted;
     if (inserted) {
-      found->second = place_for(key);
+      found->second = allocate_slot(key);
     } else {
       unlink(found->second);
     }
@@ -43,9 +43,9 @@ class Recent {
     const auto found = index_.find(key);
     return found == index_.end() ? nullptr : &items_[found->second].value;
   }
-  const Value* find(uint64_t key) const { return const_cast<Recent*>(this)->find(key); }
+  const Value* find(uint64_t key) const { return const_cast<LruMap*>(this)->find(key); }
   size_t size() const { return items_.size(); }
-  uint64_t forgotten() const { return forgotten_; }
+  uint64_t evictions() const { return evictions_; }
 
  private:
   static constexpr uint32_t kNone = UINT32_MAX;
@@ -56,26 +56,26 @@ class Recent {
   };
 
   // Returns an unlinked slot for `key`. Evicts the least recently used key if the map is full.
-  uint32_t place_for(uint64_t key) {
+  uint32_t allocate_slot(uint64_t key) {
     if (items_.size() < capacity_) {
       items_.push_back({key, Value()});
       return static_cast<uint32_t>(items_.size() - 1);
     }
-    const uint32_t place = oldest_;
-    unlink(place);
-    index_.erase(std::exchange(items_[place].key, key));
-    items_[place].value = Value();
-    ++forgotten_;
-    return place;
+    const uint32_t slot = oldest_;
+    unlink(slot);
+    index_.erase(std::exchange(items_[slot].key, key));
+    items_[slot].value = Value();
+    ++evictions_;
+    return slot;
   }
-  void link_first(uint32_t place) {
-    items_[place].newer = kNone;
-    items_[place].older = newest_;
-    (newest_ == kNone ? oldest_ : items_[newest_].newer) = place;
-    newest_ = place;
+  void link_first(uint32_t slot) {
+    items_[slot].newer = kNone;
+    items_[slot].older = newest_;
+    (newest_ == kNone ? oldest_ : items_[newest_].newer) = slot;
+    newest_ = slot;
   }
-  void unlink(uint32_t place) {
-    const auto [newer, older] = std::pair(items_[place].newer, items_[place].older);
+  void unlink(uint32_t slot) {
+    const auto [newer, older] = std::pair(items_[slot].newer, items_[slot].older);
     (newer == kNone ? newest_ : items_[newer].older) = older;
     (older == kNone ? oldest_ : items_[older].newer) = newer;
   }
@@ -85,7 +85,7 @@ class Recent {
   absl::flat_hash_map<uint64_t, uint32_t> index_;
   uint32_t newest_ = kNone;
   uint32_t oldest_ = kNone;
-  uint64_t forgotten_ = 0;
+  uint64_t evictions_ = 0;
 };
 
 }  // namespace bookstore::fraud_detection

@@ -15,9 +15,9 @@ namespace {
 // order.
 RC_GTEST_PROP(LruMap, KeepsExactlyTheMostRecentlyUsedKeys, ()) {
   const auto capacity = *rc::gen::inRange<size_t>(1, 6);
-  Recent<std::string> recent(capacity);
+  LruMap<std::string> map(capacity);
   std::vector<std::pair<uint64_t, std::string>> expected;  // Oldest first.
-  uint64_t forgotten = 0;
+  uint64_t evictions = 0;
   for (const uint64_t key : *rc::gen::container<std::vector<uint64_t>>(rc::gen::inRange(0, 9))) {
     const auto known = std::find_if(expected.begin(), expected.end(),
                                     [&](const auto& item) { return item.first == key; });
@@ -26,21 +26,22 @@ RC_GTEST_PROP(LruMap, KeepsExactlyTheMostRecentlyUsedKeys, ()) {
     if (was_known) expected.erase(known);
     if (expected.size() == capacity) {
       expected.erase(expected.begin());
-      ++forgotten;
+      ++evictions;
     }
     item.second += "used ";
     expected.push_back(item);
 
     bool is_new = false;
-    recent.use(key, &is_new) += "used ";
+    map.get_or_insert(key, &is_new) += "used ";
     RC_ASSERT(is_new == !was_known);
-    RC_ASSERT(recent.size() == expected.size() && recent.forgotten() == forgotten);
+    RC_ASSERT(map.size() == expected.size() && map.evictions() == evictions);
     for (uint64_t other = 0; other < 9; ++other) {
-      const auto there = std::find_if(expected.begin(), expected.end(),
-                                      [&](const auto& one) { return one.first == other; });
-      const std::string* value = recent.find(other);
-      RC_ASSERT((value != nullptr) == (there != expected.end()));
-      if (value != nullptr) RC_ASSERT(*value == there->second);
+      const auto model_entry =
+          std::find_if(expected.begin(), expected.end(),
+                       [&](const auto& entry) { return entry.first == other; });
+      const std::string* value = map.find(other);
+      RC_ASSERT((value != nullptr) == (model_entry != expected.end()));
+      if (value != nullptr) RC_ASSERT(*value == model_entry->second);
     }
   }
 }

@@ -7,10 +7,10 @@ namespace bookstore::fraud_detection {
 namespace {
 
 // Files of Debian's tor-geoipdb package.
-constexpr const char* kInstalled[] = {"/usr/share/tor/geoip", "/usr/share/tor/geoip6"};
+constexpr const char* kDefaultGeoIpFiles[] = {"/usr/share/tor/geoip", "/usr/share/tor/geoip6"};
 
 // An attempt at one instance reaches the others within twice this interval (docs/adr/0045).
-constexpr base::DurationMs kShareEveryMs = 100;
+constexpr base::DurationMs kPollIntervalMs = 100;
 
 }  // namespace
 
@@ -29,15 +29,16 @@ void Options::declare(process::Process& process) {
   process.flag("shared-counters", &shared_counters,
                "Share velocity counters with other instances through the database");
   process.option("subjects-max", &subjects_max,
-                 "Maximum cards, e-mails, addresses, networks and recipients tracked, per kind", 100, 10'000'000);
-  process.option("intents-max", &intents_max, "Maximum purchase intents kept to deduplicate retries", 100,
-                 100'000'000);
+                 "Maximum cards, e-mails, addresses, networks and recipients tracked, per kind",
+                 100, 10'000'000);
+  process.option("intents-max", &intents_max,
+                 "Maximum purchase intents kept to deduplicate retries", 100, 100'000'000);
 }
 
 std::vector<std::filesystem::path> Options::ip_country_files() const {
   std::vector<std::filesystem::path> files;
   if (ip_countries.empty()) {
-    for (const char* file : kInstalled) {
+    for (const char* file : kDefaultGeoIpFiles) {
       if (std::filesystem::exists(file)) files.emplace_back(file);
     }
     return files;
@@ -48,7 +49,8 @@ std::vector<std::filesystem::path> Options::ip_country_files() const {
 }
 
 History::Config Options::history(std::string key_check) const {
-  return {.share_every_ms = shared_counters ? kShareEveryMs : 0, .key_check = std::move(key_check)};
+  return {.poll_interval_ms = shared_counters ? kPollIntervalMs : 0,
+          .key_check = std::move(key_check)};
 }
 
 Counters::Config Options::counters() const {

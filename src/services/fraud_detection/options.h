@@ -15,7 +15,7 @@ namespace bookstore::fraud_detection {
 struct Options {
   std::string database;
   std::string key_file;
-  std::string rules;  // Rules file. If empty, the built-in rules are used.
+  std::string rules;         // Rules file. If empty, the built-in rules are used.
   std::string shadow_rules;  // Shadow rules file. Optional.
   std::string ip_countries;  // Comma-separated files. If empty, those of tor-geoipdb, if installed.
   bool shared_counters = false;

@@ -14,10 +14,10 @@ namespace bookstore::fraud_detection {
 // then re-read an hour of attempts. Writers of attempts finish within kWriteTimeMaxMs, so the
 // watermark also advances past all transactions that are older than that. Does no I/O. Not
 // thread-safe.
-class Unread {
+class ReadWatermark {
  public:
   // Upper bound on the duration of a transaction that writes attempts.
-  static constexpr base::DurationMs kWritingMaxMs = 10'000;
+  static constexpr base::DurationMs kWriteTimeMaxMs = 10'000;
 
   // Returns the transaction id from which the next poll must read.
   int64_t from() const { return from_; }
@@ -26,11 +26,11 @@ class Unread {
   // snapshot taken before it: the oldest running transaction and the first that had not started.
   void on_read(int64_t oldest, int64_t next, base::SteadyMs now_ms) {
     reads_.push_back({now_ms, next});
-    while (reads_.front().at_ms <= now_ms - kWritingMaxMs) {
-      ended_ = reads_.front().next;
+    while (reads_.front().at_ms <= now_ms - kWriteTimeMaxMs) {
+      writers_ended_before_ = reads_.front().next;
       reads_.pop_front();
     }
-    from_ = std::max(oldest, ended_);
+    from_ = std::max(oldest, writers_ended_before_);
   }
 
  private:
@@ -39,7 +39,8 @@ class Unread {
     int64_t next;
   };
   std::deque<Read> reads_;  // The reads of the last kWriteTimeMaxMs.
-  int64_t ended_ = 0;  // All writers of attempts with a lower transaction id have ended.
+  int64_t writers_ended_before_ =
+      0;  // All writers of attempts with a lower transaction id have ended.
   int64_t from_ = 0;
 };
 

@@ -8,12 +8,12 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-constexpr std::string_view kGood =
+constexpr std::string_view kValidRules =
     R"({"version":"v1","review_from":0.4,"reject_from":0.7,
         "rules":[{"code":"much","when":{"amount":10,"express":1},"weight":0.3}]})";
 
 TEST(RulesFile, ParsesValidFile) {
-  const auto rules = parse_rules(kGood);
+  const auto rules = parse_rules(kValidRules);
   ASSERT_TRUE(rules.ok()) << rules.status();
   EXPECT_EQ(rules->version, "v1");
   EXPECT_EQ(rules->review_from, 0.4);
@@ -25,14 +25,14 @@ TEST(RulesFile, ParsesValidFile) {
   EXPECT_EQ(rules->rules[0].when[0].at_least, 10);
 }
 
-struct Bad {
+struct InvalidCase {
   const char* from;
   const char* to;
   const char* error;
 };
 
 TEST(RulesFile, ReportsFirstErrorWithJsonPointer) {
-  constexpr Bad kBad[] = {
+  constexpr InvalidCase kInvalidCases[] = {
       {"\"v1\"", "1", "/version: "},
       {"\"v1\"", "\"V 1\"", "/version: "},
       {"0.4", "0.8", "/review_from: must not be above"},
@@ -51,44 +51,44 @@ TEST(RulesFile, ReportsFirstErrorWithJsonPointer) {
       {"\"weight\"", "\"note\":1,\"weight\"", "/rules/0: has an unknown field"},
       {"[{", "[3,{", "/rules/0: must be an object"},
   };
-  for (const Bad& bad : kBad) {
-    std::string text(kGood);
-    const size_t at = text.find(bad.from);
-    ASSERT_NE(at, std::string::npos) << bad.from;
-    text.replace(at, std::string_view(bad.from).size(), bad.to);
+  for (const InvalidCase& invalid : kInvalidCases) {
+    std::string text(kValidRules);
+    const size_t at = text.find(invalid.from);
+    ASSERT_NE(at, std::string::npos) << invalid.from;
+    text.replace(at, std::string_view(invalid.from).size(), invalid.to);
     const auto rules = parse_rules(text);
     ASSERT_FALSE(rules.ok()) << text;
-    EXPECT_TRUE(base::str(rules.status().message()).starts_with(bad.error))
-        << rules.status() << " for " << bad.to;
+    EXPECT_TRUE(base::str(rules.status().message()).starts_with(invalid.error))
+        << rules.status() << " for " << invalid.to;
   }
   EXPECT_FALSE(parse_rules("").ok());
-  EXPECT_FALSE(parse_rules(std::string(kGood) + "x").ok());
+  EXPECT_FALSE(parse_rules(std::string(kValidRules) + "x").ok());
   EXPECT_FALSE(read_rules("/nowhere/rules.json").ok());
 }
 
 // The remaining tests cover the built-in rules.
 
-Counts once() {
+Counts first_attempt_counts() {
   Counts counts;
-  for (SubjectCounts& of : counts.of) {
-    of.attempts.fill(1);
-    for (WindowCounts& different : of.distinct) different.fill(1);
-    of.first_use = true;
+  for (SubjectCounts& subject_counts : counts.by_subject) {
+    subject_counts.attempts.fill(1);
+    for (WindowCounts& distinct_counts : subject_counts.distinct) distinct_counts.fill(1);
+    subject_counts.first_use = true;
   }
   return counts;
 }
 
-Score judge(const Order& order, const Counts& counts = once()) {
+Score score_order(const Order& order, const Counts& counts = first_attempt_counts()) {
   return score(features_of(order, counts), built_in_rules());
 }
 
-SubjectCounts& of(Counts& counts, Subject subject) {
-  return counts.of[static_cast<size_t>(subject)];
+SubjectCounts& counts_of(Counts& counts, Subject subject) {
+  return counts.by_subject[static_cast<size_t>(subject)];
 }
 
 TEST(BuiltInRules, OrdinaryOrderScoresZero) {
-  EXPECT_EQ(judge(ordinary_order()).value, 0);
-  EXPECT_EQ(judge(ordinary_order(), Counts{}).value, 0);
+  EXPECT_EQ(score_order(ordinary_order()).value, 0);
+  EXPECT_EQ(score_order(ordinary_order(), Counts{}).value, 0);
 }
 
 TEST(BuiltInRules, RejectsBulkExpressOrderWithDisposableEmail) {
@@ -98,7 +98,7 @@ TEST(BuiltInRules, RejectsBulkExpressOrderWithDisposableEmail) {
     order.quantity_max = order.items = 99;
     order.amount_minor = 99 * price_minor;
     order.express = true;
-    const Score score = judge(order);
+    const Score score = score_order(order);
     EXPECT_EQ(score.verdict, Verdict::kReject) << price_minor << ": " << score.value;
     ASSERT_GE(score.reasons.size(), 2u);
     EXPECT_EQ(score.reasons[0], "disposable_email_high_amount");
@@ -114,75 +114,81 @@ TEST(BuiltInRules, ApprovesLargeOrderWithoutOtherSignals) {
   order.amount_minor = 100'000'000;
   order.express = true;
   order.at_ms = base::wall_from_civil({2026, 11, 22, 1, 0, 0});  // At night.
-  EXPECT_EQ(judge(order).verdict, Verdict::kApprove) << judge(order).value;
+  EXPECT_EQ(score_order(order).verdict, Verdict::kApprove) << score_order(order).value;
 }
 
 TEST(BuiltInRules, DisposableEmailIsReviewedOnlyAtHighAmount) {
   Order order = ordinary_order();
   order.email = "x@yopmail.com";
-  EXPECT_EQ(judge(order).verdict, Verdict::kApprove);
+  EXPECT_EQ(score_order(order).verdict, Verdict::kApprove);
   order.amount_minor = 15'000;
-  EXPECT_EQ(judge(order).verdict, Verdict::kReview);
+  EXPECT_EQ(score_order(order).verdict, Verdict::kReview);
 }
 
 TEST(BuiltInRules, RejectsReportedCard) {
   Order order = ordinary_order();
   order.card_bin = "410000";
-  EXPECT_EQ(judge(order).verdict, Verdict::kReject);
+  EXPECT_EQ(score_order(order).verdict, Verdict::kReject);
 }
 
 TEST(BuiltInRules, CardTestingIsReviewedThenRejected) {
-  Counts counts = once();
-  SubjectCounts& network = of(counts, Subject::kNetwork);
+  Counts counts = first_attempt_counts();
+  SubjectCounts& network = counts_of(counts, Subject::kNetwork);
   network.attempts.fill(8);
   network.declines.fill(4);
   network.distinct[0].fill(8);
-  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kReview) << "half of them declined";
+  EXPECT_EQ(score_order(ordinary_order(), counts).verdict, Verdict::kReview)
+      << "half of them declined";
   network.attempts.fill(12);
   network.declines.fill(6);
   network.distinct[0].fill(12);
-  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kReject);
-  counts = once();
-  of(counts, Subject::kNetwork).attempts.fill(16);
-  of(counts, Subject::kNetwork).distinct[0].fill(16);
-  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kReject) << "16 cards in a minute";
-  counts = once();
-  of(counts, Subject::kEmail).distinct[0].fill(3);
-  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kApprove) << "a family may use three cards";
-  of(counts, Subject::kEmail).declines.fill(4);
-  EXPECT_EQ(judge(ordinary_order(), counts).verdict, Verdict::kReview);
+  EXPECT_EQ(score_order(ordinary_order(), counts).verdict, Verdict::kReject);
+  counts = first_attempt_counts();
+  counts_of(counts, Subject::kNetwork).attempts.fill(16);
+  counts_of(counts, Subject::kNetwork).distinct[0].fill(16);
+  EXPECT_EQ(score_order(ordinary_order(), counts).verdict, Verdict::kReject)
+      << "16 cards in a minute";
+  counts = first_attempt_counts();
+  counts_of(counts, Subject::kEmail).distinct[0].fill(3);
+  EXPECT_EQ(score_order(ordinary_order(), counts).verdict, Verdict::kApprove)
+      << "a family may use three cards";
+  counts_of(counts, Subject::kEmail).declines.fill(4);
+  EXPECT_EQ(score_order(ordinary_order(), counts).verdict, Verdict::kReview);
 }
 
 // Many unrelated shoppers share an address, a network or a recipient.
 TEST(BuiltInRules, ApprovesOrderFromBusyAddressAndNetwork) {
-  Counts counts = once();
+  Counts counts = first_attempt_counts();
   for (const Subject shared : {Subject::kAddress, Subject::kNetwork, Subject::kRecipient}) {
-    SubjectCounts& crowd = of(counts, shared);
-    crowd.attempts = {10, 100, 600, 2'000, 2'000 + 100 * 6 * 24};
-    for (WindowCounts& different : crowd.distinct) different.fill(Counters::kPartnersMax);
-    crowd.first_use = false;
+    SubjectCounts& shared_counts = counts_of(counts, shared);
+    shared_counts.attempts = {10, 100, 600, 2'000, 2'000 + 100 * 6 * 24};
+    for (WindowCounts& distinct_counts : shared_counts.distinct)
+      distinct_counts.fill(Counters::kLinkedMax);
+    shared_counts.first_use = false;
   }
   // One card in ten is declined, which is a normal rate.
-  of(counts, Subject::kNetwork).declines = {1, 10, 60, 200, 1'500};
-  of(counts, Subject::kAddress).declines = {1, 10, 60, 200, 1'500};
+  counts_of(counts, Subject::kNetwork).declines = {1, 10, 60, 200, 1'500};
+  counts_of(counts, Subject::kAddress).declines = {1, 10, 60, 200, 1'500};
   Order order = ordinary_order();
   order.shipping_country = "PT";
   order.email = "rui@gmail.com";
-  EXPECT_EQ(judge(order, counts).verdict, Verdict::kApprove) << judge(order, counts).value;
-  of(counts, Subject::kNetwork).attempts = {16, 100, 600, 2'000, 2'000 + 100 * 6 * 24};
-  EXPECT_EQ(judge(order, counts).verdict, Verdict::kApprove) << "the network is busy every day";
+  EXPECT_EQ(score_order(order, counts).verdict, Verdict::kApprove)
+      << score_order(order, counts).value;
+  counts_of(counts, Subject::kNetwork).attempts = {16, 100, 600, 2'000, 2'000 + 100 * 6 * 24};
+  EXPECT_EQ(score_order(order, counts).verdict, Verdict::kApprove)
+      << "the network is busy every day";
 }
 
 TEST(BuiltInRules, ManyCardsForOneRecipientAreReviewedOnlyAfterDeclines) {
-  Counts counts = once();
-  SubjectCounts& couple = of(counts, Subject::kRecipient);
-  couple.attempts.fill(12);
-  couple.distinct[0].fill(12);
+  Counts counts = first_attempt_counts();
+  SubjectCounts& recipient = counts_of(counts, Subject::kRecipient);
+  recipient.attempts.fill(12);
+  recipient.distinct[0].fill(12);
   Order order = ordinary_order();
   order.shipping_country = order.country;
-  EXPECT_EQ(judge(order, counts).value, 0);
-  couple.declines.fill(4);
-  EXPECT_EQ(judge(order, counts).verdict, Verdict::kReview);
+  EXPECT_EQ(score_order(order, counts).value, 0);
+  recipient.declines.fill(4);
+  EXPECT_EQ(score_order(order, counts).verdict, Verdict::kReview);
 }
 
 // Each rule, at exactly its thresholds, yields its code and weight. No tier of the same code with a
@@ -191,11 +197,12 @@ TEST(BuiltInRules, EveryRuleIsReachable) {
   for (const Rule& rule : built_in_rules().rules) {
     Features features{};
     for (const Condition& condition : rule.when) features[condition.feature] = condition.at_least;
-    RuleSet alone = built_in_rules();
-    std::erase_if(alone.rules, [&](const Rule& other) { return other.code != rule.code; });
-    const Score at = score(features, alone);
+    RuleSet same_code = built_in_rules();
+    std::erase_if(same_code.rules, [&](const Rule& other) { return other.code != rule.code; });
+    const Score at = score(features, same_code);
     ASSERT_EQ(at.reasons, std::vector<std::string_view>{rule.code});
-    EXPECT_NEAR(at.value, rule.weight, 1e-12) << rule.code << ": masked by a tier with a higher weight";
+    EXPECT_NEAR(at.value, rule.weight, 1e-12)
+        << rule.code << ": masked by a tier with a higher weight";
   }
 }
 

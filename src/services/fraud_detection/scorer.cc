@@ -5,7 +5,7 @@
 namespace bookstore::fraud_detection {
 namespace {
 
-bool holds(const Rule& rule, const Features& features) {
+bool matches(const Rule& rule, const Features& features) {
   return std::all_of(rule.when.begin(), rule.when.end(), [&](const Condition& condition) {
     return features[condition.feature] >= condition.at_least;
   });
@@ -16,24 +16,25 @@ bool holds(const Rule& rule, const Features& features) {
 Score score(const Features& features, const RuleSet& rules) {
   std::vector<const Rule*> evidence;  // The matching rule with the highest weight for each code.
   for (const Rule& rule : rules.rules) {
-    if (!holds(rule, features)) continue;
-    const auto same = std::find_if(evidence.begin(), evidence.end(),
-                                   [&](const Rule* other) { return other->code == rule.code; });
-    if (same == evidence.end()) {
+    if (!matches(rule, features)) continue;
+    const auto same_code = std::find_if(evidence.begin(), evidence.end(), [&](const Rule* other) {
+      return other->code == rule.code;
+    });
+    if (same_code == evidence.end()) {
       evidence.push_back(&rule);
-    } else if ((*same)->weight < rule.weight) {
-      *same = &rule;
+    } else if ((*same_code)->weight < rule.weight) {
+      *same_code = &rule;
     }
   }
   std::stable_sort(evidence.begin(), evidence.end(),
                    [](const Rule* a, const Rule* b) { return a->weight > b->weight; });
   Score score;
-  double innocent = 1;
+  double complement = 1;
   for (const Rule* rule : evidence) {
-    innocent *= 1 - rule->weight;
+    complement *= 1 - rule->weight;
     score.reasons.push_back(rule->code);
   }
-  score.value = 1 - innocent;
+  score.value = 1 - complement;
   if (score.value >= rules.reject_from) {
     score.verdict = Verdict::kReject;
   } else if (score.value >= rules.review_from) {

@@ -20,7 +20,7 @@ constexpr base::DurationMs kEventAgeMaxMs = 60'000;
 
 constexpr std::array<const char*, 3> kVerdictNames = {"approve", "review", "reject"};
 
-fraud::Verdict wire_verdict(Verdict verdict) {
+fraud::Verdict to_proto(Verdict verdict) {
   switch (verdict) {
     case Verdict::kApprove:
       return fraud::VERDICT_APPROVE;
@@ -32,7 +32,7 @@ fraud::Verdict wire_verdict(Verdict verdict) {
   return fraud::VERDICT_UNSPECIFIED;
 }
 
-std::string small_letters(std::string text) {
+std::string lower_case(std::string text) {
   std::transform(text.begin(), text.end(), text.begin(),
                  [](char c) { return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c; });
   return text;
@@ -46,24 +46,29 @@ uint32_t currency_code(std::string_view currency) {
 
 }  // namespace
 
-Service::Service(Config config, Parts parts)
+Service::Service(Config config, Dependencies dependencies)
     : config_(std::move(config)),
-      clock_(parts.clock),
-      keys_(parts.platform_key),
-      rules_(parts.rules),
-      ip_countries_(parts.ip_countries),
+      clock_(dependencies.clock),
+      keys_(dependencies.platform_key),
+      rules_(dependencies.rules),
+      ip_countries_(dependencies.ip_countries),
       orders_({.lifetime_ms = config_.order_lifetime_ms, .capacity = config_.orders_max}),
       counters_(config_.counters),
-      shadow_differs_(parts.metrics.counter("bookstore_fraud_shadow_differs_total",
-                                            "Orders for which the shadow rules gave a different verdict.")),
-      declines_(parts.metrics.counter("bookstore_fraud_declines_total", "Card declines added to the velocity counters.")),
-      degraded_(parts.metrics.counter("bookstore_fraud_scored_degraded_total",
-                                      "Orders scored while the attempt history was unavailable.")),
-      reloads_(parts.metrics.counter("bookstore_fraud_rules_reloads_total", "Rules file reloads, by result.",
-                                     {{"result", "applied"}})),
-      bad_reloads_(parts.metrics.counter("bookstore_fraud_rules_reloads_total", "Rules file reloads, by result.",
-                                         {{"result", "rejected"}})) {
-  telemetry::Registry& metrics = parts.metrics;
+      shadow_differs_(dependencies.metrics.counter(
+          "bookstore_fraud_shadow_differs_total",
+          "Orders for which the shadow rules gave a different verdict.")),
+      declines_(dependencies.metrics.counter("bookstore_fraud_declines_total",
+                                             "Card declines added to the velocity counters.")),
+      degraded_(
+          dependencies.metrics.counter("bookstore_fraud_scored_degraded_total",
+                                       "Orders scored while the attempt history was unavailable.")),
+      reloads_(dependencies.metrics.counter("bookstore_fraud_rules_reloads_total",
+                                            "Rules file reloads, by result.",
+                                            {{"result", "applied"}})),
+      rejected_reloads_(dependencies.metrics.counter("bookstore_fraud_rules_reloads_total",
+                                                     "Rules file reloads, by result.",
+                                                     {{"result", "rejected"}})) {
+  telemetry::Registry& metrics = dependencies.metrics;
   for (size_t verdict = 0; verdict < kVerdictNames.size(); ++verdict) {
     const telemetry::Labels label = {{"verdict", kVerdictNames[verdict]}};
     scored_[verdict] =
@@ -77,17 +82,17 @@ Service::Service(Config config, Parts parts)
   telemetry::Gauge& subjects =
       metrics.gauge("bookstore_fraud_counted_subjects",
                     "Cards, e-mails, addresses, networks and recipients in the velocity counters.");
-  telemetry::Gauge& intents =
-      metrics.gauge("bookstore_fraud_counted_intents", "Purchase intents kept to deduplicate retries.");
-  telemetry::Counter& forgotten =
+  telemetry::Gauge& intents = metrics.gauge("bookstore_fraud_counted_intents",
+                                            "Purchase intents kept to deduplicate retries.");
+  telemetry::Counter& evictions =
       metrics.counter("bookstore_fraud_counters_evicted_total",
                       "Subjects and intents evicted from the velocity counters.");
-  metrics.on_collect([this, &orders, &subjects, &intents, &forgotten] {
+  metrics.on_collect([this, &orders, &subjects, &intents, &evictions] {
     orders.set(static_cast<double>(orders_.size()));
     const std::lock_guard lock(counters_mutex_);
     subjects.set(static_cast<double>(counters_.subjects()));
     intents.set(static_cast<double>(counters_.intents()));
-    forgotten.raise_to(counters_.forgotten());
+    evictions.raise_to(counters_.evictions());
   });
 }
 
@@ -111,19 +116,19 @@ void Service::load(const History::Page& page) {
   for (const auto& [order, at_ms] : page.declined_orders) counters_.decline(order, at_ms);
 }
 
-void Service::reloaded(const absl::Status& status) {
+void Service::on_rules_reloaded(const absl::Status& status) {
   if (status.ok()) {
     reloads_.increment();
     telemetry::log(telemetry::Level::kInfo, "fraud_rules_reloaded",
                    {{"version", rules_.rules()->version}});
   } else {
-    bad_reloads_.increment();
+    rejected_reloads_.increment();
     telemetry::log(telemetry::Level::kError, "fraud_rules_rejected",
-                   {{"error", rules_.complaint()}});
+                   {{"error", rules_.load_error()}});
   }
 }
 
-base::WallMs Service::counted_at_ms() const {
+base::WallMs Service::counter_time_ms() const {
   return started_wall_ms_ + (clock_.steady_ms() - started_ms_);
 }
 
@@ -132,29 +137,30 @@ Attempt Service::attempt_of(const InitRequest& request) const {
       std::clamp<base::DurationMs>(clock_.wall_ms() - request.issued_at_ms(), 0, kEventAgeMaxMs);
   const auto ip = base::IpAddress::parse(request.client_ip());
   // Published test cards and local IP addresses do not identify a shopper and are not counted.
-  const bool counts_card = !public_test_card(request.card_bin());
+  const bool counts_card = !is_public_test_card(request.card_bin());
   const bool counts_network = ip && !ip->is_local();
-  return {.intent = SubjectKeys::shortened(request.intent()),
+  return {.intent = SubjectKeys::from_hmac(request.intent()),
           .order = keys_.order(request.order().order_id()),
-          .at_ms = counted_at_ms() - age_ms,
-          .keys = {counts_card ? SubjectKeys::shortened(request.card_fingerprint()) : kNobody,
+          .at_ms = counter_time_ms() - age_ms,
+          .keys = {counts_card ? SubjectKeys::from_hmac(request.card_fingerprint()) : kNoSubject,
                    keys_.email(request.customer_email()), keys_.address(request.billing_address()),
-                   counts_network ? keys_.network(*ip) : kNobody,
+                   counts_network ? keys_.network(*ip) : kNoSubject,
                    request.has_shipping_address()
                        ? keys_.recipient(request.recipient_name(), request.shipping_address())
-                       : kNobody},
+                       : kNoSubject},
           .currency = currency_code(request.amount().currency()),
           .amount_minor = request.amount().minor()};
 }
 
-void Service::forget(const std::string& order_id, causality::Epoch epoch) {
+void Service::drop_order(const std::string& order_id, causality::Epoch epoch) {
   orders_.erase(rpc::key_text(order_id, epoch));
 }
 
 absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call, InitRequest request) {
-  if (absl::Status same = rpc::check_same_order(call, request.order()); !same.ok()) return same;
+  if (absl::Status status = rpc::check_same_order(call, request.order()); !status.ok())
+    return status;
   const std::string key = rpc::key_text(request.order());
-  auto order = std::make_shared<Pending>();
+  auto order = std::make_shared<PendingOrder>();
   order->attempt = attempt_of(request);
   order->request = std::move(request);
   const Attempt& attempt = order->attempt;
@@ -166,21 +172,22 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call, In
   if (history_ != nullptr) history_->record(attempt);
   InitReply reply;
   if (order->request.score_order()) {
-    *reply.mutable_score() = judge(*order);
-    call.order().note("scored");
+    *reply.mutable_score() = score_pending(*order);
+    call.order().record("scored");
   }
   return reply;
 }
 
 absl::StatusOr<Service::ScoreOrderReply> Service::score_order(const rpc::ServerCall& call,
                                                               const ScoreOrderRequest& request) {
-  if (absl::Status same = rpc::check_same_order(call, request.order()); !same.ok()) return same;
+  if (absl::Status status = rpc::check_same_order(call, request.order()); !status.ok())
+    return status;
   const auto order = orders_.find(rpc::key_text(request.order()), clock_.steady_ms());
   if (!order) return rpc::unknown_order();
-  return judge(**order);
+  return score_pending(**order);
 }
 
-Service::ScoreOrderReply Service::judge(const Pending& pending) {
+Service::ScoreOrderReply Service::score_pending(const PendingOrder& pending) {
   const Features features = features_of(pending);
   const std::shared_ptr<const RuleSet> rules = rules_.rules();
   const Score score = fraud_detection::score(features, *rules);
@@ -191,11 +198,11 @@ Service::ScoreOrderReply Service::judge(const Pending& pending) {
     count_verdicts(score, nullptr);
   }
   ScoreOrderReply reply;
-  reply.set_verdict(wire_verdict(score.verdict));
+  reply.set_verdict(to_proto(score.verdict));
   reply.set_score(score.value);
   for (const std::string_view reason : score.reasons) reply.add_reasons(std::string(reason));
   reply.set_rules_version(rules->version);
-  if (history_ != nullptr && !history_->reason().empty()) {
+  if (history_ != nullptr && !history_->degraded_reason().empty()) {
     reply.set_counters_degraded(true);
     degraded_.increment();
   }
@@ -204,11 +211,11 @@ Service::ScoreOrderReply Service::judge(const Pending& pending) {
 
 absl::StatusOr<Service::ReportReply> Service::report(const ReportRequest& request) {
   if (request.declined_order_ids_size() > kReportOrdersMax) {
-    return rpc::refuse(absl::StatusCode::kInvalidArgument, "too_many_orders",
-                       "a report may contain at most 256 orders");
+    return rpc::make_error(absl::StatusCode::kInvalidArgument, "too_many_orders",
+                           "a report may contain at most 256 orders");
   }
   ReportReply reply;
-  const base::WallMs now_ms = counted_at_ms();
+  const base::WallMs now_ms = counter_time_ms();
   for (const std::string& order_id : request.declined_order_ids()) {
     const uint64_t order = keys_.order(order_id);
     uint64_t intent = 0;
@@ -224,9 +231,9 @@ absl::StatusOr<Service::ReportReply> Service::report(const ReportRequest& reques
   return reply;
 }
 
-Features Service::features_of(const Pending& pending) {
+Features Service::features_of(const PendingOrder& pending) {
   const InitRequest& request = pending.request;
-  const std::string email = small_letters(request.customer_email());
+  const std::string email = lower_case(request.customer_email());
   Order order{.email = email,
               .country = request.billing_address().country(),
               .shipping_country = request.shipping_address().country(),
@@ -245,7 +252,7 @@ Features Service::features_of(const Pending& pending) {
   Counts counts;
   {
     const std::lock_guard lock(counters_mutex_);
-    counts = counters_.look(pending.attempt, counted_at_ms());
+    counts = counters_.get_counts(pending.attempt, counter_time_ms());
   }
   return fraud_detection::features_of(order, counts);
 }
@@ -258,19 +265,20 @@ void Service::count_verdicts(const Score& score, const Score* shadow) {
 }
 
 void export_metrics(const History& history, telemetry::Registry& metrics) {
-  using Tally = History::Counters;
-  const auto total = [&](const std::string& name, const std::string& help, uint64_t Tally::*count) {
-    metrics.export_total("bookstore_fraud_history_" + name + "_total", help, {},
-                         [&history, count] { return history.counters().*count; });
+  using Stats = History::Stats;
+  const auto total = [&](const std::string& name, const std::string& help, uint64_t Stats::*count) {
+    metrics.export_counter("bookstore_fraud_history_" + name + "_total", help, {},
+                           [&history, count] { return history.stats().*count; });
   };
-  total("written", "Attempts and declines written to the database.", &Tally::written);
+  total("written", "Attempts and declines written to the database.", &Stats::written);
   total("dropped", "Attempts and declines dropped because the write queue was full.",
-        &Tally::dropped);
-  total("failures", "Failed database reads and writes.", &Tally::failures);
-  total("loaded", "Attempts loaded at startup.", &Tally::loaded);
-  total("shared", "Attempts read by polling for shared counters.", &Tally::shared);
-  metrics.export_level("bookstore_fraud_history_queued", "Attempts and declines in the write queue.",
-                       {}, [&history] { return static_cast<double>(history.counters().queued); });
+        &Stats::dropped);
+  total("failures", "Failed database reads and writes.", &Stats::failures);
+  total("loaded", "Attempts loaded at startup.", &Stats::loaded);
+  total("shared", "Attempts read by polling for shared counters.", &Stats::shared);
+  metrics.export_gauge("bookstore_fraud_history_queued",
+                       "Attempts and declines in the write queue.", {},
+                       [&history] { return static_cast<double>(history.stats().queued); });
 }
 
 }  // namespace bookstore::fraud_detection

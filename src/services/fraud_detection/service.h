@@ -28,18 +28,18 @@ class Service {
  public:
   struct Config {
     base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
-    size_t orders_max = 100'000;  // Init is rejected beyond this limit.
+    size_t orders_max = 100'000;                  // Init is rejected beyond this limit.
     Counters::Config counters = {};
   };
   // All referenced objects must outlive the service, and the service must outlive the server.
-  struct Parts {
+  struct Dependencies {
     const base::Clock& clock;
     telemetry::Registry& metrics;
     const crypto::Secret& platform_key;
-    RulesBook& rules;
+    ActiveRules& rules;
     const IpCountries& ip_countries;
   };
-  Service(Config config, Parts parts);
+  Service(Config config, Dependencies dependencies);
 
   void register_on(rpc::Server& server);
   // Adds a page from the history to the counters. May be called while the service is serving.
@@ -48,9 +48,9 @@ class Service {
   // unavailable. Call before register_on(). `history` must outlive the last RPC.
   void use_history(History& history) { history_ = &history; }
   // Logs and counts the result of a rules reload.
-  void reloaded(const absl::Status& status);
+  void on_rules_reloaded(const absl::Status& status);
   // Drops the data that Init stored for an order. Called by checkout cleanup.
-  void forget(const std::string& order_id, causality::Epoch epoch);
+  void drop_order(const std::string& order_id, causality::Epoch epoch);
 
  private:
   using InitRequest = contracts::fraud::InitRequest;
@@ -61,7 +61,7 @@ class Service {
   using ReportReply = contracts::fraud::ReportReply;
 
   // The data stored by Init for scoring.
-  struct Pending {
+  struct PendingOrder {
     InitRequest request;
     Attempt attempt;
   };
@@ -73,9 +73,9 @@ class Service {
   Attempt attempt_of(const InitRequest& request) const;
   // Returns the current time for the velocity counters: the wall time at startup plus the elapsed
   // monotonic time. A step of the wall clock therefore cannot inflate a window.
-  base::WallMs counted_at_ms() const;
-  ScoreOrderReply judge(const Pending& pending);
-  Features features_of(const Pending& order);
+  base::WallMs counter_time_ms() const;
+  ScoreOrderReply score_pending(const PendingOrder& pending);
+  Features features_of(const PendingOrder& order);
   void count_verdicts(const Score& score, const Score* shadow);
 
   const Config config_;
@@ -83,10 +83,10 @@ class Service {
   const base::WallMs started_wall_ms_ = clock_.wall_ms();
   const base::SteadyMs started_ms_ = clock_.steady_ms();
   const SubjectKeys keys_;
-  RulesBook& rules_;
+  ActiveRules& rules_;
   const IpCountries& ip_countries_;
   History* history_ = nullptr;
-  base::ExpiringMap<std::shared_ptr<const Pending>> orders_;
+  base::ExpiringMap<std::shared_ptr<const PendingOrder>> orders_;
   std::mutex counters_mutex_;  // Guards counters_.
   Counters counters_;
   // Orders scored by the active and by the shadow rules, indexed by verdict.
@@ -96,7 +96,7 @@ class Service {
   telemetry::Counter& declines_;
   telemetry::Counter& degraded_;
   telemetry::Counter& reloads_;
-  telemetry::Counter& bad_reloads_;
+  telemetry::Counter& rejected_reloads_;
 };
 
 // Exports the statistics of `history` as metrics. `history` must outlive the last render of

@@ -66,15 +66,15 @@ class ServiceTest : public ::testing::Test {
     request.set_client_ip(purchase.ip);
     request.set_intent(hmac(purchase.intent.empty() ? order_id : purchase.intent));
     request.set_score_order(purchase.with_init);
-    const auto init = client_->call_and_wait(fraud::kInit, request, about(order_id));
+    const auto init = client_->call_and_wait(fraud::kInit, request, options_for(order_id));
     if (!init.ok()) return init.status();
-    return purchase.with_init ? init->score() : ask(order_id);
+    return purchase.with_init ? init->score() : call_score_order(order_id);
   }
-  absl::StatusOr<fraud::ScoreOrderReply> ask(const std::string& order_id) {
+  absl::StatusOr<fraud::ScoreOrderReply> call_score_order(const std::string& order_id) {
     fraud::ScoreOrderRequest request;
     request.mutable_order()->set_order_id(order_id);
     request.mutable_order()->set_attempt(1);
-    return client_->call_and_wait(fraud::kScoreOrder, request, about(order_id));
+    return client_->call_and_wait(fraud::kScoreOrder, request, options_for(order_id));
   }
   // The orchestrator sends cards and intents as HMACs.
   static std::string hmac(const std::string& text) { return crypto::hmac_sha256("key", text); }
@@ -84,7 +84,7 @@ class ServiceTest : public ::testing::Test {
     return client_->call_and_wait(fraud::kReport, request,
                                   {.deadline = base::Deadline::after(clock_, 10'000)});
   }
-  rpc::CallOptions about(const std::string& order_id) {
+  rpc::CallOptions options_for(const std::string& order_id) {
     return {.deadline = base::Deadline::after(clock_, 10'000),
             .order = {order_id, {1, 0}, recorder_}};
   }
@@ -92,12 +92,12 @@ class ServiceTest : public ::testing::Test {
   base::FakeClock clock_;
   base::SystemRandom random_;
   telemetry::Registry metrics_;
-  causality::Ledger ledger_{{.host = "fraud"}, clock_};
+  causality::OrderRegistry registry_{{.host = "fraud"}, clock_};
   const crypto::Secret platform_key_{std::string_view("platform key of thirty-two bytes")};
-  RulesBook rules_{{}};
+  ActiveRules rules_{{}};
   IpCountries ip_countries_;
   Service service_{{}, {clock_, metrics_, platform_key_, rules_, ip_countries_}};
-  rpc::Server server_{{.listen = "127.0.0.1:0"}, clock_, &ledger_};
+  rpc::Server server_{{.listen = "127.0.0.1:0"}, clock_, &registry_};
   std::unique_ptr<rpc::Client> client_;
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
@@ -119,7 +119,7 @@ TEST_F(ServiceTest, ScoreOrderReturnsSameScoreAsInit) {
   const auto reply = score({.email = "x@mailinator.com", .quantity = 99});
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_GT(reply->score(), 0);
-  EXPECT_EQ(reply->DebugString(), ask("ord_1")->DebugString());
+  EXPECT_EQ(reply->DebugString(), call_score_order("ord_1")->DebugString());
   EXPECT_EQ(score({.with_init = false})->verdict(), fraud::VERDICT_APPROVE);
 }
 
@@ -143,7 +143,7 @@ TEST_F(ServiceTest, RejectsBurstOfOneCardWithManyEmails) {
 // Fifty cards from one network, each with a different e-mail, are rejected on the network's
 // velocity. Shoppers from other networks are still approved.
 TEST_F(ServiceTest, RejectsCardTestingBurstButApprovesOtherNetworks) {
-  int refused = 0;
+  int rejected = 0;
   for (int i = 0; i < 50; ++i) {
     const std::string n = std::to_string(i);
     const auto reply = score({.email = "name" + n + "@example.com",
@@ -151,7 +151,7 @@ TEST_F(ServiceTest, RejectsCardTestingBurstButApprovesOtherNetworks) {
                               .ip = "203.0.113." + std::to_string(1 + i % 4),
                               .line1 = n + " Road"});
     ASSERT_TRUE(reply.ok()) << reply.status();
-    refused += reply->verdict() == fraud::VERDICT_REJECT ? 1 : 0;
+    rejected += reply->verdict() == fraud::VERDICT_REJECT ? 1 : 0;
     if (i >= 20) {
       EXPECT_EQ(reply->verdict(), fraud::VERDICT_REJECT) << "card " << i;
       EXPECT_EQ(reply->reasons(0), "many_cards_of_network");
@@ -163,7 +163,7 @@ TEST_F(ServiceTest, RejectsCardTestingBurstButApprovesOtherNetworks) {
     ASSERT_TRUE(other.ok()) << other.status();
     EXPECT_EQ(other->verdict(), fraud::VERDICT_APPROVE) << "shopper " << i;
   }
-  EXPECT_GE(refused, 35);
+  EXPECT_GE(rejected, 35);
 }
 
 // Students of one residence hall order from one IP address in one evening. Half of them omit the
@@ -189,9 +189,9 @@ TEST_F(ServiceTest, ReportedDeclinesAffectNextAttempt) {
     ASSERT_TRUE(score({}).ok());
     declined.push_back("ord_" + std::to_string(orders_));
   }
-  const auto told = report(declined);
-  ASSERT_TRUE(told.ok()) << told.status();
-  EXPECT_EQ(told->counted(), 3u);
+  const auto first_report = report(declined);
+  ASSERT_TRUE(first_report.ok()) << first_report.status();
+  EXPECT_EQ(first_report->counted(), 3u);
   EXPECT_EQ(report(declined)->counted(), 0u) << "duplicate report";
   EXPECT_EQ(report({"ord_nobody_knows"})->counted(), 0u);
   const auto reply = score({});
@@ -219,10 +219,10 @@ TEST_F(ServiceTest, PublicTestCardIsNotCounted) {
 }
 
 TEST_F(ServiceTest, UninitialisedOrExpiredOrderIsUnknown) {
-  EXPECT_EQ(ask("ord_9").status().code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(call_score_order("ord_9").status().code(), absl::StatusCode::kFailedPrecondition);
   ASSERT_TRUE(score({}).ok());
   clock_.advance(60'000);
-  EXPECT_EQ(ask("ord_1").status().code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(call_score_order("ord_1").status().code(), absl::StatusCode::kFailedPrecondition);
 }
 
 TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
@@ -233,12 +233,12 @@ TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
                     ("shadow_" + std::to_string(::getpid()) + ".json");
   std::ofstream(file) << R"({"version":"strict","review_from":0.1,"reject_from":0.2,
       "rules":[{"code":"anything","when":{"amount":1},"weight":0.9}]})";
-  RulesBook rules({{}, file});
-  ASSERT_TRUE(rules.reload().ok()) << rules.complaint();
+  ActiveRules rules({{}, file});
+  ASSERT_TRUE(rules.reload().ok()) << rules.load_error();
   const IpCountries ip_countries;
   Service service({}, {clock, metrics, platform_key, rules, ip_countries});
-  causality::Ledger ledger({.host = "fraud"}, clock);
-  rpc::Server server({.listen = "127.0.0.1:0"}, clock, &ledger);
+  causality::OrderRegistry registry({.host = "fraud"}, clock);
+  rpc::Server server({.listen = "127.0.0.1:0"}, clock, &registry);
   service.register_on(server);
   const auto port = server.start();
   ASSERT_TRUE(port.ok()) << port.status();

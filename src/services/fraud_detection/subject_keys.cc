@@ -12,15 +12,15 @@ namespace {
 constexpr int kIpv4Bits = 24;
 constexpr int kIpv6Bits = 48;
 
-char small(char c) {
+char to_lower(char c) {
   return c >= 'A' && c <= 'Z' ? static_cast<char>(c + 32) : c;
 }
 
 // Appends the lower-cased letters and digits of `text`, so that "12, St James's Sq." equals "12 St.
 // James's SQ". Non-ASCII bytes are kept.
-void append_letters(std::string_view text, std::string& to) {
+void append_normalised(std::string_view text, std::string& to) {
   for (const char c : text) {
-    const char letter = small(c);
+    const char letter = to_lower(c);
     const bool kept = (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9') ||
                       static_cast<unsigned char>(letter) >= 0x80;
     if (kept) to += letter;
@@ -32,23 +32,23 @@ void append_letters(std::string_view text, std::string& to) {
 SubjectKeys::SubjectKeys(const crypto::Secret& platform_key)
     : key_(crypto::derive_key(platform_key, "fraud counters")) {}
 
-uint64_t SubjectKeys::shortened(std::string_view hmac) {
+uint64_t SubjectKeys::from_hmac(std::string_view hmac) {
   uint64_t key = 0;
-  if (hmac.size() < sizeof key) return kNobody;
+  if (hmac.size() < sizeof key) return kNoSubject;
   std::memcpy(&key, hmac.data(), sizeof key);
-  return key == kNobody ? 1 : key;
+  return key == kNoSubject ? 1 : key;
 }
 
 uint64_t SubjectKeys::key(char kind, std::string_view text) const {
   std::string message(1, kind);
   message += text;
-  return shortened(crypto::hmac_sha256(key_.reveal(), message));
+  return from_hmac(crypto::hmac_sha256(key_.reveal(), message));
 }
 
 SubjectKey SubjectKeys::email(std::string_view email) const {
-  std::string small_letters(email);
-  for (char& c : small_letters) c = small(c);
-  return email.empty() ? kNobody : key('e', small_letters);
+  std::string lower_case(email);
+  for (char& c : lower_case) c = to_lower(c);
+  return email.empty() ? kNoSubject : key('e', lower_case);
 }
 
 SubjectKey SubjectKeys::address(const contracts::common::Address& address) const {
@@ -58,14 +58,14 @@ SubjectKey SubjectKeys::address(const contracts::common::Address& address) const
 SubjectKey SubjectKeys::recipient(std::string_view name,
                                   const contracts::common::Address& address) const {
   std::string text;
-  append_letters(address.line1(), text);
-  if (text.empty()) return kNobody;
+  append_normalised(address.line1(), text);
+  if (text.empty()) return kNoSubject;
   for (const std::string_view part :
        {std::string_view(address.line2()), std::string_view(address.city()),
         std::string_view(address.region()), std::string_view(address.postal_code()),
         std::string_view(address.country()), name}) {
     text += '\n';
-    append_letters(part, text);
+    append_normalised(part, text);
   }
   return key('a', text);
 }

@@ -30,7 +30,7 @@ class SubjectKeys {
 
   // Truncates a value that is already an HMAC (card fingerprint, intent) to a key. Returns
   // kNoSubject if it is shorter than 8 bytes.
-  static uint64_t shortened(std::string_view hmac);
+  static uint64_t from_hmac(std::string_view hmac);
 
  private:
   uint64_t key(char kind, std::string_view text) const;

@@ -49,10 +49,10 @@ TEST(SubjectKeys, NeighbouringAddressesAndRecipientsHaveDifferentKeys) {
 
 TEST(SubjectKeys, OnlyEmptyIdentifierIsNoSubject) {
   const SubjectKeys keys(kKey);
-  EXPECT_EQ(keys.email(""), kNobody);
-  EXPECT_EQ(keys.address(address(" -", "", "Berlin", "10115")), kNobody);
-  EXPECT_EQ(SubjectKeys::shortened(""), kNobody);
-  EXPECT_NE(SubjectKeys::shortened(std::string(32, '\0')), kNobody);
+  EXPECT_EQ(keys.email(""), kNoSubject);
+  EXPECT_EQ(keys.address(address(" -", "", "Berlin", "10115")), kNoSubject);
+  EXPECT_EQ(SubjectKeys::from_hmac(""), kNoSubject);
+  EXPECT_NE(SubjectKeys::from_hmac(std::string(32, '\0')), kNoSubject);
 }
 
 TEST(SubjectKeys, KeysDependOnPlatformKeyAndKind) {

@@ -21,7 +21,7 @@ struct OrderCall {
   causality::VectorClock clock;  // The coordinator's clock, including its send event.
 };
 
-using participant::OrderAnswer;
+using participant::OrderResult;
 
 // A row of inventory.participant.
 struct OrderRow {
@@ -53,8 +53,8 @@ struct RowWrite {
 // Appends the rows to write to `writes` and accumulates the stock changes in `locked.stock`. If
 // `fence` is below `locked.highest_fence`, returns kStaleFence for every order and changes nothing
 // (docs/protocol.md P3).
-std::vector<OrderAnswer> answer_call(const std::string& host, Ask ask, uint64_t fence,
-                                     const std::vector<OrderCall>& orders, LockedRows& locked,
-                                     std::vector<RowWrite>& writes);
+std::vector<OrderResult> execute_call(const std::string& host, Phase phase, uint64_t fence,
+                                      const std::vector<OrderCall>& orders, LockedRows& locked,
+                                      std::vector<RowWrite>& writes);
 
 }  // namespace bookstore::inventory

@@ -13,16 +13,17 @@ constexpr std::array<std::string_view, 5> kStateNames = {"none", "prepared", "re
 Decision prepare(State state, std::string_view shortage) {
   switch (state) {
     case State::kNone:
-      if (!shortage.empty()) return {Answer::kRefused, State::kRefused, Effect::kNone, shortage};
-      return {Answer::kPrepared, State::kPrepared, Effect::kHold};
+      if (!shortage.empty())
+        return {ResultCode::kRefused, State::kRefused, Effect::kNone, shortage};
+      return {ResultCode::kPrepared, State::kPrepared, Effect::kHold};
     case State::kPrepared:
-      return {Answer::kPrepared, state};
+      return {ResultCode::kPrepared, state};
     case State::kRefused:
-      return {Answer::kRefused, state};
+      return {ResultCode::kRefused, state};
     case State::kCommitted:
-      return {Answer::kCommitted, state};
+      return {ResultCode::kCommitted, state};
     case State::kAborted:
-      return {Answer::kAborted, state};
+      return {ResultCode::kAborted, state};
   }
   BOOKSTORE_CHECK(false, "invalid inventory order state");
 }
@@ -30,15 +31,15 @@ Decision prepare(State state, std::string_view shortage) {
 Decision commit(State state) {
   switch (state) {
     case State::kNone:
-      return {Answer::kContradiction, state, Effect::kNone, "unknown_order"};
+      return {ResultCode::kProtocolViolation, state, Effect::kNone, "unknown_order"};
     case State::kPrepared:
-      return {Answer::kCommitted, State::kCommitted, Effect::kConsume};
+      return {ResultCode::kCommitted, State::kCommitted, Effect::kConsume};
     case State::kRefused:
-      return {Answer::kContradiction, state, Effect::kNone, "was_refused"};
+      return {ResultCode::kProtocolViolation, state, Effect::kNone, "was_refused"};
     case State::kCommitted:
-      return {Answer::kCommitted, state};
+      return {ResultCode::kCommitted, state};
     case State::kAborted:
-      return {Answer::kContradiction, state, Effect::kNone, "was_aborted"};
+      return {ResultCode::kProtocolViolation, state, Effect::kNone, "was_aborted"};
   }
   BOOKSTORE_CHECK(false, "invalid inventory order state");
 }
@@ -46,27 +47,27 @@ Decision commit(State state) {
 Decision abort(State state) {
   switch (state) {
     case State::kNone:
-      return {Answer::kAborted, State::kAborted};
+      return {ResultCode::kAborted, State::kAborted};
     case State::kPrepared:
-      return {Answer::kAborted, State::kAborted, Effect::kRelease};
+      return {ResultCode::kAborted, State::kAborted, Effect::kRelease};
     case State::kRefused:
     case State::kAborted:
-      return {Answer::kAborted, state};
+      return {ResultCode::kAborted, state};
     case State::kCommitted:
-      return {Answer::kContradiction, state, Effect::kNone, "was_committed"};
+      return {ResultCode::kProtocolViolation, state, Effect::kNone, "was_committed"};
   }
   BOOKSTORE_CHECK(false, "invalid inventory order state");
 }
 
 }  // namespace
 
-Decision decide(State state, Ask ask, std::string_view shortage) {
-  switch (ask) {
-    case Ask::kPrepare:
+Decision decide(State state, Phase phase, std::string_view shortage) {
+  switch (phase) {
+    case Phase::kPrepare:
       return prepare(state, shortage);
-    case Ask::kCommit:
+    case Phase::kCommit:
       return commit(state);
-    case Ask::kAbort:
+    case Phase::kAbort:
       return abort(state);
   }
   BOOKSTORE_CHECK(false, "invalid two-phase commit phase");
@@ -76,7 +77,7 @@ std::string_view name_of(State state) {
   return kStateNames[static_cast<size_t>(state)];
 }
 
-std::optional<State> state_named(std::string_view name) {
+std::optional<State> parse_state(std::string_view name) {
   for (size_t i = 0; i < kStateNames.size(); ++i) {
     if (kStateNames[i] == name) return static_cast<State>(i);
   }

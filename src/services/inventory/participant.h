@@ -11,14 +11,14 @@ namespace bookstore::inventory {
 
 // State of an order's row. kNone means that there is no row; kRefused is a vote to abort.
 enum class State { kNone, kPrepared, kRefused, kCommitted, kAborted };
-using participant::Answer;
-using participant::Ask;
 using participant::name_of;
+using participant::Phase;
+using participant::ResultCode;
 // Effect of a state transition on the stock.
 enum class Effect { kNone, kHold, kConsume, kRelease };
 
 struct Decision {
-  Answer answer;
+  ResultCode code;
   State next;  // Equal to the current state if there is no transition.
   Effect effect = Effect::kNone;
   std::string_view reason = {};  // Set for a new vote to abort and for a protocol violation.
@@ -36,11 +36,11 @@ struct Decision {
 // a committed order are protocol violations and change nothing.
 //
 // `shortage` is the result of Stock::shortage(). It is read only for the Prepare of a new order.
-Decision decide(State state, Ask ask, std::string_view shortage);
+Decision decide(State state, Phase phase, std::string_view shortage);
 
 // Convert between a state and its name in the database. parse_state() returns nullopt for an
 // unknown name.
 std::string_view name_of(State state);
-std::optional<State> state_named(std::string_view name);
+std::optional<State> parse_state(std::string_view name);
 
 }  // namespace bookstore::inventory

@@ -12,7 +12,7 @@ namespace {
 
 constexpr State kStates[] = {State::kNone, State::kPrepared, State::kRefused, State::kCommitted,
                              State::kAborted};
-constexpr Ask kAsks[] = {Ask::kPrepare, Ask::kCommit, Ask::kAbort};
+constexpr Phase kPhases[] = {Phase::kPrepare, Phase::kCommit, Phase::kAbort};
 constexpr std::string_view kShortages[] = {"", "out_of_stock"};
 
 bool terminal(State state) {
@@ -21,9 +21,9 @@ bool terminal(State state) {
 
 TEST(Participant, TerminalStatesNeverChange) {
   for (const State state : kStates) {
-    for (const Ask ask : kAsks) {
+    for (const Phase phase : kPhases) {
       for (const auto shortage : kShortages) {
-        const Decision decision = decide(state, ask, shortage);
+        const Decision decision = decide(state, phase, shortage);
         if (!terminal(state)) continue;
         EXPECT_EQ(decision.next, state);
         EXPECT_EQ(decision.effect, Effect::kNone);
@@ -34,13 +34,13 @@ TEST(Participant, TerminalStatesNeverChange) {
 
 TEST(Participant, RepeatedRequestReturnsSameResultWithoutEffect) {
   for (const State state : kStates) {
-    for (const Ask ask : kAsks) {
+    for (const Phase phase : kPhases) {
       for (const auto shortage : kShortages) {
-        const Decision first = decide(state, ask, shortage);
+        const Decision first = decide(state, phase, shortage);
         for (const auto later : kShortages) {
-          const Decision second = decide(first.next, ask, later);
+          const Decision second = decide(first.next, phase, later);
           if (first.next == State::kNone) continue;  // Commit of an unknown order creates no row.
-          EXPECT_EQ(second.answer, first.answer);
+          EXPECT_EQ(second.code, first.code);
           EXPECT_EQ(second.next, first.next);
           EXPECT_EQ(second.effect, Effect::kNone);
         }
@@ -50,21 +50,21 @@ TEST(Participant, RepeatedRequestReturnsSameResultWithoutEffect) {
 }
 
 TEST(Participant, EachTransitionHasItsStockEffect) {
-  const std::map<std::pair<State, State>, Effect> moves = {
+  const std::map<std::pair<State, State>, Effect> transitions = {
       {{State::kNone, State::kPrepared}, Effect::kHold},
       {{State::kNone, State::kRefused}, Effect::kNone},
       {{State::kNone, State::kAborted}, Effect::kNone},
       {{State::kPrepared, State::kCommitted}, Effect::kConsume},
       {{State::kPrepared, State::kAborted}, Effect::kRelease}};
   for (const State state : kStates) {
-    for (const Ask ask : kAsks) {
+    for (const Phase phase : kPhases) {
       for (const auto shortage : kShortages) {
-        const Decision decision = decide(state, ask, shortage);
+        const Decision decision = decide(state, phase, shortage);
         if (decision.next == state) {
           EXPECT_EQ(decision.effect, Effect::kNone);
         } else {
-          ASSERT_TRUE(moves.contains({state, decision.next}));
-          EXPECT_EQ(decision.effect, moves.at({state, decision.next}));
+          ASSERT_TRUE(transitions.contains({state, decision.next}));
+          EXPECT_EQ(decision.effect, transitions.at({state, decision.next}));
         }
       }
     }
@@ -73,10 +73,10 @@ TEST(Participant, EachTransitionHasItsStockEffect) {
 
 TEST(Participant, ImpossibleRequestsAreProtocolViolations) {
   for (const State state : {State::kNone, State::kRefused, State::kAborted}) {
-    EXPECT_EQ(decide(state, Ask::kCommit, "").answer, Answer::kContradiction);
+    EXPECT_EQ(decide(state, Phase::kCommit, "").code, ResultCode::kProtocolViolation);
   }
-  EXPECT_EQ(decide(State::kCommitted, Ask::kAbort, "").answer, Answer::kContradiction);
-  EXPECT_EQ(decide(State::kAborted, Ask::kPrepare, "").answer, Answer::kAborted);
+  EXPECT_EQ(decide(State::kCommitted, Phase::kAbort, "").code, ResultCode::kProtocolViolation);
+  EXPECT_EQ(decide(State::kAborted, Phase::kPrepare, "").code, ResultCode::kAborted);
 }
 
 TEST(Stock, ShortageAccountsForEarlierHolds) {

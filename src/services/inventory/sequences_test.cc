@@ -16,9 +16,9 @@
 namespace bookstore::inventory {
 namespace {
 
-uint64_t number_of(const char* variable, uint64_t otherwise) {
+uint64_t env_or(const char* variable, uint64_t fallback) {
   const char* text = std::getenv(variable);
-  return text == nullptr ? otherwise : std::strtoull(text, nullptr, 10);
+  return text == nullptr ? fallback : std::strtoull(text, nullptr, 10);
 }
 
 struct ModelRow {
@@ -34,30 +34,30 @@ class Model {
  public:
   explicit Model(std::map<std::string, int64_t> free) : free_(std::move(free)) {}
 
-  OrderAnswer ask(Ask what, uint64_t fence, const OrderCall& call) {
-    OrderAnswer answer{.order_id = call.order_id};
+  OrderResult execute(Phase phase, uint64_t fence, const OrderCall& call) {
+    OrderResult result{.order_id = call.order_id};
     highest_ = std::max(highest_, fence);
     if (fence < highest_) {
-      answer.answer = Answer::kStaleFence;
-      return answer;
+      result.code = ResultCode::kStaleFence;
+      return result;
     }
     const auto found = rows.find(call.order_id);
     ModelRow row = found == rows.end() ? ModelRow{} : found->second;
-    if (row.state == State::kNone && what == Ask::kPrepare) row.lines = merge_lines(call.lines);
-    const Decision decision = decide(row.state, what, shortage(row.lines));
-    answer.answer = decision.answer;
+    if (row.state == State::kNone && phase == Phase::kPrepare) row.lines = merge_lines(call.lines);
+    const Decision decision = decide(row.state, phase, shortage(row.lines));
+    result.code = decision.code;
     if (decision.next == State::kRefused && row.state == State::kNone) row.reason = decision.reason;
-    answer.reason = decision.reason.empty() ? row.reason : std::string(decision.reason);
-    if (decision.next == State::kNone) return answer;
-    move_stock(decision.effect, row.lines);
+    result.reason = decision.reason.empty() ? row.reason : std::string(decision.reason);
+    if (decision.next == State::kNone) return result;
+    apply_effect(decision.effect, row.lines);
     causality::Recorder recorder("inventory", row.clock);
     recorder.receive("recv", call.clock);
     if (decision.next != row.state) recorder.local("transition");
-    answer.clock = row.clock = recorder.send("reply");
+    result.clock = row.clock = recorder.send("reply");
     row.state = decision.next;
     row.fence = fence;
     rows[call.order_id] = row;
-    return answer;
+    return result;
   }
   std::map<std::string, ModelRow> rows;
   int64_t free(const std::string& book) { return free_[book]; }
@@ -74,7 +74,7 @@ class Model {
     }
     return "";
   }
-  void move_stock(Effect effect, const std::vector<Line>& lines) {
+  void apply_effect(Effect effect, const std::vector<Line>& lines) {
     for (const auto& [book, quantity] : lines) {
       if (effect == Effect::kHold) free_[book] -= quantity, held_[book] += quantity;
       if (effect == Effect::kRelease) free_[book] += quantity, held_[book] -= quantity;
@@ -98,7 +98,7 @@ class InventorySequences : public InventoryFixture {
                            {ids});
     for (const auto row : found) {
       ModelRow& out = rows[row.text("order_id")];
-      out.state = state_named(row.raw("state")).value_or(State::kNone);
+      out.state = parse_state(row.raw("state")).value_or(State::kNone);
       out.reason = row.text("reason");
       out.fence = static_cast<uint64_t>(row.int64("fence"));
       const auto books = row.texts("book_ids");
@@ -126,11 +126,11 @@ class InventorySequences : public InventoryFixture {
 };
 
 TEST_F(InventorySequences, StoreAndFakeMatchModel) {
-  const uint64_t seed = number_of("BOOKSTORE_SEED", 20261122);
-  const uint64_t sequences = number_of("BOOKSTORE_SEQUENCES", 1'000);
+  const uint64_t seed = env_or("BOOKSTORE_SEED", 20261122);
+  const uint64_t sequences = env_or("BOOKSTORE_SEQUENCES", 1'000);
   SCOPED_TRACE(absl::StrCat("BOOKSTORE_SEED=", seed, " BOOKSTORE_SEQUENCES=", sequences));
   base::SeededRandom random(seed);
-  constexpr size_t kAtOnce = 24;  // Number of concurrently active orders.
+  constexpr size_t kActiveOrders = 24;  // Number of concurrently active orders.
   const std::map<std::string, int64_t> stock_of = {{"emma", static_cast<int64_t>(sequences / 2)},
                                                    {"ulysses", 300},
                                                    {"walden", 60},
@@ -144,22 +144,22 @@ TEST_F(InventorySequences, StoreAndFakeMatchModel) {
   InMemoryInventory in_memory(stock_of);
   causality::Recorder leader("executor-1.1");
 
-  std::vector<OrderCall> alive, last_batch;
-  Ask last_ask = Ask::kPrepare;
-  uint64_t made = 0;
+  std::vector<OrderCall> active, last_batch;
+  Phase last_phase = Phase::kPrepare;
+  uint64_t created = 0;
   uint64_t term = 1;
-  std::map<State, int> ends;
-  std::map<Answer, int> given;
-  while (made < sequences || !alive.empty()) {
-    while (made < sequences && alive.size() < kAtOnce) {
+  std::map<State, int> final_states;
+  std::map<ResultCode, int> result_counts;
+  while (created < sequences || !active.empty()) {
+    while (created < sequences && active.size() < kActiveOrders) {
       OrderCall order{base::make_order_id(clock_, random).value, {}, {}};
       for (uint64_t i = 0; i <= random.below(3); ++i) {
         const uint64_t pick = random.below(60);
         order.lines.push_back({pick == 0 ? "nobody-wrote-this" : books[pick % books.size()],
                                static_cast<int64_t>(1 + random.below(4))});
       }
-      alive.push_back(order);
-      ++made;
+      active.push_back(order);
+      ++created;
     }
     if (random.below(40) == 0) ++term;
     const uint64_t fence = random.below(12) == 0 && term > 1 ? term - 1 : term;
@@ -167,35 +167,35 @@ TEST_F(InventorySequences, StoreAndFakeMatchModel) {
     std::vector<OrderCall> batch = last_batch;
     if (!retry) {
       batch.clear();
-      for (const OrderCall& order : alive) {
+      for (const OrderCall& order : active) {
         if (random.below(3) == 0 && batch.size() < kBatchOrdersMax) batch.push_back(order);
       }
       for (OrderCall& call : batch) call.clock = leader.send("send");
-      last_ask = static_cast<Ask>(random.below(3));
+      last_phase = static_cast<Phase>(random.below(3));
     }
     last_batch = batch;
     if (random.below(20) == 0) continue;  // Simulates a lost request.
-    const auto answers = ask(last_ask, fence, batch);
-    const auto in_memory_answers = in_memory.call(last_ask, fence, batch);
+    const auto results = send_batch(last_phase, fence, batch);
+    const auto in_memory_results = in_memory.call(last_phase, fence, batch);
     ASSERT_EQ(in_memory.audit(), "");
     const bool reply_lost = random.below(20) == 0;
     for (size_t i = 0; i < batch.size(); ++i) {
-      const OrderAnswer expected = model.ask(last_ask, fence, batch[i]);
-      ++given[expected.answer];
-      ASSERT_EQ(name_of(in_memory_answers[i].answer), name_of(answers[i].answer));
-      ASSERT_EQ(in_memory_answers[i].reason, answers[i].reason);
+      const OrderResult expected = model.execute(last_phase, fence, batch[i]);
+      ++result_counts[expected.code];
+      ASSERT_EQ(name_of(in_memory_results[i].code), name_of(results[i].code));
+      ASSERT_EQ(in_memory_results[i].reason, results[i].reason);
       if (reply_lost) continue;
-      ASSERT_EQ(name_of(answers[i].answer), name_of(expected.answer))
-          << name_of(last_ask) << " of " << batch[i].order_id;
-      ASSERT_EQ(answers[i].reason, expected.reason);
-      ASSERT_EQ(answers[i].clock.to_json(), expected.clock.to_json());
+      ASSERT_EQ(name_of(results[i].code), name_of(expected.code))
+          << name_of(last_phase) << " of " << batch[i].order_id;
+      ASSERT_EQ(results[i].reason, expected.reason);
+      ASSERT_EQ(results[i].clock.to_json(), expected.clock.to_json());
     }
     ASSERT_NO_FATAL_FAILURE(expect_same_rows(model, batch));
     // Ends sequences at random, in any state.
-    std::erase_if(alive, [&](const OrderCall& order) {
+    std::erase_if(active, [&](const OrderCall& order) {
       if (random.below(8) != 0) return false;
       const auto row = model.rows.find(order.order_id);
-      ++ends[row == model.rows.end() ? State::kNone : row->second.state];
+      ++final_states[row == model.rows.end() ? State::kNone : row->second.state];
       return true;
     });
   }
@@ -205,8 +205,9 @@ TEST_F(InventorySequences, StoreAndFakeMatchModel) {
     EXPECT_EQ(stock(book).sold, model.sold(book)) << book;
   }
   // Checks coverage: sequences ended in every state, and every result code occurred.
-  EXPECT_EQ(ends.size(), 5u);
-  EXPECT_EQ(given.size(), participant::kAnswers.size() - 1) << "expected every result code except pending";
+  EXPECT_EQ(final_states.size(), 5u);
+  EXPECT_EQ(result_counts.size(), participant::kResultCodes.size() - 1)
+      << "expected every result code except pending";
 }
 
 // Regression test for seed 2169749716: an empty batch raised the fencing token of
@@ -216,11 +217,11 @@ TEST_F(InventorySequences, EmptyBatchDoesNotRaiseFencingToken) {
   InMemoryInventory in_memory({{"emma", 1}});
   const std::vector<OrderCall> orders = {{new_order(), {{"emma", 1}}, {}}};
 
-  EXPECT_TRUE(ask(Ask::kPrepare, 2, {}).empty());
-  EXPECT_TRUE(in_memory.call(Ask::kPrepare, 2, {}).empty());
+  EXPECT_TRUE(send_batch(Phase::kPrepare, 2, {}).empty());
+  EXPECT_TRUE(in_memory.call(Phase::kPrepare, 2, {}).empty());
 
-  EXPECT_EQ(ask(Ask::kPrepare, 1, orders)[0].answer, Answer::kPrepared);
-  EXPECT_EQ(in_memory.call(Ask::kPrepare, 1, orders)[0].answer, Answer::kPrepared);
+  EXPECT_EQ(send_batch(Phase::kPrepare, 1, orders)[0].code, ResultCode::kPrepared);
+  EXPECT_EQ(in_memory.call(Phase::kPrepare, 1, orders)[0].code, ResultCode::kPrepared);
 }
 
 }  // namespace

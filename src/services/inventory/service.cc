@@ -16,15 +16,15 @@ void fill(const wire::FinishOrder&, OrderCall&) {}
 }  // namespace
 
 void add_service(rpc::Server& server, Store& store, telemetry::Registry& metrics) {
-  const auto add = [&](const auto& method, Ask ask) {
+  const auto add = [&](const auto& method, Phase phase) {
     participant::add_method<OrderCall>(
-        server, {metrics, "inventory", ask}, method, ask,
+        server, {metrics, "inventory", phase}, method, phase,
         [](const auto& from, OrderCall& to) { fill(from, to); },
         [&store](auto... arguments) { return store.call(arguments...); });
   };
-  add(wire::kPrepare, Ask::kPrepare);
-  add(wire::kCommit, Ask::kCommit);
-  add(wire::kAbort, Ask::kAbort);
+  add(wire::kPrepare, Phase::kPrepare);
+  add(wire::kCommit, Phase::kCommit);
+  add(wire::kAbort, Phase::kAbort);
 }
 
 }  // namespace bookstore::inventory

@@ -40,7 +40,7 @@ constexpr Statement kLockHeldStock{
     "  SELECT unnest(book_ids) FROM inventory.participant"
     "  WHERE order_id = ANY ($1::text[]) AND state = 'prepared')) "
     "ORDER BY book_id FOR UPDATE"};
-constexpr Statement kMoveStock{
+constexpr Statement kUpdateStock{
     "WITH written AS (UPDATE inventory.stock SET held = stock.held + delta.held, sold = stock.sold "
     "+ delta.sold "
     "FROM unnest($1::text[], $2::bigint[], $3::bigint[]) AS delta (book_id, held, sold) "
@@ -59,7 +59,7 @@ constexpr Statement kInsertOrders{
     "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" ON CONFLICT DO NOTHING RETURNING "
     "1) "
     "SELECT inventory.exactly($8::bigint, count(*)) FROM written"};
-constexpr Statement kMoveOrders{
+constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE inventory.participant AS row SET state = moved.to_state, fence = "
     "$1::bigint,"
     "  clock = moved.clock,"
@@ -73,11 +73,11 @@ constexpr Statement kMoveOrders{
     "AND inventory.legal_move(moved.from_state, moved.to_state) RETURNING 1) "
     "SELECT inventory.exactly($6::bigint, count(*)) FROM written"};
 
-absl::Status check_shape(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders) {
+absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
   std::vector<std::string_view> order_ids;
   for (const OrderCall& order : orders) order_ids.push_back(order.order_id);
-  BOOKSTORE_RETURN_IF_ERROR(participant::check_call(fence, order_ids));
-  if (ask != Ask::kPrepare) return absl::OkStatus();
+  BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(fence, order_ids));
+  if (phase != Phase::kPrepare) return absl::OkStatus();
   for (const OrderCall& order : orders) {
     if (order.lines.empty() || order.lines.size() > kLinesMax) {
       return absl::InvalidArgumentError(
@@ -85,8 +85,8 @@ absl::Status check_shape(Ask ask, uint64_t fence, const std::vector<OrderCall>& 
     }
     for (const Line& line : order.lines) {
       if (!base::valid_book_id(line.book_id) || line.quantity < 1 || line.quantity > kQuantityMax) {
-        return absl::InvalidArgumentError(
-            absl::StrCat("order ", order.order_id, " has a line with an invalid book id or quantity"));
+        return absl::InvalidArgumentError(absl::StrCat(
+            "order ", order.order_id, " has a line with an invalid book id or quantity"));
       }
     }
   }
@@ -94,24 +94,25 @@ absl::Status check_shape(Ask ask, uint64_t fence, const std::vector<OrderCall>& 
 }
 
 absl::StatusOr<OrderRow> read_order(const Row& row) {
-  OrderRow known;
-  const auto state = state_named(row.raw("state"));
+  OrderRow stored;
+  const auto state = parse_state(row.raw("state"));
   const auto clock = causality::VectorClock::decode(row.bytes("clock"));
   if (!state || !clock) {
-    return absl::DataLossError(absl::StrCat("inventory.participant has an invalid state or clock for order ", row.text("order_id")));
+    return absl::DataLossError(absl::StrCat(
+        "inventory.participant has an invalid state or clock for order ", row.text("order_id")));
   }
-  known.state = *state;
-  known.reason = row.text("reason");
-  known.clock = *clock;
+  stored.state = *state;
+  stored.reason = row.text("reason");
+  stored.clock = *clock;
   const auto book_ids = row.texts("book_ids");
   const auto quantities = row.int64s("quantities");
   for (size_t i = 0; i < book_ids.size(); ++i) {
-    known.lines.push_back({book_ids[i], quantities[i]});
+    stored.lines.push_back({book_ids[i], quantities[i]});
   }
-  return known;
+  return stored;
 }
 
-absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Ask ask, int64_t fence,
+absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Phase phase, int64_t fence,
                                      const std::vector<OrderCall>& orders) {
   std::vector<std::string> order_ids;
   std::set<std::string> book_ids;
@@ -124,7 +125,7 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Ask ask, int64_t 
   const size_t fence_at = batch.add(kLockFence, {});
   const size_t orders_at = batch.add(kLockOrders, {order_ids});
   const size_t stock_at =
-      ask == Ask::kPrepare
+      phase == Phase::kPrepare
           ? batch.add(kLockStock, {std::vector<std::string>(book_ids.begin(), book_ids.end())})
           : batch.add(kLockHeldStock, {order_ids});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
@@ -145,19 +146,19 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Ask ask, int64_t 
 class OrderWrites {
  public:
   void add(const RowWrite& write) {
-    if (write.from != State::kNone) return move(write);
+    if (write.from != State::kNone) return add_update(write);
     std::vector<std::string_view> book_ids;
     std::vector<int64_t> quantities;
     for (const Line& line : write.row.lines) {
       book_ids.push_back(line.book_id);
       quantities.push_back(line.quantity);
     }
-    made_.order_ids.push_back(write.order_id);
-    made_.states.push_back(name_of(write.row.state));
-    made_.reasons.push_back(write.row.reason);
-    made_.book_ids.push_back(Param(book_ids).wire());
-    made_.quantities.push_back(Param(quantities).wire());
-    made_.clocks.push_back({write.row.clock.encode()});
+    inserts_.order_ids.push_back(write.order_id);
+    inserts_.states.push_back(name_of(write.row.state));
+    inserts_.reasons.push_back(write.row.reason);
+    inserts_.book_ids.push_back(Param(book_ids).wire());
+    inserts_.quantities.push_back(Param(quantities).wire());
+    inserts_.clocks.push_back({write.row.clock.encode()});
   }
 
   // Writes the order rows and the stock changes, and commits. If a concurrent call has inserted one
@@ -165,11 +166,11 @@ class OrderWrites {
   absl::Status commit(Transaction& transaction, int64_t fence, const Stock& stock) const;
 
  private:
-  void move(const RowWrite& write) {
-    moved_.order_ids.push_back(write.order_id);
-    moved_.from_states.push_back(name_of(write.from));
-    moved_.to_states.push_back(name_of(write.row.state));
-    moved_.clocks.push_back({write.row.clock.encode()});
+  void add_update(const RowWrite& write) {
+    updates_.order_ids.push_back(write.order_id);
+    updates_.from_states.push_back(name_of(write.from));
+    updates_.to_states.push_back(name_of(write.row.state));
+    updates_.clocks.push_back({write.row.clock.encode()});
   }
 
   struct {
@@ -178,15 +179,15 @@ class OrderWrites {
     std::vector<std::string> reasons;
     std::vector<std::string> book_ids, quantities;  // Array literals.
     std::vector<Bytes> clocks;
-  } made_;
+  } inserts_;
   struct {
     std::vector<std::string> order_ids;
     std::vector<std::string_view> from_states, to_states;
     std::vector<Bytes> clocks;
-  } moved_;
+  } updates_;
 };
 
-void add_stock_moves(postgres::Batch& batch, const Stock& stock) {
+void add_stock_update(postgres::Batch& batch, const Stock& stock) {
   std::vector<std::string> book_ids;
   std::vector<int64_t> held;
   std::vector<int64_t> sold;
@@ -195,27 +196,27 @@ void add_stock_moves(postgres::Batch& batch, const Stock& stock) {
     held.push_back(delta.held);
     sold.push_back(delta.sold);
   }
-  batch.add(kMoveStock, {book_ids, held, sold, book_ids.size()});
+  batch.add(kUpdateStock, {book_ids, held, sold, book_ids.size()});
 }
 
-constexpr base::DurableWrite write_of(Ask ask) {
+constexpr base::DurableWrite crash_point_of(Phase phase) {
   using base::DurableWrite;
-  if (ask == Ask::kPrepare) return DurableWrite::kHold;
-  return ask == Ask::kCommit ? DurableWrite::kConsume : DurableWrite::kRelease;
+  if (phase == Phase::kPrepare) return DurableWrite::kHold;
+  return phase == Phase::kCommit ? DurableWrite::kConsume : DurableWrite::kRelease;
 }
 
 absl::Status OrderWrites::commit(Transaction& transaction, int64_t fence,
                                  const Stock& stock) const {
   auto batch = transaction.batch();
-  if (const size_t rows = made_.order_ids.size(); rows > 0) {
-    batch.add(kInsertOrders, {fence, made_.order_ids, made_.states, made_.reasons, made_.book_ids,
-                              made_.quantities, made_.clocks, rows});
+  if (const size_t rows = inserts_.order_ids.size(); rows > 0) {
+    batch.add(kInsertOrders, {fence, inserts_.order_ids, inserts_.states, inserts_.reasons,
+                              inserts_.book_ids, inserts_.quantities, inserts_.clocks, rows});
   }
-  if (const size_t rows = moved_.order_ids.size(); rows > 0) {
-    batch.add(kMoveOrders,
-              {fence, moved_.order_ids, moved_.from_states, moved_.to_states, moved_.clocks, rows});
+  if (const size_t rows = updates_.order_ids.size(); rows > 0) {
+    batch.add(kUpdateOrders, {fence, updates_.order_ids, updates_.from_states, updates_.to_states,
+                              updates_.clocks, rows});
   }
-  if (!stock.deltas().empty()) add_stock_moves(batch, stock);
+  if (!stock.deltas().empty()) add_stock_update(batch, stock);
   return transaction.commit(std::move(batch)).status();
 }
 
@@ -225,26 +226,26 @@ Store::Store(postgres::Pool& pool, std::string host) : pool_(pool), host_(std::m
   BOOKSTORE_CHECK(causality::HostName::of(host_).has_value(), host_);
 }
 
-absl::StatusOr<std::vector<OrderAnswer>> Store::call(Ask ask, uint64_t fence,
+absl::StatusOr<std::vector<OrderResult>> Store::call(Phase phase, uint64_t fence,
                                                      const std::vector<OrderCall>& orders,
                                                      base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(check_shape(ask, fence, orders));
+  BOOKSTORE_RETURN_IF_ERROR(validate_request(phase, fence, orders));
   const auto term = static_cast<int64_t>(fence);
-  std::vector<OrderAnswer> answers;
-  if (orders.empty()) return answers;
-  BOOKSTORE_CRASH_BEFORE_ONE(write_of(ask));
-  const absl::Status done =
+  std::vector<OrderResult> results;
+  if (orders.empty()) return results;
+  BOOKSTORE_CRASH_BEFORE_ONE(crash_point_of(phase));
+  const absl::Status status =
       postgres::in_transaction(pool_, deadline, [&](Transaction& transaction) -> absl::Status {
-        BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked, lock_rows(transaction, ask, term, orders));
+        BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked, lock_rows(transaction, phase, term, orders));
         std::vector<RowWrite> rows;
-        answers = answer_call(host_, ask, fence, orders, locked, rows);
+        results = execute_call(host_, phase, fence, orders, locked, rows);
         OrderWrites writes;
         for (const RowWrite& row : rows) writes.add(row);
         return writes.commit(transaction, term, locked.stock);
       });
-  if (!done.ok()) return done;
-  BOOKSTORE_CRASH_AFTER_ONE(write_of(ask));
-  return answers;
+  if (!status.ok()) return status;
+  BOOKSTORE_CRASH_AFTER_ONE(crash_point_of(phase));
+  return results;
 }
 
 }  // namespace bookstore::inventory

@@ -31,7 +31,7 @@ class Store {
   // Returns INVALID_ARGUMENT for the whole call if any part is malformed or an order id is
   // repeated. After any other error the outcome is unknown; calls are idempotent, so the caller
   // retries.
-  absl::StatusOr<std::vector<OrderAnswer>> call(Ask ask, uint64_t fence,
+  absl::StatusOr<std::vector<OrderResult>> call(Phase phase, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
                                                 base::Deadline deadline);
 

@@ -17,9 +17,10 @@ using InventoryTest = InventoryFixture;
 TEST_F(InventoryTest, PrepareHoldsAndCommitSellsStock) {
   import({"emma", "ulysses"}, {5, 2});
   const std::string order = new_order();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order, {{"ulysses", 2}, {"emma", 1}}), Answer::kPrepared);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order, {{"ulysses", 2}, {"emma", 1}}),
+            ResultCode::kPrepared);
   EXPECT_EQ(stock("ulysses"), (StockRow{2, 2, 0, 0}));
-  EXPECT_EQ(ask_one(Ask::kCommit, 1, order), Answer::kCommitted);
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order), ResultCode::kCommitted);
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 1, 4}));
   EXPECT_EQ(stock("ulysses"), (StockRow{2, 0, 2, 0}));
 }
@@ -27,33 +28,33 @@ TEST_F(InventoryTest, PrepareHoldsAndCommitSellsStock) {
 TEST_F(InventoryTest, AbortReleasesHeldStock) {
   import({"emma"}, {5});
   const std::string order = new_order();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order, {{"emma", 3}}), Answer::kPrepared);
-  EXPECT_EQ(ask_one(Ask::kAbort, 1, order), Answer::kAborted);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order, {{"emma", 3}}), ResultCode::kPrepared);
+  EXPECT_EQ(send_one(Phase::kAbort, 1, order), ResultCode::kAborted);
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 0, 5}));
 }
 
 TEST_F(InventoryTest, BatchChecksEachOrderAgainstRemainingStock) {
   import({"emma"}, {4});
-  const auto answers = ask(Ask::kPrepare, 1,
-                           {{new_order(), {{"emma", 3}}, {}},
-                            {new_order(), {{"emma", 2}}, {}},
-                            {new_order(), {{"walden", 1}}, {}},
-                            {new_order(), {{"emma", 1}}, {}}});
-  EXPECT_EQ(answers[0].answer, Answer::kPrepared);
-  EXPECT_EQ(answers[1].answer, Answer::kRefused);
-  EXPECT_EQ(answers[1].reason, "out_of_stock");
-  EXPECT_EQ(answers[2].reason, "unknown_book");
-  EXPECT_EQ(answers[3].answer, Answer::kPrepared);
+  const auto results = send_batch(Phase::kPrepare, 1,
+                                  {{new_order(), {{"emma", 3}}, {}},
+                                   {new_order(), {{"emma", 2}}, {}},
+                                   {new_order(), {{"walden", 1}}, {}},
+                                   {new_order(), {{"emma", 1}}, {}}});
+  EXPECT_EQ(results[0].code, ResultCode::kPrepared);
+  EXPECT_EQ(results[1].code, ResultCode::kRefused);
+  EXPECT_EQ(results[1].reason, "out_of_stock");
+  EXPECT_EQ(results[2].reason, "unknown_book");
+  EXPECT_EQ(results[3].code, ResultCode::kPrepared);
   EXPECT_EQ(stock("emma"), (StockRow{4, 4, 0, 0}));
 }
 
 TEST_F(InventoryTest, RefusedOrderStaysRefusedAfterRestock) {
   import({"emma"}, {0});
   const std::string order = new_order();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order), Answer::kRefused);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order), ResultCode::kRefused);
   import({"emma"}, {10});
-  const auto again = ask(Ask::kPrepare, 2, {{order, {{"emma", 1}}, {}}});
-  EXPECT_EQ(again[0].answer, Answer::kRefused);
+  const auto again = send_batch(Phase::kPrepare, 2, {{order, {{"emma", 1}}, {}}});
+  EXPECT_EQ(again[0].code, ResultCode::kRefused);
   EXPECT_EQ(again[0].reason, "out_of_stock");
   EXPECT_EQ(stock("emma"), (StockRow{10, 0, 0, 10}));
 }
@@ -61,23 +62,23 @@ TEST_F(InventoryTest, RefusedOrderStaysRefusedAfterRestock) {
 TEST_F(InventoryTest, PrepareAfterAbortHoldsNothing) {
   import({"emma"}, {5});
   const std::string order = new_order();
-  EXPECT_EQ(ask_one(Ask::kAbort, 1, order), Answer::kAborted);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order), Answer::kAborted);
-  EXPECT_EQ(ask_one(Ask::kCommit, 1, order), Answer::kContradiction);
+  EXPECT_EQ(send_one(Phase::kAbort, 1, order), ResultCode::kAborted);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order), ResultCode::kAborted);
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order), ResultCode::kProtocolViolation);
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 0, 5}));
 }
 
 TEST_F(InventoryTest, StaleFencingTokenHasNoEffect) {
   import({"emma"}, {5});
-  const std::string known = new_order();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 3, known), Answer::kPrepared);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 7, new_order()), Answer::kPrepared);
+  const std::string stored = new_order();
+  EXPECT_EQ(send_one(Phase::kPrepare, 3, stored), ResultCode::kPrepared);
+  EXPECT_EQ(send_one(Phase::kPrepare, 7, new_order()), ResultCode::kPrepared);
 
-  EXPECT_EQ(ask_one(Ask::kAbort, 6, known), Answer::kStaleFence);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 6, new_order()), Answer::kStaleFence);
+  EXPECT_EQ(send_one(Phase::kAbort, 6, stored), ResultCode::kStaleFence);
+  EXPECT_EQ(send_one(Phase::kPrepare, 6, new_order()), ResultCode::kStaleFence);
   EXPECT_EQ(stock("emma"), (StockRow{5, 2, 0, 3}));
-  EXPECT_EQ(ask_one(Ask::kCommit, 7, known), Answer::kCommitted);
-  EXPECT_EQ(sql({"SELECT fence FROM inventory.participant WHERE order_id = $1"}, {known})[0].int64(
+  EXPECT_EQ(send_one(Phase::kCommit, 7, stored), ResultCode::kCommitted);
+  EXPECT_EQ(sql({"SELECT fence FROM inventory.participant WHERE order_id = $1"}, {stored})[0].int64(
                 "fence"),
             7);
 }
@@ -86,7 +87,8 @@ TEST_F(InventoryTest, VectorClockPersistsAcrossCalls) {
   import({"emma"}, {5});
   const std::string order = new_order();
   causality::Recorder leader("executor-1.1");
-  auto reply = ask(Ask::kPrepare, 1, {{order, {{"emma", 1}}, leader.send("send Prepare")}})[0];
+  auto reply =
+      send_batch(Phase::kPrepare, 1, {{order, {{"emma", 1}}, leader.send("send Prepare")}})[0];
   std::vector<std::string> texts;
   for (const auto& event : reply.events) texts.push_back(event.text);
   EXPECT_THAT(texts, ElementsAre("recv Prepare", "prepared", "send Prepare reply"));
@@ -94,14 +96,15 @@ TEST_F(InventoryTest, VectorClockPersistsAcrossCalls) {
 
   // A retry adds two events (receive and send). The returned clock also covers the events of the
   // first call, in case its reply was lost.
-  reply = ask(Ask::kPrepare, 1, {{order, {{"emma", 1}}, leader.send("send Prepare")}})[0];
+  reply = send_batch(Phase::kPrepare, 1, {{order, {{"emma", 1}}, leader.send("send Prepare")}})[0];
   EXPECT_EQ(reply.clock.to_json(), "{\"executor-1.1\":2, \"inventory\":5}");
   EXPECT_EQ(reply.events.size(), 2u);
-  EXPECT_EQ(ask(Ask::kCommit, 1, {{order, {}, leader.send("send Commit")}})[0].clock.to_json(),
-            "{\"executor-1.1\":3, \"inventory\":8}");
+  EXPECT_EQ(
+      send_batch(Phase::kCommit, 1, {{order, {}, leader.send("send Commit")}})[0].clock.to_json(),
+      "{\"executor-1.1\":3, \"inventory\":8}");
 
-  const auto stale = ask(Ask::kCommit, 0 + 1, {{new_order(), {}, leader.clock()}})[0];
-  EXPECT_EQ(stale.answer, Answer::kContradiction);
+  const auto stale = send_batch(Phase::kCommit, 0 + 1, {{new_order(), {}, leader.clock()}})[0];
+  EXPECT_EQ(stale.code, ResultCode::kProtocolViolation);
   EXPECT_EQ(stale.reason, "unknown_order");
   EXPECT_THAT(stale.events, IsEmpty());
 }
@@ -109,17 +112,17 @@ TEST_F(InventoryTest, VectorClockPersistsAcrossCalls) {
 TEST_F(InventoryTest, RejectsMalformedCallEntirely) {
   import({"emma"}, {5});
   const std::string order = new_order();
-  const auto refused = [&](Ask what, uint64_t fence, const std::vector<OrderCall>& orders) {
-    return store_->call(what, fence, orders, deadline()).status().code() ==
+  const auto refused = [&](Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
+    return store_->call(phase, fence, orders, deadline()).status().code() ==
            absl::StatusCode::kInvalidArgument;
   };
-  EXPECT_TRUE(refused(Ask::kPrepare, 0, {{order, {{"emma", 1}}, {}}}));
-  EXPECT_TRUE(refused(Ask::kPrepare, 1, {{order, {{"emma", 0}}, {}}}));
-  EXPECT_TRUE(refused(Ask::kPrepare, 1, {{order, {{"em ma", 1}}, {}}}));
-  EXPECT_TRUE(refused(Ask::kPrepare, 1, {{order, {}, {}}}));
-  EXPECT_TRUE(refused(Ask::kCommit, 1, {{"ord_1", {}, {}}}));
-  EXPECT_TRUE(refused(Ask::kCommit, 1, {{order, {}, {}}, {order, {}, {}}}));
-  EXPECT_TRUE(refused(Ask::kAbort, 1, std::vector<OrderCall>(33, {order, {}, {}})));
+  EXPECT_TRUE(refused(Phase::kPrepare, 0, {{order, {{"emma", 1}}, {}}}));
+  EXPECT_TRUE(refused(Phase::kPrepare, 1, {{order, {{"emma", 0}}, {}}}));
+  EXPECT_TRUE(refused(Phase::kPrepare, 1, {{order, {{"em ma", 1}}, {}}}));
+  EXPECT_TRUE(refused(Phase::kPrepare, 1, {{order, {}, {}}}));
+  EXPECT_TRUE(refused(Phase::kCommit, 1, {{"ord_1", {}, {}}}));
+  EXPECT_TRUE(refused(Phase::kCommit, 1, {{order, {}, {}}, {order, {}, {}}}));
+  EXPECT_TRUE(refused(Phase::kAbort, 1, std::vector<OrderCall>(33, {order, {}, {}})));
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 0, 5}));
 }
 
@@ -128,9 +131,9 @@ TEST_F(InventoryTest, ImportTreatsQuantityAsShelfCount) {
   EXPECT_EQ(import({"emma", "walden"}, {10, 0}), 0);
   const std::string sold = new_order();
   const std::string held = new_order();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, sold, {{"emma", 4}}), Answer::kPrepared);
-  EXPECT_EQ(ask_one(Ask::kCommit, 1, sold), Answer::kCommitted);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, held, {{"emma", 2}}), Answer::kPrepared);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, sold, {{"emma", 4}}), ResultCode::kPrepared);
+  EXPECT_EQ(send_one(Phase::kCommit, 1, sold), ResultCode::kCommitted);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, held, {{"emma", 2}}), ResultCode::kPrepared);
 
   EXPECT_EQ(import({"emma", "walden"}, {10, 0}), 0);  // Reimports the same file after sales.
   EXPECT_EQ(stock("emma"), (StockRow{10, 2, 4, 4}));
@@ -138,8 +141,8 @@ TEST_F(InventoryTest, ImportTreatsQuantityAsShelfCount) {
   EXPECT_EQ(stock("emma"), (StockRow{17, 2, 4, 11}));
   EXPECT_EQ(import({"emma"}, {1}), 1);  // One copy fewer than is held.
   EXPECT_EQ(stock("emma"), (StockRow{5, 2, 4, -1}));
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, new_order()), Answer::kRefused);
-  EXPECT_EQ(ask_one(Ask::kAbort, 1, held), Answer::kAborted);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, new_order()), ResultCode::kRefused);
+  EXPECT_EQ(send_one(Phase::kAbort, 1, held), ResultCode::kAborted);
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 4, 1}));
   EXPECT_EQ(sql({"SELECT count(*) AS n FROM inventory.published_audit"})[0].int64("n"), 0);
 }
@@ -147,11 +150,11 @@ TEST_F(InventoryTest, ImportTreatsQuantityAsShelfCount) {
 TEST_F(InventoryTest, RepeatedCommitKeepsTimeOfSale) {
   import({"emma"}, {5});
   const std::string order = new_order();
-  ask_one(Ask::kPrepare, 1, order);
-  ask_one(Ask::kCommit, 1, order);
+  send_one(Phase::kPrepare, 1, order);
+  send_one(Phase::kCommit, 1, order);
   const postgres::Statement sold_at{"SELECT changed_at::text AS at FROM inventory.participant"};
   const std::string first = sql(sold_at)[0].text("at");
-  EXPECT_EQ(ask_one(Ask::kCommit, 2, order), Answer::kCommitted);
+  EXPECT_EQ(send_one(Phase::kCommit, 2, order), ResultCode::kCommitted);
   EXPECT_EQ(sql(sold_at)[0].text("at"), first);
 }
 
@@ -161,8 +164,8 @@ TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
     for (const std::string& to : states) {
       // A transition is legal if it keeps the state or if some phase produces it.
       bool legal = from == to;
-      for (const Ask what : {Ask::kPrepare, Ask::kCommit, Ask::kAbort}) {
-        legal = legal || name_of(decide(*state_named(from), what, "").next) == to;
+      for (const Phase phase : {Phase::kPrepare, Phase::kCommit, Phase::kAbort}) {
+        legal = legal || name_of(decide(*parse_state(from), phase, "").next) == to;
       }
       const auto row = sql({"SELECT inventory.legal_move($1, $2) AS legal"}, {from, to});
       EXPECT_EQ(row[0].boolean("legal"), legal) << from << " → " << to;
@@ -170,7 +173,7 @@ TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
   }
   import({"emma"}, {1});
   const std::string order = new_order();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 5, order), Answer::kPrepared);
+  EXPECT_EQ(send_one(Phase::kPrepare, 5, order), ResultCode::kPrepared);
   for (const char* change :
        {"UPDATE inventory.participant SET state = 'refused', reason = 'x'",
         "UPDATE inventory.participant SET fence = 4", "DELETE FROM inventory.participant",
@@ -185,13 +188,13 @@ TEST_F(InventoryTest, BatchIsOneTransaction) {
   import({"emma"}, {100});
   std::vector<OrderCall> batch(kBatchOrdersMax);
   for (OrderCall& order : batch) order = {new_order(), {{"emma", 1}}, {}};
-  for (const Ask what : {Ask::kPrepare, Ask::kCommit}) {
-    ask(what, 1, batch);
+  for (const Phase phase : {Phase::kPrepare, Phase::kCommit}) {
+    send_batch(phase, 1, batch);
     const auto written =
         sql({"SELECT count(*) AS rows, count(DISTINCT xmin::text) AS transactions "
              "FROM inventory.participant"});
     EXPECT_EQ(written[0].int64("rows"), 32);
-    EXPECT_EQ(written[0].int64("transactions"), 1) << name_of(what);
+    EXPECT_EQ(written[0].int64("transactions"), 1) << name_of(phase);
   }
   EXPECT_EQ(stock("emma"), (StockRow{100, 0, 32, 68}));
 }
@@ -214,16 +217,16 @@ TEST_F(InventoryTest, ConcurrentCallsNeitherOversellNorDeadlock) {
           order.order_id = base::make_order_id(clock_, random).value;
           for (int i = 0; i < 3; ++i) order.lines.push_back({books[random.below(5)], 1});
         }
-        const auto prepared = store_->call(Ask::kPrepare, 1, batch, deadline());
+        const auto prepared = store_->call(Phase::kPrepare, 1, batch, deadline());
         if (!prepared.ok()) {
           ++failures;
           continue;
         }
         std::vector<OrderCall> holding;
         for (size_t i = 0; i < batch.size(); ++i) {
-          if ((*prepared)[i].answer == Answer::kPrepared) holding.push_back(batch[i]);
+          if ((*prepared)[i].code == ResultCode::kPrepared) holding.push_back(batch[i]);
         }
-        const Ask end = random.below(2) == 0 ? Ask::kCommit : Ask::kAbort;
+        const Phase end = random.below(2) == 0 ? Phase::kCommit : Phase::kAbort;
         if (!store_->call(end, 1, holding, deadline()).ok()) ++failures;
       }
     });
@@ -231,12 +234,12 @@ TEST_F(InventoryTest, ConcurrentCallsNeitherOversellNorDeadlock) {
   for (auto& thread : threads) thread.join();
   EXPECT_EQ(failures, 0);
   // The stock totals must match the order rows.
-  const auto wrong =
+  const auto violations =
       sql({"SELECT count(*) AS n FROM inventory.stock s WHERE held <> 0 OR free + sold <> 100 OR "
            "sold <> (SELECT coalesce(sum(line.quantity), 0) FROM inventory.participant p,"
            "         unnest(p.book_ids, p.quantities) AS line (book_id, quantity)"
            "         WHERE p.state = 'committed' AND line.book_id = s.book_id)"});
-  EXPECT_EQ(wrong[0].int64("n"), 0);
+  EXPECT_EQ(violations[0].int64("n"), 0);
 }
 
 TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
@@ -262,12 +265,12 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
           if (i % 3 == 1) order.lines.insert(order.lines.begin(), {"walden", 1});
           batch.push_back(std::move(order));
         }
-        const auto answers = store_->call(Ask::kPrepare, 1, batch, deadline());
-        if (!answers.ok()) ++failures;
-        if (!answers.ok()) continue;
-        for (const OrderAnswer& answer : *answers) {
-          prepared += answer.answer == Answer::kPrepared ? 1 : 0;
-          refused += answer.answer == Answer::kRefused && answer.reason == "out_of_stock" ? 1 : 0;
+        const auto results = store_->call(Phase::kPrepare, 1, batch, deadline());
+        if (!results.ok()) ++failures;
+        if (!results.ok()) continue;
+        for (const OrderResult& result : *results) {
+          prepared += result.code == ResultCode::kPrepared ? 1 : 0;
+          refused += result.code == ResultCode::kRefused && result.reason == "out_of_stock" ? 1 : 0;
         }
       }
     });
@@ -277,8 +280,8 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
   EXPECT_EQ(prepared, 50);
   EXPECT_EQ(refused, 450);
   EXPECT_EQ(stock("emma"), (StockRow{50, 50, 0, 0}));
-  const auto wrong = sql({"SELECT count(*) AS n FROM inventory.published_audit"});
-  EXPECT_EQ(wrong[0].int64("n"), 0);
+  const auto violations = sql({"SELECT count(*) AS n FROM inventory.published_audit"});
+  EXPECT_EQ(violations[0].int64("n"), 0);
   // in_transaction() retries after a deadlock and would hide it, so check the server's deadlock
   // counter. Each session must flush its statistics first.
   std::vector<postgres::Lease> sessions;
@@ -300,17 +303,17 @@ TEST_F(InventoryTest, ConcurrentPrepareFromTwoLeadersHoldsOnce) {
   for (int round = 0; round < 30; ++round) {
     const std::string order = new_order();
     std::latch start(2);
-    const auto prepare = [&](uint64_t fence, absl::StatusOr<std::vector<OrderAnswer>>& out) {
+    const auto prepare = [&](uint64_t fence, absl::StatusOr<std::vector<OrderResult>>& out) {
       start.arrive_and_wait();
-      out = store_->call(Ask::kPrepare, fence, {{order, {{"emma", 1}}, {}}}, deadline());
+      out = store_->call(Phase::kPrepare, fence, {{order, {{"emma", 1}}, {}}}, deadline());
     };
     const auto term = static_cast<uint64_t>(2 * round + 1);
-    absl::StatusOr<std::vector<OrderAnswer>> old_leader, new_leader;
+    absl::StatusOr<std::vector<OrderResult>> old_leader, new_leader;
     std::thread other([&] { prepare(term, old_leader); });
     prepare(term + 1, new_leader);
     other.join();
     ASSERT_TRUE(old_leader.ok() && new_leader.ok()) << old_leader.status() << new_leader.status();
-    EXPECT_EQ((*new_leader)[0].answer, Answer::kPrepared);
+    EXPECT_EQ((*new_leader)[0].code, ResultCode::kPrepared);
     EXPECT_EQ(stock("emma").held, round + 1);
   }
 }

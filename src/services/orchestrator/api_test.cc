@@ -89,15 +89,16 @@ TEST_F(HttpApiTest, CustomerTokenIdentifiesShopperAndIsNeverStored) {
   const http::Response forged = checkout(cart(), "the-key-of-forged-0001", bearer + "0");
   telemetry::set_log_sink(nullptr);
 
-  const auto customer_of = [&](const std::string& shown) {
-    return platform_->backends.customer_tokens.customer_of(shown, clock_.wall_ms());
+  const auto customer_of = [&](const std::string& bearer_value) {
+    return platform_->backends.customer_tokens.verify(bearer_value, clock_.wall_ms());
   };
   ASSERT_TRUE(customer_of(token).has_value()) << token;
   EXPECT_EQ(customer_of(token_of(second)), customer_of(token));
   EXPECT_NE(customer_of(token_of(third)), customer_of(token))
       << "the same address without the token is a new customer";
   EXPECT_EQ(forged.status, 202) << "an invalid token must not block a checkout";
-  EXPECT_NE(customer_of(token_of(forged)), customer_of(token)) << "an invalid token yields a new customer";
+  EXPECT_NE(customer_of(token_of(forged)), customer_of(token))
+      << "an invalid token yields a new customer";
   EXPECT_EQ(sql("SELECT DISTINCT customer_id FROM orders.orders").rows(), 3u);
 
   const std::string signature = token.substr(token.rfind('.') + 1);
@@ -141,24 +142,24 @@ TEST_F(HttpApiTest, MissingIdempotencyKeyReturns400) {
 }
 
 TEST_F(HttpApiTest, OnlyCardDeclinesAreReportedToFraud) {
-  std::promise<std::string> told;
-  platform_->services.set([&](checkout::FakeServices::Answers& answers) {
-    answers.report = [&](rpc::ServerCall&, const contracts::fraud::ReportRequest& request) {
-      told.set_value(request.declined_order_ids(0));
+  std::promise<std::string> reported;
+  platform_->services.set([&](checkout::FakeServices::Handlers& handlers) {
+    handlers.report = [&](rpc::ServerCall&, const contracts::fraud::ReportRequest& request) {
+      reported.set_value(request.declined_order_ids(0));
       return contracts::fraud::ReportReply();
     };
   });
   const std::string sold_out = id_of(checkout(cart(), "the-key-of-sold-out-0001"));
-  const std::string refused = id_of(checkout(cart(), "the-key-of-refused-0001"));
-  await_news();
+  const std::string declined_order = id_of(checkout(cart(), "the-key-of-refused-0001"));
+  wait_for_listener();
   for (const orders::State state : {orders::State::kExecuting, orders::State::kFailed}) {
     const bool failed = state == orders::State::kFailed;
     project(sold_out, state, failed ? "insufficient_stock" : "");
-    project(refused, state, failed ? "insufficient_funds" : "");
+    project(declined_order, state, failed ? "insufficient_funds" : "");
   }
-  auto order_id = told.get_future();
+  auto order_id = reported.get_future();
   ASSERT_EQ(order_id.wait_for(std::chrono::seconds(20)), std::future_status::ready);
-  EXPECT_EQ(order_id.get(), refused);
+  EXPECT_EQ(order_id.get(), declined_order);
 }
 
 TEST_F(HttpApiTest, CardNumberIsNeverLoggedOrStored) {
@@ -173,8 +174,8 @@ TEST_F(HttpApiTest, CardNumberIsNeverLoggedOrStored) {
   json::Object wrong = cart();
   wrong["card"].as_object()["expiry_month"] = 13;
   EXPECT_EQ(checkout(wrong, "the-key-of-wrong-0001").status, 422);
-  platform_->services.set([](checkout::FakeServices::Answers& answers) {
-    answers.tokenise = [](rpc::ServerCall&, const contracts::payment::TokeniseRequest&)
+  platform_->services.set([](checkout::FakeServices::Handlers& handlers) {
+    handlers.tokenise = [](rpc::ServerCall&, const contracts::payment::TokeniseRequest&)
         -> absl::StatusOr<contracts::payment::TokeniseReply> {
       return absl::UnavailableError("the vault is down");
     };
@@ -229,9 +230,9 @@ TEST_F(HttpApiTest, PlatformKeyCheckRejectsDifferentKey) {
 // Another orchestrator rejects the order; this one is notified through the database.
 TEST_F(HttpApiTest, LongPollSeesRejectionByAnotherOrchestrator) {
   const std::string id = order_in_review();
-  await_news();
+  wait_for_listener();
   std::thread other([&] {
-    while (platform_->backends.waits.waiting() == 0) std::this_thread::yield();
+    while (platform_->backends.subscriptions.size() == 0) std::this_thread::yield();
     const orders::ReviewDecision declined{.order_id = {id},
                                           .revision = 2,
                                           .to = orders::State::kRejected,
@@ -243,12 +244,12 @@ TEST_F(HttpApiTest, LongPollSeesRejectionByAnotherOrchestrator) {
         platform_->backends.orders.decide_review(declined, TestDatabase::shared().deadline());
     EXPECT_TRUE(decided.ok() && decided->has_value()) << decided.status();
   });
-  const base::SteadyMs began_ms = clock_.steady_ms();
-  const http::Response heard =
+  const base::SteadyMs start_ms = clock_.steady_ms();
+  const http::Response response =
       send("GET", "/v1/orders/" + id, {{"Prefer", "wait=30"}, {"If-None-Match", "\"2\""}});
   other.join();
-  EXPECT_THAT(heard.body, HasSubstr("\"status\":\"rejected\""));
-  EXPECT_LT(clock_.steady_ms() - began_ms, 20'000);
+  EXPECT_THAT(response.body, HasSubstr("\"status\":\"rejected\""));
+  EXPECT_LT(clock_.steady_ms() - start_ms, 20'000);
 }
 
 }  // namespace

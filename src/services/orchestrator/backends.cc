@@ -7,7 +7,7 @@ namespace {
 
 // Nice value of the checkout threads, so that accepted orders get the CPU before new ones (see
 // platform/service_specs.cc).
-constexpr int kNewOrders = 8;
+constexpr int kCheckoutNiceness = 8;
 
 }  // namespace
 
@@ -17,15 +17,15 @@ Backends::Backends(const Options& options, const crypto::Secret& platform_key,
                    base::Random& random)
     : pool({options.database, static_cast<size_t>(options.database_threads) + 4}, clock),
       searches(postgres::pool_for_searches(options.database), clock),
-      forced_breakers(pool, resilience::PolicyInForce::of_process()),
+      forced_breakers(pool, resilience::ActivePolicy::of_process()),
       orders(pool),
       histories({}, pool),
       catalogue(pool),
-      database_limit(resilience::AdaptiveLimit::of_pool(
+      database_limit(resilience::AdaptiveLimit::for_pool(
           static_cast<size_t>(options.database_threads), static_cast<size_t>(options.queue))),
       database("database", static_cast<size_t>(options.database_threads),
                static_cast<size_t>(options.queue)),
-      checkouts("checkout", static_cast<size_t>(options.checkouts), 0, kNewOrders),
+      checkouts("checkout", static_cast<size_t>(options.checkouts), 0, kCheckoutNiceness),
       verification({"verification", options.verification}, clock, random),
       fraud({"fraud", options.fraud}, clock, random),
       suggestions({"suggestions", options.suggestions}, clock, random),
@@ -43,39 +43,39 @@ Backends::Backends(const Options& options, const crypto::Secret& platform_key,
                               .threads = checkouts,
                               .clock = clock,
                               .random = random}),
-      meter(clock),
+      checkout_stats(clock),
       leaders(clock),
       keys(platform_key),
       customer_tokens(platform_key),
-      shop{.runner = runner,
-           .meter = meter,
-           .orders = orders,
-           .catalogue = catalogue,
-           .filter_counter = std::make_shared<catalogue::FilterCounter>(pool, database),
-           .pool = pool,
-           .searches = searches,
-           .database_limit = database_limit,
-           .database = database,
-           .executor = executor,
-           .suggestions = suggestions,
-           .services = {&verification, &payment, &fraud, &suggestions},
-           .leaders = leaders,
-           .policies = &resilience::PolicyInForce::of_process(),
-           .forced_breakers = forced_breakers,
-           .clock = clock,
-           .keys = keys,
-           .customer_tokens = customer_tokens,
-           .admin_token = std::move(admin_token),
-           .trusted_proxies = options.trusted_proxies,
-           .logs = options.logs,
-           .play = options.play},
-      overview(shop, readiness),
-      waits({.orders = orders, .database = database, .clock = clock}),
-      moves(options.database, waits, runner, clock) {}
+      context{.runner = runner,
+              .checkout_stats = checkout_stats,
+              .orders = orders,
+              .catalogue = catalogue,
+              .filter_counter = std::make_shared<catalogue::FacetCounter>(pool, database),
+              .pool = pool,
+              .searches = searches,
+              .database_limit = database_limit,
+              .database = database,
+              .executor = executor,
+              .suggestions = suggestions,
+              .services = {&verification, &payment, &fraud, &suggestions},
+              .leaders = leaders,
+              .policies = &resilience::ActivePolicy::of_process(),
+              .forced_breakers = forced_breakers,
+              .clock = clock,
+              .keys = keys,
+              .customer_tokens = customer_tokens,
+              .admin_token = std::move(admin_token),
+              .trusted_proxies = options.trusted_proxies,
+              .logs = options.logs,
+              .fault_server = options.fault_server},
+      status_stream(context, readiness),
+      subscriptions({.orders = orders, .database = database, .clock = clock}),
+      order_changes(options.database, subscriptions, runner, clock) {}
 
-void Backends::stop_waits() {
-  waits.stop();
-  overview.stop();
+void Backends::stop_subscriptions() {
+  subscriptions.stop();
+  status_stream.stop();
 }
 
 }  // namespace bookstore::orchestrator

@@ -24,7 +24,7 @@ struct Backends {
            std::shared_ptr<const AdminToken> admin_token, const process::Readiness& readiness,
            const base::Clock& clock, base::Random& random);
   // Ends all long polls and event streams. Call it before the HTTP server drains.
-  void stop_waits();
+  void stop_subscriptions();
   // Registers the counters and gauges of the members. `metrics` must not be rendered after this
   // object is destroyed.
   void export_metrics(telemetry::Registry& metrics);
@@ -39,14 +39,14 @@ struct Backends {
   rpc::Client verification, fraud, suggestions, payment;
   executor_client::Client executor;
   checkout::Runner runner;
-  AnswerMeter meter;
-  LeaderLog leaders;
-  const checkout::Keys keys;
+  CheckoutStats checkout_stats;
+  LeaderHistory leaders;
+  const checkout::HmacKeys keys;
   const crypto::CustomerTokens customer_tokens;
-  const Shop shop;
-  PlatformWatch overview;
-  OrderWaits waits;
-  MoveListener moves;
+  const RouteContext context;
+  StatusStream status_stream;
+  SubscriptionRegistry subscriptions;
+  OrderChangeListener order_changes;
 };
 
 }  // namespace bookstore::orchestrator

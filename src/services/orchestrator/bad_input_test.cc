@@ -11,7 +11,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr char kGood[] =
+constexpr char kValidBody[] =
     R"({"items":[{"book_id":"bk_0001","quantity":2}],)"
     R"("customer":{"name":"Ada","email":"ada@example.org"},)"
     R"("billing_address":{"line1":"1 Road","city":"London","postal_code":"SW1Y 4JH","country":"GB"},)"
@@ -19,8 +19,8 @@ constexpr char kGood[] =
     R"("shipping_class":"standard"})";
 
 // Returns the valid body with the first occurrence of `piece` replaced.
-std::string with(const std::string& piece, const std::string& other) {
-  std::string body = kGood;
+std::string replaced(const std::string& piece, const std::string& other) {
+  std::string body = kValidBody;
   const size_t at = body.find(piece);
   EXPECT_NE(at, std::string::npos) << piece;
   return body.replace(at, piece.size(), other);
@@ -35,7 +35,7 @@ std::string repeated(const std::string& text, int times) {
 std::string lines(int count) {
   std::string items = repeated(R"({"book_id":"b","quantity":1},)", count);
   items.pop_back();
-  return with(R"({"book_id":"bk_0001","quantity":2})", items);
+  return replaced(R"({"book_id":"bk_0001","quantity":2})", items);
 }
 
 std::string request(const std::string& line, const std::string& headers = "",
@@ -57,7 +57,7 @@ std::string chunked(const std::string& chunks) {
 }
 
 struct Case {
-  std::string what;
+  std::string description;
   std::string bytes;
   int status;
   std::string code;
@@ -65,12 +65,12 @@ struct Case {
 
 std::vector<Case> json_cases() {
   std::vector<Case> cases;
-  const auto malformed = [&](const std::string& what, const std::string& body) {
-    cases.push_back({"JSON: " + what, post(body), 400, "malformed_json"});
+  const auto malformed = [&](const std::string& description, const std::string& body) {
+    cases.push_back({"JSON: " + description, post(body), 400, "malformed_json"});
   };
   malformed("empty body", "");
   malformed("whitespace only", "  \n");
-  malformed("truncated", std::string(kGood).substr(0, 100));
+  malformed("truncated", std::string(kValidBody).substr(0, 100));
   malformed("an unterminated object", "{");
   malformed("an unterminated string", R"({"items)");
   malformed("a trailing comma", R"({"items":[],})");
@@ -80,37 +80,37 @@ std::vector<Case> json_cases() {
   malformed("single quotes", "{'items':[]}");
   malformed("a comment", "{/* a */}");
   malformed("two documents", "{}{}");
-  malformed("trailing text", std::string(kGood) + "x");
-  malformed("NaN", with("2}", "NaN}"));
-  malformed("Infinity", with("2}", "Infinity}"));
-  malformed("a leading zero", with("2}", "02}"));
-  malformed("a plus", with("2}", "+2}"));
-  malformed("a hexadecimal number", with("2}", "0x2}"));
-  malformed("a bare point", with("2}", "2.}"));
-  malformed("2^63", with("2}", "9223372036854775808}"));
-  malformed("-2^63", with("2}", "-9223372036854775808}"));
-  malformed("2^64", with("2}", "18446744073709551616}"));
-  malformed("2^53 + 1", with("2}", "9007199254740993}"));
-  malformed("1e400", with("2}", "1e400}"));
-  malformed("-1e400", with("2}", "-1e400}"));
-  malformed("1e16", with("2}", "1e16}"));
-  malformed("a duplicate key", with(R"("quantity":2)", R"("quantity":2,"quantity":3)"));
+  malformed("trailing text", std::string(kValidBody) + "x");
+  malformed("NaN", replaced("2}", "NaN}"));
+  malformed("Infinity", replaced("2}", "Infinity}"));
+  malformed("a leading zero", replaced("2}", "02}"));
+  malformed("a plus", replaced("2}", "+2}"));
+  malformed("a hexadecimal number", replaced("2}", "0x2}"));
+  malformed("a bare point", replaced("2}", "2.}"));
+  malformed("2^63", replaced("2}", "9223372036854775808}"));
+  malformed("-2^63", replaced("2}", "-9223372036854775808}"));
+  malformed("2^64", replaced("2}", "18446744073709551616}"));
+  malformed("2^53 + 1", replaced("2}", "9007199254740993}"));
+  malformed("1e400", replaced("2}", "1e400}"));
+  malformed("-1e400", replaced("2}", "-1e400}"));
+  malformed("1e16", replaced("2}", "1e16}"));
+  malformed("a duplicate key", replaced(R"("quantity":2)", R"("quantity":2,"quantity":3)"));
   malformed("a duplicate key, spelled otherwise",
-            with(R"("quantity":2)", R"("quantity":2,"\u0071uantity":3)"));
-  malformed("a duplicate card", with(R"("shipping_class")", R"("card":{},"shipping_class")"));
-  malformed("a lone surrogate", with("Ada", R"(\ud800)"));
-  malformed("surrogates the wrong way round", with("Ada", R"(\udc00\ud800)"));
-  malformed("an unknown escape", with("Ada", R"(\x41)"));
-  malformed("a short escape", with("Ada", R"(\u12)"));
-  malformed("a raw line feed in a string", with("Ada", "A\nda"));
-  malformed("a raw NUL in a string", with("Ada", std::string("A\0da", 4)));
+            replaced(R"("quantity":2)", R"("quantity":2,"\u0071uantity":3)"));
+  malformed("a duplicate card", replaced(R"("shipping_class")", R"("card":{},"shipping_class")"));
+  malformed("a lone surrogate", replaced("Ada", R"(\ud800)"));
+  malformed("surrogates the wrong way round", replaced("Ada", R"(\udc00\ud800)"));
+  malformed("an unknown escape", replaced("Ada", R"(\x41)"));
+  malformed("a short escape", replaced("Ada", R"(\u12)"));
+  malformed("a raw line feed in a string", replaced("Ada", "A\nda"));
+  malformed("a raw NUL in a string", replaced("Ada", std::string("A\0da", 4)));
   malformed("NUL alone", std::string("\0", 1));
-  malformed("an invalid UTF-8 byte", with("Ada", "\xff"));
-  malformed("a truncated UTF-8 sequence", with("Ada", "\xc3"));
-  malformed("an overlong slash", with("Ada", "\xc0\xaf"));
-  malformed("a surrogate in UTF-8", with("Ada", "\xed\xa0\x80"));
-  malformed("beyond U+10FFFF", with("Ada", "\xf4\x90\x80\x80"));
-  malformed("a byte order mark", std::string("\xef\xbb\xbf") + kGood);
+  malformed("an invalid UTF-8 byte", replaced("Ada", "\xff"));
+  malformed("a truncated UTF-8 sequence", replaced("Ada", "\xc3"));
+  malformed("an overlong slash", replaced("Ada", "\xc0\xaf"));
+  malformed("a surrogate in UTF-8", replaced("Ada", "\xed\xa0\x80"));
+  malformed("beyond U+10FFFF", replaced("Ada", "\xf4\x90\x80\x80"));
+  malformed("a byte order mark", std::string("\xef\xbb\xbf") + kValidBody);
   malformed("UTF-16", std::string("{\0}\0", 4));
   malformed("17 arrays", repeated("[", 17) + repeated("]", 17));
   malformed("60,000 arrays", repeated("[", 60'000));
@@ -122,92 +122,92 @@ std::vector<Case> json_cases() {
 
 std::vector<Case> field_cases() {
   std::vector<Case> cases;
-  const auto wrong = [&](const std::string& what, const std::string& body) {
-    cases.push_back({"field: " + what, post(body), 422, "validation_failed"});
+  const auto invalid = [&](const std::string& description, const std::string& body) {
+    cases.push_back({"field: " + description, post(body), 422, "validation_failed"});
   };
-  wrong("an array", "[]");
-  wrong("a string", R"("checkout")");
-  wrong("a number", "1");
-  wrong("null", "null");
-  wrong("an empty object", "{}");
-  wrong("an empty cart", with(R"({"book_id":"bk_0001","quantity":2})", ""));
-  wrong("101 lines", lines(101));
-  wrong("items as an object", with(R"([{"book_id":"bk_0001","quantity":2}])", "{}"));
-  wrong("items as null", with(R"([{"book_id":"bk_0001","quantity":2}])", "null"));
-  wrong("an item that is a string", with(R"({"book_id":"bk_0001","quantity":2})", R"("bk")"));
-  wrong("no quantity", with(R"(,"quantity":2)", ""));
-  wrong("no copies", with("2}", "0}"));
-  wrong("a negative quantity", with("2}", "-1}"));
-  wrong("negative zero copies", with("2}", "-0}"));
-  wrong("100 copies", with("2}", "100}"));
-  wrong("half a copy", with("2}", "1.5}"));
-  wrong("a tiny number of copies", with("2}", "1e-400}"));
-  wrong("copies in words", with("2}", R"("two"})"));
-  wrong("copies as true", with("2}", "true}"));
-  wrong("copies as an array", with("2}", "[2]}"));
-  wrong("an empty book id", with("bk_0001", ""));
-  wrong("a book id with a path", with("bk_0001", "../../etc/passwd"));
-  wrong("a book id with SQL", with("bk_0001", "x'; DROP TABLE orders.orders; --"));
-  wrong("a book id with NUL", with("bk_0001", R"(b\u0000k)"));
-  wrong("a book id of 65 letters", with("bk_0001", std::string(65, 'b')));
-  wrong("a client-supplied price", with("2}", R"(2,"price":1})"));
-  wrong("a negative total",
-        with(R"("shipping_class")",
-             R"("expected_total":{"currency":"EUR","minor":-1},"shipping_class")"));
-  wrong("a total without a currency",
-        with(R"("shipping_class")", R"("expected_total":{"minor":1},"shipping_class")"));
-  wrong("a currency symbol instead of a code",
-        with(R"("shipping_class")",
-             R"("expected_total":{"currency":"€","minor":1},"shipping_class")"));
-  wrong("an unknown field", with(R"("shipping_class")", R"("coupon":"X","shipping_class")"));
-  wrong("an unknown field of the card", with(R"("cvc")", R"("pin":"1","cvc")"));
-  wrong("__proto__", with(R"("shipping_class")", R"("__proto__":{},"shipping_class")"));
-  wrong("a card number as a name", with("Ada", "4012 8888 8888 1881"));
-  wrong("a card number in an address", with("1 Road", "card 4012-8888-8888-1881, thanks"));
-  wrong("no customer", with(R"("customer":{"name":"Ada","email":"ada@example.org"},)", ""));
-  wrong("a blank name", with("Ada", "   "));
-  wrong("a name of 201 letters", with("Ada", std::string(201, 'a')));
-  wrong("a name with NUL", with("Ada", R"(A\u0000da)"));
-  wrong("a name with an escape character", with("Ada", R"(A\u001b[2Jda)"));
-  wrong("a name with DEL", with("Ada", "A\x7f"));
-  wrong("a name as a number", with(R"("Ada")", "1"));
-  wrong("a card number as a postal code", with("SW1Y 4JH", "4012888888881881"));
-  wrong("a gift without a street",
-        with(R"("shipping_class")",
-             R"("shipping_address":{"city":"Porto","country":"PT"},"shipping_class")"));
-  wrong("an e-mail of 255 letters", with("ada@", std::string(243, 'a') + "@"));
-  wrong("an e-mail as null", with(R"("ada@example.org")", "null"));
-  wrong("a country by name", with("GB", "United Kingdom"));
-  wrong("a country of three letters", with("GB", "GBR"));
-  wrong("no country", with(R"(,"country":"GB")", ""));
-  wrong("a card number with letters", with("4242424242424242", "4242x"));
-  wrong("a card number of blanks", with("4242424242424242", " - "));
-  wrong("a card number as a fraction", with(R"("4242424242424242")", "4242.5"));
-  wrong("a card number of 33 digits", with("4242424242424242", std::string(33, '4')));
-  wrong("a card number in Roman digits", with("4242424242424242", "ⅣⅡⅣⅡ"));
-  wrong("month 0", with("12,", "0,"));
-  wrong("month 13", with("12,", "13,"));
-  wrong("a month by name", with("12,", R"("December",)"));
-  wrong("a year of three digits", with("2030", "130"));
-  wrong("no code", with(R"(,"cvc":"123")", ""));
-  wrong("a code as a fraction", with(R"("123")", "12.3"));
-  wrong("a code of five digits", with(R"("123")", R"("12345")"));
-  wrong("a code with letters", with(R"("123")", R"("12a")"));
-  wrong("an unknown shipping class", with("standard", "owl"));
+  invalid("an array", "[]");
+  invalid("a string", R"("checkout")");
+  invalid("a number", "1");
+  invalid("null", "null");
+  invalid("an empty object", "{}");
+  invalid("an empty cart", replaced(R"({"book_id":"bk_0001","quantity":2})", ""));
+  invalid("101 lines", lines(101));
+  invalid("items as an object", replaced(R"([{"book_id":"bk_0001","quantity":2}])", "{}"));
+  invalid("items as null", replaced(R"([{"book_id":"bk_0001","quantity":2}])", "null"));
+  invalid("an item that is a string", replaced(R"({"book_id":"bk_0001","quantity":2})", R"("bk")"));
+  invalid("no quantity", replaced(R"(,"quantity":2)", ""));
+  invalid("no copies", replaced("2}", "0}"));
+  invalid("a negative quantity", replaced("2}", "-1}"));
+  invalid("negative zero copies", replaced("2}", "-0}"));
+  invalid("100 copies", replaced("2}", "100}"));
+  invalid("half a copy", replaced("2}", "1.5}"));
+  invalid("a tiny number of copies", replaced("2}", "1e-400}"));
+  invalid("copies in words", replaced("2}", R"("two"})"));
+  invalid("copies as true", replaced("2}", "true}"));
+  invalid("copies as an array", replaced("2}", "[2]}"));
+  invalid("an empty book id", replaced("bk_0001", ""));
+  invalid("a book id with a path", replaced("bk_0001", "../../etc/passwd"));
+  invalid("a book id with SQL", replaced("bk_0001", "x'; DROP TABLE orders.orders; --"));
+  invalid("a book id with NUL", replaced("bk_0001", R"(b\u0000k)"));
+  invalid("a book id of 65 letters", replaced("bk_0001", std::string(65, 'b')));
+  invalid("a client-supplied price", replaced("2}", R"(2,"price":1})"));
+  invalid("a negative total",
+          replaced(R"("shipping_class")",
+                   R"("expected_total":{"currency":"EUR","minor":-1},"shipping_class")"));
+  invalid("a total without a currency",
+          replaced(R"("shipping_class")", R"("expected_total":{"minor":1},"shipping_class")"));
+  invalid("a currency symbol instead of a code",
+          replaced(R"("shipping_class")",
+                   R"("expected_total":{"currency":"€","minor":1},"shipping_class")"));
+  invalid("an unknown field", replaced(R"("shipping_class")", R"("coupon":"X","shipping_class")"));
+  invalid("an unknown field of the card", replaced(R"("cvc")", R"("pin":"1","cvc")"));
+  invalid("__proto__", replaced(R"("shipping_class")", R"("__proto__":{},"shipping_class")"));
+  invalid("a card number as a name", replaced("Ada", "4012 8888 8888 1881"));
+  invalid("a card number in an address", replaced("1 Road", "card 4012-8888-8888-1881, thanks"));
+  invalid("no customer", replaced(R"("customer":{"name":"Ada","email":"ada@example.org"},)", ""));
+  invalid("a blank name", replaced("Ada", "   "));
+  invalid("a name of 201 letters", replaced("Ada", std::string(201, 'a')));
+  invalid("a name with NUL", replaced("Ada", R"(A\u0000da)"));
+  invalid("a name with an escape character", replaced("Ada", R"(A\u001b[2Jda)"));
+  invalid("a name with DEL", replaced("Ada", "A\x7f"));
+  invalid("a name as a number", replaced(R"("Ada")", "1"));
+  invalid("a card number as a postal code", replaced("SW1Y 4JH", "4012888888881881"));
+  invalid("a gift without a street",
+          replaced(R"("shipping_class")",
+                   R"("shipping_address":{"city":"Porto","country":"PT"},"shipping_class")"));
+  invalid("an e-mail of 255 letters", replaced("ada@", std::string(243, 'a') + "@"));
+  invalid("an e-mail as null", replaced(R"("ada@example.org")", "null"));
+  invalid("a country by name", replaced("GB", "United Kingdom"));
+  invalid("a country of three letters", replaced("GB", "GBR"));
+  invalid("no country", replaced(R"(,"country":"GB")", ""));
+  invalid("a card number with letters", replaced("4242424242424242", "4242x"));
+  invalid("a card number of blanks", replaced("4242424242424242", " - "));
+  invalid("a card number as a fraction", replaced(R"("4242424242424242")", "4242.5"));
+  invalid("a card number of 33 digits", replaced("4242424242424242", std::string(33, '4')));
+  invalid("a card number in Roman digits", replaced("4242424242424242", "ⅣⅡⅣⅡ"));
+  invalid("month 0", replaced("12,", "0,"));
+  invalid("month 13", replaced("12,", "13,"));
+  invalid("a month by name", replaced("12,", R"("December",)"));
+  invalid("a year of three digits", replaced("2030", "130"));
+  invalid("no code", replaced(R"(,"cvc":"123")", ""));
+  invalid("a code as a fraction", replaced(R"("123")", "12.3"));
+  invalid("a code of five digits", replaced(R"("123")", R"("12345")"));
+  invalid("a code with letters", replaced(R"("123")", R"("12a")"));
+  invalid("an unknown shipping class", replaced("standard", "owl"));
   return cases;
 }
 
 std::vector<Case> http_cases() {
-  const std::string good = kGood, length = std::to_string(good.size());
+  const std::string valid_body = kValidBody, length = std::to_string(valid_body.size());
   const std::string json = "Content-Type: application/json\r\n";
   return {
-      {"a body without a type", post(good, "", ""), 415, "unsupported_media_type"},
-      {"a form", post(good, "", "application/x-www-form-urlencoded"), 415,
+      {"a body without a type", post(valid_body, "", ""), 415, "unsupported_media_type"},
+      {"a form", post(valid_body, "", "application/x-www-form-urlencoded"), 415,
        "unsupported_media_type"},
-      {"text", post(good, "", "text/plain"), 415, "unsupported_media_type"},
-      {"another character set", post(good, "", "application/json; charset=utf-16"), 415,
+      {"text", post(valid_body, "", "text/plain"), 415, "unsupported_media_type"},
+      {"another character set", post(valid_body, "", "application/json; charset=utf-16"), 415,
        "unsupported_media_type"},
-      {"gzip", post(good, "Content-Encoding: gzip\r\n"), 415, "unsupported_media_type"},
+      {"gzip", post(valid_body, "Content-Encoding: gzip\r\n"), 415, "unsupported_media_type"},
       {"no body at all", request("POST /v1/checkout", json), 400, "malformed_json"},
       {"a body of 65,537 bytes", post(std::string(65'537, ' ')), 413, "body_too_large"},
       {"a body of a megabyte", post(std::string(1 << 20, ' ')), 413, "body_too_large"},
@@ -234,8 +234,8 @@ std::vector<Case> http_cases() {
       {"two slashes", request("GET //v1/books"), 404, "no_such_route"},
       {"path traversal", request("GET /../../etc/passwd"), 404, "no_such_route"},
       {"path traversal from a route", request("GET /v1/books/../../metrics"), 404, "no_such_route"},
-      {"percent-encoded path traversal", request("GET /v1/books/%2e%2e%2f%2e%2e%2fetc%2fpasswd"), 404,
-       "no_such_book"},
+      {"percent-encoded path traversal", request("GET /v1/books/%2e%2e%2f%2e%2e%2fetc%2fpasswd"),
+       404, "no_such_book"},
       {"NUL in a path", request("GET /v1/books/b%00"), 404, "no_such_book"},
       {"a line feed in a path", request("GET /v1/orders/ord_1%0d%0aX:y"), 404, "no_such_order"},
       {"half an escape in a path", request("GET /v1/books/%4"), 400, "malformed_request"},
@@ -264,8 +264,8 @@ std::vector<Case> http_cases() {
                json + "Content-Length: " + length + "\r\nTransfer-Encoding: chunked\r\n",
                "0\r\n\r\nGET /metrics HTTP/1.1\r\nHost: x\r\n\r\n"),
        400, "malformed_request"},
-      {"two lengths", post(good, "Content-Length: 1\r\n"), 400, "malformed_request"},
-      {"the same length twice", post(good, "Content-Length: " + length + "\r\n"), 400,
+      {"two lengths", post(valid_body, "Content-Length: 1\r\n"), 400, "malformed_request"},
+      {"the same length twice", post(valid_body, "Content-Length: " + length + "\r\n"), 400,
        "malformed_request"},
       {"a negative length", request("POST /v1/checkout", json + "Content-Length: -1\r\n"), 400,
        "malformed_request"},
@@ -275,9 +275,9 @@ std::vector<Case> http_cases() {
       {"an encoding after chunked",
        request("POST /v1/checkout", json + "Transfer-Encoding: chunked, gzip\r\n"), 400,
        "malformed_request"},
-      {"a blank before the colon", post(good, "Transfer-Encoding : chunked\r\n"), 400,
+      {"a blank before the colon", post(valid_body, "Transfer-Encoding : chunked\r\n"), 400,
        "malformed_request"},
-      {"a folded header", post(good, "A: b\r\n c\r\n"), 400, "malformed_request"},
+      {"a folded header", post(valid_body, "A: b\r\n c\r\n"), 400, "malformed_request"},
       {"a bare line feed", "GET /v1/books HTTP/1.1\nHost: x\n\n", 400, "malformed_request"},
       {"a bare carriage return", request("GET /v1/books", "A: b\rC: d\r\n"), 400,
        "malformed_request"},
@@ -291,11 +291,11 @@ std::vector<Case> http_cases() {
        "malformed_request"},
       {"chunks beyond 64 KiB", chunked("10001\r\n" + std::string(65'537, ' ') + "\r\n0\r\n\r\n"),
        413, "body_too_large"},
-      {"two keys", post(good, "Idempotency-Key: a\r\nIdempotency-Key: b\r\n"), 400,
+      {"two keys", post(valid_body, "Idempotency-Key: a\r\nIdempotency-Key: b\r\n"), 400,
        "malformed_request"},
-      {"an unsupported Expect header", post(good, "Expect: payment\r\n"), 417,
+      {"an unsupported Expect header", post(valid_body, "Expect: payment\r\n"), 417,
        "expectation_failed"},
-      {"only HTML is accepted", post(good, "Accept: text/html\r\n"), 406, "not_acceptable"},
+      {"only HTML is accepted", post(valid_body, "Accept: text/html\r\n"), 406, "not_acceptable"},
       {"JSON is not accepted", request("GET /v1/books", "Accept: */*, application/json;q=0\r\n"),
        406, "not_acceptable"},
       {"a limit of zero", request("GET /v1/books?limit=0"), 400, "invalid_parameter"},
@@ -312,7 +312,8 @@ std::vector<Case> http_cases() {
 class BadInputTest : public ::testing::Test {
  protected:
   ~BadInputTest() override {
-    EXPECT_EQ(platform_.backends.runner.counters().started, 0u) << "an invalid request started a checkout";
+    EXPECT_EQ(platform_.backends.runner.counters().started, 0u)
+        << "an invalid request started a checkout";
   }
 
   // Sends `bytes` and returns everything that the server writes before it closes the connection.
@@ -322,36 +323,36 @@ class BadInputTest : public ::testing::Test {
     inet_pton(AF_INET, "127.0.0.1", &address.sin_addr);
     EXPECT_EQ(connect(fd, reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
     for (size_t sent = 0; sent < bytes.size();) {
-      const ssize_t took = ::send(fd, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
-      if (took <= 0) break;  // The server has closed the connection.
-      sent += static_cast<size_t>(took);
+      const ssize_t written = ::send(fd, bytes.data() + sent, bytes.size() - sent, MSG_NOSIGNAL);
+      if (written <= 0) break;  // The server has closed the connection.
+      sent += static_cast<size_t>(written);
     }
     shutdown(fd, SHUT_WR);
-    std::string answer;
+    std::string response;
     char chunk[4096];
     for (;;) {
       pollfd readable{fd, POLLIN, 0};
       if (poll(&readable, 1, 20'000) <= 0) break;
-      const ssize_t got = recv(fd, chunk, sizeof chunk, 0);
-      if (got <= 0) break;
-      answer.append(chunk, static_cast<size_t>(got));
+      const ssize_t received = recv(fd, chunk, sizeof chunk, 0);
+      if (received <= 0) break;
+      response.append(chunk, static_cast<size_t>(received));
     }
     close(fd);
-    return answer;
+    return response;
   }
 
   void check(const Case& bad) {
-    SCOPED_TRACE(bad.what);
-    const std::string answer = send(bad.bytes);
-    EXPECT_EQ(answer.substr(0, 13), "HTTP/1.1 " + std::to_string(bad.status) + " ");
-    const size_t end = answer.find("\r\n\r\n");
-    ASSERT_NE(end, std::string::npos) << answer;
-    const auto body = json::parse(std::string_view(answer).substr(end + 4));
-    ASSERT_TRUE(body.ok() && body->is_object()) << answer;  // Exactly one response.
-    EXPECT_EQ(std::string(body->at("code").as_string()), bad.code) << answer;
+    SCOPED_TRACE(bad.description);
+    const std::string response = send(bad.bytes);
+    EXPECT_EQ(response.substr(0, 13), "HTTP/1.1 " + std::to_string(bad.status) + " ");
+    const size_t end = response.find("\r\n\r\n");
+    ASSERT_NE(end, std::string::npos) << response;
+    const auto body = json::parse(std::string_view(response).substr(end + 4));
+    ASSERT_TRUE(body.ok() && body->is_object()) << response;  // Exactly one response.
+    EXPECT_EQ(std::string(body->at("code").as_string()), bad.code) << response;
     EXPECT_EQ(body->at("status").as_int64(), bad.status);
     // Searches for eight digits, because four could occur in a random id by chance.
-    EXPECT_EQ(answer.find("42424242"), std::string::npos) << "the response leaks the card number";
+    EXPECT_EQ(response.find("42424242"), std::string::npos) << "the response leaks the card number";
     const std::string healthy = send(request("GET /healthz", "Connection: close\r\n"));
     EXPECT_EQ(healthy.substr(0, 12), "HTTP/1.1 200");
   }

@@ -7,25 +7,25 @@ namespace bookstore::orchestrator {
 namespace {
 
 bool is_open(const rpc::BreakerReport& breaker) {
-  return breaker.now.state == resilience::CircuitBreaker::State::kOpen ||
-         breaker.now.state == resilience::CircuitBreaker::State::kForcedOpen;
+  return breaker.snapshot.state == resilience::CircuitBreaker::State::kOpen ||
+         breaker.snapshot.state == resilience::CircuitBreaker::State::kForcedOpen;
 }
 
 // Exports the call counters and the open-breaker gauge for one peer of `client`.
 void export_peer(telemetry::Registry& metrics, const rpc::Client& client, size_t peer) {
   const std::string name = client.peers()[peer].name;
-  const auto calls = [&](const std::string& what, uint64_t rpc::Client::Counters::*count) {
-    metrics.export_total("bookstore_rpc_" + what + "_total",
-                         "Outgoing calls by peer: " + what + ".", {{"peer", name}},
-                         [&client, peer, count] { return client.counters(peer).*count; });
+  const auto calls = [&](const std::string& name_suffix, uint64_t rpc::Client::Counters::*count) {
+    metrics.export_counter("bookstore_rpc_" + name_suffix + "_total",
+                           "Outgoing calls by peer: " + name_suffix + ".", {{"peer", name}},
+                           [&client, peer, count] { return client.counters(peer).*count; });
   };
   calls("calls", &rpc::Client::Counters::calls);
   calls("failures", &rpc::Client::Counters::failures);
   calls("retries", &rpc::Client::Counters::retries);
   calls("hedges", &rpc::Client::Counters::hedges);
-  calls("rejected_by_breaker", &rpc::Client::Counters::refused_by_breaker);
+  calls("rejected_by_breaker", &rpc::Client::Counters::rejected_by_breaker);
   calls("without_order", &rpc::Client::Counters::without_order);
-  metrics.export_level(
+  metrics.export_gauge(
       "bookstore_breakers_open", "Traffic classes whose circuit breaker for the peer is open.",
       {{"peer", name}}, [&client, name] {
         const auto breakers = client.breakers();
@@ -38,78 +38,81 @@ void export_peer(telemetry::Registry& metrics, const rpc::Client& client, size_t
 
 void export_pool(telemetry::Registry& metrics, const std::string& name,
                  const base::WorkerPool& pool) {
-  metrics.export_level("bookstore_pool_queued", "Tasks waiting for a thread.", {{"pool", name}},
+  metrics.export_gauge("bookstore_pool_queued", "Tasks waiting for a thread.", {{"pool", name}},
                        [&pool] { return static_cast<double>(pool.queued()); });
-  metrics.export_level("bookstore_pool_busy", "Threads running a task.", {{"pool", name}},
+  metrics.export_gauge("bookstore_pool_busy", "Threads running a task.", {{"pool", name}},
                        [&pool] { return static_cast<double>(pool.busy()); });
-  metrics.export_total("bookstore_pool_rejected_total",
-                       "Tasks rejected because all threads were busy and the queue was full.",
-                       {{"pool", name}}, [&pool] { return pool.refused(); });
+  metrics.export_counter("bookstore_pool_rejected_total",
+                         "Tasks rejected because all threads were busy and the queue was full.",
+                         {{"pool", name}}, [&pool] { return pool.rejected(); });
 }
 
 void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner) {
   using Counters = checkout::Runner::Counters;
   const auto outcome = [&](const std::string& name, std::atomic<uint64_t> Counters::*count) {
-    metrics.export_total("bookstore_checkouts_total", "Checkouts by outcome.", {{"outcome", name}},
-                         [&runner, count] { return (runner.counters().*count).load(); });
+    metrics.export_counter("bookstore_checkouts_total", "Checkouts by outcome.",
+                           {{"outcome", name}},
+                           [&runner, count] { return (runner.counters().*count).load(); });
   };
   outcome("accepted", &Counters::accepted);
   outcome("in_review", &Counters::in_review);
   outcome("rejected", &Counters::rejected);
   outcome("replayed", &Counters::replayed);
-  outcome("refused", &Counters::refused);
+  outcome("refused", &Counters::rejected_early);
   outcome("unavailable", &Counters::unavailable);
   outcome("unknown", &Counters::unknown);
-  metrics.export_total("bookstore_checkouts_started_total", "Checkouts started.", {},
-                       [&runner] { return runner.counters().started.load(); });
-  metrics.export_total("bookstore_checkouts_shed_total", "Checkouts rejected by load shedding.", {},
-                       [&runner] { return runner.counters().shed.load(); });
-  metrics.export_level("bookstore_checkouts_limit", "Current checkout concurrency limit.", {},
-                       [&runner] { return static_cast<double>(runner.counters().at_once_max); });
-  metrics.export_total("bookstore_checkout_steps_cancelled_total",
-                       "In-flight steps cancelled because the checkout ended early.", {},
-                       [&runner] { return runner.counters().steps_cancelled.load(); });
-  metrics.export_total("bookstore_checker_restarts_total",
-                       "Order checks restarted because a checker lost the order or timed out.", {},
-                       [&runner] { return runner.counters().begun_anew.load(); });
+  metrics.export_counter("bookstore_checkouts_started_total", "Checkouts started.", {},
+                         [&runner] { return runner.counters().started.load(); });
+  metrics.export_counter("bookstore_checkouts_shed_total", "Checkouts rejected by load shedding.",
+                         {}, [&runner] { return runner.counters().shed.load(); });
+  metrics.export_gauge(
+      "bookstore_checkouts_limit", "Current checkout concurrency limit.", {},
+      [&runner] { return static_cast<double>(runner.counters().concurrency_limit); });
+  metrics.export_counter("bookstore_checkout_steps_cancelled_total",
+                         "In-flight steps cancelled because the checkout ended early.", {},
+                         [&runner] { return runner.counters().steps_cancelled.load(); });
+  metrics.export_counter("bookstore_checker_restarts_total",
+                         "Order checks restarted because a checker lost the order or timed out.",
+                         {}, [&runner] { return runner.counters().checker_restarts.load(); });
   const auto review = [&](const std::string& name, std::atomic<uint64_t> Counters::*count) {
-    metrics.export_total("bookstore_reviews_total", "Manual reviews by decision.",
-                         {{"decision", name}},
-                         [&runner, count] { return (runner.counters().*count).load(); });
+    metrics.export_counter("bookstore_reviews_total", "Manual reviews by decision.",
+                           {{"decision", name}},
+                           [&runner, count] { return (runner.counters().*count).load(); });
   };
   review("approved", &Counters::reviews_approved);
   review("declined", &Counters::reviews_declined);
   review("overdue", &Counters::reviews_overdue);
   const auto declines = [&](const std::string& name,
                             uint64_t checkout::DeclineReports::Counters::*count) {
-    metrics.export_total("bookstore_decline_reports_total", "Card declines reported to fraud detection.",
-                         {{"result", name}},
-                         [&runner, count] { return runner.decline_reports().*count; });
+    metrics.export_counter("bookstore_decline_reports_total",
+                           "Card declines reported to fraud detection.", {{"result", name}},
+                           [&runner, count] { return runner.decline_reports().*count; });
   };
   declines("sent", &checkout::DeclineReports::Counters::sent);
   declines("lost", &checkout::DeclineReports::Counters::lost);
-  metrics.export_total("bookstore_orders_cleaned_up_total",
-                       "Orders whose state was cleared at every checker.", {},
-                       [&runner] { return runner.counters().cleaned_up.load(); });
-  metrics.export_total("bookstore_clean_up_calls_total", "Batched Seal and Clear calls.",
-                       {}, [&runner] { return runner.counters().clean_up_calls.load(); });
-  metrics.export_total("bookstore_clean_up_conflicts_total",
-                       "Orders whose final vector clock did not cover all checker events.", {},
-                       [&runner] { return runner.counters().clean_up_conflicts.load(); });
-  metrics.export_total("bookstore_orders_taken_over_total",
-                       "Orders whose submission was resumed by another attempt.", {},
-                       [&runner] { return runner.counters().taken_over.load(); });
+  metrics.export_counter("bookstore_orders_cleaned_up_total",
+                         "Orders whose state was cleared at every checker.", {},
+                         [&runner] { return runner.counters().cleaned_up.load(); });
+  metrics.export_counter("bookstore_clean_up_calls_total", "Batched Seal and Clear calls.", {},
+                         [&runner] { return runner.counters().cleanup_calls.load(); });
+  metrics.export_counter("bookstore_clean_up_conflicts_total",
+                         "Orders whose final vector clock did not cover all checker events.", {},
+                         [&runner] { return runner.counters().cleanup_conflicts.load(); });
+  metrics.export_counter("bookstore_orders_taken_over_total",
+                         "Orders whose submission was resumed by another attempt.", {},
+                         [&runner] { return runner.counters().taken_over.load(); });
 }
 
 void export_executor(telemetry::Registry& metrics, const executor_client::Client& executor) {
   using Counters = executor_client::Client::Counters;
   const auto outcome = [&](const std::string& name, uint64_t Counters::*count) {
-    metrics.export_total("bookstore_submits_total", "Submissions by outcome.", {{"outcome", name}},
-                         [&executor, count] { return executor.counters().*count; });
+    metrics.export_counter("bookstore_submits_total", "Submissions by outcome.",
+                           {{"outcome", name}},
+                           [&executor, count] { return executor.counters().*count; });
   };
   outcome("accepted", &Counters::accepted);
   outcome("known", &Counters::known);
-  outcome("refused", &Counters::refused);
+  outcome("refused", &Counters::rejected);
   outcome("unknown", &Counters::unknown);
 }
 
@@ -124,12 +127,13 @@ void Backends::export_metrics(telemetry::Registry& metrics) {
   export_pool(metrics, "database", database);
   export_runner(metrics, runner);
   export_executor(metrics, executor);
-  metrics.export_level("bookstore_order_subscriptions", "Requests waiting for order updates.", {},
-                       [this] { return static_cast<double>(waits.waiting()); });
-  metrics.export_level("bookstore_database_connections_in_use", "Database connections in use.", {},
-                       [this] { return static_cast<double>(pool.lent()); });
-  metrics.export_total("bookstore_illegal_state_transitions_total", "Order state transitions rejected as illegal.", {},
-                       [this] { return orders.illegal_moves(); });
+  metrics.export_gauge("bookstore_order_subscriptions", "Requests waiting for order updates.", {},
+                       [this] { return static_cast<double>(subscriptions.size()); });
+  metrics.export_gauge("bookstore_database_connections_in_use", "Database connections in use.", {},
+                       [this] { return static_cast<double>(pool.in_use()); });
+  metrics.export_counter("bookstore_illegal_state_transitions_total",
+                         "Order state transitions rejected as illegal.", {},
+                         [this] { return orders.illegal_transitions(); });
 }
 
 }  // namespace bookstore::orchestrator

@@ -19,14 +19,13 @@ void Options::declare(process::Process& process) {
                  "File containing the admin token (64 hex digits, mode 0600); enables /admin");
   process.option("pages", &pages, "Folder of built web pages, including routes.json");
   process.option("logs", &logs, "Folder of the platform's logs, shown in the operator console");
-  process.option("play", &play, "Fault injection server, as SECRET@127.0.0.1:PORT");
+  process.option("play", &fault_server, "Fault injection server, as SECRET@127.0.0.1:PORT");
   process.addresses("verification", &verification, "transaction_verification", kYes);
   process.addresses("fraud", &fraud, "fraud_detection", kYes);
   process.addresses("suggestions", &suggestions, "suggestions", kYes);
   process.addresses("payment", &payment, "payment", kYes);
   process.addresses("executor", &executor,
-                    "Members of the executor cluster, or dns:///NAME:PORT to resolve them",
-                    kYes);
+                    "Members of the executor cluster, or dns:///NAME:PORT to resolve them", kYes);
 
   process.option("clock-host", &runner.host, "Name in vector clocks; unique per orchestrator");
   process.option("trusted-proxies", &trusted_proxies_text_,
@@ -37,14 +36,14 @@ void Options::declare(process::Process& process) {
   process.option("database-threads", &database_threads,
                  "Number of database threads, each with one connection", 1, 64);
   process.option("queue", &queue, "Maximum queued database tasks; more get 503", 16, 100'000);
-  process.option("checkouts", &checkouts, "Maximum running or queued checkouts; more get 503",
-                 1, 4'096);
+  process.option("checkouts", &checkouts, "Maximum running or queued checkouts; more get 503", 1,
+                 4'096);
   process.option("connections", &connections, "Maximum HTTP connections; more get 503", 1, 100'000);
 
   process.duration("request-time", &runner.request_ms, "Timeout of a checkout", 500, 30'000);
 }
 
-absl::Status Options::settle() {
+absl::Status Options::finalize() {
   if (!causality::HostName::of(runner.host)) {
     return absl::InvalidArgumentError(
         "--clock-host must be 1 to 23 characters of a-z, 0-9, '.', '_', '#' and '-'");
@@ -58,16 +57,16 @@ absl::Status Options::settle() {
   // Admin and monitoring routes never allow cross-origin requests.
   BOOKSTORE_ASSIGN_OR_RETURN(
       cross_origin_,
-      http::CrossOrigin::parse(allowed_origins_, {"/admin", "/metrics", "/healthz", "/readyz"}));
+      http::CorsPolicy::parse(allowed_origins_, {"/admin", "/metrics", "/healthz", "/readyz"}));
   runner.lease_ms = runner.request_ms + kLeaseBeyondRequestMs;
   return absl::OkStatus();
 }
 
-http::Server::Config Options::door(const std::string& listen) const {
+http::Server::Config Options::server_config(const std::string& listen) const {
   return {.listen = listen,
-          .connections_max = static_cast<size_t>(connections),
+          .max_connections = static_cast<size_t>(connections),
           // Reserves a quarter of the connections for short requests.
-          .streams_max = static_cast<size_t>(connections) * 3 / 4,
+          .max_streams = static_cast<size_t>(connections) * 3 / 4,
           .cross_origin = cross_origin_};
 }
 
@@ -76,21 +75,23 @@ absl::StatusOr<std::shared_ptr<const AdminToken>> Options::load_admin_token() co
   return AdminToken::load(admin_token_file);
 }
 
-std::vector<Dependencies::Service> Options::dependencies(const Shop& shop) const {
-  std::vector<Dependencies::Service> services = {
-      {"verification", verification, true, nullptr, /*show_each=*/true},
-      {"payment", payment, true, nullptr, /*show_each=*/true},
+std::vector<DependencyProbes::Service> Options::dependencies(const RouteContext& context) const {
+  std::vector<DependencyProbes::Service> services = {
+      {"verification", verification, true, nullptr, /*report_each=*/true},
+      {"payment", payment, true, nullptr, /*report_each=*/true},
       {"executor", executor, true,
-       [&shop](auto deadline) { return executor_reason(shop.executor, shop.leaders, deadline); }},
-      {"fraud", fraud, false, nullptr, /*show_each=*/true,
-       [&shop] {
-         return shop.policies->now()->without_fraud == resilience::WithoutFraud::kRefuse;
+       [&context](auto deadline) {
+         return executor_issue(context.executor, context.leaders, deadline);
        }},
-      {"suggestions", suggestions, false, nullptr, /*show_each=*/true}};
-  for (const rpc::Client* client : shop.services) {
-    for (Dependencies::Service& service : services) {
+      {"fraud", fraud, false, nullptr, /*report_each=*/true,
+       [&context] {
+         return context.policies->current()->fraud_fallback == resilience::FraudFallback::kRefuse;
+       }},
+      {"suggestions", suggestions, false, nullptr, /*report_each=*/true}};
+  for (const rpc::Client* client : context.services) {
+    for (DependencyProbes::Service& service : services) {
       if (service.name == client->peer())
-        service.reason = [client](auto) { return spared_reason(*client); };
+        service.extra_check = [client](auto) { return breaker_issue(*client); };
     }
   }
   return services;

@@ -23,9 +23,9 @@ struct Options {
   std::string database;
   std::string key_file;
   std::string admin_token_file;  // Empty disables the admin routes.
-  std::string pages;  // Folder of built web pages; empty serves none.
-  std::string logs;  // Folder of the platform's logs; may be empty.
-  std::string play;  // See fault_route.h; empty disables fault injection.
+  std::string pages;             // Folder of built web pages; empty serves none.
+  std::string logs;              // Folder of the platform's logs; may be empty.
+  std::string fault_server;      // See fault_route.h; empty disables fault injection.
   std::vector<std::string> verification, fraud, suggestions, payment, executor;
   int64_t database_threads = 8;
   int64_t queue = 1'024;
@@ -38,22 +38,22 @@ struct Options {
   void declare(process::Process& process);
   // Validates the parsed options and derives the dependent values, such as the order lease, which
   // must outlast the request timeout. Returns InvalidArgument for an invalid value.
-  absl::Status settle();
+  absl::Status finalize();
 
   // Returns the HTTP server configuration for the address `listen`. Requires finalize().
-  http::Server::Config door(const std::string& listen) const;
+  http::Server::Config server_config(const std::string& listen) const;
 
   // Loads the admin token. Returns null if --admin-token-file is not set.
   absl::StatusOr<std::shared_ptr<const AdminToken>> load_admin_token() const;
 
   // Returns the services that /readyz probes, and whether each is required. The result refers to
   // `context`.
-  std::vector<Dependencies::Service> dependencies(const Shop& shop) const;
+  std::vector<DependencyProbes::Service> dependencies(const RouteContext& context) const;
 
  private:
   std::string trusted_proxies_text_ = "127.0.0.0/8,::1";
   std::string allowed_origins_ = "*";  // See docs/adr/0034.
-  http::CrossOrigin cross_origin_;
+  http::CorsPolicy cross_origin_;
 };
 
 }  // namespace bookstore::orchestrator

@@ -9,32 +9,32 @@ namespace {
 
 TEST(Options, DefaultLeaseMatchesRunnerDefault) {
   Options options;
-  ASSERT_TRUE(options.settle().ok());
-  const checkout::Runner::Config house;
-  EXPECT_EQ(options.runner.lease_ms, house.lease_ms);
+  ASSERT_TRUE(options.finalize().ok());
+  const checkout::Runner::Config defaults;
+  EXPECT_EQ(options.runner.lease_ms, defaults.lease_ms);
 }
 
 TEST(Options, LeaseOutlastsRequestTimeout) {
   Options options;
   options.runner.request_ms = 30'000;
-  ASSERT_TRUE(options.settle().ok());
+  ASSERT_TRUE(options.finalize().ok());
   EXPECT_GT(options.runner.lease_ms, options.runner.request_ms);
 }
 
 TEST(Options, RejectsInvalidClockHost) {
   Options options;
   options.runner.host = "Orchestrator 1";
-  EXPECT_EQ(options.settle().code(), absl::StatusCode::kInvalidArgument);
+  EXPECT_EQ(options.finalize().code(), absl::StatusCode::kInvalidArgument);
 }
 
 TEST(Options, DefaultCorsAllowsOnlyPublicRoutes) {
   Options options;
-  ASSERT_TRUE(options.settle().ok());
-  const http::CrossOrigin rules = options.door("localhost:0").cross_origin;
+  ASSERT_TRUE(options.finalize().ok());
+  const http::CorsPolicy rules = options.server_config("localhost:0").cross_origin;
   const auto allowed = [&](std::string_view pattern) {
-    http::Headers answer;
-    rules.allow(answer, "https://lettres.example", pattern);
-    return answer.has("Access-Control-Allow-Origin");
+    http::Headers headers;
+    rules.add_response_headers(headers, "https://lettres.example", pattern);
+    return headers.has("Access-Control-Allow-Origin");
   };
   EXPECT_TRUE(allowed("/v1/checkout"));
   EXPECT_TRUE(allowed("/v1/books"));
@@ -45,7 +45,7 @@ TEST(Options, DefaultCorsAllowsOnlyPublicRoutes) {
 TEST(Options, FraudAndSuggestionsAreOptionalDependencies) {
   const base::SystemClock clock;
   const Platform platform(kNoDatabase, clock);
-  for (const auto& service : Options().dependencies(platform.backends.shop)) {
+  for (const auto& service : Options().dependencies(platform.backends.context)) {
     EXPECT_EQ(service.required, service.name != "fraud" && service.name != "suggestions")
         << service.name;
   }

@@ -31,36 +31,38 @@ namespace bookstore::orchestrator {
 //
 // Calls to the stores, the connection pools and the executor client block, so make them only on the
 // `database` threads (see run_on_database_thread()).
-struct Shop {
-  static constexpr base::DurationMs kReadMs = 1'000;  // One database read.
-  static constexpr base::DurationMs kSuggestMs = 1'000;  // One suggestions call.
-  static constexpr base::DurationMs kOperatorMs = 2'000;  // One admin read or command.
+struct RouteContext {
+  static constexpr base::DurationMs kReadTimeoutMs = 1'000;     // One database read.
+  static constexpr base::DurationMs kSuggestTimeoutMs = 1'000;  // One suggestions call.
+  static constexpr base::DurationMs kAdminTimeoutMs = 2'000;    // One admin read or command.
 
   // Returns the deadline `ms` milliseconds from now.
-  base::Deadline within(base::DurationMs ms) const { return base::Deadline::after(clock, ms); }
+  base::Deadline deadline_after(base::DurationMs ms) const {
+    return base::Deadline::after(clock, ms);
+  }
 
   checkout::Runner& runner;
-  AnswerMeter& meter;
+  CheckoutStats& checkout_stats;
   orders::Store& orders;
   catalogue::Store& catalogue;
-  std::shared_ptr<catalogue::FilterCounter> filter_counter;
+  std::shared_ptr<catalogue::FacetCounter> filter_counter;
   postgres::Pool& pool;
-  postgres::Pool& searches;  // See postgres::pool_for_searches.
+  postgres::Pool& searches;                   // See postgres::pool_for_searches.
   resilience::AdaptiveLimit& database_limit;  // Limits the tasks submitted to `database`.
   base::WorkerPool& database;
   executor_client::Client& executor;
   rpc::Client& suggestions;
   std::vector<const rpc::Client*> services;  // Clients of the checkers and the payment service.
-  LeaderLog& leaders;
-  resilience::PolicyInForce* policies;
+  LeaderHistory& leaders;
+  resilience::ActivePolicy* policies;
   orders::ForcedBreakers& forced_breakers;
   const base::Clock& clock;
-  const checkout::Keys& keys;
+  const checkout::HmacKeys& keys;
   const crypto::CustomerTokens& customer_tokens;
   std::shared_ptr<const AdminToken> admin_token;  // Null disables the admin routes.
-  http::TrustedProxies trusted_proxies;  // Peers whose X-Forwarded-For is trusted.
+  http::TrustedProxies trusted_proxies;           // Peers whose X-Forwarded-For is trusted.
   std::filesystem::path logs;  // Folder with SERVICE.log and SERVICE.log.1; may be empty.
-  std::string play;  // See fault_route.h; empty disables fault injection.
+  std::string fault_server;    // See fault_route.h; empty disables fault injection.
 };
 
 }  // namespace bookstore::orchestrator

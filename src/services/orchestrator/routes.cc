@@ -23,30 +23,31 @@
 
 namespace bookstore::orchestrator {
 
-void add_routes(http::Router& router, const Shop& shop, OrderWaits& waits, PlatformWatch& overview,
+void add_routes(http::Router& router, const RouteContext& context,
+                SubscriptionRegistry& subscriptions, StatusStream& status_stream,
                 const process::Readiness& readiness, telemetry::Registry& metrics) {
-  add_checkout_route(router, shop);
-  add_order_route(router, waits);
-  add_timeline_route(router, shop);
-  add_book_routes(router, shop);
-  add_cover_route(router, shop);
-  add_recommendation_routes(router, shop);
-  add_customer_routes(router, shop);
+  add_checkout_route(router, context);
+  add_order_route(router, subscriptions);
+  add_timeline_route(router, context);
+  add_book_routes(router, context);
+  add_cover_route(router, context);
+  add_recommendation_routes(router, context);
+  add_customer_routes(router, context);
   add_country_route(router);
 
-  AdminRouter admin(router, shop);
-  add_session_routes(admin, shop);
-  add_admin_routes(admin, shop, overview);
-  add_policy_routes(admin, shop);
-  add_import_route(admin, shop);
-  add_off_sale_route(admin, shop);
-  add_console_routes(admin, shop);
-  add_play_route(admin, shop);
+  AdminRouter admin(router, context);
+  add_session_routes(admin, context);
+  add_admin_order_routes(admin, context, status_stream);
+  add_breaker_routes(admin, context);
+  add_import_route(admin, context);
+  add_delete_book_route(admin, context);
+  add_diagnostics_routes(admin, context);
+  add_fault_route(admin, context);
 
   add_openapi_route(router);
   process::add_health_routes(router, readiness, metrics);
-  show_last_known_books(router, shop.clock);
-  refuse_unknown_parameters(router);
+  add_stale_cache(router, context.clock);
+  reject_unknown_parameters(router);
   admin.check_no_unauthenticated_routes();
 }
 

@@ -11,7 +11,8 @@ namespace bookstore::orchestrator {
 
 // Registers all API routes of the orchestrator, which are exactly those in openapi.json. All
 // arguments must outlive the router's server.
-void add_routes(http::Router& router, const Shop& shop, OrderWaits& waits, PlatformWatch& overview,
+void add_routes(http::Router& router, const RouteContext& context,
+                SubscriptionRegistry& subscriptions, StatusStream& status_stream,
                 const process::Readiness& readiness, telemetry::Registry& metrics);
 
 }  // namespace bookstore::orchestrator

@@ -12,54 +12,56 @@ namespace {
 using causality::VectorClock;
 
 TEST(ClusterClock, ResumesFromLastEntryAndAddsDowntime) {
-  TimeKeeper keeper;
-  keeper.lead(1'000'000, std::nullopt, "boot", 500);
-  EXPECT_EQ(keeper.now_ms(700), 1'000'200);
-  EXPECT_FALSE(keeper.settled()) << "the downtime is still unknown";
-  EXPECT_FALSE(keeper.take_mark());
-  keeper.on_database_time(1'060'000, 0, 1'000);
-  EXPECT_TRUE(keeper.settled());
-  EXPECT_EQ(keeper.now_ms(1'000), 1'060'000);
-  keeper.on_database_time(9'999'999, 0, 2'000);
-  EXPECT_EQ(keeper.now_ms(2'000), 1'061'000) << "only the steady clock advances it after synchronisation";
+  ClusterClock cluster_clock;
+  cluster_clock.lead(1'000'000, std::nullopt, "boot", 500);
+  EXPECT_EQ(cluster_clock.now_ms(700), 1'000'200);
+  EXPECT_FALSE(cluster_clock.synchronised()) << "the downtime is still unknown";
+  EXPECT_FALSE(cluster_clock.take_checkpoint());
+  cluster_clock.on_database_time(1'060'000, 0, 1'000);
+  EXPECT_TRUE(cluster_clock.synchronised());
+  EXPECT_EQ(cluster_clock.now_ms(1'000), 1'060'000);
+  cluster_clock.on_database_time(9'999'999, 0, 2'000);
+  EXPECT_EQ(cluster_clock.now_ms(2'000), 1'061'000)
+      << "only the steady clock advances it after synchronisation";
 }
 
 TEST(ClusterClock, CheckpointsOnceAndAgainAfterDatabaseClockJump) {
-  TimeKeeper keeper;
-  keeper.lead(0, std::nullopt, "boot", 500);
-  keeper.on_database_time(1'000'000, 0, 500);
-  EXPECT_EQ(keeper.take_mark(), (TimeKeeper::Mark{"boot", 999'500, 0}));
-  keeper.on_database_time(1'002'100, 0, 2'500);
-  EXPECT_FALSE(keeper.take_mark()) << "small drift needs no checkpoint";
-  keeper.on_database_time(2'004'000, 0, 4'500);
-  EXPECT_EQ(keeper.take_mark(), (TimeKeeper::Mark{"boot", 999'500, 1'000'000}));
-  EXPECT_FALSE(keeper.take_mark());
+  ClusterClock cluster_clock;
+  cluster_clock.lead(0, std::nullopt, "boot", 500);
+  cluster_clock.on_database_time(1'000'000, 0, 500);
+  EXPECT_EQ(cluster_clock.take_checkpoint(), (ClusterClock::Checkpoint{"boot", 999'500, 0}));
+  cluster_clock.on_database_time(1'002'100, 0, 2'500);
+  EXPECT_FALSE(cluster_clock.take_checkpoint()) << "small drift needs no checkpoint";
+  cluster_clock.on_database_time(2'004'000, 0, 4'500);
+  EXPECT_EQ(cluster_clock.take_checkpoint(),
+            (ClusterClock::Checkpoint{"boot", 999'500, 1'000'000}));
+  EXPECT_FALSE(cluster_clock.take_checkpoint());
 }
 
 TEST(ClockCheckpoint, CorruptFileIsIgnored) {
   SimulatedDisk disk(1);
-  EXPECT_FALSE(load_time_mark(disk));
-  const TimeKeeper::Mark mark{"boot", -5, 7};
-  ASSERT_TRUE(save_time_mark(disk, mark).ok());
-  EXPECT_EQ(load_time_mark(disk), mark);
+  EXPECT_FALSE(load_clock_checkpoint(disk));
+  const ClusterClock::Checkpoint checkpoint{"boot", -5, 7};
+  ASSERT_TRUE(save_clock_checkpoint(disk, checkpoint).ok());
+  EXPECT_EQ(load_clock_checkpoint(disk), checkpoint);
   for (uint64_t offset = 0; offset < disk.contents("time-mark").size(); ++offset) {
-    disk.flip("time-mark", offset);
-    EXPECT_FALSE(load_time_mark(disk)) << offset;
-    disk.flip("time-mark", offset);
+    disk.flip_bit("time-mark", offset);
+    EXPECT_FALSE(load_clock_checkpoint(disk)) << offset;
+    disk.flip_bit("time-mark", offset);
   }
 }
 
 TEST(ClusterClock, OffsetAboveFiveSecondsIsSkew) {
-  TimeKeeper keeper;
-  keeper.on_database_time(1'005'000, 1'000'000, 500);
-  EXPECT_FALSE(keeper.skewed());
-  keeper.on_database_time(1'005'001, 1'000'000, 500);
-  EXPECT_TRUE(keeper.skewed());
-  keeper.on_database_time(994'999, 1'000'000, 500);
-  EXPECT_TRUE(keeper.skewed());
-  EXPECT_EQ(keeper.offset_ms(), -5'001);
-  keeper.on_database_time(1'000'000, 1'000'000, 500);
-  EXPECT_FALSE(keeper.skewed());
+  ClusterClock cluster_clock;
+  cluster_clock.on_database_time(1'005'000, 1'000'000, 500);
+  EXPECT_FALSE(cluster_clock.skewed());
+  cluster_clock.on_database_time(1'005'001, 1'000'000, 500);
+  EXPECT_TRUE(cluster_clock.skewed());
+  cluster_clock.on_database_time(994'999, 1'000'000, 500);
+  EXPECT_TRUE(cluster_clock.skewed());
+  EXPECT_EQ(cluster_clock.offset_ms(), -5'001);
+  cluster_clock.on_database_time(1'000'000, 1'000'000, 500);
+  EXPECT_FALSE(cluster_clock.skewed());
 }
 
 Order order_with(const std::string& id, const VectorClock& clock) {
@@ -109,14 +111,14 @@ TEST(OrderClocks, FlushAndEraseEmitEachEventOnce) {
   clocks.tick(order, "recv Submit");
   const std::string sent = clocks.tick(order, "send Submit reply");
   EXPECT_TRUE(clocks.take_ready().empty());
-  clocks.rest(order.id);
+  clocks.flush(order.id);
   auto ready = clocks.take_ready();
   ASSERT_EQ(ready.size(), 1u);
   EXPECT_EQ(causality::decode_events(ready[0].host, ready[0].events)->size(), 2u);
   const auto next = *VectorClock::decode(clocks.tick(order, "executing"));
   EXPECT_EQ(next.at("executor-1.1"), 3u) << "the clock must continue after a flush";
   clocks.add(order.id, "inventory", "its events");
-  clocks.forget(order.id);
+  clocks.erase(order.id);
   ready = clocks.take_ready();
   ASSERT_EQ(ready.size(), 2u);
   EXPECT_EQ(causality::decode_events(ready[0].host, ready[0].events)->at(0).text, "executing");

@@ -19,13 +19,13 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr auto kPatience = std::chrono::seconds(60);
+constexpr auto kWaitTimeout = std::chrono::seconds(60);
 
 // The executor's components for one run of the process. Tests recreate it to simulate a restart.
-class Life {
+class Executor {
  public:
-  Life(const std::string& folder, const RpcParticipants::Config& peers, orders::Store& store,
-       base::Clock& clock, base::Random& random)
+  Executor(const std::string& folder, const RpcParticipants::Config& peers, orders::Store& store,
+           base::Clock& clock, base::Random& random)
       : projector_(
             {},
             [&store](const auto& batch, auto deadline) { return store.project(batch, deadline); },
@@ -33,8 +33,9 @@ class Life {
         participants_(peers, clock, random),
         node_(config(), *PosixDisk::open_directory(folder), participants_, clock) {
     std::vector<std::string> notes;
-    const auto started = node_.start([this](const auto& moved) { projector_.add(moved); },
-                                     [](const auto& reason) { ADD_FAILURE() << reason; }, notes);
+    const auto started =
+        node_.start([this](const auto& transitions) { projector_.add(transitions); },
+                    [](const auto& reason) { ADD_FAILURE() << reason; }, notes);
     EXPECT_TRUE(started.ok()) << started;
     projector_.start([this](auto ids) {
       node_.projected(ids);
@@ -43,20 +44,20 @@ class Life {
       changed_.notify_all();
     });
   }
-  ~Life() {
+  ~Executor() {
     node_.stop();
     projector_.stop();
   }
 
   Node::Submitted submit(const Submit& submit) {
-    std::promise<absl::StatusOr<Node::Submitted>> answer;
-    node_.submit(submit, [&](auto result) { answer.set_value(std::move(result)); });
-    return answer.get_future().get().value();
+    std::promise<absl::StatusOr<Node::Submitted>> promise;
+    node_.submit(submit, [&](auto result) { promise.set_value(std::move(result)); });
+    return promise.get_future().get().value();
   }
   // Waits until the terminal rows of `ids` are durable. Returns false on timeout.
-  bool finishes(const std::set<std::string>& ids) {
+  bool wait_until_finished(const std::set<std::string>& ids) {
     std::unique_lock lock(mutex_);
-    return changed_.wait_for(lock, kPatience, [&] {
+    return changed_.wait_for(lock, kWaitTimeout, [&] {
       return std::includes(durable_.begin(), durable_.end(), ids.begin(), ids.end());
     });
   }
@@ -66,8 +67,8 @@ class Life {
   // Uses small limits, so that snapshots and log compaction happen during the tests.
   static Node::Config config() {
     Node::Config config;
-    config.replica.member.snapshot_every = 15;
-    config.replica.member.log.segment_size = 4'096;
+    config.replica.driver.snapshot_every = 15;
+    config.replica.driver.log.segment_size = 4'096;
     config.on_snapshot = [](const auto& report) { EXPECT_TRUE(report.status.ok()); };
     return config;
   }
@@ -101,7 +102,7 @@ class ExecutionTest : public payment::PaymentFixture {
     peers_.inventory = {serve_inventory("127.0.0.1:0")};
   }
   void TearDown() override {
-    life_.reset();
+    executor_.reset();
     stop(payment_server_);
     stop(inventory_server_);
     if (!folder_.empty()) std::filesystem::remove_all(folder_);
@@ -123,8 +124,8 @@ class ExecutionTest : public payment::PaymentFixture {
     server.reset();
   }
   void restart() {
-    life_.reset();
-    life_ = std::make_unique<Life>(folder_ + "/log", peers_, *rows_, clock_, random_);
+    executor_.reset();
+    executor_ = std::make_unique<Executor>(folder_ + "/log", peers_, *rows_, clock_, random_);
   }
 
   // Creates an order row in state `submitting`, stores its card in the vault, and returns the
@@ -146,7 +147,7 @@ class ExecutionTest : public payment::PaymentFixture {
     outcome.order_id = claim.order_id;
     outcome.attempt = 1;
     outcome.to = State::kSubmitting;
-    outcome.answer = {202, "{}"};
+    outcome.response = {202, "{}"};
     outcome.submit_bytes = "bytes";
     outcome.accept_before_ms = clock_.wall_ms() + 120'000;
     EXPECT_TRUE(rows_->write_outcome(outcome, deadline()).value_or(false));
@@ -177,7 +178,7 @@ class ExecutionTest : public payment::PaymentFixture {
   std::unique_ptr<rpc::Server> inventory_server_;
   std::unique_ptr<rpc::Server> payment_server_;
   RpcParticipants::Config peers_;
-  std::unique_ptr<Life> life_;
+  std::unique_ptr<Executor> executor_;
 };
 
 constexpr std::string_view kCaptures =
@@ -193,9 +194,10 @@ TEST_F(ExecutionTest, CompletedDeclinedAndOutOfStockOrdersMatchRowsAndLedger) {
   const Submit declined = order("plenty", 1, "4000000000000002");
   const Submit too_many = order("rare", 4);
   for (const Submit& submit : {good, declined, too_many}) {
-    EXPECT_EQ(life_->submit(submit).outcome, Node::Outcome::kAccepted);
+    EXPECT_EQ(executor_->submit(submit).outcome, Node::Outcome::kAccepted);
   }
-  ASSERT_TRUE(life_->finishes({good.id.value, declined.id.value, too_many.id.value}));
+  ASSERT_TRUE(
+      executor_->wait_until_finished({good.id.value, declined.id.value, too_many.id.value}));
   EXPECT_EQ(row(good).state, State::kCompleted);
   const auto clock = causality::VectorClock::decode(row(good).clock);
   ASSERT_TRUE(clock.has_value());
@@ -218,19 +220,19 @@ TEST_F(ExecutionTest, OrderCompletesAfterInventoryOutage) {
   stop(inventory_server_);
   restart();
   const Submit waiting = order("plenty", 1);
-  EXPECT_EQ(life_->submit(waiting).outcome, Node::Outcome::kAccepted);
+  EXPECT_EQ(executor_->submit(waiting).outcome, Node::Outcome::kAccepted);
   serve_inventory(address);
-  ASSERT_TRUE(life_->finishes({waiting.id.value}));
+  ASSERT_TRUE(executor_->wait_until_finished({waiting.id.value}));
   EXPECT_EQ(row(waiting).state, State::kCompleted);
 }
 
 TEST_F(ExecutionTest, EachOrderExecutesExactlyOnceAcrossRestarts) {
   std::set<std::string> ids;
-  for (int life = 0; life < 6; ++life) {
+  for (int run = 0; run < 6; ++run) {
     restart();
     for (int i = 0; i < 5; ++i) {
       const Submit submit = order("plenty", 1, i == 0 ? "4000000000000002" : "4242424242424242");
-      EXPECT_EQ(life_->submit(submit).outcome, Node::Outcome::kAccepted);
+      EXPECT_EQ(executor_->submit(submit).outcome, Node::Outcome::kAccepted);
       ids.insert(submit.id.value);
     }
     // Do not wait, so that the restart interrupts orders in flight.
@@ -240,15 +242,15 @@ TEST_F(ExecutionTest, EachOrderExecutesExactlyOnceAcrossRestarts) {
   for (const std::string& id : ids) {
     if (!orders::terminal(rows_->read({id}, deadline()).value().state)) open.insert(id);
   }
-  ASSERT_TRUE(life_->finishes(open));
+  ASSERT_TRUE(executor_->wait_until_finished(open));
   EXPECT_EQ(count(kCompleted), 24);
   EXPECT_EQ(count(kCaptures), 24);
   EXPECT_EQ(count(kSold), 24);
   EXPECT_EQ(count(kHeld), 0);
-  EXPECT_EQ(life_->node().status().term, 7u);
-  EXPECT_GT(life_->node().status().snapshot_index, 0u);
+  EXPECT_EQ(executor_->node().status().term, 7u);
+  EXPECT_GT(executor_->node().status().snapshot_index, 0u);
   EXPECT_LT(segments(), 8) << "the log is truncated";
-  EXPECT_EQ(life_->node().status().illegal, 0u);
+  EXPECT_EQ(executor_->node().status().illegal, 0u);
 }
 
 }  // namespace

@@ -6,91 +6,95 @@ namespace {
 using telemetry::Labels;
 
 void add_node(telemetry::Registry& registry, const Node& node) {
-  const auto level = [&](const std::string& name, const std::string& help,
+  const auto gauge = [&](const std::string& name, const std::string& help,
                          auto Node::Status::*value, const Labels& labels = {}) {
-    registry.export_level("bookstore_executor_" + name, help, labels,
+    registry.export_gauge("bookstore_executor_" + name, help, labels,
                           [&node, value] { return static_cast<double>(node.status().*value); });
   };
-  const auto total = [&](const std::string& name, const std::string& help,
-                         uint64_t Node::Status::*count, const Labels& labels = {}) {
-    registry.export_total("bookstore_executor_" + name + "_total", help, labels,
-                          [&node, count] { return node.status().*count; });
+  const auto counter = [&](const std::string& name, const std::string& help,
+                           uint64_t Node::Status::*count, const Labels& labels = {}) {
+    registry.export_counter("bookstore_executor_" + name + "_total", help, labels,
+                            [&node, count] { return node.status().*count; });
   };
   const auto seconds = [&](const std::string& name, const std::string& help,
                            base::DurationMs Node::Status::*value_ms) {
-    registry.export_level("bookstore_executor_" + name + "_seconds", help, {}, [&node, value_ms] {
+    registry.export_gauge("bookstore_executor_" + name + "_seconds", help, {}, [&node, value_ms] {
       return static_cast<double>(node.status().*value_ms) / 1000.0;
     });
   };
   using Status = Node::Status;
-  level("leader", "1 if this member is the leader, otherwise 0.", &Status::leader);
-  level("term", "Current Raft term.", &Status::term);
-  level("applied_index", "Index of the last applied log entry.", &Status::applied_index);
+  gauge("leader", "1 if this member is the leader, otherwise 0.", &Status::leader);
+  gauge("term", "Current Raft term.", &Status::term);
+  gauge("applied_index", "Index of the last applied log entry.", &Status::applied_index);
   const std::string orders = "Unfinished orders, by state.";
-  level("orders", orders, &Status::waiting, {{"state", "waiting"}});
-  level("orders", orders, &Status::executing, {{"state", "executing"}});
-  level("orders", orders, &Status::parked, {{"state", "needs_attention"}});
-  level("unretired", "Orders in the state machine that are not retired yet.", &Status::unretired);
-  const std::string paused = "1 if dispatch is paused because the participant is unavailable, otherwise 0.";
-  level("paused", paused, &Status::inventory_paused, {{"participant", "inventory"}});
-  level("paused", paused, &Status::payment_paused, {{"participant", "payment"}});
+  gauge("orders", orders, &Status::waiting, {{"state", "waiting"}});
+  gauge("orders", orders, &Status::executing, {{"state", "executing"}});
+  gauge("orders", orders, &Status::needs_attention, {{"state", "needs_attention"}});
+  gauge("unretired", "Orders in the state machine that are not retired yet.", &Status::unretired);
+  const std::string paused =
+      "1 if dispatch is paused because the participant is unavailable, otherwise 0.";
+  gauge("paused", paused, &Status::inventory_paused, {{"participant", "inventory"}});
+  gauge("paused", paused, &Status::payment_paused, {{"participant", "payment"}});
   seconds("database_offset", "Database clock minus local clock at the last reading.",
-        &Status::database_offset_ms);
-  total("illegal_transitions", "Log entries rejected as illegal state transitions.", &Status::illegal);
-  total("dispatched", "Orders dispatched from the queue.", &Status::dispatched);
-  total("log_batches", "Batches written and synced to the write-ahead log.", &Status::log_batches);
-  total("log_entries", "Entries appended to the write-ahead log.", &Status::log_entries);
-  total("log_bytes", "Bytes appended to the write-ahead log.", &Status::log_bytes);
-  total("log_segments", "Write-ahead log segments created.", &Status::log_segments);
+          &Status::database_offset_ms);
+  counter("illegal_transitions", "Log entries rejected as illegal state transitions.",
+          &Status::illegal);
+  counter("dispatched", "Orders dispatched from the queue.", &Status::dispatched);
+  counter("log_batches", "Batches written and synced to the write-ahead log.",
+          &Status::log_batches);
+  counter("log_entries", "Entries appended to the write-ahead log.", &Status::log_entries);
+  counter("log_bytes", "Bytes appended to the write-ahead log.", &Status::log_bytes);
+  counter("log_segments", "Write-ahead log segments created.", &Status::log_segments);
   const std::string snapshots = "State machine snapshots, by result.";
-  total("snapshots", snapshots, &Status::snapshots, {{"result", "saved"}});
-  total("snapshots", snapshots, &Status::snapshots_failed, {{"result", "failed"}});
-  level("snapshot_index", "Log index of the newest durable snapshot.", &Status::snapshot_index);
-  level("snapshot_bytes", "Size of the newest snapshot.", &Status::snapshot_bytes);
+  counter("snapshots", snapshots, &Status::snapshots, {{"result", "saved"}});
+  counter("snapshots", snapshots, &Status::snapshots_failed, {{"result", "failed"}});
+  gauge("snapshot_index", "Log index of the newest durable snapshot.", &Status::snapshot_index);
+  gauge("snapshot_bytes", "Size of the newest snapshot.", &Status::snapshot_bytes);
   seconds("snapshot_encode", "Time the node thread spent encoding the last snapshot.",
-        &Status::snapshot_encode_ms);
-  total("participant_failures", "Participant calls that failed with an unknown outcome.",
-        &Status::calls_failed);
-  total("clock_events_lost", "Events lost because a vector clock was full or malformed.",
-        &Status::clocks_lost);
-  level("format", "Format version that the cluster writes.", &Status::format);
-  total("state_differences", "Times a member's state hash differed from the majority's.",
-        &Status::differences_found);
-  registry.export_level("bookstore_executor_state_compared_index",
+          &Status::snapshot_encode_ms);
+  counter("participant_failures", "Participant calls that failed with an unknown outcome.",
+          &Status::calls_failed);
+  counter("clock_events_lost", "Events lost because a vector clock was full or malformed.",
+          &Status::clocks_lost);
+  gauge("format", "Format version that the cluster writes.", &Status::format);
+  counter("state_differences", "Times a member's state hash differed from the majority's.",
+          &Status::mismatches_found);
+  registry.export_gauge("bookstore_executor_state_compared_index",
                         "Log index at which the members last compared state hashes.", {},
-                        [&node] { return static_cast<double>(node.status().states.index); });
-  registry.export_level("bookstore_executor_states_differing",
+                        [&node] { return static_cast<double>(node.status().hash_round.index); });
+  registry.export_gauge("bookstore_executor_states_differing",
                         "Members whose state hash differs from the majority's.", {},
-                        [&node] { return static_cast<double>(node.status().differences.size()); });
+                        [&node] { return static_cast<double>(node.status().mismatches.size()); });
 }
 
 void add_projection(telemetry::Registry& registry, const Projector& projector) {
   using Counters = Projector::Counters;
   const auto projected = [&](const std::string& result, uint64_t Counters::*count) {
-    registry.export_total("bookstore_executor_projected_total",
-                          "State transitions projected to order rows, by result.",
-                          {{"result", result}},
-                          [&projector, count] { return projector.counters().*count; });
+    registry.export_counter("bookstore_executor_projected_total",
+                            "State transitions projected to order rows, by result.",
+                            {{"result", result}},
+                            [&projector, count] { return projector.counters().*count; });
   };
   projected("applied", &Counters::applied);
   projected("known", &Counters::known);
   projected("older", &Counters::older);
   projected("illegal", &Counters::illegal);
   projected("unknown", &Counters::unknown);
-  registry.export_total("bookstore_executor_projection_failures_total",
-                        "Projection batches that failed and are retried.", {},
-                        [&projector] { return projector.counters().failures; });
-  registry.export_level("bookstore_executor_projection_waiting", "Orders waiting to be projected.", {},
+  registry.export_counter("bookstore_executor_projection_failures_total",
+                          "Projection batches that failed and are retried.", {},
+                          [&projector] { return projector.counters().failures; });
+  registry.export_gauge("bookstore_executor_projection_waiting", "Orders waiting to be projected.",
+                        {},
                         [&projector] { return static_cast<double>(projector.counters().waiting); });
 }
 
 void add_client(telemetry::Registry& registry, const rpc::Client& client) {
   const Labels peer = {{"peer", client.peer()}};
-  registry.export_total("bookstore_executor_calls_total", "Calls to participants.", peer,
-                        [&client] { return client.counters().calls; });
-  registry.export_total("bookstore_executor_breaker_rejections_total",
-                        "Calls rejected by the circuit breaker.", peer,
-                        [&client] { return client.counters().refused_by_breaker; });
+  registry.export_counter("bookstore_executor_calls_total", "Calls to participants.", peer,
+                          [&client] { return client.counters().calls; });
+  registry.export_counter("bookstore_executor_breaker_rejections_total",
+                          "Calls rejected by the circuit breaker.", peer,
+                          [&client] { return client.counters().rejected_by_breaker; });
 }
 
 }  // namespace

@@ -19,21 +19,21 @@ raft::Options raft_options(raft::NodeId id) {
   options.id = id;
   options.election_ticks = 6;
   options.heartbeat_ticks = 2;
-  options.max_append_bytes = 256 << 10;  // Two messages plus framing fit into one RPC.
+  options.max_append_bytes = 256 << 10;        // Two messages plus framing fit into one RPC.
   options.disable_proposal_forwarding = true;  // The proposer needs the outcome of its proposal.
   return options;
 }
 
-absl::Status wrong_member(const std::string& text) {
+absl::Status invalid_member_error(const std::string& text) {
   return absl::InvalidArgumentError("--members: '" + text + "' is not NUMBER=HOST:PORT");
 }
 
 }  // namespace
 
-absl::StatusOr<RpcPeers::Config> Options::group(const std::string& listen) const {
-  RpcPeers::Config config;
+absl::StatusOr<GrpcTransport::Config> Options::transport_config(const std::string& listen) const {
+  GrpcTransport::Config config;
   config.id = static_cast<raft::NodeId>(member_);
-  config.group = group_;
+  config.cluster = cluster_;
   config.address = address_.empty() ? listen : address_;
   const std::vector<std::string> known = absl::StrSplit(members_, ',', absl::SkipEmpty());
   for (const std::string& text : known) {
@@ -41,7 +41,7 @@ absl::StatusOr<RpcPeers::Config> Options::group(const std::string& listen) const
     uint64_t id = 0;
     if (equals == std::string::npos || !absl::SimpleAtoi(text.substr(0, equals), &id) || id == 0 ||
         text.find(':', equals) == std::string::npos) {
-      return wrong_member(text);
+      return invalid_member_error(text);
     }
     config.known[id] = text.substr(equals + 1);
     const auto allowed = rpc::Transport::of_process()->allows(config.known[id]);
@@ -60,23 +60,29 @@ void Options::declare(process::Process& process) {
   process.option("member", &member_, "ID of this member in the cluster", 1, 1'000'000);
   process.option("members", &members_,
                  "Known addresses of cluster members: 1=HOST:PORT,2=HOST:PORT,…");
-  process.flag("join", &joins_,
-               "With an empty directory, wait to be added to a cluster instead of bootstrapping one");
-  process.option("cluster", &group_, "Name of the cluster; must be the same on all members");
+  process.flag(
+      "join", &joins_,
+      "With an empty directory, wait to be added to a cluster instead of bootstrapping one");
+  process.option("cluster", &cluster_, "Name of the cluster; must be the same on all members");
   process.address("address", &address_, "HOST:PORT advertised to the other members");
   process.option("queue-capacity", &queue_,
-                 "Maximum waiting orders (0: keep the cluster's setting, initially 100000)", 0, 1'000'000);
+                 "Maximum waiting orders (0: keep the cluster's setting, initially 100000)", 0,
+                 1'000'000);
   process.option("executing", &executing_,
-                 "Maximum executing orders (0: keep the cluster's setting, initially 64)", 0, 1'024);
-  process.option("snapshot-every", &snapshot_every_, "Log entries between snapshots", 100, 10'000'000);
-  process.option("hold-format", &hold_format_,
-                 "Highest format that the cluster may upgrade to, so that a rollback stays possible "
-                 "(0: the newest supported format)",
-                 0, kFormat);
-  process.option("disk-reserve", &disk_reserve_mib_,
-                 "MiB of free disk space below which new orders are rejected, so that accepted ones "
-                 "can be finished",
-                 0, 1'000'000);
+                 "Maximum executing orders (0: keep the cluster's setting, initially 64)", 0,
+                 1'024);
+  process.option("snapshot-every", &snapshot_every_, "Log entries between snapshots", 100,
+                 10'000'000);
+  process.option(
+      "hold-format", &hold_format_,
+      "Highest format that the cluster may upgrade to, so that a rollback stays possible "
+      "(0: the newest supported format)",
+      0, kFormat);
+  process.option(
+      "disk-reserve", &disk_reserve_mib_,
+      "MiB of free disk space below which new orders are rejected, so that accepted ones "
+      "can be finished",
+      0, 1'000'000);
 }
 
 Node::Config Options::node() const {
@@ -88,11 +94,11 @@ Node::Config Options::node() const {
     config.replica.queue = queue;
   }
   config.joins = joins_;
-  config.replica.member.raft = raft_options(static_cast<raft::NodeId>(member_));
-  config.replica.member.snapshot_every = static_cast<uint64_t>(snapshot_every_);
+  config.replica.driver.raft = raft_options(static_cast<raft::NodeId>(member_));
+  config.replica.driver.snapshot_every = static_cast<uint64_t>(snapshot_every_);
   config.disk_reserve_bytes = static_cast<uint64_t>(disk_reserve_mib_) << 20;
   config.replica.boot = boot_id();
-  if (hold_format_ != 0) config.replica.agrees_to = static_cast<uint32_t>(hold_format_);
+  if (hold_format_ != 0) config.replica.max_writable_format = static_cast<uint32_t>(hold_format_);
   config.replica.version = base::str(process::version());
   config.on_snapshot = log_snapshot;
   return config;

@@ -19,14 +19,14 @@ struct Options {
 
   // Returns the transport configuration. `listen` is the advertised address unless --address is
   // set. Returns an error if a --members item is malformed or its address is not allowed.
-  absl::StatusOr<RpcPeers::Config> group(const std::string& listen) const;
+  absl::StatusOr<GrpcTransport::Config> transport_config(const std::string& listen) const;
 
   std::string database, data;
   RpcParticipants::Config peers;
 
  private:
   int64_t member_ = 1;
-  std::string group_ = "bookstore", address_, members_;
+  std::string cluster_ = "bookstore", address_, members_;
   bool joins_ = false;
   int64_t queue_ = 0, executing_ = 0, snapshot_every_ = 10'000, disk_reserve_mib_ = 64;
   int64_t hold_format_ = 0;

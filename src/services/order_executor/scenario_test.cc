@@ -40,7 +40,7 @@ const char* name(Verdict verdict) {
   switch (verdict) {
     case Verdict::kApplied:
       return "applied";
-    case Verdict::kKnown:
+    case Verdict::kDuplicate:
       return "duplicate";
     case Verdict::kExpired:
       return "expired";
@@ -61,14 +61,14 @@ ParticipantState state_of(const std::string& word) {
       {"committed", ParticipantState::kCommitted},
       {"aborted", ParticipantState::kAborted},
       {"pending", ParticipantState::kPending},
-      {"contradiction", ParticipantState::kContradiction},
+      {"contradiction", ParticipantState::kProtocolViolation},
       {"stale_fence", ParticipantState::kStaleFence}};
   return kStates.at(word);
 }
 
 // Drives one state machine and its coordinator. After each command, it commits proposals
 // immediately until there are no more.
-class Scene {
+class ScenarioRunner {
  public:
   std::string run(const std::string& line) {
     out_.clear();
@@ -89,26 +89,26 @@ class Scene {
     } else if (verb == "advance") {
       now_ms_ += std::stoll(words.at(1));
     } else if (verb == "time") {
-      commit(Time{});
+      commit(AdvanceTime{});
     } else if (verb == "respond") {
-      answer(words);
+      deliver_results(words);
     } else if (verb == "unavailable") {
-      coordinator_->on_unavailable(take_send(words), now_ms_);
+      coordinator_->on_unavailable(take_request(words), now_ms_);
     } else if (verb == "projected") {
       projected(words);
     } else if (verb == "new-leader") {
-      coordinator_ = std::make_unique<TwoPhase>(config_);
-      sends_.clear();
+      coordinator_ = std::make_unique<TwoPhaseCommit>(config_);
+      in_flight_.clear();
     } else if (verb == "linger") {
       config_.begin_linger_ms = std::stoll(words.at(1));
-      coordinator_ = std::make_unique<TwoPhase>(config_);
+      coordinator_ = std::make_unique<TwoPhaseCommit>(config_);
     } else if (verb == "retry" || verb == "give-up") {
-      administer(verb == "retry" ? plan_retry(machine_, {words.at(1)})
-                                 : plan_abort(machine_, {words.at(1)}));
+      administer(verb == "retry" ? plan_retry(state_machine_, {words.at(1)})
+                                 : plan_abort(state_machine_, {words.at(1)}));
     } else {
       ADD_FAILURE() << "unknown command: " << line;
     }
-    settle();
+    run_until_idle();
     return out_;
   }
 
@@ -128,8 +128,8 @@ class Scene {
 
   // Commits the command of an admin plan, or prints its rejection.
   void administer(const Plan& plan) {
-    if (const auto* refusal = std::get_if<Refusal>(&plan)) {
-      return print(absl::StrCat("rejected: ", refusal->code));
+    if (const auto* rejection = std::get_if<Rejection>(&plan)) {
+      return print(absl::StrCat("rejected: ", rejection->code));
     }
     commit(std::get<Command>(plan));
   }
@@ -142,7 +142,7 @@ class Scene {
   }
 
   void configure(const std::vector<std::string>& words) {
-    Configure configure = machine_.configuration();
+    Configure configure = state_machine_.configuration();
     if (words.at(1) == "queue") configure.queue_capacity = std::stoull(words.at(2));
     if (words.at(1) == "executing") {
       configure.executing_capacity = static_cast<uint32_t>(std::stoul(words.at(2)));
@@ -150,48 +150,49 @@ class Scene {
     commit(configure);
   }
 
-  void answer(const std::vector<std::string>& words) {
-    const Send send = take_send(words);
-    std::vector<Answer> answers;
+  void deliver_results(const std::vector<std::string>& words) {
+    const BatchRequest request = take_request(words);
+    std::vector<ParticipantResult> results;
     for (size_t i = 3; i < words.size(); ++i) {
       const std::vector<std::string> parts = absl::StrSplit(words[i], absl::ByAnyChar("=:"));
-      answers.push_back({{parts.at(0)}, state_of(parts.at(1)), parts.size() > 2 ? parts[2] : ""});
+      results.push_back({{parts.at(0)}, state_of(parts.at(1)), parts.size() > 2 ? parts[2] : ""});
     }
-    coordinator_->on_answers(machine_, send, answers, now_ms_);
+    coordinator_->on_results(state_machine_, request, results, now_ms_);
   }
 
   // Removes and returns the oldest request in flight with the given participant and method.
-  Send take_send(const std::vector<std::string>& words) {
-    for (auto send = sends_.begin(); send != sends_.end(); ++send) {
-      if (words.at(1) != name(send->participant) || words.at(2) != name(send->call)) continue;
-      Send taken = *send;
-      sends_.erase(send);
+  BatchRequest take_request(const std::vector<std::string>& words) {
+    for (auto request = in_flight_.begin(); request != in_flight_.end(); ++request) {
+      if (words.at(1) != name(request->participant) || words.at(2) != name(request->call)) continue;
+      BatchRequest taken = *request;
+      in_flight_.erase(request);
       return taken;
     }
     ADD_FAILURE() << "no request in flight: " << words.at(1) << " " << words.at(2);
     return {};
   }
 
-  void settle() {
+  void run_until_idle() {
     for (int round = 0; round < 100; ++round) {
-      Duties duties = coordinator_->step(machine_, now_ms_);
-      for (const Send& send : duties.sends) {
-        print(absl::StrCat("send ", name(send.participant), " ", name(send.call), " ",
-                           join(send.ids)));
-        sends_.push_back(send);
+      CoordinatorActions actions = coordinator_->step(state_machine_, now_ms_);
+      for (const BatchRequest& request : actions.requests) {
+        print(absl::StrCat("send ", name(request.participant), " ", name(request.call), " ",
+                           join(request.ids)));
+        in_flight_.push_back(request);
       }
-      if (duties.proposals.empty()) {
-        if (duties.wake_at_ms) print(absl::StrCat("wake in ", *duties.wake_at_ms - now_ms_, " ms"));
+      if (actions.proposals.empty()) {
+        if (actions.wake_at_ms)
+          print(absl::StrCat("wake in ", *actions.wake_at_ms - now_ms_, " ms"));
         if (coordinator_->fenced_off()) print("fenced off");
         return;
       }
-      for (const Command& command : duties.proposals) commit(command);
+      for (const Command& command : actions.proposals) commit(command);
     }
     ADD_FAILURE() << "the coordinator still proposes commands after 100 rounds";
   }
 
   void commit(const Command& command) {
-    const Applied applied = machine_.apply(++index_, {now_ms_, command});
+    const ApplyResult applied = state_machine_.apply(++index_, {now_ms_, command});
     coordinator_->on_applied(command);
     print(absl::StrCat(index_, " ", describe(command),
                        applied.verdict == Verdict::kApplied ? "" : ": ",
@@ -220,10 +221,10 @@ class Scene {
 
   void print(const std::string& line) { absl::StrAppend(&out_, line, "\n"); }
 
-  OrderMachine machine_;
-  TwoPhase::Config config_{.begin_linger_ms = 0};  // Changed by the `linger` command.
-  std::unique_ptr<TwoPhase> coordinator_ = std::make_unique<TwoPhase>(config_);
-  std::vector<Send> sends_;
+  OrderStateMachine state_machine_;
+  TwoPhaseCommit::Config config_{.begin_linger_ms = 0};  // Changed by the `linger` command.
+  std::unique_ptr<TwoPhaseCommit> coordinator_ = std::make_unique<TwoPhaseCommit>(config_);
+  std::vector<BatchRequest> in_flight_;
   uint64_t index_ = 0;
   int64_t now_ms_ = kStart;
   std::string out_;
@@ -234,20 +235,20 @@ std::string replay(const std::string& file) {
   std::ifstream in(file);
   std::string line;
   std::string out;
-  std::string happened;
-  Scene scene;
+  std::string actual;
+  ScenarioRunner runner;
   bool expecting = false;
   while (std::getline(in, line)) {
     if (line.empty()) {
       expecting = false;
     } else if (line == "----") {
       expecting = true;
-      absl::StrAppend(&out, "----\n", std::exchange(happened, ""));
+      absl::StrAppend(&out, "----\n", std::exchange(actual, ""));
       continue;
     } else if (expecting) {
       continue;
     } else if (line[0] != '#') {
-      happened += scene.run(line);
+      actual += runner.run(line);
     }
     absl::StrAppend(&out, line, "\n");
   }
@@ -257,14 +258,14 @@ std::string replay(const std::string& file) {
 class Scenario : public testing::TestWithParam<std::string> {};
 
 TEST_P(Scenario, OutputMatchesFile) {
-  const std::string happened = replay(GetParam());
+  const std::string actual = replay(GetParam());
   if (std::getenv("BOOKSTORE_REWRITE_SCENARIOS") != nullptr) {
-    std::ofstream(GetParam()) << happened;
+    std::ofstream(GetParam()) << actual;
     return;
   }
-  std::stringstream written;
-  written << std::ifstream(GetParam()).rdbuf();
-  EXPECT_EQ(happened, written.str());
+  std::stringstream expected;
+  expected << std::ifstream(GetParam()).rdbuf();
+  EXPECT_EQ(actual, expected.str());
 }
 
 std::vector<std::string> files() {

@@ -23,7 +23,7 @@ struct OrderCall {
   causality::VectorClock clock;  // The coordinator's clock, including its send event.
 };
 
-using participant::OrderAnswer;
+using participant::OrderResult;
 
 // A row of payment.participant, together with the order's outcomes from payment.ledger.
 struct OrderRow {
@@ -33,12 +33,12 @@ struct OrderRow {
   std::string token;
   base::Money amount;
   causality::VectorClock clock;
-  Facts facts;
+  StepOutcomes outcomes;
   // The provider's reason for the authorisation's outcome.
   std::string authorise_reason;
 };
 // Copies one ledger entry into `row`. `step` is one of the step names in provider_steps.h.
-void take_fact(std::string_view step, Outcome outcome, std::string reason, OrderRow& row);
+void set_step_outcome(std::string_view step, Outcome outcome, std::string reason, OrderRow& row);
 
 // The columns of payment.vault that Prepare needs.
 struct VaultRow {
@@ -77,30 +77,30 @@ struct Writes {
 };
 
 // A provider action that one order of the batch still needs.
-struct Task {
+struct ProviderTask {
   size_t index;  // Index into the call's orders and results.
-  Work work;
-  bool asked_before;  // True if an earlier call may have reached the provider.
+  ProviderAction action;
+  bool is_retry;  // True if an earlier call may have reached the provider.
   std::string provider_token;
   base::Money amount;
 };
-struct Begun {
+struct BeginResult {
   // One per order; kPending for orders that have a task.
-  std::vector<OrderAnswer> answers;
-  std::vector<Task> tasks;
+  std::vector<OrderResult> results;
+  std::vector<ProviderTask> tasks;
 };
 
 // Executes the part of a call that precedes the provider calls, and appends the rows and intents to
 // `writes`. If it returns no tasks, the results are final. `host` is this service's name in vector
 // clocks. If `fence` is below `locked.highest_fence`, returns kStaleFence for every order and
 // writes nothing (docs/protocol.md P3).
-Begun begin_call(const std::string& host, Ask ask, uint64_t fence,
-                 const std::vector<OrderCall>& orders, LockedRows& locked, Writes& writes);
+BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
+                       const std::vector<OrderCall>& orders, LockedRows& locked, Writes& writes);
 // Executes the part that follows the provider calls. `locked` must be reloaded and include the new
 // ledger outcomes. Updates the `results` of begin_call() for the orders in `tasks`; they become
 // kStaleFence if a higher fencing token has arrived in the meantime.
-void finish_call(const std::string& host, Ask ask, uint64_t fence,
-                 const std::vector<OrderCall>& orders, const std::vector<Task>& tasks,
-                 LockedRows& locked, Writes& writes, std::vector<OrderAnswer>& answers);
+void finish_call(const std::string& host, Phase phase, uint64_t fence,
+                 const std::vector<OrderCall>& orders, const std::vector<ProviderTask>& tasks,
+                 LockedRows& locked, Writes& writes, std::vector<OrderResult>& results);
 
 }  // namespace bookstore::payment

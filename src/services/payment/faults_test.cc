@@ -30,8 +30,9 @@ class FaultsTest : public PaymentFixture {
   void TearDown() override {
     if (payments_ == nullptr) return;
     payments_.reset();  // Waits for in-flight calls, so that their late results are written.
-    const auto wrong = sql({"SELECT name, subject, expected, found FROM payment.published_audit"});
-    for (const auto row : wrong) {
+    const auto violations =
+        sql({"SELECT name, subject, expected, found FROM payment.published_audit"});
+    for (const auto row : violations) {
       ADD_FAILURE() << row.text("name") << " " << row.text("subject") << ": expected "
                     << row.text("expected") << ", found " << row.text("found");
     }
@@ -60,28 +61,28 @@ class FaultsTest : public PaymentFixture {
          "VALUES ($1::text || ':authorise', $2, $3, $4, $5)"},
         {call.order_id, step, kind, delay_ms, calls});
   }
-  OrderAnswer ask(Ask what, const OrderCall& call) {
-    const auto answers = payments_->call(what, 1, {call}, deadline());
-    EXPECT_TRUE(answers.ok()) << answers.status();
-    return answers.ok() ? answers->front() : OrderAnswer{};
+  OrderResult send_one(Phase phase, const OrderCall& call) {
+    const auto results = payments_->call(phase, 1, {call}, deadline());
+    EXPECT_TRUE(results.ok()) << results.status();
+    return results.ok() ? results->front() : OrderResult{};
   }
   // Retries while the result is kPending, as the coordinator does. Counts those results in
   // pending_count_.
-  OrderAnswer drive(Ask what, const OrderCall& call) {
-    const auto by = deadline();
-    for (pendings_ = 0; !by.passed(clock_); ++pendings_) {
-      const OrderAnswer answer = ask(what, call);
-      if (answer.answer != Answer::kPending) return answer;
+  OrderResult send_until_final(Phase phase, const OrderCall& call) {
+    const auto expiry = deadline();
+    for (pending_count_ = 0; !expiry.passed(clock_); ++pending_count_) {
+      const OrderResult result = send_one(phase, call);
+      if (result.code != ResultCode::kPending) return result;
     }
-    ADD_FAILURE() << name_of(what) << " stayed pending";
+    ADD_FAILURE() << name_of(phase) << " stayed pending";
     return {};
   }
   void expect_charged_once(const OrderCall& call) {
-    EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
-    EXPECT_EQ(drive(Ask::kCommit, call).answer, Answer::kCommitted);
-    EXPECT_EQ(at_provider(call), "authorise approved; capture approved");
+    EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
+    EXPECT_EQ(send_until_final(Phase::kCommit, call).code, ResultCode::kCommitted);
+    EXPECT_EQ(provider_ledger(call), "authorise approved; capture approved");
   }
-  std::string at_provider(const OrderCall& call) {
+  std::string provider_ledger(const OrderCall& call) {
     std::string text;
     const auto rows = sql({"SELECT kind, outcome FROM sandbox.published_ledger "
                            "WHERE authorisation LIKE $1 || ':%' ORDER BY sequence"},
@@ -93,7 +94,7 @@ class FaultsTest : public PaymentFixture {
   }
 
   std::unique_ptr<Payments> payments_;
-  int pendings_ = 0;
+  int pending_count_ = 0;
 };
 
 TEST_F(FaultsTest, LostRequestIsRetriedWithSameKey) {
@@ -122,8 +123,8 @@ TEST_F(FaultsTest, LostLookupIsRetried) {
   restart(/*pending_after_ms=*/10'000);  // Only lost calls are pending, even on a slow host.
   const OrderCall call = new_call_with("authorise", "lost_after");
   arm(call, "lookup", "lost_before", 0, 3);
-  EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
-  EXPECT_EQ(pendings_, 4);
+  EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
+  EXPECT_EQ(pending_count_, 4);
   expect_charged_once(call);
 }
 
@@ -145,17 +146,17 @@ TEST_F(FaultsTest, DelayedRequestTakesEffectOnce) {
 TEST_F(FaultsTest, RestartDuringSlowProviderCallChargesOnce) {
   for (const char* step : {"authorise", "capture"}) {
     const OrderCall call = new_call_with(step, "slow", 120);
-    const Ask what = step == std::string("authorise") ? Ask::kPrepare : Ask::kCommit;
-    if (what == Ask::kCommit) {
-      EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
+    const Phase phase = step == std::string("authorise") ? Phase::kPrepare : Phase::kCommit;
+    if (phase == Phase::kCommit) {
+      EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
     }
-    EXPECT_EQ(ask(what, call).answer, Answer::kPending);
+    EXPECT_EQ(send_one(phase, call).code, ResultCode::kPending);
     restart();
-    if (what == Ask::kPrepare) {
-      EXPECT_EQ(drive(what, call).answer, Answer::kPrepared);
+    if (phase == Phase::kPrepare) {
+      EXPECT_EQ(send_until_final(phase, call).code, ResultCode::kPrepared);
     }
-    EXPECT_EQ(drive(Ask::kCommit, call).answer, Answer::kCommitted);
-    EXPECT_EQ(at_provider(call), "authorise approved; capture approved");
+    EXPECT_EQ(send_until_final(Phase::kCommit, call).code, ResultCode::kCommitted);
+    EXPECT_EQ(provider_ledger(call), "authorise approved; capture approved");
   }
 }
 
@@ -173,20 +174,20 @@ TEST_F(FaultsTest, ChargesOnceAfterUnresponsiveProviderRecovers) {
 TEST_F(FaultsTest, AbortIsPendingWhileProviderIsUnresponsive) {
   restart(/*pending_after_ms=*/20);
   const OrderCall call = new_call_with("any", "silent", 300);
-  EXPECT_EQ(ask(Ask::kPrepare, call).answer, Answer::kPending);
-  EXPECT_EQ(ask(Ask::kAbort, call).answer, Answer::kPending);
-  EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted);
-  EXPECT_GT(pendings_, 0);
-  EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kAborted);
+  EXPECT_EQ(send_one(Phase::kPrepare, call).code, ResultCode::kPending);
+  EXPECT_EQ(send_one(Phase::kAbort, call).code, ResultCode::kPending);
+  EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
+  EXPECT_GT(pending_count_, 0);
+  EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kAborted);
 }
 
 TEST_F(FaultsTest, AuthorisationArrivingAfterAbortFindsKeyClosed) {
   restart(/*pending_after_ms=*/10);
   const OrderCall call = new_call_with("authorise", "slow", 300);
-  EXPECT_EQ(ask(Ask::kPrepare, call).answer, Answer::kPending);
-  EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted);
+  EXPECT_EQ(send_one(Phase::kPrepare, call).code, ResultCode::kPending);
+  EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
   payments_.reset();  // Waits until the delayed authorisation has arrived.
-  EXPECT_EQ(at_provider(call), "authorise closed");
+  EXPECT_EQ(provider_ledger(call), "authorise closed");
   restart();
 }
 
@@ -194,47 +195,49 @@ TEST_F(FaultsTest, AbortVoidsOnceDespiteFaults) {
   for (const char* kind : {"lost_before", "lost_after", "twice", "late", "slow"}) {
     const OrderCall call = new_call_with("void", kind, 60);
     arm(call, "cancel", kind, 60);
-    EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
-    EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted) << kind;
-    EXPECT_EQ(at_provider(call), "authorise approved; void approved") << kind;
+    EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
+    EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted) << kind;
+    EXPECT_EQ(provider_ledger(call), "authorise approved; void approved") << kind;
   }
 }
 
 TEST_F(FaultsTest, DeclinedAuthorisationIsFinal) {
   const OrderCall call = new_call_with("authorise", "refused");
-  const auto refused = drive(Ask::kPrepare, call);
-  EXPECT_EQ(refused.answer, Answer::kRefused);
+  const auto refused = send_until_final(Phase::kPrepare, call);
+  EXPECT_EQ(refused.code, ResultCode::kRefused);
   EXPECT_EQ(refused.reason, "do_not_honor");
-  EXPECT_EQ(drive(Ask::kPrepare, call).reason, "do_not_honor");
-  EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted);
-  EXPECT_EQ(at_provider(call), "authorise declined");
+  EXPECT_EQ(send_until_final(Phase::kPrepare, call).reason, "do_not_honor");
+  EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
+  EXPECT_EQ(provider_ledger(call), "authorise declined");
 }
 
 TEST_F(FaultsTest, AbortVoidsAfterDeclinedCapture) {
   const OrderCall call = new_call_with("capture", "refused");
-  EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
-  for (int i = 0; i < 2; ++i) EXPECT_EQ(drive(Ask::kCommit, call).reason, "capture_refused");
-  EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted);
-  EXPECT_EQ(at_provider(call), "authorise approved; capture declined; void approved");
+  EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "capture_refused");
+  EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
+  EXPECT_EQ(provider_ledger(call), "authorise approved; capture declined; void approved");
 }
 
 TEST_F(FaultsTest, WrongAuthorisedAmountBlocksCaptureButAllowsAbort) {
   const OrderCall call = new_call_with("authorise", "other_amount");
   for (int i = 0; i < 2; ++i) {
-    const auto differs = drive(Ask::kPrepare, call);
-    EXPECT_EQ(differs.answer, Answer::kContradiction);
+    const auto differs = send_until_final(Phase::kPrepare, call);
+    EXPECT_EQ(differs.code, ResultCode::kProtocolViolation);
     EXPECT_EQ(differs.reason, "amount_differs");
   }
-  EXPECT_EQ(drive(Ask::kCommit, call).reason, "not_prepared");
-  EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted);
-  EXPECT_EQ(at_provider(call), "authorise approved; void approved");
+  EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "not_prepared");
+  EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
+  EXPECT_EQ(provider_ledger(call), "authorise approved; void approved");
 }
 
 TEST_F(FaultsTest, WrongCapturedAmountIsProtocolViolation) {
   const OrderCall call = new_call_with("capture", "other_amount");
-  EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
-  for (int i = 0; i < 2; ++i) EXPECT_EQ(drive(Ask::kCommit, call).reason, "capture_differs");
-  EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kContradiction);
+  EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "capture_differs");
+  EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kProtocolViolation);
   const auto ledger = sql({"SELECT outcome, reason FROM payment.ledger WHERE step = 'capture'"});
   EXPECT_EQ(ledger[0].text("outcome"), "differs");
   EXPECT_EQ(ledger[0].text("reason"), "approved 2600 EUR instead");
@@ -242,10 +245,10 @@ TEST_F(FaultsTest, WrongCapturedAmountIsProtocolViolation) {
 
 TEST_F(FaultsTest, DeclinedVoidIsProtocolViolation) {
   const OrderCall call = new_call_with("void", "refused");
-  EXPECT_EQ(drive(Ask::kPrepare, call).answer, Answer::kPrepared);
+  EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
   for (int i = 0; i < 2; ++i) {
-    const auto stuck = drive(Ask::kAbort, call);
-    EXPECT_EQ(stuck.answer, Answer::kContradiction);
+    const auto stuck = send_until_final(Phase::kAbort, call);
+    EXPECT_EQ(stuck.code, ResultCode::kProtocolViolation);
     EXPECT_EQ(stuck.reason, "void_refused");
   }
 }
@@ -253,15 +256,16 @@ TEST_F(FaultsTest, DeclinedVoidIsProtocolViolation) {
 TEST_F(FaultsTest, RetriesDoNotStarveFirstAttempts) {
   payments_ = std::make_unique<Payments>(
       *pool_, *sandbox_,
-      Payments::Config{.pending_after_ms = 20, .provider_ms = 1'000, .provider_threads = 2});
-  std::vector<OrderCall> silent;
-  for (int i = 0; i < 2; ++i) silent.push_back(new_call_with("any", "silent", 60'000));
-  ASSERT_TRUE(payments_->call(Ask::kPrepare, 1, silent, deadline()).ok());
-  const auto by = deadline();
-  while (payments_->provider_counters().unknown < 2) ASSERT_FALSE(by.passed(clock_));
+      Payments::Config{
+          .pending_after_ms = 20, .provider_timeout_ms = 1'000, .provider_threads = 2});
+  std::vector<OrderCall> unresponsive;
+  for (int i = 0; i < 2; ++i) unresponsive.push_back(new_call_with("any", "silent", 60'000));
+  ASSERT_TRUE(payments_->call(Phase::kPrepare, 1, unresponsive, deadline()).ok());
+  const auto expiry = deadline();
+  while (payments_->provider_counters().unknown < 2) ASSERT_FALSE(expiry.passed(clock_));
   // The retries run in the retry pool, which leaves the first-attempt pool free.
-  ASSERT_TRUE(payments_->call(Ask::kPrepare, 1, silent, deadline()).ok());
-  EXPECT_EQ(drive(Ask::kPrepare, new_call()).answer, Answer::kPrepared);
+  ASSERT_TRUE(payments_->call(Phase::kPrepare, 1, unresponsive, deadline()).ok());
+  EXPECT_EQ(send_until_final(Phase::kPrepare, new_call()).code, ResultCode::kPrepared);
   EXPECT_EQ(payments_->provider_counters().unknown, 2u);
 }
 
@@ -282,12 +286,13 @@ TEST_F(FaultsTest, ScenarioCardsBehaveAsDocumented) {
       {"4000009915000007", "authorise approved; capture approved"}};
   for (const auto& [number, end] : quick) {
     const OrderCall call = new_call(number);
-    bool gone = drive(Ask::kPrepare, call).answer != Answer::kPrepared;
-    if (!gone) gone = drive(Ask::kCommit, call).answer != Answer::kCommitted;
-    if (gone) {
-      EXPECT_EQ(drive(Ask::kAbort, call).answer, Answer::kAborted) << number;
+    bool must_abort = send_until_final(Phase::kPrepare, call).code != ResultCode::kPrepared;
+    if (!must_abort)
+      must_abort = send_until_final(Phase::kCommit, call).code != ResultCode::kCommitted;
+    if (must_abort) {
+      EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted) << number;
     }
-    EXPECT_EQ(at_provider(call), end) << number;
+    EXPECT_EQ(provider_ledger(call), end) << number;
   }
 }
 

@@ -21,99 +21,101 @@ std::optional<Enum> find_name(const std::array<std::string_view, N>& names, std:
   return std::nullopt;
 }
 
-Decision contradiction(State state, std::string_view reason) {
-  return {Answer::kContradiction, state, Work::kNone, reason};
+Decision protocol_violation(State state, std::string_view reason) {
+  return {ResultCode::kProtocolViolation, state, ProviderAction::kNone, reason};
 }
 
 // Returns the reason code if a provider outcome blocks `phase` and needs an operator, otherwise an
 // empty string.
-std::string_view mishap(State state, Ask ask, const Facts& facts) {
-  if (state == State::kPreparing && ask == Ask::kPrepare && facts.authorise == Outcome::kDiffers) {
+std::string_view provider_violation(State state, Phase phase, const StepOutcomes& outcomes) {
+  if (state == State::kPreparing && phase == Phase::kPrepare &&
+      outcomes.authorise == Outcome::kAmountMismatch) {
     return "amount_differs";
   }
-  if (state == State::kCommitting && ask == Ask::kCommit && facts.capture == Outcome::kDiffers) {
+  if (state == State::kCommitting && phase == Phase::kCommit &&
+      outcomes.capture == Outcome::kAmountMismatch) {
     return "capture_differs";
   }
-  if (state == State::kAborting && ask == Ask::kAbort && facts.void_ == Outcome::kDeclined) {
+  if (state == State::kAborting && phase == Phase::kAbort && outcomes.void_ == Outcome::kDeclined) {
     return "void_refused";
   }
   return {};
 }
 
-Decision prepare(State state, const Circumstances& circumstances) {
-  if (!circumstances.same_payment) return contradiction(state, "amount_differs");
+Decision prepare(State state, const DecisionContext& context) {
+  if (!context.same_payment) return protocol_violation(state, "amount_differs");
   switch (state) {
     case State::kNone:
-      if (!circumstances.refusal.empty()) {
-        return {Answer::kRefused, State::kRefused, Work::kNone, circumstances.refusal};
+      if (!context.rejection.empty()) {
+        return {ResultCode::kRefused, State::kRefused, ProviderAction::kNone, context.rejection};
       }
-      return {Answer::kPending, State::kPreparing, Work::kAuthorise};
+      return {ResultCode::kPending, State::kPreparing, ProviderAction::kAuthorise};
     case State::kPreparing:
-      return {Answer::kPending, state, Work::kAuthorise};
+      return {ResultCode::kPending, state, ProviderAction::kAuthorise};
     case State::kPrepared:
     case State::kCommitting:
     case State::kCaptureRefused:
-      return {Answer::kPrepared, state};
+      return {ResultCode::kPrepared, state};
     case State::kRefused:
-      return {Answer::kRefused, state};
+      return {ResultCode::kRefused, state};
     case State::kCommitted:
-      return {Answer::kCommitted, state};
+      return {ResultCode::kCommitted, state};
     case State::kAborting:
     case State::kAborted:
-      return {Answer::kAborted, state};
+      return {ResultCode::kAborted, state};
   }
   BOOKSTORE_CHECK(false, "invalid payment state");
 }
 
-Decision commit(State state, const Circumstances& circumstances) {
+Decision commit(State state, const DecisionContext& context) {
   switch (state) {
     case State::kNone:
-      return contradiction(state, "unknown_order");
+      return protocol_violation(state, "unknown_order");
     case State::kPreparing:
-      return contradiction(state, "not_prepared");
+      return protocol_violation(state, "not_prepared");
     case State::kRefused:
-      return contradiction(state, "was_refused");
+      return protocol_violation(state, "was_refused");
     case State::kAborting:
     case State::kAborted:
-      return contradiction(state, "was_aborted");
+      return protocol_violation(state, "was_aborted");
     case State::kCaptureRefused:
-      return contradiction(state, "capture_refused");
+      return protocol_violation(state, "capture_refused");
     case State::kPrepared:
     case State::kCommitting:
     case State::kCommitted:
       break;
   }
-  if (!circumstances.same_payment) return contradiction(state, "amount_differs");
-  if (state == State::kCommitted) return {Answer::kCommitted, state};
-  return {Answer::kPending, State::kCommitting, Work::kCapture};
+  if (!context.same_payment) return protocol_violation(state, "amount_differs");
+  if (state == State::kCommitted) return {ResultCode::kCommitted, state};
+  return {ResultCode::kPending, State::kCommitting, ProviderAction::kCapture};
 }
 
 Decision abort(State state) {
   switch (state) {
     case State::kNone:
-      return {Answer::kAborted, State::kAborted};
+      return {ResultCode::kAborted, State::kAborted};
     case State::kPreparing:
     case State::kPrepared:
     case State::kCaptureRefused:
     case State::kAborting:
-      return {Answer::kPending, State::kAborting, Work::kCancelAndVoid};
+      return {ResultCode::kPending, State::kAborting, ProviderAction::kCancelAndVoid};
     case State::kRefused:
     case State::kAborted:
-      return {Answer::kAborted, state};
+      return {ResultCode::kAborted, state};
     case State::kCommitting:
     case State::kCommitted:
-      return contradiction(state, "was_committed");
+      return protocol_violation(state, "was_committed");
   }
   BOOKSTORE_CHECK(false, "invalid payment state");
 }
 
-Decision answer_call(State state, Ask ask, const Circumstances& circumstances) {
-  switch (ask) {
-    case Ask::kPrepare:
-      return prepare(state, circumstances);
-    case Ask::kCommit:
-      return commit(state, circumstances);
-    case Ask::kAbort:
+Decision decide_request(State state, Phase phase, const DecisionContext& context) {
+  switch (phase) {
+    case Phase::kPrepare:
+      return prepare(state, context);
+    case Phase::kCommit:
+      return commit(state, context);
+    case Phase::kAbort:
       return abort(state);
   }
   BOOKSTORE_CHECK(false, "invalid two-phase commit phase");
@@ -121,24 +123,28 @@ Decision answer_call(State state, Ask ask, const Circumstances& circumstances) {
 
 }  // namespace
 
-Decision decide(State state, Ask ask, const Circumstances& circumstances) {
-  const State learned = learn(state, circumstances.facts);
-  const std::string_view mishap_reason = mishap(learned, ask, circumstances.facts);
-  Decision decision = mishap_reason.empty() ? answer_call(learned, ask, circumstances)
-                                            : contradiction(learned, mishap_reason);
-  decision.learned = learned;
+Decision decide(State state, Phase phase, const DecisionContext& context) {
+  const State resolved = apply_outcomes(state, context.outcomes);
+  const std::string_view violation_reason = provider_violation(resolved, phase, context.outcomes);
+  Decision decision = violation_reason.empty() ? decide_request(resolved, phase, context)
+                                               : protocol_violation(resolved, violation_reason);
+  decision.resolved = resolved;
   return decision;
 }
 
-State learn(State state, const Facts& facts) {
-  if (state == State::kPreparing && facts.authorise == Outcome::kApproved) return State::kPrepared;
-  if (state == State::kPreparing && facts.authorise == Outcome::kDeclined) return State::kRefused;
-  if (state == State::kCommitting && facts.capture == Outcome::kApproved) return State::kCommitted;
-  if (state == State::kCommitting && facts.capture == Outcome::kDeclined) {
+State apply_outcomes(State state, const StepOutcomes& outcomes) {
+  if (state == State::kPreparing && outcomes.authorise == Outcome::kApproved)
+    return State::kPrepared;
+  if (state == State::kPreparing && outcomes.authorise == Outcome::kDeclined)
+    return State::kRefused;
+  if (state == State::kCommitting && outcomes.capture == Outcome::kApproved)
+    return State::kCommitted;
+  if (state == State::kCommitting && outcomes.capture == Outcome::kDeclined) {
     return State::kCaptureRefused;
   }
-  const bool nothing_left = facts.void_ == Outcome::kApproved || facts.void_ == Outcome::kNotNeeded;
-  if (state == State::kAborting && facts.cancel == Outcome::kClosed && nothing_left) {
+  const bool released =
+      outcomes.void_ == Outcome::kApproved || outcomes.void_ == Outcome::kNotNeeded;
+  if (state == State::kAborting && outcomes.cancel == Outcome::kClosed && released) {
     return State::kAborted;
   }
   return state;
@@ -150,10 +156,10 @@ std::string_view name_of(State state) {
 std::string_view name_of(Outcome outcome) {
   return kOutcomeNames[static_cast<size_t>(outcome)];
 }
-std::optional<State> state_named(std::string_view name) {
+std::optional<State> parse_state(std::string_view name) {
   return find_name<State>(kStateNames, name);
 }
-std::optional<Outcome> outcome_named(std::string_view name) {
+std::optional<Outcome> parse_outcome(std::string_view name) {
   return find_name<Outcome>(kOutcomeNames, name);
 }
 

@@ -22,41 +22,41 @@ enum class State {
   kAborting,
   kAborted
 };
-using participant::Answer;
-using participant::Ask;
 using participant::name_of;
+using participant::Phase;
+using participant::ResultCode;
 // The provider calls that an order needs next.
-enum class Work { kNone, kAuthorise, kCapture, kCancelAndVoid };
+enum class ProviderAction { kNone, kAuthorise, kCapture, kCancelAndVoid };
 
 // Outcome of one provider step, as stored in payment.ledger. kClosed means that the idempotency key
 // was canceled. kAmountMismatch means that the provider approved a different amount than requested;
 // it never counts as an approval.
-enum class Outcome { kUnknown, kApproved, kDeclined, kClosed, kNotNeeded, kDiffers };
+enum class Outcome { kUnknown, kApproved, kDeclined, kClosed, kNotNeeded, kAmountMismatch };
 
 // The ledger outcomes of one order, by step.
-struct Facts {
+struct StepOutcomes {
   Outcome authorise = Outcome::kUnknown;
   Outcome capture = Outcome::kUnknown;
   Outcome cancel = Outcome::kUnknown;  // kClosed once the authorisation's key is closed.
-  Outcome void_ = Outcome::kUnknown;  // kNotNeeded if nothing was authorised.
+  Outcome void_ = Outcome::kUnknown;   // kNotNeeded if nothing was authorised.
 };
 
 // Inputs of decide() that are derived from the request, the order's row, the vault and the ledger.
-struct Circumstances {
+struct DecisionContext {
   // Reason to refuse a new order without calling the provider ("unknown_token"), or empty.
-  std::string_view refusal = {};
+  std::string_view rejection = {};
   // False if the request's amount or token differs from the one in the order's row.
   bool same_payment = true;
-  Facts facts = {};
+  StepOutcomes outcomes = {};
 };
 
 struct Decision {
-  Answer answer;  // kPending if and only if `action` is not kNone.
+  ResultCode code;  // kPending if and only if `action` is not kNone.
   State next;
-  Work work = Work::kNone;
+  ProviderAction action = ProviderAction::kNone;
   // Set for a vote to abort without a provider call, and for a protocol violation.
   std::string_view reason = {};
-  State learned = State::kNone;  // State after apply_outcomes(), before the request is applied.
+  State resolved = State::kNone;  // State after apply_outcomes(), before the request is applied.
 };
 
 // Returns the result, next state and provider action of `phase` for an order in `state`. First
@@ -70,7 +70,7 @@ struct Decision {
 // row stays refused. The result is kProtocolViolation if the request is impossible in the order's
 // state, or if the provider did something that no retry can repair: it authorised or captured a
 // different amount, or declined a capture or void.
-Decision decide(State state, Ask ask, const Circumstances& circumstances = {});
+Decision decide(State state, Phase phase, const DecisionContext& context = {});
 
 // Returns the state that follows from the provider's outcomes. Other states, and states whose
 // outcome is still unknown, are returned unchanged.
@@ -78,13 +78,13 @@ Decision decide(State state, Ask ask, const Circumstances& circumstances = {});
 //   preparing  → prepared | refused
 //   committing → committed | capture_refused
 //   aborting   → aborted
-State learn(State state, const Facts& facts);
+State apply_outcomes(State state, const StepOutcomes& outcomes);
 
 // Convert between values and their names in the database. The parse functions return nullopt for an
 // unknown name.
 std::string_view name_of(State state);
 std::string_view name_of(Outcome outcome);
-std::optional<State> state_named(std::string_view name);
-std::optional<Outcome> outcome_named(std::string_view name);
+std::optional<State> parse_state(std::string_view name);
+std::optional<Outcome> parse_outcome(std::string_view name);
 
 }  // namespace bookstore::payment

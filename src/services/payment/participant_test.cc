@@ -10,26 +10,26 @@ namespace {
 constexpr State kStates[] = {State::kNone,           State::kPreparing,  State::kPrepared,
                              State::kRefused,        State::kCommitting, State::kCommitted,
                              State::kCaptureRefused, State::kAborting,   State::kAborted};
-constexpr Ask kAsks[] = {Ask::kPrepare, Ask::kCommit, Ask::kAbort};
+constexpr Phase kPhases[] = {Phase::kPrepare, Phase::kCommit, Phase::kAbort};
 constexpr Outcome kOutcomes[] = {Outcome::kUnknown, Outcome::kApproved,  Outcome::kDeclined,
-                                 Outcome::kClosed,  Outcome::kNotNeeded, Outcome::kDiffers};
+                                 Outcome::kClosed,  Outcome::kNotNeeded, Outcome::kAmountMismatch};
 
 // Calls `check` for every combination of state, phase, rejection and same_payment.
 template <class Check>
 void for_each_call(Check check) {
   for (const State state : kStates) {
-    for (const Ask ask : kAsks) {
-      for (const std::string_view refusal : {"", "unknown_token"}) {
+    for (const Phase phase : kPhases) {
+      for (const std::string_view rejection : {"", "unknown_token"}) {
         for (const bool same : {true, false}) {
-          check(state, ask, decide(state, ask, {refusal, same}));
+          check(state, phase, decide(state, phase, {rejection, same}));
         }
       }
     }
   }
 }
 
-std::vector<Facts> all_facts() {
-  std::vector<Facts> all;
+std::vector<StepOutcomes> all_outcomes() {
+  std::vector<StepOutcomes> all;
   for (const Outcome authorise : kOutcomes) {
     for (const Outcome capture : kOutcomes) {
       for (const Outcome cancel : kOutcomes) {
@@ -41,23 +41,24 @@ std::vector<Facts> all_facts() {
 }
 
 TEST(PaymentParticipant, ResultIsPendingExactlyWhenProviderActionIsNeeded) {
-  for_each_call([](State, Ask, const Decision& decision) {
-    EXPECT_EQ(decision.answer == Answer::kPending, decision.work != Work::kNone);
+  for_each_call([](State, Phase, const Decision& decision) {
+    EXPECT_EQ(decision.code == ResultCode::kPending, decision.action != ProviderAction::kNone);
   });
 }
 
 TEST(PaymentParticipant, TerminalStatesNeverChange) {
   for (const State end : {State::kRefused, State::kCommitted, State::kAborted}) {
-    for_each_call([&](State state, Ask, const Decision& decision) {
+    for_each_call([&](State state, Phase, const Decision& decision) {
       EXPECT_TRUE(state != end || decision.next == end);
     });
-    for (const Facts& facts : all_facts()) EXPECT_EQ(learn(end, facts), end);
+    for (const StepOutcomes& outcomes : all_outcomes())
+      EXPECT_EQ(apply_outcomes(end, outcomes), end);
   }
 }
 
 TEST(PaymentParticipant, ProtocolViolationKeepsState) {
-  for_each_call([](State state, Ask, const Decision& decision) {
-    if (decision.answer != Answer::kContradiction) return;
+  for_each_call([](State state, Phase, const Decision& decision) {
+    if (decision.code != ResultCode::kProtocolViolation) return;
     EXPECT_EQ(decision.next, state);
     EXPECT_FALSE(decision.reason.empty());
   });
@@ -67,75 +68,81 @@ TEST(PaymentParticipant, CaptureAndVoidAreMutuallyExclusive) {
   // Once a capture may have been sent, Abort is a protocol violation unless the capture is
   // declined. Once a void may have been sent, Commit is a protocol violation.
   for (const State state : {State::kCommitting, State::kCommitted}) {
-    EXPECT_EQ(decide(state, Ask::kAbort).answer, Answer::kContradiction);
+    EXPECT_EQ(decide(state, Phase::kAbort).code, ResultCode::kProtocolViolation);
   }
   for (const State state : {State::kAborting, State::kAborted, State::kRefused, State::kNone,
                             State::kPreparing, State::kCaptureRefused}) {
-    EXPECT_EQ(decide(state, Ask::kCommit).answer, Answer::kContradiction);
+    EXPECT_EQ(decide(state, Phase::kCommit).code, ResultCode::kProtocolViolation);
   }
-  EXPECT_EQ(decide(State::kCaptureRefused, Ask::kAbort).work, Work::kCancelAndVoid);
+  EXPECT_EQ(decide(State::kCaptureRefused, Phase::kAbort).action, ProviderAction::kCancelAndVoid);
 }
 
 TEST(PaymentParticipant, CommitWithDifferentAmountIsProtocolViolation) {
   for (const State state : {State::kPrepared, State::kCommitting, State::kCommitted}) {
-    const Decision decision = decide(state, Ask::kCommit, {.same_payment = false});
-    EXPECT_EQ(decision.answer, Answer::kContradiction);
+    const Decision decision = decide(state, Phase::kCommit, {.same_payment = false});
+    EXPECT_EQ(decision.code, ResultCode::kProtocolViolation);
     EXPECT_EQ(decision.reason, "amount_differs");
     EXPECT_EQ(decision.next, state);
   }
 }
 
 TEST(PaymentParticipant, UnexpectedProviderOutcomeIsProtocolViolation) {
-  const Decision prepare =
-      decide(State::kPreparing, Ask::kPrepare, {.facts = {.authorise = Outcome::kDiffers}});
-  EXPECT_EQ(prepare.answer, Answer::kContradiction);
+  const Decision prepare = decide(State::kPreparing, Phase::kPrepare,
+                                  {.outcomes = {.authorise = Outcome::kAmountMismatch}});
+  EXPECT_EQ(prepare.code, ResultCode::kProtocolViolation);
   EXPECT_EQ(prepare.reason, "amount_differs");
   // After an authorisation of the wrong amount, only Abort is possible.
-  EXPECT_EQ(
-      decide(State::kPreparing, Ask::kCommit, {.facts = {.authorise = Outcome::kDiffers}}).answer,
-      Answer::kContradiction);
-  EXPECT_EQ(
-      decide(State::kPreparing, Ask::kAbort, {.facts = {.authorise = Outcome::kDiffers}}).work,
-      Work::kCancelAndVoid);
+  EXPECT_EQ(decide(State::kPreparing, Phase::kCommit,
+                   {.outcomes = {.authorise = Outcome::kAmountMismatch}})
+                .code,
+            ResultCode::kProtocolViolation);
+  EXPECT_EQ(decide(State::kPreparing, Phase::kAbort,
+                   {.outcomes = {.authorise = Outcome::kAmountMismatch}})
+                .action,
+            ProviderAction::kCancelAndVoid);
   // A capture of the wrong amount can be neither committed nor aborted; it needs an operator.
-  for (const Ask ask : {Ask::kCommit, Ask::kAbort}) {
-    EXPECT_EQ(decide(State::kCommitting, ask, {.facts = {.capture = Outcome::kDiffers}}).answer,
-              Answer::kContradiction);
+  for (const Phase phase : {Phase::kCommit, Phase::kAbort}) {
+    EXPECT_EQ(
+        decide(State::kCommitting, phase, {.outcomes = {.capture = Outcome::kAmountMismatch}}).code,
+        ResultCode::kProtocolViolation);
   }
-  EXPECT_EQ(decide(State::kAborting, Ask::kAbort, {.facts = {.void_ = Outcome::kDeclined}}).reason,
-            "void_refused");
+  EXPECT_EQ(
+      decide(State::kAborting, Phase::kAbort, {.outcomes = {.void_ = Outcome::kDeclined}}).reason,
+      "void_refused");
 }
 
 TEST(PaymentParticipant, RepeatedRequestReturnsSameDecision) {
-  for_each_call([](State state, Ask ask, const Decision& first) {
-    if (first.next == State::kNone || first.answer == Answer::kContradiction) return;
-    const Decision second = decide(first.next, ask);
-    EXPECT_EQ(second.answer, first.answer) << name_of(state);
+  for_each_call([](State state, Phase phase, const Decision& first) {
+    if (first.next == State::kNone || first.code == ResultCode::kProtocolViolation) return;
+    const Decision second = decide(first.next, phase);
+    EXPECT_EQ(second.code, first.code) << name_of(state);
     EXPECT_EQ(second.next, first.next) << name_of(state);
-    EXPECT_EQ(second.work, first.work) << name_of(state);
+    EXPECT_EQ(second.action, first.action) << name_of(state);
   });
 }
 
 TEST(PaymentParticipant, AbortCompletesOnlyAfterKeyIsClosedAndAuthorisationVoided) {
-  for (const Facts& facts : all_facts()) {
-    const bool left = facts.void_ != Outcome::kApproved && facts.void_ != Outcome::kNotNeeded;
-    const bool done = facts.cancel == Outcome::kClosed && !left;
-    EXPECT_EQ(learn(State::kAborting, facts) == State::kAborted, done);
+  for (const StepOutcomes& outcomes : all_outcomes()) {
+    const bool still_authorised =
+        outcomes.void_ != Outcome::kApproved && outcomes.void_ != Outcome::kNotNeeded;
+    const bool done = outcomes.cancel == Outcome::kClosed && !still_authorised;
+    EXPECT_EQ(apply_outcomes(State::kAborting, outcomes) == State::kAborted, done);
   }
 }
 
 TEST(PaymentParticipant, ProducesExactlyTheLegalTransitions) {
   // A call applies the outcomes and the request in one write, so a row can skip a state.
-  std::set<std::pair<std::string_view, std::string_view>> moves;
+  std::set<std::pair<std::string_view, std::string_view>> transitions;
   for (const State state : kStates) {
-    for (const Facts& facts : all_facts()) {
-      const State learned = learn(state, facts);
-      if (learned != state) moves.emplace(name_of(state), name_of(learned));
-      for (const Ask ask : kAsks) {
-        const Decision decision = decide(state, ask, {.facts = facts});
-        EXPECT_EQ(decision.learned, learned);
+    for (const StepOutcomes& outcomes : all_outcomes()) {
+      const State resolved = apply_outcomes(state, outcomes);
+      if (resolved != state) transitions.emplace(name_of(state), name_of(resolved));
+      for (const Phase phase : kPhases) {
+        const Decision decision = decide(state, phase, {.outcomes = outcomes});
+        EXPECT_EQ(decision.resolved, resolved);
         const State next = decision.next;
-        if (next != state && state != State::kNone) moves.emplace(name_of(state), name_of(next));
+        if (next != state && state != State::kNone)
+          transitions.emplace(name_of(state), name_of(next));
       }
     }
   }
@@ -146,13 +153,13 @@ TEST(PaymentParticipant, ProducesExactlyTheLegalTransitions) {
       {"committing", "committed"}, {"committing", "capture_refused"},
       {"committing", "aborting"},  {"capture_refused", "aborting"},
       {"aborting", "aborted"}};
-  EXPECT_EQ(moves, expected);
+  EXPECT_EQ(transitions, expected);
 }
 
 TEST(PaymentParticipant, NamesRoundTrip) {
-  for (const State state : kStates) EXPECT_EQ(state_named(name_of(state)), state);
-  for (const Outcome outcome : kOutcomes) EXPECT_EQ(outcome_named(name_of(outcome)), outcome);
-  EXPECT_EQ(state_named("paid"), std::nullopt);
+  for (const State state : kStates) EXPECT_EQ(parse_state(name_of(state)), state);
+  for (const Outcome outcome : kOutcomes) EXPECT_EQ(parse_outcome(name_of(outcome)), outcome);
+  EXPECT_EQ(parse_state("paid"), std::nullopt);
 }
 
 }  // namespace

@@ -31,7 +31,7 @@ class Payments {
     std::string host = "payment";  // This service's name in vector clocks.
     // Time until a call returns kPending.
     base::DurationMs pending_after_ms = 1'500;
-    base::DurationMs provider_ms = 5'000;  // Timeout of one provider action.
+    base::DurationMs provider_timeout_ms = 5'000;  // Timeout of one provider action.
     // Threads for first attempts; retries get half as many.
     size_t provider_threads = 32;
     // Queue capacity of each of the two thread pools.
@@ -49,24 +49,25 @@ class Payments {
   // Returns INVALID_ARGUMENT for the whole call if any part is malformed or an order id is
   // repeated. After any other error the outcome is unknown; calls are idempotent, so the caller
   // retries.
-  absl::StatusOr<std::vector<OrderAnswer>> call(Ask ask, uint64_t fence,
+  absl::StatusOr<std::vector<OrderResult>> call(Phase phase, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
                                                 base::Deadline deadline);
 
   ProviderCalls::Counters provider_counters() const { return provider_calls_.counters(); }
 
  private:
-  absl::StatusOr<std::vector<OrderAnswer>> answer(Ask ask, uint64_t fence,
-                                                  const std::vector<OrderCall>& orders,
-                                                  base::Deadline deadline);
-  absl::Status begin(postgres::Transaction& transaction, Ask ask, int64_t fence,
-                     const std::vector<OrderCall>& orders, Begun& begun);
-  absl::Status finish(postgres::Transaction& transaction, Ask ask, int64_t fence,
-                      const std::vector<OrderCall>& orders, const std::vector<Task>& tasks,
-                      std::span<const Fact> facts, std::vector<OrderAnswer>& answers);
-  std::vector<Fact> ask_provider(const std::vector<OrderCall>& orders,
-                                 const std::vector<Task>& tasks, base::Deadline until);
-  ProviderCalls::Job job_for(const std::string& order_id, const Task& task);
+  absl::StatusOr<std::vector<OrderResult>> execute(Phase phase, uint64_t fence,
+                                                   const std::vector<OrderCall>& orders,
+                                                   base::Deadline deadline);
+  absl::Status begin(postgres::Transaction& transaction, Phase phase, int64_t fence,
+                     const std::vector<OrderCall>& orders, BeginResult& begin_result);
+  absl::Status finish(postgres::Transaction& transaction, Phase phase, int64_t fence,
+                      const std::vector<OrderCall>& orders, const std::vector<ProviderTask>& tasks,
+                      std::span<const StepResult> step_results, std::vector<OrderResult>& results);
+  std::vector<StepResult> call_provider(const std::vector<OrderCall>& orders,
+                                        const std::vector<ProviderTask>& tasks,
+                                        base::Deadline until);
+  ProviderCalls::Job job_for(const std::string& order_id, const ProviderTask& task);
 
   postgres::Pool& pool_;
   Provider& provider_;

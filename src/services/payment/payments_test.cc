@@ -22,33 +22,34 @@ class PaymentsTest : public PaymentFixture {
   void SetUp() override {
     PaymentFixture::SetUp();
     if (IsSkipped()) return;
-    line_ = std::make_unique<BadLine>(*sandbox_);
+    flaky_provider_ = std::make_unique<FlakyProvider>(*sandbox_);
     restart();
   }
   void TearDown() override {
-    if (line_) line_->speak();
+    if (flaky_provider_) flaky_provider_->resume();
     payments_.reset();
   }
   // Simulates a restart: only the database rows survive.
   void restart(base::DurationMs pending_after_ms = 10'000) {
     payments_.reset();
-    payments_ = std::make_unique<Payments>(*pool_, *line_,
+    payments_ = std::make_unique<Payments>(*pool_, *flaky_provider_,
                                            Payments::Config{.pending_after_ms = pending_after_ms});
   }
-  std::vector<OrderAnswer> ask(Ask what, uint64_t fence, const std::vector<OrderCall>& orders) {
-    auto answers = payments_->call(what, fence, orders, deadline());
-    EXPECT_TRUE(answers.ok()) << answers.status();
-    return answers.ok() ? *std::move(answers) : std::vector<OrderAnswer>(orders.size());
+  std::vector<OrderResult> send_batch(Phase phase, uint64_t fence,
+                                      const std::vector<OrderCall>& orders) {
+    auto results = payments_->call(phase, fence, orders, deadline());
+    EXPECT_TRUE(results.ok()) << results.status();
+    return results.ok() ? *std::move(results) : std::vector<OrderResult>(orders.size());
   }
-  OrderAnswer ask_one(Ask what, uint64_t fence, const OrderCall& order) {
-    return ask(what, fence, {order})[0];
+  OrderResult send_one(Phase phase, uint64_t fence, const OrderCall& order) {
+    return send_batch(phase, fence, {order})[0];
   }
   OrderCall new_call(const std::string& number = "4242424242424242") {
     const std::string order = new_order();
     return {order, vault_card(order, number), kPaymentsPrice, {}};
   }
   // Returns the provider's ledger for `order`, e.g. "authorise approved; void approved".
-  std::string at_provider(const OrderCall& order) {
+  std::string provider_ledger(const OrderCall& order) {
     std::string text;
     const auto rows = sql({"SELECT kind, outcome FROM sandbox.published_ledger "
                            "WHERE authorisation LIKE $1 || ':%' ORDER BY sequence"},
@@ -69,107 +70,108 @@ class PaymentsTest : public PaymentFixture {
     return text;
   }
 
-  std::unique_ptr<BadLine> line_;
+  std::unique_ptr<FlakyProvider> flaky_provider_;
   std::unique_ptr<Payments> payments_;
 };
 
 TEST_F(PaymentsTest, AuthorisesThenCapturesOnce) {
   const OrderCall order = new_call();
   for (int i = 0; i < 2; ++i) {
-    EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPrepared);
+    EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPrepared);
   }
   for (int i = 0; i < 2; ++i) {
-    EXPECT_EQ(ask_one(Ask::kCommit, 1, order).answer, Answer::kCommitted);
+    EXPECT_EQ(send_one(Phase::kCommit, 1, order).code, ResultCode::kCommitted);
   }
-  EXPECT_EQ(at_provider(order), "authorise approved; capture approved");
+  EXPECT_EQ(provider_ledger(order), "authorise approved; capture approved");
   EXPECT_EQ(ledger(order), "authorise approved; capture approved");
-  EXPECT_EQ(ask_one(Ask::kAbort, 1, order).answer, Answer::kContradiction);
+  EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kProtocolViolation);
 }
 
 TEST_F(PaymentsTest, DeclinedCardIsRefusedPermanently) {
   const OrderCall order = new_call("4000000000000002");
-  const auto refused = ask_one(Ask::kPrepare, 1, order);
-  EXPECT_EQ(refused.answer, Answer::kRefused);
+  const auto refused = send_one(Phase::kPrepare, 1, order);
+  EXPECT_EQ(refused.code, ResultCode::kRefused);
   EXPECT_EQ(refused.reason, "card_declined");
-  EXPECT_EQ(ask_one(Ask::kPrepare, 2, order).reason, "card_declined");
-  EXPECT_EQ(ask_one(Ask::kAbort, 2, order).answer, Answer::kAborted);
-  EXPECT_EQ(at_provider(order), "authorise declined");
+  EXPECT_EQ(send_one(Phase::kPrepare, 2, order).reason, "card_declined");
+  EXPECT_EQ(send_one(Phase::kAbort, 2, order).code, ResultCode::kAborted);
+  EXPECT_EQ(provider_ledger(order), "authorise declined");
 }
 
 TEST_F(PaymentsTest, AbortVoidsAuthorisation) {
   const OrderCall order = new_call();
-  ask_one(Ask::kPrepare, 1, order);
-  EXPECT_EQ(ask_one(Ask::kAbort, 1, order).answer, Answer::kAborted);
-  EXPECT_EQ(at_provider(order), "authorise approved; void approved");
+  send_one(Phase::kPrepare, 1, order);
+  EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kAborted);
+  EXPECT_EQ(provider_ledger(order), "authorise approved; void approved");
   EXPECT_EQ(ledger(order), "authorise approved; cancel closed; void approved");
-  EXPECT_EQ(ask_one(Ask::kCommit, 1, order).reason, "was_aborted");
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kAborted);
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order).reason, "was_aborted");
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kAborted);
 }
 
 TEST_F(PaymentsTest, PrepareAfterAbortAuthorisesNothing) {
   const OrderCall order = new_call();
-  EXPECT_EQ(ask_one(Ask::kAbort, 1, order).answer, Answer::kAborted);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kAborted);
-  EXPECT_EQ(at_provider(order), "");
+  EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kAborted);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kAborted);
+  EXPECT_EQ(provider_ledger(order), "");
 }
 
 TEST_F(PaymentsTest, RefusesTokenOfAnotherOrder) {
   OrderCall order = new_call();
   order.order_id = new_order();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).reason, "unknown_token");
-  EXPECT_EQ(at_provider(order), "");
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).reason, "unknown_token");
+  EXPECT_EQ(provider_ledger(order), "");
 }
 
 TEST_F(PaymentsTest, DifferentAmountIsProtocolViolation) {
   OrderCall order = new_call();
-  ask_one(Ask::kPrepare, 1, order);
+  send_one(Phase::kPrepare, 1, order);
   order.amount.minor += 1;
-  EXPECT_EQ(ask_one(Ask::kCommit, 1, order).reason, "amount_differs");
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).reason, "amount_differs");
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order).reason, "amount_differs");
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).reason, "amount_differs");
   order.amount.minor -= 1;
-  EXPECT_EQ(ask_one(Ask::kCommit, 1, order).answer, Answer::kCommitted);
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order).code, ResultCode::kCommitted);
 }
 
 TEST_F(PaymentsTest, DeclinedCaptureAllowsOnlyAbort) {
   const OrderCall order = new_call();
-  ask_one(Ask::kPrepare, 1, order);
-  line_->refuse_captures = true;
+  send_one(Phase::kPrepare, 1, order);
+  flaky_provider_->decline_captures = true;
   for (int i = 0; i < 2; ++i) {
-    const auto refused = ask_one(Ask::kCommit, 1, order);
-    EXPECT_EQ(refused.answer, Answer::kContradiction);
+    const auto refused = send_one(Phase::kCommit, 1, order);
+    EXPECT_EQ(refused.code, ResultCode::kProtocolViolation);
     EXPECT_EQ(refused.reason, "capture_refused");
   }
-  EXPECT_EQ(ask_one(Ask::kAbort, 1, order).answer, Answer::kAborted);
-  EXPECT_EQ(at_provider(order), "authorise approved; void approved");
+  EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kAborted);
+  EXPECT_EQ(provider_ledger(order), "authorise approved; void approved");
 }
 
 TEST_F(PaymentsTest, PrepareIsPendingUntilProviderResponds) {
   restart(/*pending_after_ms=*/30);
   const OrderCall order = new_call();
-  line_->fall_silent();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPending);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPending);
+  flaky_provider_->pause();
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPending);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPending);
   EXPECT_EQ(payments_->provider_counters().started, 1u);  // The second call joined the first.
-  EXPECT_EQ(ledger(order), "authorise unknown");  // The intent precedes the call.
-  line_->speak();
-  while (ask_one(Ask::kPrepare, 1, order).answer == Answer::kPending) {
+  EXPECT_EQ(ledger(order), "authorise unknown");          // The intent precedes the call.
+  flaky_provider_->resume();
+  while (send_one(Phase::kPrepare, 1, order).code == ResultCode::kPending) {
   }
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPrepared);
-  EXPECT_EQ(at_provider(order), "authorise approved");
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPrepared);
+  EXPECT_EQ(provider_ledger(order), "authorise approved");
 }
 
 TEST_F(PaymentsTest, RestartAfterLostResponseChargesOnce) {
   const OrderCall order = new_call();
-  for (const Ask what : {Ask::kPrepare, Ask::kCommit}) {
-    line_->fault = [] { return BadLine::Fault::kReplyLost; };
-    EXPECT_EQ(ask_one(what, 1, order).answer, Answer::kPending);
+  for (const Phase phase : {Phase::kPrepare, Phase::kCommit}) {
+    flaky_provider_->fault = [] { return FlakyProvider::Fault::kReplyLost; };
+    EXPECT_EQ(send_one(phase, 1, order).code, ResultCode::kPending);
     restart();
-    EXPECT_EQ(ask_one(what, 1, order).answer, Answer::kPending);
-    line_->fault = [] { return BadLine::Fault::kNone; };
-    const Answer done = what == Ask::kPrepare ? Answer::kPrepared : Answer::kCommitted;
-    EXPECT_EQ(ask_one(what, 1, order).answer, done);
+    EXPECT_EQ(send_one(phase, 1, order).code, ResultCode::kPending);
+    flaky_provider_->fault = [] { return FlakyProvider::Fault::kNone; };
+    const ResultCode done =
+        phase == Phase::kPrepare ? ResultCode::kPrepared : ResultCode::kCommitted;
+    EXPECT_EQ(send_one(phase, 1, order).code, done);
   }
-  EXPECT_EQ(at_provider(order), "authorise approved; capture approved");
+  EXPECT_EQ(provider_ledger(order), "authorise approved; capture approved");
 }
 
 TEST_F(PaymentsTest, PendingOrderDoesNotBlockItsBatch) {
@@ -178,83 +180,83 @@ TEST_F(PaymentsTest, PendingOrderDoesNotBlockItsBatch) {
   const OrderCall waiting = new_call();
   OrderCall foreign = refused;
   foreign.order_id = new_order();
-  line_->fall_silent();
-  const auto answers = ask(Ask::kPrepare, 1, {foreign, waiting});
-  EXPECT_EQ(answers[0].answer, Answer::kRefused);
-  EXPECT_EQ(answers[1].answer, Answer::kPending);
+  flaky_provider_->pause();
+  const auto results = send_batch(Phase::kPrepare, 1, {foreign, waiting});
+  EXPECT_EQ(results[0].code, ResultCode::kRefused);
+  EXPECT_EQ(results[1].code, ResultCode::kPending);
 }
 
 TEST_F(PaymentsTest, AbortDuringAuthorisationWaitsForProvider) {
   restart(/*pending_after_ms=*/30);
   const OrderCall order = new_call();
-  line_->fall_silent();
-  EXPECT_EQ(ask_one(Ask::kPrepare, 1, order).answer, Answer::kPending);
-  EXPECT_EQ(ask_one(Ask::kAbort, 2, order).answer, Answer::kPending);
-  line_->speak();
+  flaky_provider_->pause();
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPending);
+  EXPECT_EQ(send_one(Phase::kAbort, 2, order).code, ResultCode::kPending);
+  flaky_provider_->resume();
   // Authorise and cancel now race. In either order, no authorisation may stay open.
-  while (ask_one(Ask::kAbort, 2, order).answer == Answer::kPending) {
+  while (send_one(Phase::kAbort, 2, order).code == ResultCode::kPending) {
   }
-  EXPECT_EQ(ask_one(Ask::kAbort, 2, order).answer, Answer::kAborted);
+  EXPECT_EQ(send_one(Phase::kAbort, 2, order).code, ResultCode::kAborted);
   payments_.reset();  // Waits for the authorisation if it is still in flight.
-  const std::string end = at_provider(order);
+  const std::string end = provider_ledger(order);
   EXPECT_TRUE(end == "authorise closed" || end == "authorise approved; void approved") << end;
 }
 
 TEST_F(PaymentsTest, StaleFencingTokenHasNoEffect) {
   const OrderCall order = new_call();
-  ask_one(Ask::kPrepare, 5, order);
+  send_one(Phase::kPrepare, 5, order);
   const OrderCall unknown = new_call();
-  EXPECT_EQ(ask_one(Ask::kCommit, 4, order).answer, Answer::kStaleFence);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 4, unknown).answer, Answer::kStaleFence);
-  EXPECT_EQ(at_provider(unknown), "");
-  EXPECT_EQ(ask_one(Ask::kCommit, 6, order).answer, Answer::kCommitted);
+  EXPECT_EQ(send_one(Phase::kCommit, 4, order).code, ResultCode::kStaleFence);
+  EXPECT_EQ(send_one(Phase::kPrepare, 4, unknown).code, ResultCode::kStaleFence);
+  EXPECT_EQ(provider_ledger(unknown), "");
+  EXPECT_EQ(send_one(Phase::kCommit, 6, order).code, ResultCode::kCommitted);
 }
 
 TEST_F(PaymentsTest, LeaderReplacedDuringProviderCallGetsStaleFence) {
   restart(/*pending_after_ms=*/10'000);
   const OrderCall order = new_call();
-  line_->fall_silent();
-  OrderAnswer old_answer;
-  std::thread old_leader([&] { old_answer = ask_one(Ask::kPrepare, 1, order); });
+  flaky_provider_->pause();
+  OrderResult old_result;
+  std::thread old_leader([&] { old_result = send_one(Phase::kPrepare, 1, order); });
   // Once the intent exists, the old leader's first transaction has committed.
   while (ledger(order).empty()) {
   }
-  ask_one(Ask::kPrepare, 2, OrderCall{order.order_id, "another", kPaymentsPrice, {}});
-  line_->speak();
+  send_one(Phase::kPrepare, 2, OrderCall{order.order_id, "another", kPaymentsPrice, {}});
+  flaky_provider_->resume();
   old_leader.join();
-  EXPECT_EQ(old_answer.answer, Answer::kStaleFence);
-  EXPECT_EQ(ask_one(Ask::kPrepare, 2, order).answer, Answer::kPrepared);
-  EXPECT_EQ(at_provider(order), "authorise approved");
+  EXPECT_EQ(old_result.code, ResultCode::kStaleFence);
+  EXPECT_EQ(send_one(Phase::kPrepare, 2, order).code, ResultCode::kPrepared);
+  EXPECT_EQ(provider_ledger(order), "authorise approved");
 }
 
 TEST_F(PaymentsTest, VectorClockPersistsAcrossCalls) {
   OrderCall order = new_call();
   causality::Recorder leader("executor-1.1");
   order.clock = leader.send("send Prepare");
-  const auto prepared = ask_one(Ask::kPrepare, 1, order);
+  const auto prepared = send_one(Phase::kPrepare, 1, order);
   std::vector<std::string> texts;
   for (const auto& event : prepared.events) texts.push_back(event.text);
   EXPECT_THAT(texts, ElementsAre("recv Prepare", "preparing", "prepared", "send Prepare reply"));
   EXPECT_EQ(prepared.clock.to_json(), "{\"executor-1.1\":1, \"payment\":4}");
   order.clock = leader.send("send Commit");
-  const auto committed = ask_one(Ask::kCommit, 1, order);
+  const auto committed = send_one(Phase::kCommit, 1, order);
   EXPECT_EQ(committed.clock.to_json(), "{\"executor-1.1\":2, \"payment\":8}");
   order.order_id = new_order();
-  EXPECT_THAT(ask_one(Ask::kCommit, 1, order).events, IsEmpty());
+  EXPECT_THAT(send_one(Phase::kCommit, 1, order).events, IsEmpty());
 }
 
 TEST_F(PaymentsTest, RejectsMalformedCallEntirely) {
   const OrderCall order = new_call();
-  const auto refused = [&](Ask what, uint64_t fence, const std::vector<OrderCall>& orders) {
-    return payments_->call(what, fence, orders, deadline()).status().code() ==
+  const auto refused = [&](Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
+    return payments_->call(phase, fence, orders, deadline()).status().code() ==
            absl::StatusCode::kInvalidArgument;
   };
-  EXPECT_TRUE(refused(Ask::kPrepare, 0, {order}));
-  EXPECT_TRUE(refused(Ask::kPrepare, 1, {{order.order_id, "", kPaymentsPrice, {}}}));
-  EXPECT_TRUE(refused(Ask::kPrepare, 1, {{order.order_id, order.token, {"EUR", 0}, {}}}));
-  EXPECT_TRUE(refused(Ask::kCommit, 1, {{order.order_id, "", {"euro", 5}, {}}}));
-  EXPECT_TRUE(refused(Ask::kAbort, 1, {{"ord_1", "", {}, {}}}));
-  EXPECT_TRUE(refused(Ask::kAbort, 1, {order, order}));
+  EXPECT_TRUE(refused(Phase::kPrepare, 0, {order}));
+  EXPECT_TRUE(refused(Phase::kPrepare, 1, {{order.order_id, "", kPaymentsPrice, {}}}));
+  EXPECT_TRUE(refused(Phase::kPrepare, 1, {{order.order_id, order.token, {"EUR", 0}, {}}}));
+  EXPECT_TRUE(refused(Phase::kCommit, 1, {{order.order_id, "", {"euro", 5}, {}}}));
+  EXPECT_TRUE(refused(Phase::kAbort, 1, {{"ord_1", "", {}, {}}}));
+  EXPECT_TRUE(refused(Phase::kAbort, 1, {order, order}));
 }
 
 TEST_F(PaymentsTest, DatabaseAllowsOnlyLegalTransitions) {
@@ -279,16 +281,17 @@ TEST_F(PaymentsTest, DatabaseAllowsOnlyLegalTransitions) {
 TEST_F(PaymentsTest, BatchWritesAllOutcomesInOneTransaction) {
   std::vector<OrderCall> batch;
   for (size_t i = 0; i < kBatchOrdersMax; ++i) batch.push_back(new_call());
-  for (const Ask what : {Ask::kPrepare, Ask::kCommit}) {
-    for (const auto& answer : ask(what, 1, batch)) {
-      EXPECT_EQ(answer.answer, what == Ask::kPrepare ? Answer::kPrepared : Answer::kCommitted);
+  for (const Phase phase : {Phase::kPrepare, Phase::kCommit}) {
+    for (const auto& result : send_batch(phase, 1, batch)) {
+      EXPECT_EQ(result.code,
+                phase == Phase::kPrepare ? ResultCode::kPrepared : ResultCode::kCommitted);
     }
     // The second transaction wrote all order rows and all ledger outcomes.
     const auto written = sql({"SELECT count(*) AS rows, count(DISTINCT p.xmin::text) AS n, "
                               "  count(DISTINCT l.xmin::text) AS ledger "
                               "FROM payment.participant p JOIN payment.ledger l USING (order_id) "
                               "WHERE l.step = $1"},
-                             {what == Ask::kPrepare ? "authorise" : "capture"});
+                             {phase == Phase::kPrepare ? "authorise" : "capture"});
     EXPECT_EQ(written[0].int64("rows"), 32);
     EXPECT_EQ(written[0].int64("n"), 1);
     EXPECT_EQ(written[0].int64("ledger"), 1);

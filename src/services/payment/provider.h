@@ -22,15 +22,15 @@ struct Card {
   std::string_view holder_name;
 };
 
-struct TokeniseAnswer {
+struct TokeniseResponse {
   std::string provider_token;  // Empty if the card was declined.
-  std::string refusal;  // Empty if accepted; else e.g. incorrect_cvc.
+  std::string decline_code;    // Empty if accepted; else e.g. incorrect_cvc.
   std::string brand;
 };
 
 // The provider's outcome for one idempotency key. kUnknown means that the provider has no record of
 // the key, and kClosed that the key was canceled.
-struct ProviderAnswer {
+struct ProviderResponse {
   Outcome outcome = Outcome::kUnknown;
   // Decline code; empty for an approval.
   std::string reason;
@@ -38,7 +38,7 @@ struct ProviderAnswer {
 };
 
 // The outcome of one provider step, to be written to payment.ledger under its idempotency key.
-struct Fact {
+struct StepResult {
   std::string key;
   Outcome outcome = Outcome::kUnknown;
   std::string reason;
@@ -53,29 +53,30 @@ class Provider {
   virtual ~Provider() = default;
 
   // Validates the card and its security code and returns a token for it. Charges nothing.
-  virtual absl::StatusOr<TokeniseAnswer> tokenise(const Card& card, std::string_view cvc,
-                                                  base::Deadline deadline) = 0;
+  virtual absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
+                                                    base::Deadline deadline) = 0;
   // Reserves `amount` on the card of `provider_token`.
-  virtual absl::StatusOr<ProviderAnswer> authorise(const std::string& provider_token,
+  virtual absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
+                                                     const base::Money& amount,
+                                                     const std::string& key,
+                                                     base::Deadline deadline) = 0;
+  // Captures `amount`. `authorisation` is the key that was passed to authorise(). An authorisation
+  // is either captured or voided, at most once.
+  virtual absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
                                                    const base::Money& amount,
                                                    const std::string& key,
                                                    base::Deadline deadline) = 0;
-  // Captures `amount`. `authorisation` is the key that was passed to authorise(). An authorisation
-  // is either captured or voided, at most once.
-  virtual absl::StatusOr<ProviderAnswer> capture(const std::string& authorisation,
-                                                 const base::Money& amount, const std::string& key,
-                                                 base::Deadline deadline) = 0;
   // Releases an authorisation that has not been captured.
-  virtual absl::StatusOr<ProviderAnswer> void_authorisation(const std::string& authorisation,
-                                                            const std::string& key,
-                                                            base::Deadline deadline) = 0;
+  virtual absl::StatusOr<ProviderResponse> void_authorisation(const std::string& authorisation,
+                                                              const std::string& key,
+                                                              base::Deadline deadline) = 0;
   // Returns the outcome recorded for `key`. Has no side effects.
-  virtual absl::StatusOr<ProviderAnswer> lookup(const std::string& key,
-                                                base::Deadline deadline) = 0;
+  virtual absl::StatusOr<ProviderResponse> lookup(const std::string& key,
+                                                  base::Deadline deadline) = 0;
   // Closes the key of an authorisation, so that a later authorise() or capture() of it fails.
   // Returns the key's earlier outcome, or kClosed if it had none.
-  virtual absl::StatusOr<ProviderAnswer> cancel(const std::string& key,
-                                                base::Deadline deadline) = 0;
+  virtual absl::StatusOr<ProviderResponse> cancel(const std::string& key,
+                                                  base::Deadline deadline) = 0;
 };
 
 }  // namespace bookstore::payment

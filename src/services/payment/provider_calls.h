@@ -30,9 +30,9 @@ class ProviderCalls {
  public:
   // Performs the provider calls and returns their results in chronological order. An error status
   // means that the outcome is unknown.
-  using Job = std::function<absl::StatusOr<std::vector<Fact>>(base::Deadline)>;
+  using Job = std::function<absl::StatusOr<std::vector<StepResult>>(base::Deadline)>;
   // Receives results that arrived after a waiter had timed out. Runs on a pool thread.
-  using Late = std::function<void(const std::vector<Fact>&)>;
+  using LateCallback = std::function<void(const std::vector<StepResult>&)>;
 
   // Numbers of calls that were queued, failed with an unknown outcome, finished after a waiter's
   // timeout, or were rejected by a full queue.
@@ -43,7 +43,7 @@ class ProviderCalls {
   // Each job gets a deadline of `call_timeout_ms` from when it starts to run. `clock` must outlive
   // this object.
   ProviderCalls(const base::Clock& clock, size_t threads, size_t queue_capacity,
-                base::DurationMs call_ms, Late late);
+                base::DurationMs call_timeout_ms, LateCallback late);
   // Waits for running calls. Queued calls end immediately with an unknown outcome.
   ~ProviderCalls();
 
@@ -51,29 +51,29 @@ class ProviderCalls {
   class Ticket;
   // Queues `job` under `key`, or joins the call that is in flight under it. `is_retry` selects the
   // pool. Returns null if the pool's queue is full; wait() treats that as an unknown outcome.
-  std::shared_ptr<Ticket> start(const std::string& key, bool again, Job job);
+  std::shared_ptr<Ticket> start(const std::string& key, bool is_retry, Job job);
 
   // Blocks until all calls have finished or `deadline` has passed. Returns the results for each
   // ticket; they are empty if the call failed or is still in flight.
-  std::vector<std::vector<Fact>> wait(std::span<const std::shared_ptr<Ticket>> tickets,
-                                      base::Deadline deadline);
+  std::vector<std::vector<StepResult>> wait(std::span<const std::shared_ptr<Ticket>> tickets,
+                                            base::Deadline deadline);
   Counters counters() const;
 
  private:
   struct Waiter;
-  static size_t threads_for_repeats(size_t threads) { return (threads + 1) / 2; }
+  static size_t retry_thread_count(size_t threads) { return (threads + 1) / 2; }
   void run(const std::string& key, const std::shared_ptr<Ticket>& ticket, const Job& job);
 
   const base::Clock& clock_;
-  const base::DurationMs call_ms_;
-  const Late late_;
+  const base::DurationMs call_timeout_ms_;
+  const LateCallback on_late_;
   mutable std::mutex mutex_;  // Guards in_flight_, counters_ and the contents of the tickets.
-  std::map<std::string, std::shared_ptr<Ticket>> under_way_;
+  std::map<std::string, std::shared_ptr<Ticket>> in_flight_;
   Counters counters_;
   std::atomic<bool> stopping_{false};
   // Declared last, because their threads use the other members.
-  base::WorkerPool first_;
-  base::WorkerPool again_;
+  base::WorkerPool first_attempt_pool_;
+  base::WorkerPool retry_pool_;
 };
 
 }  // namespace bookstore::payment

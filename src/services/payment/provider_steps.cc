@@ -9,26 +9,27 @@ namespace {
 
 // Converts the response to an authorisation or capture into a step result. Only approvals and
 // declines are final; any other outcome becomes an error, so that it is not written to the ledger.
-absl::StatusOr<std::vector<Fact>> verdict(const std::string& key, const base::Money& asked,
-                                          const ProviderAnswer& answer) {
-  if (answer.outcome == Outcome::kDeclined) {
-    return std::vector<Fact>{{key, Outcome::kDeclined, answer.reason}};
+absl::StatusOr<std::vector<StepResult>> to_step_results(const std::string& key,
+                                                        const base::Money& requested,
+                                                        const ProviderResponse& response) {
+  if (response.outcome == Outcome::kDeclined) {
+    return std::vector<StepResult>{{key, Outcome::kDeclined, response.reason}};
   }
-  if (answer.outcome == Outcome::kApproved && answer.amount != asked) {
-    return std::vector<Fact>{
-        {key, Outcome::kDiffers,
-         absl::StrCat("approved ", answer.amount.minor, " ", answer.amount.currency, " instead")}};
+  if (response.outcome == Outcome::kApproved && response.amount != requested) {
+    return std::vector<StepResult>{{key, Outcome::kAmountMismatch,
+                                    absl::StrCat("approved ", response.amount.minor, " ",
+                                                 response.amount.currency, " instead")}};
   }
-  if (answer.outcome == Outcome::kApproved) {
-    return std::vector<Fact>{{key, Outcome::kApproved, answer.reason}};
+  if (response.outcome == Outcome::kApproved) {
+    return std::vector<StepResult>{{key, Outcome::kApproved, response.reason}};
   }
   return absl::UnavailableError("the provider reports the idempotency key as closed or unknown");
 }
 
 // Looks up `key` on a retry. Returns kUnknown on a first attempt or if the key was never used.
-absl::StatusOr<ProviderAnswer> look_first(Provider& provider, const std::string& key,
-                                          bool asked_before, base::Deadline deadline) {
-  if (!asked_before) return ProviderAnswer{};
+absl::StatusOr<ProviderResponse> lookup_if_retry(Provider& provider, const std::string& key,
+                                                 bool is_retry, base::Deadline deadline) {
+  if (!is_retry) return ProviderResponse{};
   return provider.lookup(key, deadline);
 }
 
@@ -43,63 +44,65 @@ StepKeys step_keys(const std::string& order_id) {
           step_key(order_id, kCancelStep), step_key(order_id, kVoidStep)};
 }
 
-absl::StatusOr<std::vector<Fact>> ask_authorise(Provider& provider, const StepKeys& keys,
-                                                const std::string& provider_token,
-                                                const base::Money& amount, bool asked_before,
-                                                base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(ProviderAnswer answer,
-                             look_first(provider, keys.authorise, asked_before, deadline));
-  if (answer.outcome == Outcome::kUnknown) {
+absl::StatusOr<std::vector<StepResult>> run_authorise(Provider& provider, const StepKeys& keys,
+                                                      const std::string& provider_token,
+                                                      const base::Money& amount, bool is_retry,
+                                                      base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(ProviderResponse response,
+                             lookup_if_retry(provider, keys.authorise, is_retry, deadline));
+  if (response.outcome == Outcome::kUnknown) {
     BOOKSTORE_ASSIGN_OR_RETURN(
-        answer, provider.authorise(provider_token, amount, keys.authorise, deadline));
+        response, provider.authorise(provider_token, amount, keys.authorise, deadline));
   }
-  return verdict(keys.authorise, amount, answer);
+  return to_step_results(keys.authorise, amount, response);
 }
 
-absl::StatusOr<std::vector<Fact>> ask_capture(Provider& provider, const StepKeys& keys,
-                                              const base::Money& amount, bool asked_before,
-                                              base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(ProviderAnswer answer,
-                             look_first(provider, keys.capture, asked_before, deadline));
-  if (answer.outcome == Outcome::kUnknown) {
-    BOOKSTORE_ASSIGN_OR_RETURN(answer,
+absl::StatusOr<std::vector<StepResult>> run_capture(Provider& provider, const StepKeys& keys,
+                                                    const base::Money& amount, bool is_retry,
+                                                    base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(ProviderResponse response,
+                             lookup_if_retry(provider, keys.capture, is_retry, deadline));
+  if (response.outcome == Outcome::kUnknown) {
+    BOOKSTORE_ASSIGN_OR_RETURN(response,
                                provider.capture(keys.authorise, amount, keys.capture, deadline));
   }
-  return verdict(keys.capture, amount, answer);
+  return to_step_results(keys.capture, amount, response);
 }
 
-absl::StatusOr<std::vector<Fact>> ask_cancel_and_void(Provider& provider, const StepKeys& keys,
-                                                      base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderAnswer authorised,
+absl::StatusOr<std::vector<StepResult>> run_cancel_and_void(Provider& provider,
+                                                            const StepKeys& keys,
+                                                            base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse authorised,
                              provider.cancel(keys.authorise, deadline));
   if (authorised.outcome == Outcome::kUnknown) {
     return absl::UnavailableError("the provider returned no outcome for the canceled key");
   }
-  std::vector<Fact> facts = {{keys.authorise, authorised.outcome, authorised.reason},
-                             {keys.cancel, Outcome::kClosed, ""}};
+  std::vector<StepResult> step_results = {{keys.authorise, authorised.outcome, authorised.reason},
+                                          {keys.cancel, Outcome::kClosed, ""}};
   if (authorised.outcome != Outcome::kApproved) {
-    facts.push_back({keys.void_, Outcome::kNotNeeded, ""});
-    return facts;
+    step_results.push_back({keys.void_, Outcome::kNotNeeded, ""});
+    return step_results;
   }
   const auto voided = provider.void_authorisation(keys.authorise, keys.void_, deadline);
-  if (!voided.ok()) return facts;  // The next Abort retries the void.
+  if (!voided.ok()) return step_results;  // The next Abort retries the void.
   if (voided->outcome == Outcome::kApproved || voided->outcome == Outcome::kDeclined) {
-    facts.push_back({keys.void_, voided->outcome, voided->reason});
+    step_results.push_back({keys.void_, voided->outcome, voided->reason});
   }
-  return facts;
+  return step_results;
 }
 
-absl::StatusOr<std::vector<Fact>> ask_provider(Provider& provider, const StepKeys& keys,
-                                               const Task& task, base::Deadline deadline) {
-  switch (task.work) {
-    case Work::kAuthorise:
-      return ask_authorise(provider, keys, task.provider_token, task.amount, task.asked_before,
+absl::StatusOr<std::vector<StepResult>> run_provider_task(Provider& provider, const StepKeys& keys,
+                                                          const ProviderTask& task,
+                                                          base::Deadline deadline) {
+  switch (task.action) {
+    case ProviderAction::kAuthorise:
+      return run_authorise(provider, keys, task.provider_token, task.amount, task.is_retry,
                            deadline);
-    case Work::kCapture:
-      return ask_capture(provider, keys, task.amount, task.asked_before, deadline);
-    case Work::kCancelAndVoid:
-      return ask_cancel_and_void(provider, keys, deadline);
-    case Work::kNone:
+    case ProviderAction::kCapture:
+      return run_capture(provider, keys, task.amount, task.is_retry, deadline);
+    case ProviderAction::kCancelAndVoid:
+      return run_cancel_and_void(provider, keys, deadline);
+    case ProviderAction::kNone:
       break;
   }
   BOOKSTORE_CHECK(false, "provider task has no action");

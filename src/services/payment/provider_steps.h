@@ -34,21 +34,23 @@ StepKeys step_keys(const std::string& order_id);
 
 // Authorises `amount`. If `is_retry` is set, looks up the key first and authorises only if the
 // provider has no record of it. An approval of a different amount yields kAmountMismatch.
-absl::StatusOr<std::vector<Fact>> ask_authorise(Provider& provider, const StepKeys& keys,
-                                                const std::string& provider_token,
-                                                const base::Money& amount, bool asked_before,
-                                                base::Deadline deadline);
+absl::StatusOr<std::vector<StepResult>> run_authorise(Provider& provider, const StepKeys& keys,
+                                                      const std::string& provider_token,
+                                                      const base::Money& amount, bool is_retry,
+                                                      base::Deadline deadline);
 // Captures `amount`. Retries and amount mismatches are handled as in run_authorise().
-absl::StatusOr<std::vector<Fact>> ask_capture(Provider& provider, const StepKeys& keys,
-                                              const base::Money& amount, bool asked_before,
-                                              base::Deadline deadline);
+absl::StatusOr<std::vector<StepResult>> run_capture(Provider& provider, const StepKeys& keys,
+                                                    const base::Money& amount, bool is_retry,
+                                                    base::Deadline deadline);
 // Closes the authorisation's key, then voids the authorisation if it was approved (docs/protocol.md
 // M3). If the void fails, returns the results so far, without one for the void.
-absl::StatusOr<std::vector<Fact>> ask_cancel_and_void(Provider& provider, const StepKeys& keys,
-                                                      base::Deadline deadline);
+absl::StatusOr<std::vector<StepResult>> run_cancel_and_void(Provider& provider,
+                                                            const StepKeys& keys,
+                                                            base::Deadline deadline);
 
 // Runs the function above that matches `task.action`, which must not be kNone.
-absl::StatusOr<std::vector<Fact>> ask_provider(Provider& provider, const StepKeys& keys,
-                                               const Task& task, base::Deadline deadline);
+absl::StatusOr<std::vector<StepResult>> run_provider_task(Provider& provider, const StepKeys& keys,
+                                                          const ProviderTask& task,
+                                                          base::Deadline deadline);
 
 }  // namespace bookstore::payment

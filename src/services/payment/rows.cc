@@ -38,7 +38,7 @@ constexpr Statement kInsertOrders{
     "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" ON CONFLICT DO NOTHING RETURNING "
     "1) "
     "SELECT payment.exactly($9::bigint, count(*)) FROM written"};
-constexpr Statement kMove{
+constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE payment.participant AS row SET state = moved.to_state, fence = "
     "$1::bigint,"
     "  reason = moved.reason, clock = moved.clock, changed_at = now() "
@@ -49,13 +49,13 @@ constexpr Statement kMove{
     "AND row.fence <= $1::bigint AND highest <= $1::bigint "
     "AND payment.legal_move(moved.from_state, moved.to_state) RETURNING 1) "
     "SELECT payment.exactly($7::bigint, count(*)) FROM written"};
-constexpr Statement kIntend{
+constexpr Statement kInsertIntents{
     "INSERT INTO payment.ledger (key, order_id, step, currency, amount_minor) "
     "SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[])"
     "  AS intent (key, order_id, step, currency, amount_minor) "
     "ORDER BY key COLLATE \"C\" ON CONFLICT (key) DO NOTHING"};
 // Locks the entries in key order, so that two writers of the same results cannot deadlock.
-constexpr Statement kWriteFacts{
+constexpr Statement kWriteStepResults{
     "WITH locked AS ("
     "  SELECT ledger.key, fact.outcome, fact.reason FROM payment.ledger"
     "  JOIN unnest($1::text[], $2::text[], $3::text[]) AS fact (key, outcome, reason)"
@@ -66,15 +66,15 @@ constexpr Statement kWriteFacts{
     "answered_at = now() FROM locked WHERE ledger.key = locked.key "
     "AND ledger.key = ANY($1::text[])"};
 
-std::vector<Param> fact_params(std::span<const Fact> facts) {
+std::vector<Param> step_result_params(std::span<const StepResult> step_results) {
   std::vector<std::string> keys;
   std::vector<std::string> outcomes;
   std::vector<std::string> reasons;
-  for (const Fact& fact : facts) {
-    if (fact.outcome == Outcome::kUnknown) continue;
-    keys.push_back(fact.key);
-    outcomes.emplace_back(name_of(fact.outcome));
-    reasons.push_back(fact.reason);
+  for (const StepResult& step_result : step_results) {
+    if (step_result.outcome == Outcome::kUnknown) continue;
+    keys.push_back(step_result.key);
+    outcomes.emplace_back(name_of(step_result.outcome));
+    reasons.push_back(step_result.reason);
   }
   return {keys, outcomes, reasons};
 }
@@ -116,10 +116,11 @@ std::vector<Param> intent_params(const std::vector<Intent>& intents) {
 
 absl::StatusOr<OrderRow> read_order(const Row& row) {
   OrderRow order;
-  const auto state = state_named(row.raw("state"));
+  const auto state = parse_state(row.raw("state"));
   const auto clock = causality::VectorClock::decode(row.bytes("clock"));
   if (!state || !clock) {
-    return absl::DataLossError(absl::StrCat("payment.participant has an invalid state or clock for order ", row.text("order_id")));
+    return absl::DataLossError(absl::StrCat(
+        "payment.participant has an invalid state or clock for order ", row.text("order_id")));
   }
   order.state = *state;
   order.reason = row.text("reason");
@@ -129,10 +130,10 @@ absl::StatusOr<OrderRow> read_order(const Row& row) {
   return order;
 }
 
-void read_fact(const Row& row, OrderRow& order) {
-  const auto outcome = outcome_named(row.raw("outcome"));
+void read_ledger_entry(const Row& row, OrderRow& order) {
+  const auto outcome = parse_outcome(row.raw("outcome"));
   BOOKSTORE_CHECK(outcome.has_value(), "unrecognised outcome in payment.ledger");
-  take_fact(row.raw("step"), *outcome, row.text("reason"), order);
+  set_step_outcome(row.raw("step"), *outcome, row.text("reason"), order);
 }
 
 }  // namespace
@@ -140,12 +141,12 @@ void read_fact(const Row& row, OrderRow& order) {
 absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, int64_t fence,
                                      const std::vector<std::string>& order_ids,
                                      const std::vector<std::string>& tokens,
-                                     std::span<const Fact> facts) {
+                                     std::span<const StepResult> step_results) {
   Batch batch = transaction.batch();
   batch.add(kRaiseFence, {fence});
   const size_t fence_at = batch.add(kLockFence, {});
   const size_t orders_at = batch.add(kLockOrders, {order_ids});
-  if (!facts.empty()) batch.add(kWriteFacts, fact_params(facts));
+  if (!step_results.empty()) batch.add(kWriteStepResults, step_result_params(step_results));
   const size_t ledger_at = batch.add(kReadLedger, {order_ids});
   const size_t vault_at = batch.add(kReadVault, {tokens});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
@@ -155,7 +156,8 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, int64_t fence,
   for (const Row row : results[orders_at]) {
     BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
   }
-  for (const Row row : results[ledger_at]) read_fact(row, locked.orders[row.text("order_id")]);
+  for (const Row row : results[ledger_at])
+    read_ledger_entry(row, locked.orders[row.text("order_id")]);
   for (const Row row : results[vault_at]) {
     locked.vault[row.text("token")] = {row.text("order_id"), row.text("provider_token")};
   }
@@ -164,23 +166,25 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, int64_t fence,
 
 absl::Status write_and_commit(Transaction& transaction, int64_t fence, const Writes& writes) {
   Batch batch = transaction.batch();
-  RowColumns made, moved;
-  for (const RowWrite& write : writes.rows) (write.from == State::kNone ? made : moved).add(write);
-  if (const size_t rows = made.order_ids.size(); rows > 0) {
-    batch.add(kInsertOrders, {fence, made.order_ids, made.states, made.reasons, made.clocks,
-                              made.tokens, made.currencies, made.minors, rows});
+  RowColumns created, updated;
+  for (const RowWrite& write : writes.rows)
+    (write.from == State::kNone ? created : updated).add(write);
+  if (const size_t rows = created.order_ids.size(); rows > 0) {
+    batch.add(kInsertOrders,
+              {fence, created.order_ids, created.states, created.reasons, created.clocks,
+               created.tokens, created.currencies, created.minors, rows});
   }
-  if (const size_t rows = moved.order_ids.size(); rows > 0) {
-    batch.add(kMove, {fence, moved.order_ids, moved.states, moved.reasons, moved.clocks, moved.from,
-                      rows});
+  if (const size_t rows = updated.order_ids.size(); rows > 0) {
+    batch.add(kUpdateOrders, {fence, updated.order_ids, updated.states, updated.reasons,
+                              updated.clocks, updated.from, rows});
   }
-  if (!writes.intents.empty()) batch.add(kIntend, intent_params(writes.intents));
+  if (!writes.intents.empty()) batch.add(kInsertIntents, intent_params(writes.intents));
   return transaction.commit(std::move(batch)).status();
 }
 
-absl::Status write_facts(postgres::Pool& pool, std::span<const Fact> facts,
-                         base::Deadline deadline) {
-  return pool.query(kWriteFacts, fact_params(facts), deadline).status();
+absl::Status write_step_results(postgres::Pool& pool, std::span<const StepResult> step_results,
+                                base::Deadline deadline) {
+  return pool.query(kWriteStepResults, step_result_params(step_results), deadline).status();
 }
 
 }  // namespace bookstore::payment

@@ -21,7 +21,7 @@ namespace bookstore::payment {
 absl::StatusOr<LockedRows> lock_rows(postgres::Transaction& transaction, int64_t fence,
                                      const std::vector<std::string>& order_ids,
                                      const std::vector<std::string>& tokens,
-                                     std::span<const Fact> facts);
+                                     std::span<const StepResult> step_results);
 
 // Writes `writes` and commits, with one statement each for inserts, updates and intents. Returns
 // ABORTED, which makes in_transaction() retry, if a row was inserted or changed concurrently or a
@@ -31,7 +31,7 @@ absl::Status write_and_commit(postgres::Transaction& transaction, int64_t fence,
 
 // Writes provider results that arrived after their call had returned. Ledger entries that already
 // have an outcome are left unchanged.
-absl::Status write_facts(postgres::Pool& pool, std::span<const Fact> facts,
-                         base::Deadline deadline);
+absl::Status write_step_results(postgres::Pool& pool, std::span<const StepResult> step_results,
+                                base::Deadline deadline);
 
 }  // namespace bookstore::payment

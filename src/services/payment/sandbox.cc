@@ -13,16 +13,17 @@ namespace bookstore::payment {
 namespace {
 
 // Returns the decline code of an injected decline at `step`.
-std::string_view refusal_at(std::string_view step) {
+std::string_view decline_code_for(std::string_view step) {
   if (step == "authorise") return "do_not_honor";
   return step == "capture" ? "expired_authorisation" : "void_not_possible";
 }
 
 // Database timeout of a faulted request. It is independent of the caller's deadline, because a
 // delayed request must still take effect.
-constexpr base::DurationMs kEffectMs = 1'000;
+constexpr base::DurationMs kEffectTimeoutMs = 1'000;
 
-void pass(base::DurationMs delay_ms, base::Deadline deadline, const base::Clock& clock) {
+void sleep_within_deadline(base::DurationMs delay_ms, base::Deadline deadline,
+                           const base::Clock& clock) {
   std::this_thread::sleep_for(
       std::chrono::milliseconds(std::min(delay_ms, deadline.remaining_ms(clock))));
 }
@@ -34,57 +35,60 @@ std::string authorisation_of(const std::string& key) {
   return colon == std::string::npos ? key : key.substr(0, colon) + ":authorise";
 }
 
-absl::Status no_answer() {
+absl::Status timeout_error() {
   return absl::DeadlineExceededError("sandbox: request timed out");
 }
 
 }  // namespace
 
-absl::StatusOr<ProviderAnswer> SandboxProvider::perform(SandboxCall call, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const SandboxDone done, ledger_.run(call, deadline));
-  if (!done.armed) return done.answer;
+absl::StatusOr<ProviderResponse> SandboxProvider::perform(SandboxCall call,
+                                                          base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const SandboxResult result, ledger_.run(call, deadline));
+  if (!result.armed) return result.response;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto fault,
-                             faults_.meet(call.authorisation, call.step, deadline));
-  call.whatever_fault = true;
-  if (fault) return misbehave(*fault, std::move(call), deadline);
+                             faults_.trigger(call.authorisation, call.step, deadline));
+  call.ignore_faults = true;
+  if (fault) return inject_fault(*fault, std::move(call), deadline);
   // A concurrent call has consumed the fault.
-  BOOKSTORE_ASSIGN_OR_RETURN(const SandboxDone again, ledger_.run(call, deadline));
-  return again.answer;
+  BOOKSTORE_ASSIGN_OR_RETURN(const SandboxResult retried, ledger_.run(call, deadline));
+  return retried.response;
 }
 
-absl::StatusOr<ProviderAnswer> SandboxProvider::misbehave(const MetFault& fault, SandboxCall call,
-                                                          base::Deadline deadline) {
+absl::StatusOr<ProviderResponse> SandboxProvider::inject_fault(const TriggeredFault& fault,
+                                                               SandboxCall call,
+                                                               base::Deadline deadline) {
   const base::Clock& clock = pool_.clock();
-  if (fault.mischief == Mischief::kRefused) call.verdict = refusal_at(call.step);
-  if (fault.mischief == Mischief::kOtherAmount) {
-    call.verdict = "";
+  if (fault.kind == FaultKind::kDeclined) call.decline_code = decline_code_for(call.step);
+  if (fault.kind == FaultKind::kWrongAmount) {
+    call.decline_code = "";
     call.amount.minor += 1;
   }
-  const bool lost = fault.mischief == Mischief::kLostBefore || fault.mischief == Mischief::kSilent;
-  const bool waits_first = lost || fault.mischief == Mischief::kSlow;
-  if (waits_first) pass(fault.delay_ms, deadline, clock);
-  if (lost) return no_answer();
-  const auto effect_by = base::Deadline::after(clock, kEffectMs);
-  if (fault.mischief == Mischief::kTwice) {
-    BOOKSTORE_RETURN_IF_ERROR(ledger_.run(call, effect_by).status());
+  const bool lost = fault.kind == FaultKind::kRequestLost || fault.kind == FaultKind::kUnresponsive;
+  const bool waits_first = lost || fault.kind == FaultKind::kRequestDelayed;
+  if (waits_first) sleep_within_deadline(fault.delay_ms, deadline, clock);
+  if (lost) return timeout_error();
+  const auto effect_deadline = base::Deadline::after(clock, kEffectTimeoutMs);
+  if (fault.kind == FaultKind::kDuplicated) {
+    BOOKSTORE_RETURN_IF_ERROR(ledger_.run(call, effect_deadline).status());
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const SandboxDone done, ledger_.run(call, effect_by));
-  if (!waits_first) pass(fault.delay_ms, deadline, clock);
-  if (fault.mischief == Mischief::kLostAfter || deadline.passed(clock)) return no_answer();
-  return done.answer;
+  BOOKSTORE_ASSIGN_OR_RETURN(const SandboxResult result, ledger_.run(call, effect_deadline));
+  if (!waits_first) sleep_within_deadline(fault.delay_ms, deadline, clock);
+  if (fault.kind == FaultKind::kResponseLost || deadline.passed(clock)) return timeout_error();
+  return result.response;
 }
 
-absl::StatusOr<TokeniseAnswer> SandboxProvider::tokenise(const Card& card, std::string_view cvc,
-                                                         base::Deadline deadline) {
+absl::StatusOr<TokeniseResponse> SandboxProvider::tokenise(const Card& card, std::string_view cvc,
+                                                           base::Deadline deadline) {
   const base::Clock& clock = pool_.clock();
-  if (deadline.passed(clock)) return absl::DeadlineExceededError("sandbox: deadline expired before tokenise");
-  return judge_card(card, cvc, clock.wall_ms(), base::make_ulid(clock, random_));
+  if (deadline.passed(clock))
+    return absl::DeadlineExceededError("sandbox: deadline expired before tokenise");
+  return tokenise_card(card, cvc, clock.wall_ms(), base::make_ulid(clock, random_));
 }
 
-absl::StatusOr<ProviderAnswer> SandboxProvider::authorise(const std::string& provider_token,
-                                                          const base::Money& amount,
-                                                          const std::string& key,
-                                                          base::Deadline deadline) {
+absl::StatusOr<ProviderResponse> SandboxProvider::authorise(const std::string& provider_token,
+                                                            const base::Money& amount,
+                                                            const std::string& key,
+                                                            base::Deadline deadline) {
   if (const auto faults = faults_of(provider_token); !faults.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(faults_.arm(key, faults, deadline));
   }
@@ -92,31 +96,30 @@ absl::StatusOr<ProviderAnswer> SandboxProvider::authorise(const std::string& pro
                   .key = key,
                   .authorisation = key,
                   .amount = amount,
-                  .verdict = judge_token(provider_token)},
+                  .decline_code = authorisation_decline_code(provider_token)},
                  deadline);
 }
 
-absl::StatusOr<ProviderAnswer> SandboxProvider::capture(const std::string& authorisation,
-                                                        const base::Money& amount,
-                                                        const std::string& key,
-                                                        base::Deadline deadline) {
+absl::StatusOr<ProviderResponse> SandboxProvider::capture(const std::string& authorisation,
+                                                          const base::Money& amount,
+                                                          const std::string& key,
+                                                          base::Deadline deadline) {
   return perform({.step = "capture", .key = key, .authorisation = authorisation, .amount = amount},
                  deadline);
 }
 
-absl::StatusOr<ProviderAnswer> SandboxProvider::void_authorisation(const std::string& authorisation,
-                                                                   const std::string& key,
-                                                                   base::Deadline deadline) {
+absl::StatusOr<ProviderResponse> SandboxProvider::void_authorisation(
+    const std::string& authorisation, const std::string& key, base::Deadline deadline) {
   return perform({.step = "void", .key = key, .authorisation = authorisation}, deadline);
 }
 
-absl::StatusOr<ProviderAnswer> SandboxProvider::lookup(const std::string& key,
-                                                       base::Deadline deadline) {
+absl::StatusOr<ProviderResponse> SandboxProvider::lookup(const std::string& key,
+                                                         base::Deadline deadline) {
   return perform({.step = "lookup", .key = key, .authorisation = authorisation_of(key)}, deadline);
 }
 
-absl::StatusOr<ProviderAnswer> SandboxProvider::cancel(const std::string& key,
-                                                       base::Deadline deadline) {
+absl::StatusOr<ProviderResponse> SandboxProvider::cancel(const std::string& key,
+                                                         base::Deadline deadline) {
   return perform({.step = "cancel", .key = key, .authorisation = key}, deadline);
 }
 

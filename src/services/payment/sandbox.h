@@ -22,24 +22,24 @@ class SandboxProvider final : public Provider {
   SandboxProvider(postgres::Pool& pool, base::Random& random)
       : pool_(pool), random_(random), faults_(pool), ledger_(pool) {}
 
-  absl::StatusOr<TokeniseAnswer> tokenise(const Card& card, std::string_view cvc,
-                                          base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> authorise(const std::string& provider_token,
+  absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
+                                            base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
+                                             const base::Money& amount, const std::string& key,
+                                             base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
                                            const base::Money& amount, const std::string& key,
                                            base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> capture(const std::string& authorisation,
-                                         const base::Money& amount, const std::string& key,
-                                         base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> void_authorisation(const std::string& authorisation,
-                                                    const std::string& key,
-                                                    base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> lookup(const std::string& key, base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> cancel(const std::string& key, base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> void_authorisation(const std::string& authorisation,
+                                                      const std::string& key,
+                                                      base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> lookup(const std::string& key, base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> cancel(const std::string& key, base::Deadline deadline) override;
 
  private:
-  absl::StatusOr<ProviderAnswer> perform(SandboxCall call, base::Deadline deadline);
-  absl::StatusOr<ProviderAnswer> misbehave(const MetFault& fault, SandboxCall call,
-                                           base::Deadline deadline);
+  absl::StatusOr<ProviderResponse> perform(SandboxCall call, base::Deadline deadline);
+  absl::StatusOr<ProviderResponse> inject_fault(const TriggeredFault& fault, SandboxCall call,
+                                                base::Deadline deadline);
 
   postgres::Pool& pool_;
   base::Random& random_;

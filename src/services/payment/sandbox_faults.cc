@@ -21,7 +21,7 @@ constexpr Statement kArm{
     "  AS fault (step, kind, calls, delay_ms) ON CONFLICT DO NOTHING"};
 // A `silent` fault lasts for delay_ms from its first call; every other kind lasts for a number of
 // calls. A row for the exact step takes precedence over a row for `any`.
-constexpr Statement kMeet{
+constexpr Statement kTrigger{
     "UPDATE sandbox.fault SET"
     "  calls = CASE WHEN kind = 'silent' THEN calls ELSE calls - 1 END,"
     "  silent_until = CASE WHEN kind = 'silent'"
@@ -33,9 +33,9 @@ constexpr Statement kMeet{
     "RETURNING kind, coalesce(ceil(extract(epoch FROM silent_until - now()) * 1000)::bigint,"
     "  delay_ms) AS delay_ms"};
 
-Mischief mischief_named(std::string_view name) {
+FaultKind parse_fault_kind(std::string_view name) {
   for (size_t i = 0; i < kKinds.size(); ++i) {
-    if (kKinds[i] == name) return static_cast<Mischief>(i);
+    if (kKinds[i] == name) return static_cast<FaultKind>(i);
   }
   BOOKSTORE_CHECK(false, "unrecognised kind in sandbox.fault");
 }
@@ -55,15 +55,15 @@ absl::Status SandboxFaults::arm(const std::string& authorisation, std::span<cons
   return pool_.query(kArm, {authorisation, steps, kinds, calls, delays}, deadline).status();
 }
 
-absl::StatusOr<std::optional<MetFault>> SandboxFaults::meet(const std::string& authorisation,
-                                                            std::string_view step,
-                                                            base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kMeet, {authorisation, step}, deadline));
-  std::optional<MetFault> met;
+absl::StatusOr<std::optional<TriggeredFault>> SandboxFaults::trigger(
+    const std::string& authorisation, std::string_view step, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool_.query(kTrigger, {authorisation, step}, deadline));
+  std::optional<TriggeredFault> triggered;
   if (!rows.empty()) {
-    met = MetFault{mischief_named(rows[0].raw("kind")), rows[0].int64("delay_ms")};
+    triggered = TriggeredFault{parse_fault_kind(rows[0].raw("kind")), rows[0].int64("delay_ms")};
   }
-  return met;
+  return triggered;
 }
 
 }  // namespace bookstore::payment

@@ -16,20 +16,20 @@ namespace bookstore::payment {
 // Fault injection for SandboxProvider, driven by the table sandbox.fault.
 
 // The kinds of fault. Their order must match kKinds in sandbox_faults.cc.
-enum class Mischief {
-  kLostBefore,  // The request is lost: no effect and no response.
-  kLostAfter,  // The request takes effect, but the response is lost.
-  kLate,  // The effect is immediate and the response is delayed.
-  kSlow,  // Both effect and response are delayed.
-  kTwice,  // The request is delivered twice.
-  kSilent,  // All requests are lost for a period.
-  kRefused,  // The request is declined permanently.
-  kOtherAmount,  // The request is approved for a different amount.
+enum class FaultKind {
+  kRequestLost,      // The request is lost: no effect and no response.
+  kResponseLost,     // The request takes effect, but the response is lost.
+  kResponseDelayed,  // The effect is immediate and the response is delayed.
+  kRequestDelayed,   // Both effect and response are delayed.
+  kDuplicated,       // The request is delivered twice.
+  kUnresponsive,     // All requests are lost for a period.
+  kDeclined,         // The request is declined permanently.
+  kWrongAmount,      // The request is approved for a different amount.
 };
 
 // A fault that applies to the current call.
-struct MetFault {
-  Mischief mischief;
+struct TriggeredFault {
+  FaultKind kind;
   base::DurationMs delay_ms;  // For kUnresponsive, the remaining duration.
 };
 
@@ -45,8 +45,9 @@ class SandboxFaults {
                    base::Deadline deadline);
   // Returns the fault armed for `step` of `authorisation` and consumes one of its calls, or returns
   // nullopt if none is armed.
-  absl::StatusOr<std::optional<MetFault>> meet(const std::string& authorisation,
-                                               std::string_view step, base::Deadline deadline);
+  absl::StatusOr<std::optional<TriggeredFault>> trigger(const std::string& authorisation,
+                                                        std::string_view step,
+                                                        base::Deadline deadline);
 
  private:
   postgres::Pool& pool_;

@@ -36,7 +36,7 @@ constexpr Statement kLock{
 // Records captures and voids. A capture must match the authorised amount; a void has no amount.
 // Either one ends the authorisation. The list of kinds must be spelled as in the partial index
 // operation_ends_once, or the planner does not use that index.
-constexpr Statement kEnd{
+constexpr Statement kCaptureOrVoid{
     "INSERT INTO sandbox.operation "
     "(key, kind, authorisation, currency, amount_minor, outcome, reason) "
     "SELECT call.key, call.step, call.authorisation, call.currency, call.amount_minor, "
@@ -77,23 +77,23 @@ std::vector<Param> params_of(SandboxLedger::Calls calls) {
           column(calls, &SandboxCall::authorisation),
           column(calls, [](const SandboxCall& call) { return call.amount.currency; }),
           column(calls, [](const SandboxCall& call) { return call.amount.minor; }),
-          column(calls, &SandboxCall::verdict),
-          column(calls, [](const SandboxCall& call) { return call.whatever_fault ? 1 : 0; })};
+          column(calls, &SandboxCall::decline_code),
+          column(calls, [](const SandboxCall& call) { return call.ignore_faults ? 1 : 0; })};
 }
 
 // Converts a ledger row to a response. An authorisation under a closed key gets kClosed; lookup and
 // cancel get the outcome from before the key was closed.
-ProviderAnswer answer_of(const Row& row, std::string_view step) {
-  const auto outcome = outcome_named(row.raw("outcome"));
+ProviderResponse response_of(const Row& row, std::string_view step) {
+  const auto outcome = parse_outcome(row.raw("outcome"));
   BOOKSTORE_CHECK(outcome.has_value(), "unrecognised outcome in sandbox.operation");
-  const bool refused = step == "authorise" && row.boolean("closed");
-  return {refused ? Outcome::kClosed : *outcome,
+  const bool key_closed = step == "authorise" && row.boolean("closed");
+  return {key_closed ? Outcome::kClosed : *outcome,
           row.text("reason"),
           {row.text("currency"), row.int64("amount_minor")}};
 }
 
 // Returns the crash injection point of `step`, or nullopt for a lookup, which writes nothing.
-std::optional<base::DurableWrite> write_of(std::string_view step) {
+std::optional<base::DurableWrite> crash_point_of(std::string_view step) {
   if (step == "authorise") return base::DurableWrite::kAuthorise;
   if (step == "capture") return base::DurableWrite::kCapture;
   if (step == "void") return base::DurableWrite::kVoid;
@@ -109,44 +109,48 @@ SandboxLedger::SandboxLedger(postgres::Pool& pool)
       authorisations_(pool.clock(),
                       [this](auto calls, auto deadline) { return authorise(calls, deadline); },
                       {.gather_ms = 0}),
-      ends_(pool.clock(), [this](auto calls, auto deadline) { return end(calls, deadline); },
-            {.gather_ms = 0}) {}
+      captures_and_voids_(
+          pool.clock(),
+          [this](auto calls, auto deadline) { return capture_or_void(calls, deadline); },
+          {.gather_ms = 0}) {}
 
-absl::StatusOr<SandboxDone> SandboxLedger::run(const SandboxCall& call, base::Deadline deadline) {
+absl::StatusOr<SandboxResult> SandboxLedger::run(const SandboxCall& call, base::Deadline deadline) {
   if (call.step == "authorise") return authorisations_.call(call, deadline);
-  if (call.step == "capture" || call.step == "void") return ends_.call(call, deadline);
+  if (call.step == "capture" || call.step == "void")
+    return captures_and_voids_.call(call, deadline);
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
   Batch batch(*lease);
   const SandboxCall* const only = &call;
   const Calls calls(&only, 1);
   if (call.step == "cancel") batch.add(kClose, params_of(calls));
-  BOOKSTORE_ASSIGN_OR_RETURN(auto done, commit(batch, calls, deadline));
-  return std::move(done.front());
+  BOOKSTORE_ASSIGN_OR_RETURN(auto sandbox_results, commit(batch, calls, deadline));
+  return std::move(sandbox_results.front());
 }
 
-absl::StatusOr<std::vector<SandboxDone>> SandboxLedger::authorise(Calls calls,
-                                                                  base::Deadline deadline) {
+absl::StatusOr<std::vector<SandboxResult>> SandboxLedger::authorise(Calls calls,
+                                                                    base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
   Batch batch(*lease);
   batch.add(kAuthorise, params_of(calls));
   return commit(batch, calls, deadline);
 }
 
-absl::StatusOr<std::vector<SandboxDone>> SandboxLedger::end(Calls calls, base::Deadline deadline) {
+absl::StatusOr<std::vector<SandboxResult>> SandboxLedger::capture_or_void(Calls calls,
+                                                                          base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
   Batch batch(*lease);
   batch.add(kLock, {postgres::column(calls, &SandboxCall::authorisation)});
-  batch.add(kEnd, params_of(calls));
+  batch.add(kCaptureOrVoid, params_of(calls));
   return commit(batch, calls, deadline);
 }
 
 // Appends the queries for armed faults and outcomes to `batch`, and runs it as one transaction.
-absl::StatusOr<std::vector<SandboxDone>> SandboxLedger::commit(Batch& batch, Calls calls,
-                                                               base::Deadline deadline) {
+absl::StatusOr<std::vector<SandboxResult>> SandboxLedger::commit(Batch& batch, Calls calls,
+                                                                 base::Deadline deadline) {
   const size_t armed_at = batch.add(kArmed, {postgres::column(calls, &SandboxCall::step),
                                              postgres::column(calls, &SandboxCall::authorisation)});
-  const size_t answers_at = batch.add(kRead, {postgres::column(calls, &SandboxCall::key)});
-  [[maybe_unused]] const auto write = write_of(calls.front()->step);
+  const size_t outcomes_at = batch.add(kRead, {postgres::column(calls, &SandboxCall::key)});
+  [[maybe_unused]] const auto write = crash_point_of(calls.front()->step);
   if (write) BOOKSTORE_CRASH_BEFORE_ONE(*write);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   // Skips the crash point if every call has a fault armed, since the write may have been skipped.
@@ -155,14 +159,14 @@ absl::StatusOr<std::vector<SandboxDone>> SandboxLedger::commit(Batch& batch, Cal
   std::set<int64_t> armed;
   for (const Row row : results[armed_at]) armed.insert(row.int64("number"));
   std::map<std::string_view, Row> rows;
-  for (const Row row : results[answers_at]) rows.emplace(row.raw("key"), row);
-  std::vector<SandboxDone> done(calls.size());
+  for (const Row row : results[outcomes_at]) rows.emplace(row.raw("key"), row);
+  std::vector<SandboxResult> sandbox_results(calls.size());
   for (size_t i = 0; i < calls.size(); ++i) {
     const auto row = rows.find(calls[i]->key);
-    if (row != rows.end()) done[i].answer = answer_of(row->second, calls[i]->step);
-    done[i].armed = armed.contains(static_cast<int64_t>(i) + 1);
+    if (row != rows.end()) sandbox_results[i].response = response_of(row->second, calls[i]->step);
+    sandbox_results[i].armed = armed.contains(static_cast<int64_t>(i) + 1);
   }
-  return done;
+  return sandbox_results;
 }
 
 }  // namespace bookstore::payment

@@ -28,13 +28,13 @@ struct SandboxCall {
   base::Money amount = {};
   // Forces the outcome: a decline code, or an empty string to approve any amount. Required for an
   // authorisation. If it is unset, a capture or void is validated against its authorisation.
-  std::optional<std::string> verdict = {};
-  bool whatever_fault = false;
+  std::optional<std::string> decline_code = {};
+  bool ignore_faults = false;
 };
 
 // The result of a SandboxCall.
-struct SandboxDone {
-  ProviderAnswer answer;
+struct SandboxResult {
+  ProviderResponse response;
   // True if a fault is armed for the call's step.
   bool armed = false;
 };
@@ -50,17 +50,17 @@ class SandboxLedger {
 
   // Executes `call` at most once per key and returns the key's outcome after it has been committed.
   // Blocks on the database.
-  absl::StatusOr<SandboxDone> run(const SandboxCall& call, base::Deadline deadline);
+  absl::StatusOr<SandboxResult> run(const SandboxCall& call, base::Deadline deadline);
 
  private:
-  absl::StatusOr<std::vector<SandboxDone>> authorise(Calls calls, base::Deadline deadline);
-  absl::StatusOr<std::vector<SandboxDone>> end(Calls calls, base::Deadline deadline);
-  static absl::StatusOr<std::vector<SandboxDone>> commit(postgres::Batch& batch, Calls calls,
-                                                         base::Deadline deadline);
+  absl::StatusOr<std::vector<SandboxResult>> authorise(Calls calls, base::Deadline deadline);
+  absl::StatusOr<std::vector<SandboxResult>> capture_or_void(Calls calls, base::Deadline deadline);
+  static absl::StatusOr<std::vector<SandboxResult>> commit(postgres::Batch& batch, Calls calls,
+                                                           base::Deadline deadline);
 
   postgres::Pool& pool_;
-  postgres::Combiner<SandboxCall, SandboxDone> authorisations_;
-  postgres::Combiner<SandboxCall, SandboxDone> ends_;  // Captures and voids.
+  postgres::Combiner<SandboxCall, SandboxResult> authorisations_;
+  postgres::Combiner<SandboxCall, SandboxResult> captures_and_voids_;  // Captures and voids.
 };
 
 }  // namespace bookstore::payment

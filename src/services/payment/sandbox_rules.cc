@@ -13,7 +13,7 @@ constexpr std::string_view kApproved = "approved";
 
 struct TestCard {
   std::string_view number;
-  std::string_view verdict;
+  std::string_view decline_code;
 };
 constexpr std::array<TestCard, 4> kAtTokenise = {{{"4000000000000127", "incorrect_cvc"},
                                                   {"4000000000000101", "incorrect_cvc"},
@@ -27,7 +27,7 @@ constexpr std::array<TestCard, 4> kAtAuthorise = {{{"4000000000000002", "card_de
 // Longer than Payments::Config::pending_after_ms, but shorter than the provider timeout.
 constexpr base::DurationMs kLateMs = 2'500;
 constexpr base::DurationMs kLostMs = 200;
-constexpr base::DurationMs kSilentMs = 120'000;
+constexpr base::DurationMs kUnresponsiveMs = 120'000;
 constexpr std::string_view kScenarioDigits = "40000099";
 
 struct Scenario {
@@ -41,7 +41,7 @@ constexpr std::array<Scenario, 15> kScenarios = {{
     {"s03", {{{"authorise", "late", 1, kLateMs}}}, 1},
     {"s04", {{{"authorise", "slow", 1, kLateMs}}}, 1},
     {"s05", {{{"authorise", "twice"}, {"capture", "twice"}}}, 2},
-    {"s06", {{{"any", "silent", 1, kSilentMs}}}, 1},
+    {"s06", {{{"any", "silent", 1, kUnresponsiveMs}}}, 1},
     {"s07", {{{"capture", "lost_before", 1, kLostMs}}}, 1},
     {"s08", {{{"capture", "lost_after", 1, kLostMs}}}, 1},
     {"s09", {{{"capture", "late", 1, kLateMs}}}, 1},
@@ -69,14 +69,14 @@ const Scenario* scenario_of(std::string_view number) {
 template <size_t N>
 std::string_view find(const std::array<TestCard, N>& cards, std::string_view number) {
   for (const TestCard& card : cards) {
-    if (card.number == number) return card.verdict;
+    if (card.number == number) return card.decline_code;
   }
   return {};
 }
 
 // Returns the decline code for the card's first validation error, or an empty string if it is
 // valid.
-std::string_view refusal_of(const transaction_verification::CardVerdict& verdict) {
+std::string_view decline_code_of(const transaction_verification::CardVerdict& verdict) {
   for (const auto& error : verdict.errors) {
     if (error.pointer == "/card/number") return "incorrect_number";
     if (error.pointer == "/card/cvc") return "incorrect_cvc";
@@ -97,8 +97,8 @@ std::string_view name_in(std::string_view provider_token) {
 
 }  // namespace
 
-TokeniseAnswer judge_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
-                          std::string_view token_suffix) {
+TokeniseResponse tokenise_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
+                               std::string_view token_suffix) {
   const auto verdict =
       transaction_verification::check_card({.number = card.number,
                                             .expiry_month = card.expiry_month,
@@ -106,22 +106,22 @@ TokeniseAnswer judge_card(const Card& card, std::string_view cvc, base::WallMs n
                                             .cvc_length = static_cast<uint32_t>(cvc.size()),
                                             .holder_name = card.holder_name},
                                            now_ms);
-  TokeniseAnswer answer{.brand = std::string(verdict.brand)};
-  std::string_view refusal = refusal_of(verdict);
+  TokeniseResponse response{.brand = std::string(verdict.brand)};
+  std::string_view decline_code = decline_code_of(verdict);
   const bool digits =
       std::all_of(cvc.begin(), cvc.end(), [](char c) { return c >= '0' && c <= '9'; });
-  if (refusal.empty() && !digits) refusal = "incorrect_cvc";
-  if (refusal.empty()) refusal = find(kAtTokenise, card.number);
-  if (!refusal.empty()) {
-    answer.refusal = refusal;
-    return answer;
+  if (decline_code.empty() && !digits) decline_code = "incorrect_cvc";
+  if (decline_code.empty()) decline_code = find(kAtTokenise, card.number);
+  if (!decline_code.empty()) {
+    response.decline_code = decline_code;
+    return response;
   }
-  std::string_view later = find(kAtAuthorise, card.number);
-  if (const Scenario* scenario = scenario_of(card.number)) later = scenario->name;
-  answer.provider_token = std::string(kTokenPrefix) +
-                          std::string(later.empty() ? kApproved : later) + "." +
-                          std::string(token_suffix);
-  return answer;
+  std::string_view token_name = find(kAtAuthorise, card.number);
+  if (const Scenario* scenario = scenario_of(card.number)) token_name = scenario->name;
+  response.provider_token = std::string(kTokenPrefix) +
+                            std::string(token_name.empty() ? kApproved : token_name) + "." +
+                            std::string(token_suffix);
+  return response;
 }
 
 std::span<const Fault> faults_of(std::string_view provider_token) {
@@ -132,7 +132,7 @@ std::span<const Fault> faults_of(std::string_view provider_token) {
   return {};
 }
 
-std::string judge_token(std::string_view provider_token) {
+std::string authorisation_decline_code(std::string_view provider_token) {
   const std::string_view name = name_in(provider_token);
   if (name.empty()) return "unknown_token";
   return name == kApproved || !faults_of(provider_token).empty() ? "" : std::string(name);

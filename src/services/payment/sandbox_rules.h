@@ -31,12 +31,12 @@ struct Fault {
 // The number 4000 0099 NNxx xxxc selects scenario NN of README.md for any digits x, so that many
 // shoppers can run one scenario with distinct cards. The token encodes the scenario or the later
 // decline code, so the sandbox stores no card numbers.
-TokeniseAnswer judge_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
-                          std::string_view token_suffix);
+TokeniseResponse tokenise_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
+                               std::string_view token_suffix);
 
 // Returns the code with which an authorisation of this token is declined, or an empty string if it
 // is approved. A token that the sandbox did not issue yields "unknown_token".
-std::string judge_token(std::string_view provider_token);
+std::string authorisation_decline_code(std::string_view provider_token);
 // Returns the faults of the token's scenario, in static storage. Empty for an ordinary card.
 std::span<const Fault> faults_of(std::string_view provider_token);
 

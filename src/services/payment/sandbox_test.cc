@@ -17,14 +17,16 @@ class SandboxTest : public PaymentFixture {
   Outcome authorise(const std::string& key, const std::string& token = kGood) {
     return value(sandbox_->authorise(token, kSandboxPrice, key, deadline())).outcome;
   }
-  ProviderAnswer capture(const std::string& of, const std::string& key,
-                         const base::Money& amount = kSandboxPrice) {
-    return value(sandbox_->capture(of, amount, key, deadline()));
+  ProviderResponse capture(const std::string& authorisation, const std::string& key,
+                           const base::Money& amount = kSandboxPrice) {
+    return value(sandbox_->capture(authorisation, amount, key, deadline()));
   }
-  ProviderAnswer void_(const std::string& of, const std::string& key) {
-    return value(sandbox_->void_authorisation(of, key, deadline()));
+  ProviderResponse void_(const std::string& authorisation, const std::string& key) {
+    return value(sandbox_->void_authorisation(authorisation, key, deadline()));
   }
-  ProviderAnswer lookup(const std::string& key) { return value(sandbox_->lookup(key, deadline())); }
+  ProviderResponse lookup(const std::string& key) {
+    return value(sandbox_->lookup(key, deadline()));
+  }
   Outcome cancel(const std::string& key) {
     return value(sandbox_->cancel(key, deadline())).outcome;
   }
@@ -36,9 +38,9 @@ class SandboxTest : public PaymentFixture {
   }
 
  private:
-  static ProviderAnswer value(absl::StatusOr<ProviderAnswer> answer) {
-    EXPECT_TRUE(answer.ok()) << answer.status();
-    return answer.ok() ? *answer : ProviderAnswer{};
+  static ProviderResponse value(absl::StatusOr<ProviderResponse> response) {
+    EXPECT_TRUE(response.ok()) << response.status();
+    return response.ok() ? *response : ProviderResponse{};
   }
 };
 
@@ -95,13 +97,13 @@ TEST_F(SandboxTest, ConcurrentCaptureAndVoidApproveExactlyOne) {
     const std::string a = absl::StrCat("a", round);
     authorise(a);
     std::latch start(2);
-    ProviderAnswer voided;
+    ProviderResponse voided;
     std::thread other([&] {
       start.arrive_and_wait();
       voided = void_(a, a + ":void");
     });
     start.arrive_and_wait();
-    const ProviderAnswer captured = capture(a, a + ":capture");
+    const ProviderResponse captured = capture(a, a + ":capture");
     other.join();
     EXPECT_NE(captured.outcome == Outcome::kApproved, voided.outcome == Outcome::kApproved);
   }
@@ -110,8 +112,8 @@ TEST_F(SandboxTest, ConcurrentCaptureAndVoidApproveExactlyOne) {
 // A connection caches its query plans. A plan made while the table is empty would keep using a
 // sequential scan unless that is prevented.
 TEST_F(SandboxTest, CaptureDoesNotScanLargeLedger) {
-  postgres::Pool one({postgres::TestDatabase::shared().conninfo(), 1}, clock_);
-  SandboxProvider provider(one, random_);
+  postgres::Pool single_connection({postgres::TestDatabase::shared().conninfo(), 1}, clock_);
+  SandboxProvider provider(single_connection, random_);
   const auto buy = [&](const std::string& key) {
     EXPECT_TRUE(provider.authorise(kGood, kSandboxPrice, key, deadline()).ok());
     EXPECT_TRUE(provider.capture(key, kSandboxPrice, key + ":capture", deadline()).ok());
@@ -121,9 +123,9 @@ TEST_F(SandboxTest, CaptureDoesNotScanLargeLedger) {
       {"INSERT INTO sandbox.operation (key, kind, authorisation, currency, amount_minor, outcome) "
        "SELECT 'old' || i, 'capture', 'old' || i, 'EUR', 1, 'approved' "
        "FROM generate_series(1, 5000) i"});
-  const int64_t before = postgres::rows_read(one);
+  const int64_t before = postgres::rows_read(single_connection);
   buy("second");
-  EXPECT_LT(postgres::rows_read(one) - before, 1'000);
+  EXPECT_LT(postgres::rows_read(single_connection) - before, 1'000);
 }
 
 }  // namespace

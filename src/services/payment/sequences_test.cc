@@ -26,54 +26,64 @@ namespace {
 
 const base::Money kSequencesPrice{"EUR", 2599};
 
-uint64_t number_of(const char* variable, uint64_t otherwise) {
+uint64_t env_or(const char* variable, uint64_t fallback) {
   const char* text = std::getenv(variable);
-  return text == nullptr ? otherwise : std::strtoull(text, nullptr, 10);
+  return text == nullptr ? fallback : std::strtoull(text, nullptr, 10);
 }
 
 // Wraps a provider and drops 10% of the requests and 10% of the responses. With equal seeds, the
 // n-th call for a key is treated the same in every instance, regardless of the calling thread.
-class SeededLine final : public Provider {
+class LossyProvider final : public Provider {
  public:
-  SeededLine(Provider& provider, uint64_t seed) : provider_(provider), seed_(seed) {}
+  LossyProvider(Provider& provider, uint64_t seed) : provider_(provider), seed_(seed) {}
 
-  absl::StatusOr<TokeniseAnswer> tokenise(const Card& card, std::string_view cvc,
-                                          base::Deadline deadline) override {
+  absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
+                                            base::Deadline deadline) override {
     return provider_.tokenise(card, cvc, deadline);
   }
-  absl::StatusOr<ProviderAnswer> authorise(const std::string& token, const base::Money& amount,
-                                           const std::string& key, base::Deadline by) override {
-    return over("authorise", key, [&] { return provider_.authorise(token, amount, key, by); });
+  absl::StatusOr<ProviderResponse> authorise(const std::string& token, const base::Money& amount,
+                                             const std::string& key,
+                                             base::Deadline call_deadline) override {
+    return maybe_drop("authorise", key,
+                      [&] { return provider_.authorise(token, amount, key, call_deadline); });
   }
-  absl::StatusOr<ProviderAnswer> capture(const std::string& of, const base::Money& amount,
-                                         const std::string& key, base::Deadline by) override {
-    return over("capture", key, [&] { return provider_.capture(of, amount, key, by); });
+  absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
+                                           const base::Money& amount, const std::string& key,
+                                           base::Deadline call_deadline) override {
+    return maybe_drop("capture", key,
+                      [&] { return provider_.capture(authorisation, amount, key, call_deadline); });
   }
-  absl::StatusOr<ProviderAnswer> void_authorisation(const std::string& of, const std::string& key,
-                                                    base::Deadline by) override {
-    return over("void", key, [&] { return provider_.void_authorisation(of, key, by); });
+  absl::StatusOr<ProviderResponse> void_authorisation(const std::string& authorisation,
+                                                      const std::string& key,
+                                                      base::Deadline call_deadline) override {
+    return maybe_drop("void", key, [&] {
+      return provider_.void_authorisation(authorisation, key, call_deadline);
+    });
   }
-  absl::StatusOr<ProviderAnswer> lookup(const std::string& key, base::Deadline by) override {
-    return over("lookup", key, [&] { return provider_.lookup(key, by); });
+  absl::StatusOr<ProviderResponse> lookup(const std::string& key,
+                                          base::Deadline call_deadline) override {
+    return maybe_drop("lookup", key, [&] { return provider_.lookup(key, call_deadline); });
   }
-  absl::StatusOr<ProviderAnswer> cancel(const std::string& key, base::Deadline by) override {
-    return over("cancel", key, [&] { return provider_.cancel(key, by); });
+  absl::StatusOr<ProviderResponse> cancel(const std::string& key,
+                                          base::Deadline call_deadline) override {
+    return maybe_drop("cancel", key, [&] { return provider_.cancel(key, call_deadline); });
   }
 
  private:
   template <class Call>
-  absl::StatusOr<ProviderAnswer> over(const std::string& operation_name, const std::string& key, Call call) {
-    uint64_t dice;
+  absl::StatusOr<ProviderResponse> maybe_drop(const std::string& operation_name,
+                                              const std::string& key, Call call) {
+    uint64_t roll;
     {
       const std::lock_guard lock(mutex_);
       const std::string name = operation_name + "/" + key;
       base::SeededRandom random(base::hash64(name, seed_ + calls_[name]++));
-      dice = random.below(10);
+      roll = random.below(10);
     }
-    if (dice == 0) return absl::UnavailableError("request lost");
-    auto answer = call();
-    if (dice == 1) return absl::DeadlineExceededError("response lost");
-    return answer;
+    if (roll == 0) return absl::UnavailableError("request lost");
+    auto result = call();
+    if (roll == 1) return absl::DeadlineExceededError("response lost");
+    return result;
   }
 
   Provider& provider_;
@@ -96,94 +106,104 @@ struct ModelRow {
 // Reference model of Payments, built from decide() and the functions of provider_steps.h.
 class Model {
  public:
-  explicit Model(Provider& line) : line_(line) {}
+  explicit Model(Provider& provider) : provider_(provider) {}
   std::map<std::string, ModelRow> rows;
 
-  OrderAnswer ask(Ask what, uint64_t fence, const OrderCall& call, bool declines) {
-    OrderAnswer answer{.order_id = call.order_id};
+  OrderResult execute(Phase phase, uint64_t fence, const OrderCall& call, bool declines) {
+    OrderResult result{.order_id = call.order_id};
     highest_ = std::max(highest_, fence);
     if (fence < highest_) {
-      answer.answer = Answer::kStaleFence;
-      return answer;
+      result.code = ResultCode::kStaleFence;
+      return result;
     }
     const auto found = rows.find(call.order_id);
     ModelRow row = found == rows.end() ? ModelRow{} : found->second;
     const State before = row.state;
-    Decision decision = step(what, row, answer);
-    if (decision.next == State::kNone) return answer;
+    Decision decision = step(phase, row, result);
+    if (decision.next == State::kNone) return result;
     row.fence = fence;
-    if (decision.work != Work::kNone) {
-      intend(decision.work, row);
-      const auto facts = converse(decision.work, call.order_id, declines, decision.next == before);
-      for (const Fact& fact : facts) {
-        Outcome& known = row.ledger[fact.key.substr(fact.key.find(':') + 1)];
-        if (known != Outcome::kUnknown) continue;
-        known = fact.outcome;
-        if (fact.key.ends_with(":authorise")) authorise_reasons_[call.order_id] = fact.reason;
+    if (decision.action != ProviderAction::kNone) {
+      add_intents(decision.action, row);
+      const auto step_results =
+          call_provider(decision.action, call.order_id, declines, decision.next == before);
+      for (const StepResult& step_result : step_results) {
+        Outcome& stored = row.ledger[step_result.key.substr(step_result.key.find(':') + 1)];
+        if (stored != Outcome::kUnknown) continue;
+        stored = step_result.outcome;
+        if (step_result.key.ends_with(":authorise"))
+          authorise_reasons_[call.order_id] = step_result.reason;
       }
-      step(what, row, answer);
+      step(phase, row, result);
     }
     rows[call.order_id] = row;
-    return answer;
+    return result;
   }
 
  private:
-  Decision step(Ask what, ModelRow& row, OrderAnswer& answer) {
-    const auto fact = [&](const char* step) {
+  Decision step(Phase phase, ModelRow& row, OrderResult& result) {
+    const auto step_result = [&](const char* step) {
       const auto found = row.ledger.find(step);
       return found == row.ledger.end() ? Outcome::kUnknown : found->second;
     };
-    const Facts facts{fact("authorise"), fact("capture"), fact("cancel"), fact("void")};
-    const Decision decision = decide(row.state, what, {.facts = facts});
-    if (decision.learned == State::kRefused && row.state != State::kRefused) {
-      row.reason = authorise_reasons_[answer.order_id];
+    const StepOutcomes step_results{step_result("authorise"), step_result("capture"),
+                                    step_result("cancel"), step_result("void")};
+    const Decision decision = decide(row.state, phase, {.outcomes = step_results});
+    if (decision.resolved == State::kRefused && row.state != State::kRefused) {
+      row.reason = authorise_reasons_[result.order_id];
     }
-    answer.answer = decision.answer;
-    answer.reason = decision.answer == Answer::kRefused ? row.reason : std::string(decision.reason);
+    result.code = decision.code;
+    result.reason =
+        decision.code == ResultCode::kRefused ? row.reason : std::string(decision.reason);
     row.state = decision.next;
     return decision;
   }
-  static void intend(Work work, ModelRow& row) {
-    if (work == Work::kAuthorise) row.ledger.try_emplace("authorise", Outcome::kUnknown);
-    if (work == Work::kCapture) row.ledger.try_emplace("capture", Outcome::kUnknown);
-    if (work != Work::kCancelAndVoid) return;
+  static void add_intents(ProviderAction action, ModelRow& row) {
+    if (action == ProviderAction::kAuthorise)
+      row.ledger.try_emplace("authorise", Outcome::kUnknown);
+    if (action == ProviderAction::kCapture) row.ledger.try_emplace("capture", Outcome::kUnknown);
+    if (action != ProviderAction::kCancelAndVoid) return;
     row.ledger.try_emplace("cancel", Outcome::kUnknown);
     row.ledger.try_emplace("void", Outcome::kUnknown);
   }
-  std::vector<Fact> converse(Work work, const std::string& order, bool declines, bool again) {
+  std::vector<StepResult> call_provider(ProviderAction action, const std::string& order,
+                                        bool declines, bool is_retry) {
     const StepKeys keys = step_keys(order);
     const auto never = base::Deadline::at(0);
-    absl::StatusOr<std::vector<Fact>> facts;
-    if (work == Work::kAuthorise) {
-      facts = ask_authorise(line_, keys, token_of(declines), kSequencesPrice, again, never);
+    absl::StatusOr<std::vector<StepResult>> step_results;
+    if (action == ProviderAction::kAuthorise) {
+      step_results =
+          run_authorise(provider_, keys, token_of(declines), kSequencesPrice, is_retry, never);
     }
-    if (work == Work::kCapture) facts = ask_capture(line_, keys, kSequencesPrice, again, never);
-    if (work == Work::kCancelAndVoid) facts = ask_cancel_and_void(line_, keys, never);
-    return facts.ok() ? *facts : std::vector<Fact>{};
+    if (action == ProviderAction::kCapture)
+      step_results = run_capture(provider_, keys, kSequencesPrice, is_retry, never);
+    if (action == ProviderAction::kCancelAndVoid)
+      step_results = run_cancel_and_void(provider_, keys, never);
+    return step_results.ok() ? *step_results : std::vector<StepResult>{};
   }
 
-  Provider& line_;
+  Provider& provider_;
   uint64_t highest_ = 0;
   std::map<std::string, std::string> authorise_reasons_;
 };
 
-std::vector<OrderAnswer> ask(InMemoryPayments& payments, Provider& line, Ask what, uint64_t fence,
-                             const std::vector<OrderCall>& calls) {
-  const Begun begun = payments.begin(what, fence, calls);
-  for (const Task& task : begun.tasks) {
+std::vector<OrderResult> send_batch(InMemoryPayments& payments, Provider& provider, Phase phase,
+                                    uint64_t fence, const std::vector<OrderCall>& calls) {
+  const BeginResult begin_result = payments.begin(phase, fence, calls);
+  for (const ProviderTask& task : begin_result.tasks) {
     const auto keys = step_keys(calls[task.index].order_id);
-    const auto facts = ask_provider(line, keys, task, base::Deadline::at(0));
-    if (facts.ok()) payments.learn(*facts);
+    const auto step_results = run_provider_task(provider, keys, task, base::Deadline::at(0));
+    if (step_results.ok()) payments.record_step_results(*step_results);
   }
-  return begun.tasks.empty() ? begun.answers : payments.finish(what, fence, calls, begun);
+  return begin_result.tasks.empty() ? begin_result.results
+                                    : payments.finish(phase, fence, calls, begin_result);
 }
 
 class PaymentSequences : public PaymentFixture {
  protected:
-  void restart(Provider& line) {
+  void restart(Provider& provider) {
     payments_.reset();
     payments_ =
-        std::make_unique<Payments>(*pool_, line, Payments::Config{.pending_after_ms = 15'000});
+        std::make_unique<Payments>(*pool_, provider, Payments::Config{.pending_after_ms = 15'000});
   }
   void expect_same_rows(const Model& model, const std::vector<OrderCall>& batch) {
     std::vector<std::string> ids;
@@ -192,7 +212,7 @@ class PaymentSequences : public PaymentFixture {
     for (const auto row : sql({"SELECT order_id, state, reason, fence FROM payment.participant "
                                "WHERE order_id = ANY ($1::text[])"},
                               {ids})) {
-      rows[row.text("order_id")] = {state_named(row.raw("state")).value_or(State::kNone),
+      rows[row.text("order_id")] = {parse_state(row.raw("state")).value_or(State::kNone),
                                     row.text("reason"),
                                     static_cast<uint64_t>(row.int64("fence")),
                                     {}};
@@ -201,7 +221,7 @@ class PaymentSequences : public PaymentFixture {
                                "WHERE order_id = ANY ($1::text[])"},
                               {ids})) {
       rows[row.text("order_id")].ledger[row.text("step")] =
-          outcome_named(row.raw("outcome")).value_or(Outcome::kUnknown);
+          parse_outcome(row.raw("outcome")).value_or(Outcome::kUnknown);
     }
     for (const std::string& id : ids) {
       const auto expected = model.rows.find(id);
@@ -233,34 +253,34 @@ class PaymentSequences : public PaymentFixture {
 };
 
 TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
-  const uint64_t seed = number_of("BOOKSTORE_SEED", 20261122);
-  const uint64_t sequences = number_of("BOOKSTORE_SEQUENCES", 500);
+  const uint64_t seed = env_or("BOOKSTORE_SEED", 20261122);
+  const uint64_t sequences = env_or("BOOKSTORE_SEQUENCES", 500);
   SCOPED_TRACE(absl::StrCat("BOOKSTORE_SEED=", seed, " BOOKSTORE_SEQUENCES=", sequences));
   base::SeededRandom random(seed);
-  constexpr size_t kAtOnce = 24;
+  constexpr size_t kActiveOrders = 24;
   // Derives ids and tokens from the seed only, so that a replay uses the same idempotency keys.
   base::SeededRandom ids(seed + 1);
-  SeededLine line(*sandbox_, seed);
+  LossyProvider provider(*sandbox_, seed);
   InMemoryProvider model_provider;
-  SeededLine model_line(model_provider, seed);
-  Model model(model_line);
-  restart(line);
+  LossyProvider lossy_model_provider(model_provider, seed);
+  Model model(lossy_model_provider);
+  restart(provider);
   InMemoryPayments in_memory;
   InMemoryProvider in_memory_provider;
-  SeededLine in_memory_line(in_memory_provider, seed);
+  LossyProvider lossy_in_memory_provider(in_memory_provider, seed);
 
-  struct Alive {
+  struct ActiveOrder {
     OrderCall call;
     bool declines;
   };
-  std::vector<Alive> alive, last_batch;
-  Ask last_ask = Ask::kPrepare;
-  uint64_t made = 0;
+  std::vector<ActiveOrder> active, last_batch;
+  Phase last_phase = Phase::kPrepare;
+  uint64_t created = 0;
   uint64_t term = 1;
-  std::map<State, int> ends;
-  std::map<Answer, int> given;
-  while (made < sequences || !alive.empty()) {
-    while (made < sequences && alive.size() < kAtOnce) {
+  std::map<State, int> final_states;
+  std::map<ResultCode, int> result_counts;
+  while (created < sequences || !active.empty()) {
+    while (created < sequences && active.size() < kActiveOrders) {
       const bool declines = random.below(4) == 0;
       std::string id = "ord_";
       for (int i = 0; i < 26; ++i)
@@ -269,44 +289,46 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
            " brand, last4, clock) VALUES ($1::text || ':t', $1, 1, 0, '', $2, 'visa', '4242', '')"},
           {id, token_of(declines)});
       in_memory.add_card(id + ":t", {id, token_of(declines)});
-      alive.push_back({{id, id + ":t", kSequencesPrice, {}}, declines});
-      ++made;
+      active.push_back({{id, id + ":t", kSequencesPrice, {}}, declines});
+      ++created;
     }
     if (random.below(30) == 0) ++term;
-    if (random.below(60) == 0) restart(line);
+    if (random.below(60) == 0) restart(provider);
     const uint64_t fence = random.below(12) == 0 && term > 1 ? term - 1 : term;
     const bool retry = !last_batch.empty() && random.below(6) == 0;
-    std::vector<Alive> batch = last_batch;
+    std::vector<ActiveOrder> batch = last_batch;
     if (!retry) {
       batch.clear();
-      for (const Alive& order : alive) {
+      for (const ActiveOrder& order : active) {
         if (random.below(3) == 0 && batch.size() < kBatchOrdersMax) batch.push_back(order);
       }
-      last_ask = static_cast<Ask>(random.below(3));
+      last_phase = static_cast<Phase>(random.below(3));
     }
     last_batch = batch;
     if (random.below(20) == 0) continue;  // Simulates a lost coordinator request.
     std::vector<OrderCall> calls;
-    for (const Alive& order : batch) calls.push_back(order.call);
-    const auto answers = payments_->call(last_ask, fence, calls, deadline());
-    ASSERT_TRUE(answers.ok()) << answers.status();
-    const auto in_memory_answers = ask(in_memory, in_memory_line, last_ask, fence, calls);
+    for (const ActiveOrder& order : batch) calls.push_back(order.call);
+    const auto results = payments_->call(last_phase, fence, calls, deadline());
+    ASSERT_TRUE(results.ok()) << results.status();
+    const auto in_memory_results =
+        send_batch(in_memory, lossy_in_memory_provider, last_phase, fence, calls);
     const bool reply_lost = random.below(20) == 0;
     for (size_t i = 0; i < batch.size(); ++i) {
-      const OrderAnswer expected = model.ask(last_ask, fence, batch[i].call, batch[i].declines);
-      ++given[expected.answer];
-      ASSERT_EQ(name_of(in_memory_answers[i].answer), name_of((*answers)[i].answer));
-      ASSERT_EQ(in_memory_answers[i].reason, (*answers)[i].reason);
+      const OrderResult expected =
+          model.execute(last_phase, fence, batch[i].call, batch[i].declines);
+      ++result_counts[expected.code];
+      ASSERT_EQ(name_of(in_memory_results[i].code), name_of((*results)[i].code));
+      ASSERT_EQ(in_memory_results[i].reason, (*results)[i].reason);
       if (reply_lost) continue;
-      ASSERT_EQ(name_of((*answers)[i].answer), name_of(expected.answer))
-          << name_of(last_ask) << " of " << batch[i].call.order_id;
-      ASSERT_EQ((*answers)[i].reason, expected.reason) << batch[i].call.order_id;
+      ASSERT_EQ(name_of((*results)[i].code), name_of(expected.code))
+          << name_of(last_phase) << " of " << batch[i].call.order_id;
+      ASSERT_EQ((*results)[i].reason, expected.reason) << batch[i].call.order_id;
     }
     ASSERT_NO_FATAL_FAILURE(expect_same_rows(model, calls));
-    std::erase_if(alive, [&](const Alive& order) {
+    std::erase_if(active, [&](const ActiveOrder& order) {
       if (random.below(10) != 0) return false;
       const auto row = model.rows.find(order.call.order_id);
-      ++ends[row == model.rows.end() ? State::kNone : row->second.state];
+      ++final_states[row == model.rows.end() ? State::kNone : row->second.state];
       return true;
     });
   }
@@ -318,8 +340,8 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
   }
   // Checks coverage: sequences ended in every state except kCaptureRefused, and every result code
   // occurred.
-  EXPECT_EQ(ends.size(), 8u);
-  EXPECT_EQ(given.size(), participant::kAnswers.size());
+  EXPECT_EQ(final_states.size(), 8u);
+  EXPECT_EQ(result_counts.size(), participant::kResultCodes.size());
 }
 
 TEST_F(PaymentSequences, EmptyBatchDoesNotRaiseFencingToken) {
@@ -328,13 +350,14 @@ TEST_F(PaymentSequences, EmptyBatchDoesNotRaiseFencingToken) {
   InMemoryProvider provider;
   const std::vector<OrderCall> orders = {{new_order(), "", kSequencesPrice, {}}};
 
-  ASSERT_TRUE(payments_->call(Ask::kAbort, 2, {}, deadline()).ok());
-  EXPECT_TRUE(ask(in_memory, provider, Ask::kAbort, 2, {}).empty());
+  ASSERT_TRUE(payments_->call(Phase::kAbort, 2, {}, deadline()).ok());
+  EXPECT_TRUE(send_batch(in_memory, provider, Phase::kAbort, 2, {}).empty());
 
-  const auto answers = payments_->call(Ask::kAbort, 1, orders, deadline());
-  ASSERT_TRUE(answers.ok()) << answers.status();
-  EXPECT_EQ((*answers)[0].answer, Answer::kAborted);
-  EXPECT_EQ(ask(in_memory, provider, Ask::kAbort, 1, orders)[0].answer, Answer::kAborted);
+  const auto results = payments_->call(Phase::kAbort, 1, orders, deadline());
+  ASSERT_TRUE(results.ok()) << results.status();
+  EXPECT_EQ((*results)[0].code, ResultCode::kAborted);
+  EXPECT_EQ(send_batch(in_memory, provider, Phase::kAbort, 1, orders)[0].code,
+            ResultCode::kAborted);
 }
 
 }  // namespace

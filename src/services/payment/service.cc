@@ -12,18 +12,18 @@ namespace {
 namespace wire = contracts::payment;
 
 // Zeroes the request's card number and security code on scope exit.
-class ZeroCard {
+class CardZeroGuard {
  public:
   // The const_cast is safe: rpc::Server owns the non-const request and discards it after the
   // handler.
-  explicit ZeroCard(const wire::TokeniseRequest& request)
+  explicit CardZeroGuard(const wire::TokeniseRequest& request)
       : request_(const_cast<wire::TokeniseRequest&>(request)) {}
-  ~ZeroCard() {
+  ~CardZeroGuard() {
     crypto::secure_zero(*request_.mutable_number());
     crypto::secure_zero(*request_.mutable_cvc());
   }
-  ZeroCard(const ZeroCard&) = delete;
-  ZeroCard& operator=(const ZeroCard&) = delete;
+  CardZeroGuard(const CardZeroGuard&) = delete;
+  CardZeroGuard& operator=(const CardZeroGuard&) = delete;
 
  private:
   wire::TokeniseRequest& request_;
@@ -40,8 +40,8 @@ void add_events(const std::vector<causality::Event>& events, wire::TokeniseReply
 
 absl::StatusOr<wire::TokeniseReply> tokenise(Vault& vault, rpc::ServerCall& call,
                                              const wire::TokeniseRequest& request) {
-  const ZeroCard zero(request);
-  const auto answer =
+  const CardZeroGuard zero(request);
+  const auto result =
       vault.tokenise({.order_id = request.order().order_id(),
                       .epoch = {request.order().attempt(), request.order().restart()},
                       .card = {request.number(), request.expiry_month(), request.expiry_year(),
@@ -49,20 +49,20 @@ absl::StatusOr<wire::TokeniseReply> tokenise(Vault& vault, rpc::ServerCall& call
                       .cvc = request.cvc(),
                       .clock = call.incoming_clock()},
                      call.deadline());
-  if (!answer.ok() && answer.status().code() == absl::StatusCode::kInvalidArgument) {
-    return answer.status();
+  if (!result.ok() && result.status().code() == absl::StatusCode::kInvalidArgument) {
+    return result.status();
   }
-  if (!answer.ok()) {
-    return rpc::refuse(answer.status().code(), "payment_unavailable",
-                       base::view(answer.status().message()), /*retryable=*/true);
+  if (!result.ok()) {
+    return rpc::make_error(result.status().code(), "payment_unavailable",
+                           base::view(result.status().message()), /*retryable=*/true);
   }
-  call.set_reply_clock(answer->clock);
+  call.set_reply_clock(result->clock);
   wire::TokeniseReply reply;
-  reply.set_token(answer->token);
-  reply.set_refusal_code(answer->refusal);
-  reply.set_brand(answer->brand);
-  reply.set_last4(answer->last4);
-  add_events(answer->events, reply);
+  reply.set_token(result->token);
+  reply.set_decline_code(result->decline_code);
+  reply.set_brand(result->brand);
+  reply.set_last4(result->last4);
+  add_events(result->events, reply);
   return reply;
 }
 
@@ -85,34 +85,35 @@ void add_service(rpc::Server& server, Vault& vault, Payments& payments,
                 [&vault](rpc::ServerCall& call, const wire::TokeniseRequest& request) {
                   return tokenise(vault, call, request);
                 });
-  const auto add = [&](const auto& method, Ask ask) {
+  const auto add = [&](const auto& method, Phase phase) {
     participant::add_method<OrderCall>(
-        server, {metrics, "payment", ask}, method, ask,
+        server, {metrics, "payment", phase}, method, phase,
         [](const auto& from, OrderCall& to) { fill(from, to); },
         [&payments](auto... arguments) { return payments.call(arguments...); });
   };
-  add(wire::kPrepare, Ask::kPrepare);
-  add(wire::kCommit, Ask::kCommit);
-  add(wire::kAbort, Ask::kAbort);
+  add(wire::kPrepare, Phase::kPrepare);
+  add(wire::kCommit, Phase::kCommit);
+  add(wire::kAbort, Phase::kAbort);
 }
 
 void add_metrics(telemetry::Registry& metrics, const Payments& payments,
                  const VaultSweeper& sweeper) {
-  const auto calls = [&](const std::string& what) -> telemetry::Counter& {
+  const auto calls = [&](const std::string& event) -> telemetry::Counter& {
     return metrics.counter("bookstore_payment_provider_calls_total",
                            "Provider calls by event: started, unknown (failed without an outcome), "
                            "late (finished after the caller's wait), not_admitted (queue full)",
-                           {{"event", what}});
+                           {{"event", event}});
   };
-  const auto removed = [&](const std::string& why) -> telemetry::Counter& {
+  const auto removed = [&](const std::string& reason) -> telemetry::Counter& {
     return metrics.counter("bookstore_payment_vault_removed_total", "Cards deleted from the vault",
-                           {{"reason", why}});
+                           {{"reason", reason}});
   };
   auto& failures = metrics.counter("bookstore_payment_vault_sweep_failures_total",
                                    "Vault sweeps that failed with a database error");
   metrics.on_collect([&payments, &sweeper, &started = calls("started"), &unknown = calls("unknown"),
                       &late = calls("late"), &not_admitted = calls("not_admitted"),
-                      &ended = removed("order_ended"), &unnamed = removed("unreferenced"), &failures] {
+                      &ended = removed("order_ended"), &unreferenced = removed("unreferenced"),
+                      &failures] {
     const auto provider = payments.provider_counters();
     started.raise_to(provider.started);
     unknown.raise_to(provider.unknown);
@@ -120,7 +121,7 @@ void add_metrics(telemetry::Registry& metrics, const Payments& payments,
     not_admitted.raise_to(provider.not_admitted);
     const auto swept = sweeper.counters();
     ended.raise_to(swept.swept.ended);
-    unnamed.raise_to(swept.swept.unnamed);
+    unreferenced.raise_to(swept.swept.unreferenced);
     failures.raise_to(swept.failures);
   });
 }

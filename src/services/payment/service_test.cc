@@ -59,12 +59,12 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
 
   wire::PrepareRequest prepare;
   prepare.set_fence(1);
-  auto& asked = *prepare.add_orders();
-  asked.set_order_id(order);
-  asked.set_token(tokenised->token());
-  asked.mutable_amount()->set_currency("EUR");
-  asked.mutable_amount()->set_minor(2599);
-  asked.set_clock(recorder->clock().encode());
+  auto& prepare_order = *prepare.add_orders();
+  prepare_order.set_order_id(order);
+  prepare_order.set_token(tokenised->token());
+  prepare_order.mutable_amount()->set_currency("EUR");
+  prepare_order.mutable_amount()->set_minor(2599);
+  prepare_order.set_clock(recorder->clock().encode());
   const auto prepared = client_->call_and_wait(wire::kPrepare, prepare, {.deadline = deadline()});
   ASSERT_TRUE(prepared.ok()) << prepared.status();
   EXPECT_EQ(prepared->orders(0).state(), contracts::common::PARTICIPANT_STATE_PREPARED);
@@ -74,7 +74,7 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   finish.set_fence(1);
   auto& finished = *finish.add_orders();
   finished.set_order_id(order);
-  *finished.mutable_amount() = asked.amount();
+  *finished.mutable_amount() = prepare_order.amount();
   const auto committed = client_->call_and_wait(wire::kCommit, finish, {.deadline = deadline()});
   ASSERT_TRUE(committed.ok()) << committed.status();
   EXPECT_EQ(committed->orders(0).state(), contracts::common::PARTICIPANT_STATE_COMMITTED);
@@ -86,15 +86,15 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
 // Runs the contract against PostgreSQL. tests/fakes/checkout/fake_services_test.cc runs it against
 // the fakes.
 TEST_F(PaymentServiceTest, SatisfiesTokeniseContract) {
-  EXPECT_THAT(broken_tokenise_promises(*client_, clock_, random_), ::testing::IsEmpty());
+  EXPECT_THAT(tokenise_contract_violations(*client_, clock_, random_), ::testing::IsEmpty());
 }
 
 TEST_F(PaymentServiceTest, DeclinedCardIsNormalResponse) {
-  const auto refused = client_->call_and_wait(
+  const auto declined = client_->call_and_wait(
       wire::kTokenise, card_of(new_order(), "4000000000000127"), {.deadline = deadline()});
-  ASSERT_TRUE(refused.ok()) << refused.status();
-  EXPECT_EQ(refused->refusal_code(), "incorrect_cvc");
-  EXPECT_EQ(refused->token(), "");
+  ASSERT_TRUE(declined.ok()) << declined.status();
+  EXPECT_EQ(declined->decline_code(), "incorrect_cvc");
+  EXPECT_EQ(declined->token(), "");
 }
 
 TEST_F(PaymentServiceTest, ReturnsRetryableErrorWhenDatabaseIsDown) {
@@ -110,10 +110,10 @@ TEST_F(PaymentServiceTest, ReturnsRetryableErrorWhenDatabaseIsDown) {
   const auto failed = client.call_and_wait(
       wire::kTokenise, card_of(new_order(), "4242424242424242"), {.deadline = deadline()});
   EXPECT_EQ(failed.status().code(), absl::StatusCode::kUnavailable);
-  const auto refusal = rpc::refusal_of(failed.status());
-  ASSERT_TRUE(refusal.has_value());
-  EXPECT_EQ(refusal->code, "payment_unavailable");
-  EXPECT_TRUE(refusal->retryable);
+  const auto error = rpc::error_detail_of(failed.status());
+  ASSERT_TRUE(error.has_value());
+  EXPECT_EQ(error->code, "payment_unavailable");
+  EXPECT_TRUE(error->retryable);
 }
 
 }  // namespace

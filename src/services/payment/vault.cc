@@ -22,17 +22,17 @@ using postgres::Row;
 using postgres::Statement;
 using postgres::Transaction;
 
-constexpr base::DurationMs kProviderMs = 5'000;
+constexpr base::DurationMs kProviderTimeoutMs = 5'000;
 constexpr size_t kNumberMax = 32;
 constexpr size_t kCvcMax = 8;
 constexpr size_t kHolderNameMax = 200;
 constexpr size_t kOrderIdMax = 64;
 
-constexpr Statement kRememberKey{
+constexpr Statement kInsertKeyCheck{
     "INSERT INTO payment.key_check (value) VALUES ($1) ON CONFLICT DO NOTHING"};
-constexpr Statement kReadKey{"SELECT value FROM payment.key_check"};
+constexpr Statement kReadKeyCheck{"SELECT value FROM payment.key_check"};
 // Checks for an existing row without opening a transaction.
-constexpr Statement kIsRepeat{
+constexpr Statement kRowExists{
     "SELECT FROM payment.vault WHERE order_id = $1 AND attempt = $2 AND restart = $3"};
 constexpr Statement kFindEpoch{
     "SELECT token, refusal, brand, last4, clock FROM payment.vault "
@@ -51,7 +51,7 @@ constexpr Statement kReadCard{
 
 // Returns the associated data for encryption. It binds the ciphertext to its row, so that a copy in
 // another row fails to decrypt.
-std::string owner_of(std::string_view token, std::string_view order_id) {
+std::string associated_data(std::string_view token, std::string_view order_id) {
   base::ByteWriter writer;
   writer.string("bookstore vault v1");
   writer.string(token);
@@ -69,7 +69,7 @@ crypto::Secret card_bytes(const Card& card) {
   return crypto::Secret(writer.take());
 }
 
-absl::Status check_shape(const TokeniseCall& call) {
+absl::Status validate_request(const TokeniseCall& call) {
   // Error messages name the field but never include its value, which may be card data.
   if (call.order_id.empty() || call.order_id.size() > kOrderIdMax) {
     return absl::InvalidArgumentError("order_id is missing or too long");
@@ -83,9 +83,9 @@ absl::Status check_shape(const TokeniseCall& call) {
 }
 
 // Records the call's receive and send events in `reply`, continuing from the clock `stored`.
-void tell_history(const std::string& host, const causality::VectorClock& known,
-                  const causality::VectorClock& incoming, TokeniseReply& reply) {
-  causality::History history(host, known);
+void record_events(const std::string& host, const causality::VectorClock& stored,
+                   const causality::VectorClock& incoming, TokeniseReply& reply) {
+  causality::History history(host, stored);
   history.receive("recv Tokenise", incoming);
   reply.clock = history.send("send Tokenise reply");
   reply.events = history.events();
@@ -109,8 +109,8 @@ Vault::Vault(postgres::Pool& pool, Provider& provider, base::Random& random,
 absl::Status Vault::check_key(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
-  batch.add(kRememberKey, {key_check_});
-  batch.add(kReadKey, {});
+  batch.add(kInsertKeyCheck, {key_check_});
+  batch.add(kReadKeyCheck, {});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (crypto::equal_constant_time(results[1][0].raw("value"), key_check_)) {
     return absl::OkStatus();
@@ -121,65 +121,67 @@ absl::Status Vault::check_key(base::Deadline deadline) {
 }
 
 absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(check_shape(call));
-  const absl::StatusOr<TokeniseAnswer> answer =
-      provider_.tokenise(call.card, call.cvc, deadline.at_most(pool_.clock(), kProviderMs));
-  if (!answer.ok()) {
+  BOOKSTORE_RETURN_IF_ERROR(validate_request(call));
+  const absl::StatusOr<TokeniseResponse> response =
+      provider_.tokenise(call.card, call.cvc, deadline.at_most(pool_.clock(), kProviderTimeoutMs));
+  if (!response.ok()) {
     // A retry can be served from the stored result without the provider.
-    BOOKSTORE_ASSIGN_OR_RETURN(auto known, repeat(call, deadline));
-    return known ? absl::StatusOr<TokeniseReply>(*std::move(known)) : answer.status();
+    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, replay(call, deadline));
+    return stored ? absl::StatusOr<TokeniseReply>(*std::move(stored)) : response.status();
   }
-  const TokeniseAnswer& judged = *answer;
+  const TokeniseResponse& validation = *response;
   TokeniseReply reply{
       .token = base::make_ulid(pool_.clock(), random_),
-      .refusal = judged.refusal,
-      .brand = judged.brand,
+      .decline_code = validation.decline_code,
+      .brand = validation.brand,
       .last4 = std::string(transaction_verification::last_four_digits(call.card.number)),
       .clock = {},
       .events = {}};
-  tell_history(host_, {}, call.clock, reply);
-  BOOKSTORE_ASSIGN_OR_RETURN(const bool inserted, insert(call, judged, reply, deadline));
+  record_events(host_, {}, call.clock, reply);
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool inserted, insert(call, validation, reply, deadline));
   if (!inserted) {
     // This is a retry or a concurrent duplicate, and the first result wins. Retries are rare, so
     // the insert detects them instead of a preceding read.
-    BOOKSTORE_ASSIGN_OR_RETURN(auto known, repeat(call, deadline));
-    if (!known) return absl::AbortedError("the order's vault row was deleted concurrently; retry the call");
-    return *std::move(known);
+    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, replay(call, deadline));
+    if (!stored)
+      return absl::AbortedError("the order's vault row was deleted concurrently; retry the call");
+    return *std::move(stored);
   }
-  if (!reply.refusal.empty()) reply.token.clear();
+  if (!reply.decline_code.empty()) reply.token.clear();
   return reply;
 }
 
-absl::StatusOr<std::optional<TokeniseReply>> Vault::repeat(const TokeniseCall& call,
+absl::StatusOr<std::optional<TokeniseReply>> Vault::replay(const TokeniseCall& call,
                                                            base::Deadline deadline) {
   std::optional<TokeniseReply> found;
   const std::vector<Param> epoch = {call.order_id, call.epoch.attempt, call.epoch.restart};
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto repeats, pool_.query(kIsRepeat, epoch, deadline));
-  if (repeats.empty()) return found;
-  const absl::Status done =
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto existing, pool_.query(kRowExists, epoch, deadline));
+  if (existing.empty()) return found;
+  const absl::Status status =
       postgres::in_transaction(pool_, deadline, [&](Transaction& transaction) -> absl::Status {
         found.reset();
         BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kFindEpoch, epoch));
         if (rows.empty()) return absl::OkStatus();
         const Row row = rows[0];
-        const auto known = causality::VectorClock::decode(row.bytes("clock"));
-        if (!known) return absl::DataLossError("payment.vault has a corrupt vector clock for this order");
+        const auto stored = causality::VectorClock::decode(row.bytes("clock"));
+        if (!stored)
+          return absl::DataLossError("payment.vault has a corrupt vector clock for this order");
         found = TokeniseReply{.token = row.text("token"),
-                              .refusal = row.maybe_text("refusal").value_or(""),
+                              .decline_code = row.maybe_text("refusal").value_or(""),
                               .brand = row.text("brand"),
                               .last4 = row.text("last4"),
                               .clock = {},
                               .events = {}};
-        tell_history(host_, *known, call.clock, *found);
+        record_events(host_, *stored, call.clock, *found);
         const Param clock = Bytes{found->clock.encode()};
         return transaction.query(kSaveClock, {found->token, clock}).status();
       });
-  if (!done.ok()) return done;
-  if (found && !found->refusal.empty()) found->token.clear();
+  if (!status.ok()) return status;
+  if (found && !found->decline_code.empty()) found->token.clear();
   return found;
 }
 
-absl::StatusOr<bool> Vault::insert(const TokeniseCall& call, const TokeniseAnswer& judged,
+absl::StatusOr<bool> Vault::insert(const TokeniseCall& call, const TokeniseResponse& validation,
                                    const TokeniseReply& reply, base::Deadline deadline) {
   NewCard card{.token = reply.token,
                .order_id = call.order_id,
@@ -187,12 +189,13 @@ absl::StatusOr<bool> Vault::insert(const TokeniseCall& call, const TokeniseAnswe
                .brand = reply.brand,
                .last4 = reply.last4,
                .clock = reply.clock.encode()};
-  if (judged.refusal.empty()) {
+  if (validation.decline_code.empty()) {
     const crypto::Secret plain = card_bytes(call.card);
-    card.sealed = crypto::seal(key_.reveal(), plain.reveal(), owner_of(reply.token, call.order_id));
-    card.provider_token = judged.provider_token;
+    card.sealed =
+        crypto::seal(key_.reveal(), plain.reveal(), associated_data(reply.token, call.order_id));
+    card.provider_token = validation.provider_token;
   } else {
-    card.refusal = judged.refusal;
+    card.decline_code = validation.decline_code;
   }
   return new_cards_.call(card, deadline);
 }
@@ -202,15 +205,16 @@ absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* con
   const auto column = [&](auto field) { return postgres::column(cards, field); };
   BOOKSTORE_CRASH_BEFORE(kVault);
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows, pool_.query(kInsertCards,
-                                   {column(&NewCard::token), column(&NewCard::order_id),
-                                    column([](const NewCard& card) { return card.epoch.attempt; }),
-                                    column([](const NewCard& card) { return card.epoch.restart; }),
-                                    column([](const NewCard& card) { return Bytes{card.sealed}; }),
-                                    column(&NewCard::provider_token), column(&NewCard::refusal),
-                                    column(&NewCard::brand), column(&NewCard::last4),
-                                    column([](const NewCard& card) { return Bytes{card.clock}; })},
-                                   deadline));
+      const auto rows,
+      pool_.query(kInsertCards,
+                  {column(&NewCard::token), column(&NewCard::order_id),
+                   column([](const NewCard& card) { return card.epoch.attempt; }),
+                   column([](const NewCard& card) { return card.epoch.restart; }),
+                   column([](const NewCard& card) { return Bytes{card.sealed}; }),
+                   column(&NewCard::provider_token), column(&NewCard::decline_code),
+                   column(&NewCard::brand), column(&NewCard::last4),
+                   column([](const NewCard& card) { return Bytes{card.clock}; })},
+                  deadline));
   BOOKSTORE_CRASH_AFTER(kVault);
   std::set<std::string> inserted;
   for (const Row& row : rows) inserted.insert(row.text("token"));
@@ -224,7 +228,7 @@ absl::StatusOr<StoredCard> Vault::read(const std::string& token, base::Deadline 
   if (rows.empty()) return absl::NotFoundError("the vault has no card for this token");
   BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Secret plain,
                              crypto::open(key_.reveal(), rows[0].bytes("sealed"),
-                                          owner_of(token, rows[0].text("order_id"))));
+                                          associated_data(token, rows[0].text("order_id"))));
   base::ByteReader reader(plain.reveal());
   const uint8_t version = reader.u8();
   StoredCard card;
@@ -232,7 +236,8 @@ absl::StatusOr<StoredCard> Vault::read(const std::string& token, base::Deadline 
   card.expiry_month = reader.u32();
   card.expiry_year = reader.u32();
   card.holder_name = crypto::Secret(reader.string());
-  if (version != 1 || !reader.finished()) return absl::DataLossError("the decrypted card has an invalid format");
+  if (version != 1 || !reader.finished())
+    return absl::DataLossError("the decrypted card has an invalid format");
   return card;
 }
 

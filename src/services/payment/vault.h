@@ -31,10 +31,10 @@ struct TokeniseCall {
 };
 
 struct TokeniseReply {
-  std::string token;  // Empty if the card was declined.
-  std::string refusal;  // Empty if the card was accepted.
+  std::string token;         // Empty if the card was declined.
+  std::string decline_code;  // Empty if the card was accepted.
   std::string brand;
-  std::string last4;  // Empty if the input is not a card number.
+  std::string last4;             // Empty if the input is not a card number.
   causality::VectorClock clock;  // The order's clock after the reply's send event.
   std::vector<causality::Event> events;
 };
@@ -78,16 +78,16 @@ class Vault {
     std::string order_id;
     causality::Epoch epoch;
     std::string sealed = {};  // Ciphertext; empty for a declined card.
-    std::optional<std::string> provider_token = {}, refusal = {};
+    std::optional<std::string> provider_token = {}, decline_code = {};
     std::string brand, last4;
     std::string clock;
   };
   // Returns the stored result for the call's order and epoch, and advances its clock. Returns
   // nullopt if there is none.
-  absl::StatusOr<std::optional<TokeniseReply>> repeat(const TokeniseCall& call,
+  absl::StatusOr<std::optional<TokeniseReply>> replay(const TokeniseCall& call,
                                                       base::Deadline deadline);
   // Returns false if a row for the call's order and epoch already exists.
-  absl::StatusOr<bool> insert(const TokeniseCall& call, const TokeniseAnswer& judged,
+  absl::StatusOr<bool> insert(const TokeniseCall& call, const TokeniseResponse& validation,
                               const TokeniseReply& reply, base::Deadline deadline);
   // Inserts the cards of concurrent calls in one transaction. Returns for each whether it was new.
   absl::StatusOr<std::vector<bool>> insert_all(std::span<const NewCard* const> cards,

@@ -7,7 +7,7 @@
 namespace bookstore::payment {
 namespace {
 
-constexpr base::DurationMs kSweepMs = 10'000;
+constexpr base::DurationMs kSweepTimeoutMs = 10'000;
 
 // SKIP LOCKED leaves a row that a Tokenise retry has locked for the next sweep. An order in the
 // state `received` does not reference its card yet, so the card is kept regardless of its age;
@@ -31,30 +31,31 @@ constexpr postgres::Statement kSweep{
 }  // namespace
 
 VaultSweeper::VaultSweeper(postgres::Pool& pool, Config config) : pool_(pool), config_(config) {
-  task_.start({.initial_delay_ms = config.every_ms},
+  task_.start({.initial_delay_ms = config.interval_ms},
               [this](std::stop_token) { return scheduled_sweep(); });
 }
 
 void VaultSweeper::payment_ended() {
-  task_.wake(config_.after_end_ms);
+  task_.wake(config_.wake_delay_ms);
 }
 
-absl::StatusOr<VaultSweeper::Swept> VaultSweeper::sweep(base::Deadline deadline) {
-  Swept all;
+absl::StatusOr<VaultSweeper::SweepResult> VaultSweeper::sweep(base::Deadline deadline) {
+  SweepResult all;
   for (;;) {
     BOOKSTORE_CRASH_BEFORE(kVaultSweep);
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto rows,
-        pool_.query(kSweep, {static_cast<double>(config_.unnamed_ms), config_.rows_max}, deadline));
+        pool_.query(kSweep, {static_cast<double>(config_.unreferenced_ttl_ms), config_.rows_max},
+                    deadline));
     const int64_t ended = rows[0].int64("ended");
-    const int64_t unnamed = rows[0].int64("unnamed");
+    const int64_t unreferenced = rows[0].int64("unnamed");
     if (ended > 0) BOOKSTORE_CRASH_AFTER(kVaultSweep);
     all.ended += static_cast<uint64_t>(ended);
-    all.unnamed += static_cast<uint64_t>(unnamed);
+    all.unreferenced += static_cast<uint64_t>(unreferenced);
     const std::lock_guard lock(mutex_);
     counters_.swept.ended += static_cast<uint64_t>(ended);
-    counters_.swept.unnamed += static_cast<uint64_t>(unnamed);
-    if (ended + unnamed < config_.rows_max || task_.stop_requested()) return all;
+    counters_.swept.unreferenced += static_cast<uint64_t>(unreferenced);
+    if (ended + unreferenced < config_.rows_max || task_.stop_requested()) return all;
   }
 }
 
@@ -66,8 +67,8 @@ VaultSweeper::Counters VaultSweeper::counters() const {
 // Returns the delay until the next sweep. The interval is measured from start to start.
 base::DurationMs VaultSweeper::scheduled_sweep() {
   const base::Clock& clock = pool_.clock();
-  const base::SteadyMs next_ms = clock.steady_ms() + config_.every_ms;
-  if (const auto swept = sweep(base::Deadline::after(clock, kSweepMs)); !swept.ok()) {
+  const base::SteadyMs next_ms = clock.steady_ms() + config_.interval_ms;
+  if (const auto swept = sweep(base::Deadline::after(clock, kSweepTimeoutMs)); !swept.ok()) {
     const std::lock_guard lock(mutex_);
     ++counters_.failures;
     telemetry::log(telemetry::Level::kWarning, "vault_sweep_failed",

@@ -21,20 +21,20 @@ namespace bookstore::payment {
 class VaultSweeper {
  public:
   struct Config {
-    base::DurationMs every_ms = 10'000;
+    base::DurationMs interval_ms = 10'000;
     // Delay from payment_ended() to the sweep. The order's terminal state reaches the database
     // shortly after the payment ends, and payments that end during the delay share one sweep.
-    base::DurationMs after_end_ms = 1'000;
-    base::DurationMs unnamed_ms = 3'600'000;
+    base::DurationMs wake_delay_ms = 1'000;
+    base::DurationMs unreferenced_ttl_ms = 3'600'000;
     int64_t rows_max = 256;  // Maximum rows deleted per transaction.
   };
   // Numbers of deleted cards.
-  struct Swept {
-    uint64_t ended = 0;  // Cards of orders in a terminal state.
-    uint64_t unnamed = 0;  // Cards that no order referenced.
+  struct SweepResult {
+    uint64_t ended = 0;         // Cards of orders in a terminal state.
+    uint64_t unreferenced = 0;  // Cards that no order referenced.
   };
   struct Counters {
-    Swept swept;
+    SweepResult swept;
     // Failed background sweeps.
     uint64_t failures = 0;
   };
@@ -47,7 +47,7 @@ class VaultSweeper {
   void payment_ended();
   // Deletes eligible cards in batches until none remain, and returns their numbers. Blocks on the
   // database.
-  absl::StatusOr<Swept> sweep(base::Deadline deadline);
+  absl::StatusOr<SweepResult> sweep(base::Deadline deadline);
   Counters counters() const;
 
  private:

@@ -32,33 +32,33 @@ class VaultSweeperTest : public PaymentFixture {
     sql(kOrder, {order, state, token});
     return token;
   }
-  bool there(const std::string& token) {
+  bool card_exists(const std::string& token) {
     return !sql({"SELECT FROM payment.vault WHERE token = $1"}, {token}).empty();
   }
   void make_old(const std::string& token) {
     sql({"UPDATE payment.vault SET created_at = now() - interval '61 minutes' WHERE token = $1"},
         {token});
   }
-  static VaultSweeper::Config by_hand() { return {.every_ms = 3'600'000, .rows_max = 3}; }
+  static VaultSweeper::Config manual_config() { return {.interval_ms = 3'600'000, .rows_max = 3}; }
 };
 
 TEST_F(VaultSweeperTest, DeletesCardOnlyWhenOrderIsTerminal) {
-  std::vector<std::string> kept, gone;
+  std::vector<std::string> kept, deleted;
   for (const char* state :
        {"received", "in_review", "submitting", "accepted", "executing", "needs_attention"}) {
     kept.push_back(card_of_order_in(state));
     make_old(kept.back());  // The age of a referenced card is irrelevant.
   }
   for (const char* state : {"rejected", "completed", "failed", "canceled"}) {
-    for (int i = 0; i < 2; ++i) gone.push_back(card_of_order_in(state));
+    for (int i = 0; i < 2; ++i) deleted.push_back(card_of_order_in(state));
   }
-  VaultSweeper sweeper(*pool_, by_hand());
+  VaultSweeper sweeper(*pool_, manual_config());
   const auto swept = sweeper.sweep(deadline());
   ASSERT_TRUE(swept.ok()) << swept.status();
   EXPECT_EQ(swept->ended, 8u);
-  EXPECT_EQ(swept->unnamed, 0u);
-  for (const auto& token : kept) EXPECT_TRUE(there(token));
-  for (const auto& token : gone) EXPECT_FALSE(there(token));
+  EXPECT_EQ(swept->unreferenced, 0u);
+  for (const auto& token : kept) EXPECT_TRUE(card_exists(token));
+  for (const auto& token : deleted) EXPECT_FALSE(card_exists(token));
   EXPECT_EQ(sweeper.sweep(deadline())->ended, 0u);
   EXPECT_EQ(sweeper.counters().swept.ended, 8u);
 }
@@ -74,39 +74,39 @@ TEST_F(VaultSweeperTest, DeletesUnreferencedCardAfterOneHour) {
   sql(kOrder, {order, "accepted", "the later one"});
   // This order is still being checked and references no card yet. Its card is kept at any age.
   const std::string checked = new_order();
-  const std::string unnamed = vault_card(checked);
-  make_old(unnamed);
+  const std::string unreferenced = vault_card(checked);
+  make_old(unreferenced);
   sql(kOrder, {checked, "received", ""});
-  VaultSweeper sweeper(*pool_, by_hand());
+  VaultSweeper sweeper(*pool_, manual_config());
   const auto swept = sweeper.sweep(deadline());
   ASSERT_TRUE(swept.ok()) << swept.status();
   EXPECT_EQ(swept->ended, 0u);
-  EXPECT_EQ(swept->unnamed, 2u);
-  EXPECT_TRUE(there(young));
-  EXPECT_FALSE(there(old));
-  EXPECT_FALSE(there(earlier));
-  EXPECT_TRUE(there(unnamed));
+  EXPECT_EQ(swept->unreferenced, 2u);
+  EXPECT_TRUE(card_exists(young));
+  EXPECT_FALSE(card_exists(old));
+  EXPECT_FALSE(card_exists(earlier));
+  EXPECT_TRUE(card_exists(unreferenced));
 }
 
 TEST_F(VaultSweeperTest, EndedPaymentTriggersSweep) {
-  VaultSweeper sweeper(*pool_, {.every_ms = 3'600'000, .after_end_ms = 1});
+  VaultSweeper sweeper(*pool_, {.interval_ms = 3'600'000, .wake_delay_ms = 1});
   Payments payments(*pool_, *sandbox_, {.payment_ended = [&] { sweeper.payment_ended(); }});
   const std::string order = new_order();
   const std::string token = vault_card(order);
   sql(kOrder, {order, "completed", token});
   const OrderCall call{order, token, {"EUR", 2599}, {}};
-  ASSERT_TRUE(payments.call(Ask::kPrepare, 1, {call}, deadline()).ok());
-  EXPECT_TRUE(there(token));
-  ASSERT_TRUE(payments.call(Ask::kCommit, 1, {call}, deadline()).ok());
-  const auto by = deadline();
-  while (there(token)) ASSERT_FALSE(by.passed(clock_));
+  ASSERT_TRUE(payments.call(Phase::kPrepare, 1, {call}, deadline()).ok());
+  EXPECT_TRUE(card_exists(token));
+  ASSERT_TRUE(payments.call(Phase::kCommit, 1, {call}, deadline()).ok());
+  const auto expiry = deadline();
+  while (card_exists(token)) ASSERT_FALSE(expiry.passed(clock_));
 }
 
 TEST_F(VaultSweeperTest, CountsFailuresAndContinuesWhenDatabaseIsDown) {
-  postgres::Pool nowhere({"host=/nonexistent", 1}, clock_);
-  VaultSweeper sweeper(nowhere, {.every_ms = 1});
-  const auto by = deadline();
-  while (sweeper.counters().failures < 2) ASSERT_FALSE(by.passed(clock_));
+  postgres::Pool unreachable({"host=/nonexistent", 1}, clock_);
+  VaultSweeper sweeper(unreachable, {.interval_ms = 1});
+  const auto expiry = deadline();
+  while (sweeper.counters().failures < 2) ASSERT_FALSE(expiry.passed(clock_));
 }
 
 }  // namespace

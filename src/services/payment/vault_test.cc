@@ -17,27 +17,28 @@ using ::testing::Not;
 constexpr char kNumber[] = "4242424242424242";
 
 // A provider whose calls all fail with UNAVAILABLE.
-class SilentProvider final : public Provider {
+class UnavailableProvider final : public Provider {
  public:
-  absl::StatusOr<TokeniseAnswer> tokenise(const Card&, std::string_view, base::Deadline) override {
+  absl::StatusOr<TokeniseResponse> tokenise(const Card&, std::string_view,
+                                            base::Deadline) override {
     return absl::UnavailableError("provider is down");
   }
-  absl::StatusOr<ProviderAnswer> authorise(const std::string&, const base::Money&,
+  absl::StatusOr<ProviderResponse> authorise(const std::string&, const base::Money&,
+                                             const std::string&, base::Deadline) override {
+    return absl::UnavailableError("provider is down");
+  }
+  absl::StatusOr<ProviderResponse> capture(const std::string&, const base::Money&,
                                            const std::string&, base::Deadline) override {
     return absl::UnavailableError("provider is down");
   }
-  absl::StatusOr<ProviderAnswer> capture(const std::string&, const base::Money&, const std::string&,
-                                         base::Deadline) override {
+  absl::StatusOr<ProviderResponse> void_authorisation(const std::string&, const std::string&,
+                                                      base::Deadline) override {
     return absl::UnavailableError("provider is down");
   }
-  absl::StatusOr<ProviderAnswer> void_authorisation(const std::string&, const std::string&,
-                                                    base::Deadline) override {
+  absl::StatusOr<ProviderResponse> lookup(const std::string&, base::Deadline) override {
     return absl::UnavailableError("provider is down");
   }
-  absl::StatusOr<ProviderAnswer> lookup(const std::string&, base::Deadline) override {
-    return absl::UnavailableError("provider is down");
-  }
-  absl::StatusOr<ProviderAnswer> cancel(const std::string&, base::Deadline) override {
+  absl::StatusOr<ProviderResponse> cancel(const std::string&, base::Deadline) override {
     return absl::UnavailableError("provider is down");
   }
 };
@@ -118,10 +119,10 @@ TEST_F(VaultTest, CheckKeyRejectsDifferentPlatformKey) {
 
 TEST_F(VaultTest, DeclineIsReturnedAndStored) {
   const std::string order = new_order();
-  const auto refused = tokenise(order, "4000000000000127");
-  EXPECT_EQ(refused.refusal, "incorrect_cvc");
-  EXPECT_EQ(refused.token, "");
-  EXPECT_EQ(tokenise(order, "4000000000000127").refusal, "incorrect_cvc");
+  const auto declined = tokenise(order, "4000000000000127");
+  EXPECT_EQ(declined.decline_code, "incorrect_cvc");
+  EXPECT_EQ(declined.token, "");
+  EXPECT_EQ(tokenise(order, "4000000000000127").decline_code, "incorrect_cvc");
   EXPECT_EQ(sql({"SELECT count(*) AS n FROM payment.vault"})[0].int64("n"), 1);
 }
 
@@ -140,8 +141,8 @@ TEST_F(VaultTest, RetryReturnsSameTokenAndContinuesClock) {
 TEST_F(VaultTest, RetrySucceedsWhileProviderIsUnavailable) {
   const std::string order = new_order();
   const std::string token = tokenise(order).token;
-  SilentProvider silent;
-  vault_ = make('p', silent);
+  UnavailableProvider unavailable;
+  vault_ = make('p', unavailable);
   EXPECT_EQ(tokenise(order).token, token);
   const auto first_call = vault_->tokenise({.order_id = new_order(),
                                             .epoch = {1, 0},

@@ -19,16 +19,16 @@ namespace bookstore::suggestions {
 class Recommender {
  public:
   // `pool` and `store` must outlive the recommender.
-  Recommender(postgres::Pool& pool, Store& store, CoPurchaseRule co_purchase = {},
-              RankingRule ranking = {})
-      : pool_(pool), store_(store), purchases_(pool, co_purchase), rule_(ranking) {}
+  Recommender(postgres::Pool& pool, Store& store, CoPurchaseConfig co_purchase = {},
+              RankingConfig ranking = {})
+      : pool_(pool), store_(store), purchases_(pool, co_purchase), config_(ranking) {}
 
-  struct Question {
+  struct Query {
     std::vector<std::string> books;  // The cart, or the book whose page is shown. May be empty.
-    std::string customer_id;  // From a verified token. Empty for an anonymous shopper.
+    std::string customer_id;         // From a verified token. Empty for an anonymous shopper.
     // If true, the customer's past purchases are used as anchors. They are always excluded from the
     // result.
-    bool by_history = false;
+    bool use_history = false;
     size_t limit = 0;
   };
   // Returns up to `limit` books, best first. Excludes the query's books, the customer's past
@@ -37,8 +37,7 @@ class Recommender {
   // Fails with NOT_FOUND `unknown_book` if none of the query's books is in the catalogue, and with
   // the retryable UNAVAILABLE `not_indexed` if no anchor has an embedding yet and no other source
   // has candidates.
-  absl::StatusOr<std::vector<Suggestion>> suggest(const Question& question,
-                                                  base::Deadline deadline);
+  absl::StatusOr<std::vector<Suggestion>> suggest(const Query& query, base::Deadline deadline);
   // Returns the books that are in stock. Used to revalidate cached replies.
   absl::StatusOr<std::set<std::string>> sellable(const std::vector<std::string>& book_ids,
                                                  base::Deadline deadline) {
@@ -49,7 +48,7 @@ class Recommender {
   postgres::Pool& pool_;
   Store& store_;
   PurchaseStore purchases_;
-  const RankingRule rule_;
+  const RankingConfig config_;
 };
 
 }  // namespace bookstore::suggestions

@@ -14,17 +14,18 @@ namespace {
 namespace api = contracts::suggestions;
 
 // The HTTP API allows 200 characters, each of at most four bytes.
-constexpr size_t kQuestionBytesMax = 800;
+constexpr size_t kQueryBytesMax = 800;
 // Searches slower than this are noticeable to shoppers and are logged.
 constexpr base::DurationMs kSlowMs = 200;
-constexpr base::DurationMs kSlowEveryMs = 5'000;
+constexpr base::DurationMs kSlowLogIntervalMs = 5'000;
 
 absl::Status check(const api::SearchRequest& request) {
   if (request.limit() < 1 || request.limit() > VectorSearch::kNearestMax)
-    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_limit", "limit must be 1 to 100");
-  if (request.question().empty() || request.question().size() > kQuestionBytesMax)
-    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_query",
-                       "the query must be 1 to 800 bytes long");
+    return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_limit",
+                           "limit must be 1 to 100");
+  if (request.query().empty() || request.query().size() > kQueryBytesMax)
+    return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_query",
+                           "the query must be 1 to 800 bytes long");
   return absl::OkStatus();
 }
 
@@ -40,17 +41,17 @@ catalogue::Filters filters_of(const api::SearchRequest& request) {
 
 }  // namespace
 
-SearchService::SearchService(Config config, std::vector<QuestionModel> models,
+SearchService::SearchService(Config config, std::vector<QueryModel> models,
                              const base::Clock& clock, telemetry::Registry& metrics)
     : models_(std::move(models)),
       clock_(clock),
-      vectors_(config.vectors),
-      asked_(metrics.counter("bookstore_suggestions_search_queries_total",
-                             "Search queries, including embedding cache hits.")),
-      encode_ms_(metrics.histogram("bookstore_suggestions_query_embedding_duration_seconds",
-                                   "Time to embed a search query on a cache miss.")),
-      search_ms_(metrics.histogram("bookstore_suggestions_vector_search_duration_seconds",
-                                   "Time to find the books nearest to a search query.")) {
+      query_cache_(config.query_cache),
+      queries_(metrics.counter("bookstore_suggestions_search_queries_total",
+                               "Search queries, including embedding cache hits.")),
+      encode_seconds_(metrics.histogram("bookstore_suggestions_query_embedding_duration_seconds",
+                                        "Time to embed a search query on a cache miss.")),
+      search_seconds_(metrics.histogram("bookstore_suggestions_vector_search_duration_seconds",
+                                        "Time to find the books nearest to a search query.")) {
   BOOKSTORE_CHECK(!models_.empty());
 }
 
@@ -64,24 +65,24 @@ absl::StatusOr<SearchService::SearchReply> SearchService::search(const rpc::Serv
                                                                  const SearchRequest& request) {
   BOOKSTORE_RETURN_IF_ERROR(check(request));
   auto model = std::find_if(models_.begin(), models_.end(),
-                            [](const QuestionModel& each) { return each.complete(); });
+                            [](const QueryModel& each) { return each.complete(); });
   const bool complete = model != models_.end();
   if (!complete) model = models_.begin();
-  const std::vector<float> vector = vector_of(*model, request.question());
+  const std::vector<float> vector = embed_query(*model, request.query());
   const base::SteadyMs started_ms = clock_.steady_ms();
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto near,
+      const auto hits,
       model->vectors->nearest(vector, filters_of(request), request.limit(), call.deadline()));
-  const base::DurationMs took_ms = clock_.steady_ms() - started_ms;
-  search_ms_.observe(static_cast<double>(took_ms) / 1'000);
-  if (took_ms > kSlowMs) {
-    telemetry::Throttle("search_slow", "", kSlowEveryMs)
-        .log(telemetry::Level::kWarning, {{"ms", std::to_string(took_ms)},
+  const base::DurationMs duration_ms = clock_.steady_ms() - started_ms;
+  search_seconds_.observe(static_cast<double>(duration_ms) / 1'000);
+  if (duration_ms > kSlowMs) {
+    telemetry::Throttle("search_slow", "", kSlowLogIntervalMs)
+        .log(telemetry::Level::kWarning, {{"ms", std::to_string(duration_ms)},
                                           {"mode", model->vectors->indexed() ? "index" : "scan"},
                                           {"model", model->vectors->model_revision()}});
   }
   SearchReply reply;
-  for (const Near& hit : near) {
+  for (const Neighbour& hit : hits) {
     auto* out = reply.add_hits();
     out->set_book_id(hit.book_id);
     out->set_similarity(hit.similarity);
@@ -90,13 +91,12 @@ absl::StatusOr<SearchService::SearchReply> SearchService::search(const rpc::Serv
   return reply;
 }
 
-std::vector<float> SearchService::vector_of(const QuestionModel& model,
-                                            const std::string& question) {
-  asked_.increment();
-  return vectors_.get(model.vectors->model_revision(), question, [&](const std::string& text) {
+std::vector<float> SearchService::embed_query(const QueryModel& model, const std::string& query) {
+  queries_.increment();
+  return query_cache_.get(model.vectors->model_revision(), query, [&](const std::string& text) {
     const base::SteadyMs started_ms = clock_.steady_ms();
     auto vector = model.encode(text);
-    encode_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
+    encode_seconds_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
     return vector;
   });
 }

@@ -15,7 +15,7 @@
 namespace bookstore::suggestions {
 
 // A model that can serve search queries, together with its stored embeddings.
-struct QuestionModel {
+struct QueryModel {
   // Embeds a query. Must be thread-safe.
   std::function<std::vector<float>(const std::string&)> encode;
   const VectorSearch* vectors = nullptr;
@@ -33,10 +33,10 @@ class SearchService {
  public:
   struct Config {
     // Cache of query embeddings (1.5 kB each). Paging and popular searches repeat queries.
-    embedding::VectorCache::Limits vectors = {.entries_max = 10'000, .bytes_max = 24u << 20};
+    embedding::VectorCache::Limits query_cache = {.entries_max = 10'000, .bytes_max = 24u << 20};
   };
   // `models` lists the current model first, then older ones. It must not be empty.
-  SearchService(Config config, std::vector<QuestionModel> models, const base::Clock& clock,
+  SearchService(Config config, std::vector<QueryModel> models, const base::Clock& clock,
                 telemetry::Registry& metrics);
 
   void register_on(rpc::Server& server);
@@ -46,14 +46,14 @@ class SearchService {
   using SearchReply = contracts::suggestions::SearchReply;
 
   absl::StatusOr<SearchReply> search(const rpc::ServerCall& call, const SearchRequest& request);
-  std::vector<float> vector_of(const QuestionModel& model, const std::string& question);
+  std::vector<float> embed_query(const QueryModel& model, const std::string& query);
 
-  const std::vector<QuestionModel> models_;
+  const std::vector<QueryModel> models_;
   const base::Clock& clock_;
-  embedding::VectorCache vectors_;
-  telemetry::Counter& asked_;
-  telemetry::Histogram& encode_ms_;
-  telemetry::Histogram& search_ms_;
+  embedding::VectorCache query_cache_;
+  telemetry::Counter& queries_;
+  telemetry::Histogram& encode_seconds_;
+  telemetry::Histogram& search_seconds_;
 };
 
 }  // namespace bookstore::suggestions

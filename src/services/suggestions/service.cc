@@ -17,27 +17,27 @@ namespace api = contracts::suggestions;
 constexpr uint32_t kLimitMax = 20;
 constexpr int kCartMax = 100;  // Maximum number of lines in a checkout.
 constexpr size_t kCustomerIdMax = 64;
-constexpr size_t kKeptCartMax = 8;  // Larger carts rarely repeat and are not cached.
+constexpr size_t kCachedCartMax = 8;  // Larger carts rarely repeat and are not cached.
 
 absl::Status check_limit(uint32_t limit) {
   if (limit >= 1 && limit <= kLimitMax) return absl::OkStatus();
-  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_limit", "limit must be 1 to 20");
+  return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_limit", "limit must be 1 to 20");
 }
 
 absl::Status bad_book_id() {
-  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_book_id",
-                     "a book id must be 1 to 64 letters, digits or _.-");
+  return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_book_id",
+                         "a book id must be 1 to 64 letters, digits or _.-");
 }
 
-telemetry::Counter& answers(telemetry::Registry& metrics, const char* result) {
+telemetry::Counter& request_counter(telemetry::Registry& metrics, const char* result) {
   return metrics.counter("bookstore_suggestions_requests_total",
                          "Recommendation requests, by result.", {{"result", result}});
 }
 
 absl::Status check_customer(const std::string& customer_id) {
   if (customer_id.size() <= kCustomerIdMax) return absl::OkStatus();
-  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_customer_id",
-                     "a customer id must be at most 64 characters");
+  return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_customer_id",
+                         "a customer id must be at most 64 characters");
 }
 
 api::Reason::Kind kind_of(Reason::Kind kind) {
@@ -72,7 +72,7 @@ api::SuggestReply reply_of(std::vector<Suggestion> suggestions) {
     out->set_title(std::move(suggestion.book.title));
     for (std::string& author : suggestion.book.authors) out->add_authors(std::move(author));
     out->set_score(suggestion.score);
-    out->set_reason(sentence(suggestion.reason));
+    out->set_reason(format_reason(suggestion.reason));
     fill(std::move(suggestion.reason), *out->mutable_because());
   }
   return reply;
@@ -86,14 +86,15 @@ Service::Service(Config config, Store& store, Recommender recommender, const bas
       recommender_(std::move(recommender)),
       clock_(clock),
       carts_({.lifetime_ms = config.order_lifetime_ms, .capacity = config.orders_max}),
-      answers_({.lifetime_ms = config.answers_kept_ms, .capacity = config.answers_max}),
-      answered_(answers(metrics, "ok")),
-      empty_(answers(metrics, "empty")),
-      failed_(answers(metrics, "failed")),
-      search_ms_(metrics.histogram("bookstore_suggestions_recommend_duration_seconds",
-                                   "Time to retrieve and rank recommendations on a cache miss.")) {
-  telemetry::Gauge& orders =
-      metrics.gauge("bookstore_suggestions_orders", "Orders whose cart is held in memory for Suggest.");
+      reply_cache_({.lifetime_ms = config.cache_lifetime_ms, .capacity = config.cache_entries_max}),
+      succeeded_(request_counter(metrics, "ok")),
+      empty_(request_counter(metrics, "empty")),
+      failed_(request_counter(metrics, "failed")),
+      recommend_seconds_(
+          metrics.histogram("bookstore_suggestions_recommend_duration_seconds",
+                            "Time to retrieve and rank recommendations on a cache miss.")) {
+  telemetry::Gauge& orders = metrics.gauge("bookstore_suggestions_orders",
+                                           "Orders whose cart is held in memory for Suggest.");
   metrics.on_collect([this, &orders] { orders.set(static_cast<double>(carts_.size())); });
 }
 
@@ -124,7 +125,8 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call,
                                                  const InitRequest& request) {
   BOOKSTORE_RETURN_IF_ERROR(rpc::check_same_order(call, request.order()));
   if (request.book_ids().empty() || request.book_ids_size() > kCartMax) {
-    return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_cart", "a cart must have 1 to 100 books");
+    return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_cart",
+                           "a cart must have 1 to 100 books");
   }
   BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
   Cart cart{.books = {}, .customer_id = request.customer_id()};
@@ -133,9 +135,9 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call,
     if (!base::valid_book_id(id)) return bad_book_id();
     if (seen.insert(id).second) cart.books.push_back(id);
   }
-  const bool kept = carts_.put(rpc::key_text(request.order()),
-                               std::make_shared<const Cart>(std::move(cart)), clock_.steady_ms());
-  if (!kept) return rpc::too_many_orders();
+  const bool cached = carts_.put(rpc::key_text(request.order()),
+                                 std::make_shared<const Cart>(std::move(cart)), clock_.steady_ms());
+  if (!cached) return rpc::too_many_orders();
   return InitReply();
 }
 
@@ -145,12 +147,12 @@ absl::StatusOr<Service::SuggestReply> Service::suggest(const rpc::ServerCall& ca
   BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
   const auto cart = carts_.find(rpc::key_text(request.order()), clock_.steady_ms());
   if (!cart) return rpc::unknown_order();
-  const Cart& known = **cart;
-  return answer({.books = known.books,
-                 .customer_id = known.customer_id,
-                 .by_history = true,
-                 .limit = request.limit()},
-                call.deadline());
+  const Cart& stored_cart = **cart;
+  return cached_reply({.books = stored_cart.books,
+                       .customer_id = stored_cart.customer_id,
+                       .use_history = true,
+                       .limit = request.limit()},
+                      call.deadline());
 }
 
 absl::StatusOr<Service::SuggestReply> Service::similar(const rpc::ServerCall& call,
@@ -158,43 +160,43 @@ absl::StatusOr<Service::SuggestReply> Service::similar(const rpc::ServerCall& ca
   BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
   BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
   if (!base::valid_book_id(request.book_id())) return bad_book_id();
-  return answer({.books = {request.book_id()},
-                 .customer_id = request.customer_id(),
-                 .by_history = false,
-                 .limit = request.limit()},
-                call.deadline());
+  return cached_reply({.books = {request.book_id()},
+                       .customer_id = request.customer_id(),
+                       .use_history = false,
+                       .limit = request.limit()},
+                      call.deadline());
 }
 
 absl::StatusOr<Service::SuggestReply> Service::recommend(const rpc::ServerCall& call,
                                                          const RecommendRequest& request) {
   BOOKSTORE_RETURN_IF_ERROR(check_limit(request.limit()));
   BOOKSTORE_RETURN_IF_ERROR(check_customer(request.customer_id()));
-  return search({.books = {},
-                 .customer_id = request.customer_id(),
-                 .by_history = true,
-                 .limit = request.limit()},
-                call.deadline());
+  return compute_reply({.books = {},
+                        .customer_id = request.customer_id(),
+                        .use_history = true,
+                        .limit = request.limit()},
+                       call.deadline());
 }
 
 // Serves small anonymous carts from the cache. Popular books are in many carts, and computing
 // recommendations is the most expensive part of a checkout.
-absl::StatusOr<Service::SuggestReply> Service::answer(const Recommender::Question& question,
-                                                      base::Deadline deadline) {
-  if (!question.customer_id.empty() || question.books.size() > kKeptCartMax) {
-    return search(question, deadline);
+absl::StatusOr<Service::SuggestReply> Service::cached_reply(const Recommender::Query& query,
+                                                            base::Deadline deadline) {
+  if (!query.customer_id.empty() || query.books.size() > kCachedCartMax) {
+    return compute_reply(query, deadline);
   }
-  std::string key = std::to_string(question.limit);
-  for (const std::string& book_id : question.books) key += ' ' + book_id;
-  const auto kept = answers_.find(key, clock_.steady_ms());
-  if (kept && still_sellable(**kept, deadline)) {
-    ((*kept)->suggestions().empty() ? empty_ : answered_).increment();
-    return **kept;
+  std::string key = std::to_string(query.limit);
+  for (const std::string& book_id : query.books) key += ' ' + book_id;
+  const auto cached = reply_cache_.find(key, clock_.steady_ms());
+  if (cached && still_sellable(**cached, deadline)) {
+    ((*cached)->suggestions().empty() ? empty_ : succeeded_).increment();
+    return **cached;
   }
-  auto found = search(question, deadline);
+  auto found = compute_reply(query, deadline);
   if (found.ok()) {
     // A full cache is harmless: the reply is computed again next time.
     static_cast<void>(
-        answers_.put(key, std::make_shared<const SuggestReply>(*found), clock_.steady_ms()));
+        reply_cache_.put(key, std::make_shared<const SuggestReply>(*found), clock_.steady_ms()));
   }
   return found;
 }
@@ -207,16 +209,16 @@ bool Service::still_sellable(const SuggestReply& reply, base::Deadline deadline)
   return sellable.ok() && sellable->size() == book_ids.size();
 }
 
-absl::StatusOr<Service::SuggestReply> Service::search(const Recommender::Question& question,
-                                                      base::Deadline deadline) {
+absl::StatusOr<Service::SuggestReply> Service::compute_reply(const Recommender::Query& query,
+                                                             base::Deadline deadline) {
   const base::SteadyMs started_ms = clock_.steady_ms();
-  auto found = recommender_.suggest(question, deadline);
-  search_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
+  auto found = recommender_.suggest(query, deadline);
+  recommend_seconds_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
   if (!found.ok()) {
     if (!absl::IsNotFound(found.status())) failed_.increment();
     return found.status();
   }
-  (found->empty() ? empty_ : answered_).increment();
+  (found->empty() ? empty_ : succeeded_).increment();
   return reply_of(*std::move(found));
 }
 

@@ -23,11 +23,11 @@ class Service {
  public:
   struct Config {
     base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
-    size_t orders_max = 100'000;  // Init is rejected at this limit.
+    size_t orders_max = 100'000;                  // Init is rejected at this limit.
     // Lifetime of cached replies for anonymous shoppers. A cached reply is not used if one of its
     // books has sold out, but it may contain outdated book details.
-    base::DurationMs answers_kept_ms = 60'000;
-    size_t answers_max = 2'000;  // At this limit, new replies are not cached.
+    base::DurationMs cache_lifetime_ms = 60'000;
+    size_t cache_entries_max = 2'000;  // At this limit, new replies are not cached.
   };
   Service(Config config, Store& store, Recommender recommender, const base::Clock& clock,
           telemetry::Registry& metrics);
@@ -55,21 +55,21 @@ class Service {
   absl::StatusOr<IndexStatusReply> index_status(const rpc::ServerCall& call);
   absl::StatusOr<SuggestReply> recommend(const rpc::ServerCall& call,
                                          const RecommendRequest& request);
-  absl::StatusOr<SuggestReply> answer(const Recommender::Question& question,
-                                      base::Deadline deadline);
-  absl::StatusOr<SuggestReply> search(const Recommender::Question& question,
-                                      base::Deadline deadline);
+  absl::StatusOr<SuggestReply> cached_reply(const Recommender::Query& query,
+                                            base::Deadline deadline);
+  absl::StatusOr<SuggestReply> compute_reply(const Recommender::Query& query,
+                                             base::Deadline deadline);
   bool still_sellable(const SuggestReply& reply, base::Deadline deadline);
 
   Store& store_;
   Recommender recommender_;
   const base::Clock& clock_;
   base::ExpiringMap<std::shared_ptr<const Cart>> carts_;
-  base::ExpiringMap<std::shared_ptr<const SuggestReply>> answers_;
-  telemetry::Counter& answered_;
+  base::ExpiringMap<std::shared_ptr<const SuggestReply>> reply_cache_;
+  telemetry::Counter& succeeded_;
   telemetry::Counter& empty_;
   telemetry::Counter& failed_;
-  telemetry::Histogram& search_ms_;
+  telemetry::Histogram& recommend_seconds_;
 };
 
 }  // namespace bookstore::suggestions

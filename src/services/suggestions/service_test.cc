@@ -29,13 +29,13 @@ class SuggestionsService : public testing::Test {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     catalogue_.emplace(TestDatabase::shared());
     store_.emplace(TestDatabase::shared().pool(), "model.1");
-    ledger_.emplace(causality::Ledger::Config{.host = "suggestions"}, clock_);
+    registry_.emplace(causality::OrderRegistry::Config{.host = "suggestions"}, clock_);
     service_.emplace(Service::Config{}, *store_,
                      Recommender(TestDatabase::shared().pool(), *store_), clock_, metrics_);
-    server_.emplace(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_, &*ledger_);
+    server_.emplace(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_, &*registry_);
     service_->register_on(*server_);
     search_.emplace(SearchService::Config{},
-                    std::vector<QuestionModel>{
+                    std::vector<QueryModel>{
                         {.encode = [](const std::string&) { return TestCatalogue::direction(0); },
                          .vectors = &vectors_,
                          .complete = [this] { return complete_.load(); }}},
@@ -52,18 +52,18 @@ class SuggestionsService : public testing::Test {
     index({"gone", "Gone", {"Nobody"}, {}, ""}, 0.05f, /*stock=*/0);
   }
 
-  void index(const Book& book, float lean, int64_t stock = 5) {
+  void index(const Book& book, float tilt, int64_t stock = 5) {
     catalogue_->put(book, stock);
     auto pending = store_->pending("", 100, deadline());
     ASSERT_TRUE(pending.ok()) << pending.status();
     for (const auto& next : *pending) {
       const Store::Embedded row{next.book.id, next.book_revision, text_hash(book_text(next.book)),
-                                TestCatalogue::direction(0, lean)};
+                                TestCatalogue::direction(0, tilt)};
       ASSERT_TRUE(store_->save({&row, 1}, deadline()).ok());
     }
   }
   base::Deadline deadline() const { return base::Deadline::after(clock_, 20'000); }
-  rpc::CallOptions about(const std::string& order_id) {
+  rpc::CallOptions options_for_order(const std::string& order_id) {
     return {.deadline = deadline(), .order = {order_id, {1, 0}, recorder_}};
   }
   static contracts::common::OrderKey key(const std::string& order_id) {
@@ -77,13 +77,13 @@ class SuggestionsService : public testing::Test {
     *request.mutable_order() = key(order_id);
     request.set_issued_at_ms(clock_.wall_ms());
     for (const auto& id : cart) request.add_book_ids(id);
-    return client_->call_and_wait(api::kInit, request, about(order_id)).status();
+    return client_->call_and_wait(api::kInit, request, options_for_order(order_id)).status();
   }
   absl::StatusOr<api::SuggestReply> suggest(const std::string& order_id, uint32_t limit = 5) {
     api::SuggestRequest request;
     *request.mutable_order() = key(order_id);
     request.set_limit(limit);
-    return client_->call_and_wait(api::kSuggest, request, about(order_id));
+    return client_->call_and_wait(api::kSuggest, request, options_for_order(order_id));
   }
   absl::StatusOr<api::SuggestReply> similar(const std::string& book_id, uint32_t limit = 5) {
     api::SimilarRequest request;
@@ -97,8 +97,8 @@ class SuggestionsService : public testing::Test {
     return result;
   }
   static std::string code(const absl::Status& status) {
-    const auto refusal = rpc::refusal_of(status);
-    return refusal ? refusal->code : "none: " + status.ToString();
+    const auto detail = rpc::error_detail_of(status);
+    return detail ? detail->code : "none: " + status.ToString();
   }
 
   base::SystemClock clock_;
@@ -108,7 +108,7 @@ class SuggestionsService : public testing::Test {
       std::make_shared<causality::Recorder>("orchestrator-1");
   std::optional<TestCatalogue> catalogue_;
   std::optional<Store> store_;
-  std::optional<causality::Ledger> ledger_;
+  std::optional<causality::OrderRegistry> registry_;
   std::optional<Service> service_;
   VectorSearch vectors_{TestDatabase::shared().pool(), "model.1"};
   std::atomic<bool> complete_{true};
@@ -158,12 +158,12 @@ TEST_F(SuggestionsService, BookWithoutEmbeddingReturnsRetryableError) {
   const absl::Status status = similar("new").status();
   EXPECT_EQ(status.code(), absl::StatusCode::kUnavailable);
   EXPECT_EQ(code(status), "not_indexed");
-  EXPECT_TRUE(rpc::refusal_of(status)->retryable);
+  EXPECT_TRUE(rpc::error_detail_of(status)->retryable);
 }
 
 TEST_F(SuggestionsService, SearchReturnsNearestBooksMatchingFilters) {
   const auto search = [&](api::SearchRequest request) {
-    request.set_question("desert planets");
+    request.set_query("desert planets");
     request.set_limit(3);
     return client_->call_and_wait(api::kSearch, request, {.deadline = deadline()});
   };
@@ -211,17 +211,17 @@ TEST_F(SuggestionsService, LogsSlowSearch) {
   rpc::Client client({.peer = "x", .addresses = {"127.0.0.1:" + std::to_string(*port)}}, clock_,
                      random_);
   api::SearchRequest request;
-  request.set_question("sand");
+  request.set_query("sand");
   request.set_limit(1);
   ASSERT_TRUE(client.call_and_wait(api::kSearch, request, {.deadline = deadline()}).ok());
   EXPECT_THAT(log.of("search_slow"), ElementsAre("search_slow ms=300 mode=scan model=model.1"));
 }
 
 TEST_F(SuggestionsService, SearchRejectsInvalidQueryOrLimit) {
-  for (const auto& [question, limit] : std::initializer_list<std::pair<std::string, uint32_t>>{
+  for (const auto& [query, limit] : std::initializer_list<std::pair<std::string, uint32_t>>{
            {"", 5}, {std::string(801, 'a'), 5}, {"a", 0}, {"a", 101}}) {
     api::SearchRequest request;
-    request.set_question(question);
+    request.set_query(query);
     request.set_limit(limit);
     EXPECT_EQ(
         client_->call_and_wait(api::kSearch, request, {.deadline = deadline()}).status().code(),

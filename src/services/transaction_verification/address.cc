@@ -53,7 +53,7 @@ void check_fields(const AddressRule* rule, const Address& address, FieldErrors& 
 }  // namespace
 
 FieldErrors check_address(const Address& address) {
-  const PlainCode country(address.country);
+  const NormalisedCode country(address.country);
   FieldErrors errors;
   check_country(country.text(), errors);
   check_fields(find_address_rule(country.text()), address, errors);
@@ -62,9 +62,9 @@ FieldErrors check_address(const Address& address) {
   // case, the address is also accepted if it satisfies the territory's own rule.
   const AddressRule* territory = find_territory(country.text(), trimmed(address.region));
   if (territory == nullptr) return errors;
-  FieldErrors by_its_own_rule;
-  check_fields(territory, address, by_its_own_rule);
-  return by_its_own_rule.empty() ? by_its_own_rule : errors;
+  FieldErrors territory_errors;
+  check_fields(territory, address, territory_errors);
+  return territory_errors.empty() ? territory_errors : errors;
 }
 
 }  // namespace bookstore::transaction_verification

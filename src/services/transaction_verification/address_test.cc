@@ -27,8 +27,8 @@ Texts failures(const Address& address) {
   return texts;
 }
 
-Address at(std::string_view country, std::string_view postal_code, std::string_view city,
-           std::string_view region = "") {
+Address make_address(std::string_view country, std::string_view postal_code, std::string_view city,
+                     std::string_view region = "") {
   return {.line1 = "Market Place 1",
           .line2 = "",
           .city = city,
@@ -40,73 +40,73 @@ Address at(std::string_view country, std::string_view postal_code, std::string_v
 // Addresses as they are written on envelopes.
 TEST(Address, AcceptsRealAddresses) {
   const Address addresses[] = {
-      at("GB", "SW1Y 4JH", "London"),
+      make_address("GB", "SW1Y 4JH", "London"),
       // The city has the same name as the region, or belongs to no region.
-      at("IT", "00186", "Roma"),
-      at("CN", "100006", "Beijing"),
-      at("MX", "06000", "Ciudad de México"),
-      at("IN", "110001", "New Delhi"),
-      at("BR", "01310-100", "São Paulo"),
-      at("RU", "101000", "Moscow"),
-      at("JP", "100-0001", "Tokyo"),
-      at("JP", "100-0001", "", "東京都"),
-      at("AE", "", "Abu Dhabi"),
-      at("AE", "", "", "Sharjah"),
-      at("SG", "018956", ""),
-      at("MO", "", ""),
-      at("MC", "98000", ""),
+      make_address("IT", "00186", "Roma"),
+      make_address("CN", "100006", "Beijing"),
+      make_address("MX", "06000", "Ciudad de México"),
+      make_address("IN", "110001", "New Delhi"),
+      make_address("BR", "01310-100", "São Paulo"),
+      make_address("RU", "101000", "Moscow"),
+      make_address("JP", "100-0001", "Tokyo"),
+      make_address("JP", "100-0001", "", "東京都"),
+      make_address("AE", "", "Abu Dhabi"),
+      make_address("AE", "", "", "Sharjah"),
+      make_address("SG", "018956", ""),
+      make_address("MO", "", ""),
+      make_address("MC", "98000", ""),
       // Countries without postal codes, or where they are rarely used.
-      at("GH", "", "Accra"),
-      at("GH", "GA-183-8164", "Accra"),
-      at("QA", "00000", "Doha"),
-      at("JM", "n/a", "Kingston"),
-      at("CO", "", "Medellín"),
-      at("TR", "", "İzmir"),
+      make_address("GH", "", "Accra"),
+      make_address("GH", "GA-183-8164", "Accra"),
+      make_address("QA", "00000", "Doha"),
+      make_address("JM", "n/a", "Kingston"),
+      make_address("CO", "", "Medellín"),
+      make_address("TR", "", "İzmir"),
       // Countries that lengthened their codes. Both forms are valid.
-      at("PY", "110101", "Limpio"),
-      at("PY", "2160", "San Lorenzo"),
-      at("MM", "0501301", "Mandalay"),
-      at("EG", "4272077", "Cairo"),
-      at("SA", "31411 3215", "Dammam"),
-      at("KZ", "Z05T2H3", "Astana"),
+      make_address("PY", "110101", "Limpio"),
+      make_address("PY", "2160", "San Lorenzo"),
+      make_address("MM", "0501301", "Mandalay"),
+      make_address("EG", "4272077", "Cairo"),
+      make_address("SA", "31411 3215", "Dammam"),
+      make_address("KZ", "Z05T2H3", "Astana"),
       // Country prefixes and alternative spellings.
-      at("LV", "LV-3001", "Jelgava"),
-      at("LV", "3001", "Jelgava"),
-      at("DE", "D-80331", "München"),
-      at("SE", "S-114 55", "Stockholm"),
-      at("SV", "CP 2201", "Santa Ana"),
-      at("ES", "C.P. 28014", "Madrid"),
-      at("NL", "1012jl", "Amsterdam"),
-      at("PL", "00950", "Warszawa"),
-      at("JP", "〒５３０－０００１", "Osaka"),
-      at("ca", "h2y 1c6", "Montréal", "qc"),
-      at("IE", "Dublin 4", "Dublin"),
-      at("IE", "F92 XY00", "Letterkenny"),
-      at(" ee ", "51003", "Tartu"),
+      make_address("LV", "LV-3001", "Jelgava"),
+      make_address("LV", "3001", "Jelgava"),
+      make_address("DE", "D-80331", "München"),
+      make_address("SE", "S-114 55", "Stockholm"),
+      make_address("SV", "CP 2201", "Santa Ana"),
+      make_address("ES", "C.P. 28014", "Madrid"),
+      make_address("NL", "1012jl", "Amsterdam"),
+      make_address("PL", "00950", "Warszawa"),
+      make_address("JP", "〒５３０－０００１", "Osaka"),
+      make_address("ca", "h2y 1c6", "Montréal", "qc"),
+      make_address("IE", "Dublin 4", "Dublin"),
+      make_address("IE", "F92 XY00", "Letterkenny"),
+      make_address(" ee ", "51003", "Tartu"),
       // Territories that can be entered as a country or as a region.
-      at("XK", "40000", "Mitrovica"),
-      at("GU", "96910", "Hagåtña"),
-      at("US", "96910", "Hagåtña", "GU"),
-      at("MP", "96950", "Saipan"),
-      at("RE", "97400", "Saint-Denis"),
-      at("FR", "97400", "Saint-Denis", "Réunion"),
-      at("AX", "AX-22100", "Mariehamn"),
-      at("FI", "22100", "Mariehamn", "Åland"),
-      at("GG", "GY1 1WR", "St Peter Port"),
-      at("GB", "GY1 1WR", "St Peter Port", "Guernsey"),
-      at("DK", "100", "Tórshavn", "Færøerne"),
-      at("CN", "", "", "Hong Kong"),
-      at("GB", "", "Hamilton", "Bermuda"),
+      make_address("XK", "40000", "Mitrovica"),
+      make_address("GU", "96910", "Hagåtña"),
+      make_address("US", "96910", "Hagåtña", "GU"),
+      make_address("MP", "96950", "Saipan"),
+      make_address("RE", "97400", "Saint-Denis"),
+      make_address("FR", "97400", "Saint-Denis", "Réunion"),
+      make_address("AX", "AX-22100", "Mariehamn"),
+      make_address("FI", "22100", "Mariehamn", "Åland"),
+      make_address("GG", "GY1 1WR", "St Peter Port"),
+      make_address("GB", "GY1 1WR", "St Peter Port", "Guernsey"),
+      make_address("DK", "100", "Tórshavn", "Færøerne"),
+      make_address("CN", "", "", "Hong Kong"),
+      make_address("GB", "", "Hamilton", "Bermuda"),
       // Military post offices.
-      at("US", "09354", "FPO", "AE"),
-      at("US", "34002", "DPO", "AA"),
-      at("GB", "BFPO 57", "BFPO"),
+      make_address("US", "09354", "FPO", "AE"),
+      make_address("US", "34002", "DPO", "AA"),
+      make_address("GB", "BFPO 57", "BFPO"),
       // Places that are served from a neighbouring region.
-      at("AU", "3644", "Barooga", "NSW"),
-      at("AU", "4385", "Texas", "New South Wales"),
-      at("US", "42223", "Fort Campbell", "TN"),
-      at("US", "20500", "Washington", "Washington"),
-      at("CA", "K1A 0M5", "Gatineau", "Quebec"),
+      make_address("AU", "3644", "Barooga", "NSW"),
+      make_address("AU", "4385", "Texas", "New South Wales"),
+      make_address("US", "42223", "Fort Campbell", "TN"),
+      make_address("US", "20500", "Washington", "Washington"),
+      make_address("CA", "K1A 0M5", "Gatineau", "Quebec"),
   };
   for (const Address& address : addresses) {
     EXPECT_EQ(failures(address), Texts{})
@@ -116,23 +116,23 @@ TEST(Address, AcceptsRealAddresses) {
 
 TEST(Address, RejectsInvalidAddressesWithFieldPointer) {
   const std::pair<Address, std::string> addresses[] = {
-      {at("DE", "8033", "München"), "/postal_code invalid"},
-      {at("FR", "750011", "Paris"), "/postal_code invalid"},
-      {at("US", "BOSTON", "Boston", "MA"), "/postal_code invalid"},
-      {at("NL", "1012", "Amsterdam"), "/postal_code invalid"},
-      {at("GB", "SW1Y", "London"), "/postal_code invalid"},
-      {at("PY", "11010", "Limpio"), "/postal_code invalid"},
-      {at("IT", "", "Roma"), "/postal_code required"},
-      {at("AT", "0000", "Wien"), "/postal_code required"},
-      {at("US", "94105", "San Francisco"), "/region required"},
-      {at("US", "10001", "San Francisco", "CA"), "/postal_code not_in_region"},
-      {at("CA", "V6B 1A1", "Toronto", "Ontario"), "/postal_code not_in_region"},
-      {at("PT", "1100-148", " "), "/city required"},
-      {at("AE", "", ""), "/city required"},
-      {at("XX", "1000", "Nowhere"), "/country unknown_country"},
-      {at("UK", "SW1Y 4JH", "London"), "/country unknown_country"},
-      {at("YU", "11000", "Beograd"), "/country withdrawn_country"},
-      {at("", "1000", "Nowhere"), "/country required"},
+      {make_address("DE", "8033", "München"), "/postal_code invalid"},
+      {make_address("FR", "750011", "Paris"), "/postal_code invalid"},
+      {make_address("US", "BOSTON", "Boston", "MA"), "/postal_code invalid"},
+      {make_address("NL", "1012", "Amsterdam"), "/postal_code invalid"},
+      {make_address("GB", "SW1Y", "London"), "/postal_code invalid"},
+      {make_address("PY", "11010", "Limpio"), "/postal_code invalid"},
+      {make_address("IT", "", "Roma"), "/postal_code required"},
+      {make_address("AT", "0000", "Wien"), "/postal_code required"},
+      {make_address("US", "94105", "San Francisco"), "/region required"},
+      {make_address("US", "10001", "San Francisco", "CA"), "/postal_code not_in_region"},
+      {make_address("CA", "V6B 1A1", "Toronto", "Ontario"), "/postal_code not_in_region"},
+      {make_address("PT", "1100-148", " "), "/city required"},
+      {make_address("AE", "", ""), "/city required"},
+      {make_address("XX", "1000", "Nowhere"), "/country unknown_country"},
+      {make_address("UK", "SW1Y 4JH", "London"), "/country unknown_country"},
+      {make_address("YU", "11000", "Beograd"), "/country withdrawn_country"},
+      {make_address("", "1000", "Nowhere"), "/country required"},
   };
   for (const auto& [address, failure] : addresses) {
     EXPECT_EQ(failures(address), Texts{failure}) << address.country << " " << address.postal_code;
@@ -144,20 +144,20 @@ TEST(Address, EmptyAddressReportsAllRequiredFields) {
 }
 
 TEST(Address, PostalCodeErrorIncludesExample) {
-  const auto sentence = [](const Address& address) {
+  const auto error_message = [](const Address& address) {
     const FieldErrors errors = check_address(address);
     return errors.size() == 1 ? std::string(errors[0].detail) : "";
   };
-  EXPECT_EQ(sentence(at("US", "9410", "San Francisco", "CA")),
+  EXPECT_EQ(error_message(make_address("US", "9410", "San Francisco", "CA")),
             "A postal code in this country looks like 94105.");
-  EXPECT_EQ(sentence(at("EE", "", "Tartu")),
+  EXPECT_EQ(error_message(make_address("EE", "", "Tartu")),
             "The postal code is required. In this country it looks like 69501.");
-  EXPECT_EQ(sentence(at("PE", "150", "Lima")),
+  EXPECT_EQ(error_message(make_address("PE", "150", "Lima")),
             "A postal code in this country looks like 15001; it can be left out.");
 }
 
 TEST(Address, AcceptsUnknownRegionName) {
-  EXPECT_EQ(failures(at("US", "10001", "New York", "Empire State")), Texts{});
+  EXPECT_EQ(failures(make_address("US", "10001", "New York", "Empire State")), Texts{});
 }
 
 TEST(Address, ErrorsNeverContainInput) {

@@ -27,7 +27,8 @@ constexpr FieldError kNumberWrongLength{
     "The card number has the wrong length. Check for a missing or repeated digit."};
 constexpr FieldError kNumberLuhn{"/card/number", "luhn_failed",
                                  "The card number is not valid. Check for a mistyped digit."};
-constexpr FieldError kMonthOutOfRange{"/card/expiry_month", "out_of_range", "The month must be from 1 to 12."};
+constexpr FieldError kMonthOutOfRange{"/card/expiry_month", "out_of_range",
+                                      "The month must be from 1 to 12."};
 constexpr FieldError kYearOutOfRange{"/card/expiry_year", "out_of_range",
                                      "The year must have four digits, such as 2030."};
 constexpr FieldError kMonthExpired{"/card/expiry_month", "expired", "The card has expired."};
@@ -39,7 +40,8 @@ constexpr FieldError kCvcWrongLength{"/card/cvc", "wrong_length",
                                      "The security code has three digits, or four on American "
                                      "Express cards."};
 constexpr FieldError kNameTooLong{"/card/name", "too_long", "The name is too long."};
-constexpr FieldError kNameInvalid{"/card/name", "invalid", "Enter the name as it appears on the card."};
+constexpr FieldError kNameInvalid{"/card/name", "invalid",
+                                  "Enter the name as it appears on the card."};
 
 bool all_digits(std::string_view text) {
   return std::all_of(text.begin(), text.end(), [](char c) { return c >= '0' && c <= '9'; });
@@ -47,7 +49,7 @@ bool all_digits(std::string_view text) {
 
 // `range` is null for an unknown brand, which may have any standard length. Card networks add IIN
 // ranges every month, so the payment provider decides whether it accepts such a card.
-bool possible_length(size_t digits, const IinRange* range) {
+bool is_valid_length(size_t digits, const IinRange* range) {
   if (digits < kNumberDigitsMin || digits > kNumberDigitsMax) return false;
   return range == nullptr || range->allows_length(digits);
 }
@@ -59,7 +61,7 @@ void check_number(std::string_view number, const IinRange*& range, FieldErrors& 
     errors.push_back(kNumberNotDigits);
   } else if (number.front() == '0') {
     errors.push_back(kNumberUnknownBrand);  // ISO/IEC 7812-1 assigns 0 to no card issuer.
-  } else if (range = find_iin_range(number); !possible_length(number.size(), range)) {
+  } else if (range = find_iin_range(number); !is_valid_length(number.size(), range)) {
     errors.push_back(kNumberWrongLength);
   } else if ((range == nullptr || range->brand->luhn) && !luhn_valid(number)) {
     errors.push_back(kNumberLuhn);
@@ -88,8 +90,8 @@ void check_expiry(uint32_t month, uint32_t year, base::WallMs now_ms, FieldError
   const int first_month = month_index(card_year, month_ok ? card_month : 1);
   constexpr int kMonthsAheadMax = 12 * kYearsAheadMax;
   if (month_index(card_year, month_ok ? card_month : 12) < earliest) {
-    const bool year_over = month_index(card_year, 12) < earliest;
-    errors.push_back(year_over ? kYearExpired : kMonthExpired);
+    const bool year_expired = month_index(card_year, 12) < earliest;
+    errors.push_back(year_expired ? kYearExpired : kMonthExpired);
   } else if (first_month > earliest + kMonthsAheadMax &&
              first_month > month_index(now_ms + 14 * kHourMs) + kMonthsAheadMax) {
     errors.push_back(kYearTooFar);
@@ -98,9 +100,9 @@ void check_expiry(uint32_t month, uint32_t year, base::WallMs now_ms, FieldError
 
 void check_cvc(uint32_t length, const IinRange* range, FieldErrors& errors) {
   if (length == 0) return errors.push_back(kCvcRequired);
-  const bool right = range != nullptr ? length == static_cast<uint32_t>(range->brand->cvc_length)
+  const bool valid = range != nullptr ? length == static_cast<uint32_t>(range->brand->cvc_length)
                                       : length == 3 || length == 4;
-  if (!right) errors.push_back(kCvcWrongLength);
+  if (!valid) errors.push_back(kCvcWrongLength);
 }
 
 void check_holder_name(std::string_view name, FieldErrors& errors) {
@@ -116,16 +118,17 @@ void check_holder_name(std::string_view name, FieldErrors& errors) {
 }  // namespace
 
 bool luhn_valid(std::string_view number) {
-  constexpr int kTwice[] = {0, 2, 4, 6, 8, 1, 3, 5, 7, 9};  // Digit sum of twice the index.
+  constexpr int kDoubledDigitSum[] = {0, 2, 4, 6, 8,
+                                      1, 3, 5, 7, 9};  // Digit sum of twice the index.
   int sum = 0;
   size_t i = number.size();
-  for (; i >= 2; i -= 2) sum += number[i - 1] - '0' + kTwice[number[i - 2] - '0'];
+  for (; i >= 2; i -= 2) sum += number[i - 1] - '0' + kDoubledDigitSum[number[i - 2] - '0'];
   if (i == 1) sum += number[0] - '0';
   return !number.empty() && sum % 10 == 0;
 }
 
 std::string_view last_four_digits(std::string_view number) {
-  const bool possible = possible_length(number.size(), nullptr) && all_digits(number);
+  const bool possible = is_valid_length(number.size(), nullptr) && all_digits(number);
   return possible ? number.substr(number.size() - 4) : std::string_view();
 }
 

@@ -20,7 +20,7 @@ struct Card {
 };
 
 struct CardVerdict {
-  FieldErrors errors;  // Empty if the card is valid.
+  FieldErrors errors;      // Empty if the card is valid.
   std::string_view brand;  // Empty if the brand is unknown, which is not an error.
 };
 

@@ -37,7 +37,7 @@ std::string padded(uint32_t prefix, size_t digits) {
 }
 
 // Returns true if eight-digit ranges subdivide this six-digit prefix.
-bool divided(uint32_t six_digits) {
+bool is_subdivided(uint32_t six_digits) {
   return std::any_of(iin_ranges().begin(), iin_ranges().end(), [&](const IinRange& range) {
     return range.digits == 8 && range.from / 100 <= six_digits && six_digits <= range.to / 100;
   });
@@ -49,7 +49,7 @@ TEST(CardBrand, SearchMatchesLinearScanForAllSixDigitPrefixes) {
     const std::set<std::string_view> brands = brands_of(prefix, 6);
     ASSERT_LE(brands.size(), 1u) << prefix;
     branded += brands.size();
-    if (divided(prefix)) continue;
+    if (is_subdivided(prefix)) continue;
     ASSERT_EQ(brand_of(padded(prefix, 6)), brands.empty() ? "" : *brands.begin()) << prefix;
     ASSERT_EQ(brand_of(padded(prefix, 6) + "99"), brands.empty() ? "" : *brands.begin()) << prefix;
   }
@@ -59,7 +59,7 @@ TEST(CardBrand, SearchMatchesLinearScanForAllSixDigitPrefixes) {
 TEST(CardBrand, SearchMatchesLinearScanForEightDigitRanges) {
   int prefixes = 0;
   for (uint32_t prefix = 0; prefix < 1'000'000; ++prefix) {
-    if (!divided(prefix)) continue;
+    if (!is_subdivided(prefix)) continue;
     ++prefixes;
     for (uint32_t last = 0; last < 100; ++last) {
       const std::set<std::string_view> brands = brands_of(prefix * 100 + last, 8);

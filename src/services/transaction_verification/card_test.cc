@@ -124,7 +124,7 @@ TEST(Card, AcceptsPublicTestNumbers) {
 // One number with a valid check digit for each network and length.
 TEST(Card, AcceptsEveryLengthOfEachNetwork) {
   struct Case {
-    const char* begins;
+    const char* prefix;
     size_t digits;
     const char* brand;
   };
@@ -141,7 +141,7 @@ TEST(Card, AcceptsEveryLengthOfEachNetwork) {
       {"606282", 16, "hipercard"},
   });
   for (const Case& c : cases) {
-    std::string body = c.begins;
+    std::string body = c.prefix;
     body.resize(c.digits - 1, '7');
     const std::string number = with_check_digit(body);
     Card card = good_card();
@@ -156,8 +156,8 @@ TEST(Card, AcceptsEveryLengthOfEachNetwork) {
 // Card networks add IIN ranges every month, so the decision is left to the payment provider.
 TEST(Card, AcceptsUnknownIinWithValidCheckDigit) {
   Card card = good_card();
-  for (const char* begins : {"1", "3590", "2205", "8600", "9860"}) {
-    std::string body = begins;
+  for (const char* prefix : {"1", "3590", "2205", "8600", "9860"}) {
+    std::string body = prefix;
     body.resize(15, '1');
     const std::string number = with_check_digit(body);
     card.number = number;

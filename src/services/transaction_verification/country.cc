@@ -28,7 +28,7 @@ static_assert(std::is_sorted(std::begin(kRegions), std::end(kRegions), by_countr
 
 // A fixed-size error message. The messages for all rules are built at compile time, so that checks
 // do not allocate.
-struct Sentence {
+struct MessageBuffer {
   std::array<char, 100> text{};
   size_t size = 0;
 
@@ -39,29 +39,32 @@ struct Sentence {
 };
 
 template <class Write>
-constexpr auto sentences(Write write) {
-  std::array<Sentence, std::size(kRules)> all{};
+constexpr auto make_messages(Write write) {
+  std::array<MessageBuffer, std::size(kRules)> all{};
   for (size_t i = 0; i < all.size(); ++i) write(kRules[i], all[i]);
   return all;
 }
-constexpr auto kMissing = sentences([](const AddressRule& rule, Sentence& sentence) {
-  sentence.add("The postal code is required. In this country it looks like ");
-  sentence.add(rule.postal_example);
-  sentence.add(".");
-});
-constexpr auto kWrong = sentences([](const AddressRule& rule, Sentence& sentence) {
-  sentence.add("A postal code in this country looks like ");
-  sentence.add(rule.postal_example);
-  sentence.add(rule.requires_field('Z') ? "." : "; it can be left out.");
-});
+constexpr auto kMissingMessages =
+    make_messages([](const AddressRule& rule, MessageBuffer& message) {
+      message.add("The postal code is required. In this country it looks like ");
+      message.add(rule.postal_example);
+      message.add(".");
+    });
+constexpr auto kInvalidMessages =
+    make_messages([](const AddressRule& rule, MessageBuffer& message) {
+      message.add("A postal code in this country looks like ");
+      message.add(rule.postal_example);
+      message.add(rule.requires_field('Z') ? "." : "; it can be left out.");
+    });
 
-constexpr auto errors(std::string_view code, const std::array<Sentence, std::size(kRules)>& all) {
-  std::array<FieldError, std::size(kRules)> made{};
-  for (size_t i = 0; i < made.size(); ++i) made[i] = {"/postal_code", code, all[i].view()};
-  return made;
+constexpr auto make_errors(std::string_view code,
+                           const std::array<MessageBuffer, std::size(kRules)>& all) {
+  std::array<FieldError, std::size(kRules)> result{};
+  for (size_t i = 0; i < result.size(); ++i) result[i] = {"/postal_code", code, all[i].view()};
+  return result;
 }
-constexpr auto kMissingErrors = errors("required", kMissing);
-constexpr auto kWrongErrors = errors("invalid", kWrong);
+constexpr auto kMissingErrors = make_errors("required", kMissingMessages);
+constexpr auto kInvalidErrors = make_errors("invalid", kInvalidMessages);
 
 size_t index_of(const AddressRule& rule) {
   const auto index = static_cast<size_t>(&rule - kRules);
@@ -76,7 +79,7 @@ constexpr std::string_view kWithdrawn[] = {"AN", "BU", "CS", "CT", "DD", "DY", "
                                            "SU", "TP", "VD", "WK", "YD", "YU", "ZR"};
 static_assert(std::is_sorted(std::begin(kWithdrawn), std::end(kWithdrawn)));
 
-bool same_text(std::string_view a, std::string_view b) {
+bool equals_ignore_case(std::string_view a, std::string_view b) {
   return std::equal(a.begin(), a.end(), b.begin(), b.end(),
                     [](char x, char y) { return to_upper(x) == to_upper(y); });
 }
@@ -84,7 +87,7 @@ bool same_text(std::string_view a, std::string_view b) {
 bool is_one_of(std::string_view names, std::string_view name) {
   while (true) {
     const size_t bar = names.find('|');
-    if (same_text(names.substr(0, bar), name)) return true;
+    if (equals_ignore_case(names.substr(0, bar), name)) return true;
     if (bar == std::string_view::npos) return false;
     names.remove_prefix(bar + 1);
   }
@@ -110,12 +113,12 @@ std::span<const AddressRule> address_rules() {
   return kRules;
 }
 
-const FieldError& postal_code_missing(const AddressRule& rule) {
+const FieldError& missing_postal_code_error(const AddressRule& rule) {
   return kMissingErrors[index_of(rule)];
 }
 
-const FieldError& postal_code_wrong(const AddressRule& rule) {
-  return kWrongErrors[index_of(rule)];
+const FieldError& invalid_postal_code_error(const AddressRule& rule) {
+  return kInvalidErrors[index_of(rule)];
 }
 
 const Region* find_region(std::string_view country, std::string_view name) {
@@ -135,15 +138,15 @@ std::span<const Region> regions() {
 bool may_be_in_region(std::string_view country, std::string_view name, std::string_view code) {
   const Region* named = find_region(country, name);
   if (named == nullptr || begins_with_postal_pattern(named->postal_prefixes, code)) return true;
-  bool elsewhere = false;
+  bool in_other_region = false;
   for (const Region& region : kRegions) {
     if (region.country != country || !begins_with_postal_pattern(region.postal_prefixes, code)) {
       continue;
     }
     if (is_one_of(named->neighbours, region.names.substr(0, region.names.find('|')))) return true;
-    elsewhere = true;
+    in_other_region = true;
   }
-  return !elsewhere;
+  return !in_other_region;
 }
 
 const AddressRule* find_territory(std::string_view country, std::string_view region) {

@@ -12,8 +12,8 @@ namespace bookstore::transaction_verification {
 //
 // CountryCode is the ISO 3166-1 status of an alpha-2 code. Only kAssigned is a valid country.
 enum class CountryCode {
-  kUnknown,  // Never assigned, or reserved (UK, EU).
-  kAssigned,  // Officially assigned, or the widely used XK for Kosovo. Upper case only.
+  kUnknown,    // Never assigned, or reserved (UK, EU).
+  kAssigned,   // Officially assigned, or the widely used XK for Kosovo. Upper case only.
   kWithdrawn,  // In ISO 3166-3 and not reassigned, such as AN, CS, DD, SU, TP, YU and ZR.
 };
 CountryCode country_code(std::string_view code);
@@ -25,7 +25,7 @@ struct AddressRule {
   // Letters of the required fields: A line 1, C city, P city or region, S region, Z postal code.
   std::string_view required;
   // International vehicle code, an optional prefix of the postal code ("D-").
-  std::string_view car_sign;
+  std::string_view vehicle_code;
   // See postal_pattern.h. Empty if the country has no known postal code format.
   std::string_view postal_pattern;
   std::string_view postal_example;
@@ -40,13 +40,13 @@ std::span<const AddressRule> address_rules();
 
 // Return the "/postal_code" errors for a missing and an invalid code. Their messages include an
 // example for the country. `rule` must be an element of address_rules().
-const FieldError& postal_code_missing(const AddressRule& rule);
-const FieldError& postal_code_wrong(const AddressRule& rule);
+const FieldError& missing_postal_code_error(const AddressRule& rule);
+const FieldError& invalid_postal_code_error(const AddressRule& rule);
 
 // A state or province with known postal code prefixes.
 struct Region {
   std::string_view country;
-  std::string_view names;  // The region's code, then its names, separated by '|'.
+  std::string_view names;            // The region's code, then its names, separated by '|'.
   std::string_view postal_prefixes;  // Pattern for the start of its postal codes.
   // Codes of adjacent regions, which may serve border towns, separated by '|'.
   std::string_view neighbours;

@@ -13,7 +13,8 @@ constexpr size_t kEmailLocalBytesMax = 64;
 constexpr size_t kDomainLabelBytesMax = 63;
 
 constexpr LineErrors kName = line_errors("/customer/name", "The name is required.");
-constexpr FieldError kEmailRequired{"/customer/email", "required", "An e-mail address is required."};
+constexpr FieldError kEmailRequired{"/customer/email", "required",
+                                    "An e-mail address is required."};
 constexpr FieldError kEmailInvalid{"/customer/email", "invalid",
                                    "An e-mail address looks like name@example.com."};
 

@@ -16,21 +16,21 @@ struct LineErrors {
   FieldError too_long;
   FieldError invalid;
 };
-constexpr LineErrors line_errors(std::string_view pointer, std::string_view needed) {
-  return {{pointer, "required", needed},
+constexpr LineErrors line_errors(std::string_view pointer, std::string_view required_message) {
+  return {{pointer, "required", required_message},
           {pointer, "too_long", "At most 200 characters."},
           {pointer, "invalid", "Control characters are not allowed."}};
 }
 
 // Appends at most one of `field_errors` to `errors`. A text of only spaces counts as missing.
-inline void check_line(const LineErrors& wrong, std::string_view text, bool required,
+inline void check_line(const LineErrors& field_errors, std::string_view text, bool required,
                        FieldErrors& errors) {
   if (blank(text)) {
-    if (required) errors.push_back(wrong.required);
+    if (required) errors.push_back(field_errors.required);
   } else if (base::utf8::count(text) > kLineCharactersMax) {
-    errors.push_back(wrong.too_long);
+    errors.push_back(field_errors.too_long);
   } else if (has_control_characters(text)) {
-    errors.push_back(wrong.invalid);
+    errors.push_back(field_errors.invalid);
   }
 }
 

@@ -11,11 +11,11 @@ namespace {
 
 constexpr std::string_view kPostalMark = "〒";
 // "C.P." abbreviates "postal code" in Spanish, French and Portuguese, as in "C.P. 06000".
-constexpr std::string_view kPostalCodeInRomance = "CP";
+constexpr std::string_view kRomanceLanguagePrefix = "CP";
 
-constexpr FieldError kNoCodeHere{"/postal_code", "invalid",
-                                 "This country does not need a postal code. Leave it empty."};
-constexpr FieldError kOtherRegion{
+constexpr FieldError kPostalCodeNotUsed{
+    "/postal_code", "invalid", "This country does not need a postal code. Leave it empty."};
+constexpr FieldError kNotInRegion{
     "/postal_code", "not_in_region",
     "This postal code does not match the state or province. Check both."};
 
@@ -25,18 +25,18 @@ bool is_ascii(std::string_view text) {
 
 }  // namespace
 
-PlainCode::PlainCode(std::string_view typed) {
-  if (is_ascii(typed)) {
-    take(typed);
+NormalisedCode::NormalisedCode(std::string_view input) {
+  if (is_ascii(input)) {
+    append(input);
     return;
   }
-  const std::string cleaned = base::clean_code(typed);
+  const std::string cleaned = base::clean_code(input);
   std::string_view rest = cleaned;
   if (rest.starts_with(kPostalMark)) rest.remove_prefix(kPostalMark.size());
-  take(rest);
+  append(rest);
 }
 
-void PlainCode::take(std::string_view ascii) {
+void NormalisedCode::append(std::string_view ascii) {
   for (const char c : ascii) {
     if (c == ' ' || c == '-' || c == '.') continue;
     if (size_ == text_.size() || !(is_letter(c) || is_digit(c))) {
@@ -48,31 +48,31 @@ void PlainCode::take(std::string_view ascii) {
   }
 }
 
-bool is_postal_code_of(const AddressRule& rule, std::string_view plain_code) {
-  if (matches_postal_pattern(rule.postal_pattern, plain_code)) return true;
-  for (const std::string_view before : {rule.country, rule.car_sign, kPostalCodeInRomance}) {
-    if (!before.empty() && plain_code.starts_with(before) &&
-        matches_postal_pattern(rule.postal_pattern, plain_code.substr(before.size()))) {
+bool is_postal_code_of(const AddressRule& rule, std::string_view normalised_code) {
+  if (matches_postal_pattern(rule.postal_pattern, normalised_code)) return true;
+  for (const std::string_view prefix : {rule.country, rule.vehicle_code, kRomanceLanguagePrefix}) {
+    if (!prefix.empty() && normalised_code.starts_with(prefix) &&
+        matches_postal_pattern(rule.postal_pattern, normalised_code.substr(prefix.size()))) {
       return true;
     }
   }
   return false;
 }
 
-void check_postal_code(const AddressRule& rule, std::string_view typed, std::string_view region,
+void check_postal_code(const AddressRule& rule, std::string_view input, std::string_view region,
                        FieldErrors& errors) {
-  const PlainCode plain(typed);
-  const std::string_view code = plain.text();
+  const NormalisedCode normalised(input);
+  const std::string_view code = normalised.text();
   if (code.find_first_not_of('0') == std::string_view::npos) {
-    if (rule.requires_field('Z')) errors.push_back(postal_code_missing(rule));
+    if (rule.requires_field('Z')) errors.push_back(missing_postal_code_error(rule));
   } else if (rule.postal_pattern.empty()) {
-    const bool harmless =
-        base::utf8::count(typed) <= kPostalCodeBytesMax && !has_control_characters(typed);
-    if (!harmless) errors.push_back(kNoCodeHere);
+    const bool acceptable =
+        base::utf8::count(input) <= kPostalCodeBytesMax && !has_control_characters(input);
+    if (!acceptable) errors.push_back(kPostalCodeNotUsed);
   } else if (!is_postal_code_of(rule, code)) {
-    errors.push_back(postal_code_wrong(rule));
+    errors.push_back(invalid_postal_code_error(rule));
   } else if (!may_be_in_region(rule.country, trimmed(region), code)) {
-    errors.push_back(kOtherRegion);
+    errors.push_back(kNotInRegion);
   }
 }
 

@@ -12,13 +12,13 @@ namespace bookstore::transaction_verification {
 // A postal code or country code normalised to upper-case ASCII letters and digits, for matching
 // against the address tables. Removes spaces, hyphens, dots and the Japanese postal mark 〒, and
 // converts full-width characters. The text is "?" if the input has other characters or is too long.
-class PlainCode {
+class NormalisedCode {
  public:
-  explicit PlainCode(std::string_view typed);
+  explicit NormalisedCode(std::string_view input);
   std::string_view text() const { return {text_.data(), size_}; }
 
  private:
-  void take(std::string_view ascii);
+  void append(std::string_view ascii);
 
   std::array<char, kPostalCodeBytesMax> text_;
   size_t size_ = 0;
@@ -26,11 +26,11 @@ class PlainCode {
 
 // Returns true if a normalised code matches the country's pattern, with or without a country prefix
 // ("LV-", "D-").
-bool is_postal_code_of(const AddressRule& rule, std::string_view plain_code);
+bool is_postal_code_of(const AddressRule& rule, std::string_view normalised_code);
 
 // Validates a postal code and appends at most one error. A code of only zeros counts as missing,
 // because shoppers enter zeros in forms that require a value.
-void check_postal_code(const AddressRule& rule, std::string_view typed, std::string_view region,
+void check_postal_code(const AddressRule& rule, std::string_view input, std::string_view region,
                        FieldErrors& errors);
 
 }  // namespace bookstore::transaction_verification

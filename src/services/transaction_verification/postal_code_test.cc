@@ -18,7 +18,7 @@ struct Example {
 
 bool accepts(std::string_view country, std::string_view code) {
   const AddressRule* rule = find_address_rule(country);
-  return rule != nullptr && is_postal_code_of(*rule, PlainCode(code).text());
+  return rule != nullptr && is_postal_code_of(*rule, NormalisedCode(code).text());
 }
 
 bool is_separator(char c) {
@@ -38,9 +38,10 @@ TEST(PostalCode, AcceptsAllExamplesOfAllTerritories) {
     EXPECT_TRUE(accepts(example.country, example.code)) << example.country << " " << example.code;
   }
   EXPECT_GE(territories.size(), 170u);
-  size_t ruled = 0;
-  for (const AddressRule& rule : address_rules()) ruled += rule.postal_pattern.empty() ? 0 : 1;
-  EXPECT_EQ(ruled, territories.size()) << "every pattern needs an example";
+  size_t rules_with_pattern = 0;
+  for (const AddressRule& rule : address_rules())
+    rules_with_pattern += rule.postal_pattern.empty() ? 0 : 1;
+  EXPECT_EQ(rules_with_pattern, territories.size()) << "every pattern needs an example";
 }
 
 // The valid code lengths of the territories that have more than one.
@@ -67,7 +68,7 @@ std::set<size_t> lengths_of(const Example& example) {
 // also valid in that territory, and at least 95% must be rejected.
 TEST(PostalCode, RejectsMutatedCodesOfWrongLength) {
   int mutants = 0;
-  int refused = 0;
+  int rejected = 0;
   for (const Example& example : kExamples) {
     const std::string code(example.code);
     for (size_t at = 0; at < code.size(); ++at) {
@@ -79,7 +80,7 @@ TEST(PostalCode, RejectsMutatedCodesOfWrongLength) {
       for (const std::string& mutant : {shorter, longer}) {
         const bool accepted = accepts(example.country, mutant);
         ++mutants;
-        refused += accepted ? 0 : 1;
+        rejected += accepted ? 0 : 1;
         if (accepted) {
           EXPECT_TRUE(lengths_of(example).contains(symbols(mutant)))
               << example.country << " accepts " << mutant << " mutated from " << code;
@@ -88,18 +89,18 @@ TEST(PostalCode, RejectsMutatedCodesOfWrongLength) {
     }
   }
   EXPECT_GT(mutants, 4'000);
-  EXPECT_GE(refused * 100, mutants * 95) << refused << " of " << mutants;
+  EXPECT_GE(rejected * 100, mutants * 95) << rejected << " of " << mutants;
 }
 
 TEST(PostalCode, NormalisesSeparatorsCaseAndWidth) {
   for (const char* code :
        {"lv - 1050", "LV-1050", "lv1050", " LV 1050 ", "ＬＶ‐１０５０", "L.V.1050"}) {
-    EXPECT_EQ(PlainCode(code).text(), "LV1050") << code;
+    EXPECT_EQ(NormalisedCode(code).text(), "LV1050") << code;
   }
-  EXPECT_EQ(PlainCode("〒100-0001").text(), "1000001");
-  EXPECT_EQ(PlainCode("--").text(), "");
+  EXPECT_EQ(NormalisedCode("〒100-0001").text(), "1000001");
+  EXPECT_EQ(NormalisedCode("--").text(), "");
   for (const char* code : {"12/34", "<b>", "Zürich", "12345678901234567"}) {
-    EXPECT_EQ(PlainCode(code).text(), "?") << code;
+    EXPECT_EQ(NormalisedCode(code).text(), "?") << code;
   }
 }
 

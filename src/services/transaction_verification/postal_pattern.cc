@@ -19,14 +19,14 @@ class Matcher {
   Positions run() { return alternatives(1); }
 
  private:
-  bool at_end() const { return at_ == pattern_.size(); }
-  char peek() const { return pattern_[at_]; }
+  bool at_end() const { return offset_ == pattern_.size(); }
+  char peek() const { return pattern_[offset_]; }
 
   // Consumes the pattern up to its end or an unmatched ')'.
   Positions alternatives(Positions from) {
     Positions all = sequence(from);
     while (!at_end() && peek() == '|') {
-      ++at_;
+      ++offset_;
       all |= sequence(from);
     }
     return all;
@@ -36,14 +36,14 @@ class Matcher {
     while (!at_end() && peek() != '|' && peek() != ')') {
       const Positions next = element(from);
       const bool optional = !at_end() && peek() == '?';
-      if (optional) ++at_;
+      if (optional) ++offset_;
       from = optional ? from | next : next;
     }
     return from;
   }
 
   Positions element(Positions from) {
-    const char kind = pattern_[at_++];
+    const char kind = pattern_[offset_++];
     switch (kind) {
       case 'd':
         return step(from, is_digit);
@@ -52,14 +52,14 @@ class Matcher {
       case 'c':
         return step(from, [](char c) { return is_digit(c) || is_letter(c); });
       case '[': {
-        const size_t end = pattern_.find(']', at_);
-        const std::string_view set = pattern_.substr(at_, end - at_);
-        at_ = end + 1;
+        const size_t end = pattern_.find(']', offset_);
+        const std::string_view set = pattern_.substr(offset_, end - offset_);
+        offset_ = end + 1;
         return step(from, [set](char c) { return in_set(set, to_upper(c)); });
       }
       case '(': {
         const Positions inside = alternatives(from);
-        ++at_;  // Skips the ')'.
+        ++offset_;  // Skips the ')'.
         return inside;
       }
       default:
@@ -83,8 +83,8 @@ class Matcher {
   template <class Accepts>
   Positions step(Positions from, Accepts accepts) const {
     Positions next = 0;
-    for (Positions left = from; left != 0; left &= left - 1) {
-      const auto position = static_cast<size_t>(__builtin_ctz(left));
+    for (Positions remaining = from; remaining != 0; remaining &= remaining - 1) {
+      const auto position = static_cast<size_t>(__builtin_ctz(remaining));
       if (position < value_.size() && accepts(value_[position])) next |= Positions{2} << position;
     }
     return next;
@@ -92,7 +92,7 @@ class Matcher {
 
   const std::string_view pattern_;
   const std::string_view value_;
-  size_t at_ = 0;  // Current offset in the pattern.
+  size_t offset_ = 0;  // Current offset in the pattern.
 };
 
 }  // namespace

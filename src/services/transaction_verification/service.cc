@@ -17,11 +17,11 @@ namespace verification = contracts::verification;
 
 // Copies errors into the reply and prepends `prefix` to each pointer, because the pointers of
 // address errors are relative to the address.
-void add_errors(std::string_view where, const FieldErrors& errors,
+void add_errors(std::string_view prefix, const FieldErrors& errors,
                 verification::CheckReply& reply) {
   for (const FieldError& error : errors) {
     common::FieldError* field = reply.add_errors();
-    field->set_pointer(std::string(where).append(error.pointer));
+    field->set_pointer(std::string(prefix).append(error.pointer));
     field->set_code(std::string(error.code));
     field->set_detail(std::string(error.detail));
   }
@@ -42,7 +42,8 @@ void wipe(std::string& secret) {
   secret.clear();
 }
 
-telemetry::Counter& checks(telemetry::Registry& metrics, const char* check, const char* result) {
+telemetry::Counter& checks_counter(telemetry::Registry& metrics, const char* check,
+                                   const char* result) {
   return metrics.counter("bookstore_verification_checks_total",
                          "Completed checks, by check type and result.",
                          {{"check", check}, {"result", result}});
@@ -53,10 +54,10 @@ telemetry::Counter& checks(telemetry::Registry& metrics, const char* check, cons
 Service::Service(Config config, const base::Clock& clock, telemetry::Registry& metrics)
     : clock_(clock),
       orders_({.lifetime_ms = config.order_lifetime_ms, .capacity = config.orders_max}),
-      billing_valid_(checks(metrics, "billing", "valid")),
-      billing_refused_(checks(metrics, "billing", "rejected")),
-      card_valid_(checks(metrics, "card", "valid")),
-      card_refused_(checks(metrics, "card", "rejected")) {
+      billing_valid_(checks_counter(metrics, "billing", "valid")),
+      billing_rejected_(checks_counter(metrics, "billing", "rejected")),
+      card_valid_(checks_counter(metrics, "card", "valid")),
+      card_rejected_(checks_counter(metrics, "card", "rejected")) {
   telemetry::Gauge& orders =
       metrics.gauge("bookstore_verification_orders", "Orders held in memory for verification.");
   metrics.on_collect([this, &orders] { orders.set(static_cast<double>(orders_.size())); });
@@ -78,26 +79,27 @@ void Service::register_on(rpc::Server& server) {
                       });
 }
 
-void Service::forget(const std::string& order_id, causality::Epoch epoch) {
+void Service::drop_order(const std::string& order_id, causality::Epoch epoch) {
   orders_.erase(rpc::key_text(order_id, epoch));
 }
 
 absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call, InitRequest request) {
-  if (absl::Status same = rpc::check_same_order(call, request.order()); !same.ok()) return same;
+  if (absl::Status status = rpc::check_same_order(call, request.order()); !status.ok())
+    return status;
   const std::string key = rpc::key_text(request.order());
   auto order = std::make_shared<const InitRequest>(std::move(request));
   if (!orders_.put(key, order, clock_.steady_ms())) return rpc::too_many_orders();
   InitReply reply;
   if (order->check_billing()) {
-    *reply.mutable_billing() = judge_billing(*order);
-    call.order().note("billing checked");
+    *reply.mutable_billing() = validate_billing(*order);
+    call.order().record("billing checked");
   }
   return reply;
 }
 
 absl::StatusOr<Service::Order> Service::find(const rpc::ServerCall& call,
                                              const common::OrderKey& key) {
-  if (absl::Status same = rpc::check_same_order(call, key); !same.ok()) return same;
+  if (absl::Status status = rpc::check_same_order(call, key); !status.ok()) return status;
   auto order = orders_.find(rpc::key_text(key), clock_.steady_ms());
   if (!order) return rpc::unknown_order();
   return *std::move(order);
@@ -107,17 +109,17 @@ absl::StatusOr<Service::CheckReply> Service::check_billing(const rpc::ServerCall
                                                            const CheckBillingRequest& request) {
   const absl::StatusOr<Order> order = find(call, request.order());
   if (!order.ok()) return order.status();
-  return judge_billing(**order);
+  return validate_billing(**order);
 }
 
-Service::CheckReply Service::judge_billing(const InitRequest& order) {
+Service::CheckReply Service::validate_billing(const InitRequest& order) {
   CheckReply reply;
   add_errors("/billing_address", check_address(order.billing_address()), reply);
   add_errors("", check_customer(order.customer_name(), order.customer_email()), reply);
   if (order.has_shipping_address()) {
     add_errors("/shipping_address", check_address(order.shipping_address()), reply);
   }
-  (reply.errors().empty() ? billing_valid_ : billing_refused_).increment();
+  (reply.errors().empty() ? billing_valid_ : billing_rejected_).increment();
   return reply;
 }
 
@@ -136,7 +138,7 @@ absl::StatusOr<Service::CheckReply> Service::check_card(const rpc::ServerCall& c
                                             .holder_name = request.holder_name()},
                                            clock_.wall_ms());
   wipe(*request.mutable_number());
-  (verdict.errors.empty() ? card_valid_ : card_refused_).increment();
+  (verdict.errors.empty() ? card_valid_ : card_rejected_).increment();
   CheckReply reply;
   add_errors("", verdict.errors, reply);
   reply.set_card_brand(std::string(verdict.brand));

@@ -22,13 +22,13 @@ class Service {
  public:
   struct Config {
     base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
-    size_t orders_max = 100'000;  // Init is rejected beyond this limit.
+    size_t orders_max = 100'000;                  // Init is rejected beyond this limit.
   };
   Service(Config config, const base::Clock& clock, telemetry::Registry& metrics);
 
   void register_on(rpc::Server& server);
   // Drops the data that Init stored for an order. Called by checkout cleanup.
-  void forget(const std::string& order_id, causality::Epoch epoch);
+  void drop_order(const std::string& order_id, causality::Epoch epoch);
 
  private:
   using InitRequest = contracts::verification::InitRequest;
@@ -41,16 +41,16 @@ class Service {
   absl::StatusOr<InitReply> init(const rpc::ServerCall& call, InitRequest request);
   absl::StatusOr<CheckReply> check_billing(const rpc::ServerCall& call,
                                            const CheckBillingRequest& request);
-  CheckReply judge_billing(const InitRequest& order);
+  CheckReply validate_billing(const InitRequest& order);
   absl::StatusOr<CheckReply> check_card(const rpc::ServerCall& call, CheckCardRequest request);
   absl::StatusOr<Order> find(const rpc::ServerCall& call, const contracts::common::OrderKey& order);
 
   const base::Clock& clock_;
   base::ExpiringMap<Order> orders_;
   telemetry::Counter& billing_valid_;
-  telemetry::Counter& billing_refused_;
+  telemetry::Counter& billing_rejected_;
   telemetry::Counter& card_valid_;
-  telemetry::Counter& card_refused_;
+  telemetry::Counter& card_rejected_;
 };
 
 }  // namespace bookstore::transaction_verification

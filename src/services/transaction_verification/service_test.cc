@@ -21,7 +21,7 @@ class ServiceTest : public ::testing::Test {
     server_.reset();
     service_ = std::make_unique<Service>(config, clock_, metrics_);
     server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_,
-                                            &ledger_);
+                                            &registry_);
     service_->register_on(*server_);
     const auto port = server_->start();
     ASSERT_TRUE(port.ok()) << port.status();
@@ -31,7 +31,7 @@ class ServiceTest : public ::testing::Test {
         clock_, random_);
   }
 
-  rpc::CallOptions about(const std::string& order_id) {
+  rpc::CallOptions options_for(const std::string& order_id) {
     return {.deadline = base::Deadline::after(clock_, 10'000),
             .order = {order_id, {1, 0}, recorder_}};
   }
@@ -56,12 +56,12 @@ class ServiceTest : public ::testing::Test {
       *request.mutable_shipping_address() = request.billing_address();
       request.mutable_shipping_address()->set_postal_code(gift_postal_code);
     }
-    return client_->call_and_wait(verification::kInit, request, about(order_id)).status();
+    return client_->call_and_wait(verification::kInit, request, options_for(order_id)).status();
   }
   absl::StatusOr<verification::CheckReply> check_billing(const std::string& order_id) {
     verification::CheckBillingRequest request;
     *request.mutable_order() = key(order_id);
-    return client_->call_and_wait(verification::kCheckBilling, request, about(order_id));
+    return client_->call_and_wait(verification::kCheckBilling, request, options_for(order_id));
   }
   absl::StatusOr<verification::CheckReply> check_card(const std::string& order_id,
                                                       const std::string& number) {
@@ -71,13 +71,13 @@ class ServiceTest : public ::testing::Test {
     request.set_expiry_month(12);
     request.set_expiry_year(2030);
     request.set_cvc_length(3);
-    return client_->call_and_wait(verification::kCheckCard, request, about(order_id));
+    return client_->call_and_wait(verification::kCheckCard, request, options_for(order_id));
   }
 
   base::FakeClock clock_{base::wall_from_civil({2026, 11, 22, 14, 0, 0})};
   base::SystemRandom random_;
   telemetry::Registry metrics_;
-  causality::Ledger ledger_{{.host = "verification"}, clock_};
+  causality::OrderRegistry registry_{{.host = "verification"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   std::unique_ptr<Service> service_;
@@ -139,9 +139,9 @@ TEST_F(ServiceTest, OrderExpiresAfterLifetime) {
 TEST_F(ServiceTest, RejectsInitAtCapacityUntilOrderExpires) {
   serve({.orders_max = 1});
   ASSERT_TRUE(init("ord_1").ok());
-  const absl::Status refused = init("ord_2");
-  EXPECT_EQ(refused.code(), absl::StatusCode::kResourceExhausted) << refused;
-  EXPECT_EQ(rpc::refusal_of(refused)->code, "too_many_orders");
+  const absl::Status rejected = init("ord_2");
+  EXPECT_EQ(rejected.code(), absl::StatusCode::kResourceExhausted) << rejected;
+  EXPECT_EQ(rpc::error_detail_of(rejected)->code, "too_many_orders");
   clock_.advance(60'000);
   EXPECT_TRUE(init("ord_3").ok());
 }
@@ -150,9 +150,10 @@ TEST_F(ServiceTest, RejectsOrderKeyThatDiffersFromMetadata) {
   ASSERT_TRUE(init("ord_1").ok());
   verification::CheckBillingRequest request;
   *request.mutable_order() = key("ord_2");
-  const auto reply = client_->call_and_wait(verification::kCheckBilling, request, about("ord_1"));
+  const auto reply =
+      client_->call_and_wait(verification::kCheckBilling, request, options_for("ord_1"));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kInvalidArgument);
-  EXPECT_EQ(rpc::refusal_of(reply.status())->code, "order_mismatch");
+  EXPECT_EQ(rpc::error_detail_of(reply.status())->code, "order_mismatch");
 }
 
 TEST_F(ServiceTest, MetricsCountResultsWithoutOrderData) {
@@ -174,7 +175,7 @@ TEST_F(ServiceTest, InitWithCheckBillingReturnsSameResultAsCheckBilling) {
   *request.mutable_order() = key("ord_1");
   request.set_issued_at_ms(clock_.wall_ms());
   request.set_check_billing(true);
-  const auto reply = client_->call_and_wait(verification::kInit, request, about("ord_1"));
+  const auto reply = client_->call_and_wait(verification::kInit, request, options_for("ord_1"));
   ASSERT_TRUE(reply.ok()) << reply.status();
   EXPECT_GT(reply->billing().errors_size(), 0) << "the request has no address";
   EXPECT_EQ(recorder_->clock().at("verification"), 3u) << "request, check and response";

@@ -8,14 +8,16 @@
 namespace bookstore::cli {
 namespace {
 
-constexpr base::DurationMs kRequestMs = 10'000;  // exceeds the server's timeout for an action
-constexpr base::DurationMs kProbeMs = 1'000;
+constexpr base::DurationMs kRequestTimeoutMs =
+    10'000;  // exceeds the server's timeout for an action
+constexpr base::DurationMs kProbeTimeoutMs = 1'000;
 
 }  // namespace
 
-bool answers(const AdminTarget& target, const base::Clock& clock) {
+bool is_responding(const AdminTarget& target, const base::Clock& clock) {
   http::Client client(target.address.host, target.address.port, clock);
-  return client.request("GET", "/healthz", {}, "", base::Deadline::after(clock, kProbeMs)).ok();
+  return client.request("GET", "/healthz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs))
+      .ok();
 }
 
 absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options) {
@@ -44,14 +46,14 @@ absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<AdminTarget> targets, find_admins(options));
   for (const AdminTarget& target : targets) {
-    if (targets.size() == 1 || answers(target, clock)) return target;
+    if (targets.size() == 1 || is_responding(target, clock)) return target;
   }
   return targets.front();
 }
 
 AdminClient::AdminClient(const AdminTarget& target, crypto::Secret token, const base::Clock& clock)
     : clock_(clock),
-      where_(target.address.host + ":" + std::to_string(target.address.port)),
+      address_(target.address.host + ":" + std::to_string(target.address.port)),
       token_(std::move(token)),
       client_(std::make_unique<http::Client>(target.address.host, target.address.port, clock)) {}
 
@@ -60,32 +62,32 @@ absl::StatusOr<AdminClient> AdminClient::open(const AdminTarget& target, const b
   return AdminClient(target, std::move(token), clock);
 }
 
-absl::StatusOr<AdminReply> AdminClient::get(const std::string& path) {
+absl::StatusOr<AdminResponse> AdminClient::get(const std::string& path) {
   return send("GET", path, {}, "");
 }
 
-absl::StatusOr<AdminReply> AdminClient::post(const std::string& path, const json::Object& body,
-                                             const std::string& if_match) {
+absl::StatusOr<AdminResponse> AdminClient::post(const std::string& path, const json::Object& body,
+                                                const std::string& if_match) {
   http::Headers headers{{"Content-Type", "application/json"}};
   if (!if_match.empty()) headers.set("If-Match", if_match);
   return send("POST", path, std::move(headers), json::write(body));
 }
 
-absl::StatusOr<AdminReply> AdminClient::send(const std::string& method, const std::string& path,
-                                             http::Headers headers, std::string body) {
+absl::StatusOr<AdminResponse> AdminClient::send(const std::string& method, const std::string& path,
+                                                http::Headers headers, std::string body) {
   headers.set("Authorization", "Bearer " + base::to_hex(token_.reveal()));
   const auto response =
       client_->request(method, "/admin/v1" + path, std::move(headers), std::move(body),
-                       base::Deadline::after(clock_, kRequestMs));
+                       base::Deadline::after(clock_, kRequestTimeoutMs));
   if (!response.ok())
     return absl::Status(response.status().code(),
-                        where_ + " is not responding: " + base::str(response.status().message()));
-  auto document = json::parse(response->body, {.bytes_max = response->body.size()});
+                        address_ + " is not responding: " + base::str(response.status().message()));
+  auto document = json::parse(response->body, {.max_bytes = response->body.size()});
   if (!document.ok() || !document->is_object())
-    return absl::UnavailableError(where_ + " returned an unexpected response (HTTP " +
+    return absl::UnavailableError(address_ + " returned an unexpected response (HTTP " +
                                   std::to_string(response->status) + ")");
-  return AdminReply{response->status, std::string(response->headers.get("ETag")),
-                    std::move(*document)};
+  return AdminResponse{response->status, std::string(response->headers.get("ETag")),
+                       std::move(*document)};
 }
 
 absl::StatusOr<AdminClient> connect(const AdminOptions& options) {

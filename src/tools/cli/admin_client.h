@@ -22,20 +22,20 @@ struct AdminTarget {
 // Selects the platform that a command operates on: --state, --url and --token-file.
 struct AdminOptions {
   std::filesystem::path state = platform::default_state_folder();
-  std::string url;  // http://HOST:PORT; if empty, read from `state`
+  std::string url;                   // http://HOST:PORT; if empty, read from `state`
   std::filesystem::path token_file;  // if empty, read from `state`
 };
 // Returns the orchestrator at `options.url`, or all orchestrators of the local platform. Returns an
 // error if no platform is running or there is no token file.
 absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options);
 // Returns true if /healthz responds within 1 s. An admin request to a hung process would take 10 s.
-bool answers(const AdminTarget& target, const base::Clock& clock);
+bool is_responding(const AdminTarget& target, const base::Clock& clock);
 // Returns the first orchestrator that responds, since each can serve every order. If none responds,
 // returns the first.
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock);
 
 // A response of the admin API, including error responses (problem details).
-struct AdminReply {
+struct AdminResponse {
   int status = 0;
   std::string etag;
   json::Value body;
@@ -51,19 +51,19 @@ class AdminClient {
 
   // `path` is relative to /admin/v1. Returns Unavailable or DeadlineExceeded if no valid response
   // arrives within 10 s. An HTTP error status is not an error here.
-  absl::StatusOr<AdminReply> get(const std::string& path);
+  absl::StatusOr<AdminResponse> get(const std::string& path);
   // As get(). Sends `if_match` as the If-Match header unless it is empty.
-  absl::StatusOr<AdminReply> post(const std::string& path, const json::Object& body,
-                                  const std::string& if_match);
-  const std::string& where() const { return where_; }  // HOST:PORT
+  absl::StatusOr<AdminResponse> post(const std::string& path, const json::Object& body,
+                                     const std::string& if_match);
+  const std::string& address() const { return address_; }  // HOST:PORT
 
  private:
   AdminClient(const AdminTarget& target, crypto::Secret token, const base::Clock& clock);
-  absl::StatusOr<AdminReply> send(const std::string& method, const std::string& path,
-                                  http::Headers headers, std::string body);
+  absl::StatusOr<AdminResponse> send(const std::string& method, const std::string& path,
+                                     http::Headers headers, std::string body);
 
   const base::Clock& clock_;
-  const std::string where_;
+  const std::string address_;
   crypto::Secret token_;
   std::unique_ptr<http::Client> client_;
 };

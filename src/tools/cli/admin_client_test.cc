@@ -18,14 +18,13 @@ TEST(FindAdmin, SelectsTheRespondingOrchestrator) {
   ASSERT_NE(mkdtemp(folder.data()), nullptr);
   const platform::StateDir state(folder);
   const auto supervisor_runs = platform::StateLock::take(state);
-  const platform::Endpoints endpoints{.http_port = platform::choose_free_row(2, random).value(),
-                                      .orchestrators = 2};
+  const platform::Endpoints endpoints{
+      .http_port = platform::choose_consecutive_ports(2, random).value(), .orchestrators = 2};
   ASSERT_TRUE(platform::write_endpoints(state.endpoints(), endpoints).ok());
   const auto port_found = [&] {
     return find_admin({.state = folder, .token_file = "token"}, clock).value().address.port;
   };
-  EXPECT_EQ(port_found(), endpoints.http_port_of(1))
-      << "if none responds, the first is selected";
+  EXPECT_EQ(port_found(), endpoints.http_port_of(1)) << "if none responds, the first is selected";
 
   http::Router router;
   http::Server second({.listen = endpoints.http_address(2)}, router, clock, random);

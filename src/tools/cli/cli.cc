@@ -35,7 +35,8 @@ void add_up(CLI::App& app, const ExitCode& exit_code) {
   auto detach = std::make_shared<bool>(false);
   CLI::App* const command = app.add_subcommand("up", command_summary("up"));
   add_state(*command, options->state);
-  command->add_flag("--detach", *detach, "run in the background; return once all services are ready");
+  command->add_flag("--detach", *detach,
+                    "run in the background; return once all services are ready");
   add_up_options(*command, *options);
   command->callback([=] {
     options->default_state = command->count("--state") == 0;
@@ -71,7 +72,8 @@ void add_logs(CLI::App& app, const ExitCode& exit_code) {
   auto options = std::make_shared<LogsOptions>();
   options->state = platform::default_state_folder();
   CLI::App* const command = app.add_subcommand("logs", command_summary("logs"));
-  command->add_option("service", options->service, "show only this service (see 'status' for names)");
+  command->add_option("service", options->service,
+                      "show only this service (see 'status' for names)");
   add_state(*command, options->state);
   command->add_flag("-f,--follow", options->follow, "stream new lines until Ctrl-C");
   command->add_option("-n,--lines", options->lines, "number of recent lines to show")
@@ -85,7 +87,8 @@ void add_logs(CLI::App& app, const ExitCode& exit_code) {
                         ->excludes("--follow");
   command->add_flag("--json", *as_json, "print JSON (with --why)")->needs(why);
   command->callback([=] {
-    *exit_code = why->count() == 0 ? logs(*options) : logs_why(options->state, *order_id, *as_json);
+    *exit_code =
+        why->count() == 0 ? logs(*options) : explain_order(options->state, *order_id, *as_json);
   });
   command->footer(
       "--why traces one order across all services. It lists the order's events in causal order,\n"
@@ -153,8 +156,7 @@ int check_policy_file(const std::filesystem::path& file) {
 
 void add_check_policy(CLI::App& check, const ExitCode& exit_code) {
   auto file = std::make_shared<std::filesystem::path>();
-  CLI::App* const command =
-      check.add_subcommand("policy", "Validate a failure policy file");
+  CLI::App* const command = check.add_subcommand("policy", "Validate a failure policy file");
   command->add_option("file", *file, "policy in the format of data/failure_policy.json")
       ->required()
       ->type_name("FILE");
@@ -176,7 +178,9 @@ void add_embed(CLI::App& app, const ExitCode& exit_code) {
   CLI::App* const command = app.add_subcommand("embed", command_summary("embed"));
   command->add_option("text", options->texts, "texts to embed (default: read JSON Lines)")
       ->type_name("TEXT…");
-  command->add_option("--input", options->input, "read lines {\"text\":\"…\"} from FILE instead of stdin")
+  command
+      ->add_option("--input", options->input,
+                   "read lines {\"text\":\"…\"} from FILE instead of stdin")
       ->excludes("text")
       ->type_name("FILE");
   command->add_flag("--user-text", options->user_text,
@@ -210,7 +214,7 @@ void add_with_database(CLI::App& app, const ExitCode& exit_code) {
   auto program = std::make_shared<std::vector<std::string>>();
   CLI::App* const command = app.add_subcommand("with-database", command_summary("with-database"));
   command->add_option("program", *program, "the program and its arguments, after --")->required();
-  command->callback([=] { *exit_code = platform::with_database(*program); });
+  command->callback([=] { *exit_code = platform::run_with_temporary_database(*program); });
 }
 
 }  // namespace

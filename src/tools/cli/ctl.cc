@@ -14,50 +14,53 @@ namespace bookstore::cli {
 namespace {
 
 // Parsed arguments and the exit code, shared by the subcommand callbacks.
-struct Ctl {
+struct CtlArguments {
   CtlOptions options;
   std::string id, reason, list_state, cursor, format = "diagram";
   int limit = 50;
   bool approve = false, decline = false;
-  int exit_code = kCtlDone;
+  int exit_code = kCtlSuccess;
 };
-using CtlPtr = std::shared_ptr<Ctl>;
+using CtlArgumentsPtr = std::shared_ptr<CtlArguments>;
 
 std::string user() {
   const char* name = std::getenv("USER");
   return name != nullptr && *name != '\0' ? name : "operator";
 }
 
-void add_common(CLI::App& command, const CtlPtr& ctl) {
+void add_common(CLI::App& command, const CtlArgumentsPtr& ctl) {
   AdminOptions& admin = ctl->options.admin;
   command.add_option("--state", admin.state, "state folder of a local platform")
       ->capture_default_str()
       ->type_name("DIR");
   command.add_option("--url", admin.url, "URL of a remote platform (requires --token-file)")
       ->type_name("http://HOST:PORT");
-  command.add_option("--token-file", admin.token_file, "file containing the admin token")->type_name("FILE");
+  command.add_option("--token-file", admin.token_file, "file containing the admin token")
+      ->type_name("FILE");
   command.add_flag("--json", ctl->options.as_json, "print JSON");
 }
 
-CLI::App* add(CLI::App& orders, const CtlPtr& ctl, const std::string& name,
-              const std::string& purpose) {
-  CLI::App* const command = orders.add_subcommand(name, purpose);
+CLI::App* add(CLI::App& orders, const CtlArgumentsPtr& ctl, const std::string& name,
+              const std::string& description) {
+  CLI::App* const command = orders.add_subcommand(name, description);
   add_common(*command, ctl);
   return command;
 }
 
-void add_id(CLI::App& command, const CtlPtr& ctl) {
+void add_id(CLI::App& command, const CtlArgumentsPtr& ctl) {
   command.add_option("id", ctl->id, "order id (ord_…)")->required()->type_name("ORDER");
 }
 
-void add_said(CLI::App& command, const CtlPtr& ctl, bool reason_required) {
+void add_reason_and_actor(CLI::App& command, const CtlArgumentsPtr& ctl, bool reason_required) {
   command.add_option("--reason", ctl->reason, "reason to record (never shown to shoppers)")
       ->required(reason_required)
       ->type_name("TEXT");
-  command.add_option("--by", ctl->options.by, "operator name to record")->capture_default_str()->type_name("NAME");
+  command.add_option("--by", ctl->options.by, "operator name to record")
+      ->capture_default_str()
+      ->type_name("NAME");
 }
 
-void add_list(CLI::App& orders, const CtlPtr& ctl) {
+void add_list(CLI::App& orders, const CtlArgumentsPtr& ctl) {
   CLI::App* const list = add(orders, ctl, "list", "List orders by state");
   list->add_option("filter", ctl->list_state,
                    "order state (in_review, needs_attention, accepted, failed, …) or 'all' "
@@ -73,7 +76,7 @@ void add_list(CLI::App& orders, const CtlPtr& ctl) {
   list->footer("Non-final states are listed longest-waiting first, all others newest first.");
 }
 
-void add_find(CLI::App& orders, const CtlPtr& ctl) {
+void add_find(CLI::App& orders, const CtlArgumentsPtr& ctl) {
   CLI::App* const find =
       add(orders, ctl, "find", "Search orders by customer name, e-mail address or id");
   find->add_option("query", ctl->id,
@@ -87,14 +90,14 @@ void add_find(CLI::App& orders, const CtlPtr& ctl) {
   find->callback([ctl] { ctl->exit_code = orders_find(ctl->options, ctl->id, ctl->limit); });
 }
 
-void add_show(CLI::App& orders, const CtlPtr& ctl) {
+void add_show(CLI::App& orders, const CtlArgumentsPtr& ctl) {
   CLI::App* const show = add(orders, ctl, "show", "Show the details of an order");
   add_id(*show, ctl);
   show->callback([ctl] { ctl->exit_code = orders_show(ctl->options, ctl->id); });
   show->footer("The 'actions' row lists the actions that are currently allowed.");
 }
 
-void add_timeline(CLI::App& orders, const CtlPtr& ctl) {
+void add_timeline(CLI::App& orders, const CtlArgumentsPtr& ctl) {
   CLI::App* const timeline =
       add(orders, ctl, "timeline", "Show an order's events on all hosts in causal order");
   add_id(*timeline, ctl);
@@ -109,33 +112,34 @@ void add_timeline(CLI::App& orders, const CtlPtr& ctl) {
       "The output of --format shiviz can be loaded into ShiViz.");
 }
 
-void add_retry(CLI::App& orders, const CtlPtr& ctl) {
-  CLI::App* const retry =
-      add(orders, ctl, "retry", "Resume an order that needs attention");
+void add_retry(CLI::App& orders, const CtlArgumentsPtr& ctl) {
+  CLI::App* const retry = add(orders, ctl, "retry", "Resume an order that needs attention");
   add_id(*retry, ctl);
-  add_said(*retry, ctl, false);
+  add_reason_and_actor(*retry, ctl, false);
   retry->callback(
       [ctl] { ctl->exit_code = orders_act(ctl->options, "retry", ctl->id, ctl->reason); });
 }
 
-void add_abort(CLI::App& orders, const CtlPtr& ctl) {
+void add_abort(CLI::App& orders, const CtlArgumentsPtr& ctl) {
   CLI::App* const abort =
       add(orders, ctl, "abort", "Abort an order, releasing its stock and authorisation");
   add_id(*abort, ctl);
-  add_said(*abort, ctl, true);
+  add_reason_and_actor(*abort, ctl, true);
   abort->callback(
       [ctl] { ctl->exit_code = orders_act(ctl->options, "abort", ctl->id, ctl->reason); });
   abort->footer(
       "Not allowed once the order is decided, unless the capture was permanently declined.");
 }
 
-void add_review(CLI::App& orders, const CtlPtr& ctl) {
+void add_review(CLI::App& orders, const CtlArgumentsPtr& ctl) {
   CLI::App* const review = add(orders, ctl, "review", "Approve or decline an order in review");
   add_id(*review, ctl);
-  auto* const approve = review->add_flag("--approve", ctl->approve, "approve and execute the order");
-  auto* const decline = review->add_flag("--decline", ctl->decline, "reject the order without a charge");
+  auto* const approve =
+      review->add_flag("--approve", ctl->approve, "approve and execute the order");
+  auto* const decline =
+      review->add_flag("--decline", ctl->decline, "reject the order without a charge");
   approve->excludes(decline);
-  add_said(*review, ctl, false);
+  add_reason_and_actor(*review, ctl, false);
   review->callback([ctl] {
     if (!ctl->approve && !ctl->decline) throw CLI::RequiredError("--approve or --decline");
     ctl->exit_code = orders_review(ctl->options, ctl->id, ctl->approve, ctl->reason);
@@ -145,18 +149,18 @@ void add_review(CLI::App& orders, const CtlPtr& ctl) {
       "shopper sees the order as 'in review' and is not charged until it is approved.");
 }
 
-void add_breaker_mode(CLI::App& breakers, const CtlPtr& ctl, const std::string& name,
-                      const std::string& mode, const std::string& purpose) {
-  CLI::App* const command = add(breakers, ctl, name, purpose);
+void add_breaker_mode(CLI::App& breakers, const CtlArgumentsPtr& ctl, const std::string& name,
+                      const std::string& mode, const std::string& description) {
+  CLI::App* const command = add(breakers, ctl, name, description);
   command->add_option("breaker", ctl->id, "breaker name, e.g. fraud/checkout or payment/execution")
       ->required()
       ->type_name("SERVICE/CLASS");
-  add_said(*command, ctl, mode != "automatic");
+  add_reason_and_actor(*command, ctl, mode != "automatic");
   command->callback(
       [ctl, mode] { ctl->exit_code = breakers_set(ctl->options, ctl->id, mode, ctl->reason); });
 }
 
-void add_breakers(CLI::App& app, const CtlPtr& ctl) {
+void add_breakers(CLI::App& app, const CtlArgumentsPtr& ctl) {
   CLI::App* const breakers = add(app, ctl, "breakers", command_summary("breakers"));
   breakers->require_subcommand(0, 1);
   breakers->callback([breakers, ctl] {
@@ -190,7 +194,7 @@ int run_ctl(int argc, const char* const* argv) {
   app.footer(
       "Exit codes: 0 success, 1 rejected, 2 usage error, 3 unavailable, 4 order not found.\n"
       "Run 'bookstorectl COMMAND --help' for details of a command.");
-  const auto ctl = std::make_shared<Ctl>();
+  const auto ctl = std::make_shared<CtlArguments>();
   ctl->options.by = user();
   CLI::App* const orders = app.add_subcommand("orders", command_summary("orders"));
   orders->require_subcommand(1);
@@ -206,7 +210,7 @@ int run_ctl(int argc, const char* const* argv) {
   try {
     app.parse(argc, argv);
   } catch (const CLI::ParseError& error) {
-    return app.exit(error) == 0 ? kCtlDone : kCtlUsage;
+    return app.exit(error) == 0 ? kCtlSuccess : kCtlUsage;
   }
   return ctl->exit_code;
 }

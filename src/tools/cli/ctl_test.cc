@@ -22,7 +22,7 @@ constexpr char kId[] = "ord_01J0000000000000000000000A";
 
 class CtlTest : public ::testing::Test {
  protected:
-  struct Sent {
+  struct SentRequest {
     std::string path, query, token, if_match, body;
   };
 
@@ -69,13 +69,14 @@ class CtlTest : public ::testing::Test {
     return http::problem_response(problem);
   }
 
-  int run(std::vector<const char*> words, bool where = true) {
-    words.insert(words.begin(), "bookstorectl");
-    if (where)
-      words.insert(words.end(), {"--url", url_.c_str(), "--token-file", token_file_.c_str()});
+  int run(std::vector<const char*> arguments, bool add_target = true) {
+    arguments.insert(arguments.begin(), "bookstorectl");
+    if (add_target)
+      arguments.insert(arguments.end(),
+                       {"--url", url_.c_str(), "--token-file", token_file_.c_str()});
     testing::internal::CaptureStdout();
     testing::internal::CaptureStderr();
-    const int exit_code = run_ctl(static_cast<int>(words.size()), words.data());
+    const int exit_code = run_ctl(static_cast<int>(arguments.size()), arguments.data());
     out_ = testing::internal::GetCapturedStdout();
     err_ = testing::internal::GetCapturedStderr();
     return exit_code;
@@ -91,31 +92,31 @@ class CtlTest : public ::testing::Test {
                          R"("items":[],"next_cursor":null})"};
   http::Response post_ = {
       200, {}, R"({"id":"ord_01J0000000000000000000000A","status":"accepted"})"};
-  std::vector<Sent> sent_;  // written by the server's thread while run() waits for it
+  std::vector<SentRequest> sent_;  // written by the server's thread while run() waits for it
   std::unique_ptr<http::Server> server_;
   std::string url_, out_, err_;
 };
 
 TEST_F(CtlTest, ReviewReadsOrderAndSendsItsEtag) {
   EXPECT_EQ(run({"orders", "review", kId, "--approve", "--reason", "known", "--by", "ada"}),
-            kCtlDone);
+            kCtlSuccess);
   EXPECT_EQ(out_, std::string(kId) + " is accepted\n");
   ASSERT_EQ(sent_.size(), 2u);
   EXPECT_EQ(sent_[1].path, std::string("/admin/v1/orders/") + kId + "/approve");
   EXPECT_EQ(sent_[1].if_match, "\"2\"");
   EXPECT_EQ(sent_[1].token, "Bearer " + std::string(64, 'a'));
   EXPECT_EQ(sent_[1].body, R"({"by":"ada","reason":"known"})");
-  EXPECT_EQ(run({"orders", "review", kId, "--decline"}), kCtlDone);
+  EXPECT_EQ(run({"orders", "review", kId, "--decline"}), kCtlSuccess);
   EXPECT_THAT(sent_.back().path, HasSubstr("/decline"));
 }
 
 TEST_F(CtlTest, ListDefaultsToOrdersAwaitingAnOperator) {
-  EXPECT_EQ(run({"orders", "list"}), kCtlDone);
+  EXPECT_EQ(run({"orders", "list"}), kCtlSuccess);
   ASSERT_EQ(sent_.size(), 2u);
   EXPECT_EQ(sent_[0].query, "limit=50;state=needs_attention;");
   EXPECT_EQ(sent_[1].query, "limit=50;state=in_review;");
   EXPECT_EQ(out_, "no orders need attention or review; use 'orders list all' to list all orders\n");
-  EXPECT_EQ(run({"orders", "list", "all", "-n", "7", "--cursor", kId, "--json"}), kCtlDone);
+  EXPECT_EQ(run({"orders", "list", "all", "-n", "7", "--cursor", kId, "--json"}), kCtlSuccess);
   EXPECT_EQ(sent_.back().query, std::string("limit=7;cursor=") + kId + ";");
   EXPECT_EQ(out_, "{\"items\":[],\"next\":null}\n");
 }
@@ -128,12 +129,12 @@ TEST_F(CtlTest, FindSendsQueryAndReportsNoMatch) {
 
 TEST_F(CtlTest, ProblemResponsePrintsHintAndSetsExitCode) {
   post_ = problem(409, "not_in_review", "");
-  EXPECT_EQ(run({"orders", "review", kId, "--approve"}), kCtlRefused);
+  EXPECT_EQ(run({"orders", "review", kId, "--approve"}), kCtlRejected);
   EXPECT_THAT(err_, HasSubstr("not_in_review"));
   EXPECT_THAT(err_, HasSubstr("orders show"));
   EXPECT_THAT(out_, IsEmpty());
   post_ = problem(409, "action_refused", "It is paid.");
-  EXPECT_EQ(run({"orders", "abort", kId, "--reason", "x"}), kCtlRefused);
+  EXPECT_EQ(run({"orders", "abort", kId, "--reason", "x"}), kCtlRejected);
   EXPECT_THAT(err_, HasSubstr("It is paid."));
   post_ = problem(503, "no_leader", "");
   EXPECT_EQ(run({"orders", "retry", kId}), kCtlUnreachable);
@@ -141,7 +142,7 @@ TEST_F(CtlTest, ProblemResponsePrintsHintAndSetsExitCode) {
   EXPECT_EQ(run({"orders", "show", kId}), kCtlNoSuchOrder);
   EXPECT_EQ(run({"orders", "review", kId, "--approve"}), kCtlNoSuchOrder);
   get_ = problem(403, "token_wrong", "");
-  EXPECT_EQ(run({"orders", "list"}), kCtlRefused);
+  EXPECT_EQ(run({"orders", "list"}), kCtlRejected);
   EXPECT_THAT(err_, HasSubstr("--token-file"));
 }
 
@@ -155,7 +156,7 @@ TEST_F(CtlTest, UsageErrorSendsNoRequest) {
   EXPECT_EQ(run({"orders", "show", kId, "--url", "http://127.0.0.1:1"}, false), kCtlUsage)
       << "--url requires --token-file";
   EXPECT_THAT(sent_, IsEmpty());
-  EXPECT_EQ(run({"orders", "review", "--help"}, false), kCtlDone);
+  EXPECT_EQ(run({"orders", "review", "--help"}, false), kCtlSuccess);
   EXPECT_THAT(out_, HasSubstr("seven days"));
 }
 
@@ -174,7 +175,7 @@ TEST_F(CtlTest, BreakersExplainsOpenBreakersAndSendsOverride) {
       {"target":"inventory","traffic_class":"execution","state":"forced_open","by_operator":false},
       {"target":"payment","traffic_class":"execution","state":"forced_open","by_operator":true,
        "override":{"mode":"forced_open","by":"ada","reason":"new keys"}}]})";
-  EXPECT_EQ(run({"breakers"}), kCtlDone);
+  EXPECT_EQ(run({"breakers"}), kCtlSuccess);
   EXPECT_THAT(out_, HasSubstr("fraud/checkout at a:1: 12 of 20 calls failed"));
   EXPECT_EQ(out_.find('\x1b'), std::string::npos);
   EXPECT_THAT(out_, HasSubstr("inventory/execution: set by `mode` in the failure policy file"));
@@ -186,7 +187,7 @@ TEST_F(CtlTest, BreakersExplainsOpenBreakersAndSendsOverride) {
   EXPECT_EQ(run({"breakers", "release", "payment"}), kCtlUsage);
   EXPECT_THAT(sent_, IsEmpty());
   EXPECT_EQ(run({"breakers", "open", "payment/execution", "--reason", "new keys", "--by", "ada"}),
-            kCtlDone);
+            kCtlSuccess);
   EXPECT_EQ(sent_.at(0).path, "/admin/v1/breakers/payment/execution/forced_open");
   EXPECT_EQ(sent_.at(0).body, R"({"by":"ada","reason":"new keys"})");
   EXPECT_THAT(out_, ::testing::Not(HasSubstr("fraud")));
@@ -204,13 +205,13 @@ TEST_F(CtlTest, ReleaseFailsWhenPolicyFileSetsMode) {
   get_.body = R"({"items":[]})";
   post_.body =
       R"({"policy":{"calls":{"payment":{"execution":{"breaker":{"mode":"forced_open"}}}}}})";
-  EXPECT_EQ(run({"breakers", "release", "payment/execution"}), kCtlRefused);
+  EXPECT_EQ(run({"breakers", "release", "payment/execution"}), kCtlRejected);
   EXPECT_THAT(err_, HasSubstr("is still forced_open"));
 }
 
 TEST_F(CtlTest, AbortOfExecutingOrderIsReportedAsPending) {
   post_.body = R"({"id":"ord_1","status":"executing"})";
-  EXPECT_EQ(run({"orders", "abort", kId, "--reason", "a wrong address"}), kCtlDone);
+  EXPECT_EQ(run({"orders", "abort", kId, "--reason", "a wrong address"}), kCtlSuccess);
   EXPECT_THAT(out_, HasSubstr("abort recorded"));
 }
 

@@ -11,7 +11,7 @@ namespace bookstore::cli {
 namespace {
 
 // Returns a hint to append to the problem with this code, or "".
-std::string advice(const std::string& code) {
+std::string hint_for(const std::string& code) {
   if (code == "token_wrong" || code == "token_missing")
     return "; specify this platform's admin token with --token-file";
   if (code == "no_such_order")
@@ -26,22 +26,22 @@ std::string advice(const std::string& code) {
 
 }  // namespace
 
-int complain(const std::string& sentence, int exit_code) {
-  std::fprintf(stderr, "bookstorectl: %s\n", sentence.c_str());
+int report_error(const std::string& message, int exit_code) {
+  std::fprintf(stderr, "bookstorectl: %s\n", message.c_str());
   return exit_code;
 }
 
-int complain(const absl::Status& status) {
+int report_error(const absl::Status& status) {
   const bool usage = absl::IsInvalidArgument(status);
-  return complain(base::str(status.message()), usage ? kCtlUsage : kCtlUnreachable);
+  return report_error(base::str(status.message()), usage ? kCtlUsage : kCtlUnreachable);
 }
 
-int complain_about(const json::Value& problem, int status) {
+int report_problem(const json::Value& problem, int status) {
   const std::string code = text_at(problem, "/code");
   const int exit_code = code == "no_such_order"          ? kCtlNoSuchOrder
                         : status >= 500 || status == 429 ? kCtlUnreachable
-                                                         : kCtlRefused;
-  return complain(problem_sentence(problem) + advice(code), exit_code);
+                                                         : kCtlRejected;
+  return report_error(problem_message(problem) + hint_for(code), exit_code);
 }
 
 }  // namespace bookstore::cli

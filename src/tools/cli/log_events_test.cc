@@ -74,8 +74,8 @@ TEST(LogEvents, EndOfLeadershipIsShownForEveryOrder) {
   const auto line = parse_log_line(
       "executor", "ts=2026-12-20T03:00:01.000Z level=info event=leadership_ended term=2 led_ms=90");
   ASSERT_TRUE(line.has_value());
-  EXPECT_TRUE(concerns(*line, "ord_1"));
-  EXPECT_EQ(words_of(*line), "is no longer the leader, after 90 ms");
+  EXPECT_TRUE(is_relevant(*line, "ord_1"));
+  EXPECT_EQ(describe(*line), "is no longer the leader, after 90 ms");
 }
 
 }  // namespace

@@ -12,12 +12,12 @@ namespace {
 
 constexpr base::DurationMs kRenewBeforeMs = 30 * 86'400'000LL;
 
-absl::StatusOr<crypto::Identity> provide_authority(const std::filesystem::path& folder) {
+absl::StatusOr<crypto::Identity> load_or_create_ca(const std::filesystem::path& folder) {
   const std::filesystem::path certificate = folder / "ca.pem", key = folder / "ca.key";
   std::error_code ignored;
   if (!std::filesystem::exists(certificate, ignored)) {
     BOOKSTORE_ASSIGN_OR_RETURN(crypto::Identity made,
-                               crypto::make_authority("Bookstore", kAuthorityDays));
+                               crypto::make_authority("Bookstore", kCaValidityDays));
     BOOKSTORE_RETURN_IF_ERROR(base::write_file(key, made.key.reveal(), {.mode = 0600}));
     BOOKSTORE_RETURN_IF_ERROR(base::write_file(certificate, made.certificate, {.mode = 0600}));
     return made;
@@ -37,14 +37,14 @@ absl::StatusOr<crypto::Identity> provide_authority(const std::filesystem::path& 
 
 }  // namespace
 
-absl::Status make_certificates(const std::filesystem::path& folder, int days) {
-  std::error_code failure;
-  std::filesystem::create_directories(folder, failure);
-  if (failure) {
+absl::Status issue_certificates(const std::filesystem::path& folder, int days) {
+  std::error_code error;
+  std::filesystem::create_directories(folder, error);
+  if (error) {
     return absl::FailedPreconditionError("cannot create the folder " + folder.string() + ": " +
-                                         failure.message());
+                                         error.message());
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Identity authority, provide_authority(folder));
+  BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Identity authority, load_or_create_ca(folder));
   for (const std::string_view role : contracts::kRoles) {
     BOOKSTORE_ASSIGN_OR_RETURN(const crypto::Identity issued,
                                crypto::issue(authority, contracts::certificate_name(role), days));
@@ -55,16 +55,16 @@ absl::Status make_certificates(const std::filesystem::path& folder, int days) {
   return absl::OkStatus();
 }
 
-absl::Status provide_certificates(const std::filesystem::path& folder, const base::Clock& clock) {
+absl::Status ensure_certificates(const std::filesystem::path& folder, const base::Clock& clock) {
   const base::WallMs needed_ms = clock.wall_ms() + kRenewBeforeMs;
-  const bool good = std::all_of(
+  const bool all_valid = std::all_of(
       contracts::kRoles.begin(), contracts::kRoles.end(), [&](const std::string_view role) {
         const auto files = certificate_files(folder, role);
         const auto facts = crypto::read_certificate(files.certificate);
         return facts.ok() && facts->valid_until_ms > needed_ms &&
                crypto::check_identity(files.authorities, files.certificate, files.key).ok();
       });
-  return good ? absl::OkStatus() : make_certificates(folder, kCertificateDays);
+  return all_valid ? absl::OkStatus() : issue_certificates(folder, kCertificateValidityDays);
 }
 
 rpc::Transport::Files certificate_files(const std::filesystem::path& folder,

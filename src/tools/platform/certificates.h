@@ -15,15 +15,15 @@ namespace bookstore::platform {
 // only to issue certificates) and one file with key and certificate for each role in
 // contracts/callers.h, such as `executor.pem`. Used by `up --tls` and the `certificates` command.
 
-inline constexpr int kCertificateDays = 365;
-inline constexpr int kAuthorityDays = 3'650;
+inline constexpr int kCertificateValidityDays = 365;
+inline constexpr int kCaValidityDays = 3'650;
 
 // Issues a new key and certificate, valid for `days`, for every role, creating the CA first if
 // there is none. Each file is replaced atomically, so running processes can reload it. Returns
 // FailedPrecondition if `ca.pem` exists without `ca.key`.
-absl::Status make_certificates(const std::filesystem::path& folder, int days);
+absl::Status issue_certificates(const std::filesystem::path& folder, int days);
 // Calls issue_certificates() unless all existing certificates are valid for another 30 days.
-absl::Status provide_certificates(const std::filesystem::path& folder, const base::Clock& clock);
+absl::Status ensure_certificates(const std::filesystem::path& folder, const base::Clock& clock);
 
 // Returns the paths of the CA, certificate and key for `role`.
 rpc::Transport::Files certificate_files(const std::filesystem::path& folder, std::string_view role);

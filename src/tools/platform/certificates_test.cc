@@ -28,7 +28,7 @@ class CertificatesTest : public ::testing::Test {
 };
 
 TEST_F(CertificatesTest, IssuesOwnerOnlyCertificateForEveryRole) {
-  ASSERT_TRUE(make_certificates(folder_, 90).ok());
+  ASSERT_TRUE(issue_certificates(folder_, 90).ok());
   for (const std::string_view role : contracts::kRoles) {
     const auto files = certificate_files(folder_, role);
     EXPECT_TRUE(crypto::check_identity(files.authorities, files.certificate, files.key).ok());
@@ -41,22 +41,22 @@ TEST_F(CertificatesTest, IssuesOwnerOnlyCertificateForEveryRole) {
 }
 
 TEST_F(CertificatesTest, RenewsExpiringCertificatesWithSameCa) {
-  ASSERT_TRUE(make_certificates(folder_, 90).ok());
+  ASSERT_TRUE(issue_certificates(folder_, 90).ok());
   const std::string authority = text("ca.pem"), executor = text("executor.pem");
-  ASSERT_TRUE(provide_certificates(folder_, clock_).ok());
+  ASSERT_TRUE(ensure_certificates(folder_, clock_).ok());
   EXPECT_EQ(text("executor.pem"), executor);
-  ASSERT_TRUE(make_certificates(folder_, 10).ok());
+  ASSERT_TRUE(issue_certificates(folder_, 10).ok());
   const std::string short_lived = text("executor.pem");
-  ASSERT_TRUE(provide_certificates(folder_, clock_).ok());
+  ASSERT_TRUE(ensure_certificates(folder_, clock_).ok());
   EXPECT_NE(text("executor.pem"), short_lived);
   EXPECT_EQ(text("ca.pem"), authority);
 }
 
 TEST_F(CertificatesTest, DoesNotReplaceCaWhoseKeyIsMissing) {
-  ASSERT_TRUE(make_certificates(folder_, 90).ok());
+  ASSERT_TRUE(issue_certificates(folder_, 90).ok());
   const std::string authority = text("ca.pem");
   std::filesystem::remove(folder_ / "ca.key");
-  EXPECT_THAT(base::str(make_certificates(folder_, 90).message()), HasSubstr("no ca.key"));
+  EXPECT_THAT(base::str(issue_certificates(folder_, 90).message()), HasSubstr("no ca.key"));
   EXPECT_EQ(text("ca.pem"), authority);
 }
 

@@ -22,21 +22,21 @@ inline constexpr int kExecutorsByDefault = 3;
 // Returns the process name of a member: "executor" for 1, then "executor-2" and so on.
 std::string executor_name(int member);
 // Returns true if the member's data folder exists and is not empty.
-bool has_order_log(const StateDir& state, int member);
+bool has_raft_log(const StateDir& state, int member);
 // Returns true if the member, when its folder is empty, must wait to be added to the cluster. Only
 // member 1 may bootstrap, and only if no other member has data: a member that lost its folder must
 // not bootstrap a second cluster.
-bool executor_joins(const StateDir& state, int member);
+bool executor_must_join(const StateDir& state, int member);
 
 // Adds and removes members until the cluster consists of exactly the voters 1 to `target_size`.
 // Blocks. Returns Cancelled on a stop signal, or DeadlineExceeded with the last reason; in both
 // cases accepted orders are safe and the cluster keeps its current membership.
-absl::Status form_executor_group(const Endpoints& endpoints, int wanted, StopSignal& stop,
-                                 const base::Clock& clock, base::Random& random,
-                                 base::Deadline deadline);
+absl::Status bootstrap_executor_cluster(const Endpoints& endpoints, int target_size,
+                                        StopSignal& stop, const base::Clock& clock,
+                                        base::Random& random, base::Deadline deadline);
 
 // Renames the data folder of a removed member to NAME.left-SECONDS, so that the member cannot
 // restart with its old state. Does nothing if the folder does not exist.
-absl::Status set_log_aside(const StateDir& state, int member, const base::Clock& clock);
+absl::Status archive_member_folder(const StateDir& state, int member, const base::Clock& clock);
 
 }  // namespace bookstore::platform

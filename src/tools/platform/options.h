@@ -13,7 +13,7 @@
 
 namespace bookstore::platform {
 
-class Playground;
+class FaultInjector;
 
 inline constexpr char kPrivateDatabase[] = "private";
 
@@ -21,37 +21,37 @@ inline constexpr char kPrivateDatabase[] = "private";
 struct PlatformOptions {
   std::filesystem::path state = default_state_folder();
   uint16_t http_port = 8080;
-  int orchestrators = 1;  // on consecutive ports, starting at http_port
-  int executors = 0;  // 0: same as the previous run, or 3 for a new state folder
-  int checkers = 1;  // instances each of verification and fraud detection
-  std::string database;  // URL or kPrivateDatabase; empty: same as the previous run
+  int orchestrators = 1;                 // on consecutive ports, starting at http_port
+  int executors = 0;                     // 0: same as the previous run, or 3 for a new state folder
+  int checkers = 1;                      // instances each of verification and fraud detection
+  std::string database;                  // URL or kPrivateDatabase; empty: same as the previous run
   std::filesystem::path model;           // a sentence-transformers folder
-  bool own_model = false;  // `model` is user-supplied, not the pinned model
-  std::string precision = "fp32";  // of the model's layers: fp32 or int8
+  bool own_model = false;                // `model` is user-supplied, not the pinned model
+  std::string precision = "fp32";        // of the model's layers: fp32 or int8
   std::filesystem::path previous_model;  // serves until `model` has all vectors; may be empty
-  bool default_state = true;  // true: try the default gRPC ports first
+  bool default_state = true;             // true: try the default gRPC ports first
   bool tls = false;  // mutual TLS between processes, with the state folder's certificates
   std::vector<std::string> allowed_origins = {"*"};
   std::vector<std::string> trusted_proxies;  // in addition to the loopback addresses
-  std::filesystem::path failure_policy;  // empty: same as the previous run
-  pid_t owner = 0;  // the platform stops when this process exits; 0: no owner
+  std::filesystem::path failure_policy;      // empty: same as the previous run
+  pid_t owner = 0;    // the platform stops when this process exits; 0: no owner
   bool play = false;  // enables fault injection
   // Required if `play` is set. Called once before the orchestrators start; starts the fault
   // injection server and returns the value for their --play option. The caller must shut the server
   // down before Platform::stop().
-  std::function<absl::StatusOr<std::string>(Playground&, const Endpoints&)> open_play;
+  std::function<absl::StatusOr<std::string>(FaultInjector&, const Endpoints&)> start_fault_server;
 };
 
 // Returns the URL of the external PostgreSQL, or "" for the embedded one. Without --database, the
 // choice of the previous run (`last`) applies: a plain `up` after a power failure must not attach a
 // new database to executors that hold the orders of another.
-std::string outside_database(const PlatformOptions& options, const Endpoints& last);
+std::string external_database_url(const PlatformOptions& options, const Endpoints& last);
 
 // Returns the non-default options that do not carry over to the next run, in command-line form,
 // such as "--checkers 2".
-std::vector<std::string> options_of_one_run(const PlatformOptions& options);
+std::vector<std::string> non_persistent_options(const PlatformOptions& options);
 
 // Returns the non-persistent options of the previous run that are not given now with any value.
-std::vector<std::string> options_left_out(const PlatformOptions& options, const Endpoints& last);
+std::vector<std::string> omitted_options(const PlatformOptions& options, const Endpoints& last);
 
 }  // namespace bookstore::platform

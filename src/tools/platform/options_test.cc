@@ -10,14 +10,15 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 TEST(PlatformOptions, KeepsExternalDatabaseUnlessAnotherIsGiven) {
-  const Endpoints last{.database = "postgresql://db1,db2/shop", .database_is_outside = true};
-  EXPECT_EQ(outside_database({}, last), last.database);
-  EXPECT_EQ(outside_database({.database = "postgresql://db3/shop"}, last), "postgresql://db3/shop");
-  EXPECT_EQ(outside_database({.database = kPrivateDatabase}, last), "");
+  const Endpoints last{.database = "postgresql://db1,db2/shop", .database_is_external = true};
+  EXPECT_EQ(external_database_url({}, last), last.database);
+  EXPECT_EQ(external_database_url({.database = "postgresql://db3/shop"}, last),
+            "postgresql://db3/shop");
+  EXPECT_EQ(external_database_url({.database = kPrivateDatabase}, last), "");
 }
 
 TEST(PlatformOptions, DoesNotTreatPreviousEmbeddedDatabaseAsExternal) {
-  EXPECT_EQ(outside_database({}, {.database = "postgresql:///bookstore?host=/run/x"}), "");
+  EXPECT_EQ(external_database_url({}, {.database = "postgresql:///bookstore?host=/run/x"}), "");
 }
 
 TEST(PlatformOptions, ReportsOmittedOptionsButNotChangedOnes) {
@@ -25,10 +26,10 @@ TEST(PlatformOptions, ReportsOmittedOptionsButNotChangedOnes) {
                                .tls = true,
                                .allowed_origins = {"https://shop.example"},
                                .trusted_proxies = {"10.1.0.0/16"}};
-  const Endpoints last{.options = options_of_one_run(before)};
-  EXPECT_THAT(options_left_out(before, last), IsEmpty());
+  const Endpoints last{.options = non_persistent_options(before)};
+  EXPECT_THAT(omitted_options(before, last), IsEmpty());
   EXPECT_THAT(
-      options_left_out({.checkers = 3}, last),
+      omitted_options({.checkers = 3}, last),
       ElementsAre("--tls", "--allow-origin https://shop.example", "--trusted-proxy 10.1.0.0/16"));
 }
 

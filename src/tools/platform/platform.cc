@@ -29,22 +29,22 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr base::DurationMs kDatabaseMs = 60'000;
-constexpr base::DurationMs kMigrationsMs = 900'000;  // a migration may rewrite every book
-constexpr base::DurationMs kServiceMs = 60'000;
-constexpr base::DurationMs kVectorsMs = 300'000;
-constexpr base::DurationMs kProbeMs = 1'000;
-constexpr base::DurationMs kPortMs = 5'000;
+constexpr base::DurationMs kDatabaseTimeoutMs = 60'000;
+constexpr base::DurationMs kMigrationsTimeoutMs = 900'000;  // a migration may rewrite every book
+constexpr base::DurationMs kServiceStartTimeoutMs = 60'000;
+constexpr base::DurationMs kVectorsTimeoutMs = 300'000;
+constexpr base::DurationMs kProbeTimeoutMs = 1'000;
+constexpr base::DurationMs kPortWaitTimeoutMs = 5'000;
 
 constexpr postgres::Statement kAnyBook{
     "SELECT EXISTS (SELECT FROM catalogue.published_books) AS any"};
 
 // Returns the service's port in the previous run. "fraud" and "fraud-1" count as the same service.
-std::optional<uint16_t> port_before(const std::map<std::string, uint16_t>& last,
-                                    const std::string& name) {
-  for (const std::string& called :
+std::optional<uint16_t> previous_port(const std::map<std::string, uint16_t>& last,
+                                      const std::string& name) {
+  for (const std::string& candidate :
        {name, name + "-1", std::string(absl::StripSuffix(name, "-1"))}) {
-    if (const auto found = last.find(called); found != last.end()) return found->second;
+    if (const auto found = last.find(candidate); found != last.end()) return found->second;
   }
   return std::nullopt;
 }
@@ -55,34 +55,35 @@ std::string all_addresses(const Endpoints& endpoints) {
   return absl::StrJoin(addresses, ",");
 }
 
-absl::StatusOr<http::Response> ask_readyz(uint16_t port, const base::Clock& clock) {
+absl::StatusOr<http::Response> fetch_readyz(uint16_t port, const base::Clock& clock) {
   http::Client client("127.0.0.1", port, clock);
-  return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
+  return client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs));
 }
 
 // Returns the failing checks of a /readyz response, keyed by check name.
-std::map<std::string, base::Trouble> troubles_of(const absl::StatusOr<http::Response>& readyz) {
-  std::map<std::string, base::Trouble> troubles;
+std::map<std::string, base::HealthIssue> parse_health_issues(
+    const absl::StatusOr<http::Response>& readyz) {
+  std::map<std::string, base::HealthIssue> issues;
   const auto report = json::parse(readyz.ok() ? readyz->body : "");
   const json::Value* const checks =
       report.ok() && report->is_object() ? report->get_object().if_contains("checks") : nullptr;
-  if (checks == nullptr) return troubles;
+  if (checks == nullptr) return issues;
   for (const json::Value& check : checks->as_array()) {
     if (!check.as_object().contains("code")) continue;
     const auto text = [&](const char* field) { return std::string(check.at(field).as_string()); };
-    troubles[text("name")] = {text("code"), text("reason")};
+    issues[text("name")] = {text("code"), text("reason")};
   }
-  return troubles;
+  return issues;
 }
 
 // Returns true if /readyz returns 200, or if it fails because of a breaker override and every check
 // has been run. A shop that an operator has closed must still start, or it could never be reopened.
-bool has_come_up(uint16_t port, const base::Clock& clock) {
-  const auto readyz = ask_readyz(port, clock);
+bool has_started(uint16_t port, const base::Clock& clock) {
+  const auto readyz = fetch_readyz(port, clock);
   if (readyz.ok() && readyz->status == 200) return true;
-  const auto troubles = troubles_of(readyz);
-  return troubles.contains("breakers") && std::ranges::none_of(troubles, [](const auto& check) {
-           return check.second.code == base::Trouble::kNotAsked;
+  const auto issues = parse_health_issues(readyz);
+  return issues.contains("breakers") && std::ranges::none_of(issues, [](const auto& check) {
+           return check.second.code == base::HealthIssue::kNotChecked;
          });
 }
 
@@ -100,13 +101,13 @@ Platform::~Platform() {
 }
 
 absl::Status Platform::start() {
-  BOOKSTORE_RETURN_IF_ERROR(recall_last_run());
+  BOOKSTORE_RETURN_IF_ERROR(load_previous_settings());
   // Validate first, so that a rejected start does not leave a new state folder behind.
   BOOKSTORE_RETURN_IF_ERROR(check_policy());
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
-  BOOKSTORE_RETURN_IF_ERROR(claim_state());
+  BOOKSTORE_RETURN_IF_ERROR(lock_state_folder());
   BOOKSTORE_RETURN_IF_ERROR(choose_endpoints());
-  BOOKSTORE_RETURN_IF_ERROR(secure_transport());
+  BOOKSTORE_RETURN_IF_ERROR(configure_tls());
   BOOKSTORE_RETURN_IF_ERROR(start_database());
   BOOKSTORE_RETURN_IF_ERROR(migrate());
   BOOKSTORE_RETURN_IF_ERROR(load_catalogue());
@@ -114,7 +115,7 @@ absl::Status Platform::start() {
   return wait_for_vectors();
 }
 
-absl::Status Platform::recall_last_run() {
+absl::Status Platform::load_previous_settings() {
   const auto stored = read_endpoints(state_.endpoints());
   // A missing or damaged file is written again; an unsupported format stops the start.
   if (absl::IsFailedPrecondition(stored.status())) return stored.status();
@@ -124,10 +125,10 @@ absl::Status Platform::recall_last_run() {
   endpoints_.failure_policy = options_.failure_policy.empty()
                                   ? last.failure_policy
                                   : std::filesystem::absolute(options_.failure_policy).string();
-  endpoints_.database = outside_database(options_, last);
-  endpoints_.database_is_outside = !endpoints_.database.empty();
-  endpoints_.options = options_of_one_run(options_);
-  left_out_ = options_left_out(options_, last);
+  endpoints_.database = external_database_url(options_, last);
+  endpoints_.database_is_external = !endpoints_.database.empty();
+  endpoints_.options = non_persistent_options(options_);
+  omitted_options_ = omitted_options(options_, last);
   return absl::OkStatus();
 }
 
@@ -138,37 +139,37 @@ absl::Status Platform::check_policy() const {
                                     "; fix the file, or pass another with --failure-policy FILE");
 }
 
-absl::Status Platform::claim_state() {
+absl::Status Platform::lock_state_folder() {
   BOOKSTORE_RETURN_IF_ERROR(state_.create());
   BOOKSTORE_ASSIGN_OR_RETURN(lock_, StateLock::take(state_));
-  BOOKSTORE_RETURN_IF_ERROR(provide_key_file(state_.key_file()));
-  BOOKSTORE_RETURN_IF_ERROR(provide_key_file(state_.admin_token_file()));
-  logs_ = std::make_unique<LogBook>(state_.logs());
+  BOOKSTORE_RETURN_IF_ERROR(ensure_key_file(state_.key_file()));
+  BOOKSTORE_RETURN_IF_ERROR(ensure_key_file(state_.admin_token_file()));
+  logs_ = std::make_unique<LogCollector>(state_.logs());
   supervisor_ = std::make_unique<Supervisor>(*logs_, clock_, random_);
   supervisor_->on_change([this](const std::vector<ServiceView>& views) { write_status(views); });
   if (options_.play) {
-    play_network_ = std::make_unique<PlayNetwork>(callers_among(*supervisor_));
-    playground_ = std::make_unique<Playground>(*supervisor_, *play_network_, clock_);
+    fault_proxy_ = std::make_unique<FaultProxy>(make_caller_resolver(*supervisor_));
+    fault_injector_ = std::make_unique<FaultInjector>(*supervisor_, *fault_proxy_, clock_);
   }
   return absl::OkStatus();
 }
 
 absl::Status Platform::check_http_ports() const {
   const int last = options_.http_port + options_.orchestrators - 1;
-  const std::string several =
+  const std::string range_hint =
       options_.orchestrators == 1
           ? ""
           : " (" + std::to_string(options_.orchestrators) + " consecutive ports are needed)";
   if (last > 65'535)
     return absl::InvalidArgumentError("--http " + std::to_string(options_.http_port) +
-                                      " is too high" + several);
-  const base::Deadline deadline = base::Deadline::after(clock_, kPortMs);
+                                      " is too high" + range_hint);
+  const base::Deadline deadline = base::Deadline::after(clock_, kPortWaitTimeoutMs);
   for (int port = options_.http_port; port <= last; ++port)
     if (const absl::Status free = wait_for_port(static_cast<uint16_t>(port), clock_, deadline);
         !free.ok())
       return absl::Status(free.code(), base::str(free.message()) +
                                            "; stop it or choose another port with --http PORT" +
-                                           several);
+                                           range_hint);
   return absl::OkStatus();
 }
 
@@ -177,80 +178,81 @@ absl::Status Platform::choose_endpoints() {
   endpoints_.http_port = options_.http_port;
   endpoints_.orchestrators = options_.orchestrators;
   endpoints_.precision = options_.precision;
-  std::set<uint16_t> promised;
+  std::set<uint16_t> reserved;
   for (int instance = 1; instance <= options_.orchestrators; ++instance)
-    promised.insert(endpoints_.http_port_of(instance));
+    reserved.insert(endpoints_.http_port_of(instance));
   endpoints_.key_file = state_.key_file().string();
   endpoints_.admin_token_file = state_.admin_token_file().string();
   // Reuse the previous run's ports if they are free, so that saved addresses stay valid.
   const auto last = read_endpoints(state_.endpoints());
   const int before = last.ok() ? last->executors() : 0;
-  wanted_executors_ = options_.executors != 0 ? options_.executors
+  target_executors_ = options_.executors != 0 ? options_.executors
                       : before != 0           ? before
                                               : kExecutorsByDefault;
   // Members that are about to be removed must also run, so they need ports too.
   const std::map<std::string, uint16_t> defaults = default_ports(
-      {.executors = std::max(before, wanted_executors_), .checkers = options_.checkers});
+      {.executors = std::max(before, target_executors_), .checkers = options_.checkers});
   if (last.ok()) {
-    BOOKSTORE_RETURN_IF_ERROR(choose_ports_again(last->grpc, defaults, promised));
+    BOOKSTORE_RETURN_IF_ERROR(reuse_previous_ports(last->grpc, defaults, reserved));
   } else if (options_.default_state) {
-    BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(defaults, random_, promised));
+    BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(defaults, random_, reserved));
     if (endpoints_.grpc != defaults)
       console_.line("the default ports are in use; using free ports instead");
   } else {
-    BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_free_ports(defaults, random_, promised));
+    BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_free_ports(defaults, random_, reserved));
   }
   return absl::OkStatus();
 }
 
-absl::Status Platform::choose_ports_again(const std::map<std::string, uint16_t>& last,
-                                          const std::map<std::string, uint16_t>& defaults,
-                                          std::set<uint16_t> promised) {
+absl::Status Platform::reuse_previous_ports(const std::map<std::string, uint16_t>& last,
+                                            const std::map<std::string, uint16_t>& defaults,
+                                            std::set<uint16_t> reserved) {
   std::map<std::string, uint16_t> known, fresh;
   for (const auto& [name, port] : defaults) {
-    const std::optional<uint16_t> before = port_before(last, name);
+    const std::optional<uint16_t> before = previous_port(last, name);
     (before ? known : fresh)[name] = before.value_or(port);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(known, random_, promised));
+  BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(known, random_, reserved));
   for (const auto& [name, port] : endpoints_.grpc) {
-    promised.insert({port, static_cast<uint16_t>(port + kMetricsPortOffset)});
+    reserved.insert({port, static_cast<uint16_t>(port + kMetricsPortOffset)});
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(fresh, choose_ports(fresh, random_, promised));
+  BOOKSTORE_ASSIGN_OR_RETURN(fresh, choose_ports(fresh, random_, reserved));
   endpoints_.grpc.merge(fresh);
   return absl::OkStatus();
 }
 
-absl::Status Platform::secure_transport() {
+absl::Status Platform::configure_tls() {
   if (!options_.tls) return absl::OkStatus();
   endpoints_.certificates = state_.certificates().string();
-  BOOKSTORE_RETURN_IF_ERROR(provide_certificates(endpoints_.certificates, clock_));
+  BOOKSTORE_RETURN_IF_ERROR(ensure_certificates(endpoints_.certificates, clock_));
   use_certificate(endpoints_, "operator");
   return absl::OkStatus();
 }
 
-absl::Status Platform::check_outside_database() {
+absl::Status Platform::check_external_database() {
   if (options_.database.empty())
     console_.line(
-        "using the previous run's database; to change it, pass '--database URL' or '--database private'");
-  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+        "using the previous run's database; to change it, pass '--database URL' or '--database "
+        "private'");
+  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseTimeoutMs);
   // Check the timeline first. A former primary also lacks its standby, and the standby check's
   // advice to start without one would be wrong for it.
   BOOKSTORE_ASSIGN_OR_RETURN(
       timeline_watch_, TimelineWatch::start(endpoints_.database, state_.path(), clock_, deadline));
   BOOKSTORE_RETURN_IF_ERROR(check_standby(endpoints_.database, clock_, deadline));
-  return provide_vector_extension(endpoints_.database, clock_, deadline);
+  return ensure_vector_extension(endpoints_.database, clock_, deadline);
 }
 
 absl::Status Platform::start_database() {
-  if (endpoints_.database_is_outside) {
-    BOOKSTORE_RETURN_IF_ERROR(check_outside_database());
+  if (endpoints_.database_is_external) {
+    BOOKSTORE_RETURN_IF_ERROR(check_external_database());
     return write_endpoints(state_.endpoints(), endpoints_);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(postgres_, PrivatePostgres::prepare(state_, {}));
-  if (!postgres_->remark().empty()) console_.line(postgres_->remark());
+  BOOKSTORE_ASSIGN_OR_RETURN(postgres_, EmbeddedPostgres::prepare(state_, {}));
+  if (!postgres_->warning().empty()) console_.line(postgres_->warning());
   supervisor_->start(postgres_->service(clock_));
   started_.push_back({"postgres"});
-  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseTimeoutMs);
   BOOKSTORE_RETURN_IF_ERROR(
       wait_for_postgres(*postgres_, *supervisor_, *logs_, stop_, clock_, deadline));
   BOOKSTORE_RETURN_IF_ERROR(postgres_->provision(clock_, deadline));
@@ -259,7 +261,7 @@ absl::Status Platform::start_database() {
 }
 
 absl::Status Platform::migrate() {
-  const base::Deadline deadline = base::Deadline::after(clock_, kMigrationsMs);
+  const base::Deadline deadline = base::Deadline::after(clock_, kMigrationsTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(auto connection,
                              postgres::Connection::open(endpoints_.database, clock_, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -271,7 +273,7 @@ absl::Status Platform::migrate() {
 
 absl::Status Platform::load_catalogue() {
   postgres::Pool pool({.conninfo = endpoints_.database, .connections_max = 1}, clock_);
-  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseMs);
+  const base::Deadline deadline = base::Deadline::after(clock_, kDatabaseTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto any, pool.query(kAnyBook, {}, deadline));
   if (any[0].boolean("any")) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
@@ -289,13 +291,13 @@ absl::Status Platform::load_catalogue() {
 absl::Status Platform::start_services() {
   for (const auto& group : service_groups(endpoints_)) {
     std::vector<std::string>& names = started_.emplace_back();
-    for (const ServiceName& service : group) {
+    for (const ServiceInstance& service : group) {
       ServiceSpec spec = service_spec(service, endpoints_, state_, options_.model);
       if (service.name == "suggestions") add_model_options(spec.child.argv);
-      if (service.port == 0) add_door_options(spec.child.argv);
+      if (service.port == 0) add_http_options(spec.child.argv);
       add_policy_options(service, spec.child.argv);
       if (options_.play) {
-        BOOKSTORE_RETURN_IF_ERROR(make_breakable(service, spec.child));
+        BOOKSTORE_RETURN_IF_ERROR(enable_fault_injection(service, spec.child));
       } else {
         spec.child.environment.push_back("BOOKSTORE_NEIGHBOURS=" + all_addresses(endpoints_));
       }
@@ -304,8 +306,8 @@ absl::Status Platform::start_services() {
       supervisor_->start(std::move(spec));
       names.push_back(service.name);
     }
-    if (group.front().binary == "order_executor") BOOKSTORE_RETURN_IF_ERROR(form_group());
-    for (const ServiceName& service : group) {
+    if (group.front().binary == "order_executor") BOOKSTORE_RETURN_IF_ERROR(bootstrap_cluster());
+    for (const ServiceInstance& service : group) {
       // removed from the cluster
       if (service.port != 0 && !endpoints_.grpc.contains(service.name)) continue;
       BOOKSTORE_RETURN_IF_ERROR(wait_until_ready(service));
@@ -316,34 +318,36 @@ absl::Status Platform::start_services() {
 
 // Routes a gRPC service through the fault proxy, or gives an orchestrator the address of the fault
 // injection server.
-absl::Status Platform::make_breakable(const ServiceName& service, ChildSpec& child) {
+absl::Status Platform::enable_fault_injection(const ServiceInstance& service,
+                                              SubprocessSpec& child) {
   if (service.port == 0) {
-    if (play_door_.empty()) {
-      BOOKSTORE_ASSIGN_OR_RETURN(play_door_, options_.open_play(*playground_, endpoints_));
+    if (fault_server_address_.empty()) {
+      BOOKSTORE_ASSIGN_OR_RETURN(fault_server_address_,
+                                 options_.start_fault_server(*fault_injector_, endpoints_));
     }
-    child.environment.push_back("BOOKSTORE_PLAY=" + play_door_);
+    child.environment.push_back("BOOKSTORE_PLAY=" + fault_server_address_);
     return absl::OkStatus();
   }
-  return stand_between(*play_network_, service, endpoints_, random_, child);
+  return route_through_proxy(*fault_proxy_, service, endpoints_, random_, child);
 }
 
 // Forms the executor cluster and stops the removed members. Updates the endpoints, so that services
 // started later get only the remaining members.
-absl::Status Platform::form_group() {
+absl::Status Platform::bootstrap_cluster() {
   const int members = endpoints_.executors();
   const absl::Status formed =
-      form_executor_group(endpoints_, wanted_executors_, stop_, clock_, random_,
-                          base::Deadline::after(clock_, kServiceMs));
+      bootstrap_executor_cluster(endpoints_, target_executors_, stop_, clock_, random_,
+                                 base::Deadline::after(clock_, kServiceStartTimeoutMs));
   if (!formed.ok()) return formed;
-  for (int member = members; member > wanted_executors_; --member) {
+  for (int member = members; member > target_executors_; --member) {
     const std::string name = executor_name(member);
     supervisor_->stop({name});
     std::erase(started_.back(), name);
-    BOOKSTORE_RETURN_IF_ERROR(set_log_aside(state_, member, clock_));
+    BOOKSTORE_RETURN_IF_ERROR(archive_member_folder(state_, member, clock_));
     endpoints_.grpc.erase(name);
     console_.line("removed " + name + " from the executor cluster");
   }
-  return members == wanted_executors_ ? absl::OkStatus()
+  return members == target_executors_ ? absl::OkStatus()
                                       : write_endpoints(state_.endpoints(), endpoints_);
 }
 
@@ -355,7 +359,7 @@ void Platform::add_model_options(std::vector<std::string>& argv) const {
               {"--previous-model", std::filesystem::absolute(options_.previous_model).string()});
 }
 
-void Platform::add_policy_options(const ServiceName& service,
+void Platform::add_policy_options(const ServiceInstance& service,
                                   std::vector<std::string>& argv) const {
   if (service.binary != "orchestrator" && service.binary != "order_executor")
     return;  // the other services make no outgoing calls
@@ -364,7 +368,7 @@ void Platform::add_policy_options(const ServiceName& service,
                (state_.path() / (service.name + ".last-policy")).string()});
 }
 
-void Platform::add_door_options(std::vector<std::string>& argv) const {
+void Platform::add_http_options(std::vector<std::string>& argv) const {
   std::vector<std::string> proxies = {"127.0.0.0/8", "::1"};
   proxies.insert(proxies.end(), options_.trusted_proxies.begin(), options_.trusted_proxies.end());
   argv.insert(argv.end(), {"--allow-origin", absl::StrJoin(options_.allowed_origins, ","),
@@ -372,11 +376,11 @@ void Platform::add_door_options(std::vector<std::string>& argv) const {
   if (has_pages()) argv.insert(argv.end(), {"--pages", pages_folder().string()});
 }
 
-absl::Status Platform::wait_until_ready(const ServiceName& service) {
+absl::Status Platform::wait_until_ready(const ServiceInstance& service) {
   const uint16_t port = readiness_port(service, endpoints_);
   return wait_for_service(
-      service.name, [&] { return has_come_up(port, clock_); }, *supervisor_, *logs_, stop_, clock_,
-      base::Deadline::after(clock_, kServiceMs));
+      service.name, [&] { return has_started(port, clock_); }, *supervisor_, *logs_, stop_, clock_,
+      base::Deadline::after(clock_, kServiceStartTimeoutMs));
 }
 
 // Waits while the suggestions service embeds new books. A timeout is not an error: the platform is
@@ -385,16 +389,17 @@ absl::Status Platform::wait_for_vectors() {
   rpc::Client client({.peer = "suggestions", .addresses = {endpoints_.grpc_address("suggestions")}},
                      clock_, random_);
   const base::SteadyMs started_ms = clock_.steady_ms();
-  const base::Deadline deadline = base::Deadline::after(clock_, kVectorsMs);
+  const base::Deadline deadline = base::Deadline::after(clock_, kVectorsTimeoutMs);
   const suggestions::v1::IndexStatusRequest request;
   bool shown = false;
   while (!deadline.passed(clock_)) {
-    const auto status = client.call_and_wait(contracts::suggestions::kIndexStatus, request,
-                                             {.deadline = base::Deadline::after(clock_, kProbeMs)});
+    const auto status =
+        client.call_and_wait(contracts::suggestions::kIndexStatus, request,
+                             {.deadline = base::Deadline::after(clock_, kProbeTimeoutMs)});
     if (status.ok()) {
       const bool done = status->indexed() >= status->books();
       if (shown || !done)
-        console_.progress({.what = "vectors",
+        console_.progress({.description = "vectors",
                            .done = status->indexed(),
                            .total = status->books(),
                            .elapsed_ms = clock_.steady_ms() - started_ms});
@@ -416,7 +421,7 @@ void Platform::write_status(const std::vector<ServiceView>& services) const {
       .IgnoreError();
 }
 
-void Platform::introduce() {
+void Platform::print_summary() {
   const std::string url = endpoints_.http_url();
   std::vector<std::vector<terminal::Cell>> rows = {
       {{"HTTP API", terminal::Colour::kBold}, {url + "/v1/books", terminal::Colour::kCyan}},
@@ -424,7 +429,8 @@ void Platform::introduce() {
       {{"readiness"}, {url + "/readyz"}},
       {{"metrics"}, {url + "/metrics"}}};
   if (has_pages() && options_.play)
-    rows.insert(rows.begin(), {{"fault injection"}, {url + "/console/break", terminal::Colour::kCyan}});
+    rows.insert(rows.begin(),
+                {{"fault injection"}, {url + "/console/break", terminal::Colour::kCyan}});
   if (has_pages())
     rows.insert(rows.begin(),
                 {{{"shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},
@@ -433,7 +439,7 @@ void Platform::introduce() {
     rows.push_back({{"HTTP API " + std::to_string(instance)},
                     {endpoints_.http_url(instance) + "/v1/books", terminal::Colour::kCyan}});
   for (const auto& group : service_groups(endpoints_))
-    for (const ServiceName& service : group)
+    for (const ServiceInstance& service : group)
       if (service.port != 0)
         rows.push_back({{service.name},
                         {endpoints_.grpc_address(service.name) + "  metrics http://" +
@@ -441,23 +447,24 @@ void Platform::introduce() {
   if (postgres_.has_value()) rows.push_back({{"PostgreSQL"}, {endpoints_.database}});
   rows.push_back({{"state"}, {state_.path().string()}});
   console_.table({"component", "address"}, rows);
-  if (!left_out_.empty())
-    console_.line("options of the previous run that are not set now: " + absl::StrJoin(left_out_, " "));
-  const std::string switched_off =
-      troubles_of(ask_readyz(endpoints_.http_port, clock_))["breakers"].reason;
-  if (!switched_off.empty()) console_.line(switched_off);
+  if (!omitted_options_.empty())
+    console_.line("options of the previous run that are not set now: " +
+                  absl::StrJoin(omitted_options_, " "));
+  const std::string breaker_warning =
+      parse_health_issues(fetch_readyz(endpoints_.http_port, clock_))["breakers"].reason;
+  if (!breaker_warning.empty()) console_.line(breaker_warning);
   console_.line("ready in " + terminal::format_duration(clock_.steady_ms() - started_ms_));
 }
 
 void Platform::show_logs() {
-  logs_->show_on(STDOUT_FILENO, console_.coloured());
+  logs_->echo_to(STDOUT_FILENO, console_.coloured());
 }
 
 void Platform::stop() {
   if (supervisor_ == nullptr) return;
-  playground_.reset();  // resumes frozen processes, so that they can handle the stop signal
+  fault_injector_.reset();  // resumes frozen processes, so that they can handle the stop signal
   for (; !started_.empty(); started_.pop_back()) supervisor_->stop(started_.back());
-  play_network_.reset();
+  fault_proxy_.reset();
   supervisor_.reset();
   timeline_watch_.reset();
   if (postgres_.has_value()) postgres_->remove_socket_folder();

@@ -37,33 +37,33 @@ class Platform {
   // processes that have already started.
   absl::Status start();
   // Prints the platform's URLs and addresses, and any start-up warnings.
-  void introduce();
+  void print_summary();
   // Copies the services' log output to stdout from now on.
   void show_logs();
   // Stops all processes in reverse start order. Idempotent; also called by the destructor.
   void stop();
 
  private:
-  absl::Status recall_last_run();
+  absl::Status load_previous_settings();
   absl::Status check_policy() const;
-  absl::Status claim_state();
+  absl::Status lock_state_folder();
   absl::Status check_http_ports() const;
   absl::Status choose_endpoints();
-  absl::Status secure_transport();
+  absl::Status configure_tls();
   absl::Status start_database();
-  absl::Status check_outside_database();
+  absl::Status check_external_database();
   absl::Status migrate();
   absl::Status load_catalogue();
   absl::Status start_services();
-  absl::Status choose_ports_again(const std::map<std::string, uint16_t>& last,
-                                  const std::map<std::string, uint16_t>& defaults,
-                                  std::set<uint16_t> promised);
-  absl::Status form_group();
+  absl::Status reuse_previous_ports(const std::map<std::string, uint16_t>& last,
+                                    const std::map<std::string, uint16_t>& defaults,
+                                    std::set<uint16_t> reserved);
+  absl::Status bootstrap_cluster();
   void add_model_options(std::vector<std::string>& argv) const;
-  void add_policy_options(const ServiceName& service, std::vector<std::string>& argv) const;
-  void add_door_options(std::vector<std::string>& argv) const;
-  absl::Status make_breakable(const ServiceName& service, ChildSpec& child);
-  absl::Status wait_until_ready(const ServiceName& service);
+  void add_policy_options(const ServiceInstance& service, std::vector<std::string>& argv) const;
+  void add_http_options(std::vector<std::string>& argv) const;
+  absl::Status enable_fault_injection(const ServiceInstance& service, SubprocessSpec& child);
+  absl::Status wait_until_ready(const ServiceInstance& service);
   absl::Status wait_for_vectors();
   void write_status(const std::vector<ServiceView>& services) const;
 
@@ -76,16 +76,16 @@ class Platform {
   const base::SteadyMs started_ms_;
   std::optional<StateLock> lock_;
   Endpoints endpoints_;
-  std::vector<std::string> left_out_;  // given in the previous run but not in this one
-  int wanted_executors_ = 1;
-  std::optional<PrivatePostgres> postgres_;
+  std::vector<std::string> omitted_options_;  // given in the previous run but not in this one
+  int target_executors_ = 1;
+  std::optional<EmbeddedPostgres> postgres_;
   std::unique_ptr<TimelineWatch> timeline_watch_;  // only for an external database
-  std::unique_ptr<LogBook> logs_;
+  std::unique_ptr<LogCollector> logs_;
   std::unique_ptr<Supervisor> supervisor_;
   // This and the next field are null unless fault injection is enabled.
-  std::unique_ptr<PlayNetwork> play_network_;
-  std::unique_ptr<Playground> playground_;
-  std::string play_door_;
+  std::unique_ptr<FaultProxy> fault_proxy_;
+  std::unique_ptr<FaultInjector> fault_injector_;
+  std::string fault_server_address_;
   std::vector<std::vector<std::string>> started_;  // service groups, in start order
 };
 

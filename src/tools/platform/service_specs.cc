@@ -18,14 +18,14 @@ constexpr uint16_t kExecutorPort = 7201;
 constexpr uint16_t kPortsBetweenCheckers = 10;
 
 // Returns the service name without its instance number.
-std::string role_of(const ServiceName& service) {
+std::string role_of(const ServiceInstance& service) {
   return service.name.substr(0, service.name.find('-'));
 }
 
 // Returns `count` instances of a service. A single instance has no number in its name.
-std::vector<ServiceName> instances(const std::string& role, const std::string& binary,
-                                   uint16_t first_port, int count) {
-  std::vector<ServiceName> all;
+std::vector<ServiceInstance> instances(const std::string& role, const std::string& binary,
+                                       uint16_t first_port, int count) {
+  std::vector<ServiceInstance> all;
   for (int instance = 1; instance <= count; ++instance) {
     const int port = first_port == 0 ? 0 : first_port + (instance - 1) * kPortsBetweenCheckers;
     all.push_back({count == 1 ? role : absl::StrCat(role, "-", instance), binary,
@@ -36,14 +36,14 @@ std::vector<ServiceName> instances(const std::string& role, const std::string& b
 
 // Adds the flags for one of several checker instances: each needs its own vector clock name, and
 // fraud detection instances share their counters.
-void add_instance(const ServiceName& service, std::vector<std::string>& argv) {
+void add_checker_instance_flags(const ServiceInstance& service, std::vector<std::string>& argv) {
   argv.insert(argv.end(), {"--clock-host", service.name});
   if (service.binary == "fraud_detection") argv.push_back("--shared-counters");
 }
 
 // Adds the Raft member ID, member list and cluster name of an order executor.
-void add_member(const ServiceName& service, const Endpoints& endpoints, const StateDir& state,
-                std::vector<std::string>& argv) {
+void add_member_flags(const ServiceInstance& service, const Endpoints& endpoints,
+                      const StateDir& state, std::vector<std::string>& argv) {
   std::vector<std::string> members;
   for (int member = 1; member <= endpoints.executors(); ++member) {
     members.push_back(absl::StrCat(member, "=", endpoints.grpc_address(executor_name(member))));
@@ -53,7 +53,7 @@ void add_member(const ServiceName& service, const Endpoints& endpoints, const St
 }
 
 // Adds the TLS settings. All instances of a service share the certificate of their role.
-void add_certificate(const ServiceName& service, const Endpoints& endpoints,
+void add_certificate(const ServiceInstance& service, const Endpoints& endpoints,
                      std::vector<std::string>& environment) {
   const auto files = certificate_files(endpoints.certificates, role_of(service));
   environment.insert(environment.end(), {"BOOKSTORE_TLS_CA=" + files.authorities,
@@ -62,21 +62,21 @@ void add_certificate(const ServiceName& service, const Endpoints& endpoints,
 
 }  // namespace
 
-std::vector<std::vector<ServiceName>> service_groups(const Endpoints& endpoints) {
+std::vector<std::vector<ServiceInstance>> service_groups(const Endpoints& endpoints) {
   return service_groups({.orchestrators = endpoints.orchestrators,
                          .executors = std::max(endpoints.executors(), 1),
                          .checkers = endpoints.checkers()});
 }
 
-std::vector<std::vector<ServiceName>> service_groups(const ServiceCounts& counts) {
-  std::vector<ServiceName> members;
+std::vector<std::vector<ServiceInstance>> service_groups(const ServiceCounts& counts) {
+  std::vector<ServiceInstance> members;
   for (int member = 1; member <= counts.executors; ++member) {
     members.push_back({executor_name(member), "order_executor",
                        static_cast<uint16_t>(kExecutorPort + member - 1), member});
   }
-  std::vector<ServiceName> first =
+  std::vector<ServiceInstance> first =
       instances("verification", "transaction_verification", 7101, counts.checkers);
-  const std::vector<ServiceName> frauds =
+  const std::vector<ServiceInstance> frauds =
       instances("fraud", "fraud_detection", 7102, counts.checkers);
   first.insert(first.end(), frauds.begin(), frauds.end());
   first.insert(first.end(), {{"suggestions", "suggestions", 7103},
@@ -89,16 +89,16 @@ std::vector<std::vector<ServiceName>> service_groups(const ServiceCounts& counts
 std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts) {
   std::map<std::string, uint16_t> ports;
   for (const auto& group : service_groups(counts))
-    for (const ServiceName& service : group)
+    for (const ServiceInstance& service : group)
       if (service.port != 0) ports[service.name] = service.port;
   return ports;
 }
 
 // Checkers run at lower CPU priority, so that under overload new orders do not delay accepted ones
 // (docs/adr/0048-accepted-orders-go-first.md).
-constexpr int kChecksOrders = 8;
+constexpr int kCheckerNiceness = 8;
 
-ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
+ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoints,
                          const StateDir& state, const std::filesystem::path& model) {
   ServiceSpec spec{.name = service.name};
   spec.child.argv = {(binary_folder() / service.binary).string(), "--listen"};
@@ -122,19 +122,20 @@ ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
   }
   if (!endpoints.certificates.empty()) add_certificate(service, endpoints, spec.child.environment);
   if (service.binary == "order_executor") {
-    add_member(service, endpoints, state, spec.child.argv);
+    add_member_flags(service, endpoints, state, spec.child.argv);
     // Evaluated on every start. If member 1 loses its folder and restarts, it must join the
     // existing cluster; otherwise it would bootstrap a second one and accept orders on its own.
-    spec.more_arguments = [folder = state.path(), member = service.instance] {
-      return executor_joins(StateDir(folder), member) ? std::vector<std::string>{"--join"}
-                                                      : std::vector<std::string>{};
+    spec.extra_arguments = [folder = state.path(), member = service.instance] {
+      return executor_must_join(StateDir(folder), member) ? std::vector<std::string>{"--join"}
+                                                          : std::vector<std::string>{};
     };
   }
-  spec.child.waits_its_turn = true;
-  const bool checks =
+  spec.child.batch_scheduling = true;
+  const bool validates_orders =
       service.binary == "transaction_verification" || service.binary == "fraud_detection";
-  if (checks || service.binary == "suggestions") spec.child.niceness = kChecksOrders;
-  if (checks && endpoints.checkers() > 1) add_instance(service, spec.child.argv);
+  if (validates_orders || service.binary == "suggestions") spec.child.niceness = kCheckerNiceness;
+  if (validates_orders && endpoints.checkers() > 1)
+    add_checker_instance_flags(service, spec.child.argv);
   for (const char* role :
        {"verification", "fraud", "suggestions", "inventory", "payment", "executor"}) {
     const std::string addresses = endpoints.grpc_addresses(role);
@@ -145,7 +146,7 @@ ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
   return spec;
 }
 
-uint16_t readiness_port(const ServiceName& service, const Endpoints& endpoints) {
+uint16_t readiness_port(const ServiceInstance& service, const Endpoints& endpoints) {
   if (service.port == 0) return endpoints.http_port_of(service.instance);
   return static_cast<uint16_t>(endpoints.grpc.at(service.name) + kMetricsPortOffset);
 }

@@ -13,7 +13,7 @@ namespace bookstore::platform {
 
 // One service process of the platform. This header defines which processes `up` runs, in which
 // order and with which arguments.
-struct ServiceName {
+struct ServiceInstance {
   // used in commands and logs
   std::string name;
   std::string binary;
@@ -36,19 +36,19 @@ struct ServiceCounts {
 // Returns the services in start order. Those in one group may start concurrently, and each group
 // depends on the earlier ones. A single orchestrator or checker is named `orchestrator` or `fraud`;
 // multiple instances are named `fraud-1` and so on.
-std::vector<std::vector<ServiceName>> service_groups(const ServiceCounts& counts = {});
+std::vector<std::vector<ServiceInstance>> service_groups(const ServiceCounts& counts = {});
 // Same, with the instance counts taken from `endpoints`.
-std::vector<std::vector<ServiceName>> service_groups(const Endpoints& endpoints);
+std::vector<std::vector<ServiceInstance>> service_groups(const Endpoints& endpoints);
 // Returns the default gRPC port of each service, keyed by name.
 std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts = {});
 
 // Returns the supervisor's spec for `service`. Its own name and addresses are passed as flags. Peer
 // addresses and platform settings are passed as BOOKSTORE_* environment variables, because a
 // database URL may contain a password and arguments are visible to all users.
-ServiceSpec service_spec(const ServiceName& service, const Endpoints& endpoints,
+ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoints,
                          const StateDir& state, const std::filesystem::path& model);
 
 // Returns the port on which the service serves /readyz.
-uint16_t readiness_port(const ServiceName& service, const Endpoints& endpoints);
+uint16_t readiness_port(const ServiceInstance& service, const Endpoints& endpoints);
 
 }  // namespace bookstore::platform

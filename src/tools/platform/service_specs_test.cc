@@ -19,11 +19,11 @@ TEST(Services, FirstExecutorJoinsExistingClusterAfterLosingItsFolder) {
   for (const auto& [name, port] : default_ports({.executors = 3})) endpoints.grpc[name] = port;
   const ServiceSpec first =
       service_spec({"executor", "order_executor", 7201, 1}, endpoints, state, "");
-  EXPECT_THAT(first.more_arguments(), testing::IsEmpty()) << "no member has data yet";
+  EXPECT_THAT(first.extra_arguments(), testing::IsEmpty()) << "no member has data yet";
 
   std::filesystem::create_directories(folder / "executor-2");
   std::ofstream(folder / "executor-2" / "promises") << "something";
-  EXPECT_THAT(first.more_arguments(), testing::ElementsAre("--join"));
+  EXPECT_THAT(first.extra_arguments(), testing::ElementsAre("--join"));
   std::filesystem::remove_all(folder);
 }
 
@@ -36,7 +36,7 @@ class TwoCheckers : public ::testing::Test {
   }
   ServiceSpec spec_of(const std::string& name) const {
     for (const auto& group : service_groups(endpoints_)) {
-      for (const ServiceName& service : group) {
+      for (const ServiceInstance& service : group) {
         if (service.name == name)
           return service_spec(service, endpoints_, StateDir(::testing::TempDir()), "");
       }

@@ -6,51 +6,53 @@ namespace bookstore::platform {
 namespace {
 
 // Processes do not signal readiness, so they are polled at this interval.
-constexpr base::DurationMs kAskEveryMs = 25;
+constexpr base::DurationMs kReadinessPollMs = 25;
 // Time for the server of a killed supervisor to begin its shutdown. It receives its parent-death
 // signal immediately.
-constexpr base::DurationMs kPredecessorMs = 3'000;
+constexpr base::DurationMs kPreviousServerGraceMs = 3'000;
 
 // Waits until the supervisor starts PostgreSQL, which it defers while another server is running on
 // the same data.
-absl::Status wait_for_turn(const PrivatePostgres& database, const Supervisor& supervisor,
-                           StopSignal& stop, const base::Clock& clock, base::Deadline deadline) {
-  const base::Deadline patience = base::Deadline::after(clock, kPredecessorMs);
+absl::Status wait_for_previous_server(const EmbeddedPostgres& database,
+                                      const Supervisor& supervisor, StopSignal& stop,
+                                      const base::Clock& clock, base::Deadline deadline) {
+  const base::Deadline grace_deadline = base::Deadline::after(clock, kPreviousServerGraceMs);
   for (;;) {
     const ServiceView view = supervisor.service("postgres");
-    if (view.state != ServiceState::kWaiting || view.ends > 0) return absl::OkStatus();
-    if (patience.passed(clock)) BOOKSTORE_RETURN_IF_ERROR(database.check_alone());
+    if (view.state != ServiceState::kWaiting || view.unexpected_exits > 0) return absl::OkStatus();
+    if (grace_deadline.passed(clock)) BOOKSTORE_RETURN_IF_ERROR(database.check_no_other_server());
     if (deadline.passed(clock))
-      return absl::DeadlineExceededError("timed out waiting for the previous run's database to stop");
-    if (stop.wait_ms(kAskEveryMs)) return absl::CancelledError("stopped while starting");
+      return absl::DeadlineExceededError(
+          "timed out waiting for the previous run's database to stop");
+    if (stop.wait_ms(kReadinessPollMs)) return absl::CancelledError("stopped while starting");
   }
 }
 
 }  // namespace
 
 absl::Status wait_for_service(const std::string& service, const std::function<bool()>& ready,
-                              const Supervisor& supervisor, const LogBook& logs, StopSignal& stop,
-                              const base::Clock& clock, base::Deadline deadline) {
+                              const Supervisor& supervisor, const LogCollector& logs,
+                              StopSignal& stop, const base::Clock& clock, base::Deadline deadline) {
   for (;;) {
     if (ready()) return absl::OkStatus();
     const ServiceView view = supervisor.service(service);
-    if (view.ends > 0)
+    if (view.unexpected_exits > 0)
       return absl::FailedPreconditionError(service + " did not start (" + view.last_exit +
                                            "): " + logs.failure_line(service));
     if (deadline.passed(clock))
       return absl::DeadlineExceededError(
           service + " did not become ready in time; last log line: " + logs.last_line(service));
-    if (stop.wait_ms(kAskEveryMs)) return absl::CancelledError("stopped while starting");
+    if (stop.wait_ms(kReadinessPollMs)) return absl::CancelledError("stopped while starting");
   }
 }
 
-absl::Status wait_for_postgres(const PrivatePostgres& database, const Supervisor& supervisor,
-                               const LogBook& logs, StopSignal& stop, const base::Clock& clock,
+absl::Status wait_for_postgres(const EmbeddedPostgres& database, const Supervisor& supervisor,
+                               const LogCollector& logs, StopSignal& stop, const base::Clock& clock,
                                base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(wait_for_turn(database, supervisor, stop, clock, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(wait_for_previous_server(database, supervisor, stop, clock, deadline));
   const auto accepts = [&] {
     const pid_t postmaster = supervisor.service("postgres").pid;
-    return postmaster > 0 && database.accepts(postmaster);
+    return postmaster > 0 && database.accepts_connections(postmaster);
   };
   return wait_for_service("postgres", accepts, supervisor, logs, stop, clock, deadline);
 }

@@ -17,13 +17,13 @@ namespace bookstore::platform {
 // Cancelled on a stop signal, FailedPrecondition with the service's error line if it exits, or
 // DeadlineExceeded.
 absl::Status wait_for_service(const std::string& service, const std::function<bool()>& ready,
-                              const Supervisor& supervisor, const LogBook& logs, StopSignal& stop,
-                              const base::Clock& clock, base::Deadline deadline);
+                              const Supervisor& supervisor, const LogCollector& logs,
+                              StopSignal& stop, const base::Clock& clock, base::Deadline deadline);
 
 // Waits until the embedded PostgreSQL accepts connections. Returns the errors of
 // wait_for_service(), and FailedPrecondition if another server is running on the same data.
-absl::Status wait_for_postgres(const PrivatePostgres& database, const Supervisor& supervisor,
-                               const LogBook& logs, StopSignal& stop, const base::Clock& clock,
+absl::Status wait_for_postgres(const EmbeddedPostgres& database, const Supervisor& supervisor,
+                               const LogCollector& logs, StopSignal& stop, const base::Clock& clock,
                                base::Deadline deadline);
 
 }  // namespace bookstore::platform

@@ -7,8 +7,8 @@
 namespace bookstore::transaction_verification {
 
 struct Vector {
-  const char* question;
-  const char* answer;  // The result according to the source.
+  const char* input;
+  const char* expected;  // The result according to the source.
 };
 
 // braintree/credit-card-type (MIT), src/__tests__/index.ts: the unique brand of a number or prefix.

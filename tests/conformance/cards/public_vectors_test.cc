@@ -25,7 +25,7 @@ namespace {
 std::string brand_of(const std::string& number) {
   if (const IinRange* range = find_iin_range(number)) return std::string(range->brand->name);
   std::set<std::string_view> known, possible;
-  for (const Vector& vector : kBrands) known.insert(vector.answer);
+  for (const Vector& vector : kBrands) known.insert(vector.expected);
   for (const IinRange& range : iin_ranges()) {
     const bool begins = std::to_string(range.from).starts_with(number);
     if (begins && known.contains(range.brand->name)) possible.insert(range.brand->name);
@@ -84,7 +84,7 @@ std::string name_verdict(const std::string& name) {
 
 std::string postal_verdict(const char* country, const std::string& code) {
   const AddressRule* rule = find_address_rule(country);
-  return is_postal_code_of(*rule, PlainCode(code).text()) ? "valid" : "invalid";
+  return is_postal_code_of(*rule, NormalisedCode(code).text()) ? "valid" : "invalid";
 }
 
 std::vector<std::string> comma_separated(const std::string& text) {
@@ -95,7 +95,7 @@ std::vector<std::string> comma_separated(const std::string& text) {
 }
 
 struct Deviation {
-  std::string what, theirs, ours;
+  std::string vector, theirs, ours;
   friend auto operator<=>(const Deviation&, const Deviation&) = default;
 };
 
@@ -110,7 +110,7 @@ std::vector<std::string> cells(const std::string& row) {
   return cells;
 }
 
-std::set<Deviation> written_down() {
+std::set<Deviation> documented_deviations() {
   std::ifstream readme(BOOKSTORE_SOURCE_DIR "/src/services/transaction_verification/README.md");
   std::set<Deviation> deviations;
   bool inside = false;
@@ -129,11 +129,11 @@ std::set<Deviation> written_down() {
 TEST(PublicVectors, DeviationsMatchReadmeTable) {
   std::set<Deviation> found;
   size_t count = 0;
-  const auto compare = [&](const std::string& kind, const auto& vectors, auto judge) {
+  const auto compare = [&](const std::string& kind, const auto& vectors, auto evaluate) {
     for (const Vector& vector : vectors) {
       ++count;
-      const std::string ours = judge(vector.question);
-      if (ours != vector.answer) found.insert({kind + " " + vector.question, vector.answer, ours});
+      const std::string ours = evaluate(vector.input);
+      if (ours != vector.expected) found.insert({kind + " " + vector.input, vector.expected, ours});
     }
   };
   compare("brand", kBrands, brand_of);
@@ -148,24 +148,25 @@ TEST(PublicVectors, DeviationsMatchReadmeTable) {
       for (const std::string& code : comma_separated(list)) {
         ++count;
         const std::string ours = postal_verdict(codes.country, code);
-        const bool only_spaced_otherwise =
+        const bool differs_only_in_separators =
             ours == "valid" && code.find_first_of(" -") != std::string::npos;
-        if (ours != theirs && !only_spaced_otherwise) {
+        if (ours != theirs && !differs_only_in_separators) {
           found.insert({std::string("postal code ") + codes.country + " " + code, theirs, ours});
         }
       }
     }
   }
   EXPECT_GT(count, 640u);
-  const std::set<Deviation> expected = written_down();
+  const std::set<Deviation> expected = documented_deviations();
   EXPECT_LE(expected.size(), 14u);
   for (const Deviation& deviation : found) {
     EXPECT_TRUE(expected.contains(deviation))
-        << "| `" << deviation.what << "` | " << deviation.theirs << " | " << deviation.ours
+        << "| `" << deviation.vector << "` | " << deviation.theirs << " | " << deviation.ours
         << " | is not in the README |";
   }
   for (const Deviation& deviation : expected) {
-    EXPECT_TRUE(found.contains(deviation)) << deviation.what << " is in the README but no longer deviates";
+    EXPECT_TRUE(found.contains(deviation))
+        << deviation.vector << " is in the README but no longer deviates";
   }
 }
 

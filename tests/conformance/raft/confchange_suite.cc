@@ -11,23 +11,24 @@ class ConfchangeSuite final : public Suite {
     const raft::Changer changer(tracker_, last_index_++);
     const auto changes = raft::parse_changes(command.input);
     if (!changes.has_value()) return "unknown token in " + command.input;
-    if (command.name == "simple") return take(changer.simple(*changes));
+    if (command.name == "simple") return install_result(changer.simple(*changes));
     if (command.name == "enter-joint") {
-      return take(changer.enter_joint(command.flag("autoleave"), *changes));
+      return install_result(changer.enter_joint(command.flag("autoleave"), *changes));
     }
     if (command.name == "leave-joint") {
-      return changes->empty() ? take(changer.leave_joint()) : "this command takes no input\n";
+      return changes->empty() ? install_result(changer.leave_joint())
+                              : "this command takes no input\n";
     }
     return "unknown command";
   }
 
-  std::string significant(const std::string& output) const override {
+  std::string normalize(const std::string& output) const override {
     return without_log_lines(output);
   }
 
  private:
-  std::string take(raft::ChangeResult result) {
-    if (const auto* refused = std::get_if<std::string>(&result)) return *refused + "\n";
+  std::string install_result(raft::ChangeResult result) {
+    if (const auto* error = std::get_if<std::string>(&result)) return *error + "\n";
     auto& to = std::get<raft::ChangedConfiguration>(result);
     tracker_.install(std::move(to.config), std::move(to.progress));
     return tracker_.config().to_string() + "\n" + raft::to_string(tracker_.progress());

@@ -16,7 +16,7 @@ bool is_local(const raft::Message& message) {
 
 }  // namespace
 
-void Group::add(size_t count, raft::Options options, const raft::Snapshot& snapshot) {
+void Cluster::add(size_t count, raft::Options options, const raft::Snapshot& snapshot) {
   for (size_t i = 0; i < count; ++i) {
     auto added = std::make_unique<Member>();
     options.id = members_.size() + 1;
@@ -31,30 +31,30 @@ void Group::add(size_t count, raft::Options options, const raft::Snapshot& snaps
   }
 }
 
-void Group::process_ready(raft::NodeId id) {
-  Member& at = member(id);
-  const bool asynchronous = at.node->core().options().asynchronous_writes;
-  raft::Ready ready = at.node->ready();
+void Cluster::process_ready(raft::NodeId id) {
+  Member& target = member(id);
+  const bool asynchronous = target.node->core().options().asynchronous_writes;
+  raft::Ready ready = target.node->ready();
   *out_ += describe(ready);
   if (out_->empty() || out_->back() != '\n') *out_ += "\n";
   if (!asynchronous) {
-    write(at, ready.hard_state, ready.entries, ready.snapshot);
-    apply(at, ready.committed_entries);
+    write(target, ready.hard_state, ready.entries, ready.snapshot);
+    apply(target, ready.committed_entries);
   }
   for (raft::Message& message : ready.messages) {
     if (message.to == raft::kAppendThread) {
-      at.append_work.push_back(std::move(message));
+      target.append_work.push_back(std::move(message));
     } else if (message.to == raft::kApplyThread) {
-      at.apply_work.push_back(std::move(message));
+      target.apply_work.push_back(std::move(message));
     } else {
       network_.push_back(std::move(message));
     }
   }
-  if (!asynchronous) at.node->advance();
+  if (!asynchronous) target.node->advance();
 }
 
-void Group::write(Member& member, const std::optional<raft::HardState>& hard,
-                  const std::vector<raft::Entry>& entries, const raft::SnapshotPtr& snapshot) {
+void Cluster::write(Member& member, const std::optional<raft::HardState>& hard,
+                    const std::vector<raft::Entry>& entries, const raft::SnapshotPtr& snapshot) {
   if (hard) member.storage->set_hard_state(*hard);
   if (snapshot == nullptr) {
     member.storage->append(entries);
@@ -68,7 +68,7 @@ void Group::write(Member& member, const std::optional<raft::HardState>& hard,
   }
 }
 
-void Group::apply(Member& member, const std::vector<raft::Entry>& entries) {
+void Cluster::apply(Member& member, const std::vector<raft::Entry>& entries) {
   for (const raft::Entry& entry : entries) {
     raft::Snapshot next = *member.storage->newest;
     next.at = entry.id();
@@ -85,18 +85,18 @@ void Group::apply(Member& member, const std::vector<raft::Entry>& entries) {
   }
 }
 
-void Group::process_append_thread(raft::NodeId id) {
-  Member& at = member(id);
-  if (at.append_work.empty()) {
+void Cluster::process_append_thread(raft::NodeId id) {
+  Member& target = member(id);
+  if (target.append_work.empty()) {
     *out_ += "no append work to perform\n";
     return;
   }
-  raft::Message work = std::move(at.append_work.front());
-  at.append_work.pop_front();
+  raft::Message work = std::move(target.append_work.front());
+  target.append_work.pop_front();
   const std::vector<raft::Message> responses = std::exchange(work.responses, {});
   *out_ += "Processing:\n" + describe(work) + "\n";
   const raft::HardState hard{work.term, work.vote, work.commit};
-  write(at, hard.empty() ? std::nullopt : std::optional(hard), work.entries, work.snapshot);
+  write(target, hard.empty() ? std::nullopt : std::optional(hard), work.entries, work.snapshot);
   *out_ += "Responses:\n";
   for (const raft::Message& response : responses) {
     *out_ += describe(response) + "\n";
@@ -104,17 +104,17 @@ void Group::process_append_thread(raft::NodeId id) {
   }
 }
 
-void Group::process_apply_thread(raft::NodeId id) {
-  Member& at = member(id);
-  if (at.apply_work.empty()) {
+void Cluster::process_apply_thread(raft::NodeId id) {
+  Member& target = member(id);
+  if (target.apply_work.empty()) {
     *out_ += "no apply work to perform\n";
     return;
   }
-  raft::Message work = std::move(at.apply_work.front());
-  at.apply_work.pop_front();
+  raft::Message work = std::move(target.apply_work.front());
+  target.apply_work.pop_front();
   const std::vector<raft::Message> responses = std::exchange(work.responses, {});
   *out_ += "Processing:\n" + describe(work) + "\n";
-  apply(at, work.entries);
+  apply(target, work.entries);
   *out_ += "Responses:\n";
   for (const raft::Message& response : responses) {
     *out_ += describe(response) + "\n";
@@ -122,47 +122,48 @@ void Group::process_apply_thread(raft::NodeId id) {
   }
 }
 
-bool Group::has_messages(raft::NodeId to) const {
+bool Cluster::has_messages(raft::NodeId to) const {
   return std::any_of(network_.begin(), network_.end(),
                      [to](const raft::Message& message) { return message.to == to; });
 }
 
-std::vector<raft::Message> Group::take(raft::NodeId to, bool drop, const std::string& type) {
+std::vector<raft::Message> Cluster::take(raft::NodeId to, bool drop, const std::string& type) {
   std::vector<raft::Message> taken;
-  std::vector<raft::Message> left;
+  std::vector<raft::Message> remaining;
   for (raft::Message& message : network_) {
     const bool wanted = message.to == to && !(drop && is_local(message)) &&
                         (type.empty() || type == name_of(message.type));
-    (wanted ? taken : left).push_back(std::move(message));
+    (wanted ? taken : remaining).push_back(std::move(message));
   }
-  network_ = std::move(left);
+  network_ = std::move(remaining);
   return taken;
 }
 
-size_t Group::deliver(raft::NodeId to, bool drop, const std::string& type) {
+size_t Cluster::deliver(raft::NodeId to, bool drop, const std::string& type) {
   std::vector<raft::Message> messages = take(to, drop, type);
   for (raft::Message& message : messages) {
     *out_ += (drop ? "dropped: " : "") + describe(message) + "\n";
     if (drop) continue;
     const raft::StepResult result = member(to).node->step(std::move(message));
-    if (result != raft::StepResult::kOk && result != raft::StepResult::kConfChangeRefused) {
+    if (result != raft::StepResult::kOk && result != raft::StepResult::kConfChangeRejected) {
       *out_ += std::string(name_of(result)) + "\n";
     }
   }
   return messages.size();
 }
 
-void Group::section(raft::NodeId id, const std::string& title, const std::function<void()>& what) {
+void Cluster::section(raft::NodeId id, const std::string& title,
+                      const std::function<void()>& body) {
   std::string inner;
   std::string* const outer = std::exchange(out_, &inner);
-  what();
+  body();
   out_ = outer;
   *out_ += "> " + std::to_string(id) + " " + title + "\n";
   std::istringstream lines(inner);
   for (std::string line; std::getline(lines, line);) *out_ += "  " + line + "\n";
 }
 
-bool Group::stabilize(const std::vector<raft::NodeId>& ids) {
+bool Cluster::stabilize(const std::vector<raft::NodeId>& ids) {
   constexpr int kRoundsMax = 10'000;
   for (int round = 0; round < kRoundsMax; ++round) {
     bool done = true;

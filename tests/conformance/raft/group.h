@@ -29,9 +29,9 @@ struct Member {
 
 // Cluster is the set of nodes and in-flight messages that an interaction script drives step by
 // step. It appends a trace to `*out` in the format of etcd's scripts. Not thread-safe.
-class Group {
+class Cluster {
  public:
-  explicit Group(std::string* out) : out_(out) {}
+  explicit Cluster(std::string* out) : out_(out) {}
 
   size_t size() const { return members_.size(); }
   Member& member(raft::NodeId id) { return *members_.at(id - 1); }
@@ -48,7 +48,7 @@ class Group {
   // Runs until none of `ids` has work left. Returns false if the round limit is reached first.
   bool stabilize(const std::vector<raft::NodeId>& ids);
   // Runs `body` and indents its output under the heading "> id title".
-  void section(raft::NodeId id, const std::string& title, const std::function<void()>& what);
+  void section(raft::NodeId id, const std::string& title, const std::function<void()>& body);
   void send(raft::Message message) { network_.push_back(std::move(message)); }
 
  private:

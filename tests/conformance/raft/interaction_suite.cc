@@ -18,7 +18,7 @@ class InteractionSuite final : public Suite {
  public:
   std::string run(const Command& command) override {
     static const std::map<std::string, void (InteractionSuite::*)(const Command&)> kCommands = {
-        {"_breakpoint", &InteractionSuite::nothing},
+        {"_breakpoint", &InteractionSuite::no_op},
         {"add-nodes", &InteractionSuite::add_nodes},
         {"campaign", &InteractionSuite::campaign},
         {"compact", &InteractionSuite::compact},
@@ -43,56 +43,56 @@ class InteractionSuite final : public Suite {
     };
     out_.clear();
     error_.clear();
-    level_during_.clear();
+    command_level_.clear();
     const auto found = kCommands.find(command.name);
     if (found == kCommands.end()) {
       error_ = "unknown command";
-    } else if (!names_unknown_nodes(command)) {
+    } else if (!refers_to_unknown_node(command)) {
       (this->*found->second)(command);
     }
     // Log level NONE suppresses all output except errors.
-    const std::string& level = level_during_.empty() ? level_ : level_during_;
+    const std::string& level = command_level_.empty() ? level_ : command_level_;
     if (level == kQuiet) out_.clear();
     out_ += error_;
     return out_.empty() ? "ok\n" : out_;
   }
 
-  std::string significant(const std::string& output) const override {
+  std::string normalize(const std::string& output) const override {
     return without_log_lines(output.empty() || output.back() == '\n' ? output : output + "\n");
   }
 
  private:
   static constexpr size_t kNodesMax = 64;
 
-  bool names_unknown_nodes(const Command& command) {
+  bool refers_to_unknown_node(const Command& command) {
     if (command.name == "add-nodes" || command.name == "propose") return false;
     size_t checked = 0;
     for (const uint64_t id : command.numbers()) {
       // The second number of `compact` is an index. The ids in drop= are not checked, because they
       // may refer to nodes that are added later.
       if (command.name == "compact" && checked++ == 1) break;
-      if (id == 0 || id > group_.size()) error_ = "no node " + std::to_string(id);
+      if (id == 0 || id > cluster_.size()) error_ = "no node " + std::to_string(id);
     }
     return !error_.empty();
   }
 
   raft::NodeId first(const Command& command) {
     const auto numbers = command.numbers();
-    if (numbers.empty() || numbers.front() == 0 || numbers.front() > group_.size()) {
+    if (numbers.empty() || numbers.front() == 0 || numbers.front() > cluster_.size()) {
       error_ = command.name + " needs a node";
-      return raft::kNobody;
+      return raft::kNoNode;
     }
     return numbers.front();
   }
 
   raft::Node* first_node(const Command& command) {
     const raft::NodeId id = first(command);
-    return id == raft::kNobody ? nullptr : group_.member(id).node.get();
+    return id == raft::kNoNode ? nullptr : cluster_.member(id).node.get();
   }
 
   std::vector<raft::NodeId> named_or_all(const Command& command) {
     std::vector<raft::NodeId> ids = command.numbers();
-    for (raft::NodeId id = 1; command.numbers().empty() && id <= group_.size(); ++id) {
+    for (raft::NodeId id = 1; command.numbers().empty() && id <= cluster_.size(); ++id) {
       ids.push_back(id);
     }
     return ids;
@@ -100,12 +100,12 @@ class InteractionSuite final : public Suite {
 
   void report(raft::StepResult result) {
     // etcd only logs a rejected configuration change and appends an empty entry instead.
-    if (result != raft::StepResult::kOk && result != raft::StepResult::kConfChangeRefused) {
+    if (result != raft::StepResult::kOk && result != raft::StepResult::kConfChangeRejected) {
       error_ = name_of(result);
     }
   }
 
-  void nothing(const Command&) {}
+  void no_op(const Command&) {}
 
   void add_nodes(const Command& command) {
     raft::Options options{.election_ticks = 3,
@@ -125,22 +125,22 @@ class InteractionSuite final : public Suite {
     const auto numbers = command.numbers();
     const bool bootstrap = snapshot.at.index > 0 || !snapshot.config.voters.empty() ||
                            !snapshot.config.learners.empty() || !snapshot.data.empty();
-    if (numbers.size() != 1 || group_.size() + numbers.front() > kNodesMax) {
+    if (numbers.size() != 1 || cluster_.size() + numbers.front() > kNodesMax) {
       error_ = "add-nodes needs one count; the limit is 64 nodes";
     } else if (bootstrap && snapshot.at.index <= 1) {
       error_ = "index must be specified as > 1 due to bootstrap";
     }
     options.id = 1;  // Placeholder for validation; Cluster::add() assigns the real ids.
-    if (error_.empty()) error_ = options.problem();
+    if (error_.empty()) error_ = options.validation_error();
     if (!error_.empty()) return;
     if (bootstrap) snapshot.at.term = 1;
-    group_.add(numbers.front(), options, snapshot);
+    cluster_.add(numbers.front(), options, snapshot);
   }
 
   void set_option(const std::string& key, const std::string& value, raft::Options* options,
                   raft::Snapshot* snapshot) {
     const uint64_t number = to_number(value).value_or(0);
-    const bool yes = value == "true";
+    const bool enabled = value == "true";
     if (key == "voters") {
       snapshot->config.voters.push_back(number);
     } else if (key == "learners") {
@@ -152,17 +152,17 @@ class InteractionSuite final : public Suite {
     } else if (key == "inflight") {
       options->max_inflight_messages = number;
     } else if (key == "async-storage-writes") {
-      options->asynchronous_writes = yes;
+      options->asynchronous_writes = enabled;
     } else if (key == "prevote") {
-      options->pre_vote = yes;
+      options->pre_vote = enabled;
     } else if (key == "checkquorum") {
-      options->check_quorum = yes;
+      options->check_quorum = enabled;
     } else if (key == "max-committed-size-per-ready") {
       options->max_committed_bytes = number;
     } else if (key == "disable-conf-change-validation") {
-      options->disable_conf_change_validation = yes;
+      options->disable_conf_change_validation = enabled;
     } else if (key == "step-down-on-removal") {
-      options->step_down_on_removal = yes;
+      options->step_down_on_removal = enabled;
     } else if (key == "read-only" && (value == "safe" || value == "lease-based")) {
       options->read_mode = value == "safe" ? raft::ReadMode::kQuorum : raft::ReadMode::kLease;
     } else {
@@ -180,7 +180,7 @@ class InteractionSuite final : public Suite {
       error_ = "compact needs a node and an index";
       return;
     }
-    if (!group_.member(numbers[0]).storage->compact(numbers[1])) {
+    if (!cluster_.member(numbers[0]).storage->compact(numbers[1])) {
       error_ = "requested index is unavailable due to compaction";
       return;
     }
@@ -192,11 +192,11 @@ class InteractionSuite final : public Suite {
     size_t delivered = 0;
     for (const Argument& argument : command.arguments) {
       if (argument.values.empty()) {
-        delivered += group_.deliver(to_number(argument.key).value_or(0), false, type);
+        delivered += cluster_.deliver(to_number(argument.key).value_or(0), false, type);
       }
       if (argument.key != "drop") continue;
       for (const std::string& value : argument.values) {
-        delivered += group_.deliver(to_number(value).value_or(0), true, type);
+        delivered += cluster_.deliver(to_number(value).value_or(0), true, type);
       }
     }
     if (delivered == 0) out_ += "no messages\n";
@@ -218,27 +218,27 @@ class InteractionSuite final : public Suite {
 
   // Runs `process` on each node in the command. With several nodes, each gets its own heading.
   void each_named(const Command& command, const char* title,
-                  void (Group::*process)(raft::NodeId id)) {
+                  void (Cluster::*process)(raft::NodeId id)) {
     const std::vector<raft::NodeId> ids = command.numbers();
     for (const raft::NodeId id : ids) {
       if (ids.size() > 1) {
-        group_.section(id, title, [&] { (group_.*process)(id); });
+        cluster_.section(id, title, [&] { (cluster_.*process)(id); });
       } else {
-        (group_.*process)(id);
+        (cluster_.*process)(id);
       }
     }
   }
 
   void process_append_thread(const Command& command) {
-    each_named(command, "processing append thread", &Group::process_append_thread);
+    each_named(command, "processing append thread", &Cluster::process_append_thread);
   }
 
   void process_apply_thread(const Command& command) {
-    each_named(command, "processing apply thread", &Group::process_apply_thread);
+    each_named(command, "processing apply thread", &Cluster::process_apply_thread);
   }
 
   void process_ready(const Command& command) {
-    each_named(command, "handling Ready", &Group::process_ready);
+    each_named(command, "handling Ready", &Cluster::process_ready);
   }
 
   void propose(const Command& command) {
@@ -277,7 +277,7 @@ class InteractionSuite final : public Suite {
   }
 
   void show_log(raft::NodeId id) {
-    const ScriptStorage& storage = *group_.member(id).storage;
+    const ScriptStorage& storage = *cluster_.member(id).storage;
     const raft::Index from = storage.first_index();
     const raft::Index last = storage.last_index();
     if (last < from) {
@@ -290,8 +290,8 @@ class InteractionSuite final : public Suite {
   }
 
   void raft_state(const Command&) {
-    for (raft::NodeId id = 1; id <= group_.size(); ++id) {
-      const raft::Core& core = group_.member(id).node->core();
+    for (raft::NodeId id = 1; id <= cluster_.size(); ++id) {
+      const raft::Core& core = cluster_.member(id).node->core();
       const bool voter = core.tracker().config().voters.contains(id);
       out_ += std::to_string(id) + ": " + name_of(core.role()) +
               (voter ? " (Voter)" : " (Non-Voter)") + " Term:" + std::to_string(core.term()) +
@@ -305,7 +305,7 @@ class InteractionSuite final : public Suite {
       error_ = "report-unreachable needs two nodes";
       return;
     }
-    group_.member(numbers[0]).node->report_unreachable(numbers[1]);
+    cluster_.member(numbers[0]).node->report_unreachable(numbers[1]);
   }
 
   void send_snapshot(const Command& command) {
@@ -314,14 +314,14 @@ class InteractionSuite final : public Suite {
       error_ = "send-snapshot needs two nodes";
       return;
     }
-    const Member& from = group_.member(numbers[0]);
+    const Member& from = cluster_.member(numbers[0]);
     const raft::Message message{.type = raft::MessageType::kSnapshot,
                                 .from = numbers[0],
                                 .to = numbers[1],
                                 .term = from.node->core().term(),
                                 .snapshot = from.node->core().log().snapshot()};
     out_ += describe(message) + "\n";
-    group_.send(message);
+    cluster_.send(message);
   }
 
   void set_election_timeout(const Command& command) {
@@ -336,8 +336,8 @@ class InteractionSuite final : public Suite {
   }
 
   void stabilize(const Command& command) {
-    if (const auto level = command.value("log-level")) level_during_ = upper(*level);
-    if (!group_.stabilize(named_or_all(command))) error_ = "cluster did not stabilize";
+    if (const auto level = command.value("log-level")) command_level_ = upper(*level);
+    if (!cluster_.stabilize(named_or_all(command))) error_ = "cluster did not stabilize";
   }
 
   void status(const Command& command) {
@@ -359,18 +359,18 @@ class InteractionSuite final : public Suite {
   void transfer_leadership(const Command& command) {
     const auto from = to_number(command.value("from").value_or(""));
     const auto to = to_number(command.value("to").value_or(""));
-    if (!from || !to || *from == 0 || *from > group_.size()) {
+    if (!from || !to || *from == 0 || *from > cluster_.size()) {
       error_ = "transfer-leadership needs from=NODE to=NODE";
       return;
     }
-    group_.member(*from).node->transfer_leadership(*to);
+    cluster_.member(*from).node->transfer_leadership(*to);
   }
 
   std::string out_;
   std::string error_;
   std::string level_ = "DEBUG";
-  std::string level_during_;  // Overrides level_ for the current command.
-  Group group_{&out_};
+  std::string command_level_;  // Overrides level_ for the current command.
+  Cluster cluster_{&out_};
 };
 
 }  // namespace

@@ -22,8 +22,8 @@ are ignored.
 Exit status: 0 if all commands match, 1 on any difference, 2 on a usage error or without scripts.
 )";
 
-int usage_error(const std::string& what) {
-  std::cerr << "conformance raft: " << what << "\n" << kUsage;
+int usage_error(const std::string& message) {
+  std::cerr << "conformance raft: " << message << "\n" << kUsage;
   return 2;
 }
 

@@ -17,17 +17,17 @@ std::vector<raft::NodeId> ids_of(const Argument* argument) {
 
 // Assigns the values of `key` to the ids in cfg, then to the ids that are only in cfgj. "_" means
 // no value.
-std::map<raft::NodeId, std::string> answers_of(const Command& command, std::string_view key) {
+std::map<raft::NodeId, std::string> values_by_node(const Command& command, std::string_view key) {
   std::vector<raft::NodeId> ids = ids_of(command.find("cfg"));
   for (const raft::NodeId id : ids_of(command.find("cfgj"))) {
     if (std::find(ids.begin(), ids.end(), id) == ids.end()) ids.push_back(id);
   }
-  std::map<raft::NodeId, std::string> answers;
+  std::map<raft::NodeId, std::string> node_values;
   const Argument* values = command.find(key);
   for (size_t i = 0; values != nullptr && i < std::min(ids.size(), values->values.size()); ++i) {
-    if (values->values[i] != "_") answers[ids[i]] = values->values[i];
+    if (values->values[i] != "_") node_values[ids[i]] = values->values[i];
   }
-  return answers;
+  return node_values;
 }
 
 class QuorumSuite final : public Suite {
@@ -38,20 +38,20 @@ class QuorumSuite final : public Suite {
     // Without cfgj, call the majority functions directly so that both variants are tested.
     const bool plain = command.find("cfgj") == nullptr;
     if (command.name == "committed") {
-      const auto answers = answers_of(command, "idx");
+      const auto node_values = values_by_node(command, "idx");
       const auto acked = [&](raft::NodeId id) -> std::optional<raft::Index> {
-        const auto found = answers.find(id);
-        return found == answers.end() ? std::nullopt : to_number(found->second);
+        const auto found = node_values.find(id);
+        return found == node_values.end() ? std::nullopt : to_number(found->second);
       };
       const raft::Index index = plain ? raft::committed_index(joint.incoming, acked)
                                       : raft::committed_index(joint, acked);
-      return index == raft::kEveryIndex ? "∞" : std::to_string(index);
+      return index == raft::kMaxIndex ? "∞" : std::to_string(index);
     }
     if (command.name == "vote") {
-      const auto answers = answers_of(command, "votes");
+      const auto node_values = values_by_node(command, "votes");
       const auto vote = [&](raft::NodeId id) -> std::optional<bool> {
-        const auto found = answers.find(id);
-        return found == answers.end() ? std::nullopt : std::optional(found->second == "y");
+        const auto found = node_values.find(id);
+        return found == node_values.end() ? std::nullopt : std::optional(found->second == "y");
       };
       return to_string(plain ? raft::vote_result(joint.incoming, vote)
                              : raft::vote_result(joint, vote));
@@ -60,7 +60,7 @@ class QuorumSuite final : public Suite {
   }
 
   // Only the last line holds the result. The lines above it are a bar chart of the input.
-  std::string significant(const std::string& output) const override {
+  std::string normalize(const std::string& output) const override {
     std::string line = last_line(output);
     constexpr std::string_view kEmpty = "<empty majority quorum>";
     if (line.starts_with(kEmpty)) line.erase(0, kEmpty.size());

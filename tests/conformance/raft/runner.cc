@@ -64,9 +64,9 @@ FileResult run_file(const std::filesystem::path& file) {
   const std::unique_ptr<Suite> suite = suite_for(folder);
   for (const Command& command : parse_script(text.str())) {
     ++result.commands;
-    const std::string expected = suite->significant(command.expected);
+    const std::string expected = suite->normalize(command.expected);
     const std::string got =
-        suite->significant(command.name.empty() ? command.input : suite->run(command));
+        suite->normalize(command.name.empty() ? command.input : suite->run(command));
     if (expected == got) {
       ++result.passed;
     } else if (result.first_difference.empty()) {

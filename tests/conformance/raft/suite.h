@@ -14,7 +14,7 @@ class Suite {
   // Executes `command` and returns its output in the script's format.
   virtual std::string run(const Command& command) = 0;
   // Returns the part of `output` that is compared. Applied to both expected and actual output.
-  virtual std::string significant(const std::string& output) const = 0;
+  virtual std::string normalize(const std::string& output) const = 0;
 };
 
 // Tests commit indexes and vote results of majority and joint quorums.

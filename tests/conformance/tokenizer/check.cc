@@ -22,11 +22,11 @@ namespace fs = std::filesystem;
 using embedding::SpecialTokens;
 using embedding::TokenizerOptions;
 
-constexpr int kSomethingIsWrong = 2;
+constexpr int kExitDifferences = 2;
 // Each alternative setting and each generated vocabulary is tested on 1/kSampleDivisor of the
 // lines.
-constexpr uint64_t kSliceOf = 50;
-constexpr size_t kOwnVocabularies = 3;
+constexpr uint64_t kSampleDivisor = 50;
+constexpr size_t kGeneratedVocabularies = 3;
 constexpr char32_t kCodePoints = 0x110000;
 
 struct Findings {
@@ -51,10 +51,10 @@ class Collector {
   Collector(TokenizerComparison& comparison, Findings& findings)
       : comparison_(comparison), findings_(findings) {}
 
-  void compare(const std::string& what, const TokenizerCall& call, uint64_t count,
+  void compare(const std::string& label, const TokenizerCall& call, uint64_t count,
                const TokenizerComparison::Texts& text) {
     if (!status_.ok()) return;
-    auto kind = comparison_.compare(what, call, count, text);
+    auto kind = comparison_.compare(label, call, count, text);
     if (kind.ok()) {
       findings_.kinds.push_back(std::move(*kind));
     } else {
@@ -97,9 +97,9 @@ void compare_code_points(Collector& collector, size_t length_max, uint64_t step)
 }
 
 std::string describe(const TokenizerOptions& options) {
-  std::string text = options.lowers_case ? "lines, lower case" : "lines, case kept";
-  text += options.strips_accents ? ", no accents" : ", accents";
-  return text + (options.spaces_cjk ? "" : ", CJK joined");
+  std::string text = options.do_lower_case ? "lines, lower case" : "lines, case kept";
+  text += options.strip_accents ? ", no accents" : ", accents";
+  return text + (options.tokenize_chinese_chars ? "" : ", CJK joined");
 }
 
 void compare_lines(Collector& collector, const TokenizerTexts& texts, size_t length_max,
@@ -114,11 +114,12 @@ void compare_lines(Collector& collector, const TokenizerTexts& texts, size_t len
                       return text;
                     });
   for (unsigned bits = 0; bits < 8; ++bits) {
-    const TokenizerOptions options{
-        .spaces_cjk = (bits & 1) == 0, .strips_accents = (bits & 2) == 0, .lowers_case = bits < 4};
+    const TokenizerOptions options{.tokenize_chinese_chars = (bits & 1) == 0,
+                                   .strip_accents = (bits & 2) == 0,
+                                   .do_lower_case = bits < 4};
     // A short limit exercises truncation at many positions.
-    collector.compare(describe(options), {.options = options, .length_max = 24}, lines / kSliceOf,
-                      [&, first = lines + bits * lines](uint64_t number) {
+    collector.compare(describe(options), {.options = options, .length_max = 24},
+                      lines / kSampleDivisor, [&, first = lines + bits * lines](uint64_t number) {
                         return std::optional(texts.text(first + number));
                       });
   }
@@ -145,7 +146,7 @@ class TemporaryFolder {
 
 // Keeps a tenth of the tokens and about half of the short ones, so that words split differently or
 // become [UNK].
-std::vector<std::string> thin_out(const std::vector<std::string>& tokens, uint64_t seed) {
+std::vector<std::string> sample_vocabulary(const std::vector<std::string>& tokens, uint64_t seed) {
   std::mt19937_64 engine(seed);
   std::vector<std::string> kept = {"[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]"};
   const std::vector<std::string> specials = kept;
@@ -164,15 +165,15 @@ class Check {
   absl::StatusOr<Findings> run() {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto files, embedding::ModelFiles::open(options_.model));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto config, files.config());
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto use, files.texts(config, length_max_));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto use, files.sequence_config(config, length_max_));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto tokens, files.tokens());
     length_max_ = use.tokens_max;
     Findings findings;
     BOOKSTORE_RETURN_IF_ERROR(compare_model(tokens, use.options, findings));
-    for (size_t i = 0; i < kOwnVocabularies; ++i) {
-      BOOKSTORE_RETURN_IF_ERROR(compare_own(thin_out(tokens, options_.seed + i),
-                                            absl::StrCat("lines, generated vocabulary ", i + 1),
-                                            findings));
+    for (size_t i = 0; i < kGeneratedVocabularies; ++i) {
+      BOOKSTORE_RETURN_IF_ERROR(compare_generated_vocabulary(
+          sample_vocabulary(tokens, options_.seed + i),
+          absl::StrCat("lines, generated vocabulary ", i + 1), findings));
     }
     return findings;
   }
@@ -182,32 +183,33 @@ class Check {
     return ReferenceTokenizer::start(
         options_.python, platform::project_root() / "tools" / "reference_tokenizer.py", folder);
   }
-  TokenizerComparison::Tick tick() {
+  TokenizerComparison::ProgressCallback progress_callback() {
     return [this](const base::Progress& progress) { console_.progress(progress); };
   }
 
-  absl::Status compare_model(const std::vector<std::string>& tokens, const TokenizerOptions& own,
-                             Findings& findings) {
+  absl::Status compare_model(const std::vector<std::string>& tokens,
+                             const TokenizerOptions& model_options, Findings& findings) {
     BOOKSTORE_ASSIGN_OR_RETURN(auto reference, start(options_.model));
-    TokenizerComparison comparison(tokens, own, length_max_, reference, clock_, tick());
+    TokenizerComparison comparison(tokens, model_options, length_max_, reference, clock_,
+                                   progress_callback());
     Collector collector(comparison, findings);
     compare_lines(collector, TokenizerTexts(tokens, options_.seed), length_max_, options_.lines);
     compare_code_points(collector, length_max_, options_.code_point_step);
     return collector.finish();
   }
 
-  absl::Status compare_own(const std::vector<std::string>& tokens, const std::string& what,
-                           Findings& findings) {
+  absl::Status compare_generated_vocabulary(const std::vector<std::string>& tokens,
+                                            const std::string& label, Findings& findings) {
     const TemporaryFolder folder;
     std::ofstream file(folder.path() / "vocab.txt", std::ios::binary);
     file << absl::StrJoin(tokens, "\n") << "\n";
     file.close();
     if (!file) return absl::UnavailableError("cannot write to the temporary folder");
     BOOKSTORE_ASSIGN_OR_RETURN(auto reference, start(folder.path()));
-    TokenizerComparison comparison(tokens, {}, length_max_, reference, clock_, tick());
+    TokenizerComparison comparison(tokens, {}, length_max_, reference, clock_, progress_callback());
     Collector collector(comparison, findings);
     const TokenizerTexts texts(tokens, options_.seed);
-    collector.compare(what, {.length_max = length_max_}, options_.lines / kSliceOf,
+    collector.compare(label, {.length_max = length_max_}, options_.lines / kSampleDivisor,
                       [&](uint64_t number) { return std::optional(texts.text(number)); });
     return collector.finish();
   }
@@ -218,11 +220,11 @@ class Check {
   size_t length_max_ = 256;
 };
 
-void tell(const CheckTokenizerOptions& options, const Findings& findings) {
+void print_report(const CheckTokenizerOptions& options, const Findings& findings) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> rows;
   for (const ComparedTexts& kind : findings.kinds) {
-    rows.push_back({{kind.what},
+    rows.push_back({{kind.label},
                     {std::to_string(kind.texts)},
                     {std::to_string(kind.differences),
                      kind.differences == 0 ? terminal::Colour::kGreen : terminal::Colour::kRed},
@@ -231,7 +233,7 @@ void tell(const CheckTokenizerOptions& options, const Findings& findings) {
   console.table({"texts", "compared", "different", "duration"}, rows);
   for (size_t i = 0; i < findings.differences.size() && i < options.shown_max; ++i) {
     const TokenizerDifference& difference = findings.differences[i];
-    console.line(absl::StrCat("\n", difference.what, ": ", escape_text(difference.text),
+    console.line(absl::StrCat("\n", difference.label, ": ", escape_text(difference.text),
                               "\n  ours    ", absl::StrJoin(difference.ours, " "), "\n  theirs  ",
                               absl::StrJoin(difference.theirs, " ")));
   }
@@ -246,13 +248,13 @@ json::Array to_json(const std::vector<embedding::TokenId>& ids) {
 void print_json(const CheckTokenizerOptions& options, const Findings& findings) {
   json::Array kinds, differences;
   for (const ComparedTexts& kind : findings.kinds) {
-    kinds.push_back(json::Object{{"texts", kind.what},
+    kinds.push_back(json::Object{{"texts", kind.label},
                                  {"compared", kind.texts},
                                  {"different", kind.differences},
                                  {"elapsed_ms", kind.elapsed_ms}});
   }
   for (const TokenizerDifference& difference : findings.differences) {
-    differences.push_back(json::Object{{"texts", difference.what},
+    differences.push_back(json::Object{{"texts", difference.label},
                                        {"text", difference.text},
                                        {"ours", to_json(difference.ours)},
                                        {"theirs", to_json(difference.theirs)}});
@@ -271,8 +273,8 @@ int check_tokenizer(const CheckTokenizerOptions& options) {
   const auto findings = Check(options).run();
   if (!findings.ok()) return terminal::fail(findings.status());
   if (options.as_json) print_json(options, *findings);
-  if (!options.as_json) tell(options, *findings);
-  return findings->different() == 0 ? 0 : kSomethingIsWrong;
+  if (!options.as_json) print_report(options, *findings);
+  return findings->different() == 0 ? 0 : kExitDifferences;
 }
 
 }  // namespace bookstore::conformance

@@ -7,12 +7,12 @@ namespace bookstore::conformance {
 
 // Options of `./bookstore check tokenizer`.
 struct CheckTokenizerOptions {
-  std::filesystem::path model;  // A sentence-transformers model folder.
+  std::filesystem::path model;   // A sentence-transformers model folder.
   std::filesystem::path python;  // An interpreter with the `tokenizers` library installed.
   uint64_t lines = 1'000'000;
   uint64_t seed = 1;
   uint64_t code_point_step = 1;  // Tests every Nth code point.
-  uint64_t shown_max = 10;  // Maximum number of differences printed.
+  uint64_t shown_max = 10;       // Maximum number of differences printed.
   bool as_json = false;
 };
 

@@ -13,12 +13,12 @@ constexpr size_t kKeptMax = 1000;
 
 }  // namespace
 
-absl::StatusOr<ComparedTexts> TokenizerComparison::compare(const std::string& what,
+absl::StatusOr<ComparedTexts> TokenizerComparison::compare(const std::string& label,
                                                            TokenizerCall call, uint64_t count,
                                                            const Texts& text) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto vocabulary, embedding::Vocabulary::make(tokens_));
   const embedding::Tokenizer ours(std::move(vocabulary), call.options.value_or(options_));
-  ComparedTexts result{.what = what};
+  ComparedTexts result{.label = label};
   const base::SteadyMs started = clock_.steady_ms();
   std::vector<std::string> batch;
   for (uint64_t number = 0; number < count; ++number) {
@@ -27,7 +27,7 @@ absl::StatusOr<ComparedTexts> TokenizerComparison::compare(const std::string& wh
     BOOKSTORE_RETURN_IF_ERROR(compare_batch(ours, call, batch, result));
     batch.clear();
     result.elapsed_ms = clock_.steady_ms() - started;
-    tick_({what, number + 1, count, result.elapsed_ms});
+    on_progress_({label, number + 1, count, result.elapsed_ms});
   }
   return result;
 }
@@ -35,20 +35,20 @@ absl::StatusOr<ComparedTexts> TokenizerComparison::compare(const std::string& wh
 absl::Status TokenizerComparison::compare_batch(const embedding::Tokenizer& ours,
                                                 const TokenizerCall& call,
                                                 const std::vector<std::string>& texts,
-                                                ComparedTexts& so_far) {
+                                                ComparedTexts& totals) {
   BOOKSTORE_RETURN_IF_ERROR(reference_.send(call, texts));
-  std::vector<std::vector<embedding::TokenId>> mine;
-  mine.reserve(texts.size());
+  std::vector<std::vector<embedding::TokenId>> our_ids;
+  our_ids.reserve(texts.size());
   for (const std::string& text : texts) {
-    mine.push_back(ours.encode(text, call.length_max, call.specials));
+    our_ids.push_back(ours.encode(text, call.length_max, call.specials));
   }
   BOOKSTORE_ASSIGN_OR_RETURN(auto theirs, reference_.receive(texts.size()));
-  so_far.texts += texts.size();
+  totals.texts += texts.size();
   for (size_t i = 0; i < texts.size(); ++i) {
-    if (mine[i] == theirs[i]) continue;
-    ++so_far.differences;
+    if (our_ids[i] == theirs[i]) continue;
+    ++totals.differences;
     if (differences_.size() == kKeptMax) continue;
-    differences_.push_back({so_far.what, texts[i], std::move(mine[i]), std::move(theirs[i])});
+    differences_.push_back({totals.label, texts[i], std::move(our_ids[i]), std::move(theirs[i])});
   }
   return absl::OkStatus();
 }

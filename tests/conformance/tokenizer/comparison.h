@@ -16,14 +16,14 @@ namespace bookstore::conformance {
 
 // A text for which our tokenizer and the reference return different ids.
 struct TokenizerDifference {
-  std::string what;  // The kind of text and the settings used.
+  std::string label;  // The kind of text and the settings used.
   std::string text;
   std::vector<embedding::TokenId> ours, theirs;
 };
 
 // Totals for one kind of text.
 struct ComparedTexts {
-  std::string what;
+  std::string label;
   uint64_t texts = 0;
   uint64_t differences = 0;
   int64_t elapsed_ms = 0;
@@ -35,39 +35,39 @@ struct ComparedTexts {
 class TokenizerComparison {
  public:
   // Called after every batch.
-  using Tick = std::function<void(const base::Progress&)>;
+  using ProgressCallback = std::function<void(const base::Progress&)>;
 
   // `options` and `length_max` are the model's defaults. `reference` must use the same vocabulary.
   // `reference` and `clock` must outlive this object.
   TokenizerComparison(std::vector<std::string> tokens, const embedding::TokenizerOptions& options,
                       size_t length_max, ReferenceTokenizer& reference, const base::Clock& clock,
-                      Tick tick)
+                      ProgressCallback on_progress)
       : tokens_(std::move(tokens)),
         options_(options),
         length_max_(length_max),
         reference_(reference),
         clock_(clock),
-        tick_(std::move(tick)) {}
+        on_progress_(std::move(on_progress)) {}
 
   // Returns the text with the given index, or nullopt to skip that index.
   using Texts = std::function<std::optional<std::string>(uint64_t number)>;
   // Compares the texts with indices 0 to `count` - 1. Returns an error if the reference fails.
-  absl::StatusOr<ComparedTexts> compare(const std::string& what, TokenizerCall call, uint64_t count,
-                                        const Texts& text);
+  absl::StatusOr<ComparedTexts> compare(const std::string& label, TokenizerCall call,
+                                        uint64_t count, const Texts& text);
 
   const std::vector<TokenizerDifference>& differences() const { return differences_; }
   size_t length_max() const { return length_max_; }
 
  private:
   absl::Status compare_batch(const embedding::Tokenizer& ours, const TokenizerCall& call,
-                             const std::vector<std::string>& texts, ComparedTexts& so_far);
+                             const std::vector<std::string>& texts, ComparedTexts& totals);
 
   const std::vector<std::string> tokens_;
   const embedding::TokenizerOptions options_;
   const size_t length_max_;
   ReferenceTokenizer& reference_;
   const base::Clock& clock_;
-  const Tick tick_;
+  const ProgressCallback on_progress_;
   std::vector<TokenizerDifference> differences_;
 };
 

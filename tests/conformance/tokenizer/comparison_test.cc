@@ -10,7 +10,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // A fake reference that returns "[CLS] a [SEP]" for every text.
-constexpr char kStubborn[] = R"(import struct, sys
+constexpr char kConstantReference[] = R"(import struct, sys
 def read(n):
   data = sys.stdin.buffer.read(n)
   if len(data) < n: sys.exit(0)
@@ -54,7 +54,7 @@ class ComparisonTest : public testing::Test {
 };
 
 TEST_F(ComparisonTest, ReportsOnlyDifferingText) {
-  const auto result = compare_with(kStubborn);
+  const auto result = compare_with(kConstantReference);
   ASSERT_TRUE(result.ok()) << result.status();
   EXPECT_EQ(result->texts, 3u);
   EXPECT_EQ(result->differences, 1u);

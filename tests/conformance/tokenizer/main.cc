@@ -14,7 +14,8 @@ void add_check_tokenizer(CLI::App& app, int& exit_code) {
       ->capture_default_str()
       ->check(CLI::Range(uint64_t{1}, uint64_t{1'000'000'000}))
       ->type_name("N");
-  command->add_option("--seed", options->seed, "random seed for the generated lines")->capture_default_str();
+  command->add_option("--seed", options->seed, "random seed for the generated lines")
+      ->capture_default_str();
   command
       ->add_option("--code-point-step", options->code_point_step,
                    "test every Nth code point, in three contexts each")

@@ -6,16 +6,16 @@
 namespace bookstore::conformance {
 namespace {
 
-constexpr int kSilenceMaxS = 120;
+constexpr int kTimeoutSeconds = 120;
 constexpr uint32_t kIdsMax = 1 << 20;
 
 uint32_t flags_of(const TokenizerCall& call) {
   uint32_t flags = call.specials == embedding::SpecialTokens::kAsText ? 1 : 0;
   if (!call.options) return flags;
   flags |= 2;
-  if (call.options->lowers_case) flags |= 4;
-  if (call.options->strips_accents) flags |= 8;
-  if (call.options->spaces_cjk) flags |= 16;
+  if (call.options->do_lower_case) flags |= 4;
+  if (call.options->strip_accents) flags |= 8;
+  if (call.options->tokenize_chinese_chars) flags |= 16;
   return flags;
 }
 
@@ -28,7 +28,7 @@ absl::StatusOr<ReferenceTokenizer> ReferenceTokenizer::start(const std::filesyst
       auto process,
       bench::PeerProcess::start({.command = {python.string(), script.string(), model.string()},
                                  .name = "the reference tokenizer",
-                                 .silence_max_s = kSilenceMaxS}));
+                                 .timeout_s = kTimeoutSeconds}));
   return ReferenceTokenizer(std::move(process));
 }
 
@@ -46,11 +46,11 @@ absl::Status ReferenceTokenizer::send(const TokenizerCall& call,
 }
 
 absl::Status ReferenceTokenizer::read(void* to, size_t bytes) {
-  char* place = static_cast<char*>(to);
+  char* cursor = static_cast<char*>(to);
   while (bytes > 0) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const size_t got, process_.receive(place, bytes));
-    place += got;
-    bytes -= got;
+    BOOKSTORE_ASSIGN_OR_RETURN(const size_t bytes_read, process_.receive(cursor, bytes));
+    cursor += bytes_read;
+    bytes -= bytes_read;
   }
   return absl::OkStatus();
 }
@@ -61,7 +61,8 @@ absl::StatusOr<std::vector<std::vector<embedding::TokenId>>> ReferenceTokenizer:
   for (auto& ids : result) {
     uint32_t count = 0;
     BOOKSTORE_RETURN_IF_ERROR(read(&count, sizeof count));
-    if (count > kIdsMax) return absl::DataLossError("malformed response from the reference tokenizer");
+    if (count > kIdsMax)
+      return absl::DataLossError("malformed response from the reference tokenizer");
     ids.resize(count);
     BOOKSTORE_RETURN_IF_ERROR(read(ids.data(), count * sizeof(embedding::TokenId)));
   }

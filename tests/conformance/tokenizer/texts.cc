@@ -43,10 +43,10 @@ constexpr Block kMarks[] = {{0x300, 0x36F},   {0x483, 0x489},   {0x591, 0x5C7}, 
                             {0xFE00, 0xFE0F}, {0xFE20, 0xFE2F}, {0x1D165, 0x1D172}};
 constexpr Block kEmoji[] = {{0x1F300, 0x1F5FF}, {0x1F600, 0x1F64F}, {0x1F680, 0x1F6FF},
                             {0x1F900, 0x1F9FF}, {0x2600, 0x27BF},   {0x1F1E6, 0x1F1FF}};
-constexpr Block kOutside[] = {{0xE000, 0xF8FF},   {0xF0000, 0xF0100}, {0x10FFF0, 0x10FFFF},
-                              {0x378, 0x379},     {0x1FFFE, 0x1FFFF}, {0xFDD0, 0xFDEF},
-                              {0x2FE0, 0x2FEF},   {0xE0100, 0xE01EF}, {0xFFF0, 0xFFFF},
-                              {0x1FAF9, 0x1FAFF}, {0x40000, 0x40100}};
+constexpr Block kPrivateOrUnassigned[] = {
+    {0xE000, 0xF8FF},   {0xF0000, 0xF0100}, {0x10FFF0, 0x10FFFF}, {0x378, 0x379},
+    {0x1FFFE, 0x1FFFF}, {0xFDD0, 0xFDEF},   {0x2FE0, 0x2FEF},     {0xE0100, 0xE01EF},
+    {0xFFF0, 0xFFFF},   {0x1FAF9, 0x1FAFF}, {0x40000, 0x40100}};
 constexpr char32_t kInvisible[] = {0,      1,      7,      0x1B,   0x1F,   0x7F,   0x80,   0x9F,
                                    0xAD,   0x61C,  0x180E, 0x200B, 0x200C, 0x200D, 0x200E, 0x200F,
                                    0x202A, 0x202B, 0x202C, 0x202D, 0x202E, 0x2060, 0x2066, 0x2067,
@@ -57,33 +57,33 @@ constexpr char32_t kSpaces[] = {'\t',   '\n',   '\v',   '\f',   '\r',   0x1C,
 constexpr std::string_view kSpecials[] = {
     "[SEP]", "[CLS]",   "[MASK]",  "[UNK]",     "[PAD]",      "[sep]",     "[SEP",
     "SEP]",  "[[SEP]]", "[ SEP ]", "[unused1]", "[CLS][SEP]", "[MASK]ing", "##ing"};
-constexpr std::string_view kOddities[] = {"don't",
-                                          "C++",
-                                          "node.js",
-                                          "$9.99",
-                                          "50%",
-                                          "978-0-14-143951-8",
-                                          "a@b.org",
-                                          "1,000,000",
-                                          "...",
-                                          "\u2026",
-                                          "\u201Cquoted\u201D",
-                                          "\u2014",
-                                          "\u20AC10,50",
-                                          "\uFB01ne",
-                                          "\u0130stanbul",
-                                          "\u03A3\u038A\u03A3\u03A5\u03A6\u039F\u03A3",
-                                          "STRASSE",
-                                          "\u1E9E",
-                                          "\u01C5",
-                                          "\u212B",
-                                          "\u2126",
-                                          "\u1E9B\u0323",
-                                          "e\u0301",
-                                          "\uFF26\uFF55\uFF4C\uFF4C",
-                                          "\u0149",
-                                          "\u01F0",
-                                          "x\u00B2"};
+constexpr std::string_view kEdgeCases[] = {"don't",
+                                           "C++",
+                                           "node.js",
+                                           "$9.99",
+                                           "50%",
+                                           "978-0-14-143951-8",
+                                           "a@b.org",
+                                           "1,000,000",
+                                           "...",
+                                           "\u2026",
+                                           "\u201Cquoted\u201D",
+                                           "\u2014",
+                                           "\u20AC10,50",
+                                           "\uFB01ne",
+                                           "\u0130stanbul",
+                                           "\u03A3\u038A\u03A3\u03A5\u03A6\u039F\u03A3",
+                                           "STRASSE",
+                                           "\u1E9E",
+                                           "\u01C5",
+                                           "\u212B",
+                                           "\u2126",
+                                           "\u1E9B\u0323",
+                                           "e\u0301",
+                                           "\uFF26\uFF55\uFF4C\uFF4C",
+                                           "\u0149",
+                                           "\u01F0",
+                                           "x\u00B2"};
 
 }  // namespace
 
@@ -171,7 +171,7 @@ class TokenizerTexts::Writer {
         add_interrupted();
         return;
       case 14:
-        out_ += kOddities[below(std::size(kOddities))];
+        out_ += kEdgeCases[below(std::size(kEdgeCases))];
         return;
       case 15:
         add(static_cast<char32_t>(0x21 + below(0x5E)));
@@ -229,8 +229,8 @@ class TokenizerTexts::Writer {
   void add_emoji() {
     add(one_of(kEmoji));
     for (size_t more = below(4); more > 0; --more) {
-      constexpr char32_t kJoints[] = {0x200D, 0xFE0F, 0x1F3FB, 0x20E3};
-      add(kJoints[below(std::size(kJoints))]);
+      constexpr char32_t kJoiners[] = {0x200D, 0xFE0F, 0x1F3FB, 0x20E3};
+      add(kJoiners[below(std::size(kJoiners))]);
       add(one_of(kEmoji));
     }
   }
@@ -240,7 +240,7 @@ class TokenizerTexts::Writer {
     const std::u32string text = letters();
     const size_t at = below(text.size() + 1);
     add_all(text.substr(0, at));
-    add(below(3) == 0 ? one_of(kOutside) : kInvisible[below(std::size(kInvisible))]);
+    add(below(3) == 0 ? one_of(kPrivateOrUnassigned) : kInvisible[below(std::size(kInvisible))]);
     add_all(text.substr(at));
   }
 

@@ -15,14 +15,14 @@ const std::vector<std::string> kShopTokens = {"[PAD]", "[UNK]", "a", "book", "##
 TEST(TokenizerTexts, TextDependsOnlyOnSeedAndNumber) {
   const TokenizerTexts once(kShopTokens, 7), again(kShopTokens, 7), other(kShopTokens, 8);
   std::set<std::string> distinct;
-  size_t moved = 0;
+  size_t changed = 0;
   for (uint64_t number = 0; number < 500; ++number) {
     const std::string text = once.text(number);
     EXPECT_EQ(text, again.text(number));
-    moved += text != other.text(number);
+    changed += text != other.text(number);
     distinct.insert(text);
   }
-  EXPECT_GT(moved, 450u);
+  EXPECT_GT(changed, 450u);
   EXPECT_GT(distinct.size(), 450u);
 }
 

@@ -37,7 +37,7 @@ class FakeServices {
   using Search = decltype(contracts::suggestions::kSearch);
   using Tokenise = decltype(contracts::payment::kTokenise);
 
-  struct Answers {
+  struct Handlers {
     Handler<Billing> billing;
     Handler<CardCheck> card;
     Handler<FraudInit> fraud_init;
@@ -57,12 +57,12 @@ class FakeServices {
   };
 
   // `host_suffix` (e.g. "-2") is appended to the checkers' names in vector clocks.
-  explicit FakeServices(const base::Clock& clock, const std::string& number = "");
+  explicit FakeServices(const base::Clock& clock, const std::string& host_suffix = "");
 
   // Calls `change` on the handlers under the lock. Thread-safe.
-  void set(const std::function<void(Answers&)>& change) {
+  void set(const std::function<void(Handlers&)>& change) {
     const std::lock_guard lock(mutex_);
-    change(answers_);
+    change(handlers_);
   }
 
   // Returns the Submits that the executor has accepted, by order id.
@@ -73,33 +73,33 @@ class FakeServices {
   size_t submits() const { return submits_; }
   size_t tokenised() const { return tokenised_; }
   // Marks the order as accepted, to simulate an executor whose response was lost.
-  void remember(const contracts::executor::SubmitRequest& request);
+  void mark_accepted(const contracts::executor::SubmitRequest& request);
 
   std::string verification, fraud, suggestions, payment, executor;  // HOST:PORT
 
  private:
   template <class M>
-  void handle(rpc::Server& server, const M& method, Handler<M> Answers::*handler);
+  void handle(rpc::Server& server, const M& method, Handler<M> Handlers::*handler);
   template <class M>
-  void pass(rpc::Server& server, const M& method);
-  std::unique_ptr<rpc::Server> make_server(causality::Ledger* ledger);
-  void add_clean_up(rpc::Server& server, causality::Ledger& ledger);
+  void handle_with_empty_reply(rpc::Server& server, const M& method);
+  std::unique_ptr<rpc::Server> make_server(causality::OrderRegistry* ledger);
+  void add_cleanup(rpc::Server& server, causality::OrderRegistry& ledger);
   std::string start(rpc::Server& server);
   void serve_executor();
   template <class Function>
-  Function now(Function Answers::*which) const {
+  Function current_handler(Function Handlers::*which) const {
     const std::lock_guard lock(mutex_);
-    return answers_.*which;
+    return handlers_.*which;
   }
 
   const base::Clock& clock_;
   mutable std::mutex mutex_;  // Guards handlers_ and submitted_.
-  Answers answers_;
+  Handlers handlers_;
   std::map<std::string, contracts::executor::SubmitRequest> submitted_;
   std::atomic<size_t> submits_{0}, tokenised_{0};
 
   telemetry::Registry metrics_;
-  causality::Ledger verification_ledger_, fraud_ledger_, suggestions_ledger_;
+  causality::OrderRegistry verification_ledger_, fraud_ledger_, suggestions_ledger_;
   std::unique_ptr<rpc::Server> verification_server_, fraud_server_, suggestions_server_,
       payment_server_;
   executor_client::FakeExecutor executor_server_;

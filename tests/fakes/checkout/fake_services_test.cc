@@ -16,7 +16,7 @@ TEST(FakeServices, SatisfiesTokeniseContract) {
   base::SystemRandom random;
   const FakeServices services(clock);
   rpc::Client payment({.peer = "payment", .addresses = {services.payment}}, clock, random);
-  EXPECT_THAT(payment::broken_tokenise_promises(payment, clock, random), testing::IsEmpty());
+  EXPECT_THAT(payment::tokenise_contract_violations(payment, clock, random), testing::IsEmpty());
 }
 
 }  // namespace

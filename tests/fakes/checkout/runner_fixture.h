@@ -99,7 +99,7 @@ class RunnerTest : public testing::Test {
     Runner::Config config;
     config.request_ms = request_ms;
     config.lease_ms = 20'000;
-    config.takeover_every_ms = 20;
+    config.recovery_interval_ms = 20;
     platform_.reset();
     platform_.emplace(config, checkouts_max, two_checkers);
   }
@@ -110,7 +110,7 @@ class RunnerTest : public testing::Test {
     EXPECT_TRUE(rows.ok()) << rows.status() << " in " << text;
     return rows.ok() ? std::move(*rows) : postgres::Result();
   }
-  static void lapse_leases() {
+  static void expire_leases() {
     sql("UPDATE orders.orders SET lease_until = lease_until - interval '1 minute'");
   }
   static catalogue::Book book(const std::string& id, int64_t price_minor) {
@@ -127,32 +127,33 @@ class RunnerTest : public testing::Test {
     request.canonical_body = "dunes " + std::to_string(dunes);
     return request;
   }
-  std::future<Answer> begin(CheckoutRequest request, const std::string& key = kKey) {
-    auto promise = std::make_shared<std::promise<Answer>>();
+  std::future<Response> begin(CheckoutRequest request, const std::string& key = kKey) {
+    auto promise = std::make_shared<std::promise<Response>>();
     auto future = promise->get_future();
-    platform_->runner.run(std::move(request), {key, "", "203.0.113.9"},
-                          [promise](Answer answer) { promise->set_value(std::move(answer)); });
+    platform_->runner.run(
+        std::move(request), {key, "", "203.0.113.9"},
+        [promise](Response response) { promise->set_value(std::move(response)); });
     return future;
   }
-  Answer checkout(CheckoutRequest request = cart(), const std::string& key = kKey) {
+  Response checkout(CheckoutRequest request = cart(), const std::string& key = kKey) {
     return begin(std::move(request), key).get();
   }
-  static std::string header(const Answer& answer, const std::string& name) {
-    for (const auto& [field, value] : answer.headers) {
+  static std::string header(const Response& response, const std::string& name) {
+    for (const auto& [field, value] : response.headers) {
       if (field == name) return value;
     }
     return "";
   }
-  static json::Object parse(const Answer& answer) {
-    auto value = json::parse(answer.body);
-    EXPECT_TRUE(value.ok()) << value.status() << ": " << answer.body;
+  static json::Object parse(const Response& response) {
+    auto value = json::parse(response.body);
+    EXPECT_TRUE(value.ok()) << value.status() << ": " << response.body;
     return value.ok() ? value->as_object() : json::Object();
   }
   static std::string text(const json::Object& object, const char* name) {
     const auto* member = object.if_contains(name);
     return member != nullptr && member->is_string() ? std::string(member->as_string()) : "";
   }
-  static std::string code(const Answer& answer) { return text(parse(answer), "code"); }
+  static std::string code(const Response& response) { return text(parse(response), "code"); }
 
   // Returns the only order in the database. Fails the test unless there is exactly one.
   orders::Order only_order() {
@@ -166,7 +167,7 @@ class RunnerTest : public testing::Test {
   static int64_t count(const std::string& table) {
     return sql("SELECT count(*) AS n FROM " + table)[0].int64("n");
   }
-  void set(const std::function<void(FakeServices::Answers&)>& change) {
+  void set(const std::function<void(FakeServices::Handlers&)>& change) {
     platform_->services.set(change);
   }
   FakeServices& services() { return platform_->services; }

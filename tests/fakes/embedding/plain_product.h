@@ -21,18 +21,18 @@ inline std::vector<float> random_floats(size_t count, uint32_t seed, float scale
 
 // Computes y = post_op(x Wᵀ + b) naively in double precision. `weight` is [out × in], and `before`
 // is the previous content of the destination.
-inline std::vector<double> plain_product(const std::vector<float>& source, size_t in,
-                                         const std::vector<float>& weight,
-                                         const std::vector<float>& bias, After after,
-                                         const std::vector<float>& before) {
+inline std::vector<double> reference_product(const std::vector<float>& source, size_t in,
+                                             const std::vector<float>& weight,
+                                             const std::vector<float>& bias, PostOp post_op,
+                                             const std::vector<float>& before) {
   const size_t out = bias.size(), rows = source.size() / in;
   std::vector<double> result(rows * out);
   for (size_t row = 0; row < rows; ++row) {
     for (size_t o = 0; o < out; ++o) {
       double value = bias[o];
       for (size_t i = 0; i < in; ++i) value += double{source[row * in + i]} * weight[o * in + i];
-      if (after == After::kGelu) value *= 0.5 * std::erfc(-value / std::sqrt(2.0));
-      if (after == After::kAddToDestination) value += before[row * out + o];
+      if (post_op == PostOp::kGelu) value *= 0.5 * std::erfc(-value / std::sqrt(2.0));
+      if (post_op == PostOp::kAddToDestination) value += before[row * out + o];
       result[row * out + o] = value;
     }
   }

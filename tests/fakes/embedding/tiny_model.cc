@@ -14,12 +14,12 @@
 
 namespace bookstore::embedding {
 
-TinyModel::TinyModel(const Form& form) : form_(form) {
+TinyModel::TinyModel(const Options& options) : options_(options) {
   std::string pattern = (std::filesystem::temp_directory_path() / "tiny-model-XXXXXX").string();
   BOOKSTORE_CHECK(::mkdtemp(pattern.data()) != nullptr);
   folder_ = pattern;
   vocabulary_ = {"[PAD]", "[UNK]", "[CLS]", "[SEP]", "[MASK]", "a", "book", "shop", "##s", "."};
-  if (form_.cased) vocabulary_.insert(vocabulary_.end(), {"Book", "é", "##é"});
+  if (options_.cased) vocabulary_.insert(vocabulary_.end(), {"Book", "é", "##é"});
   add_tensor("embeddings.word_embeddings.weight", {vocabulary_.size(), kWidth}, 1, 0);
   add_tensor("embeddings.position_embeddings.weight", {kPositions, kWidth}, 1, 0);
   add_tensor("embeddings.token_type_embeddings.weight", {2, kWidth}, 1, 0);
@@ -63,7 +63,7 @@ void TinyModel::add_tensor(const std::string& name, std::vector<size_t> shape, f
 
 void TinyModel::write_files() const {
   std::filesystem::create_directories(transformer_folder());
-  if (form_.has_modules) write_modules();
+  if (options_.has_modules) write_modules();
   write_vocabulary();
   std::ofstream(transformer_folder() / "config.json")
       << R"({"model_type":"bert","hidden_act":"gelu","layer_norm_eps":1e-12,"type_vocab_size":2,)"
@@ -76,25 +76,25 @@ void TinyModel::write_files() const {
 
 void TinyModel::write_modules() const {
   std::string modules = absl::StrCat(
-      R"([{"type":"sentence_transformers.models.Transformer","path":")", form_.transformer_path,
+      R"([{"type":"sentence_transformers.models.Transformer","path":")", options_.transformer_path,
       R"("},{"type":"sentence_transformers.models.Pooling","path":"1_Pooling"})");
-  if (form_.unit_length) {
+  if (options_.normalize) {
     modules += R"(,{"type":"sentence_transformers.models.Normalize","path":"2_Normalize"})";
   }
   std::ofstream(folder_ / "modules.json") << modules << "]";
   std::filesystem::create_directory(folder_ / "1_Pooling");
-  std::ofstream(folder_ / "1_Pooling" / "config.json")
-      << absl::StrCat("{\"pooling_mode_cls_token\":", form_.first_token ? "true" : "false",
-                      ",\"pooling_mode_mean_tokens\":", form_.first_token ? "false" : "true", "}");
+  std::ofstream(folder_ / "1_Pooling" / "config.json") << absl::StrCat(
+      "{\"pooling_mode_cls_token\":", options_.cls_pooling ? "true" : "false",
+      ",\"pooling_mode_mean_tokens\":", options_.cls_pooling ? "false" : "true", "}");
   // The transformers library writes this model_max_length to mean "no limit".
   std::ofstream(transformer_folder() / "tokenizer_config.json")
       << R"({"tokenizer_class":"BertTokenizer","unk_token":{"content":"[UNK]"},)"
       << R"("model_max_length":1000000000000000019884624838656,"do_lower_case":)"
-      << (form_.cased ? "false" : "true") << "}";
+      << (options_.cased ? "false" : "true") << "}";
 }
 
 void TinyModel::write_vocabulary() const {
-  if (form_.transformer_path.empty()) {
+  if (options_.transformer_path.empty()) {
     std::ofstream(folder_ / "vocab.txt") << absl::StrJoin(vocabulary_, "\n") << "\n";
     return;
   }
@@ -110,8 +110,8 @@ void TinyModel::write_vocabulary() const {
 void TinyModel::write_weights() const {
   std::string header, buffer;
   for (const auto& [plain_name, tensor] : tensors_) {
-    std::string name = form_.names == Names::kPlain ? plain_name : "bert." + plain_name;
-    if (form_.names == Names::kOld) {
+    std::string name = options_.names == Names::kPlain ? plain_name : "bert." + plain_name;
+    if (options_.names == Names::kOld) {
       name = absl::StrReplaceAll(
           name, {{"LayerNorm.weight", "LayerNorm.gamma"}, {"LayerNorm.bias", "LayerNorm.beta"}});
     }
@@ -180,9 +180,9 @@ TinyModel::Matrix TinyModel::attend(const Matrix& q, const Matrix& k, const Matr
 
 std::vector<double> TinyModel::encode(const std::vector<int32_t>& ids) const {
   Matrix rows;
-  const auto add = [](Matrix& to, const Matrix& what) {
+  const auto add = [](Matrix& to, const Matrix& addend) {
     for (size_t r = 0; r < to.size(); ++r) {
-      for (size_t i = 0; i < kWidth; ++i) to[r][i] += what[r][i];
+      for (size_t i = 0; i < kWidth; ++i) to[r][i] += addend[r][i];
     }
   };
   for (size_t position = 0; position < ids.size(); ++position) {
@@ -209,14 +209,14 @@ std::vector<double> TinyModel::encode(const std::vector<int32_t>& ids) const {
     add(rows, linear(inner, layer + "output.dense", kWidth));
     norm(rows, layer + "output.LayerNorm");
   }
-  if (form_.first_token) rows.resize(1);
+  if (options_.cls_pooling) rows.resize(1);
   std::vector<double> mean(kWidth);
   double squares = 0;
   for (const auto& row : rows) {
     for (size_t i = 0; i < kWidth; ++i) mean[i] += row[i] / double(rows.size());
   }
   for (const double x : mean) squares += x * x;
-  if (form_.unit_length) {
+  if (options_.normalize) {
     for (double& x : mean) x /= std::sqrt(squares);
   }
   return mean;

@@ -16,19 +16,19 @@ class TinyModel {
   enum class Names { kPlain, kPrefixed, kOld };
 
   // Contents of the optional configuration files. By default none is written.
-  struct Form {
+  struct Options {
     Names names = Names::kPlain;
     bool cased = false;
-    bool first_token = false;  // CLS pooling instead of mean pooling.
-    bool unit_length = true;
+    bool cls_pooling = false;  // CLS pooling instead of mean pooling.
+    bool normalize = true;
     // Sub-folder named in modules.json. If not empty, the vocabulary is written to tokenizer.json
     // instead of vocab.txt.
     std::string transformer_path;
     bool has_modules = false;
   };
 
-  explicit TinyModel(Names names = Names::kPlain) : TinyModel(Form{.names = names}) {}
-  explicit TinyModel(const Form& form);
+  explicit TinyModel(Names names = Names::kPlain) : TinyModel(Options{.names = names}) {}
+  explicit TinyModel(const Options& options);
   ~TinyModel();
   TinyModel(const TinyModel&) = delete;
   TinyModel& operator=(const TinyModel&) = delete;
@@ -47,7 +47,7 @@ class TinyModel {
   void write_modules() const;
   void write_vocabulary() const;
   void write_weights() const;
-  std::filesystem::path transformer_folder() const { return folder_ / form_.transformer_path; }
+  std::filesystem::path transformer_folder() const { return folder_ / options_.transformer_path; }
   double at(const std::string& name, size_t index) const { return tensors_.at(name).values[index]; }
   Matrix linear(const Matrix& rows, const std::string& name, size_t out) const;
   void norm(Matrix& rows, const std::string& name) const;
@@ -57,7 +57,7 @@ class TinyModel {
     std::vector<size_t> shape;
     std::vector<float> values;
   };
-  Form form_;
+  Options options_;
   std::filesystem::path folder_;
   std::vector<std::string> vocabulary_;
   std::map<std::string, Tensor> tensors_;

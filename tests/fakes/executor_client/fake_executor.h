@@ -39,10 +39,10 @@ struct FakeExecutor {
   std::function<absl::StatusOr<Description>(const Order&)> describe_order = [](const Order&) {
     return Description();
   };
-  using GroupReply = contracts::executor::ChangeClusterReply;
-  std::function<absl::StatusOr<GroupReply>(const contracts::executor::ChangeClusterRequest&)>
-      change_group = [](const auto&) {
-        GroupReply reply;
+  using ClusterReply = contracts::executor::ChangeClusterReply;
+  std::function<absl::StatusOr<ClusterReply>(const contracts::executor::ChangeClusterRequest&)>
+      change_cluster = [](const auto&) {
+        ClusterReply reply;
         reply.set_outcome(contracts::executor::ADMIN_OUTCOME_DONE);
         return reply;
       };
@@ -77,7 +77,7 @@ struct FakeExecutor {
     server->handle(
         contracts::executor::kChangeCluster,
         [this](rpc::ServerCall&, const contracts::executor::ChangeClusterRequest& request) {
-          return change_group(request);
+          return change_cluster(request);
         });
     server->handle(contracts::executor::kConfigure,
                    [](rpc::ServerCall&, const contracts::executor::ConfigureRequest&) {

@@ -19,7 +19,7 @@
 namespace bookstore::http {
 
 // Upper bound on any wait in the HTTP server tests.
-inline constexpr base::DurationMs kPatienceMs = 10'000;
+inline constexpr base::DurationMs kTestTimeoutMs = 10'000;
 
 // A loopback TCP connection for sending arbitrary bytes, including malformed requests that Client
 // cannot produce.
@@ -52,16 +52,16 @@ class RawConnection {
   }
   // Returns the bytes received until the server closes the connection or `terminator` appears.
   // Appends "<timeout>" if nothing arrives for kTestTimeoutMs.
-  std::string read(std::string_view enough = "") {
+  std::string read(std::string_view terminator = "") {
     std::string text;
     char chunk[4096];
     for (;;) {
-      if (!enough.empty() && text.find(enough) != std::string::npos) return text;
+      if (!terminator.empty() && text.find(terminator) != std::string::npos) return text;
       pollfd waiting{fd_, POLLIN, 0};
-      if (poll(&waiting, 1, kPatienceMs) <= 0) return text + "<timeout>";
-      const ssize_t got = recv(fd_, chunk, sizeof chunk, 0);
-      if (got <= 0) return text;
-      text.append(chunk, static_cast<size_t>(got));
+      if (poll(&waiting, 1, kTestTimeoutMs) <= 0) return text + "<timeout>";
+      const ssize_t bytes_read = recv(fd_, chunk, sizeof chunk, 0);
+      if (bytes_read <= 0) return text;
+      text.append(chunk, static_cast<size_t>(bytes_read));
     }
   }
 
@@ -71,7 +71,7 @@ class RawConnection {
 };
 
 // Passes exchanges from a handler to the test, which responds to them later. Thread-safe.
-class Shelf {
+class ExchangeQueue {
  public:
   void put(std::shared_ptr<Exchange> exchange) {
     const std::lock_guard lock(mutex_);
@@ -81,7 +81,7 @@ class Shelf {
   // Removes and returns the oldest exchange. Returns null if none arrives within kTestTimeoutMs.
   std::shared_ptr<Exchange> take() {
     std::unique_lock lock(mutex_);
-    if (!changed_.wait_for(lock, std::chrono::milliseconds(kPatienceMs),
+    if (!changed_.wait_for(lock, std::chrono::milliseconds(kTestTimeoutMs),
                            [this] { return !exchanges_.empty(); })) {
       return nullptr;
     }
@@ -109,8 +109,9 @@ class ServerTest : public ::testing::Test {
       const std::string name = exchange->request().path_param("name");
       exchange->respond(text_response(200, name + ":" + exchange->take_body()));
     });
-    router_.add("GET", "/later",
-                [this](std::shared_ptr<Exchange> exchange) { shelf_.put(std::move(exchange)); });
+    router_.add("GET", "/later", [this](std::shared_ptr<Exchange> exchange) {
+      pending_exchanges_.put(std::move(exchange));
+    });
     router_.add("GET", "/dropped", [](const std::shared_ptr<Exchange>&) {});
     router_.add("GET", "/throws",
                 [](const std::shared_ptr<Exchange>&) { throw std::runtime_error("a bug"); });
@@ -123,10 +124,10 @@ class ServerTest : public ::testing::Test {
     ASSERT_TRUE(port.ok()) << base::describe(port.status());
     port_ = *port;
   }
-  base::Deadline soon() { return base::Deadline::after(clock_, kPatienceMs); }
+  base::Deadline test_deadline() { return base::Deadline::after(clock_, kTestTimeoutMs); }
   Response get(const std::string& target, const std::string& method = "GET") {
     Client client("127.0.0.1", port_, clock_);
-    const auto response = client.request(method, target, {}, "", soon());
+    const auto response = client.request(method, target, {}, "", test_deadline());
     EXPECT_TRUE(response.ok()) << base::describe(response.status());
     return response.ok() ? *response : Response{.status = 0};
   }
@@ -139,7 +140,7 @@ class ServerTest : public ::testing::Test {
   base::SystemClock clock_;
   base::SystemRandom random_;
   telemetry::Registry metrics_;
-  Shelf shelf_;
+  ExchangeQueue pending_exchanges_;
   Router router_;
   Server::Config config_;
   std::unique_ptr<Server> server_;

@@ -17,7 +17,7 @@ class InMemoryInventory {
   explicit InMemoryInventory(const std::map<std::string, int64_t>& stock);
 
   // Behaves like Store::call(), but does not validate its arguments.
-  std::vector<OrderAnswer> call(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders);
+  std::vector<OrderResult> call(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders);
 
   // Returns kNone for an unknown order.
   State state_of(const std::string& order_id) const;
@@ -27,11 +27,11 @@ class InMemoryInventory {
 
  private:
   struct Book {
-    int64_t counted_in = 0;
-    Delta stock;  // Sum of the stock changes that the calls made.
-    Delta claimed;  // Totals derived from the order rows.
+    int64_t initial = 0;
+    Delta stock;        // Sum of the stock changes that the calls made.
+    Delta from_orders;  // Totals derived from the order rows.
   };
-  void claim(const OrderRow& row, int64_t sign);
+  void add_order_totals(const OrderRow& row, int64_t sign);
 
   std::map<std::string, Book> books_;
   std::map<std::string, OrderRow> rows_;

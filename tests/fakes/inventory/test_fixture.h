@@ -56,14 +56,15 @@ class InventoryFixture : public ::testing::Test {
   }
   std::string new_order() { return base::make_order_id(clock_, random_).value; }
 
-  std::vector<OrderAnswer> ask(Ask what, uint64_t fence, const std::vector<OrderCall>& orders) {
-    auto answers = store_->call(what, fence, orders, deadline());
-    EXPECT_TRUE(answers.ok()) << answers.status();
-    return answers.ok() ? *std::move(answers) : std::vector<OrderAnswer>(orders.size());
+  std::vector<OrderResult> send_batch(Phase phase, uint64_t fence,
+                                      const std::vector<OrderCall>& orders) {
+    auto results = store_->call(phase, fence, orders, deadline());
+    EXPECT_TRUE(results.ok()) << results.status();
+    return results.ok() ? *std::move(results) : std::vector<OrderResult>(orders.size());
   }
-  Answer ask_one(Ask what, uint64_t fence, const std::string& order,
-                 std::vector<Line> lines = {{"emma", 1}}) {
-    return ask(what, fence, {{order, std::move(lines), {}}})[0].answer;
+  ResultCode send_one(Phase phase, uint64_t fence, const std::string& order,
+                      std::vector<Line> lines = {{"emma", 1}}) {
+    return send_batch(phase, fence, {{order, std::move(lines), {}}})[0].code;
   }
 
   base::SystemClock clock_;

@@ -25,7 +25,7 @@ class ApiTest : public ::testing::Test {
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     sql("TRUNCATE orders.orders, orders.event, catalogue.book, inventory.stock CASCADE");
-    begun_at_ = sql("SELECT clock_timestamp()::text AS at")[0].text("at");
+    started_at_ = sql("SELECT clock_timestamp()::text AS at")[0].text("at");
     platform_.emplace(TestDatabase::shared().conninfo(), clock_);
     put({book("dune", "Dune", "Frank Herbert", 1'299)});
   }
@@ -52,7 +52,7 @@ class ApiTest : public ::testing::Test {
     EXPECT_TRUE(catalogue.upsert(books, TestDatabase::shared().deadline()).ok());
     sql("SELECT inventory.import_stock(array_agg(book_id), array_agg(initial_stock)) "
         "FROM catalogue.book");
-    EXPECT_TRUE(catalogue.refresh_words(TestDatabase::shared().deadline()).ok());
+    EXPECT_TRUE(catalogue.refresh_vocabulary(TestDatabase::shared().deadline()).ok());
   }
 
   // Dispatches a request directly to the router, without a socket. `target` may include a query.
@@ -69,18 +69,18 @@ class ApiTest : public ::testing::Test {
   }
   virtual http::Response send(const std::string& method, const std::string& target,
                               http::Headers headers = {}, const std::string& body = "") {
-    return begin(method, target, std::move(headers), body)->answer();
+    return begin(method, target, std::move(headers), body)->response();
   }
   http::Response get(const std::string& target, http::Headers headers = {}) {
     return send("GET", target, std::move(headers));
   }
 
   // Waits until the order change listener has subscribed to database notifications.
-  void await_news() const {
+  void wait_for_listener() const {
     const std::string listening =
         "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle' "
         "AND query LIKE 'LISTEN%' AND backend_start > '" +
-        begun_at_ + "'";
+        started_at_ + "'";
     for (;;) {  // Ignores errors: the database may still be recovering.
       const auto rows =
           TestDatabase::shared().pool().query({listening}, {}, TestDatabase::shared().deadline());
@@ -117,9 +117,9 @@ class ApiTest : public ::testing::Test {
   // Places an order that goes to review, because fraud detection is unavailable and the total is
   // too large to accept unchecked. Returns its id.
   std::string order_in_review() {
-    platform_->services.set([](checkout::FakeServices::Answers& answers) {
-      answers.score = [](rpc::ServerCall&,
-                         const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
+    platform_->services.set([](checkout::FakeServices::Handlers& handlers) {
+      handlers.score = [](rpc::ServerCall&,
+                          const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
         return absl::UnavailableError("unavailable");
       };
     });
@@ -138,7 +138,7 @@ class ApiTest : public ::testing::Test {
 
   base::SystemClock clock_;
   std::optional<Platform> platform_;
-  std::string begun_at_;  // Start of the test, on the database's clock.
+  std::string started_at_;       // Start of the test, on the database's clock.
   uint64_t last_index_ = 1'000;  // Last executor log index used by project().
   int keys_ = 0;
 };

@@ -20,20 +20,20 @@ class FakeExchange final : public http::Exchange {
   std::string take_body() override { return std::move(request_.body); }
   void respond(http::Response response) override {
     const std::lock_guard lock(mutex_);
-    if (answer_) return;
-    answer_ = std::move(response);
-    answered_.notify_all();
+    if (response_) return;
+    response_ = std::move(response);
+    changed_.notify_all();
   }
-  void begin(http::Response head) override { respond(std::move(head)); }
+  void begin_stream(http::Response head) override { respond(std::move(head)); }
   void send(std::string events) override {
     const std::lock_guard lock(mutex_);
     events_ += events;
-    answered_.notify_all();
+    changed_.notify_all();
   }
   void finish() override {
     const std::lock_guard lock(mutex_);
     finished_ = true;
-    answered_.notify_all();
+    changed_.notify_all();
   }
   bool closed() const override {
     const std::lock_guard lock(mutex_);
@@ -45,7 +45,7 @@ class FakeExchange final : public http::Exchange {
   }
 
   // Simulates a client disconnect.
-  void lose_client() {
+  void disconnect_client() {
     std::function<void()> callback;
     {
       const std::lock_guard lock(mutex_);
@@ -55,34 +55,34 @@ class FakeExchange final : public http::Exchange {
     if (callback) callback();
   }
   // Waits for the response. Returns status 0 on timeout.
-  http::Response answer() {
+  http::Response response() {
     std::unique_lock lock(mutex_);
-    answered_.wait_for(lock, std::chrono::seconds(10), [this] { return answer_.has_value(); });
-    return answer_.value_or(http::Response{.status = 0});
+    changed_.wait_for(lock, std::chrono::seconds(10), [this] { return response_.has_value(); });
+    return response_.value_or(http::Response{.status = 0});
   }
   // Waits until the events sent after the response head contain `expected`, and returns all of
   // them.
-  std::string events(std::string_view enough) {
+  std::string events(std::string_view expected) {
     std::unique_lock lock(mutex_);
-    answered_.wait_for(lock, std::chrono::seconds(10),
-                       [&] { return events_.find(enough) != std::string::npos; });
+    changed_.wait_for(lock, std::chrono::seconds(10),
+                      [&] { return events_.find(expected) != std::string::npos; });
     return events_;
   }
   // Waits until the stream has ended. Returns false on timeout.
   bool finished() {
     std::unique_lock lock(mutex_);
-    return answered_.wait_for(lock, std::chrono::seconds(10), [this] { return finished_; });
+    return changed_.wait_for(lock, std::chrono::seconds(10), [this] { return finished_; });
   }
-  bool answered() const {
+  bool has_response() const {
     const std::lock_guard lock(mutex_);
-    return answer_.has_value();
+    return response_.has_value();
   }
 
  private:
   http::Request request_;
   mutable std::mutex mutex_;  // Guards the members below.
-  std::condition_variable answered_;
-  std::optional<http::Response> answer_;
+  std::condition_variable changed_;
+  std::optional<http::Response> response_;
   std::string events_;
   bool finished_ = false;
   bool closed_ = false;

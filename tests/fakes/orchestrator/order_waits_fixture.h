@@ -16,15 +16,16 @@ class SubscriptionTest : public ApiTest {
     if (IsSkipped()) return;
     order_id_ = id_of(checkout(cart()));
     project(order_id_, orders::State::kAccepted);
-    await_news();
+    wait_for_listener();
   }
-  std::shared_ptr<FakeExchange> ask(http::Headers headers = {}, const std::string& order_id = "") {
+  std::shared_ptr<FakeExchange> get_order(http::Headers headers = {},
+                                          const std::string& order_id = "") {
     return begin("GET", "/v1/orders/" + (order_id.empty() ? order_id_ : order_id),
                  std::move(headers));
   }
-  OrderWaits& waits() { return platform_->backends.waits; }
-  void await_waiting() {
-    while (waits().waiting() == 0) std::this_thread::yield();
+  SubscriptionRegistry& subscriptions() { return platform_->backends.subscriptions; }
+  void wait_for_subscription() {
+    while (subscriptions().size() == 0) std::this_thread::yield();
   }
 
   std::string order_id_;

@@ -22,25 +22,26 @@ inline constexpr char kNoDatabase[] = "host=/nowhere";
 // A complete in-process orchestrator for tests, with all routes and backends. The other services
 // are replaced by checkout::FakeServices.
 struct Platform {
-  enum class Operators { kWelcome, kNone };
+  enum class AdminRoutes { kEnabled, kDisabled };
 
   Platform(const std::string& conninfo, const base::Clock& clock_in,
-           Operators operators = Operators::kWelcome, const std::string& play = "")
+           AdminRoutes admin_routes = AdminRoutes::kEnabled, const std::string& fault_server = "")
       : clock(clock_in),
         services(clock),
-        backends(options(services, conninfo, play), key,
-                 operators == Operators::kNone
+        backends(options(services, conninfo, fault_server), key,
+                 admin_routes == AdminRoutes::kDisabled
                      ? nullptr
                      : std::make_shared<const AdminToken>(crypto::Secret(std::string(32, 't'))),
                  readiness, clock, random) {
     backends.export_metrics(metrics);
-    add_routes(router, backends.shop, backends.waits, backends.overview, readiness, metrics);
+    add_routes(router, backends.context, backends.subscriptions, backends.status_stream, readiness,
+               metrics);
   }
 
   static Options options(const checkout::FakeServices& services, const std::string& conninfo,
-                         const std::string& play) {
+                         const std::string& fault_server) {
     Options options;
-    options.play = play;
+    options.fault_server = fault_server;
     options.database = conninfo;
     options.verification = {services.verification};
     options.fraud = {services.fraud};

@@ -11,16 +11,16 @@ namespace {
 // Indexed by the result enums of inventory and payment. Only payment has the last value.
 constexpr std::array kStates = {ParticipantState::kPrepared,   ParticipantState::kRefused,
                                 ParticipantState::kCommitted,  ParticipantState::kAborted,
-                                ParticipantState::kStaleFence, ParticipantState::kContradiction,
+                                ParticipantState::kStaleFence, ParticipantState::kProtocolViolation,
                                 ParticipantState::kPending};
 
-template <class OrderAnswer>
-std::vector<ClockedAnswer> to_coordinator(const std::vector<OrderAnswer>& answers) {
-  std::vector<ClockedAnswer> out;
-  for (const OrderAnswer& answer : answers) {
-    const ParticipantState state = kStates[static_cast<size_t>(answer.answer)];
-    out.push_back({{{answer.order_id}, state, answer.reason},
-                   answer.events.empty() ? "" : answer.clock.encode()});
+template <class OrderResult>
+std::vector<ClockedResult> to_coordinator(const std::vector<OrderResult>& results) {
+  std::vector<ClockedResult> out;
+  for (const OrderResult& result : results) {
+    const ParticipantState state = kStates[static_cast<size_t>(result.code)];
+    out.push_back({{{result.order_id}, state, result.reason},
+                   result.events.empty() ? "" : result.clock.encode()});
   }
   return out;
 }
@@ -41,18 +41,18 @@ std::string provider_token_of(const std::string& card_token) {
 
 }  // namespace
 
-std::vector<ClockedAnswer> FakeParticipants::call(const OutgoingCall& call) {
-  if (call.participant == Participant::kInventory) return ask_inventory(call);
+std::vector<ClockedResult> FakeParticipants::call(const OutgoingCall& call) {
+  if (call.participant == Participant::kInventory) return call_inventory(call);
   const PaymentCall begun = begin_payment(call);
-  for (const payment::Task& task : begun.begun.tasks) {
+  for (const payment::ProviderTask& task : begun.begun.tasks) {
     const auto keys = payment::step_keys(begun.orders[task.index].order_id);
-    const auto facts = payment::ask_provider(provider_, keys, task, base::Deadline::at(0));
-    if (facts.ok()) learn(*facts);
+    const auto facts = payment::run_provider_task(provider_, keys, task, base::Deadline::at(0));
+    if (facts.ok()) record_facts(*facts);
   }
   return finish_payment(begun);
 }
 
-std::vector<ClockedAnswer> FakeParticipants::ask_inventory(const OutgoingCall& call) {
+std::vector<ClockedResult> FakeParticipants::call_inventory(const OutgoingCall& call) {
   std::vector<inventory::OrderCall> orders;
   for (const OutgoingOrder& order : call.orders) {
     inventory::OrderCall& out = orders.emplace_back();
@@ -60,27 +60,27 @@ std::vector<ClockedAnswer> FakeParticipants::ask_inventory(const OutgoingCall& c
     out.clock = clock_of(order);
     for (const Line& line : order.lines) out.lines.push_back({line.book_id, line.quantity});
   }
-  const auto ask = static_cast<inventory::Ask>(call.call);
-  return to_coordinator(inventory_.call(ask, call.fence, orders));
+  const auto operation = static_cast<inventory::Phase>(call.call);
+  return to_coordinator(inventory_.call(operation, call.fence, orders));
 }
 
 FakeParticipants::PaymentCall FakeParticipants::begin_payment(const OutgoingCall& call) {
-  PaymentCall out{static_cast<payment::Ask>(call.call), call.fence, {}, {}};
+  PaymentCall out{static_cast<payment::Phase>(call.call), call.fence, {}, {}};
   for (const OutgoingOrder& order : call.orders) {
     // The vault holds one card per order, so make the token unique.
     const std::string token = absl::StrCat(order.id.value, " ", order.card_token);
-    if (out.ask == payment::Ask::kPrepare) {
+    if (out.operation == payment::Phase::kPrepare) {
       payments_.add_card(token, {order.id.value, provider_token_of(order.card_token)});
     }
     out.orders.push_back({order.id.value, token, order.amount, clock_of(order)});
   }
-  out.begun = payments_.begin(out.ask, out.fence, out.orders);
+  out.begun = payments_.begin(out.operation, out.fence, out.orders);
   return out;
 }
 
-std::vector<ClockedAnswer> FakeParticipants::finish_payment(const PaymentCall& call) {
-  if (call.begun.tasks.empty()) return to_coordinator(call.begun.answers);
-  return to_coordinator(payments_.finish(call.ask, call.fence, call.orders, call.begun));
+std::vector<ClockedResult> FakeParticipants::finish_payment(const PaymentCall& call) {
+  if (call.begun.tasks.empty()) return to_coordinator(call.begun.results);
+  return to_coordinator(payments_.finish(call.operation, call.fence, call.orders, call.begun));
 }
 
 std::string FakeParticipants::audit(const base::OrderId& id) const {
@@ -88,9 +88,9 @@ std::string FakeParticipants::audit(const base::OrderId& id) const {
   const State state = paid(id);
   const auto [authorised, captured, voided] = effects(id);
   const bool may_be_captured = state == State::kCommitting || state == State::kCommitted;
-  const bool over = state == State::kAborted || state == State::kRefused || state == State::kNone;
+  const bool ended = state == State::kAborted || state == State::kRefused || state == State::kNone;
   if (authorised > 1 || captured > 1 || (captured == 1 && !may_be_captured) ||
-      (captured == 0 && state == State::kCommitted) || (over && authorised != voided)) {
+      (captured == 0 && state == State::kCommitted) || (ended && authorised != voided)) {
     return absl::StrCat(id.value, ": ", authorised, " times authorised, ", captured, " captured, ",
                         voided, " voided, and its payment is ",
                         base::absl_view(payment::name_of(state)));

@@ -22,24 +22,26 @@ class FakeParticipants {
   explicit FakeParticipants(const std::map<std::string, int64_t>& stock) : inventory_(stock) {}
 
   // Executes a call synchronously. It takes effect even if the test then drops the response.
-  std::vector<ClockedAnswer> call(const OutgoingCall& call);
+  std::vector<ClockedResult> call(const OutgoingCall& call);
 
   // The steps of call(), for simulations in which payment and the provider take time.
   // begin_payment() returns the provider requests in `begun.tasks`; pass their results to
   // record_facts() before finish_payment().
-  std::vector<ClockedAnswer> ask_inventory(const OutgoingCall& call);
+  std::vector<ClockedResult> call_inventory(const OutgoingCall& call);
   struct PaymentCall {
-    payment::Ask ask;
+    payment::Phase operation;
     uint64_t fence;
     std::vector<payment::OrderCall> orders;
-    payment::Begun begun;
+    payment::BeginResult begun;
   };
   PaymentCall begin_payment(const OutgoingCall& call);
-  void learn(const std::vector<payment::Fact>& facts) { payments_.learn(facts); }
-  std::vector<ClockedAnswer> finish_payment(const PaymentCall& call);
+  void record_facts(const std::vector<payment::StepResult>& facts) {
+    payments_.record_step_results(facts);
+  }
+  std::vector<ClockedResult> finish_payment(const PaymentCall& call);
 
   payment::InMemoryProvider& provider() { return provider_; }
-  void settle() { provider_.end_silence(); }
+  void resolve_pending() { provider_.end_outage(); }
 
   inventory::State held(const base::OrderId& id) const { return inventory_.state_of(id.value); }
   payment::State paid(const base::OrderId& id) const { return payments_.state_of(id.value); }

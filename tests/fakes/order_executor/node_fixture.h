@@ -21,34 +21,34 @@ namespace bookstore::order_executor {
 
 using causality::VectorClock;
 
-inline constexpr auto kPatience = std::chrono::seconds(20);
+inline constexpr auto kWaitTimeout = std::chrono::seconds(20);
 
 // Participants that respond synchronously on the caller's thread and record the last fence.
 // Thread-safe.
 class InstantParticipants final : public Participants {
  public:
   void call(const OutgoingCall& call, Done done) override {
-    if (away_.load()) return done(absl::UnavailableError("participant unavailable"));
-    std::vector<ClockedAnswer> answers;
+    if (unavailable_.load()) return done(absl::UnavailableError("participant unavailable"));
+    std::vector<ClockedResult> results;
     for (const OutgoingOrder& order : call.orders) {
       auto clock = VectorClock::decode(order.clock);
       EXPECT_TRUE(clock.has_value());
       const bool payment = call.participant == Participant::kPayment;
       EXPECT_TRUE(clock->tick(payment ? "payment" : "inventory"));
-      answers.push_back({{order.id, state_of(call, order), "card_declined"}, clock->encode()});
+      results.push_back({{order.id, state_of(call, order), "card_declined"}, clock->encode()});
     }
     highest_fence_ = call.fence;
-    done(std::move(answers));
+    done(std::move(results));
   }
-  void set_away(bool away) { away_ = away; }
+  void set_unavailable(bool unavailable) { unavailable_ = unavailable; }
   void set_fenced(bool fenced) { fenced_ = fenced; }
-  void set_contradicting(bool contradicting) { contradicting_ = contradicting; }
+  void set_protocol_violation(bool enabled) { protocol_violation_ = enabled; }
   uint64_t highest_fence() const { return highest_fence_; }
 
  private:
   ParticipantState state_of(const OutgoingCall& call, const OutgoingOrder& order) const {
     if (fenced_.load()) return ParticipantState::kStaleFence;
-    if (contradicting_.load()) return ParticipantState::kContradiction;
+    if (protocol_violation_.load()) return ParticipantState::kProtocolViolation;
     switch (call.call) {
       case Call::kPrepare:
         return call.participant == Participant::kPayment && order.card_token == "declined"
@@ -62,19 +62,19 @@ class InstantParticipants final : public Participants {
     return ParticipantState::kPending;
   }
 
-  std::atomic<bool> away_ = false;
+  std::atomic<bool> unavailable_ = false;
   std::atomic<bool> fenced_ = false;
-  std::atomic<bool> contradicting_ = false;
+  std::atomic<bool> protocol_violation_ = false;
   std::atomic<uint64_t> highest_fence_ = 0;
 };
 
 // Replaces the state in every snapshot on `disk` by a different valid one, to simulate divergence.
-inline void change_state(SimulatedDisk& disk) {
+inline void diverge_snapshots(SimulatedDisk& disk) {
   SnapshotStore store(disk);
   const std::vector<uint64_t> indexes = store.indexes().value();
   for (const uint64_t index : indexes) {
     raft::Snapshot snapshot = *raft::decode_snapshot(store.read(index).value()->state);
-    OrderMachine wrong;
+    OrderStateMachine wrong;
     wrong.apply(index, {1, Submit{{"never sold"}, {}, {}, "", {}, "", INT64_MAX}});
     snapshot.data = raft::Payload(wrong.encode());
     ASSERT_TRUE(store.save({index, snapshot.at.term, raft::encode(snapshot)}).ok());
@@ -109,7 +109,7 @@ class JumpingClock final : public base::Clock {
   base::WallMs wall_ms() const override { return system_.wall_ms() + wall_ahead_ms_; }
   base::SteadyMs steady_ms() const override { return system_.steady_ms() + passed_ms_; }
   void jump_wall(base::DurationMs by_ms) { wall_ahead_ms_ += by_ms; }
-  void pass(base::DurationMs time_ms) {
+  void advance(base::DurationMs time_ms) {
     wall_ahead_ms_ += time_ms;
     passed_ms_ += time_ms;
   }
@@ -122,7 +122,7 @@ class JumpingClock final : public base::Clock {
 class NodeTest : public testing::Test {
  protected:
   void start() {
-    config_.replica.member.log.segment_size = 1 << 16;
+    config_.replica.driver.log.segment_size = 1 << 16;
     node_ =
         std::make_unique<Node>(config_, std::make_unique<SharedDisk>(disk_), participants_, clock_);
     std::vector<std::string> notes;
@@ -147,29 +147,29 @@ class NodeTest : public testing::Test {
   }
 
   absl::StatusOr<Node::Submitted> submit(Submit submit) {
-    auto answer = std::make_shared<std::promise<absl::StatusOr<Node::Submitted>>>();
-    auto future = answer->get_future();
+    auto promise = std::make_shared<std::promise<absl::StatusOr<Node::Submitted>>>();
+    auto future = promise->get_future();
     node_->submit(std::move(submit),
-                  [answer](auto result) { answer->set_value(std::move(result)); });
-    EXPECT_EQ(future.wait_for(kPatience), std::future_status::ready);
+                  [promise](auto result) { promise->set_value(std::move(result)); });
+    EXPECT_EQ(future.wait_for(kWaitTimeout), std::future_status::ready);
     return future.get();
   }
 
-  Node::AdminAnswer abort(const std::string& id) { return ask(&Node::abort, id); }
-  Node::AdminAnswer retry(const std::string& id) { return ask(&Node::retry, id); }
-  Node::AdminAnswer ask(void (Node::*method)(base::OrderId, Node::AdminDone),
-                        const std::string& id) {
-    auto answer = std::make_shared<std::promise<Node::AdminAnswer>>();
-    auto future = answer->get_future();
-    ((*node_).*method)({id}, [answer](auto result) { answer->set_value(result.value()); });
-    EXPECT_EQ(future.wait_for(kPatience), std::future_status::ready);
+  Node::AdminResult abort(const std::string& id) { return call_admin(&Node::abort, id); }
+  Node::AdminResult retry(const std::string& id) { return call_admin(&Node::retry, id); }
+  Node::AdminResult call_admin(void (Node::*method)(base::OrderId, Node::AdminDone),
+                               const std::string& id) {
+    auto promise = std::make_shared<std::promise<Node::AdminResult>>();
+    auto future = promise->get_future();
+    ((*node_).*method)({id}, [promise](auto result) { promise->set_value(result.value()); });
+    EXPECT_EQ(future.wait_for(kWaitTimeout), std::future_status::ready);
     return future.get();
   }
 
   // Waits until the order has been in `state`. Returns false on timeout.
-  bool reaches(const std::string& id, State state) {
+  bool wait_for_state(const std::string& id, State state) {
     std::unique_lock lock(mutex_);
-    return moved_.wait_for(lock, kPatience, [&] { return seen_.contains({id, state}); });
+    return transitioned_.wait_for(lock, kWaitTimeout, [&] { return seen_.contains({id, state}); });
   }
 
   // Replaces the projector: records transitions and immediately reports terminal ones as durable.
@@ -181,7 +181,7 @@ class NodeTest : public testing::Test {
       seen_.emplace(transition.id.value, transition.to);
       if (orders::terminal(transition.to)) done.push_back({transition.id, 0});
     }
-    moved_.notify_all();
+    transitioned_.notify_all();
     if (!done.empty()) node_->projected(done);
   }
   std::map<std::string, Transition> last() {
@@ -194,7 +194,7 @@ class NodeTest : public testing::Test {
   std::shared_ptr<SimulatedDisk> disk_ = std::make_shared<SimulatedDisk>(1);
   InstantParticipants participants_;
   std::mutex mutex_;  // Guards last_ and seen_.
-  std::condition_variable moved_;
+  std::condition_variable transitioned_;
   std::map<std::string, Transition> last_;
   std::set<std::pair<std::string, State>> seen_;
   std::promise<std::string> fatal_;

@@ -15,7 +15,7 @@ class SimulatedFile final : public DiskFile {
 
   absl::Status write(uint64_t offset, std::string_view bytes) override {
     const std::lock_guard lock(disk_.mutex_);
-    BOOKSTORE_RETURN_IF_ERROR(disk_.room_for(*inode_, offset + bytes.size()));
+    BOOKSTORE_RETURN_IF_ERROR(disk_.check_space(*inode_, offset + bytes.size()));
     return disk_.change(*inode_, {SimulatedDisk::Change::Kind::kWrite, offset, std::string(bytes)});
   }
   absl::Status sync() override {
@@ -24,7 +24,7 @@ class SimulatedFile final : public DiskFile {
   }
   absl::StatusOr<std::string> read(uint64_t offset, uint64_t size) override {
     const std::lock_guard lock(disk_.mutex_);
-    if (disk_.died_) return absl::UnavailableError("the simulated process has crashed");
+    if (disk_.crashed_) return absl::UnavailableError("the simulated process has crashed");
     if (offset >= inode_->cache.size()) return std::string();
     return inode_->cache.substr(offset, size);
   }
@@ -38,7 +38,7 @@ class SimulatedFile final : public DiskFile {
   }
   absl::Status preallocate(uint64_t size) override {
     const std::lock_guard lock(disk_.mutex_);
-    BOOKSTORE_RETURN_IF_ERROR(disk_.room_for(*inode_, size));
+    BOOKSTORE_RETURN_IF_ERROR(disk_.check_space(*inode_, size));
     return disk_.change(*inode_, {SimulatedDisk::Change::Kind::kExtend, size, ""});
   }
 
@@ -66,7 +66,7 @@ absl::StatusOr<std::unique_ptr<DiskFile>> SimulatedDisk::create(const std::strin
 
 absl::StatusOr<std::unique_ptr<DiskFile>> SimulatedDisk::open(const std::string& name) {
   const std::lock_guard lock(mutex_);
-  if (died_) return absl::UnavailableError("the simulated process has crashed");
+  if (crashed_) return absl::UnavailableError("the simulated process has crashed");
   const auto found = cached_names_.find(name);
   if (found == cached_names_.end()) return absl::NotFoundError(name);
   return std::unique_ptr<DiskFile>(new SimulatedFile(*this, found->second));
@@ -91,7 +91,8 @@ absl::Status SimulatedDisk::remove(const std::string& name) {
 absl::Status SimulatedDisk::sync_directory() {
   const std::lock_guard lock(mutex_);
   BOOKSTORE_RETURN_IF_ERROR(begin_operation());
-  if (died_) return absl::UnavailableError("the simulated process crashed during a directory sync");
+  if (crashed_)
+    return absl::UnavailableError("the simulated process crashed during a directory sync");
   name_history_ = {cached_names_};
   return absl::OkStatus();
 }
@@ -101,21 +102,21 @@ void SimulatedDisk::power_loss() {
   cached_names_ = name_history_[random_.below(name_history_.size())];
   name_history_ = {cached_names_};
   for (auto& [name, inode] : cached_names_) {
-    apply_some(*inode, inode->platter);
-    inode->cache = inode->platter;
+    apply_some(*inode, inode->durable);
+    inode->cache = inode->durable;
     inode->unsynced.clear();
   }
-  die_at_.reset();
-  died_ = false;
+  crash_at_.reset();
+  crashed_ = false;
   fail_sync_ = false;
 }
 
-void SimulatedDisk::flip(const std::string& name, uint64_t offset) {
+void SimulatedDisk::flip_bit(const std::string& name, uint64_t offset) {
   const std::lock_guard lock(mutex_);
   Inode& inode = *cached_names_.at(name);
-  BOOKSTORE_CHECK(inode.unsynced.empty() && offset < inode.platter.size(), name, " at ", offset);
-  inode.platter[offset] = static_cast<char>(inode.platter[offset] ^ 0x40);
-  inode.cache = inode.platter;
+  BOOKSTORE_CHECK(inode.unsynced.empty() && offset < inode.durable.size(), name, " at ", offset);
+  inode.durable[offset] = static_cast<char>(inode.durable[offset] ^ 0x40);
+  inode.cache = inode.durable;
 }
 
 std::string SimulatedDisk::contents(const std::string& name) const {
@@ -124,8 +125,8 @@ std::string SimulatedDisk::contents(const std::string& name) const {
 }
 
 absl::Status SimulatedDisk::begin_operation() {
-  if (died_) return absl::UnavailableError("the simulated process has crashed");
-  died_ = die_at_ && operations_ == *die_at_;
+  if (crashed_) return absl::UnavailableError("the simulated process has crashed");
+  crashed_ = crash_at_ && operations_ == *crash_at_;
   ++operations_;
   return absl::OkStatus();
 }
@@ -133,25 +134,25 @@ absl::Status SimulatedDisk::begin_operation() {
 absl::Status SimulatedDisk::change(Inode& inode, Change change) {
   BOOKSTORE_RETURN_IF_ERROR(begin_operation());
   apply(change, inode.cache);
-  if (change.kind == Change::Kind::kWrite && lie_) {
-    change.lie = std::exchange(lie_, std::nullopt);
-    has_lied_ = true;
+  if (change.kind == Change::Kind::kWrite && write_fault_) {
+    change.fault = std::exchange(write_fault_, std::nullopt);
+    write_fault_injected_ = true;
   }
   inode.unsynced.push_back(std::move(change));
-  if (died_) return absl::UnavailableError("the simulated process crashed during a write");
+  if (crashed_) return absl::UnavailableError("the simulated process crashed during a write");
   return absl::OkStatus();
 }
 
 absl::Status SimulatedDisk::sync(Inode& inode) {
   BOOKSTORE_RETURN_IF_ERROR(begin_operation());
-  if (died_) return absl::UnavailableError("the simulated process crashed during a sync");
+  if (crashed_) return absl::UnavailableError("the simulated process crashed during a sync");
   if (fail_sync_) {
     fail_sync_ = false;
-    apply_some(inode, inode.platter);
+    apply_some(inode, inode.durable);
     inode.unsynced.clear();
     return absl::InternalError("input/output error of the simulated disk");
   }
-  for (const Change& change : inode.unsynced) reach_platter(change, inode.platter);
+  for (const Change& change : inode.unsynced) persist(change, inode.durable);
   inode.unsynced.clear();
   return absl::OkStatus();
 }
@@ -161,26 +162,27 @@ Disk::Space SimulatedDisk::space() const {
   return {full_ || no_space_ ? 0 : UINT64_MAX, "the simulated disk"};
 }
 
-absl::Status SimulatedDisk::room_for(const Inode& inode, uint64_t size) const {
+absl::Status SimulatedDisk::check_space(const Inode& inode, uint64_t size) const {
   if (full_ || (no_space_ && size > inode.cache.size())) {
     return absl::ResourceExhaustedError("no space left on the simulated disk");
   }
   return absl::OkStatus();
 }
 
-void SimulatedDisk::reach_platter(const Change& change, std::string& platter) {
-  if (!change.lie) return apply(change, platter);
-  if (*change.lie == Lie::kLost || platter.size() <= change.bytes.size()) return;
+void SimulatedDisk::persist(const Change& change, std::string& durable) {
+  if (!change.fault) return apply(change, durable);
+  if (*change.fault == WriteFault::kLost || durable.size() <= change.bytes.size()) return;
   // Redirect the write to a random earlier offset, or to offset 0.
   const uint64_t elsewhere = random_.below(std::max<uint64_t>(change.offset, 1));
-  apply({change.kind, elsewhere, change.bytes}, platter);
+  apply({change.kind, elsewhere, change.bytes}, durable);
 }
 
 absl::Status SimulatedDisk::change_names(Names names) {
   BOOKSTORE_RETURN_IF_ERROR(begin_operation());
   cached_names_ = names;
   name_history_.push_back(std::move(names));
-  if (died_) return absl::UnavailableError("the simulated process crashed during a directory change");
+  if (crashed_)
+    return absl::UnavailableError("the simulated process crashed during a directory change");
   return absl::OkStatus();
 }
 
@@ -201,15 +203,15 @@ void SimulatedDisk::apply(const Change& change, std::string& contents) {
 
 // Persists a random part of the unsynced changes. Chooses among four loss patterns, because
 // independent loss per unit would almost never produce the extreme cases.
-void SimulatedDisk::apply_some(const Inode& inode, std::string& platter) {
+void SimulatedDisk::apply_some(const Inode& inode, std::string& durable) {
   enum : uint64_t { kNothing, kEverything, kPrefix, kAnySectors };
   const uint64_t loss = random_.below(4);
   for (const Change& change : inode.unsynced) {
     if (loss == kNothing) return;
-    if (change.lie) continue;
+    if (change.fault) continue;
     if (loss == kEverything || change.kind != Change::Kind::kWrite) {
       // Size changes are atomic.
-      if (loss == kEverything || random_.below(2) == 0) apply(change, platter);
+      if (loss == kEverything || random_.below(2) == 0) apply(change, durable);
       continue;
     }
     const bool in_order = loss == kPrefix;
@@ -217,7 +219,7 @@ void SimulatedDisk::apply_some(const Inode& inode, std::string& platter) {
       // Bytes up to the end of the current tear unit.
       const size_t size = kTearUnit - (change.offset + at) % kTearUnit;
       if (random_.below(in_order ? 8 : 2) != 0 || (!in_order && random_.below(2) == 0)) {
-        apply({change.kind, change.offset + at, change.bytes.substr(at, size)}, platter);
+        apply({change.kind, change.offset + at, change.bytes.substr(at, size)}, durable);
       } else if (in_order) {
         return;
       }

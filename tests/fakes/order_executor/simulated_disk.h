@@ -33,13 +33,13 @@ class SimulatedDisk final : public Disk {
 
   // Simulates a process crash after `operations` more operations. The next one fails but may take
   // partial effect, and all later ones fail until power_loss().
-  void die_after(uint64_t operations) {
+  void crash_after(uint64_t operations) {
     const std::lock_guard lock(mutex_);
-    die_at_ = operations_ + operations;
+    crash_at_ = operations_ + operations;
   }
-  bool died() const {
+  bool crashed() const {
     const std::lock_guard lock(mutex_);
-    return died_;
+    return crashed_;
   }
   // Fails the next sync. As on Linux, its pages are then marked clean although they may not be
   // durable.
@@ -56,15 +56,15 @@ class SimulatedDisk final : public Disk {
   // Silent faults of the next write; both the write and the sync report success. A lost write stays
   // readable only until power_loss(). A misdirected write is persisted at another offset of the
   // same file.
-  enum class Lie : uint8_t { kLost, kMisdirected };
-  void lie_about_next_write(Lie lie) {
+  enum class WriteFault : uint8_t { kLost, kMisdirected };
+  void inject_write_fault(WriteFault fault) {
     const std::lock_guard lock(mutex_);
-    lie_ = lie;
+    write_fault_ = fault;
   }
   // Returns true if any write has been affected by inject_write_fault().
-  bool has_lied() const {
+  bool write_fault_injected() const {
     const std::lock_guard lock(mutex_);
-    return has_lied_;
+    return write_fault_injected_;
   }
   // Fails every write with ResourceExhausted, even to preallocated space.
   void set_full(bool full) {
@@ -81,7 +81,7 @@ class SimulatedDisk final : public Disk {
     return operations_;
   }
   // Flips one bit of the byte at `offset` in both images. The file must have no unsynced changes.
-  void flip(const std::string& name, uint64_t offset);
+  void flip_bit(const std::string& name, uint64_t offset);
   // Returns the cached image of the file.
   std::string contents(const std::string& name) const;
 
@@ -91,10 +91,10 @@ class SimulatedDisk final : public Disk {
     enum class Kind { kWrite, kTruncate, kExtend } kind;
     uint64_t offset = 0;  // For kTruncate and kExtend, the new size.
     std::string bytes;
-    std::optional<Lie> lie = std::nullopt;
+    std::optional<WriteFault> fault = std::nullopt;
   };
   struct Inode {
-    std::string platter;
+    std::string durable;
     std::string cache;
     std::vector<Change> unsynced;
   };
@@ -103,13 +103,13 @@ class SimulatedDisk final : public Disk {
   // Counts an operation and sets crashed_ if it is the one to crash. Returns an error if the
   // process had already crashed.
   absl::Status begin_operation();
-  absl::Status room_for(const Inode& inode, uint64_t size) const;
+  absl::Status check_space(const Inode& inode, uint64_t size) const;
   absl::Status change(Inode& inode, Change change);
   absl::Status sync(Inode& inode);
   absl::Status change_names(Names names);
   static void apply(const Change& change, std::string& contents);
-  void reach_platter(const Change& change, std::string& platter);
-  void apply_some(const Inode& inode, std::string& platter);
+  void persist(const Change& change, std::string& durable);
+  void apply_some(const Inode& inode, std::string& durable);
 
   mutable std::mutex mutex_;  // Guards all members below.
   base::SeededRandom random_;
@@ -117,13 +117,13 @@ class SimulatedDisk final : public Disk {
   // The directory's states since its last sync, starting with the durable one. Never empty.
   std::vector<Names> name_history_ = {Names{}};
   uint64_t operations_ = 0;
-  std::optional<uint64_t> die_at_;
-  bool died_ = false;
+  std::optional<uint64_t> crash_at_;
+  bool crashed_ = false;
   bool fail_sync_ = false;
   bool full_ = false;
   bool no_space_ = false;
-  std::optional<Lie> lie_;
-  bool has_lied_ = false;
+  std::optional<WriteFault> write_fault_;
+  bool write_fault_injected_ = false;
 };
 
 }  // namespace bookstore::order_executor

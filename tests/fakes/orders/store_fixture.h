@@ -31,7 +31,7 @@ class OrdersStore : public testing::Test {
     ASSERT_TRUE(status.ok()) << status;
   }
   // Simulates the passage of time by moving every lease back by the SQL interval `by`.
-  static void lapse_leases(const std::string& by = "1 minute") {
+  static void expire_leases(const std::string& by = "1 minute") {
     sql("UPDATE orders.orders SET lease_until = lease_until - interval '" + by + "'");
   }
 
@@ -50,20 +50,20 @@ class OrdersStore : public testing::Test {
     claim.lease_ms = 5'000;
     return claim;
   }
-  Held claim(const Claim& claim) {
-    auto held = store_->claim(claim, deadline());
-    EXPECT_TRUE(held.ok()) << held.status();
-    return held.value_or(Held{});
+  LeasedOrder claim(const Claim& claim) {
+    auto leased = store_->claim(claim, deadline());
+    EXPECT_TRUE(leased.ok()) << leased.status();
+    return leased.value_or(LeasedOrder{});
   }
-  static Outcome outcome(const Held& held, State to, const std::string& reason = "") {
+  static Outcome outcome(const LeasedOrder& leased, State to, const std::string& reason = "") {
     Outcome outcome;
-    outcome.order_id = held.order_id;
-    outcome.attempt = held.attempt;
+    outcome.order_id = leased.order_id;
+    outcome.attempt = leased.attempt;
     outcome.to = to;
     outcome.reason = reason;
-    outcome.answer = {202, R"({"status":"accepted"})"};
+    outcome.response = {202, R"({"status":"accepted"})"};
     outcome.submit_bytes = std::string("sub\0mit", 7);
-    outcome.accept_before_ms = held.database_ms + 120'000;
+    outcome.accept_before_ms = leased.database_ms + 120'000;
     outcome.clock = std::string("\x01\x00", 2);
     return outcome;
   }
@@ -72,10 +72,10 @@ class OrdersStore : public testing::Test {
     EXPECT_TRUE(won.ok()) << won.status();
     return won.value_or(false);
   }
-  Held submitting() {
-    const Held held = claim(new_claim("key" + std::to_string(++keys_)));
-    EXPECT_TRUE(write(outcome(held, State::kSubmitting)));
-    return held;
+  LeasedOrder submitting() {
+    const LeasedOrder leased = claim(new_claim("key" + std::to_string(++keys_)));
+    EXPECT_TRUE(write(outcome(leased, State::kSubmitting)));
+    return leased;
   }
   std::optional<KeyRecord> find(const Claim& claim) {
     const auto found = store_->find_key({claim.key, claim.fingerprint}, deadline());

@@ -4,24 +4,25 @@
 
 namespace bookstore::payment {
 
-Begun InMemoryPayments::begin(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders) {
+BeginResult InMemoryPayments::begin(Phase phase, uint64_t fence,
+                                    const std::vector<OrderCall>& orders) {
   if (orders.empty()) return {};
   LockedRows locked = lock(fence, orders);
   Writes writes;
-  Begun begun = begin_call("payment", ask, fence, orders, locked, writes);
+  BeginResult begin_result = begin_call("payment", phase, fence, orders, locked, writes);
   write(std::move(writes));
-  return begun;
+  return begin_result;
 }
 
-std::vector<OrderAnswer> InMemoryPayments::finish(Ask ask, uint64_t fence,
+std::vector<OrderResult> InMemoryPayments::finish(Phase phase, uint64_t fence,
                                                   const std::vector<OrderCall>& orders,
-                                                  const Begun& begun) {
+                                                  const BeginResult& begin_result) {
   LockedRows locked = lock(fence, orders);
   Writes writes;
-  std::vector<OrderAnswer> answers = begun.answers;
-  finish_call("payment", ask, fence, orders, begun.tasks, locked, writes, answers);
+  std::vector<OrderResult> results = begin_result.results;
+  finish_call("payment", phase, fence, orders, begin_result.tasks, locked, writes, results);
   write(std::move(writes));
-  return answers;
+  return results;
 }
 
 LockedRows InMemoryPayments::lock(uint64_t fence, const std::vector<OrderCall>& orders) {
@@ -39,16 +40,17 @@ LockedRows InMemoryPayments::lock(uint64_t fence, const std::vector<OrderCall>& 
 void InMemoryPayments::write(Writes writes) {
   for (RowWrite& write : writes.rows) rows_[write.order_id] = std::move(write.row);
   for (Intent& intent : writes.intents) {
-    if (intended_.insert(intent.key).second) unanswered_[intent.key] = std::move(intent);
+    if (intent_keys_.insert(intent.key).second) open_intents_[intent.key] = std::move(intent);
   }
 }
 
-void InMemoryPayments::learn(std::span<const Fact> facts) {
-  for (const Fact& fact : facts) {
-    const auto intent = unanswered_.find(fact.key);
-    if (fact.outcome == Outcome::kUnknown || intent == unanswered_.end()) continue;
-    take_fact(intent->second.step, fact.outcome, fact.reason, rows_.at(intent->second.order_id));
-    unanswered_.erase(intent);
+void InMemoryPayments::record_step_results(std::span<const StepResult> step_results) {
+  for (const StepResult& step_result : step_results) {
+    const auto intent = open_intents_.find(step_result.key);
+    if (step_result.outcome == Outcome::kUnknown || intent == open_intents_.end()) continue;
+    set_step_outcome(intent->second.step, step_result.outcome, step_result.reason,
+                     rows_.at(intent->second.order_id));
+    open_intents_.erase(intent);
   }
 }
 

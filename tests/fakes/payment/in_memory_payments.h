@@ -20,12 +20,12 @@ class InMemoryPayments {
   void add_card(const std::string& token, VaultRow card) { vault_[token] = std::move(card); }
 
   // Runs the first transaction of a call and returns the provider tasks.
-  Begun begin(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders);
+  BeginResult begin(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders);
   // Writes provider results to the ledger. May be called at any time, also after finish().
-  void learn(std::span<const Fact> facts);
+  void record_step_results(std::span<const StepResult> step_results);
   // Runs the second transaction of a call and returns the final results.
-  std::vector<OrderAnswer> finish(Ask ask, uint64_t fence, const std::vector<OrderCall>& orders,
-                                  const Begun& begun);
+  std::vector<OrderResult> finish(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders,
+                                  const BeginResult& begin_result);
 
   // Returns kNone for an unknown order.
   State state_of(const std::string& order_id) const;
@@ -35,8 +35,8 @@ class InMemoryPayments {
   void write(Writes writes);
 
   std::map<std::string, OrderRow> rows_;
-  std::set<std::string> intended_;  // Keys of all intents written.
-  std::map<std::string, Intent> unanswered_;  // Intents without an outcome, by key.
+  std::set<std::string> intent_keys_;           // Keys of all intents written.
+  std::map<std::string, Intent> open_intents_;  // Intents without an outcome, by key.
   std::map<std::string, VaultRow> vault_;
   uint64_t highest_fence_ = 0;
 };

@@ -25,34 +25,34 @@ class InMemoryProvider final : public Provider {
     int authorised = 0, captured = 0, voided = 0;
   };
 
-  absl::StatusOr<TokeniseAnswer> tokenise(const Card& card, std::string_view cvc,
-                                          base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> authorise(const std::string& provider_token,
+  absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
+                                            base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
+                                             const base::Money& amount, const std::string& key,
+                                             base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
                                            const base::Money& amount, const std::string& key,
                                            base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> capture(const std::string& authorisation,
-                                         const base::Money& amount, const std::string& key,
-                                         base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> void_authorisation(const std::string& authorisation,
-                                                    const std::string& key,
-                                                    base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> lookup(const std::string& key, base::Deadline deadline) override;
-  absl::StatusOr<ProviderAnswer> cancel(const std::string& key, base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> void_authorisation(const std::string& authorisation,
+                                                      const std::string& key,
+                                                      base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> lookup(const std::string& key, base::Deadline deadline) override;
+  absl::StatusOr<ProviderResponse> cancel(const std::string& key, base::Deadline deadline) override;
 
   // Ends the outage for the cards that make the provider unresponsive.
-  void end_silence() { silence_over_ = true; }
+  void end_outage() { outage_ended_ = true; }
   const std::map<std::string, Operation>& operations() const { return operations_; }
   Effects effects_of(const std::string& order_id) const;
 
  private:
-  ProviderAnswer said_of(const std::string& key) const;
-  ProviderAnswer end(const std::string& authorisation, const base::Money& amount,
-                     const std::string& key, int Effects::*effect);
+  ProviderResponse response_for(const std::string& key) const;
+  ProviderResponse capture_or_void(const std::string& authorisation, const base::Money& amount,
+                                   const std::string& key, int Effects::*effect);
 
   std::map<std::string, Operation> operations_;  // By idempotency key.
-  std::map<std::string, Effects> effects_;  // By order id.
+  std::map<std::string, Effects> effects_;       // By order id.
   std::map<std::string, bool> ended_;  // By authorisation key: true once captured or voided.
-  bool silence_over_ = false;
+  bool outage_ended_ = false;
 };
 
 }  // namespace bookstore::payment

@@ -13,13 +13,13 @@ namespace {
 
 namespace wire = contracts::payment;
 
-struct Kind {
-  const char* begins;
+struct CardType {
+  const char* prefix;
   size_t digits;
   const char* cvc;
   const char* brand;
 };
-constexpr Kind kKinds[] = {
+constexpr CardType kCardTypes[] = {
     {"5038", 12, "123", "maestro"},    {"4485", 13, "123", "visa"},
     {"38", 14, "123", "diners"},       {"34", 15, "1234", "amex"},
     {"2221", 16, "123", "mastercard"}, {"6210", 17, "123", "unionpay"},
@@ -27,9 +27,9 @@ constexpr Kind kKinds[] = {
     {"9704", 16, "123", ""},  // Unknown card network.
 };
 
-std::string number_of(const Kind& kind) {
-  std::string number = kind.begins;
-  number.resize(kind.digits - 1, '3');
+std::string make_number(const CardType& card_type) {
+  std::string number = card_type.prefix;
+  number.resize(card_type.digits - 1, '3');
   number += '0';
   while (!transaction_verification::luhn_valid(number)) ++number.back();
   return number;
@@ -40,36 +40,43 @@ class Contract {
   Contract(rpc::Client& payment, const base::Clock& clock, base::Random& random)
       : payment_(payment), clock_(clock), random_(random) {}
 
-  std::vector<std::string> broken() {
-    for (const Kind& kind : kKinds) takes(kind);
-    refuses("the test card for an incorrect CVC", "4000000000000127", "incorrect_cvc");
-    refuses("a number with a wrong check digit", "4242424242424241", "incorrect_number");
-    refuses("a two-digit number", "42", "incorrect_number");
-    return std::move(broken_);
+  std::vector<std::string> check_all() {
+    for (const CardType& card_type : kCardTypes) expect_accepted(card_type);
+    expect_declined("the test card for an incorrect CVC", "4000000000000127", "incorrect_cvc");
+    expect_declined("a number with a wrong check digit", "4242424242424241", "incorrect_number");
+    expect_declined("a two-digit number", "42", "incorrect_number");
+    return std::move(violations_);
   }
 
  private:
-  void takes(const Kind& kind) {
-    const std::string what = absl::StrCat("a card of ", kind.digits, " digits, ", kind.brand, ": ");
-    const std::string number = number_of(kind);
+  void expect_accepted(const CardType& card_type) {
+    const std::string label =
+        absl::StrCat("a card of ", card_type.digits, " digits, ", card_type.brand, ": ");
+    const std::string number = make_number(card_type);
     const std::string order = base::make_order_id(clock_, random_).value;
-    const auto reply = call(order, number, kind.cvc);
-    if (!reply.ok()) return expect(false, what + reply.status().ToString());
-    expect(reply->refusal_code().empty(), what + "declined with " + reply->refusal_code());
-    expect(!reply->token().empty(), what + "no token returned");
-    expect(reply->brand() == kind.brand, what + "wrong brand " + reply->brand());
+    const auto reply = call(order, number, card_type.cvc);
+    if (!reply.ok()) return expect(false, label + reply.status().ToString());
+    expect(reply->decline_code().empty(), label + "declined with " + reply->decline_code());
+    expect(!reply->token().empty(), label + "no token returned");
+    expect(reply->brand() == card_type.brand, label + "wrong brand " + reply->brand());
     // The orders table requires exactly four digits.
-    expect(reply->last4() == number.substr(number.size() - 4), what + "wrong last4 " + reply->last4());
-    const auto again = call(order, number, kind.cvc);
-    expect(again.ok() && again->token() == reply->token(), what + "retry failed or returned a different token");
+    expect(reply->last4() == number.substr(number.size() - 4),
+           label + "wrong last4 " + reply->last4());
+    const auto again = call(order, number, card_type.cvc);
+    expect(again.ok() && again->token() == reply->token(),
+           label + "retry failed or returned a different token");
   }
 
-  void refuses(const std::string& what, const std::string& number, const std::string& refusal) {
+  void expect_declined(const std::string& label, const std::string& number,
+                       const std::string& decline_code) {
     const auto reply = call(base::make_order_id(clock_, random_).value, number, "123");
-    if (!reply.ok()) return expect(false, what + " failed with status " + reply.status().ToString());
-    expect(reply->refusal_code() == refusal, what + " got the wrong decline code: " + reply->refusal_code());
-    expect(reply->token().empty(), what + " got a token");
-    expect(reply->last4().empty() || reply->last4().size() == 4, what + " got a last4 of the wrong length");
+    if (!reply.ok())
+      return expect(false, label + " failed with status " + reply.status().ToString());
+    expect(reply->decline_code() == decline_code,
+           label + " got the wrong decline code: " + reply->decline_code());
+    expect(reply->token().empty(), label + " got a token");
+    expect(reply->last4().empty() || reply->last4().size() == 4,
+           label + " got a last4 of the wrong length");
   }
 
   absl::StatusOr<wire::TokeniseReply> call(const std::string& order, const std::string& number,
@@ -88,21 +95,22 @@ class Contract {
          .order = {order, {1, 0}, std::make_shared<causality::Recorder>("orchestrator-1")}});
   }
 
-  void expect(bool kept, const std::string& otherwise) {
-    if (!kept) broken_.push_back(otherwise);
+  void expect(bool condition, const std::string& message) {
+    if (!condition) violations_.push_back(message);
   }
 
   rpc::Client& payment_;
   const base::Clock& clock_;
   base::Random& random_;
-  std::vector<std::string> broken_;
+  std::vector<std::string> violations_;
 };
 
 }  // namespace
 
-std::vector<std::string> broken_tokenise_promises(rpc::Client& payment, const base::Clock& clock,
-                                                  base::Random& random) {
-  return Contract(payment, clock, random).broken();
+std::vector<std::string> tokenise_contract_violations(rpc::Client& payment,
+                                                      const base::Clock& clock,
+                                                      base::Random& random) {
+  return Contract(payment, clock, random).check_all();
 }
 
 }  // namespace bookstore::payment

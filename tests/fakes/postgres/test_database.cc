@@ -84,10 +84,11 @@ TestDatabase::TestDatabase(bool migrated) {
   BOOKSTORE_CHECK(report.ok(), base::describe(report.status()));
 }
 
-void TestDatabase::let_in(bool yes) const {
-  run_on_server(absl::StrCat("ALTER DATABASE ", name_, " ALLOW_CONNECTIONS ", yes ? "on" : "off"),
-                clock_);
-  if (yes) return;
+void TestDatabase::allow_connections(bool enabled) const {
+  run_on_server(
+      absl::StrCat("ALTER DATABASE ", name_, " ALLOW_CONNECTIONS ", enabled ? "on" : "off"),
+      clock_);
+  if (enabled) return;
   run_on_server(absl::StrCat("SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity",
                              " WHERE datname = '", name_, "'"),
                 clock_);
@@ -95,8 +96,8 @@ void TestDatabase::let_in(bool yes) const {
 
 int64_t rows_read(Pool& pool) {
   const auto deadline = base::Deadline::after(pool.clock(), 20'000);
-  const auto told = pool.query({"SELECT pg_stat_force_next_flush()"}, {}, deadline);
-  BOOKSTORE_CHECK(told.ok(), base::describe(told.status()));
+  const auto flushed = pool.query({"SELECT pg_stat_force_next_flush()"}, {}, deadline);
+  BOOKSTORE_CHECK(flushed.ok(), base::describe(flushed.status()));
   const auto read =
       pool.query({"SELECT (SELECT sum(idx_tup_read) FROM pg_stat_user_indexes)::bigint"
                   " + (SELECT sum(seq_tup_read) FROM pg_stat_user_tables)::bigint AS n"},

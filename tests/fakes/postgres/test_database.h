@@ -31,7 +31,7 @@ class TestDatabase {
   const std::string& conninfo() const { return conninfo_; }
   const base::Clock& clock() const { return clock_; }
   // With false, terminates all sessions and refuses new ones, to simulate an outage.
-  void let_in(bool yes) const;
+  void allow_connections(bool enabled) const;
   // Returns a pool of up to 8 connections to this database.
   Pool& pool() { return *pool_; }
   base::Deadline deadline() const { return base::Deadline::after(clock_, 20'000); }

@@ -20,7 +20,7 @@ namespace {
 namespace fs = std::filesystem;
 
 constexpr char kHost[] = "127.0.0.1";
-constexpr int kAskEveryMs = 20;  // A starting server gives no signal, so it is polled.
+constexpr int kPollIntervalMs = 20;  // A starting server gives no signal, so it is polled.
 
 constexpr Statement kConfirmed{
     "SELECT count(*) AS standbys FROM pg_stat_replication WHERE sync_state IN ('sync', 'quorum')"};
@@ -40,7 +40,7 @@ TwoServers::~TwoServers() {
     if (servers_[server].process.pid <= 0) continue;
     freeze(server, false);
     ::kill(servers_[server].process.pid, SIGQUIT);
-    wait_for_end(server).IgnoreError();
+    wait_for_exit(server).IgnoreError();
   }
   std::error_code ignored;
   if (!folder_.empty()) fs::remove_all(folder_, ignored);
@@ -85,7 +85,7 @@ absl::Status TwoServers::start(const PrepareFolder& prepare) {
   BOOKSTORE_RETURN_IF_ERROR(provide_role());
   BOOKSTORE_RETURN_IF_ERROR(copy_first());
   BOOKSTORE_RETURN_IF_ERROR(start_server(kSecond));
-  return wait_for_standby(kFirst, true);
+  return set_synchronous_replication(kFirst, true);
 }
 
 absl::Status TwoServers::make_first() const {
@@ -118,23 +118,23 @@ absl::Status TwoServers::copy_first() const {
 
 absl::Status TwoServers::run_program(const std::string& name,
                                      std::vector<std::string> arguments) const {
-  platform::ChildSpec spec{.argv = {bin_ / name}, .user = user_, .directory = "/"};
+  platform::SubprocessSpec spec{.argv = {bin_ / name}, .user = user_, .directory = "/"};
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto finished, platform::run_to_end(spec));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto finished, platform::run_subprocess(spec));
   if (finished.ok()) return absl::OkStatus();
   return absl::InternalError(name + ": " + finished.output);
 }
 
 absl::Status TwoServers::start_server(int server) {
-  platform::ChildSpec spec{.argv = {"/bin/sh", "-c", "log=$0; exec \"$@\" >>\"$log\" 2>&1",
-                                    data(server).string() + ".log", bin_ / "postgres", "-D",
-                                    data(server), "-p", std::to_string(servers_[server].port)},
-                           .user = user_,
-                           .directory = "/",
-                           .death_signal = SIGQUIT};
+  platform::SubprocessSpec spec{.argv = {"/bin/sh", "-c", "log=$0; exec \"$@\" >>\"$log\" 2>&1",
+                                         data(server).string() + ".log", bin_ / "postgres", "-D",
+                                         data(server), "-p", std::to_string(servers_[server].port)},
+                                .user = user_,
+                                .directory = "/",
+                                .death_signal = SIGQUIT};
   BOOKSTORE_ASSIGN_OR_RETURN(servers_[server].process, platform::spawn(spec));
   const base::Deadline by = deadline();
-  for (absl::Status last; !by.passed(clock_); poll(nullptr, 0, kAskEveryMs)) {
+  for (absl::Status last; !by.passed(clock_); poll(nullptr, 0, kPollIntervalMs)) {
     last = Connection::open(conninfo(server), clock_, by).status();
     if (last.ok()) return last;
     if (!alive(server)) return base::annotate(last, "the server exited");
@@ -159,15 +159,16 @@ absl::Status TwoServers::set(int server, const std::string& name, const std::str
   return run(server, "SELECT pg_reload_conf()");
 }
 
-absl::Status TwoServers::wait_for_standby(int server, bool yes) const {
-  BOOKSTORE_RETURN_IF_ERROR(set(server, "synchronous_standby_names", yes ? "*" : ""));
-  return yes ? wait_until_confirmed(server) : absl::OkStatus();
+absl::Status TwoServers::set_synchronous_replication(int server, bool enabled) const {
+  BOOKSTORE_RETURN_IF_ERROR(set(server, "synchronous_standby_names", enabled ? "*" : ""));
+  return enabled ? wait_until_confirmed(server) : absl::OkStatus();
 }
 
 absl::Status TwoServers::wait_until_confirmed(int server) const {
   BOOKSTORE_ASSIGN_OR_RETURN(auto connection,
                              Connection::open(conninfo(server), clock_, deadline()));
-  for (const base::Deadline by = deadline(); !by.passed(clock_); poll(nullptr, 0, kAskEveryMs)) {
+  for (const base::Deadline by = deadline(); !by.passed(clock_);
+       poll(nullptr, 0, kPollIntervalMs)) {
     BOOKSTORE_ASSIGN_OR_RETURN(const Result rows, connection->query(kConfirmed, {}, by));
     if (rows[0].int64("standbys") > 0) return absl::OkStatus();
   }
@@ -190,26 +191,27 @@ absl::Status TwoServers::kill(int server) {
   if (servers_[server].process.pid <= 0) return absl::OkStatus();
   ::kill(servers_[server].process.pid, SIGSTOP);  // Keeps it from forking more children.
   for (const pid_t pid : processes(server)) ::kill(pid, SIGKILL);
-  return wait_for_end(server);
+  return wait_for_exit(server);
 }
 
-absl::Status TwoServers::wait_for_end(int server) {
-  const platform::Child process = std::exchange(servers_[server].process, {});
+absl::Status TwoServers::wait_for_exit(int server) {
+  const platform::Subprocess process = std::exchange(servers_[server].process, {});
   pollfd ended{.fd = process.pidfd.get(), .events = POLLIN, .revents = 0};
-  if (poll(&ended, 1, 10'000) <= 0) return absl::DeadlineExceededError("timed out waiting for a server to exit");
+  if (poll(&ended, 1, 10'000) <= 0)
+    return absl::DeadlineExceededError("timed out waiting for a server to exit");
   waitpid(process.pid, nullptr, 0);
   return absl::OkStatus();
 }
 
-void TwoServers::freeze(int server, bool yes) const {
-  for (const pid_t pid : processes(server)) ::kill(pid, yes ? SIGSTOP : SIGCONT);
+void TwoServers::freeze(int server, bool enabled) const {
+  for (const pid_t pid : processes(server)) ::kill(pid, enabled ? SIGSTOP : SIGCONT);
 }
 
 absl::Status TwoServers::promote(int server) const {
   return run_program("pg_ctl", {"promote", "-w", "-t", "30", "-D", data(server)});
 }
 
-absl::Status TwoServers::start_again(int server) {
+absl::Status TwoServers::restart(int server) {
   if (alive(server)) return absl::OkStatus();
   return start_server(server);
 }

@@ -48,23 +48,23 @@ class TwoServers {
   absl::Status set(int server, const std::string& name, const std::string& value) const;
   // Turns synchronous replication on or off (synchronous_standby_names). Turning it on waits until
   // a standby is synchronous.
-  absl::Status wait_for_standby(int server, bool yes) const;
+  absl::Status set_synchronous_replication(int server, bool enabled) const;
 
   // Sends SIGKILL to all of the server's processes, to simulate a power failure.
   absl::Status kill(int server);
   // Promotes a standby and waits until it accepts writes.
   absl::Status promote(int server) const;
   // Restarts a stopped server in its old role, even if the other one was promoted meanwhile.
-  absl::Status start_again(int server);
+  absl::Status restart(int server);
   // Restarts a killed server as a standby of the other one, using pg_rewind.
   absl::Status rejoin(int server);
   // Suspends (SIGSTOP) or resumes (SIGCONT) all of the server's processes.
-  void freeze(int server, bool yes) const;
+  void freeze(int server, bool enabled) const;
 
  private:
   struct Server {
     int port = 0;
-    platform::Child process;
+    platform::Subprocess process;
   };
   bool alive(int server) const;
   absl::Status make_first() const;
@@ -72,7 +72,7 @@ class TwoServers {
   absl::Status copy_first() const;
   absl::Status run_program(const std::string& name, std::vector<std::string> arguments) const;
   absl::Status start_server(int server);
-  absl::Status wait_for_end(int server);
+  absl::Status wait_for_exit(int server);
   absl::Status wait_until_confirmed(int server) const;
   std::vector<pid_t> processes(int server) const;
 

@@ -48,11 +48,11 @@ void TestCatalogue::set_stock(const std::string& book_id, int64_t free) {
       {book_id, free});
 }
 
-std::vector<float> TestCatalogue::direction(size_t axis, float lean) {
-  std::vector<float> vector(Store::kWidth);
-  const float length = std::sqrt(1 + lean * lean);
+std::vector<float> TestCatalogue::direction(size_t axis, float tilt) {
+  std::vector<float> vector(Store::kDimension);
+  const float length = std::sqrt(1 + tilt * tilt);
   vector[axis] = 1 / length;
-  vector[(axis + 1) % Store::kWidth] = lean / length;
+  vector[(axis + 1) % Store::kDimension] = tilt / length;
   return vector;
 }
 

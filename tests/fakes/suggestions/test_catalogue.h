@@ -23,7 +23,7 @@ class TestCatalogue {
   void set_stock(const std::string& book_id, int64_t free);
 
   // Returns the unit vector along `axis`, tilted towards the next axis by the ratio `tilt`.
-  static std::vector<float> direction(size_t axis, float lean = 0);
+  static std::vector<float> direction(size_t axis, float tilt = 0);
 
  private:
   void run(const char* sql, std::vector<postgres::Param> params);

@@ -48,7 +48,7 @@ void Cluster::set_log(raft::NodeId id, const std::vector<raft::Term>& terms, raf
     entries.push_back({one, entries.size() + 1, raft::EntryKind::kNormal, raft::Payload()});
   }
   member.storage->append(entries);
-  member.storage->set_hard_state({term, raft::kNobody, 0});
+  member.storage->set_hard_state({term, raft::kNoNode, 0});
   start(member);
 }
 
@@ -63,7 +63,7 @@ void Cluster::crash(raft::NodeId id, bool keep_writes) {
   member.node = nullptr;
   // The term may go back to its durable value, because no vote or acknowledgement was sent for a
   // later one.
-  member.term_seen = member.storage->start().hard_state.term;
+  member.term_seen = member.storage->initial_state().hard_state.term;
   member.append_work.clear();
   member.apply_work.clear();
   member.reads.clear();
@@ -80,7 +80,7 @@ void Cluster::compact(raft::NodeId id, raft::Index index) {
   Member& member = at(id);
   const std::optional<raft::Term> term = member.storage->term(member.applied_index);
   if (!term.has_value() || member.applied_index == 0) return;
-  member.storage->keep(std::make_shared<raft::Snapshot>(
+  member.storage->set_snapshot(std::make_shared<raft::Snapshot>(
       raft::Snapshot{{*term, member.applied_index},
                      member.config,
                      raft::Payload(absl::StrJoin(member.applied, "\n"))}));
@@ -142,7 +142,7 @@ void Cluster::apply(Member& member, const std::vector<raft::Entry>& entries) {
   }
 }
 
-bool Cluster::work_append(raft::NodeId id) {
+bool Cluster::process_append(raft::NodeId id) {
   Member& member = at(id);
   if (member.append_work.empty()) return false;
   raft::Message work = std::move(member.append_work.front());
@@ -154,7 +154,7 @@ bool Cluster::work_append(raft::NodeId id) {
   return true;
 }
 
-bool Cluster::work_apply(raft::NodeId id) {
+bool Cluster::process_apply(raft::NodeId id) {
   Member& member = at(id);
   if (member.apply_work.empty()) return false;
   raft::Message work = std::move(member.apply_work.front());
@@ -176,9 +176,9 @@ void Cluster::send(std::vector<raft::Message> messages) {
   }
 }
 
-void Cluster::deliver(size_t which, bool twice) {
-  raft::Message message = network_.at(which);
-  if (!twice) network_.erase(network_.begin() + static_cast<std::ptrdiff_t>(which));
+void Cluster::deliver(size_t position, bool duplicate) {
+  raft::Message message = network_.at(position);
+  if (!duplicate) network_.erase(network_.begin() + static_cast<std::ptrdiff_t>(position));
   const bool lost = cut_.contains({message.from, message.to}) || !members_.contains(message.to) ||
                     !is_up(message.to);
   report(message, !lost);
@@ -186,9 +186,9 @@ void Cluster::deliver(size_t which, bool twice) {
   check_safety();
 }
 
-void Cluster::report(const raft::Message& message, bool arrived) {
+void Cluster::report(const raft::Message& message, bool delivered) {
   if (!reports_snapshots_ || message.type != raft::MessageType::kSnapshot) return;
-  if (is_up(message.from)) node(message.from).report_snapshot(message.to, arrived);
+  if (is_up(message.from)) node(message.from).report_snapshot(message.to, delivered);
 }
 
 void Cluster::drop_in_flight() {
@@ -212,8 +212,8 @@ void Cluster::run() {
     bool busy = false;
     for (auto& [id, member] : members_) {
       if (is_up(id) && node(id).has_ready()) process_ready(id), busy = true;
-      while (is_up(id) && work_append(id)) busy = true;
-      while (is_up(id) && work_apply(id)) busy = true;
+      while (is_up(id) && process_append(id)) busy = true;
+      while (is_up(id) && process_apply(id)) busy = true;
     }
     while (!network_.empty()) deliver(0), busy = true;
     if (!busy) return;
@@ -222,7 +222,7 @@ void Cluster::run() {
 }
 
 raft::NodeId Cluster::leader() const {
-  raft::NodeId leader = raft::kNobody;
+  raft::NodeId leader = raft::kNoNode;
   raft::Term term = 0;
   for (const auto& [id, member] : members_) {
     if (member.node == nullptr || member.node->core().role() != raft::Role::kLeader) continue;
@@ -247,17 +247,18 @@ void Cluster::check_safety() {
   for (auto& [id, member] : members_) {
     if (member.node == nullptr) continue;
     const raft::Core& core = member.node->core();
-    BOOKSTORE_CHECK(core.term() >= member.term_seen, "term of node ", id, " decreased to ", core.term());
+    BOOKSTORE_CHECK(core.term() >= member.term_seen, "term of node ", id, " decreased to ",
+                    core.term());
     member.term_seen = core.term();
     if (core.role() == raft::Role::kLeader) {
       const raft::NodeId known = leaders_.emplace(core.term(), id).first->second;
       BOOKSTORE_CHECK(known == id, known, " and ", id, " are both leaders in term ", core.term());
     }
-    remember_committed(member);
+    check_committed(member);
   }
 }
 
-void Cluster::remember_committed(const Member& member) {
+void Cluster::check_committed(const Member& member) {
   const raft::Log& log = member.node->core().log();
   const raft::Index known = committed_.empty() ? 0 : committed_.rbegin()->first;
   const raft::Index from =
@@ -268,8 +269,8 @@ void Cluster::remember_committed(const Member& member) {
     return;
   }
   for (const raft::Entry& entry : entries) {
-    const raft::Entry& promised = committed_.emplace(entry.index, entry).first->second;
-    BOOKSTORE_CHECK(promised == entry, "committed ", describe(promised), " differs on node ",
+    const raft::Entry& first_seen = committed_.emplace(entry.index, entry).first->second;
+    BOOKSTORE_CHECK(first_seen == entry, "committed ", describe(first_seen), " differs on node ",
                     member.options.id, ": ", describe(entry));
   }
 }

@@ -62,10 +62,10 @@ class Cluster {
   // Processes one Ready. With asynchronous writes, queues the storage work instead of doing it.
   void process_ready(raft::NodeId id);
   // Each processes one queued storage message, or returns false if there is none.
-  bool work_append(raft::NodeId id);
-  bool work_apply(raft::NodeId id);
+  bool process_append(raft::NodeId id);
+  bool process_apply(raft::NodeId id);
   // Delivers the in-flight message at `position`. If `duplicate` is set, it also stays in flight.
-  void deliver(size_t which, bool twice = false);
+  void deliver(size_t position, bool duplicate = false);
   void deliver_all_to(raft::NodeId id);
   // Runs until no node has work and no message is in flight.
   void run();
@@ -82,8 +82,8 @@ class Cluster {
   void apply(Member& member, const std::vector<raft::Entry>& entries);
   void install(Member& member, const raft::Snapshot& snapshot);
   void send(std::vector<raft::Message> messages);
-  void report(const raft::Message& message, bool arrived);
-  void remember_committed(const Member& member);
+  void report(const raft::Message& message, bool delivered);
+  void check_committed(const Member& member);
 
   base::SeededRandom random_;
   bool reports_snapshots_ = false;

@@ -9,9 +9,9 @@ namespace {
 
 constexpr size_t kNodes = 5;
 
-class Torture {
+class RandomFaultRun {
  public:
-  explicit Torture(uint64_t seed) : random_(seed), cluster_(seed) {
+  explicit RandomFaultRun(uint64_t seed) : random_(seed), cluster_(seed) {
     raft::Options options{.election_ticks = 10,
                           .heartbeat_ticks = 1,
                           .asynchronous_writes = chance(2),
@@ -27,7 +27,7 @@ class Torture {
   }
 
   // Runs random steps and faults. Cluster CHECKs safety as they run.
-  void suffer(int steps) {
+  void run_steps(int steps) {
     for (int i = 0; i < steps; ++i) one_fault_or_step();
   }
 
@@ -38,17 +38,17 @@ class Torture {
     for (raft::NodeId id = 1; id <= kNodes; ++id) {
       if (!cluster_.is_up(id)) cluster_.restart(id);
     }
-    raft::NodeId leader = raft::kNobody;
+    raft::NodeId leader = raft::kNoNode;
     for (int i = 0; i < 500; ++i) {
       for (raft::NodeId id = 1; id <= kNodes; ++id) cluster_.node(id).tick();
       cluster_.run();
       leader = cluster_.leader();
-      if (i < 300 || leader == raft::kNobody) continue;
+      if (i < 300 || leader == raft::kNoNode) continue;
       if (!proposed_ && cluster_.node(leader).propose("last") == raft::StepResult::kOk) {
         proposed_ = true;
       }
     }
-    ASSERT_NE(leader, raft::kNobody);
+    ASSERT_NE(leader, raft::kNoNode);
     ASSERT_TRUE(proposed_);
     const auto& expected = cluster_.at(leader).applied;
     ASSERT_FALSE(expected.empty());
@@ -68,28 +68,28 @@ class Torture {
 
   void one_fault_or_step() {
     const raft::NodeId id = 1 + random_.below(kNodes);
-    const uint64_t die = random_.below(1000);
+    const uint64_t roll = random_.below(1000);
     if (!cluster_.is_up(id)) {
-      if (die < 100) cluster_.restart(id);
+      if (roll < 100) cluster_.restart(id);
       return;
     }
     raft::Node& node = cluster_.node(id);
-    if (die < 350) {
+    if (roll < 350) {
       if (node.has_ready()) cluster_.process_ready(id);
-    } else if (die < 450) {
-      cluster_.work_append(id);
-    } else if (die < 500) {
-      cluster_.work_apply(id);
-    } else if (die < 800) {
+    } else if (roll < 450) {
+      cluster_.process_append(id);
+    } else if (roll < 500) {
+      cluster_.process_apply(id);
+    } else if (roll < 800) {
       if (cluster_.in_flight() > 0) {
         cluster_.deliver(random_.below(cluster_.in_flight()), chance(20));
       }
-    } else if (die < 900) {
+    } else if (roll < 900) {
       node.tick();
-    } else if (die < 960) {
+    } else if (roll < 960) {
       (void)node.propose(std::to_string(++next_proposal_));
-    } else if (die < 970) {
-      (void)node.propose_conf_change(some_change());
+    } else if (roll < 970) {
+      (void)node.propose_conf_change(random_change());
     } else {
       rare_fault(id, node);
     }
@@ -118,7 +118,7 @@ class Torture {
     }
   }
 
-  raft::ConfChange some_change() {
+  raft::ConfChange random_change() {
     raft::ConfChange change;
     change.transition = static_cast<raft::Transition>(random_.below(3));
     for (uint64_t n = random_.below(3); n > 0; --n) {
@@ -138,10 +138,10 @@ class Torture {
 TEST(Faults, ClusterStaysSafeAndRecoversUnderRandomFaults) {
   for (uint64_t seed = 1; seed <= 120; ++seed) {
     SCOPED_TRACE("seed " + std::to_string(seed));
-    Torture torture(seed);
-    torture.suffer(8'000);
-    torture.recover();
-    EXPECT_GT(torture.proposals(), 10u);
+    RandomFaultRun run(seed);
+    run.run_steps(8'000);
+    run.recover();
+    EXPECT_GT(run.proposals(), 10u);
     if (::testing::Test::HasFailure()) break;
   }
 }

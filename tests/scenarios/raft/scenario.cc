@@ -25,30 +25,30 @@ std::string join(const Words& words, size_t from) {
                        words.end(), " ");
 }
 
-class Story {
+class Interpreter {
  public:
   // Executes one command. Returns an error message, or an empty string on success.
   std::string run(const std::string& line) {
     words_ = words_of(line);
-    using Deed = void (Story::*)();
-    static const std::map<std::string, Deed> kDeeds = {
-        {"nodes", &Story::nodes},       {"log", &Story::log},
-        {"add", &Story::add},           {"campaign", &Story::campaign},
-        {"tick", &Story::tick},         {"run", &Story::run_group},
-        {"ready", &Story::ready},       {"deliver", &Story::deliver},
-        {"drop", &Story::drop},         {"cut", &Story::cut},
-        {"isolate", &Story::isolate},   {"heal", &Story::heal},
-        {"crash", &Story::crash},       {"restart", &Story::restart},
-        {"propose", &Story::propose},   {"change", &Story::change},
-        {"transfer", &Story::transfer}, {"forget", &Story::forget},
-        {"read", &Story::read},         {"compact", &Story::compact},
-        {"expect", &Story::expect},     {"timeout", &Story::timeout},
+    using Handler = void (Interpreter::*)();
+    static const std::map<std::string, Handler> kHandlers = {
+        {"nodes", &Interpreter::nodes},       {"log", &Interpreter::log},
+        {"add", &Interpreter::add},           {"campaign", &Interpreter::campaign},
+        {"tick", &Interpreter::tick},         {"run", &Interpreter::run_cluster},
+        {"ready", &Interpreter::ready},       {"deliver", &Interpreter::deliver},
+        {"drop", &Interpreter::drop},         {"cut", &Interpreter::cut},
+        {"isolate", &Interpreter::isolate},   {"heal", &Interpreter::heal},
+        {"crash", &Interpreter::crash},       {"restart", &Interpreter::restart},
+        {"propose", &Interpreter::propose},   {"change", &Interpreter::change},
+        {"transfer", &Interpreter::transfer}, {"forget", &Interpreter::forget},
+        {"read", &Interpreter::read},         {"compact", &Interpreter::compact},
+        {"expect", &Interpreter::expect},     {"timeout", &Interpreter::timeout},
     };
-    wrong_.clear();
-    const auto deed = kDeeds.find(word(0));
-    if (deed == kDeeds.end()) return absl::StrCat("unknown command '", word(0), "'");
-    (this->*deed->second)();
-    return wrong_;
+    error_.clear();
+    const auto handler = kHandlers.find(word(0));
+    if (handler == kHandlers.end()) return absl::StrCat("unknown command '", word(0), "'");
+    (this->*handler->second)();
+    return error_;
   }
 
  private:
@@ -56,15 +56,17 @@ class Story {
   uint64_t number(size_t i) {
     const std::string text = word(i);
     if (text.empty() || text.find_first_not_of("0123456789") != std::string::npos) {
-      wrong_ = absl::StrCat("word ", i + 1, " must be a number, got '", text, "'");
+      error_ = absl::StrCat("word ", i + 1, " must be a number, got '", text, "'");
       return 1;
     }
     return std::stoull(text);
   }
   raft::Node& node(size_t i) { return cluster_.node(number(i)); }
   const raft::Core& core(size_t i) { return node(i).core(); }
-  void want(const std::string& what, const std::string& expected, const std::string& is) {
-    if (expected != is) wrong_ = absl::StrCat(what, ": expected '", expected, "', got '", is, "'");
+  void expect_equal(const std::string& what, const std::string& expected,
+                    const std::string& actual) {
+    if (expected != actual)
+      error_ = absl::StrCat(what, ": expected '", expected, "', got '", actual, "'");
   }
 
   // nodes 3 [prevote] [checkquorum] [async] [lease] [inflight=N] [learners=N,M]
@@ -107,14 +109,14 @@ class Story {
   void tick() {
     for (uint64_t times = words_.size() > 2 ? number(2) : 1; times > 0; --times) {
       for (raft::NodeId id = 1; id <= cluster_.size(); ++id) {
-        const bool meant = word(1) == "all" || number(1) == id;
-        if (meant && cluster_.is_up(id)) cluster_.node(id).tick();
+        const bool selected = word(1) == "all" || number(1) == id;
+        if (selected && cluster_.is_up(id)) cluster_.node(id).tick();
       }
     }
-    if (word(1) == "all") wrong_.clear();
+    if (word(1) == "all") error_.clear();
   }
   void timeout() { node(1).set_election_timeout(static_cast<int>(number(2))); }
-  void run_group() { cluster_.run(); }
+  void run_cluster() { cluster_.run(); }
   void ready() { cluster_.process_ready(number(1)); }
   void deliver() { cluster_.deliver_all_to(number(1)); }
   void drop() { cluster_.drop_in_flight(); }
@@ -127,15 +129,15 @@ class Story {
   void transfer() { node(1).transfer_leadership(number(2)); }
   void forget() { node(1).forget_leader(); }
 
-  void outcome(raft::StepResult result) {
+  void check_result(raft::StepResult result) {
     const auto arrow = std::find(words_.begin(), words_.end(), "->");
-    const bool refused = arrow != words_.end();
-    if (refused == (result == raft::StepResult::kOk)) wrong_ = raft::name_of(result);
+    const bool expect_rejection = arrow != words_.end();
+    if (expect_rejection == (result == raft::StepResult::kOk)) error_ = raft::name_of(result);
   }
   // propose N TEXT [-> rejected]
-  void propose() { outcome(node(1).propose(word(2))); }
+  void propose() { check_result(node(1).propose(word(2))); }
   // read N CONTEXT [-> rejected]
-  void read() { outcome(node(1).read_index(word(2))); }
+  void read() { check_result(node(1).read_index(word(2))); }
   // change N v4 r1 [explicit|implicit] [-> rejected]
   void change() {
     raft::ConfChange change;
@@ -150,7 +152,7 @@ class Story {
       }
     }
     change.changes = raft::parse_changes(changes).value_or(std::vector<raft::NodeChange>{});
-    outcome(node(1).propose_conf_change(change));
+    check_result(node(1).propose_conf_change(change));
   }
 
   // expect WHAT N VALUE…
@@ -158,42 +160,44 @@ class Story {
     const std::string what = word(1);
     const std::string value = join(words_, 3);
     if (what == "leader") {
-      want("leader", word(2),
-           word(2) == "none" && cluster_.leader() == 0 ? "none" : absl::StrCat(cluster_.leader()));
+      expect_equal(
+          "leader", word(2),
+          word(2) == "none" && cluster_.leader() == 0 ? "none" : absl::StrCat(cluster_.leader()));
     } else if (what == "role") {
-      want(what, value, raft::name_of(core(2).role()));
+      expect_equal(what, value, raft::name_of(core(2).role()));
     } else if (what == "term") {
-      want(what, value, absl::StrCat(core(2).term()));
+      expect_equal(what, value, absl::StrCat(core(2).term()));
     } else if (what == "vote") {
-      want(what, value, absl::StrCat(core(2).hard_state().vote));
+      expect_equal(what, value, absl::StrCat(core(2).hard_state().vote));
     } else if (what == "follows") {
-      want(what, value, absl::StrCat(core(2).lead()));
+      expect_equal(what, value, absl::StrCat(core(2).lead()));
     } else if (what == "committed") {
-      want(what, value, absl::StrCat(core(2).log().committed()));
+      expect_equal(what, value, absl::StrCat(core(2).log().committed()));
     } else if (what == "log") {
-      want(what, value, terms_of(number(2)));
+      expect_equal(what, value, terms_of(number(2)));
     } else if (what == "applied") {
-      want(what, value, absl::StrJoin(cluster_.at(number(2)).applied, " "));
+      expect_equal(what, value, absl::StrJoin(cluster_.at(number(2)).applied, " "));
     } else if (what == "config") {
-      want(what, value, core(2).tracker().config().to_string());
+      expect_equal(what, value, core(2).tracker().config().to_string());
     } else if (what == "progress") {
       const raft::Progress* progress = core(2).tracker().find(number(3));
-      want(what, join(words_, 4), progress == nullptr ? "none" : progress->to_string());
+      expect_equal(what, join(words_, 4), progress == nullptr ? "none" : progress->to_string());
     } else if (what == "reads") {
-      want(what, value,
-           absl::StrJoin(cluster_.at(number(2)).reads, " ",
-                         [](std::string* out, const raft::ReadState& read) {
-                           absl::StrAppend(out,
-                                           absl::string_view(read.context.bytes().data(),
-                                                             read.context.bytes().size()),
-                                           "@", read.index);
-                         }));
+      expect_equal(what, value,
+                   absl::StrJoin(cluster_.at(number(2)).reads, " ",
+                                 [](std::string* out, const raft::ReadState& read) {
+                                   absl::StrAppend(out,
+                                                   absl::string_view(read.context.bytes().data(),
+                                                                     read.context.bytes().size()),
+                                                   "@", read.index);
+                                 }));
     } else if (what == "durable") {
-      want(what, value, raft::describe(cluster_.at(number(2)).storage->start().hard_state));
+      expect_equal(what, value,
+                   raft::describe(cluster_.at(number(2)).storage->initial_state().hard_state));
     } else if (what == "flight") {
-      want(what, word(2), absl::StrCat(cluster_.in_flight()));
+      expect_equal(what, word(2), absl::StrCat(cluster_.in_flight()));
     } else {
-      wrong_ = absl::StrCat("unknown expectation '", what, "'");
+      error_ = absl::StrCat("unknown expectation '", what, "'");
     }
   }
 
@@ -207,7 +211,7 @@ class Story {
   raft::Options options_;
   raft::ConfState config_;  // Initial configuration.
   Words words_;
-  std::string wrong_;
+  std::string error_;
 };
 
 }  // namespace
@@ -218,23 +222,23 @@ std::vector<Scenario> parse_scenarios(const std::string& text) {
   int number = 0;
   for (std::string line; std::getline(in, line);) {
     ++number;
-    const std::string told = line.substr(0, line.find('#'));
-    if (told.find_first_not_of(" \t") == std::string::npos) continue;
+    const std::string command = line.substr(0, line.find('#'));
+    if (command.find_first_not_of(" \t") == std::string::npos) continue;
     constexpr std::string_view kStart = "scenario ";
-    if (told.starts_with(kStart)) {
-      scenarios.push_back({told.substr(kStart.size()), {}});
+    if (command.starts_with(kStart)) {
+      scenarios.push_back({command.substr(kStart.size()), {}});
     } else if (!scenarios.empty()) {
-      scenarios.back().lines.emplace_back(number, told);
+      scenarios.back().lines.emplace_back(number, command);
     }
   }
   return scenarios;
 }
 
 std::string run_scenario(const Scenario& scenario) {
-  Story story;
+  Interpreter interpreter;
   for (const auto& [number, line] : scenario.lines) {
-    const std::string wrong = story.run(line);
-    if (!wrong.empty()) return absl::StrCat("line ", number, ": ", line, ": ", wrong);
+    const std::string error = interpreter.run(line);
+    if (!error.empty()) return absl::StrCat("line ", number, ": ", line, ": ", error);
   }
   return {};
 }

@@ -87,11 +87,10 @@ int run(int argc, char** argv) {
     const std::string_view argument = argv[i];
     const char* value = i + 1 < argc ? argv[i + 1] : "";
     if (argument == "--help") return std::fputs(kHelp, stdout) < 0;
-    const bool valid =
-        (argument == "--starts" && absl::SimpleAtoi(value, &options.starts)) ||
-        (argument == "--seeds-max" && absl::SimpleAtoi(value, &options.seeds_max)) ||
-        (argument == "--mutant" && absl::SimpleAtoi(value, &options.mutant)) ||
-        (argument == "--jobs" && absl::SimpleAtoi(value, &options.jobs));
+    const bool valid = (argument == "--starts" && absl::SimpleAtoi(value, &options.starts)) ||
+                       (argument == "--seeds-max" && absl::SimpleAtoi(value, &options.seeds_max)) ||
+                       (argument == "--mutant" && absl::SimpleAtoi(value, &options.mutant)) ||
+                       (argument == "--jobs" && absl::SimpleAtoi(value, &options.jobs));
     if (!valid || options.starts == 0 || options.jobs == 0) {
       std::fprintf(stderr, "raft_sim_mutants: %s %s: invalid argument\n%s", argv[i], value, kHelp);
       return 2;

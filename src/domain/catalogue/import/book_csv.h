@@ -36,8 +36,8 @@ inline constexpr size_t kColumnKinds = 13;
 struct BookRow {
   Book book;
   std::optional<int64_t> stock;  // Copies counted on the shelf; nullopt if the row has no count.
-  std::string cover_url;  // URL of the cover image; empty if the row has none.
-  bool by_isbn = false;  // The file has no id column; match the book by ISBN.
+  std::string cover_url;         // URL of the cover image; empty if the row has none.
+  bool by_isbn = false;          // The file has no id column; match the book by ISBN.
 };
 
 // A validation error of one row, worded for the bookseller.
@@ -49,13 +49,13 @@ struct BadRow {
 // Converts the records of a bookseller's CSV file to books, for import_csv(). Columns are
 // identified by header name or a common alias, in any order and case, and most are optional.
 // Immutable after construction. Thread-safe.
-class BookTable {
+class BookCsvParser {
  public:
   // Creates a parser from the header record `names`. `currency` (ISO 4217, or empty) is the default
   // for rows that do not specify one. Returns an error message if a required column is missing or
   // two columns are duplicates.
-  static std::variant<BookTable, std::string> read_header(std::span<const std::string> names,
-                                                          std::string currency = "");
+  static std::variant<BookCsvParser, std::string> read_header(std::span<const std::string> names,
+                                                              std::string currency = "");
 
   // Normalizes and validates one record. Items of list fields are separated by ';'. Returns the
   // error of the first invalid column, if any.
@@ -63,7 +63,7 @@ class BookTable {
 
   // Returns a label for the row in error reports: its title, else its ISBN, else its id. Returns an
   // empty string if it has none of them.
-  std::string name_of(std::span<const std::string> fields) const;
+  std::string row_label(std::span<const std::string> fields) const;
 
   // Returns the header names of the unrecognized or redundant columns.
   const std::vector<std::string>& ignored() const { return ignored_; }
@@ -72,13 +72,13 @@ class BookTable {
   static std::string describe_names();
 
  private:
-  BookTable() { places_.fill(kNowhere); }
-  bool has(Column column) const { return places_[static_cast<size_t>(column)] != kNowhere; }
-  std::string missing() const;
+  BookCsvParser() { positions_.fill(kAbsent); }
+  bool has(Column column) const { return positions_[static_cast<size_t>(column)] != kAbsent; }
+  std::string missing_columns() const;
 
-  static constexpr size_t kNowhere = static_cast<size_t>(-1);
-  std::array<size_t, kColumnKinds> places_;  // Field index of each column, or kAbsent.
-  size_t width_ = 0;
+  static constexpr size_t kAbsent = static_cast<size_t>(-1);
+  std::array<size_t, kColumnKinds> positions_;  // Field index of each column, or kAbsent.
+  size_t field_count_ = 0;
   std::string currency_;
   std::vector<std::string> ignored_;
 };

@@ -24,7 +24,7 @@ constexpr int64_t kStockMax = 1'000'000'000;
 constexpr size_t kUrlBytesMax = 2'000;
 
 // Removes the wrappers that force a spreadsheet to treat a number as text: ="0123" and '0123.
-std::string undress(std::string_view text) {
+std::string strip_text_marker(std::string_view text) {
   std::string code = base::clean_code(text);
   if (code.size() >= 3 && code.starts_with("=\"") && code.ends_with('"'))
     code = base::clean_code(std::string_view(code).substr(2, code.size() - 3));
@@ -34,11 +34,11 @@ std::string undress(std::string_view text) {
 
 // Parses an integer in [min, max]. Accepts zero decimals ("7.0", "7,00"), which some programs add.
 std::optional<int64_t> whole_number(const std::string& field, int64_t min, int64_t max) {
-  const std::string code = undress(field);
+  const std::string code = strip_text_marker(field);
   std::string_view text = code;
-  for (const std::string_view nothing : {".0", ".00", ",0", ",00"}) {
-    if (!text.ends_with(nothing) || text.size() == nothing.size()) continue;
-    text.remove_suffix(nothing.size());
+  for (const std::string_view zero_decimals : {".0", ".00", ",0", ",00"}) {
+    if (!text.ends_with(zero_decimals) || text.size() == zero_decimals.size()) continue;
+    text.remove_suffix(zero_decimals.size());
     break;
   }
   int64_t value = 0;
@@ -49,16 +49,16 @@ std::optional<int64_t> whole_number(const std::string& field, int64_t min, int64
 }
 
 // Returns true if `code` is empty or a common placeholder for a missing value, such as "n/a".
-bool says_nothing(const std::string& code) {
-  std::string plain;
-  for (const char c : code) plain += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
+bool is_missing_value(const std::string& code) {
+  std::string lower;
+  for (const char c : code) lower += c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   for (const std::string_view word : {"", "-", "--", "?", "n/a", "#n/a", "na", "none", "null"})
-    if (plain == word) return true;
+    if (lower == word) return true;
   return false;
 }
 
 // Extracts the year from text with exactly one group of four digits, e.g. "c2001" or "01.03.2001".
-std::optional<int64_t> year_within(const std::string& text) {
+std::optional<int64_t> extract_year(const std::string& text) {
   const bool decimal =
       text.find_first_not_of("0123456789.,") == std::string::npos &&
       std::count_if(text.begin(), text.end(), [](char c) { return c == '.' || c == ','; }) == 1;
@@ -77,7 +77,7 @@ std::optional<int64_t> year_within(const std::string& text) {
 }
 
 // Returns true for scientific notation ("9.78E+12"), in which a spreadsheet has dropped digits.
-bool is_rounded(std::string_view text) {
+bool is_scientific_notation(std::string_view text) {
   const size_t e = text.find_first_of("eE");
   if (e == std::string_view::npos || e == 0 || e + 1 >= text.size()) return false;
   return text.substr(0, e).find_first_not_of("0123456789.,") == std::string_view::npos &&
@@ -120,15 +120,16 @@ std::string clean_paragraphs(std::string_view text) {
 }
 
 std::string set_id(const std::string& text, BookRow& row) {
-  row.book.id = undress(text);
-  if (is_rounded(row.book.id)) return "a spreadsheet rounded this number to " + row.book.id;
+  row.book.id = strip_text_marker(text);
+  if (is_scientific_notation(row.book.id))
+    return "a spreadsheet rounded this number to " + row.book.id;
   return base::valid_book_id(row.book.id) ? "" : "is 1 to 64 characters of A-Z a-z 0-9 _ . -";
 }
 
 std::string set_isbn13(const std::string& text, BookRow& row) {
-  const std::string code = undress(text);
-  if (says_nothing(code)) return "";
-  if (is_rounded(code)) {
+  const std::string code = strip_text_marker(text);
+  if (is_missing_value(code)) return "";
+  if (is_scientific_notation(code)) {
     return "a spreadsheet rounded this number to " + code +
            "; format the column as text and export again";
   }
@@ -166,7 +167,7 @@ bool has_abbreviation(const std::string& name) {
 // ends in an initial ("García Márquez, Gabriel", "Le Guin, Ursula K."). Leaves unchanged any text
 // that could be two people, and names with a suffix or abbreviation ("Davis, Jr.", "Verlag,
 // Hrsg.").
-std::string in_speaking_order(const std::string& name) {
+std::string given_name_first(const std::string& name) {
   const size_t comma = name.find(", ");
   if (comma == std::string::npos || comma == 0 || name.find(',', comma + 1) != std::string::npos)
     return name;
@@ -182,19 +183,19 @@ std::string in_speaking_order(const std::string& name) {
 
 // Splits "Goscinny, René / Uderzo, Albert" or "Neil Gaiman & Terry Pratchett" into authors,
 // provided that every part has at least two words.
-std::vector<std::string> people_of(const std::string& item) {
-  for (const std::string_view between : {" / ", "/", " & ", " und ", " and ", " et "}) {
-    if (item.find(between) == std::string::npos) continue;
+std::vector<std::string> split_authors(const std::string& item) {
+  for (const std::string_view separator : {" / ", "/", " & ", " und ", " and ", " et "}) {
+    if (item.find(separator) == std::string::npos) continue;
     std::vector<std::string> people;
     for (size_t at = 0; at <= item.size();) {
-      const size_t end = std::min(item.find(between, at), item.size());
+      const size_t end = std::min(item.find(separator, at), item.size());
       people.push_back(base::clean_text(std::string_view(item).substr(at, end - at)));
-      at = end + between.size();
+      at = end + separator.size();
     }
-    const bool named = std::all_of(people.begin(), people.end(), [](const std::string& name) {
-      return name.find(' ') != std::string::npos;
-    });
-    if (named) return people;
+    const bool all_full_names =
+        std::all_of(people.begin(), people.end(),
+                    [](const std::string& name) { return name.find(' ') != std::string::npos; });
+    if (all_full_names) return people;
   }
   return {item};
 }
@@ -204,8 +205,8 @@ std::string set_authors(const std::string& text, BookRow& row) {
   if (!list) return "is at most 50 names, separated by ';'";
   row.book.authors.clear();
   for (const std::string& item : *list)
-    for (const std::string& name : people_of(item))
-      row.book.authors.push_back(in_speaking_order(name));
+    for (const std::string& name : split_authors(item))
+      row.book.authors.push_back(given_name_first(name));
   if (row.book.authors.size() > kListItemsMax) return "is at most 50 names, separated by ';'";
   return "";
 }
@@ -218,18 +219,18 @@ std::string set_subjects(const std::string& text, BookRow& row) {
 }
 
 std::string set_year(const std::string& text, BookRow& row) {
-  const std::string code = undress(text);
-  if (says_nothing(code) || code == "0") return "";  // There is no year 0.
+  const std::string code = strip_text_marker(text);
+  if (is_missing_value(code) || code == "0") return "";  // There is no year 0.
   if (code.size() == 2 && whole_number(code, 0, 99)) return "is a year with four digits";
   auto year = whole_number(code, -4000, 2200);
-  if (!year) year = year_within(code);
+  if (!year) year = extract_year(code);
   if (!year) return "is a whole number from -4000 to 2200, or empty";
   row.book.year = static_cast<int32_t>(*year);
   return "";
 }
 
 std::string set_language(const std::string& text, BookRow& row) {
-  if (says_nothing(base::clean_code(text))) return "";
+  if (is_missing_value(base::clean_code(text))) return "";
   const auto code = language_code(text);
   if (!code) return "is a language such as en, eng or English";
   row.book.language = *code;
@@ -250,25 +251,25 @@ std::string set_currency(const std::string& text, BookRow& row) {
 }
 
 std::string set_price_minor(const std::string& text, BookRow& row) {
-  if (says_nothing(base::clean_code(text))) return "";
+  if (is_missing_value(base::clean_code(text))) return "";
   const auto price = whole_number(text, 1, kPriceMinorMax);
   row.book.price.minor = price.value_or(0);
   return price ? "" : "is a whole number of minor units from 1 to 100000000 (1250 for 12.50)";
 }
 
 std::string set_price(const std::string& text, BookRow& row) {
-  if (says_nothing(base::clean_code(text))) return "";
+  if (is_missing_value(base::clean_code(text))) return "";
   auto price = read_price(text, row.book.price.currency);
-  if (auto* wrong = std::get_if<std::string>(&price)) return std::move(*wrong);
+  if (auto* error = std::get_if<std::string>(&price)) return std::move(*error);
   row.book.price = std::get<base::Money>(std::move(price));
-  const bool possible = row.book.price.minor >= 1 && row.book.price.minor <= kPriceMinorMax;
-  if (possible) return "";
+  const bool in_range = row.book.price.minor >= 1 && row.book.price.minor <= kPriceMinorMax;
+  if (in_range) return "";
   return "is more than 0 and at most " +
          base::format_money({row.book.price.currency, kPriceMinorMax});
 }
 
 std::string set_stock(const std::string& text, BookRow& row) {
-  if (says_nothing(base::clean_code(text))) return "";
+  if (is_missing_value(base::clean_code(text))) return "";
   row.stock = whole_number(text, 0, kStockMax);
   return row.stock ? "" : "is a whole number of copies from 0 to 1000000000, or empty";
 }
@@ -277,9 +278,9 @@ std::string set_stock(const std::string& text, BookRow& row) {
 // book.
 std::string set_cover(const std::string& text, BookRow& row) {
   const std::string url = base::clean_code(text);
-  if (says_nothing(url)) return "";
-  const bool web = url.starts_with("https://") || url.starts_with("http://");
-  if (!web || url.size() > kUrlBytesMax || url.find(' ') != std::string::npos)
+  if (is_missing_value(url)) return "";
+  const bool is_http = url.starts_with("https://") || url.starts_with("http://");
+  if (!is_http || url.size() > kUrlBytesMax || url.find(' ') != std::string::npos)
     return "must be a URL that starts with https:// or http://, or empty";
   row.cover_url = url;
   return "";
@@ -288,18 +289,18 @@ std::string set_cover(const std::string& text, BookRow& row) {
 }  // namespace
 
 std::string read_field(Column column, const std::string& text, BookRow& row) {
-  using Rule = std::string (*)(const std::string&, BookRow&);
-  static constexpr Rule kRules[] = {set_id,       set_isbn13,      set_title,    set_authors,
-                                    set_year,     set_language,    set_subjects, set_description,
-                                    set_currency, set_price_minor, set_price,    set_stock,
-                                    set_cover};
-  static_assert(std::size(kRules) == kColumnKinds);
+  using FieldSetter = std::string (*)(const std::string&, BookRow&);
+  static constexpr FieldSetter kSetters[] = {
+      set_id,       set_isbn13,   set_title,       set_authors,  set_year,
+      set_language, set_subjects, set_description, set_currency, set_price_minor,
+      set_price,    set_stock,    set_cover};
+  static_assert(std::size(kSetters) == kColumnKinds);
   // Allows tabs and line breaks, which are normalized later, but no other control characters.
   std::string visible = text;
   std::replace_if(
       visible.begin(), visible.end(), [](char c) { return c >= '\t' && c <= '\r'; }, ' ');
   if (!printable(visible)) return "contains control characters or invalid UTF-8";
-  return kRules[static_cast<size_t>(column)](text, row);
+  return kSetters[static_cast<size_t>(column)](text, row);
 }
 
 }  // namespace bookstore::catalogue

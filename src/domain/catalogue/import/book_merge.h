@@ -9,11 +9,11 @@
 namespace bookstore::catalogue {
 
 // Fills the fields that `row` does not provide from `existing`, and gives the row the existing id.
-void complete(BookRow& row, const Book& known);
+void merge_existing(BookRow& row, const Book& existing);
 
 // Returns the fields that a new book requires but `row` lacks, e.g. "title, price", or an empty
 // string if there are none.
-std::string lacking(const BookRow& row);
+std::string missing_required_fields(const BookRow& row);
 
 // Describes the differences for a dry-run report, e.g. "price EUR 9.45 → EUR 945.00, authors Lewis
 // Carroll → none". Returns an empty string if there are none.

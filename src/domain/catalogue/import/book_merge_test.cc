@@ -12,7 +12,7 @@ Book atlas() {
 
 TEST(BookMerge, EmptyFieldsKeepExistingValues) {
   BookRow row{.book = {.id = "9780306406157", .language = "und"}, .stock = 3};
-  complete(row, atlas());
+  merge_existing(row, atlas());
   EXPECT_EQ(row.book, atlas());
   EXPECT_EQ(describe_changes(atlas(), row.book), "");
 }
@@ -21,16 +21,16 @@ TEST(BookMerge, RowValuesOverrideExistingValues) {
   BookRow row{
       .book = {
           .id = "b-1", .authors = {"Ivo Brandt"}, .language = "und", .price = {"EUR", 94'500}}};
-  complete(row, atlas());
+  merge_existing(row, atlas());
   EXPECT_EQ(row.book.title, "The Atlas");
   EXPECT_EQ(describe_changes(atlas(), row.book),
             "price EUR 9.45 → EUR 945.00, authors Mara Lind → Ivo Brandt");
 }
 
 TEST(BookMerge, NewBookRequiresTitleAndPrice) {
-  EXPECT_EQ(lacking({}), "title, price");
-  EXPECT_EQ(lacking({.book = atlas()}), "");
-  EXPECT_EQ(lacking({.book = {.title = "A"}}), "price");
+  EXPECT_EQ(missing_required_fields({}), "title, price");
+  EXPECT_EQ(missing_required_fields({.book = atlas()}), "");
+  EXPECT_EQ(missing_required_fields({.book = {.title = "A"}}), "price");
 }
 
 }  // namespace

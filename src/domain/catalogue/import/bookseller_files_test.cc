@@ -15,8 +15,8 @@ namespace bookstore::catalogue {
 namespace {
 
 using catalogue::Book;
+using catalogue::BookCsvParser;
 using catalogue::BookRow;
-using catalogue::BookTable;
 using Fields = std::vector<std::string>;
 
 std::vector<BookRow> read(const std::string& bytes) {
@@ -24,33 +24,41 @@ std::vector<BookRow> read(const std::string& bytes) {
   CsvReader reader(decoded.text, find_delimiter(decoded.text));
   CsvRecord record;
   RC_ASSERT(reader.next(record));
-  const auto table = BookTable::read_header(record.fields);
-  RC_ASSERT(std::holds_alternative<BookTable>(table));
+  const auto contents = BookCsvParser::read_header(record.fields);
+  RC_ASSERT(std::holds_alternative<BookCsvParser>(contents));
   std::vector<BookRow> rows;
   while (reader.next(record)) {
     RC_ASSERT(record.error.empty());
-    auto row = std::get<BookTable>(table).read(record.fields);
+    auto row = std::get<BookCsvParser>(contents).read(record.fields);
     if (const auto* bad = std::get_if<catalogue::BadRow>(&row)) RC_FAIL(bad->column + bad->reason);
     rows.push_back(std::get<BookRow>(std::move(row)));
   }
   return rows;
 }
 
-enum class Encoding { kUtf8, kUtf8Marked, kLittle, kLittleMarked, kBig, kBigMarked, kWindows1252 };
+enum class Encoding {
+  kUtf8,
+  kUtf8WithBom,
+  kUtf16Le,
+  kUtf16LeWithBom,
+  kUtf16Be,
+  kUtf16BeWithBom,
+  kWindows1252
+};
 
 // Supports only the characters used below, which each fit in one UTF-16 code unit and one
 // Windows-1252 byte.
 std::string encode(const std::string& utf8, Encoding encoding) {
   if (encoding == Encoding::kUtf8) return utf8;
-  if (encoding == Encoding::kUtf8Marked) return "\xEF\xBB\xBF" + utf8;
+  if (encoding == Encoding::kUtf8WithBom) return "\xEF\xBB\xBF" + utf8;
   std::string bytes;
-  const bool big = encoding == Encoding::kBig || encoding == Encoding::kBigMarked;
+  const bool big = encoding == Encoding::kUtf16Be || encoding == Encoding::kUtf16BeWithBom;
   const auto unit = [&](unsigned code) {
     if (encoding == Encoding::kWindows1252) return bytes.push_back(static_cast<char>(code));
     const char high = static_cast<char>(code >> 8), low = static_cast<char>(code & 0xFF);
     bytes += big ? std::string{high, low} : std::string{low, high};
   };
-  if (encoding == Encoding::kLittleMarked || encoding == Encoding::kBigMarked) unit(0xFEFF);
+  if (encoding == Encoding::kUtf16LeWithBom || encoding == Encoding::kUtf16BeWithBom) unit(0xFEFF);
   for (const char32_t code : base::utf8::decode(utf8)) unit(code);
   return bytes;
 }
@@ -71,12 +79,12 @@ std::string words() {
 }
 
 RC_GTEST_PROP(BooksellerFiles, AllDelimitersEncodingsAndLineEndingsYieldSameBooks, ()) {
-  std::vector<Fields> table = {
+  std::vector<Fields> contents = {
       {"id", "title", "authors", "description", "price", "currency", "qty"}};
   const int books = *rc::gen::inRange(1, 6);
   for (int i = 0; i < books; ++i)
-    table.push_back({"b" + std::to_string(i), words(), "Émile Zola;José Rizal",
-                     words() + "\n\n" + words(), "12,50", "EUR", std::to_string(i)});
+    contents.push_back({"b" + std::to_string(i), words(), "Émile Zola;José Rizal",
+                        words() + "\n\n" + words(), "12,50", "EUR", std::to_string(i)});
   // Shuffles the columns.
   std::vector<size_t> order = {0, 1, 2, 3, 4, 5, 6};
   const auto shuffles = *rc::gen::container<std::vector<size_t>>(7, rc::gen::inRange<size_t>(0, 7));
@@ -84,7 +92,7 @@ RC_GTEST_PROP(BooksellerFiles, AllDelimitersEncodingsAndLineEndingsYieldSameBook
 
   const auto write = [&](char delimiter, const std::string& line_end, bool ordered) {
     std::string text;
-    for (const Fields& fields : table) {
+    for (const Fields& fields : contents) {
       for (size_t i = 0; i < fields.size(); ++i) {
         std::string field = fields[ordered ? i : order[i]];
         for (size_t at = 0; (at = field.find('\n', at)) != std::string::npos; at += line_end.size())

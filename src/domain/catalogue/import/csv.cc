@@ -56,7 +56,7 @@ void CsvReader::read_record(CsvRecord& record) {
 
 std::string CsvReader::read_field(std::string& error) {
   const size_t begin = after_blanks();
-  if (begin >= text_.size() || text_[begin] != '"') return read_plain();
+  if (begin >= text_.size() || text_[begin] != '"') return read_unquoted();
   position_ = begin;
   return read_quoted(error);
 }
@@ -88,7 +88,7 @@ std::string CsvReader::read_quoted(std::string& error) {
   return field;
 }
 
-std::string CsvReader::read_plain() {
+std::string CsvReader::read_unquoted() {
   const size_t start = position_;
   while (position_ < text_.size() && text_[position_] != delimiter_ && !at_line_end()) ++position_;
   return std::string(text_.substr(start, position_ - start));

@@ -37,7 +37,7 @@ class CsvReader {
   void read_record(CsvRecord& record);
   std::string read_field(std::string& error);
   std::string read_quoted(std::string& error);
-  std::string read_plain();
+  std::string read_unquoted();
   bool at_line_end() const;
   size_t after_blanks() const;
   void end_line();

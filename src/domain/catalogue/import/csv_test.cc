@@ -28,10 +28,10 @@ std::string quoted(const std::string& field) {
 
 using Fields = std::vector<std::string>;
 
-RC_GTEST_PROP(Csv, QuotedFieldsRoundTrip, (const std::vector<Fields>& table)) {
+RC_GTEST_PROP(Csv, QuotedFieldsRoundTrip, (const std::vector<Fields>& contents)) {
   std::string text;
   std::vector<Fields> written;
-  for (const Fields& fields : table) {
+  for (const Fields& fields : contents) {
     if (fields.empty()) continue;
     written.push_back(fields);
     for (size_t i = 0; i < fields.size(); ++i) text += (i > 0 ? "," : "") + quoted(fields[i]);

@@ -13,14 +13,14 @@ namespace {
 
 // Balances import throughput against the time that a checkout waits for a locked stock row.
 constexpr size_t kBatchRows = 100;
-constexpr base::DurationMs kBatchMs = 30'000;
-constexpr base::DurationMs kSalesMs = 120'000;
+constexpr base::DurationMs kBatchTimeoutMs = 30'000;
+constexpr base::DurationMs kSalesQueryTimeoutMs = 120'000;
 
 constexpr postgres::Statement kSoldBefore{
     "SELECT book_id, sold FROM inventory.sold_before(to_timestamp($1::bigint / 1000.0))"};
 // Queues a download if the URL changed, or if it is unchanged and downloading was abandoned without
 // an image.
-constexpr postgres::Statement kNameCovers{
+constexpr postgres::Statement kQueueCovers{
     "INSERT INTO catalogue.cover AS c (book_id, url) "
     "SELECT * FROM unnest($1::text[], $2::text[]) "
     "ON CONFLICT (book_id) DO UPDATE SET url = excluded.url, next_try_at = now(), tries = 0 "
@@ -30,22 +30,22 @@ constexpr postgres::Statement kNameCovers{
 constexpr postgres::Statement kImportStock{
     "SELECT book_id, free_before, free_after FROM inventory.import_stock("
     " $1::text[], $2::bigint[], $3::bigint[], to_timestamp($4::bigint / 1000.0), $5::boolean)"};
-constexpr int64_t kNobodyCounted = -1;
-constexpr postgres::Statement kCountedSince{
+constexpr int64_t kNoCount = -1;
+constexpr postgres::Statement kFindOutdatedCounts{
     "SELECT book_id FROM inventory.stock JOIN unnest($1::text[], $2::bigint[]) AS listed_now "
     "(book_id, number) USING (book_id) "
     "WHERE number >= 0 AND number <> listed AND counted_at > to_timestamp($3::bigint / 1000.0)"};
 
 // Counts the books whose stock count repeats the previous import but differs from their free stock.
 // Such counts are ignored so that sold copies stay sold.
-constexpr postgres::Statement kAsBefore{
+constexpr postgres::Statement kCountRepeatedCounts{
     "SELECT count(*) AS books FROM inventory.stock JOIN unnest($1::text[], $2::bigint[]) "
     "AS listed_now (book_id, number) USING (book_id) "
     "WHERE number >= 0 AND number = listed AND free <> number"};
 
 // Deletes all books except $1. Orders have their own copy of titles and prices. Stock rows are kept
 // because a book may be imported again.
-constexpr postgres::Statement kRemoveOthers{
+constexpr postgres::Statement kRemoveMissing{
     "WITH deleted AS (DELETE FROM catalogue.book b WHERE NOT EXISTS "
     " (SELECT FROM unnest($1::text[]) AS kept (id) WHERE kept.id = b.book_id) RETURNING book_id), "
     "covers AS (DELETE FROM catalogue.cover WHERE book_id IN (SELECT book_id FROM deleted)) "
@@ -57,33 +57,34 @@ constexpr postgres::Statement kRemoveOne{
     "SELECT count(*) AS removed, pg_notify('catalogue_changed', '') FROM deleted"};
 
 // Message of the sentinel error that rolls back a dry run.
-constexpr char kOnlyAsked[] = "dry run rollback";
+constexpr char kDryRunRollback[] = "dry run rollback";
 
 // Runs `work` in a transaction, which is rolled back in a dry run.
-absl::Status in_check(const ImportRule& rule, postgres::Pool& pool, base::Deadline deadline,
-                      const std::function<absl::Status(postgres::Transaction&)>& work) {
+absl::Status run_transaction(const ImportOptions& options, postgres::Pool& pool,
+                             base::Deadline deadline,
+                             const std::function<absl::Status(postgres::Transaction&)>& work) {
   const absl::Status status = postgres::in_transaction(
       pool, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         BOOKSTORE_RETURN_IF_ERROR(work(transaction));
-        return rule.check ? absl::CancelledError(kOnlyAsked) : absl::OkStatus();
+        return options.dry_run ? absl::CancelledError(kDryRunRollback) : absl::OkStatus();
       });
-  return rule.check && status.message() == kOnlyAsked ? absl::OkStatus() : status;
+  return options.dry_run && status.message() == kDryRunRollback ? absl::OkStatus() : status;
 }
 
 // Validates records, writes them in batches and accumulates the report of one import_csv() call.
 class Importer {
  public:
-  Importer(const catalogue::BookTable& table, const ImportRule& rule, postgres::Pool& pool,
-           const base::Clock& clock)
-      : table_(table), rule_(rule), pool_(pool), clock_(clock) {
-    report_.ignored = table.ignored();
+  Importer(const catalogue::BookCsvParser& parser, const ImportOptions& options,
+           postgres::Pool& pool, const base::Clock& clock)
+      : parser_(parser), options_(options), pool_(pool), clock_(clock) {
+    report_.ignored = parser.ignored();
   }
 
   absl::Status read_sales() {
-    if (!rule_.counted_at_ms) return absl::OkStatus();
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const auto rows,
-        pool_.query(kSoldBefore, {*rule_.counted_at_ms}, base::Deadline::after(clock_, kSalesMs)));
+    if (!options_.counted_at_ms) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                               pool_.query(kSoldBefore, {*options_.counted_at_ms},
+                                           base::Deadline::after(clock_, kSalesQueryTimeoutMs)));
     for (const postgres::Row row : rows) sold_before_[row.text("book_id")] = row.int64("sold");
     return absl::OkStatus();
   }
@@ -94,17 +95,17 @@ class Importer {
       return absl::OkStatus();
     }
     if (catalogue::blank(record.fields)) return absl::OkStatus();
-    auto read = table_.read(record.fields);
+    auto read = parser_.read(record.fields);
     if (const auto* bad = std::get_if<catalogue::BadRow>(&read)) {
       reject(record.line, bad->column.empty() ? bad->reason : bad->column + ": " + bad->reason,
-             table_.name_of(record.fields));
+             parser_.row_label(record.fields));
       return absl::OkStatus();
     }
     auto& row = std::get<catalogue::BookRow>(read);
     const auto [first, is_new] = lines_.try_emplace(row.book.id, record.line);
     if (!is_new) {
       reject(record.line, "id: already used in line " + std::to_string(first->second),
-             table_.name_of(record.fields));
+             parser_.row_label(record.fields));
       return absl::OkStatus();
     }
     batch_.push_back(std::move(row));
@@ -114,38 +115,42 @@ class Importer {
   absl::Status flush() {
     if (batch_.empty()) return absl::OkStatus();
     BOOKSTORE_ASSIGN_OR_RETURN(
-        ImportedBooks done,
-        import_books(batch_, rule_, pool_, base::Deadline::after(clock_, kBatchMs), sold_before_));
-    report_.inserted += done.books.inserted;
-    report_.changed += done.books.changed;
-    report_.unchanged += done.books.unchanged;
-    report_.covers += done.covers;
-    if (rule_.only) std::move(done.ids.begin(), done.ids.end(), std::back_inserter(kept_));
-    std::move(done.recounts.begin(), done.recounts.end(), std::back_inserter(report_.recounts));
-    std::move(done.changes.begin(), done.changes.end(), std::back_inserter(report_.changes));
-    report_.counted_since += done.counted_since;
-    report_.as_before += done.as_before;
-    for (RefusedBook& refused : done.refused) {
+        ImportBatchResult result,
+        import_books(batch_, options_, pool_, base::Deadline::after(clock_, kBatchTimeoutMs),
+                     sold_before_));
+    report_.inserted += result.books.inserted;
+    report_.changed += result.books.changed;
+    report_.unchanged += result.books.unchanged;
+    report_.covers += result.covers;
+    if (options_.remove_missing)
+      std::move(result.ids.begin(), result.ids.end(), std::back_inserter(imported_ids_));
+    std::move(result.recounts.begin(), result.recounts.end(), std::back_inserter(report_.recounts));
+    std::move(result.changes.begin(), result.changes.end(), std::back_inserter(report_.changes));
+    report_.outdated_counts += result.outdated_counts;
+    report_.repeated_counts += result.repeated_counts;
+    for (RejectedBook& rejected : result.rejected) {
       const auto row = std::find_if(batch_.begin(), batch_.end(), [&](const auto& each) {
-        return each.book.id == refused.book_id;
+        return each.book.id == rejected.book_id;
       });
-      reject(lines_.at(refused.book_id), std::move(refused.reason),
-             row->book.title.empty() ? refused.book_id : row->book.title);
+      reject(lines_.at(rejected.book_id), std::move(rejected.reason),
+             row->book.title.empty() ? rejected.book_id : row->book.title);
     }
-    refused_late_ += done.refused.size();
+    rejected_in_batch_ += result.rejected.size();
     batch_.clear();
     return absl::OkStatus();
   }
 
-  absl::Status remove_others() {
-    if (!rule_.only || kept_.empty() || !report_.bad.empty()) return absl::OkStatus();
-    return in_check(rule_, pool_, base::Deadline::after(clock_, kBatchMs),
-                    [this](postgres::Transaction& transaction) -> absl::Status {
-                      BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                                                 transaction.query(kRemoveOthers, {kept_}));
-                      report_.removed = rows[0].int64("removed");
-                      return absl::OkStatus();
-                    });
+  absl::Status remove_missing_books() {
+    if (!options_.remove_missing || imported_ids_.empty() || !report_.bad.empty())
+      return absl::OkStatus();
+    return run_transaction(options_, pool_, base::Deadline::after(clock_, kBatchTimeoutMs),
+                           [this](postgres::Transaction& transaction) -> absl::Status {
+                             BOOKSTORE_ASSIGN_OR_RETURN(
+                                 const auto rows,
+                                 transaction.query(kRemoveMissing, {imported_ids_}));
+                             report_.removed = rows[0].int64("removed");
+                             return absl::OkStatus();
+                           });
   }
 
   ImportReport take_report() {
@@ -153,23 +158,23 @@ class Importer {
                      [](const BadLine& a, const BadLine& b) { return a.line < b.line; });
     return std::move(report_);
   }
-  uint64_t rows() const { return lines_.size() + report_.bad.size() - refused_late_; }
+  uint64_t rows() const { return lines_.size() + report_.bad.size() - rejected_in_batch_; }
 
  private:
   void reject(size_t line, std::string reason, std::string book = "") {
     report_.bad.push_back({line, std::move(reason), std::move(book)});
   }
 
-  const catalogue::BookTable& table_;
-  const ImportRule rule_;
+  const catalogue::BookCsvParser& parser_;
+  const ImportOptions options_;
   postgres::Pool& pool_;
   const base::Clock& clock_;
   SoldBefore sold_before_;
   std::vector<catalogue::BookRow> batch_;
   ImportReport report_;
   std::unordered_map<std::string, size_t> lines_;  // Line on which each id first appeared.
-  size_t refused_late_ = 0;  // Rows counted in both `lines_` and `report_.bad`.
-  std::vector<std::string> kept_;  // Imported ids, for remove_missing.
+  size_t rejected_in_batch_ = 0;           // Rows counted in both `lines_` and `report_.bad`.
+  std::vector<std::string> imported_ids_;  // Imported ids, for remove_missing.
 };
 
 // Extrapolates the total number of rows from the bytes read so far. Exact at the end of the file.
@@ -178,7 +183,8 @@ uint64_t estimate_rows(uint64_t rows, size_t position, size_t size) {
   return std::max<uint64_t>(rows + 1, rows * size / position);
 }
 
-absl::StatusOr<catalogue::BookTable> read_header(CsvReader& reader, const std::string& currency) {
+absl::StatusOr<catalogue::BookCsvParser> read_header(CsvReader& reader,
+                                                     const std::string& currency) {
   CsvRecord header;
   if (!reader.next(header)) return absl::InvalidArgumentError("the file is empty");
   // Skips the "sep=;" line with which spreadsheets declare the delimiter.
@@ -186,51 +192,57 @@ absl::StatusOr<catalogue::BookTable> read_header(CsvReader& reader, const std::s
     return absl::InvalidArgumentError("the file is empty");
   if (!header.error.empty())
     return absl::InvalidArgumentError("line " + std::to_string(header.line) + ": " + header.error);
-  auto table = catalogue::BookTable::read_header(header.fields, currency);
-  if (const auto* wrong = std::get_if<std::string>(&table))
-    return absl::InvalidArgumentError(*wrong);
-  return std::get<catalogue::BookTable>(std::move(table));
+  auto parser = catalogue::BookCsvParser::read_header(header.fields, currency);
+  if (const auto* error = std::get_if<std::string>(&parser))
+    return absl::InvalidArgumentError(*error);
+  return std::get<catalogue::BookCsvParser>(std::move(parser));
 }
 
 // Replaces `counts[i]` with kNoCount for each book that has a more recent count than this file.
 // Returns the number of such books.
-absl::StatusOr<size_t> keep_newer_counts(postgres::Transaction& transaction, const ImportRule& rule,
-                                         const std::vector<std::string>& ids,
-                                         std::vector<int64_t>& numbers) {
-  if (!rule.counted_at_ms || rule.recount) return 0;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto newer,
-                             transaction.query(kCountedSince, {ids, numbers, *rule.counted_at_ms}));
-  std::set<std::string> kept;
-  for (const postgres::Row row : newer) kept.insert(row.text("book_id"));
+absl::StatusOr<size_t> drop_outdated_counts(postgres::Transaction& transaction,
+                                            const ImportOptions& options,
+                                            const std::vector<std::string>& ids,
+                                            std::vector<int64_t>& counts) {
+  if (!options.counted_at_ms || options.recount) return 0;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto newer,
+      transaction.query(kFindOutdatedCounts, {ids, counts, *options.counted_at_ms}));
+  std::set<std::string> outdated;
+  for (const postgres::Row row : newer) outdated.insert(row.text("book_id"));
   for (size_t i = 0; i < ids.size(); ++i) {
-    if (kept.contains(ids[i])) numbers[i] = kNobodyCounted;
+    if (outdated.contains(ids[i])) counts[i] = kNoCount;
   }
-  return kept.size();
+  return outdated.size();
 }
 
 absl::StatusOr<std::vector<Recount>> import_stock(postgres::Transaction& transaction,
                                                   std::span<const catalogue::BookRow> rows,
-                                                  const ImportRule& rule,
+                                                  const ImportOptions& options,
                                                   const SoldBefore& sold_before,
-                                                  size_t& counted_since, size_t& as_before) {
+                                                  size_t& outdated_counts,
+                                                  size_t& repeated_counts) {
   std::vector<std::string> ids;
-  std::vector<int64_t> numbers, sold;
+  std::vector<int64_t> counts, sold;
   for (const catalogue::BookRow& row : rows) {
     ids.push_back(row.book.id);
-    numbers.push_back(row.stock.value_or(kNobodyCounted));
+    counts.push_back(row.stock.value_or(kNoCount));
     const auto found = sold_before.find(row.book.id);
     sold.push_back(found == sold_before.end() ? 0 : found->second);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(counted_since, keep_newer_counts(transaction, rule, ids, numbers));
-  if (!rule.recount) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto same, transaction.query(kAsBefore, {ids, numbers}));
-    as_before = static_cast<size_t>(same[0].int64("books"));
+  BOOKSTORE_ASSIGN_OR_RETURN(outdated_counts,
+                             drop_outdated_counts(transaction, options, ids, counts));
+  if (!options.recount) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto matching,
+                               transaction.query(kCountRepeatedCounts, {ids, counts}));
+    repeated_counts = static_cast<size_t>(matching[0].int64("books"));
   }
   postgres::Param before = std::nullopt;
-  if (rule.counted_at_ms) before = sold;
+  if (options.counted_at_ms) before = sold;
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto counted,
-      transaction.query(kImportStock, {ids, numbers, before, rule.counted_at_ms, rule.recount}));
+      transaction.query(kImportStock,
+                        {ids, counts, before, options.counted_at_ms, options.recount}));
   std::vector<Recount> recounts;
   for (const postgres::Row row : counted) {
     if (const auto free_before = row.maybe_int64("free_before"))
@@ -241,8 +253,8 @@ absl::StatusOr<std::vector<Recount>> import_stock(postgres::Transaction& transac
 
 // Queues cover URLs for the background fetcher (src/domain/covers) and returns how many were
 // queued. A book shows a placeholder cover until its image has been downloaded.
-absl::StatusOr<size_t> name_covers(postgres::Transaction& transaction,
-                                   std::span<const catalogue::BookRow> rows) {
+absl::StatusOr<size_t> queue_covers(postgres::Transaction& transaction,
+                                    std::span<const catalogue::BookRow> rows) {
   std::vector<std::string> ids, urls;
   for (const catalogue::BookRow& row : rows) {
     if (row.cover_url.empty()) continue;
@@ -250,87 +262,94 @@ absl::StatusOr<size_t> name_covers(postgres::Transaction& transaction,
     urls.push_back(row.cover_url);
   }
   if (ids.empty()) return 0;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto named, transaction.query(kNameCovers, {ids, urls}));
-  return named.rows();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto queued, transaction.query(kQueueCovers, {ids, urls}));
+  return queued.rows();
 }
 
 // Merges `rows` with the existing books and returns the accepted rows. Adds a row to
 // `result.rejected` if its ISBN is ambiguous, it lacks a required field, or it duplicates another.
-std::vector<catalogue::BookRow> complete_rows(std::span<const catalogue::BookRow> rows,
-                                              const std::vector<catalogue::Book>& known,
-                                              bool tell_changes, ImportedBooks& done) {
+std::vector<catalogue::BookRow> merge_rows(std::span<const catalogue::BookRow> rows,
+                                           const std::vector<catalogue::Book>& existing,
+                                           bool report_changes, ImportBatchResult& result) {
   std::unordered_map<std::string, const catalogue::Book*> by_id;
   std::unordered_map<std::string, std::vector<const catalogue::Book*>> by_isbn;
-  for (const catalogue::Book& book : known) {
+  for (const catalogue::Book& book : existing) {
     by_id.emplace(book.id, &book);
     if (book.isbn13) by_isbn[*book.isbn13].push_back(&book);
   }
-  std::set<std::string> taken;
-  std::vector<catalogue::BookRow> whole;
+  std::set<std::string> seen_ids;
+  std::vector<catalogue::BookRow> accepted;
   for (const catalogue::BookRow& given : rows) {
     catalogue::BookRow row = given;
     const auto found = by_id.find(row.book.id);
     const catalogue::Book* book = found == by_id.end() ? nullptr : found->second;
     if (book == nullptr && row.by_isbn) {
-      const auto& same = by_isbn[row.book.id];
-      if (same.size() > 1) {
-        done.refused.push_back({given.book.id, "has an ISBN shared by " + same[0]->id + " and " +
-                                                   same[1]->id + "; add an id column to choose one"});
+      const auto& matching = by_isbn[row.book.id];
+      if (matching.size() > 1) {
+        result.rejected.push_back({given.book.id, "has an ISBN shared by " + matching[0]->id +
+                                                      " and " + matching[1]->id +
+                                                      "; add an id column to choose one"});
         continue;
       }
-      if (!same.empty()) book = same.front();
+      if (!matching.empty()) book = matching.front();
     }
-    if (book != nullptr) catalogue::complete(row, *book);
-    if (const std::string lacks = catalogue::lacking(row); !lacks.empty()) {
-      done.refused.push_back({given.book.id, "is a new book and lacks " + lacks});
+    if (book != nullptr) catalogue::merge_existing(row, *book);
+    if (const std::string missing = catalogue::missing_required_fields(row); !missing.empty()) {
+      result.rejected.push_back({given.book.id, "is a new book and lacks " + missing});
       continue;
     }
-    if (!taken.insert(row.book.id).second) {
-      done.refused.push_back({given.book.id, "refers to the same book as another line (id " + row.book.id + ")"});
+    if (!seen_ids.insert(row.book.id).second) {
+      result.rejected.push_back(
+          {given.book.id, "refers to the same book as another line (id " + row.book.id + ")"});
       continue;
     }
-    if (tell_changes && book != nullptr) {
+    if (report_changes && book != nullptr) {
       const std::string changes = catalogue::describe_changes(*book, row.book);
-      if (!changes.empty()) done.changes.push_back(row.book.id + ": " + changes);
+      if (!changes.empty()) result.changes.push_back(row.book.id + ": " + changes);
     }
-    whole.push_back(std::move(row));
+    accepted.push_back(std::move(row));
   }
-  return whole;
+  return accepted;
 }
 
-absl::Status import_in(postgres::Transaction& transaction, std::span<const catalogue::BookRow> rows,
-                       const ImportRule& rule, const SoldBefore& sold_before, ImportedBooks& done) {
-  done = {};
+absl::Status import_batch(postgres::Transaction& transaction,
+                          std::span<const catalogue::BookRow> rows, const ImportOptions& options,
+                          const SoldBefore& sold_before, ImportBatchResult& result) {
+  result = {};
   std::vector<std::string> ids, isbns;
   for (const catalogue::BookRow& row : rows) {
     ids.push_back(row.book.id);
     if (row.by_isbn) isbns.push_back(row.book.id);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto known, catalogue::Store::known(transaction, ids, isbns));
-  const auto whole = complete_rows(rows, known, rule.check, done);
-  if (whole.empty()) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto existing,
+                             catalogue::Store::find_for_import(transaction, ids, isbns));
+  const auto accepted = merge_rows(rows, existing, options.dry_run, result);
+  if (accepted.empty()) return absl::OkStatus();
   std::vector<catalogue::Book> books;
-  for (const catalogue::BookRow& row : whole) {
+  for (const catalogue::BookRow& row : accepted) {
     books.push_back(row.book);
-    done.ids.push_back(row.book.id);
+    result.ids.push_back(row.book.id);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(done.books, catalogue::Store::upsert(transaction, books));
-  BOOKSTORE_ASSIGN_OR_RETURN(done.recounts, import_stock(transaction, whole, rule, sold_before,
-                                                         done.counted_since, done.as_before));
-  BOOKSTORE_ASSIGN_OR_RETURN(done.covers, name_covers(transaction, whole));
+  BOOKSTORE_ASSIGN_OR_RETURN(result.books, catalogue::Store::upsert(transaction, books));
+  BOOKSTORE_ASSIGN_OR_RETURN(result.recounts,
+                             import_stock(transaction, accepted, options, sold_before,
+                                          result.outdated_counts, result.repeated_counts));
+  BOOKSTORE_ASSIGN_OR_RETURN(result.covers, queue_covers(transaction, accepted));
   return absl::OkStatus();
 }
 
 }  // namespace
 
-absl::StatusOr<ImportedBooks> import_books(std::span<const catalogue::BookRow> rows,
-                                           const ImportRule& rule, postgres::Pool& pool,
-                                           base::Deadline deadline, const SoldBefore& sold_before) {
-  ImportedBooks done;
-  BOOKSTORE_RETURN_IF_ERROR(in_check(rule, pool, deadline, [&](postgres::Transaction& transaction) {
-    return import_in(transaction, rows, rule, sold_before, done);
-  }));
-  return done;
+absl::StatusOr<ImportBatchResult> import_books(std::span<const catalogue::BookRow> rows,
+                                               const ImportOptions& options, postgres::Pool& pool,
+                                               base::Deadline deadline,
+                                               const SoldBefore& sold_before) {
+  ImportBatchResult result;
+  BOOKSTORE_RETURN_IF_ERROR(
+      run_transaction(options, pool, deadline, [&](postgres::Transaction& transaction) {
+        return import_batch(transaction, rows, options, sold_before, result);
+      }));
+  return result;
 }
 
 absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& pool,
@@ -342,10 +361,11 @@ absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& poo
 absl::StatusOr<ImportReport> import_csv(std::string_view text, postgres::Pool& pool,
                                         const base::Clock& clock,
                                         const std::function<void(const base::Progress&)>& progress,
-                                        const ImportRule& rule) {
+                                        const ImportOptions& options) {
   CsvReader reader(text, find_delimiter(text));
-  BOOKSTORE_ASSIGN_OR_RETURN(const catalogue::BookTable table, read_header(reader, rule.currency));
-  Importer importer(table, rule, pool, clock);
+  BOOKSTORE_ASSIGN_OR_RETURN(const catalogue::BookCsvParser parser,
+                             read_header(reader, options.currency));
+  Importer importer(parser, options, pool, clock);
   BOOKSTORE_RETURN_IF_ERROR(importer.read_sales());
   const base::SteadyMs started_ms = clock.steady_ms();
   for (CsvRecord record; reader.next(record);) {
@@ -355,12 +375,12 @@ absl::StatusOr<ImportReport> import_csv(std::string_view text, postgres::Pool& p
       progress({"catalogue", importer.rows(), total, clock.steady_ms() - started_ms});
   }
   BOOKSTORE_RETURN_IF_ERROR(importer.flush());
-  BOOKSTORE_RETURN_IF_ERROR(importer.remove_others());
+  BOOKSTORE_RETURN_IF_ERROR(importer.remove_missing_books());
   progress({"catalogue", importer.rows(), importer.rows(), clock.steady_ms() - started_ms});
   ImportReport report = importer.take_report();
-  if (!rule.check && report.inserted + report.changed + report.removed > 0) {
+  if (!options.dry_run && report.inserted + report.changed + report.removed > 0) {
     BOOKSTORE_RETURN_IF_ERROR(
-        catalogue::Store(pool).refresh_words(base::Deadline::after(clock, kBatchMs)));
+        catalogue::Store(pool).refresh_vocabulary(base::Deadline::after(clock, kBatchTimeoutMs)));
   }
   return report;
 }

@@ -25,7 +25,7 @@ namespace bookstore::catalogue {
 struct BadLine {
   size_t line = 0;
   std::string reason;  // For example "price_minor: …".
-  std::string book;  // Title, ISBN or id of the book, if the line has one.
+  std::string book;    // Title, ISBN or id of the book, if the line has one.
 };
 
 // The free stock of a book before and after a new count. It is negative if orders have reserved
@@ -41,57 +41,57 @@ struct ImportReport {
   int64_t inserted = 0;
   int64_t changed = 0;
   int64_t unchanged = 0;
-  size_t covers = 0;  // Cover images queued for download.
-  int64_t removed = 0;  // Books deleted by ImportOptions::remove_missing.
-  std::vector<Recount> recounts;  // Only books that already had stock.
-  size_t counted_since = 0;  // Counts ignored because the book has a more recent count.
-  size_t as_before = 0;  // Counts ignored as repeats, although free stock differs.
+  size_t covers = 0;                 // Cover images queued for download.
+  int64_t removed = 0;               // Books deleted by ImportOptions::remove_missing.
+  std::vector<Recount> recounts;     // Only books that already had stock.
+  size_t outdated_counts = 0;        // Counts ignored because the book has a more recent count.
+  size_t repeated_counts = 0;        // Counts ignored as repeats, although free stock differs.
   std::vector<std::string> changes;  // Changes that a dry run would make.
-  std::vector<BadLine> bad;  // In file order.
+  std::vector<BadLine> bad;          // In file order.
   std::vector<std::string> ignored;  // Names of the ignored columns.
 };
 
 // Options of an import. By default, a stock count is ignored if it equals the count of the book's
 // previous import, so that importing the same file again does not restore sold copies. It is also
 // ignored if the book has a more recent count.
-struct ImportRule {
+struct ImportOptions {
   // Time of the stock count; copies sold since then are subtracted. Defaults to now.
   std::optional<base::WallMs> counted_at_ms;
   bool recount = false;  // Also apply repeated and outdated counts.
-  bool check = false;  // Produce the full report, but roll back all changes.
+  bool dry_run = false;  // Produce the full report, but roll back all changes.
   // Delete all books that are not in the file. Nothing is deleted if any line was rejected, because
   // that line may describe a book that should be kept.
-  bool only = false;
+  bool remove_missing = false;
   std::string currency = {};  // Default ISO 4217 code. If empty, a price must have its own.
 };
 
 // Maps a book id to the copies sold before the stock count. Books without sales are absent.
 using SoldBefore = std::unordered_map<std::string, int64_t>;
 
-struct RefusedBook {
+struct RejectedBook {
   std::string book_id;  // The id in the row, before any matching by ISBN.
   std::string reason;
 };
 
 // The result of import_books(). See ImportReport for the fields of the same name.
-struct ImportedBooks {
+struct ImportBatchResult {
   catalogue::UpsertReport books;
   size_t covers = 0;
   std::vector<std::string> ids;  // Catalogue ids of the accepted rows.
   std::vector<Recount> recounts;
-  size_t counted_since = 0;
-  size_t as_before = 0;
+  size_t outdated_counts = 0;
+  size_t repeated_counts = 0;
   std::vector<std::string> changes;  // Dry run only: "b-1: price EUR 9.45 → EUR 945.00".
-  std::vector<RefusedBook> refused;
+  std::vector<RejectedBook> rejected;
 };
 
 // Imports one batch of rows with unique ids. Writes books and stock in one transaction, so readers
 // never see a book without stock. Empty fields keep their stored values. `sold_before` must refer
 // to `options.counted_at_ms`.
-absl::StatusOr<ImportedBooks> import_books(std::span<const catalogue::BookRow> rows,
-                                           const ImportRule& rule, postgres::Pool& pool,
-                                           base::Deadline deadline,
-                                           const SoldBefore& sold_before = {});
+absl::StatusOr<ImportBatchResult> import_books(std::span<const catalogue::BookRow> rows,
+                                               const ImportOptions& options, postgres::Pool& pool,
+                                               base::Deadline deadline,
+                                               const SoldBefore& sold_before = {});
 
 // Deletes a book and its cover from the catalogue. Returns false if it does not exist. Orders and
 // the stock row are kept, so a later import restores the book.
@@ -108,6 +108,6 @@ absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& poo
 absl::StatusOr<ImportReport> import_csv(std::string_view text, postgres::Pool& pool,
                                         const base::Clock& clock,
                                         const std::function<void(const base::Progress&)>& progress,
-                                        const ImportRule& rule = {});
+                                        const ImportOptions& options = {});
 
 }  // namespace bookstore::catalogue

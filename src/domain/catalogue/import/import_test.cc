@@ -29,36 +29,41 @@ class ImportTest : public testing::Test {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     database_ = std::make_unique<TestDatabase>();
   }
-  ImportReport load(const std::string& text, const ImportRule& rule = {}) {
+  ImportReport load(const std::string& text, const ImportOptions& rule = {}) {
     auto report = import_csv(
         text, database_->pool(), database_->clock(), [](const base::Progress&) {}, rule);
     EXPECT_TRUE(report.ok()) << report.status();
     return report.value_or(ImportReport{});
   }
-  int64_t number(const std::string& sql) {
+  int64_t query_int(const std::string& sql) {
     sql_ = sql;
     const auto result = database_->pool().query({sql_}, {}, database_->deadline());
     EXPECT_TRUE(result.ok()) << result.status();
     return result.ok() && !result->empty() ? (*result)[0].int64("n") : -1;
   }
-  int64_t free() { return number("SELECT free AS n FROM inventory.stock WHERE book_id = 'a'"); }
-  int64_t wrong() { return number("SELECT count(*) AS n FROM inventory.published_audit"); }
+  int64_t free() { return query_int("SELECT free AS n FROM inventory.stock WHERE book_id = 'a'"); }
+  int64_t audit_violations() {
+    return query_int("SELECT count(*) AS n FROM inventory.published_audit");
+  }
 
   // Reserves `quantity` copies of book "a", as the executor's prepare does. Returns the order id.
-  std::string hold(int64_t quantity) {
+  std::string reserve(int64_t quantity) {
     const std::string order = base::make_order_id(database_->clock(), random_).value;
-    EXPECT_EQ(ask(inventory::Ask::kPrepare, order, quantity), inventory::Answer::kPrepared);
+    EXPECT_EQ(call_inventory(inventory::Phase::kPrepare, order, quantity),
+              inventory::ResultCode::kPrepared);
     return order;
   }
   void sell(const std::string& order) {
-    EXPECT_EQ(ask(inventory::Ask::kCommit, order, 0), inventory::Answer::kCommitted);
+    EXPECT_EQ(call_inventory(inventory::Phase::kCommit, order, 0),
+              inventory::ResultCode::kCommitted);
   }
-  inventory::Answer ask(inventory::Ask what, const std::string& order, int64_t quantity) {
+  inventory::ResultCode call_inventory(inventory::Phase operation, const std::string& order,
+                                       int64_t quantity) {
     inventory::Store store(database_->pool(), "inventory");
-    const auto answers =
-        store.call(what, 1, {{order, {{"a", quantity}}, {}}}, database_->deadline());
-    EXPECT_TRUE(answers.ok()) << answers.status();
-    return answers.ok() ? answers->front().answer : inventory::Answer::kContradiction;
+    const auto results =
+        store.call(operation, 1, {{order, {{"a", quantity}}, {}}}, database_->deadline());
+    EXPECT_TRUE(results.ok()) << results.status();
+    return results.ok() ? results->front().code : inventory::ResultCode::kProtocolViolation;
   }
   // Returns a timestamp strictly between all earlier and all later events.
   base::WallMs now() {
@@ -77,26 +82,26 @@ TEST_F(ImportTest, ImportsBooksWithStockAndIsIdempotent) {
   const ImportReport first = load(file);
   EXPECT_EQ(first.inserted, 2);
   EXPECT_TRUE(first.recounts.empty()) << "new books are not recounts";
-  EXPECT_EQ(number("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'a'"), 7);
-  const int64_t revision = number("SELECT max(revision) AS n FROM catalogue.published_books");
+  EXPECT_EQ(query_int("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'a'"), 7);
+  const int64_t revision = query_int("SELECT max(revision) AS n FROM catalogue.published_books");
 
   const ImportReport second = load(file);
   EXPECT_EQ(second.inserted + second.changed, 0);
   EXPECT_TRUE(second.recounts.empty());
   EXPECT_EQ(second.unchanged, 2);
-  EXPECT_EQ(number("SELECT max(revision) AS n FROM catalogue.published_books"), revision);
+  EXPECT_EQ(query_int("SELECT max(revision) AS n FROM catalogue.published_books"), revision);
 }
 
 TEST_F(ImportTest, AppliesNewCountsAndIgnoresRepeatedOrOutdatedOnes) {
   load(kHeader + row("a", 940, 7));
   const base::WallMs before_the_sale = now();
-  sell(hold(2));
+  sell(reserve(2));
   const base::WallMs after_the_sale = now();
   EXPECT_EQ(free(), 5);
 
   const ImportReport same = load(kHeader + row("a", 940, 7), {.counted_at_ms = after_the_sale});
   EXPECT_EQ(free(), 5) << "a repeated count must not restore sold copies";
-  EXPECT_EQ(same.as_before, 1u) << "the repeated count is reported";
+  EXPECT_EQ(same.repeated_counts, 1u) << "the repeated count is reported";
   const ImportReport counted = load(kHeader + row("a", 940, 12), {.counted_at_ms = after_the_sale});
   EXPECT_EQ(free(), 12) << "a new count replaces the stock";
   ASSERT_EQ(counted.recounts.size(), 1u);
@@ -104,10 +109,10 @@ TEST_F(ImportTest, AppliesNewCountsAndIgnoresRepeatedOrOutdatedOnes) {
   EXPECT_EQ(counted.recounts[0].free_after, 12);
   const ImportReport old = load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale});
   EXPECT_EQ(free(), 12) << "the more recent count wins";
-  EXPECT_EQ(old.counted_since, 1u);
+  EXPECT_EQ(old.outdated_counts, 1u);
   load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale, .recount = true});
   EXPECT_EQ(free(), 7) << "two of the nine were sold since";
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(audit_violations(), 0);
 }
 
 TEST_F(ImportTest, MatchesBooksByIsbnWithoutIdColumn) {
@@ -118,8 +123,8 @@ TEST_F(ImportTest, MatchesBooksByIsbnWithoutIdColumn) {
   EXPECT_EQ(counted.bad[0].line, 3u);
   EXPECT_EQ(counted.bad[0].reason, "is a new book and lacks title, price");
   EXPECT_EQ(free(), 3);
-  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books"), 1);
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books"), 1);
+  EXPECT_EQ(audit_violations(), 0);
 }
 
 TEST_F(ImportTest, RejectsRowWithAmbiguousIsbn) {
@@ -140,31 +145,31 @@ TEST_F(ImportTest, RejectsNewBookWithoutPrice) {
 
 TEST_F(ImportTest, RemovesMissingBooksOnlyIfNoLineWasRejected) {
   load(kHeader + row("a", 940, 7) + row("b", 940, 7));
-  const auto books = [this] { return number("SELECT count(*) AS n FROM catalogue.book"); };
-  EXPECT_EQ(load(kHeader + row("c", 940, 7) + "b,\n", {.only = true}).removed, 0);
+  const auto books = [this] { return query_int("SELECT count(*) AS n FROM catalogue.book"); };
+  EXPECT_EQ(load(kHeader + row("c", 940, 7) + "b,\n", {.remove_missing = true}).removed, 0);
   EXPECT_EQ(books(), 3) << "a rejected line prevents removal";
-  EXPECT_EQ(load(kHeader + row("c", 940, 7), {.check = true, .only = true}).removed, 2);
+  EXPECT_EQ(load(kHeader + row("c", 940, 7), {.dry_run = true, .remove_missing = true}).removed, 2);
   EXPECT_EQ(books(), 3);
-  EXPECT_EQ(load(kHeader + row("c", 940, 7), {.only = true}).removed, 2);
+  EXPECT_EQ(load(kHeader + row("c", 940, 7), {.remove_missing = true}).removed, 2);
   EXPECT_EQ(books(), 1);
   load(kHeader + row("a", 940, 7));
   EXPECT_EQ(free(), 7) << "a later import restores the book";
 }
 
 TEST_F(ImportTest, DoesNotQueuePendingCoverTwice) {
-  const std::string table = "id,title,price,cover_url\na,Atlas,9 EUR,https://example.org/a.jpg\n";
-  EXPECT_EQ(load(table).covers, 1u);
-  EXPECT_EQ(load(table).covers, 0u) << "the download is already queued";
+  const std::string file = "id,title,price,cover_url\na,Atlas,9 EUR,https://example.org/a.jpg\n";
+  EXPECT_EQ(load(file).covers, 1u);
+  EXPECT_EQ(load(file).covers, 0u) << "the download is already queued";
 }
 
 TEST_F(ImportTest, DryRunReportsChangesAndEmptyCellKeepsStoredValue) {
   load("id,title,author,price,currency\na,Atlas,Mara Lind,9.45,EUR\n");
-  const std::string slip = "id,title,author,price,currency\na,Atlas,,945,EUR\n";
-  const ImportReport asked = load(slip, {.check = true});
-  EXPECT_EQ(asked.changes, (std::vector<std::string>{"a: price EUR 9.45 → EUR 945.00"}));
-  EXPECT_EQ(number("SELECT price_minor AS n FROM catalogue.published_books"), 945);
-  load(slip);
-  EXPECT_EQ(number("SELECT cardinality(authors) AS n FROM catalogue.published_books"), 1);
+  const std::string mistyped = "id,title,author,price,currency\na,Atlas,,945,EUR\n";
+  const ImportReport dry_run = load(mistyped, {.dry_run = true});
+  EXPECT_EQ(dry_run.changes, (std::vector<std::string>{"a: price EUR 9.45 → EUR 945.00"}));
+  EXPECT_EQ(query_int("SELECT price_minor AS n FROM catalogue.published_books"), 945);
+  load(mistyped);
+  EXPECT_EQ(query_int("SELECT cardinality(authors) AS n FROM catalogue.published_books"), 1);
 }
 
 TEST_F(ImportTest, ImportRestoresRemovedBook) {
@@ -172,44 +177,44 @@ TEST_F(ImportTest, ImportRestoresRemovedBook) {
   const auto deadline = base::Deadline::after(database_->clock(), 5'000);
   EXPECT_TRUE(*remove_book("a", database_->pool(), deadline));
   EXPECT_FALSE(*remove_book("a", database_->pool(), deadline));
-  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books"), 1);
+  EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books"), 1);
   load(kHeader + row("a", 940, 7));
   EXPECT_EQ(free(), 7);
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(audit_violations(), 0);
 }
 
 TEST_F(ImportTest, RecountOptionAppliesRepeatedCount) {
   load(kHeader + row("a", 940, 7));
-  sell(hold(3));
+  sell(reserve(3));
   EXPECT_EQ(
       load(kHeader + row("a", 940, 7), {.counted_at_ms = now(), .recount = true}).recounts.size(),
       1u);
   EXPECT_EQ(free(), 7);
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(audit_violations(), 0);
 }
 
 TEST_F(ImportTest, CountIncludesReservedCopies) {
   load(kHeader + row("a", 940, 7));
-  const std::string sold = hold(3), released = hold(2);
+  const std::string sold = reserve(3), released = reserve(2);
   const base::WallMs counted_at = now();
   sell(sold);
   // The count finds four copies while five are reserved, so free stock becomes negative.
   load(kHeader + row("a", 940, 4), {.counted_at_ms = counted_at});
   EXPECT_EQ(free(), 4 - 3 - 2);
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(audit_violations(), 0);
   const std::string late = base::make_order_id(database_->clock(), random_).value;
-  EXPECT_EQ(ask(inventory::Ask::kPrepare, late, 1), inventory::Answer::kRefused);
-  EXPECT_EQ(ask(inventory::Ask::kAbort, released, 0), inventory::Answer::kAborted);
+  EXPECT_EQ(call_inventory(inventory::Phase::kPrepare, late, 1), inventory::ResultCode::kRefused);
+  EXPECT_EQ(call_inventory(inventory::Phase::kAbort, released, 0), inventory::ResultCode::kAborted);
   EXPECT_EQ(free(), 1);
-  sell(hold(1));
+  sell(reserve(1));
   EXPECT_EQ(free(), 0);
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(audit_violations(), 0);
 }
 
 TEST_F(ImportTest, CountsConcurrentWithOrdersKeepStockConsistent) {
   load(kHeader + row("a", 940, 1'000));
   std::thread buyers([&] {
-    for (int i = 0; i < 60; ++i) sell(hold(1));
+    for (int i = 0; i < 60; ++i) sell(reserve(1));
   });
   int64_t counts = 0;
   for (int i = 0; i < 40; ++i) {
@@ -222,22 +227,22 @@ TEST_F(ImportTest, CountsConcurrentWithOrdersKeepStockConsistent) {
   }
   buyers.join();
   EXPECT_EQ(counts, 39) << "the first count repeats the initial import";
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(audit_violations(), 0);
   EXPECT_LE(free(), 1'039);
   EXPECT_GE(free(), 1'039 - 60);
 }
 
 TEST_F(ImportTest, DryRunReportsEverythingAndChangesNothing) {
   load(kHeader + row("a", 940, 7));
-  const ImportReport asked =
-      load(kHeader + row("a", 950, 9) + row("b", 940, 1) + row("c", -1, 1), {.check = true});
-  EXPECT_EQ(asked.inserted, 1);
-  EXPECT_EQ(asked.changed, 1);
-  EXPECT_EQ(asked.bad.size(), 1u);
-  ASSERT_EQ(asked.recounts.size(), 1u);
-  EXPECT_EQ(asked.recounts[0].free_after, 9);
+  const ImportReport dry_run =
+      load(kHeader + row("a", 950, 9) + row("b", 940, 1) + row("c", -1, 1), {.dry_run = true});
+  EXPECT_EQ(dry_run.inserted, 1);
+  EXPECT_EQ(dry_run.changed, 1);
+  EXPECT_EQ(dry_run.bad.size(), 1u);
+  ASSERT_EQ(dry_run.recounts.size(), 1u);
+  EXPECT_EQ(dry_run.recounts[0].free_after, 9);
   EXPECT_EQ(free(), 7);
-  EXPECT_EQ(number("SELECT sum(price_minor)::bigint AS n FROM catalogue.published_books"), 940);
+  EXPECT_EQ(query_int("SELECT sum(price_minor)::bigint AS n FROM catalogue.published_books"), 940);
 }
 
 TEST_F(ImportTest, AbsentColumnsKeepStoredValues) {
@@ -248,13 +253,13 @@ TEST_F(ImportTest, AbsentColumnsKeepStoredValues) {
   EXPECT_EQ(report.inserted, 1);
   EXPECT_EQ(report.changed, 1);
   EXPECT_EQ(free(), 7) << "the file has no stock column";
-  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books WHERE book_id = 'a' AND "
-                   "price_minor = 990 AND year = 1965 AND authors = '{Frank Herbert}'"),
+  EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books WHERE book_id = 'a' AND "
+                      "price_minor = 990 AND year = 1965 AND authors = '{Frank Herbert}'"),
             1);
-  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books WHERE book_id = 'b' AND "
-                   "year IS NULL AND authors = '{}' AND language = 'und'"),
+  EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books WHERE book_id = 'b' AND "
+                      "year IS NULL AND authors = '{}' AND language = 'und'"),
             1);
-  EXPECT_EQ(number("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'b'"), 0);
+  EXPECT_EQ(query_int("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'b'"), 0);
 }
 
 TEST_F(ImportTest, ConcurrentImportsAreSerialized) {
@@ -266,8 +271,8 @@ TEST_F(ImportTest, ConcurrentImportsAreSerialized) {
   std::thread other([&] { load(up); });
   load(down);
   other.join();
-  EXPECT_EQ(number("SELECT count(*) AS n FROM inventory.stock WHERE free IN (5, 6)"), 300);
-  EXPECT_EQ(wrong(), 0);
+  EXPECT_EQ(query_int("SELECT count(*) AS n FROM inventory.stock WHERE free IN (5, 6)"), 300);
+  EXPECT_EQ(audit_violations(), 0);
 }
 
 TEST_F(ImportTest, ReportsBadRowsByLineAndImportsTheRest) {
@@ -288,21 +293,21 @@ TEST_F(ImportTest, MissingRequiredColumnImportsNothing) {
                                  database_->clock(), [](const base::Progress&) {});
   ASSERT_FALSE(report.ok());
   EXPECT_NE(report.status().message().find("id (or isbn13)"), absl::string_view::npos);
-  EXPECT_EQ(number("SELECT count(*) AS n FROM catalogue.published_books"), 0);
+  EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books"), 0);
 }
 
 TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
   std::string file = kHeader;
   for (int i = 0; i < 350; ++i) file += row("b" + std::to_string(i), 940, 1);
-  std::vector<base::Progress> told;
+  std::vector<base::Progress> updates;
   ASSERT_TRUE(
       import_csv(file, database_->pool(), database_->clock(), [&](const base::Progress& progress) {
-        told.push_back(progress);
+        updates.push_back(progress);
       }).ok());
-  ASSERT_GE(told.size(), 3u);
-  for (size_t i = 1; i < told.size(); ++i) EXPECT_GT(told[i].done, told[i - 1].done);
-  EXPECT_EQ(told.back().done, 350u);
-  EXPECT_EQ(told.back().total, 350u);
+  ASSERT_GE(updates.size(), 3u);
+  for (size_t i = 1; i < updates.size(); ++i) EXPECT_GT(updates[i].done, updates[i - 1].done);
+  EXPECT_EQ(updates.back().done, 350u);
+  EXPECT_EQ(updates.back().total, 350u);
 }
 
 }  // namespace

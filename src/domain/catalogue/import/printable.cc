@@ -4,7 +4,7 @@
 
 namespace bookstore::catalogue {
 
-std::optional<size_t> characters(std::string_view text) {
+std::optional<size_t> count_characters(std::string_view text) {
   size_t count = 0;
   for (; !text.empty(); ++count) {
     const base::utf8::CodePoint next = base::utf8::decode_first(text);
@@ -15,7 +15,7 @@ std::optional<size_t> characters(std::string_view text) {
 }
 
 bool printable(std::string_view text) {
-  return characters(text).has_value();
+  return count_characters(text).has_value();
 }
 
 }  // namespace bookstore::catalogue

@@ -12,6 +12,6 @@ namespace bookstore::catalogue {
 bool printable(std::string_view text);
 
 // Returns the number of code points in `text`, or nullopt if it is not printable().
-std::optional<size_t> characters(std::string_view text);
+std::optional<size_t> count_characters(std::string_view text);
 
 }  // namespace bookstore::catalogue

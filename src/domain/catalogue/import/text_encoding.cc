@@ -94,7 +94,7 @@ DecodedText decode_text(std::string bytes) {
   if (looks_like_utf8(view)) return {std::move(bytes), "", ""};
   DecodedText decoded = convert_to_utf8(view, "WINDOWS-1252", 1);
   if (decoded.error.empty()) {
-    decoded.remark =
+    decoded.warning =
         "is not UTF-8; it was read as Windows-1252. If letters with accents come out wrong, save "
         "it as «CSV UTF-8» and import it again";
   }

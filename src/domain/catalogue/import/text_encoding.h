@@ -6,9 +6,9 @@
 namespace bookstore::catalogue {
 
 struct DecodedText {
-  std::string text;  // UTF-8 without a byte order mark.
-  std::string remark;  // Set if the encoding was guessed.
-  std::string error;  // Set if the file cannot be read as text ("is a spreadsheet; …").
+  std::string text;     // UTF-8 without a byte order mark.
+  std::string warning;  // Set if the encoding was guessed.
+  std::string error;    // Set if the file cannot be read as text ("is a spreadsheet; …").
 };
 
 // Detects the encoding of a file to import and converts it to UTF-8. Recognizes UTF-8 and UTF-16 of

@@ -11,7 +11,7 @@ using namespace std::string_literals;
 TEST(TextEncoding, Utf8IsUnchangedExceptForByteOrderMark) {
   EXPECT_EQ(decode_text("\xEF\xBB\xBFid,Žofie\n").text, "id,Žofie\n");
   EXPECT_EQ(decode_text("").text, "");
-  EXPECT_TRUE(decode_text("id,日本\n").remark.empty());
+  EXPECT_TRUE(decode_text("id,日本\n").warning.empty());
 }
 
 TEST(TextEncoding, DecodesUtf16WithAndWithoutByteOrderMark) {
@@ -21,14 +21,14 @@ TEST(TextEncoding, DecodesUtf16WithAndWithoutByteOrderMark) {
   for (const std::string& bytes : {"\xFF\xFE" + little, little, "\xFE\xFF" + big, big}) {
     const DecodedText decoded = decode_text(bytes);
     EXPECT_EQ(decoded.text, "id,Žü📖\n");
-    EXPECT_EQ(decoded.remark, "");
+    EXPECT_EQ(decoded.warning, "");
   }
 }
 
 TEST(TextEncoding, DecodesWindows1252WithWarning) {
   const DecodedText decoded = decode_text("Caf\xE9 M\xFCller, 12 \x80, \x93quoted\x94 \x9Eluna");
   EXPECT_EQ(decoded.text, "Café Müller, 12 €, “quoted” žluna");
-  EXPECT_NE(decoded.remark.find("Windows-1252"), std::string::npos);
+  EXPECT_NE(decoded.warning.find("Windows-1252"), std::string::npos);
 }
 
 TEST(TextEncoding, MostlyValidUtf8IsUnchanged) {

@@ -15,18 +15,22 @@ namespace bookstore::catalogue {
 namespace {
 
 constexpr int64_t kPageNumberMax = 1'000'000;  // Exceeds the page count of any catalogue.
-constexpr size_t kSubjectMax = 50;  // In characters.
-constexpr size_t kAuthorMax = 200;  // In characters.
+constexpr size_t kSubjectMax = 50;             // In characters.
+constexpr size_t kAuthorMax = 200;             // In characters.
 constexpr size_t kCursorBytesMax = 64;
 
 constexpr std::pair<std::string_view, SearchMode> kModes[] = {{"keyword", SearchMode::kKeyword},
                                                               {"semantic", SearchMode::kSemantic},
                                                               {"hybrid", SearchMode::kHybrid}};
 
-constexpr std::pair<std::string_view, Sort> kSorts[] = {
-    {"title", Sort::kTitle},      {"-title", Sort::kTitleDown}, {"price", Sort::kPrice},
-    {"-price", Sort::kPriceDown}, {"year", Sort::kYear},        {"-year", Sort::kYearDown},
-    {"newest", Sort::kYearDown},  {"relevance", Sort::kUsual}};
+constexpr std::pair<std::string_view, Sort> kSorts[] = {{"title", Sort::kTitle},
+                                                        {"-title", Sort::kTitleDescending},
+                                                        {"price", Sort::kPrice},
+                                                        {"-price", Sort::kPriceDescending},
+                                                        {"year", Sort::kYear},
+                                                        {"-year", Sort::kYearDescending},
+                                                        {"newest", Sort::kYearDescending},
+                                                        {"relevance", Sort::kDefault}};
 
 std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int64_t max) {
   const std::string cleaned = base::clean_code(text);
@@ -40,10 +44,10 @@ std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int
 
 // Each read_* function below sets one field of `request` and returns an error message, or an empty
 // string on success.
-std::string read_question(const std::string& text, BrowseRequest& request) {
-  request.question = base::clean_text(text);
-  const auto count = characters(request.question);
-  if (!count || *count < 1 || *count > kQuestionCharactersMax)
+std::string read_query(const std::string& text, BrowseRequest& request) {
+  request.query = base::clean_text(text);
+  const auto count = count_characters(request.query);
+  if (!count || *count < 1 || *count > kQueryCharactersMax)
     return "Must be 1 to 200 characters of text.";
   return "";
 }
@@ -63,10 +67,10 @@ std::string read_language(const std::string& text, BrowseRequest& request) {
 }
 
 // Returns the normalized text, or nullopt unless it has 1 to `characters_max` printable characters.
-std::optional<std::string> read_text(const std::string& text, size_t most) {
+std::optional<std::string> read_text(const std::string& text, size_t characters_max) {
   std::string cleaned = base::clean_text(text);
-  const auto count = characters(cleaned);
-  if (!count || *count < 1 || *count > most) return std::nullopt;
+  const auto count = count_characters(cleaned);
+  if (!count || *count < 1 || *count > characters_max) return std::nullopt;
   return cleaned;
 }
 
@@ -77,12 +81,16 @@ std::string read_subject(const std::string& text, BrowseRequest& request) {
 
 std::string read_author(const std::string& text, BrowseRequest& request) {
   request.filters.author = read_text(text, kAuthorMax);
-  return request.filters.author ? "" : "Must be an author's full or partial name of 1 to 200 characters.";
+  return request.filters.author
+             ? ""
+             : "Must be an author's full or partial name of 1 to 200 characters.";
 }
 
 std::string read_max_price(const std::string& text, BrowseRequest& request) {
   request.filters.price_minor_max = read_whole_number(text, 0, kPriceMinorMax);
-  return request.filters.price_minor_max ? "" : "Must be an integer from 0 to 100000000, in minor units.";
+  return request.filters.price_minor_max
+             ? ""
+             : "Must be an integer from 0 to 100000000, in minor units.";
 }
 
 std::string read_in_stock(const std::string& text, BrowseRequest& request) {
@@ -123,7 +131,7 @@ struct Parameter {
   std::string (*read)(const std::string&, BrowseRequest&);
 };
 constexpr Parameter kParameters[] = {
-    {"q", read_question},        {"mode", read_mode},     {"language", read_language},
+    {"q", read_query},           {"mode", read_mode},     {"language", read_language},
     {"subject", read_subject},   {"author", read_author}, {"max_price", read_max_price},
     {"in_stock", read_in_stock}, {"sort", read_sort},     {"limit", read_limit},
     {"page", read_page},         {"cursor", read_cursor}};
@@ -139,8 +147,8 @@ std::variant<BrowseRequest, BadParameter> read_browse_request(
                                         [&](const Parameter& known) { return known.name == name; });
     if (parameter == std::end(kParameters)) continue;
     if (!seen.insert(name).second) return BadParameter{name, "Must not appear more than once."};
-    if (std::string wrong = parameter->read(value, request); !wrong.empty())
-      return BadParameter{name, std::move(wrong)};
+    if (std::string error = parameter->read(value, request); !error.empty())
+      return BadParameter{name, std::move(error)};
   }
   if (seen.contains("page") && seen.contains("cursor"))
     return BadParameter{"page", "Must not be combined with cursor."};
@@ -168,8 +176,8 @@ std::string browse_parameters(const BrowseRequest& request,
     if (!text.empty()) text += '&';
     text.append(name).append("=").append(encode(value));
   };
-  if (!request.question.empty()) {
-    add("q", request.question);
+  if (!request.query.empty()) {
+    add("q", request.query);
     if (request.mode != SearchMode::kHybrid) add("mode", to_string(request.mode));
   }
   const Filters& filters = request.filters;
@@ -178,7 +186,7 @@ std::string browse_parameters(const BrowseRequest& request,
   if (filters.author) add("author", *filters.author);
   if (filters.price_minor_max) add("max_price", std::to_string(*filters.price_minor_max));
   if (filters.in_stock) add("in_stock", "true");
-  if (request.sort != Sort::kUsual) add("sort", to_string(request.sort));
+  if (request.sort != Sort::kDefault) add("sort", to_string(request.sort));
   add("limit", std::to_string(request.limit));
   return text;
 }

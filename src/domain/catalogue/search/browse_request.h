@@ -14,22 +14,30 @@ namespace bookstore::catalogue {
 
 inline constexpr size_t kPageMax = 100;
 inline constexpr size_t kPageDefault = 20;
-inline constexpr size_t kQuestionCharactersMax = 200;
+inline constexpr size_t kQueryCharactersMax = 200;
 
 // Retrieval method: full-text search, vector similarity, or a fusion of both.
 enum class SearchMode { kKeyword, kSemantic, kHybrid };
 
 // Sort order of a result list. Ties are broken by title.
-enum class Sort { kUsual, kTitle, kTitleDown, kPrice, kPriceDown, kYear, kYearDown };
+enum class Sort {
+  kDefault,
+  kTitle,
+  kTitleDescending,
+  kPrice,
+  kPriceDescending,
+  kYear,
+  kYearDescending
+};
 
 // A validated request to list or search the catalogue (GET /v1/books).
 struct BrowseRequest {
-  std::string question;  // Normalized search query; empty lists all books.
+  std::string query;  // Normalized search query; empty lists all books.
   SearchMode mode = SearchMode::kHybrid;
   Filters filters;
-  Sort sort = Sort::kUsual;  // Default: by title, or by relevance if there is a query.
+  Sort sort = Sort::kDefault;  // Default: by title, or by relevance if there is a query.
   size_t limit = kPageDefault;
-  size_t page = 1;  // 1-based; ignored if `cursor` is set.
+  size_t page = 1;     // 1-based; ignored if `cursor` is set.
   std::string cursor;  // Opaque value from the client; empty selects `page`.
 };
 

@@ -22,7 +22,7 @@ std::string as_is(std::string_view text) {
 TEST(BrowseRequest, DefaultsToFirstPageOfAllBooks) {
   const auto read = read_browse_request({});
   const auto& request = std::get<BrowseRequest>(read);
-  EXPECT_EQ(request.question, "");
+  EXPECT_EQ(request.query, "");
   EXPECT_EQ(request.limit, kPageDefault);
   EXPECT_FALSE(request.filters.any());
 }
@@ -40,7 +40,7 @@ TEST(BrowseRequest, ParsesEveryParameter) {
                                                    {"cursor", "abc"},
                                                    {"utm_source", "mail"}});
   const auto& request = std::get<BrowseRequest>(read);
-  EXPECT_EQ(request.question, "dune");
+  EXPECT_EQ(request.query, "dune");
   EXPECT_EQ(request.mode, SearchMode::kKeyword);
   EXPECT_EQ(request.filters, (Filters{"en", "science fiction", 1999, true, "King, Stephen"}));
   EXPECT_EQ(request.limit, 7u);
@@ -51,37 +51,37 @@ TEST(BrowseRequest, ParsesEveryParameter) {
 }
 
 TEST(BrowseRequest, ErrorNamesInvalidParameter) {
-  const Parameters wrong = {{"q", ""},
-                            {"q", "   "},
-                            {"q", std::string(201, 'a')},
-                            {"q", "a\x01"},
-                            {"q", "\xff"},
-                            {"mode", "fuzzy"},
-                            {"mode", ""},
-                            {"language", "klingon"},
-                            {"language", ""},
-                            {"subject", ""},
-                            {"subject", std::string(201, 'a')},
-                            {"max_price", "-1"},
-                            {"max_price", "9.99"},
-                            {"max_price", "100000001"},
-                            {"in_stock", "yes"},
-                            {"in_stock", ""},
-                            {"limit", "0"},
-                            {"limit", "101"},
-                            {"limit", "5 5"},
-                            {"author", " "},
-                            {"author", std::string(201, 'a')},
-                            {"sort", "cheapest"},
-                            {"sort", ""},
-                            {"page", "0"},
-                            {"page", "-1"},
-                            {"page", "two"},
-                            {"page", "1000001"},
-                            {"cursor", ""},
-                            {"cursor", std::string(65, 'a')},
-                            {"cursor", std::string(1, '\0')}};
-  for (const auto& parameter : wrong)
+  const Parameters invalid = {{"q", ""},
+                              {"q", "   "},
+                              {"q", std::string(201, 'a')},
+                              {"q", "a\x01"},
+                              {"q", "\xff"},
+                              {"mode", "fuzzy"},
+                              {"mode", ""},
+                              {"language", "klingon"},
+                              {"language", ""},
+                              {"subject", ""},
+                              {"subject", std::string(201, 'a')},
+                              {"max_price", "-1"},
+                              {"max_price", "9.99"},
+                              {"max_price", "100000001"},
+                              {"in_stock", "yes"},
+                              {"in_stock", ""},
+                              {"limit", "0"},
+                              {"limit", "101"},
+                              {"limit", "5 5"},
+                              {"author", " "},
+                              {"author", std::string(201, 'a')},
+                              {"sort", "cheapest"},
+                              {"sort", ""},
+                              {"page", "0"},
+                              {"page", "-1"},
+                              {"page", "two"},
+                              {"page", "1000001"},
+                              {"cursor", ""},
+                              {"cursor", std::string(65, 'a')},
+                              {"cursor", std::string(1, '\0')}};
+  for (const auto& parameter : invalid)
     EXPECT_EQ(bad_name({parameter}), parameter.first) << parameter.second;
   for (const char* name : {"q", "mode", "limit"})
     EXPECT_EQ(bad_name({{name, "keyword"}, {name, "keyword"}}), std::string(name));
@@ -93,7 +93,7 @@ TEST(BrowseRequest, NormalizesPastedText) {
                                                    {"author", " Le\u00a0Guin"},
                                                    {"limit", " \uff15"}});
   const auto& request = std::get<BrowseRequest>(read);
-  EXPECT_EQ(request.question, "the sea");
+  EXPECT_EQ(request.query, "the sea");
   EXPECT_EQ(request.filters.language, "en");
   EXPECT_EQ(request.filters.author, "Le Guin");
   EXPECT_EQ(request.limit, 5u);
@@ -105,10 +105,10 @@ TEST(BrowseRequest, PageAndCursorAreMutuallyExclusive) {
 }
 
 TEST(BrowseRequest, QueryLengthIsMeasuredInCharacters) {
-  std::string question;
-  for (int i = 0; i < 200; ++i) question += "\u96ea";
-  EXPECT_EQ(bad_name({{"q", question}}), "");
-  EXPECT_EQ(bad_name({{"q", question + "a"}}), "q");
+  std::string query;
+  for (int i = 0; i < 200; ++i) query += "\u96ea";
+  EXPECT_EQ(bad_name({{"q", query}}), "");
+  EXPECT_EQ(bad_name({{"q", query + "a"}}), "q");
 }
 
 RC_GTEST_PROP(BrowseRequest, ArbitraryValueYieldsValidRequestOrNamedError,
@@ -124,7 +124,7 @@ RC_GTEST_PROP(BrowseRequest, ArbitraryValueYieldsValidRequestOrNamedError,
   }
   const auto& request = std::get<BrowseRequest>(read);
   RC_ASSERT(request.limit >= 1u && request.limit <= kPageMax);
-  RC_ASSERT(request.question.size() <= 4 * kQuestionCharactersMax);
+  RC_ASSERT(request.query.size() <= 4 * kQueryCharactersMax);
 }
 
 }  // namespace

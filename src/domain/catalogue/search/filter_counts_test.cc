@@ -36,21 +36,21 @@ class FacetCountsTest : public testing::Test {
     const auto rows = database().pool().query({text}, {}, deadline());
     ASSERT_TRUE(rows.ok()) << rows.status();
   }
-  FilterCounts count(const Filters& filters) {
+  FacetCounts count(const Filters& filters) {
     const auto counts = counter().count(filters, deadline());
     EXPECT_TRUE(counts.ok()) << counts.status();
-    return counts.value_or(FilterCounts());
+    return counts.value_or(FacetCounts());
   }
-  FilterCounter& counter() {
-    if (!counter_) counter_ = std::make_shared<FilterCounter>(database().pool(), threads_);
+  FacetCounter& counter() {
+    if (!counter_) counter_ = std::make_shared<FacetCounter>(database().pool(), threads_);
     return *counter_;
   }
   base::WorkerPool threads_{"refresh", 1, 8};
-  std::shared_ptr<FilterCounter> counter_;
+  std::shared_ptr<FacetCounter> counter_;
 };
 
 TEST_F(FacetCountsTest, CountsAllBooksWithoutFilters) {
-  const FilterCounts counts = count({});
+  const FacetCounts counts = count({});
   EXPECT_EQ(counts.total, 3);
   EXPECT_THAT(counts.languages, ElementsAre(Pair("en", 2), Pair("de", 1)));
   EXPECT_THAT(counts.subjects, ElementsAre(Pair("sea", 3), Pair("war", 1)));
@@ -59,11 +59,11 @@ TEST_F(FacetCountsTest, CountsAllBooksWithoutFilters) {
 }
 
 TEST_F(FacetCountsTest, FacetIgnoresItsOwnFilter) {
-  const FilterCounts english = count({.language = "en"});
+  const FacetCounts english = count({.language = "en"});
   EXPECT_EQ(english.total, 2);
   EXPECT_THAT(english.languages, ElementsAre(Pair("en", 2), Pair("de", 1)));
   EXPECT_THAT(english.subjects, ElementsAre(Pair("sea", 2), Pair("war", 1)));
-  const FilterCounts cheap = count({.subject = "sea", .price_minor_max = 1'000, .in_stock = true});
+  const FacetCounts cheap = count({.subject = "sea", .price_minor_max = 1'000, .in_stock = true});
   EXPECT_EQ(cheap.total, 1);
   EXPECT_THAT(cheap.subjects, ElementsAre(Pair("sea", 1), Pair("war", 1)));
   EXPECT_THAT(cheap.prices, ElementsAre(Pair(1'000, 1), Pair(1'500, 1), Pair(2'500, 1)));
@@ -95,9 +95,9 @@ TEST_F(FacetCountsTest, TimedOutCountCompletesInBackground) {
     ASSERT_TRUE((*lease)->run("ROLLBACK", deadline()).ok());
   }
   threads_.stop();  // Waits for the background refresh.
-  const auto known = counter().count({}, base::Deadline::at(0));
-  ASSERT_TRUE(known.ok()) << known.status();
-  EXPECT_EQ(known->total, 3);
+  const auto cached = counter().count({}, base::Deadline::at(0));
+  ASSERT_TRUE(cached.ok()) << cached.status();
+  EXPECT_EQ(cached->total, 3);
 }
 
 }  // namespace

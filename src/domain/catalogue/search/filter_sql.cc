@@ -29,13 +29,13 @@ std::string conditions(size_t combination, const std::string& book, int first) {
 
 FilteredStatement::FilteredStatement(const std::function<std::string(bool)>& sql,
                                      std::string_view book, int first) {
-  constexpr std::string_view kPlace = "FILTERS";
+  constexpr std::string_view kPlaceholder = "FILTERS";
   for (size_t combination = 0; combination < kCombinations; ++combination) {
     std::string& text = texts_[combination];
     text = sql(combination != 0);
-    const size_t at = text.find(kPlace);
+    const size_t at = text.find(kPlaceholder);
     BOOKSTORE_CHECK(at != std::string::npos, text);
-    text.replace(at, kPlace.size(), conditions(combination, std::string(book), first));
+    text.replace(at, kPlaceholder.size(), conditions(combination, std::string(book), first));
   }
 }
 

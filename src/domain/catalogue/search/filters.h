@@ -9,7 +9,7 @@ namespace bookstore::catalogue {
 // Restrictions on a book list or search. A book must match every filter that is set.
 struct Filters {
   std::optional<std::string> language;  // Normalized code, e.g. "en".
-  std::optional<std::string> subject;  // Ignores case and accents.
+  std::optional<std::string> subject;   // Ignores case and accents.
   std::optional<int64_t> price_minor_max;
   bool in_stock = false;  // Requires a free copy in inventory.published_stock.
   std::optional<std::string> author = std::nullopt;  // Words of the authors' names.

@@ -15,15 +15,15 @@ namespace bookstore::catalogue {
 namespace {
 
 // Coverage that counts as complete. Below 1 to allow for floating-point rounding.
-constexpr double kNearlyAll = 0.99;
+constexpr double kFullCoverage = 0.99;
 
 // Returns an SQL expression for a book's coverage of the query: the sum of the weights ($4) of the
 // terms ($3) that it matches.
-std::string share_sql() {
+std::string coverage_sql() {
   std::string sql;
-  for (size_t word = 1; word <= KeywordSearch::kWordsMax; ++word) {
-    const std::string at = "[" + std::to_string(word) + "]";
-    sql += (word == 1 ? "" : " + ") + ("CASE WHEN b.search @@ ($3::tsquery[])" + at) +
+  for (size_t term = 1; term <= KeywordSearch::kTermsMax; ++term) {
+    const std::string at = "[" + std::to_string(term) + "]";
+    sql += (term == 1 ? "" : " + ") + ("CASE WHEN b.search @@ ($3::tsquery[])" + at) +
            " THEN ($4::float8[])" + at + " ELSE 0 END";
   }
   return sql;
@@ -33,7 +33,7 @@ std::string share_sql() {
 // or author match adds 1, the same as full coverage. Trigram similarity is expensive, so it is
 // computed only for the top 30 candidates, preferring those with the terms in a short title or in
 // the authors' names.
-const FilteredStatement& found_statement() {
+const FilteredStatement& scoring_statement() {
   static const FilteredStatement statement(
       "SELECT book_id, share, share "
       " + 0.2 * CASE WHEN place <= 30 THEN public.similarity(plain_title, query_text) ELSE 0 END "
@@ -42,7 +42,7 @@ const FilteredStatement& found_statement() {
       " SELECT book_id, plain_title, search, share, "
       "  row_number() OVER (ORDER BY share DESC, titled DESC, book_id) AS place "
       " FROM (SELECT b.book_id, b.plain_title, b.search, " +
-          share_sql() +
+          coverage_sql() +
           " AS share, ts_rank('{0,0,1,1}', b.search, $7::tsquery) / length(b.plain_title) AS "
           "titled "
           "  FROM catalogue.book b WHERE b.search @@ $1::tsquery FILTERS LIMIT $2) candidate "
@@ -53,7 +53,7 @@ const FilteredStatement& found_statement() {
   return statement;
 }
 
-const FilteredStatement& named_statement() {
+const FilteredStatement& exact_match_statement() {
   static const FilteredStatement statement(
       "SELECT b.book_id FROM catalogue.book b "
       "WHERE (b.book_id = $1 OR b.isbn13 = $2) FILTERS ORDER BY b.book_id LIMIT 10",
@@ -69,118 +69,127 @@ std::vector<std::string> ids(const postgres::Result& rows) {
 
 }  // namespace
 
-struct KeywordSearch::Asked {
+struct KeywordSearch::SearchContext {
   postgres::Connection& connection;
-  const std::string& question;
+  const std::string& query;
   const Filters& filters;
   const base::Deadline deadline;
-  const AskedWords words;
+  const ParsedQuery parsed;
 };
 
 // Scores the books that match the tsquery `candidates` and merges them into `result`, keeping the
 // higher score of a duplicate. Returns the highest coverage among them.
-absl::StatusOr<double> KeywordSearch::look_up(Asked& asked, const TextMatch& match,
-                                              const std::string& candidates, Answer& answer) {
+absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
+                                                       const TextMatch& match,
+                                                       const std::string& candidates,
+                                                       Result& result) {
   std::vector<postgres::Param> params = {candidates,
                                          static_cast<int64_t>(kCandidatesMax),
-                                         match.terms,
-                                         match.shares,
+                                         match.term_queries,
+                                         match.weights,
                                          static_cast<int64_t>(kListDepth),
-                                         asked.question,
-                                         match.any,
+                                         context.query,
+                                         match.any_term,
                                          match.author};
-  FilteredStatement::add_params(asked.filters, params);
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows,
-      asked.connection.query(found_statement()(asked.filters), std::move(params), asked.deadline));
-  double share = 0;
+  FilteredStatement::add_params(context.filters, params);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             context.connection.query(scoring_statement()(context.filters),
+                                                      std::move(params), context.deadline));
+  double coverage = 0;
   for (const postgres::Row& row : rows) {
-    share = std::max(share, row.real("share"));
-    Found book{row.text("book_id"), row.real("score")};
-    const auto before = std::find_if(answer.found.begin(), answer.found.end(),
-                                     [&](const Found& other) { return other.id == book.id; });
-    if (before == answer.found.end()) {
-      answer.found.push_back(std::move(book));
+    coverage = std::max(coverage, row.real("share"));
+    ScoredBook book{row.text("book_id"), row.real("score")};
+    const auto before = std::find_if(result.matches.begin(), result.matches.end(),
+                                     [&](const ScoredBook& other) { return other.id == book.id; });
+    if (before == result.matches.end()) {
+      result.matches.push_back(std::move(book));
     } else {
       before->score = std::max(before->score, book.score);
     }
   }
-  std::stable_sort(answer.found.begin(), answer.found.end(),
-                   [](const Found& a, const Found& b) { return a.score > b.score; });
-  answer.found.resize(std::min(answer.found.size(), kListDepth));
-  return share;
+  std::stable_sort(result.matches.begin(), result.matches.end(),
+                   [](const ScoredBook& a, const ScoredBook& b) { return a.score > b.score; });
+  result.matches.resize(std::min(result.matches.size(), kListDepth));
+  return coverage;
 }
 
 // Retries a possible name or title with one term replaced by a similar one. Sets
 // `result.corrected_query` if that finds a better top result.
-absl::Status KeywordSearch::read_again(Asked& asked, Answer& answer) {
-  if (!may_be_name(asked.words.words)) return absl::OkStatus();
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto others,
-                             other_meanings(asked.connection, asked.words.words, asked.deadline));
-  const TextMatch match = plan_second_reading(asked.words.words, others, asked.words.books);
-  if (match.candidates.empty()) return absl::OkStatus();
-  const double before = answer.found.empty() ? 0 : answer.found[0].score;
-  BOOKSTORE_RETURN_IF_ERROR(look_up(asked, match, match.candidates, answer).status());
-  if (answer.found.empty() || answer.found[0].score <= before) return absl::OkStatus();
+absl::Status KeywordSearch::retry_with_substitution(SearchContext& context, Result& result) {
+  if (!may_be_name(context.parsed.terms)) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(
-      answer.read_as, read_for_book(asked.connection, asked.question, asked.words.words, others,
-                                    answer.found[0].id, asked.deadline));
+      const auto alternatives,
+      find_alternatives(context.connection, context.parsed.terms, context.deadline));
+  const TextMatch match =
+      plan_substitution_match(context.parsed.terms, alternatives, context.parsed.books);
+  if (match.candidates.empty()) return absl::OkStatus();
+  const double before = result.matches.empty() ? 0 : result.matches[0].score;
+  BOOKSTORE_RETURN_IF_ERROR(score_candidates(context, match, match.candidates, result).status());
+  if (result.matches.empty() || result.matches[0].score <= before) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      result.corrected_query,
+      apply_corrections_for_book(context.connection, context.query, context.parsed.terms,
+                                 alternatives, result.matches[0].id, context.deadline));
   return absl::OkStatus();
 }
 
-absl::StatusOr<KeywordSearch::Answer> KeywordSearch::search(const std::string& question,
+absl::StatusOr<KeywordSearch::Result> KeywordSearch::search(const std::string& query,
                                                             const Filters& filters,
                                                             base::Deadline deadline) {
-  auto answer = search_as_written(question, filters, deadline);
-  if (!answer.ok() || answer->known || !answer->named.empty()) return answer;
-  const std::string spelled = spell_numbers(question);
-  if (spelled.empty()) return answer;
-  auto again = search_as_written(spelled, filters, deadline);
-  const bool has_all = again.ok() && !again->found.empty() && again->found[0].score >= kNearlyAll;
-  if (!has_all) return answer;
-  if (again->read_as.empty()) again->read_as = spelled;
-  return again;
+  auto result = search_once(query, filters, deadline);
+  if (!result.ok() || result->has_known_term || !result->exact_matches.empty()) return result;
+  const std::string spelled = spell_numbers(query);
+  if (spelled.empty()) return result;
+  auto retry = search_once(spelled, filters, deadline);
+  const bool has_all =
+      retry.ok() && !retry->matches.empty() && retry->matches[0].score >= kFullCoverage;
+  if (!has_all) return result;
+  if (retry->corrected_query.empty()) retry->corrected_query = spelled;
+  return retry;
 }
 
-absl::StatusOr<KeywordSearch::Answer> KeywordSearch::search_as_written(const std::string& question,
-                                                                       const Filters& filters,
-                                                                       base::Deadline deadline) {
+absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::string& query,
+                                                                 const Filters& filters,
+                                                                 base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
-  const auto isbn = read_isbn(question);
-  const bool may_name = isbn || base::valid_book_id(question);
-  if (may_name) {
-    std::vector<postgres::Param> named = {question, isbn.value_or("")};
-    FilteredStatement::add_params(filters, named);
-    batch.add(named_statement()(filters), std::move(named));
+  const auto isbn = read_isbn(query);
+  const bool may_be_identifier = isbn || base::valid_book_id(query);
+  if (may_be_identifier) {
+    std::vector<postgres::Param> exact_params = {query, isbn.value_or("")};
+    FilteredStatement::add_params(filters, exact_params);
+    batch.add(exact_match_statement()(filters), std::move(exact_params));
   }
-  size_t words_at = 0;
-  if (!isbn) words_at = add_asked_words(batch, question, filters.language.value_or(""), kWordsMax);
+  size_t expansion_index = 0;
+  if (!isbn)
+    expansion_index = add_query_expansion(batch, query, filters.language.value_or(""), kTermsMax);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto first, batch.run(deadline));
-  Answer answer;
-  if (may_name) answer.named = ids(first[0]);
-  if (isbn) return answer;
+  Result result;
+  if (may_be_identifier) result.exact_matches = ids(first[0]);
+  if (isbn) return result;
 
-  Asked asked{*lease, question, filters, deadline, read_asked_words(first, words_at)};
-  const TextMatch match =
-      plan_text_match(asked.words.words, asked.words.books, static_cast<int64_t>(kCandidatesMax));
-  answer.known = asked.words.known();
-  double share = 0;
-  for (const std::string* candidates : {&match.surname, &match.candidates, &match.rarest}) {
-    if (candidates->empty() || answer.found.size() == kListDepth) continue;
-    if (candidates == &match.rarest && !answer.found.empty()) continue;
-    BOOKSTORE_ASSIGN_OR_RETURN(const double has, look_up(asked, match, *candidates, answer));
-    share = std::max(share, has);
+  SearchContext context{*lease, query, filters, deadline,
+                        read_query_expansion(first, expansion_index)};
+  const TextMatch match = plan_text_match(context.parsed.terms, context.parsed.books,
+                                          static_cast<int64_t>(kCandidatesMax));
+  result.has_known_term = context.parsed.has_known_term();
+  double coverage = 0;
+  for (const std::string* candidates : {&match.surname, &match.candidates, &match.rarest_term}) {
+    if (candidates->empty() || result.matches.size() == kListDepth) continue;
+    if (candidates == &match.rarest_term && !result.matches.empty()) continue;
+    BOOKSTORE_ASSIGN_OR_RETURN(const double lookup_coverage,
+                               score_candidates(context, match, *candidates, result));
+    coverage = std::max(coverage, lookup_coverage);
   }
   // Reports spelling corrections only if some book matches all terms.
-  const double whole = std::accumulate(match.shares.begin(), match.shares.end(), 0.0);
-  if (share >= kNearlyAll * whole) {
-    BOOKSTORE_ASSIGN_OR_RETURN(answer.read_as,
-                               read_with_guesses(*lease, question, asked.words.words, deadline));
+  const double total_weight = std::accumulate(match.weights.begin(), match.weights.end(), 0.0);
+  if (coverage >= kFullCoverage * total_weight) {
+    BOOKSTORE_ASSIGN_OR_RETURN(result.corrected_query,
+                               apply_corrections(*lease, query, context.parsed.terms, deadline));
   } else {
-    BOOKSTORE_RETURN_IF_ERROR(read_again(asked, answer));
+    BOOKSTORE_RETURN_IF_ERROR(retry_with_substitution(context, result));
   }
-  return answer;
+  return result;
 }
 
 }  // namespace bookstore::catalogue

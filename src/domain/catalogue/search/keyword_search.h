@@ -23,35 +23,35 @@ namespace bookstore::catalogue {
 class KeywordSearch {
  public:
   // Maximum number of query terms; further terms are ignored.
-  static constexpr size_t kWordsMax = 12;
+  static constexpr size_t kTermsMax = 12;
   // Maximum number of books scored per lookup; see plan_text_match().
   static constexpr size_t kCandidatesMax = 300;
 
   explicit KeywordSearch(postgres::Pool& pool) : pool_(pool) {}
 
-  struct Answer {
-    std::vector<std::string> named;  // Books whose ISBN or id equals the query.
-    std::vector<Found> found;  // Best first; at most kListDepth.
-    bool known = false;  // See ParsedQuery::has_known_term().
+  struct Result {
+    std::vector<std::string> exact_matches;  // Books whose ISBN or id equals the query.
+    std::vector<ScoredBook> matches;         // Best first; at most kListDepth.
+    bool has_known_term = false;             // See ParsedQuery::has_known_term().
     // The corrected query that found the top result, in lower case without accents. Empty if the
     // query was not corrected.
-    std::string read_as;
+    std::string corrected_query;
   };
   // Returns the books that match `query` and `filters`. An ISBN matches only the books with that
   // ISBN. Other queries take two database round trips, plus one for a surname that is also a common
   // term, one if no book contains all terms, and three for a name or title with one wrong term. If
   // no term is known, retries with numbers spelled out, so that "1984" finds "Nineteen
   // Eighty-Four".
-  absl::StatusOr<Answer> search(const std::string& question, const Filters& filters,
+  absl::StatusOr<Result> search(const std::string& query, const Filters& filters,
                                 base::Deadline deadline);
 
  private:
-  struct Asked;  // State of one search.
-  absl::StatusOr<Answer> search_as_written(const std::string& question, const Filters& filters,
-                                           base::Deadline deadline);
-  static absl::StatusOr<double> look_up(Asked& asked, const TextMatch& match,
-                                        const std::string& candidates, Answer& answer);
-  static absl::Status read_again(Asked& asked, Answer& answer);
+  struct SearchContext;  // State of one search.
+  absl::StatusOr<Result> search_once(const std::string& query, const Filters& filters,
+                                     base::Deadline deadline);
+  static absl::StatusOr<double> score_candidates(SearchContext& context, const TextMatch& match,
+                                                 const std::string& candidates, Result& result);
+  static absl::Status retry_with_substitution(SearchContext& context, Result& result);
 
   postgres::Pool& pool_;
 };

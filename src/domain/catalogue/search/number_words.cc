@@ -37,12 +37,12 @@ bool is_digit(char c) {
 
 }  // namespace
 
-std::string spell_numbers(std::string_view question) {
+std::string spell_numbers(std::string_view query) {
   std::string text;
   bool spelled = false;
-  for (size_t at = 0; at < question.size();) {
-    const size_t end = std::min(question.find(' ', at), question.size());
-    const std::string_view word = question.substr(at, end - at);
+  for (size_t at = 0; at < query.size();) {
+    const size_t end = std::min(query.find(' ', at), query.size());
+    const std::string_view word = query.substr(at, end - at);
     at = end + 1;
     int number = 0;
     if (word.size() <= kSpelledDigitsMax && std::all_of(word.begin(), word.end(), is_digit)) {

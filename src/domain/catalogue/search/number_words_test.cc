@@ -15,8 +15,8 @@ TEST(NumberWords, SpellsNumbersAsInTitles) {
 }
 
 TEST(NumberWords, ReturnsEmptyWithoutSupportedNumber) {
-  for (const char* question : {"", " ", "dune", "0", "000", "1234567", "c3po", "20,000", "-5"})
-    EXPECT_EQ(spell_numbers(question), "") << question;
+  for (const char* query : {"", " ", "dune", "0", "000", "1234567", "c3po", "20,000", "-5"})
+    EXPECT_EQ(spell_numbers(query), "") << query;
 }
 
 }  // namespace

@@ -13,35 +13,35 @@ namespace {
 using Ids = std::vector<std::string>;
 
 // Generates a ranking of up to twelve distinct books, best first.
-std::vector<Found> any_list() {
-  std::vector<Found> list;
-  Ids left = {"b0", "b1", "b2", "b3", "b4", "b5", "b6", "b7", "b8", "b9", "b10", "b11"};
+std::vector<ScoredBook> any_list() {
+  std::vector<ScoredBook> list;
+  Ids remaining = {"b0", "b1", "b2", "b3", "b4", "b5", "b6", "b7", "b8", "b9", "b10", "b11"};
   double score = 1;
   for (int count = *rc::gen::inRange(0, 13); count > 0; --count) {
-    const auto at = left.begin() + *rc::gen::inRange<ptrdiff_t>(0, std::ssize(left));
+    const auto at = remaining.begin() + *rc::gen::inRange<ptrdiff_t>(0, std::ssize(remaining));
     score -= 0.01 * *rc::gen::inRange(1, 8);
     list.push_back({*at, score});
-    left.erase(at);
+    remaining.erase(at);
   }
   return list;
 }
 
-Ids ids(const std::vector<Found>& list) {
+Ids ids(const std::vector<ScoredBook>& list) {
   Ids ids;
-  for (const Found& found : list) ids.push_back(found.id);
+  for (const ScoredBook& found : list) ids.push_back(found.id);
   return ids;
 }
 
-size_t place(const Ids& ids, const std::string& id) {
+size_t rank_of(const Ids& ids, const std::string& id) {
   return static_cast<size_t>(std::find(ids.begin(), ids.end(), id) - ids.begin());
 }
 
 RC_GTEST_PROP(Fusion, ReturnsUnionWithoutDuplicates, ()) {
-  const auto words = any_list(), meaning = any_list();
+  const auto keyword = any_list(), semantic = any_list();
   std::set<std::string> expected;
-  for (const auto& list : {words, meaning})
-    for (const Found& found : list) expected.insert(found.id);
-  const Ids fused = fuse(words, meaning);
+  for (const auto& list : {keyword, semantic})
+    for (const ScoredBook& found : list) expected.insert(found.id);
+  const Ids fused = fuse(keyword, semantic);
   RC_ASSERT(std::set<std::string>(fused.begin(), fused.end()) == expected);
   RC_ASSERT(fused.size() == expected.size());
 }
@@ -53,77 +53,82 @@ RC_GTEST_PROP(Fusion, SingleListKeepsItsOrder, ()) {
 }
 
 RC_GTEST_PROP(Fusion, PreservesOrderOnWhichBothListsAgree, ()) {
-  const auto words = any_list(), meaning = any_list();
-  const Ids fused = fuse(words, meaning), by_words = ids(words), by_meaning = ids(meaning);
+  const auto keyword = any_list(), semantic = any_list();
+  const Ids fused = fuse(keyword, semantic), keyword_ids = ids(keyword),
+            semantic_ids = ids(semantic);
   for (const std::string& a : fused) {
     for (const std::string& b : fused) {
-      if (place(by_words, a) < place(by_words, b) && place(by_meaning, a) < place(by_meaning, b))
-        RC_ASSERT(place(fused, a) < place(fused, b));
+      if (rank_of(keyword_ids, a) < rank_of(keyword_ids, b) &&
+          rank_of(semantic_ids, a) < rank_of(semantic_ids, b))
+        RC_ASSERT(rank_of(fused, a) < rank_of(fused, b));
     }
   }
 }
 
 RC_GTEST_PROP(Fusion, HigherScoreNeverLowersRank, ()) {
-  auto words = any_list();
-  const auto meaning = any_list();
-  RC_PRE(!words.empty());
-  Found& better = words[*rc::gen::inRange<size_t>(0, words.size())];
-  const size_t before = place(fuse(words, meaning), better.id);
+  auto keyword = any_list();
+  const auto semantic = any_list();
+  RC_PRE(!keyword.empty());
+  ScoredBook& better = keyword[*rc::gen::inRange<size_t>(0, keyword.size())];
+  const size_t before = rank_of(fuse(keyword, semantic), better.id);
   better.score += 0.1;
-  RC_ASSERT(place(fuse(words, meaning), better.id) <= before);
+  RC_ASSERT(rank_of(fuse(keyword, semantic), better.id) <= before);
 }
 
 RC_GTEST_PROP(Fusion, ExactMatchesComeFirstWithoutDuplicates, ()) {
-  const Ids named = ids(any_list()), others = ids(any_list());
-  const Ids all = put_first(named, others);
-  RC_ASSERT(std::equal(named.begin(), named.end(), all.begin()));
+  const Ids exact_matches = ids(any_list()), others = ids(any_list());
+  const Ids all = put_first(exact_matches, others);
+  RC_ASSERT(std::equal(exact_matches.begin(), exact_matches.end(), all.begin()));
   RC_ASSERT(std::set<std::string>(all.begin(), all.end()).size() == all.size());
-  for (const std::string& id : others) RC_ASSERT(place(all, id) < all.size());
+  for (const std::string& id : others) RC_ASSERT(rank_of(all, id) < all.size());
 }
 
 TEST(Fusion, FullKeywordMatchDominatesAndWeakMatchDoesNot) {
-  const std::vector<Found> meaning = {{"hawk", 0.55}, {"bird", 0.45}, {"far", 0.3}};
-  EXPECT_EQ(fuse(std::vector<Found>{{"named", 1}}, meaning), (Ids{"named", "hawk", "bird", "far"}));
-  EXPECT_EQ(fuse(std::vector<Found>{{"bird", 0.15}, {"title", 0.1}}, meaning),
+  const std::vector<ScoredBook> semantic = {{"hawk", 0.55}, {"bird", 0.45}, {"far", 0.3}};
+  EXPECT_EQ(fuse(std::vector<ScoredBook>{{"named", 1}}, semantic),
+            (Ids{"named", "hawk", "bird", "far"}));
+  EXPECT_EQ(fuse(std::vector<ScoredBook>{{"bird", 0.15}, {"title", 0.1}}, semantic),
             (Ids{"hawk", "bird", "title", "far"}));
   EXPECT_TRUE(fuse({}, {}).empty());
 }
 
 TEST(RankResults, FallsBackToKeywordResultsWithoutVectors) {
   using Lists = SearchLists;
-  using Books = std::vector<Found>;
+  using Books = std::vector<ScoredBook>;
   for (const SearchMode mode : {SearchMode::kSemantic, SearchMode::kHybrid})
-    EXPECT_EQ(rank_answers(mode, Lists{{"n"}, {{"a", 1}, {"b", 0.5}}, std::nullopt}),
+    EXPECT_EQ(rank_results(mode, Lists{{"n"}, {{"a", 1}, {"b", 0.5}}, std::nullopt}),
               (Ids{"n", "a", "b"}));
   const Books c = {{"c", 0.4}};
   EXPECT_EQ(
-      rank_answers(SearchMode::kSemantic, Lists{{"n"}, {{"a", 1}}, Books{{"c", 1}, {"n", 0}}}),
+      rank_results(SearchMode::kSemantic, Lists{{"n"}, {{"a", 1}}, Books{{"c", 1}, {"n", 0}}}),
       (Ids{"n", "c"}));
-  EXPECT_EQ(rank_answers(SearchMode::kSemantic, Lists{{}, {{"a", 1}}, c, false}), (Ids{"a", "c"}));
-  EXPECT_EQ(rank_answers(SearchMode::kKeyword, Lists{{}, {{"a", 1}}, c}), (Ids{"a"}));
+  EXPECT_EQ(rank_results(SearchMode::kSemantic, Lists{{}, {{"a", 1}}, c, false}), (Ids{"a", "c"}));
+  EXPECT_EQ(rank_results(SearchMode::kKeyword, Lists{{}, {{"a", 1}}, c}), (Ids{"a"}));
 }
 
 TEST(RankResults, DropsSemanticHitsBelowThreshold) {
-  const std::vector<Found> near = {{"a", 0.5}, {"b", 0.25}, {"c", 0.1}};
-  const std::vector<Found> far = {{"a", 0.25}, {"b", 0.22}, {"c", 0.1}};
+  const std::vector<ScoredBook> near = {{"a", 0.5}, {"b", 0.25}, {"c", 0.1}};
+  const std::vector<ScoredBook> far = {{"a", 0.25}, {"b", 0.22}, {"c", 0.1}};
   for (const SearchMode mode : {SearchMode::kSemantic, SearchMode::kHybrid}) {
-    EXPECT_EQ(rank_answers(mode, {.meaning = near}), (Ids{"a", "b"}));
-    EXPECT_EQ(rank_answers(mode, {.meaning = far}), Ids());
+    EXPECT_EQ(rank_results(mode, {.semantic = near}), (Ids{"a", "b"}));
+    EXPECT_EQ(rank_results(mode, {.semantic = far}), Ids());
   }
-  EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.words = {{"c", 1}}, .meaning = far}), Ids{"c"})
+  EXPECT_EQ(rank_results(SearchMode::kHybrid, {.keyword = {{"c", 1}}, .semantic = far}), Ids{"c"})
       << "a strong keyword match is kept";
-  EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.words = {{"c", 0.3}}, .meaning = far}), Ids())
+  EXPECT_EQ(rank_results(SearchMode::kHybrid, {.keyword = {{"c", 0.3}}, .semantic = far}), Ids())
       << "a weak keyword match is dropped";
-  EXPECT_EQ(near_misses({.meaning = far}, 5), (Ids{"a", "b"}));
-  EXPECT_EQ(near_misses({.meaning = far}, 1), Ids{"a"});
+  EXPECT_EQ(near_misses({.semantic = far}, 5), (Ids{"a", "b"}));
+  EXPECT_EQ(near_misses({.semantic = far}, 1), Ids{"a"});
 }
 
 TEST(RankResults, QueryWithoutKnownTermsNeedsHigherSimilarity) {
-  const std::vector<Found> meaning = {{"a", 0.4}, {"b", 0.3}}, nearer = {{"a", 0.5}, {"b", 0.3}};
-  EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.meaning = meaning, .known = false}), Ids());
-  EXPECT_EQ(rank_answers(SearchMode::kHybrid, {.meaning = nearer, .known = false}),
+  const std::vector<ScoredBook> semantic = {{"a", 0.4}, {"b", 0.3}},
+                                nearer = {{"a", 0.5}, {"b", 0.3}};
+  EXPECT_EQ(rank_results(SearchMode::kHybrid, {.semantic = semantic, .has_known_term = false}),
+            Ids());
+  EXPECT_EQ(rank_results(SearchMode::kHybrid, {.semantic = nearer, .has_known_term = false}),
             (Ids{"a", "b"}));
-  EXPECT_EQ(near_misses({.meaning = meaning, .known = false}, 5), Ids());
+  EXPECT_EQ(near_misses({.semantic = semantic, .has_known_term = false}, 5), Ids());
 }
 
 }  // namespace

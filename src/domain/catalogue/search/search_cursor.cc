@@ -10,7 +10,7 @@ constexpr uint8_t kVersion = 2;  // Version of the cursor format and of the rank
 uint64_t fingerprint(const BrowseRequest& request) {
   base::ByteWriter writer;
   writer.u8(kVersion);
-  writer.string(request.question);
+  writer.string(request.query);
   writer.u8(static_cast<uint8_t>(request.mode));
   const Filters& filters = request.filters;
   writer.string(filters.language.value_or(""));
@@ -33,7 +33,7 @@ std::string write_cursor(const SearchPosition& position, const BrowseRequest& re
 }
 
 std::optional<SearchPosition> read_cursor(std::string_view cursor, const BrowseRequest& request) {
-  for (size_t offset = 1; offset <= kAnswersMax; ++offset) {
+  for (size_t offset = 1; offset <= kResultsMax; ++offset) {
     for (const bool semantic : {true, false}) {
       const SearchPosition position{offset, semantic};
       if (write_cursor(position, request) == cursor) return position;

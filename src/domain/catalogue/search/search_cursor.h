@@ -13,7 +13,7 @@ namespace bookstore::catalogue {
 // The start of a page of search results, encoded in the API's pagination cursor. The ranking is
 // recomputed for each page, so pages are consistent only while the catalogue does not change.
 struct SearchPosition {
-  size_t offset = 0;  // Results to skip; 1 to kResultsMax in a cursor.
+  size_t offset = 0;     // Results to skip; 1 to kResultsMax in a cursor.
   bool semantic = true;  // False if the first page, and so every page, is ranked without vectors.
 
   friend bool operator==(const SearchPosition&, const SearchPosition&) = default;

@@ -16,7 +16,7 @@ size_t edits_allowed(size_t characters) {
 }
 
 // Returns the optimal string alignment distance (restricted Damerau-Levenshtein).
-size_t count_edits(std::u32string_view a, std::u32string_view b) {
+size_t edit_distance(std::u32string_view a, std::u32string_view b) {
   std::vector<size_t> before(b.size() + 1), last(b.size() + 1), row(b.size() + 1);
   for (size_t j = 0; j <= b.size(); ++j) last[j] = j;
   for (size_t i = 1; i <= a.size(); ++i) {
@@ -35,33 +35,35 @@ size_t count_edits(std::u32string_view a, std::u32string_view b) {
 
 // Returns true if the first letter is correct, missing, preceded by an extra letter or transposed.
 // Typos rarely replace it, so "vegan" is not corrected to "began".
-bool begin_alike(std::u32string_view written, std::u32string_view meant) {
+bool has_similar_start(std::u32string_view typed_chars, std::u32string_view word_chars) {
   const auto at = [](const auto& characters, size_t i) {
     return i < characters.size() ? characters[i] : U'\0';
   };
-  return at(written, 0) == at(meant, 0) || at(written, 0) == at(meant, 1) ||
-         at(written, 1) == at(meant, 0);
+  return at(typed_chars, 0) == at(word_chars, 0) || at(typed_chars, 0) == at(word_chars, 1) ||
+         at(typed_chars, 1) == at(word_chars, 0);
 }
 
 }  // namespace
 
-double spelling_likeness(std::string_view asked, std::string_view word, bool sounds_alike) {
-  const auto written = base::utf8::decode(asked), meant = base::utf8::decode(word);
-  const auto longer = static_cast<double>(std::max(written.size(), meant.size()));
+double spelling_similarity(std::string_view typed, std::string_view word, bool sounds_alike) {
+  const auto typed_chars = base::utf8::decode(typed), word_chars = base::utf8::decode(word);
+  const auto longer = static_cast<double>(std::max(typed_chars.size(), word_chars.size()));
   // Handles run-together words. A suffix counts only if the rest is long enough to be a word, so
   // "kalender" does not match "ender".
-  const bool ends_so = asked.ends_with(word) && written.size() >= meant.size() + kPartMin;
-  if (meant.size() >= kPartMin && meant.size() < written.size() &&
-      2 * meant.size() >= written.size() && (asked.starts_with(word) || ends_so)) {
-    return static_cast<double>(meant.size()) / longer;
+  const bool is_suffix =
+      typed.ends_with(word) && typed_chars.size() >= word_chars.size() + kPartMin;
+  if (word_chars.size() >= kPartMin && word_chars.size() < typed_chars.size() &&
+      2 * word_chars.size() >= typed_chars.size() && (typed.starts_with(word) || is_suffix)) {
+    return static_cast<double>(word_chars.size()) / longer;
   }
   // Terms with digits are not corrected: 1984 is not a typo for 1985.
-  if (asked.find_first_of("0123456789") != std::string_view::npos) return 0;
-  const size_t edits = count_edits(written, meant);
-  const size_t allowed = edits_allowed(written.size());
-  const bool heard = sounds_alike && edits == allowed + 1 && 5 * edits <= 2 * meant.size();
-  if (edits > allowed && !heard) return 0;
-  if (!sounds_alike && !begin_alike(written, meant)) return 0;
+  if (typed.find_first_of("0123456789") != std::string_view::npos) return 0;
+  const size_t edits = edit_distance(typed_chars, word_chars);
+  const size_t allowed = edits_allowed(typed_chars.size());
+  const bool phonetic_match =
+      sounds_alike && edits == allowed + 1 && 5 * edits <= 2 * word_chars.size();
+  if (edits > allowed && !phonetic_match) return 0;
+  if (!sounds_alike && !has_similar_start(typed_chars, word_chars)) return 0;
   return 1 - static_cast<double>(edits) / (longer + 1);
 }
 

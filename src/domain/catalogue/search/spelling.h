@@ -11,6 +11,6 @@ namespace bookstore::catalogue {
 // Allows about one edit (insertion, deletion, substitution or transposition) per four characters,
 // up to three ("predjudice"), and one more if `sounds_alike`, because names are often spelled
 // phonetically. Also accepts a word that is at least half of a run-together term ("mobydick").
-double spelling_likeness(std::string_view asked, std::string_view word, bool sounds_alike);
+double spelling_similarity(std::string_view typed, std::string_view word, bool sounds_alike);
 
 }  // namespace bookstore::catalogue

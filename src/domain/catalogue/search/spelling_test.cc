@@ -10,18 +10,18 @@ namespace bookstore::catalogue {
 namespace {
 
 TEST(Spelling, AcceptsCommonTypos) {
-  for (const auto& [asked, word] :
+  for (const auto& [typed, word] :
        std::initializer_list<std::pair<const char*, const char*>>{{"quijte", "quijote"},
                                                                   {"dostoyevsky", "dostoevsky"},
                                                                   {"wuhtering", "wuthering"},
                                                                   {"булгаков", "булгакав"},
                                                                   {"kundra", "kundera"},
                                                                   {"sherlockholmes", "sherlock"}})
-    EXPECT_GT(spelling_likeness(asked, word, false), 0) << asked;
+    EXPECT_GT(spelling_similarity(typed, word, false), 0) << typed;
 }
 
 TEST(Spelling, RejectsDifferentWords) {
-  for (const auto& [asked, word] :
+  for (const auto& [typed, word] :
        std::initializer_list<std::pair<const char*, const char*>>{{"qzxv", "quiz"},
                                                                   {"cat", "dog"},
                                                                   {"it", "at"},
@@ -29,29 +29,29 @@ TEST(Spelling, RejectsDifferentWords) {
                                                                   {"三体", "三国"},
                                                                   {"vegan", "began"},
                                                                   {"kalender", "ender"}})
-    EXPECT_EQ(spelling_likeness(asked, word, false), 0) << asked;
+    EXPECT_EQ(spelling_similarity(typed, word, false), 0) << typed;
 }
 
 TEST(Spelling, PhoneticMatchAllowsExtraEdit) {
-  EXPECT_EQ(spelling_likeness("jeffery", "geoffrey", false), 0);
-  EXPECT_GT(spelling_likeness("jeffery", "geoffrey", true), 0);
+  EXPECT_EQ(spelling_similarity("jeffery", "geoffrey", false), 0);
+  EXPECT_GT(spelling_similarity("jeffery", "geoffrey", true), 0);
 }
 
 TEST(Spelling, CloserWordScoresHigher) {
-  EXPECT_GT(spelling_likeness("hights", "heights", false),
-            spelling_likeness("hights", "nights", false) - 0.1);
-  EXPECT_GT(spelling_likeness("austin", "austen", false),
-            spelling_likeness("austin", "justice", true));
+  EXPECT_GT(spelling_similarity("hights", "heights", false),
+            spelling_similarity("hights", "nights", false) - 0.1);
+  EXPECT_GT(spelling_similarity("austin", "austen", false),
+            spelling_similarity("austin", "justice", true));
 }
 
 RC_GTEST_PROP(Spelling, IdenticalWordScoresOneAndSingleDeletionMatches, ()) {
   const auto letters = *rc::gen::container<std::string>(*rc::gen::inRange<size_t>(5, 20),
                                                         rc::gen::inRange('a', 'z'));
-  RC_ASSERT(spelling_likeness(letters, letters, false) == 1);
-  std::string wrong = letters;
-  wrong.erase(*rc::gen::inRange<size_t>(0, wrong.size()), 1);
-  const double likeness = spelling_likeness(wrong, letters, false);
-  RC_ASSERT(likeness > 0 && likeness < 1);
+  RC_ASSERT(spelling_similarity(letters, letters, false) == 1);
+  std::string misspelled = letters;
+  misspelled.erase(*rc::gen::inRange<size_t>(0, misspelled.size()), 1);
+  const double similarity = spelling_similarity(misspelled, letters, false);
+  RC_ASSERT(similarity > 0 && similarity < 1);
 }
 
 }  // namespace

@@ -7,17 +7,17 @@ namespace bookstore::catalogue {
 namespace {
 
 // An expansion is used if its similarity is at least this fraction of the best one.
-constexpr double kAsLike = 0.88;
+constexpr double kRelativeSimilarityMin = 0.88;
 // A term in more than this fraction of all books is not selective and is slow to look up.
-constexpr double kTellsNothing = 0.2;
+constexpr double kCommonTermFraction = 0.2;
 
 // A query term with its selected expansions and statistics.
-struct Term {
-  std::string query;
-  std::vector<std::string> words;  // The quoted lexemes in `tsquery`.
-  int64_t books = 0;  // Upper bound on the number of matching books.
-  double rarity = 0;
-  double likeness = 0;
+struct WeightedTerm {
+  std::string tsquery;
+  std::vector<std::string> lexemes;  // The quoted lexemes in `tsquery`.
+  int64_t books = 0;                 // Upper bound on the number of matching books.
+  double idf = 0;
+  double similarity = 0;
 };
 
 std::string lexeme(std::string_view word) {
@@ -29,157 +29,163 @@ std::string lexeme(std::string_view word) {
   return text + "'";
 }
 
-double rarity(int64_t with_word, int64_t books) {
+double idf(int64_t document_frequency, int64_t books) {
   const auto count = static_cast<double>(std::max<int64_t>(books, 1));
-  return std::log(1 + count / (static_cast<double>(std::max<int64_t>(with_word, 0)) + 0.5));
+  return std::log(1 +
+                  count / (static_cast<double>(std::max<int64_t>(document_frequency, 0)) + 0.5));
 }
 
-Term term_of(const QuestionWord& word, int64_t books, double as_like = kAsLike) {
-  Term term;
-  for (const Meaning& meaning : word.meanings)
-    term.likeness = std::max(term.likeness, meaning.similarity);
+WeightedTerm weigh_term(const QueryTerm& word, int64_t books,
+                        double relative_similarity_min = kRelativeSimilarityMin) {
+  WeightedTerm term;
+  for (const Expansion& expansion : word.expansions)
+    term.similarity = std::max(term.similarity, expansion.similarity);
   int64_t most_common = 0;
-  for (const Meaning& meaning : word.meanings) {
-    if (meaning.similarity < as_like * term.likeness) continue;
-    term.words.push_back(lexeme(meaning.word));
-    term.query += (term.query.empty() ? "" : " | ") + term.words.back();
-    term.books += meaning.books;
-    most_common = std::max(most_common, meaning.books);
+  for (const Expansion& expansion : word.expansions) {
+    if (expansion.similarity < relative_similarity_min * term.similarity) continue;
+    term.lexemes.push_back(lexeme(expansion.word));
+    term.tsquery += (term.tsquery.empty() ? "" : " | ") + term.lexemes.back();
+    term.books += expansion.books;
+    most_common = std::max(most_common, expansion.books);
   }
-  term.rarity = rarity(most_common, books);
+  term.idf = idf(most_common, books);
   return term;
 }
 
-std::string join(std::span<const Term* const> terms, std::string_view between) {
-  std::string query;
-  for (const Term* term : terms) {
-    if (!query.empty()) query += between;
-    query += "(" + term->query + ")";
+std::string join(std::span<const WeightedTerm* const> weighted_terms, std::string_view separator) {
+  std::string tsquery;
+  for (const WeightedTerm* term : weighted_terms) {
+    if (!tsquery.empty()) tsquery += separator;
+    tsquery += "(" + term->tsquery + ")";
   }
-  return query;
+  return tsquery;
 }
 
 // Restricts a term to the fields with a tsvector weight label (":A" title, ":B" authors), e.g.
 // "('stephen':B | 'steven':B)".
-std::string weighted(const Term& term, std::string_view weight) {
-  std::string query = "(";
-  for (const std::string& word : term.words)
-    query += (query.size() == 1 ? "" : " | ") + word + std::string(weight);
-  return query + ")";
+std::string restrict_to_field(const WeightedTerm& term, std::string_view weight) {
+  std::string tsquery = "(";
+  for (const std::string& word : term.lexemes)
+    tsquery += (tsquery.size() == 1 ? "" : " | ") + word + std::string(weight);
+  return tsquery + ")";
 }
 
 // Matches the term as a surname. Surnames are indexed with an '@' prefix, e.g. '@king'.
-std::string surname_query(const Term& term) {
-  std::string query;
-  for (const std::string& word : term.words)
-    query += (query.empty() ? "'@" : " | '@") + word.substr(1);
-  return query;
+std::string surname_query(const WeightedTerm& term) {
+  std::string tsquery;
+  for (const std::string& word : term.lexemes)
+    tsquery += (tsquery.empty() ? "'@" : " | '@") + word.substr(1);
+  return tsquery;
 }
 
 // Returns the terms that have expansions, without stop words unless there are no other terms.
-std::vector<const QuestionWord*> counting(std::span<const QuestionWord> words) {
+std::vector<const QueryTerm*> significant_terms(std::span<const QueryTerm> terms) {
   const bool only_stop_words =
-      std::all_of(words.begin(), words.end(), [](const QuestionWord& word) { return word.stop; });
-  std::vector<const QuestionWord*> count;
-  for (const QuestionWord& word : words)
-    if (!word.meanings.empty() && (!word.stop || only_stop_words)) count.push_back(&word);
+      std::all_of(terms.begin(), terms.end(), [](const QueryTerm& word) { return word.stop_word; });
+  std::vector<const QueryTerm*> count;
+  for (const QueryTerm& word : terms)
+    if (!word.expansions.empty() && (!word.stop_word || only_stop_words)) count.push_back(&word);
   return count;
 }
 
-void name_author(TextMatch& match, std::span<const Term> terms) {
-  if (terms.size() == 1) {
-    match.author = surname_query(terms.front());
+void set_author_query(TextMatch& match, std::span<const WeightedTerm> weighted_terms) {
+  if (weighted_terms.size() == 1) {
+    match.author = surname_query(weighted_terms.front());
     return;
   }
-  for (const Term& term : terms)
-    match.author += (match.author.empty() ? "" : " & ") + weighted(term, ":B");
+  for (const WeightedTerm& term : weighted_terms)
+    match.author += (match.author.empty() ? "" : " & ") + restrict_to_field(term, ":B");
 }
 
 }  // namespace
 
-TextMatch plan_text_match(std::span<const QuestionWord> words, int64_t books,
-                          int64_t candidates_max) {
-  std::vector<Term> terms;
-  double whole = 0;
-  for (const QuestionWord* word : counting(words)) {
-    terms.push_back(term_of(*word, books));
-    whole += terms.back().rarity;
+TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t books, int64_t candidates_max) {
+  std::vector<WeightedTerm> weighted_terms;
+  double total_idf = 0;
+  for (const QueryTerm* word : significant_terms(terms)) {
+    weighted_terms.push_back(weigh_term(*word, books));
+    total_idf += weighted_terms.back().idf;
   }
   TextMatch match;
-  std::vector<const Term*> by_rarity;
-  for (const Term& term : terms) {
-    by_rarity.push_back(&term);
-    match.terms.push_back(term.query);
-    match.shares.push_back(term.rarity * term.likeness / whole);
+  std::vector<const WeightedTerm*> by_frequency;
+  for (const WeightedTerm& term : weighted_terms) {
+    by_frequency.push_back(&term);
+    match.term_queries.push_back(term.tsquery);
+    match.weights.push_back(term.idf * term.similarity / total_idf);
   }
-  std::stable_sort(by_rarity.begin(), by_rarity.end(),
-                   [](const Term* a, const Term* b) { return a->books < b->books; });
-  std::vector<const Term*> rare;
+  std::stable_sort(
+      by_frequency.begin(), by_frequency.end(),
+      [](const WeightedTerm* a, const WeightedTerm* b) { return a->books < b->books; });
+  std::vector<const WeightedTerm*> rare;
   int64_t candidates = 0;
-  for (const Term* term : by_rarity) {
+  for (const WeightedTerm* term : by_frequency) {
     candidates += term->books;
     if (candidates > candidates_max) break;
     rare.push_back(term);
   }
-  if (by_rarity.empty()) return match;
-  match.any = join(by_rarity, " | ");
-  name_author(match, terms);
-  if (terms.size() == 1) {
+  if (by_frequency.empty()) return match;
+  match.any_term = join(by_frequency, " | ");
+  set_author_query(match, weighted_terms);
+  if (weighted_terms.size() == 1) {
     // Also matches as a surname, because a stem such as "shakespear" may be indexed only as one.
-    match.terms[0] += " | " + match.author;
+    match.term_queries[0] += " | " + match.author;
     if (rare.empty()) match.surname = match.author;
   }
   if (!rare.empty()) {
-    match.candidates = join(rare, " | ") + (terms.size() == 1 ? " | " + match.author : "");
+    match.candidates = join(rare, " | ") + (weighted_terms.size() == 1 ? " | " + match.author : "");
     return match;
   }
-  while (by_rarity.size() > 1 && static_cast<double>(by_rarity.back()->books) >
-                                     kTellsNothing * static_cast<double>(books)) {
-    by_rarity.pop_back();
+  while (by_frequency.size() > 1 && static_cast<double>(by_frequency.back()->books) >
+                                        kCommonTermFraction * static_cast<double>(books)) {
+    by_frequency.pop_back();
   }
-  match.candidates = join(by_rarity, " & ");
-  if (by_rarity.size() > 1) match.rarest = join({&by_rarity.front(), 1}, "");
+  match.candidates = join(by_frequency, " & ");
+  if (by_frequency.size() > 1) match.rarest_term = join({&by_frequency.front(), 1}, "");
   return match;
 }
 
-bool may_be_name(std::span<const QuestionWord> words) {
-  const size_t count = counting(words).size();
-  return count >= 2 && count <= kNameWordsMax;
+bool may_be_name(std::span<const QueryTerm> terms) {
+  const size_t count = significant_terms(terms).size();
+  return count >= 2 && count <= kNameTermsMax;
 }
 
-TextMatch plan_second_reading(std::span<const QuestionWord> words,
-                              std::span<const std::vector<Meaning>> others, int64_t books) {
+TextMatch plan_substitution_match(std::span<const QueryTerm> terms,
+                                  std::span<const std::vector<Expansion>> alternatives,
+                                  int64_t books) {
   TextMatch match;
-  std::vector<Term> terms, near;
-  double whole = 0;
-  if (!may_be_name(words)) return match;
-  for (const QuestionWord* word : counting(words)) {
-    terms.push_back(term_of(*word, books));
-    whole += terms.back().rarity;
-    const auto& other = others[static_cast<size_t>(word - words.data())];
+  std::vector<WeightedTerm> weighted_terms, substitutes;
+  double total_idf = 0;
+  if (!may_be_name(terms)) return match;
+  for (const QueryTerm* word : significant_terms(terms)) {
+    weighted_terms.push_back(weigh_term(*word, books));
+    total_idf += weighted_terms.back().idf;
+    const auto& term_alternatives = alternatives[static_cast<size_t>(word - terms.data())];
     // Keeps all alternatives regardless of similarity, because the other terms disambiguate them.
-    near.push_back(term_of({word->text, false, other}, books, /*as_like=*/0));
+    substitutes.push_back(
+        weigh_term({word->text, false, term_alternatives}, books, /*relative_similarity_min=*/0));
   }
-  for (size_t wrong = 0; wrong < terms.size(); ++wrong) {
-    if (near[wrong].words.empty()) continue;
+  for (size_t replaced = 0; replaced < weighted_terms.size(); ++replaced) {
+    if (substitutes[replaced].lexemes.empty()) continue;
     for (const std::string_view weight : {":A", ":B"}) {
       std::string all;
-      for (size_t i = 0; i < terms.size(); ++i)
-        all += (i == 0 ? "" : " & ") + weighted(i == wrong ? near[i] : terms[i], weight);
+      for (size_t i = 0; i < weighted_terms.size(); ++i)
+        all += (i == 0 ? "" : " & ") +
+               restrict_to_field(i == replaced ? substitutes[i] : weighted_terms[i], weight);
       match.candidates += (match.candidates.empty() ? "(" : " | (") + all + ")";
       if (weight == ":B") match.author += (match.author.empty() ? "(" : " | (") + all + ")";
     }
   }
   if (match.candidates.empty()) return match;
-  for (size_t i = 0; i < terms.size(); ++i) {
-    const double share = terms[i].rarity * terms[i].likeness / whole;
-    match.any += (i == 0 ? "(" : " | (") + terms[i].query + ")";
-    match.terms.push_back(terms[i].query);
-    match.shares.push_back(share);
-    if (near[i].words.empty()) continue;
-    match.any += " | (" + near[i].query + ")";
-    match.terms.push_back("(" + near[i].query + ") & !(" + terms[i].query + ")");
-    match.shares.push_back(share * near[i].likeness);
+  for (size_t i = 0; i < weighted_terms.size(); ++i) {
+    const double weight = weighted_terms[i].idf * weighted_terms[i].similarity / total_idf;
+    match.any_term += (i == 0 ? "(" : " | (") + weighted_terms[i].tsquery + ")";
+    match.term_queries.push_back(weighted_terms[i].tsquery);
+    match.weights.push_back(weight);
+    if (substitutes[i].lexemes.empty()) continue;
+    match.any_term += " | (" + substitutes[i].tsquery + ")";
+    match.term_queries.push_back("(" + substitutes[i].tsquery + ") & !(" +
+                                 weighted_terms[i].tsquery + ")");
+    match.weights.push_back(weight * substitutes[i].similarity);
   }
   return match;
 }

@@ -11,25 +11,25 @@ namespace bookstore::catalogue {
 // term weights. Pure functions.
 
 // A vocabulary word that a query term expands to.
-struct Meaning {
-  std::string word;  // The term itself, a stem, a completion or a spelling correction.
-  int64_t books = 0;  // Document frequency as of the last import.
+struct Expansion {
+  std::string word;       // The term itself, a stem, a completion or a spelling correction.
+  int64_t books = 0;      // Document frequency as of the last import.
   double similarity = 1;  // In [0, 1]; below 1 for a spelling correction.
 };
 
-struct QuestionWord {
+struct QueryTerm {
   std::string text;
-  bool stop = false;  // A stop word in the query's language, e.g. "the" or "und".
-  std::vector<Meaning> meanings;
+  bool stop_word = false;  // A stop word in the query's language, e.g. "the" or "und".
+  std::vector<Expansion> expansions;
 };
 
 // The plan of a keyword search. All strings are PostgreSQL tsquery expressions.
 struct TextMatch {
-  std::string candidates;  // Selects the books to score. Empty if there are none.
-  std::vector<std::string> terms;  // One per significant term.
-  std::vector<double> shares;  // Weight of each entry of `term_queries`; a book scores at most 1.
-  std::string any;  // Matches any of the terms.
-  std::string rarest;  // Fallback if `candidates` matches no book.
+  std::string candidates;                 // Selects the books to score. Empty if there are none.
+  std::vector<std::string> term_queries;  // One per significant term.
+  std::vector<double> weights;  // Weight of each entry of `term_queries`; a book scores at most 1.
+  std::string any_term;         // Matches any of the terms.
+  std::string rarest_term;      // Fallback if `candidates` matches no book.
   // Matches if the query names the book's author: a single term is a surname, or all terms occur in
   // the authors' names. Empty if there are no terms.
   std::string author;
@@ -48,19 +48,19 @@ struct TextMatch {
 // a total document frequency of `candidates_max`. Common terms thus affect the score but do not add
 // candidates. If even the rarest term exceeds the limit, candidates must contain all terms, except
 // those that occur in more than 20% of the books. The rarest term is always required.
-TextMatch plan_text_match(std::span<const QuestionWord> words, int64_t books,
-                          int64_t candidates_max);
+TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t books, int64_t candidates_max);
 
 // Maximum number of significant terms in a query that is treated as a possible name or title.
-inline constexpr size_t kNameWordsMax = 5;
+inline constexpr size_t kNameTermsMax = 5;
 // Returns true if the query has between 2 and kNameTermsMax significant terms.
-bool may_be_name(std::span<const QuestionWord> words);
+bool may_be_name(std::span<const QueryTerm> terms);
 
 // Plans a second search for a name or title whose terms all exist but match no single book, such as
 // "steven king" or "the old man and the see". One term at a time is replaced by its `alternatives`
 // (one list per term, with similar spelling or sound), and all terms must then occur in the title
 // or all in the authors' names. `candidates` is empty if there is nothing to try.
-TextMatch plan_second_reading(std::span<const QuestionWord> words,
-                              std::span<const std::vector<Meaning>> others, int64_t books);
+TextMatch plan_substitution_match(std::span<const QueryTerm> terms,
+                                  std::span<const std::vector<Expansion>> alternatives,
+                                  int64_t books);
 
 }  // namespace bookstore::catalogue

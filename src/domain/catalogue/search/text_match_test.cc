@@ -12,33 +12,33 @@ namespace {
 constexpr int64_t kBooks = 10'000;
 constexpr int64_t kCandidatesMax = 1'000;
 
-QuestionWord word(const std::string& text, int64_t books, bool stop = false) {
+QueryTerm word(const std::string& text, int64_t books, bool stop = false) {
   return {text, stop, {{text, books, 1}}};
 }
-TextMatch plan(const std::vector<QuestionWord>& words) {
-  return plan_text_match(words, kBooks, kCandidatesMax);
+TextMatch plan(const std::vector<QueryTerm>& terms) {
+  return plan_text_match(terms, kBooks, kCandidatesMax);
 }
 
 TEST(TextMatch, RareTermsSelectCandidatesAndAllTermsAreScored) {
   const TextMatch match = plan({word("love", 4'000), word("whale", 20), word("sea", 500)});
   EXPECT_EQ(match.candidates, "('whale') | ('sea')");
-  EXPECT_EQ(match.terms, (std::vector<std::string>{"'love'", "'whale'", "'sea'"}));
-  EXPECT_GT(match.shares[1], match.shares[2]);
-  EXPECT_GT(match.shares[2], match.shares[0]);
+  EXPECT_EQ(match.term_queries, (std::vector<std::string>{"'love'", "'whale'", "'sea'"}));
+  EXPECT_GT(match.weights[1], match.weights[2]);
+  EXPECT_GT(match.weights[2], match.weights[0]);
 }
 
 TEST(TextMatch, RequiresAllTermsIfAllAreCommon) {
   const TextMatch match = plan({word("love", 1'900), word("in", 7'000), word("war", 1'500)});
   EXPECT_EQ(match.candidates, "('war') & ('love')") << "the very common term is not required";
-  EXPECT_EQ(match.any, "('war') | ('love') | ('in')");
-  EXPECT_EQ(match.rarest, "('war')");
+  EXPECT_EQ(match.any_term, "('war') | ('love') | ('in')");
+  EXPECT_EQ(match.rarest_term, "('war')");
   EXPECT_EQ(plan({word("in", 7'000)}).candidates, "('in')");
 }
 
 TEST(TextMatch, KeepsStopWordsOnlyWithoutOtherTerms) {
-  EXPECT_EQ(plan({word("the", 9'000, true), word("prince", 7)}).terms,
+  EXPECT_EQ(plan({word("the", 9'000, true), word("prince", 7)}).term_queries,
             std::vector<std::string>{"'prince' | '@prince'"});
-  EXPECT_EQ(plan({word("it", 9'000, true)}).terms, std::vector<std::string>{"'it' | '@it'"});
+  EXPECT_EQ(plan({word("it", 9'000, true)}).term_queries, std::vector<std::string>{"'it' | '@it'"});
   EXPECT_EQ(plan({}).candidates, "");
 }
 
@@ -46,16 +46,17 @@ TEST(TextMatch, CombinesStemsAndBestCorrectionsIntoOneTerm) {
   const TextMatch match =
       plan({{"running", false, {{"running", 5, 1}, {"run", 50, 1}}},
             {"whael", false, {{"whale", 20, 0.5}, {"whales", 10, 0.45}, {"while", 900, 0.3}}}});
-  EXPECT_EQ(match.terms, (std::vector<std::string>{"'running' | 'run'", "'whale' | 'whales'"}));
+  EXPECT_EQ(match.term_queries,
+            (std::vector<std::string>{"'running' | 'run'", "'whale' | 'whales'"}));
   EXPECT_EQ(match.candidates, "('whale' | 'whales') | ('running' | 'run')");
 }
 
 TEST(TextMatch, CorrectedTermWeightIsScaledBySimilarity) {
-  const TextMatch right = plan({word("whale", 20), word("sea", 20)});
-  const TextMatch wrong = plan({{"whael", false, {{"whale", 20, 0.5}}}, word("sea", 20)});
-  EXPECT_DOUBLE_EQ(right.shares[0], 0.5);
-  EXPECT_DOUBLE_EQ(wrong.shares[0], 0.25);
-  EXPECT_DOUBLE_EQ(wrong.shares[1], 0.5);
+  const TextMatch exact = plan({word("whale", 20), word("sea", 20)});
+  const TextMatch corrected = plan({{"whael", false, {{"whale", 20, 0.5}}}, word("sea", 20)});
+  EXPECT_DOUBLE_EQ(exact.weights[0], 0.5);
+  EXPECT_DOUBLE_EQ(corrected.weights[0], 0.25);
+  EXPECT_DOUBLE_EQ(corrected.weights[1], 0.5);
 }
 
 TEST(TextMatch, EscapesQuotesAndBackslashes) {
@@ -74,49 +75,50 @@ TEST(TextMatch, AuthorQueryRequiresAllTermsInAuthorField) {
 }
 
 TEST(SubstitutionMatch, ReplacesOneTermAndRequiresAllInTitleOrAuthors) {
-  const std::vector<QuestionWord> asked = {word("sylvia", 9), word("plate", 40)};
-  const std::vector<std::vector<Meaning>> others = {{}, {{"plath", 5, 0.8}}};
-  const TextMatch match = plan_second_reading(asked, others, kBooks);
+  const std::vector<QueryTerm> terms = {word("sylvia", 9), word("plate", 40)};
+  const std::vector<std::vector<Expansion>> alternatives = {{}, {{"plath", 5, 0.8}}};
+  const TextMatch match = plan_substitution_match(terms, alternatives, kBooks);
   EXPECT_EQ(match.candidates, "(('sylvia':A) & ('plath':A)) | (('sylvia':B) & ('plath':B))");
   EXPECT_EQ(match.author, "(('sylvia':B) & ('plath':B))");
-  EXPECT_EQ(match.terms,
+  EXPECT_EQ(match.term_queries,
             (std::vector<std::string>{"'sylvia'", "'plate'", "('plath') & !('plate')"}));
-  EXPECT_DOUBLE_EQ(match.shares[2], 0.8 * match.shares[1]);
+  EXPECT_DOUBLE_EQ(match.weights[2], 0.8 * match.weights[1]);
 }
 
 TEST(SubstitutionMatch, IsEmptyForSingleTermLongQueryOrNoAlternatives) {
-  const std::vector<Meaning> other = {{"plath", 5, 0.8}};
-  EXPECT_EQ(plan_second_reading({{word("plate", 40)}}, {{other}}, kBooks).candidates, "");
-  const std::vector<QuestionWord> sentence(kNameWordsMax + 1, word("plate", 40));
-  const std::vector<std::vector<Meaning>> others(sentence.size(), other);
-  EXPECT_EQ(plan_second_reading(sentence, others, kBooks).candidates, "");
-  const std::vector<QuestionWord> asked = {word("sylvia", 9), word("plate", 40)};
-  EXPECT_EQ(plan_second_reading(asked, std::vector<std::vector<Meaning>>(2), kBooks).candidates,
-            "");
+  const std::vector<Expansion> other = {{"plath", 5, 0.8}};
+  EXPECT_EQ(plan_substitution_match({{word("plate", 40)}}, {{other}}, kBooks).candidates, "");
+  const std::vector<QueryTerm> long_query(kNameTermsMax + 1, word("plate", 40));
+  const std::vector<std::vector<Expansion>> alternatives(long_query.size(), other);
+  EXPECT_EQ(plan_substitution_match(long_query, alternatives, kBooks).candidates, "");
+  const std::vector<QueryTerm> terms = {word("sylvia", 9), word("plate", 40)};
+  EXPECT_EQ(
+      plan_substitution_match(terms, std::vector<std::vector<Expansion>>(2), kBooks).candidates,
+      "");
 }
 
 RC_GTEST_PROP(TextMatch, RareTermsNeverExceedCandidateLimit, ()) {
-  std::vector<QuestionWord> words;
+  std::vector<QueryTerm> terms;
   const int count = *rc::gen::inRange(1, 8);
   int64_t rarest = kBooks;
   for (int i = 0; i < count; ++i) {
     const int64_t books = *rc::gen::inRange<int64_t>(0, kBooks);
     rarest = std::min(rarest, books);
-    words.push_back(word("w" + std::to_string(i), books));
+    terms.push_back(word("w" + std::to_string(i), books));
   }
-  const TextMatch match = plan(words);
-  RC_ASSERT(match.shares.size() == match.terms.size());
-  double whole = 0;
-  for (const double share : match.shares) {
-    RC_ASSERT(share > 0);
-    whole += share;
+  const TextMatch match = plan(terms);
+  RC_ASSERT(match.weights.size() == match.term_queries.size());
+  double total_weight = 0;
+  for (const double weight : match.weights) {
+    RC_ASSERT(weight > 0);
+    total_weight += weight;
   }
-  RC_ASSERT(std::abs(whole - 1) < 1e-9);
+  RC_ASSERT(std::abs(total_weight - 1) < 1e-9);
   if (rarest > kCandidatesMax) return;  // All terms are required in this case.
   int64_t books = 0;
-  for (const QuestionWord& each : words)
+  for (const QueryTerm& each : terms)
     if (match.candidates.find("'" + each.text + "'") != std::string::npos)
-      books += each.meanings[0].books;
+      books += each.expansions[0].books;
   RC_ASSERT(books <= kCandidatesMax);
 }
 

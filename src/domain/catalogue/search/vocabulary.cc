@@ -12,12 +12,12 @@ namespace {
 // Selects the vocabulary words that are similar to `term` by trigrams or Double Metaphone.
 // spelling_similarity() rescores them, because trigram similarity is too coarse: it rates "asdf"
 // and "as" like "camu" and "camus".
-#define NEAR_WORDS(term)                                                             \
-  " SELECT w.word, w.books, public.similarity(w.word, " term                         \
-  ") AS similarity, "                                                                 \
-  "  coalesce(w.sound = public.dmetaphone(" term                                     \
-  "), false) AS sounds "                                                              \
-  " FROM catalogue.word w "                                                           \
+#define NEAR_WORDS(term)                                                            \
+  " SELECT w.word, w.books, public.similarity(w.word, " term                        \
+  ") AS similarity, "                                                               \
+  "  coalesce(w.sound = public.dmetaphone(" term                                    \
+  "), false) AS sounds "                                                            \
+  " FROM catalogue.word w "                                                         \
   " WHERE (w.word OPERATOR(public.%) " term " OR w.sound = public.dmetaphone(" term \
   ")) AND w.word !~ '^@' "
 
@@ -26,7 +26,7 @@ namespace {
 // if it is the last term, which may be incomplete, it also expands to words that start with it. The
 // query's language is detected as the one with the most stop words among its short terms, with
 // English winning ties.
-constexpr postgres::Statement kWords{
+constexpr postgres::Statement kExpandQuery{
     "WITH term AS MATERIALIZED ("
     " SELECT lexeme AS word, positions[1] AS place "
     " FROM unnest(CASE WHEN $1 ~ '[\\u0e00-\\U0003ffff]' THEN catalogue.question_words($1) "
@@ -69,58 +69,60 @@ constexpr postgres::Statement kWords{
     "WHERE NOT EXISTS (SELECT FROM known k WHERE k.term = a.word) "
     "ORDER BY place, similarity DESC, word"};
 
-constexpr postgres::Statement kBooks{
+constexpr postgres::Statement kBookCount{
     "SELECT books FROM catalogue.word WHERE word COLLATE \"C\" = ''"};
 
-constexpr postgres::Statement kPlain{"SELECT catalogue.plain($1) AS query_text"};
+constexpr postgres::Statement kNormalizeQuery{"SELECT catalogue.plain($1) AS query_text"};
 
-constexpr postgres::Statement kOthers{
+constexpr postgres::Statement kFindAlternatives{
     "SELECT term.place, near.word, near.books, near.sounds "
     "FROM unnest($1::text[]) WITH ORDINALITY AS term(word, place) "
     "CROSS JOIN LATERAL (" NEAR_WORDS("term.word")
     " ORDER BY sounds DESC, similarity DESC, w.books DESC, w.word LIMIT 16) near "
     "ORDER BY term.place"};
 
-constexpr postgres::Statement kReadForBook{
+constexpr postgres::Statement kCorrectionsForBook{
     "SELECT pair.term, pair.correction FROM catalogue.book b, "
     " unnest($2::text[], $3::text[]) WITH ORDINALITY AS pair(term, correction, place) "
     "WHERE b.book_id = $1 AND b.search @@ (quote_literal(pair.correction) || ':AB')::tsquery "
     " AND NOT b.search @@ (quote_literal(pair.term) || ':AB')::tsquery ORDER BY pair.place"};
 
-constexpr size_t kGuessesMax = 3;  // Corrections kept per unknown term.
-constexpr size_t kOthersMax = 8;  // Alternatives tried per term of a name or title.
+constexpr size_t kCorrectionsMax = 3;   // Corrections kept per unknown term.
+constexpr size_t kAlternativesMax = 8;  // Alternatives tried per term of a name or title.
 
-Meaning read_guess(const std::string& asked, const postgres::Row& row) {
+Expansion read_correction(const std::string& typed, const postgres::Row& row) {
   const std::string word = row.text("word");
-  return {word, row.int64("books"), spelling_likeness(asked, word, row.boolean("sounds"))};
+  return {word, row.int64("books"), spelling_similarity(typed, word, row.boolean("sounds"))};
 }
 
 // Returns up to `limit` plausible corrections of `typed`, by similarity and then by frequency.
-std::vector<Meaning> likeliest(const std::string& asked, std::vector<Meaning> guesses,
-                               size_t most) {
-  std::erase_if(guesses,
-                [&](const Meaning& guess) { return guess.similarity <= 0 || guess.word == asked; });
-  std::stable_sort(guesses.begin(), guesses.end(), [](const Meaning& a, const Meaning& b) {
-    return a.similarity != b.similarity ? a.similarity > b.similarity : a.books > b.books;
+std::vector<Expansion> best_corrections(const std::string& typed, std::vector<Expansion> candidates,
+                                        size_t limit) {
+  std::erase_if(candidates, [&](const Expansion& candidate) {
+    return candidate.similarity <= 0 || candidate.word == typed;
   });
-  guesses.resize(std::min(guesses.size(), most));
-  return guesses;
+  std::stable_sort(
+      candidates.begin(), candidates.end(), [](const Expansion& a, const Expansion& b) {
+        return a.similarity != b.similarity ? a.similarity > b.similarity : a.books > b.books;
+      });
+  candidates.resize(std::min(candidates.size(), limit));
+  return candidates;
 }
 
 // Returns the normalized query with `corrections` applied, or an empty string if there are none.
-absl::StatusOr<std::string> replace_words(postgres::Connection& connection,
-                                          const std::string& question,
-                                          const std::map<std::string, std::string>& meant,
+absl::StatusOr<std::string> replace_terms(postgres::Connection& connection,
+                                          const std::string& query,
+                                          const std::map<std::string, std::string>& corrections,
                                           base::Deadline deadline) {
   std::string text;
-  if (meant.empty()) return text;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kPlain, {question}, deadline));
+  if (corrections.empty()) return text;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kNormalizeQuery, {query}, deadline));
   const std::string plain = rows[0].text("query_text");  // Words are separated by one space.
   for (size_t at = 0; at < plain.size();) {
     const size_t end = std::min(plain.find(' ', at), plain.size());
     const std::string word = plain.substr(at, end - at);
-    const auto found = meant.find(word);
-    text += (text.empty() ? "" : " ") + (found == meant.end() ? word : found->second);
+    const auto found = corrections.find(word);
+    text += (text.empty() ? "" : " ") + (found == corrections.end() ? word : found->second);
     at = end + 1;
   }
   return text;
@@ -128,95 +130,97 @@ absl::StatusOr<std::string> replace_words(postgres::Connection& connection,
 
 }  // namespace
 
-bool AskedWords::known() const {
-  return std::any_of(words.begin(), words.end(), [](const QuestionWord& word) {
-    return word.stop || (word.meanings[0].similarity == 1 && word.meanings[0].books > 0);
+bool ParsedQuery::has_known_term() const {
+  return std::any_of(terms.begin(), terms.end(), [](const QueryTerm& word) {
+    return word.stop_word || (word.expansions[0].similarity == 1 && word.expansions[0].books > 0);
   });
 }
 
-size_t add_asked_words(postgres::Batch& batch, const std::string& question,
-                       const std::string& language, size_t words_max) {
+size_t add_query_expansion(postgres::Batch& batch, const std::string& query,
+                           const std::string& language, size_t terms_max) {
   const size_t at = batch.add(
-      kWords, {question, language.empty() ? "en" : language, static_cast<int64_t>(words_max)});
-  batch.add(kBooks, {});
+      kExpandQuery, {query, language.empty() ? "en" : language, static_cast<int64_t>(terms_max)});
+  batch.add(kBookCount, {});
   return at;
 }
 
-AskedWords read_asked_words(const std::vector<postgres::Result>& results, size_t at) {
-  AskedWords asked;
-  std::vector<Meaning> guesses;
-  const auto finish_word = [&] {
-    if (asked.words.empty()) return;
-    QuestionWord& word = asked.words.back();
-    if (word.meanings.empty())
-      word.meanings = likeliest(word.text, std::move(guesses), kGuessesMax);
+ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t at) {
+  ParsedQuery parsed;
+  std::vector<Expansion> candidates;
+  const auto finish_term = [&] {
+    if (parsed.terms.empty()) return;
+    QueryTerm& word = parsed.terms.back();
+    if (word.expansions.empty())
+      word.expansions = best_corrections(word.text, std::move(candidates), kCorrectionsMax);
     // Keeps an unknown term, because it may occur in a book added since the last vocabulary
     // refresh.
-    if (word.meanings.empty()) word.meanings.push_back({word.text, 0, 1});
-    guesses.clear();
+    if (word.expansions.empty()) word.expansions.push_back({word.text, 0, 1});
+    candidates.clear();
   };
   for (const postgres::Row& row : results[at]) {
-    if (asked.words.empty() || asked.words.back().text != row.text("term")) {
-      finish_word();
-      asked.words.push_back({row.text("term"), row.boolean("stop"), {}});
+    if (parsed.terms.empty() || parsed.terms.back().text != row.text("term")) {
+      finish_term();
+      parsed.terms.push_back({row.text("term"), row.boolean("stop"), {}});
     }
     if (row.is_null("word")) continue;
-    QuestionWord& word = asked.words.back();
+    QueryTerm& word = parsed.terms.back();
     if (row.boolean("guess")) {
-      guesses.push_back(read_guess(word.text, row));
+      candidates.push_back(read_correction(word.text, row));
     } else {
-      word.meanings.push_back({row.text("word"), row.int64("books"), 1});
+      word.expansions.push_back({row.text("word"), row.int64("books"), 1});
     }
   }
-  finish_word();
+  finish_term();
   const postgres::Result& books = results[at + 1];
-  if (!books.empty()) asked.books = books[0].int64("books");
-  return asked;
+  if (!books.empty()) parsed.books = books[0].int64("books");
+  return parsed;
 }
 
-absl::StatusOr<std::vector<std::vector<Meaning>>> other_meanings(
-    postgres::Connection& connection, const std::vector<QuestionWord>& words,
+absl::StatusOr<std::vector<std::vector<Expansion>>> find_alternatives(
+    postgres::Connection& connection, const std::vector<QueryTerm>& terms,
     base::Deadline deadline) {
   std::vector<std::string> texts;
-  for (const QuestionWord& word : words) texts.push_back(word.text);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kOthers, {texts}, deadline));
-  std::vector<std::vector<Meaning>> others(texts.size());
+  for (const QueryTerm& word : terms) texts.push_back(word.text);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             connection.query(kFindAlternatives, {texts}, deadline));
+  std::vector<std::vector<Expansion>> alternatives(texts.size());
   for (const postgres::Row& row : rows) {
     const auto place = static_cast<size_t>(row.int64("place")) - 1;
-    others[place].push_back(read_guess(texts[place], row));
+    alternatives[place].push_back(read_correction(texts[place], row));
   }
-  for (size_t i = 0; i < others.size(); ++i)
-    others[i] = likeliest(texts[i], std::move(others[i]), kOthersMax);
-  return others;
+  for (size_t i = 0; i < alternatives.size(); ++i)
+    alternatives[i] = best_corrections(texts[i], std::move(alternatives[i]), kAlternativesMax);
+  return alternatives;
 }
 
-absl::StatusOr<std::string> read_with_guesses(postgres::Connection& connection,
-                                              const std::string& question,
-                                              const std::vector<QuestionWord>& words,
+absl::StatusOr<std::string> apply_corrections(postgres::Connection& connection,
+                                              const std::string& query,
+                                              const std::vector<QueryTerm>& terms,
                                               base::Deadline deadline) {
-  std::map<std::string, std::string> meant;
-  for (const QuestionWord& word : words)
-    if (word.meanings[0].similarity < 1) meant[word.text] = word.meanings[0].word;
-  return replace_words(connection, question, meant, deadline);
+  std::map<std::string, std::string> corrections;
+  for (const QueryTerm& word : terms)
+    if (word.expansions[0].similarity < 1) corrections[word.text] = word.expansions[0].word;
+  return replace_terms(connection, query, corrections, deadline);
 }
 
-absl::StatusOr<std::string> read_for_book(postgres::Connection& connection,
-                                          const std::string& question,
-                                          const std::vector<QuestionWord>& words,
-                                          const std::vector<std::vector<Meaning>>& others,
-                                          const std::string& book_id, base::Deadline deadline) {
-  std::vector<std::string> texts, meanings;
-  for (size_t i = 0; i < others.size(); ++i) {
-    for (const Meaning& meaning : others[i]) {
-      texts.push_back(words[i].text);
-      meanings.push_back(meaning.word);
+absl::StatusOr<std::string> apply_corrections_for_book(
+    postgres::Connection& connection, const std::string& query, const std::vector<QueryTerm>& terms,
+    const std::vector<std::vector<Expansion>>& alternatives, const std::string& book_id,
+    base::Deadline deadline) {
+  std::vector<std::string> texts, expansions;
+  for (size_t i = 0; i < alternatives.size(); ++i) {
+    for (const Expansion& expansion : alternatives[i]) {
+      texts.push_back(terms[i].text);
+      expansions.push_back(expansion.word);
     }
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             connection.query(kReadForBook, {book_id, texts, meanings}, deadline));
-  std::map<std::string, std::string> meant;
-  for (const postgres::Row& row : rows) meant.emplace(row.text("term"), row.text("correction"));
-  return replace_words(connection, question, meant, deadline);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      connection.query(kCorrectionsForBook, {book_id, texts, expansions}, deadline));
+  std::map<std::string, std::string> corrections;
+  for (const postgres::Row& row : rows)
+    corrections.emplace(row.text("term"), row.text("correction"));
+  return replace_terms(connection, query, corrections, deadline);
 }
 
 }  // namespace bookstore::catalogue

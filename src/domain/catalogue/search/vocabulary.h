@@ -16,41 +16,39 @@ namespace bookstore::catalogue {
 
 // The terms of a query. Each has at least one expansion: itself and its stems or, if those are not
 // in the vocabulary, prefix completions (last term only) or words with similar spelling or sound.
-struct AskedWords {
-  std::vector<QuestionWord> words;  // In query order.
-  int64_t books = 0;  // Size of the catalogue as of the last import.
+struct ParsedQuery {
+  std::vector<QueryTerm> terms;  // In query order.
+  int64_t books = 0;             // Size of the catalogue as of the last import.
 
   // Returns true if some term is a stop word or occurs in a book without spelling correction.
   // Returns false for gibberish.
-  bool known() const;
+  bool has_known_term() const;
 };
 
 // Adds the statements that tokenize and expand `query` to `batch`, and returns the index of their
 // first result. `language` is a language code, or empty for English. Uses at most `terms_max`
 // terms.
-size_t add_asked_words(postgres::Batch& batch, const std::string& question,
-                       const std::string& language, size_t words_max);
+size_t add_query_expansion(postgres::Batch& batch, const std::string& query,
+                           const std::string& language, size_t terms_max);
 // Parses the results of add_query_expansion(). `at` is the index that it returned.
-AskedWords read_asked_words(const std::vector<postgres::Result>& results, size_t at);
+ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t at);
 
 // Returns, for each term, the vocabulary words with similar spelling or sound, best first. Includes
 // terms that are in the vocabulary themselves.
-absl::StatusOr<std::vector<std::vector<Meaning>>> other_meanings(
-    postgres::Connection& connection, const std::vector<QuestionWord>& words,
-    base::Deadline deadline);
+absl::StatusOr<std::vector<std::vector<Expansion>>> find_alternatives(
+    postgres::Connection& connection, const std::vector<QueryTerm>& terms, base::Deadline deadline);
 
 // Returns `query` with each misspelled term replaced by its best correction, in lower case without
 // accents. Returns an empty string if no term was corrected.
-absl::StatusOr<std::string> read_with_guesses(postgres::Connection& connection,
-                                              const std::string& question,
-                                              const std::vector<QuestionWord>& words,
+absl::StatusOr<std::string> apply_corrections(postgres::Connection& connection,
+                                              const std::string& query,
+                                              const std::vector<QueryTerm>& terms,
                                               base::Deadline deadline);
 // Like apply_corrections(), but replaces a term with the first of its `alternatives` that occurs in
 // the title or authors of `book_id`, provided that the term itself does not occur there.
-absl::StatusOr<std::string> read_for_book(postgres::Connection& connection,
-                                          const std::string& question,
-                                          const std::vector<QuestionWord>& words,
-                                          const std::vector<std::vector<Meaning>>& others,
-                                          const std::string& book_id, base::Deadline deadline);
+absl::StatusOr<std::string> apply_corrections_for_book(
+    postgres::Connection& connection, const std::string& query, const std::vector<QueryTerm>& terms,
+    const std::vector<std::vector<Expansion>>& alternatives, const std::string& book_id,
+    base::Deadline deadline);
 
 }  // namespace bookstore::catalogue

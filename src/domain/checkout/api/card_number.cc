@@ -37,13 +37,13 @@ bool looks_like_a_card(std::string_view digits) {
 }
 
 // A sequence of digits separated only by spaces, hyphens and full stops.
-struct Run {
+struct DigitRun {
   std::string digits;
   std::vector<size_t> groups;  // Offset in `digits` of each group.
-  bool phone = false;  // Preceded by a plus sign.
+  bool phone = false;          // Preceded by a plus sign.
 };
 
-bool is_card_number(const Run& run) {
+bool is_card_number(const DigitRun& run) {
   if (run.digits.size() < kDigitsMin) return false;
   if (run.phone && run.digits.size() <= kPhoneDigitsMax) return false;
   if (looks_like_a_card(run.digits)) return true;
@@ -71,9 +71,9 @@ bool mistyped_card_number(std::string_view digits) {
   return (range == nullptr || range->brand->luhn) && !transaction_verification::luhn_valid(digits);
 }
 
-bool holds_card_number(std::string_view text) {
+bool contains_card_number(std::string_view text) {
   std::string code = base::clean_code(text);
-  Run run;
+  DigitRun run;
   run.digits.reserve(code.size());
   bool found = false;
   char before = '\0';

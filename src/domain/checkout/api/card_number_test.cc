@@ -19,11 +19,11 @@ TEST(CardNumber, IsDetectedInAnyFormat) {
            "3782 822463 10005",
            "5018 0000 0009",       // Maestro, 12 digits
            "6304000000000000018",  // Maestro, 19 digits
-           "4222222222222",  // Legacy Visa, 13 digits
+           "4222222222222",        // Legacy Visa, 13 digits
            "Mill Lane 7 4012 8888 8888 1881",
            "4012 8888 8888 1881 12/30 123",
        }) {
-    EXPECT_TRUE(holds_card_number(text)) << text;
+    EXPECT_TRUE(contains_card_number(text)) << text;
   }
 }
 
@@ -32,7 +32,7 @@ TEST(CardNumber, OtherNumbersAreNotDetected) {
            "",
            "12 St James's Square",
            "4012 8888 8888 1882",  // wrong check digit
-           "+49 151 2345 6787",  // Phone number that is also a valid 13-digit Visa number
+           "+49 151 2345 6787",    // Phone number that is also a valid 13-digit Visa number
            "tel 0049 151 2345 6787",
            "mobile 639170000009",  // Manila; passes the Luhn check
            "Order 501234567896",
@@ -42,7 +42,7 @@ TEST(CardNumber, OtherNumbersAreNotDetected) {
            "00340434161094000009",  // Parcel tracking number
            "1 2 3 4 5 6 7 8 9 10 11 12 13",
        }) {
-    EXPECT_FALSE(holds_card_number(text)) << text;
+    EXPECT_FALSE(contains_card_number(text)) << text;
   }
 }
 

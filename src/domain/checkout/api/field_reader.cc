@@ -20,17 +20,17 @@ bool has_control_character(std::string_view text) {
 
 // Returns true if `name` is safe to echo in a response. It has no digits, so it cannot be a card
 // number.
-bool plain_name(std::string_view name) {
+bool safe_to_echo(std::string_view name) {
   return !name.empty() && name.size() <= 32 && std::all_of(name.begin(), name.end(), [](char c) {
     return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || c == '_';
   });
 }
 
-bool left_empty(const json::Value& value) {
+bool is_empty_value(const json::Value& value) {
   return value.is_null() || (value.is_string() && value.get_string().empty());
 }
 
-std::optional<int64_t> number_in(std::string_view text) {
+std::optional<int64_t> parse_integer(std::string_view text) {
   int64_t number = 0;
   const auto [end, error] = std::from_chars(text.data(), text.data() + text.size(), number);
   if (error != std::errc() || end != text.data() + text.size()) return std::nullopt;
@@ -47,47 +47,47 @@ int64_t whole_number(const json::Value& value) {
 
 }  // namespace
 
-ObjectReader::ObjectReader(const json::Object& object, std::string pointer,
-                           std::vector<FieldError>& errors)
+FieldReader::FieldReader(const json::Object& object, std::string pointer,
+                         std::vector<FieldError>& errors)
     : object_(object), pointer_(std::move(pointer)), errors_(errors) {}
 
-const json::Value* ObjectReader::given(std::string_view name) {
-  asked_.emplace(name);
+const json::Value* FieldReader::find(std::string_view name) {
+  read_names_.emplace(name);
   const json::Value* value = object_.if_contains(name);
-  return value == nullptr || left_empty(*value) ? nullptr : value;
+  return value == nullptr || is_empty_value(*value) ? nullptr : value;
 }
 
-const json::Value* ObjectReader::needed(std::string_view name) {
-  const json::Value* value = given(name);
-  if (value == nullptr) refuse(name, "required", "This field is required.");
+const json::Value* FieldReader::find_required(std::string_view name) {
+  const json::Value* value = find(name);
+  if (value == nullptr) reject(name, "required", "This field is required.");
   return value;
 }
 
-std::string ObjectReader::text(std::string_view name, size_t characters_max) {
+std::string FieldReader::text(std::string_view name, size_t characters_max) {
   return required(name, Kind::kText, characters_max);
 }
 
-std::string ObjectReader::optional_text(std::string_view name, size_t characters_max) {
-  return cleaned(name, given(name), Kind::kText, characters_max);
+std::string FieldReader::optional_text(std::string_view name, size_t characters_max) {
+  return cleaned(name, find(name), Kind::kText, characters_max);
 }
 
-std::string ObjectReader::code(std::string_view name, size_t characters_max) {
+std::string FieldReader::code(std::string_view name, size_t characters_max) {
   return required(name, Kind::kCode, characters_max);
 }
 
-std::string ObjectReader::optional_code(std::string_view name, size_t characters_max) {
-  return cleaned(name, given(name), Kind::kCode, characters_max);
+std::string FieldReader::optional_code(std::string_view name, size_t characters_max) {
+  return cleaned(name, find(name), Kind::kCode, characters_max);
 }
 
-std::string ObjectReader::required(std::string_view name, Kind kind, size_t characters_max) {
+std::string FieldReader::required(std::string_view name, Kind kind, size_t characters_max) {
   const size_t errors = errors_.size();
-  std::string text = cleaned(name, needed(name), kind, characters_max);
-  if (text.empty() && errors_.size() == errors) refuse(name, "required", "This field is required.");
+  std::string text = cleaned(name, find_required(name), kind, characters_max);
+  if (text.empty() && errors_.size() == errors) reject(name, "required", "This field is required.");
   return text;
 }
 
-std::string ObjectReader::cleaned(std::string_view name, const json::Value* value, Kind kind,
-                                  size_t characters_max) {
+std::string FieldReader::cleaned(std::string_view name, const json::Value* value, Kind kind,
+                                 size_t characters_max) {
   if (value == nullptr) return "";
   std::string text;
   if (value->is_string()) {
@@ -96,15 +96,15 @@ std::string ObjectReader::cleaned(std::string_view name, const json::Value* valu
   } else if (const auto number = whole_number(*value); kind == Kind::kCode && number >= 0) {
     text = std::to_string(number);
   } else {
-    refuse(name, "wrong_type", "Must be a string.");
+    reject(name, "wrong_type", "Must be a string.");
     return "";
   }
   if (base::utf8::count(text) > characters_max) {
-    refuse(name, "too_long", "Must be at most " + std::to_string(characters_max) + " characters.");
+    reject(name, "too_long", "Must be at most " + std::to_string(characters_max) + " characters.");
   } else if (has_control_character(text)) {
-    refuse(name, "invalid", "Control characters are not allowed.");
-  } else if (kind == Kind::kText && holds_card_number(text)) {
-    refuse_card_number(name);
+    reject(name, "invalid", "Control characters are not allowed.");
+  } else if (kind == Kind::kText && contains_card_number(text)) {
+    reject_card_number(name);
   } else {
     return text;
   }
@@ -112,105 +112,104 @@ std::string ObjectReader::cleaned(std::string_view name, const json::Value* valu
   return "";
 }
 
-int64_t ObjectReader::integer(std::string_view name, int64_t min, int64_t max) {
-  const json::Value* value = needed(name);
+int64_t FieldReader::integer(std::string_view name, int64_t min, int64_t max) {
+  const json::Value* value = find_required(name);
   if (value == nullptr) return 0;
   std::optional<int64_t> read;
   if (value->is_string()) {
-    read = number_in(base::clean_code(value->get_string()));
+    read = parse_integer(base::clean_code(value->get_string()));
   } else if (value->is_number()) {
     boost::json::error_code inexact;
     read = value->to_number<int64_t>(inexact);
     if (inexact) read.reset();
   }
   if (!read) {
-    refuse(name, "wrong_type", "Must be a whole number.");
+    reject(name, "wrong_type", "Must be a whole number.");
     return 0;
   }
   const int64_t number = *read;
   if (number < min || number > max) {
-    refuse(name, "out_of_range",
+    reject(name, "out_of_range",
            "Must be between " + std::to_string(min) + " and " + std::to_string(max) + ".");
     return 0;
   }
   return number;
 }
 
-std::optional<ObjectReader> ObjectReader::object(std::string_view name) {
-  return object_of(name, needed(name));
+std::optional<FieldReader> FieldReader::object(std::string_view name) {
+  return object_of(name, find_required(name));
 }
 
-std::optional<ObjectReader> ObjectReader::optional_object(std::string_view name) {
-  return object_of(name, given(name));
+std::optional<FieldReader> FieldReader::optional_object(std::string_view name) {
+  return object_of(name, find(name));
 }
 
-std::optional<ObjectReader> ObjectReader::object_of(std::string_view name,
-                                                    const json::Value* value) {
+std::optional<FieldReader> FieldReader::object_of(std::string_view name, const json::Value* value) {
   if (value == nullptr) return std::nullopt;
   if (!value->is_object()) {
-    refuse(name, "wrong_type", "Must be an object.");
+    reject(name, "wrong_type", "Must be an object.");
     return std::nullopt;
   }
-  return std::optional<ObjectReader>(std::in_place, value->get_object(),
-                                     pointer_ + "/" + std::string(name), errors_);
+  return std::optional<FieldReader>(std::in_place, value->get_object(),
+                                    pointer_ + "/" + std::string(name), errors_);
 }
 
-const json::Array* ObjectReader::array(std::string_view name, size_t size_min, size_t size_max) {
-  const json::Value* value = needed(name);
+const json::Array* FieldReader::array(std::string_view name, size_t size_min, size_t size_max) {
+  const json::Value* value = find_required(name);
   if (value == nullptr) return nullptr;
   if (!value->is_array()) {
-    refuse(name, "wrong_type", "Must be an array.");
+    reject(name, "wrong_type", "Must be an array.");
     return nullptr;
   }
   const json::Array& array = value->get_array();
   if (array.size() < size_min) {
-    refuse(name, "too_few", "The minimum number of items is " + std::to_string(size_min) + ".");
+    reject(name, "too_few", "The minimum number of items is " + std::to_string(size_min) + ".");
     return nullptr;
   }
   if (array.size() > size_max) {
-    refuse(name, "too_many", "The maximum number of items is " + std::to_string(size_max) + ".");
+    reject(name, "too_many", "The maximum number of items is " + std::to_string(size_max) + ".");
     return nullptr;
   }
   return &array;
 }
 
-std::optional<ObjectReader> ObjectReader::element(std::string_view array, size_t index,
-                                                  const json::Value& value) {
+std::optional<FieldReader> FieldReader::element(std::string_view array, size_t index,
+                                                const json::Value& value) {
   std::string pointer = pointer_ + "/" + std::string(array) + "/" + std::to_string(index);
   if (!value.is_object()) {
-    note(std::move(pointer), "wrong_type", "Must be an object.");
+    add_error(std::move(pointer), "wrong_type", "Must be an object.");
     return std::nullopt;
   }
-  return std::optional<ObjectReader>(std::in_place, value.get_object(), std::move(pointer),
-                                     errors_);
+  return std::optional<FieldReader>(std::in_place, value.get_object(), std::move(pointer), errors_);
 }
 
-void ObjectReader::refuse_card_number(std::string_view name) {
-  refuse(name, "card_number", "Do not enter a card number in this field.");
+void FieldReader::reject_card_number(std::string_view name) {
+  reject(name, "card_number", "Do not enter a card number in this field.");
 }
 
-void ObjectReader::refuse(std::string_view name, std::string code, std::string detail) {
-  note(pointer_ + "/" + std::string(name), std::move(code), std::move(detail));
+void FieldReader::reject(std::string_view name, std::string code, std::string detail) {
+  add_error(pointer_ + "/" + std::string(name), std::move(code), std::move(detail));
 }
 
-bool ObjectReader::blank(std::string_view but_for) const {
+bool FieldReader::blank(std::string_view except) const {
   return std::all_of(object_.begin(), object_.end(), [&](const auto& member) {
-    if (std::string_view(member.key()) == but_for) return true;
+    if (std::string_view(member.key()) == except) return true;
     const json::Value& value = member.value();
-    return left_empty(value) || (value.is_string() && base::clean_text(value.get_string()).empty());
+    return is_empty_value(value) ||
+           (value.is_string() && base::clean_text(value.get_string()).empty());
   });
 }
 
-void ObjectReader::refuse_unknown() {
+void FieldReader::reject_unknown_fields() {
   for (const auto& member : object_) {
     const std::string_view name = member.key();
-    if (asked_.contains(name)) continue;
-    note(plain_name(name) ? pointer_ + "/" + std::string(name) : pointer_, "unknown_field",
-         "Unknown field.");
+    if (read_names_.contains(name)) continue;
+    add_error(safe_to_echo(name) ? pointer_ + "/" + std::string(name) : pointer_, "unknown_field",
+              "Unknown field.");
   }
 }
 
-void ObjectReader::note(std::string pointer, std::string code, std::string detail) {
+void FieldReader::add_error(std::string pointer, std::string code, std::string detail) {
   if (errors_.size() < kErrorsMax) {
     errors_.push_back({std::move(pointer), std::move(code), std::move(detail)});
   }

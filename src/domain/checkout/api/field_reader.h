@@ -18,10 +18,10 @@ namespace bookstore::checkout {
 // Text is normalised by base/text/clean_text.h. Lengths are then counted in characters, as in JSON
 // Schema. Unambiguous variations are accepted: null or "" for an absent field, numbers as strings,
 // and codes as numbers. Not thread-safe.
-class ObjectReader {
+class FieldReader {
  public:
   // `pointer` is the JSON Pointer of `object`. `object` and `errors` must outlive the reader.
-  ObjectReader(const json::Object& object, std::string pointer, std::vector<FieldError>& errors);
+  FieldReader(const json::Object& object, std::string pointer, std::vector<FieldError>& errors);
 
   // Read free text. The optional variant returns "" if the field is absent. Text that contains a
   // card number is rejected, because it would be stored unencrypted for years.
@@ -32,40 +32,40 @@ class ObjectReader {
   std::string optional_code(std::string_view name, size_t characters_max);
   int64_t integer(std::string_view name, int64_t min, int64_t max);
   // Return a reader for a nested object, or nullopt if the field is absent or not an object.
-  std::optional<ObjectReader> object(std::string_view name);
-  std::optional<ObjectReader> optional_object(std::string_view name);
+  std::optional<FieldReader> object(std::string_view name);
+  std::optional<FieldReader> optional_object(std::string_view name);
   // Returns null if the field is absent, is not an array or has a size outside the bounds.
   const json::Array* array(std::string_view name, size_t size_min, size_t size_max);
   // Returns a reader for `value`, the element at `index` of `array`, or nullopt if it is not an
   // object.
-  std::optional<ObjectReader> element(std::string_view array, size_t index,
-                                      const json::Value& value);
+  std::optional<FieldReader> element(std::string_view array, size_t index,
+                                     const json::Value& value);
 
   // Records an error for the field `name`.
-  void refuse(std::string_view name, std::string code, std::string detail);
-  void refuse_card_number(std::string_view name);
+  void reject(std::string_view name, std::string code, std::string detail);
+  void reject_card_number(std::string_view name);
   // Returns true if every field other than `except` is empty, as in an unused section of a form.
-  bool blank(std::string_view but_for = "") const;
+  bool blank(std::string_view except = "") const;
   // Records an error for each field that has not been read. Call this last.
-  void refuse_unknown();
+  void reject_unknown_fields();
 
  private:
   enum class Kind { kText, kCode };
 
   // Returns the field's value, or null if it is absent, null or "".
-  const json::Value* given(std::string_view name);
+  const json::Value* find(std::string_view name);
   // Like find(), but records a `required` error if there is no value.
-  const json::Value* needed(std::string_view name);
+  const json::Value* find_required(std::string_view name);
   std::string cleaned(std::string_view name, const json::Value* value, Kind kind,
                       size_t characters_max);
   std::string required(std::string_view name, Kind kind, size_t characters_max);
-  std::optional<ObjectReader> object_of(std::string_view name, const json::Value* value);
-  void note(std::string pointer, std::string code, std::string detail);
+  std::optional<FieldReader> object_of(std::string_view name, const json::Value* value);
+  void add_error(std::string pointer, std::string code, std::string detail);
 
   const json::Object& object_;
   const std::string pointer_;
   std::vector<FieldError>& errors_;
-  std::set<std::string, std::less<>> asked_;
+  std::set<std::string, std::less<>> read_names_;
 };
 
 }  // namespace bookstore::checkout

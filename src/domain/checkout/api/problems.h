@@ -13,7 +13,7 @@ struct ProblemKind {
   std::string_view code;
   int status;
   std::string_view title;
-  bool retryable;  // The same request with the same key may succeed later.
+  bool retryable;                   // The same request with the same key may succeed later.
   base::DurationMs retry_after_ms;  // 0: no Retry-After header.
 };
 

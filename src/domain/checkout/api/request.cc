@@ -22,30 +22,31 @@ constexpr size_t kCvcMax = 4;
 constexpr size_t kMemberNamesMax = 512;  // Room for fields that only the canonical body has.
 
 // Reads a country or currency code of exactly `size` letters and converts it to upper case.
-std::string read_letters(ObjectReader& reader, std::string_view name, size_t size,
+std::string read_letters(FieldReader& reader, std::string_view name, size_t size,
                          std::string detail) {
   std::string letters = reader.code(name, kTextMax);
   absl::AsciiStrToUpper(&letters);
   if (!letters.empty() && (letters.size() != size ||
                            !std::all_of(letters.begin(), letters.end(), absl::ascii_isupper))) {
-    reader.refuse(name, "invalid", std::move(detail));
+    reader.reject(name, "invalid", std::move(detail));
     return "";
   }
   return letters;
 }
 
-Item read_item(ObjectReader item) {
+Item read_item(FieldReader item) {
   Item read;
   read.book_id = item.code("book_id", kBookIdMax);
   if (!read.book_id.empty() && !base::valid_book_id(read.book_id)) {
-    item.refuse("book_id", "invalid", "A book ID may contain only letters, digits, '_', '.' and '-'.");
+    item.reject("book_id", "invalid",
+                "A book ID may contain only letters, digits, '_', '.' and '-'.");
   }
   read.quantity = static_cast<uint32_t>(item.integer("quantity", 1, kQuantityMax));
-  item.refuse_unknown();
+  item.reject_unknown_fields();
   return read;
 }
 
-std::vector<Item> read_items(ObjectReader& body) {
+std::vector<Item> read_items(FieldReader& body) {
   std::vector<Item> items;
   const json::Array* lines = body.array("items", 1, kLinesMax);
   if (lines == nullptr) return items;
@@ -58,30 +59,30 @@ std::vector<Item> read_items(ObjectReader& body) {
 
 // Reads the e-mail address in lower case. Phones capitalise words automatically, and providers
 // treat mailbox names as case-insensitive.
-std::string read_email(ObjectReader& customer) {
+std::string read_email(FieldReader& customer) {
   std::string email = customer.code("email", kEmailMax);
   // A space next to the @ comes from a line break in pasted text. Other spaces cannot be corrected
   // safely.
   absl::StrReplaceAll({{" @", "@"}, {"@ ", "@"}}, &email);
   absl::AsciiStrToLower(&email);
-  if (!holds_card_number(email)) return email;
-  customer.refuse_card_number("email");
+  if (!contains_card_number(email)) return email;
+  customer.reject_card_number("email");
   json::wipe(email);
   return email;
 }
 
-orders::Customer read_customer(ObjectReader& body) {
+orders::Customer read_customer(FieldReader& body) {
   orders::Customer read;
   auto customer = body.object("customer");
   if (!customer) return read;
   read.name = customer->text("name", kTextMax);
   read.email = read_email(*customer);
-  customer->refuse_unknown();
+  customer->reject_unknown_fields();
   return read;
 }
 
 // The verification service checks which of the optional fields a country requires.
-orders::Address read_address(ObjectReader& address) {
+orders::Address read_address(FieldReader& address) {
   orders::Address read;
   read.line1 = address.text("line1", kTextMax);
   read.line2 = address.optional_text("line2", kTextMax);
@@ -89,28 +90,29 @@ orders::Address read_address(ObjectReader& address) {
   read.city = address.optional_text("city", kTextMax);
   read.postal_code = address.optional_code("postal_code", kPostalCodeMax);
   absl::AsciiStrToUpper(&read.postal_code);
-  if (holds_card_number(read.postal_code)) {
-    address.refuse_card_number("postal_code");
+  if (contains_card_number(read.postal_code)) {
+    address.reject_card_number("postal_code");
     json::wipe(read.postal_code);
   }
-  read.country = read_letters(address, "country", 2, "Must be a two-letter ISO 3166-1 code, such as DE.");
+  read.country =
+      read_letters(address, "country", 2, "Must be a two-letter ISO 3166-1 code, such as DE.");
   // Accept common non-ISO codes.
   if (read.country == "UK") read.country = "GB";
   if (read.country == "EL") read.country = "GR";
   return read;
 }
 
-orders::Address read_billing_address(ObjectReader& body) {
+orders::Address read_billing_address(FieldReader& body) {
   auto address = body.object("billing_address");
   if (!address) return {};
   orders::Address read = read_address(*address);
-  address->refuse_unknown();
+  address->reject_unknown_fields();
   return read;
 }
 
 // Returns nullopt if the order ships to the billing address, including when the client repeats that
 // address or sends an empty one.
-std::optional<orders::ShippingAddress> read_shipping_address(ObjectReader& body,
+std::optional<orders::ShippingAddress> read_shipping_address(FieldReader& body,
                                                              const CheckoutRequest& request) {
   auto address = body.optional_object("shipping_address");
   // An untouched form may still have a preselected country.
@@ -119,60 +121,63 @@ std::optional<orders::ShippingAddress> read_shipping_address(ObjectReader& body,
   read.name = address->optional_text("name", kTextMax);
   if (read.name.empty()) read.name = request.customer.name;
   read.address = read_address(*address);
-  address->refuse_unknown();
+  address->reject_unknown_fields();
   const orders::ShippingAddress own{request.customer.name, request.billing_address};
   return read == own ? std::nullopt : std::optional(std::move(read));
 }
 
 // Accepts a two-digit year, as printed on the card.
-uint32_t read_expiry_year(ObjectReader& card) {
+uint32_t read_expiry_year(FieldReader& card) {
   const int64_t year = card.integer("expiry_year", 0, 2099);
   if (year < 100) return static_cast<uint32_t>(2000 + year);
-  if (year < 2000) card.refuse("expiry_year", "out_of_range", "Enter a two- or four-digit year, such as 2030.");
+  if (year < 2000)
+    card.reject("expiry_year", "out_of_range", "Enter a two- or four-digit year, such as 2030.");
   return static_cast<uint32_t>(year);
 }
 
-std::string read_digits(ObjectReader& card, std::string_view name, size_t characters_max,
+std::string read_digits(FieldReader& card, std::string_view name, size_t characters_max,
                         std::string detail) {
   std::string digits = card.code(name, characters_max);
   const bool missing = digits.empty();
   std::erase_if(digits, [](char c) { return c == ' ' || c == '-' || c == '.'; });
   if (!std::all_of(digits.begin(), digits.end(), base::is_digit) || (!missing && digits.empty())) {
-    card.refuse(name, "not_digits", std::move(detail));
+    card.reject(name, "not_digits", std::move(detail));
   }
   return digits;
 }
 
-Card read_card(ObjectReader& body) {
+Card read_card(FieldReader& body) {
   Card read;
   auto card = body.object("card");
   if (!card) return read;
-  read.number = read_digits(*card, "number", kCardNumberMax, "The card number must contain only digits.");
+  read.number =
+      read_digits(*card, "number", kCardNumberMax, "The card number must contain only digits.");
   read.expiry_month = static_cast<uint32_t>(card->integer("expiry_month", 1, 12));
   read.expiry_year = read_expiry_year(*card);
   read.cvc = read_digits(*card, "cvc", kCvcMax, "The security code must contain only digits.");
   read.holder_name = card->optional_text("name", kTextMax);
-  card->refuse_unknown();
+  card->reject_unknown_fields();
   return read;
 }
 
-orders::ShippingClass read_shipping_class(ObjectReader& body) {
+orders::ShippingClass read_shipping_class(FieldReader& body) {
   std::string text = body.optional_code("shipping_class", kTextMax);
   absl::AsciiStrToLower(&text);
   const auto shipping_class = orders::shipping_class_from_text(text);
   if (!shipping_class && !text.empty()) {
-    body.refuse("shipping_class", "not_allowed", "Must be express, standard or economy.");
+    body.reject("shipping_class", "not_allowed", "Must be express, standard or economy.");
   }
   return shipping_class.value_or(orders::ShippingClass::kStandard);
 }
 
-std::optional<base::Money> read_expected_total(ObjectReader& body) {
+std::optional<base::Money> read_expected_total(FieldReader& body) {
   auto total = body.optional_object("expected_total");
   if (!total) return std::nullopt;
   base::Money read;
-  read.currency = read_letters(*total, "currency", 3, "Must be a three-letter ISO 4217 code, such as EUR.");
+  read.currency =
+      read_letters(*total, "currency", 3, "Must be a three-letter ISO 4217 code, such as EUR.");
   read.minor = total->integer("minor", 0, int64_t{1} << 53);
-  total->refuse_unknown();
+  total->reject_unknown_fields();
   return read;
 }
 
@@ -222,7 +227,7 @@ std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body) {
     return BadRequest{422, "", {{"", "wrong_type", "Must be an object."}}};
   }
   std::vector<FieldError> errors;
-  ObjectReader reader(document->get_object(), "", errors);
+  FieldReader reader(document->get_object(), "", errors);
   CheckoutRequest request;
   request.items = read_items(reader);
   request.customer = read_customer(reader);
@@ -231,7 +236,7 @@ std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body) {
   request.card = read_card(reader);
   request.shipping_class = read_shipping_class(reader);
   request.expected_total = read_expected_total(reader);
-  reader.refuse_unknown();
+  reader.reject_unknown_fields();
   if (!errors.empty()) {
     json::wipe(request.card.number);
     json::wipe(request.card.cvc);

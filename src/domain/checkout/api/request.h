@@ -61,7 +61,7 @@ struct BadRequest {
 std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body);
 
 // The HTTP response of a checkout, original or replayed.
-struct Answer {
+struct Response {
   int status = 0;
   std::vector<std::pair<std::string, std::string>> headers;  // Content-Type, Location, …
   std::string body;

@@ -13,7 +13,7 @@ using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-constexpr char kGood[] = R"({
+constexpr char kValidBody[] = R"({
   "items": [{"book_id": "bk_0001", "quantity": 2}, {"book_id": "bk_0002", "quantity": 1}],
   "customer": {"name": "Ada Lovelace", "email": "ada@example.org"},
   "billing_address": {"line1": "12 St James's Square", "city": "London", "postal_code": "SW1Y 4JH",
@@ -24,8 +24,8 @@ constexpr char kGood[] = R"({
   "expected_total": {"currency": "EUR", "minor": 2599}
 })";
 
-json::Value good() {
-  return *json::parse(kGood);
+json::Value valid_body() {
+  return *json::parse(kValidBody);
 }
 
 CheckoutRequest accepted(const json::Value& body) {
@@ -34,15 +34,15 @@ CheckoutRequest accepted(const json::Value& body) {
   return std::move(std::get<CheckoutRequest>(parsed));
 }
 
-BadRequest refused(const std::string& body) {
+BadRequest rejected(const std::string& body) {
   auto parsed = parse_request(body);
   EXPECT_TRUE(std::holds_alternative<BadRequest>(parsed)) << body;
   return std::get<BadRequest>(parsed);
 }
 
 // Returns one entry per invalid field, e.g. "/items/0/quantity out_of_range".
-std::vector<std::string> wrong(const json::Value& body) {
-  const BadRequest bad = refused(json::write(body));
+std::vector<std::string> field_errors(const json::Value& body) {
+  const BadRequest bad = rejected(json::write(body));
   EXPECT_EQ(bad.status, 422);
   std::vector<std::string> errors;
   for (const FieldError& error : bad.errors) errors.push_back(error.pointer + " " + error.code);
@@ -50,7 +50,7 @@ std::vector<std::string> wrong(const json::Value& body) {
 }
 
 TEST(CheckoutRequest, ParsesValidBody) {
-  const CheckoutRequest request = accepted(good());
+  const CheckoutRequest request = accepted(valid_body());
   ASSERT_EQ(request.items.size(), 2u);
   EXPECT_EQ(request.items[0].book_id, "bk_0001");
   EXPECT_EQ(request.items[0].quantity, 2u);
@@ -64,7 +64,7 @@ TEST(CheckoutRequest, ParsesValidBody) {
 }
 
 TEST(CheckoutRequest, ReportsAllInvalidFields) {
-  json::Value body = good();
+  json::Value body = valid_body();
   json::Object& object = body.as_object();
   object["items"].as_array()[1].as_object()["quantity"] = 100;
   object["customer"].as_object().erase("email");
@@ -73,26 +73,28 @@ TEST(CheckoutRequest, ReportsAllInvalidFields) {
   object["card"].as_object()["number"] = "4242x";
   object["shipping_class"] = "drone";
   object["total"] = 1;
-  EXPECT_THAT(wrong(body), ElementsAre("/items/1/quantity out_of_range", "/customer/email required",
-                                       "/billing_address/line1 required", "/card/number not_digits",
-                                       "/card/expiry_month out_of_range",
-                                       "/shipping_class not_allowed", "/total unknown_field"));
+  EXPECT_THAT(field_errors(body),
+              ElementsAre("/items/1/quantity out_of_range", "/customer/email required",
+                          "/billing_address/line1 required", "/card/number not_digits",
+                          "/card/expiry_month out_of_range", "/shipping_class not_allowed",
+                          "/total unknown_field"));
 }
 
 TEST(CheckoutRequest, RejectsClientPriceAsUnknownField) {
-  json::Value body = good();
+  json::Value body = valid_body();
   body.as_object()["items"].as_array()[0].as_object()["price"] = 1;
-  EXPECT_THAT(wrong(body), ElementsAre("/items/0/price unknown_field"));
+  EXPECT_THAT(field_errors(body), ElementsAre("/items/0/price unknown_field"));
 }
 
 TEST(CheckoutRequest, EmptyObjectReportsAllRequiredFields) {
-  EXPECT_THAT(wrong(json::Object()), ElementsAre("/items required", "/customer required",
-                                                 "/billing_address required", "/card required"));
+  EXPECT_THAT(field_errors(json::Object()),
+              ElementsAre("/items required", "/customer required", "/billing_address required",
+                          "/card required"));
 }
 
 // Returns the valid body with `value` set at `pointer`, e.g. "/items/0/quantity".
 json::Value with(std::string_view pointer, const json::Value& value) {
-  json::Value body = good();
+  json::Value body = valid_body();
   json::Value* place = &body;
   while (!pointer.empty()) {
     pointer.remove_prefix(1);
@@ -106,7 +108,7 @@ json::Value with(std::string_view pointer, const json::Value& value) {
 }
 
 TEST(CheckoutRequest, NormalisesWhitespaceCaseAndDigits) {
-  json::Value body = good();
+  json::Value body = valid_body();
   json::Object& customer = body.as_object()["customer"].as_object();
   customer["name"] = " Ada\u00a0Lovelace\t";
   customer["email"] = "Ada@Example.ORG\u200b ";
@@ -134,23 +136,25 @@ TEST(CheckoutRequest, NormalisesWhitespaceCaseAndDigits) {
 
 TEST(CheckoutRequest, OptionalFieldsMayBeAbsentNullOrBlank) {
   for (const json::Value& nothing : {json::Value(nullptr), json::Value(""), json::Value(" ")}) {
-    json::Value body = good();
+    json::Value body = valid_body();
     json::Object& address = body.as_object()["billing_address"].as_object();
     for (const char* name : {"line2", "region", "city", "postal_code"}) address[name] = nothing;
     body.as_object()["card"].as_object()["name"] = nothing;
     body.as_object()["shipping_class"] = nothing;
     EXPECT_EQ(accepted(body).shipping_class, orders::ShippingClass::kStandard);
-    EXPECT_EQ(accepted(body).billing_address.city, "") << "verification decides if a city is required";
+    EXPECT_EQ(accepted(body).billing_address.city, "")
+        << "verification decides if a city is required";
   }
-  json::Value body = good();
+  json::Value body = valid_body();
   for (const char* name : {"shipping_class", "expected_total"}) body.as_object().erase(name);
   for (const char* name : {"city", "postal_code"}) {
     body.as_object()["billing_address"].as_object().erase(name);
   }
   EXPECT_EQ(accepted(body).shipping_class, orders::ShippingClass::kStandard);
   EXPECT_EQ(accepted(with("/expected_total", nullptr)).expected_total, std::nullopt);
-  EXPECT_THAT(wrong(with("/customer/email", nullptr)), ElementsAre("/customer/email required"));
-  EXPECT_THAT(wrong(with("/card", "")), ElementsAre("/card required"));
+  EXPECT_THAT(field_errors(with("/customer/email", nullptr)),
+              ElementsAre("/customer/email required"));
+  EXPECT_THAT(field_errors(with("/card", "")), ElementsAre("/card required"));
 }
 
 // Forms, spreadsheets and parseInt convert between numbers and strings.
@@ -167,13 +171,14 @@ TEST(CheckoutRequest, AcceptsNumbersAndNumericStrings) {
   EXPECT_EQ(accepted(with("/items/0/quantity", "2")).items[0].quantity, 2u);
   EXPECT_EQ(accepted(with("/billing_address/postal_code", 50090)).billing_address.postal_code,
             "50090");
-  EXPECT_THAT(wrong(with("/card/expiry_year", 130)), ElementsAre("/card/expiry_year out_of_range"));
-  EXPECT_THAT(wrong(with("/card/expiry_month", "12/30")),
+  EXPECT_THAT(field_errors(with("/card/expiry_year", 130)),
+              ElementsAre("/card/expiry_year out_of_range"));
+  EXPECT_THAT(field_errors(with("/card/expiry_month", "12/30")),
               ElementsAre("/card/expiry_month wrong_type"));
 }
 
 TEST(CheckoutRequest, RejectsValuesOfWrongType) {
-  json::Value body = good();
+  json::Value body = valid_body();
   json::Object& object = body.as_object();
   object["items"].as_array()[0].as_object()["quantity"] = "two";
   object["items"].as_array()[1] = "bk_0002";
@@ -183,12 +188,12 @@ TEST(CheckoutRequest, RejectsValuesOfWrongType) {
   object["card"].as_object()["cvc"] = 12.5;
   object["card"].as_object()["expiry_year"] = 2030.5;
   object["expected_total"] = json::Array();
-  EXPECT_THAT(wrong(body),
+  EXPECT_THAT(field_errors(body),
               ElementsAre("/items/0/quantity wrong_type", "/items/1 wrong_type",
                           "/customer wrong_type", "/billing_address/line1 wrong_type",
                           "/billing_address/country invalid", "/card/expiry_year wrong_type",
                           "/card/cvc wrong_type", "/expected_total wrong_type"));
-  EXPECT_THAT(wrong(json::Array()), ElementsAre(" wrong_type"));
+  EXPECT_THAT(field_errors(json::Array()), ElementsAre(" wrong_type"));
 }
 
 TEST(CheckoutRequest, RejectsCardNumberInStoredFields) {
@@ -196,9 +201,10 @@ TEST(CheckoutRequest, RejectsCardNumberInStoredFields) {
   for (const char* pointer :
        {"/customer/name", "/customer/email", "/billing_address/line1", "/billing_address/line2",
         "/billing_address/city", "/billing_address/region", "/card/name"}) {
-    EXPECT_THAT(wrong(with(pointer, number)), ElementsAre(std::string(pointer) + " card_number"));
+    EXPECT_THAT(field_errors(with(pointer, number)),
+                ElementsAre(std::string(pointer) + " card_number"));
   }
-  EXPECT_THAT(wrong(with("/billing_address/postal_code", "4012888888881881")),
+  EXPECT_THAT(field_errors(with("/billing_address/postal_code", "4012888888881881")),
               ElementsAre("/billing_address/postal_code card_number"));
 }
 
@@ -218,19 +224,19 @@ TEST(CheckoutRequest, ParsesSeparateShippingAddress) {
   json::Object to_work = gift();
   to_work.erase("name");
   EXPECT_EQ(accepted(with("/shipping_address", to_work)).shipping_address->name, "Ada Lovelace");
-  json::Object wrong_one = gift();
-  wrong_one["country"] = "Portugal";
-  wrong_one["line1"] = "";
-  wrong_one["floor"] = 3;
-  EXPECT_THAT(wrong(with("/shipping_address", wrong_one)),
+  json::Object invalid_address = gift();
+  invalid_address["country"] = "Portugal";
+  invalid_address["line1"] = "";
+  invalid_address["floor"] = 3;
+  EXPECT_THAT(field_errors(with("/shipping_address", invalid_address)),
               ElementsAre("/shipping_address/line1 required", "/shipping_address/country invalid",
                           "/shipping_address/floor unknown_field"));
 }
 
 // Clients may send an empty shipping form or repeat the billing address.
 TEST(CheckoutRequest, IgnoresEmptyOrDuplicateShippingAddress) {
-  const std::string canonical = accepted(good()).canonical_body;
-  const json::Value same = good().at("billing_address");
+  const std::string canonical = accepted(valid_body()).canonical_body;
+  const json::Value same = valid_body().at("billing_address");
   for (const json::Value& none :
        {json::Value(nullptr), json::Value(""), json::Value(json::Object()),
         json::Value{{"name", ""}, {"line1", " "}, {"country", nullptr}},
@@ -243,7 +249,7 @@ TEST(CheckoutRequest, IgnoresEmptyOrDuplicateShippingAddress) {
 
 TEST(CheckoutRequest, EnforcesItemCountAndQuantityLimits) {
   const auto with_lines = [](int lines, int quantity) {
-    json::Value body = good();
+    json::Value body = valid_body();
     json::Array items;
     for (int i = 0; i < lines; ++i) {
       items.push_back({{"book_id", "b" + std::to_string(i)}, {"quantity", quantity}});
@@ -252,48 +258,48 @@ TEST(CheckoutRequest, EnforcesItemCountAndQuantityLimits) {
     return body;
   };
   EXPECT_EQ(accepted(with_lines(100, 99)).items.size(), 100u);
-  EXPECT_THAT(wrong(with_lines(101, 1)), ElementsAre("/items too_many"));
-  EXPECT_THAT(wrong(with_lines(0, 1)), ElementsAre("/items too_few"));
-  EXPECT_THAT(wrong(with_lines(1, 0)), ElementsAre("/items/0/quantity out_of_range"));
+  EXPECT_THAT(field_errors(with_lines(101, 1)), ElementsAre("/items too_many"));
+  EXPECT_THAT(field_errors(with_lines(0, 1)), ElementsAre("/items too_few"));
+  EXPECT_THAT(field_errors(with_lines(1, 0)), ElementsAre("/items/0/quantity out_of_range"));
 }
 
 TEST(CheckoutRequest, CountsLengthInCharactersAndRejectsControlCharacters) {
-  json::Value body = good();
+  json::Value body = valid_body();
   std::string name;
   for (int i = 0; i < 200; ++i) name += "é";
   body.as_object()["customer"].as_object()["name"] = name;
   EXPECT_EQ(accepted(body).customer.name, name);
   body.as_object()["customer"].as_object()["name"] = name + "é";
-  EXPECT_THAT(wrong(body), ElementsAre("/customer/name too_long"));
+  EXPECT_THAT(field_errors(body), ElementsAre("/customer/name too_long"));
   body.as_object()["customer"].as_object()["name"] = std::string("a\0b", 3);
-  EXPECT_THAT(wrong(body), ElementsAre("/customer/name invalid"));
+  EXPECT_THAT(field_errors(body), ElementsAre("/customer/name invalid"));
 }
 
 TEST(CheckoutRequest, InvalidJsonReturns400) {
   for (const char* body : {"", "{", "{\"items\":1,\"items\":2}", "[1] 2"}) {
-    EXPECT_EQ(refused(body).status, 400) << body;
+    EXPECT_EQ(rejected(body).status, 400) << body;
   }
-  EXPECT_EQ(refused("{\"a\":" + std::string(70'000, ' ') + "1}").status, 400);
+  EXPECT_EQ(rejected("{\"a\":" + std::string(70'000, ' ') + "1}").status, 400);
 }
 
 TEST(CheckoutRequest, ErrorsDoNotEchoValuesOrUnusualFieldNames) {
-  json::Value body = good();
+  json::Value body = valid_body();
   body.as_object()["card"].as_object()["number"] = "4242424242424242!";
   body.as_object()["4242424242424242"] = "x";
-  for (const FieldError& error : refused(json::write(body)).errors) {
+  for (const FieldError& error : rejected(json::write(body)).errors) {
     EXPECT_THAT(error.pointer + error.code + error.detail, Not(HasSubstr("4242")));
   }
-  EXPECT_THAT(wrong(body), ElementsAre("/card/number not_digits", " unknown_field"));
+  EXPECT_THAT(field_errors(body), ElementsAre("/card/number not_digits", " unknown_field"));
 }
 
 TEST(CheckoutRequest, LimitsNumberOfErrors) {
-  json::Value body = good();
+  json::Value body = valid_body();
   for (int i = 0; i < 500; ++i) body.as_object()["x" + std::to_string(i)] = i;
-  EXPECT_EQ(refused(json::write(body)).errors.size(), 50u);
+  EXPECT_EQ(rejected(json::write(body)).errors.size(), 50u);
 }
 
 TEST(CanonicalBody, IgnoresFieldOrderWhitespaceAndCvc) {
-  json::Value body = good();
+  json::Value body = valid_body();
   const std::string canonical = accepted(body).canonical_body;
   EXPECT_THAT(canonical, Not(HasSubstr("cvc")));
   body.as_object()["card"].as_object()["cvc"] = "999";
@@ -304,7 +310,7 @@ TEST(CanonicalBody, IgnoresFieldOrderWhitespaceAndCvc) {
 }
 
 TEST(CanonicalBody, IsEqualForEquivalentInput) {
-  json::Value body = good();
+  json::Value body = valid_body();
   body.as_object()["shipping_class"] = "standard";
   const std::string canonical = accepted(body).canonical_body;
   body.as_object().erase("shipping_class");
@@ -318,7 +324,7 @@ TEST(CanonicalBody, IsEqualForEquivalentInput) {
 
 // A reallocation would leave a copy of the card number in freed memory.
 TEST(CanonicalBody, ReservesCapacityUpFront) {
-  json::Value body = good();
+  json::Value body = valid_body();
   for (const char* name : {"shipping_class", "expected_total"}) body.as_object().erase(name);
   body.as_object()["card"].as_object().erase("name");
   const std::string sent = json::write(body);
@@ -328,9 +334,9 @@ TEST(CanonicalBody, ReservesCapacityUpFront) {
 }
 
 TEST(CanonicalBody, DiffersWhenAnyOtherFieldDiffers) {
-  const std::string canonical = accepted(good()).canonical_body;
+  const std::string canonical = accepted(valid_body()).canonical_body;
   const auto changed = [](auto change) {
-    json::Value body = good();
+    json::Value body = valid_body();
     change(body.as_object());
     return accepted(body).canonical_body;
   };
@@ -358,7 +364,7 @@ void collect_paths(const json::Value& value, std::vector<std::string> path,
 
 TEST(CheckoutRequest, ArbitraryFieldValueIsAcceptedOrReportedAtItsPointer) {
   std::vector<std::vector<std::string>> paths;
-  collect_paths(good(), {}, paths);
+  collect_paths(valid_body(), {}, paths);
   const json::Array strange = {nullptr,
                                true,
                                -1,
@@ -370,7 +376,7 @@ TEST(CheckoutRequest, ArbitraryFieldValueIsAcceptedOrReportedAtItsPointer) {
                                boost::json::string(300, 'x')};
   EXPECT_TRUE(rc::check([&] {
     const auto path = *rc::gen::elementOf(paths);
-    json::Value body = good();
+    json::Value body = valid_body();
     json::Value* place = &body;
     std::string pointer;
     for (const std::string& name : path) {

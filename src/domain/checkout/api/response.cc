@@ -97,10 +97,10 @@ json::Value suggestions(const orders::Order& order) {
   return parsed.ok() && parsed->is_array() ? std::move(*parsed) : json::Value(json::Array());
 }
 
-void add_order_headers(Answer& answer, const base::OrderId& order_id, int64_t revision) {
-  answer.headers.emplace_back("Location", order_path(order_id));
-  answer.headers.emplace_back("ETag", order_etag(revision));
-  answer.headers.emplace_back("Retry-After", json::retry_after_seconds(kRetryAfterMs));
+void add_order_headers(Response& response, const base::OrderId& order_id, int64_t revision) {
+  response.headers.emplace_back("Location", order_path(order_id));
+  response.headers.emplace_back("ETag", order_etag(revision));
+  response.headers.emplace_back("Retry-After", json::retry_after_seconds(kRetryAfterMs));
 }
 
 }  // namespace
@@ -119,15 +119,15 @@ Problem make_problem(std::string_view code, const std::string& order_id, std::st
   return problem;
 }
 
-Answer problem_answer(const Problem& problem) {
-  Answer answer{problem.status,
-                {{"Content-Type", "application/problem+json"}},
-                json::render_problem(problem)};
-  if (!problem.instance.empty()) answer.headers.emplace_back("Location", problem.instance);
+Response problem_response(const Problem& problem) {
+  Response response{problem.status,
+                    {{"Content-Type", "application/problem+json"}},
+                    json::render_problem(problem)};
+  if (!problem.instance.empty()) response.headers.emplace_back("Location", problem.instance);
   if (problem.retry_after_ms > 0) {
-    answer.headers.emplace_back("Retry-After", json::retry_after_seconds(problem.retry_after_ms));
+    response.headers.emplace_back("Retry-After", json::retry_after_seconds(problem.retry_after_ms));
   }
-  return answer;
+  return response;
 }
 
 std::string order_etag(int64_t revision) {
@@ -158,33 +158,33 @@ std::string order_body(const orders::Order& order) {
   return json::write(body);
 }
 
-Answer order_answer(const orders::Order& order) {
-  Answer answer{202, {{"Content-Type", "application/json"}}, order_body(order)};
-  add_order_headers(answer, order.id, order.revision);
-  return answer;
+Response order_response(const orders::Order& order) {
+  Response response{202, {{"Content-Type", "application/json"}}, order_body(order)};
+  add_order_headers(response, order.id, order.revision);
+  return response;
 }
 
-Answer stored_answer(int status, std::string body, const base::OrderId& order_id) {
+Response stored_response(int status, std::string body, const base::OrderId& order_id) {
   const bool is_order = status == 202;
-  Answer answer{status,
-                {{"Content-Type", is_order ? "application/json" : "application/problem+json"}},
-                std::move(body)};
-  if (!is_order) return answer;
-  const auto parsed = json::parse(answer.body, {.bytes_max = answer.body.size()});
+  Response response{status,
+                    {{"Content-Type", is_order ? "application/json" : "application/problem+json"}},
+                    std::move(body)};
+  if (!is_order) return response;
+  const auto parsed = json::parse(response.body, {.max_bytes = response.body.size()});
   const json::Value* version =
       parsed.ok() && parsed->is_object() ? parsed->get_object().if_contains("version") : nullptr;
-  add_order_headers(answer, order_id,
+  add_order_headers(response, order_id,
                     version != nullptr && version->is_int64() ? version->get_int64() : 1);
-  return answer;
+  return response;
 }
 
-Answer with_customer_token(Answer answer, std::string_view customer_token) {
-  const bool has_order = answer.status == 202 || answer.status == 200;
-  if (!has_order || customer_token.empty()) return answer;
-  BOOKSTORE_CHECK(answer.body.ends_with('}'), "order response body is not a JSON object");
-  answer.body.pop_back();
-  answer.body += ",\"customer_token\":" + json::write(json::Value(customer_token)) + "}";
-  return answer;
+Response with_customer_token(Response response, std::string_view customer_token) {
+  const bool has_order = response.status == 202 || response.status == 200;
+  if (!has_order || customer_token.empty()) return response;
+  BOOKSTORE_CHECK(response.body.ends_with('}'), "order response body is not a JSON object");
+  response.body.pop_back();
+  response.body += ",\"customer_token\":" + json::write(json::Value(customer_token)) + "}";
+  return response;
 }
 
 }  // namespace bookstore::checkout

@@ -19,7 +19,7 @@ using json::Problem;
 // that order.
 Problem make_problem(std::string_view code, const std::string& order_id, std::string trace_id);
 // Renders `problem`, with Location and Retry-After headers where they apply.
-Answer problem_answer(const Problem& problem);
+Response problem_response(const Problem& problem);
 
 // Returns the order's JSON, as used by GET /v1/orders/{id} and the 202 response.
 std::string order_body(const orders::Order& order);
@@ -28,11 +28,11 @@ std::string order_etag(int64_t revision);
 std::string order_path(const base::OrderId& order_id);
 
 // Returns a 202 response with Location, ETag and Retry-After headers.
-Answer order_answer(const orders::Order& order);
+Response order_response(const orders::Order& order);
 // Rebuilds a stored response. The body is unchanged and the headers are derived from it.
-Answer stored_answer(int status, std::string body, const base::OrderId& order_id);
+Response stored_response(int status, std::string body, const base::OrderId& order_id);
 // Appends `customer_token` to the body of a 200 or 202 response. Other responses are returned
 // unchanged. The token is never stored: a replay issues it again from the order's row.
-Answer with_customer_token(Answer answer, std::string_view customer_token);
+Response with_customer_token(Response response, std::string_view customer_token);
 
 }  // namespace bookstore::checkout

@@ -83,9 +83,9 @@ TEST(OrderBody, IncludesReasonAndStoredSuggestions) {
 }
 
 TEST(OrderResponse, HasLocationETagAndRetryAfter) {
-  const Answer answer = order_answer(an_order());
-  EXPECT_EQ(answer.status, 202);
-  EXPECT_THAT(answer.headers,
+  const Response response = order_response(an_order());
+  EXPECT_EQ(response.status, 202);
+  EXPECT_THAT(response.headers,
               IsSupersetOf({Pair("Location", "/v1/orders/ord_01J0000000000000000000000A"),
                             Pair("ETag", "\"3\""), Pair("Retry-After", "1"),
                             Pair("Content-Type", "application/json")}));
@@ -93,16 +93,16 @@ TEST(OrderResponse, HasLocationETagAndRetryAfter) {
 
 TEST(StoredResponse, EqualsOriginalResponse) {
   const orders::Order order = an_order();
-  const Answer given = order_answer(order);
-  const Answer again = stored_answer(given.status, given.body, order.id);
+  const Response given = order_response(order);
+  const Response again = stored_response(given.status, given.body, order.id);
   EXPECT_EQ(again.body, given.body);
   EXPECT_EQ(again.headers, given.headers);
 }
 
 TEST(StoredResponse, ProblemHasNoLocation) {
-  const Answer answer = stored_answer(422, "{}", an_order().id);
-  EXPECT_THAT(answer.headers, Contains(Pair("Content-Type", "application/problem+json")));
-  EXPECT_THAT(answer.headers, Not(Contains(Pair("Location", ::testing::_))));
+  const Response response = stored_response(422, "{}", an_order().id);
+  EXPECT_THAT(response.headers, Contains(Pair("Content-Type", "application/problem+json")));
+  EXPECT_THAT(response.headers, Not(Contains(Pair("Location", ::testing::_))));
 }
 
 TEST(ProblemResponse, IncludesFieldErrorsOrderAndRetryAfter) {
@@ -115,12 +115,12 @@ TEST(ProblemResponse, IncludesFieldErrorsOrderAndRetryAfter) {
   problem.errors = {{"/card/number", "luhn_failed", ""}};
   problem.retryable = true;
   problem.retry_after_ms = 1'001;
-  const Answer answer = problem_answer(problem);
-  EXPECT_EQ(answer.status, 503);
-  EXPECT_THAT(answer.headers,
+  const Response response = problem_response(problem);
+  EXPECT_EQ(response.status, 503);
+  EXPECT_THAT(response.headers,
               IsSupersetOf({Pair("Content-Type", "application/problem+json"),
                             Pair("Location", "/v1/orders/ord_1"), Pair("Retry-After", "2")}));
-  EXPECT_EQ(answer.body,
+  EXPECT_EQ(response.body,
             R"({"type":"/problems/outcome-unknown",)"
             R"("title":"It is not yet known whether the order was accepted","status":503,)"
             R"("code":"outcome_unknown","instance":"/v1/orders/ord_1","order_id":"ord_1",)"

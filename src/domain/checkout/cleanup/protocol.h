@@ -13,33 +13,33 @@ namespace bookstore::checkout {
 // targets (docs/adr/0023). It seals every target, merges their vector clocks into a final clock,
 // and then clears every target. Does no I/O: the caller (CleanupWorker) must make final_clock()
 // durable before the first Clear. Not thread-safe.
-class CleanUpOrder {
+class CleanupProtocol {
  public:
   enum class Seal : uint8_t {
-    kNoAnswer,  // Not sent yet, or the call failed. Retry.
-    kLater,  // The target is still working on the order or is at capacity. Retry.
+    kNoResponse,  // Not sent yet, or the call failed. Retry.
+    kRetryLater,  // The target is still working on the order or is at capacity. Retry.
     kSealed,
-    kGone,  // The target has no state for the order and will not accept any.
+    kAbsent,  // The target has no state for the order and will not accept any.
   };
-  enum class Clear : uint8_t { kNoAnswer, kLater, kGone, kConflict };
+  enum class Clear : uint8_t { kNoResponse, kRetryLater, kAbsent, kConflict };
 
   // `host` is this worker's name in vector clocks and `outcome_clock` is the clock stored with the
   // outcome. A non-empty `final_clock` was stored by an earlier claim, and the protocol resumes at
   // the Clear phase.
-  CleanUpOrder(std::string host, const causality::VectorClock& known, size_t targets,
-               const causality::VectorClock& final_clock);
+  CleanupProtocol(std::string host, const causality::VectorClock& outcome_clock, size_t targets,
+                  const causality::VectorClock& final_clock);
 
   bool needs_seal(size_t target) const;
   // Records a send event and returns the clock to put in the Seal.
   causality::VectorClock send_seal();
-  void on_seal(size_t target, Seal answer, const causality::VectorClock& clock);
+  void on_seal(size_t target, Seal result, const causality::VectorClock& clock);
   // Returns true once every target is sealed or has no state for the order.
   bool is_final() const;
   // The merge of all clocks. Once is_final(), no checker adds events for the order.
   const causality::VectorClock& final_clock() const { return final_; }
 
   bool needs_clear(size_t target) const;
-  void on_clear(size_t target, Clear answer);
+  void on_clear(size_t target, Clear result);
   bool is_cleared() const;
   // Returns true if a target has an event that the final clock does not cover. The final clock is
   // then invalid and all targets must be sealed again.

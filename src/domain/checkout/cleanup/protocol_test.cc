@@ -6,8 +6,8 @@ namespace bookstore::checkout {
 namespace {
 
 using causality::VectorClock;
-using Seal = CleanUpOrder::Seal;
-using Clear = CleanUpOrder::Clear;
+using Seal = CleanupProtocol::Seal;
+using Clear = CleanupProtocol::Clear;
 
 VectorClock clock_of(std::string_view host, uint64_t count) {
   VectorClock clock;
@@ -16,13 +16,13 @@ VectorClock clock_of(std::string_view host, uint64_t count) {
 }
 
 TEST(CleanupProtocol, IsFinalWhenEveryTargetIsSealedOrAbsent) {
-  CleanUpOrder order("orchestrator-1#c1", clock_of("orchestrator-1", 9), 3, {});
+  CleanupProtocol order("orchestrator-1#c1", clock_of("orchestrator-1", 9), 3, {});
   for (size_t target = 0; target < 3; ++target) EXPECT_TRUE(order.needs_seal(target));
   const VectorClock sent = order.send_seal();
   EXPECT_EQ(sent.to_json(), R"({"orchestrator-1":9, "orchestrator-1#c1":1})");
   order.on_seal(0, Seal::kSealed, clock_of("verification", 8));
-  order.on_seal(1, Seal::kGone, {});
-  order.on_seal(2, Seal::kLater, {});
+  order.on_seal(1, Seal::kAbsent, {});
+  order.on_seal(2, Seal::kRetryLater, {});
   EXPECT_FALSE(order.is_final());
   EXPECT_FALSE(order.needs_clear(0)) << "nothing is cleared before all are sealed";
   order.on_seal(2, Seal::kSealed, clock_of("suggestions", 6));
@@ -31,15 +31,15 @@ TEST(CleanupProtocol, IsFinalWhenEveryTargetIsSealedOrAbsent) {
   EXPECT_EQ(order.final_clock().at("suggestions"), 6u);
   EXPECT_EQ(order.final_clock().at("orchestrator-1"), 9u);
   EXPECT_FALSE(order.needs_clear(1)) << "the Seal left a tombstone";
-  order.on_clear(0, Clear::kGone);
+  order.on_clear(0, Clear::kAbsent);
   EXPECT_FALSE(order.is_cleared());
-  order.on_clear(2, Clear::kGone);
+  order.on_clear(2, Clear::kAbsent);
   EXPECT_TRUE(order.is_cleared());
 }
 
 TEST(CleanupProtocol, ResumesAtClearWithStoredFinalClock) {
   const VectorClock final_clock = clock_of("fraud", 6);
-  CleanUpOrder order("orchestrator-2#c2", {}, 2, final_clock);
+  CleanupProtocol order("orchestrator-2#c2", {}, 2, final_clock);
   EXPECT_TRUE(order.is_final());
   EXPECT_FALSE(order.needs_seal(0));
   EXPECT_EQ(order.final_clock(), final_clock);
@@ -48,7 +48,7 @@ TEST(CleanupProtocol, ResumesAtClearWithStoredFinalClock) {
 }
 
 TEST(CleanupProtocol, ConflictLeavesOrderUncleared) {
-  CleanUpOrder order("orchestrator-1#c1", {}, 1, clock_of("fraud", 2));
+  CleanupProtocol order("orchestrator-1#c1", {}, 1, clock_of("fraud", 2));
   order.on_clear(0, Clear::kConflict);
   EXPECT_TRUE(order.has_conflict());
   EXPECT_FALSE(order.is_cleared());

@@ -10,7 +10,7 @@
 namespace bookstore::checkout {
 
 // Wakes the CleanupWorker when a checkout's outcome has become durable. Thread-safe.
-class OutcomeSignal {
+class CleanupTrigger {
  public:
   // Signals one new outcome.
   void add() {
@@ -26,13 +26,13 @@ class OutcomeSignal {
   }
   // Waits up to `wait_ms` for an outcome, then up to `linger_ms` for `batch_size` outcomes. Returns
   // false if stopped.
-  bool wait(base::DurationMs wait_ms, base::DurationMs linger_ms, size_t enough) {
+  bool wait(base::DurationMs wait_ms, base::DurationMs linger_ms, size_t batch_size) {
     using std::chrono::milliseconds;
     std::unique_lock lock(mutex_);
     changed_.wait_for(lock, milliseconds(wait_ms), [&] { return stopping_ || outcomes_ > 0; });
     if (outcomes_ > 0) {
       changed_.wait_for(lock, milliseconds(linger_ms),
-                        [&] { return stopping_ || outcomes_ >= enough; });
+                        [&] { return stopping_ || outcomes_ >= batch_size; });
     }
     outcomes_ = 0;
     return !stopping_;

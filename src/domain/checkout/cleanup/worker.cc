@@ -22,46 +22,46 @@ namespace {
 
 namespace wire = contracts::clean_up;
 using causality::VectorClock;
-using orders::CleanUpClaim;
-using orders::CleanUpStep;
+using orders::CleanupClaim;
+using orders::CleanupStep;
 using orders::HistoryRow;
 using telemetry::Level;
 
 constexpr size_t kBatchMax = 32;
-constexpr base::DurationMs kCallMs = 1'000;
+constexpr base::DurationMs kCallTimeoutMs = 1'000;
 // Longer than all calls and commits of one batch.
 constexpr base::DurationMs kLeaseMs = 15'000;
-constexpr base::Backoff kCleanUpBackoff{.initial_ms = 100, .max_ms = 5'000};
+constexpr base::Backoff kCleanupBackoff{.initial_ms = 100, .max_ms = 5'000};
 // Polling interval for orders that this process was not notified of.
-constexpr base::DurationMs kSweepMs = 1'000;
+constexpr base::DurationMs kPollIntervalMs = 1'000;
 // This many tries take about a minute (retry_delay_ms). A longer delay is logged as a warning.
-constexpr int kBehindTries = 17;
+constexpr int kDelayWarningTries = 17;
 
 VectorClock clock_of(const std::string& bytes) {
   return VectorClock::decode(bytes).value_or(VectorClock());
 }
 
-CleanUpOrder::Seal answer_of(wire::SealOutcome outcome) {
+CleanupProtocol::Seal result_of(wire::SealOutcome outcome) {
   switch (outcome) {
     case wire::SEAL_OUTCOME_SEALED:
-      return CleanUpOrder::Seal::kSealed;
+      return CleanupProtocol::Seal::kSealed;
     case wire::SEAL_OUTCOME_CLEARED:
     case wire::SEAL_OUTCOME_UNKNOWN:
-      return CleanUpOrder::Seal::kGone;
+      return CleanupProtocol::Seal::kAbsent;
     default:
-      return CleanUpOrder::Seal::kLater;
+      return CleanupProtocol::Seal::kRetryLater;
   }
 }
 
-CleanUpOrder::Clear answer_of(wire::ClearOutcome outcome) {
+CleanupProtocol::Clear result_of(wire::ClearOutcome outcome) {
   switch (outcome) {
     case wire::CLEAR_OUTCOME_CLEARED:
     case wire::CLEAR_OUTCOME_UNKNOWN:
-      return CleanUpOrder::Clear::kGone;
+      return CleanupProtocol::Clear::kAbsent;
     case wire::CLEAR_OUTCOME_CONFLICT:
-      return CleanUpOrder::Clear::kConflict;
+      return CleanupProtocol::Clear::kConflict;
     default:
-      return CleanUpOrder::Clear::kLater;
+      return CleanupProtocol::Clear::kRetryLater;
   }
 }
 
@@ -72,13 +72,13 @@ struct Target {
 };
 
 // Runs the cleanup protocol for one batch of claimed orders.
-class Round {
+class CleanupBatch {
  public:
-  Round(Shared& shared, std::vector<CleanUpClaim> claims)
-      : shared_(shared), claims_(std::move(claims)) {
-    for (const CleanUpClaim& claim : claims_) {
+  CleanupBatch(Context& context, std::vector<CleanupClaim> claims)
+      : context_(context), claims_(std::move(claims)) {
+    for (const CleanupClaim& claim : claims_) {
       targets_.push_back(targets_of(claim));
-      orders_.emplace_back(absl::StrCat(shared_.config.host, "#c", claim.tries),
+      orders_.emplace_back(absl::StrCat(context_.config.host, "#c", claim.tries),
                            clock_of(claim.clock), targets_.back().size(),
                            clock_of(claim.final_clock));
     }
@@ -99,9 +99,9 @@ class Round {
   // Returns the instances listed in the row, or all instances if the list is empty because the
   // checks never finished. An instance that is no longer configured is skipped, since its state was
   // only in memory.
-  std::vector<Target> targets_of(const CleanUpClaim& claim) const {
+  std::vector<Target> targets_of(const CleanupClaim& claim) const {
     std::vector<Target> targets;
-    const Runner::Services& services = shared_.services;
+    const Runner::Services& services = context_.services;
     for (rpc::Client* service : {&services.verification, &services.fraud, &services.suggestions}) {
       for (const auto& [process, address] : service->peers()) {
         const std::string name = absl::StrCat(service->peer(), "=", address);
@@ -138,23 +138,24 @@ class Round {
   // Sends one call per instance, in parallel, and waits for all of them.
   template <class M, class Fill, class Read>
   void call_all(const M& method, const Groups& groups, Fill fill, Read read) {
-    std::vector<absl::StatusOr<typename M::Reply>> replies(groups.size(),
-                                                           absl::UnknownError("call not completed"));
+    std::vector<absl::StatusOr<typename M::Reply>> replies(
+        groups.size(), absl::UnknownError("call not completed"));
     std::latch ended(static_cast<ptrdiff_t>(groups.size()));
     size_t at = 0;
     for (const auto& [instance, members] : groups) {
       typename M::Request request;
       for (const size_t order : members) fill(order, *request.add_orders());
       // The call has no vector clock of its own; each entry carries its order's clock.
-      instance.first->call(method, request,
-                           {.deadline = base::Deadline::after(shared_.services.clock, kCallMs),
-                            .idempotent = true,
-                            .instance = instance.second},
-                           [&replies, &ended, at](absl::StatusOr<typename M::Reply> reply) {
-                             replies[at] = std::move(reply);
-                             ended.count_down();
-                           });
-      ++shared_.counters.clean_up_calls;
+      instance.first->call(
+          method, request,
+          {.deadline = base::Deadline::after(context_.services.clock, kCallTimeoutMs),
+           .idempotent = true,
+           .instance = instance.second},
+          [&replies, &ended, at](absl::StatusOr<typename M::Reply> reply) {
+            replies[at] = std::move(reply);
+            ended.count_down();
+          });
+      ++context_.counters.cleanup_calls;
       ++at;
     }
     ended.wait();
@@ -164,17 +165,17 @@ class Round {
       if (!reply.ok()) continue;
       std::map<std::string, size_t> by_id;
       for (const size_t order : members) by_id[claims_[order].order_id.value] = order;
-      for (const auto& answer : reply->orders()) {
-        const auto order = by_id.find(answer.order_id());
+      for (const auto& result : reply->orders()) {
+        const auto order = by_id.find(result.order_id());
         if (order == by_id.end()) continue;
-        read(order->second, target_at(order->second, instance), answer);
+        read(order->second, target_at(order->second, instance), result);
       }
     }
   }
 
   void seal() {
     const Groups groups =
-        group([](const CleanUpOrder& order, size_t target) { return order.needs_seal(target); });
+        group([](const CleanupProtocol& order, size_t target) { return order.needs_seal(target); });
     call_all(
         wire::kSeal, groups,
         [this](size_t order, wire::SealOrder& out) {
@@ -182,45 +183,45 @@ class Round {
           out.set_attempt(static_cast<uint32_t>(claims_[order].checked_attempt));
           out.set_clock(orders_[order].send_seal().encode());
         },
-        [this](size_t order, size_t target, const wire::SealedOrder& answer) {
-          const auto clock = VectorClock::decode(answer.clock());
-          const auto events = causality::decode_events(answer.host(), answer.events());
-          const auto verdict = answer_of(answer.outcome());
+        [this](size_t order, size_t target, const wire::SealedOrder& result) {
+          const auto clock = VectorClock::decode(result.clock());
+          const auto events = causality::decode_events(result.host(), result.events());
+          const auto verdict = result_of(result.outcome());
           if (!clock || !events) return;  // Treat a malformed entry as no response.
           orders_[order].on_seal(target, verdict, *clock);
-          if (verdict != CleanUpOrder::Seal::kSealed) return;
+          if (verdict != CleanupProtocol::Seal::kSealed) return;
           histories_.push_back({claims_[order].order_id.value, claims_[order].checked_attempt,
-                                answer.host(), answer.events()});
+                                result.host(), result.events()});
         });
   }
 
   // Makes the final clocks and events durable, which must happen before the first Clear. Returns
   // false if the write failed or another worker has taken over one of the claims.
   bool write_sealed() {
-    std::vector<CleanUpStep> steps;
+    std::vector<CleanupStep> steps;
     for (size_t i = 0; i < orders_.size(); ++i) {
       if (!claims_[i].final_clock.empty()) continue;
       steps.push_back({claims_[i].order_id, claims_[i].tries,
                        orders_[i].is_final() ? orders_[i].final_clock().encode() : std::string(),
-                       orders_[i].is_final() ? 0 : again_ms(claims_[i])});
+                       orders_[i].is_final() ? 0 : retry_delay_ms(claims_[i])});
       histories_.push_back({claims_[i].order_id.value, claims_[i].checked_attempt,
                             orders_[i].host(), orders_[i].take_events()});
     }
     if (steps.empty()) return true;
     BOOKSTORE_CRASH_BEFORE(kFinalClock);
-    const auto ours =
-        orders::write_clean_up(shared_.services.pool, steps, std::move(histories_), deadline());
-    if (!ours.ok()) {
-      log_failure(ours.status());
+    const auto owned_ids =
+        orders::write_cleanup(context_.services.pool, steps, std::move(histories_), deadline());
+    if (!owned_ids.ok()) {
+      log_failure(owned_ids.status());
       return false;
     }
     BOOKSTORE_CRASH_AFTER(kFinalClock);
-    return ours->size() == steps.size();
+    return owned_ids->size() == steps.size();
   }
 
   void clear() {
-    const Groups groups =
-        group([](const CleanUpOrder& order, size_t target) { return order.needs_clear(target); });
+    const Groups groups = group(
+        [](const CleanupProtocol& order, size_t target) { return order.needs_clear(target); });
     call_all(
         wire::kClear, groups,
         [this](size_t order, wire::ClearOrder& out) {
@@ -228,110 +229,110 @@ class Round {
           out.set_attempt(static_cast<uint32_t>(claims_[order].checked_attempt));
           out.set_final_clock(orders_[order].final_clock().encode());
         },
-        [this](size_t order, size_t target, const wire::ClearedOrder& answer) {
-          orders_[order].on_clear(target, answer_of(answer.outcome()));
+        [this](size_t order, size_t target, const wire::ClearedOrder& result) {
+          orders_[order].on_clear(target, result_of(result.outcome()));
         });
   }
 
   std::optional<base::DurationMs> write_cleared() {
     std::vector<std::string> done;
-    std::vector<CleanUpStep> again;
+    std::vector<CleanupStep> retries;
     std::optional<base::DurationMs> due_ms;
     for (size_t i = 0; i < orders_.size(); ++i) {
       if (orders_[i].is_cleared()) {
         done.push_back(claims_[i].order_id.value);
         continue;
       }
-      const base::DurationMs wait_ms = again_ms(claims_[i]);
+      const base::DurationMs wait_ms = retry_delay_ms(claims_[i]);
       due_ms = std::min(due_ms.value_or(wait_ms), wait_ms);
       if (!orders_[i].is_final()) continue;  // Already written by write_sealed().
-      if (orders_[i].has_conflict()) ++shared_.counters.clean_up_conflicts;
-      again.push_back(
+      if (orders_[i].has_conflict()) ++context_.counters.cleanup_conflicts;
+      retries.push_back(
           {claims_[i].order_id, claims_[i].tries,
            orders_[i].has_conflict() ? std::string() : orders_[i].final_clock().encode(), wait_ms});
     }
-    tell_if_behind();
+    log_if_delayed();
     if (!done.empty()) {
       BOOKSTORE_CRASH_BEFORE(kCleanedUp);
-      const auto finished = orders::finish_clean_up(shared_.services.pool, done, deadline());
+      const auto finished = orders::finish_cleanup(context_.services.pool, done, deadline());
       if (finished.ok()) {
         BOOKSTORE_CRASH_AFTER(kCleanedUp);
-        shared_.counters.cleaned_up += done.size();
+        context_.counters.cleaned_up += done.size();
       } else {
         log_failure(finished);
       }
     }
-    if (!again.empty()) {
-      const auto written = orders::write_clean_up(shared_.services.pool, again, {}, deadline());
+    if (!retries.empty()) {
+      const auto written = orders::write_cleanup(context_.services.pool, retries, {}, deadline());
       if (!written.ok()) log_failure(written.status());
     }
     return due_ms;
   }
 
-  void tell_if_behind() const {
-    size_t behind = 0;
+  void log_if_delayed() const {
+    size_t delayed = 0;
     std::string checker;
     for (size_t i = 0; i < orders_.size(); ++i) {
-      if (orders_[i].is_cleared() || claims_[i].tries < kBehindTries) continue;
-      ++behind;
+      if (orders_[i].is_cleared() || claims_[i].tries < kDelayWarningTries) continue;
+      ++delayed;
       for (size_t target = 0; target < targets_[i].size(); ++target) {
         if (!orders_[i].needs_seal(target) && !orders_[i].needs_clear(target)) continue;
         checker =
             absl::StrCat(targets_[i][target].service->peer(), "=", targets_[i][target].address);
       }
     }
-    if (behind == 0) return;
+    if (delayed == 0) return;
     telemetry::Throttle("cleanup_delayed", "", 60'000)
-        .log(Level::kWarning, {{"orders", std::to_string(behind)}, {"checker", checker}});
+        .log(Level::kWarning, {{"orders", std::to_string(delayed)}, {"checker", checker}});
   }
 
-  static base::DurationMs again_ms(const CleanUpClaim& claim) {
-    return kCleanUpBackoff.delay_ms(claim.tries - 1);
+  static base::DurationMs retry_delay_ms(const CleanupClaim& claim) {
+    return kCleanupBackoff.delay_ms(claim.tries - 1);
   }
   base::Deadline deadline() const {
-    return base::Deadline::after(shared_.services.clock, kDatabaseMs);
+    return base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs);
   }
   static void log_failure(const absl::Status& status) {
     telemetry::Throttle("cleanup_write_failed", "", 60'000)
         .log(Level::kWarning, {{"error", base::describe(status)}});
   }
 
-  Shared& shared_;
-  const std::vector<CleanUpClaim> claims_;
+  Context& context_;
+  const std::vector<CleanupClaim> claims_;
   std::vector<std::vector<Target>> targets_;  // Indexed like claims_.
-  std::vector<CleanUpOrder> orders_;
+  std::vector<CleanupProtocol> orders_;
   std::vector<HistoryRow> histories_;
 };
 
-postgres::OutageLog& clean_up_outages() {
+postgres::OutageLog& cleanup_outages() {
   static auto& log = *new postgres::OutageLog("cleanup_claim_failed", "cleanup_resumed");
   return log;
 }
 
 }  // namespace
 
-CleanUp::CleanUp(Shared& shared) : shared_(shared), thread_([this] { run(); }) {}
+CleanupWorker::CleanupWorker(Context& context) : context_(context), thread_([this] { run(); }) {}
 
-CleanUp::~CleanUp() {
-  shared_.outcomes.stop();
+CleanupWorker::~CleanupWorker() {
+  context_.cleanup_trigger.stop();
   thread_.join();
 }
 
-void CleanUp::run() {
-  base::DurationMs wait_ms = kSweepMs;
-  while (shared_.outcomes.wait(wait_ms, shared_.config.clean_up_linger_ms, kBatchMax)) {
-    wait_ms = kSweepMs;
+void CleanupWorker::run() {
+  base::DurationMs wait_ms = kPollIntervalMs;
+  while (context_.cleanup_trigger.wait(wait_ms, context_.config.cleanup_linger_ms, kBatchMax)) {
+    wait_ms = kPollIntervalMs;
     for (;;) {
       BOOKSTORE_CRASH_BEFORE(kCleanUpClaim);
       auto claims =
-          orders::claim_clean_up(shared_.services.pool, kBatchMax, kLeaseMs,
-                                 base::Deadline::after(shared_.services.clock, kDatabaseMs));
-      clean_up_outages().note("", claims.status(), shared_.services.clock.steady_ms());
+          orders::claim_cleanup(context_.services.pool, kBatchMax, kLeaseMs,
+                                base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs));
+      cleanup_outages().record("", claims.status(), context_.services.clock.steady_ms());
       if (!claims.ok()) break;
       const size_t claimed = claims->size();
       if (claimed == 0) break;
       BOOKSTORE_CRASH_AFTER(kCleanUpClaim);
-      const auto due_ms = Round(shared_, *std::move(claims)).run();
+      const auto due_ms = CleanupBatch(context_, *std::move(claims)).run();
       if (due_ms) wait_ms = std::min(wait_ms, *due_ms);
       if (claimed < kBatchMax) break;
     }

@@ -10,20 +10,20 @@ namespace bookstore::checkout {
 // (docs/adr/0023). It works in batches, with one call per instance and phase, and three commits per
 // batch. It wakes on this process's outcomes, and once a second to pick up orders left by other
 // processes. Every orchestrator runs one; a lease on each row assigns the order to one worker.
-class CleanUp {
+class CleanupWorker {
  public:
   // Starts the thread. `context` must outlive the worker.
-  explicit CleanUp(Shared& shared);
+  explicit CleanupWorker(Context& context);
   // Stops the thread once it has finished the batches that are due. Other workers claim the
   // remaining orders when their leases expire.
-  ~CleanUp();
-  CleanUp(const CleanUp&) = delete;
-  CleanUp& operator=(const CleanUp&) = delete;
+  ~CleanupWorker();
+  CleanupWorker(const CleanupWorker&) = delete;
+  CleanupWorker& operator=(const CleanupWorker&) = delete;
 
  private:
   void run();
 
-  Shared& shared_;
+  Context& context_;
   std::thread thread_;
 };
 

@@ -28,7 +28,7 @@ std::string pair(std::string_view first, std::string_view second) {
 
 }  // namespace
 
-Keys::Keys(const crypto::Secret& platform_key)
+HmacKeys::HmacKeys(const crypto::Secret& platform_key)
     : customer_(crypto::derive_key(platform_key, "orders customer")),
       scope_(crypto::derive_key(platform_key, "orders key scope")),
       idempotency_(crypto::derive_key(platform_key, "orders idempotency key")),
@@ -36,27 +36,27 @@ Keys::Keys(const crypto::Secret& platform_key)
       card_(crypto::derive_key(platform_key, "fraud card")),
       intent_(crypto::derive_key(platform_key, "fraud intent")) {}
 
-std::string Keys::customer(std::string_view email) const {
+std::string HmacKeys::customer(std::string_view email) const {
   return crypto::hmac_sha256(customer_.reveal(), lower(email));
 }
 
-orders::Key Keys::idempotency(std::string_view key, std::string_view email) const {
+orders::Key HmacKeys::idempotency(std::string_view key, std::string_view email) const {
   return {crypto::hmac_sha256(scope_.reveal(), pair(kRoute, "")),
           crypto::hmac_sha256(idempotency_.reveal(), key),
           crypto::hmac_sha256(scope_.reveal(), pair(kRoute, lower(email))),
           key.size() >= kIdempotencyKeyMin};
 }
 
-std::string Keys::fingerprint(std::string_view canonical_body) const {
+std::string HmacKeys::fingerprint(std::string_view canonical_body) const {
   return crypto::hmac_sha256(fingerprint_.reveal(), canonical_body);
 }
 
-std::string Keys::card(std::string_view number) const {
+std::string HmacKeys::card(std::string_view number) const {
   return crypto::hmac_sha256(card_.reveal(), number);
 }
 
-std::string Keys::intent(std::string_view key, int32_t refusals) const {
-  return crypto::hmac_sha256(intent_.reveal(), pair(key, std::to_string(refusals)));
+std::string HmacKeys::intent(std::string_view key, int32_t rejections) const {
+  return crypto::hmac_sha256(intent_.reveal(), pair(key, std::to_string(rejections)));
 }
 
 }  // namespace bookstore::checkout

@@ -11,9 +11,9 @@ namespace bookstore::checkout {
 
 // Computes the HMAC-SHA256 values (32 bytes each) that a checkout stores or sends in place of
 // sensitive data. Each purpose has its own key, derived from the platform key. Thread-safe.
-class Keys {
+class HmacKeys {
  public:
-  explicit Keys(const crypto::Secret& platform_key);
+  explicit HmacKeys(const crypto::Secret& platform_key);
 
   // Identifies a shopper by e-mail address, ignoring ASCII case.
   std::string customer(std::string_view email) const;
@@ -26,7 +26,7 @@ class Keys {
   std::string card(std::string_view number) const;
   // Identifies one purchase attempt in the fraud counters. `rejections` is the number of earlier
   // business rejections under the key.
-  std::string intent(std::string_view key, int32_t refusals) const;
+  std::string intent(std::string_view key, int32_t rejections) const;
 
  private:
   crypto::Secret customer_;

@@ -13,9 +13,9 @@ namespace bookstore::checkout {
 namespace {
 
 TEST_F(RunnerTest, SameKeyReplaysIdenticalResponse) {
-  const Answer first = checkout();
+  const Response first = checkout();
   ASSERT_EQ(first.status, 202);
-  const Answer second = checkout();
+  const Response second = checkout();
   EXPECT_EQ(second.status, 202);
   EXPECT_EQ(second.body, first.body);
   EXPECT_EQ(header(second, "Location"), header(first, "Location"));
@@ -26,24 +26,24 @@ TEST_F(RunnerTest, SameKeyReplaysIdenticalResponse) {
 }
 
 TEST_F(RunnerTest, KeyOfSuccessfulOrderCannotCreateAnother) {
-  const Answer first = checkout();
+  const Response first = checkout();
   ASSERT_EQ(first.status, 202);
-  const Answer reused = checkout(cart(3));
+  const Response reused = checkout(cart(3));
   EXPECT_EQ(reused.status, 409) << "the order is still submitting";
   sql("UPDATE orders.orders SET state = 'completed', completed_transaction = 1");
   CheckoutRequest corrected = cart();
   corrected.customer.email = "ada@exampel.org";
   corrected.canonical_body = "another address";
-  for (const CheckoutRequest& form : {cart(3), corrected}) {
-    const Answer answer = checkout(form);
-    EXPECT_EQ(answer.status, 422);
-    EXPECT_EQ(code(answer), "key_reused");
-    EXPECT_EQ(text(parse(answer), "order_id"), text(parse(first), "id"));
-    EXPECT_EQ(header(answer, "Location"), header(first, "Location"));
+  for (const CheckoutRequest& request_body : {cart(3), corrected}) {
+    const Response response = checkout(request_body);
+    EXPECT_EQ(response.status, 422);
+    EXPECT_EQ(code(response), "key_reused");
+    EXPECT_EQ(text(parse(response), "order_id"), text(parse(first), "id"));
+    EXPECT_EQ(header(response, "Location"), header(first, "Location"));
   }
   EXPECT_EQ(checkout().body, first.body) << "the same request is replayed";
   sql("UPDATE orders.orders SET created_at = created_at - interval '3 months'");
-  const Answer much_later = checkout();
+  const Response much_later = checkout();
   EXPECT_EQ(much_later.status, 202);
   EXPECT_EQ(text(parse(much_later), "status"), "completed") << "shows the current state";
   EXPECT_EQ(header(much_later, "Idempotency-Replayed"), "true");
@@ -52,23 +52,23 @@ TEST_F(RunnerTest, KeyOfSuccessfulOrderCannotCreateAnother) {
 
 TEST_F(RunnerTest, RejectedRequestCanBeCorrectedUnderSameKey) {
   std::mutex mutex;  // Guards the variables below.
-  std::condition_variable heard;
+  std::condition_variable intent_received;
   std::set<std::string> intents;
   size_t tries = 0;
   std::string card_error = "luhn_failed";
-  set([&](FakeServices::Answers& answers) {
-    answers.fraud_init = [&](rpc::ServerCall&, const contracts::fraud::InitRequest& request) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.fraud_init = [&](rpc::ServerCall&, const contracts::fraud::InitRequest& request) {
       const std::lock_guard lock(mutex);
       intents.insert(request.intent());
-      heard.notify_all();
+      intent_received.notify_all();
       return contracts::fraud::InitReply();
     };
     // Wait until fraud detection has received this attempt, because a rejection cancels calls in
     // flight.
-    answers.card = [&](rpc::ServerCall&, const auto&) {
+    handlers.card = [&](rpc::ServerCall&, const auto&) {
       std::unique_lock lock(mutex);
-      EXPECT_TRUE(
-          heard.wait_for(lock, std::chrono::seconds(4), [&] { return intents.size() == tries; }));
+      EXPECT_TRUE(intent_received.wait_for(lock, std::chrono::seconds(4),
+                                           [&] { return intents.size() == tries; }));
       contracts::verification::CheckReply reply;
       if (card_error.empty()) return reply;
       auto* error = reply.add_errors();
@@ -83,12 +83,12 @@ TEST_F(RunnerTest, RejectedRequestCanBeCorrectedUnderSameKey) {
       ++tries;
       card_error = error;
     }
-    CheckoutRequest form = cart();
-    form.canonical_body = body;
-    return checkout(form);
+    CheckoutRequest request_body = cart();
+    request_body.canonical_body = body;
+    return checkout(request_body);
   };
-  for (const char* slip : {"slip 1", "slip 2", "slip 3"})
-    EXPECT_EQ(code(try_with(slip, "luhn_failed")), "card_invalid");
+  for (const char* typo : {"slip 1", "slip 2", "slip 3"})
+    EXPECT_EQ(code(try_with(typo, "luhn_failed")), "card_invalid");
   EXPECT_EQ(try_with("as it should be", "").status, 202);
   EXPECT_EQ(count("orders.orders"), 4);
   EXPECT_EQ(count("orders.idempotency_key"), 1);
@@ -97,49 +97,49 @@ TEST_F(RunnerTest, RejectedRequestCanBeCorrectedUnderSameKey) {
 }
 
 TEST_F(RunnerTest, KeyIsBlockedAfterTenRejections) {
-  set([](FakeServices::Answers& answers) {
-    answers.tokenise = [](rpc::ServerCall&, const auto&) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.tokenise = [](rpc::ServerCall&, const auto&) {
       contracts::payment::TokeniseReply reply;
-      reply.set_refusal_code("incorrect_cvc");
+      reply.set_decline_code("incorrect_cvc");
       return reply;
     };
   });
-  CheckoutRequest form = cart();
+  CheckoutRequest request_body = cart();
   for (int tries = 1; tries <= 10; ++tries) {
-    form.canonical_body = "guess " + std::to_string(tries);
-    ASSERT_EQ(code(checkout(form)), "card_declined") << tries;
+    request_body.canonical_body = "guess " + std::to_string(tries);
+    ASSERT_EQ(code(checkout(request_body)), "card_declined") << tries;
   }
-  form.canonical_body = "guess 11";
-  const Answer answer = checkout(form);
-  EXPECT_EQ(answer.status, 429);
-  EXPECT_EQ(code(answer), "too_many_tries");
+  request_body.canonical_body = "guess 11";
+  const Response response = checkout(request_body);
+  EXPECT_EQ(response.status, 429);
+  EXPECT_EQ(code(response), "too_many_tries");
   EXPECT_EQ(count("orders.orders"), 10);
 }
 
 TEST_F(RunnerTest, ConcurrentCorrectionsCreateOneOrder) {
   FakeServices::Handler<FakeServices::Tokenise> good;
-  set([&](FakeServices::Answers& answers) { good = answers.tokenise; });
-  set([](FakeServices::Answers& answers) {
-    answers.tokenise = [](rpc::ServerCall&, const auto&) {
+  set([&](FakeServices::Handlers& handlers) { good = handlers.tokenise; });
+  set([](FakeServices::Handlers& handlers) {
+    handlers.tokenise = [](rpc::ServerCall&, const auto&) {
       contracts::payment::TokeniseReply reply;
-      reply.set_refusal_code("incorrect_cvc");
+      reply.set_decline_code("incorrect_cvc");
       return reply;
     };
   });
   ASSERT_EQ(code(checkout()), "card_declined");
-  set([&](FakeServices::Answers& answers) { answers.tokenise = good; });
-  std::vector<std::future<Answer>> tabs;
+  set([&](FakeServices::Handlers& handlers) { handlers.tokenise = good; });
+  std::vector<std::future<Response>> tabs;
   for (int tab = 0; tab < 8; ++tab) {
-    CheckoutRequest form = cart();
-    form.canonical_body = "tab " + std::to_string(tab);
-    tabs.push_back(begin(std::move(form)));
+    CheckoutRequest request_body = cart();
+    request_body.canonical_body = "tab " + std::to_string(tab);
+    tabs.push_back(begin(std::move(request_body)));
   }
   int bought = 0;
   for (auto& tab : tabs) {
-    const Answer answer = tab.get();
-    bought += answer.status == 202 ? 1 : 0;
-    if (answer.status != 202) {
-      EXPECT_EQ(code(answer), "in_progress") << answer.body;
+    const Response response = tab.get();
+    bought += response.status == 202 ? 1 : 0;
+    if (response.status != 202) {
+      EXPECT_EQ(code(response), "in_progress") << response.body;
     }
   }
   EXPECT_EQ(bought, 1);
@@ -149,27 +149,27 @@ TEST_F(RunnerTest, ConcurrentCorrectionsCreateOneOrder) {
 
 // An orchestrator stalls past its lease and resumes after the shopper has sent a corrected request.
 TEST_F(RunnerTest, StalledCheckoutDoesNotSubmitSupersededOrder) {
-  std::latch checking(1), wakes(1);
+  std::latch checking(1), resume(1);
   std::atomic<int> calls{0};
-  set([&](FakeServices::Answers& answers) {
-    answers.billing = [&](rpc::ServerCall&, const auto&) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.billing = [&](rpc::ServerCall&, const auto&) {
       if (++calls == 1) {
         checking.count_down();
-        wakes.wait();
+        resume.wait();
       }
       return contracts::verification::CheckReply();
     };
   });
-  auto asleep = begin(cart());
+  auto stalled = begin(cart());
   checking.wait();
   CheckoutRequest corrected = cart();
   corrected.canonical_body = "corrected";
   EXPECT_EQ(code(checkout(corrected)), "in_progress") << "the first request still holds the lease";
-  lapse_leases();
-  const Answer bought = checkout(corrected);
+  expire_leases();
+  const Response bought = checkout(corrected);
   EXPECT_EQ(bought.status, 202) << bought.body;
-  wakes.count_down();
-  const Answer late = asleep.get();
+  resume.count_down();
+  const Response late = stalled.get();
   EXPECT_EQ(code(late), "in_progress") << late.body;
   EXPECT_EQ(services().submits(), 1u);
   EXPECT_EQ(count("orders.orders WHERE reason = 'superseded'"), 1);
@@ -178,14 +178,14 @@ TEST_F(RunnerTest, StalledCheckoutDoesNotSubmitSupersededOrder) {
 // As above, but the corrected request is rejected. The key is reusable, yet the stalled request
 // must not use it.
 TEST_F(RunnerTest, StalledCheckoutDoesNotCreateNewOrder) {
-  std::latch checking(1), wakes(1);
+  std::latch checking(1), resume(1);
   std::atomic<int> calls{0};
-  set([&](FakeServices::Answers& answers) {
-    answers.billing = [&](rpc::ServerCall&, const auto&) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.billing = [&](rpc::ServerCall&, const auto&) {
       contracts::verification::CheckReply reply;
       if (++calls == 1) {
         checking.count_down();
-        wakes.wait();
+        resume.wait();
       } else {
         auto* error = reply.add_errors();
         error->set_pointer("/billing_address/postal_code");
@@ -194,29 +194,29 @@ TEST_F(RunnerTest, StalledCheckoutDoesNotCreateNewOrder) {
       return reply;
     };
   });
-  auto asleep = begin(cart());
+  auto stalled = begin(cart());
   checking.wait();
-  lapse_leases();
+  expire_leases();
   CheckoutRequest corrected = cart();
   corrected.canonical_body = "corrected";
   EXPECT_EQ(code(checkout(corrected)), "billing_invalid");
-  wakes.count_down();
-  EXPECT_EQ(code(asleep.get()), "in_progress");
+  resume.count_down();
+  EXPECT_EQ(code(stalled.get()), "in_progress");
   EXPECT_EQ(services().submits(), 0u);
   EXPECT_EQ(count("orders.orders"), 2);
 }
 
 TEST_F(RunnerTest, ConcurrentRequestsWithSameKeyCreateOneOrder) {
-  std::vector<std::future<Answer>> futures;
+  std::vector<std::future<Response>> futures;
   for (int at = 0; at < 12; ++at) futures.push_back(begin(cart()));
   std::set<std::string> bodies;
   for (auto& future : futures) {
-    const Answer answer = future.get();
-    if (answer.status == 202) {
-      bodies.insert(answer.body);
+    const Response response = future.get();
+    if (response.status == 202) {
+      bodies.insert(response.body);
     } else {
-      EXPECT_EQ(answer.status, 409) << answer.body;
-      EXPECT_EQ(code(answer), "in_progress");
+      EXPECT_EQ(response.status, 409) << response.body;
+      EXPECT_EQ(code(response), "in_progress");
     }
   }
   EXPECT_EQ(bodies.size(), 1u);

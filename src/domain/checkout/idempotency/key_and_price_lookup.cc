@@ -7,9 +7,9 @@ namespace {
 
 using Requests = std::span<const LookupRequest* const>;
 
-absl::StatusOr<std::vector<Lookup>> look_up_all(postgres::Pool& pool, Requests requests,
-                                                base::Deadline deadline) {
-  std::vector<const orders::AskedKey*> keys;
+absl::StatusOr<std::vector<KeyAndPrices>> look_up_all(postgres::Pool& pool, Requests requests,
+                                                      base::Deadline deadline) {
+  std::vector<const orders::KeyQuery*> keys;
   std::vector<std::string> book_ids;
   for (const LookupRequest* request : requests) {
     keys.push_back(&request->key);
@@ -22,7 +22,7 @@ absl::StatusOr<std::vector<Lookup>> look_up_all(postgres::Pool& pool, Requests r
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   auto records = orders::Store::read_keys(results[keys_at], keys.size());
   const auto prices = catalogue::Store::read_prices(results[prices_at]);
-  std::vector<Lookup> lookups(requests.size());
+  std::vector<KeyAndPrices> lookups(requests.size());
   for (size_t i = 0; i < requests.size(); ++i) {
     lookups[i].key = std::move(records[i]);
     for (const std::string& book_id : requests[i]->book_ids) {
@@ -35,7 +35,7 @@ absl::StatusOr<std::vector<Lookup>> look_up_all(postgres::Pool& pool, Requests r
 
 }  // namespace
 
-Lookups::Lookups(postgres::Pool& pool)
+KeyAndPriceLookup::KeyAndPriceLookup(postgres::Pool& pool)
     : combiner_(pool.clock(), [&pool](Requests requests, base::Deadline deadline) {
         return look_up_all(pool, requests, deadline);
       }) {}

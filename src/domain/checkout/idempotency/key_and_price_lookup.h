@@ -16,29 +16,29 @@
 namespace bookstore::checkout {
 
 // The data that a checkout reads before it claims an order.
-struct Lookup {
-  std::optional<orders::KeyRecord> key;  // Empty if the key is unused.
+struct KeyAndPrices {
+  std::optional<orders::KeyRecord> key;            // Empty if the key is unused.
   std::map<std::string, catalogue::Price> prices;  // By book id. Unknown books are absent.
 };
 
 struct LookupRequest {
-  orders::AskedKey key;
+  orders::KeyQuery key;
   std::vector<std::string> book_ids;
 };
 
 // Reads an idempotency key and the prices of the books in one round trip. Nearly every key is new,
 // so the prices are nearly always needed. Concurrent lookups are batched. Thread-safe; blocks on
 // the database.
-class Lookups {
+class KeyAndPriceLookup {
  public:
   // `pool` must outlive this object.
-  explicit Lookups(postgres::Pool& pool);
-  absl::StatusOr<Lookup> look_up(const LookupRequest& request, base::Deadline deadline) {
+  explicit KeyAndPriceLookup(postgres::Pool& pool);
+  absl::StatusOr<KeyAndPrices> look_up(const LookupRequest& request, base::Deadline deadline) {
     return combiner_.call(request, deadline);
   }
 
  private:
-  postgres::Combiner<LookupRequest, Lookup> combiner_;
+  postgres::Combiner<LookupRequest, KeyAndPrices> combiner_;
 };
 
 }  // namespace bookstore::checkout

@@ -20,8 +20,8 @@ namespace bookstore::checkout {
 // For one day the response includes the customer token, as the missed response did. The client
 // needs it to find or cancel the order, and the key is as secret as the token. The response
 // contains no address.
-Answer report_purchase(postgres::Pool& pool, const Keys& keys, const crypto::CustomerTokens& tokens,
-                       std::string_view idempotency_key, const std::string& trace_id,
-                       base::Deadline deadline);
+Response status_by_key(postgres::Pool& pool, const HmacKeys& keys,
+                       const crypto::CustomerTokens& tokens, std::string_view idempotency_key,
+                       const std::string& trace_id, base::Deadline deadline);
 
 }  // namespace bookstore::checkout

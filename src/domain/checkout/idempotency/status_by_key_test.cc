@@ -10,20 +10,20 @@ namespace {
 
 using ::testing::Not;
 
-class KeyReportTest : public RunnerTest {
+class StatusByKeyTest : public RunnerTest {
  protected:
-  Answer report(const std::string& key = kKey) {
-    return report_purchase(TestDatabase::shared().pool(), Keys(platform_->key),
-                           crypto::CustomerTokens(platform_->key), key, "", deadline());
+  Response report(const std::string& key = kKey) {
+    return status_by_key(TestDatabase::shared().pool(), HmacKeys(platform_->key),
+                         crypto::CustomerTokens(platform_->key), key, "", deadline());
   }
 };
 
-TEST_F(KeyReportTest, ReturnsCurrentOrderWithTokenForOneDay) {
-  const Answer bought = checkout();
+TEST_F(StatusByKeyTest, ReturnsCurrentOrderWithTokenForOneDay) {
+  const Response bought = checkout();
   ASSERT_EQ(bought.status, 202);
   EXPECT_EQ(code(report()), "in_progress") << "the order is still submitting";
   sql("UPDATE orders.orders SET state = 'completed', completed_transaction = 1, revision = 9");
-  const Answer found = report();
+  const Response found = report();
   EXPECT_EQ(found.status, 200);
   EXPECT_EQ(header(found, "Location"), header(bought, "Location"));
   EXPECT_EQ(text(parse(found), "id"), text(parse(bought), "id"));
@@ -36,43 +36,43 @@ TEST_F(KeyReportTest, ReturnsCurrentOrderWithTokenForOneDay) {
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
-TEST_F(KeyReportTest, ReplaysRejection) {
-  set([](FakeServices::Answers& answers) {
-    answers.tokenise = [](rpc::ServerCall&, const auto&) {
+TEST_F(StatusByKeyTest, ReplaysRejection) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.tokenise = [](rpc::ServerCall&, const auto&) {
       contracts::payment::TokeniseReply reply;
-      reply.set_refusal_code("incorrect_cvc");
+      reply.set_decline_code("incorrect_cvc");
       return reply;
     };
   });
-  const Answer refused = checkout();
-  ASSERT_EQ(code(refused), "card_declined");
-  const Answer found = report();
-  EXPECT_EQ(found.status, refused.status);
-  EXPECT_EQ(found.body, refused.body);
+  const Response rejected = checkout();
+  ASSERT_EQ(code(rejected), "card_declined");
+  const Response found = report();
+  EXPECT_EQ(found.status, rejected.status);
+  EXPECT_EQ(found.body, rejected.body);
 }
 
-TEST_F(KeyReportTest, ReportsInProgressUntilLeaseExpires) {
-  std::latch checking(1), goes_on(1);
-  set([&](FakeServices::Answers& answers) {
-    answers.billing = [&](rpc::ServerCall&, const auto&) {
+TEST_F(StatusByKeyTest, ReportsInProgressUntilLeaseExpires) {
+  std::latch checking(1), resume(1);
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.billing = [&](rpc::ServerCall&, const auto&) {
       checking.count_down();
-      goes_on.wait();
+      resume.wait();
       return contracts::verification::CheckReply();
     };
   });
-  auto answer = begin(cart());
+  auto response = begin(cart());
   checking.wait();
-  const Answer found = report();
+  const Response found = report();
   EXPECT_EQ(found.status, 409);
   EXPECT_EQ(code(found), "in_progress");
   EXPECT_EQ(header(found, "Retry-After"), "1");
-  lapse_leases();
+  expire_leases();
   EXPECT_EQ(code(report()), "no_such_purchase");
-  goes_on.count_down();
-  answer.get();
+  resume.count_down();
+  response.get();
 }
 
-TEST_F(KeyReportTest, RejectsUnknownMissingAndInvalidKeys) {
+TEST_F(StatusByKeyTest, RejectsUnknownMissingAndInvalidKeys) {
   EXPECT_EQ(report("nobody-used-this-one").status, 404);
   EXPECT_EQ(code(report("")), "idempotency_key_missing");
   EXPECT_EQ(code(report("short")), "idempotency_key_invalid");

@@ -10,22 +10,22 @@ namespace bookstore::checkout {
 // Detects forward jumps of the database clock by comparing it with the local steady clock. After a
 // jump every row looks old, so LeaseRecovery delays expiring rows until they have really reached
 // that age or an operator has had time to correct the clock. Not thread-safe.
-class EvenClock {
+class ClockJumpGuard {
  public:
   // Records a sample of both clocks. Returns the time since the last forward jump of more than 5
   // seconds, or INT64_MAX if none was seen.
-  base::DurationMs even_for_ms(base::WallMs database_ms, base::SteadyMs steady_ms) {
-    const base::DurationMs ahead_ms = database_ms - steady_ms;
-    if (ahead_ms_ && ahead_ms - *ahead_ms_ > kSetAheadMs) set_at_ms_ = steady_ms;
-    ahead_ms_ = ahead_ms;
-    return set_at_ms_ ? steady_ms - *set_at_ms_ : INT64_MAX;
+  base::DurationMs time_since_jump_ms(base::WallMs database_ms, base::SteadyMs steady_ms) {
+    const base::DurationMs offset_ms = database_ms - steady_ms;
+    if (offset_ms_ && offset_ms - *offset_ms_ > kJumpThresholdMs) jumped_at_ms_ = steady_ms;
+    offset_ms_ = offset_ms;
+    return jumped_at_ms_ ? steady_ms - *jumped_at_ms_ : INT64_MAX;
   }
 
  private:
-  static constexpr base::DurationMs kSetAheadMs = 5'000;
+  static constexpr base::DurationMs kJumpThresholdMs = 5'000;
 
-  std::optional<base::DurationMs> ahead_ms_;
-  std::optional<base::SteadyMs> set_at_ms_;
+  std::optional<base::DurationMs> offset_ms_;
+  std::optional<base::SteadyMs> jumped_at_ms_;
 };
 
 }  // namespace bookstore::checkout

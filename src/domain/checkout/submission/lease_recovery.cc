@@ -17,8 +17,8 @@ constexpr int kRoundsPerSweep = 30;
 constexpr size_t kSweepMax = 1'000;
 // How long each sweep pauses after the database clock jumps forward: the timeout of an abandoned
 // order, and longer for reviews, which have a week.
-constexpr base::DurationMs kEvenForMinutesMs = 600'000;
-constexpr base::DurationMs kEvenForDaysMs = 3'600'000;
+constexpr base::DurationMs kAbandonedSweepPauseMs = 600'000;
+constexpr base::DurationMs kReviewSweepPauseMs = 3'600'000;
 
 constexpr postgres::Statement kNow{"SELECT (extract(epoch FROM now()) * 1000)::bigint AS now_ms"};
 
@@ -34,46 +34,46 @@ postgres::OutageLog& sweep_outages() {
 
 }  // namespace
 
-Takeover::Takeover(Shared& shared) : shared_(shared) {
-  task_.start({.initial_delay_ms = shared_.config.takeover_every_ms},
+LeaseRecovery::LeaseRecovery(Context& context) : context_(context) {
+  task_.start({.initial_delay_ms = context_.config.recovery_interval_ms},
               [this, round = int64_t{0}](std::stop_token) mutable {
-                take_over_lapsed();
+                take_over_expired();
                 if (round++ % kRoundsPerSweep == 0) sweep();
-                return shared_.config.takeover_every_ms;
+                return context_.config.recovery_interval_ms;
               });
 }
 
-void Takeover::take_over_lapsed() {
-  const auto taken = shared_.services.orders.take_over_lapsed(
-      kOrphansMax, shared_.config.lease_ms, shared_.accept_before_ms(),
-      base::Deadline::after(shared_.services.clock, kDatabaseMs));
-  takeover_outages().note("", taken.status(), shared_.services.clock.steady_ms());
+void LeaseRecovery::take_over_expired() {
+  const auto taken = context_.services.orders.take_over_expired(
+      kOrphansMax, context_.config.lease_ms, context_.accept_before_ms(),
+      base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs));
+  takeover_outages().record("", taken.status(), context_.services.clock.steady_ms());
   if (!taken.ok()) return;
   // The pool's destructor waits for all submissions, so no more orders are taken over while the
   // executor is unresponsive.
   base::WorkerPool submissions("takeover", kOrphansMax, 0);
-  for (const orders::TakenOver& order : *taken) {
+  for (const orders::TakenOverOrder& order : *taken) {
     // If no thread is free, the new lease expires and the order is taken over again.
-    if (!submissions.try_submit([this, &order] { submit_alone(shared_, order); })) return;
-    count_taken_over(shared_, order.order_id, order.attempt, "sweep");
+    if (!submissions.try_submit([this, &order] { resubmit_and_record(context_, order); })) return;
+    count_taken_over(context_, order.order_id, order.attempt, "sweep");
   }
 }
 
-void Takeover::sweep() {
-  const auto deadline = base::Deadline::after(shared_.services.clock, kDatabaseMs);
-  orders::Store& orders = shared_.services.orders;
-  const auto note = [this](const char* step, const absl::Status& status) {
-    sweep_outages().note(step, status, shared_.services.clock.steady_ms());
+void LeaseRecovery::sweep() {
+  const auto deadline = base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs);
+  orders::Store& orders = context_.services.orders;
+  const auto record_status = [this](const char* step, const absl::Status& status) {
+    sweep_outages().record(step, status, context_.services.clock.steady_ms());
   };
-  const auto now = shared_.services.pool.query(kNow, {}, deadline);
-  note("now", now.status());
+  const auto now = context_.services.pool.query(kNow, {}, deadline);
+  record_status("now", now.status());
   if (!now.ok()) return;
-  const base::DurationMs even_ms =
-      database_clock_.even_for_ms((*now)[0].int64("now_ms"), shared_.services.clock.steady_ms());
-  if (even_ms < kEvenForMinutesMs) return;
-  note("abandoned", orders.reject_abandoned(kSweepMax, deadline).status());
-  if (even_ms < kEvenForDaysMs) return;
-  note("overdue", decline_overdue(shared_, kOrphansMax, deadline).status());
+  const base::DurationMs since_jump_ms = clock_jump_guard_.time_since_jump_ms(
+      (*now)[0].int64("now_ms"), context_.services.clock.steady_ms());
+  if (since_jump_ms < kAbandonedSweepPauseMs) return;
+  record_status("abandoned", orders.reject_abandoned(kSweepMax, deadline).status());
+  if (since_jump_ms < kReviewSweepPauseMs) return;
+  record_status("overdue", decline_overdue(context_, kOrphansMax, deadline).status());
 }
 
 }  // namespace bookstore::checkout

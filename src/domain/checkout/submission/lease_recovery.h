@@ -11,20 +11,20 @@ namespace bookstore::checkout {
 // stored Submit, until the executor has them or they expire. It also rejects abandoned orders and
 // overdue reviews. It uses one thread, plus one per order in a batch. Every orchestrator runs one;
 // compare-and-set on the row resolves races between them.
-class Takeover {
+class LeaseRecovery {
  public:
   // Starts the thread. `context` must outlive this object. The destructor waits for resubmissions
   // in flight.
-  explicit Takeover(Shared& shared);
-  Takeover(const Takeover&) = delete;
-  Takeover& operator=(const Takeover&) = delete;
+  explicit LeaseRecovery(Context& context);
+  LeaseRecovery(const LeaseRecovery&) = delete;
+  LeaseRecovery& operator=(const LeaseRecovery&) = delete;
 
  private:
-  void take_over_lapsed();
+  void take_over_expired();
   void sweep();
 
-  Shared& shared_;
-  EvenClock database_clock_;  // Used only by the task's thread.
+  Context& context_;
+  ClockJumpGuard clock_jump_guard_;  // Used only by the task's thread.
   base::PeriodicTask task_;
 };
 

@@ -19,40 +19,41 @@ constexpr char kSweep[] = "sweep";
 
 // A decision and its history event. The event uses a separate vector clock host, because several
 // callers may race to decide and only one wins.
-struct Judged {
+struct PreparedDecision {
   orders::ReviewDecision decision;
   orders::HistoryRow history;
 };
 
-Judged judge(const Shared& shared, const orders::Reviewed& order, orders::State to) {
-  const auto known = causality::VectorClock::decode(order.clock);
-  causality::History history(absl::StrCat(shared.config.host, "#r", order.revision),
-                             known.value_or(causality::VectorClock{}));
+PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
+                                    orders::State to) {
+  const auto order_clock = causality::VectorClock::decode(order.clock);
+  causality::History history(absl::StrCat(context.config.host, "#r", order.revision),
+                             order_clock.value_or(causality::VectorClock{}));
   history.local(orders::to_text(to));
-  Judged judged;
-  judged.decision.order_id = order.order_id;
-  judged.decision.revision = order.revision;
-  judged.decision.to = to;
-  judged.decision.clock = history.clock().encode();
-  judged.history = {order.order_id.value, 0, history.host(), history.take()};
-  return judged;
+  PreparedDecision prepared;
+  prepared.decision.order_id = order.order_id;
+  prepared.decision.revision = order.revision;
+  prepared.decision.to = to;
+  prepared.decision.clock = history.clock().encode();
+  prepared.history = {order.order_id.value, 0, history.host(), history.take()};
+  return prepared;
 }
 
 // Prepares a decision that ends the order without a charge.
-Judged end(const Shared& shared, const orders::Reviewed& order, orders::State to,
-           std::string_view reason) {
-  Judged judged = judge(shared, order, to);
-  judged.decision.reason = std::string(reason);
-  return judged;
+PreparedDecision prepare_termination(const Context& context, const orders::OrderForReview& order,
+                                     orders::State to, std::string_view reason) {
+  PreparedDecision prepared = prepare_transition(context, order, to);
+  prepared.decision.reason = std::string(reason);
+  return prepared;
 }
 
 // Prepares an approval. The Submit is rebuilt from the row, because the original request no longer
 // exists.
-Judged approve(const Shared& shared, const orders::Reviewed& order) {
-  Judged judged = judge(shared, order, orders::State::kSubmitting);
-  orders::ReviewDecision& decision = judged.decision;
-  decision.lease_ms = shared.config.lease_ms;
-  decision.accept_before_ms = shared.accept_before_ms();
+PreparedDecision prepare_approval(const Context& context, const orders::OrderForReview& order) {
+  PreparedDecision prepared = prepare_transition(context, order, orders::State::kSubmitting);
+  orders::ReviewDecision& decision = prepared.decision;
+  decision.lease_ms = context.config.lease_ms;
+  decision.accept_before_ms = context.accept_before_ms();
   decision.submit_bytes = submit_request({.order_id = order.order_id.value,
                                           .lines = order.lines,
                                           .total = order.total,
@@ -61,20 +62,21 @@ Judged approve(const Shared& shared, const orders::Reviewed& order) {
                                           .clock = decision.clock,
                                           .accept_before_ms = decision.accept_before_ms})
                               .SerializeAsString();
-  return judged;
+  return prepared;
 }
 
-Judged carry_out(const Shared& shared, const orders::Reviewed& order,
-                 ReviewCall::Decision decision) {
+PreparedDecision prepare_decision(const Context& context, const orders::OrderForReview& order,
+                                  ReviewRequest::Decision decision) {
   switch (decision) {
-    case ReviewCall::Decision::kApprove:
-      return approve(shared, order);
-    case ReviewCall::Decision::kCancel:
-      return end(shared, order, orders::State::kCanceled, orders::kReasonCanceled);
-    case ReviewCall::Decision::kDecline:
+    case ReviewRequest::Decision::kApprove:
+      return prepare_approval(context, order);
+    case ReviewRequest::Decision::kCancel:
+      return prepare_termination(context, order, orders::State::kCanceled, orders::kReasonCanceled);
+    case ReviewRequest::Decision::kDecline:
       break;
   }
-  return end(shared, order, orders::State::kRejected, orders::kReasonReviewDeclined);
+  return prepare_termination(context, order, orders::State::kRejected,
+                             orders::kReasonReviewDeclined);
 }
 
 void log_decision(const orders::ReviewDecision& decision) {
@@ -86,51 +88,52 @@ void log_decision(const orders::ReviewDecision& decision) {
 
 }  // namespace
 
-absl::StatusOr<ReviewVerdict> decide_review(Shared& shared, const ReviewCall& call) {
-  const auto deadline = base::Deadline::after(shared.services.clock, kDatabaseMs);
-  const auto order = shared.services.orders.read_review(call.order_id, deadline);
-  if (absl::IsNotFound(order.status())) return ReviewVerdict::kNoSuchOrder;
+absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest& request) {
+  const auto deadline = base::Deadline::after(context.services.clock, kDatabaseTimeoutMs);
+  const auto order = context.services.orders.read_review(request.order_id, deadline);
+  if (absl::IsNotFound(order.status())) return ReviewResult::kNoSuchOrder;
   if (!order.ok()) return order.status();
-  if (order->state != orders::State::kInReview) return ReviewVerdict::kNotInReview;
-  if (call.revision && *call.revision != order->revision) return ReviewVerdict::kStale;
+  if (order->state != orders::State::kInReview) return ReviewResult::kNotInReview;
+  if (request.revision && *request.revision != order->revision) return ReviewResult::kStale;
 
-  const bool approved = call.decision == ReviewCall::Decision::kApprove;
-  Judged judged = carry_out(shared, *order, call.decision);
-  orders::ReviewDecision& decision = judged.decision;
-  decision.by = call.by;
-  decision.note = call.note;
+  const bool approved = request.decision == ReviewRequest::Decision::kApprove;
+  PreparedDecision prepared = prepare_decision(context, *order, request.decision);
+  orders::ReviewDecision& decision = prepared.decision;
+  decision.by = request.by;
+  decision.note = request.note;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto attempt,
-                             shared.services.orders.decide_review(decision, deadline));
-  if (!attempt) return ReviewVerdict::kNotInReview;  // Lost a race with another decision.
+                             context.services.orders.decide_review(decision, deadline));
+  if (!attempt) return ReviewResult::kNotInReview;  // Lost a race with another decision.
   log_decision(decision);
-  shared.services.histories.add(std::move(judged.history));
-  if (approved) ++shared.counters.reviews_approved;
-  if (call.decision == ReviewCall::Decision::kDecline) ++shared.counters.reviews_declined;
-  if (!approved) return ReviewVerdict::kDecided;
-  submit_alone(shared, {.order_id = decision.order_id,
-                        .attempt = *attempt,
-                        .submit_bytes = std::move(decision.submit_bytes),
-                        .accept_before_ms = decision.accept_before_ms,
-                        .was_in_review = true,
-                        .clock = std::move(decision.clock),
-                        .answer = {}});
-  return ReviewVerdict::kDecided;
+  context.services.histories.add(std::move(prepared.history));
+  if (approved) ++context.counters.reviews_approved;
+  if (request.decision == ReviewRequest::Decision::kDecline) ++context.counters.reviews_declined;
+  if (!approved) return ReviewResult::kDecided;
+  resubmit_and_record(context, {.order_id = decision.order_id,
+                                .attempt = *attempt,
+                                .submit_bytes = std::move(decision.submit_bytes),
+                                .accept_before_ms = decision.accept_before_ms,
+                                .was_in_review = true,
+                                .clock = std::move(decision.clock),
+                                .response = {}});
+  return ReviewResult::kDecided;
 }
 
-absl::StatusOr<size_t> decline_overdue(Shared& shared, size_t limit, base::Deadline deadline) {
-  orders::Store& orders = shared.services.orders;
+absl::StatusOr<size_t> decline_overdue(Context& context, size_t limit, base::Deadline deadline) {
+  orders::Store& orders = context.services.orders;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto overdue, orders.overdue_reviews(limit, deadline));
   size_t declined = 0;
-  for (const orders::Reviewed& order : overdue) {
-    Judged judged = end(shared, order, orders::State::kRejected, orders::kReasonReviewOverdue);
-    orders::ReviewDecision& decision = judged.decision;
+  for (const orders::OrderForReview& order : overdue) {
+    PreparedDecision prepared =
+        prepare_termination(context, order, orders::State::kRejected, orders::kReasonReviewOverdue);
+    orders::ReviewDecision& decision = prepared.decision;
     decision.by = kSweep;
     BOOKSTORE_ASSIGN_OR_RETURN(const auto attempt, orders.decide_review(decision, deadline));
     if (!attempt) continue;  // Lost a race with an operator or another sweep.
     log_decision(decision);
-    shared.services.histories.add(std::move(judged.history));
+    context.services.histories.add(std::move(prepared.history));
     ++declined;
-    ++shared.counters.reviews_overdue;
+    ++context.counters.reviews_overdue;
   }
   return declined;
 }

@@ -11,7 +11,7 @@ namespace bookstore::checkout {
 
 // A decision on an order in manual review. An operator may approve or decline it; its customer may
 // only cancel it.
-struct ReviewCall {
+struct ReviewRequest {
   enum class Decision { kApprove, kDecline, kCancel };
   base::OrderId order_id;
   Decision decision = Decision::kDecline;
@@ -20,20 +20,20 @@ struct ReviewCall {
   std::string note;
 };
 
-enum class ReviewVerdict {
+enum class ReviewResult {
   // This call stored the decision. An approved order was submitted or will be by LeaseRecovery.
   kDecided,
   kNoSuchOrder,
   kNotInReview,  // Already decided, or never in review.
-  kStale,  // The order's revision differs from the requested one.
+  kStale,        // The order's revision differs from the requested one.
 };
 
 // Stores the decision and submits the order if it was approved. If the Submit fails, LeaseRecovery
 // repeats it. After an error the decision may or may not be stored, so the caller should read the
 // order again. Blocks.
-absl::StatusOr<ReviewVerdict> decide_review(Shared& shared, const ReviewCall& call);
+absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest& request);
 
 // Declines up to `limit` orders whose review is overdue. Returns the number declined. Blocks.
-absl::StatusOr<size_t> decline_overdue(Shared& shared, size_t limit, base::Deadline deadline);
+absl::StatusOr<size_t> decline_overdue(Context& context, size_t limit, base::Deadline deadline);
 
 }  // namespace bookstore::checkout

@@ -17,8 +17,8 @@ class ReviewTest : public RunnerTest {
   void SetUp() override {
     RunnerTest::SetUp();
     if (IsSkipped()) return;
-    set([](FakeServices::Answers& answers) {
-      answers.score = [](rpc::ServerCall&, const auto&) {
+    set([](FakeServices::Handlers& handlers) {
+      handlers.score = [](rpc::ServerCall&, const auto&) {
         contracts::fraud::ScoreOrderReply reply;
         reply.set_verdict(contracts::fraud::VERDICT_REVIEW);
         reply.set_score(0.6);
@@ -30,26 +30,26 @@ class ReviewTest : public RunnerTest {
     id_ = only_order().id;
   }
 
-  ReviewVerdict decide(bool approve, std::optional<int64_t> revision = std::nullopt) {
-    return decide(approve ? ReviewCall::Decision::kApprove : ReviewCall::Decision::kDecline,
+  ReviewResult decide(bool approve, std::optional<int64_t> revision = std::nullopt) {
+    return decide(approve ? ReviewRequest::Decision::kApprove : ReviewRequest::Decision::kDecline,
                   revision);
   }
-  ReviewVerdict decide(ReviewCall::Decision decision,
-                       std::optional<int64_t> revision = std::nullopt) {
-    std::promise<absl::StatusOr<ReviewVerdict>> promise;
+  ReviewResult decide(ReviewRequest::Decision decision,
+                      std::optional<int64_t> revision = std::nullopt) {
+    std::promise<absl::StatusOr<ReviewResult>> promise;
     platform_->runner.review(
         {.order_id = id_, .decision = decision, .revision = revision, .by = "ada", .note = "why"},
-        [&](absl::StatusOr<ReviewVerdict> verdict) { promise.set_value(std::move(verdict)); });
-    const auto verdict = promise.get_future().get();
-    EXPECT_TRUE(verdict.ok()) << verdict.status();
-    return verdict.value_or(ReviewVerdict::kStale);
+        [&](absl::StatusOr<ReviewResult> result) { promise.set_value(std::move(result)); });
+    const auto result = promise.get_future().get();
+    EXPECT_TRUE(result.ok()) << result.status();
+    return result.value_or(ReviewResult::kStale);
   }
-  using Submit = decltype(FakeServices::Answers::submit);
+  using Submit = decltype(FakeServices::Handlers::submit);
   // Makes every later Submit return `outcome`. Returns the previous handler.
-  Submit submit_answers(contracts::executor::SubmitOutcome outcome) {
+  Submit set_submit_outcome(contracts::executor::SubmitOutcome outcome) {
     Submit before;
-    set([&](FakeServices::Answers& answers) {
-      before = std::exchange(answers.submit, [outcome](const auto&) {
+    set([&](FakeServices::Handlers& handlers) {
+      before = std::exchange(handlers.submit, [outcome](const auto&) {
         contracts::executor::SubmitReply reply;
         reply.set_outcome(outcome);
         return reply;
@@ -62,30 +62,30 @@ class ReviewTest : public RunnerTest {
                "FROM orders.orders")[0]
         .int64("ms");
   }
-  void expect_the_shopper_hears_the_first_answer() {
-    const Answer again = checkout();
+  void expect_first_response_is_replayed() {
+    const Response again = checkout();
     EXPECT_EQ(again.status, 202);
     EXPECT_EQ(again.body, first_.body);
     EXPECT_EQ(header(again, "Idempotency-Replayed"), "true");
   }
 
-  Answer first_;
+  Response first_;
   base::OrderId id_;
 };
 
 TEST_F(ReviewTest, CustomerCancellationPreventsApproval) {
-  EXPECT_EQ(decide(ReviewCall::Decision::kCancel), ReviewVerdict::kDecided);
+  EXPECT_EQ(decide(ReviewRequest::Decision::kCancel), ReviewResult::kDecided);
   const orders::Order order = only_order();
   EXPECT_EQ(order.state, State::kCanceled);
   EXPECT_EQ(order.reason, "canceled_by_customer");
-  EXPECT_EQ(decide(true), ReviewVerdict::kNotInReview);
+  EXPECT_EQ(decide(true), ReviewResult::kNotInReview);
   EXPECT_EQ(services().submits(), 0u);
   EXPECT_EQ(platform_->runner.counters().reviews_declined, 0u);
 }
 
 TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
   EXPECT_EQ(services().submits(), 0u);
-  EXPECT_EQ(decide(true, 2), ReviewVerdict::kDecided);
+  EXPECT_EQ(decide(true, 2), ReviewResult::kDecided);
   const orders::Order order = only_order();
   EXPECT_EQ(order.state, State::kAccepted);
   EXPECT_EQ(order.revision, 4);
@@ -99,33 +99,33 @@ TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
   const auto clock = causality::VectorClock::decode(request.clock());
   ASSERT_TRUE(clock.has_value());
   EXPECT_GE(clock->at("verification"), 6u) << "the clock includes the original checks";
-  expect_the_shopper_hears_the_first_answer();
+  expect_first_response_is_replayed();
   EXPECT_EQ(platform_->runner.counters().reviews_approved, 1u);
 }
 
 TEST_F(ReviewTest, DeclinedOrderIsNotSubmittedAndKeepsResponse) {
-  EXPECT_EQ(decide(false), ReviewVerdict::kDecided);
+  EXPECT_EQ(decide(false), ReviewResult::kDecided);
   EXPECT_EQ(only_order().state, State::kRejected);
   EXPECT_EQ(only_order().reason, "review_declined");
   EXPECT_EQ(services().submits(), 0u);
-  expect_the_shopper_hears_the_first_answer();
+  expect_first_response_is_replayed();
   const auto row = sql("SELECT reviewed_by, review_note FROM orders.orders");
   EXPECT_EQ(row[0].text("reviewed_by"), "ada");
   EXPECT_EQ(row[0].text("review_note"), "why");
 }
 
 TEST_F(ReviewTest, SecondDecisionIsRejected) {
-  EXPECT_EQ(decide(true), ReviewVerdict::kDecided);
-  EXPECT_EQ(decide(false), ReviewVerdict::kNotInReview);
-  EXPECT_EQ(decide(true), ReviewVerdict::kNotInReview);
+  EXPECT_EQ(decide(true), ReviewResult::kDecided);
+  EXPECT_EQ(decide(false), ReviewResult::kNotInReview);
+  EXPECT_EQ(decide(true), ReviewResult::kNotInReview);
   EXPECT_EQ(services().submits(), 1u);
 }
 
 TEST_F(ReviewTest, RejectsStaleRevisionAndUnknownOrder) {
-  EXPECT_EQ(decide(true, 1), ReviewVerdict::kStale);
+  EXPECT_EQ(decide(true, 1), ReviewResult::kStale);
   EXPECT_EQ(only_order().state, State::kInReview);
   id_.value.back() = id_.value.back() == 'Z' ? 'Y' : 'Z';
-  EXPECT_EQ(decide(true), ReviewVerdict::kNoSuchOrder);
+  EXPECT_EQ(decide(true), ReviewResult::kNoSuchOrder);
 }
 
 // The orchestrator crashes between the decision and the Submit, and the original accept_before
@@ -146,8 +146,8 @@ TEST_F(ReviewTest, ApprovedOrderIsSubmittedAfterCrashAndExpiry) {
   ASSERT_TRUE(platform_->orders.decide_review(approved, deadline())->has_value());
 
   std::latch submitted(1);
-  set([&](FakeServices::Answers& answers) {
-    answers.submit = [&, good = answers.submit](const auto& request) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.submit = [&, good = handlers.submit](const auto& request) {
       EXPECT_EQ(request.accept_before_ms(), accept_before_ms()) << "must be stored before sending";
       EXPECT_GT(request.accept_before_ms(), platform_->clock.wall_ms() + 60'000);
       submitted.count_down();
@@ -158,20 +158,20 @@ TEST_F(ReviewTest, ApprovedOrderIsSubmittedAfterCrashAndExpiry) {
   submitted.wait();
   while (only_order().state == State::kSubmitting) std::this_thread::yield();
   EXPECT_EQ(only_order().state, State::kAccepted);
-  expect_the_shopper_hears_the_first_answer();
+  expect_first_response_is_replayed();
 }
 
 TEST_F(ReviewTest, ApprovedOrderIsRetriedUntilAccepted) {
-  const auto good = submit_answers(contracts::executor::SUBMIT_OUTCOME_QUEUE_FULL);
-  EXPECT_EQ(decide(true), ReviewVerdict::kDecided);
+  const auto good = set_submit_outcome(contracts::executor::SUBMIT_OUTCOME_QUEUE_FULL);
+  EXPECT_EQ(decide(true), ReviewResult::kDecided);
   EXPECT_EQ(only_order().state, State::kSubmitting);
 
-  submit_answers(contracts::executor::SUBMIT_OUTCOME_EXPIRED);
-  lapse_leases();
+  set_submit_outcome(contracts::executor::SUBMIT_OUTCOME_EXPIRED);
+  expire_leases();
   platform_->runner.start_workers();
   while (services().submits() < 2) std::this_thread::yield();
-  set([&](FakeServices::Answers& answers) { answers.submit = good; });
-  while (only_order().state == State::kSubmitting) lapse_leases();
+  set([&](FakeServices::Handlers& handlers) { handlers.submit = good; });
+  while (only_order().state == State::kSubmitting) expire_leases();
   EXPECT_EQ(only_order().state, State::kAccepted);
   EXPECT_EQ(count("orders.idempotency_key"), 1);
 }
@@ -181,9 +181,9 @@ TEST_F(ReviewTest, SweepDeclinesOverdueReview) {
   platform_->runner.start_workers();
   while (only_order().state == State::kInReview) std::this_thread::yield();
   EXPECT_EQ(only_order().reason, "review_overdue");
-  EXPECT_EQ(decide(true), ReviewVerdict::kNotInReview) << "too late";
+  EXPECT_EQ(decide(true), ReviewResult::kNotInReview) << "too late";
   EXPECT_EQ(services().submits(), 0u);
-  expect_the_shopper_hears_the_first_answer();
+  expect_first_response_is_replayed();
   EXPECT_EQ(platform_->runner.counters().reviews_overdue, 1u);
 }
 

@@ -15,12 +15,12 @@ namespace {
 
 using executor_client::SubmitResult;
 
-bool in_the_log(const SubmitResult& result) {
+bool executor_has_order(const SubmitResult& result) {
   return result.kind == SubmitResult::Kind::kAccepted || result.kind == SubmitResult::Kind::kKnown;
 }
 
 // Parses the stored Submit and sets accept_before from the row.
-contracts::executor::SubmitRequest stored_submit(const orders::TakenOver& order) {
+contracts::executor::SubmitRequest stored_submit(const orders::TakenOverOrder& order) {
   contracts::executor::SubmitRequest request;
   const bool parsed = request.ParseFromString(order.submit_bytes);
   BOOKSTORE_CHECK(parsed, "the stored Submit of ", order.order_id.value, " is corrupt");
@@ -30,11 +30,12 @@ contracts::executor::SubmitRequest stored_submit(const orders::TakenOver& order)
 
 // Writes the executor's response to the row: accepted, a later state, or expired. Returns true if
 // the row changed.
-absl::StatusOr<bool> record(Shared& shared, const orders::TakenOver& order,
-                            const SubmittedAgain& submitted, base::Deadline deadline) {
-  orders::Store& orders = shared.services.orders;
+absl::StatusOr<bool> record_submit_result(Context& context, const orders::TakenOverOrder& order,
+                                          const ResubmitResult& submitted,
+                                          base::Deadline deadline) {
+  orders::Store& orders = context.services.orders;
   const SubmitResult& result = submitted.result;
-  if (in_the_log(result)) {
+  if (executor_has_order(result)) {
     const auto state = state_of(result.state).value_or(orders::State::kAccepted);
     if (state == orders::State::kAccepted) {
       return orders.accept(order.order_id, order.attempt, result.index, submitted.clock, deadline);
@@ -44,58 +45,59 @@ absl::StatusOr<bool> record(Shared& shared, const orders::TakenOver& order,
     return report.applied == 1;
   }
   // An approved order never expires. Its next takeover writes a new accept_before.
-  if (result.refusal != orders::kReasonExpired || order.was_in_review) return false;
-  const Answer expired =
-      problem_answer(make_problem(orders::kReasonExpired, order.order_id.value, ""));
+  if (result.rejection != orders::kReasonExpired || order.was_in_review) return false;
+  const Response expired =
+      problem_response(make_problem(orders::kReasonExpired, order.order_id.value, ""));
   return orders.reject_submitting(order.order_id, order.attempt, orders::kReasonExpired,
                                   {expired.status, expired.body}, deadline);
 }
 
 }  // namespace
 
-SubmitResult submit(Shared& shared, const contracts::executor::SubmitRequest& request,
+SubmitResult submit(Context& context, const contracts::executor::SubmitRequest& request,
                     int32_t attempt, const std::shared_ptr<causality::Recorder>& recorder,
                     base::Deadline deadline, const std::string& traceparent) {
   BOOKSTORE_CRASH_BEFORE(kSubmit);
-  SubmitResult result = shared.services.executor.submit(
+  SubmitResult result = context.services.executor.submit(
       request, {.deadline = deadline,
                 .order = {request.order_id(), {static_cast<uint32_t>(attempt), 0}, recorder},
                 .traceparent = traceparent});
   BOOKSTORE_CRASH_AFTER(kSubmit);
-  if (in_the_log(result)) recorder->local("accepted");
+  if (executor_has_order(result)) recorder->local("accepted");
   return result;
 }
 
-SubmittedAgain submit_again(Shared& shared, const orders::TakenOver& order, base::Deadline deadline,
-                            const std::string& traceparent) {
+ResubmitResult resubmit(Context& context, const orders::TakenOverOrder& order,
+                        base::Deadline deadline, const std::string& traceparent) {
   // Continue the order's clock under a new host name. This process may have ticked its own entry
   // after the row was written, and that count is not stored.
   const auto recorder = std::make_shared<causality::Recorder>(
-      absl::StrCat(shared.config.host, "#", order.attempt),
+      absl::StrCat(context.config.host, "#", order.attempt),
       causality::VectorClock::decode(order.clock).value_or(causality::VectorClock()));
-  SubmittedAgain submitted;
+  ResubmitResult submitted;
   submitted.result =
-      submit(shared, stored_submit(order), order.attempt, recorder, deadline, traceparent);
+      submit(context, stored_submit(order), order.attempt, recorder, deadline, traceparent);
   submitted.clock = recorder->clock().encode();
-  shared.services.histories.add(
+  context.services.histories.add(
       {order.order_id.value, order.attempt, recorder->host(), recorder->encode()});
   return submitted;
 }
 
-void count_taken_over(Shared& shared, const base::OrderId& order_id, int32_t attempt,
+void count_taken_over(Context& context, const base::OrderId& order_id, int32_t attempt,
                       std::string_view by) {
-  ++shared.counters.taken_over;
+  ++context.counters.taken_over;
   telemetry::Throttle("order_taken_over", "", 1'000, 10)
       .log(telemetry::Level::kInfo, {{"order_id", order_id.value},
                                      {"attempt", std::to_string(attempt)},
                                      {"by", std::string(by)}});
 }
 
-void submit_alone(Shared& shared, const orders::TakenOver& order) {
-  const base::Clock& clock = shared.services.clock;
-  const SubmittedAgain submitted =
-      submit_again(shared, order, base::Deadline::after(clock, shared.config.request_ms), "");
-  const auto recorded = record(shared, order, submitted, base::Deadline::after(clock, kDatabaseMs));
+void resubmit_and_record(Context& context, const orders::TakenOverOrder& order) {
+  const base::Clock& clock = context.services.clock;
+  const ResubmitResult submitted =
+      resubmit(context, order, base::Deadline::after(clock, context.config.request_ms), "");
+  const auto recorded = record_submit_result(context, order, submitted,
+                                             base::Deadline::after(clock, kDatabaseTimeoutMs));
   if (recorded.ok()) return;
   telemetry::log(
       telemetry::Level::kWarning, "takeover_write_failed",

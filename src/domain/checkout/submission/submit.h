@@ -14,29 +14,29 @@
 namespace bookstore::checkout {
 
 // Sends one Submit and records its events in `recorder`. The caller must hold the order's lease.
-executor_client::SubmitResult submit(Shared& shared,
+executor_client::SubmitResult submit(Context& context,
                                      const contracts::executor::SubmitRequest& request,
                                      int32_t attempt,
                                      const std::shared_ptr<causality::Recorder>& recorder,
                                      base::Deadline deadline, const std::string& traceparent);
 
 // The result of resubmit().
-struct SubmittedAgain {
+struct ResubmitResult {
   executor_client::SubmitResult result;
   std::string clock;  // The order's encoded vector clock after this attempt.
 };
 // Sends the stored Submit of an order that this process has taken over, after a client retry, lease
 // recovery or an approved review.
-SubmittedAgain submit_again(Shared& shared, const orders::TakenOver& order, base::Deadline deadline,
-                            const std::string& traceparent);
+ResubmitResult resubmit(Context& context, const orders::TakenOverOrder& order,
+                        base::Deadline deadline, const std::string& traceparent);
 
 // Counts and logs the takeover of an order with an expired lease. `by` is "retry" or "sweep".
-void count_taken_over(Shared& shared, const base::OrderId& order_id, int32_t attempt,
+void count_taken_over(Context& context, const base::OrderId& order_id, int32_t attempt,
                       std::string_view by);
 
 // Like resubmit(), but with no client waiting. Updates the row from the executor's response and
 // rejects the order if it has expired. After any failure the lease expires and the order is taken
 // over again.
-void submit_alone(Shared& shared, const orders::TakenOver& order);
+void resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
 
 }  // namespace bookstore::checkout

@@ -6,11 +6,11 @@ namespace {
 
 namespace executor = contracts::executor;
 
-class ExecutorSaysTest : public RunnerTest {
+class SubmitTest : public RunnerTest {
  protected:
-  void executor_says(base::WallMs time_ms, bool disk_full) {
-    set([=](FakeServices::Answers& answers) {
-      answers.status = [=] {
+  void set_executor_status(base::WallMs time_ms, bool disk_full) {
+    set([=](FakeServices::Handlers& handlers) {
+      handlers.status = [=] {
         executor::StatusReply reply;
         reply.set_leader(true);
         reply.set_term(1);
@@ -21,7 +21,7 @@ class ExecutorSaysTest : public RunnerTest {
     });
   }
   // Refreshes the cached executor status, as /readyz does every second.
-  void ask_executor() { platform_->executor.status({.deadline = deadline()}); }
+  void refresh_executor_status() { platform_->executor.status({.deadline = deadline()}); }
   // Makes `event` (INSERT or UPDATE) on orders.orders fail with a disk-full error.
   static void fill_database(const std::string& event) {
     sql("CREATE OR REPLACE FUNCTION orders.no_room() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN "
@@ -29,40 +29,40 @@ class ExecutorSaysTest : public RunnerTest {
     sql("CREATE TRIGGER no_room BEFORE " + event +
         " ON orders.orders EXECUTE FUNCTION orders.no_room()");
   }
-  static void make_room() { sql("DROP FUNCTION orders.no_room() CASCADE"); }
+  static void free_database_space() { sql("DROP FUNCTION orders.no_room() CASCADE"); }
 };
 
-TEST_F(ExecutorSaysTest, AcceptBeforeIsBasedOnExecutorClock) {
-  constexpr base::WallMs kItsTime = 5'000'000;  // In 1970, far from the wall clock.
-  executor_says(kItsTime, false);
+TEST_F(SubmitTest, AcceptBeforeIsBasedOnExecutorClock) {
+  constexpr base::WallMs kExecutorTimeMs = 5'000'000;  // In 1970, far from the wall clock.
+  set_executor_status(kExecutorTimeMs, false);
   ASSERT_EQ(checkout().status, 202);
   const auto request = services().submitted().begin()->second;
-  EXPECT_GE(request.accept_before_ms(), kItsTime + 120'000);
-  EXPECT_LT(request.accept_before_ms(), kItsTime + 120'000 + 60'000);
+  EXPECT_GE(request.accept_before_ms(), kExecutorTimeMs + 120'000);
+  EXPECT_LT(request.accept_before_ms(), kExecutorTimeMs + 120'000 + 60'000);
   EXPECT_EQ(sql("SELECT (extract(epoch FROM accept_before) * 1000)::bigint AS ms "
                 "FROM orders.orders")[0]
                 .int64("ms"),
             request.accept_before_ms());
 }
 
-TEST_F(ExecutorSaysTest, FullExecutorDiskRejectsBeforeCreatingOrder) {
-  executor_says(5'000'000, true);
-  ask_executor();
-  const Answer refused = checkout();
-  EXPECT_EQ(refused.status, 503);
-  EXPECT_EQ(code(refused), "disk_full");
-  EXPECT_EQ(header(refused, "Retry-After"), "30");
+TEST_F(SubmitTest, FullExecutorDiskRejectsBeforeCreatingOrder) {
+  set_executor_status(5'000'000, true);
+  refresh_executor_status();
+  const Response rejected = checkout();
+  EXPECT_EQ(rejected.status, 503);
+  EXPECT_EQ(code(rejected), "disk_full");
+  EXPECT_EQ(header(rejected, "Retry-After"), "30");
   EXPECT_EQ(count("orders.orders"), 0);
   EXPECT_EQ(services().tokenised(), 0u);
-  executor_says(5'000'000, false);
-  ask_executor();
+  set_executor_status(5'000'000, false);
+  refresh_executor_status();
   EXPECT_EQ(checkout().status, 202) << "the same key";
 }
 
-TEST_F(ExecutorSaysTest, DiskFullOnSubmitAllowsRetryWithSameKey) {
+TEST_F(SubmitTest, DiskFullOnSubmitAllowsRetryWithSameKey) {
   std::atomic<bool> full = true;
-  set([&](FakeServices::Answers& answers) {
-    answers.submit = [&](const auto&) {
+  set([&](FakeServices::Handlers& handlers) {
+    handlers.submit = [&](const auto&) {
       executor::SubmitReply reply;
       reply.set_outcome(full ? executor::SUBMIT_OUTCOME_DISK_FULL
                              : executor::SUBMIT_OUTCOME_ACCEPTED);
@@ -76,16 +76,16 @@ TEST_F(ExecutorSaysTest, DiskFullOnSubmitAllowsRetryWithSameKey) {
   platform_.reset();  // `full` must outlive the handler.
 }
 
-TEST_F(ExecutorSaysTest, FullDatabaseDiskReturnsDiskFull) {
+TEST_F(SubmitTest, FullDatabaseDiskReturnsDiskFull) {
   fill_database("INSERT");
   EXPECT_EQ(code(checkout()), "disk_full");
-  make_room();
+  free_database_space();
   fill_database("UPDATE");
   EXPECT_EQ(code(checkout()), "disk_full") << "the outcome could not be written";
   EXPECT_EQ(only_order().state, State::kReceived);
   EXPECT_EQ(services().submits(), 0u);
-  make_room();
-  lapse_leases();
+  free_database_space();
+  expire_leases();
   EXPECT_EQ(checkout().status, 202);
 }
 

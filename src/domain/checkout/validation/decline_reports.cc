@@ -10,7 +10,7 @@
 namespace bookstore::checkout {
 namespace {
 
-constexpr base::DurationMs kReportMs = 1'000;
+constexpr base::DurationMs kReportTimeoutMs = 1'000;
 
 }  // namespace
 
@@ -23,9 +23,9 @@ struct DeclineReports::State : std::enable_shared_from_this<State> {
     contracts::fraud::ReportRequest request;
     {
       const std::lock_guard lock(mutex);
-      if (answers_due > 0 || queue.empty()) return;
-      answers_due = fraud.peers().size();
-      heard = false;
+      if (pending_responses > 0 || queue.empty()) return;
+      pending_responses = fraud.peers().size();
+      delivered = false;
       while (!queue.empty() && request.declined_order_ids_size() < static_cast<int>(kBatchMax)) {
         request.add_declined_order_ids(std::move(queue.front()));
         queue.pop_front();
@@ -34,22 +34,22 @@ struct DeclineReports::State : std::enable_shared_from_this<State> {
     const auto count = static_cast<uint64_t>(request.declined_order_ids_size());
     for (const auto& [name, address] : fraud.peers()) {
       fraud.call(contracts::fraud::kReport, request,
-                 {.deadline = base::Deadline::after(clock, kReportMs),
+                 {.deadline = base::Deadline::after(clock, kReportTimeoutMs),
                   .idempotent = true,
                   .instance = address},
                  [self = shared_from_this(),
                   count](const absl::StatusOr<contracts::fraud::ReportReply>& reply) {
-                   if (self->is_last(reply.ok(), count)) self->send();
+                   if (self->record_response(reply.ok(), count)) self->send();
                  });
     }
   }
 
   // Records one response. Returns true if it was the last for the batch.
-  bool is_last(bool good, uint64_t count) {
+  bool record_response(bool ok, uint64_t count) {
     const std::lock_guard lock(mutex);
-    heard = heard || good;
-    if (--answers_due > 0) return false;
-    (heard ? counters.sent : counters.lost) += count;
+    delivered = delivered || ok;
+    if (--pending_responses > 0) return false;
+    (delivered ? counters.sent : counters.lost) += count;
     return true;
   }
 
@@ -57,8 +57,8 @@ struct DeclineReports::State : std::enable_shared_from_this<State> {
   const base::Clock& clock;
   mutable std::mutex mutex;  // Guards the members below. Never held during a call.
   std::deque<std::string> queue;
-  size_t answers_due = 0;
-  bool heard = false;  // At least one instance received the batch.
+  size_t pending_responses = 0;
+  bool delivered = false;  // At least one instance received the batch.
   Counters counters;
 };
 

@@ -17,11 +17,11 @@ namespace {
 class DeclineReportsTest : public ::testing::Test {
  protected:
   DeclineReportsTest() {
-    services_.set([this](FakeServices::Answers& answers) {
-      answers.report = [this](rpc::ServerCall&, const contracts::fraud::ReportRequest& request) {
+    services_.set([this](FakeServices::Handlers& handlers) {
+      handlers.report = [this](rpc::ServerCall&, const contracts::fraud::ReportRequest& request) {
         std::unique_lock lock(mutex_);
         batches_.push_back(static_cast<size_t>(request.declined_order_ids_size()));
-        for (const auto& id : request.declined_order_ids()) heard_.insert(id);
+        for (const auto& id : request.declined_order_ids()) received_.insert(id);
         changed_.notify_all();
         changed_.wait(lock, [this] { return open_; });
         contracts::fraud::ReportReply reply;
@@ -47,7 +47,7 @@ class DeclineReportsTest : public ::testing::Test {
   std::condition_variable changed_;
   bool open_ = false;
   std::vector<size_t> batches_;
-  std::set<std::string> heard_;
+  std::set<std::string> received_;
   FakeServices services_{clock_};
   rpc::Client fraud_{{"fraud", {services_.fraud}}, clock_, random_};
   DeclineReports reports_{fraud_, clock_};
@@ -58,7 +58,7 @@ TEST_F(DeclineReportsTest, BatchesReportsQueuedDuringCall) {
   ASSERT_TRUE(wait_until([this] { return batches_.size() == 1; }));
   for (int i = 0; i < 100; ++i) reports_.report("ord_" + std::to_string(i));
   open();
-  ASSERT_TRUE(wait_until([this] { return heard_.size() == 101; }));
+  ASSERT_TRUE(wait_until([this] { return received_.size() == 101; }));
   const std::lock_guard lock(mutex_);
   EXPECT_EQ(batches_, (std::vector<size_t>{1, 100}));
 }
@@ -71,9 +71,9 @@ TEST_F(DeclineReportsTest, DropsAndCountsOldestWhenQueueIsFull) {
   }
   EXPECT_EQ(reports_.counters().lost, 7u);
   open();
-  ASSERT_TRUE(wait_until([this] { return heard_.size() == 1 + DeclineReports::kQueueMax; }));
+  ASSERT_TRUE(wait_until([this] { return received_.size() == 1 + DeclineReports::kQueueMax; }));
   const std::lock_guard lock(mutex_);
-  EXPECT_FALSE(heard_.contains("ord_0"));
+  EXPECT_FALSE(received_.contains("ord_0"));
   EXPECT_EQ(*std::max_element(batches_.begin(), batches_.end()), DeclineReports::kBatchMax);
 }
 

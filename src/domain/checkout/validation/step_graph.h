@@ -48,59 +48,59 @@ Service service_of(Step step);
 struct StepResult {
   enum class Kind {
     kPassed,
-    kReview,  // Score only: the order needs manual review.
-    kRefused,  // The service rejected the order; see `code` and `errors`.
+    kReview,       // Score only: the order needs manual review.
+    kRejected,     // The service rejected the order; see `code` and `errors`.
     kUnavailable,  // No usable response: service down, timeout or open breaker.
-    kLost,  // The service's steps must restart: it lost the order, or the instance failed.
-    kCancelled,  // The graph cancelled the step.
+    kLost,         // The service's steps must restart: it lost the order, or the instance failed.
+    kCancelled,    // The graph cancelled the step.
   };
   Kind kind = Kind::kPassed;
-  std::string code = {};  // For kRejected.
-  std::vector<FieldError> errors = {};  // For kRejected.
+  std::string code = {};                   // For kRejected.
+  std::vector<FieldError> errors = {};     // For kRejected.
   std::vector<std::string> policies = {};  // Fallbacks that the service applied.
-  base::DurationMs retry_after_ms = 0;  // For kUnavailable. 0: unknown.
+  base::DurationMs retry_after_ms = 0;     // For kUnavailable. 0: unknown.
   bool with_first_check = false;  // For an init: this is also the result of billing or score.
 };
 
 // The combined result of all steps. A rejection takes precedence over an unavailable service,
 // because a retry would not change it.
-struct PlanResult {
+struct ValidationResult {
   enum class Kind { kAccept, kReview, kReject, kUnavailable };
   Kind kind = Kind::kAccept;
-  std::string code;  // For kReject and kUnavailable: the first such code.
-  std::vector<FieldError> errors;  // For kReject: all errors received.
-  std::vector<std::string> degraded;  // Services that were skipped.
-  std::vector<std::string> policies;  // Fallbacks applied because of an outage.
+  std::string code;                     // For kReject and kUnavailable: the first such code.
+  std::vector<FieldError> errors;       // For kReject: all errors received.
+  std::vector<std::string> degraded;    // Services that were skipped.
+  std::vector<std::string> policies;    // Fallbacks applied because of an outage.
   base::DurationMs retry_after_ms = 0;  // For kUnavailable: minimum retry delay. 0: unknown.
 };
 
 // The actions that the caller must take next. If `result` is set, validation is finished and no
 // step is running.
-struct Duties {
+struct StepActions {
   std::vector<Step> start;
   std::vector<Step> cancel;
-  std::optional<PlanResult> result;
+  std::optional<ValidationResult> result;
 };
 
 // Tracks the steps of one attempt at one order. Copyable. Not thread-safe.
-class Plan {
+class StepGraph {
  public:
   struct Config {
     int64_t amount_minor = 0;
     // With the default policy, if fraud detection is unavailable, orders up to this amount are
     // accepted and larger ones go to manual review.
     int64_t fraud_floor_minor = 0;
-    resilience::WithoutFraud without_fraud = resilience::WithoutFraud::kAcceptSmall;
+    resilience::FraudFallback without_fraud = resilience::FraudFallback::kAcceptSmall;
   };
   static constexpr uint32_t kRestartsMax = 1;  // Per service.
 
-  explicit Plan(Config config) : config_(config) {}
+  explicit StepGraph(Config config) : config_(config) {}
 
   // Returns the first steps to start. Call once, before on_finished().
-  Duties begin();
+  StepActions begin();
   // Call exactly once for each started step, including cancelled ones. After a rejection the result
   // is returned only when the last step has finished, so that it includes every error received.
-  Duties on_finished(Step step, StepResult result);
+  StepActions on_finished(Step step, StepResult result);
 
   // Returns the mandatory steps that run in sequence after `step`.
   static std::span<const Step> needed_after(Step step);
@@ -113,31 +113,31 @@ class Plan {
   bool stopping() const { return stopping_; }
 
  private:
-  enum class State : uint8_t { kWaiting, kRunning, kDone, kGivenUp };
+  enum class State : uint8_t { kWaiting, kRunning, kDone, kSkipped };
   State& state(Step step) { return states_[static_cast<size_t>(step)]; }
   State state(Step step) const { return states_[static_cast<size_t>(step)]; }
   bool settled(Step step) const {
-    return state(step) == State::kDone || state(step) == State::kGivenUp;
+    return state(step) == State::kDone || state(step) == State::kSkipped;
   }
-  void judge(Step step, StepResult& result);
-  void judge_unavailable(Step step, base::DurationMs retry_after_ms);
-  void end_without(std::string code, base::DurationMs retry_after_ms);
-  bool start_again(Service service);
-  void give_up(Service service);
+  void apply_result(Step step, StepResult& result);
+  void apply_unavailable(Step step, base::DurationMs retry_after_ms);
+  void fail_unavailable(std::string code, base::DurationMs retry_after_ms);
+  bool restart_service(Service service);
+  void skip_service(Service service);
   bool inputs_ready(Step step) const;
-  void start_ready(Duties& duties);
-  void cancel_running(Duties& duties);
-  std::optional<PlanResult> result_if_over();
+  void start_ready(StepActions& actions);
+  void cancel_running(StepActions& actions);
+  std::optional<ValidationResult> result_if_finished();
 
   const Config config_;
   std::array<State, kStepCount> states_{};
   std::array<uint32_t, kServiceCount> restarts_{};
   bool begun_ = false;
   bool stopping_ = false;  // Rejected or unavailable; no more steps start.
-  bool over_ = false;
+  bool finished_ = false;
   bool review_ = false;
-  bool refused_ = false;
-  std::string refusal_code_;
+  bool rejected_ = false;
+  std::string rejection_code_;
   std::string unavailable_code_;
   base::DurationMs retry_after_ms_ = 0;
   std::vector<FieldError> errors_;

@@ -33,18 +33,18 @@ std::vector<Block> read_blocks(const fs::path& file) {
   std::ifstream in(file);
   std::vector<Block> blocks;
   Block block;
-  bool answering = false;
+  bool in_output = false;
   const auto close = [&] {
     if (!block.command.empty() || !block.comments.empty()) blocks.push_back(std::move(block));
     block = {};
-    answering = false;
+    in_output = false;
   };
   for (std::string line; std::getline(in, line);) {
     if (line.empty()) {
       close();
     } else if (line == "----") {
-      answering = true;
-    } else if (answering) {
+      in_output = true;
+    } else if (in_output) {
       block.expected += line + "\n";
     } else if (line.starts_with('#')) {
       block.comments.push_back(line);
@@ -77,22 +77,22 @@ std::string list_line(const std::string& name, const std::vector<std::string>& i
   return line + "\n";
 }
 
-std::string render(const Duties& duties) {
-  std::string text = steps_line("cancel", duties.cancel) + steps_line("start", duties.start);
-  if (duties.result.has_value()) {
-    static const std::map<PlanResult::Kind, std::string> kKinds = {
-        {PlanResult::Kind::kAccept, "accept"},
-        {PlanResult::Kind::kReview, "review"},
-        {PlanResult::Kind::kReject, "reject"},
-        {PlanResult::Kind::kUnavailable, "unavailable"}};
-    text += "result " + kKinds.at(duties.result->kind);
-    if (!duties.result->code.empty()) text += " " + duties.result->code;
+std::string render(const StepActions& actions) {
+  std::string text = steps_line("cancel", actions.cancel) + steps_line("start", actions.start);
+  if (actions.result.has_value()) {
+    static const std::map<ValidationResult::Kind, std::string> kKinds = {
+        {ValidationResult::Kind::kAccept, "accept"},
+        {ValidationResult::Kind::kReview, "review"},
+        {ValidationResult::Kind::kReject, "reject"},
+        {ValidationResult::Kind::kUnavailable, "unavailable"}};
+    text += "result " + kKinds.at(actions.result->kind);
+    if (!actions.result->code.empty()) text += " " + actions.result->code;
     text += "\n";
-    for (const FieldError& error : duties.result->errors) {
+    for (const FieldError& error : actions.result->errors) {
       text += "error " + error.code + (error.pointer.empty() ? "" : " ") + error.pointer + "\n";
     }
-    text += list_line("degraded", duties.result->degraded);
-    text += list_line("policy", duties.result->policies);
+    text += list_line("degraded", actions.result->degraded);
+    text += list_line("policy", actions.result->policies);
   }
   return text.empty() ? "nothing\n" : text;
 }
@@ -106,15 +106,15 @@ std::optional<Step> step_named(const std::string& name) {
 
 std::optional<StepResult> result_of(const std::vector<std::string>& command) {
   static const std::map<std::string, StepResult::Kind> kKinds = {
-      {"passed", StepResult::Kind::kPassed},   {"review", StepResult::Kind::kReview},
-      {"rejected", StepResult::Kind::kRefused}, {"unavailable", StepResult::Kind::kUnavailable},
-      {"lost", StepResult::Kind::kLost},       {"cancelled", StepResult::Kind::kCancelled}};
+      {"passed", StepResult::Kind::kPassed},     {"review", StepResult::Kind::kReview},
+      {"rejected", StepResult::Kind::kRejected}, {"unavailable", StepResult::Kind::kUnavailable},
+      {"lost", StepResult::Kind::kLost},         {"cancelled", StepResult::Kind::kCancelled}};
   StepResult result;
   if (command.size() < 3) return result;
   const auto kind = kKinds.find(command[2]);
   if (kind == kKinds.end()) return std::nullopt;
   result.kind = kind->second;
-  if (result.kind == StepResult::Kind::kRefused) {
+  if (result.kind == StepResult::Kind::kRejected) {
     if (command.size() < 4) return std::nullopt;
     result.code = command[3];
     for (size_t at = 4; at < command.size(); ++at) {
@@ -126,43 +126,43 @@ std::optional<StepResult> result_of(const std::vector<std::string>& command) {
 }
 
 // Runs the commands of one file against a StepGraph and returns the output of each.
-class Story {
+class Scenario {
  public:
   std::string run(const std::string& line) {
     const std::vector<std::string> command = words(line);
     if (command.front() == "begin") return begin(command);
-    if (command.front() != "finish" || command.size() < 2 || !plan_.has_value()) {
+    if (command.front() != "finish" || command.size() < 2 || !graph_.has_value()) {
       return "unknown command\n";
     }
     const auto step = step_named(command[1]);
     const auto result = result_of(command);
     if (!step.has_value() || !result.has_value()) return "unknown command\n";
-    if (!plan_->running(*step)) return "not running\n";
-    return render(plan_->on_finished(*step, *result));
+    if (!graph_->running(*step)) return "not running\n";
+    return render(graph_->on_finished(*step, *result));
   }
 
  private:
   std::string begin(const std::vector<std::string>& command) {
-    Plan::Config config{2'599, 5'000};
+    StepGraph::Config config{2'599, 5'000};
     for (const std::string& word : command) {
       if (word.starts_with("amount=")) config.amount_minor = std::stoll(word.substr(7));
       if (word.starts_with("floor=")) config.fraud_floor_minor = std::stoll(word.substr(6));
     }
-    plan_.emplace(config);
-    return render(plan_->begin());
+    graph_.emplace(config);
+    return render(graph_->begin());
   }
 
-  std::optional<Plan> plan_;
+  std::optional<StepGraph> graph_;
 };
 
 void rewrite(const fs::path& file, const std::vector<Block>& blocks,
-             const std::vector<std::string>& answers) {
+             const std::vector<std::string>& outputs) {
   std::ofstream out(file);
   for (size_t at = 0; at < blocks.size(); ++at) {
     if (at > 0) out << "\n";
     for (const std::string& comment : blocks[at].comments) out << comment << "\n";
     if (blocks[at].command.empty()) continue;
-    out << blocks[at].command << "\n----\n" << answers[at];
+    out << blocks[at].command << "\n----\n" << outputs[at];
   }
 }
 
@@ -172,20 +172,20 @@ TEST(StepGraphScenarios, OutputMatchesEveryFile) {
   for (const auto& entry : fs::directory_iterator(kFolder)) {
     if (entry.path().extension() != ".txt") continue;
     ++files;
-    Story story;
+    Scenario scenario;
     const std::vector<Block> blocks = read_blocks(entry.path());
-    std::vector<std::string> answers;
+    std::vector<std::string> outputs;
     bool ended = false;
     for (const Block& block : blocks) {
-      answers.push_back(block.command.empty() ? "" : story.run(block.command));
-      ended = ended || answers.back().find("result ") != std::string::npos;
+      outputs.push_back(block.command.empty() ? "" : scenario.run(block.command));
+      ended = ended || outputs.back().find("result ") != std::string::npos;
       if (!rewriting && !block.command.empty()) {
-        EXPECT_EQ(answers.back(), block.expected)
+        EXPECT_EQ(outputs.back(), block.expected)
             << entry.path().filename() << ": " << block.command;
       }
     }
     EXPECT_TRUE(ended) << entry.path().filename() << " has no result";
-    if (rewriting) rewrite(entry.path(), blocks, answers);
+    if (rewriting) rewrite(entry.path(), blocks, outputs);
   }
   EXPECT_GE(files, 12u) << "in " << kFolder;
 }

@@ -48,7 +48,7 @@ contracts::common::ShippingClass wire_class(orders::ShippingClass shipping_class
 StepResult read_check(const contracts::verification::CheckReply& reply, std::string code) {
   StepResult result;
   if (reply.errors().empty()) return result;
-  result.kind = Kind::kRefused;
+  result.kind = Kind::kRejected;
   result.code = std::move(code);
   for (const auto& error : reply.errors()) {
     result.errors.push_back({error.pointer(), error.code(), error.detail()});
@@ -56,15 +56,15 @@ StepResult read_check(const contracts::verification::CheckReply& reply, std::str
   return result;
 }
 
-StepResult brought_by_init(StepResult check) {
+StepResult mark_included_in_init(StepResult check) {
   check.with_first_check = true;
   return check;
 }
 
 // Returns the request field that the provider's decline code refers to.
-std::string refused_field(const std::string& refusal_code) {
-  if (refusal_code.find("cvc") != std::string::npos) return "/card/cvc";
-  if (refusal_code.find("expired") != std::string::npos) return "/card/expiry_month";
+std::string declined_field(const std::string& decline_code) {
+  if (decline_code.find("cvc") != std::string::npos) return "/card/cvc";
+  if (decline_code.find("expired") != std::string::npos) return "/card/expiry_month";
   return "/card/number";
 }
 
@@ -160,41 +160,43 @@ contracts::executor::SubmitRequest submit_request(const SubmitInput& input) {
   return message;
 }
 
-StepResult read_init(const contracts::verification::InitReply& reply, Facts& facts) {
-  return reply.has_billing() ? brought_by_init(read_billing(reply.billing(), facts)) : StepResult();
+StepResult read_init(const contracts::verification::InitReply& reply, StepOutputs& outputs) {
+  return reply.has_billing() ? mark_included_in_init(read_billing(reply.billing(), outputs))
+                             : StepResult();
 }
 
-StepResult read_init(const contracts::fraud::InitReply& reply, Facts& facts) {
-  return reply.has_score() ? brought_by_init(read_score(reply.score(), facts)) : StepResult();
+StepResult read_init(const contracts::fraud::InitReply& reply, StepOutputs& outputs) {
+  return reply.has_score() ? mark_included_in_init(read_score(reply.score(), outputs))
+                           : StepResult();
 }
 
-StepResult read_init(const contracts::suggestions::InitReply&, Facts&) {
+StepResult read_init(const contracts::suggestions::InitReply&, StepOutputs&) {
   return {};
 }
 
-StepResult read_billing(const contracts::verification::CheckReply& reply, Facts&) {
+StepResult read_billing(const contracts::verification::CheckReply& reply, StepOutputs&) {
   return read_check(reply, "billing_invalid");
 }
 
-StepResult read_card(const contracts::verification::CheckReply& reply, Facts& facts) {
-  facts.card_brand = reply.card_brand();
+StepResult read_card(const contracts::verification::CheckReply& reply, StepOutputs& outputs) {
+  outputs.card_brand = reply.card_brand();
   return read_check(reply, "card_invalid");
 }
 
-StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, Facts& facts) {
+StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutputs& outputs) {
   StepResult result;
   if (reply.counters_degraded()) result.policies.push_back("fraud_counters_unavailable");
   switch (reply.verdict()) {
     case contracts::fraud::VERDICT_APPROVE:
-      facts.fraud_verdict = "approve";
+      outputs.fraud_verdict = "approve";
       break;
     case contracts::fraud::VERDICT_REVIEW:
-      facts.fraud_verdict = "review";
+      outputs.fraud_verdict = "review";
       result.kind = Kind::kReview;
       break;
     case contracts::fraud::VERDICT_REJECT:
-      facts.fraud_verdict = "reject";
-      result.kind = Kind::kRefused;
+      outputs.fraud_verdict = "reject";
+      result.kind = Kind::kRejected;
       result.code = "order_declined";
       // The reasons are for operators only. They would show a fraudster what to change.
       result.errors = {{"", "order_declined", "The order cannot be accepted."}};
@@ -203,47 +205,48 @@ StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, Facts& fac
       result.kind = Kind::kUnavailable;
       return result;
   }
-  facts.fraud_score = reply.score();
-  facts.fraud_reasons.assign(reply.reasons().begin(), reply.reasons().end());
+  outputs.fraud_score = reply.score();
+  outputs.fraud_reasons.assign(reply.reasons().begin(), reply.reasons().end());
   return result;
 }
 
-StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, Facts& facts) {
+StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs) {
   std::vector<causality::Event> events;
   for (const auto& event : reply.events()) {
     const auto clock = causality::VectorClock::decode(event.clock());
     if (clock && clock->at(event.host()) > 0)
       events.push_back({event.host(), *clock, event.text()});
   }
-  if (!events.empty()) facts.payment_host = events.front().host;
-  facts.payment_events += causality::encode_events(events);
+  if (!events.empty()) outputs.payment_host = events.front().host;
+  outputs.payment_events += causality::encode_events(events);
   if (!reply.token().empty()) {
-    facts.card_token = reply.token();
-    facts.card_brand = reply.brand();
-    facts.card_last4 = reply.last4();
+    outputs.card_token = reply.token();
+    outputs.card_brand = reply.brand();
+    outputs.card_last4 = reply.last4();
     return {};
   }
-  const std::string why = reply.refusal_code().empty() ? "card_declined" : reply.refusal_code();
-  StepResult result{Kind::kRefused, "card_declined"};
-  result.errors = {{refused_field(why), why, "The card was declined by the bank."}};
+  const std::string code = reply.decline_code().empty() ? "card_declined" : reply.decline_code();
+  StepResult result{Kind::kRejected, "card_declined"};
+  result.errors = {{declined_field(code), code, "The card was declined by the bank."}};
   return result;
 }
 
-StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, Facts& facts) {
+StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, StepOutputs& outputs) {
   json::Array books;
   for (const auto& suggestion : reply.suggestions()) {
     books.push_back(suggestion_json(suggestion));
   }
-  facts.suggestions_json = json::write(books);
+  outputs.suggestions_json = json::write(books);
   return {};
 }
 
-StepResult read_failure(const absl::Status& status, bool others) {
+StepResult read_failure(const absl::Status& status, bool has_other_instances) {
   // A checker returns FAILED_PRECONDITION if it has no state for this order and epoch or cannot
   // accept the epoch (unknown_order, stale_epoch, stale_init).
-  StepResult result{absl::IsFailedPrecondition(status) || others ? Kind::kLost
-                                                                 : Kind::kUnavailable};
-  if (const auto refusal = rpc::refusal_of(status)) result.retry_after_ms = refusal->retry_after_ms;
+  StepResult result{absl::IsFailedPrecondition(status) || has_other_instances ? Kind::kLost
+                                                                              : Kind::kUnavailable};
+  if (const auto error = rpc::error_detail_of(status))
+    result.retry_after_ms = error->retry_after_ms;
   return result;
 }
 

@@ -17,7 +17,7 @@
 namespace bookstore::checkout {
 
 // Data collected from the step responses, to be stored with the outcome.
-struct Facts {
+struct StepOutputs {
   std::string card_brand, card_last4, card_token;
   std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
   double fraud_score = 0;
@@ -62,16 +62,16 @@ struct SubmitInput {
 contracts::executor::SubmitRequest submit_request(const SubmitInput& input);
 
 // Each read_*() function interprets one response and stores its data in `outputs`.
-StepResult read_init(const contracts::verification::InitReply& reply, Facts& facts);
-StepResult read_init(const contracts::fraud::InitReply& reply, Facts& facts);
-StepResult read_init(const contracts::suggestions::InitReply& reply, Facts& facts);
-StepResult read_billing(const contracts::verification::CheckReply& reply, Facts& facts);
-StepResult read_card(const contracts::verification::CheckReply& reply, Facts& facts);
-StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, Facts& facts);
-StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, Facts& facts);
-StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, Facts& facts);
+StepResult read_init(const contracts::verification::InitReply& reply, StepOutputs& outputs);
+StepResult read_init(const contracts::fraud::InitReply& reply, StepOutputs& outputs);
+StepResult read_init(const contracts::suggestions::InitReply& reply, StepOutputs& outputs);
+StepResult read_billing(const contracts::verification::CheckReply& reply, StepOutputs& outputs);
+StepResult read_card(const contracts::verification::CheckReply& reply, StepOutputs& outputs);
+StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutputs& outputs);
+StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs);
+StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, StepOutputs& outputs);
 // Interprets a failed call. If `has_other_instances`, the steps can restart on another instance.
-StepResult read_failure(const absl::Status& status, bool others);
+StepResult read_failure(const absl::Status& status, bool has_other_instances);
 
 // Converts the executor's order state. Returns nullopt if the executor does not have the order.
 std::optional<orders::State> state_of(contracts::executor::OrderState state);

@@ -12,8 +12,8 @@ namespace {
 using Kind = StepResult::Kind;
 
 TEST(StepMessages, FailureIsLostIfStateIsMissingOrFailoverIsPossible) {
-  const auto read = [](const absl::Status& status, bool others) {
-    return read_failure(status, others).kind;
+  const auto read = [](const absl::Status& status, bool has_other_instances) {
+    return read_failure(status, has_other_instances).kind;
   };
   EXPECT_EQ(read(absl::FailedPreconditionError("unknown_order: never seen"), false), Kind::kLost);
   for (const absl::Status& status :
@@ -26,9 +26,9 @@ TEST(StepMessages, FailureIsLostIfStateIsMissingOrFailoverIsPossible) {
 }
 
 TEST(StepMessages, OpenBreakerErrorCarriesRetryAfter) {
-  const absl::Status spared =
-      rpc::refuse(absl::StatusCode::kUnavailable, "circuit_open", "breaker is open", true, 3'200);
-  EXPECT_EQ(read_failure(spared, false).retry_after_ms, 3'200);
+  const absl::Status breaker_open = rpc::make_error(absl::StatusCode::kUnavailable, "circuit_open",
+                                                    "breaker is open", true, 3'200);
+  EXPECT_EQ(read_failure(breaker_open, false).retry_after_ms, 3'200);
   EXPECT_EQ(read_failure(absl::UnavailableError("down"), false).retry_after_ms, 0);
 }
 
@@ -36,12 +36,12 @@ TEST(StepMessages, MapsEachFraudVerdictToStepResult) {
   const auto read = [](contracts::fraud::Verdict verdict) {
     contracts::fraud::ScoreOrderReply reply;
     reply.set_verdict(verdict);
-    Facts facts;
-    return read_score(reply, facts);
+    StepOutputs outputs;
+    return read_score(reply, outputs);
   };
   EXPECT_EQ(read(contracts::fraud::VERDICT_APPROVE).kind, Kind::kPassed);
   EXPECT_EQ(read(contracts::fraud::VERDICT_REVIEW).kind, Kind::kReview);
-  EXPECT_EQ(read(contracts::fraud::VERDICT_REJECT).kind, Kind::kRefused);
+  EXPECT_EQ(read(contracts::fraud::VERDICT_REJECT).kind, Kind::kRejected);
   EXPECT_EQ(read(contracts::fraud::VERDICT_REJECT).code, "order_declined");
   EXPECT_EQ(read(contracts::fraud::VERDICT_UNSPECIFIED).kind, Kind::kUnavailable)
       << "a response without a verdict is unusable";
@@ -51,27 +51,27 @@ TEST(StepMessages, DegradedFraudCountersAddPolicy) {
   contracts::fraud::ScoreOrderReply reply;
   reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
   reply.set_counters_degraded(true);
-  Facts facts;
-  EXPECT_EQ(read_score(reply, facts).policies,
+  StepOutputs outputs;
+  EXPECT_EQ(read_score(reply, outputs).policies,
             (std::vector<std::string>{"fraud_counters_unavailable"}));
 }
 
 TEST(StepMessages, DeclineCodeMapsToCardField) {
   struct Case {
-    const char *refusal, *pointer;
+    const char *decline_code, *pointer;
   };
   for (const Case& c : std::vector<Case>{{"incorrect_cvc", "/card/cvc"},
                                          {"expired_card", "/card/expiry_month"},
                                          {"card_declined", "/card/number"},
                                          {"", "/card/number"}}) {
     contracts::payment::TokeniseReply reply;
-    reply.set_refusal_code(c.refusal);
-    Facts facts;
-    const StepResult result = read_tokenise(reply, facts);
-    EXPECT_EQ(result.kind, Kind::kRefused);
+    reply.set_decline_code(c.decline_code);
+    StepOutputs outputs;
+    const StepResult result = read_tokenise(reply, outputs);
+    EXPECT_EQ(result.kind, Kind::kRejected);
     ASSERT_EQ(result.errors.size(), 1u);
-    EXPECT_EQ(result.errors[0].pointer, c.pointer) << c.refusal;
-    EXPECT_TRUE(facts.card_token.empty());
+    EXPECT_EQ(result.errors[0].pointer, c.pointer) << c.decline_code;
+    EXPECT_TRUE(outputs.card_token.empty());
   }
 }
 
@@ -81,9 +81,9 @@ TEST(StepMessages, SuggestionsAreConvertedToJson) {
   book->set_book_id("emma");
   book->set_title("\"Emma\"");
   book->add_authors("Jane Austen");
-  Facts facts;
-  EXPECT_EQ(read_suggest(reply, facts).kind, Kind::kPassed);
-  const auto parsed = json::parse(facts.suggestions_json);
+  StepOutputs outputs;
+  EXPECT_EQ(read_suggest(reply, outputs).kind, Kind::kPassed);
+  const auto parsed = json::parse(outputs.suggestions_json);
   ASSERT_TRUE(parsed.ok()) << parsed.status();
   EXPECT_EQ(parsed->as_array().at(0).at("title").as_string(), "\"Emma\"");
 }
@@ -108,8 +108,8 @@ TEST(StepMessages, OnlyCheckCardAndTokeniseCarryCardNumber) {
   const std::vector<orders::Line> lines = {{"dune", "Dune", 2, 1'299}};
   const base::Money total{"EUR", 2'598};
   const StepInput input{request, lines, total, "ord_1", 1, 1'000};
-  Facts facts;
-  facts.card_token = "tok";
+  StepOutputs outputs;
+  outputs.card_token = "tok";
   const auto holds = [](const google::protobuf::MessageLite& message, const std::string& secret) {
     return message.SerializeAsString().find(secret) != std::string::npos;
   };
@@ -120,7 +120,7 @@ TEST(StepMessages, OnlyCheckCardAndTokeniseCarryCardNumber) {
     EXPECT_FALSE(holds(submit_request({.order_id = input.order_id,
                                        .lines = input.lines,
                                        .total = input.total,
-                                       .card_token = facts.card_token,
+                                       .card_token = outputs.card_token,
                                        .shipping_class = request.shipping_class,
                                        .clock = "clock",
                                        .accept_before_ms = 1'000}),
@@ -132,22 +132,22 @@ TEST(StepMessages, OnlyCheckCardAndTokeniseCarryCardNumber) {
 }
 
 TEST(InitReplies, ReplyWithoutCheckCompletesOnlyInit) {
-  Facts facts;
-  EXPECT_FALSE(read_init(contracts::verification::InitReply(), facts).with_first_check);
-  EXPECT_FALSE(read_init(contracts::fraud::InitReply(), facts).with_first_check);
+  StepOutputs outputs;
+  EXPECT_FALSE(read_init(contracts::verification::InitReply(), outputs).with_first_check);
+  EXPECT_FALSE(read_init(contracts::fraud::InitReply(), outputs).with_first_check);
 }
 
 TEST(InitReplies, ReplyWithCheckCarriesItsResult) {
-  Facts facts;
+  StepOutputs outputs;
   contracts::fraud::InitReply scored;
   scored.mutable_score()->set_verdict(contracts::fraud::VERDICT_REJECT);
-  EXPECT_EQ(read_init(scored, facts).code, "order_declined");
-  EXPECT_EQ(facts.fraud_verdict, "reject");
-  contracts::verification::InitReply checked;
-  checked.mutable_billing();
-  EXPECT_TRUE(read_init(checked, facts).with_first_check);
-  checked.mutable_billing()->add_errors();
-  EXPECT_EQ(read_init(checked, facts).code, "billing_invalid");
+  EXPECT_EQ(read_init(scored, outputs).code, "order_declined");
+  EXPECT_EQ(outputs.fraud_verdict, "reject");
+  contracts::verification::InitReply reply;
+  reply.mutable_billing();
+  EXPECT_TRUE(read_init(reply, outputs).with_first_check);
+  reply.mutable_billing()->add_errors();
+  EXPECT_EQ(read_init(reply, outputs).code, "billing_invalid");
 }
 
 }  // namespace

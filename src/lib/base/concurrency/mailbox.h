@@ -17,14 +17,14 @@ class Mailbox {
     const std::lock_guard lock(mutex_);
     values_.push_back(std::move(value));
     // Notify under the lock, because the consumer may destroy the mailbox after taking this value.
-    filled_.notify_one();
+    not_empty_.notify_one();
   }
 
   // Removes and returns the oldest value. Blocks without a timeout, so each producer must have its
   // own deadline.
   T take() {
     std::unique_lock lock(mutex_);
-    filled_.wait(lock, [this] { return !values_.empty(); });
+    not_empty_.wait(lock, [this] { return !values_.empty(); });
     T value = std::move(values_.front());
     values_.pop_front();
     return value;
@@ -32,7 +32,7 @@ class Mailbox {
 
  private:
   std::mutex mutex_;  // Guards values_.
-  std::condition_variable filled_;
+  std::condition_variable not_empty_;
   std::deque<T> values_;
 };
 

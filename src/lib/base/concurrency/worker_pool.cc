@@ -9,12 +9,12 @@
 
 namespace bookstore::base {
 
-WorkerPool::WorkerPool(std::string name, size_t threads_max, size_t queue_capacity, int niceness)
+WorkerPool::WorkerPool(std::string name, size_t max_threads, size_t queue_capacity, int niceness)
     : name_(std::move(name)),
-      threads_max_(threads_max),
+      max_threads_(max_threads),
       queue_capacity_(queue_capacity),
       niceness_(niceness) {
-  BOOKSTORE_CHECK(threads_max > 0, name_);
+  BOOKSTORE_CHECK(max_threads > 0, name_);
 }
 
 WorkerPool::~WorkerPool() {
@@ -24,11 +24,11 @@ WorkerPool::~WorkerPool() {
 bool WorkerPool::try_submit(std::function<void()> task) {
   {
     const std::lock_guard lock(mutex_);
-    const bool taken =
-        !stopping_ && (queue_.size() < free_ || add_thread() ||
-                       (!threads_.empty() && queue_.size() < free_ + queue_capacity_));
-    if (!taken) {
-      ++refused_;
+    const bool accepted =
+        !stopping_ && (queue_.size() < idle_threads_ || add_thread() ||
+                       (!threads_.empty() && queue_.size() < idle_threads_ + queue_capacity_));
+    if (!accepted) {
+      ++rejected_;
       return false;
     }
     queue_.push_back(std::move(task));
@@ -38,20 +38,20 @@ bool WorkerPool::try_submit(std::function<void()> task) {
 }
 
 bool WorkerPool::add_thread() {
-  if (threads_.size() == threads_max_) return false;
+  if (threads_.size() == max_threads_) return false;
   try {
     threads_.emplace_back([this] {
       pthread_setname_np(pthread_self(), name_.substr(0, 15).c_str());
       if (niceness_ > 0) {
         // On Linux, this affects only the calling thread.
-        [[maybe_unused]] const int now = nice(niceness_);
+        [[maybe_unused]] const int new_niceness = nice(niceness_);
       }
       run();
     });
   } catch (const std::system_error&) {
     return false;  // The system's thread limit was reached. Continue with the existing threads.
   }
-  ++free_;
+  ++idle_threads_;
   return true;
 }
 
@@ -78,12 +78,12 @@ size_t WorkerPool::threads() const {
 
 size_t WorkerPool::busy() const {
   const std::lock_guard lock(mutex_);
-  return threads_.size() - free_;
+  return threads_.size() - idle_threads_;
 }
 
-uint64_t WorkerPool::refused() const {
+uint64_t WorkerPool::rejected() const {
   const std::lock_guard lock(mutex_);
-  return refused_;
+  return rejected_;
 }
 
 void WorkerPool::run() {
@@ -93,13 +93,13 @@ void WorkerPool::run() {
     if (queue_.empty()) return;  // The pool is stopping and the queue is drained.
     std::function<void()> task = std::move(queue_.front());
     queue_.pop_front();
-    --free_;
+    --idle_threads_;
     lock.unlock();
     task();
     // Destroy the captures outside the lock: their destructors may be slow or call this pool.
     task = nullptr;
     lock.lock();
-    ++free_;
+    ++idle_threads_;
   }
 }
 

@@ -20,7 +20,7 @@ class WorkerPool {
  public:
   // `name` is the thread name, truncated to 15 bytes. A positive `niceness` lowers the scheduling
   // priority of the pool's threads (see nice(2)).
-  WorkerPool(std::string name, size_t threads_max, size_t queue_capacity, int niceness = 0);
+  WorkerPool(std::string name, size_t max_threads, size_t queue_capacity, int niceness = 0);
   ~WorkerPool();
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
@@ -34,9 +34,9 @@ class WorkerPool {
   size_t queued() const;
   size_t threads() const;
   size_t busy() const;  // Threads that are running a task.
-  size_t threads_max() const { return threads_max_; }
+  size_t max_threads() const { return max_threads_; }
   // Returns the number of failed try_submit() calls so far.
-  uint64_t refused() const;
+  uint64_t rejected() const;
 
  private:
   void run();
@@ -44,7 +44,7 @@ class WorkerPool {
   bool add_thread();
 
   const std::string name_;
-  const size_t threads_max_;
+  const size_t max_threads_;
   const size_t queue_capacity_;
   const int niceness_;
   mutable std::mutex mutex_;  // Guards the members below.
@@ -52,8 +52,8 @@ class WorkerPool {
   std::deque<std::function<void()>> queue_;
   // The first `idle_threads_` queued tasks are about to start, so they do not count against the
   // queue capacity.
-  size_t free_ = 0;
-  uint64_t refused_ = 0;
+  size_t idle_threads_ = 0;
+  uint64_t rejected_ = 0;
   bool stopping_ = false;
   std::vector<std::thread> threads_;  // Does not grow once stopping_ is set.
 };

@@ -23,21 +23,21 @@ TEST(WorkerPool, FullPoolRejectsNewTasksAndRunsAcceptedOnes) {
   EXPECT_TRUE(pool.try_submit([&] { ++ran; }));
   EXPECT_TRUE(pool.try_submit([&] { ++ran; }));
   EXPECT_FALSE(pool.try_submit([&] { ++ran; }));
-  EXPECT_EQ(pool.refused(), 1u);
+  EXPECT_EQ(pool.rejected(), 1u);
   release.count_down();
   pool.stop();
   EXPECT_EQ(ran, 3);
 }
 
 TEST(WorkerPool, NicenessAffectsOnlyPoolThreads) {
-  const int ours = getpriority(PRIO_PROCESS, 0);
-  int theirs = 0;
+  const int caller_niceness = getpriority(PRIO_PROCESS, 0);
+  int worker_niceness = 0;
   {
     WorkerPool pool("test", 1, 0, 3);
-    ASSERT_TRUE(pool.try_submit([&] { theirs = getpriority(PRIO_PROCESS, 0); }));
+    ASSERT_TRUE(pool.try_submit([&] { worker_niceness = getpriority(PRIO_PROCESS, 0); }));
   }
-  EXPECT_EQ(theirs, std::min(19, ours + 3));
-  EXPECT_EQ(getpriority(PRIO_PROCESS, 0), ours);
+  EXPECT_EQ(worker_niceness, std::min(19, caller_niceness + 3));
+  EXPECT_EQ(getpriority(PRIO_PROCESS, 0), caller_niceness);
 }
 
 TEST(WorkerPool, CreatesThreadOnlyWhenNoneIsIdle) {

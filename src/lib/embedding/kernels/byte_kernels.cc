@@ -6,8 +6,8 @@ namespace bookstore::embedding {
 
 const ByteKernels& best_byte_kernels() {
 #if defined(__x86_64__)
-  if (runs(Isa::kAvx512Vnni)) return kAvx512VnniByteKernels;
-  if (runs(Isa::kAvx2)) return kAvx2ByteKernels;
+  if (isa_enabled(Isa::kAvx512Vnni)) return kAvx512VnniByteKernels;
+  if (isa_enabled(Isa::kAvx2)) return kAvx2ByteKernels;
 #endif
   return kBaselineByteKernels;
 }

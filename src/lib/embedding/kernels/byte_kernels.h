@@ -18,25 +18,25 @@ inline constexpr size_t kByteGroup = 4;
 
 struct ByteMatrix {
   const int8_t* values;
-  size_t depth;  // A multiple of kRowWidthStep.
-  size_t columns;  // A multiple of kRowWidthStep.
-  const float* scales;  // One per column.
-  const int32_t* sums;  // Sum of each column's bytes.
-  const float* bias;  // One per column.
-  const float* kept;  // [outlier_count × columns]: the rows that stay in fp32.
-  size_t kept_count;
+  size_t depth;           // A multiple of kRowWidthStep.
+  size_t columns;         // A multiple of kRowWidthStep.
+  const float* scales;    // One per column.
+  const int32_t* sums;    // Sum of each column's bytes.
+  const float* bias;      // One per column.
+  const float* outliers;  // [outlier_count × columns]: the rows that stay in fp32.
+  size_t outlier_count;
 };
 
 // Quantised activations, with value = (byte - row zero point) · row scale.
 struct ByteRows {
-  uint8_t* values;  // [rows × depth]
-  float* scales;  // One per row.
-  int32_t* zeros;  // One per row.
-  float* kept;  // [rows × outlier_count]: the values that stay in fp32.
+  uint8_t* values;       // [rows × depth]
+  float* scales;         // One per row.
+  int32_t* zero_points;  // One per row.
+  float* outliers;       // [rows × outlier_count]: the values that stay in fp32.
 };
 
 // The input columns that are not quantised.
-struct KeptColumns {
+struct OutlierColumns {
   const size_t* columns;
   size_t count;
   const float* mask;  // [depth]: 0 for outlier columns, 1 for all others.
@@ -48,11 +48,11 @@ struct ByteKernels {
 
   // Quantises each row of `source` asymmetrically: the row's range, extended to include 0, is
   // mapped to 0..255. All values must be finite.
-  void (*quantise)(const float* source, size_t rows, size_t depth, const KeptColumns& kept,
+  void (*quantise)(const float* source, size_t rows, size_t depth, const OutlierColumns& outliers,
                    const ByteRows& out);
 
   // Computes destination[rows × columns] = post_op(source · weights + bias).
-  void (*multiply)(const ByteRows& source, size_t rows, const ByteMatrix& weights, After after,
+  void (*multiply)(const ByteRows& source, size_t rows, const ByteMatrix& weights, PostOp post_op,
                    float* destination);
 };
 

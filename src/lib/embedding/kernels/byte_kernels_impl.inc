@@ -135,7 +135,7 @@ inline void accumulate(const uint8_t* rows, size_t depth, const int8_t* panel,
 struct Product {
   const ByteRows& source;
   const ByteMatrix& weights;
-  After after;
+  PostOp post_op;
   float* destination;
 
   template <size_t kRows, size_t kVectors, bool kAhead>
@@ -155,23 +155,23 @@ struct Product {
   // Dequantises with Σ (byte - zero) · weight = acc - zero · Σ weight, then applies the scales and
   // adds the bias and the outlier columns.
   void finish(IntVector acc, size_t row, size_t column) const {
-    const IntVector sum = acc - source.zeros[row] * load_bytes(weights.sums + column);
+    const IntVector sum = acc - source.zero_points[row] * load_bytes(weights.sums + column);
     const Vector scale = source.scales[row] * load(weights.scales + column);
     Vector value = __builtin_convertvector(sum, Vector) * scale + load(weights.bias + column);
-    for (size_t k = 0; k < weights.kept_count; ++k) {
-      value += source.kept[row * weights.kept_count + k] *
-               load(weights.kept + k * weights.columns + column);
+    for (size_t k = 0; k < weights.outlier_count; ++k) {
+      value += source.outliers[row * weights.outlier_count + k] *
+               load(weights.outliers + k * weights.columns + column);
     }
     float* place = destination + row * weights.columns + column;
-    if (after == After::kGelu) value = gelu_vector(value);
-    if (after == After::kAddToDestination) value += load(place);
+    if (post_op == PostOp::kGelu) value = gelu_vector(value);
+    if (post_op == PostOp::kAddToDestination) value += load(place);
     store(place, value);
   }
 };
 
-void multiply(const ByteRows& source, size_t rows, const ByteMatrix& weights, After after,
+void multiply(const ByteRows& source, size_t rows, const ByteMatrix& weights, PostOp post_op,
               float* destination) {
-  multiply_panels<kTileRows, kTileVectors>(Product{source, weights, after, destination}, rows,
+  multiply_panels<kTileRows, kTileVectors>(Product{source, weights, post_op, destination}, rows,
                                            weights.columns, kBytePanel);
 }
 
@@ -206,13 +206,13 @@ void quantise_row(const float* row, size_t depth, const float* mask, uint8_t* ou
   }
 }
 
-void quantise(const float* source, size_t rows, size_t depth, const KeptColumns& kept,
+void quantise(const float* source, size_t rows, size_t depth, const OutlierColumns& outliers,
               const ByteRows& out) {
   for (size_t row = 0; row < rows; ++row) {
     const float* from = source + row * depth;
-    for (size_t k = 0; k < kept.count; ++k) out.kept[row * kept.count + k] = from[kept.columns[k]];
-    quantise_row(from, depth, kept.mask, out.values + row * depth, out.scales[row],
-                 out.zeros[row]);
+    for (size_t k = 0; k < outliers.count; ++k) out.outliers[row * outliers.count + k] = from[outliers.columns[k]];
+    quantise_row(from, depth, outliers.mask, out.values + row * depth, out.scales[row],
+                 out.zero_points[row]);
   }
 }
 

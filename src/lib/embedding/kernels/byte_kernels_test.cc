@@ -15,8 +15,8 @@ namespace {
 std::vector<const ByteKernels*> runnable_byte_kernels() {
   std::vector<const ByteKernels*> result = {&kBaselineByteKernels};
 #if defined(__x86_64__)
-  if (runs(Isa::kAvx2)) result.push_back(&kAvx2ByteKernels);
-  if (runs(Isa::kAvx512Vnni)) result.push_back(&kAvx512VnniByteKernels);
+  if (isa_enabled(Isa::kAvx2)) result.push_back(&kAvx2ByteKernels);
+  if (isa_enabled(Isa::kAvx512Vnni)) result.push_back(&kAvx512VnniByteKernels);
 #endif
   return result;
 }
@@ -28,14 +28,14 @@ TEST(ByteKernels, SumsAreExactIncludingExtremeValues) {
   for (const bool extreme : {false, true}) {
     std::vector<int8_t> weight(kDepth * 2 * kBytePanel);  // [panel][depth / 4][column][4]
     std::vector<int32_t> sums(kColumns);
-    const auto place = [](size_t k, size_t column) {
+    const auto offset_of = [](size_t k, size_t column) {
       return (column / kBytePanel * kDepth + k / kByteGroup * kByteGroup) * kBytePanel +
              column % kBytePanel * kByteGroup + k % kByteGroup;
     };
     for (size_t column = 0; column < kColumns; ++column) {
       for (size_t k = 0; k < kDepth; ++k) {
         const int value = extreme ? (column % 2 ? 127 : -127) : int(engine() % 255) - 127;
-        weight[place(k, column)] = static_cast<int8_t>(value);
+        weight[offset_of(k, column)] = static_cast<int8_t>(value);
         sums[column] += value;
       }
     }
@@ -45,33 +45,34 @@ TEST(ByteKernels, SumsAreExactIncludingExtremeValues) {
     for (size_t rows = 1; rows <= 13; ++rows) {
       std::vector<uint8_t> bytes(rows * kDepth);
       for (uint8_t& byte : bytes) byte = extreme ? 255 : static_cast<uint8_t>(engine());
-      std::vector<float> scales(rows, 1), kept(rows);
+      std::vector<float> scales(rows, 1), outliers(rows);
       std::vector<int32_t> zero(rows);
       for (int32_t& value : zero) value = static_cast<int32_t>(engine() % 256);
       for (const ByteKernels* kernels : runnable_byte_kernels()) {
-        std::vector<float> got((rows + 1) * kColumns, -7);
-        kernels->multiply({bytes.data(), scales.data(), zero.data(), kept.data()}, rows, matrix,
-                          After::kNothing, got.data());
+        std::vector<float> actual((rows + 1) * kColumns, -7);
+        kernels->multiply({bytes.data(), scales.data(), zero.data(), outliers.data()}, rows, matrix,
+                          PostOp::kNone, actual.data());
         for (size_t row = 0; row < rows; ++row) {
           for (size_t column = 0; column < kColumns; ++column) {
-            int64_t wanted = 0;
+            int64_t expected = 0;
             for (size_t k = 0; k < kDepth; ++k) {
-              wanted += (bytes[row * kDepth + k] - zero[row]) * weight[place(k, column)];
+              expected += (bytes[row * kDepth + k] - zero[row]) * weight[offset_of(k, column)];
             }
-            ASSERT_EQ(got[row * kColumns + column], float(wanted)) << kernels->name << ' ' << rows;
+            ASSERT_EQ(actual[row * kColumns + column], float(expected))
+                << kernels->name << ' ' << rows;
           }
         }
-        for (size_t i = rows * kColumns; i < got.size(); ++i) ASSERT_EQ(got[i], -7);
+        for (size_t i = rows * kColumns; i < actual.size(); ++i) ASSERT_EQ(actual[i], -7);
       }
     }
   }
 }
 
 TEST(ByteKernels, QuantisationErrorIsWithinHalfStep) {
-  constexpr size_t kDepth = 64, kKept = 9;
-  const size_t kept_columns[] = {kKept};
+  constexpr size_t kDepth = 64, kOutlier = 9;
+  const size_t outlier_columns[] = {kOutlier};
   std::vector<float> mask(kDepth, 1);
-  mask[kKept] = 0;
+  mask[kOutlier] = 0;
   for (const ByteKernels* kernels : runnable_byte_kernels()) {
     for (uint32_t seed = 0; seed < 300; ++seed) {
       auto row = random_floats(kDepth, seed, std::pow(10.0f, float(seed % 9) - 4));
@@ -80,17 +81,17 @@ TEST(ByteKernels, QuantisationErrorIsWithinHalfStep) {
         value = seed % 4 == 0 ? -std::abs(value) : seed % 4 == 1 ? std::abs(value) : value;
         if (seed % 50 == 3) value = 0;
       }
-      row[kKept] = 1e6f;
+      row[kOutlier] = 1e6f;
       std::vector<uint8_t> bytes(kDepth);
-      float scale = -1, kept = -1;
+      float scale = -1, outliers = -1;
       int32_t zero = -1;
-      kernels->quantise(row.data(), 1, kDepth, {kept_columns, 1, mask.data()},
-                        {bytes.data(), &scale, &zero, &kept});
-      EXPECT_EQ(kept, row[kKept]);
-      EXPECT_EQ(bytes[kKept], zero) << "an outlier column must quantise to the zero point";
+      kernels->quantise(row.data(), 1, kDepth, {outlier_columns, 1, mask.data()},
+                        {bytes.data(), &scale, &zero, &outliers});
+      EXPECT_EQ(outliers, row[kOutlier]);
+      EXPECT_EQ(bytes[kOutlier], zero) << "an outlier column must quantise to the zero point";
       ASSERT_TRUE(zero >= 0 && zero <= 255) << zero;
       for (size_t i = 0; i < kDepth; ++i) {
-        if (i == kKept) continue;
+        if (i == kOutlier) continue;
         // The error can reach a full step at the ends of the range, because the zero point is
         // rounded too.
         ASSERT_NEAR((bytes[i] - zero) * scale, row[i], scale * 1.001)

@@ -17,6 +17,7 @@ namespace bookstore::embedding {
 std::unique_ptr<const Linear> make_byte_linear(const Linear::Shape& shape,
                                                std::span<const float> weight,
                                                std::span<const float> bias,
-                                               std::span<const size_t> kept, WeightArena& arena);
+                                               std::span<const size_t> outliers,
+                                               WeightArena& arena);
 
 }  // namespace bookstore::embedding

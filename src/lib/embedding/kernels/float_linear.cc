@@ -41,9 +41,9 @@ const dnnl::engine& cpu() {
   return engine;
 }
 
-dnnl::primitive_attr attributes(After after) {
+dnnl::primitive_attr attributes(PostOp post_op) {
   dnnl::post_ops post_ops;
-  if (after == After::kAddToDestination) post_ops.append_sum(1);
+  if (post_op == PostOp::kAddToDestination) post_ops.append_sum(1);
   dnnl::primitive_attr attributes;
   attributes.set_post_ops(post_ops);
   // A user-provided scratchpad lets several threads run one primitive concurrently.
@@ -61,9 +61,9 @@ dnnl::matmul::primitive_desc describe(const Linear::Shape& shape, size_t rows,
   const auto bias = matrix(1, shape.out, Layout::ab);
   const auto destination = matrix(rows, shape.out, Layout::ab);
 #if DNNL_VERSION_MAJOR >= 3
-  return {cpu(), source, weights, bias, destination, attributes(shape.after)};
+  return {cpu(), source, weights, bias, destination, attributes(shape.post_op)};
 #else
-  return {dnnl::matmul::desc(source, weights, bias, destination), attributes(shape.after), cpu()};
+  return {dnnl::matmul::desc(source, weights, bias, destination), attributes(shape.post_op), cpu()};
 #endif
 }
 
@@ -94,8 +94,8 @@ std::optional<size_t> panel_of(const Linear::Shape& shape, const dnnl::memory::d
   if (placed.size() != panels * panel * shape.in) return std::nullopt;
   for (size_t row = 0; row < shape.in; ++row) {
     for (size_t column = 0; column < shape.out; ++column) {
-      const size_t place = (column / panel * shape.in + row) * panel + column % panel;
-      if (placed[place] != numbers[row * shape.out + column]) return std::nullopt;
+      const size_t offset = (column / panel * shape.in + row) * panel + column % panel;
+      if (placed[offset] != numbers[row * shape.out + column]) return std::nullopt;
     }
   }
   return panel;
@@ -104,12 +104,13 @@ std::optional<size_t> panel_of(const Linear::Shape& shape, const dnnl::memory::d
 class FloatLinear final : public Linear {
  public:
   FloatLinear(const Shape& shape, std::span<const float> weight, std::span<const float> bias,
-              WeightArena& arena, const dnnl::matmul::primitive_desc& liked, size_t panel)
+              WeightArena& arena, const dnnl::matmul::primitive_desc& preferred, size_t panel)
       : shape_(shape),
-        weights_(liked.weights_desc(), cpu(), arena.take(liked.weights_desc().get_size())),
+        weights_(preferred.weights_desc(), cpu(),
+                 arena.allocate(preferred.weights_desc().get_size())),
         panels_{static_cast<const float*>(weights_.get_data_handle()), shape.in, shape.out, panel},
         bias_(bias.begin(), bias.end()),
-        implementation_(liked.impl_info_str()) {
+        implementation_(preferred.impl_info_str()) {
     // The file's row-major [out × in] matrix is a column-major [in × out] matrix.
     reorder({matrix(shape.in, shape.out, Layout::ba), cpu(), data(weight.data())}, weights_);
   }
@@ -119,7 +120,7 @@ class FloatLinear final : public Linear {
     if (blocks > 0) run_blocks(source, blocks, destination);
     if (rows > blocks) {
       kernels_.multiply(source + blocks * shape_.in, rows - blocks, panels_, bias_.data(),
-                        shape_.after, destination + blocks * shape_.out);
+                        shape_.post_op, destination + blocks * shape_.out);
     }
   }
   std::string implementation() const override { return implementation_; }
@@ -140,19 +141,19 @@ class FloatLinear final : public Linear {
 
   void run_blocks(const float* source, size_t rows, float* destination) const {
     use_one_thread();
-    const Prepared& use = prepare(rows);
-    const dnnl::memory from(use.description.src_desc(), cpu(), data(source));
-    const dnnl::memory to(use.description.dst_desc(), cpu(), destination);
+    const Prepared& prepared = prepare(rows);
+    const dnnl::memory from(prepared.description.src_desc(), cpu(), data(source));
+    const dnnl::memory to(prepared.description.dst_desc(), cpu(), destination);
     const dnnl::memory bias(matrix(1, shape_.out, Layout::ab), cpu(), data(bias_.data()));
-    const dnnl::memory scratch(use.description.scratchpad_desc(), cpu());
+    const dnnl::memory scratch(prepared.description.scratchpad_desc(), cpu());
     dnnl::stream stream(cpu());
-    use.primitive.execute(stream, {{DNNL_ARG_SRC, from},
-                                   {DNNL_ARG_WEIGHTS, weights_},
-                                   {DNNL_ARG_BIAS, bias},
-                                   {DNNL_ARG_DST, to},
-                                   {DNNL_ARG_SCRATCHPAD, scratch}});
+    prepared.primitive.execute(stream, {{DNNL_ARG_SRC, from},
+                                        {DNNL_ARG_WEIGHTS, weights_},
+                                        {DNNL_ARG_BIAS, bias},
+                                        {DNNL_ARG_DST, to},
+                                        {DNNL_ARG_SCRATCHPAD, scratch}});
     stream.wait();
-    if (shape_.after == After::kGelu) kernels_.gelu(destination, rows * shape_.out);
+    if (shape_.post_op == PostOp::kGelu) kernels_.gelu(destination, rows * shape_.out);
   }
 
   const Shape shape_;
@@ -174,13 +175,13 @@ absl::StatusOr<std::unique_ptr<const Linear>> make_float_linear(const Linear::Sh
   BOOKSTORE_CHECK(weight.size() == shape.in * shape.out && bias.size() == shape.out);
   use_one_thread();
   try {
-    const auto liked = describe(shape, kLayoutRows, matrix(shape.in, shape.out, Layout::any));
-    const auto panel = panel_of(shape, liked.weights_desc());
+    const auto preferred = describe(shape, kLayoutRows, matrix(shape.in, shape.out, Layout::any));
+    const auto panel = panel_of(shape, preferred.weights_desc());
     if (!panel.has_value()) return make_panel_linear(shape, weight, bias, arena);
-    return std::make_unique<const FloatLinear>(shape, weight, bias, arena, liked, *panel);
+    return std::make_unique<const FloatLinear>(shape, weight, bias, arena, preferred, *panel);
   } catch (const dnnl::error& error) {
-    return absl::InternalError(
-        absl::StrCat("oneDNN failed on a ", shape.in, " by ", shape.out, " matrix: ", error.what()));
+    return absl::InternalError(absl::StrCat("oneDNN failed on a ", shape.in, " by ", shape.out,
+                                            " matrix: ", error.what()));
   }
 }
 

@@ -33,7 +33,7 @@ Isa best_isa() {
   return isa;
 }
 
-bool runs(Isa isa) {
+bool isa_enabled(Isa isa) {
   return isa <= best_isa();
 }
 

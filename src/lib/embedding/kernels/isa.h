@@ -12,6 +12,6 @@ enum class Isa { kBaseline, kAvx2, kAvx512, kAvx512Vnni };
 // Thread-safe.
 Isa best_isa();
 // Returns true if `isa` is not wider than best_isa().
-bool runs(Isa isa);
+bool isa_enabled(Isa isa);
 
 }  // namespace bookstore::embedding

@@ -6,8 +6,8 @@ namespace bookstore::embedding {
 
 const Kernels& best_kernels() {
 #if defined(__x86_64__)
-  if (runs(Isa::kAvx512)) return kAvx512Kernels;
-  if (runs(Isa::kAvx2)) return kAvx2Kernels;
+  if (isa_enabled(Isa::kAvx512)) return kAvx512Kernels;
+  if (isa_enabled(Isa::kAvx2)) return kAvx2Kernels;
 #endif
   return kBaselineKernels;
 }

@@ -27,7 +27,7 @@ constexpr size_t attention_scratch(size_t tokens, size_t head_width) {
 }
 
 // Operation applied to the result of a matrix multiplication before it is stored.
-enum class After { kNothing, kGelu, kAddToDestination };
+enum class PostOp { kNone, kGelu, kAddToDestination };
 
 // A [depth × columns] matrix split into panels of `panel` columns. Each panel is stored
 // contiguously in row-major order. The last panel may be padded.
@@ -35,7 +35,7 @@ struct PanelMatrix {
   const float* values;
   size_t depth;
   size_t columns;  // A multiple of kRowWidthStep.
-  size_t panel;  // A multiple of kRowWidthStep.
+  size_t panel;    // A multiple of kRowWidthStep.
 };
 
 // The kernels for one instruction set. All are thread-safe.
@@ -47,7 +47,7 @@ struct Kernels {
   // rows, reading the weights dominates the time, so they are prefetched. The prefetch continues
   // past their end, where the next layer's weights are stored.
   void (*multiply)(const float* source, size_t rows, const PanelMatrix& weights, const float* bias,
-                   After after, float* destination);
+                   PostOp post_op, float* destination);
 
   // Computes softmax(Q Kᵀ / √head_width) V for one text. Each row of `qkv` is [Q | K | V] for all
   // heads, and rows are contiguous. Each row of `out` is the concatenation of all heads.

@@ -49,7 +49,7 @@ inline void accumulate(const float* a, size_t a_stride, const float* b, size_t b
 }
 
 template <size_t kRows, size_t kVectors>
-inline void store_product(const Vector (&acc)[kRows][kVectors], const float* bias, After after,
+inline void store_product(const Vector (&acc)[kRows][kVectors], const float* bias, PostOp post_op,
                           float* to, size_t stride) {
 #pragma GCC unroll 16
   for (size_t r = 0; r < kRows; ++r) {
@@ -57,8 +57,8 @@ inline void store_product(const Vector (&acc)[kRows][kVectors], const float* bia
     for (size_t v = 0; v < kVectors; ++v) {
       float* place = to + r * stride + v * kLanes;
       Vector value = acc[r][v] + load(bias + v * kLanes);
-      if (after == After::kGelu) value = gelu_vector(value);
-      if (after == After::kAddToDestination) value += load(place);
+      if (post_op == PostOp::kGelu) value = gelu_vector(value);
+      if (post_op == PostOp::kAddToDestination) value += load(place);
       store(place, value);
     }
   }
@@ -68,7 +68,7 @@ struct Product {
   const float* source;
   const PanelMatrix& weights;
   const float* bias;
-  After after;
+  PostOp post_op;
   float* destination;
 
   template <size_t kRows, size_t kVectors, bool kAhead>
@@ -78,14 +78,14 @@ struct Product {
     Vector acc[kRows][kVectors];
     accumulate<kRows, kVectors, kAhead>(source + row * weights.depth, weights.depth, panel,
                                         weights.panel, weights.depth, acc);
-    store_product(acc, bias + column, after, destination + row * weights.columns + column,
+    store_product(acc, bias + column, post_op, destination + row * weights.columns + column,
                   weights.columns);
   }
 };
 
 void multiply(const float* source, size_t rows, const PanelMatrix& weights, const float* bias,
-              After after, float* destination) {
-  multiply_panels<kTileRows, kTileVectors>(Product{source, weights, bias, after, destination}, rows,
+              PostOp post_op, float* destination) {
+  multiply_panels<kTileRows, kTileVectors>(Product{source, weights, bias, post_op, destination}, rows,
                                            weights.columns, weights.panel);
 }
 

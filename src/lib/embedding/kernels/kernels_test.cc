@@ -15,14 +15,15 @@ namespace {
 std::vector<const Kernels*> runnable_kernels() {
   std::vector<const Kernels*> result = {&kBaselineKernels};
 #if defined(__x86_64__)
-  if (runs(Isa::kAvx2)) result.push_back(&kAvx2Kernels);
-  if (runs(Isa::kAvx512)) result.push_back(&kAvx512Kernels);
+  if (isa_enabled(Isa::kAvx2)) result.push_back(&kAvx2Kernels);
+  if (isa_enabled(Isa::kAvx512)) result.push_back(&kAvx512Kernels);
 #endif
   return result;
 }
 
 // Reference implementation of scaled dot-product attention in double precision.
-std::vector<double> plain_attention(const std::vector<float>& qkv, const AttentionShape& shape) {
+std::vector<double> reference_attention(const std::vector<float>& qkv,
+                                        const AttentionShape& shape) {
   const size_t width = shape.heads * shape.head_width;
   std::vector<double> out(shape.tokens * width);
   for (size_t head = 0; head < shape.heads; ++head) {
@@ -56,11 +57,11 @@ TEST(Kernels, AttentionMatchesReferenceForAllLengths) {
         const AttentionShape shape{tokens, 3, head_width};
         const size_t width = shape.heads * head_width;
         const auto qkv = random_floats(tokens * 3 * width, 7, 3);
-        const auto wanted = plain_attention(qkv, shape);
-        std::vector<float> got(tokens * width), scratch(attention_scratch(tokens, head_width));
-        kernels->attention(qkv.data(), shape, scratch.data(), got.data());
-        for (size_t i = 0; i < got.size(); ++i) {
-          ASSERT_NEAR(got[i], wanted[i], 2e-5) << kernels->name << ' ' << tokens << ' ' << i;
+        const auto expected = reference_attention(qkv, shape);
+        std::vector<float> actual(tokens * width), scratch(attention_scratch(tokens, head_width));
+        kernels->attention(qkv.data(), shape, scratch.data(), actual.data());
+        for (size_t i = 0; i < actual.size(); ++i) {
+          ASSERT_NEAR(actual[i], expected[i], 2e-5) << kernels->name << ' ' << tokens << ' ' << i;
         }
       }
     }
@@ -71,9 +72,9 @@ TEST(Kernels, AttentionDoesNotOverflowOnLargeScores) {
   for (const Kernels* kernels : runnable_kernels()) {
     const AttentionShape shape{5, 1, 32};
     const auto qkv = random_floats(5 * 96, 3, 1000);
-    std::vector<float> got(5 * 32), scratch(attention_scratch(5, 32));
-    kernels->attention(qkv.data(), shape, scratch.data(), got.data());
-    for (const float value : got) ASSERT_TRUE(std::isfinite(value)) << kernels->name;
+    std::vector<float> actual(5 * 32), scratch(attention_scratch(5, 32));
+    kernels->attention(qkv.data(), shape, scratch.data(), actual.data());
+    for (const float value : actual) ASSERT_TRUE(std::isfinite(value)) << kernels->name;
   }
 }
 
@@ -81,19 +82,19 @@ TEST(Kernels, LayerNormMatchesReference) {
   constexpr size_t kRows = 3, kWidth = 384;
   for (const Kernels* kernels : runnable_kernels()) {
     auto rows = random_floats(kRows * kWidth, 1, 10);
-    const auto given = rows;
+    const auto input = rows;
     const auto weight = random_floats(kWidth, 2), bias = random_floats(kWidth, 3);
     kernels->layer_norm(rows.data(), kRows, kWidth, weight.data(), bias.data(), 1e-12f);
     for (size_t row = 0; row < kRows; ++row) {
       double mean = 0, variance = 0;
-      for (size_t i = 0; i < kWidth; ++i) mean += given[row * kWidth + i] / double(kWidth);
+      for (size_t i = 0; i < kWidth; ++i) mean += input[row * kWidth + i] / double(kWidth);
       for (size_t i = 0; i < kWidth; ++i) {
-        variance += std::pow(given[row * kWidth + i] - mean, 2) / double(kWidth);
+        variance += std::pow(input[row * kWidth + i] - mean, 2) / double(kWidth);
       }
       for (size_t i = 0; i < kWidth; ++i) {
-        const double wanted =
-            (given[row * kWidth + i] - mean) / std::sqrt(variance) * weight[i] + bias[i];
-        ASSERT_NEAR(rows[row * kWidth + i], wanted, 1e-5) << kernels->name;
+        const double expected =
+            (input[row * kWidth + i] - mean) / std::sqrt(variance) * weight[i] + bias[i];
+        ASSERT_NEAR(rows[row * kWidth + i], expected, 1e-5) << kernels->name;
       }
     }
   }
@@ -105,11 +106,11 @@ TEST(Kernels, ExpMeetsDocumentedErrorBound) {
     for (float first = 0; first > -86.9f; first -= 0.37f) {
       std::vector<float> values(16);
       for (size_t i = 0; i < 16; ++i) values[i] = std::max(first - 0.023f * float(i), -86.9f);
-      const auto given = values;
+      const auto input = values;
       kernels->exp_of_negative(values.data(), values.size());
       for (size_t i = 0; i < 16; ++i) {
-        const double wanted = std::exp(double{given[i]});
-        worst = std::max(worst, std::abs(values[i] - wanted) / wanted);
+        const double expected = std::exp(double{input[i]});
+        worst = std::max(worst, std::abs(values[i] - expected) / expected);
       }
     }
     EXPECT_LE(worst, 2e-7) << kernels->name;
@@ -126,11 +127,11 @@ TEST(Kernels, GeluMeetsDocumentedErrorBound) {
     for (size_t i = 0; i < values.size(); ++i) {
       values[i] = (float(i) - float(values.size() / 2)) * (12.0f / float(values.size() / 2));
     }
-    const auto given = values;
+    const auto input = values;
     kernels->gelu(values.data(), values.size());
     for (size_t i = 0; i < values.size(); ++i) {
-      const double x = given[i], wanted = 0.5 * x * std::erfc(-x / std::sqrt(2.0));
-      worst = std::max(worst, std::abs(values[i] - wanted) / std::max(1.0, std::abs(x)));
+      const double x = input[i], expected = 0.5 * x * std::erfc(-x / std::sqrt(2.0));
+      worst = std::max(worst, std::abs(values[i] - expected) / std::max(1.0, std::abs(x)));
     }
     EXPECT_LE(worst, 3e-7) << kernels->name;
     EXPECT_GT(worst, 0) << kernels->name;
@@ -161,12 +162,12 @@ TEST(Kernels, MultiplyHandlesAllPanelWidthsAndStaysInBounds) {
         const auto source = random_floats(rows * kDepth, 3);
         auto destination = random_floats((rows + 1) * kColumns, 4);
         const auto before = destination;
-        const After after = rows % 2 == 0 ? After::kAddToDestination : After::kNothing;
-        const auto wanted = plain_product(source, kDepth, weight, bias, after, before);
-        kernels->multiply(source.data(), rows, matrix, bias.data(), after, destination.data());
+        const PostOp post_op = rows % 2 == 0 ? PostOp::kAddToDestination : PostOp::kNone;
+        const auto expected = reference_product(source, kDepth, weight, bias, post_op, before);
+        kernels->multiply(source.data(), rows, matrix, bias.data(), post_op, destination.data());
         for (size_t i = 0; i < destination.size(); ++i) {
-          if (i < wanted.size()) {
-            ASSERT_NEAR(destination[i], wanted[i], 1e-5) << kernels->name << ' ' << panel;
+          if (i < expected.size()) {
+            ASSERT_NEAR(destination[i], expected[i], 1e-5) << kernels->name << ' ' << panel;
           } else {
             ASSERT_EQ(destination[i], before[i]) << kernels->name << ' ' << panel;
           }

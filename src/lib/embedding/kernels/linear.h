@@ -15,7 +15,7 @@ class Linear {
   struct Shape {
     size_t in;
     size_t out;
-    After after;
+    PostOp post_op;
   };
   // Working memory that run() resizes as needed. The caller keeps it for reuse.
   using Scratch = std::vector<float>;

@@ -22,7 +22,7 @@ class PanelLinear final : public Linear {
   void run(const float* source, size_t rows, float* destination, Scratch&) const override {
     for (size_t row = 0; row < rows; row += kBlockRows) {
       kernels_.multiply(source + row * shape_.in, std::min(kBlockRows, rows - row), panels_,
-                        bias_.data(), shape_.after, destination + row * shape_.out);
+                        bias_.data(), shape_.post_op, destination + row * shape_.out);
     }
   }
   std::string implementation() const override { return absl::StrCat("panels of ", panels_.panel); }
@@ -32,7 +32,8 @@ class PanelLinear final : public Linear {
   static const float* into_panels(const Shape& shape, std::span<const float> weight, size_t panel,
                                   WeightArena& arena) {
     const size_t panels = (shape.out + panel - 1) / panel;
-    auto* const values = static_cast<float*>(arena.take(panels * panel * shape.in * sizeof(float)));
+    auto* const values =
+        static_cast<float*>(arena.allocate(panels * panel * shape.in * sizeof(float)));
     for (size_t column = 0; column < shape.out; ++column) {
       float* const to = values + column / panel * panel * shape.in + column % panel;
       for (size_t row = 0; row < shape.in; ++row) to[row * panel] = weight[column * shape.in + row];

@@ -8,7 +8,7 @@ namespace bookstore::embedding {
 // Numeric precision of the linear layers. Attention, LayerNorm, softmax and GELU always use fp32.
 enum class Precision {
   kFloat32,  // Matches the reference implementation.
-  kInt8,  // At least twice as fast. Cosine similarity to fp32: mean above 0.99, minimum 0.97.
+  kInt8,     // At least twice as fast. Cosine similarity to fp32: mean above 0.99, minimum 0.97.
 };
 
 // Returns "fp32" or "int8", the names used in configuration files and on command lines.

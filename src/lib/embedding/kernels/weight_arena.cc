@@ -38,11 +38,11 @@ WeightArena::~WeightArena() {
   if (mapping_ != nullptr) ::munmap(mapping_, mapping_bytes_);
 }
 
-void* WeightArena::take(size_t bytes) {
-  char* const taken = round_up(next_, kAlignment);
-  BOOKSTORE_CHECK(bytes <= static_cast<size_t>(end_ - taken), bytes);
-  next_ = taken + bytes;
-  return taken;
+void* WeightArena::allocate(size_t bytes) {
+  char* const block = round_up(next_, kAlignment);
+  BOOKSTORE_CHECK(bytes <= static_cast<size_t>(end_ - block), bytes);
+  next_ = block + bytes;
+  return block;
 }
 
 }  // namespace bookstore::embedding

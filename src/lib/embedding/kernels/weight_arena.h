@@ -18,7 +18,7 @@ class WeightArena {
   ~WeightArena();
 
   // Returns `bytes` of zeroed memory aligned to kAlignment. CHECKs that the arena has room.
-  void* take(size_t bytes);
+  void* allocate(size_t bytes);
 
  private:
   void* mapping_ = nullptr;

@@ -25,7 +25,7 @@ class ConfigFile {
 
   const json::Value& value() const { return value_; }
   // Returns InvalidArgument with `message`, prefixed by the file name.
-  absl::Status refuse(std::string_view what) const;
+  absl::Status error(std::string_view message) const;
 
  private:
   ConfigFile(std::string name, json::Value value)

@@ -20,8 +20,8 @@ struct ManifestFile {
 struct Manifest {
   std::string_view name;
   std::span<const ManifestFile> files;
-  size_t vocabulary;  // Number of tokens.
-  size_t width;  // Embedding dimension.
+  size_t vocab_size;  // Number of tokens.
+  size_t dimension;   // Embedding dimension.
   size_t tokens_max;  // Maximum sequence length. Longer texts are truncated.
 };
 

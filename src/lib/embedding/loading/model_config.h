@@ -12,19 +12,19 @@ enum class Pooling { kMean, kCls };  // kCls uses the first token's embedding.
 
 // Architecture of a BERT sentence-transformers model, from config.json and modules.json.
 struct ModelConfig {
-  size_t vocabulary = 0;
-  size_t positions = 0;
-  size_t width = 0;
+  size_t vocab_size = 0;
+  size_t max_position_embeddings = 0;
+  size_t hidden_size = 0;
   size_t layers = 0;
   size_t heads = 0;
-  size_t inner_width = 0;
-  size_t token_types = 0;
-  float epsilon = 0;
+  size_t intermediate_size = 0;
+  size_t type_vocab_size = 0;
+  float layer_norm_eps = 0;
   // Set from the modules. parse_model_config() leaves the defaults.
   Pooling pooling = Pooling::kMean;
-  bool unit_length = true;  // Apply L2 normalisation.
+  bool normalize = true;  // Apply L2 normalisation.
 
-  size_t head_width() const { return width / heads; }
+  size_t head_width() const { return hidden_size / heads; }
 };
 
 // Parses config.json. Returns InvalidArgument unless it describes a BERT that Encoder supports:

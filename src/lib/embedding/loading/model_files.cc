@@ -31,23 +31,25 @@ absl::Status check_prompt(std::string_view library_config_json) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto file,
                              ConfigFile::parse(kLibraryConfig, library_config_json));
   if (file.find("default_prompt_name") == nullptr) return absl::OkStatus();
-  return file.refuse("a default prompt is not supported");
+  return file.error("a default prompt is not supported");
 }
 
 // Describes how a file differs from the manifest in dimension or vocabulary size. Returns "" if
 // neither explains the checksum mismatch.
-std::string describe(std::string_view name, std::string_view bytes, const Manifest& manifest) {
+std::string describe_mismatch(std::string_view name, std::string_view bytes,
+                              const Manifest& manifest) {
   if (name == kConfig) {
     const auto config = parse_model_config(bytes);
-    if (config.ok() && config->width != manifest.width) {
-      return absl::StrCat("its hidden_size is ", config->width, " instead of ", manifest.width);
+    if (config.ok() && config->hidden_size != manifest.dimension) {
+      return absl::StrCat("its hidden_size is ", config->hidden_size, " instead of ",
+                          manifest.dimension);
     }
   }
   if (name == kVocabulary) {
     const auto vocabulary = Vocabulary::parse(bytes);
-    if (vocabulary.ok() && vocabulary->size() != manifest.vocabulary) {
+    if (vocabulary.ok() && vocabulary->size() != manifest.vocab_size) {
       return absl::StrCat("it has ", vocabulary->size(), " tokens instead of ",
-                          manifest.vocabulary);
+                          manifest.vocab_size);
     }
   }
   return "";
@@ -81,9 +83,10 @@ absl::StatusOr<ModelFiles> ModelFiles::open(const fs::path& folder) {
   return files;
 }
 
-absl::Status ModelFiles::add(const std::string& name, const fs::path& below, bool required) {
-  if (!required && !fs::exists(folder_ / below)) return absl::OkStatus();
-  BOOKSTORE_ASSIGN_OR_RETURN(auto file, MappedFile::open(folder_ / below));
+absl::Status ModelFiles::add(const std::string& name, const fs::path& relative_path,
+                             bool required) {
+  if (!required && !fs::exists(folder_ / relative_path)) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(auto file, MappedFile::open(folder_ / relative_path));
   files_.emplace(name, std::move(file));
   return absl::OkStatus();
 }
@@ -93,26 +96,27 @@ std::string_view ModelFiles::text(std::string_view name) const {
   return found == files_.end() ? std::string_view() : found->second.bytes();
 }
 
-absl::Status ModelFiles::check(const ManifestFile& wanted, const Manifest& manifest) const {
-  const auto wrong = [&](const std::string& how) {
-    return absl::FailedPreconditionError(absl::StrCat(
-        (folder_ / wanted.name).string(), " does not match ", base::absl_view(manifest.name),
-        ": ", how, "; restore the original file, or start with --own-model to use this one"));
+absl::Status ModelFiles::check(const ManifestFile& expected, const Manifest& manifest) const {
+  const auto make_error = [&](const std::string& difference) {
+    return absl::FailedPreconditionError(
+        absl::StrCat((folder_ / expected.name).string(), " does not match ",
+                     base::absl_view(manifest.name), ": ", difference,
+                     "; restore the original file, or start with --own-model to use this one"));
   };
-  const auto found = files_.find(wanted.name);
-  if (found == files_.end()) return wrong("it is missing");
+  const auto found = files_.find(expected.name);
+  if (found == files_.end()) return make_error("it is missing");
   const std::string_view bytes = found->second.bytes();
-  const bool same_size = bytes.size() == wanted.bytes;
-  if (same_size && base::to_hex(crypto::sha256(bytes)) == wanted.sha256) return absl::OkStatus();
-  const std::string seen = describe(wanted.name, bytes, manifest);
-  if (!seen.empty()) return wrong(seen);
-  if (same_size) return wrong("its SHA-256 differs");
-  return wrong(absl::StrCat("it has ", bytes.size(), " bytes instead of ", wanted.bytes));
+  const bool same_size = bytes.size() == expected.bytes;
+  if (same_size && base::to_hex(crypto::sha256(bytes)) == expected.sha256) return absl::OkStatus();
+  const std::string description = describe_mismatch(expected.name, bytes, manifest);
+  if (!description.empty()) return make_error(description);
+  if (same_size) return make_error("its SHA-256 differs");
+  return make_error(absl::StrCat("it has ", bytes.size(), " bytes instead of ", expected.bytes));
 }
 
 absl::Status ModelFiles::check(const Manifest& manifest) const {
-  for (const ManifestFile& wanted : manifest.files) {
-    BOOKSTORE_RETURN_IF_ERROR(check(wanted, manifest));
+  for (const ManifestFile& expected : manifest.files) {
+    BOOKSTORE_RETURN_IF_ERROR(check(expected, manifest));
   }
   return absl::OkStatus();
 }
@@ -131,7 +135,7 @@ std::string ModelFiles::digest() const {
 
 absl::StatusOr<ModelConfig> ModelFiles::config() const {
   BOOKSTORE_ASSIGN_OR_RETURN(auto config, parse_model_config(text(kConfig)));
-  config.unit_length = modules_.unit_length;
+  config.normalize = modules_.normalize;
   if (has(kPooling)) {
     const std::string name = (fs::path(modules_.pooling_path) / kConfig).string();
     BOOKSTORE_ASSIGN_OR_RETURN(config.pooling, parse_pooling(name, text(kPooling)));
@@ -144,15 +148,17 @@ absl::StatusOr<std::vector<std::string>> ModelFiles::tokens() const {
   return split_vocabulary(text(kVocabulary));
 }
 
-absl::StatusOr<ModelFiles::Texts> ModelFiles::texts(const ModelConfig& config,
-                                                    size_t tokens_max) const {
+absl::StatusOr<ModelFiles::SequenceConfig> ModelFiles::sequence_config(const ModelConfig& config,
+                                                                       size_t tokens_max) const {
   BOOKSTORE_RETURN_IF_ERROR(check_prompt(text(kLibraryConfig)));
-  if (config.positions < 2) {
+  if (config.max_position_embeddings < 2) {
     return absl::InvalidArgumentError("config.json: max_position_embeddings must be at least 2");
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto said,
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto tokenizer_config,
                              parse_tokenizer_config(text(kTokenizerConfig), text(kSentenceConfig)));
-  return Texts{said.options, std::min(said.tokens_max.value_or(tokens_max), config.positions)};
+  return SequenceConfig{
+      tokenizer_config.options,
+      std::min(tokenizer_config.tokens_max.value_or(tokens_max), config.max_position_embeddings)};
 }
 
 }  // namespace bookstore::embedding

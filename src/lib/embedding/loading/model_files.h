@@ -37,13 +37,14 @@ class ModelFiles {
   // Returns the vocabulary, indexed by token id.
   absl::StatusOr<std::vector<std::string>> tokens() const;
   // Tokenizer options and maximum sequence length.
-  struct Texts {
+  struct SequenceConfig {
     TokenizerOptions options;
     size_t tokens_max = 0;
   };
   // `tokens_max` applies if the files specify no length. The length is capped at
   // max_position_embeddings.
-  absl::StatusOr<Texts> texts(const ModelConfig& config, size_t tokens_max) const;
+  absl::StatusOr<SequenceConfig> sequence_config(const ModelConfig& config,
+                                                 size_t tokens_max) const;
   // Transfers ownership of the weights file. Call at most once.
   MappedFile take_weights() { return std::move(files_.find(kWeights)->second); }
 
@@ -53,10 +54,11 @@ class ModelFiles {
   ModelFiles(std::filesystem::path folder, Modules modules)
       : folder_(std::move(folder)), modules_(std::move(modules)) {}
 
-  absl::Status add(const std::string& name, const std::filesystem::path& below, bool required);
+  absl::Status add(const std::string& name, const std::filesystem::path& relative_path,
+                   bool required);
   bool has(std::string_view name) const { return files_.find(name) != files_.end(); }
   std::string_view text(std::string_view name) const;  // Empty if the file is absent.
-  absl::Status check(const ManifestFile& wanted, const Manifest& manifest) const;
+  absl::Status check(const ManifestFile& expected, const Manifest& manifest) const;
 
   std::filesystem::path folder_;
   Modules modules_;

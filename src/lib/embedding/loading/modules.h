@@ -14,7 +14,7 @@ namespace bookstore::embedding {
 struct Modules {
   std::string transformer_path;
   std::string pooling_path;  // If empty, there is no pooling config and mean pooling applies.
-  bool unit_length = true;
+  bool normalize = true;
 };
 
 // Parses modules.json. Returns InvalidArgument for any other pipeline, because skipping a module

@@ -24,9 +24,9 @@ constexpr char kNormalize[] = "sentence_transformers.models.Normalize";
 TEST(Modules, ParsesSupportedPipelines) {
   const auto modules = parse_modules(chain({kTransformer, kPooling, kNormalize}));
   ASSERT_TRUE(modules.ok()) << modules.status();
-  EXPECT_TRUE(modules->unit_length);
+  EXPECT_TRUE(modules->normalize);
   EXPECT_EQ(modules->transformer_path, "p");
-  EXPECT_FALSE(parse_modules(chain({kTransformer, kPooling}))->unit_length);
+  EXPECT_FALSE(parse_modules(chain({kTransformer, kPooling}))->normalize);
   // Newer sentence-transformers versions use other packages but the same class names.
   EXPECT_TRUE(parse_modules(chain({"sentence_transformers.base.modules.transformer.Transformer",
                                    "sentence_transformers.sentence_transformer.modules.Pooling"}))
@@ -34,23 +34,23 @@ TEST(Modules, ParsesSupportedPipelines) {
 }
 
 TEST(Modules, RejectsUnsupportedPipelines) {
-  const auto refusal = [](const std::string& json) {
+  const auto error_message = [](const std::string& json) {
     const auto status = parse_modules(json).status();
     EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;
     return std::string(status.message());
   };
-  EXPECT_THAT(refusal(chain({kTransformer, kPooling, "sentence_transformers.models.Dense"})),
+  EXPECT_THAT(error_message(chain({kTransformer, kPooling, "sentence_transformers.models.Dense"})),
               HasSubstr("modules.json: the module Dense is not supported at position 3"));
-  EXPECT_THAT(refusal(chain({kTransformer, kPooling, "my.own.Module"})),
+  EXPECT_THAT(error_message(chain({kTransformer, kPooling, "my.own.Module"})),
               HasSubstr("my.own.Module"));
-  EXPECT_THAT(refusal(chain({kTransformer})), HasSubstr("Transformer followed by a Pooling"));
-  EXPECT_THAT(refusal(chain({kTransformer, kPooling, kNormalize, kNormalize})),
+  EXPECT_THAT(error_message(chain({kTransformer})), HasSubstr("Transformer followed by a Pooling"));
+  EXPECT_THAT(error_message(chain({kTransformer, kPooling, kNormalize, kNormalize})),
               HasSubstr("position 4"));
-  EXPECT_THAT(refusal("{}"), HasSubstr("not a list"));
-  EXPECT_THAT(refusal("[{}]"), HasSubstr("no type or path"));
+  EXPECT_THAT(error_message("{}"), HasSubstr("not a list"));
+  EXPECT_THAT(error_message("[{}]"), HasSubstr("no type or path"));
   for (const char* path : {"../x", "/etc", "a/../../b"}) {
-    EXPECT_THAT(refusal(R"([{"type":"sentence_transformers.models.Transformer","path":")" +
-                        std::string(path) + "\"}]"),
+    EXPECT_THAT(error_message(R"([{"type":"sentence_transformers.models.Transformer","path":")" +
+                              std::string(path) + "\"}]"),
                 HasSubstr("is outside the model folder"));
   }
 }

@@ -19,13 +19,14 @@ constexpr uint64_t kHeaderBytesMax = 16 << 20;
 constexpr size_t kRankMax = 16;
 constexpr std::string_view kMetadata = "__metadata__";
 
-absl::Status refuse_file(std::string_view what) {
+absl::Status format_error(std::string_view message) {
   return absl::InvalidArgumentError(
-      absl::StrCat("not a safetensors file: ", base::absl_view(what)));
+      absl::StrCat("not a safetensors file: ", base::absl_view(message)));
 }
 
-absl::Status refuse_file(std::string_view tensor, std::string_view what) {
-  return refuse_file(absl::StrCat("tensor ", base::absl_view(tensor), ": ", base::absl_view(what)));
+absl::Status format_error(std::string_view tensor, std::string_view message) {
+  return format_error(
+      absl::StrCat("tensor ", base::absl_view(tensor), ": ", base::absl_view(message)));
 }
 
 std::optional<uint64_t> dtype_bytes(std::string_view dtype) {
@@ -68,34 +69,35 @@ std::optional<uint64_t> needed_bytes(const std::vector<uint64_t>& shape, uint64_
 absl::StatusOr<SafeTensors::Tensor> parse_tensor(std::string_view name, const json::Value& value,
                                                  std::string_view buffer) {
   if (!value.is_object() || value.get_object().size() != 3) {
-    return refuse_file(name, "not an object of dtype, shape and data_offsets");
+    return format_error(name, "not an object of dtype, shape and data_offsets");
   }
   const json::Object& object = value.get_object();
   SafeTensors::Tensor tensor;
   const json::Value* dtype = object.if_contains("dtype");
-  if (dtype == nullptr || !dtype->is_string()) return refuse_file(name, "dtype is not a string");
+  if (dtype == nullptr || !dtype->is_string()) return format_error(name, "dtype is not a string");
   tensor.dtype = std::string(dtype->get_string());
   const auto item_bytes = dtype_bytes(tensor.dtype);
-  if (!item_bytes) return refuse_file(name, "unknown dtype");
+  if (!item_bytes) return format_error(name, "unknown dtype");
   auto shape = as_list(object.if_contains("shape"), kRankMax);
-  if (!shape) return refuse_file(name, "shape is not a list of non-negative integers");
+  if (!shape) return format_error(name, "shape is not a list of non-negative integers");
   tensor.shape = std::move(*shape);
   const auto offsets = as_list(object.if_contains("data_offsets"), 2);
   if (!offsets || offsets->size() != 2)
-    return refuse_file(name, "data_offsets is not two non-negative integers");
+    return format_error(name, "data_offsets is not two non-negative integers");
   const uint64_t begin = (*offsets)[0], end = (*offsets)[1];
-  if (begin > end || end > buffer.size()) return refuse_file(name, "data_offsets are out of range");
+  if (begin > end || end > buffer.size())
+    return format_error(name, "data_offsets are out of range");
   const auto needed = needed_bytes(tensor.shape, *item_bytes);
-  if (!needed || *needed != end - begin) return refuse_file(name, "data_offsets do not match shape and dtype");
+  if (!needed || *needed != end - begin)
+    return format_error(name, "data_offsets do not match shape and dtype");
   tensor.bytes = buffer.substr(begin, end - begin);
   return tensor;
 }
 
 absl::Status check_metadata(const json::Value& value) {
-  if (!value.is_object()) return refuse_file("__metadata__ is not an object");
+  if (!value.is_object()) return format_error("__metadata__ is not an object");
   for (const auto& member : value.get_object()) {
-    if (!member.value().is_string())
-      return refuse_file("__metadata__ has a non-string value");
+    if (!member.value().is_string()) return format_error("__metadata__ has a non-string value");
   }
   return absl::OkStatus();
 }
@@ -110,29 +112,29 @@ absl::Status check_coverage(const std::map<std::string, SafeTensors::Tensor, std
   std::sort(spans.begin(), spans.end());
   const char* covered = buffer.data();
   for (const auto& [begin, end] : spans) {
-    if (begin < covered) return refuse_file("two tensors overlap");
-    if (begin > covered) return refuse_file("there is a gap between tensors");
+    if (begin < covered) return format_error("two tensors overlap");
+    if (begin > covered) return format_error("there is a gap between tensors");
     covered = end;
   }
   if (covered != buffer.data() + buffer.size())
-    return refuse_file("there are trailing bytes after the last tensor");
+    return format_error("there are trailing bytes after the last tensor");
   return absl::OkStatus();
 }
 
 }  // namespace
 
 absl::StatusOr<SafeTensors> SafeTensors::parse(std::string_view file) {
-  if (file.size() < kLengthBytes) return refuse_file("shorter than its length field");
+  if (file.size() < kLengthBytes) return format_error("shorter than its length field");
   const uint64_t header_bytes = base::ByteReader(file).u64();
-  if (header_bytes > kHeaderBytesMax) return refuse_file("the header is longer than 16 MiB");
+  if (header_bytes > kHeaderBytesMax) return format_error("the header is longer than 16 MiB");
   if (header_bytes > file.size() - kLengthBytes)
-    return refuse_file("the header is longer than the file");
+    return format_error("the header is longer than the file");
   const std::string_view header = file.substr(kLengthBytes, header_bytes);
   const std::string_view buffer = file.substr(kLengthBytes + header_bytes);
-  if (!header.starts_with('{')) return refuse_file("the header does not begin with a brace");
-  auto parsed = json::parse(header, {.bytes_max = kHeaderBytesMax, .depth_max = 4});
-  if (!parsed.ok()) return refuse_file(absl::StrCat("header: ", parsed.status().message()));
-  if (!parsed->is_object()) return refuse_file("the header is not an object");
+  if (!header.starts_with('{')) return format_error("the header does not begin with a brace");
+  auto parsed = json::parse(header, {.max_bytes = kHeaderBytesMax, .max_depth = 4});
+  if (!parsed.ok()) return format_error(absl::StrCat("header: ", parsed.status().message()));
+  if (!parsed->is_object()) return format_error("the header is not an object");
   SafeTensors result;
   for (const auto& member : parsed->get_object()) {
     const std::string name(member.key());
@@ -153,16 +155,16 @@ const SafeTensors::Tensor* SafeTensors::find(std::string_view name) const {
 
 absl::StatusOr<std::span<const float>> SafeTensors::floats(
     std::string_view name, const std::vector<uint64_t>& shape) const {
-  const auto wrong = [&](std::string_view what) {
+  const auto make_error = [&](std::string_view message) {
     return absl::InvalidArgumentError(
-        absl::StrCat("tensor ", base::absl_view(name), " ", base::absl_view(what)));
+        absl::StrCat("tensor ", base::absl_view(name), " ", base::absl_view(message)));
   };
   const Tensor* tensor = find(name);
-  if (tensor == nullptr) return wrong("is missing");
-  if (tensor->dtype != "F32") return wrong("is not F32");
-  if (tensor->shape != shape) return wrong("has a shape that does not match config.json");
+  if (tensor == nullptr) return make_error("is missing");
+  if (tensor->dtype != "F32") return make_error("is not F32");
+  if (tensor->shape != shape) return make_error("has a shape that does not match config.json");
   if (reinterpret_cast<uintptr_t>(tensor->bytes.data()) % alignof(float) != 0) {
-    return wrong("is not aligned to its type");
+    return make_error("is not aligned to its type");
   }
   return std::span(reinterpret_cast<const float*>(tensor->bytes.data()),
                    tensor->bytes.size() / sizeof(float));

@@ -45,8 +45,8 @@ TEST(SafeTensors, FloatsRequiresExactShape) {
   EXPECT_FALSE(tensors->floats("b", {2}).ok());
 }
 
-struct Bad {
-  const char* why;
+struct MalformedCase {
+  const char* description;
   std::string header;
   size_t buffer_bytes;
 };
@@ -56,7 +56,7 @@ TEST(SafeTensors, RejectsMalformedFiles) {
     return std::string(R"({"a":{"dtype":")") + dtype + R"(","shape":)" + shape +
            R"(,"data_offsets":)" + offsets + "}}";
   };
-  const Bad kBad[] = {
+  const MalformedCase kBad[] = {
       {"not JSON", "{", 0},
       {"not an object", "[]", 0},
       {"leading space", " {}", 0},
@@ -88,10 +88,10 @@ TEST(SafeTensors, RejectsMalformedFiles) {
        R"("b":{"dtype":"U8","shape":[2],"data_offsets":[4,6]}})",
        6},
   };
-  for (const Bad& bad : kBad) {
+  for (const MalformedCase& bad : kBad) {
     const std::string file = make_file(bad.header, std::string(bad.buffer_bytes, '\0'));
     EXPECT_EQ(SafeTensors::parse(file).status().code(), absl::StatusCode::kInvalidArgument)
-        << bad.why;
+        << bad.description;
   }
 }
 
@@ -108,8 +108,8 @@ TEST(SafeTensors, RejectsTruncatedFileOrInvalidHeaderLength) {
 // A corrupted file is either rejected, or all of its tensors are within the file.
 RC_GTEST_PROP(SafeTensors, CorruptFileNeverYieldsOutOfBoundsTensor, ()) {
   std::string file = make_file(kGoodHeader, std::string(19, '\0'));
-  const auto damages = *rc::gen::inRange(1, 6);
-  for (int i = 0; i < damages; ++i) {
+  const auto corruptions = *rc::gen::inRange(1, 6);
+  for (int i = 0; i < corruptions; ++i) {
     file[*rc::gen::inRange<size_t>(0, file.size())] = *rc::gen::arbitrary<char>();
   }
   const auto tensors = SafeTensors::parse(file);

@@ -58,20 +58,20 @@ std::u32string Tokenizer::normalise(std::string_view text) const {
       result.push_back(' ');
     } else if (is_dropped(c)) {
       continue;
-    } else if (options_.spaces_cjk && is_cjk(c)) {
+    } else if (options_.tokenize_chinese_chars && is_cjk(c)) {
       result.append({U' ', c, U' '});
-    } else if (c == kDottedI && options_.lowers_case) {
+    } else if (c == kDottedI && options_.do_lower_case) {
       // The only letter whose lowercase form has two code points.
       result.append({U'i', kDotAbove});
     } else {
       result.push_back(c);
     }
   }
-  if (options_.strips_accents) {
+  if (options_.strip_accents) {
     decompose(result);
     std::erase_if(result, is_accent);
   }
-  if (options_.lowers_case) {
+  if (options_.do_lower_case) {
     std::transform(result.begin(), result.end(), result.begin(), lower_case);
   }
   return result;
@@ -108,7 +108,7 @@ void Tokenizer::append_ascii_part(std::string_view part, size_t length_max, Word
       case Ascii::kDropped:
         break;
       case Ascii::kLetter:
-        word.push_ascii(options_.lowers_case && c <= 'Z' && c >= 'A' ? c + ('a' - 'A') : c);
+        word.push_ascii(options_.do_lower_case && c <= 'Z' && c >= 'A' ? c + ('a' - 'A') : c);
         break;
       case Ascii::kPunctuation:
         end_word(word, ids);
@@ -145,7 +145,7 @@ std::vector<TokenId> Tokenizer::encode(std::string_view text, size_t length_max,
                                        SpecialTokens specials) const {
   BOOKSTORE_CHECK(length_max >= 2, length_max);
   const size_t content_end = length_max - 1;  // Reserves the last position for [SEP].
-  std::vector<TokenId> ids = {vocabulary_.begin_id()};
+  std::vector<TokenId> ids = {vocabulary_.cls_id()};
   while (!text.empty() && ids.size() < content_end) {
     size_t position = text.size();
     const SpecialToken* special = specials == SpecialTokens::kAsText
@@ -158,7 +158,7 @@ std::vector<TokenId> Tokenizer::encode(std::string_view text, size_t length_max,
     text.remove_prefix(special->text.size());
   }
   ids.resize(std::min(ids.size(), content_end));
-  ids.push_back(vocabulary_.end_id());
+  ids.push_back(vocabulary_.sep_id());
   return ids;
 }
 

@@ -13,9 +13,9 @@ namespace bookstore::embedding {
 // Text normalisation options, as in Hugging Face's BertNormalizer. The defaults are those of an
 // uncased BERT.
 struct TokenizerOptions {
-  bool spaces_cjk = true;  // Treat each Chinese character as a word.
-  bool strips_accents = true;
-  bool lowers_case = true;
+  bool tokenize_chinese_chars = true;  // Treat each Chinese character as a word.
+  bool strip_accents = true;
+  bool do_lower_case = true;
 
   friend bool operator==(const TokenizerOptions&, const TokenizerOptions&) = default;
 };
@@ -23,7 +23,7 @@ struct TokenizerOptions {
 // How to tokenize a special token, such as "[SEP]", that appears in the input text.
 enum class SpecialTokens {
   kAsText,  // As ordinary brackets and a word, so that user text cannot inject special tokens.
-  kAsIds,  // As the special token's id, like the reference tokenizer. For comparisons with it.
+  kAsIds,   // As the special token's id, like the reference tokenizer. For comparisons with it.
 };
 
 // BERT WordPiece tokenizer, used by Model. Produces the same ids as the Hugging Face "fast"

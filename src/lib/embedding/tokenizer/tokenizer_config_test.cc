@@ -26,14 +26,14 @@ TEST(TokenizerConfig, DefaultsToUncasedBert) {
 
 TEST(TokenizerConfig, StripAccentsDefaultsToDoLowerCase) {
   EXPECT_EQ(options(R"({"do_lower_case":false})"),
-            (TokenizerOptions{.strips_accents = false, .lowers_case = false}));
+            (TokenizerOptions{.strip_accents = false, .do_lower_case = false}));
   EXPECT_EQ(options(R"({"do_lower_case":false,"strip_accents":true})"),
-            (TokenizerOptions{.strips_accents = true, .lowers_case = false}));
+            (TokenizerOptions{.strip_accents = true, .do_lower_case = false}));
   EXPECT_EQ(options(R"({"strip_accents":false,"tokenize_chinese_chars":false})"),
-            (TokenizerOptions{.spaces_cjk = false, .strips_accents = false}));
+            (TokenizerOptions{.tokenize_chinese_chars = false, .strip_accents = false}));
   // sentence-transformers lowercases the text before a cased tokenizer, which keeps the accents.
   EXPECT_EQ(options(R"({"do_lower_case":false})", R"({"do_lower_case":true})"),
-            (TokenizerOptions{.strips_accents = false}));
+            (TokenizerOptions{.strip_accents = false}));
 }
 
 TEST(TokenizerConfig, MaxSeqLengthOverridesModelMaxLength) {
@@ -48,7 +48,8 @@ TEST(TokenizerConfig, MaxSeqLengthOverridesModelMaxLength) {
 }
 
 TEST(TokenizerConfig, RejectsUnsupportedTokenizer) {
-  for (const auto& [json, why] : std::initializer_list<std::pair<const char*, const char*>>{
+  for (const auto& [json, expected_message] :
+       std::initializer_list<std::pair<const char*, const char*>>{
            {R"({"tokenizer_class":"MPNetTokenizer"})", "MPNetTokenizer is not BertTokenizer"},
            {R"({"unk_token":"<unk>"})", "unk_token is not [UNK]"},
            {R"({"cls_token":{"content":"<s>"}})", "cls_token is not [CLS]"},
@@ -59,7 +60,7 @@ TEST(TokenizerConfig, RejectsUnsupportedTokenizer) {
            {"{", "tokenizer_config.json: "}}) {
     const auto status = parse_tokenizer_config(json, "").status();
     EXPECT_EQ(status.code(), absl::StatusCode::kInvalidArgument) << json;
-    EXPECT_THAT(std::string(status.message()), HasSubstr(why)) << json;
+    EXPECT_THAT(std::string(status.message()), HasSubstr(expected_message)) << json;
   }
   EXPECT_FALSE(parse_tokenizer_config("", R"({"max_seq_length":2.5})").ok());
 }

@@ -29,7 +29,8 @@ TEST(TokenizerGolden, AllCasesMatchReferenceIds) {
   if (folder == nullptr) GTEST_SKIP() << "no vocabulary: BOOKSTORE_MODEL_DIR is not set";
   const auto files = ModelFiles::open(folder);
   ASSERT_TRUE(files.ok()) << files.status();
-  ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok()) << "the expected ids apply only to the pinned model";
+  ASSERT_TRUE(files->check(kAllMiniLmL6V2).ok())
+      << "the expected ids apply only to the pinned model";
   const auto tokens = files->tokens();
   ASSERT_TRUE(tokens.ok()) << tokens.status();
   const Tokenizer tokenizer(*Vocabulary::make(*tokens));
@@ -37,23 +38,23 @@ TEST(TokenizerGolden, AllCasesMatchReferenceIds) {
   std::ifstream file(fs::path(BOOKSTORE_SOURCE_DIR) /
                      "src/lib/embedding/testdata/tokenizer_cases.jsonl");
   size_t cases = 0;
-  std::set<std::string> reasons;
+  std::set<std::string> categories;
   for (std::string line; std::getline(file, line); ++cases) {
     const auto value = json::parse(line);
     ASSERT_TRUE(value.ok()) << value.status() << ": " << line;
     const json::Object& object = value->get_object();
     const std::string text(object.at("text").get_string());
-    const std::string why(object.at("why").get_string());
-    reasons.insert(why);
+    const std::string category(object.at("why").get_string());
+    categories.insert(category);
     EXPECT_EQ(tokenizer.encode(text, 256, SpecialTokens::kAsIds), read_ids(object.at("ids")))
-        << why << ": " << line;
+        << category << ": " << line;
     const auto* as_text = object.if_contains("ids_as_text");
     EXPECT_EQ(tokenizer.encode(text, 256, SpecialTokens::kAsText),
               read_ids(as_text == nullptr ? object.at("ids") : *as_text))
-        << why << ": " << line;
+        << category << ": " << line;
   }
   EXPECT_GE(cases, 250u);
-  EXPECT_GE(reasons.size(), 30u);
+  EXPECT_GE(categories.size(), 30u);
 }
 
 }  // namespace

@@ -80,18 +80,18 @@ TEST_F(TokenizerTest, CasedModelKeepsCaseAndAccents) {
   const auto encode = [&](std::string_view text, TokenizerOptions options) {
     return Tokenizer(*vocabulary, options).encode(text, 16, SpecialTokens::kAsText).at(1);
   };
-  const TokenizerOptions cased = {.strips_accents = false, .lowers_case = false};
+  const TokenizerOptions cased = {.strip_accents = false, .do_lower_case = false};
   EXPECT_EQ(encode("A", cased), 5);
   EXPECT_EQ(encode("é", cased), 6);
   EXPECT_EQ(encode("e\u0301", cased), kUnk);  // The tokenizer never composes characters.
-  EXPECT_EQ(encode("A", {.strips_accents = false}), 8);
+  EXPECT_EQ(encode("A", {.strip_accents = false}), 8);
   // The only capital letter whose lowercase form has two code points.
-  EXPECT_EQ(encode("\u0130", {.strips_accents = false}), 7);
-  EXPECT_EQ(encode("\u0130", {.strips_accents = false, .lowers_case = false}), kUnk);
+  EXPECT_EQ(encode("\u0130", {.strip_accents = false}), 7);
+  EXPECT_EQ(encode("\u0130", {.strip_accents = false, .do_lower_case = false}), kUnk);
 }
 
 TEST_F(TokenizerTest, SplitsCjkOnlyWhenEnabled) {
-  const Tokenizer joining(small_vocabulary(), {.spaces_cjk = false});
+  const Tokenizer joining(small_vocabulary(), {.tokenize_chinese_chars = false});
   EXPECT_EQ(ids("中文").size(), 4u);
   EXPECT_EQ(joining.encode("中文", 16, SpecialTokens::kAsText),
             (std::vector<TokenId>{kCls, kUnk, kSep}));
@@ -102,7 +102,7 @@ TEST_F(TokenizerTest, UncasedModelIgnoresAccentsCaseAndComposition) {
   expect_same("E\u0301TUDE", "etude");
   expect_same("\u0130stanbul", "istanbul");  // Dotted I decomposes into I and a combining mark.
   expect_same("STRASSE", "strasse");
-  EXPECT_NE(ids("straße"), ids("strasse"));  // Sharp s is not expanded.
+  EXPECT_NE(ids("straße"), ids("strasse"));     // Sharp s is not expanded.
   expect_same("\uD55C", "\u1112\u1161\u11AB");  // A Hangul syllable decomposes into jamo.
   expect_same("\u03A3\u03A3", "\u03C3\u03C3");  // No final-sigma rule.
 }
@@ -176,7 +176,7 @@ RC_GTEST_PROP(Tokenizer, UserTextCannotInjectSpecialTokens, ()) {
 // general path produce the same ids.
 RC_GTEST_PROP(Tokenizer, InvisibleCharactersDoNotChangeIds, ()) {
   const auto options = *rc::gen::element(
-      TokenizerOptions{}, TokenizerOptions{.strips_accents = false, .lowers_case = false});
+      TokenizerOptions{}, TokenizerOptions{.strip_accents = false, .do_lower_case = false});
   const Tokenizer tokenizer(small_vocabulary(), options);
   const auto parts = *rc::gen::container<std::vector<std::string>>(rc::gen::oneOf(
       rc::gen::map(rc::gen::arbitrary<char>(), [](char c) { return std::string(1, c & 0x7F); }),

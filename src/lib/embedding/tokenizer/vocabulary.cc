@@ -53,8 +53,7 @@ absl::Status Vocabulary::add(std::string_view token) {
   }
   piece_bytes_max_ = std::max(piece_bytes_max_, piece.size());
   if (!(continues ? continuations_ : starts_).emplace(piece, id).second) {
-    return absl::InvalidArgumentError(
-        absl::StrCat("vocabulary: token ", size_, " is a duplicate"));
+    return absl::InvalidArgumentError(absl::StrCat("vocabulary: token ", size_, " is a duplicate"));
   }
   return absl::OkStatus();
 }
@@ -68,8 +67,8 @@ absl::Status Vocabulary::find_specials() {
     specials_.push_back({name, found->second});
   }
   unknown_ = starts_.find("[UNK]")->second;
-  begin_ = starts_.find("[CLS]")->second;
-  end_ = starts_.find("[SEP]")->second;
+  cls_ = starts_.find("[CLS]")->second;
+  sep_ = starts_.find("[SEP]")->second;
   return absl::OkStatus();
 }
 

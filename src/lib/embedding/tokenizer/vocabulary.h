@@ -53,8 +53,8 @@ class Vocabulary {
   void append_pieces(const Word& word, std::vector<TokenId>& out) const;
 
   const std::vector<SpecialToken>& specials() const { return specials_; }
-  TokenId begin_id() const { return begin_; }
-  TokenId end_id() const { return end_; }
+  TokenId cls_id() const { return cls_; }
+  TokenId sep_id() const { return sep_; }
   size_t size() const { return size_; }
 
  private:
@@ -68,12 +68,12 @@ class Vocabulary {
   // Returns false if part of the word matches no piece. `out` then holds the pieces matched so far.
   bool match(const Word& word, std::vector<TokenId>& out) const;
 
-  Map starts_;  // Word-initial pieces.
+  Map starts_;         // Word-initial pieces.
   Map continuations_;  // Continuation pieces, without the "##" prefix.
   std::vector<SpecialToken> specials_;
   size_t size_ = 0;
   size_t piece_bytes_max_ = 0;
-  TokenId unknown_ = 0, begin_ = 0, end_ = 0;
+  TokenId unknown_ = 0, cls_ = 0, sep_ = 0;
 };
 
 }  // namespace bookstore::embedding

@@ -36,17 +36,18 @@ EntryId Log::last_id() const {
 std::optional<Term> Log::term(Index index) const {
   // Storage may still hold entries that were truncated or that a pending snapshot replaces, so the
   // unstable log takes precedence.
-  const bool decided = index >= unstable_.offset() || unstable_.snapshot() != nullptr;
-  return decided ? unstable_.term(index) : storage_.term(index);
+  const bool use_unstable = index >= unstable_.offset() || unstable_.snapshot() != nullptr;
+  return use_unstable ? unstable_.term(index) : storage_.term(index);
 }
 
 EntryId Log::committed_id() const {
   return {term(committed_).value_or(0), committed_};
 }
 
-bool Log::is_up_to_date(EntryId theirs) const {
-  const EntryId ours = last_id();
-  return theirs.term > ours.term || (theirs.term == ours.term && theirs.index >= ours.index);
+bool Log::is_up_to_date(EntryId candidate_last) const {
+  const EntryId local = last_id();
+  return candidate_last.term > local.term ||
+         (candidate_last.term == local.term && candidate_last.index >= local.index);
 }
 
 SnapshotPtr Log::snapshot() const {
@@ -60,12 +61,12 @@ bool Log::read(Index from, Index to, uint64_t max_bytes, std::vector<Entry>* out
   const size_t before = out->size();
   uint64_t used = 0;
   if (from < unstable_.offset()) {
-    const Index cut = std::min(to, unstable_.offset());
-    if (!storage_.read(from, cut, max_bytes, out)) return false;
-    const std::span<const Entry> got(out->data() + before, out->size() - before);
-    used = entries_bytes(got);
-    if (got.size() < cut - from || used >= max_bytes) return true;
-    from = cut;
+    const Index stable_end = std::min(to, unstable_.offset());
+    if (!storage_.read(from, stable_end, max_bytes, out)) return false;
+    const std::span<const Entry> from_storage(out->data() + before, out->size() - before);
+    used = entries_bytes(from_storage);
+    if (from_storage.size() < stable_end - from || used >= max_bytes) return true;
+    from = stable_end;
     if (from == to) return true;
   }
   std::span<const Entry> rest = unstable_.slice(from, to);
@@ -76,11 +77,12 @@ bool Log::read(Index from, Index to, uint64_t max_bytes, std::vector<Entry>* out
   return true;
 }
 
-std::optional<Index> Log::follow(EntryId before, std::span<const Entry> entries, Index commit) {
-  if (!holds(before)) return std::nullopt;
+std::optional<Index> Log::maybe_append(EntryId before, std::span<const Entry> entries,
+                                       Index commit) {
+  if (!contains(before)) return std::nullopt;
   const Index last = before.index + entries.size();
   const auto conflict = std::find_if(entries.begin(), entries.end(),
-                                     [this](const Entry& entry) { return !holds(entry.id()); });
+                                     [this](const Entry& entry) { return !contains(entry.id()); });
   if (conflict != entries.end()) {
     BOOKSTORE_CHECK(conflict->index > committed_, "entry ", conflict->index,
                     " conflicts with a committed entry (commit index ", committed_, ")");
@@ -97,32 +99,32 @@ void Log::append(std::span<const Entry> entries) {
   unstable_.truncate_and_append(entries);
 }
 
-EntryId Log::last_not_above(Index index, Term limit) const {
+EntryId Log::find_conflict_by_term(Index index, Term limit) const {
   for (; index > 0; --index) {
-    const std::optional<Term> ours = term(index);
+    const std::optional<Term> local = term(index);
     // The entry is compacted. It may match, but its term is unknown.
-    if (!ours.has_value()) return {0, index};
-    if (*ours <= limit) return {*ours, index};
+    if (!local.has_value()) return {0, index};
+    if (*local <= limit) return {*local, index};
   }
   return {};
 }
 
 void Log::commit_to(Index index) {
   if (index <= committed_) return;
-  BOOKSTORE_CHECK(index <= last_index(), "commit ", index, " exceeds the last index ",
-                  last_index(), ": the log may be corrupt, truncated or lost");
+  BOOKSTORE_CHECK(index <= last_index(), "commit ", index, " exceeds the last index ", last_index(),
+                  ": the log may be corrupt, truncated or lost");
   committed_ = index;
 }
 
-bool Log::commit_own(Index index, Term term) {
-  if (term == 0 || index <= committed_ || !holds({term, index})) return false;
+bool Log::maybe_commit(Index index, Term term) {
+  if (term == 0 || index <= committed_ || !contains({term, index})) return false;
   commit_to(index);
   return true;
 }
 
 void Log::applied_to(Index index, uint64_t bytes) {
-  BOOKSTORE_CHECK(index >= applied_ && index <= committed_, "applied index ", index, " is outside ", applied_, "…",
-                  committed_);
+  BOOKSTORE_CHECK(index >= applied_ && index <= committed_, "applied index ", index, " is outside ",
+                  applied_, "…", committed_);
   applied_ = index;
   applying_ = std::max(applying_, index);
   applying_bytes_ -= std::min(applying_bytes_, bytes);
@@ -140,7 +142,8 @@ bool Log::has_unapplied_conf_change() const {
   for (Index from = applied_ + 1; from <= committed_;) {
     std::vector<Entry> page;
     const bool readable = read(from, committed_ + 1, max_applying_bytes_, &page);
-    BOOKSTORE_CHECK(readable && !page.empty(), from, " is committed and unapplied but missing from the log");
+    BOOKSTORE_CHECK(readable && !page.empty(), from,
+                    " is committed and unapplied but missing from the log");
     if (std::any_of(page.begin(), page.end(), [](const Entry& e) { return e.is_conf_change(); })) {
       return true;
     }

@@ -25,10 +25,10 @@ class Log {
   EntryId last_id() const;
   // Returns the term at `index`, or nullopt outside [first_index() - 1, last_index()].
   std::optional<Term> term(Index index) const;
-  bool holds(EntryId id) const { return term(id.index) == id.term; }
+  bool contains(EntryId id) const { return term(id.index) == id.term; }
   // Returns true if a log that ends at `candidate_last` is at least as up to date as this one (Raft
   // paper §5.4.1).
-  bool is_up_to_date(EntryId theirs) const;
+  bool is_up_to_date(EntryId candidate_last) const;
   SnapshotPtr snapshot() const;
 
   Index committed() const { return committed_; }
@@ -43,18 +43,18 @@ class Log {
   // Handles AppendEntries. Returns nullopt if the log does not contain `before`. Otherwise
   // truncates conflicting entries, appends the new ones, advances the commit index and returns the
   // index of the last entry in the request. CHECK-fails on a conflict with a committed entry.
-  std::optional<Index> follow(EntryId before, std::span<const Entry> entries, Index commit);
+  std::optional<Index> maybe_append(EntryId before, std::span<const Entry> entries, Index commit);
   // Appends `entries`, replacing any uncommitted entries from their first index on.
   void append(std::span<const Entry> entries);
   // Returns the last entry at or before `index` whose term is at most `term`, which is the best
   // guess for where two logs match. The returned term is 0 if that entry is compacted.
-  EntryId last_not_above(Index index, Term term) const;
+  EntryId find_conflict_by_term(Index index, Term term) const;
 
   // Raises the commit index; never lowers it. CHECK-fails if `index` exceeds last_index().
   void commit_to(Index index);
   // Commits `index` and returns true if it is above the commit index and its term is `term`. A
   // leader counts replicas only for entries of its own term (Raft paper §5.4.2).
-  bool commit_own(Index index, Term term);
+  bool maybe_commit(Index index, Term term);
   // Records that entries up to `index`, with a total size of `bytes`, were applied.
   void applied_to(Index index, uint64_t bytes);
   // Replaces the whole log with `snapshot`.

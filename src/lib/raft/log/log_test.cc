@@ -38,7 +38,7 @@ class LogTest : public ::testing::Test {
     return indexes(out);
   }
 
-  static constexpr uint64_t kOne = 32;  // entry_bytes() of an entry with an 8-byte payload.
+  static constexpr uint64_t kEntryBytes = 32;  // entry_bytes() of an entry with an 8-byte payload.
   MemoryStorage storage_;
   std::unique_ptr<Log> log_;
 };
@@ -52,37 +52,39 @@ TEST_F(LogTest, ReadSpansStorageAndUnstableEntries) {
 TEST_F(LogTest, ReadRespectsSizeLimitButReturnsAtLeastOneEntry) {
   EXPECT_THAT(read(1, 7, 0), ElementsAre(1));
   EXPECT_THAT(read(5, 7, 1), ElementsAre(5));
-  EXPECT_THAT(read(1, 7, 3 * kOne), ElementsAre(1, 2, 3));
-  EXPECT_THAT(read(1, 7, 3 * kOne + 1), ElementsAre(1, 2, 3)) << "the fourth entry does not fit";
-  EXPECT_THAT(read(1, 7, 5 * kOne), ElementsAre(1, 2, 3, 4, 5));
+  EXPECT_THAT(read(1, 7, 3 * kEntryBytes), ElementsAre(1, 2, 3));
+  EXPECT_THAT(read(1, 7, 3 * kEntryBytes + 1), ElementsAre(1, 2, 3))
+      << "the fourth entry does not fit";
+  EXPECT_THAT(read(1, 7, 5 * kEntryBytes), ElementsAre(1, 2, 3, 4, 5));
 }
 
 TEST_F(LogTest, MaybeAppendKeepsMatchingEntriesAndTruncatesConflicts) {
-  EXPECT_EQ(log_->follow({1, 4}, entries_from(5, {2}), 3), 5u) << "the entry is already present";
+  EXPECT_EQ(log_->maybe_append({1, 4}, entries_from(5, {2}), 3), 5u)
+      << "the entry is already present";
   EXPECT_EQ(log_->last_index(), 6u);
   EXPECT_EQ(log_->committed(), 3u);
-  EXPECT_EQ(log_->follow({1, 4}, entries_from(5, {3}), 9), 5u);
+  EXPECT_EQ(log_->maybe_append({1, 4}, entries_from(5, {3}), 9), 5u);
   EXPECT_EQ(log_->last_id(), (EntryId{3, 5}));
   EXPECT_EQ(log_->committed(), 5u) << "capped at the last entry of the request";
-  EXPECT_EQ(log_->follow({2, 4}, {}, 9), std::nullopt);
+  EXPECT_EQ(log_->maybe_append({2, 4}, {}, 9), std::nullopt);
 }
 
 TEST_F(LogTest, MaybeCommitRequiresEntryOfGivenTerm) {
-  EXPECT_FALSE(log_->commit_own(4, 2));
-  EXPECT_TRUE(log_->commit_own(5, 2));
+  EXPECT_FALSE(log_->maybe_commit(4, 2));
+  EXPECT_TRUE(log_->maybe_commit(5, 2));
   EXPECT_EQ(log_->committed(), 5u);
-  EXPECT_FALSE(log_->commit_own(5, 2)) << "already committed";
+  EXPECT_FALSE(log_->maybe_commit(5, 2)) << "already committed";
 }
 
 TEST_F(LogTest, FindConflictByTermSkipsWholeTerms) {
-  EXPECT_EQ(log_->last_not_above(6, 1), (EntryId{1, 4}));
-  EXPECT_EQ(log_->last_not_above(6, 2), (EntryId{2, 6}));
-  EXPECT_EQ(log_->last_not_above(6, 0), (EntryId{0, 0}));
+  EXPECT_EQ(log_->find_conflict_by_term(6, 1), (EntryId{1, 4}));
+  EXPECT_EQ(log_->find_conflict_by_term(6, 2), (EntryId{2, 6}));
+  EXPECT_EQ(log_->find_conflict_by_term(6, 0), (EntryId{0, 0}));
 }
 
 TEST_F(LogTest, StableToIgnoresOverwrittenEntries) {
   log_->unstable().accept();
-  EXPECT_TRUE(log_->follow({1, 4}, entries_from(5, {3}), 0).has_value());
+  EXPECT_TRUE(log_->maybe_append({1, 4}, entries_from(5, {3}), 0).has_value());
   log_->unstable().stable_to({2, 6});
   log_->unstable().stable_to({2, 5});
   EXPECT_EQ(log_->unstable().offset(), 4u);
@@ -91,7 +93,7 @@ TEST_F(LogTest, StableToIgnoresOverwrittenEntries) {
 }
 
 TEST_F(LogTest, LimitsBytesBeingApplied) {
-  Log log(storage_, 2 * kOne);
+  Log log(storage_, 2 * kEntryBytes);
   log.commit_to(3);
   std::vector<Entry> first;
   log.next_committed(true, &first);
@@ -124,7 +126,8 @@ TEST_F(LogTest, CompactionKeepsOnlyTermOfLastCompactedEntry) {
 
 TEST_F(LogTest, AbortsOnConflictWithCommittedEntryOrCommitBeyondEnd) {
   log_->commit_to(5);
-  EXPECT_DEATH((void)log_->follow({1, 4}, entries_from(5, {9}), 5), "conflicts with a committed");
+  EXPECT_DEATH((void)log_->maybe_append({1, 4}, entries_from(5, {9}), 5),
+               "conflicts with a committed");
   EXPECT_DEATH(log_->commit_to(7), "corrupt, truncated or lost");
 }
 

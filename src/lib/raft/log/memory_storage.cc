@@ -18,9 +18,9 @@ bool MemoryStorage::read(Index from, Index to, uint64_t max_bytes, std::vector<E
   if (from <= before_.index) return false;
   BOOKSTORE_CHECK(from < to && to <= last_index() + 1, "[", from, ", ", to, ") of ", last_index());
   const auto first = entries_.begin() + static_cast<std::ptrdiff_t>(from - first_index());
-  const std::span<const Entry> asked(&*first, to - from);
-  const auto given = asked.first(count_within(asked, max_bytes));
-  out->insert(out->end(), given.begin(), given.end());
+  const std::span<const Entry> requested(&*first, to - from);
+  const auto limited = requested.first(count_within(requested, max_bytes));
+  out->insert(out->end(), limited.begin(), limited.end());
   return true;
 }
 
@@ -35,8 +35,8 @@ void MemoryStorage::append(std::span<const Entry> entries) {
 }
 
 void MemoryStorage::truncate_to(Index index) {
-  BOOKSTORE_CHECK(index >= before_.index && index <= last_index(), index, " is outside ", before_.index,
-                  "…", last_index());
+  BOOKSTORE_CHECK(index >= before_.index && index <= last_index(), index, " is outside ",
+                  before_.index, "…", last_index());
   entries_.resize(index - before_.index);
 }
 

@@ -15,7 +15,7 @@ class MemoryStorage : public Storage {
   // Starts with an empty log and the given configuration.
   explicit MemoryStorage(ConfState config);
 
-  Start start() const override { return {hard_state_, snapshot_->config}; }
+  InitialState initial_state() const override { return {hard_state_, snapshot_->config}; }
   Index first_index() const override { return before_.index + 1; }
   Index last_index() const override { return before_.index + entries_.size(); }
   std::optional<Term> term(Index index) const override;
@@ -31,12 +31,12 @@ class MemoryStorage : public Storage {
   // Replaces the log with `snapshot`. Returns false if it is not newer than the current snapshot.
   [[nodiscard]] bool install(SnapshotPtr snapshot);
   // Stores a locally created snapshot of an entry in the log. Does not discard entries.
-  void keep(SnapshotPtr snapshot) { snapshot_ = std::move(snapshot); }
+  void set_snapshot(SnapshotPtr snapshot) { snapshot_ = std::move(snapshot); }
   // Discards the entries up to and including `index`. Returns false if they are already compacted.
   [[nodiscard]] bool compact(Index index);
 
  private:
-  EntryId before_;  // The entry that precedes entries_[0].
+  EntryId before_;              // The entry that precedes entries_[0].
   std::vector<Entry> entries_;  // Invariant: entries_[i].index == before_.index + 1 + i
   HardState hard_state_;
   SnapshotPtr snapshot_ = std::make_shared<Snapshot>();

@@ -19,8 +19,8 @@ std::string_view Payload::bytes() const {
 
 void Payload::release() {
   // A sole owner cannot race with another thread, so it skips the atomic read-modify-write.
-  const bool last = block_->uses.load(std::memory_order_acquire) == 1 ||
-                    block_->uses.fetch_sub(1, std::memory_order_acq_rel) == 1;
+  const bool last = block_->ref_count.load(std::memory_order_acquire) == 1 ||
+                    block_->ref_count.fetch_sub(1, std::memory_order_acq_rel) == 1;
   if (!last) return;
   block_->~Block();
   ::operator delete(block_);

@@ -14,7 +14,7 @@ class Payload {
  public:
   Payload() = default;
   explicit Payload(std::string_view bytes);
-  Payload(const Payload& other) : block_(other.block_) { share(); }
+  Payload(const Payload& other) : block_(other.block_) { add_ref(); }
   Payload(Payload&& other) noexcept : block_(std::exchange(other.block_, nullptr)) {}
   Payload& operator=(Payload other) noexcept {
     std::swap(block_, other.block_);
@@ -32,11 +32,11 @@ class Payload {
 
  private:
   struct Block {
-    std::atomic<size_t> uses;
+    std::atomic<size_t> ref_count;
     size_t size;  // Number of bytes, which are stored directly after the block.
   };
-  void share() const {
-    if (block_ != nullptr) block_->uses.fetch_add(1, std::memory_order_relaxed);
+  void add_ref() const {
+    if (block_ != nullptr) block_->ref_count.fetch_add(1, std::memory_order_relaxed);
   }
   void release();
 

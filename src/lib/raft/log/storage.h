@@ -17,12 +17,12 @@ class Storage {
  public:
   virtual ~Storage() = default;
 
-  struct Start {
+  struct InitialState {
     HardState hard_state;
     ConfState config;
   };
   // Returns the persisted hard state and configuration.
-  virtual Start start() const = 0;
+  virtual InitialState initial_state() const = 0;
 
   // Returns the first readable index. Only the term of the preceding entry is still available.
   virtual Index first_index() const = 0;

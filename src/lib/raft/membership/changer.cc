@@ -17,7 +17,7 @@ size_t difference(const NodeSet& a, const NodeSet& b) {
 ChangeResult Changer::simple(const std::vector<NodeChange>& changes) const {
   ChangedConfiguration to{tracker_.config(), tracker_.progress()};
   if (to.config.voters.joint()) return "can't apply simple config change in joint config";
-  if (auto refused = change(changes, &to)) return *refused;
+  if (auto error = change(changes, &to)) return *error;
   if (difference(tracker_.config().voters.incoming, to.config.voters.incoming) > 1) {
     return "more than one voter changed without entering joint config";
   }
@@ -29,7 +29,7 @@ ChangeResult Changer::enter_joint(bool auto_leave, const std::vector<NodeChange>
   if (to.config.voters.joint()) return "config is already joint";
   if (to.config.voters.incoming.empty()) return "can't make a zero-voter config joint";
   to.config.voters.outgoing = to.config.voters.incoming;
-  if (auto refused = change(changes, &to)) return *refused;
+  if (auto error = change(changes, &to)) return *error;
   to.config.auto_leave = auto_leave;
   return to;
 }
@@ -59,24 +59,24 @@ ChangeResult Changer::apply(const ConfChange& change) const {
 
 ChangedConfiguration Changer::restore(const ConfState& state) const {
   ChangedConfiguration to{Configuration::from(state), {}};
-  for (const NodeId id : to.config.voters.all()) to.progress.emplace(id, newcomer(false));
-  for (const NodeId id : to.config.learners) to.progress.emplace(id, newcomer(true));
+  for (const NodeId id : to.config.voters.all()) to.progress.emplace(id, initial_progress(false));
+  for (const NodeId id : to.config.learners) to.progress.emplace(id, initial_progress(true));
   return to;
 }
 
 std::optional<std::string> Changer::change(const std::vector<NodeChange>& changes,
                                            ChangedConfiguration* to) const {
-  for (const NodeChange& one : changes) {
-    if (one.node == kNobody) continue;
-    switch (one.kind) {
+  for (const NodeChange& node_change : changes) {
+    if (node_change.node == kNoNode) continue;
+    switch (node_change.kind) {
       case ConfChangeKind::kAddVoter:
-        make_voter(one.node, to);
+        make_voter(node_change.node, to);
         break;
       case ConfChangeKind::kAddLearner:
-        make_learner(one.node, to);
+        make_learner(node_change.node, to);
         break;
       case ConfChangeKind::kRemove:
-        remove(one.node, to);
+        remove(node_change.node, to);
         break;
       case ConfChangeKind::kUpdate:
         break;
@@ -87,14 +87,14 @@ std::optional<std::string> Changer::change(const std::vector<NodeChange>& change
 }
 
 void Changer::make_voter(NodeId id, ChangedConfiguration* to) const {
-  to->progress.try_emplace(id, newcomer(false)).first->second.is_learner = false;
+  to->progress.try_emplace(id, initial_progress(false)).first->second.is_learner = false;
   to->config.learners.erase(id);
   to->config.learners_next.erase(id);
   to->config.voters.incoming.insert(id);
 }
 
 void Changer::make_learner(NodeId id, ChangedConfiguration* to) const {
-  const auto [member, added] = to->progress.try_emplace(id, newcomer(true));
+  const auto [member, added] = to->progress.try_emplace(id, initial_progress(true));
   if (!added && (member->second.is_learner || to->config.learners_next.contains(id))) return;
   to->config.voters.incoming.erase(id);
   // An outgoing voter can become a learner only when the joint configuration is left.
@@ -113,8 +113,8 @@ void Changer::remove(NodeId id, ChangedConfiguration* to) const {
   if (!to->config.voters.outgoing.contains(id)) to->progress.erase(id);
 }
 
-Progress Changer::newcomer(bool learner) const {
-  Progress progress = tracker_.fresh(0, std::max<Index>(last_index_, 1), learner);
+Progress Changer::initial_progress(bool learner) const {
+  Progress progress = tracker_.make_progress(0, std::max<Index>(last_index_, 1), learner);
   // Otherwise CheckQuorum could make the leader step down before the new member has responded.
   progress.recently_active = true;
   return progress;

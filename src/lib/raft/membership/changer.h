@@ -42,7 +42,7 @@ class Changer {
   void make_voter(NodeId id, ChangedConfiguration* to) const;
   void make_learner(NodeId id, ChangedConfiguration* to) const;
   void remove(NodeId id, ChangedConfiguration* to) const;
-  Progress newcomer(bool learner) const;
+  Progress initial_progress(bool learner) const;
 
   const Tracker& tracker_;
   Index last_index_;

@@ -13,14 +13,14 @@ Tracker tracker_with(const ConfState& state) {
   return tracker;
 }
 
-void take(Tracker& tracker, ChangeResult result) {
+void install_result(Tracker& tracker, ChangeResult result) {
   ASSERT_TRUE(std::holds_alternative<ChangedConfiguration>(result))
       << std::get<std::string>(result);
   auto& to = std::get<ChangedConfiguration>(result);
   tracker.install(std::move(to.config), std::move(to.progress));
 }
 
-std::vector<NodeChange> some_changes(base::Random& random) {
+std::vector<NodeChange> random_changes(base::Random& random) {
   std::vector<NodeChange> changes;
   for (uint64_t n = random.below(6); n > 0; --n) {
     changes.push_back({static_cast<ConfChangeKind>(random.below(4)), random.below(7)});
@@ -36,17 +36,17 @@ TEST(Changer, JointChangeEqualsSequenceOfSimpleChanges) {
   for (int round = 0; round < 3'000; ++round) {
     Tracker joint = tracker_with({{1, 2, 3}, {}, {4}, {}, false});
     Tracker single = joint;
-    const std::vector<NodeChange> changes = some_changes(random);
+    const std::vector<NodeChange> changes = random_changes(random);
     ChangeResult entered = Changer(joint, 20).enter_joint(false, changes);
     if (!std::holds_alternative<ChangedConfiguration>(entered)) continue;
-    take(joint, std::move(entered));
-    take(joint, Changer(joint, 20).leave_joint());
+    install_result(joint, std::move(entered));
+    install_result(joint, Changer(joint, 20).leave_joint());
     bool allowed = true;
     for (const NodeChange& change : changes) {
       ChangeResult step = Changer(single, 20).simple({change});
       allowed = std::holds_alternative<ChangedConfiguration>(step);
       if (!allowed) break;  // This step would remove the last voter.
-      take(single, std::move(step));
+      install_result(single, std::move(step));
     }
     if (!allowed) continue;
     ++compared;
@@ -60,9 +60,9 @@ TEST(Changer, ConfigurationRoundTripsThroughConfState) {
   for (int round = 0; round < 3'000; ++round) {
     Tracker tracker = tracker_with({{1, 2, 3, 4}, {}, {5}, {}, false});
     ChangeResult entered =
-        Changer(tracker, 20).enter_joint(random.below(2) == 0, some_changes(random));
+        Changer(tracker, 20).enter_joint(random.below(2) == 0, random_changes(random));
     if (!std::holds_alternative<ChangedConfiguration>(entered)) continue;
-    take(tracker, std::move(entered));
+    install_result(tracker, std::move(entered));
     const ConfState state = tracker.config().state();
     const Tracker restored = tracker_with(state);
     ASSERT_EQ(restored.config(), tracker.config()) << state.to_string();
@@ -71,10 +71,10 @@ TEST(Changer, ConfigurationRoundTripsThroughConfState) {
 
 TEST(Changer, DemotedVoterBecomesLearnerOnLeavingJointConfig) {
   Tracker tracker = tracker_with({{1, 2, 3}, {}, {}, {}, false});
-  take(tracker, Changer(tracker, 20).enter_joint(true, *parse_changes("l1 v4")));
+  install_result(tracker, Changer(tracker, 20).enter_joint(true, *parse_changes("l1 v4")));
   EXPECT_EQ(tracker.config().to_string(), "voters=(2 3 4)&&(1 2 3) learners_next=(1) autoleave");
   EXPECT_FALSE(tracker.find(1)->is_learner);
-  take(tracker, Changer(tracker, 20).leave_joint());
+  install_result(tracker, Changer(tracker, 20).leave_joint());
   EXPECT_EQ(tracker.config().to_string(), "voters=(2 3 4) learners=(1)");
   EXPECT_TRUE(tracker.find(1)->is_learner);
 }

@@ -11,7 +11,7 @@ namespace bookstore::raft {
 namespace {
 
 constexpr uint8_t kChangeVersion = 1;
-constexpr std::string_view kLetters = "vrul";  // Indexed by ConfChangeKind.
+constexpr std::string_view kKindSymbols = "vrul";  // Indexed by ConfChangeKind.
 
 }  // namespace
 
@@ -46,7 +46,7 @@ std::optional<ConfChange> ConfChange::decode(std::string_view bytes) {
   if (count > in.remaining()) return std::nullopt;  // Each change takes at least two bytes.
   for (uint64_t i = 0; i < count; ++i) {
     const uint8_t kind = in.u8();
-    if (kind >= kLetters.size()) return std::nullopt;
+    if (kind >= kKindSymbols.size()) return std::nullopt;
     change.changes.push_back({static_cast<ConfChangeKind>(kind), in.varint()});
   }
   change.context = in.string();
@@ -56,7 +56,7 @@ std::optional<ConfChange> ConfChange::decode(std::string_view bytes) {
 
 std::string to_string(const std::vector<NodeChange>& changes) {
   return absl::StrJoin(changes, " ", [](std::string* out, const NodeChange& change) {
-    out->push_back(kLetters[static_cast<size_t>(change.kind)]);
+    out->push_back(kKindSymbols[static_cast<size_t>(change.kind)]);
     absl::StrAppend(out, change.node);
   });
 }
@@ -66,7 +66,7 @@ std::optional<std::vector<NodeChange>> parse_changes(std::string_view text) {
   for (const std::string& word :
        std::vector<std::string>(absl::StrSplit(absl::string_view(text.data(), text.size()),
                                                absl::ByAnyChar(" \n\t"), absl::SkipEmpty()))) {
-    const size_t kind = kLetters.find(word[0]);
+    const size_t kind = kKindSymbols.find(word[0]);
     NodeId node = 0;
     const auto [end, error] = std::from_chars(word.data() + 1, word.data() + word.size(), node);
     if (kind == std::string_view::npos || error != std::errc() ||

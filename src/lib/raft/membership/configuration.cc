@@ -33,7 +33,7 @@ ConfState Configuration::state() const {
           auto_leave};
 }
 
-std::string Configuration::problem() const {
+std::string Configuration::validation_error() const {
   for (const NodeId id : learners) {
     if (voters.contains(id)) return absl::StrCat(id, " is both a voter and a learner");
   }
@@ -42,11 +42,13 @@ std::string Configuration::problem() const {
     if (!leaving) return absl::StrCat(id, " is in learners_next but is not an outgoing-only voter");
   }
   if (voters.joint()) return {};
-  return auto_leave || !learners_next.empty() ? "auto_leave and learners_next require a joint configuration" : "";
+  return auto_leave || !learners_next.empty()
+             ? "auto_leave and learners_next require a joint configuration"
+             : "";
 }
 
 void Configuration::check() const {
-  BOOKSTORE_CHECK(problem().empty(), problem(), ": ", to_string());
+  BOOKSTORE_CHECK(validation_error().empty(), validation_error(), ": ", to_string());
 }
 
 std::string Configuration::to_string() const {

@@ -39,7 +39,7 @@ struct Configuration {
   ConfState state() const;
   bool is_member(NodeId id) const { return voters.contains(id) || learners.contains(id); }
   // Describes the first violated invariant, or returns an empty string if all hold.
-  std::string problem() const;
+  std::string validation_error() const;
   void check() const;
 
   // Example: "voters=(2)&&(1) learners=(4) learners_next=(1) autoleave"

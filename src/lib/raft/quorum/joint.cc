@@ -15,7 +15,7 @@ std::string JointVoters::to_string() const {
   return absl::StrCat(incoming.to_string(), "&&", outgoing.to_string());
 }
 
-VoteResult both(VoteResult incoming, VoteResult outgoing) {
+VoteResult combine_vote_results(VoteResult incoming, VoteResult outgoing) {
   if (incoming == outgoing) return incoming;
   if (incoming == VoteResult::kLost || outgoing == VoteResult::kLost) return VoteResult::kLost;
   return VoteResult::kPending;

@@ -31,11 +31,12 @@ Index committed_index(const JointVoters& voters, const Acked& acked) {
 }
 
 // Returns kLost if either vote is lost, kWon if both are won, and kPending otherwise.
-VoteResult both(VoteResult incoming, VoteResult outgoing);
+VoteResult combine_vote_results(VoteResult incoming, VoteResult outgoing);
 
 template <CastVote Vote>
 VoteResult vote_result(const JointVoters& voters, const Vote& vote) {
-  return both(vote_result(voters.incoming, vote), vote_result(voters.outgoing, vote));
+  return combine_vote_results(vote_result(voters.incoming, vote),
+                              vote_result(voters.outgoing, vote));
 }
 
 }  // namespace bookstore::raft

@@ -17,9 +17,9 @@ const char* to_string(VoteResult result) {
 }
 
 Index majority_index(std::span<Index> acked) {
-  const auto place = acked.begin() + static_cast<std::ptrdiff_t>(majority_of(acked.size()) - 1);
-  std::nth_element(acked.begin(), place, acked.end(), std::greater<>());
-  return *place;
+  const auto position = acked.begin() + static_cast<std::ptrdiff_t>(majority_of(acked.size()) - 1);
+  std::nth_element(acked.begin(), position, acked.end(), std::greater<>());
+  return *position;
 }
 
 VoteResult vote_result(size_t voters, size_t granted, size_t rejected) {

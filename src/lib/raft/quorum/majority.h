@@ -36,17 +36,17 @@ Index majority_index(std::span<Index> acked);
 template <AckedIndex Acked>
 Index committed_index(const NodeSet& voters, const Acked& acked) {
   constexpr size_t kOnStack = 9;
-  if (voters.empty()) return kEveryIndex;
-  std::array<Index, kOnStack> few;
-  std::vector<Index> many;
-  std::span<Index> heard(few.data(), voters.size());
+  if (voters.empty()) return kMaxIndex;
+  std::array<Index, kOnStack> stack_buffer;
+  std::vector<Index> heap_buffer;
+  std::span<Index> indexes(stack_buffer.data(), voters.size());
   if (voters.size() > kOnStack) {
-    many.resize(voters.size());
-    heard = many;
+    heap_buffer.resize(voters.size());
+    indexes = heap_buffer;
   }
-  std::transform(voters.begin(), voters.end(), heard.begin(),
+  std::transform(voters.begin(), voters.end(), indexes.begin(),
                  [&](NodeId id) { return acked(id).value_or(0); });
-  return majority_index(heard);
+  return majority_index(indexes);
 }
 
 VoteResult vote_result(size_t voters, size_t granted, size_t rejected);
@@ -58,8 +58,8 @@ VoteResult vote_result(const NodeSet& voters, const Vote& vote) {
   size_t granted = 0;
   size_t rejected = 0;
   for (const NodeId id : voters) {
-    const std::optional<bool> answer = vote(id);
-    if (answer.has_value()) ++(*answer ? granted : rejected);
+    const std::optional<bool> cast_vote = vote(id);
+    if (cast_vote.has_value()) ++(*cast_vote ? granted : rejected);
   }
   return vote_result(voters.size(), granted, rejected);
 }

@@ -20,7 +20,7 @@ auto look_up(const Acked& acked) {
 
 // Reference implementation: an index is committed if more than half of the voters have it.
 Index committed_by_definition(const NodeSet& voters, const Acked& acked) {
-  if (voters.empty()) return kEveryIndex;
+  if (voters.empty()) return kMaxIndex;
   Index best = 0;
   for (const auto& [candidate, index] : acked) {
     const auto holders = std::count_if(voters.begin(), voters.end(), [&, at = index](NodeId id) {
@@ -32,7 +32,7 @@ Index committed_by_definition(const NodeSet& voters, const Acked& acked) {
   return best;
 }
 
-NodeSet some_voters(base::Random& random, size_t max) {
+NodeSet random_voters(base::Random& random, size_t max) {
   NodeSet voters;
   for (size_t n = random.below(max + 1); n > 0; --n) voters.insert(1 + random.below(max));
   return voters;
@@ -41,7 +41,7 @@ NodeSet some_voters(base::Random& random, size_t max) {
 TEST(Quorum, CommittedIndexMatchesReferenceImplementation) {
   base::SeededRandom random(7);
   for (int round = 0; round < 20'000; ++round) {
-    const JointVoters voters{some_voters(random, 12), some_voters(random, 12)};
+    const JointVoters voters{random_voters(random, 12), random_voters(random, 12)};
     Acked acked;
     for (const NodeId id : voters.all()) {
       if (random.below(4) != 0) acked[id] = 1 + random.below(20);
@@ -57,7 +57,7 @@ TEST(Quorum, CommittedIndexMatchesReferenceImplementation) {
 TEST(Quorum, VoteIsDecidedOnlyWhenMissingVotesCannotChangeResult) {
   base::SeededRandom random(8);
   for (int round = 0; round < 5'000; ++round) {
-    const JointVoters voters{some_voters(random, 5), some_voters(random, 5)};
+    const JointVoters voters{random_voters(random, 5), random_voters(random, 5)};
     Votes votes;
     for (const NodeId id : voters.all()) {
       if (random.below(2) != 0) votes[id] = random.below(2) != 0;

@@ -17,7 +17,8 @@ void Inflights::free_up_to(Index index) {
     bytes_ -= messages_.front().bytes;
     messages_.pop_front();
   }
-  BOOKSTORE_CHECK(!messages_.empty() || bytes_ == 0, bytes_, " bytes are counted but the window is empty");
+  BOOKSTORE_CHECK(!messages_.empty() || bytes_ == 0, bytes_,
+                  " bytes are counted but the window is empty");
 }
 
 void Inflights::clear() {

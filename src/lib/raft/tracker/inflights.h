@@ -36,7 +36,7 @@ class Inflights {
   size_t max_messages_;
   uint64_t max_bytes_;
   std::deque<InFlight> messages_;  // Invariant: `last` strictly ascending.
-  uint64_t bytes_ = 0;  // Invariant: the sum of the bytes in messages_.
+  uint64_t bytes_ = 0;             // Invariant: the sum of the bytes in messages_.
 };
 
 }  // namespace bookstore::raft

@@ -103,7 +103,7 @@ bool Progress::decrease(Index rejected, Index hint) {
   return true;
 }
 
-void Progress::lost_entries(Index hint) {
+void Progress::reset_for_repair(Index hint) {
   match_ = 0;
   enter(ProgressState::kProbe);
   next_ = hint + 1;

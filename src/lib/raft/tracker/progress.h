@@ -51,7 +51,7 @@ class Progress {
   // stale.
   bool decrease(Index rejected, Index hint);
   // Resets match() to 0 and probes from `hint`, because the follower's log was corrupt.
-  void lost_entries(Index hint);
+  void reset_for_repair(Index hint);
   void free_inflights(Index index) { inflights_.free_up_to(index); }
 
   bool paused() const { return state_ == ProgressState::kSnapshot || append_paused_; }

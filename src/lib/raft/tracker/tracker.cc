@@ -39,7 +39,7 @@ void Tracker::install(Configuration config, ProgressMap progress) {
 void Tracker::restart(NodeId self, Index last) {
   reset_votes();
   for (auto& [id, member] : progress_) {
-    member = fresh(id == self ? last : 0, last + 1, member.is_learner);
+    member = make_progress(id == self ? last : 0, last + 1, member.is_learner);
   }
 }
 

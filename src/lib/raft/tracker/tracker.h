@@ -25,7 +25,7 @@ class Tracker {
   ProgressMap& progress() { return progress_; }
   const ProgressMap& progress() const { return progress_; }
   // Returns a new Progress with this tracker's flow control limits.
-  Progress fresh(Index match, Index next, bool learner) const {
+  Progress make_progress(Index match, Index next, bool learner) const {
     return Progress(match, next, window_, learner);
   }
 
@@ -43,7 +43,9 @@ class Tracker {
   // Returns true if a quorum has been active since the last CheckQuorum round.
   bool quorum_active() const;
   // Returns true if the configuration has a single voter and is not joint.
-  bool singleton() const { return config_.voters.incoming.size() == 1 && !config_.voters.joint(); }
+  bool is_singleton() const {
+    return config_.voters.incoming.size() == 1 && !config_.voters.joint();
+  }
 
   void reset_votes() { votes_.clear(); }
   // Records a vote. Only the first response of each voter counts.

@@ -9,7 +9,7 @@
 namespace bookstore::orchestrator {
 
 // Parameters of an operator action, such as approving an order or overriding a breaker.
-struct Said {
+struct ActionRequest {
   std::string reason;
   std::string by = "operator";
   std::optional<int64_t> revision;  // Expected order revision, from If-Match.
@@ -17,6 +17,6 @@ struct Said {
 
 // Parses the optional JSON body and the If-Match header. If the body is invalid, sends an error
 // response and returns nullopt.
-std::optional<Said> read_said(http::Exchange& exchange);
+std::optional<ActionRequest> parse_action_request(http::Exchange& exchange);
 
 }  // namespace bookstore::orchestrator

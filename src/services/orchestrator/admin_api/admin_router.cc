@@ -18,8 +18,9 @@ void AdminRouter::add(std::string method, std::string pattern, http::Handler han
 
 void AdminRouter::add_blocking(std::string method, std::string pattern, http::Handler handler) {
   add(std::move(method), std::move(pattern),
-      [&shop = shop_, handler = std::move(handler)](std::shared_ptr<http::Exchange> exchange) {
-        on_database(shop, exchange, [handler, exchange] { handler(exchange); });
+      [&context = context_,
+       handler = std::move(handler)](std::shared_ptr<http::Exchange> exchange) {
+        run_on_database_thread(context, exchange, [handler, exchange] { handler(exchange); });
       });
 }
 
@@ -42,12 +43,12 @@ void AdminRouter::check_no_unauthenticated_routes() const {
 void AdminRouter::add_route(http::Route route, Authenticator authenticate, http::Handler handler,
                             std::vector<std::string> produces) {
   BOOKSTORE_CHECK(route.pattern.starts_with("/admin/"), route.pattern, " is not under /admin/");
-  if (shop_.admin_token == nullptr) return;
+  if (context_.admin_token == nullptr) return;
   router_.add(
       route.method, route.pattern,
-      [&shop = shop_, authenticate,
+      [&context = context_, authenticate,
        handler = std::move(handler)](std::shared_ptr<http::Exchange> exchange) {
-        if (authenticate(shop, *exchange)) handler(std::move(exchange));
+        if (authenticate(context, *exchange)) handler(std::move(exchange));
       },
       std::move(produces));
   routes_.push_back(std::move(route));

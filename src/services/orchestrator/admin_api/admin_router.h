@@ -19,7 +19,8 @@ namespace bookstore::orchestrator {
 class AdminRouter {
  public:
   // `router` must outlive this object, and `context` must outlive the router's server.
-  AdminRouter(http::Router& router, const Shop& shop) : router_(router), shop_(shop) {}
+  AdminRouter(http::Router& router, const RouteContext& context)
+      : router_(router), context_(context) {}
 
   // Registers a handler that runs on the HTTP thread and must not block. The parameters are those
   // of http::Router::add(). CHECK-fails unless `pattern` starts with "/admin/".
@@ -38,13 +39,13 @@ class AdminRouter {
   void check_no_unauthenticated_routes() const;
 
  private:
-  using Authenticator = bool (*)(const Shop&, http::Exchange&);
+  using Authenticator = bool (*)(const RouteContext&, http::Exchange&);
 
   void add_route(http::Route route, Authenticator authenticate, http::Handler handler,
                  std::vector<std::string> produces);
 
   http::Router& router_;
-  const Shop& shop_;
+  const RouteContext& context_;
   std::vector<http::Route> routes_;
 };
 

@@ -52,7 +52,7 @@ TEST_F(AdminRouterTest, AuthenticatedResponseHasNoStore) {
 }
 
 TEST_F(AdminRouterTest, BlockingHandlerRunsOnAnotherThread) {
-  AdminRouter(platform_.router, platform_.backends.shop)
+  AdminRouter(platform_.router, platform_.backends.context)
       .add_blocking(
           "GET", "/admin/v1/thing",
           [caller = std::this_thread::get_id()](std::shared_ptr<http::Exchange> exchange) {
@@ -63,13 +63,13 @@ TEST_F(AdminRouterTest, BlockingHandlerRunsOnAnotherThread) {
       serve(platform_.router, {.method = "GET",
                                .path = "/admin/v1/thing",
                                .headers = {{"Authorization", operator_bearer()}}});
-  EXPECT_EQ(exchange->answer().status, 204);
+  EXPECT_EQ(exchange->response().status, 204);
 }
 
 TEST_F(AdminRouterTest, AdminRouteOnPublicRouterFailsCheck) {
   ::testing::GTEST_FLAG(death_test_style) = "threadsafe";  // The platform runs threads.
   http::Router router;
-  AdminRouter admin(router, platform_.backends.shop);
+  AdminRouter admin(router, platform_.backends.context);
   admin.add("GET", "/admin/v1/thing", nullptr);
   admin.check_no_unauthenticated_routes();
   router.add("POST", "/admin/v1/thing", nullptr);

@@ -18,56 +18,59 @@ namespace bookstore::orchestrator {
 namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
+using resilience::ActivePolicy;
 using resilience::FailurePolicy;
-using resilience::PolicyInForce;
-using resilience::Work;
-using Mode = PolicyInForce::Mode;
+using resilience::TrafficClass;
+using Mode = ActivePolicy::Mode;
 
-constexpr std::chrono::milliseconds kAskLeaderAgain{50};
-constexpr base::DurationMs kHangsMs = 1'000;
+constexpr std::chrono::milliseconds kLeaderPollInterval{50};
+constexpr base::DurationMs kHealthTimeoutMs = 1'000;
 
-void show_policy(http::Exchange& exchange, int status, const PolicyInForce& policies) {
+void respond_with_policy(http::Exchange& exchange, int status, const ActivePolicy& policies) {
   exchange.respond(http::json_response(status, policy_json(policies)));
 }
 
 std::optional<FailurePolicy::Target> target_of(const http::Request& request,
-                                               const PolicyInForce& policies) {
+                                               const ActivePolicy& policies) {
   const std::string target = request.path_param("target");
-  const std::string work = request.path_param("traffic_class");
-  for (const auto policy = policies.now(); const auto& [known, call] : policy->calls) {
-    if (known.first == target && resilience::to_text(known.second) == work) return known;
+  const std::string traffic_class = request.path_param("traffic_class");
+  for (const auto policy = policies.current(); const auto& [known, call] : policy->calls) {
+    if (known.first == target && resilience::to_text(known.second) == traffic_class) return known;
   }
   return std::nullopt;
 }
 
-std::string breaker_choices(const PolicyInForce& policies) {
+std::string breaker_choices(const ActivePolicy& policies) {
   std::string text = "Valid breakers: ";
-  for (const auto policy = policies.now(); const auto& [target, call] : policy->calls)
+  for (const auto policy = policies.current(); const auto& [target, call] : policy->calls)
     text += target.first + "/" + std::string(resilience::to_text(target.second)) + ", ";
   return text + "each with mode forced_open, observing or automatic.";
 }
 
 // Returns true if the executor leader's last status shows `mode` in effect for `target`.
-bool leader_follows(const Shop& shop, const FailurePolicy::Target& target, Mode mode) {
+bool leader_has_applied(const RouteContext& context, const FailurePolicy::Target& target,
+                        Mode mode) {
   return std::ranges::any_of(
-      shop.executor.execution_breakers(), [&](const rpc::BreakerReport& one) {
-        if (one.peer != target.first) return false;
-        if (mode == Mode::kAutomatic) return !one.by_operator;
+      context.executor.execution_breakers(), [&](const rpc::BreakerReport& report) {
+        if (report.peer != target.first) return false;
+        if (mode == Mode::kAutomatic) return !report.by_operator;
         // A call in flight may still charge a card.
-        if (mode == Mode::kForcedOpen && one.under_way > 0) return false;
-        return one.by_operator && resilience::to_text(one.now.state) == resilience::to_text(mode);
+        if (mode == Mode::kForcedOpen && report.in_flight > 0) return false;
+        return report.by_operator &&
+               resilience::to_text(report.snapshot.state) == resilience::to_text(mode);
       });
 }
 
 // Returns true if a health check of any instance of `service` times out. A timed-out call stays in
 // the socket buffer of a hung process and runs when that process resumes. A crashed process has
 // lost the call, so it does not count.
-bool hangs(const Shop& shop, const std::string& service) {
-  for (const rpc::Client* client : shop.services) {
+bool is_hung(const RouteContext& context, const std::string& service) {
+  for (const rpc::Client* client : context.services) {
     if (client->peer() != service) continue;
     for (const rpc::Client::Peer& peer : client->peers()) {
-      rpc::HealthCheck check(service, peer.address, shop.clock);
-      if (absl::IsDeadlineExceeded(check.ask(shop.within(kHangsMs)))) return true;
+      rpc::HealthCheck check(service, peer.address, context.clock);
+      if (absl::IsDeadlineExceeded(check.check(context.deadline_after(kHealthTimeoutMs))))
+        return true;
     }
   }
   return false;
@@ -79,68 +82,71 @@ bool hangs(const Shop& shop, const std::string& service) {
 //
 // Returns false if that is not confirmed by `deadline`. The override stays in the database, where
 // the next leader reads it.
-bool comes_into_force(const Shop& shop, const FailurePolicy::Target& target, Mode mode,
-                      base::Deadline deadline) {
-  for (; !deadline.passed(shop.clock); std::this_thread::sleep_for(kAskLeaderAgain)) {
-    shop.executor.status({.deadline = deadline});
-    if (leader_follows(shop, target, mode))
-      return mode != Mode::kForcedOpen || !hangs(shop, target.first);
+bool wait_until_applied(const RouteContext& context, const FailurePolicy::Target& target, Mode mode,
+                        base::Deadline deadline) {
+  for (; !deadline.passed(context.clock); std::this_thread::sleep_for(kLeaderPollInterval)) {
+    context.executor.status({.deadline = deadline});
+    if (leader_has_applied(context, target, mode))
+      return mode != Mode::kForcedOpen || !is_hung(context, target.first);
   }
   return false;
 }
 
-void store_word(const Shop& shop, http::Exchange& exchange, const FailurePolicy::Target& target,
-                const orders::ForcedBreakers::Word& word) {
-  const absl::Status stored =
-      shop.forced_breakers.say(target, word, shop.within(Shop::kOperatorMs));
+void store_override(const RouteContext& context, http::Exchange& exchange,
+                    const FailurePolicy::Target& target,
+                    const orders::ForcedBreakers::Override& breaker_override) {
+  const absl::Status stored = context.forced_breakers.set(
+      target, breaker_override, context.deadline_after(RouteContext::kAdminTimeoutMs));
   telemetry::log(telemetry::Level::kWarning, "operator_action",
                  {{"action", "breaker"},
                   {"peer", target.first},
                   {"traffic_class", std::string(resilience::to_text(target.second))},
-                  {"mode", std::string(resilience::to_text(word.mode))},
-                  {"by", word.by},
-                  {"reason", word.reason},
+                  {"mode", std::string(resilience::to_text(breaker_override.mode))},
+                  {"by", breaker_override.by},
+                  {"reason", breaker_override.reason},
                   {"outcome", stored.ok() ? "done" : "unknown"}});
   if (!stored.ok())
-    return refuse(
+    return respond_error(
         exchange, "database_unavailable",
         "The override may not have been stored. Retry, or edit the failure policy file instead.");
-  const bool in_force = target.second != Work::kExecution ||
-                        comes_into_force(shop, target, word.mode, shop.within(Shop::kOperatorMs));
-  show_policy(exchange, in_force ? 200 : 202, *shop.policies);
+  const bool applied = target.second != TrafficClass::kExecution ||
+                       wait_until_applied(context, target, breaker_override.mode,
+                                          context.deadline_after(RouteContext::kAdminTimeoutMs));
+  respond_with_policy(exchange, applied ? 200 : 202, *context.policies);
 }
 
-void set_breaker(const Shop& shop, const ExchangePtr& exchange) {
+void set_breaker(const RouteContext& context, const ExchangePtr& exchange) {
   const http::Request& request = exchange->request();
-  const auto target = target_of(request, *shop.policies);
+  const auto target = target_of(request, *context.policies);
   const auto mode = resilience::mode_from_text(request.path_param("mode"));
   if (!target || !mode)
-    return refuse(*exchange, "no_such_breaker", breaker_choices(*shop.policies));
-  const auto said = read_said(*exchange);
-  if (!said) return;
-  store_word(shop, *exchange, *target, {*mode, said->by, said->reason});
+    return respond_error(*exchange, "no_such_breaker", breaker_choices(*context.policies));
+  const auto action_request = parse_action_request(*exchange);
+  if (!action_request) return;
+  store_override(context, *exchange, *target, {*mode, action_request->by, action_request->reason});
 }
 
 }  // namespace
 
-json::Object policy_json(const PolicyInForce& policies) {
+json::Object policy_json(const ActivePolicy& policies) {
   json::Array forced;
-  for (const auto& [target, mode] : policies.forced()) {
+  for (const auto& [target, mode] : policies.overrides()) {
     forced.push_back({{"target", target.first},
                       {"traffic_class", resilience::to_text(target.second)},
                       {"mode", resilience::to_text(mode)}});
   }
-  const std::string complaint = policies.complaint();
-  return {{"policy", resilience::to_json(*policies.now())},
+  const std::string file_error = policies.load_error();
+  return {{"policy", resilience::to_json(*policies.current())},
           {"forced", std::move(forced)},
-          {"file_error", complaint.empty() ? json::Value(nullptr) : json::Value(complaint)}};
+          {"file_error", file_error.empty() ? json::Value(nullptr) : json::Value(file_error)}};
 }
 
-void add_policy_routes(AdminRouter& router, const Shop& shop) {
-  router.add("GET", "/admin/v1/policy",
-             [&shop](const ExchangePtr& exchange) { show_policy(*exchange, 200, *shop.policies); });
+void add_breaker_routes(AdminRouter& router, const RouteContext& context) {
+  router.add("GET", "/admin/v1/policy", [&context](const ExchangePtr& exchange) {
+    respond_with_policy(*exchange, 200, *context.policies);
+  });
   router.add_blocking("POST", "/admin/v1/breakers/{target}/{traffic_class}/{mode}",
-                      [&shop](const ExchangePtr& exchange) { set_breaker(shop, exchange); });
+                      [&context](const ExchangePtr& exchange) { set_breaker(context, exchange); });
 }
 
 }  // namespace bookstore::orchestrator

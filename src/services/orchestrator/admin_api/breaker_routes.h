@@ -11,9 +11,9 @@ namespace bookstore::orchestrator {
 // - POST /admin/v1/breakers/{target}/{traffic_class}/{mode} stores a breaker override for all
 //   processes. The status is 202 instead of 200 if an override of execution traffic is stored but
 //   not yet confirmed by the executor leader.
-void add_policy_routes(AdminRouter& router, const Shop& shop);
+void add_breaker_routes(AdminRouter& router, const RouteContext& context);
 
 // Returns the response body of both routes (schema ActivePolicy in openapi.json).
-json::Object policy_json(const resilience::PolicyInForce& policies);
+json::Object policy_json(const resilience::ActivePolicy& policies);
 
 }  // namespace bookstore::orchestrator

@@ -12,33 +12,33 @@ namespace bookstore::orchestrator {
 
 // Counts this process's checkout responses and measures their latency, for the console's status
 // stream. Thread-safe.
-class AnswerMeter {
+class CheckoutStats {
  public:
-  explicit AnswerMeter(const base::Clock& clock) : clock_(clock), since_ms_(clock.steady_ms()) {}
+  explicit CheckoutStats(const base::Clock& clock) : clock_(clock), since_ms_(clock.steady_ms()) {}
 
   // Completion callback of a checkout.
-  using Done = std::function<void(checkout::Answer)>;
+  using Done = std::function<void(checkout::Response)>;
   // Starts timing a checkout. Returns a callback that records the response and then calls `done`.
   // The callback must not outlive this object.
-  Done counted(Done done);
+  Done wrap(Done done);
 
-  struct Count {
-    base::DurationMs over_ms = 0;  // Length of the measured interval.
-    uint64_t accepted = 0;  // Responses with status 202.
-    uint64_t refused = 0;  // Status 429 or 503; nothing was charged.
+  struct Snapshot {
+    base::DurationMs window_ms = 0;                     // Length of the measured interval.
+    uint64_t accepted = 0;                              // Responses with status 202.
+    uint64_t rejected = 0;                              // Status 429 or 503; nothing was charged.
     std::optional<base::DurationMs> median_ms, p99_ms;  // Latency of the 202s; empty if none.
   };
   // Returns the statistics since construction or the previous call, and resets them.
-  Count take();
+  Snapshot take_snapshot();
 
  private:
-  void count(int status, base::DurationMs ms);
+  void record(int status, base::DurationMs ms);
 
   const base::Clock& clock_;
   std::mutex mutex_;  // Guards the members below.
   base::SteadyMs since_ms_;
-  uint64_t accepted_ = 0, refused_ = 0;
-  std::vector<base::DurationMs> times_ms_;
+  uint64_t accepted_ = 0, rejected_ = 0;
+  std::vector<base::DurationMs> latencies_ms_;
 };
 
 }  // namespace bookstore::orchestrator

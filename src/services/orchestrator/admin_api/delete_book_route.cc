@@ -8,13 +8,14 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr base::DurationMs kRemoveMs = 5'000;  // An import may hold locks on the same rows.
+constexpr base::DurationMs kRemoveTimeoutMs = 5'000;  // An import may hold locks on the same rows.
 
-void take_off_sale(const Shop& shop, http::Exchange& exchange) {
+void delete_book(const RouteContext& context, http::Exchange& exchange) {
   const std::string book_id = exchange.request().path_param("id");
-  const auto removed = catalogue::remove_book(book_id, shop.pool, shop.within(kRemoveMs));
-  if (!removed.ok()) return refuse_read(exchange, removed.status());
-  if (!*removed) return refuse(exchange, "no_such_book");
+  const auto removed =
+      catalogue::remove_book(book_id, context.pool, context.deadline_after(kRemoveTimeoutMs));
+  if (!removed.ok()) return respond_database_error(exchange, removed.status());
+  if (!*removed) return respond_error(exchange, "no_such_book");
   telemetry::log(telemetry::Level::kInfo, "operator_action",
                  {{"action", "delete_book"}, {"book_id", book_id}});
   exchange.respond({.status = 204});
@@ -22,10 +23,11 @@ void take_off_sale(const Shop& shop, http::Exchange& exchange) {
 
 }  // namespace
 
-void add_off_sale_route(AdminRouter& router, const Shop& shop) {
-  router.add_blocking(
-      "DELETE", "/admin/v1/books/{id}",
-      [&shop](const std::shared_ptr<http::Exchange>& exchange) { take_off_sale(shop, *exchange); });
+void add_delete_book_route(AdminRouter& router, const RouteContext& context) {
+  router.add_blocking("DELETE", "/admin/v1/books/{id}",
+                      [&context](const std::shared_ptr<http::Exchange>& exchange) {
+                        delete_book(context, *exchange);
+                      });
 }
 
 }  // namespace bookstore::orchestrator

@@ -6,6 +6,6 @@
 namespace bookstore::orchestrator {
 
 // Registers DELETE /admin/v1/books/{id}, which removes a book from the catalogue.
-void add_off_sale_route(AdminRouter& router, const Shop& shop);
+void add_delete_book_route(AdminRouter& router, const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

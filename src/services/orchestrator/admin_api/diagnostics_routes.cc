@@ -17,10 +17,10 @@ using resilience::CircuitBreaker;
 
 constexpr base::DurationMs kHourMs = 3'600'000;
 // The last log lines of an order are written shortly after its final database update.
-constexpr base::DurationMs kAfterwardsMs = 2'000;
+constexpr base::DurationMs kLogGraceMs = 2'000;
 
 template <class Items, class ToJson>
-void answer_items(http::Exchange& exchange, const Items& items, const ToJson& to_json) {
+void respond_with_items(http::Exchange& exchange, const Items& items, const ToJson& to_json) {
   json::Array array;
   for (const auto& item : items) array.push_back(to_json(item));
   exchange.respond(http::json_response(200, json::Object{{"items", std::move(array)}}));
@@ -35,63 +35,67 @@ json::Object change_json(const rpc::BreakerReport::Change& change) {
           {"last_error", change.last_error}};
 }
 
-json::Value said_json(const orders::ForcedBreakers::Words& words,
-                      const resilience::PolicyInForce::Target& target) {
-  const auto found = words.find(target);
-  if (found == words.end()) return nullptr;
+json::Value override_json(const orders::ForcedBreakers::OverrideMap& overrides,
+                          const resilience::ActivePolicy::Target& target) {
+  const auto found = overrides.find(target);
+  if (found == overrides.end()) return nullptr;
   const auto& [mode, by, reason] = found->second;
   return json::Object{{"mode", resilience::to_text(mode)}, {"by", by}, {"reason", reason}};
 }
 
 // Registers GET /admin/v1/orders/{id}/`suffix`. `handler` runs on a database thread, and only if
 // the order exists.
-void of_order(AdminRouter& router, const Shop& shop, const std::string& what,
-              std::function<void(const ExchangePtr&, const orders::Order&)> answer) {
-  router.add_blocking(
-      "GET", "/admin/v1/orders/{id}/" + what,
-      [&shop, answer = std::move(answer)](const ExchangePtr& exchange) {
-        const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
-        if (!order_id) return refuse(*exchange, "no_such_order");
-        const auto order = shop.orders.read(*order_id, shop.within(Shop::kOperatorMs));
-        if (absl::IsNotFound(order.status())) return refuse(*exchange, "no_such_order");
-        if (!order.ok()) return refuse_read(*exchange, order.status());
-        answer(exchange, *order);
-      });
+void add_order_detail_route(AdminRouter& router, const RouteContext& context,
+                            const std::string& suffix,
+                            std::function<void(const ExchangePtr&, const orders::Order&)> handler) {
+  router.add_blocking("GET", "/admin/v1/orders/{id}/" + suffix,
+                      [&context, handler = std::move(handler)](const ExchangePtr& exchange) {
+                        const auto order_id =
+                            base::parse_order_id(exchange->request().path_param("id"));
+                        if (!order_id) return respond_error(*exchange, "no_such_order");
+                        const auto order = context.orders.read(
+                            *order_id, context.deadline_after(RouteContext::kAdminTimeoutMs));
+                        if (absl::IsNotFound(order.status()))
+                          return respond_error(*exchange, "no_such_order");
+                        if (!order.ok()) return respond_database_error(*exchange, order.status());
+                        handler(exchange, *order);
+                      });
 }
 
 }  // namespace
 
 json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,
-                          const orders::ForcedBreakers::Words& words) {
-  const CircuitBreaker::View& now = breaker.now;
+                          const orders::ForcedBreakers::OverrideMap& overrides) {
+  const CircuitBreaker::Snapshot& now = breaker.snapshot;
   json::Array changes;
   for (const auto& change : breaker.changes) {
     if (change.at_ms >= since_ms) changes.push_back(change_json(change));
   }
   return {{"target", breaker.peer},
-          {"traffic_class", resilience::to_text(breaker.work)},
+          {"traffic_class", resilience::to_text(breaker.traffic_class)},
           {"name", breaker.name},
           {"address", breaker.address},
           {"state", resilience::to_text(now.state)},
           {"by_operator", breaker.by_operator},
-          {"override", said_json(words, {breaker.peer, breaker.work})},
+          {"override", override_json(overrides, {breaker.peer, breaker.traffic_class})},
           {"since", breaker.since_ms == 0 ? json::Value(nullptr)
                                           : json::Value(base::format_rfc3339(breaker.since_ms))},
           {"calls", now.calls},
           {"failures", now.failures},
           {"slow", now.slow},
-          {"rejected", now.refused},
-          {"in_flight", breaker.under_way},
-          {"probe_in_ms", now.state == CircuitBreaker::State::kOpen ? json::Value(now.trial_in_ms)
+          {"rejected", now.rejected},
+          {"in_flight", breaker.in_flight},
+          {"probe_in_ms", now.state == CircuitBreaker::State::kOpen ? json::Value(now.probe_in_ms)
                                                                     : json::Value(nullptr)},
           {"changes", std::move(changes)}};
 }
 
-json::Object leader_json(const LeaderLog::Change& change) {
+json::Object leader_json(const LeaderHistory::Change& change) {
   return {{"at", base::format_rfc3339(change.at_ms)},
           {"leader", change.leader},
           {"term", change.term},
-          {"previous_leader", change.after == 0 ? json::Value(nullptr) : json::Value(change.after)},
+          {"previous_leader", change.previous_leader == 0 ? json::Value(nullptr)
+                                                          : json::Value(change.previous_leader)},
           {"leaderless_ms", change.leaderless_ms}};
 }
 
@@ -104,47 +108,51 @@ json::Object log_line_json(const LogLine& line) {
 }
 
 json::Object attempt_json(const orders::AbandonedAttempt& attempt) {
-  json::Object told =
+  json::Object timeline =
       timeline_json({}, {.checked_attempt = attempt.attempt, .timeline = attempt.timeline});
   return {{"attempt", attempt.attempt},
-          {"events", std::move(told.at("events"))},
-          {"missing", std::move(told.at("missing"))}};
+          {"events", std::move(timeline.at("events"))},
+          {"missing", std::move(timeline.at("missing"))}};
 }
 
-void add_console_routes(AdminRouter& router, const Shop& shop) {
-  router.add("GET", "/admin/v1/breakers", [&shop](const ExchangePtr& exchange) {
-    auto breakers = shop.executor.breakers();
-    for (const rpc::Client* service : shop.services) {
-      const auto its = service->breakers();
-      breakers.insert(breakers.end(), its.begin(), its.end());
+void add_diagnostics_routes(AdminRouter& router, const RouteContext& context) {
+  router.add("GET", "/admin/v1/breakers", [&context](const ExchangePtr& exchange) {
+    auto breakers = context.executor.breakers();
+    for (const rpc::Client* service : context.services) {
+      const auto service_breakers = service->breakers();
+      breakers.insert(breakers.end(), service_breakers.begin(), service_breakers.end());
     }
-    const auto executors = shop.executor.execution_breakers();
+    const auto executors = context.executor.execution_breakers();
     breakers.insert(breakers.end(), executors.begin(), executors.end());
-    const base::WallMs since_ms = shop.clock.wall_ms() - kHourMs;
-    const auto words = shop.forced_breakers.words();
-    answer_items(*exchange, breakers, [&](const rpc::BreakerReport& breaker) {
-      return breaker_json(breaker, since_ms, words);
+    const base::WallMs since_ms = context.clock.wall_ms() - kHourMs;
+    const auto overrides = context.forced_breakers.overrides();
+    respond_with_items(*exchange, breakers, [&](const rpc::BreakerReport& breaker) {
+      return breaker_json(breaker, since_ms, overrides);
     });
   });
-  router.add("GET", "/admin/v1/leaders", [&shop](const ExchangePtr& exchange) {
-    answer_items(*exchange, shop.leaders.last_hour(), leader_json);
+  router.add("GET", "/admin/v1/leaders", [&context](const ExchangePtr& exchange) {
+    respond_with_items(*exchange, context.leaders.last_hour(), leader_json);
   });
-  of_order(
-      router, shop, "attempts", [&shop](const ExchangePtr& exchange, const orders::Order& order) {
-        const auto attempts =
-            orders::read_abandoned_attempts(shop.pool, order.id, shop.within(Shop::kOperatorMs));
-        if (!attempts.ok()) return refuse_read(*exchange, attempts.status());
-        answer_items(*exchange, *attempts, attempt_json);
+  add_order_detail_route(router, context, "attempts",
+                         [&context](const ExchangePtr& exchange, const orders::Order& order) {
+                           const auto attempts = orders::read_abandoned_attempts(
+                               context.pool, order.id,
+                               context.deadline_after(RouteContext::kAdminTimeoutMs));
+                           if (!attempts.ok())
+                             return respond_database_error(*exchange, attempts.status());
+                           respond_with_items(*exchange, *attempts, attempt_json);
+                         });
+  add_order_detail_route(
+      router, context, "log", [&context](const ExchangePtr& exchange, const orders::Order& order) {
+        const base::WallMs until_ms = orders::terminal(order.state)
+                                          ? order.updated_at_ms + kLogGraceMs
+                                          : context.clock.wall_ms();
+        respond_with_items(*exchange,
+                           context.logs.empty() ? std::vector<LogLine>()
+                                                : read_order_log(context.logs, order.id,
+                                                                 order.created_at_ms, until_ms),
+                           log_line_json);
       });
-  of_order(router, shop, "log", [&shop](const ExchangePtr& exchange, const orders::Order& order) {
-    const base::WallMs until_ms =
-        orders::terminal(order.state) ? order.updated_at_ms + kAfterwardsMs : shop.clock.wall_ms();
-    answer_items(*exchange,
-                 shop.logs.empty()
-                     ? std::vector<LogLine>()
-                     : read_order_log(shop.logs, order.id, order.created_at_ms, until_ms),
-                 log_line_json);
-  });
 }
 
 }  // namespace bookstore::orchestrator

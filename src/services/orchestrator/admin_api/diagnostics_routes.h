@@ -12,13 +12,13 @@ namespace bookstore::orchestrator {
 
 // Registers the diagnostic routes of the operator console: GET /admin/v1/breakers,
 // /admin/v1/leaders, /admin/v1/orders/{id}/attempts and /admin/v1/orders/{id}/log.
-void add_console_routes(AdminRouter& router, const Shop& shop);
+void add_diagnostics_routes(AdminRouter& router, const RouteContext& context);
 
 // Serialize the list items of those routes; exposed for tests. breaker_json() includes the state
 // changes at or after `since_ms`.
 json::Object breaker_json(const rpc::BreakerReport& breaker, base::WallMs since_ms,
-                          const orders::ForcedBreakers::Words& words);
-json::Object leader_json(const LeaderLog::Change& change);
+                          const orders::ForcedBreakers::OverrideMap& overrides);
+json::Object leader_json(const LeaderHistory::Change& change);
 json::Object log_line_json(const LogLine& line);
 json::Object attempt_json(const orders::AbandonedAttempt& attempt);
 

@@ -16,49 +16,53 @@ namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 
-constexpr char kPlayPath[] = "/admin/v1/play";
-constexpr char kNotForBreaking[] =
+constexpr char kFaultPath[] = "/admin/v1/play";
+constexpr char kDisabledMessage[] =
     "Fault injection is disabled on this platform. Start a separate one that has it enabled: "
     "./bookstore up --play --state play --http 8090";
-constexpr base::DurationMs kAnswerMs = 3'000;
+constexpr base::DurationMs kForwardTimeoutMs = 3'000;
 
 // Forwards requests to the supervisor's fault injection server. It has its own threads, because an
 // injected fault that freezes the database can block all database threads.
-class Supervisor {
+class SupervisorClient {
  public:
-  Supervisor(const std::string& door, const base::Clock& clock)
-      : secret_(door.substr(0, door.find('@'))), clock_(clock) {
-    const std::string port = door.substr(door.rfind(':') + 1);
+  SupervisorClient(const std::string& endpoint, const base::Clock& clock)
+      : secret_(endpoint.substr(0, endpoint.find('@'))), clock_(clock) {
+    const std::string port = endpoint.substr(endpoint.rfind(':') + 1);
     std::from_chars(port.data(), port.data() + port.size(), port_);
   }
 
-  void ask(const ExchangePtr& exchange, const std::string& body) {
-    const bool taken = threads_.try_submit([this, exchange, body] {
+  void forward(const ExchangePtr& exchange, const std::string& body) {
+    const bool submitted = threads_.try_submit([this, exchange, body] {
       http::Client client("127.0.0.1", port_, clock_);
-      const auto answer = client.request(
+      const auto response = client.request(
           exchange->request().method, "/play",
           {{"Authorization", "Bearer " + secret_}, {"Content-Type", "application/json"}}, body,
-          base::Deadline::after(clock_, kAnswerMs));
-      if (!answer.ok()) {
-        return refuse(*exchange, "outcome_unknown", "The supervisor did not respond. Check the current state before retrying.");
+          base::Deadline::after(clock_, kForwardTimeoutMs));
+      if (!response.ok()) {
+        return respond_error(
+            *exchange, "outcome_unknown",
+            "The supervisor did not respond. Check the current state before retrying.");
       }
-      pass_on(*exchange, *answer);
+      relay_response(*exchange, *response);
     });
-    if (!taken) refuse(*exchange, "overloaded");
+    if (!submitted) respond_error(*exchange, "overloaded");
   }
 
  private:
-  static void pass_on(http::Exchange& exchange, const http::Response& answer) {
-    if (answer.status == 200) {
-      return exchange.respond(
-          {.status = 200, .headers = {{"Content-Type", "application/json"}}, .body = answer.body});
+  static void relay_response(http::Exchange& exchange, const http::Response& response) {
+    if (response.status == 200) {
+      return exchange.respond({.status = 200,
+                               .headers = {{"Content-Type", "application/json"}},
+                               .body = response.body});
     }
-    const auto problem = json::parse(answer.body);
+    const auto problem = json::parse(response.body);
     const json::Value* detail = problem.ok() && problem->is_object()
                                     ? problem->get_object().if_contains("detail")
                                     : nullptr;
-    refuse(exchange, answer.status == 422 ? "validation_failed" : "action_refused",
-           detail != nullptr && detail->is_string() ? std::string(detail->get_string()) : "");
+    respond_error(
+        exchange, response.status == 422 ? "validation_failed" : "action_refused",
+        detail != nullptr && detail->is_string() ? std::string(detail->get_string()) : "");
   }
 
   const std::string secret_;
@@ -69,24 +73,25 @@ class Supervisor {
 
 }  // namespace
 
-void add_play_route(AdminRouter& router, const Shop& shop) {
-  const auto supervisor =
-      shop.play.empty() ? nullptr : std::make_shared<Supervisor>(shop.play, shop.clock);
-  router.add("GET", kPlayPath, [supervisor](const ExchangePtr& exchange) {
-    if (!supervisor) return refuse(*exchange, "not_for_breaking", kNotForBreaking);
-    supervisor->ask(exchange, "");
+void add_fault_route(AdminRouter& router, const RouteContext& context) {
+  const auto supervisor = context.fault_server.empty() ? nullptr
+                                                       : std::make_shared<SupervisorClient>(
+                                                             context.fault_server, context.clock);
+  router.add("GET", kFaultPath, [supervisor](const ExchangePtr& exchange) {
+    if (!supervisor) return respond_error(*exchange, "not_for_breaking", kDisabledMessage);
+    supervisor->forward(exchange, "");
   });
-  router.add("POST", kPlayPath, [supervisor](const ExchangePtr& exchange) {
-    if (!supervisor) return refuse(*exchange, "not_for_breaking", kNotForBreaking);
+  router.add("POST", kFaultPath, [supervisor](const ExchangePtr& exchange) {
+    if (!supervisor) return respond_error(*exchange, "not_for_breaking", kDisabledMessage);
     if (!is_json_body(exchange->request())) {
-      return refuse(*exchange, "unsupported_media_type");
+      return respond_error(*exchange, "unsupported_media_type");
     }
     const std::string body = exchange->take_body();
     const auto parsed = json::parse(body);
-    if (!parsed.ok()) return refuse(*exchange, "malformed_json");
+    if (!parsed.ok()) return respond_error(*exchange, "malformed_json");
     telemetry::log(telemetry::Level::kInfo, "operator_action",
                    {{"action", "inject_fault"}, {"request", json::write(*parsed)}});
-    supervisor->ask(exchange, body);
+    supervisor->forward(exchange, body);
   });
 }
 

@@ -9,6 +9,6 @@ namespace bookstore::orchestrator {
 // --play`. The supervisor owns the processes, so requests are forwarded to it at
 // `context.fault_server` ("SECRET@127.0.0.1:PORT"). If that is empty, both routes return 403
 // `not_for_breaking`.
-void add_play_route(AdminRouter& router, const Shop& shop);
+void add_fault_route(AdminRouter& router, const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

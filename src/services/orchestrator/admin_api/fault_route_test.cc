@@ -18,33 +18,33 @@ class FaultRouteTest : public ::testing::Test {
   FaultRouteTest() {
     for (const char* method : {"GET", "POST"}) {
       supervisor_.add(method, "/play", [this](const std::shared_ptr<http::Exchange>& exchange) {
-        asked_ = exchange->request().method + " " + exchange->request().body;
+        last_request_ = exchange->request().method + " " + exchange->request().body;
         secret_ = exchange->request().header("Authorization");
-        exchange->respond(answer_);
+        exchange->respond(response_);
       });
     }
-    door_ = "s3cret@127.0.0.1:" + std::to_string(*server_.start());
+    endpoint_ = "s3cret@127.0.0.1:" + std::to_string(*server_.start());
   }
-  http::Response send(const std::string& method, const std::string& door,
+  http::Response send(const std::string& method, const std::string& endpoint,
                       const std::string& body = "", bool by_cookie = false) {
-    Platform platform(kNoDatabase, clock_, Platform::Operators::kWelcome, door);
-    const AdminToken& token = *platform.backends.shop.admin_token;
+    Platform platform(kNoDatabase, clock_, Platform::AdminRoutes::kEnabled, endpoint);
+    const AdminToken& token = *platform.backends.context.admin_token;
     http::Request request{.method = method, .path = "/admin/v1/play"};
     if (by_cookie) {
       request.headers.set("Cookie",
-                          token.cookie_name() + "=" + token.begin_session(clock_.wall_ms()));
+                          token.cookie_name() + "=" + token.create_session(clock_.wall_ms()));
     } else {
       request.headers.set("Authorization", operator_bearer());
     }
     request.headers.set("Content-Type", "application/json");
     request.body = body;
-    return serve(platform.router, std::move(request))->answer();
+    return serve(platform.router, std::move(request))->response();
   }
 
   const base::SystemClock clock_;
   base::SystemRandom random_;
-  std::string asked_, secret_, door_;
-  http::Response answer_ = http::json_response(200, json::Object{{"processes", json::Array()}});
+  std::string last_request_, secret_, endpoint_;
+  http::Response response_ = http::json_response(200, json::Object{{"processes", json::Array()}});
   http::Router supervisor_;
   http::Server server_{{.listen = "127.0.0.1:0"}, supervisor_, clock_, random_};
 };
@@ -53,34 +53,34 @@ constexpr char kKill[] = R"({"action":"kill","process":"payment"})";
 
 TEST_F(FaultRouteTest, Returns403WhenFaultInjectionIsDisabled) {
   for (const char* method : {"GET", "POST"}) {
-    const auto refused = send(method, "", kKill);
-    EXPECT_EQ(refused.status, 403);
-    EXPECT_THAT(refused.body, HasSubstr("not_for_breaking"));
-    EXPECT_THAT(refused.body, HasSubstr("./bookstore up --play"));
+    const auto rejected = send(method, "", kKill);
+    EXPECT_EQ(rejected.status, 403);
+    EXPECT_THAT(rejected.body, HasSubstr("not_for_breaking"));
+    EXPECT_THAT(rejected.body, HasSubstr("./bookstore up --play"));
   }
 }
 
 TEST_F(FaultRouteTest, ForwardsRequestAndSupervisorResponse) {
-  EXPECT_EQ(send("POST", door_, kKill).status, 200);
-  EXPECT_EQ(asked_, std::string("POST ") + kKill);
+  EXPECT_EQ(send("POST", endpoint_, kKill).status, 200);
+  EXPECT_EQ(last_request_, std::string("POST ") + kKill);
   EXPECT_EQ(secret_, "Bearer s3cret");
-  EXPECT_EQ(send("GET", door_).body, answer_.body);
-  answer_ = http::json_response(409, json::Object{{"detail", "payment is not running."}});
-  const auto refused = send("POST", door_, kKill);
-  EXPECT_EQ(refused.status, 409);
-  EXPECT_THAT(refused.body, HasSubstr("payment is not running."));
+  EXPECT_EQ(send("GET", endpoint_).body, response_.body);
+  response_ = http::json_response(409, json::Object{{"detail", "payment is not running."}});
+  const auto rejected = send("POST", endpoint_, kKill);
+  EXPECT_EQ(rejected.status, 409);
+  EXPECT_THAT(rejected.body, HasSubstr("payment is not running."));
 }
 
 TEST_F(FaultRouteTest, RejectsCookieWithoutConsoleHeader) {
-  const auto refused = send("POST", door_, kKill, true);
-  EXPECT_EQ(refused.status, 403);
-  EXPECT_THAT(refused.body, HasSubstr("console_header_missing"));
-  EXPECT_EQ(asked_, "");
+  const auto rejected = send("POST", endpoint_, kKill, true);
+  EXPECT_EQ(rejected.status, 403);
+  EXPECT_THAT(rejected.body, HasSubstr("console_header_missing"));
+  EXPECT_EQ(last_request_, "");
 }
 
 TEST_F(FaultRouteTest, UnreachableSupervisorReturns503) {
   server_.shutdown(base::Deadline::after(clock_, 0));
-  EXPECT_EQ(send("GET", door_).status, 503);
+  EXPECT_EQ(send("GET", endpoint_).status, 503);
 }
 
 }  // namespace

@@ -25,19 +25,19 @@ constexpr size_t kListedMax = 200;  // Maximum entries per list. The counts are 
 
 // Allows one import at a time. Concurrent imports would block on each other's rows and occupy the
 // database threads that shoppers need.
-class Turn {
+class ImportLock {
  public:
-  static std::shared_ptr<Turn> take(const std::shared_ptr<std::atomic<bool>>& taken) {
+  static std::shared_ptr<ImportLock> try_acquire(const std::shared_ptr<std::atomic<bool>>& taken) {
     if (taken->exchange(true)) return nullptr;
-    return std::make_shared<Turn>(taken);
+    return std::make_shared<ImportLock>(taken);
   }
-  explicit Turn(std::shared_ptr<std::atomic<bool>> taken) : taken_(std::move(taken)) {}
-  ~Turn() { end(); }
-  void end() {
+  explicit ImportLock(std::shared_ptr<std::atomic<bool>> taken) : taken_(std::move(taken)) {}
+  ~ImportLock() { release(); }
+  void release() {
     if (std::exchange(held_, false)) *taken_ = false;
   }
-  Turn(const Turn&) = delete;
-  Turn& operator=(const Turn&) = delete;
+  ImportLock(const ImportLock&) = delete;
+  ImportLock& operator=(const ImportLock&) = delete;
 
  private:
   const std::shared_ptr<std::atomic<bool>> taken_;
@@ -45,7 +45,7 @@ class Turn {
 };
 
 template <class Item, class ToJson>
-json::Array first_of(const std::vector<Item>& items, ToJson to_json) {
+json::Array truncated_json(const std::vector<Item>& items, ToJson to_json) {
   json::Array array;
   for (size_t i = 0; i < std::min(items.size(), kListedMax); ++i)
     array.push_back(to_json(items[i]));
@@ -53,7 +53,7 @@ json::Array first_of(const std::vector<Item>& items, ToJson to_json) {
 }
 
 json::Object report_json(const catalogue::ImportReport& report, bool dry_run,
-                         const std::string& remark) {
+                         const std::string& warning) {
   const auto text = [](const std::string& each) { return json::Value(each); };
   return {
       {"dry_run", dry_run},
@@ -62,68 +62,70 @@ json::Object report_json(const catalogue::ImportReport& report, bool dry_run,
       {"unchanged", report.unchanged},
       {"refused", report.bad.size()},
       {"recounted", report.recounts.size()},
-      {"counted_since", report.counted_since},
-      {"count_unchanged", report.as_before},
+      {"counted_since", report.outdated_counts},
+      {"count_unchanged", report.repeated_counts},
       {"covers", report.covers},
       {"problems",
-       first_of(
+       truncated_json(
            report.bad,
            [](const catalogue::BadLine& bad) -> json::Value {
              return json::Object{{"line", bad.line}, {"reason", bad.reason}, {"book", bad.book}};
            })},
-      {"changes", first_of(report.changes, text)},
-      {"recounts", first_of(report.recounts,
-                            [](const catalogue::Recount& book) -> json::Value {
-                              return json::Object{{"book_id", book.book_id},
-                                                  {"free_before", book.free_before},
-                                                  {"free_after", book.free_after}};
-                            })},
-      {"ignored_columns", first_of(report.ignored, text)},
-      {"warning", remark}};
+      {"changes", truncated_json(report.changes, text)},
+      {"recounts", truncated_json(report.recounts,
+                                  [](const catalogue::Recount& book) -> json::Value {
+                                    return json::Object{{"book_id", book.book_id},
+                                                        {"free_before", book.free_before},
+                                                        {"free_after", book.free_after}};
+                                  })},
+      {"ignored_columns", truncated_json(report.ignored, text)},
+      {"warning", warning}};
 }
 
 // Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
-std::optional<catalogue::ImportRule> read_rule(const Shop& shop, http::Exchange& exchange) {
-  catalogue::ImportRule rule;
+std::optional<catalogue::ImportOptions> read_rule(const RouteContext& context,
+                                                  http::Exchange& exchange) {
+  catalogue::ImportOptions rule;
   std::vector<http::ProblemError> errors;
   for (const auto& [name, value] : exchange.request().query) {
     if (name == "dry_run" && (value == "true" || value == "false")) {
-      rule.check = value == "true";
+      rule.dry_run = value == "true";
     } else if (name == "recount" && (value == "true" || value == "false")) {
       rule.recount = value == "true";
     } else if (name == "counted_at_ms") {
-      rule.counted_at_ms = parse_number(value, 1, shop.clock.wall_ms());
+      rule.counted_at_ms = parse_number(value, 1, context.clock.wall_ms());
       if (!rule.counted_at_ms)
         errors.push_back({"query:" + name, "invalid", "Must be a past time in Unix milliseconds."});
     } else if (name == "currency") {
       const auto currency = catalogue::read_currency(value);
-      if (!currency) errors.push_back({"query:" + name, "invalid", "Must be a currency code such as EUR."});
+      if (!currency)
+        errors.push_back({"query:" + name, "invalid", "Must be a currency code such as EUR."});
       rule.currency = currency.value_or("");
     } else {
-      errors.push_back(
-          {"query", "unknown", "Valid parameters are dry_run, recount, counted_at_ms and currency."});
+      errors.push_back({"query", "unknown",
+                        "Valid parameters are dry_run, recount, counted_at_ms and currency."});
     }
   }
   if (errors.empty()) return rule;
-  refuse(exchange, "invalid_parameter", "", std::move(errors));
+  respond_error(exchange, "invalid_parameter", "", std::move(errors));
   return std::nullopt;
 }
 
-void import(const Shop& shop, const ExchangePtr& exchange, const catalogue::ImportRule& rule,
-            Turn& turn) {
+void import(const RouteContext& context, const ExchangePtr& exchange,
+            const catalogue::ImportOptions& rule, ImportLock& import_lock) {
   const catalogue::DecodedText decoded = catalogue::decode_text(exchange->take_body());
   const auto report =
       decoded.error.empty()
           ? catalogue::import_csv(
-                decoded.text, shop.pool, shop.clock, [](const base::Progress&) {}, rule)
+                decoded.text, context.pool, context.clock, [](const base::Progress&) {}, rule)
           : absl::StatusOr<catalogue::ImportReport>(absl::InvalidArgumentError(decoded.error));
   // Release first: the client may start the next import as soon as it has the response.
-  turn.end();
+  import_lock.release();
   if (absl::IsInvalidArgument(report.status())) {
-    return refuse(*exchange, "validation_failed", base::str(report.status().message()));
+    return respond_error(*exchange, "validation_failed", base::str(report.status().message()));
   }
-  if (!report.ok()) return refuse_read(*exchange, report.status());
-  if (!rule.check) {
+  if (!report.ok()) return respond_database_error(*exchange, report.status());
+  if (!rule.dry_run) {
     telemetry::log(telemetry::Level::kInfo, "operator_action",
                    {{"action", "import"},
                     {"inserted", std::to_string(report->inserted)},
@@ -131,30 +133,33 @@ void import(const Shop& shop, const ExchangePtr& exchange, const catalogue::Impo
                     {"recounted", std::to_string(report->recounts.size())},
                     {"rejected", std::to_string(report->bad.size())}});
   }
-  exchange->respond(http::json_response(200, report_json(*report, rule.check, decoded.remark)));
+  exchange->respond(http::json_response(200, report_json(*report, rule.dry_run, decoded.warning)));
 }
 
 }  // namespace
 
-void add_import_route(AdminRouter& router, const Shop& shop) {
+void add_import_route(AdminRouter& router, const RouteContext& context) {
   router.add(
       "POST", kPath,
-      [&shop, taken = std::make_shared<std::atomic<bool>>(false)](const ExchangePtr& exchange) {
-        const auto rule = read_rule(shop, *exchange);
+      [&context, taken = std::make_shared<std::atomic<bool>>(false)](const ExchangePtr& exchange) {
+        const auto rule = read_rule(context, *exchange);
         if (!rule) return;
-        auto turn = Turn::take(taken);
-        if (turn == nullptr) {
-          return refuse(*exchange, "overloaded", "Another import is in progress. Retry later.");
+        auto import_lock = ImportLock::try_acquire(taken);
+        if (import_lock == nullptr) {
+          return respond_error(*exchange, "overloaded",
+                               "Another import is in progress. Retry later.");
         }
-        on_database(shop, exchange, [&shop, exchange, rule = *rule, turn = std::move(turn)] {
-          import(shop, exchange, rule, *turn);
-        });
+        run_on_database_thread(
+            context, exchange,
+            [&context, exchange, rule = *rule, import_lock = std::move(import_lock)] {
+              import(context, exchange, rule, *import_lock);
+            });
       });
 }
 
-http::BodyRule import_body_rule(const Shop& shop) {
-  return [&shop](const http::Request& request) -> size_t {
-    return request.path == kPath && is_operator(shop, request) ? kImportBytesMax : 0;
+http::BodyLimitOverride import_body_rule(const RouteContext& context) {
+  return [&context](const http::Request& request) -> size_t {
+    return request.path == kPath && is_operator(context, request) ? kImportBytesMax : 0;
   };
 }
 

@@ -8,12 +8,12 @@ namespace bookstore::orchestrator {
 
 // Registers POST /admin/v1/catalogue/import, which imports a CSV file like `./bookstore import`.
 // With dry_run=true it returns the report without changing the catalogue.
-void add_import_route(AdminRouter& router, const Shop& shop);
+void add_import_route(AdminRouter& router, const RouteContext& context);
 
 // Maximum size of an imported file, in bytes.
 inline constexpr size_t kImportBytesMax = 4 << 20;
 // Returns a rule for the HTTP server that raises the body limit to kImportBytesMax for imports by
 // an authenticated operator. The rule refers to `context`.
-http::BodyRule import_body_rule(const Shop& shop);
+http::BodyLimitOverride import_body_rule(const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

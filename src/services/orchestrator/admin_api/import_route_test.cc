@@ -12,14 +12,14 @@ using ::testing::HasSubstr;
 
 constexpr char kPath[] = "/admin/v1/catalogue/import";
 // Starts with a byte order mark, as spreadsheet exports do. The last line has an invalid price.
-constexpr char kTable[] =
+constexpr char kCsv[] =
     "\xef\xbb\xbfid,title,price,stock\ndune,Dune,15.99,12\nemma,Emma,8.50,3\nnot,Priced,x,1\n";
 
 class ImportRoute : public ApiTest {
  protected:
-  http::Response import(const std::string& table, const std::string& query = "") {
+  http::Response import(const std::string& csv, const std::string& query = "") {
     return send("POST", kPath + query,
-                {{"Authorization", operator_bearer()}, {"Content-Type", "text/csv"}}, table);
+                {{"Authorization", operator_bearer()}, {"Content-Type", "text/csv"}}, csv);
   }
   static int64_t price_of_dune() {
     return sql("SELECT price_minor FROM catalogue.book WHERE book_id = 'dune'")[0].int64(
@@ -29,37 +29,37 @@ class ImportRoute : public ApiTest {
 
 TEST_F(ImportRoute, DryRunReportsChangesWithoutApplyingThem) {
   const std::string query = "?counted_at_ms=" + std::to_string(clock_.wall_ms()) + "&currency=eur";
-  const auto checked = import(kTable, query + "&dry_run=true");
+  const auto checked = import(kCsv, query + "&dry_run=true");
   ASSERT_EQ(checked.status, 200) << checked.body;
-  const json::Value told = *json::parse(checked.body);
-  EXPECT_EQ(told.at("dry_run"), true);
-  EXPECT_EQ(told.at("inserted"), 1);
-  EXPECT_EQ(told.at("changed"), 1);
-  EXPECT_EQ(told.at("refused"), 1);
-  EXPECT_EQ(told.at("problems").at(0).at("line"), 4);
-  EXPECT_EQ(told.at("problems").at(0).at("book"), "Priced");
+  const json::Value report = *json::parse(checked.body);
+  EXPECT_EQ(report.at("dry_run"), true);
+  EXPECT_EQ(report.at("inserted"), 1);
+  EXPECT_EQ(report.at("changed"), 1);
+  EXPECT_EQ(report.at("refused"), 1);
+  EXPECT_EQ(report.at("problems").at(0).at("line"), 4);
+  EXPECT_EQ(report.at("problems").at(0).at("book"), "Priced");
   EXPECT_EQ(price_of_dune(), 1'299);
-  const auto done = import(kTable, query);
+  const auto done = import(kCsv, query);
   EXPECT_EQ(json::parse(done.body)->at("dry_run"), false);
   EXPECT_EQ(price_of_dune(), 1'599);
 }
 
 TEST_F(ImportRoute, RejectsInvalidFileOrParametersAndReportsDatabaseFailure) {
   EXPECT_EQ(import(std::string("PK\x03\x04", 4) + std::string(50, '\0')).status, 422);
-  const auto answer = import("a,b\n1,2\n");
-  EXPECT_EQ(answer.status, 422);
-  EXPECT_THAT(answer.body, HasSubstr("title"));
+  const auto response = import("a,b\n1,2\n");
+  EXPECT_EQ(response.status, 422);
+  EXPECT_THAT(response.body, HasSubstr("title"));
   for (const char* query :
        {"?dry_run=yes", "?counted_at_ms=99999999999999", "?currency=%3F", "?dryrun=true"})
-    EXPECT_EQ(import(kTable, query).status, 400) << query;
-  TestDatabase::shared().let_in(false);
-  const int away = import(kTable, "?currency=EUR").status;
-  TestDatabase::shared().let_in(true);
-  EXPECT_EQ(away, 503);
+    EXPECT_EQ(import(kCsv, query).status, 400) << query;
+  TestDatabase::shared().allow_connections(false);
+  const int unavailable_status = import(kCsv, "?currency=EUR").status;
+  TestDatabase::shared().allow_connections(true);
+  EXPECT_EQ(unavailable_status, 503);
 }
 
 TEST_F(ImportRoute, LargeBodyLimitAppliesOnlyToOperatorImports) {
-  const http::BodyRule rule = import_body_rule(platform_->backends.shop);
+  const http::BodyLimitOverride rule = import_body_rule(platform_->backends.context);
   http::Request head{
       .method = "POST", .path = kPath, .headers = {{"Authorization", operator_bearer()}}};
   EXPECT_EQ(rule(head), kImportBytesMax);
@@ -68,7 +68,7 @@ TEST_F(ImportRoute, LargeBodyLimitAppliesOnlyToOperatorImports) {
   head.path = kPath;
   head.headers = {};
   EXPECT_EQ(rule(head), 0u);
-  EXPECT_EQ(serve(platform_->router, head)->answer().status, 401);
+  EXPECT_EQ(serve(platform_->router, head)->response().status, 401);
 }
 
 }  // namespace

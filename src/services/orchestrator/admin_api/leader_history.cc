@@ -2,7 +2,7 @@
 
 namespace bookstore::orchestrator {
 
-void LeaderLog::note(const std::vector<executor_client::MemberStatus>& members) {
+void LeaderHistory::record(const std::vector<executor_client::MemberStatus>& members) {
   const base::WallMs now_ms = clock_.wall_ms();
   uint64_t leader = 0, term = 0;
   for (const auto& member : members) {
@@ -17,27 +17,27 @@ void LeaderLog::note(const std::vector<executor_client::MemberStatus>& members) 
     changes_.push_back({.at_ms = now_ms,
                         .leader = leader,
                         .term = term,
-                        .after = leader_,
-                        .leaderless_ms = leader_ == 0 ? 0 : now_ms - seen_ms_});
+                        .previous_leader = leader_,
+                        .leaderless_ms = leader_ == 0 ? 0 : now_ms - last_seen_ms_});
     if (changes_.size() > kChangesMax) changes_.pop_front();
   }
   leader_ = leader;
   term_ = term;
-  seen_ms_ = now_ms;
-  steady_ms_ = clock_.steady_ms();
+  last_seen_ms_ = now_ms;
+  last_seen_steady_ms_ = clock_.steady_ms();
 }
 
-base::DurationMs LeaderLog::unseen_ms() const {
+base::DurationMs LeaderHistory::since_last_seen_ms() const {
   const std::lock_guard lock(mutex_);
-  return clock_.steady_ms() - steady_ms_;
+  return clock_.steady_ms() - last_seen_steady_ms_;
 }
 
-std::vector<LeaderLog::Change> LeaderLog::last_hour() const {
+std::vector<LeaderHistory::Change> LeaderHistory::last_hour() const {
   const base::WallMs now_ms = clock_.wall_ms();
   const std::lock_guard lock(mutex_);
   std::vector<Change> changes;
   for (const Change& change : changes_) {
-    if (change.at_ms > now_ms - kKeptMs) changes.push_back(change);
+    if (change.at_ms > now_ms - kRetentionMs) changes.push_back(change);
   }
   return changes;
 }

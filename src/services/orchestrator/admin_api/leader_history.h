@@ -13,27 +13,28 @@ namespace bookstore::orchestrator {
 // Records the leader changes of the executor cluster that this process observed in the last hour,
 // for GET /admin/v1/leaders and /readyz. The dependency probes feed it once per second, and the
 // status stream more often while a console is open. Thread-safe.
-class LeaderLog {
+class LeaderHistory {
  public:
-  explicit LeaderLog(const base::Clock& clock) : clock_(clock), steady_ms_(clock.steady_ms()) {}
+  explicit LeaderHistory(const base::Clock& clock)
+      : clock_(clock), last_seen_steady_ms_(clock.steady_ms()) {}
 
-  static constexpr base::DurationMs kKeptMs = 3'600'000;
+  static constexpr base::DurationMs kRetentionMs = 3'600'000;
 
   struct Change {
     base::WallMs at_ms = 0;  // When the new leader was first observed.
     uint64_t leader = 0, term = 0;
-    uint64_t after = 0;  // Previous leader; 0 if unknown.
+    uint64_t previous_leader = 0;  // Previous leader; 0 if unknown.
     // Upper bound on the time without a leader, measured from the last poll that saw the previous
     // one.
     base::DurationMs leaderless_ms = 0;
   };
 
   // Records the result of one status poll of all members.
-  void note(const std::vector<executor_client::MemberStatus>& members);
+  void record(const std::vector<executor_client::MemberStatus>& members);
   // Returns the changes of the last hour, oldest first.
   std::vector<Change> last_hour() const;
   // Returns the time since a leader was last observed, or since construction if none was.
-  base::DurationMs unseen_ms() const;
+  base::DurationMs since_last_seen_ms() const;
 
  private:
   static constexpr size_t kChangesMax = 200;
@@ -41,8 +42,8 @@ class LeaderLog {
   const base::Clock& clock_;
   mutable std::mutex mutex_;  // Guards the members below.
   uint64_t leader_ = 0, term_ = 0;
-  base::WallMs seen_ms_ = 0;
-  base::SteadyMs steady_ms_;  // Same instant as last_seen_ms_, on the steady clock.
+  base::WallMs last_seen_ms_ = 0;
+  base::SteadyMs last_seen_steady_ms_;  // Same instant as last_seen_ms_, on the steady clock.
   std::deque<Change> changes_;
 };
 

@@ -40,9 +40,9 @@ json::Object address(const orders::Address& address) {
 
 json::Value shipping_address(const std::optional<orders::ShippingAddress>& shipping) {
   if (!shipping) return nullptr;
-  json::Object shown = address(shipping->address);
-  shown["name"] = shipping->name;
-  return shown;
+  json::Object serialized = address(shipping->address);
+  serialized["name"] = shipping->name;
+  return serialized;
 }
 
 json::Value review(const orders::OperatorView& view) {
@@ -70,8 +70,8 @@ std::string_view text_of(executor::OrderDecision decision) {
   }
 }
 
-std::string_view text_of(executor::AttentionReason park) {
-  switch (park) {
+std::string_view text_of(executor::AttentionReason attention_reason) {
+  switch (attention_reason) {
     case executor::ATTENTION_REASON_PROTOCOL_VIOLATION:
       return "protocol_violation";
     case executor::ATTENTION_REASON_CAPTURE_DECLINED:
@@ -81,7 +81,7 @@ std::string_view text_of(executor::AttentionReason park) {
   }
 }
 
-json::Value executor_json(const Described& described) {
+json::Value executor_json(const DescribeResult& described) {
   if (!described.ok()) return json::Object{{"error", base::describe(described.status())}};
   const auto state = checkout::state_of(described->order().state());
   if (!state) return nullptr;
@@ -92,40 +92,40 @@ json::Value executor_json(const Described& described) {
   object["retired"] = described->retired();
   if (described->retired()) return object;
   object["decision"] = text_of(described->decision());
-  object["attention_reason"] = text_of(described->park());
+  object["attention_reason"] = text_of(described->attention_reason());
   object["since"] = base::format_rfc3339(described->since_ms());
-  object["queue_place"] = described->queue_place();
+  object["queue_place"] = described->queue_position();
   object["queue_length"] = described->queue_length();
   object["waits_for"] = text_or_null(described->waits_for());
-  object["in_flight"] = described->asked();
+  object["in_flight"] = described->in_flight();
   object["tries"] = described->tries();
   object["next_try_in_ms"] = described->next_try_in_ms();
   object["inventory_paused"] = described->inventory_paused();
   object["payment_paused"] = described->payment_paused();
-  object["retry_rejection"] = text_or_null(described->retry_refusal());
-  object["abort_rejection"] = text_or_null(described->abort_refusal());
+  object["retry_rejection"] = text_or_null(described->retry_rejection());
+  object["abort_rejection"] = text_or_null(described->abort_rejection());
   return object;
 }
 
-json::Array actions(const orders::OperatorView& view, const Described& described) {
-  json::Array possible;
+json::Array actions(const orders::OperatorView& view, const DescribeResult& described) {
+  json::Array allowed;
   if (view.order.state == orders::State::kInReview) {
-    possible.emplace_back("approve");
-    possible.emplace_back("decline");
+    allowed.emplace_back("approve");
+    allowed.emplace_back("decline");
   }
   if (!described.ok() || described->retired() || !checkout::state_of(described->order().state())) {
-    return possible;
+    return allowed;
   }
-  if (described->retry_refusal().empty()) possible.emplace_back("retry");
-  if (described->abort_refusal().empty()) possible.emplace_back("abort");
-  return possible;
+  if (described->retry_rejection().empty()) allowed.emplace_back("retry");
+  if (described->abort_rejection().empty()) allowed.emplace_back("abort");
+  return allowed;
 }
 
 }  // namespace
 
-json::Object operator_json(const orders::OperatorView& view, const Described& described) {
-  const std::string shown = checkout::order_body(view.order);
-  auto body = json::parse(shown, {.bytes_max = shown.size()});
+json::Object operator_json(const orders::OperatorView& view, const DescribeResult& described) {
+  const std::string serialized = checkout::order_body(view.order);
+  auto body = json::parse(serialized, {.max_bytes = serialized.size()});
   BOOKSTORE_CHECK(body.ok() && body->is_object(), "order_body() did not return a JSON object");
   json::Object& object = body->get_object();
   object["operator"] =
@@ -140,8 +140,8 @@ json::Object operator_json(const orders::OperatorView& view, const Described& de
                    {"policy_reason", text_or_null(view.policy_reason)},
                    {"review", review(view)},
                    {"accept_before", time_or_null(view.accept_before_ms)},
-                   {"response_status", number_or_null(view.answer_status)},
-                   {"key_rejections", number_or_null(view.key_refusals)},
+                   {"response_status", number_or_null(view.response_status)},
+                   {"key_rejections", number_or_null(view.key_rejections)},
                    {"executor_index", view.executor_index},
                    {"executor", executor_json(described)},
                    {"actions", actions(view, described)}};

@@ -19,32 +19,33 @@ namespace bookstore::orchestrator {
 namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
-using checkout::ReviewVerdict;
+using checkout::ReviewResult;
 using executor_client::AdminResult;
 
-constexpr size_t kAboutMin = 2, kAboutMax = 200;
+constexpr size_t kQueryBytesMin = 2, kQueryBytesMax = 200;
 
-base::Deadline soon(const Shop& shop) {
-  return shop.within(Shop::kOperatorMs);
+base::Deadline admin_deadline(const RouteContext& context) {
+  return context.deadline_after(RouteContext::kAdminTimeoutMs);
 }
 
 // --- Queries ---
 
-void answer_order(const ExchangePtr& exchange, const orders::OperatorView& view,
-                  const Described& described) {
+void respond_with_admin_order(const ExchangePtr& exchange, const orders::OperatorView& view,
+                              const DescribeResult& described) {
   http::Response response = http::json_response(200, operator_json(view, described));
   response.headers.set("ETag", checkout::order_etag(view.order.revision));
   exchange->respond(std::move(response));
 }
 
 // Responds with the order's database row and its state in the executor. Blocks.
-void show_admin_order(const Shop& shop, const ExchangePtr& exchange,
+void show_admin_order(const RouteContext& context, const ExchangePtr& exchange,
                       const base::OrderId& order_id) {
-  const auto view = orders::read_operator_view(shop.pool, order_id, soon(shop));
-  if (absl::IsNotFound(view.status())) return refuse(*exchange, "no_such_order");
-  if (!view.ok()) return refuse_read(*exchange, view.status());
-  answer_order(exchange, *view,
-               shop.executor.describe_order(order_id.value, {.deadline = soon(shop)}));
+  const auto view = orders::read_operator_view(context.pool, order_id, admin_deadline(context));
+  if (absl::IsNotFound(view.status())) return respond_error(*exchange, "no_such_order");
+  if (!view.ok()) return respond_database_error(*exchange, view.status());
+  respond_with_admin_order(
+      exchange, *view,
+      context.executor.describe_order(order_id.value, {.deadline = admin_deadline(context)}));
 }
 
 // Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
@@ -59,95 +60,100 @@ std::optional<orders::ListQuery> read_query(http::Exchange& exchange) {
           {"query:state", "unknown",
            "Must be a state such as in_review, needs_attention, accepted, completed or failed."});
   }
-  if (const auto about = request.query_value("q")) {
-    query.about = base::clean_text(*about);
-    if (query.about.size() < kAboutMin || query.about.size() > kAboutMax) {
+  if (const auto search_text = request.query_value("q")) {
+    query.search = base::clean_text(*search_text);
+    if (query.search.size() < kQueryBytesMin || query.search.size() > kQueryBytesMax) {
       errors.push_back({"query:q", "out_of_range", "Must be 2 to 200 bytes long."});
     }
   }
-  read_place(request, query.after, query.limit, errors);
+  parse_pagination(request, query.after, query.limit, errors);
   if (errors.empty()) return query;
-  refuse(exchange, "invalid_parameter", "", std::move(errors));
+  respond_error(exchange, "invalid_parameter", "", std::move(errors));
   return std::nullopt;
 }
 
-void show_order_list(const Shop& shop, const ExchangePtr& exchange) {
+void show_order_list(const RouteContext& context, const ExchangePtr& exchange) {
   auto query = read_query(*exchange);
   if (!query) return;
-  const size_t page = query->limit++;
-  auto orders = orders::list_orders(shop.pool, *query, soon(shop));
-  if (!orders.ok()) return refuse_read(*exchange, orders.status());
-  exchange->respond(http::json_response(200, order_page(*std::move(orders), page, listed_json)));
+  const size_t page_size = query->limit++;
+  auto orders = orders::list_orders(context.pool, *query, admin_deadline(context));
+  if (!orders.ok()) return respond_database_error(*exchange, orders.status());
+  exchange->respond(
+      http::json_response(200, order_page(*std::move(orders), page_size, listed_json)));
 }
 
 // Queries every member, so that an unresponsive one does not hide the status of the others.
-void show_cluster(const Shop& shop, const ExchangePtr& exchange) {
-  const auto members = shop.executor.status({.deadline = soon(shop)});
+void show_cluster(const RouteContext& context, const ExchangePtr& exchange) {
+  const auto members = context.executor.status({.deadline = admin_deadline(context)});
   exchange->respond(
-      http::json_response(200, executor_client::to_json(executor_client::report_group(members))));
+      http::json_response(200, executor_client::to_json(executor_client::report_cluster(members))));
 }
 
 // --- Actions ---
 
-void log_action(std::string_view action, const base::OrderId& order_id, const Said& said,
-                std::string_view outcome) {
+void log_action(std::string_view action, const base::OrderId& order_id,
+                const ActionRequest& action_request, std::string_view outcome) {
   telemetry::log(telemetry::Level::kInfo, "operator_action",
                  {{"action", std::string(action)},
                   {"order_id", order_id.value},
-                  {"by", said.by},
-                  {"reason", said.reason},
+                  {"by", action_request.by},
+                  {"reason", action_request.reason},
                   {"outcome", std::string(outcome)}});
 }
 
-void answer_review(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-                   const absl::StatusOr<ReviewVerdict>& verdict) {
-  if (absl::IsResourceExhausted(verdict.status())) return refuse(*exchange, "overloaded");
-  if (!verdict.ok()) return refuse(*exchange, "outcome_unknown", "Check the order's state before retrying.");
+void respond_to_review(const RouteContext& context, const ExchangePtr& exchange,
+                       const base::OrderId& order_id, const absl::StatusOr<ReviewResult>& verdict) {
+  if (absl::IsResourceExhausted(verdict.status())) return respond_error(*exchange, "overloaded");
+  if (!verdict.ok())
+    return respond_error(*exchange, "outcome_unknown", "Check the order's state before retrying.");
   switch (*verdict) {
-    case ReviewVerdict::kDecided:
-      on_database(shop, exchange,
-                  [&shop, exchange, order_id] { show_admin_order(shop, exchange, order_id); });
+    case ReviewResult::kDecided:
+      run_on_database_thread(context, exchange, [&context, exchange, order_id] {
+        show_admin_order(context, exchange, order_id);
+      });
       return;
-    case ReviewVerdict::kNoSuchOrder:
-      return refuse(*exchange, "no_such_order");
-    case ReviewVerdict::kNotInReview:
-      return refuse(*exchange, "not_in_review");
-    case ReviewVerdict::kStale:
-      return refuse(*exchange, "revision_mismatch");
+    case ReviewResult::kNoSuchOrder:
+      return respond_error(*exchange, "no_such_order");
+    case ReviewResult::kNotInReview:
+      return respond_error(*exchange, "not_in_review");
+    case ReviewResult::kStale:
+      return respond_error(*exchange, "revision_mismatch");
   }
 }
 
-void review(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-            const Said& said, bool approve) {
-  shop.runner.review({.order_id = order_id,
-                      .decision = approve ? checkout::ReviewCall::Decision::kApprove
-                                          : checkout::ReviewCall::Decision::kDecline,
-                      .revision = said.revision,
-                      .by = said.by,
-                      .note = said.reason},
-                     [&shop, exchange, order_id, said, approve](auto verdict) {
-                       const bool decided = verdict.ok() && *verdict == ReviewVerdict::kDecided;
-                       log_action(approve ? "approve" : "decline", order_id, said,
-                                  decided ? "done" : "not_done");
-                       answer_review(shop, exchange, order_id, verdict);
-                     });
+void review(const RouteContext& context, const ExchangePtr& exchange, const base::OrderId& order_id,
+            const ActionRequest& action_request, bool approve) {
+  context.runner.review({.order_id = order_id,
+                         .decision = approve ? checkout::ReviewRequest::Decision::kApprove
+                                             : checkout::ReviewRequest::Decision::kDecline,
+                         .revision = action_request.revision,
+                         .by = action_request.by,
+                         .note = action_request.reason},
+                        [&context, exchange, order_id, action_request, approve](auto verdict) {
+                          const bool decided = verdict.ok() && *verdict == ReviewResult::kDecided;
+                          log_action(approve ? "approve" : "decline", order_id, action_request,
+                                     decided ? "done" : "not_done");
+                          respond_to_review(context, exchange, order_id, verdict);
+                        });
 }
 
-void answer_executor(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-                     const absl::StatusOr<AdminResult>& result) {
+void respond_to_command(const RouteContext& context, const ExchangePtr& exchange,
+                        const base::OrderId& order_id, const absl::StatusOr<AdminResult>& result) {
   if (absl::IsUnavailable(result.status()))
-    return refuse(*exchange, "no_leader",
-                  "The executor cluster has no leader. Retry after one is elected.");
-  if (!result.ok()) return refuse(*exchange, "outcome_unknown", "Check the order's state before retrying.");
+    return respond_error(*exchange, "no_leader",
+                         "The executor cluster has no leader. Retry after one is elected.");
+  if (!result.ok())
+    return respond_error(*exchange, "outcome_unknown", "Check the order's state before retrying.");
   switch (result->kind) {
     case AdminResult::Kind::kDone:
-      return show_admin_order(shop, exchange, order_id);
-    case AdminResult::Kind::kRefused:
-      return refuse(*exchange, "action_refused", result->sentence,
-                    {{"", result->code, result->sentence}});
+      return show_admin_order(context, exchange, order_id);
+    case AdminResult::Kind::kRejected:
+      return respond_error(*exchange, "action_refused", result->message,
+                           {{"", result->code, result->message}});
     case AdminResult::Kind::kUnknownOrder:
-      return refuse(*exchange, "action_refused", "The executor does not have this order.",
-                    {{"", "unknown_order", "Use approve or decline for an order in review."}});
+      return respond_error(
+          *exchange, "action_refused", "The executor does not have this order.",
+          {{"", "unknown_order", "Use approve or decline for an order in review."}});
   }
 }
 
@@ -155,16 +161,19 @@ using ExecutorCommand = decltype(&executor_client::Client::retry_order);
 
 // Sends a retry or abort command to the executor. Responds with 404 without calling the executor if
 // the order does not exist. Blocks.
-void command(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-             const Said& said, std::string_view action, ExecutorCommand ask) {
-  const auto order = shop.orders.read(order_id, soon(shop));
-  if (absl::IsNotFound(order.status())) return refuse(*exchange, "no_such_order");
-  if (!order.ok()) return refuse_read(*exchange, order.status());
-  const auto result = (shop.executor.*ask)(
-      order_id.value, {.deadline = soon(shop), .traceparent = exchange->request().traceparent});
+void run_executor_command(const RouteContext& context, const ExchangePtr& exchange,
+                          const base::OrderId& order_id, const ActionRequest& action_request,
+                          std::string_view action, ExecutorCommand method) {
+  const auto order = context.orders.read(order_id, admin_deadline(context));
+  if (absl::IsNotFound(order.status())) return respond_error(*exchange, "no_such_order");
+  if (!order.ok()) return respond_database_error(*exchange, order.status());
+  const auto result = (context.executor.*method)(
+      order_id.value,
+      {.deadline = admin_deadline(context), .traceparent = exchange->request().traceparent});
   const bool done = result.ok() && result->kind == AdminResult::Kind::kDone;
-  log_action(action, order_id, said, done ? "done" : (result.ok() ? result->code : "not_done"));
-  answer_executor(shop, exchange, order_id, result);
+  log_action(action, order_id, action_request,
+             done ? "done" : (result.ok() ? result->code : "not_done"));
+  respond_to_command(context, exchange, order_id, result);
 }
 
 // --- Routes ---
@@ -174,56 +183,64 @@ using OrderHandler = std::function<void(const ExchangePtr&, const base::OrderId&
 http::Handler with_order_id(OrderHandler handler) {
   return [handler = std::move(handler)](const ExchangePtr& exchange) {
     const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
-    if (!order_id) return refuse(*exchange, "no_such_order");
+    if (!order_id) return respond_error(*exchange, "no_such_order");
     handler(exchange, *order_id);
   };
 }
 
-using ActionHandler = std::function<void(const ExchangePtr&, const base::OrderId&, const Said&)>;
+using ActionHandler =
+    std::function<void(const ExchangePtr&, const base::OrderId&, const ActionRequest&)>;
 
 http::Handler with_action(ActionHandler handler) {
   return with_order_id(
       [handler = std::move(handler)](const ExchangePtr& exchange, const base::OrderId& order_id) {
-        if (const auto said = read_said(*exchange)) handler(exchange, order_id, *said);
+        if (const auto action_request = parse_action_request(*exchange))
+          handler(exchange, order_id, *action_request);
       });
 }
 
-http::Handler review_handler(const Shop& shop, bool approve) {
-  return with_action(
-      [&shop, approve](const ExchangePtr& exchange, const base::OrderId& order_id,
-                       const Said& said) { review(shop, exchange, order_id, said, approve); });
+http::Handler review_handler(const RouteContext& context, bool approve) {
+  return with_action([&context, approve](const ExchangePtr& exchange, const base::OrderId& order_id,
+                                         const ActionRequest& action_request) {
+    review(context, exchange, order_id, action_request, approve);
+  });
 }
 
-void retry_order(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-                 const Said& said) {
-  command(shop, exchange, order_id, said, "retry", &executor_client::Client::retry_order);
+void retry_order(const RouteContext& context, const ExchangePtr& exchange,
+                 const base::OrderId& order_id, const ActionRequest& action_request) {
+  run_executor_command(context, exchange, order_id, action_request, "retry",
+                       &executor_client::Client::retry_order);
 }
 
-void abort_order(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-                 const Said& said) {
-  if (said.reason.empty()) {
-    return refuse(*exchange, "validation_failed", "",
-                  {{"/reason", "required", "A reason is required to abort an order."}});
+void abort_order(const RouteContext& context, const ExchangePtr& exchange,
+                 const base::OrderId& order_id, const ActionRequest& action_request) {
+  if (action_request.reason.empty()) {
+    return respond_error(*exchange, "validation_failed", "",
+                         {{"/reason", "required", "A reason is required to abort an order."}});
   }
-  command(shop, exchange, order_id, said, "abort", &executor_client::Client::abort_order);
+  run_executor_command(context, exchange, order_id, action_request, "abort",
+                       &executor_client::Client::abort_order);
 }
 
 }  // namespace
 
-void add_admin_routes(AdminRouter& router, const Shop& shop, PlatformWatch& overview) {
-  router.add_blocking("GET", "/admin/v1/orders", std::bind_front(show_order_list, std::cref(shop)));
+void add_admin_order_routes(AdminRouter& router, const RouteContext& context,
+                            StatusStream& status_stream) {
+  router.add_blocking("GET", "/admin/v1/orders",
+                      std::bind_front(show_order_list, std::cref(context)));
   router.add_blocking("GET", "/admin/v1/orders/{id}",
-                      with_order_id(std::bind_front(show_admin_order, std::cref(shop))));
-  router.add_blocking("GET", "/admin/v1/cluster", std::bind_front(show_cluster, std::cref(shop)));
+                      with_order_id(std::bind_front(show_admin_order, std::cref(context))));
+  router.add_blocking("GET", "/admin/v1/cluster",
+                      std::bind_front(show_cluster, std::cref(context)));
   router.add("GET", "/admin/v1/events",
-             [&overview](const ExchangePtr& exchange) { overview.stream(exchange); },
+             [&status_stream](const ExchangePtr& exchange) { status_stream.stream(exchange); },
              {"text/event-stream"});
-  router.add("POST", "/admin/v1/orders/{id}/approve", review_handler(shop, /*approve=*/true));
-  router.add("POST", "/admin/v1/orders/{id}/decline", review_handler(shop, /*approve=*/false));
+  router.add("POST", "/admin/v1/orders/{id}/approve", review_handler(context, /*approve=*/true));
+  router.add("POST", "/admin/v1/orders/{id}/decline", review_handler(context, /*approve=*/false));
   router.add_blocking("POST", "/admin/v1/orders/{id}/retry",
-                      with_action(std::bind_front(retry_order, std::cref(shop))));
+                      with_action(std::bind_front(retry_order, std::cref(context))));
   router.add_blocking("POST", "/admin/v1/orders/{id}/abort",
-                      with_action(std::bind_front(abort_order, std::cref(shop))));
+                      with_action(std::bind_front(abort_order, std::cref(context))));
 }
 
 }  // namespace bookstore::orchestrator

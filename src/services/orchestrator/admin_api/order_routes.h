@@ -7,6 +7,7 @@ namespace bookstore::orchestrator {
 
 // Registers the admin routes for orders, the cluster status and the event stream. Every action on
 // an order is logged with the operator's name.
-void add_admin_routes(AdminRouter& router, const Shop& shop, PlatformWatch& overview);
+void add_admin_order_routes(AdminRouter& router, const RouteContext& context,
+                            StatusStream& status_stream);
 
 }  // namespace bookstore::orchestrator

@@ -14,9 +14,9 @@ namespace bookstore::orchestrator {
 namespace {
 
 constexpr base::DurationMs kSecondMs = 1'000;
-constexpr base::DurationMs kAskMs = 500;  // Bounds the delay that a hung member causes.
+constexpr base::DurationMs kPollTimeoutMs = 500;  // Bounds the delay that a hung member causes.
 constexpr size_t kViewersMax = 50;
-constexpr size_t kKeptMax = 1'500;
+constexpr size_t kHistoryEntriesMax = 1'500;
 
 std::string event(const std::string& name, const json::Object& data) {
   return "event: " + name + "\ndata: " + json::write(data) + "\n\n";
@@ -33,104 +33,106 @@ json::Object group_json(const orders::WaitingOrders::Group& group) {
 }
 
 // Returns an issue if the executor leader has paused dispatch because inventory is unavailable.
-base::Trouble paused_reason(const std::vector<executor_client::MemberStatus>& members) {
+base::HealthIssue inventory_issue(const std::vector<executor_client::MemberStatus>& members) {
   for (const auto& member : members) {
     if (member.status.ok() && member.status->leader() && member.status->inventory_paused()) {
-      return {kNoAnswer, "it did not respond to the last stock request"};
+      return {kUnresponsive, "it did not respond to the last stock request"};
     }
   }
   return {};
 }
 
 // Returns the readiness issues that do not make a service unavailable.
-json::Array remarks_json(const process::Readiness::Report& report) {
-  json::Array remarks;
+json::Array warnings_json(const process::Readiness::Report& report) {
+  json::Array warnings;
   for (const process::Readiness::Check& check : report.checks) {
-    if (check.remark || check.trouble.code == postgres::kOneServer)
-      remarks.emplace_back(check.name + ": " + check.trouble.reason);
+    if (check.is_warning || check.issue.code == postgres::kOneServer)
+      warnings.emplace_back(check.name + ": " + check.issue.reason);
   }
-  return remarks;
+  return warnings;
 }
 
 // Returns the health of the services. Executors are omitted because they appear as cluster members.
 json::Array services_json(const process::Readiness::Report& report,
                           const std::vector<executor_client::MemberStatus>& members) {
   json::Array services;
-  const auto add = [&](const std::string& name, const base::Trouble& trouble, bool needed) {
+  const auto add = [&](const std::string& name, const base::HealthIssue& issue, bool needed) {
     services.push_back(json::Object{
-        {"name", name}, {"code", trouble.code}, {"problem", trouble.reason}, {"needed", needed}});
+        {"name", name}, {"code", issue.code}, {"problem", issue.reason}, {"needed", needed}});
   };
   for (const process::Readiness::Check& check : report.checks) {
-    if (!check.remark && check.name != "executor" && check.name != "process") {
-      add(check.name, check.trouble.code == postgres::kOneServer ? base::Trouble() : check.trouble,
+    if (!check.is_warning && check.name != "executor" && check.name != "process") {
+      add(check.name, check.issue.code == postgres::kOneServer ? base::HealthIssue() : check.issue,
           check.required);
     }
   }
-  add("inventory", paused_reason(members), true);
+  add("inventory", inventory_issue(members), true);
   return services;
 }
 
 // Summarizes the leader, the member roles and the service health. A change of this string is sent
 // to viewers immediately.
-std::string shape_of(const json::Object& cluster) {
-  std::string shape = json::write(cluster.at("leader"));
+std::string status_signature(const json::Object& cluster) {
+  std::string signature = json::write(cluster.at("leader"));
   for (const json::Value& member : cluster.at("members").as_array()) {
-    shape += " " + std::string(member.at("role").as_string());
+    signature += " " + std::string(member.at("role").as_string());
   }
   for (const json::Value& service : cluster.at("services").as_array()) {
-    shape += service.at("problem").as_string().empty() ? " +" : " -";
+    signature += service.at("problem").as_string().empty() ? " +" : " -";
   }
-  return shape;
+  return signature;
 }
 
-json::Object second_json(const AnswerMeter::Count& answers,
+json::Object second_json(const CheckoutStats::Snapshot& stats,
                          const absl::StatusOr<orders::WaitingOrders>& waiting) {
-  json::Object second = {
-      {"window_ms", answers.over_ms},        {"accepted", answers.accepted},
-      {"refused", answers.refused},        {"median_ms", or_null(answers.median_ms)},
-      // `waiting` stays null if the query failed.
-      {"p99_ms", or_null(answers.p99_ms)}, {"waiting", nullptr}};
+  json::Object second = {{"window_ms", stats.window_ms},
+                         {"accepted", stats.accepted},
+                         {"refused", stats.rejected},
+                         {"median_ms", or_null(stats.median_ms)},
+                         // `waiting` stays null if the query failed.
+                         {"p99_ms", or_null(stats.p99_ms)},
+                         {"waiting", nullptr}};
   if (!waiting.ok()) return second;
   json::Object queue;
   for (const auto& [name, group] : waiting->accepted) queue[name] = group_json(group);
   second["waiting"] = json::Object{{"accepted", std::move(queue)},
                                    {"needs_attention", group_json(waiting->needs_attention)},
                                    {"in_review", group_json(waiting->in_review)},
-                                   {"has_orders", waiting->ever_an_order}};
+                                   {"has_orders", waiting->has_orders}};
   return second;
 }
 
 }  // namespace
 
-PlatformWatch::PlatformWatch(const Shop& shop, const process::Readiness& readiness)
-    : shop_(shop), readiness_(readiness) {
+StatusStream::StatusStream(const RouteContext& context, const process::Readiness& readiness)
+    : context_(context), readiness_(readiness) {
   task_.start({.thread_name = "status-stream"}, [this](std::stop_token) { return poll(); });
 }
 
-PlatformWatch::~PlatformWatch() {
+StatusStream::~StatusStream() {
   stop();
 }
 
-void PlatformWatch::stream(const std::shared_ptr<http::Exchange>& exchange) {
+void StatusStream::stream(const std::shared_ptr<http::Exchange>& exchange) {
   {
     const std::lock_guard lock(mutex_);
     if (task_.stop_requested() || viewers_.size() >= kViewersMax)
-      return refuse(*exchange, "overloaded");
-    exchange->begin({200,
-                     {{"Content-Type", "text/event-stream"}, {"X-Accel-Buffering", "no"}},
-                     "retry: 1000\n\n" + history()});
+      return respond_error(*exchange, "overloaded");
+    exchange->begin_stream({200,
+                            {{"Content-Type", "text/event-stream"}, {"X-Accel-Buffering", "no"}},
+                            "retry: 1000\n\n" + history()});
     viewers_.insert(exchange);
     if (idle_) task_.wake();
   }
-  exchange->on_close([this, gone = exchange.get()] { forget(gone); });
+  exchange->on_close([this, closed = exchange.get()] { remove_viewer(closed); });
 }
 
-void PlatformWatch::forget(const http::Exchange* exchange) {
+void StatusStream::remove_viewer(const http::Exchange* exchange) {
   const std::lock_guard lock(mutex_);
   std::erase_if(viewers_, [exchange](const auto& viewer) { return viewer.get() == exchange; });
 }
 
-void PlatformWatch::stop() {
+void StatusStream::stop() {
   task_.request_stop();
   Viewers viewers;
   {
@@ -140,72 +142,73 @@ void PlatformWatch::stop() {
   for (const auto& viewer : viewers) viewer->finish();
 }
 
-size_t PlatformWatch::viewers() const {
+size_t StatusStream::viewers() const {
   const std::lock_guard lock(mutex_);
   return viewers_.size();
 }
 
 // Samples the platform's status and sends it to the viewers. Returns the delay until the next call.
-base::DurationMs PlatformWatch::poll() {
+base::DurationMs StatusStream::poll() {
   std::unique_lock lock(mutex_);
   idle_ = viewers_.empty() && !idle_;
   if (idle_) {
-    second_ms_ = 0;
-    shape_.clear();  // The next viewer receives the full status immediately.
-    return kUnwatchedMs;
+    next_second_ms_ = 0;
+    signature_.clear();  // The next viewer receives the full status immediately.
+    return kIdlePollIntervalMs;
   }
   lock.unlock();
-  const base::SteadyMs now_ms = shop_.clock.steady_ms();
-  const bool is_full = now_ms >= second_ms_;
-  if (is_full) second_ms_ = std::max(second_ms_ + kSecondMs, now_ms + kSecondMs / 2);
-  const std::string events = look(is_full);
+  const base::SteadyMs now_ms = context_.clock.steady_ms();
+  const bool is_full = now_ms >= next_second_ms_;
+  if (is_full) next_second_ms_ = std::max(next_second_ms_ + kSecondMs, now_ms + kSecondMs / 2);
+  const std::string events = sample(is_full);
   lock.lock();
   const Viewers viewers = viewers_;
-  if (!events.empty()) keep(events);
+  if (!events.empty()) add_to_history(events);
   lock.unlock();
   if (!events.empty()) {
     for (const auto& viewer : viewers) viewer->send(events);
   }
-  return viewers.empty() ? 0 : now_ms + kLookMs - shop_.clock.steady_ms();
+  return viewers.empty() ? 0 : now_ms + kPollIntervalMs - context_.clock.steady_ms();
 }
 
 // Polls the status and returns the events to send. Returns an empty string if nothing has changed
 // and `with_orders` is false.
-std::string PlatformWatch::look(bool with_orders) {
-  const auto deadline = shop_.within(kAskMs);
-  const auto members = shop_.executor.status({.deadline = deadline});
-  shop_.leaders.note(members);
-  const std::string at = base::format_rfc3339(shop_.clock.wall_ms());
-  json::Object cluster = executor_client::to_json(executor_client::report_group(members));
+std::string StatusStream::sample(bool with_orders) {
+  const auto deadline = context_.deadline_after(kPollTimeoutMs);
+  const auto members = context_.executor.status({.deadline = deadline});
+  context_.leaders.record(members);
+  const std::string at = base::format_rfc3339(context_.clock.wall_ms());
+  json::Object cluster = executor_client::to_json(executor_client::report_cluster(members));
   const process::Readiness::Report report = readiness_.report();
   cluster["services"] = services_json(report, members);
-  cluster["warnings"] = remarks_json(report);
-  const std::vector<std::string> off = switched_off(*shop_.policies);
-  cluster["forced_open"] = json::Array(off.begin(), off.end());
+  cluster["warnings"] = warnings_json(report);
+  const std::vector<std::string> forced_open = forced_open_breakers(*context_.policies);
+  cluster["forced_open"] = json::Array(forced_open.begin(), forced_open.end());
   cluster["at"] = at;
-  const std::string before = std::exchange(shape_, shape_of(cluster));
-  const bool changed = before != shape_;
+  const std::string before = std::exchange(signature_, status_signature(cluster));
+  const bool changed = before != signature_;
   std::string events;
   if (changed || with_orders) events = event("cluster", cluster);
   if (with_orders) {
-    const auto waiting = orders::count_waiting_orders(shop_.pool, shop_.within(kAskMs));
-    json::Object second = second_json(shop_.meter.take(), waiting);
+    const auto waiting =
+        orders::count_waiting_orders(context_.pool, context_.deadline_after(kPollTimeoutMs));
+    json::Object second = second_json(context_.checkout_stats.take_snapshot(), waiting);
     second["at"] = at;
     events += event("second", second);
   }
   return events;
 }
 
-void PlatformWatch::keep(std::string events) {
-  kept_.push_back({shop_.clock.steady_ms(), std::move(events)});
-  if (kept_.size() > kKeptMax) kept_.pop_front();
+void StatusStream::add_to_history(std::string events) {
+  history_.push_back({context_.clock.steady_ms(), std::move(events)});
+  if (history_.size() > kHistoryEntriesMax) history_.pop_front();
 }
 
-std::string PlatformWatch::history() {
-  const base::SteadyMs oldest_ms = shop_.clock.steady_ms() - kKeptMs;
-  while (!kept_.empty() && kept_.front().at_ms < oldest_ms) kept_.pop_front();
+std::string StatusStream::history() {
+  const base::SteadyMs oldest_ms = context_.clock.steady_ms() - kHistoryMs;
+  while (!history_.empty() && history_.front().at_ms < oldest_ms) history_.pop_front();
   std::string events;
-  for (const Kept& kept : kept_) events += kept.events;
+  for (const HistoryEntry& entry : history_) events += entry.events;
   return events;
 }
 

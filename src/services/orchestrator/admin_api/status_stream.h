@@ -21,17 +21,17 @@ namespace bookstore::orchestrator {
 // One thread polls for all viewers, and continues at a lower rate without viewers. A new viewer
 // first receives the last five minutes of events, so that an operator who responds to an alert can
 // see how the incident began. Thread-safe.
-class PlatformWatch {
+class StatusStream {
  public:
-  static constexpr base::DurationMs kLookMs = 250;  // While there are viewers.
-  static constexpr base::DurationMs kUnwatchedMs = 2'000;
-  static constexpr base::DurationMs kKeptMs = 300'000;
+  static constexpr base::DurationMs kPollIntervalMs = 250;  // While there are viewers.
+  static constexpr base::DurationMs kIdlePollIntervalMs = 2'000;
+  static constexpr base::DurationMs kHistoryMs = 300'000;
 
   // The arguments must outlive this object, which must outlive the HTTP server.
-  PlatformWatch(const Shop& shop, const process::Readiness& readiness);
-  ~PlatformWatch();
-  PlatformWatch(const PlatformWatch&) = delete;
-  PlatformWatch& operator=(const PlatformWatch&) = delete;
+  StatusStream(const RouteContext& context, const process::Readiness& readiness);
+  ~StatusStream();
+  StatusStream(const StatusStream&) = delete;
+  StatusStream& operator=(const StatusStream&) = delete;
 
   // Adds `exchange` as a viewer. Responds with 503 after stop() or at the viewer limit.
   void stream(const std::shared_ptr<http::Exchange>& exchange);
@@ -41,24 +41,24 @@ class PlatformWatch {
 
  private:
   using Viewers = std::set<std::shared_ptr<http::Exchange>>;
-  struct Kept {
+  struct HistoryEntry {
     base::SteadyMs at_ms;
     std::string events;
   };
 
   base::DurationMs poll();
-  std::string look(bool with_orders);
-  void keep(std::string events);
+  std::string sample(bool with_orders);
+  void add_to_history(std::string events);
   std::string history();
-  void forget(const http::Exchange* exchange);
+  void remove_viewer(const http::Exchange* exchange);
 
-  const Shop& shop_;
+  const RouteContext& context_;
   const process::Readiness& readiness_;
-  base::SteadyMs second_ms_ = 0;  // When the next `second` event is due. Used only by task_.
-  std::string shape_;  // status_signature() of the last sample. Used only by task_.
-  mutable std::mutex mutex_;  // Guards the members below, except task_.
+  base::SteadyMs next_second_ms_ = 0;  // When the next `second` event is due. Used only by task_.
+  std::string signature_;              // status_signature() of the last sample. Used only by task_.
+  mutable std::mutex mutex_;           // Guards the members below, except task_.
   Viewers viewers_;
-  std::deque<Kept> kept_;
+  std::deque<HistoryEntry> history_;
   bool idle_ = false;  // True while task_ waits for the first viewer.
   base::PeriodicTask task_;
 };

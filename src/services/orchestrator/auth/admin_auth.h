@@ -14,16 +14,16 @@ inline constexpr char kConsoleHeader[] = "Bookstore-Console";
 // Returns true if the request has the admin token or a valid session cookie. With a cookie, methods
 // other than GET and HEAD also need kConsoleHeader. Otherwise responds with 401 (no credentials) or
 // 403 and returns false. `context.admin_token` must not be null. Thread-safe.
-[[nodiscard]] bool authenticate_operator(const Shop& shop, http::Exchange& exchange);
+[[nodiscard]] bool authenticate_operator(const RouteContext& context, http::Exchange& exchange);
 
 // Like authenticate_operator(), but does not accept a session cookie.
-[[nodiscard]] bool authenticate_admin_token(const Shop& shop, http::Exchange& exchange);
+[[nodiscard]] bool authenticate_admin_token(const RouteContext& context, http::Exchange& exchange);
 
 // Returns true if the request has the admin token or a valid session cookie. Sends no response.
-bool is_operator(const Shop& shop, const http::Request& request);
+bool is_operator(const RouteContext& context, const http::Request& request);
 
 // Registers POST, GET and DELETE /admin/v1/session. The console signs in once with the admin token
 // and uses the session cookie afterwards.
-void add_session_routes(AdminRouter& router, const Shop& shop);
+void add_session_routes(AdminRouter& router, const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

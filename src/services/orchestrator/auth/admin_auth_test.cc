@@ -17,24 +17,24 @@ using ::testing::Not;
 class AdminAuthTest : public ::testing::Test {
  protected:
   AdminAuthTest() {
-    const auto done = [this](const std::shared_ptr<http::Exchange>& exchange) {
-      ++done_;
+    const auto handler = [this](const std::shared_ptr<http::Exchange>& exchange) {
+      ++handled_;
       exchange->respond({.status = 200});
     };
-    AdminRouter admin(router_, platform_.backends.shop);
-    admin.add("GET", "/admin/v1/thing", done);
-    admin.add("POST", "/admin/v1/thing", done);
+    AdminRouter admin(router_, platform_.backends.context);
+    admin.add("GET", "/admin/v1/thing", handler);
+    admin.add("POST", "/admin/v1/thing", handler);
   }
   http::Response send(const std::string& method, const std::string& path, http::Headers headers) {
     return serve(router_, {.method = method, .path = path, .headers = std::move(headers)})
-        ->answer();
+        ->response();
   }
   // Signs in and returns the Cookie header that a browser would send afterwards.
   std::string sign_in(http::Headers more = {}) {
     more.set("Authorization", bearer_);
-    const auto answer = send("POST", "/admin/v1/session", std::move(more));
-    EXPECT_EQ(answer.status, 204);
-    set_cookie_ = std::string(answer.headers.get("Set-Cookie"));
+    const auto response = send("POST", "/admin/v1/session", std::move(more));
+    EXPECT_EQ(response.status, 204);
+    set_cookie_ = std::string(response.headers.get("Set-Cookie"));
     return set_cookie_.substr(0, set_cookie_.find(';'));
   }
 
@@ -43,7 +43,7 @@ class AdminAuthTest : public ::testing::Test {
   Platform platform_{kNoDatabase, clock_};
   http::Router& router_ = platform_.router;
   std::string set_cookie_;
-  int done_ = 0;
+  int handled_ = 0;
 };
 
 TEST_F(AdminAuthTest, SignInSetsHttpOnlySessionCookie) {
@@ -61,11 +61,11 @@ TEST_F(AdminAuthTest, SignInSetsHttpOnlySessionCookie) {
 
 TEST_F(AdminAuthTest, CookieWithoutConsoleHeaderCannotChangeState) {
   const std::string cookie = sign_in();
-  const auto ridden = send("POST", "/admin/v1/thing", {{"Cookie", cookie}});
-  EXPECT_EQ(ridden.status, 403);
-  EXPECT_EQ(code(ridden), "console_header_missing");
+  const auto forged = send("POST", "/admin/v1/thing", {{"Cookie", cookie}});
+  EXPECT_EQ(forged.status, 403);
+  EXPECT_EQ(code(forged), "console_header_missing");
   EXPECT_EQ(send("DELETE", "/admin/v1/session", {{"Cookie", cookie}}).status, 403);
-  EXPECT_EQ(done_, 0);
+  EXPECT_EQ(handled_, 0);
   EXPECT_EQ(send("POST", "/admin/v1/thing", {{"Cookie", cookie}, {kConsoleHeader, "1"}}).status,
             200);
   EXPECT_EQ(send("POST", "/admin/v1/thing", {{"Authorization", bearer_}}).status, 200)
@@ -97,8 +97,8 @@ TEST_F(AdminAuthTest, RejectsForgedSession) {
     EXPECT_EQ(send("GET", "/admin/v1/thing", {{"Cookie", other}}).status, 401) << at;
   }
   const AdminToken another{crypto::Secret(std::string(32, 'u'))};
-  EXPECT_NE(another.cookie_name(), platform_.backends.shop.admin_token->cookie_name());
-  EXPECT_FALSE(another.knows_session(cookie.substr(cookie.find('=') + 1), clock_.wall_ms()));
+  EXPECT_NE(another.cookie_name(), platform_.backends.context.admin_token->cookie_name());
+  EXPECT_FALSE(another.is_valid_session(cookie.substr(cookie.find('=') + 1), clock_.wall_ms()));
 }
 
 }  // namespace

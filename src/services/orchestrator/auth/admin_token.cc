@@ -20,29 +20,30 @@ absl::StatusOr<std::shared_ptr<const AdminToken>> AdminToken::load(
   return std::make_shared<const AdminToken>(std::move(token));
 }
 
-AdminToken::Verdict AdminToken::judge(std::string_view authorization) const {
+AdminToken::Verdict AdminToken::verify(std::string_view authorization) const {
   const auto token = bearer_token(authorization);
   if (!token) return Verdict::kMissing;
-  const auto shown = crypto::parse_key(*token);
-  return shown && crypto::equal_constant_time(shown->reveal(), token_.reveal()) ? Verdict::kWelcome
-                                                                                : Verdict::kWrong;
+  const auto presented = crypto::parse_key(*token);
+  return presented && crypto::equal_constant_time(presented->reveal(), token_.reveal())
+             ? Verdict::kValid
+             : Verdict::kWrong;
 }
 
-std::string AdminToken::signature(std::string_view end) const {
-  return base::to_hex(crypto::hmac_sha256(session_key_.reveal(), end));
+std::string AdminToken::signature(std::string_view expiry) const {
+  return base::to_hex(crypto::hmac_sha256(session_key_.reveal(), expiry));
 }
 
-std::string AdminToken::begin_session(base::WallMs now_ms) const {
-  const std::string end = std::to_string((now_ms + kSessionMs) / 1'000);
-  return end + "." + signature(end);
+std::string AdminToken::create_session(base::WallMs now_ms) const {
+  const std::string expiry = std::to_string((now_ms + kSessionMs) / 1'000);
+  return expiry + "." + signature(expiry);
 }
 
-bool AdminToken::knows_session(std::string_view session, base::WallMs now_ms) const {
+bool AdminToken::is_valid_session(std::string_view session, base::WallMs now_ms) const {
   const size_t dot = session.find('.');
   if (dot == std::string_view::npos) return false;
-  const std::string_view end = session.substr(0, dot);
-  if (!crypto::equal_constant_time(session.substr(dot + 1), signature(end))) return false;
-  return parse_number(end, now_ms / 1'000 + 1, INT64_MAX).has_value();
+  const std::string_view expiry = session.substr(0, dot);
+  if (!crypto::equal_constant_time(session.substr(dot + 1), signature(expiry))) return false;
+  return parse_number(expiry, now_ms / 1'000 + 1, INT64_MAX).has_value();
 }
 
 }  // namespace bookstore::orchestrator

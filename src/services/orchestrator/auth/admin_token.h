@@ -23,22 +23,22 @@ class AdminToken {
   static absl::StatusOr<std::shared_ptr<const AdminToken>> load(const std::filesystem::path& file);
   explicit AdminToken(crypto::Secret token);
 
-  enum class Verdict { kWelcome, kMissing, kWrong };
+  enum class Verdict { kValid, kMissing, kWrong };
   // Checks the value of an Authorization header. The comparison takes constant time.
-  Verdict judge(std::string_view authorization) const;
+  Verdict verify(std::string_view authorization) const;
 
   // Returns "<expiry in Unix seconds>.<64 hex digits of HMAC-SHA256>", valid until kSessionMs after
   // `now_ms`. Sessions are stateless, so every orchestrator accepts them and they use no memory.
   // Changing the token invalidates all of them.
-  std::string begin_session(base::WallMs now_ms) const;
+  std::string create_session(base::WallMs now_ms) const;
   // Returns true if `session` was issued with this token and has not expired.
-  bool knows_session(std::string_view session, base::WallMs now_ms) const;
+  bool is_valid_session(std::string_view session, base::WallMs now_ms) const;
   // Returns the name of the session cookie. It is derived from the token because browsers share
   // cookies between the ports of a host, and the consoles of two platforms may be open at once.
   const std::string& cookie_name() const { return cookie_name_; }
 
  private:
-  std::string signature(std::string_view end) const;
+  std::string signature(std::string_view expiry) const;
 
   const crypto::Secret token_;
   const crypto::Secret session_key_;

@@ -6,27 +6,27 @@
 namespace bookstore::orchestrator {
 namespace {
 
-void refuse_unknown(http::Exchange& exchange, std::string_view code, std::string challenge) {
-  http::Response response = refusal(exchange, code);
+void respond_unauthorized(http::Exchange& exchange, std::string_view code, std::string challenge) {
+  http::Response response = error_response(exchange, code);
   response.headers.set("WWW-Authenticate", std::move(challenge));
   exchange.respond(std::move(response));
 }
 
 }  // namespace
 
-std::optional<std::string> customer_at_the_door(http::Exchange& exchange, const Shop& shop,
-                                                Token token) {
+std::optional<std::string> authenticate_customer(http::Exchange& exchange,
+                                                 const RouteContext& context, TokenPolicy policy) {
   const std::string realm = "Bearer realm=\"bookstore customers\"";
-  const auto shown = bearer_token(exchange.request().header("Authorization"));
-  if (!shown && token != Token::kNeeded) return "";
-  if (!shown) {
-    refuse_unknown(exchange, "customer_token_missing", realm);
+  const auto presented = bearer_token(exchange.request().header("Authorization"));
+  if (!presented && policy != TokenPolicy::kRequired) return "";
+  if (!presented) {
+    respond_unauthorized(exchange, "customer_token_missing", realm);
     return std::nullopt;
   }
-  auto customer = shop.customer_tokens.customer_of(*shown, shop.clock.wall_ms());
-  if (!customer && token == Token::kForgiven) return "";
+  auto customer = context.customer_tokens.verify(*presented, context.clock.wall_ms());
+  if (!customer && policy == TokenPolicy::kIgnoreInvalid) return "";
   if (!customer) {
-    refuse_unknown(exchange, "customer_token_invalid", realm + ", error=\"invalid_token\"");
+    respond_unauthorized(exchange, "customer_token_invalid", realm + ", error=\"invalid_token\"");
   }
   return customer;
 }

@@ -9,10 +9,10 @@
 namespace bookstore::orchestrator {
 
 // How a route treats the customer token in the Authorization header.
-enum class Token {
-  kOptional,  // A missing token yields an empty customer id; an invalid one gets 401.
-  kForgiven,  // A missing or invalid token yields an empty id, so it never blocks a sale.
-  kNeeded,  // A missing or invalid token gets 401.
+enum class TokenPolicy {
+  kOptional,       // A missing token yields an empty customer id; an invalid one gets 401.
+  kIgnoreInvalid,  // A missing or invalid token yields an empty id, so it never blocks a sale.
+  kRequired,       // A missing or invalid token gets 401.
 };
 
 // Authenticates the customer by bearer token and returns the customer id, which is empty for an
@@ -21,7 +21,7 @@ enum class Token {
 //
 // On failure, responds with 401 and WWW-Authenticate (RFC 6750) and returns nullopt. The code is
 // `customer_token_missing`, or `customer_token_invalid` for a forged or expired token.
-std::optional<std::string> customer_at_the_door(http::Exchange& exchange, const Shop& shop,
-                                                Token token);
+std::optional<std::string> authenticate_customer(http::Exchange& exchange,
+                                                 const RouteContext& context, TokenPolicy policy);
 
 }  // namespace bookstore::orchestrator

@@ -13,14 +13,14 @@ namespace bookstore::orchestrator {
 namespace {
 
 template <class Value>
-json::Array pairs(const catalogue::FilterCounts::Of<Value>& counts) {
+json::Array pairs(const catalogue::FacetCounts::CountsByValue<Value>& counts) {
   json::Array array;
   for (const auto& [value, books] : counts) array.push_back(json::Array{value, books});
   return array;
 }
 
 // The keys are the names of the filters' query parameters.
-json::Object counts_json(const catalogue::FilterCounts& counts) {
+json::Object counts_json(const catalogue::FacetCounts& counts) {
   return {{"language", pairs(counts.languages)},
           {"subject", pairs(counts.subjects)},
           {"max_price", pairs(counts.prices)},
@@ -29,15 +29,15 @@ json::Object counts_json(const catalogue::FilterCounts& counts) {
 
 }  // namespace
 
-void refuse_cursor(http::Exchange& exchange) {
-  refuse(exchange, "invalid_parameter", "",
-         {{"query:cursor", "invalid", "Take it from next_cursor of a page."}});
+void respond_invalid_cursor(http::Exchange& exchange) {
+  respond_error(exchange, "invalid_parameter", "",
+                {{"query:cursor", "invalid", "Take it from next_cursor of a page."}});
 }
 
-std::map<std::string, int64_t> available_or_none(const Shop& shop,
+std::map<std::string, int64_t> available_or_none(const RouteContext& context,
                                                  const std::vector<std::string>& book_ids,
                                                  base::Deadline deadline) {
-  auto available = read_available(shop.pool, book_ids, deadline);
+  auto available = read_available(context.pool, book_ids, deadline);
   return available.ok() ? std::move(*available) : std::map<std::string, int64_t>{};
 }
 
@@ -47,11 +47,11 @@ std::optional<int64_t> find_available(const std::map<std::string, int64_t>& avai
   return found == available.end() ? std::nullopt : std::optional(found->second);
 }
 
-std::optional<catalogue::FilterCounts> counts_or_none(
-    const Shop& shop, const catalogue::BrowseRequest& request,
+std::optional<catalogue::FacetCounts> counts_or_none(
+    const RouteContext& context, const catalogue::BrowseRequest& request,
     const std::optional<std::vector<std::string>>& among, base::Deadline deadline) {
   if (request.page > 1 || !request.cursor.empty()) return std::nullopt;
-  catalogue::FilterCounter& counter = *shop.filter_counter;
+  catalogue::FacetCounter& counter = *context.filter_counter;
   auto counts = among ? counter.count_among(*among, request.filters, deadline)
                       : counter.count(request.filters, deadline);
   if (counts.ok()) return *std::move(counts);
@@ -60,20 +60,20 @@ std::optional<catalogue::FilterCounts> counts_or_none(
   return std::nullopt;
 }
 
-void answer_page(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
-                 const catalogue::BrowseRequest& request, const BookPage& page,
-                 base::Deadline deadline) {
+void respond_with_page(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
+                       const catalogue::BrowseRequest& request, const BookPage& page,
+                       base::Deadline deadline) {
   std::vector<std::string> book_ids;
-  for (const auto* books : {&page.books, &page.near})
+  for (const auto* books : {&page.books, &page.near_misses})
     for (const auto& listed : *books) book_ids.push_back(listed.book.id);
-  const auto available = available_or_none(shop, book_ids, deadline);
-  const auto shown = [&](const catalogue::ListedBook& listed) {
+  const auto available = available_or_none(context, book_ids, deadline);
+  const auto to_json = [&](const catalogue::ListedBook& listed) {
     return book_json(listed.book, find_available(available, listed.book.id));
   };
-  json::Array items, near;
-  for (const auto& listed : page.books) items.push_back(shown(listed));
-  for (const auto& listed : page.near)
-    near.push_back(json::Object{{"reason", "near in meaning"}, {"book", shown(listed)}});
+  json::Array items, near_misses;
+  for (const auto& listed : page.books) items.push_back(to_json(listed));
+  for (const auto& listed : page.near_misses)
+    near_misses.push_back(json::Object{{"reason", "near in meaning"}, {"book", to_json(listed)}});
   json::Object body;
   body["items"] = std::move(items);
   body["next_cursor"] =
@@ -87,8 +87,8 @@ void answer_page(const Shop& shop, const std::shared_ptr<http::Exchange>& exchan
     for (const std::string& part : *page.degraded) degraded.emplace_back(part);
     body["degraded"] = std::move(degraded);
   }
-  if (!page.read_as.empty()) body["did_you_mean"] = page.read_as;
-  if (!near.empty()) body["suggestions"] = std::move(near);
+  if (!page.corrected_query.empty()) body["did_you_mean"] = page.corrected_query;
+  if (!near_misses.empty()) body["suggestions"] = std::move(near_misses);
   http::Response response = http::json_response(200, body);
   if (!page.next_cursor.empty()) {
     response.headers.set(
@@ -97,8 +97,8 @@ void answer_page(const Shop& shop, const std::shared_ptr<http::Exchange>& exchan
   }
   base::ByteWriter hash;
   hash.u64(base::hash64(response.body));
-  exchange->respond(conditional(exchange->request(), "\"" + base::to_hex(hash.bytes()) + "\"",
-                                std::move(response)));
+  exchange->respond(conditional_response(
+      exchange->request(), "\"" + base::to_hex(hash.bytes()) + "\"", std::move(response)));
 }
 
 }  // namespace bookstore::orchestrator

@@ -19,11 +19,11 @@ namespace bookstore::orchestrator {
 // This file has the helpers shared by the listing and search modes of GET /v1/books.
 
 // Responds with 400 for a cursor that did not come from a previous page.
-void refuse_cursor(http::Exchange& exchange);
+void respond_invalid_cursor(http::Exchange& exchange);
 
 // Returns the available copies by book id. Stock levels are optional in responses, so a database
 // error yields an empty map. Blocks.
-std::map<std::string, int64_t> available_or_none(const Shop& shop,
+std::map<std::string, int64_t> available_or_none(const RouteContext& context,
                                                  const std::vector<std::string>& book_ids,
                                                  base::Deadline deadline);
 std::optional<int64_t> find_available(const std::map<std::string, int64_t>& available,
@@ -35,18 +35,18 @@ struct BookPage {
   std::string next_cursor;  // Empty on the last page.
   // Search methods that were unavailable or incomplete. Set only for search results.
   std::optional<std::vector<std::string>> degraded;
-  std::string read_as;  // The corrected query; empty if it was used as given.
-  std::vector<catalogue::ListedBook> near;  // Closest books if there is no match.
-  std::optional<catalogue::FilterCounts> counts;  // Only on the first page.
+  std::string corrected_query;  // The corrected query; empty if it was used as given.
+  std::vector<catalogue::ListedBook> near_misses;  // Closest books if there is no match.
+  std::optional<catalogue::FacetCounts> counts;    // Only on the first page.
 };
 // Counts the books per filter value, within `among` or in the whole catalogue. Returns nullopt
 // after the first page or on a database error; the response then has no counts. Blocks.
-std::optional<catalogue::FilterCounts> counts_or_none(
-    const Shop& shop, const catalogue::BrowseRequest& request,
+std::optional<catalogue::FacetCounts> counts_or_none(
+    const RouteContext& context, const catalogue::BrowseRequest& request,
     const std::optional<std::vector<std::string>>& among, base::Deadline deadline);
 // Responds with the page, its ETag and a Link header for the next page. Blocks on the database.
-void answer_page(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
-                 const catalogue::BrowseRequest& request, const BookPage& page,
-                 base::Deadline deadline);
+void respond_with_page(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
+                       const catalogue::BrowseRequest& request, const BookPage& page,
+                       base::Deadline deadline);
 
 }  // namespace bookstore::orchestrator

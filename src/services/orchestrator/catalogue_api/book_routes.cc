@@ -13,57 +13,58 @@ namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 
-void list_books(const Shop& shop, const ExchangePtr& exchange,
+void list_books(const RouteContext& context, const ExchangePtr& exchange,
                 const catalogue::BrowseRequest& request) {
-  const auto deadline = shop.within(Shop::kReadMs);
-  auto page = shop.catalogue.list(request, deadline);
+  const auto deadline = context.deadline_after(RouteContext::kReadTimeoutMs);
+  auto page = context.catalogue.list(request, deadline);
   if (page.status().code() == absl::StatusCode::kInvalidArgument) {
-    return refuse_cursor(*exchange);
+    return respond_invalid_cursor(*exchange);
   }
-  if (!page.ok()) return refuse_read(*exchange, page.status());
-  answer_page(shop, exchange, request,
-              {.books = std::move(page->books),
-               .next_cursor = std::move(page->next_cursor),
-               .counts = counts_or_none(shop, request, std::nullopt, deadline)},
-              deadline);
+  if (!page.ok()) return respond_database_error(*exchange, page.status());
+  respond_with_page(context, exchange, request,
+                    {.books = std::move(page->books),
+                     .next_cursor = std::move(page->next_cursor),
+                     .counts = counts_or_none(context, request, std::nullopt, deadline)},
+                    deadline);
 }
 
-void get_book(const Shop& shop, const ExchangePtr& exchange) {
+void get_book(const RouteContext& context, const ExchangePtr& exchange) {
   const std::string& book_id = exchange->request().path_param("id");
-  const auto deadline = shop.within(Shop::kReadMs);
-  const auto listed = shop.catalogue.get(book_id, deadline);
-  if (absl::IsNotFound(listed.status())) return refuse(*exchange, "no_such_book");
-  if (!listed.ok()) return refuse_read(*exchange, listed.status());
-  const auto available = find_available(available_or_none(shop, {book_id}, deadline), book_id);
+  const auto deadline = context.deadline_after(RouteContext::kReadTimeoutMs);
+  const auto listed = context.catalogue.get(book_id, deadline);
+  if (absl::IsNotFound(listed.status())) return respond_error(*exchange, "no_such_book");
+  if (!listed.ok()) return respond_database_error(*exchange, listed.status());
+  const auto available = find_available(available_or_none(context, {book_id}, deadline), book_id);
   const std::string etag = "\"" + std::to_string(listed->revision) +
                            (available ? "-" + std::to_string(*available) : "") + "\"";
-  exchange->respond(conditional(exchange->request(), etag,
-                                http::json_response(200, book_json(listed->book, available))));
+  exchange->respond(conditional_response(
+      exchange->request(), etag, http::json_response(200, book_json(listed->book, available))));
 }
 
 }  // namespace
 
-void add_book_routes(http::Router& router, const Shop& shop) {
-  router.add("GET", "/v1/books", [&shop](const ExchangePtr& exchange) {
+void add_book_routes(http::Router& router, const RouteContext& context) {
+  router.add("GET", "/v1/books", [&context](const ExchangePtr& exchange) {
     auto read = catalogue::read_browse_request(exchange->request().query);
     if (const auto* bad = std::get_if<catalogue::BadParameter>(&read)) {
-      return refuse(*exchange, "invalid_parameter", "",
-                    {{"query:" + bad->name, "invalid", bad->reason}});
+      return respond_error(*exchange, "invalid_parameter", "",
+                           {{"query:" + bad->name, "invalid", bad->reason}});
     }
     auto& request = std::get<catalogue::BrowseRequest>(read);
-    if (!request.question.empty()) return search_books(shop, exchange, std::move(request));
+    if (!request.query.empty()) return search_books(context, exchange, std::move(request));
     if (!request.cursor.empty() && !base::valid_book_id(request.cursor)) {
-      return refuse_cursor(*exchange);
+      return respond_invalid_cursor(*exchange);
     }
-    on_database(shop, exchange, [&shop, exchange, request = std::move(request)] {
-      list_books(shop, exchange, request);
+    run_on_database_thread(context, exchange, [&context, exchange, request = std::move(request)] {
+      list_books(context, exchange, request);
     });
   });
-  router.add("GET", "/v1/books/{id}", [&shop](const ExchangePtr& exchange) {
+  router.add("GET", "/v1/books/{id}", [&context](const ExchangePtr& exchange) {
     if (!base::valid_book_id(exchange->request().path_param("id"))) {
-      return refuse(*exchange, "no_such_book");
+      return respond_error(*exchange, "no_such_book");
     }
-    on_database(shop, exchange, [&shop, exchange] { get_book(shop, exchange); });
+    run_on_database_thread(context, exchange,
+                           [&context, exchange] { get_book(context, exchange); });
   });
 }
 

@@ -94,9 +94,9 @@ TEST_F(BookRoutesTest, BookWithoutStockRowOmitsAvailability) {
 TEST_F(BookRoutesTest, UnknownBookReturns404AndDatabaseFailure503) {
   EXPECT_EQ(get("/v1/books/b9").status, 404);
   EXPECT_EQ(get("/v1/books/%20").status, 404);
-  TestDatabase::shared().let_in(false);
+  TestDatabase::shared().allow_connections(false);
   const http::Response one = get("/v1/books/noli"), all = get("/v1/books");
-  TestDatabase::shared().let_in(true);
+  TestDatabase::shared().allow_connections(true);
   EXPECT_EQ(one.status, 503);
   EXPECT_EQ(all.status, 503);
   EXPECT_EQ(code(all), "database_unavailable");

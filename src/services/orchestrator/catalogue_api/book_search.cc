@@ -16,27 +16,28 @@
 namespace bookstore::orchestrator {
 namespace {
 
-using Words = absl::StatusOr<catalogue::KeywordSearch::Answer>;
-using Meaning = absl::StatusOr<contracts::suggestions::SearchReply>;
+using KeywordResult = absl::StatusOr<catalogue::KeywordSearch::Result>;
+using SemanticResult = absl::StatusOr<contracts::suggestions::SearchReply>;
 
 constexpr size_t kNearMissesMax = 5;
-constexpr base::DurationMs kMeaningMs = 500;  // After this, only the keyword results are used.
+constexpr base::DurationMs kSemanticTimeoutMs =
+    500;  // After this, only the keyword results are used.
 
 // Results of the two search methods. Each is empty until it arrives.
-struct Heard {
-  std::optional<Words> words;
-  std::optional<Meaning> meaning;
+struct SearchResults {
+  std::optional<KeywordResult> keyword;
+  std::optional<SemanticResult> semantic;
 };
 
-catalogue::SearchLists lists_of(Heard heard) {
-  catalogue::SearchLists lists{.named = std::move((*heard.words)->named),
-                               .words = std::move((*heard.words)->found),
-                               .known = (*heard.words)->known};
-  if (!heard.meaning || !heard.meaning->ok()) return lists;
-  lists.meaning.emplace();
-  for (const auto& hit : (*heard.meaning)->hits())
-    lists.meaning->push_back({hit.book_id(), hit.similarity()});
-  lists.meaning_complete = (*heard.meaning)->complete();
+catalogue::SearchLists lists_of(SearchResults results) {
+  catalogue::SearchLists lists{.exact_matches = std::move((*results.keyword)->exact_matches),
+                               .keyword = std::move((*results.keyword)->matches),
+                               .has_known_term = (*results.keyword)->has_known_term};
+  if (!results.semantic || !results.semantic->ok()) return lists;
+  lists.semantic.emplace();
+  for (const auto& hit : (*results.semantic)->hits())
+    lists.semantic->push_back({hit.book_id(), hit.similarity()});
+  lists.semantic_complete = (*results.semantic)->complete();
   return lists;
 }
 
@@ -45,117 +46,128 @@ catalogue::SearchLists lists_of(Heard heard) {
 // without them, which is needed to count the matches for the other filter values.
 class BookSearch : public std::enable_shared_from_this<BookSearch> {
  public:
-  BookSearch(const Shop& shop, std::shared_ptr<http::Exchange> exchange,
+  BookSearch(const RouteContext& context, std::shared_ptr<http::Exchange> exchange,
              catalogue::BrowseRequest request, catalogue::SearchPosition position)
-      : shop_(shop),
+      : context_(context),
         exchange_(std::move(exchange)),
         request_(std::move(request)),
         position_(position),
-        deadline_(shop.within(Shop::kReadMs)),
-        meaning_wanted_(request_.mode != catalogue::SearchMode::kKeyword &&
-                        !catalogue::read_isbn(request_.question)),
-        meaning_asked_(meaning_wanted_ && position_.semantic),
-        wide_asked_(request_.filters.any() && request_.page == 1 && request_.cursor.empty()) {}
+        deadline_(context.deadline_after(RouteContext::kReadTimeoutMs)),
+        semantic_wanted_(request_.mode != catalogue::SearchMode::kKeyword &&
+                         !catalogue::read_isbn(request_.query)),
+        semantic_requested_(semantic_wanted_ && position_.semantic),
+        unfiltered_requested_(request_.filters.any() && request_.page == 1 &&
+                              request_.cursor.empty()) {}
 
   void start() {
-    if (meaning_asked_ && wide_asked_) ask_for_meaning({}, &BookSearch::wide_);
-    if (meaning_asked_) ask_for_meaning(request_.filters, &BookSearch::found_);
-    on_database(shop_, exchange_, [self = shared_from_this()] {
+    if (semantic_requested_ && unfiltered_requested_)
+      start_semantic_search({}, &BookSearch::unfiltered_);
+    if (semantic_requested_) start_semantic_search(request_.filters, &BookSearch::filtered_);
+    run_on_database_thread(context_, exchange_, [self = shared_from_this()] {
       const auto search = [&](const catalogue::Filters& filters) {
-        return catalogue::KeywordSearch(self->shop_.searches)
-            .search(self->request_.question, filters, self->deadline_);
+        return catalogue::KeywordSearch(self->context_.searches)
+            .search(self->request_.query, filters, self->deadline_);
       };
-      if (self->wide_asked_) self->arrived(&BookSearch::wide_, search({}), std::nullopt);
-      Words words = search(self->request_.filters);
-      if (self->arrived(&BookSearch::found_, std::move(words), std::nullopt)) self->answer();
+      if (self->unfiltered_requested_)
+        self->store_result(&BookSearch::unfiltered_, search({}), std::nullopt);
+      KeywordResult keyword = search(self->request_.filters);
+      if (self->store_result(&BookSearch::filtered_, std::move(keyword), std::nullopt))
+        self->respond();
     });
   }
 
  private:
-  void ask_for_meaning(const catalogue::Filters& filters, Heard BookSearch::*where) {
+  void start_semantic_search(const catalogue::Filters& filters,
+                             SearchResults BookSearch::*destination) {
     contracts::suggestions::SearchRequest request;
-    request.set_question(request_.question);
+    request.set_query(request_.query);
     request.set_limit(catalogue::kListDepth);
     if (filters.language) request.set_language(*filters.language);
     if (filters.subject) request.set_subject(*filters.subject);
     if (filters.price_minor_max) request.set_price_minor_max(*filters.price_minor_max);
     if (filters.author) request.set_author(*filters.author);
     request.set_in_stock(filters.in_stock);
-    shop_.suggestions.call(contracts::suggestions::kSearch, request,
-                           {.deadline = shop_.within(kMeaningMs),
-                            .traceparent = exchange_->request().traceparent,
-                            .idempotent = true},
-                           [self = shared_from_this(), where](Meaning meaning) {
-                             if (!self->arrived(where, std::nullopt, std::move(meaning))) return;
-                             on_database(self->shop_, self->exchange_, [self] { self->answer(); });
-                           });
+    context_.suggestions.call(
+        contracts::suggestions::kSearch, request,
+        {.deadline = context_.deadline_after(kSemanticTimeoutMs),
+         .traceparent = exchange_->request().traceparent,
+         .idempotent = true},
+        [self = shared_from_this(), destination](SemanticResult semantic) {
+          if (!self->store_result(destination, std::nullopt, std::move(semantic))) return;
+          run_on_database_thread(self->context_, self->exchange_, [self] { self->respond(); });
+        });
   }
 
   // Stores a result. Returns true if no other result is outstanding.
-  bool arrived(Heard BookSearch::*where, std::optional<Words> words,
-               std::optional<Meaning> meaning) {
+  bool store_result(SearchResults BookSearch::*destination, std::optional<KeywordResult> keyword,
+                    std::optional<SemanticResult> semantic) {
     const std::lock_guard lock(mutex_);
-    Heard& heard = this->*where;
-    if (words) heard.words = std::move(words);
-    if (meaning) heard.meaning = std::move(meaning);
-    const auto complete = [this](const Heard& all) {
-      return all.words && (all.meaning || !meaning_asked_);
+    SearchResults& results = this->*destination;
+    if (keyword) results.keyword = std::move(keyword);
+    if (semantic) results.semantic = std::move(semantic);
+    const auto complete = [this](const SearchResults& all) {
+      return all.keyword && (all.semantic || !semantic_requested_);
     };
-    return complete(found_) && (!wide_asked_ || complete(wide_));
+    return complete(filtered_) && (!unfiltered_requested_ || complete(unfiltered_));
   }
 
   // Ranks the results and responds. Runs on a database thread after all results have arrived, so it
   // needs no lock.
-  void answer() {
-    if (!found_.words->ok()) return refuse_read(*exchange_, found_.words->status());
-    if (found_.meaning && !found_.meaning->ok()) {
+  void respond() {
+    if (!filtered_.keyword->ok())
+      return respond_database_error(*exchange_, filtered_.keyword->status());
+    if (filtered_.semantic && !filtered_.semantic->ok()) {
       telemetry::Throttle("semantic_search_failed", "", 5'000)
-          .log(telemetry::Level::kWarning, {{"reason", found_.meaning->status().ToString()}});
+          .log(telemetry::Level::kWarning, {{"reason", filtered_.semantic->status().ToString()}});
     }
-    BookPage page{.degraded = std::vector<std::string>(), .read_as = (*found_.words)->read_as};
-    catalogue::SearchLists lists = lists_of(std::move(found_));
-    position_.semantic = lists.meaning.has_value();
-    const bool degraded = meaning_wanted_ && !(lists.meaning && lists.meaning_complete);
-    const auto near = catalogue::near_misses(lists, kNearMissesMax);
-    std::set<std::string> worded(lists.named.begin(), lists.named.end());
-    for (const catalogue::Found& found : lists.words) worded.insert(found.id);
-    auto ranked = catalogue::rank_answers(request_.mode, std::move(lists));
+    BookPage page{.degraded = std::vector<std::string>(),
+                  .corrected_query = (*filtered_.keyword)->corrected_query};
+    catalogue::SearchLists lists = lists_of(std::move(filtered_));
+    position_.semantic = lists.semantic.has_value();
+    const bool degraded = semantic_wanted_ && !(lists.semantic && lists.semantic_complete);
+    const auto near_miss_ids = catalogue::near_misses(lists, kNearMissesMax);
+    std::set<std::string> keyword_matches(lists.exact_matches.begin(), lists.exact_matches.end());
+    for (const catalogue::ScoredBook& found : lists.keyword) keyword_matches.insert(found.id);
+    auto ranked = catalogue::rank_results(request_.mode, std::move(lists));
     // With an explicit sort order, drop semantic-only matches. Otherwise a loosely related book
     // could come first, for example because it is the cheapest.
-    if (request_.sort != catalogue::Sort::kUsual && !worded.empty())
-      std::erase_if(ranked, [&](const std::string& id) { return !worded.contains(id); });
+    if (request_.sort != catalogue::Sort::kDefault && !keyword_matches.empty())
+      std::erase_if(ranked, [&](const std::string& id) { return !keyword_matches.contains(id); });
     if (degraded) page.degraded->push_back("semantic");
     count(ranked, page);
-    if (!read_page(ranked, ranked.empty() ? near : std::vector<std::string>(), page)) return;
-    answer_page(shop_, exchange_, request_, page, deadline_);
+    if (!read_page(ranked, ranked.empty() ? near_miss_ids : std::vector<std::string>(), page))
+      return;
+    respond_with_page(context_, exchange_, request_, page, deadline_);
   }
 
   // Counts the filter values among the results of the unfiltered search.
   void count(const std::vector<std::string>& ranked, BookPage& page) {
-    if (wide_asked_ && !wide_.words->ok()) return;
+    if (unfiltered_requested_ && !unfiltered_.keyword->ok()) return;
     page.counts = counts_or_none(
-        shop_, request_,
-        wide_asked_ ? catalogue::rank_answers(request_.mode, lists_of(std::move(wide_))) : ranked,
+        context_, request_,
+        unfiltered_requested_
+            ? catalogue::rank_results(request_.mode, lists_of(std::move(unfiltered_)))
+            : ranked,
         deadline_);
     if (page.counts) page.counts->total = static_cast<int64_t>(ranked.size());
   }
 
   // Loads the books of the requested page. On a database error, responds and returns false.
-  bool read_page(const std::vector<std::string>& ranked, const std::vector<std::string>& near,
-                 BookPage& page) {
+  bool read_page(const std::vector<std::string>& ranked,
+                 const std::vector<std::string>& near_miss_ids, BookPage& page) {
     const size_t first = std::min(position_.offset, ranked.size());
     const size_t last = std::min(first + request_.limit, ranked.size());
-    const bool all = request_.sort != catalogue::Sort::kUsual;  // Sorting needs all books.
+    const bool all = request_.sort != catalogue::Sort::kDefault;  // Sorting needs all books.
     std::vector<std::string> ids = all ? ranked : slice(ranked, first, last);
     auto books = read_books(ids);
-    auto near_books = read_books(near);
+    auto near_books = read_books(near_miss_ids);
     if (!books || !near_books) return false;
     if (all) {
       catalogue::sort_books(*books, request_.sort);
       *books = slice(*books, first, last);
     }
     page.books = std::move(*books);
-    page.near = std::move(*near_books);
+    page.near_misses = std::move(*near_books);
     if (last < ranked.size())
       page.next_cursor = catalogue::write_cursor({last, position_.semantic}, request_);
     return true;
@@ -163,8 +175,8 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
 
   template <class T>
   static std::vector<T> slice(const std::vector<T>& all, size_t first, size_t last) {
-    const auto at = [&](size_t place) {
-      return all.begin() + static_cast<ptrdiff_t>(std::min(place, all.size()));
+    const auto at = [&](size_t index) {
+      return all.begin() + static_cast<ptrdiff_t>(std::min(index, all.size()));
     };
     return {at(first), at(last)};
   }
@@ -172,9 +184,9 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
   std::optional<std::vector<catalogue::ListedBook>> read_books(
       const std::vector<std::string>& ids) {
     if (ids.empty()) return std::vector<catalogue::ListedBook>();
-    auto books = shop_.catalogue.get_all(ids, deadline_);
+    auto books = context_.catalogue.get_all(ids, deadline_);
     if (books.ok()) return in_order_of(ids, std::move(*books));
-    refuse_read(*exchange_, books.status());
+    respond_database_error(*exchange_, books.status());
     return std::nullopt;
   }
 
@@ -191,29 +203,29 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     return ordered;
   }
 
-  const Shop& shop_;
+  const RouteContext& context_;
   const std::shared_ptr<http::Exchange> exchange_;
   const catalogue::BrowseRequest request_;
   catalogue::SearchPosition position_;
   const base::Deadline deadline_;
-  const bool meaning_wanted_;  // The mode includes it and the query is not an ISBN.
-  const bool meaning_asked_;  // Wanted, and the previous page used it too.
-  const bool wide_asked_;  // Also search without the filters.
-  std::mutex mutex_;  // Guards the results until all have arrived.
-  Heard found_, wide_;
+  const bool semantic_wanted_;       // The mode includes it and the query is not an ISBN.
+  const bool semantic_requested_;    // Wanted, and the previous page used it too.
+  const bool unfiltered_requested_;  // Also search without the filters.
+  std::mutex mutex_;                 // Guards the results until all have arrived.
+  SearchResults filtered_, unfiltered_;
 };
 
 }  // namespace
 
-void search_books(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
+void search_books(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
                   catalogue::BrowseRequest request) {
   catalogue::SearchPosition position{.offset = (request.page - 1) * request.limit};
   if (!request.cursor.empty()) {
     const auto read = catalogue::read_cursor(request.cursor, request);
-    if (!read) return refuse_cursor(*exchange);
+    if (!read) return respond_invalid_cursor(*exchange);
     position = *read;
   }
-  std::make_shared<BookSearch>(shop, exchange, std::move(request), position)->start();
+  std::make_shared<BookSearch>(context, exchange, std::move(request), position)->start();
 }
 
 }  // namespace bookstore::orchestrator

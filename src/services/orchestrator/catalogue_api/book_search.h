@@ -16,7 +16,7 @@ namespace bookstore::orchestrator {
 // keyword results and lists "semantic" in `degraded`. Each page repeats the search.
 //
 // Responds asynchronously. Thread-safe. `context` must outlive the exchange.
-void search_books(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
+void search_books(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange,
                   catalogue::BrowseRequest request);
 
 }  // namespace bookstore::orchestrator

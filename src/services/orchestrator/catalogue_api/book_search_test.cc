@@ -26,7 +26,7 @@ class BookSearchTest : public ApiTest {
     catalogue::Book stories = book("b", "Sea Stories", "Ann Moss");
     stories.language = "es";
     put({book("a", "Sea", "Jon Grey"), stories, book("c", "Whales", "Eve Hill")});
-    mean(reply_of({{"c", 0.8}, {"b", 0.7}}));
+    set_semantic_reply(reply_of({{"c", 0.8}, {"b", 0.7}}));
   }
   static SearchReply reply_of(const std::vector<std::pair<std::string, double>>& hits) {
     SearchReply reply;
@@ -38,95 +38,97 @@ class BookSearchTest : public ApiTest {
     reply.set_complete(true);
     return reply;
   }
-  void mean(absl::StatusOr<SearchReply> reply) {
-    platform_->services.set([&](checkout::FakeServices::Answers& answers) {
-      answers.search = [this, reply](rpc::ServerCall&, const SearchRequest& request) {
+  void set_semantic_reply(absl::StatusOr<SearchReply> reply) {
+    platform_->services.set([&](checkout::FakeServices::Handlers& handlers) {
+      handlers.search = [this, reply](rpc::ServerCall&, const SearchRequest& request) {
         const std::lock_guard lock(mutex_);
-        meant_.push_back(request);
+        semantic_requests_.push_back(request);
         return request.has_language() ? absl::StatusOr<SearchReply>(reply_of({{"b", 0.7}})) : reply;
       };
     });
   }
-  struct Answer {
+  struct SearchResult {
     Ids ids, degraded;
     std::string next_cursor;
   };
-  Answer ask(const std::string& parameters) {
+  SearchResult search(const std::string& parameters) {
     const http::Response response = get("/v1/books?" + parameters);
     EXPECT_EQ(response.status, 200) << parameters << ": " << response.body;
     const auto body = json::parse(response.body);
-    Answer answer;
-    if (!body.ok()) return answer;
+    SearchResult result;
+    if (!body.ok()) return result;
     for (const auto& item : body->at("items").as_array())
-      answer.ids.emplace_back(item.at("id").as_string());
+      result.ids.emplace_back(item.at("id").as_string());
     for (const auto& part : body->at("degraded").as_array())
-      answer.degraded.emplace_back(part.as_string());
+      result.degraded.emplace_back(part.as_string());
     if (body->at("next_cursor").is_string())
-      answer.next_cursor = std::string(body->at("next_cursor").as_string());
-    return answer;
+      result.next_cursor = std::string(body->at("next_cursor").as_string());
+    return result;
   }
 
   std::mutex mutex_;  // guards meant_
-  std::vector<SearchRequest> meant_;
+  std::vector<SearchRequest> semantic_requests_;
 };
 
 TEST_F(BookSearchTest, FusesKeywordAndSemanticResultsByDefault) {
-  EXPECT_THAT(ask("q=sea").ids, ElementsAre("a", "b", "c"));
-  EXPECT_THAT(ask("q=sea&mode=hybrid").ids, ElementsAre("a", "b", "c"));
-  EXPECT_THAT(ask("q=sea&mode=keyword").ids, ElementsAre("a", "b"));
-  EXPECT_THAT(ask("q=sea&mode=semantic").ids, ElementsAre("c", "b"));
-  EXPECT_THAT(ask("q=sea").degraded, IsEmpty());
+  EXPECT_THAT(search("q=sea").ids, ElementsAre("a", "b", "c"));
+  EXPECT_THAT(search("q=sea&mode=hybrid").ids, ElementsAre("a", "b", "c"));
+  EXPECT_THAT(search("q=sea&mode=keyword").ids, ElementsAre("a", "b"));
+  EXPECT_THAT(search("q=sea&mode=semantic").ids, ElementsAre("c", "b"));
+  EXPECT_THAT(search("q=sea").degraded, IsEmpty());
 }
 
 TEST_F(BookSearchTest, SemanticSearchRunsWithAndWithoutFilters) {
-  ask("q=%20the%20sea&language=en&subject=war&max_price=5&in_stock=true&author=London");
+  search("q=%20the%20sea&language=en&subject=war&max_price=5&in_stock=true&author=London");
   const std::lock_guard lock(mutex_);
-  ASSERT_EQ(meant_.size(), 2u);
-  const SearchRequest& filtered = meant_[meant_[0].has_language() ? 0 : 1];
-  const SearchRequest& wide = meant_[meant_[0].has_language() ? 1 : 0];
+  ASSERT_EQ(semantic_requests_.size(), 2u);
+  const SearchRequest& filtered = semantic_requests_[semantic_requests_[0].has_language() ? 0 : 1];
+  const SearchRequest& unfiltered =
+      semantic_requests_[semantic_requests_[0].has_language() ? 1 : 0];
   EXPECT_EQ(filtered.author(), "London");
-  EXPECT_EQ(filtered.question(), "the sea");
+  EXPECT_EQ(filtered.query(), "the sea");
   EXPECT_EQ(filtered.language(), "en");
   EXPECT_EQ(filtered.subject(), "war");
   EXPECT_EQ(filtered.price_minor_max(), 5);
   EXPECT_TRUE(filtered.in_stock());
-  EXPECT_EQ(wide.question(), "the sea");
-  EXPECT_FALSE(wide.has_language());
-  EXPECT_FALSE(wide.has_price_minor_max());
+  EXPECT_EQ(unfiltered.query(), "the sea");
+  EXPECT_FALSE(unfiltered.has_language());
+  EXPECT_FALSE(unfiltered.has_price_minor_max());
 }
 
 TEST_F(BookSearchTest, FilterCountsCoverUnfilteredResults) {
-  const auto counted = [this](const std::string& parameters) {
+  const auto get_json = [this](const std::string& parameters) {
     return *json::parse(get("/v1/books?" + parameters).body);
   };
-  EXPECT_EQ(counted("q=sea&limit=1").at("total"), 3);
-  const json::Value spanish = counted("q=sea&language=es");
+  EXPECT_EQ(get_json("q=sea&limit=1").at("total"), 3);
+  const json::Value spanish = get_json("q=sea&language=es");
   EXPECT_EQ(spanish.at("total"), 1);
   EXPECT_EQ(spanish.at("counts").at("language"), *json::parse(R"([["en",2],["es",1]])"))
       << "matches in other languages are counted too";
 }
 
 TEST_F(BookSearchTest, FallsBackToKeywordsWhenServiceIsUnavailable) {
-  mean(absl::UnavailableError("down"));
+  set_semantic_reply(absl::UnavailableError("down"));
   for (const char* mode : {"hybrid", "semantic"}) {
-    const Answer answer = ask(std::string("q=sea&mode=") + mode);
-    EXPECT_THAT(answer.ids, ElementsAre("a", "b")) << mode;
-    EXPECT_THAT(answer.degraded, ElementsAre("semantic")) << mode;
+    const SearchResult result = search(std::string("q=sea&mode=") + mode);
+    EXPECT_THAT(result.ids, ElementsAre("a", "b")) << mode;
+    EXPECT_THAT(result.degraded, ElementsAre("semantic")) << mode;
   }
-  EXPECT_THAT(ask("q=sea&mode=keyword").degraded, IsEmpty()) << "keyword mode does not need the service";
+  EXPECT_THAT(search("q=sea&mode=keyword").degraded, IsEmpty())
+      << "keyword mode does not need the service";
 }
 
 TEST_F(BookSearchTest, IncompleteVectorIndexAddsKeywordResultsAndIsDegraded) {
   SearchReply incomplete = reply_of({{"c", 0.8}});
   incomplete.set_complete(false);
-  mean(incomplete);
-  const Answer answer = ask("q=sea&mode=semantic");
-  EXPECT_THAT(answer.ids, ElementsAre("a", "b", "c"));
-  EXPECT_THAT(answer.degraded, ElementsAre("semantic"));
+  set_semantic_reply(incomplete);
+  const SearchResult result = search("q=sea&mode=semantic");
+  EXPECT_THAT(result.ids, ElementsAre("a", "b", "c"));
+  EXPECT_THAT(result.degraded, ElementsAre("semantic"));
 }
 
 TEST_F(BookSearchTest, NoMatchReturnsNearMissesAsSuggestions) {
-  mean(reply_of({{"c", 0.25}, {"b", 0.22}}));
+  set_semantic_reply(reply_of({{"c", 0.25}, {"b", 0.22}}));
   const auto body = json::parse(get("/v1/books?q=sea&max_price=1").body);
   ASSERT_TRUE(body.ok());
   EXPECT_TRUE(body->at("items").as_array().empty());
@@ -145,34 +147,36 @@ TEST_F(BookSearchTest, CorrectedQueryIsReturnedInDidYouMean) {
 }
 
 TEST_F(BookSearchTest, SortsAcrossPagesAndSupportsPageNumbers) {
-  EXPECT_THAT(ask("q=sea&sort=-title").ids, ElementsAre("b", "a"))
+  EXPECT_THAT(search("q=sea&sort=-title").ids, ElementsAre("b", "a"))
       << "sorting excludes c, which is a semantic-only match";
-  const Answer first = ask("q=sea&sort=-title&limit=1");
+  const SearchResult first = search("q=sea&sort=-title&limit=1");
   EXPECT_THAT(first.ids, ElementsAre("b"));
-  EXPECT_THAT(ask("q=sea&sort=-title&limit=1&cursor=" + first.next_cursor).ids, ElementsAre("a"));
-  EXPECT_THAT(ask("q=sea&limit=2&page=2").ids, ElementsAre("c"));
-  EXPECT_THAT(ask("q=sea&limit=2&page=3").ids, IsEmpty());
-  EXPECT_THAT(ask("q=sea&limit=100&page=1000000").ids, IsEmpty());
+  EXPECT_THAT(search("q=sea&sort=-title&limit=1&cursor=" + first.next_cursor).ids,
+              ElementsAre("a"));
+  EXPECT_THAT(search("q=sea&limit=2&page=2").ids, ElementsAre("c"));
+  EXPECT_THAT(search("q=sea&limit=2&page=3").ids, IsEmpty());
+  EXPECT_THAT(search("q=sea&limit=100&page=1000000").ids, IsEmpty());
 }
 
 TEST_F(BookSearchTest, IsbnSkipsSemanticSearch) {
   catalogue::Book dune = book("dune", "Dune", "Frank Herbert");
   dune.isbn13 = "9780441013593";
   put({dune});
-  const Answer answer = ask("q=0-441-01359-7");
-  EXPECT_THAT(answer.ids, ElementsAre("dune"));
-  EXPECT_THAT(answer.degraded, IsEmpty());
+  const SearchResult result = search("q=0-441-01359-7");
+  EXPECT_THAT(result.ids, ElementsAre("dune"));
+  EXPECT_THAT(result.degraded, IsEmpty());
   const std::lock_guard lock(mutex_);
-  EXPECT_TRUE(meant_.empty());
+  EXPECT_TRUE(semantic_requests_.empty());
 }
 
 TEST_F(BookSearchTest, CursorVisitsEveryResultOnce) {
   Ids seen;
   std::string cursor;
   do {
-    const Answer answer = ask("q=sea&limit=1" + (cursor.empty() ? "" : "&cursor=" + cursor));
-    seen.insert(seen.end(), answer.ids.begin(), answer.ids.end());
-    cursor = answer.next_cursor;
+    const SearchResult result =
+        search("q=sea&limit=1" + (cursor.empty() ? "" : "&cursor=" + cursor));
+    seen.insert(seen.end(), result.ids.begin(), result.ids.end());
+    cursor = result.next_cursor;
   } while (!cursor.empty() && seen.size() < 10);
   EXPECT_THAT(seen, ElementsAre("a", "b", "c"));
   EXPECT_THAT(std::string(get("/v1/books?q=sea&limit=1").headers.get("Link")),
@@ -180,17 +184,17 @@ TEST_F(BookSearchTest, CursorVisitsEveryResultOnce) {
 }
 
 TEST_F(BookSearchTest, PagesAfterDegradedFirstPageStayDegraded) {
-  mean(absl::UnavailableError("down"));
-  const Answer first = ask("q=sea&limit=1");
-  mean(reply_of({{"c", 0.8}, {"b", 0.7}}));  // The service recovers.
-  const Answer second = ask("q=sea&limit=1&cursor=" + first.next_cursor);
+  set_semantic_reply(absl::UnavailableError("down"));
+  const SearchResult first = search("q=sea&limit=1");
+  set_semantic_reply(reply_of({{"c", 0.8}, {"b", 0.7}}));  // The service recovers.
+  const SearchResult second = search("q=sea&limit=1&cursor=" + first.next_cursor);
   EXPECT_THAT(first.ids, ElementsAre("a"));
   EXPECT_THAT(second.ids, ElementsAre("b")) << "no book is repeated or skipped";
   EXPECT_THAT(second.degraded, ElementsAre("semantic"));
 }
 
 TEST_F(BookSearchTest, RejectsCursorOfDifferentQuery) {
-  const std::string cursor = ask("q=sea&limit=1").next_cursor;
+  const std::string cursor = search("q=sea&limit=1").next_cursor;
   for (const std::string& other : {"q=see&cursor=" + cursor, "q=sea&mode=keyword&cursor=" + cursor,
                                    "q=sea&language=en&cursor=" + cursor, "cursor=" + cursor + "!",
                                    std::string("q=sea&cursor=b2")}) {
@@ -216,12 +220,12 @@ TEST_F(BookSearchTest, ErrorNamesInvalidParameter) {
 }
 
 TEST_F(BookSearchTest, SkipsDeletedBookAndReturns503WithoutDatabase) {
-  mean(reply_of({{"gone", 0.9}, {"c", 0.8}}));
-  EXPECT_THAT(ask("q=sea&mode=semantic").ids, ElementsAre("c"));
-  TestDatabase::shared().let_in(false);
-  const int away = get("/v1/books?q=sea").status;
-  TestDatabase::shared().let_in(true);
-  EXPECT_EQ(away, 503);
+  set_semantic_reply(reply_of({{"gone", 0.9}, {"c", 0.8}}));
+  EXPECT_THAT(search("q=sea&mode=semantic").ids, ElementsAre("c"));
+  TestDatabase::shared().allow_connections(false);
+  const int unavailable_status = get("/v1/books?q=sea").status;
+  TestDatabase::shared().allow_connections(true);
+  EXPECT_EQ(unavailable_status, 503);
 }
 
 }  // namespace

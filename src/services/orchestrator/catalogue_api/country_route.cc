@@ -15,7 +15,7 @@ namespace verification = transaction_verification;
 // same optional prefixes as checkout validation, such as the country code.
 std::string code_pattern(const verification::AddressRule& rule) {
   std::string prefixes = std::string(rule.country) + "|CP";
-  if (!rule.car_sign.empty()) prefixes += "|" + std::string(rule.car_sign);
+  if (!rule.vehicle_code.empty()) prefixes += "|" + std::string(rule.vehicle_code);
   std::string pattern = "^(?:" + prefixes + ")?(?:";
   bool in_set = false;
   for (const char c : rule.postal_pattern) {
@@ -61,11 +61,11 @@ json::Array countries_json() {
 }
 
 void add_country_route(http::Router& router) {
-  const auto answer = std::make_shared<const FixedAnswer>(
+  const auto response = std::make_shared<const StaticResponse>(
       "application/json", json::write(json::Object{{"items", countries_json()}}),
       "public, max-age=3600");
-  router.add("GET", "/v1/countries", [answer](const std::shared_ptr<http::Exchange>& exchange) {
-    answer->give(*exchange);
+  router.add("GET", "/v1/countries", [response](const std::shared_ptr<http::Exchange>& exchange) {
+    response->respond(*exchange);
   });
 }
 

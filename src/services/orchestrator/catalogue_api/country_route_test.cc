@@ -33,11 +33,11 @@ TEST(Countries, ListsRequiredAddressFields) {
 TEST(Countries, PatternsAgreeWithCheckoutValidation) {
   int with_codes = 0;
   for (const auto& rule : transaction_verification::address_rules()) {
-    const json::Object shown = country(rule.country);
-    if (!shown.contains("postal_code")) continue;
+    const json::Object entry = country(rule.country);
+    if (!entry.contains("postal_code")) continue;
     ++with_codes;
-    const std::regex pattern(std::string(shown.at("postal_code").at("pattern").as_string()));
-    const transaction_verification::PlainCode example(rule.postal_example);
+    const std::regex pattern(std::string(entry.at("postal_code").at("pattern").as_string()));
+    const transaction_verification::NormalisedCode example(rule.postal_example);
     EXPECT_TRUE(std::regex_match(std::string(example.text()), pattern)) << rule.country;
     for (const std::string& typed :
          {std::string("12345"), std::string("1"), std::string("SW1Y4JH"), std::string("ABCDEFGH"),
@@ -53,7 +53,7 @@ TEST(Countries, PatternsAgreeWithCheckoutValidation) {
 TEST(Countries, ResponseIsCacheable) {
   http::Router router;
   add_country_route(router);
-  const auto first = serve(router, {.method = "GET", .path = "/v1/countries"})->answer();
+  const auto first = serve(router, {.method = "GET", .path = "/v1/countries"})->response();
   EXPECT_EQ(first.status, 200);
   EXPECT_EQ(first.headers.get("Cache-Control"), "public, max-age=3600");
   EXPECT_EQ(json::parse(first.body)->at("items"), json::Value(countries_json()));

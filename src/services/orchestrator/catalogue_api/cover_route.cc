@@ -13,7 +13,7 @@ using ExchangePtr = std::shared_ptr<http::Exchange>;
 
 // A changed image gets a new name, so the response is immutable. The bytes are untrusted: the
 // headers stop browsers from treating them as anything but an image.
-void answer_cover(http::Exchange& exchange, covers::Cover cover) {
+void respond_with_cover(http::Exchange& exchange, covers::Cover cover) {
   exchange.respond({.status = 200,
                     .headers = {{"Content-Type", std::move(cover.content_type)},
                                 {"Cache-Control", "public, max-age=31536000, immutable"},
@@ -24,15 +24,17 @@ void answer_cover(http::Exchange& exchange, covers::Cover cover) {
 
 }  // namespace
 
-void add_cover_route(http::Router& router, const Shop& shop) {
+void add_cover_route(http::Router& router, const RouteContext& context) {
   router.add("GET", "/v1/covers/{name}",
-             [&shop](const ExchangePtr& exchange) {
-               on_database(shop, exchange, [&shop, exchange] {
-                 auto cover = covers::Store(shop.pool).read(exchange->request().path_param("name"),
-                                                            shop.within(Shop::kReadMs));
-                 if (absl::IsNotFound(cover.status())) return refuse(*exchange, "no_such_cover");
-                 if (!cover.ok()) return refuse_read(*exchange, cover.status());
-                 answer_cover(*exchange, *std::move(cover));
+             [&context](const ExchangePtr& exchange) {
+               run_on_database_thread(context, exchange, [&context, exchange] {
+                 auto cover = covers::Store(context.pool)
+                                  .read(exchange->request().path_param("name"),
+                                        context.deadline_after(RouteContext::kReadTimeoutMs));
+                 if (absl::IsNotFound(cover.status()))
+                   return respond_error(*exchange, "no_such_cover");
+                 if (!cover.ok()) return respond_database_error(*exchange, cover.status());
+                 respond_with_cover(*exchange, *std::move(cover));
                });
              },
              {"image/jpeg", "image/png", "image/webp"});

@@ -6,6 +6,6 @@
 namespace bookstore::orchestrator {
 
 // Registers GET /v1/covers/{name}, which serves cover images. Responses are cacheable as immutable.
-void add_cover_route(http::Router& router, const Shop& shop);
+void add_cover_route(http::Router& router, const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

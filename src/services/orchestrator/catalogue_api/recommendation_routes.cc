@@ -23,15 +23,15 @@ std::optional<uint32_t> read_limit(http::Exchange& exchange, int64_t fallback) {
   const auto text = exchange.request().query_value("limit");
   const auto limit = text ? parse_number(*text, 1, kListMax) : std::optional(fallback);
   if (!limit) {
-    refuse(exchange, "invalid_parameter", "",
-           {{"query:limit", "out_of_range", "From 1 to " + std::to_string(kListMax) + "."}});
+    respond_error(exchange, "invalid_parameter", "",
+                  {{"query:limit", "out_of_range", "From 1 to " + std::to_string(kListMax) + "."}});
     return std::nullopt;
   }
   return static_cast<uint32_t>(*limit);
 }
 
-void answer_list(const ExchangePtr& exchange, const Reply& reply) {
-  if (absl::IsNotFound(reply.status())) return refuse(*exchange, "no_such_book");
+void respond_with_suggestions(const ExchangePtr& exchange, const Reply& reply) {
+  if (absl::IsNotFound(reply.status())) return respond_error(*exchange, "no_such_book");
   json::Array items, degraded;
   if (reply.ok()) {
     for (const auto& suggestion : reply->suggestions()) {
@@ -51,19 +51,20 @@ void answer_list(const ExchangePtr& exchange, const Reply& reply) {
 }
 
 template <class M>
-void ask(const M& method, const typename M::Request& request, const Shop& shop,
-         const ExchangePtr& exchange) {
-  shop.suggestions.call(method, request,
-                        {.deadline = shop.within(Shop::kSuggestMs),
-                         .traceparent = exchange->request().traceparent,
-                         .idempotent = true},
-                        [exchange](const Reply& reply) { answer_list(exchange, reply); });
+void call_suggestions(const M& method, const typename M::Request& request,
+                      const RouteContext& context, const ExchangePtr& exchange) {
+  context.suggestions.call(
+      method, request,
+      {.deadline = context.deadline_after(RouteContext::kSuggestTimeoutMs),
+       .traceparent = exchange->request().traceparent,
+       .idempotent = true},
+      [exchange](const Reply& reply) { respond_with_suggestions(exchange, reply); });
 }
 
-void similar_books(const Shop& shop, const ExchangePtr& exchange) {
+void similar_books(const RouteContext& context, const ExchangePtr& exchange) {
   const std::string& book_id = exchange->request().path_param("id");
-  if (!base::valid_book_id(book_id)) return refuse(*exchange, "no_such_book");
-  auto customer_id = customer_at_the_door(*exchange, shop, Token::kOptional);
+  if (!base::valid_book_id(book_id)) return respond_error(*exchange, "no_such_book");
+  auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kOptional);
   if (!customer_id) return;
   const auto limit = read_limit(*exchange, kSimilarDefault);
   if (!limit) return;
@@ -71,27 +72,27 @@ void similar_books(const Shop& shop, const ExchangePtr& exchange) {
   request.set_book_id(book_id);
   request.set_limit(*limit);
   request.set_customer_id(*std::move(customer_id));
-  ask(contracts::suggestions::kSimilar, request, shop, exchange);
+  call_suggestions(contracts::suggestions::kSimilar, request, context, exchange);
 }
 
-void recommended_books(const Shop& shop, const ExchangePtr& exchange) {
-  auto customer_id = customer_at_the_door(*exchange, shop, Token::kNeeded);
+void recommended_books(const RouteContext& context, const ExchangePtr& exchange) {
+  auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kRequired);
   if (!customer_id) return;
   const auto limit = read_limit(*exchange, kRecommendedDefault);
   if (!limit) return;
   contracts::suggestions::RecommendRequest request;
   request.set_customer_id(*std::move(customer_id));
   request.set_limit(*limit);
-  ask(contracts::suggestions::kRecommend, request, shop, exchange);
+  call_suggestions(contracts::suggestions::kRecommend, request, context, exchange);
 }
 
 }  // namespace
 
-void add_recommendation_routes(http::Router& router, const Shop& shop) {
+void add_recommendation_routes(http::Router& router, const RouteContext& context) {
   router.add("GET", "/v1/books/{id}/similar",
-             [&shop](const ExchangePtr& exchange) { similar_books(shop, exchange); });
+             [&context](const ExchangePtr& exchange) { similar_books(context, exchange); });
   router.add("GET", "/v1/customers/me/recommendations",
-             [&shop](const ExchangePtr& exchange) { recommended_books(shop, exchange); });
+             [&context](const ExchangePtr& exchange) { recommended_books(context, exchange); });
 }
 
 }  // namespace bookstore::orchestrator

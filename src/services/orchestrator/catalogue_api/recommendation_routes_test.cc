@@ -18,14 +18,14 @@ constexpr char kRecommended[] = "/v1/customers/me/recommendations";
 class RecommendationRoutesTest : public ::testing::Test {
  protected:
   RecommendationRoutesTest() {
-    platform_.services.set([this](checkout::FakeServices::Answers& answers) {
-      const auto heard = [this](rpc::ServerCall&, const auto& request) {
-        asked_limit_ = request.limit();
-        asked_for_ = request.customer_id();
+    platform_.services.set([this](checkout::FakeServices::Handlers& handlers) {
+      const auto record = [this](rpc::ServerCall&, const auto& request) {
+        requested_limit_ = request.limit();
+        requested_customer_ = request.customer_id();
         return reply_;
       };
-      answers.similar = heard;
-      answers.recommend = heard;
+      handlers.similar = record;
+      handlers.recommend = record;
     });
   }
 
@@ -33,7 +33,7 @@ class RecommendationRoutesTest : public ::testing::Test {
                      const std::string& query = "") {
     http::Request request{.method = "GET", .path = path, .query = *http::parse_query(query)};
     if (!authorization.empty()) request.headers = {{"Authorization", authorization}};
-    return serve(platform_.router, std::move(request))->answer();
+    return serve(platform_.router, std::move(request))->response();
   }
   std::string bearer() {
     return "Bearer " + platform_.backends.customer_tokens.issue(kCustomer, clock_.wall_ms());
@@ -42,8 +42,8 @@ class RecommendationRoutesTest : public ::testing::Test {
   base::FakeClock clock_;
   absl::StatusOr<contracts::suggestions::SuggestReply> reply_ =
       contracts::suggestions::SuggestReply();
-  uint32_t asked_limit_ = 0;
-  std::string asked_for_ = "not called";
+  uint32_t requested_limit_ = 0;
+  std::string requested_customer_ = "not called";
   Platform platform_{kNoDatabase, clock_};
 };
 
@@ -59,8 +59,8 @@ TEST_F(RecommendationRoutesTest, SuggestionIncludesTextAndStructuredReason) {
   suggestion->mutable_because()->set_title("Emma");
   suggestion->mutable_because()->set_customers(7);
   const http::Response response = get(kSimilar, "", "limit=7");
-  EXPECT_EQ(asked_limit_, 7u);
-  EXPECT_EQ(asked_for_, "");
+  EXPECT_EQ(requested_limit_, 7u);
+  EXPECT_EQ(requested_customer_, "");
   EXPECT_EQ(response.body,
             R"({"items":[{"book_id":"b2","title":"Dune","authors":["Frank Herbert"],"score":0.5,)"
             R"json("reason":"often bought with Emma (7 customers)","because":)json"
@@ -95,9 +95,9 @@ TEST_F(RecommendationRoutesTest, TokenSelectsCustomer) {
   for (const char* path : {kSimilar, kRecommended}) {
     const http::Response response = get(path, bearer());
     EXPECT_EQ(response.status, 200) << path;
-    EXPECT_EQ(asked_for_, kCustomer) << path;
+    EXPECT_EQ(requested_customer_, kCustomer) << path;
     EXPECT_EQ(response.headers.get("Vary"), "Authorization");
-    asked_for_.clear();
+    requested_customer_.clear();
   }
 }
 
@@ -108,7 +108,7 @@ TEST_F(RecommendationRoutesTest, RecommendationsRequireToken) {
     EXPECT_THAT(response.body, HasSubstr("\"code\":\"customer_token_missing\""));
     EXPECT_THAT(std::string(response.headers.get("WWW-Authenticate")), HasSubstr("Bearer realm"));
   }
-  EXPECT_EQ(asked_for_, "not called");
+  EXPECT_EQ(requested_customer_, "not called");
 }
 
 TEST_F(RecommendationRoutesTest, InvalidTokenReturns401) {
@@ -123,7 +123,7 @@ TEST_F(RecommendationRoutesTest, InvalidTokenReturns401) {
                   HasSubstr("error=\"invalid_token\""));
     }
   }
-  EXPECT_EQ(asked_for_, "not called");
+  EXPECT_EQ(requested_customer_, "not called");
 }
 
 TEST_F(RecommendationRoutesTest, RejectsLimitOutsideOneToTwenty) {

@@ -10,9 +10,9 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr base::DurationMs kRememberedMs = 30 * 60'000;
+constexpr base::DurationMs kLifetimeMs = 30 * 60'000;
 // Minimum age before an entry is replaced. Avoids copying a popular page on every request.
-constexpr base::DurationMs kRenewedMs = 10'000;
+constexpr base::DurationMs kRefreshIntervalMs = 10'000;
 constexpr size_t kPagesMax = 1'000;
 constexpr size_t kPageBytesMax = 128 * 1024;
 
@@ -35,7 +35,7 @@ std::string key_of(const http::Request& request) {
 // Removes the optional stock levels and the filter counts, which depend on them. Returns an empty
 // string if `body` cannot be parsed.
 std::string without_stock(const std::string& body) {
-  auto read = json::parse(body, {.bytes_max = kPageBytesMax});
+  auto read = json::parse(body, {.max_bytes = kPageBytesMax});
   if (!read.ok()) return "";
   json::Object& page = read->as_object();
   page.erase("available");
@@ -47,10 +47,10 @@ std::string without_stock(const std::string& body) {
 }
 
 // Decorator that caches 200 responses and replaces 503 responses with a cached one.
-class RememberedExchange final : public http::Exchange {
+class CachingExchange final : public http::Exchange {
  public:
-  RememberedExchange(std::shared_ptr<http::Exchange> exchange, std::string key,
-                     std::shared_ptr<Pages> pages, const base::Clock& clock)
+  CachingExchange(std::shared_ptr<http::Exchange> exchange, std::string key,
+                  std::shared_ptr<Pages> pages, const base::Clock& clock)
       : exchange_(std::move(exchange)),
         key_(std::move(key)),
         pages_(std::move(pages)),
@@ -58,36 +58,36 @@ class RememberedExchange final : public http::Exchange {
 
   void respond(http::Response response) override {
     const base::SteadyMs now_ms = clock_.steady_ms();
-    if (response.status == 200) keep(response, now_ms);
-    if (response.status == 503) show_instead(response, now_ms);
+    if (response.status == 200) store(response, now_ms);
+    if (response.status == 503) replace_with_cached(response, now_ms);
     exchange_->respond(std::move(response));
   }
   const http::Request& request() const override { return exchange_->request(); }
   std::string take_body() override { return exchange_->take_body(); }
-  void begin(http::Response head) override { exchange_->begin(std::move(head)); }
+  void begin_stream(http::Response head) override { exchange_->begin_stream(std::move(head)); }
   void send(std::string events) override { exchange_->send(std::move(events)); }
   void finish() override { exchange_->finish(); }
   bool closed() const override { return exchange_->closed(); }
   void on_close(std::function<void()> closed) override { exchange_->on_close(std::move(closed)); }
 
  private:
-  void keep(const http::Response& response, base::SteadyMs now_ms) const {
-    const auto known = pages_->find(key_, now_ms);
-    if (known && now_ms - (*known)->at_ms < kRenewedMs) return;
+  void store(const http::Response& response, base::SteadyMs now_ms) const {
+    const auto cached = pages_->find(key_, now_ms);
+    if (cached && now_ms - (*cached)->at_ms < kRefreshIntervalMs) return;
     if (response.body.size() > kPageBytesMax) return;
     // If the cache is full, the existing entries stay and this page is not cached.
     (void)pages_->put(key_, std::make_shared<const Page>(Page{response, now_ms}), now_ms);
   }
-  void show_instead(http::Response& response, base::SteadyMs now_ms) const {
-    const auto known = pages_->find(key_, now_ms);
-    std::string body = known ? without_stock((*known)->response.body) : "";
+  void replace_with_cached(http::Response& response, base::SteadyMs now_ms) const {
+    const auto cached = pages_->find(key_, now_ms);
+    std::string body = cached ? without_stock((*cached)->response.body) : "";
     if (body.empty()) return;
     response = {.status = 200, .headers = {}, .body = std::move(body)};
     for (const char* name : {"Content-Type", "Link"}) {
-      const std::string_view value = (*known)->response.headers.get(name);
+      const std::string_view value = (*cached)->response.headers.get(name);
       if (!value.empty()) response.headers.set(name, std::string(value));
     }
-    response.headers.set("Age", std::to_string((now_ms - (*known)->at_ms) / 1'000));
+    response.headers.set("Age", std::to_string((now_ms - (*cached)->at_ms) / 1'000));
   }
 
   const std::shared_ptr<http::Exchange> exchange_;
@@ -98,9 +98,9 @@ class RememberedExchange final : public http::Exchange {
 
 }  // namespace
 
-void show_last_known_books(http::Router& router, const base::Clock& clock) {
+void add_stale_cache(http::Router& router, const base::Clock& clock) {
   const auto pages =
-      std::make_shared<Pages>(Pages::Config{.lifetime_ms = kRememberedMs, .capacity = kPagesMax});
+      std::make_shared<Pages>(Pages::Config{.lifetime_ms = kLifetimeMs, .capacity = kPagesMax});
   router.wrap_handlers([&](const http::Route& route, http::Handler handler) -> http::Handler {
     if (route.method != "GET") return handler;
     if (route.pattern != "/v1/books" && route.pattern != "/v1/books/{id}") return handler;
@@ -108,7 +108,7 @@ void show_last_known_books(http::Router& router, const base::Clock& clock) {
             &clock](const std::shared_ptr<http::Exchange>& exchange) {
       std::string key = key_of(exchange->request());
       if (key.empty()) return handler(exchange);
-      handler(std::make_shared<RememberedExchange>(exchange, std::move(key), pages, clock));
+      handler(std::make_shared<CachingExchange>(exchange, std::move(key), pages, clock));
     };
   });
 }

@@ -9,6 +9,6 @@ namespace bookstore::orchestrator {
 // If a handler responds with 503, the cache serves a successful response from the last 30 minutes
 // instead, with an Age header and without stock levels, which may be outdated. Searches and
 // listings filtered by `in_stock` are not cached. `clock` must outlive the router's server.
-void show_last_known_books(http::Router& router, const base::Clock& clock);
+void add_stale_cache(http::Router& router, const base::Clock& clock);
 
 }  // namespace bookstore::orchestrator

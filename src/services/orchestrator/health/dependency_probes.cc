@@ -11,128 +11,133 @@
 namespace bookstore::orchestrator {
 namespace {
 
-base::Trouble trouble_of(const absl::Status& health) {
-  const std::string_view code = absl::IsDeadlineExceeded(health) ? kNoAnswer
+base::HealthIssue to_health_issue(const absl::Status& health) {
+  const std::string_view code = absl::IsDeadlineExceeded(health) ? kUnresponsive
                                 : absl::IsUnavailable(health)    ? kUnreachable
-                                                                 : base::Trouble::kFailing;
+                                                                 : base::HealthIssue::kFailing;
   return {code, base::str(health.message())};
 }
 
 // Merges `one` into `all`. The code kUnresponsive takes precedence, because a hung process needs an
 // operator and a crashed one does not.
-void add_trouble(const base::Trouble& one, base::Trouble& all) {
-  if (all.none() || one.code == kNoAnswer) all.code = one.code;
-  all.reason += (all.none() ? "" : "; ") + one.reason;
+void merge_issue(const base::HealthIssue& one, base::HealthIssue& all) {
+  if (all.empty() || one.code == kUnresponsive) all.code = one.code;
+  all.reason += (all.empty() ? "" : "; ") + one.reason;
 }
 
 }  // namespace
 
-struct Dependencies::Probed {
+struct DependencyProbes::Probe {
   std::vector<std::unique_ptr<rpc::HealthCheck>> checks;
-  std::function<base::Trouble(base::Deadline)> more;
-  bool show_each = false;
+  std::function<base::HealthIssue(base::Deadline)> extra_check;
+  bool report_each = false;
   mutable std::mutex mutex;  // Guards the members below.
-  base::Trouble trouble = base::Trouble::not_asked();
-  std::vector<base::Trouble> troubles;  // One per entry of `checks`.
+  base::HealthIssue issue = base::HealthIssue::not_checked();
+  std::vector<base::HealthIssue> issues;  // One per entry of `checks`.
 
-  void ask(const base::Clock& clock) {
-    bool serves = false;
-    base::Trouble all;
-    std::vector<base::Trouble> each(checks.size());
-    for (size_t i = 0; i < checks.size() && (show_each || !serves); ++i) {
-      const auto status = checks[i]->ask(base::Deadline::after(clock, kTimeoutMs));
-      serves = serves || status.ok();
+  void run(const base::Clock& clock) {
+    bool healthy = false;
+    base::HealthIssue all;
+    std::vector<base::HealthIssue> each(checks.size());
+    for (size_t i = 0; i < checks.size() && (report_each || !healthy); ++i) {
+      const auto status = checks[i]->check(base::Deadline::after(clock, kTimeoutMs));
+      healthy = healthy || status.ok();
       if (status.ok()) continue;
-      each[i] = trouble_of(status);
-      add_trouble(each[i], all);
+      each[i] = to_health_issue(status);
+      merge_issue(each[i], all);
     }
-    if (serves) all = more ? more(base::Deadline::after(clock, kTimeoutMs)) : base::Trouble();
+    if (healthy)
+      all =
+          extra_check ? extra_check(base::Deadline::after(clock, kTimeoutMs)) : base::HealthIssue();
     const std::lock_guard lock(mutex);
-    trouble = std::move(all);
-    troubles = std::move(each);
+    issue = std::move(all);
+    issues = std::move(each);
   }
-  base::Trouble current() const {
+  base::HealthIssue current() const {
     const std::lock_guard lock(mutex);
-    return trouble;
+    return issue;
   }
-  base::Trouble current(size_t check) const {
+  base::HealthIssue current(size_t check) const {
     const std::lock_guard lock(mutex);
-    return troubles.empty() ? base::Trouble::not_asked() : troubles[check];
+    return issues.empty() ? base::HealthIssue::not_checked() : issues[check];
   }
 };
 
-Dependencies::Dependencies(std::vector<Service> services, process::Readiness& readiness,
-                           const base::Clock& clock)
+DependencyProbes::DependencyProbes(std::vector<Service> services, process::Readiness& readiness,
+                                   const base::Clock& clock)
     : clock_(clock) {
   for (const Service& service : services) {
-    auto probed = std::make_shared<Probed>();
-    probed->more = service.reason;
+    auto probe = std::make_shared<Probe>();
+    probe->extra_check = service.extra_check;
     for (const std::string& address : service.addresses) {
-      probed->checks.push_back(std::make_unique<rpc::HealthCheck>(service.name, address, clock));
+      probe->checks.push_back(std::make_unique<rpc::HealthCheck>(service.name, address, clock));
     }
-    services_.push_back(probed);
-    const auto reason = [probed, by_policy = service.required_now] {
-      base::Trouble why = probed->current();
-      if (!why.none() && by_policy && by_policy())
-        why.reason += "; the failure policy rejects all orders while it is unavailable (`without_it`)";
-      return why;
+    services_.push_back(probe);
+    const auto reason = [probe, by_policy = service.required_now] {
+      base::HealthIssue issue = probe->current();
+      if (!issue.empty() && by_policy && by_policy())
+        issue.reason +=
+            "; the failure policy rejects all orders while it is unavailable (`without_it`)";
+      return issue;
     };
-    readiness.ask(
+    readiness.add_check(
         service.name, reason,
         service.required_now ? service.required_now
                              : [always = service.required] { return always; });
-    probed->show_each = service.show_each && service.addresses.size() > 1;
-    for (size_t i = 0; probed->show_each && i < service.addresses.size(); ++i) {
-      readiness.ask(
-          absl::StrCat(service.name, "-", i + 1), [probed, i] { return probed->current(i); },
+    probe->report_each = service.report_each && service.addresses.size() > 1;
+    for (size_t i = 0; probe->report_each && i < service.addresses.size(); ++i) {
+      readiness.add_check(
+          absl::StrCat(service.name, "-", i + 1), [probe, i] { return probe->current(i); },
           /*required=*/false);
     }
   }
   task_.start({.thread_name = "dependencies"}, [this](std::stop_token) {
-    for (const auto& service : services_) service->ask(clock_);
+    for (const auto& service : services_) service->run(clock_);
     return kIntervalMs;
   });
 }
 
-base::Trouble spared_reason(const rpc::BreakerReport& breaker) {
+base::HealthIssue breaker_issue(const rpc::BreakerReport& breaker) {
   using State = resilience::CircuitBreaker::State;
-  if (breaker.now.state == State::kForcedOpen) {
-    const std::string release =
-        absl::StrCat("run './bookstore breakers release ", breaker.peer, "/",
-                     base::absl_view(resilience::to_text(breaker.work)), "' to release it");
-    return {
-        kSwitchedOff,
-        absl::StrCat("calls are rejected because an operator has forced the breaker open; ",
-                     breaker.by_operator ? release : "change `mode` in the failure policy file to release it")};
+  if (breaker.snapshot.state == State::kForcedOpen) {
+    const std::string release = absl::StrCat(
+        "run './bookstore breakers release ", breaker.peer, "/",
+        base::absl_view(resilience::to_text(breaker.traffic_class)), "' to release it");
+    return {kForcedOpen,
+            absl::StrCat("calls are rejected because an operator has forced the breaker open; ",
+                         breaker.by_operator
+                             ? release
+                             : "change `mode` in the failure policy file to release it")};
   }
-  if (breaker.now.state != State::kOpen || breaker.now.trial_in_ms == 0) return {};
-  return {kBreakerOpen, absl::StrCat("the breaker is open for another ", breaker.now.trial_in_ms,
-                                     " ms: too many calls failed or were slow")};
+  if (breaker.snapshot.state != State::kOpen || breaker.snapshot.probe_in_ms == 0) return {};
+  return {kBreakerOpen,
+          absl::StrCat("the breaker is open for another ", breaker.snapshot.probe_in_ms,
+                       " ms: too many calls failed or were slow")};
 }
 
-base::Trouble spared_reason(const rpc::Client& service) {
-  base::Trouble trouble;
+base::HealthIssue breaker_issue(const rpc::Client& service) {
+  base::HealthIssue issue;
   for (const rpc::BreakerReport& breaker : service.breakers()) {
-    if (breaker.work != resilience::Work::kCheckout) continue;
-    trouble = spared_reason(breaker);
-    if (trouble.none()) break;  // One usable peer is enough.
+    if (breaker.traffic_class != resilience::TrafficClass::kCheckout) continue;
+    issue = breaker_issue(breaker);
+    if (issue.empty()) break;  // One usable peer is enough.
   }
-  return trouble;
+  return issue;
 }
 
-std::vector<std::string> switched_off(const resilience::PolicyInForce& policies) {
+std::vector<std::string> forced_open_breakers(const resilience::ActivePolicy& policies) {
   std::vector<std::string> names;
-  for (const auto policy = policies.now(); const auto& [target, call] : policy->calls) {
-    if (policies.of(target).breaker.mode == resilience::PolicyInForce::Mode::kForcedOpen)
+  for (const auto policy = policies.current(); const auto& [target, call] : policy->calls) {
+    if (policies.for_target(target).breaker.mode == resilience::ActivePolicy::Mode::kForcedOpen)
       names.push_back(target.first + "/" + std::string(resilience::to_text(target.second)));
   }
   return names;
 }
 
-base::Trouble switched_off_remark(const resilience::PolicyInForce& policies) {
-  const std::vector<std::string> names = switched_off(policies);
+base::HealthIssue forced_open_warning(const resilience::ActivePolicy& policies) {
+  const std::vector<std::string> names = forced_open_breakers(policies);
   if (names.empty()) return {};
-  return {kSwitchedOff,
+  return {kForcedOpen,
           absl::StrCat("an operator has forced open ", absl::StrJoin(names, ", "),
                        "; see './bookstore breakers' or Breakers in the console to release")};
 }
@@ -143,40 +148,42 @@ namespace {
 // to be rejected.
 constexpr base::DurationMs kElectionMs = 3'000;
 
-base::Trouble missing_leader(const executor_client::Client& executor,
-                             const std::vector<executor_client::MemberStatus>& members,
-                             base::DurationMs unseen_ms) {
+base::HealthIssue missing_leader_issue(const executor_client::Client& executor,
+                                       const std::vector<executor_client::MemberStatus>& members,
+                                       base::DurationMs leaderless_ms) {
   const absl::Status& first = members.front().status.status();
-  if (rpc::spared_for_ms(first)) {
+  if (rpc::circuit_open_retry_after_ms(first)) {
     const bool forced = std::ranges::any_of(executor.breakers(), [](const auto& breaker) {
-      return breaker.now.state == resilience::CircuitBreaker::State::kForcedOpen;
+      return breaker.snapshot.state == resilience::CircuitBreaker::State::kForcedOpen;
     });
-    return {forced ? kSwitchedOff : kBreakerOpen, base::str(first.message())};
+    return {forced ? kForcedOpen : kBreakerOpen, base::str(first.message())};
   }
-  if (unseen_ms < kElectionMs) return {};
+  if (leaderless_ms < kElectionMs) return {};
   for (const executor_client::MemberStatus& member : members) {
     if (member.status.ok() && !member.status->leader_address().empty())
-      return {kNoAnswer, absl::StrCat("member ", member.status->leader_id(),
-                                      " is the leader but does not respond to this process (",
-                                      member.status->leader_address(), ")")};
+      return {kUnresponsive, absl::StrCat("member ", member.status->leader_id(),
+                                          " is the leader but does not respond to this process (",
+                                          member.status->leader_address(), ")")};
   }
-  return {base::Trouble::kFailing, "no reachable member is the leader"};
+  return {base::HealthIssue::kFailing, "no reachable member is the leader"};
 }
 
 }  // namespace
 
-base::Trouble executor_reason(executor_client::Client& executor, LeaderLog& leaders,
-                              base::Deadline deadline) {
+base::HealthIssue executor_issue(executor_client::Client& executor, LeaderHistory& leaders,
+                                 base::Deadline deadline) {
   const auto members = executor.status({.deadline = deadline});
-  leaders.note(members);
+  leaders.record(members);
   const auto leader = std::find_if(members.begin(), members.end(), [](const auto& member) {
     return member.status.ok() && member.status->leader();
   });
-  if (leader == members.end()) return missing_leader(executor, members, leaders.unseen_ms());
+  if (leader == members.end())
+    return missing_leader_issue(executor, members, leaders.since_last_seen_ms());
   if (!leader->status->not_ready_reason().empty()) return leader->status->not_ready_reason();
   for (const rpc::BreakerReport& breaker : executor.breakers()) {
     const bool of_leader = breaker.address == leader->address;
-    if (of_leader && breaker.work == resilience::Work::kCheckout) return spared_reason(breaker);
+    if (of_leader && breaker.traffic_class == resilience::TrafficClass::kCheckout)
+      return breaker_issue(breaker);
   }
   return {};
 }

@@ -6,14 +6,14 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr base::DurationMs kStartMs = 10'000;
+constexpr base::DurationMs kCheckTimeoutMs = 10'000;
 
 constexpr postgres::Statement kCheck{"SELECT payment.remember_key_check($1) AS value"};
 
 }  // namespace
 
 absl::Status check_platform_key(postgres::Pool& pool, const crypto::Secret& platform_key) {
-  const auto deadline = base::Deadline::after(pool.clock(), kStartMs);
+  const auto deadline = base::Deadline::after(pool.clock(), kCheckTimeoutMs);
   const std::string ours = crypto::key_check_value(platform_key);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kCheck, {ours}, deadline));
   if (crypto::equal_constant_time(rows[0].raw("value"), ours)) return absl::OkStatus();

@@ -11,10 +11,11 @@ namespace bookstore::orchestrator {
 
 // Submits `task` to a database thread, subject to the adaptive limit of the request's traffic
 // class. If the task is shed, responds with 503 `overloaded` and returns false. Thread-safe.
-bool on_database(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange,
-                 std::function<void()> work);
+bool run_on_database_thread(const RouteContext& context,
+                            const std::shared_ptr<http::Exchange>& exchange,
+                            std::function<void()> task);
 
 // Responds with 503 `database_unavailable` and logs `status` (rate-limited).
-void refuse_read(http::Exchange& exchange, const absl::Status& status);
+void respond_database_error(http::Exchange& exchange, const absl::Status& status);
 
 }  // namespace bookstore::orchestrator

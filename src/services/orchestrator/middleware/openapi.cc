@@ -19,7 +19,7 @@ void merge_codes(json::Array& codes, const json::Array& more) {
 
 // Adds to `operation` the responses and headers that the server and router can produce for any
 // route.
-void weave(json::Object& operation, const json::Object& common) {
+void add_common_responses(json::Object& operation, const json::Object& common) {
   json::Object& responses = operation.at("responses").as_object();
   for (const auto& [status, response] : common.at("responses").as_object()) {
     if (!responses.contains(status)) {
@@ -44,15 +44,16 @@ void weave(json::Object& operation, const json::Object& common) {
   }
 }
 
-json::Value woven() {
+json::Value build_document() {
   const std::string_view text = openapi_document();
-  auto parsed = json::parse(text, {.bytes_max = text.size(), .depth_max = 32});
+  auto parsed = json::parse(text, {.max_bytes = text.size(), .max_depth = 32});
   BOOKSTORE_CHECK(parsed.ok(), "openapi.json: ", parsed.status().ToString());
   json::Object& document = parsed->as_object();
   const json::Object common = document.at("x-every-route").as_object();
   document.erase("x-every-route");
   for (auto& path : document.at("paths").as_object()) {
-    for (auto& operation : path.value().as_object()) weave(operation.value().as_object(), common);
+    for (auto& operation : path.value().as_object())
+      add_common_responses(operation.value().as_object(), common);
   }
   return std::move(*parsed);
 }
@@ -60,15 +61,15 @@ json::Value woven() {
 }  // namespace
 
 const json::Value& openapi() {
-  static const json::Value& document = *new json::Value(woven());
+  static const json::Value& document = *new json::Value(build_document());
   return document;
 }
 
 void add_openapi_route(http::Router& router) {
-  const auto answer = std::make_shared<const FixedAnswer>(
+  const auto response = std::make_shared<const StaticResponse>(
       "application/json", json::write(openapi()), "public, max-age=300");
-  router.add("GET", "/openapi.json", [answer](const std::shared_ptr<http::Exchange>& exchange) {
-    answer->give(*exchange);
+  router.add("GET", "/openapi.json", [response](const std::shared_ptr<http::Exchange>& exchange) {
+    response->respond(*exchange);
   });
 }
 

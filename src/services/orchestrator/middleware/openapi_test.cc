@@ -76,13 +76,13 @@ TEST_F(RoutesTest, DocumentListsExactlyTheServedRoutes) {
 }
 
 TEST_F(RoutesTest, ServesDocument) {
-  const auto response = serve(router_, {.method = "GET", .path = "/openapi.json"})->answer();
+  const auto response = serve(router_, {.method = "GET", .path = "/openapi.json"})->response();
   EXPECT_EQ(response.status, 200);
-  EXPECT_EQ(*json::parse(response.body, {.bytes_max = 1 << 20, .depth_max = 32}), document());
+  EXPECT_EQ(*json::parse(response.body, {.max_bytes = 1 << 20, .max_depth = 32}), document());
 }
 
 TEST_F(RoutesTest, NoAdminRoutesWithoutAdminToken) {
-  const Platform platform(kNoDatabase, clock_, Platform::Operators::kNone);
+  const Platform platform(kNoDatabase, clock_, Platform::AdminRoutes::kDisabled);
   for (const http::Route& route : platform.router.routes()) {
     EXPECT_FALSE(route.pattern.starts_with("/admin")) << route.pattern;
   }
@@ -92,12 +92,12 @@ TEST_F(RoutesTest, RejectsUndocumentedQueryParameter) {
   const auto get = [&](const std::string& path, const std::string& parameter) {
     http::Request request{.method = "GET", .path = path};
     request.query = {{parameter, "1"}};
-    return serve(router_, std::move(request))->answer();
+    return serve(router_, std::move(request))->response();
   };
-  const auto refused = get("/v1/books", "per_page");
-  EXPECT_EQ(refused.status, 400);
-  EXPECT_THAT(refused.body, ::testing::HasSubstr("\"pointer\":\"query:per_page\""));
-  EXPECT_THAT(refused.body,
+  const auto rejected = get("/v1/books", "per_page");
+  EXPECT_EQ(rejected.status, 400);
+  EXPECT_THAT(rejected.body, ::testing::HasSubstr("\"pointer\":\"query:per_page\""));
+  EXPECT_THAT(rejected.body,
               ::testing::HasSubstr("Unknown parameter per_page. Valid parameters: q,"));
   for (const char* path : {"/v1/books/b1", "/v1/books/b1/similar", "/v1/orders/x", "/openapi.json"})
     EXPECT_EQ(get(path, "per_page").status, 400) << path;
@@ -106,10 +106,10 @@ TEST_F(RoutesTest, RejectsUndocumentedQueryParameter) {
 }
 
 TEST_F(RoutesTest, DocumentWithMatchingEtagReturns304) {
-  const auto first = serve(router_, {.method = "GET", .path = "/openapi.json"})->answer();
+  const auto first = serve(router_, {.method = "GET", .path = "/openapi.json"})->response();
   http::Request again{.method = "GET", .path = "/openapi.json"};
   again.headers.add("If-None-Match", std::string(first.headers.get("ETag")));
-  EXPECT_EQ(serve(router_, std::move(again))->answer().status, 304);
+  EXPECT_EQ(serve(router_, std::move(again))->response().status, 304);
 }
 
 TEST(OpenApi, EveryOperationListsCommonServerResponses) {
@@ -202,7 +202,7 @@ TEST(OpenApi, OrderMatchesSchema) {
   order.card_brand = "visa";
   order.card_last4 = "4242";
   const json::Value body =
-      *json::parse(checkout::with_customer_token(checkout::order_answer(order), "v1.x.1.0").body);
+      *json::parse(checkout::with_customer_token(checkout::order_response(order), "v1.x.1.0").body);
   EXPECT_THAT(keys(body), ContainerEq(keys(schema("Order").at("properties"))));
   EXPECT_THAT(keys(body), IsSupersetOf(texts(schema("Order").at("required"))));
   const json::Value& properties = schema("Order").at("properties");
@@ -220,8 +220,8 @@ TEST(OpenApi, AdminOrderMatchesSchema) {
 }
 
 TEST(OpenApi, ClusterMatchesSchema) {
-  const json::Object cluster = executor_client::to_json(
-      executor_client::report_group({{.address = "a", .status = absl::UnavailableError("unavailable")}}));
+  const json::Object cluster = executor_client::to_json(executor_client::report_cluster(
+      {{.address = "a", .status = absl::UnavailableError("unavailable")}}));
   EXPECT_THAT(keys(cluster), ContainerEq(keys(schema("Cluster").at("properties"))));
   EXPECT_THAT(keys(cluster.at("members").at(0)),
               ContainerEq(keys(schema("ClusterMember").at("properties"))));

@@ -19,8 +19,8 @@ constexpr checkout::ProblemKind kKinds[] = {
     {"too_late_to_cancel", 409, "The order cannot be canceled any more", false, 0},
     {"token_missing", 401, "The admin token is required", false, 0},
     {"token_wrong", 403, "The admin token is incorrect", false, 0},
-    {"console_header_missing", 403, "Cookie-authenticated changes require the Bookstore-Console header",
-     false, 0},
+    {"console_header_missing", 403,
+     "Cookie-authenticated changes require the Bookstore-Console header", false, 0},
     {"not_for_breaking", 403, "Fault injection is disabled on this platform", false, 0},
     {"not_in_review", 409, "The order is not in review", false, 0},
     {"revision_mismatch", 412, "The order has changed since it was read", false, 0},
@@ -40,8 +40,8 @@ std::span<const checkout::ProblemKind> route_problems() {
   return kKinds;
 }
 
-http::Response refusal(const http::Exchange& exchange, std::string_view code, std::string detail,
-                       std::vector<http::ProblemError> errors) {
+http::Response error_response(const http::Exchange& exchange, std::string_view code,
+                              std::string detail, std::vector<http::ProblemError> errors) {
   const checkout::ProblemKind& kind = kind_of(code);
   http::Problem problem;
   problem.status = kind.status;
@@ -55,9 +55,9 @@ http::Response refusal(const http::Exchange& exchange, std::string_view code, st
   return http::problem_response(std::move(problem));
 }
 
-void refuse(http::Exchange& exchange, std::string_view code, std::string detail,
-            std::vector<http::ProblemError> errors) {
-  exchange.respond(refusal(exchange, code, std::move(detail), std::move(errors)));
+void respond_error(http::Exchange& exchange, std::string_view code, std::string detail,
+                   std::vector<http::ProblemError> errors) {
+  exchange.respond(error_response(exchange, code, std::move(detail), std::move(errors)));
 }
 
 }  // namespace bookstore::orchestrator

@@ -17,11 +17,11 @@ std::span<const checkout::ProblemKind> route_problems();
 
 // Returns the problem details response for `code`, including the request's trace id. `code` must be
 // a route problem or a checkout problem.
-http::Response refusal(const http::Exchange& exchange, std::string_view code,
-                       std::string detail = "", std::vector<http::ProblemError> errors = {});
+http::Response error_response(const http::Exchange& exchange, std::string_view code,
+                              std::string detail = "", std::vector<http::ProblemError> errors = {});
 
 // Responds with error_response().
-void refuse(http::Exchange& exchange, std::string_view code, std::string detail = "",
-            std::vector<http::ProblemError> errors = {});
+void respond_error(http::Exchange& exchange, std::string_view code, std::string detail = "",
+                   std::vector<http::ProblemError> errors = {});
 
 }  // namespace bookstore::orchestrator

@@ -15,11 +15,12 @@ namespace {
 
 // Returns the documented query parameters of a GET route, or nullopt if the route does not document
 // `invalid_parameter`. Health probes, for example, may add harmless parameters.
-std::optional<std::vector<std::string>> described_parameters(const std::string& pattern) {
+std::optional<std::vector<std::string>> documented_parameters(const std::string& pattern) {
   const json::Object& operation = openapi().at("paths").at(pattern).at("get").as_object();
-  const json::Array& refusals =
+  const json::Array& problem_codes =
       operation.at("responses").at("400").at("x-problem-codes").as_array();
-  if (std::find(refusals.begin(), refusals.end(), "invalid_parameter") == refusals.end())
+  if (std::find(problem_codes.begin(), problem_codes.end(), "invalid_parameter") ==
+      problem_codes.end())
     return std::nullopt;
   std::vector<std::string> names;
   const json::Value* parameters = operation.if_contains("parameters");
@@ -40,19 +41,20 @@ std::string join(const std::vector<std::string>& names) {
 
 }  // namespace
 
-void refuse_unknown_parameters(http::Router& router) {
+void reject_unknown_parameters(http::Router& router) {
   router.wrap_handlers([](const http::Route& route, http::Handler handler) -> http::Handler {
     if (route.method != "GET") return handler;
-    auto known = described_parameters(route.pattern);
+    auto known = documented_parameters(route.pattern);
     if (!known) return handler;
     return [handler = std::move(handler),
             known = *std::move(known)](const std::shared_ptr<http::Exchange>& exchange) {
       for (const auto& [name, value] : exchange->request().query) {
         if (std::find(known.begin(), known.end(), name) != known.end()) continue;
-        const std::string shown = name.size() <= 40 && catalogue::printable(name) ? name : "?";
-        return refuse(*exchange, "invalid_parameter",
-                      "Unknown parameter " + shown + ". Valid parameters: " + join(known) + ".",
-                      {{"query:" + shown, "unknown", "There is no such parameter."}});
+        const std::string safe_name = name.size() <= 40 && catalogue::printable(name) ? name : "?";
+        return respond_error(
+            *exchange, "invalid_parameter",
+            "Unknown parameter " + safe_name + ". Valid parameters: " + join(known) + ".",
+            {{"query:" + safe_name, "unknown", "There is no such parameter."}});
       }
       handler(exchange);
     };

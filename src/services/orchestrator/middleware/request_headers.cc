@@ -32,7 +32,7 @@ std::string_view next_element(std::string_view& list) {
 
 }  // namespace
 
-bool names_etag(std::string_view if_none_match, std::string_view etag) {
+bool etag_matches(std::string_view if_none_match, std::string_view etag) {
   if (trim(if_none_match) == "*") return true;
   while (!if_none_match.empty()) {
     // Our tags contain no commas, so splitting at commas cannot produce a false match.
@@ -78,9 +78,9 @@ std::optional<int64_t> parse_number(std::string_view text, int64_t min, int64_t 
   return number;
 }
 
-http::Response conditional(const http::Request& request, std::string etag,
-                           http::Response response) {
-  if (names_etag(request.header("If-None-Match"), etag)) response = {.status = 304};
+http::Response conditional_response(const http::Request& request, std::string etag,
+                                    http::Response response) {
+  if (etag_matches(request.header("If-None-Match"), etag)) response = {.status = 304};
   response.headers.set("ETag", std::move(etag));
   response.headers.set("Cache-Control", "no-cache");  // Cache, but always revalidate.
   return response;

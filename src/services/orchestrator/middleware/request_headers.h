@@ -11,7 +11,7 @@ namespace bookstore::orchestrator {
 
 // Returns true if `if_none_match`, a list of entity tags or *, matches `etag` by weak comparison
 // (RFC 9110, 13.1.2).
-bool names_etag(std::string_view if_none_match, std::string_view etag);
+bool etag_matches(std::string_view if_none_match, std::string_view etag);
 
 // Maximum duration of a long poll.
 inline constexpr base::DurationMs kWaitMaxMs = 30'000;
@@ -29,6 +29,7 @@ std::optional<int64_t> parse_number(std::string_view text, int64_t min, int64_t 
 
 // Returns 304 if the request's If-None-Match matches `etag`, and `response` otherwise. Sets the
 // ETag and `Cache-Control: no-cache` on both.
-http::Response conditional(const http::Request& request, std::string etag, http::Response response);
+http::Response conditional_response(const http::Request& request, std::string etag,
+                                    http::Response response);
 
 }  // namespace bookstore::orchestrator

@@ -6,11 +6,11 @@ namespace bookstore::orchestrator {
 namespace {
 
 TEST(EntityTags, MatchesWeakAndStrongTagsInList) {
-  EXPECT_TRUE(names_etag("\"7\"", "\"7\""));
-  EXPECT_TRUE(names_etag("\"1\", W/\"7\" , \"9\"", "\"7\""));
-  EXPECT_TRUE(names_etag(" * ", "\"7\""));
-  EXPECT_FALSE(names_etag("", "\"7\""));
-  EXPECT_FALSE(names_etag("\"77\", 7", "\"7\""));
+  EXPECT_TRUE(etag_matches("\"7\"", "\"7\""));
+  EXPECT_TRUE(etag_matches("\"1\", W/\"7\" , \"9\"", "\"7\""));
+  EXPECT_TRUE(etag_matches(" * ", "\"7\""));
+  EXPECT_FALSE(etag_matches("", "\"7\""));
+  EXPECT_FALSE(etag_matches("\"77\", 7", "\"7\""));
 }
 
 std::optional<base::DurationMs> wait_of(const std::string& prefer) {
@@ -56,11 +56,12 @@ TEST(Number, AcceptsOnlyIntegersInRange) {
 
 TEST(Conditional, Returns304OnlyForMatchingEtag) {
   http::Request request;
-  const http::Response fresh = conditional(request, "\"7\"", http::text_response(200, "x"));
+  const http::Response fresh =
+      conditional_response(request, "\"7\"", http::text_response(200, "x"));
   EXPECT_EQ(fresh.status, 200);
   EXPECT_EQ(fresh.headers.get("ETag"), "\"7\"");
   request.headers.add("If-None-Match", "\"7\"");
-  const http::Response same = conditional(request, "\"7\"", http::text_response(200, "x"));
+  const http::Response same = conditional_response(request, "\"7\"", http::text_response(200, "x"));
   EXPECT_EQ(same.status, 304);
   EXPECT_EQ(same.body, "");
   EXPECT_EQ(same.headers.get("ETag"), "\"7\"");

@@ -35,8 +35,8 @@ struct PageList {
   std::vector<PageRoute> routes;
 };
 
-absl::Status wrong(const std::filesystem::path& folder, const std::string& what) {
-  return absl::InvalidArgumentError(absl::StrCat((folder / kRoutesFile).string(), ": ", what));
+absl::Status routes_file_error(const std::filesystem::path& folder, const std::string& message) {
+  return absl::InvalidArgumentError(absl::StrCat((folder / kRoutesFile).string(), ": ", message));
 }
 
 // Returns true for a relative path of letters, digits and "._-" in which no segment starts with a
@@ -71,16 +71,18 @@ std::string text_of(const json::Object& object, std::string_view name) {
 
 absl::StatusOr<PageRoute> read_route(const std::filesystem::path& folder,
                                      const json::Value& value) {
-  if (!value.is_object()) return wrong(folder, "a route is not an object");
+  if (!value.is_object()) return routes_file_error(folder, "a route is not an object");
   const json::Object& object = value.get_object();
   PageRoute route{text_of(object, "path"), text_of(object, "file"), text_of(object, "content_type"),
                   text_of(object, "cache_control")};
-  if (!route.path.starts_with('/')) return wrong(folder, "a path does not start with /");
-  if (!is_file_name(route.file)) return wrong(folder, route.path + " has an invalid file name");
+  if (!route.path.starts_with('/'))
+    return routes_file_error(folder, "a path does not start with /");
+  if (!is_file_name(route.file))
+    return routes_file_error(folder, route.path + " has an invalid file name");
   if (!is_header_text(route.content_type))
-    return wrong(folder, route.path + " has no content_type");
+    return routes_file_error(folder, route.path + " has no content_type");
   if (!is_header_text(route.cache_control))
-    return wrong(folder, route.path + " has no cache_control");
+    return routes_file_error(folder, route.path + " has no cache_control");
   return route;
 }
 
@@ -92,7 +94,7 @@ absl::StatusOr<http::Headers> read_headers(const std::filesystem::path& folder,
   for (const auto& member : given->get_object()) {
     const std::string value = text_of(given->get_object(), member.key());
     if (!is_header_name(member.key()) || !is_header_text(value))
-      return wrong(folder, "a header has an invalid name or value");
+      return routes_file_error(folder, "a header has an invalid name or value");
     headers.set(member.key(), value);
   }
   return headers;
@@ -101,13 +103,14 @@ absl::StatusOr<http::Headers> read_headers(const std::filesystem::path& folder,
 absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
                              base::read_file(folder / kRoutesFile, kFileBytesMax));
-  const auto parsed = json::parse(text, {.bytes_max = kFileBytesMax});
-  if (!parsed.ok()) return wrong(folder, base::str(parsed.status().message()));
+  const auto parsed = json::parse(text, {.max_bytes = kFileBytesMax});
+  if (!parsed.ok()) return routes_file_error(folder, base::str(parsed.status().message()));
   const json::Value* routes =
       parsed->is_object() ? parsed->get_object().if_contains("routes") : nullptr;
-  if (routes == nullptr || !routes->is_array()) return wrong(folder, "the routes array is missing");
+  if (routes == nullptr || !routes->is_array())
+    return routes_file_error(folder, "the routes array is missing");
   if (routes->get_array().size() > kRoutesMax)
-    return wrong(folder, absl::StrCat("more than ", kRoutesMax, " routes"));
+    return routes_file_error(folder, absl::StrCat("more than ", kRoutesMax, " routes"));
   PageList list;
   BOOKSTORE_ASSIGN_OR_RETURN(list.headers, read_headers(folder, parsed->get_object()));
   for (const json::Value& value : routes->get_array()) {
@@ -118,7 +121,7 @@ absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
 
 // Returns true for a browser navigation outside the API and asset paths. For an unknown path, it
 // gets the shop or console page, which shows "not found"; API clients get a JSON problem.
-bool is_reader(const http::Request& request) {
+bool is_browser_navigation(const http::Request& request) {
   const bool page = request.method == "GET" || request.method == "HEAD";
   return page && request.header("Accept").find("text/html") != std::string_view::npos &&
          !request.path.starts_with("/v1") && !request.path.starts_with("/admin") &&
@@ -130,34 +133,36 @@ bool is_reader(const http::Request& request) {
 absl::Status add_pages(http::Router& router, const std::filesystem::path& folder) {
   BOOKSTORE_ASSIGN_OR_RETURN(const PageList list, read_page_list(folder));
   size_t bytes_left = kAllBytesMax;
-  http::Response shop{.status = 404}, console{.status = 404};
+  http::Response shop_page{.status = 404}, console{.status = 404};
   for (const PageRoute& route : list.routes) {
     for (const http::Route& other : router.routes()) {
       if (other.method == "GET" && other.pattern == route.path)
-        return wrong(folder, route.path + " is already registered");
+        return routes_file_error(folder, route.path + " is already registered");
     }
     BOOKSTORE_ASSIGN_OR_RETURN(std::string bytes,
                                base::read_file(folder / route.file, kFileBytesMax));
     if (bytes.size() > bytes_left)
-      return wrong(folder, absl::StrCat("the files exceed ", kAllBytesMax >> 20, " MiB"));
+      return routes_file_error(folder,
+                               absl::StrCat("the files exceed ", kAllBytesMax >> 20, " MiB"));
     bytes_left -= bytes.size();
-    if (route.path == "/") shop.body = bytes;
+    if (route.path == "/") shop_page.body = bytes;
     if (route.path == "/console") console.body = bytes;
-    const auto page = std::make_shared<const FixedAnswer>(route.content_type, std::move(bytes),
-                                                          route.cache_control, list.headers);
-    router.add("GET", route.path,
-               [page](const std::shared_ptr<http::Exchange>& exchange) { page->give(*exchange); },
-               {route.content_type.substr(0, route.content_type.find(';'))});
+    const auto page = std::make_shared<const StaticResponse>(route.content_type, std::move(bytes),
+                                                             route.cache_control, list.headers);
+    router.add(
+        "GET", route.path,
+        [page](const std::shared_ptr<http::Exchange>& exchange) { page->respond(*exchange); },
+        {route.content_type.substr(0, route.content_type.find(';'))});
   }
-  for (http::Response* page : {&shop, &console}) {
+  for (http::Response* page : {&shop_page, &console}) {
     page->headers = list.headers;
     page->headers.set("Content-Type", "text/html; charset=utf-8");
     page->headers.set("Cache-Control", "no-cache");
   }
-  router.set_nowhere([shop = std::move(shop), console = std::move(console)](
-                         const http::Request& request) -> std::optional<http::Response> {
-    const http::Response& page = request.path.starts_with("/console") ? console : shop;
-    if (page.body.empty() || !is_reader(request)) return std::nullopt;
+  router.set_not_found_handler([shop_page = std::move(shop_page), console = std::move(console)](
+                                   const http::Request& request) -> std::optional<http::Response> {
+    const http::Response& page = request.path.starts_with("/console") ? console : shop_page;
+    if (page.body.empty() || !is_browser_navigation(request)) return std::nullopt;
     return page;
   });
   return absl::OkStatus();

@@ -38,7 +38,8 @@ class StaticFilesTest : public ::testing::Test {
         R"({"path":"/serif.woff2","file":"serif.woff2","content_type":"font/woff2","cache_control":"public, immutable"})");
   }
   http::Response get(const std::string& path, http::Headers headers = {}) {
-    return serve(router_, {.method = "GET", .path = path, .headers = std::move(headers)})->answer();
+    return serve(router_, {.method = "GET", .path = path, .headers = std::move(headers)})
+        ->response();
   }
 
   std::filesystem::path folder_;
@@ -70,10 +71,10 @@ TEST_F(StaticFilesTest, PageIsRevalidatedAndHasSameOriginPolicy) {
 TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
   build();
   ASSERT_TRUE(add_pages(router_, folder_).ok());
-  const http::Response packed = get("/app-3f9a.js", {{"Accept-Encoding", "br, gzip"}});
-  EXPECT_EQ(packed.headers.get("Content-Encoding"), "gzip");
-  EXPECT_LT(packed.body.size(), 200u);
-  EXPECT_EQ(packed.headers.get("Cache-Control"), "public, immutable");
+  const http::Response gzipped = get("/app-3f9a.js", {{"Accept-Encoding", "br, gzip"}});
+  EXPECT_EQ(gzipped.headers.get("Content-Encoding"), "gzip");
+  EXPECT_LT(gzipped.body.size(), 200u);
+  EXPECT_EQ(gzipped.headers.get("Cache-Control"), "public, immutable");
   EXPECT_EQ(get("/app-3f9a.js").body, script_);
   EXPECT_FALSE(get("/serif.woff2", {{"Accept-Encoding", "gzip"}}).headers.has("Content-Encoding"));
 }
@@ -94,7 +95,8 @@ TEST_F(StaticFilesTest, UnknownPathReturnsHtmlOnlyToBrowsers) {
                R"(,{"path":"/console","file":"console.html",)" + rest);
   ASSERT_TRUE(add_pages(router_, folder_).ok());
   const auto opened = [&](const char* path, const char* accept) {
-    return router_.nowhere({.method = "GET", .path = path, .headers = {{"Accept", accept}}});
+    return router_.not_found_response(
+        {.method = "GET", .path = path, .headers = {{"Accept", accept}}});
   };
   const auto page = opened("/bokks/dune", "text/html,*/*;q=0.8");
   ASSERT_TRUE(page.has_value());
@@ -106,7 +108,7 @@ TEST_F(StaticFilesTest, UnknownPathReturnsHtmlOnlyToBrowsers) {
 }
 
 TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
-  const auto refusal = [&](const std::string& routes) {
+  const auto error_for = [&](const std::string& routes) {
     write_routes(routes);
     http::Router router;
     router.add("GET", "/v1/books", [](const std::shared_ptr<http::Exchange>&) {});
@@ -118,16 +120,17 @@ TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
            R"(","content_type":"text/html","cache_control":")" + cache_control + "\"}";
   };
   write("a.html", "a");
-  EXPECT_EQ(refusal(route("/", "a.html")), "");
-  EXPECT_THAT(refusal(route("/v1/books", "a.html")), HasSubstr("/v1/books is already registered"));
-  EXPECT_THAT(refusal(route("/", "a.html") + "," + route("/", "a.html")),
+  EXPECT_EQ(error_for(route("/", "a.html")), "");
+  EXPECT_THAT(error_for(route("/v1/books", "a.html")),
+              HasSubstr("/v1/books is already registered"));
+  EXPECT_THAT(error_for(route("/", "a.html") + "," + route("/", "a.html")),
               HasSubstr("/ is already registered"));
   for (const char* outside : {"../a.html", "/etc/passwd", "a/../../b", ".hidden", "", "a/"})
-    EXPECT_THAT(refusal(route("/", outside)), HasSubstr("invalid file name")) << outside;
-  EXPECT_THAT(refusal(route("/", "gone.html")), HasSubstr("gone.html"));
-  EXPECT_THAT(refusal(route("/", "a.html", "")), HasSubstr("/ has no cache_control"));
-  EXPECT_THAT(refusal(route("/", "a.html", "a\\r\\nSet-Cookie: b")), HasSubstr("cache_control"));
-  EXPECT_THAT(refusal("1"), HasSubstr("a route is not an object"));
+    EXPECT_THAT(error_for(route("/", outside)), HasSubstr("invalid file name")) << outside;
+  EXPECT_THAT(error_for(route("/", "gone.html")), HasSubstr("gone.html"));
+  EXPECT_THAT(error_for(route("/", "a.html", "")), HasSubstr("/ has no cache_control"));
+  EXPECT_THAT(error_for(route("/", "a.html", "a\\r\\nSet-Cookie: b")), HasSubstr("cache_control"));
+  EXPECT_THAT(error_for("1"), HasSubstr("a route is not an object"));
   http::Router router;
   write("routes.json", R"({"headers":{"X\r":"y"},"routes":[]})");
   EXPECT_THAT(std::string(add_pages(router, folder_).message()), HasSubstr("headers"));

@@ -9,29 +9,29 @@
 
 namespace bookstore::orchestrator {
 
-FixedAnswer::FixedAnswer(std::string content_type, std::string body, std::string cache_control,
-                         http::Headers headers)
+StaticResponse::StaticResponse(std::string content_type, std::string body,
+                               std::string cache_control, http::Headers headers)
     : plain_{200, headers, ""},
       cache_control_(std::move(cache_control)),
       headers_(std::move(headers)) {
   base::ByteWriter hash;
   hash.u64(base::hash64(body));
   etag_ = "\"" + base::to_hex(hash.bytes()) + "\"";
-  const bool worth_it = http::compressible(content_type);
+  const bool compressible = http::compressible(content_type);
   plain_.headers.set("Content-Type", std::move(content_type));
-  if (std::string packed = worth_it ? http::gzip(body, http::kGzipSmallest) : body;
-      packed.size() < body.size()) {
-    packed_ = plain_;
-    packed_->headers.set("Content-Encoding", "gzip");
-    packed_->body = std::move(packed);
+  if (std::string gzipped = compressible ? http::gzip(body, http::kGzipSmallest) : body;
+      gzipped.size() < body.size()) {
+    gzipped_ = plain_;
+    gzipped_->headers.set("Content-Encoding", "gzip");
+    gzipped_->body = std::move(gzipped);
   }
   plain_.body = std::move(body);
 }
 
-void FixedAnswer::give(http::Exchange& exchange) const {
+void StaticResponse::respond(http::Exchange& exchange) const {
   const http::Request& request = exchange.request();
-  const bool packed = packed_ && http::wants_gzip(request.headers);
-  http::Response response = conditional(request, etag_, packed ? *packed_ : plain_);
+  const bool gzipped = gzipped_ && http::accepts_gzip(request.headers);
+  http::Response response = conditional_response(request, etag_, gzipped ? *gzipped_ : plain_);
   response.headers.set("Cache-Control", cache_control_);
   // Browsers replace cached headers with those of a 304 (RFC 9111, 3.2). If the page's
   // Content-Security-Policy were missing, the API's default policy would block its scripts.

@@ -10,19 +10,19 @@ namespace bookstore::orchestrator {
 // A 200 response that is constant for the lifetime of the process, such as a static file. The body
 // is compressed once in the constructor, because handlers run on the HTTP thread and must not delay
 // other requests. Immutable and thread-safe.
-class FixedAnswer {
+class StaticResponse {
  public:
   // Compresses `body` only if `content_type` is compressible.
-  FixedAnswer(std::string content_type, std::string body, std::string cache_control,
-              http::Headers headers = {});
+  StaticResponse(std::string content_type, std::string body, std::string cache_control,
+                 http::Headers headers = {});
 
   // Sends the response, gzipped if the client accepts that, or 304 if its ETag matches. Both
   // include the constructor's `headers`.
-  void give(http::Exchange& exchange) const;
+  void respond(http::Exchange& exchange) const;
 
  private:
   http::Response plain_;
-  std::optional<http::Response> packed_;  // Set only if smaller than plain_.
+  std::optional<http::Response> gzipped_;  // Set only if smaller than plain_.
   std::string etag_;
   const std::string cache_control_;
   const http::Headers headers_;

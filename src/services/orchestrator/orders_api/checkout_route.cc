@@ -12,61 +12,62 @@
 namespace bookstore::orchestrator {
 namespace {
 
-void refuse_body(http::Exchange& exchange, const checkout::BadRequest& bad) {
-  refuse(exchange, bad.status == 400 ? "malformed_json" : "validation_failed", bad.detail,
-         bad.errors);
+void respond_invalid_body(http::Exchange& exchange, const checkout::BadRequest& bad) {
+  respond_error(exchange, bad.status == 400 ? "malformed_json" : "validation_failed", bad.detail,
+                bad.errors);
 }
 
-http::Response response_of(checkout::Answer answer) {
-  http::Response response{.status = answer.status};
-  for (auto& [name, value] : answer.headers) response.headers.add(name, std::move(value));
-  response.body = std::move(answer.body);
+http::Response response_of(checkout::Response result) {
+  http::Response response{.status = result.status};
+  for (auto& [name, value] : result.headers) response.headers.add(name, std::move(value));
+  response.body = std::move(result.body);
   return response;
 }
 
-void checkout_order(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange) {
+void checkout_order(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange) {
   const http::Request& request = exchange->request();
   if (!is_json_body(request)) {
-    return refuse(*exchange, "unsupported_media_type");
+    return respond_error(*exchange, "unsupported_media_type");
   }
-  auto customer_id = customer_at_the_door(*exchange, shop, Token::kForgiven);
+  auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kIgnoreInvalid);
   if (!customer_id) return;
   std::string body = exchange->take_body();
-  auto respond = shop.meter.counted(
-      [exchange](checkout::Answer answer) { exchange->respond(response_of(std::move(answer))); });
-  if (auto refusal = shop.runner.shed(request.traceparent)) {
+  auto respond = context.checkout_stats.wrap(
+      [exchange](checkout::Response result) { exchange->respond(response_of(std::move(result))); });
+  if (auto rejection = context.runner.shed(request.traceparent)) {
     json::wipe(body);
-    return respond(*std::move(refusal));
+    return respond(*std::move(rejection));
   }
   auto parsed = checkout::parse_request(body);
   json::wipe(body);
   if (const auto* bad = std::get_if<checkout::BadRequest>(&parsed)) {
-    return refuse_body(*exchange, *bad);
+    return respond_invalid_body(*exchange, *bad);
   }
-  shop.runner.run(std::move(std::get<checkout::CheckoutRequest>(parsed)),
-                  {std::string(request.header("Idempotency-Key")), request.traceparent,
-                   shop.trusted_proxies.client_of(request), *std::move(customer_id)},
-                  std::move(respond));
+  context.runner.run(std::move(std::get<checkout::CheckoutRequest>(parsed)),
+                     {std::string(request.header("Idempotency-Key")), request.traceparent,
+                      context.trusted_proxies.client_address(request), *std::move(customer_id)},
+                     std::move(respond));
 }
 
 // Looks up a purchase by idempotency key, for a page that was closed before the response arrived.
-void report_purchase(const Shop& shop, const std::shared_ptr<http::Exchange>& exchange) {
-  on_database(shop, exchange, [&shop, exchange] {
+void report_purchase(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange) {
+  run_on_database_thread(context, exchange, [&context, exchange] {
     const http::Request& request = exchange->request();
-    exchange->respond(response_of(checkout::report_purchase(
-        shop.pool, shop.keys, shop.customer_tokens, request.header("Idempotency-Key"),
-        telemetry::trace_id(request.traceparent), shop.within(Shop::kReadMs))));
+    exchange->respond(response_of(checkout::status_by_key(
+        context.pool, context.keys, context.customer_tokens, request.header("Idempotency-Key"),
+        telemetry::trace_id(request.traceparent),
+        context.deadline_after(RouteContext::kReadTimeoutMs))));
   });
 }
 
 }  // namespace
 
-void add_checkout_route(http::Router& router, const Shop& shop) {
-  router.add("POST", "/v1/checkout", [&shop](const std::shared_ptr<http::Exchange>& exchange) {
-    checkout_order(shop, exchange);
+void add_checkout_route(http::Router& router, const RouteContext& context) {
+  router.add("POST", "/v1/checkout", [&context](const std::shared_ptr<http::Exchange>& exchange) {
+    checkout_order(context, exchange);
   });
-  router.add("GET", "/v1/checkout", [&shop](const std::shared_ptr<http::Exchange>& exchange) {
-    report_purchase(shop, exchange);
+  router.add("GET", "/v1/checkout", [&context](const std::shared_ptr<http::Exchange>& exchange) {
+    report_purchase(context, exchange);
   });
 }
 

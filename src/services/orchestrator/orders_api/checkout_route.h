@@ -9,6 +9,6 @@ namespace bookstore::orchestrator {
 // - POST /v1/checkout validates the media type and body, passes the order to checkout::Runner and
 //   returns its response. The raw body contains card data and is wiped before the order runs.
 // - GET /v1/checkout returns the status of a purchase by its Idempotency-Key.
-void add_checkout_route(http::Router& router, const Shop& shop);
+void add_checkout_route(http::Router& router, const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

@@ -22,21 +22,21 @@ class CheckoutRouteTest : public ApiTest {
 };
 
 TEST_F(CheckoutRouteTest, InvalidFieldsReturn422WithPointers) {
-  const http::Response answer =
+  const http::Response response =
       post(R"({"items":[],"card":{"number":"4242424242424242x"},"price":1})", "application/json");
-  EXPECT_EQ(answer.status, 422);
-  EXPECT_THAT(answer.body, HasSubstr("\"code\":\"validation_failed\""));
-  EXPECT_THAT(answer.body, HasSubstr("\"pointer\":\"/items\",\"code\":\"too_few\""));
-  EXPECT_THAT(answer.body, HasSubstr("\"pointer\":\"/price\",\"code\":\"unknown_field\""));
-  EXPECT_THAT(answer.body, HasSubstr("\"trace_id\":\"4bf92f3577b34da6a3ce929d0e0e4736\""));
-  EXPECT_THAT(answer.body, Not(HasSubstr("42424242")));
+  EXPECT_EQ(response.status, 422);
+  EXPECT_THAT(response.body, HasSubstr("\"code\":\"validation_failed\""));
+  EXPECT_THAT(response.body, HasSubstr("\"pointer\":\"/items\",\"code\":\"too_few\""));
+  EXPECT_THAT(response.body, HasSubstr("\"pointer\":\"/price\",\"code\":\"unknown_field\""));
+  EXPECT_THAT(response.body, HasSubstr("\"trace_id\":\"4bf92f3577b34da6a3ce929d0e0e4736\""));
+  EXPECT_THAT(response.body, Not(HasSubstr("42424242")));
   EXPECT_EQ(started(), 0u);
 }
 
 TEST_F(CheckoutRouteTest, ClientAddressComesOnlyFromTrustedProxy) {
   std::string client;
-  platform_->services.set([&](checkout::FakeServices::Answers& answers) {
-    answers.fraud_init = [&](rpc::ServerCall&, const contracts::fraud::InitRequest& request) {
+  platform_->services.set([&](checkout::FakeServices::Handlers& handlers) {
+    handlers.fraud_init = [&](rpc::ServerCall&, const contracts::fraud::InitRequest& request) {
       client = request.client_ip();
       return contracts::fraud::InitReply();
     };
@@ -48,7 +48,7 @@ TEST_F(CheckoutRouteTest, ClientAddressComesOnlyFromTrustedProxy) {
                        {"X-Forwarded-For", "8.8.8.8, 203.0.113.9"}};
     request.remote_address = peer;
     request.body = json::write(cart());
-    EXPECT_EQ(serve(platform_->router, std::move(request))->answer().status, 202);
+    EXPECT_EQ(serve(platform_->router, std::move(request))->response().status, 202);
     return client;
   };
   EXPECT_EQ(client_behind("127.0.0.1"), "203.0.113.9");
@@ -56,10 +56,10 @@ TEST_F(CheckoutRouteTest, ClientAddressComesOnlyFromTrustedProxy) {
 }
 
 TEST_F(CheckoutRouteTest, MalformedJsonReturns400) {
-  const http::Response answer = post(R"({"items":[],"items":[]})", "application/json");
-  EXPECT_EQ(answer.status, 400);
-  EXPECT_EQ(code(answer), "malformed_json");
-  EXPECT_THAT(answer.body, HasSubstr("duplicate key at byte"));
+  const http::Response response = post(R"({"items":[],"items":[]})", "application/json");
+  EXPECT_EQ(response.status, 400);
+  EXPECT_EQ(code(response), "malformed_json");
+  EXPECT_THAT(response.body, HasSubstr("duplicate key at byte"));
 }
 
 TEST_F(CheckoutRouteTest, UnsupportedMediaTypeReturns415) {

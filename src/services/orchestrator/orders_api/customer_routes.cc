@@ -24,16 +24,16 @@ json::Object money_json(const base::Money& money) {
   return {{"currency", money.currency}, {"minor", money.minor}};
 }
 
-json::Object destination_json(const orders::ShippingAddress& goes_to) {
-  json::Object shown{{"name", goes_to.name}};
-  const orders::Address& address = goes_to.address;
+json::Object destination_json(const orders::ShippingAddress& destination) {
+  json::Object object{{"name", destination.name}};
+  const orders::Address& address = destination.address;
   for (const auto& [name, value] :
        {std::pair("line1", &address.line1), std::pair("line2", &address.line2),
         std::pair("city", &address.city), std::pair("region", &address.region),
         std::pair("postal_code", &address.postal_code), std::pair("country", &address.country)}) {
-    if (!value->empty()) shown[name] = *value;
+    if (!value->empty()) object[name] = *value;
   }
-  return shown;
+  return object;
 }
 
 json::Object customer_order_json(const orders::CustomerOrder& order) {
@@ -42,15 +42,15 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
     lines.push_back(json::Object{
         {"book_id", line.book_id}, {"title", line.title}, {"quantity", line.quantity}});
   }
-  json::Object shown{{"id", order.id.value}, {"status", orders::to_text(order.state)}};
-  if (!order.reason.empty()) shown["reason"] = order.reason;
-  shown["created_at"] = base::format_rfc3339(order.created_at_ms);
-  shown["updated_at"] = base::format_rfc3339(order.updated_at_ms);
-  shown["totals"] = {{"grand", money_json(order.total)}};
-  shown["lines"] = std::move(lines);
-  shown["shipping_address"] = destination_json(order.goes_to);
-  shown["links"] = {{"self", checkout::order_path(order.id)}};
-  return shown;
+  json::Object object{{"id", order.id.value}, {"status", orders::to_text(order.state)}};
+  if (!order.reason.empty()) object["reason"] = order.reason;
+  object["created_at"] = base::format_rfc3339(order.created_at_ms);
+  object["updated_at"] = base::format_rfc3339(order.updated_at_ms);
+  object["totals"] = {{"grand", money_json(order.total)}};
+  object["lines"] = std::move(lines);
+  object["shipping_address"] = destination_json(order.destination);
+  object["links"] = {{"self", checkout::order_path(order.id)}};
+  return object;
 }
 
 // Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
@@ -58,116 +58,120 @@ std::optional<orders::CustomerQuery> read_customer_query(http::Exchange& exchang
                                                          std::string customer_id) {
   orders::CustomerQuery query{.customer_id = std::move(customer_id), .after = ""};
   std::vector<http::ProblemError> errors;
-  read_place(exchange.request(), query.after, query.limit, errors);
+  parse_pagination(exchange.request(), query.after, query.limit, errors);
   if (errors.empty()) return query;
-  refuse(exchange, "invalid_parameter", "", std::move(errors));
+  respond_error(exchange, "invalid_parameter", "", std::move(errors));
   return std::nullopt;
 }
 
-void list_my_orders(const Shop& shop, const ExchangePtr& exchange, orders::CustomerQuery query) {
-  const size_t page = query.limit++;
-  auto found = orders::list_customer_orders(shop.pool, query, shop.within(Shop::kReadMs));
-  if (!found.ok()) return refuse_read(*exchange, found.status());
+void list_my_orders(const RouteContext& context, const ExchangePtr& exchange,
+                    orders::CustomerQuery query) {
+  const size_t page_size = query.limit++;
+  auto found = orders::list_customer_orders(context.pool, query,
+                                            context.deadline_after(RouteContext::kReadTimeoutMs));
+  if (!found.ok()) return respond_database_error(*exchange, found.status());
   exchange->respond(
-      http::json_response(200, order_page(*std::move(found), page, customer_order_json)));
+      http::json_response(200, order_page(*std::move(found), page_size, customer_order_json)));
 }
 
 // --- Cancellation ---
 
 // Reads the order again and responds with it, so that the response reflects the cancellation.
-void answer_canceled(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-                     base::Deadline deadline) {
-  const auto order = shop.orders.read(order_id, deadline);
-  if (!order.ok()) return refuse_read(*exchange, order.status());
+void respond_with_canceled_order(const RouteContext& context, const ExchangePtr& exchange,
+                                 const base::OrderId& order_id, base::Deadline deadline) {
+  const auto order = context.orders.read(order_id, deadline);
+  if (!order.ok()) return respond_database_error(*exchange, order.status());
   http::Response response{
       200, {{"Content-Type", "application/json"}}, checkout::order_body(*order)};
   response.headers.set("ETag", checkout::order_etag(order->revision));
   exchange->respond(std::move(response));
 }
 
-void cancel_in_review(const Shop& shop, const ExchangePtr& exchange,
+void cancel_in_review(const RouteContext& context, const ExchangePtr& exchange,
                       const base::OrderId& order_id) {
-  using checkout::ReviewVerdict;
-  shop.runner.review({.order_id = order_id,
-                      .decision = checkout::ReviewCall::Decision::kCancel,
-                      .revision = std::nullopt,
-                      .by = "customer",
-                      .note = ""},
-                     [&shop, exchange, order_id](const absl::StatusOr<ReviewVerdict>& verdict) {
-                       if (absl::IsResourceExhausted(verdict.status()))
-                         return refuse(*exchange, "overloaded");
-                       if (!verdict.ok()) return refuse(*exchange, "outcome_unknown");
-                       // The order has just been approved and is being submitted. A retry reaches
-                       // the executor.
-                       if (*verdict != ReviewVerdict::kDecided)
-                         return refuse(*exchange, "outcome_unknown");
-                       on_database(shop, exchange, [&shop, exchange, order_id] {
-                         answer_canceled(shop, exchange, order_id, shop.within(Shop::kReadMs));
-                       });
-                     });
+  using checkout::ReviewResult;
+  context.runner.review(
+      {.order_id = order_id,
+       .decision = checkout::ReviewRequest::Decision::kCancel,
+       .revision = std::nullopt,
+       .by = "customer",
+       .note = ""},
+      [&context, exchange, order_id](const absl::StatusOr<ReviewResult>& verdict) {
+        if (absl::IsResourceExhausted(verdict.status()))
+          return respond_error(*exchange, "overloaded");
+        if (!verdict.ok()) return respond_error(*exchange, "outcome_unknown");
+        // The order has just been approved and is being submitted. A retry reaches
+        // the executor.
+        if (*verdict != ReviewResult::kDecided) return respond_error(*exchange, "outcome_unknown");
+        run_on_database_thread(context, exchange, [&context, exchange, order_id] {
+          respond_with_canceled_order(context, exchange, order_id,
+                                      context.deadline_after(RouteContext::kReadTimeoutMs));
+        });
+      });
 }
 
-void cancel_at_executor(const Shop& shop, const ExchangePtr& exchange,
+void cancel_at_executor(const RouteContext& context, const ExchangePtr& exchange,
                         const base::OrderId& order_id, base::Deadline deadline) {
-  const auto result = shop.executor.cancel_order(
+  const auto result = context.executor.cancel_order(
       order_id.value, {.deadline = deadline, .traceparent = exchange->request().traceparent});
-  if (absl::IsUnavailable(result.status())) return refuse(*exchange, "no_leader");
-  if (!result.ok()) return refuse(*exchange, "outcome_unknown");
+  if (absl::IsUnavailable(result.status())) return respond_error(*exchange, "no_leader");
+  if (!result.ok()) return respond_error(*exchange, "outcome_unknown");
   const auto state = checkout::state_of(result->state);
   // The submission is still in flight, so the executor does not have the order yet.
   if (result->kind == AdminResult::Kind::kUnknownOrder || !state)
-    return refuse(*exchange, "outcome_unknown");
-  if (*state != orders::State::kCanceled) return refuse(*exchange, "too_late_to_cancel");
+    return respond_error(*exchange, "outcome_unknown");
+  if (*state != orders::State::kCanceled) return respond_error(*exchange, "too_late_to_cancel");
   const orders::Transition canceled{order_id, *state, result->reason, result->index, result->clock};
-  const auto told = shop.orders.project({&canceled, 1}, deadline);
-  if (!told.ok()) return refuse_read(*exchange, told.status());
-  answer_canceled(shop, exchange, order_id, deadline);
+  const auto projected = context.orders.project({&canceled, 1}, deadline);
+  if (!projected.ok()) return respond_database_error(*exchange, projected.status());
+  respond_with_canceled_order(context, exchange, order_id, deadline);
 }
 
-void cancel(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
+void cancel(const RouteContext& context, const ExchangePtr& exchange, const base::OrderId& order_id,
             const std::string& customer_id) {
-  const auto deadline = shop.within(Shop::kOperatorMs);
-  const auto owner = orders::read_customer_id(shop.pool, order_id, deadline);
-  if (absl::IsNotFound(owner.status())) return refuse(*exchange, "no_such_order");
-  if (!owner.ok()) return refuse_read(*exchange, owner.status());
-  if (*owner != customer_id) return refuse(*exchange, "not_your_order");
-  const auto order = shop.orders.read(order_id, deadline);
-  if (!order.ok()) return refuse_read(*exchange, order.status());
+  const auto deadline = context.deadline_after(RouteContext::kAdminTimeoutMs);
+  const auto owner = orders::read_customer_id(context.pool, order_id, deadline);
+  if (absl::IsNotFound(owner.status())) return respond_error(*exchange, "no_such_order");
+  if (!owner.ok()) return respond_database_error(*exchange, owner.status());
+  if (*owner != customer_id) return respond_error(*exchange, "not_your_order");
+  const auto order = context.orders.read(order_id, deadline);
+  if (!order.ok()) return respond_database_error(*exchange, order.status());
   switch (order->state) {
     case orders::State::kCanceled:  // A retry; the first response may have been lost.
-      return answer_canceled(shop, exchange, order_id, deadline);
+      return respond_with_canceled_order(context, exchange, order_id, deadline);
     case orders::State::kReceived:
-      return refuse(*exchange, "outcome_unknown");
+      return respond_error(*exchange, "outcome_unknown");
     case orders::State::kInReview:
-      return cancel_in_review(shop, exchange, order_id);
+      return cancel_in_review(context, exchange, order_id);
     case orders::State::kSubmitting:
     case orders::State::kAccepted:
-      return cancel_at_executor(shop, exchange, order_id, deadline);
+      return cancel_at_executor(context, exchange, order_id, deadline);
     default:
-      return refuse(*exchange, "too_late_to_cancel");
+      return respond_error(*exchange, "too_late_to_cancel");
   }
 }
 
 }  // namespace
 
-void add_customer_routes(http::Router& router, const Shop& shop) {
-  router.add("GET", "/v1/customers/me/orders", [&shop](const ExchangePtr& exchange) {
-    auto customer_id = customer_at_the_door(*exchange, shop, Token::kNeeded);
+void add_customer_routes(http::Router& router, const RouteContext& context) {
+  router.add("GET", "/v1/customers/me/orders", [&context](const ExchangePtr& exchange) {
+    auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kRequired);
     if (!customer_id) return;
     const auto query = read_customer_query(*exchange, *std::move(customer_id));
     if (!query) return;
-    on_database(shop, exchange,
-                [&shop, exchange, query = *query] { list_my_orders(shop, exchange, query); });
+    run_on_database_thread(context, exchange, [&context, exchange, query = *query] {
+      list_my_orders(context, exchange, query);
+    });
   });
-  router.add("POST", "/v1/orders/{id}/cancel", [&shop](const ExchangePtr& exchange) {
-    const auto customer_id = customer_at_the_door(*exchange, shop, Token::kNeeded);
+  router.add("POST", "/v1/orders/{id}/cancel", [&context](const ExchangePtr& exchange) {
+    const auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kRequired);
     if (!customer_id) return;
     const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
-    if (!order_id) return refuse(*exchange, "no_such_order");
-    on_database(shop, exchange,
-                [&shop, exchange, order_id = *order_id, customer_id = *customer_id] {
-                  cancel(shop, exchange, order_id, customer_id);
-                });
+    if (!order_id) return respond_error(*exchange, "no_such_order");
+    run_on_database_thread(context, exchange,
+                           [&context, exchange, order_id = *order_id, customer_id = *customer_id] {
+                             cancel(context, exchange, order_id, customer_id);
+                           });
   });
 }
 

@@ -9,6 +9,6 @@ namespace bookstore::orchestrator {
 // - GET /v1/customers/me/orders lists the customer's orders with their shipping addresses, which
 //   GET /v1/orders/{id} never returns.
 // - POST /v1/orders/{id}/cancel cancels an order until execution begins (docs/protocol.md E5).
-void add_customer_routes(http::Router& router, const Shop& shop);
+void add_customer_routes(http::Router& router, const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

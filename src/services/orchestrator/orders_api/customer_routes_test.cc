@@ -26,12 +26,12 @@ class CustomerRoutesTest : public ApiTest {
     reply_.set_state(contracts::executor::ORDER_STATE_CANCELED);
     reply_.set_reason("canceled_by_customer");
     reply_.set_index(2'000);
-    answer([this] { return reply_; });
+    set_cancel_reply([this] { return reply_; });
   }
-  void answer(std::function<absl::StatusOr<AdminReply>()> reply) {
-    platform_->services.set([&](checkout::FakeServices::Answers& answers) {
-      answers.cancel_order = [this, reply](const auto&) {
-        ++asked_;
+  void set_cancel_reply(std::function<absl::StatusOr<AdminReply>()> reply) {
+    platform_->services.set([&](checkout::FakeServices::Handlers& handlers) {
+      handlers.cancel_order = [this, reply](const auto&) {
+        ++calls_;
         return reply();
       };
     });
@@ -46,7 +46,7 @@ class CustomerRoutesTest : public ApiTest {
 
   std::string ada_, order_id_;
   AdminReply reply_;
-  std::atomic<int> asked_ = 0;
+  std::atomic<int> calls_ = 0;
 };
 
 TEST_F(CustomerRoutesTest, CancelOfAcceptedOrderIsIdempotent) {
@@ -55,7 +55,7 @@ TEST_F(CustomerRoutesTest, CancelOfAcceptedOrderIsIdempotent) {
     EXPECT_EQ(response.status, 200) << response.body;
     EXPECT_THAT(response.body, HasSubstr(R"("status":"canceled","reason":"canceled_by_customer")"));
   }
-  EXPECT_EQ(asked_, 1);
+  EXPECT_EQ(calls_, 1);
 }
 
 TEST_F(CustomerRoutesTest, OnlyOwnerCanCancel) {
@@ -64,23 +64,23 @@ TEST_F(CustomerRoutesTest, OnlyOwnerCanCancel) {
   EXPECT_EQ(code(cancel(bob, order_id_)), "not_your_order");
   EXPECT_EQ(cancel(ada_, kNoOrder).status, 404);
   EXPECT_EQ(cancel(ada_, "ord_1").status, 404);
-  EXPECT_EQ(asked_, 0);
+  EXPECT_EQ(calls_, 0);
 }
 
 TEST_F(CustomerRoutesTest, ExecutingOrderCannotBeCanceled) {
   reply_.set_outcome(contracts::executor::ADMIN_OUTCOME_REJECTED);
   reply_.set_state(contracts::executor::ORDER_STATE_EXECUTING);
   EXPECT_EQ(cancel().status, 409);
-  EXPECT_EQ(asked_, 1);
+  EXPECT_EQ(calls_, 1);
   project(order_id_, State::kExecuting);
   EXPECT_EQ(code(cancel()), "too_late_to_cancel");
-  EXPECT_EQ(asked_, 1) << "the database state suffices; the executor is not called";
+  EXPECT_EQ(calls_, 1) << "the database state suffices; the executor is not called";
 }
 
 TEST_F(CustomerRoutesTest, UnknownCancelOutcomeIsRetryable) {
   reply_.set_outcome(contracts::executor::ADMIN_OUTCOME_UNKNOWN_ORDER);
   EXPECT_THAT(cancel().body, HasSubstr("\"retryable\":true"));
-  answer([] { return absl::DeadlineExceededError("timed out"); });
+  set_cancel_reply([] { return absl::DeadlineExceededError("timed out"); });
   EXPECT_EQ(code(cancel()), "outcome_unknown");
 }
 
@@ -91,7 +91,7 @@ TEST_F(CustomerRoutesTest, OrderInReviewIsCanceledWithoutExecutor) {
       order_id_ + "')");
   const http::Response canceled = cancel(ada_, order_id);
   EXPECT_THAT(canceled.body, HasSubstr("\"status\":\"canceled\""));
-  EXPECT_EQ(asked_, 0);
+  EXPECT_EQ(calls_, 0);
 }
 
 TEST_F(CustomerRoutesTest, ListIncludesAddressesAndPaginates) {

@@ -17,27 +17,27 @@ namespace bookstore::orchestrator {
 //
 // Notifications are lost while the database is unavailable. After reconnecting, all subscriptions
 // read their order again; declines from the gap are never reported.
-class MoveListener {
+class OrderChangeListener {
  public:
   // `subscriptions`, `runner` and `clock` must outlive this object.
-  MoveListener(std::string conninfo, OrderWaits& waits, checkout::Runner& runner,
-               const base::Clock& clock);
-  MoveListener(const MoveListener&) = delete;
-  MoveListener& operator=(const MoveListener&) = delete;
+  OrderChangeListener(std::string conninfo, SubscriptionRegistry& subscriptions,
+                      checkout::Runner& runner, const base::Clock& clock);
+  OrderChangeListener(const OrderChangeListener&) = delete;
+  OrderChangeListener& operator=(const OrderChangeListener&) = delete;
 
  private:
   // Dispatches notifications until the connection fails or a stop is requested.
   absl::Status listen(const std::stop_token& stop);
-  absl::Status hear(postgres::Listener& listener);
+  absl::Status dispatch_next(postgres::Listener& listener);
 
   const std::string conninfo_;
-  OrderWaits& waits_;
+  SubscriptionRegistry& subscriptions_;
   checkout::Runner& runner_;
   const base::Clock& clock_;
   base::PeriodicTask task_;
 };
 
 // Returns true if an order's failure `reason` is a card decline.
-bool card_was_refused(std::string_view reason);
+bool is_card_decline(std::string_view reason);
 
 }  // namespace bookstore::orchestrator

@@ -10,16 +10,16 @@ namespace bookstore::orchestrator {
 //
 // A reconnecting browser sends Last-Event-ID and does not receive that revision again. If it
 // already has the terminal state, it gets 204, which stops further reconnects.
-class OrderEvents final : public OrderFollower {
+class OrderEventStream final : public OrderSubscription {
  public:
-  OrderEvents(const Source& source, Keeper& keeper, std::shared_ptr<http::Exchange> exchange,
-              base::OrderId order_id);
+  OrderEventStream(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
+                   base::OrderId order_id);
 
  private:
   bool on_order(const orders::Order& order, bool last) override;
   bool on_failure(std::string_view code) override;
 
-  bool begun_ = false;
+  bool started_ = false;
   int64_t sent_revision_;  // 0 if none was sent.
 };
 

@@ -30,7 +30,7 @@ class OrderEventStreamTest : public SubscriptionTest {
 
 TEST_F(OrderEventStreamTest, SendsOrderImmediatelyAndOnEachChangeUntilTerminal) {
   const auto stream = follow();
-  EXPECT_EQ(stream->answer().headers.get("Content-Type"), "text/event-stream");
+  EXPECT_EQ(stream->response().headers.get("Content-Type"), "text/event-stream");
   EXPECT_THAT(stream->events("\n\n"), StartsWith("id: 3\ndata: {\"id\":\"ord_"));
   project(order_id_, State::kExecuting);
   EXPECT_THAT(stream->events("id: 4\n"), HasSubstr("\"status\":\"executing\""));
@@ -41,12 +41,13 @@ TEST_F(OrderEventStreamTest, SendsOrderImmediatelyAndOnEachChangeUntilTerminal) 
 
 TEST_F(OrderEventStreamTest, EventDataEqualsGetResponse) {
   finish_order();
-  EXPECT_THAT(follow()->events("\n\n"), HasSubstr("\ndata: " + ask()->answer().body + "\n\n"));
+  EXPECT_THAT(follow()->events("\n\n"),
+              HasSubstr("\ndata: " + get_order()->response().body + "\n\n"));
 }
 
 TEST_F(OrderEventStreamTest, ReconnectSkipsLastEventId) {
   const auto stream = follow("3");
-  stream->answer();
+  stream->response();
   project(order_id_, State::kExecuting);
   EXPECT_THAT(stream->events("id: 4\n"), Not(HasSubstr("id: 3\n")));
   EXPECT_THAT(follow("2")->events("\n\n"), StartsWith("id: 4\n"));
@@ -55,39 +56,39 @@ TEST_F(OrderEventStreamTest, ReconnectSkipsLastEventId) {
 
 TEST_F(OrderEventStreamTest, ReconnectAfterTerminalStateReturns204) {
   finish_order();
-  EXPECT_EQ(follow("5")->answer().status, 204);
+  EXPECT_EQ(follow("5")->response().status, 204);
 }
 
 TEST_F(OrderEventStreamTest, UnknownOrderReturns404) {
-  EXPECT_EQ(follow("", "ord_01J0000000000000000000000B")->answer().status, 404);
-  EXPECT_EQ(follow("", "ord_1")->answer().status, 404);
+  EXPECT_EQ(follow("", "ord_01J0000000000000000000000B")->response().status, 404);
+  EXPECT_EQ(follow("", "ord_1")->response().status, 404);
 }
 
 TEST_F(OrderEventStreamTest, StreamSurvivesDatabaseOutage) {
   const auto stream = follow();
   stream->events("id: 3\n");
-  TestDatabase::shared().let_in(false);
-  waits().moved(order_id_);  // Triggers a read that fails.
-  const int fresh = follow()->answer().status;
-  TestDatabase::shared().let_in(true);
+  TestDatabase::shared().allow_connections(false);
+  subscriptions().notify(order_id_);  // Triggers a read that fails.
+  const int fresh = follow()->response().status;
+  TestDatabase::shared().allow_connections(true);
   EXPECT_EQ(fresh, 503);
-  await_news();
+  wait_for_listener();
   project(order_id_, State::kExecuting);
   EXPECT_THAT(stream->events("id: 4\n"), HasSubstr("\"status\":\"executing\""));
 }
 
 TEST_F(OrderEventStreamTest, StopEndsStreams) {
   const auto stream = follow();
-  stream->answer();
-  waits().stop();
+  stream->response();
+  subscriptions().stop();
   EXPECT_TRUE(stream->finished());
 }
 
 TEST_F(OrderEventStreamTest, DisconnectRemovesSubscription) {
   const auto stream = follow();
-  stream->answer();
-  stream->lose_client();
-  EXPECT_EQ(waits().waiting(), 0u);
+  stream->response();
+  stream->disconnect_client();
+  EXPECT_EQ(subscriptions().size(), 0u);
 }
 
 }  // namespace

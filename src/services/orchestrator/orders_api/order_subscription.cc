@@ -7,39 +7,39 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr base::DurationMs kReadMs = 1'000;
+constexpr base::DurationMs kOrderReadTimeoutMs = 1'000;
 
 }  // namespace
 
-OrderFollower::OrderFollower(const Source& source, Keeper& keeper,
-                             std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
-                             base::SteadyMs due_ms)
+OrderSubscription::OrderSubscription(const Source& source, Owner& owner,
+                                     std::shared_ptr<http::Exchange> exchange,
+                                     base::OrderId order_id, base::SteadyMs due_ms)
     : exchange_(std::move(exchange)),
       source_(source),
-      keeper_(keeper),
+      owner_(owner),
       order_id_(std::move(order_id)),
       due_ms_(due_ms) {}
 
-void OrderFollower::begin(bool waits) {
+void OrderSubscription::begin(bool may_wait) {
   exchange_->on_close([weak = weak_from_this()] {  // The client has disconnected.
     if (const auto self = weak.lock()) self->finish();
   });
-  waits ? look() : end();
+  may_wait ? refresh() : end();
 }
 
-void OrderFollower::end() {
+void OrderSubscription::end() {
   {
     const std::lock_guard lock(mutex_);
     last_ = true;
   }
-  look();
+  refresh();
 }
 
-void OrderFollower::look() {
+void OrderSubscription::refresh() {
   {
     const std::lock_guard lock(mutex_);
     if (done_) return;
-    again_ = reading_;
+    reread_ = reading_;
     if (reading_) return;
     reading_ = true;
   }
@@ -48,15 +48,16 @@ void OrderFollower::look() {
   }
 }
 
-void OrderFollower::read() {
+void OrderSubscription::read() {
   bool last;
   {
     const std::lock_guard lock(mutex_);
     if (done_) return;
-    again_ = false;
+    reread_ = false;
     last = last_;
   }
-  const auto order = source_.orders.read(order_id_, base::Deadline::after(source_.clock, kReadMs));
+  const auto order =
+      source_.orders.read(order_id_, base::Deadline::after(source_.clock, kOrderReadTimeoutMs));
   if (absl::IsNotFound(order.status())) return fail("no_such_order");
   if (!order.ok()) {
     telemetry::Throttle("order_read_failed", "", 1'000, 10)
@@ -65,32 +66,32 @@ void OrderFollower::read() {
     return fail("database_unavailable");
   }
   if (on_order(*order, last)) return finish();
-  bool again;
+  bool reread;
   {
     const std::lock_guard lock(mutex_);
     reading_ = false;
-    again = again_;
+    reread = reread_;
   }
-  if (again) look();
+  if (reread) refresh();
 }
 
-void OrderFollower::fail(std::string_view code) {
-  bool over = on_failure(code);
+void OrderSubscription::fail(std::string_view code) {
+  bool finished = on_failure(code);
   {
     const std::lock_guard lock(mutex_);
     reading_ = false;
-    over = over || last_;
+    finished = finished || last_;
   }
-  if (over) return finish();
-  keeper_.look_later(shared_from_this());
+  if (finished) return finish();
+  owner_.retry_later(shared_from_this());
 }
 
-void OrderFollower::finish() {
+void OrderSubscription::finish() {
   {
     const std::lock_guard lock(mutex_);
     if (std::exchange(done_, true)) return;
   }
-  keeper_.ended(*this);
+  owner_.on_finished(*this);
 }
 
 }  // namespace bookstore::orchestrator

@@ -14,7 +14,7 @@ namespace bookstore::orchestrator {
 // Base class for one request that follows an order (long poll or SSE). It reads the order, waits
 // for a change notification or its deadline, and reads again. Reads never overlap: a notification
 // during a read schedules one more read. Owned by SubscriptionRegistry. Thread-safe.
-class OrderFollower : public std::enable_shared_from_this<OrderFollower> {
+class OrderSubscription : public std::enable_shared_from_this<OrderSubscription> {
  public:
   static constexpr base::SteadyMs kNever = std::numeric_limits<base::SteadyMs>::max();
 
@@ -25,36 +25,36 @@ class OrderFollower : public std::enable_shared_from_this<OrderFollower> {
     const base::Clock& clock;
   };
   // Keeps subscriptions alive and schedules their reads.
-  class Keeper {
+  class Owner {
    public:
     // Called once, when `subscription` has finished.
-    virtual void ended(const OrderFollower& follower) = 0;
+    virtual void on_finished(const OrderSubscription& subscription) = 0;
     // Called after a failed read that should be retried later.
-    virtual void look_later(std::shared_ptr<OrderFollower> follower) = 0;
+    virtual void retry_later(std::shared_ptr<OrderSubscription> subscription) = 0;
 
    protected:
-    ~Keeper() = default;
+    ~Owner() = default;
   };
 
-  virtual ~OrderFollower() = default;
-  OrderFollower(const OrderFollower&) = delete;
-  OrderFollower& operator=(const OrderFollower&) = delete;
+  virtual ~OrderSubscription() = default;
+  OrderSubscription(const OrderSubscription&) = delete;
+  OrderSubscription& operator=(const OrderSubscription&) = delete;
 
   const base::OrderId& order_id() const { return order_id_; }
   base::SteadyMs due_ms() const { return due_ms_; }
 
   // Starts the first read. If `may_wait` is false, that read is also the last.
-  void begin(bool waits);
+  void begin(bool may_wait);
   // Schedules a read because the order may have changed.
-  void look();
+  void refresh();
   // Schedules the last read. Called when the deadline has passed or the process drains.
   void end();
 
  protected:
   // `owner` and the objects in `source` must outlive this object. `due_ms` is the deadline, or
   // kNever.
-  OrderFollower(const Source& source, Keeper& keeper, std::shared_ptr<http::Exchange> exchange,
-                base::OrderId order_id, base::SteadyMs due_ms);
+  OrderSubscription(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
+                    base::OrderId order_id, base::SteadyMs due_ms);
 
   // Handles the result of a read; `last` is true for the final read. Both callbacks return true if
   // the subscription is finished, and are called by one thread at a time.
@@ -70,12 +70,12 @@ class OrderFollower : public std::enable_shared_from_this<OrderFollower> {
   void finish();
 
   const Source source_;
-  Keeper& keeper_;
+  Owner& owner_;
   const base::OrderId order_id_;
   const base::SteadyMs due_ms_;
   std::mutex mutex_;  // Guards the members below.
   bool reading_ = false;
-  bool again_ = false;
+  bool reread_ = false;
   bool last_ = false;
   bool done_ = false;
 };

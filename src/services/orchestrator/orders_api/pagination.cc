@@ -10,8 +10,8 @@ constexpr int64_t kOrdersMax = 100;
 
 }  // namespace
 
-void read_place(const http::Request& request, std::string& after, size_t& limit,
-                std::vector<http::ProblemError>& errors) {
+void parse_pagination(const http::Request& request, std::string& after, size_t& limit,
+                      std::vector<http::ProblemError>& errors) {
   if (const auto cursor = request.query_value("cursor")) {
     const auto id = base::parse_order_id(*cursor);
     if (!id) errors.push_back({"query:cursor", "invalid", "Take it from next_cursor of a page."});

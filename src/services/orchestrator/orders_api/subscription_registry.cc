@@ -18,19 +18,19 @@ constexpr base::DurationMs kRetryMs = 1'000;
 constexpr base::DurationMs kSubmittingMs = 1'000;
 
 // Returns true if the state is terminal or waits for an operator.
-bool at_rest(orders::State state) {
+bool is_settled(orders::State state) {
   return orders::terminal(state) || state == orders::State::kInReview ||
          state == orders::State::kNeedsAttention;
 }
 
 // Serves GET /v1/orders/{id} with a single response, sent once ends_wait() holds or time runs out.
-class OneAnswer final : public OrderFollower {
+class LongPoll final : public OrderSubscription {
  public:
   // A `wait_ms` of 0 means that the client did not request a long poll.
-  OneAnswer(const Source& source, Keeper& keeper, std::shared_ptr<http::Exchange> exchange,
-            base::OrderId order_id, base::DurationMs wait_ms)
-      : OrderFollower(source, keeper, std::move(exchange), std::move(order_id),
-                      source.clock.steady_ms() + (wait_ms > 0 ? wait_ms : kSubmittingMs)),
+  LongPoll(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
+           base::OrderId order_id, base::DurationMs wait_ms)
+      : OrderSubscription(source, owner, std::move(exchange), std::move(order_id),
+                          source.clock.steady_ms() + (wait_ms > 0 ? wait_ms : kSubmittingMs)),
         known_etag_(exchange_->request().header("If-None-Match")),
         wait_ms_(wait_ms) {}
 
@@ -45,15 +45,15 @@ class OneAnswer final : public OrderFollower {
     return true;
   }
   bool on_failure(std::string_view code) override {
-    refuse(*exchange_, code);
+    respond_error(*exchange_, code);
     return true;
   }
 
   bool ends_wait(const orders::Order& order) const {
     if (wait_ms_ == 0) return order.state != orders::State::kSubmitting;
-    if (known_etag_.empty()) return at_rest(order.state);
+    if (known_etag_.empty()) return is_settled(order.state);
     return orders::terminal(order.state) ||
-           !names_etag(known_etag_, checkout::order_etag(order.revision));
+           !etag_matches(known_etag_, checkout::order_etag(order.revision));
   }
 
   const std::string known_etag_;
@@ -63,108 +63,113 @@ class OneAnswer final : public OrderFollower {
 }  // namespace
 
 http::Response order_response(const http::Request& request, const orders::Order& order) {
-  return conditional(request, checkout::order_etag(order.revision),
-                     {200, {{"Content-Type", "application/json"}}, checkout::order_body(order)});
+  return conditional_response(
+      request, checkout::order_etag(order.revision),
+      {200, {{"Content-Type", "application/json"}}, checkout::order_body(order)});
 }
 
-OrderWaits::OrderWaits(const OrderFollower::Source& source) : source_(source) {
-  task_.start({.thread_name = "subscriptions"}, [this](std::stop_token) { return serve_next_due(); });
+SubscriptionRegistry::SubscriptionRegistry(const OrderSubscription::Source& source)
+    : source_(source) {
+  task_.start({.thread_name = "subscriptions"},
+              [this](std::stop_token) { return serve_next_due(); });
 }
 
-OrderWaits::~OrderWaits() {
+SubscriptionRegistry::~SubscriptionRegistry() {
   stop();
   task_.stop();
   std::unique_lock lock(mutex_);
-  changed_.wait(lock, [this] { return followers_.empty(); });
+  changed_.wait(lock, [this] { return subscriptions_.empty(); });
 }
 
-void OrderWaits::answer(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id) {
+void SubscriptionRegistry::poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id) {
   const auto wait_ms = preferred_wait_ms(exchange->request().headers).value_or(0);
-  begin(std::make_shared<OneAnswer>(source_, keeper(), std::move(exchange), std::move(order_id),
-                                    wait_ms));
+  begin(std::make_shared<LongPoll>(source_, owner(), std::move(exchange), std::move(order_id),
+                                   wait_ms));
 }
 
-void OrderWaits::stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id) {
-  begin(std::make_shared<OrderEvents>(source_, keeper(), std::move(exchange), std::move(order_id)));
+void SubscriptionRegistry::stream(std::shared_ptr<http::Exchange> exchange,
+                                  base::OrderId order_id) {
+  begin(std::make_shared<OrderEventStream>(source_, owner(), std::move(exchange),
+                                           std::move(order_id)));
 }
 
 // Registers the subscription before its first read, so that no later change is missed.
-void OrderWaits::begin(FollowerPtr follower) {
-  bool waits;
+void SubscriptionRegistry::begin(SubscriptionPtr subscription) {
+  bool may_wait;
   {
     const std::lock_guard lock(mutex_);
-    waits = !task_.stop_requested() && followers_.size() < kWaitingMax;
-    followers_.emplace(follower->order_id().value, follower);
-    if (waits) wake_locked(follower->due_ms(), follower);
+    may_wait = !task_.stop_requested() && subscriptions_.size() < kSubscriptionsMax;
+    subscriptions_.emplace(subscription->order_id().value, subscription);
+    if (may_wait) schedule_locked(subscription->due_ms(), subscription);
   }
-  follower->begin(waits);
+  subscription->begin(may_wait);
 }
 
-void OrderWaits::ended(const OrderFollower& follower) {
-  decltype(followers_)::node_type kept;  // Destroyed after the lock is released.
+void SubscriptionRegistry::on_finished(const OrderSubscription& subscription) {
+  decltype(subscriptions_)::node_type removed;  // Destroyed after the lock is released.
   const std::lock_guard lock(mutex_);
-  const auto [begin, end] = followers_.equal_range(follower.order_id().value);
-  const auto found =
-      std::find_if(begin, end, [&](const auto& each) { return each.second.get() == &follower; });
-  wakes_.erase({follower.due_ms(), found->second});
-  kept = followers_.extract(found);
+  const auto [begin, end] = subscriptions_.equal_range(subscription.order_id().value);
+  const auto found = std::find_if(
+      begin, end, [&](const auto& each) { return each.second.get() == &subscription; });
+  timers_.erase({subscription.due_ms(), found->second});
+  removed = subscriptions_.extract(found);
   if (task_.stop_requested()) changed_.notify_all();
 }
 
-void OrderWaits::look_later(FollowerPtr follower) {
+void SubscriptionRegistry::retry_later(SubscriptionPtr subscription) {
   const std::lock_guard lock(mutex_);
-  wake_locked(source_.clock.steady_ms() + kRetryMs, std::move(follower));
+  schedule_locked(source_.clock.steady_ms() + kRetryMs, std::move(subscription));
 }
 
-void OrderWaits::wake_locked(base::SteadyMs at_ms, FollowerPtr follower) {
-  wakes_.emplace(at_ms, std::move(follower));
+void SubscriptionRegistry::schedule_locked(base::SteadyMs at_ms, SubscriptionPtr subscription) {
+  timers_.emplace(at_ms, std::move(subscription));
   task_.wake(at_ms - source_.clock.steady_ms());
 }
 
 // Serves the earliest timer if it is due. Returns the delay until the next call.
-base::DurationMs OrderWaits::serve_next_due() {
+base::DurationMs SubscriptionRegistry::serve_next_due() {
   std::unique_lock lock(mutex_);
-  if (wakes_.empty()) return base::PeriodicTask::kNever;
+  if (timers_.empty()) return base::PeriodicTask::kNever;
   const base::SteadyMs now_ms = source_.clock.steady_ms();
-  if (wakes_.begin()->first > now_ms) return wakes_.begin()->first - now_ms;
-  const FollowerPtr follower = std::move(wakes_.extract(wakes_.begin()).value().second);
+  if (timers_.begin()->first > now_ms) return timers_.begin()->first - now_ms;
+  const SubscriptionPtr subscription = std::move(timers_.extract(timers_.begin()).value().second);
   lock.unlock();
-  follower->due_ms() > now_ms ? follower->look() : follower->end();
+  subscription->due_ms() > now_ms ? subscription->refresh() : subscription->end();
   return 0;
 }
 
-void OrderWaits::stop() {
+void SubscriptionRegistry::stop() {
   task_.request_stop();
-  std::multimap<std::string, FollowerPtr> waiting;
+  std::multimap<std::string, SubscriptionPtr> snapshot;
   {
     const std::lock_guard lock(mutex_);
-    waiting = followers_;
+    snapshot = subscriptions_;
   }
-  for (const auto& [order_id, follower] : waiting) follower->end();
+  for (const auto& [order_id, subscription] : snapshot) subscription->end();
 }
 
-void OrderWaits::moved(const std::string& order_id) {
-  std::vector<FollowerPtr> concerned;
+void SubscriptionRegistry::notify(const std::string& order_id) {
+  std::vector<SubscriptionPtr> affected;
   {
     const std::lock_guard lock(mutex_);
-    const auto [begin, end] = followers_.equal_range(order_id);
-    for (auto it = begin; it != end; ++it) concerned.push_back(it->second);
+    const auto [begin, end] = subscriptions_.equal_range(order_id);
+    for (auto it = begin; it != end; ++it) affected.push_back(it->second);
   }
-  for (const FollowerPtr& follower : concerned) follower->look();
+  for (const SubscriptionPtr& subscription : affected) subscription->refresh();
 }
 
-void OrderWaits::all_may_have_moved() {
-  std::multimap<std::string, FollowerPtr> waiting;
+void SubscriptionRegistry::notify_all() {
+  std::multimap<std::string, SubscriptionPtr> snapshot;
   {
     const std::lock_guard lock(mutex_);
-    waiting = followers_;
+    snapshot = subscriptions_;
   }
-  for (const auto& [order_id, follower] : waiting) follower->look();
+  for (const auto& [order_id, subscription] : snapshot) subscription->refresh();
 }
 
-size_t OrderWaits::waiting() const {
+size_t SubscriptionRegistry::size() const {
   const std::lock_guard lock(mutex_);
-  return followers_.size();
+  return subscriptions_.size();
 }
 
 }  // namespace bookstore::orchestrator

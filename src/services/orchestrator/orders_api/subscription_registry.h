@@ -16,48 +16,48 @@ namespace bookstore::orchestrator {
 
 // Owns all requests of this process that wait for an order update, and wakes them on notifications
 // from OrderChangeListener and on timeouts. Thread-safe.
-class OrderWaits final : private OrderFollower::Keeper {
+class SubscriptionRegistry final : private OrderSubscription::Owner {
  public:
   // Beyond this many subscriptions, new requests get the current order without waiting.
-  static constexpr size_t kWaitingMax = 10'000;
+  static constexpr size_t kSubscriptionsMax = 10'000;
 
   // The objects in `source` must outlive the registry and the exchanges that it holds.
-  explicit OrderWaits(const OrderFollower::Source& source);
+  explicit SubscriptionRegistry(const OrderSubscription::Source& source);
   // Calls stop() and blocks until all subscriptions have finished.
-  ~OrderWaits();
-  OrderWaits(const OrderWaits&) = delete;
-  OrderWaits& operator=(const OrderWaits&) = delete;
+  ~SubscriptionRegistry();
+  SubscriptionRegistry(const SubscriptionRegistry&) = delete;
+  SubscriptionRegistry& operator=(const SubscriptionRegistry&) = delete;
 
   // Serves GET /v1/orders/{id}. With `Prefer: wait`, responds when the order is terminal, in review
   // or needs attention; with If-None-Match as well, when it has changed or is terminal. Otherwise
   // responds immediately, but waits up to one second for an order that is being submitted.
-  void answer(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id);
+  void poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id);
   // Serves GET /v1/orders/{id}/events (see OrderEventStream).
   void stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id);
   // Ends all subscriptions with the current order and disables waiting. Called when the process
   // drains.
   void stop();
   // Make the subscriptions of one order, or of all orders, read the order again.
-  void moved(const std::string& order_id);
-  void all_may_have_moved();
+  void notify(const std::string& order_id);
+  void notify_all();
   // Returns the number of unfinished subscriptions.
-  size_t waiting() const;
+  size_t size() const;
 
  private:
-  using FollowerPtr = std::shared_ptr<OrderFollower>;
+  using SubscriptionPtr = std::shared_ptr<OrderSubscription>;
 
-  OrderFollower::Keeper& keeper() { return *this; }
-  void begin(FollowerPtr follower);
-  void ended(const OrderFollower& follower) override;
-  void look_later(FollowerPtr follower) override;
-  void wake_locked(base::SteadyMs at_ms, FollowerPtr follower);
+  OrderSubscription::Owner& owner() { return *this; }
+  void begin(SubscriptionPtr subscription);
+  void on_finished(const OrderSubscription& subscription) override;
+  void retry_later(SubscriptionPtr subscription) override;
+  void schedule_locked(base::SteadyMs at_ms, SubscriptionPtr subscription);
   base::DurationMs serve_next_due();
 
-  const OrderFollower::Source source_;
+  const OrderSubscription::Source source_;
   mutable std::mutex mutex_;  // Guards the members below, except task_.
   std::condition_variable changed_;
-  std::multimap<std::string, FollowerPtr> followers_;  // Keyed by order id.
-  std::set<std::pair<base::SteadyMs, FollowerPtr>> wakes_;  // Deadlines and retries.
+  std::multimap<std::string, SubscriptionPtr> subscriptions_;    // Keyed by order id.
+  std::set<std::pair<base::SteadyMs, SubscriptionPtr>> timers_;  // Deadlines and retries.
   base::PeriodicTask task_;
 };
 

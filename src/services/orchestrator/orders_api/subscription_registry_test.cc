@@ -12,7 +12,7 @@ using orders::State;
 using ::testing::HasSubstr;
 
 TEST_F(SubscriptionTest, RespondsImmediatelyWithoutPreferWait) {
-  const http::Response response = ask()->answer();
+  const http::Response response = get_order()->response();
   EXPECT_EQ(response.status, 200);
   EXPECT_EQ(response.headers.get("ETag"), "\"3\"");
   EXPECT_THAT(response.body, HasSubstr("\"status\":\"accepted\""));
@@ -20,43 +20,43 @@ TEST_F(SubscriptionTest, RespondsImmediatelyWithoutPreferWait) {
 }
 
 TEST_F(SubscriptionTest, MatchingEtagReturns304) {
-  EXPECT_EQ(ask({{"If-None-Match", "\"3\""}})->answer().status, 304);
-  EXPECT_EQ(ask({{"If-None-Match", "\"2\""}})->answer().status, 200);
+  EXPECT_EQ(get_order({{"If-None-Match", "\"3\""}})->response().status, 304);
+  EXPECT_EQ(get_order({{"If-None-Match", "\"2\""}})->response().status, 200);
 }
 
 TEST_F(SubscriptionTest, UnknownOrMalformedIdReturns404) {
-  EXPECT_EQ(ask({}, kNoOrder)->answer().status, 404);
-  EXPECT_EQ(ask({}, "ord_1")->answer().status, 404);
+  EXPECT_EQ(get_order({}, kNoOrder)->response().status, 404);
+  EXPECT_EQ(get_order({}, "ord_1")->response().status, 404);
 }
 
 TEST_F(SubscriptionTest, LongPollEndsWhenOrderSettles) {
-  const auto exchange = ask({{"Prefer", "wait=30"}});
-  await_waiting();
+  const auto exchange = get_order({{"Prefer", "wait=30"}});
+  wait_for_subscription();
   project(order_id_, State::kExecuting);
   project(order_id_, State::kFailed, "insufficient_stock");
-  const http::Response response = exchange->answer();
+  const http::Response response = exchange->response();
   EXPECT_EQ(response.status, 200);
   EXPECT_THAT(response.body, HasSubstr("\"status\":\"failed\",\"reason\":\"insufficient_stock\""));
   EXPECT_EQ(response.headers.get("Preference-Applied"), "wait=30");
 }
 
 TEST_F(SubscriptionTest, LongPollWithEtagEndsOnAnyChange) {
-  const auto exchange = ask({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
-  await_waiting();
+  const auto exchange = get_order({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
+  wait_for_subscription();
   project(order_id_, State::kExecuting);
-  EXPECT_THAT(exchange->answer().body, HasSubstr("\"status\":\"executing\""));
+  EXPECT_THAT(exchange->response().body, HasSubstr("\"status\":\"executing\""));
 }
 
 TEST_F(SubscriptionTest, LongPollOfSettledOrderReturnsImmediately) {
   project(order_id_, State::kExecuting);
   for (const State state : {State::kNeedsAttention, State::kFailed}) {
     project(order_id_, state, "capture_refused");
-    EXPECT_EQ(ask({{"Prefer", "wait=30"}})->answer().status, 200);
+    EXPECT_EQ(get_order({{"Prefer", "wait=30"}})->response().status, 200);
   }
 }
 
 TEST_F(SubscriptionTest, LongPollTimeoutReturnsCurrentOrder) {
-  const http::Response response = ask({{"Prefer", "wait=1"}})->answer();
+  const http::Response response = get_order({{"Prefer", "wait=1"}})->response();
   EXPECT_EQ(response.status, 200);
   EXPECT_THAT(response.body, HasSubstr("\"status\":\"accepted\""));
 }
@@ -64,66 +64,66 @@ TEST_F(SubscriptionTest, LongPollTimeoutReturnsCurrentOrder) {
 // The shopper has received 202, but the projection has not updated the row yet.
 TEST_F(SubscriptionTest, SubmittingOrderIsReturnedAfterProjection) {
   const std::string order_id = id_of(checkout(cart()));
-  const auto exchange = ask({}, order_id);
-  await_waiting();
-  EXPECT_FALSE(exchange->answered());
+  const auto exchange = get_order({}, order_id);
+  wait_for_subscription();
+  EXPECT_FALSE(exchange->has_response());
   project(order_id, State::kAccepted);
-  EXPECT_THAT(exchange->answer().body, HasSubstr("\"status\":\"accepted\""));
+  EXPECT_THAT(exchange->response().body, HasSubstr("\"status\":\"accepted\""));
 }
 
 TEST_F(SubscriptionTest, StalledSubmissionIsReturnedAsSubmitting) {
   const std::string order_id = id_of(checkout(cart()));
-  EXPECT_THAT(ask({}, order_id)->answer().body, HasSubstr("\"status\":\"submitting\""));
+  EXPECT_THAT(get_order({}, order_id)->response().body, HasSubstr("\"status\":\"submitting\""));
 }
 
 TEST_F(SubscriptionTest, StopEndsLongPolls) {
-  const auto exchange = ask({{"Prefer", "wait=30"}});
-  await_waiting();
-  waits().stop();
-  EXPECT_EQ(exchange->answer().status, 200);
-  EXPECT_EQ(ask({{"Prefer", "wait=30"}})->answer().status, 200);
+  const auto exchange = get_order({{"Prefer", "wait=30"}});
+  wait_for_subscription();
+  subscriptions().stop();
+  EXPECT_EQ(exchange->response().status, 200);
+  EXPECT_EQ(get_order({{"Prefer", "wait=30"}})->response().status, 200);
 }
 
 TEST_F(SubscriptionTest, DisconnectEndsLongPoll) {
-  const auto exchange = ask({{"Prefer", "wait=30"}});
-  await_waiting();
-  exchange->lose_client();
-  EXPECT_EQ(waits().waiting(), 0u);
+  const auto exchange = get_order({{"Prefer", "wait=30"}});
+  wait_for_subscription();
+  exchange->disconnect_client();
+  EXPECT_EQ(subscriptions().size(), 0u);
 }
 
 TEST_F(SubscriptionTest, DestructorWaitsForAllResponses) {
   std::vector<std::shared_ptr<FakeExchange>> exchanges;
   {
     Backends& backends = platform_->backends;
-    OrderWaits waits({backends.orders, backends.database, clock_});
+    SubscriptionRegistry registry({backends.orders, backends.database, clock_});
     for (int i = 0; i < 5; ++i) {
       http::Request request{.method = "GET", .headers = {{"Prefer", "wait=30"}}};
       exchanges.push_back(std::make_shared<FakeExchange>(std::move(request)));
-      waits.answer(exchanges.back(), {order_id_});
+      registry.poll(exchanges.back(), {order_id_});
     }
   }
-  for (const auto& exchange : exchanges) EXPECT_TRUE(exchange->answered());
+  for (const auto& exchange : exchanges) EXPECT_TRUE(exchange->has_response());
 }
 
 // Changes made while the listener was disconnected are found after it reconnects.
 TEST_F(SubscriptionTest, NotifyAllDetectsMissedChange) {
-  const auto waiting = ask({{"Prefer", "wait=30"}});
-  await_waiting();
+  const auto waiting = get_order({{"Prefer", "wait=30"}});
+  wait_for_subscription();
   sql("UPDATE orders.orders SET state = 'canceled'");
-  waits().all_may_have_moved();
-  EXPECT_THAT(waiting->answer().body, HasSubstr("\"status\":\"canceled\""));
+  subscriptions().notify_all();
+  EXPECT_THAT(waiting->response().body, HasSubstr("\"status\":\"canceled\""));
 }
 
 TEST_F(SubscriptionTest, DatabaseOutageReturns503AndLongPollResumes) {
-  const auto waiting = ask({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
-  await_waiting();
-  TestDatabase::shared().let_in(false);
-  const int status = ask()->answer().status;
-  TestDatabase::shared().let_in(true);
+  const auto waiting = get_order({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
+  wait_for_subscription();
+  TestDatabase::shared().allow_connections(false);
+  const int status = get_order()->response().status;
+  TestDatabase::shared().allow_connections(true);
   EXPECT_EQ(status, 503);
-  await_news();
+  wait_for_listener();
   project(order_id_, State::kExecuting);
-  EXPECT_THAT(waiting->answer().body, HasSubstr("\"status\":\"executing\""));
+  EXPECT_THAT(waiting->response().body, HasSubstr("\"status\":\"executing\""));
 }
 
 }  // namespace

@@ -26,14 +26,15 @@ http::Response timeline_response(const base::OrderId& order_id,
   return response;
 }
 
-void answer(const Shop& shop, const ExchangePtr& exchange, const base::OrderId& order_id,
-            bool shiviz) {
-  const auto stored = orders::read_timeline(shop.pool, order_id, shop.within(Shop::kReadMs));
-  if (absl::IsNotFound(stored.status())) return refuse(*exchange, "no_such_order");
+void respond_with_timeline(const RouteContext& context, const ExchangePtr& exchange,
+                           const base::OrderId& order_id, bool shiviz) {
+  const auto stored = orders::read_timeline(context.pool, order_id,
+                                            context.deadline_after(RouteContext::kReadTimeoutMs));
+  if (absl::IsNotFound(stored.status())) return respond_error(*exchange, "no_such_order");
   if (!stored.ok()) {
     telemetry::log(telemetry::Level::kWarning, "timeline_read_failed",
                    {{"order_id", order_id.value}, {"reason", base::describe(stored.status())}});
-    return refuse(*exchange, "database_unavailable");
+    return respond_error(*exchange, "database_unavailable");
   }
   exchange->respond(timeline_response(order_id, *stored, shiviz));
 }
@@ -60,20 +61,22 @@ json::Object timeline_json(const base::OrderId& order_id, const orders::StoredTi
                       {"missing", std::move(missing)}};
 }
 
-void add_timeline_route(http::Router& router, const Shop& shop) {
+void add_timeline_route(http::Router& router, const RouteContext& context) {
   router.add(
       "GET", "/v1/orders/{id}/timeline",
-      [&shop](const ExchangePtr& exchange) {
+      [&context](const ExchangePtr& exchange) {
         auto order_id = base::parse_order_id(exchange->request().path_param("id"));
-        if (!order_id) return refuse(*exchange, "no_such_order");
+        if (!order_id) return respond_error(*exchange, "no_such_order");
         const std::string format = exchange->request().query_value("format").value_or("json");
         if (format != "json" && format != "shiviz") {
-          return refuse(*exchange, "invalid_parameter", "",
-                        {{"query:format", "invalid", "Must be json or shiviz."}});
+          return respond_error(*exchange, "invalid_parameter", "",
+                               {{"query:format", "invalid", "Must be json or shiviz."}});
         }
-        on_database(shop, exchange,
-                    [&shop, exchange, order_id = std::move(*order_id),
-                     shiviz = format == "shiviz"] { answer(shop, exchange, order_id, shiviz); });
+        run_on_database_thread(
+            context, exchange,
+            [&context, exchange, order_id = std::move(*order_id), shiviz = format == "shiviz"] {
+              respond_with_timeline(context, exchange, order_id, shiviz);
+            });
       },
       {"application/json", "text/plain"});
 }

@@ -24,9 +24,9 @@ class TimelineRoute : public ApiTest {
 };
 
 TEST(Timeline, JsonListsEventsAndMissingHosts) {
-  causality::History fraud("fraud"), door("orchestrator-1");
-  door.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
-  const orders::StoredTimeline stored{1, true, causality::make_timeline(door.events())};
+  causality::History fraud("fraud"), history("orchestrator-1");
+  history.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
+  const orders::StoredTimeline stored{1, true, causality::make_timeline(history.events())};
   EXPECT_EQ(
       json::write(timeline_json({kOrder}, stored)),
       std::string(R"({"order_id":")") + kOrder +
@@ -39,17 +39,17 @@ TEST_F(TimelineRoute, ShivizLogIsValid) {
   const std::string order_id = stored_order();
   EXPECT_EQ(json::parse(timeline(order_id).body)->at("order_id").as_string(), order_id);
   const auto log = causality::read_shiviz(timeline(order_id, "?format=shiviz").body);
-  EXPECT_EQ(log.problems, std::vector<std::string>());
+  EXPECT_EQ(log.errors, std::vector<std::string>());
   ASSERT_EQ(log.executions.size(), 1u);
   EXPECT_EQ(log.executions[0].label, order_id);
 }
 
 TEST_F(TimelineRoute, RequestAboveDatabaseLimitReturnsOverloaded) {
-  resilience::AdaptiveLimit& limit = platform_->backends.shop.database_limit;
+  resilience::AdaptiveLimit& limit = platform_->backends.context.database_limit;
   int admitted = 0;
-  while (limit.enter(resilience::Work::kCheckout)) ++admitted;
+  while (limit.try_acquire(resilience::TrafficClass::kCheckout)) ++admitted;
   EXPECT_EQ(code(timeline(kOrder)), "overloaded");
-  while (admitted-- > 0) limit.abandon(resilience::Work::kCheckout);
+  while (admitted-- > 0) limit.abandon(resilience::TrafficClass::kCheckout);
   EXPECT_EQ(code(timeline(kOrder)), "no_such_order");
 }
 
@@ -57,10 +57,10 @@ TEST_F(TimelineRoute, ReturnsErrorsForBadFormatUnknownOrderAndDatabaseFailure) {
   EXPECT_EQ(timeline(kOrder, "?format=xml").status, 400);
   EXPECT_EQ(timeline("ord_1").status, 404);
   EXPECT_EQ(timeline(kOrder).status, 404);
-  TestDatabase::shared().let_in(false);
-  const int away = timeline(kOrder).status;
-  TestDatabase::shared().let_in(true);
-  EXPECT_EQ(away, 503);
+  TestDatabase::shared().allow_connections(false);
+  const int unavailable_status = timeline(kOrder).status;
+  TestDatabase::shared().allow_connections(true);
+  EXPECT_EQ(unavailable_status, 503);
 }
 
 }  // namespace

@@ -12,13 +12,13 @@ namespace {
 
 constexpr char kName[] = "time-mark";
 constexpr char kTemporary[] = "time-mark.tmp";
-constexpr std::string_view kMarkMagic = "BKTIME\r\n";
-constexpr uint32_t kMarkVersion = 1;
+constexpr std::string_view kCheckpointMagic = "BKTIME\r\n";
+constexpr uint32_t kCheckpointVersion = 1;
 constexpr size_t kSizeMax = 256;
 
 }  // namespace
 
-std::optional<TimeKeeper::Mark> load_time_mark(Disk& disk) {
+std::optional<ClusterClock::Checkpoint> load_clock_checkpoint(Disk& disk) {
   const auto names = disk.list();
   if (!names.ok() || std::find(names->begin(), names->end(), kName) == names->end()) return {};
   const auto file = disk.open(kName);
@@ -26,25 +26,26 @@ std::optional<TimeKeeper::Mark> load_time_mark(Disk& disk) {
   const auto bytes = (*file)->read(0, kSizeMax);
   if (!bytes.ok() || bytes->size() < sizeof(uint64_t)) return std::nullopt;
   base::ByteReader in(*bytes);
-  if (in.raw(kMarkMagic.size()) != kMarkMagic || in.u32() != kMarkVersion) return std::nullopt;
-  TimeKeeper::Mark mark;
-  mark.boot = in.string();
-  mark.ahead_ms = static_cast<base::DurationMs>(in.u64());
-  mark.database_ahead_ms = static_cast<base::DurationMs>(in.u64());
-  const std::string_view summed(bytes->data(), bytes->size() - sizeof(uint64_t));
-  if (in.u64() != base::hash64(summed) || !in.finished()) return std::nullopt;
-  return mark;
+  if (in.raw(kCheckpointMagic.size()) != kCheckpointMagic || in.u32() != kCheckpointVersion)
+    return std::nullopt;
+  ClusterClock::Checkpoint checkpoint;
+  checkpoint.boot = in.string();
+  checkpoint.ahead_ms = static_cast<base::DurationMs>(in.u64());
+  checkpoint.database_ahead_ms = static_cast<base::DurationMs>(in.u64());
+  const std::string_view checked_bytes(bytes->data(), bytes->size() - sizeof(uint64_t));
+  if (in.u64() != base::hash64(checked_bytes) || !in.finished()) return std::nullopt;
+  return checkpoint;
 }
 
-absl::Status save_time_mark(Disk& disk, const TimeKeeper::Mark& mark) {
+absl::Status save_clock_checkpoint(Disk& disk, const ClusterClock::Checkpoint& checkpoint) {
   base::ByteWriter out;
-  out.raw(kMarkMagic);
-  out.u32(kMarkVersion);
-  out.string(mark.boot);
-  out.u64(static_cast<uint64_t>(mark.ahead_ms));
-  out.u64(static_cast<uint64_t>(mark.database_ahead_ms));
-  const uint64_t sum = base::hash64(out.bytes());
-  out.u64(sum);
+  out.raw(kCheckpointMagic);
+  out.u32(kCheckpointVersion);
+  out.string(checkpoint.boot);
+  out.u64(static_cast<uint64_t>(checkpoint.ahead_ms));
+  out.u64(static_cast<uint64_t>(checkpoint.database_ahead_ms));
+  const uint64_t checksum = base::hash64(out.bytes());
+  out.u64(checksum);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto file, disk.create(kTemporary));
   BOOKSTORE_RETURN_IF_ERROR(file->write(0, out.bytes()));
   BOOKSTORE_RETURN_IF_ERROR(file->sync());

@@ -12,7 +12,7 @@ namespace bookstore::order_executor {
 //   magic[8], version u32, boot id string, ahead u64, database ahead u64, checksum u64
 // The checkpoint only improves accuracy after a restart, so load_clock_checkpoint() returns nullopt
 // for a missing or corrupt file. save_clock_checkpoint() replaces the file atomically and durably.
-std::optional<TimeKeeper::Mark> load_time_mark(Disk& disk);
-absl::Status save_time_mark(Disk& disk, const TimeKeeper::Mark& mark);
+std::optional<ClusterClock::Checkpoint> load_clock_checkpoint(Disk& disk);
+absl::Status save_clock_checkpoint(Disk& disk, const ClusterClock::Checkpoint& checkpoint);
 
 }  // namespace bookstore::order_executor

@@ -13,22 +13,22 @@ namespace bookstore::order_executor {
 // neither expires nor delays an order (docs/adr/0031).
 //
 // Not thread-safe; owned by the node thread.
-class TimeKeeper {
+class ClusterClock {
  public:
   static constexpr base::DurationMs kSkewMax = 5'000;
 
   // The state that is saved next to the log so that the clock can resume after a restart.
-  struct Mark {
-    std::string boot;  // Boot id of the host whose steady clock was used.
-    base::DurationMs ahead_ms = 0;  // Cluster time minus that steady clock.
+  struct Checkpoint {
+    std::string boot;                        // Boot id of the host whose steady clock was used.
+    base::DurationMs ahead_ms = 0;           // Cluster time minus that steady clock.
     base::DurationMs database_ahead_ms = 0;  // Database time minus cluster time.
-    friend bool operator==(const Mark&, const Mark&) = default;
+    friend bool operator==(const Checkpoint&, const Checkpoint&) = default;
   };
 
   // Starts leading. `last_ms` is the time of the last log entry. If `saved` has the same boot id as
   // `boot`, the steady clock gives the elapsed time; otherwise the clock is not synchronised until
   // on_database_time(). `boot` is empty if unknown.
-  void lead(base::WallMs last_ms, const std::optional<Mark>& left, std::string boot,
+  void lead(base::WallMs last_ms, const std::optional<Checkpoint>& saved, std::string boot,
             base::SteadyMs steady_ms);
   // Adopts the leader's cluster time. A member that has done so needs neither a checkpoint nor the
   // database when it becomes leader.
@@ -39,10 +39,10 @@ class TimeKeeper {
   base::WallMs now_ms(base::SteadyMs steady_ms) const { return steady_ms + ahead_ms_; }
   // Returns true once now_ms() includes the time elapsed since the last entry, so that other
   // processes may derive deadlines from it.
-  bool settled() const { return settled_; }
+  bool synchronised() const { return synchronised_; }
   // Returns a checkpoint to save: once after synchronisation, and again whenever the database
   // offset has changed by a second or more. Otherwise returns nullopt.
-  std::optional<Mark> take_mark();
+  std::optional<Checkpoint> take_checkpoint();
 
   // Returns true if the local and the database wall clocks differ by more than kSkewMax ms.
   bool skewed() const { return offset_ms_ && (*offset_ms_ > kSkewMax || *offset_ms_ < -kSkewMax); }
@@ -53,8 +53,8 @@ class TimeKeeper {
   base::DurationMs ahead_ms_ = 0;
   base::DurationMs database_ahead_ms_ = 0;
   std::string boot_;
-  bool settled_ = false;
-  std::optional<Mark> marked_;
+  bool synchronised_ = false;
+  std::optional<Checkpoint> last_checkpoint_;
   std::optional<base::DurationMs> offset_ms_;
 };
 

@@ -16,19 +16,19 @@ constexpr postgres::Statement kNow{
 
 DatabaseClock::DatabaseClock(postgres::Pool& pool, const base::Clock& clock, OnReading on_reading)
     : pool_(pool), clock_(clock), on_reading_(std::move(on_reading)) {
-  ask();
+  poll();
   task_.start({.initial_delay_ms = kIntervalMs}, [this](std::stop_token) {
-    ask();
+    poll();
     return kIntervalMs;
   });
 }
 
-void DatabaseClock::ask() {
-  const base::SteadyMs asked_ms = clock_.steady_ms();
+void DatabaseClock::poll() {
+  const base::SteadyMs started_ms = clock_.steady_ms();
   const auto rows = pool_.query(kNow, {}, base::Deadline::after(clock_, kTimeoutMs));
-  const base::DurationMs took_ms = clock_.steady_ms() - asked_ms;
-  if (!rows.ok() || rows->empty() || took_ms > kTimeoutMs) return;
-  DatabaseReading reading{(*rows)[0].int64("now_ms"), clock_.wall_ms() - took_ms / 2};
+  const base::DurationMs elapsed_ms = clock_.steady_ms() - started_ms;
+  if (!rows.ok() || rows->empty() || elapsed_ms > kTimeoutMs) return;
+  DatabaseReading reading{(*rows)[0].int64("now_ms"), clock_.wall_ms() - elapsed_ms / 2};
   reading.space.folder = (*rows)[0].text("folder");
   if (const auto free_bytes = base::free_space(reading.space.folder)) {
     reading.space.free_bytes = *free_bytes;

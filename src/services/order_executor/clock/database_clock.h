@@ -25,7 +25,7 @@ class DatabaseClock {
   DatabaseClock& operator=(const DatabaseClock&) = delete;
 
  private:
-  void ask();
+  void poll();
 
   postgres::Pool& pool_;
   const base::Clock& clock_;

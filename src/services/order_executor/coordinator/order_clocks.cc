@@ -10,17 +10,17 @@ namespace bookstore::order_executor {
 using causality::History;
 using causality::VectorClock;
 
-OrderClocks::OrderClocks(uint64_t member, uint64_t term, uint64_t beginning)
+OrderClocks::OrderClocks(uint64_t member, uint64_t term, uint64_t incarnation)
     : host_(absl::StrCat("executor-", member, ".", term,
-                         beginning > 1 ? absl::StrCat(".", beginning) : "")) {
+                         incarnation > 1 ? absl::StrCat(".", incarnation) : "")) {
   BOOKSTORE_CHECK(causality::HostName::of(host_).has_value(), host_);
 }
 
 std::string OrderClocks::tick(const Order& order, std::string_view text) {
-  History& known = history(order);
-  const uint64_t lost_before = known.lost();
-  known.local(text);
-  return ticked(known, lost_before);
+  History& events = history(order);
+  const uint64_t lost_before = events.dropped_events();
+  events.local(text);
+  return finish_tick(events, lost_before);
 }
 
 std::string OrderClocks::receive(const Order& order, std::string_view text,
@@ -28,58 +28,60 @@ std::string OrderClocks::receive(const Order& order, std::string_view text,
   // A participant that has no row for the order sends an empty clock, which is valid.
   const auto clock = VectorClock::decode(incoming);
   if (!clock) ++lost_;
-  History& known = history(order);
-  const uint64_t lost_before = known.lost();
-  known.receive(text, clock.value_or(VectorClock()));
-  return ticked(known, lost_before);
+  History& events = history(order);
+  const uint64_t lost_before = events.dropped_events();
+  events.receive(text, clock.value_or(VectorClock()));
+  return finish_tick(events, lost_before);
 }
 
 void OrderClocks::add(const base::OrderId& id, const std::string& host, const std::string& events) {
-  if (const auto kept = orders_.find(id); kept != orders_.end()) {
-    kept->second.others[host] += events;
+  if (const auto tracked = orders_.find(id); tracked != orders_.end()) {
+    tracked->second.participant_events[host] += events;
   } else {
     ready_.push_back({id, host, events});
   }
 }
 
 History& OrderClocks::history(const Order& order) {
-  Kept& kept = orders_[order.id];
-  if (kept.history == nullptr) {
-    const std::string& bytes = kept.clock.empty() ? order.clock : kept.clock;
+  Tracked& tracked = orders_[order.id];
+  if (tracked.history == nullptr) {
+    const std::string& bytes = tracked.clock.empty() ? order.clock : tracked.clock;
     const auto clock = VectorClock::decode(bytes);
     if (!clock) ++lost_;
-    kept.history = std::make_unique<History>(host_, clock.value_or(VectorClock()));
-    kept.clock.clear();
+    tracked.history = std::make_unique<History>(host_, clock.value_or(VectorClock()));
+    tracked.clock.clear();
   }
-  return *kept.history;
+  return *tracked.history;
 }
 
-std::string OrderClocks::ticked(History& history, uint64_t lost_before) {
-  lost_ += history.lost() - lost_before;
+std::string OrderClocks::finish_tick(History& history, uint64_t lost_before) {
+  lost_ += history.dropped_events() - lost_before;
   return history.clock().encode();
 }
 
-void OrderClocks::make_ready(const base::OrderId& id, Kept& kept) {
-  if (kept.history != nullptr) {
-    kept.clock = kept.history->clock().encode();
-    if (!kept.history->empty()) ready_.push_back({id, host_, kept.history->take()});
-    kept.history.reset();
+void OrderClocks::make_ready(const base::OrderId& id, Tracked& tracked) {
+  if (tracked.history != nullptr) {
+    tracked.clock = tracked.history->clock().encode();
+    if (!tracked.history->empty()) ready_.push_back({id, host_, tracked.history->take()});
+    tracked.history.reset();
   }
-  for (auto& [host, events] : kept.others) ready_.push_back({id, host, std::move(events)});
-  kept.others.clear();
+  for (auto& [host, events] : tracked.participant_events)
+    ready_.push_back({id, host, std::move(events)});
+  tracked.participant_events.clear();
 }
 
-void OrderClocks::rest(const base::OrderId& id) {
-  if (const auto kept = orders_.find(id); kept != orders_.end()) make_ready(id, kept->second);
+void OrderClocks::flush(const base::OrderId& id) {
+  if (const auto tracked = orders_.find(id); tracked != orders_.end())
+    make_ready(id, tracked->second);
 }
 
-void OrderClocks::forget(const base::OrderId& id) {
-  rest(id);
+void OrderClocks::erase(const base::OrderId& id) {
+  flush(id);
   orders_.erase(id);
 }
 
-void OrderClocks::rest_all() {
-  for (auto& [id, kept] : orders_) make_ready(id, kept);
+void OrderClocks::flush_all() {
+  for (auto& [id, tracked] : orders_) make_ready(id, tracked);
 }
 
 std::vector<OrderHistory> OrderClocks::take_ready() {

@@ -32,7 +32,7 @@ struct OrderHistory {
 // Not thread-safe; owned by the node thread.
 class OrderClocks {
  public:
-  OrderClocks(uint64_t member, uint64_t term, uint64_t beginning = 1);
+  OrderClocks(uint64_t member, uint64_t term, uint64_t incarnation = 1);
 
   // Records a local event or a send. Returns the encoded clock after the tick.
   std::string tick(const Order& order, std::string_view text);
@@ -44,10 +44,10 @@ class OrderClocks {
 
   // Makes the order's events available to take_ready() and keeps only its encoded clock. Called
   // when the order becomes idle.
-  void rest(const base::OrderId& id);
+  void flush(const base::OrderId& id);
   // Flushes the order and drops its clock. Called when the order has finished.
-  void forget(const base::OrderId& id);
-  void rest_all();
+  void erase(const base::OrderId& id);
+  void flush_all();
   // Removes and returns the flushed events.
   std::vector<OrderHistory> take_ready();
 
@@ -57,17 +57,17 @@ class OrderClocks {
   uint64_t lost() const { return lost_; }
 
  private:
-  struct Kept {
-    std::string clock;  // Encoded clock while the order is idle.
+  struct Tracked {
+    std::string clock;                            // Encoded clock while the order is idle.
     std::unique_ptr<causality::History> history;  // Set while the order is active.
-    std::map<std::string, std::string> others;  // Encoded events by host.
+    std::map<std::string, std::string> participant_events;  // Encoded events by host.
   };
   causality::History& history(const Order& order);
-  std::string ticked(causality::History& history, uint64_t lost_before);
-  void make_ready(const base::OrderId& id, Kept& kept);
+  std::string finish_tick(causality::History& history, uint64_t lost_before);
+  void make_ready(const base::OrderId& id, Tracked& tracked);
 
   const std::string host_;
-  std::unordered_map<base::OrderId, Kept> orders_;
+  std::unordered_map<base::OrderId, Tracked> orders_;
   std::vector<OrderHistory> ready_;
   uint64_t lost_ = 0;
 };

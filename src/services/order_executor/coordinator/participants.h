@@ -28,10 +28,10 @@ struct OutgoingCall {
 };
 
 // A participant's result for one order, with its encoded vector clock and events.
-struct ClockedAnswer {
-  Answer answer;
+struct ClockedResult {
+  ParticipantResult result;
   std::string clock;
-  std::string host = {};  // The participant's host name in the clocks; empty if no events.
+  std::string host = {};    // The participant's host name in the clocks; empty if no events.
   std::string events = {};  // Encoded chunks; see causality/history.h.
 };
 
@@ -39,7 +39,7 @@ struct ClockedAnswer {
 // payment.
 class Participants {
  public:
-  using Done = std::function<void(absl::StatusOr<std::vector<ClockedAnswer>>)>;
+  using Done = std::function<void(absl::StatusOr<std::vector<ClockedResult>>)>;
   virtual ~Participants() = default;
   // Starts `call`. Runs `done` exactly once, on any thread, even if the call was never sent. An
   // error status means that the outcome of the call is unknown.

@@ -26,7 +26,7 @@ std::optional<ParticipantState> state_of(common::ParticipantState state) {
     case common::PARTICIPANT_STATE_STALE_FENCE:
       return ParticipantState::kStaleFence;
     case common::PARTICIPANT_STATE_PROTOCOL_VIOLATION:
-      return ParticipantState::kContradiction;
+      return ParticipantState::kProtocolViolation;
     case common::PARTICIPANT_STATE_PENDING:
       return ParticipantState::kPending;
     default:
@@ -66,19 +66,19 @@ std::vector<causality::Event> events_of(const common::ParticipantOrder& order) {
   return events;
 }
 
-std::vector<ClockedAnswer> read(const common::ParticipantReply& reply) {
-  std::vector<ClockedAnswer> answers;
+std::vector<ClockedResult> read(const common::ParticipantReply& reply) {
+  std::vector<ClockedResult> results;
   for (const auto& order : reply.orders()) {
     // Ignore a state that only a newer version defines. The coordinator retries the order.
     const auto state = state_of(order.state());
     if (!state) continue;
     const auto events = events_of(order);
-    answers.push_back({{{order.order_id()}, *state, order.reason()},
+    results.push_back({{{order.order_id()}, *state, order.reason()},
                        order.clock(),
                        events.empty() ? std::string() : events.front().host,
                        causality::encode_events(events)});
   }
-  return answers;
+  return results;
 }
 
 template <class M>
@@ -103,11 +103,11 @@ void call_with(rpc::Client& client, const M& method, const OutgoingCall& call,
 }
 
 rpc::Client::Config participant_config(std::string name, std::vector<std::string> addresses,
-                                       const resilience::PolicyInForce* policies) {
+                                       const resilience::ActivePolicy* policies) {
   return {.peer = std::move(name),
           .addresses = std::move(addresses),
           .policies = policies,
-          .main_work = resilience::Work::kExecution};
+          .main_traffic_class = resilience::TrafficClass::kExecution};
 }
 
 }  // namespace
@@ -115,7 +115,7 @@ rpc::Client::Config participant_config(std::string name, std::vector<std::string
 RpcParticipants::RpcParticipants(const Config& config, const base::Clock& clock,
                                  base::Random& random)
     : timeout_ms_(config.timeout_ms),
-      may_ask_(config.may_ask),
+      calls_allowed_(config.calls_allowed),
       clock_(clock),
       inventory_(participant_config("inventory", config.inventory, config.policies), clock, random),
       payment_(participant_config("payment", config.payment, config.policies), clock, random) {}
@@ -127,8 +127,9 @@ std::vector<rpc::BreakerReport> RpcParticipants::breakers() const {
 }
 
 void RpcParticipants::call(const OutgoingCall& call, Done done) {
-  if (!may_ask_())
-    return done(absl::UnavailableError("breaker overrides have not been loaded from the database yet"));
+  if (!calls_allowed_())
+    return done(
+        absl::UnavailableError("breaker overrides have not been loaded from the database yet"));
   // No retries here: the coordinator retries with its own backoff.
   const rpc::CallOptions options{.deadline = base::Deadline::after(clock_, timeout_ms_)};
   if (call.participant == Participant::kInventory) {

@@ -20,10 +20,10 @@ class RpcParticipants final : public Participants {
     // Deadline of each call. Exceeds the 1.5 s after which payment returns PENDING for an
     // unresponsive provider.
     base::DurationMs timeout_ms = 2'000;
-    const resilience::PolicyInForce* policies = &resilience::PolicyInForce::of_process();
+    const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
     // While this returns false, every call fails with UNAVAILABLE. Used to hold calls back until
     // the breaker overrides have been loaded.
-    std::function<bool()> may_ask = [] { return true; };
+    std::function<bool()> calls_allowed = [] { return true; };
   };
   RpcParticipants(const Config& config, const base::Clock& clock, base::Random& random);
 
@@ -37,7 +37,7 @@ class RpcParticipants final : public Participants {
 
  private:
   const base::DurationMs timeout_ms_;
-  const std::function<bool()> may_ask_;
+  const std::function<bool()> calls_allowed_;
   const base::Clock& clock_;
   rpc::Client inventory_;
   rpc::Client payment_;

@@ -23,38 +23,38 @@ enum class ParticipantState : uint8_t {
   kCommitted,
   kAborted,
   kPending,  // Payment only: the provider has not responded yet, so the call must be retried.
-  kContradiction,
+  kProtocolViolation,
   kStaleFence,
 };
 
 // A participant's result for one order. For Prepare, this is its vote.
-struct Answer {
+struct ParticipantResult {
   base::OrderId id;
   ParticipantState state = ParticipantState::kPending;
   std::string reason;
 };
 
 // One call to one participant for at most kBatchMax orders.
-struct Send {
+struct BatchRequest {
   Participant participant = Participant::kInventory;
   Call call = Call::kPrepare;
   std::vector<base::OrderId> ids;
-  friend bool operator==(const Send&, const Send&) = default;
+  friend bool operator==(const BatchRequest&, const BatchRequest&) = default;
 };
 
 // Describes the next step of an executing order, for the admin API.
 struct Progress {
-  std::string waits_for;  // For example "payment prepare"; "the log" while an entry is in flight.
-  bool asked = false;  // Whether the call is in flight.
-  uint32_t tries = 0;  // Number of responses that required a retry.
+  std::string waits_for;   // For example "payment prepare"; "the log" while an entry is in flight.
+  bool in_flight = false;  // Whether the call is in flight.
+  uint32_t tries = 0;      // Number of responses that required a retry.
   base::DurationMs next_try_in_ms = 0;
 };
 
 // The actions that the caller of TwoPhaseCommit::step() must perform. It must complete each request
 // with exactly one call of on_results() or on_unavailable(), and append the proposals to the log in
 // order.
-struct Duties {
-  std::vector<Send> sends;
+struct CoordinatorActions {
+  std::vector<BatchRequest> requests;
   std::vector<Command> proposals;
   // When to call step() again if nothing else happens. Empty if no timer is needed.
   std::optional<base::SteadyMs> wake_at_ms;
@@ -74,7 +74,7 @@ struct Duties {
 // of an outage.
 //
 // Not thread-safe; owned by the node thread.
-class TwoPhase {
+class TwoPhaseCommit {
  public:
   struct Config {
     // Maximum concurrent calls per participant and method. An order is in at most one of them.
@@ -85,25 +85,25 @@ class TwoPhase {
     base::DurationMs retry_min_ms = 100;
     base::DurationMs retry_max_ms = 5'000;
   };
-  explicit TwoPhase(Config config) : config_(config) {}
+  explicit TwoPhaseCommit(Config config) : config_(config) {}
 
   // Returns the actions that are due. Call it after entries were applied, after a call completed,
   // and at `wake_at_ms`.
-  Duties step(const OrderMachine& machine, base::SteadyMs now_ms);
+  CoordinatorActions step(const OrderStateMachine& state_machine, base::SteadyMs now_ms);
 
   // Must be called for every entry that the state machine has applied.
   void on_applied(const Command& command);
   // Handles the response to `request`. Orders that are missing from `results` are retried.
-  void on_answers(const OrderMachine& machine, const Send& send, const std::vector<Answer>& answers,
-                  base::SteadyMs now_ms);
+  void on_results(const OrderStateMachine& state_machine, const BatchRequest& request,
+                  const std::vector<ParticipantResult>& results, base::SteadyMs now_ms);
   // Handles a call whose outcome is unknown: unavailable, timed out, or rejected by the breaker.
-  void on_unavailable(const Send& send, base::SteadyMs now_ms);
+  void on_unavailable(const BatchRequest& request, base::SteadyMs now_ms);
   // Records that the terminal rows of `orders` are durable. The next step() proposes their Retire.
   void on_projected(const std::vector<RetiredOrder>& orders);
 
   // Returns true if the last call to `participant` failed. Until a call succeeds, only one probe
   // call at a time is sent.
-  bool paused(Participant participant) const { return line(participant).failures > 0; }
+  bool paused(Participant participant) const { return call_state(participant).failures > 0; }
   // Returns nullopt if the order is not executing.
   std::optional<Progress> progress(const base::OrderId& id, base::SteadyMs now_ms) const;
   // Returns true once a participant has reported a stale fence, which means that a newer leader
@@ -120,7 +120,7 @@ class TwoPhase {
   enum class Stage : uint8_t { kHold, kAuthorise, kCapture, kConsume, kVoid, kRelease, kProposed };
 
   // Volatile state of one executing order.
-  struct Work {
+  struct Execution {
     Stage stage = Stage::kHold;
     Decision decision = Decision::kNone;  // The decision that `stage` was derived from.
     bool in_flight = false;
@@ -129,43 +129,53 @@ class TwoPhase {
   };
 
   // Calls in flight to one participant, and its backoff.
-  struct Line {
+  struct CallState {
     std::array<size_t, 3> in_flight{};  // Indexed by Call.
-    uint32_t failures = 0;  // Consecutive failed calls.
+    uint32_t failures = 0;              // Consecutive failed calls.
     base::SteadyMs resume_at_ms = 0;
   };
 
   static std::optional<Stage> first_stage(const Order& order);
-  static Send send_of(Stage stage);
-  void follow(const OrderMachine& machine);
-  void begin(const OrderMachine& machine, base::SteadyMs now_ms, Duties& duties);
-  void send(Stage stage, base::SteadyMs now_ms, Duties& duties);
-  void retire(Duties& duties);
-  std::optional<base::SteadyMs> next_wake(const OrderMachine& machine, base::SteadyMs now_ms) const;
+  static BatchRequest request_for(Stage stage);
+  void sync_with(const OrderStateMachine& state_machine);
+  void begin(const OrderStateMachine& state_machine, base::SteadyMs now_ms,
+             CoordinatorActions& actions);
+  void dispatch_stage(Stage stage, base::SteadyMs now_ms, CoordinatorActions& actions);
+  void retire(CoordinatorActions& actions);
+  std::optional<base::SteadyMs> next_wake(const OrderStateMachine& state_machine,
+                                          base::SteadyMs now_ms) const;
 
-  void on_answer(const Order& order, Work& work, const Answer& answer, base::SteadyMs now_ms);
-  void on_prepare(const Order& order, Work& work, const Answer& answer, base::SteadyMs now_ms);
-  void on_commit(const Order& order, Work& work, const Answer& answer, base::SteadyMs now_ms);
-  void on_abort(const Order& order, Work& work, const Answer& answer, base::SteadyMs now_ms);
-  static void advance(Work& work, Stage stage);
-  void propose(Work& work, Command command);
-  void decide_abort(const Order& order, Work& work, AbortScope scope, std::string reason);
-  void park(const Order& order, Work& work, ParkKind kind, const Answer& answer);
-  void try_again(Work& work, base::SteadyMs now_ms) const;
-  base::DurationMs back_off(uint32_t tries) const;
-  bool may_send(const Send& send, base::SteadyMs now_ms) const;
-  Line& line(Participant participant) { return lines_[static_cast<size_t>(participant)]; }
-  const Line& line(Participant participant) const {
-    return lines_[static_cast<size_t>(participant)];
+  void on_result(const Order& order, Execution& execution, const ParticipantResult& result,
+                 base::SteadyMs now_ms);
+  void on_prepare(const Order& order, Execution& execution, const ParticipantResult& result,
+                  base::SteadyMs now_ms);
+  void on_commit(const Order& order, Execution& execution, const ParticipantResult& result,
+                 base::SteadyMs now_ms);
+  void on_abort(const Order& order, Execution& execution, const ParticipantResult& result,
+                base::SteadyMs now_ms);
+  static void advance(Execution& execution, Stage stage);
+  void propose(Execution& execution, Command command);
+  void decide_abort(const Order& order, Execution& execution, AbortScope scope, std::string reason);
+  void mark_needs_attention(const Order& order, Execution& execution, AttentionKind kind,
+                            const ParticipantResult& result);
+  void schedule_retry(Execution& execution, base::SteadyMs now_ms) const;
+  base::DurationMs backoff_ms(uint32_t tries) const;
+  bool may_send(const BatchRequest& request, base::SteadyMs now_ms) const;
+  CallState& call_state(Participant participant) {
+    return call_states_[static_cast<size_t>(participant)];
+  }
+  const CallState& call_state(Participant participant) const {
+    return call_states_[static_cast<size_t>(participant)];
   }
 
   const Config config_;
-  std::map<base::OrderId, Work> works_;  // Exactly the executing orders after sync_with().
-  std::array<Line, 2> lines_;
-  std::vector<Command> proposals_;  // Returned by the next step().
+  std::map<base::OrderId, Execution>
+      executions_;  // Exactly the executing orders after sync_with().
+  std::array<CallState, 2> call_states_;
+  std::vector<Command> proposals_;                   // Returned by the next step().
   std::map<base::OrderId, base::WallMs> to_retire_;  // Maps to the latest accept_before.
-  bool begin_proposed_ = false;  // At most one Begin is in flight.
-  base::SteadyMs begin_at_ms_ = 0;  // Earliest next Begin of a partial batch.
+  bool begin_proposed_ = false;                      // At most one Begin is in flight.
+  base::SteadyMs begin_at_ms_ = 0;                   // Earliest next Begin of a partial batch.
   bool fenced_off_ = false;
 };
 

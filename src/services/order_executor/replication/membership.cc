@@ -12,70 +12,76 @@ using raft::ConfChangeKind;
 
 constexpr size_t kVotersMax = 7;
 // A learner within this many entries counts as caught up; the remainder is already in flight.
-constexpr raft::Index kCaughtUp = 64;
+constexpr raft::Index kCaughtUpEntries = 64;
 
 ConfChange change_of(ConfChangeKind kind, raft::NodeId id) {
   return {raft::Transition::kAuto, {{kind, id}}, ""};
 }
 
-Refusal no(std::string_view code, std::string sentence) {
-  return {std::string(code), std::move(sentence)};
+Rejection reject(std::string_view code, std::string message) {
+  return {std::string(code), std::move(message)};
 }
 
-GroupPlan plan_removal(const raft::Core& leader, const Answers& answers, raft::NodeId id) {
+ClusterChangePlan plan_removal(const raft::Core& leader, const IsActive& is_active,
+                               raft::NodeId id) {
   const raft::ConfState config = leader.tracker().config().state();
   const bool votes = std::count(config.voters.begin(), config.voters.end(), id) != 0;
   if (!votes) return change_of(ConfChangeKind::kRemove, id);
-  const size_t rest = config.voters.size() - 1;
-  if (rest == 0) return no("last_voter", absl::StrCat("member ", id, " is the only voter"));
-  const auto working = static_cast<size_t>(std::count_if(
-      config.voters.begin(), config.voters.end(),
-      [&](raft::NodeId voter) { return voter != id && (voter == leader.id() || answers(voter)); }));
-  if (working >= rest / 2 + 1) return change_of(ConfChangeKind::kRemove, id);
-  return no("no_majority", absl::StrCat("without member ", id, " only ", working, " of ", rest,
-                                        " voters would respond, which is no majority: restart "
-                                        "the unreachable members first"));
+  const size_t remaining = config.voters.size() - 1;
+  if (remaining == 0)
+    return reject("last_voter", absl::StrCat("member ", id, " is the only voter"));
+  const auto working = static_cast<size_t>(
+      std::count_if(config.voters.begin(), config.voters.end(), [&](raft::NodeId voter) {
+        return voter != id && (voter == leader.id() || is_active(voter));
+      }));
+  if (working >= remaining / 2 + 1) return change_of(ConfChangeKind::kRemove, id);
+  return reject("no_majority",
+                absl::StrCat("without member ", id, " only ", working, " of ", remaining,
+                             " voters would respond, which is no majority: restart "
+                             "the unreachable members first"));
 }
 
 }  // namespace
 
-GroupPlan plan_change(const raft::Core& leader, const Answers& answers, ClusterChange change,
-                      raft::NodeId id) {
+ClusterChangePlan plan_change(const raft::Core& leader, const IsActive& is_active,
+                              ClusterChange change, raft::NodeId id) {
   const raft::Configuration& config = leader.tracker().config();
   if (config.voters.joint()) {
-    return no("change_in_progress", "a membership change is in progress: retry shortly");
+    return reject("change_in_progress", "a membership change is in progress: retry shortly");
   }
   const bool member = config.is_member(id);
   if (change == ClusterChange::kAdd) {
-    if (id == raft::kNobody || raft::is_local_thread(id)) {
-      return no("bad_id", "a member id must be 1 or greater");
+    if (id == raft::kNoNode || raft::is_local_thread(id)) {
+      return reject("bad_id", "a member id must be 1 or greater");
     }
-    if (member) return no("already_member", absl::StrCat("member ", id, " is already in the cluster"));
+    if (member)
+      return reject("already_member", absl::StrCat("member ", id, " is already in the cluster"));
     if (config.state().voters.size() + config.learners.size() >= kVotersMax) {
-      return no("too_many", absl::StrCat("a cluster has at most ", kVotersMax,
-                                         " members: a larger quorum slows down every order"));
+      return reject("too_many", absl::StrCat("a cluster has at most ", kVotersMax,
+                                             " members: a larger quorum slows down every order"));
     }
     return change_of(ConfChangeKind::kAddLearner, id);
   }
-  if (!member) return no("unknown_member", absl::StrCat("the cluster has no member ", id));
-  if (change == ClusterChange::kRemove) return plan_removal(leader, answers, id);
-  if (id == leader.id()) return no("already_leader", absl::StrCat("member ", id, " is already the leader"));
+  if (!member) return reject("unknown_member", absl::StrCat("the cluster has no member ", id));
+  if (change == ClusterChange::kRemove) return plan_removal(leader, is_active, id);
+  if (id == leader.id())
+    return reject("already_leader", absl::StrCat("member ", id, " is already the leader"));
   if (config.learners.contains(id)) {
-    return no("learner", absl::StrCat("member ", id, " is still catching up and cannot vote"));
+    return reject("learner", absl::StrCat("member ", id, " is still catching up and cannot vote"));
   }
-  if (!answers(id)) {
-    return no("unreachable", absl::StrCat("member ", id, " is not responding"));
+  if (!is_active(id)) {
+    return reject("unreachable", absl::StrCat("member ", id, " is not responding"));
   }
   return std::monostate();
 }
 
-std::optional<ConfChange> plan_promotion(const raft::Core& leader, const Answers& answers) {
+std::optional<ConfChange> plan_promotion(const raft::Core& leader, const IsActive& is_active) {
   const raft::Configuration& config = leader.tracker().config();
   if (config.voters.joint()) return std::nullopt;
   for (const auto& [id, peer] : leader.tracker().progress()) {
     const bool caught_up = peer.state() == raft::ProgressState::kReplicate &&
-                           peer.match() + kCaughtUp >= leader.log().last_index();
-    if (peer.is_learner && answers(id) && caught_up) {
+                           peer.match() + kCaughtUpEntries >= leader.log().last_index();
+    if (peer.is_learner && is_active(id) && caught_up) {
       return change_of(ConfChangeKind::kAddVoter, id);
     }
   }

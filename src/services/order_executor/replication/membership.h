@@ -15,17 +15,17 @@ enum class ClusterChange { kAdd, kRemove, kLead };
 
 // A configuration change to propose, std::monostate for a permitted leader transfer, or a
 // rejection.
-using GroupPlan = std::variant<raft::ConfChange, std::monostate, Refusal>;
+using ClusterChangePlan = std::variant<raft::ConfChange, std::monostate, Rejection>;
 
 // Returns true if a message from the given member arrived recently.
-using Answers = std::function<bool(raft::NodeId)>;
+using IsActive = std::function<bool(raft::NodeId)>;
 // Plans `change` for member `id`. A new member joins as a learner, so that an empty or unreachable
 // member cannot block commits. A removal that would leave no responsive majority is rejected.
-GroupPlan plan_change(const raft::Core& leader, const Answers& answers, ClusterChange change,
-                      raft::NodeId id);
+ClusterChangePlan plan_change(const raft::Core& leader, const IsActive& is_active,
+                              ClusterChange change, raft::NodeId id);
 
 // Returns the promotion of one active learner that has caught up, or empty if there is none or a
 // change is in progress.
-std::optional<raft::ConfChange> plan_promotion(const raft::Core& leader, const Answers& answers);
+std::optional<raft::ConfChange> plan_promotion(const raft::Core& leader, const IsActive& is_active);
 
 }  // namespace bookstore::order_executor

@@ -15,25 +15,27 @@ constexpr size_t kSmallSnapshot = 1 << 20;  // bytes; smaller snapshots are chea
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Member>> Member::start(Disk& disk, const Config& config,
-                                                      StateMachine& machine, base::Random& random,
-                                                      std::vector<std::string>& notes) {
-  std::unique_ptr<Member> member(new Member(config, machine));
-  BOOKSTORE_RETURN_IF_ERROR(member->begin(disk, random, notes));
-  return member;
+absl::StatusOr<std::unique_ptr<RaftDriver>> RaftDriver::start(Disk& disk, const Config& config,
+                                                              StateMachine& state_machine,
+                                                              base::Random& random,
+                                                              std::vector<std::string>& notes) {
+  std::unique_ptr<RaftDriver> driver(new RaftDriver(config, state_machine));
+  BOOKSTORE_RETURN_IF_ERROR(driver->recover(disk, random, notes));
+  return driver;
 }
 
-absl::Status Member::begin(Disk& disk, base::Random& random, std::vector<std::string>& notes) {
-  BOOKSTORE_ASSIGN_OR_RETURN(log_, GroupLog::open(disk, config_.log, notes));
+absl::Status RaftDriver::recover(Disk& disk, base::Random& random,
+                                 std::vector<std::string>& notes) {
+  BOOKSTORE_ASSIGN_OR_RETURN(log_, RaftStorage::open(disk, config_.log, notes));
   const raft::SnapshotPtr snapshot = log_->newest_snapshot();
   if (!snapshot->empty()) {
-    if (!machine_.restore(snapshot->data.bytes())) return not_restored(*snapshot);
+    if (!state_machine_.restore(snapshot->data.bytes())) return restore_error(*snapshot);
     configuration_ = snapshot->config;
     applied_ = snapshot->at.index;
-    have_snapshot(*snapshot);
+    record_snapshot(*snapshot);
   }
   receiver_ = std::make_unique<SnapshotReceiver>(config_.snapshot_bytes_max);
-  for (const SnapshotChunk& piece : log_->take_pieces()) receiver_->on_chunk(piece);
+  for (const SnapshotChunk& chunk : log_->take_chunks()) receiver_->on_chunk(chunk);
   raft::Options options = config_.raft;
   // The state machine is never ahead of the durable log, and every applied entry is either in a
   // snapshot or reapplied, so the applied index needs no separate storage.
@@ -41,11 +43,11 @@ absl::Status Member::begin(Disk& disk, base::Random& random, std::vector<std::st
   options.applied = applied_;
   options.lost_after = log_->lost_after();
   node_ = std::make_unique<raft::Node>(options, log_->storage(), random);
-  pump();
+  process_ready();
   return health_;
 }
 
-void Member::tick() {
+void RaftDriver::tick() {
   if (!health_.ok()) return;
   ticks_writing_ = writing_ ? ticks_writing_ + 1 : 0;
   ticks_full_ = disk_is_full_ ? ticks_full_ + 1 : 0;
@@ -55,102 +57,102 @@ void Member::tick() {
   if (stalled && node_->core().role() == raft::Role::kLeader) return;
   node_->tick();
   // A leader that drops proposals would block all writes to the cluster.
-  if (disk_is_full_) hand_over();
+  if (disk_is_full_) step_down();
   tick_transfers();
-  pump();
+  process_ready();
 }
 
 // If the new leader's disk is full too, it transfers leadership again.
-void Member::hand_over() {
+void RaftDriver::step_down() {
   const raft::Core& core = node_->core();
-  if (core.role() != raft::Role::kLeader || core.transferee() != raft::kNobody) return;
-  raft::NodeId best = raft::kNobody;
-  raft::Index most = 0;
+  if (core.role() != raft::Role::kLeader || core.transferee() != raft::kNoNode) return;
+  raft::NodeId best = raft::kNoNode;
+  raft::Index best_match = 0;
   for (const auto& [id, peer] : core.tracker().progress()) {
-    if (id == core.id() || peer.is_learner || !peer.recently_active || peer.match() <= most)
+    if (id == core.id() || peer.is_learner || !peer.recently_active || peer.match() <= best_match)
       continue;
     best = id;
-    most = peer.match();
+    best_match = peer.match();
   }
-  if (best != raft::kNobody) transfer_leadership(best);
+  if (best != raft::kNoNode) transfer_leadership(best);
 }
 
-raft::StepResult Member::receive(raft::NodeId from, Content content) {
+raft::StepResult RaftDriver::receive(raft::NodeId from, Content content) {
   if (!health_.ok()) return raft::StepResult::kProposalDropped;
   raft::StepResult result = raft::StepResult::kOk;
   if (auto* message = std::get_if<raft::Message>(&content)) {
     // A member without a configuration may have lost its data directory. Its vote could elect a
     // leader that lacks entries which this member had acknowledged.
-    const bool asks_for_vote =
+    const bool is_vote_request =
         message->type == raft::MessageType::kVote || message->type == raft::MessageType::kPreVote;
-    if (asks_for_vote && configuration_ == raft::ConfState()) {
+    if (is_vote_request && configuration_ == raft::ConfState()) {
       return raft::StepResult::kProposalDropped;
     }
     // A member with a full disk drops appends without responding. A rejection would make the leader
     // resend immediately, whereas no response makes it wait for the next heartbeat.
-    const bool brings_entries =
+    const bool carries_entries =
         message->type == raft::MessageType::kAppend || message->type == raft::MessageType::kPropose;
-    if (disk_is_full_ && brings_entries && !message->entries.empty()) {
+    if (disk_is_full_ && carries_entries && !message->entries.empty()) {
       return raft::StepResult::kProposalDropped;
     }
     result = node_->step(std::move(*message));
   } else if (const auto* chunk = std::get_if<SnapshotChunk>(&content)) {
     result = receive_chunk(from, *chunk);
   } else {
-    receive_answer(from, std::get<SnapshotChunkAnswer>(content));
+    receive_ack(from, std::get<SnapshotChunkAck>(content));
   }
-  pump();
+  process_ready();
   return result;
 }
 
-raft::StepResult Member::propose(std::string_view data) {
+raft::StepResult RaftDriver::propose(std::string_view data) {
   if (!health_.ok() || disk_is_full_) return raft::StepResult::kProposalDropped;
   const raft::StepResult result = node_->propose(data);
-  pump();
+  process_ready();
   return result;
 }
 
-std::optional<raft::EntryId> Member::append(const std::vector<std::string>& entries) {
+std::optional<raft::EntryId> RaftDriver::append(const std::vector<std::string>& entries) {
   const raft::Core& core = node_->core();
-  if (core.role() != raft::Role::kLeader || !takes_entries()) return std::nullopt;
+  if (core.role() != raft::Role::kLeader || !accepts_entries()) return std::nullopt;
   std::vector<raft::Entry> batch(entries.size());
   for (size_t i = 0; i < entries.size(); ++i) batch[i].data = raft::Payload(entries[i]);
   if (node_->propose(std::move(batch)) != raft::StepResult::kOk) return std::nullopt;
   const raft::EntryId last = core.log().last_id();
-  pump();
+  process_ready();
   return last;
 }
 
-raft::StepResult Member::propose_conf_change(const raft::ConfChange& change) {
+raft::StepResult RaftDriver::propose_conf_change(const raft::ConfChange& change) {
   if (!health_.ok() || disk_is_full_) return raft::StepResult::kProposalDropped;
   const raft::StepResult result = node_->propose_conf_change(change);
-  pump();
+  process_ready();
   return result;
 }
 
-raft::StepResult Member::read_index(std::string_view context) {
+raft::StepResult RaftDriver::read_index(std::string_view context) {
   if (!health_.ok()) return raft::StepResult::kReadDropped;
   const raft::StepResult result = node_->read_index(context);
-  pump();
+  process_ready();
   return result;
 }
 
-void Member::campaign() {
+void RaftDriver::campaign() {
   node_->campaign();
-  pump();
+  process_ready();
 }
 
-void Member::transfer_leadership(raft::NodeId to) {
+void RaftDriver::transfer_leadership(raft::NodeId to) {
   node_->transfer_leadership(to);
-  pump();
+  process_ready();
 }
 
-void Member::report_unreachable(raft::NodeId peer) {
+void RaftDriver::report_unreachable(raft::NodeId peer) {
   node_->report_unreachable(peer);
-  pump();
+  process_ready();
 }
 
-std::vector<raft::ReadState> Member::take_reads() {
+std::vector<raft::ReadState> RaftDriver::take_reads() {
   std::vector<raft::ReadState> ready;
   std::erase_if(reads_, [&](raft::ReadState& read) {
     if (read.index > applied_) return false;
@@ -160,7 +162,7 @@ std::vector<raft::ReadState> Member::take_reads() {
   return ready;
 }
 
-void Member::pump() {
+void RaftDriver::process_ready() {
   while (health_.ok() && node_->has_ready()) {
     raft::Ready ready = node_->ready();
     for (raft::ReadState& read : ready.read_states) reads_.push_back(std::move(read));
@@ -168,7 +170,7 @@ void Member::pump() {
   }
 }
 
-void Member::dispatch(raft::Message message) {
+void RaftDriver::dispatch(raft::Message message) {
   if (!health_.ok()) return;
   if (message.type == raft::MessageType::kStorageAppend) {
     to_write_.push_back(std::move(message));
@@ -178,11 +180,11 @@ void Member::dispatch(raft::Message message) {
     send_snapshot(std::move(message));
   } else {
     const raft::NodeId to = message.to;
-    letters_.push_back({to, std::move(message)});
+    messages_.push_back({to, std::move(message)});
   }
 }
 
-void Member::respond(const raft::Message& message) {
+void RaftDriver::respond(const raft::Message& message) {
   for (const raft::Message& response : message.responses) {
     if (response.to == node_->core().id()) {
       (void)node_->step(response);
@@ -192,7 +194,7 @@ void Member::respond(const raft::Message& message) {
   }
 }
 
-void Member::apply(const raft::Message& message) {
+void RaftDriver::apply(const raft::Message& message) {
   for (const raft::Entry& entry : message.entries) {
     if (entry.index > applied_) apply(entry);  // a snapshot may already cover it
     if (!health_.ok()) return;
@@ -201,27 +203,28 @@ void Member::apply(const raft::Message& message) {
   respond(message);
 }
 
-void Member::apply(const raft::Entry& entry) {
+void RaftDriver::apply(const raft::Entry& entry) {
   if (!entry.is_conf_change() && !entry.data.empty()) {
-    machine_.apply(entry.index, entry.data.bytes());
-    if (const absl::Status refusal = machine_.refusal(); !refusal.ok()) return give_up(refusal);
+    state_machine_.apply(entry.index, entry.data.bytes());
+    if (const absl::Status error = state_machine_.apply_error(); !error.ok()) return halt(error);
   }
   applied_ = entry.index;
   applied_term_ = entry.term;
   bytes_since_ += entry.data.size();
   if (!entry.is_conf_change()) return;
   const auto change = raft::ConfChange::decode(entry.data.bytes());
-  BOOKSTORE_CHECK(change.has_value(), "entry ", entry.index, " is not a valid configuration change");
+  BOOKSTORE_CHECK(change.has_value(), "entry ", entry.index,
+                  " is not a valid configuration change");
   configuration_ = node_->apply_conf_change(*change);
 }
 
-void Member::have_snapshot(const raft::Snapshot& snapshot) {
+void RaftDriver::record_snapshot(const raft::Snapshot& snapshot) {
   snapshot_at_ = snapshot.at.index;
   snapshot_bytes_ = snapshot.data.size();
   bytes_since_ = 0;
 }
 
-void Member::snapshot_if_due() {
+void RaftDriver::snapshot_if_due() {
   // A new log has only one snapshot. Take the second early, so that recovery does not depend on a
   // single file.
   const raft::Index every = snapshot_at_ <= 1 ? std::min(kSecondSnapshot, config_.snapshot_every)
@@ -232,43 +235,43 @@ void Member::snapshot_if_due() {
   if (!term.has_value()) return;
   saving_ = true;
   to_save_ = std::make_shared<raft::Snapshot>(
-      raft::Snapshot{{*term, applied_}, configuration_, raft::Payload(machine_.encode())});
-  have_snapshot(*to_save_);
+      raft::Snapshot{{*term, applied_}, configuration_, raft::Payload(state_machine_.encode())});
+  record_snapshot(*to_save_);
 }
 
-void Member::saved(const raft::SnapshotPtr& snapshot, const absl::Status& status) {
+void RaftDriver::saved(const raft::SnapshotPtr& snapshot, const absl::Status& status) {
   saving_ = false;
   // A failed snapshot is harmless: the log is kept longer, and the next snapshot is taken when due.
   if (!status.ok()) return;
-  const raft::Index needless = log_->saved(snapshot);
-  prune_to_ = std::max(prune_to_, needless);
+  const raft::Index prunable_to = log_->saved(snapshot);
+  prune_to_ = std::max(prune_to_, prunable_to);
 }
 
 // A change of only the commit index need not be durable (raft/ready.h), and syncing it would double
 // the syncs of a single sequential client. It is written with the next batch, or alone after an
 // idle period.
-bool Member::write_is_due() const {
+bool RaftDriver::write_is_due() const {
   if (ticks_since_write_ > config_.raft.election_ticks) return !to_write_.empty();
   return std::any_of(to_write_.begin(), to_write_.end(), [this](const raft::Message& append) {
-    const bool promises =
+    const bool hard_state_changed =
         append.term != 0 && (append.term != written_.term || append.vote != written_.vote);
-    return promises || !append.entries.empty() || append.snapshot != nullptr ||
+    return hard_state_changed || !append.entries.empty() || append.snapshot != nullptr ||
            !append.responses.empty();
   });
 }
 
-std::unique_ptr<const GroupLog::Write> Member::next_write() {
-  const bool repaired = log_->lost_after().has_value() && !node_->core().doubt().has_value();
+std::unique_ptr<const RaftStorage::Write> RaftDriver::next_write() {
+  const bool repaired = log_->lost_after().has_value() && !node_->core().log_repair().has_value();
   const bool try_reserve = ticks_full_ > config_.raft.election_ticks;
-  const bool something =
-      write_is_due() || prune_to_ != 0 || repaired || try_reserve || !pieces_.empty();
-  if (writing_ || !health_.ok() || !something) return nullptr;
-  auto write = std::make_unique<GroupLog::Write>();
+  const bool has_work =
+      write_is_due() || prune_to_ != 0 || repaired || try_reserve || !pending_chunks_.empty();
+  if (writing_ || !health_.ok() || !has_work) return nullptr;
+  auto write = std::make_unique<RaftStorage::Write>();
   write->repaired = repaired;
   write->try_reserve = try_reserve;
   if (try_reserve) ticks_full_ = 0;
   write->prune_to = std::exchange(prune_to_, 0);
-  write->pieces = std::exchange(pieces_, {});
+  write->chunks = std::exchange(pending_chunks_, {});
   while (!to_write_.empty()) {
     // A snapshot replaces the log, so it must be first in its batch.
     if (to_write_.front().snapshot != nullptr && !write->appends.empty()) break;
@@ -280,11 +283,11 @@ std::unique_ptr<const GroupLog::Write> Member::next_write() {
   return write;
 }
 
-void Member::written(const GroupLog::Write& write, const absl::Status& status) {
+void RaftDriver::written(const RaftStorage::Write& write, const absl::Status& status) {
   writing_ = false;
   if (!status.ok()) {
     health_ = status;
-    letters_.clear();
+    messages_.clear();
     return;
   }
   log_->written(write);
@@ -295,59 +298,60 @@ void Member::written(const GroupLog::Write& write, const absl::Status& status) {
     if (append.snapshot != nullptr) install(*append.snapshot);
     respond(append);
   }
-  pump();
+  process_ready();
   // This write is durable, but the log may have no space for the next one.
   if (health_.ok()) health_ = log_->wal().health();
 }
 
-void Member::install(const raft::Snapshot& snapshot) {
+void RaftDriver::install(const raft::Snapshot& snapshot) {
   if (snapshot.at.index <= applied_) return;
   // The bytes passed the checksum, so a failure here means an incompatible version or a bug.
-  if (!machine_.restore(snapshot.data.bytes())) return give_up(not_restored(snapshot));
+  if (!state_machine_.restore(snapshot.data.bytes())) return halt(restore_error(snapshot));
   applied_ = snapshot.at.index;
-  have_snapshot(snapshot);
+  record_snapshot(snapshot);
   configuration_ = snapshot.config;
 }
 
-absl::Status Member::not_restored(const raft::Snapshot& snapshot) const {
-  const absl::Status refusal = machine_.refusal();
-  if (!refusal.ok()) return refusal;
+absl::Status RaftDriver::restore_error(const raft::Snapshot& snapshot) const {
+  const absl::Status error = state_machine_.apply_error();
+  if (!error.ok()) return error;
   return absl::DataLossError(absl::StrCat("the snapshot of entry ", snapshot.at.index,
                                           " is intact, but this version cannot read it"));
 }
 
-void Member::give_up(const absl::Status& why) {
-  health_ = why;
-  letters_.clear();
+void RaftDriver::halt(const absl::Status& reason) {
+  health_ = reason;
+  messages_.clear();
 }
 
-std::optional<raft::Term> Member::leads() const {
+std::optional<raft::Term> RaftDriver::leader_term() const {
   const raft::Core& core = node_->core();
   const bool current = core.role() == raft::Role::kLeader && applied_term_ == core.term();
-  return current && takes_entries() ? std::optional(core.term()) : std::nullopt;
+  return current && accepts_entries() ? std::optional(core.term()) : std::nullopt;
 }
 
-bool Member::takes_entries() const {
-  const bool has_room = !disk_is_full_ || alone();
-  return health_.ok() && has_room && node_->core().transferee() == raft::kNobody;
+bool RaftDriver::accepts_entries() const {
+  const bool has_room = !disk_is_full_ || is_single_node();
+  return health_.ok() && has_room && node_->core().transferee() == raft::kNoNode;
 }
 
-bool Member::alone() const {
+bool RaftDriver::is_single_node() const {
   return configuration_ == raft::ConfState{{node_->core().id()}, {}, {}, {}, false};
 }
 
-std::string Member::abstains_because() const {
+std::string RaftDriver::abstention_reason() const {
   if (!health_.ok()) return base::str(health_.message());
-  const auto& doubt = node_->core().doubt();
-  if (!doubt.has_value()) return {};
+  const auto& repair = node_->core().log_repair();
+  if (!repair.has_value()) return {};
   const auto& config = node_->core().tracker().config();
-  std::string why = doubt->to_string();
-  if (doubt->everybody_lost(node_->core().id(), config.voters)) {
-    return absl::StrCat(why,
+  std::string reason = repair->to_string();
+  if (repair->quorum_lost(node_->core().id(), config.voters)) {
+    return absl::StrCat(reason,
                         ", and so many other copies are damaged that no leader can be elected: ",
                         "restore the data directories of a majority from a backup");
   }
-  return absl::StrCat(why, "; it neither votes nor campaigns until a leader has repaired its log");
+  return absl::StrCat(reason,
+                      "; it neither votes nor campaigns until a leader has repaired its log");
 }
 
 }  // namespace bookstore::order_executor

@@ -26,7 +26,7 @@ class StateMachine {
   // Returns an error if this version could not process the last entry or snapshot; the state is
   // then unchanged. The driver stops permanently, because skipping an entry would make this member
   // diverge, and its snapshots would preserve the divergence.
-  virtual absl::Status refusal() const { return absl::OkStatus(); }
+  virtual absl::Status apply_error() const { return absl::OkStatus(); }
 };
 
 // Drives one Raft member: connects the consensus core, its storage and the state machine. It
@@ -41,11 +41,11 @@ class StateMachine {
 // At most one write and one save may be in flight. Appends that queue up meanwhile share one sync
 // (group commit). A failed log write is fatal: health() returns the error, no more messages are
 // sent, and the owner must restart the process. Not thread-safe, except as shown above.
-class Member {
+class RaftDriver {
  public:
   struct Config {
     raft::Options raft;
-    GroupLog::Options log;
+    RaftStorage::Options log;
     // Entries between snapshots. After a large snapshot, the next one also waits for as many bytes
     // of entries as that snapshot had, so that a long queue is not rewritten repeatedly (Raft
     // thesis §5.1.3).
@@ -56,20 +56,21 @@ class Member {
     // `transfer_timeout_ticks` without any acknowledgement, the transfer is aborted and reported to
     // the core as failed.
     int resend_ticks = 10;
-    int silent_ticks = 100;
+    int transfer_timeout_ticks = 100;
   };
-  using Content = std::variant<raft::Message, SnapshotChunk, SnapshotChunkAnswer>;
-  struct Letter {
-    raft::NodeId to = raft::kNobody;
+  using Content = std::variant<raft::Message, SnapshotChunk, SnapshotChunkAck>;
+  struct PeerMessage {
+    raft::NodeId to = raft::kNoNode;
     Content content;
   };
 
   // Recovers the log from `disk` and restores `state_machine`, which must be in its initial state.
   // Appends recovery warnings for the operator to `notes`. `disk`, `state_machine` and `random`
   // must outlive the driver.
-  static absl::StatusOr<std::unique_ptr<Member>> start(Disk& disk, const Config& config,
-                                                       StateMachine& machine, base::Random& random,
-                                                       std::vector<std::string>& notes);
+  static absl::StatusOr<std::unique_ptr<RaftDriver>> start(Disk& disk, const Config& config,
+                                                           StateMachine& state_machine,
+                                                           base::Random& random,
+                                                           std::vector<std::string>& notes);
 
   void tick();
   // Processes a message from a peer. The caller must have authenticated `from`.
@@ -86,17 +87,17 @@ class Member {
   void campaign();
   void transfer_leadership(raft::NodeId to);
   // Transfers leadership to the active voter with the longest log, if there is one.
-  void hand_over();
+  void step_down();
   void report_unreachable(raft::NodeId peer);
 
-  std::vector<Letter> take_letters() { return std::exchange(letters_, {}); }
+  std::vector<PeerMessage> take_messages() { return std::exchange(messages_, {}); }
   // Returns the ReadIndex requests whose index has been applied.
   std::vector<raft::ReadState> take_reads();
 
   // Returns the next batch to pass to write(), or null if none is due or one is in flight.
-  std::unique_ptr<const GroupLog::Write> next_write();
-  absl::Status write(const GroupLog::Write& write) { return log_->write(write); }
-  void written(const GroupLog::Write& write, const absl::Status& status);
+  std::unique_ptr<const RaftStorage::Write> next_write();
+  absl::Status write(const RaftStorage::Write& write) { return log_->write(write); }
+  void written(const RaftStorage::Write& write, const absl::Status& status);
 
   // Returns the next snapshot to pass to save(), or null.
   raft::SnapshotPtr next_save() { return std::exchange(to_save_, nullptr); }
@@ -104,16 +105,16 @@ class Member {
   void saved(const raft::SnapshotPtr& snapshot, const absl::Status& status);
 
   const raft::Node& node() const { return *node_; }
-  const GroupLog& log() const { return *log_; }
+  const RaftStorage& log() const { return *log_; }
   raft::Index applied() const { return applied_; }
   const raft::ConfState& configuration() const { return configuration_; }
   const absl::Status& health() const { return health_; }
   // Returns the current term if this member is the leader and has applied an entry of that term, so
   // that its state includes everything that earlier leaders committed. Empty while it accepts no
   // entries.
-  std::optional<raft::Term> leads() const;
+  std::optional<raft::Term> leader_term() const;
   // Returns true if this is the only member, in which case the caller may write synchronously.
-  bool alone() const;
+  bool is_single_node() const;
   // Returns true if the disk is full and the log is using its reserve. Until space is available,
   // the member drops entries and transfers leadership away. A single node keeps running on the
   // reserve; its owner must reject new orders and only finish accepted ones.
@@ -121,31 +122,32 @@ class Member {
   // Makes the next write try to reallocate the reserve. Call when space may be available again.
   void try_reserve() { ticks_full_ = config_.raft.election_ticks + 1; }
   // Stops participating permanently. health() returns `reason` from then on.
-  void give_up(const absl::Status& why);
+  void halt(const absl::Status& reason);
   // Returns the WAL counters as of the last completed write.
-  const Wal::Counters& written_so_far() const { return counters_; }
+  const Wal::Counters& wal_counters() const { return counters_; }
   // Returns a message that explains why this member neither votes nor campaigns, or an empty string
   // if it participates.
-  std::string abstains_because() const;
+  std::string abstention_reason() const;
 
  private:
   struct Transfer {
     SnapshotSender sender;
-    int ticks_since_answer = 0;
+    int ticks_since_ack = 0;
     int ticks_since_sent = 0;
   };
 
-  Member(const Config& config, StateMachine& machine) : config_(config), machine_(machine) {}
-  absl::Status begin(Disk& disk, base::Random& random, std::vector<std::string>& notes);
-  bool takes_entries() const;
+  RaftDriver(const Config& config, StateMachine& state_machine)
+      : config_(config), state_machine_(state_machine) {}
+  absl::Status recover(Disk& disk, base::Random& random, std::vector<std::string>& notes);
+  bool accepts_entries() const;
   // Processes Ready structs until the core has none left.
-  void pump();
+  void process_ready();
   void dispatch(raft::Message message);
   void apply(const raft::Message& message);
   void apply(const raft::Entry& entry);
   void install(const raft::Snapshot& snapshot);
-  absl::Status not_restored(const raft::Snapshot& snapshot) const;
-  void have_snapshot(const raft::Snapshot& snapshot);
+  absl::Status restore_error(const raft::Snapshot& snapshot) const;
+  void record_snapshot(const raft::Snapshot& snapshot);
   void snapshot_if_due();
   void respond(const raft::Message& message);
   bool write_is_due() const;
@@ -155,17 +157,17 @@ class Member {
   void send_chunk(raft::NodeId to, Transfer& transfer);
   void tick_transfers();
   raft::StepResult receive_chunk(raft::NodeId from, const SnapshotChunk& chunk);
-  void receive_answer(raft::NodeId from, const SnapshotChunkAnswer& answer);
+  void receive_ack(raft::NodeId from, const SnapshotChunkAck& ack);
 
   const Config config_;
-  StateMachine& machine_;
-  std::unique_ptr<GroupLog> log_;
+  StateMachine& state_machine_;
+  std::unique_ptr<RaftStorage> log_;
   std::unique_ptr<raft::Node> node_;
   absl::Status health_;
   bool disk_is_full_ = false;
   int ticks_full_ = 0;
 
-  std::vector<Letter> letters_;
+  std::vector<PeerMessage> messages_;
   std::vector<raft::ReadState> reads_;
   std::deque<raft::Message> to_write_;  // kStorageAppend messages, in order
   bool writing_ = false;
@@ -178,15 +180,15 @@ class Member {
   raft::Term applied_term_ = 0;  // term of the last entry applied since startup
   raft::ConfState configuration_;
   raft::Index snapshot_at_ = 0;  // index of the last snapshot taken, durable or not
-  size_t snapshot_bytes_ = 0;  // size of that snapshot
-  size_t bytes_since_ = 0;  // entry bytes applied since that snapshot
+  size_t snapshot_bytes_ = 0;    // size of that snapshot
+  size_t bytes_since_ = 0;       // entry bytes applied since that snapshot
   raft::SnapshotPtr to_save_;
   bool saving_ = false;
   raft::Index prune_to_ = 0;
 
   std::map<raft::NodeId, Transfer> transfers_;
   std::unique_ptr<SnapshotReceiver> receiver_;
-  std::vector<SnapshotChunk> pieces_;  // received but not yet written to disk
+  std::vector<SnapshotChunk> pending_chunks_;  // received but not yet written to disk
 };
 
 }  // namespace bookstore::order_executor

@@ -6,7 +6,7 @@
 
 namespace bookstore::order_executor {
 
-void Member::send_snapshot(raft::Message message) {
+void RaftDriver::send_snapshot(raft::Message message) {
   const raft::NodeId to = message.to;
   SnapshotSender sender(message.snapshot->at, message.term, raft::encode(*message.snapshot),
                         config_.chunk_bytes);
@@ -14,21 +14,21 @@ void Member::send_snapshot(raft::Message message) {
   send_chunk(to, transfers_.emplace(to, Transfer{std::move(sender)}).first->second);
 }
 
-void Member::send_chunk(raft::NodeId to, Transfer& transfer) {
+void RaftDriver::send_chunk(raft::NodeId to, Transfer& transfer) {
   if (auto chunk = transfer.sender.next()) {
     transfer.ticks_since_sent = 0;
-    letters_.push_back({to, std::move(*chunk)});
+    messages_.push_back({to, std::move(*chunk)});
   }
 }
 
-void Member::tick_transfers() {
-  const bool leads = node_->core().role() == raft::Role::kLeader;
+void RaftDriver::tick_transfers() {
+  const bool is_leader = node_->core().role() == raft::Role::kLeader;
   for (auto transfer = transfers_.begin(); transfer != transfers_.end();) {
     const raft::NodeId to = transfer->first;
     Transfer& state = transfer->second;
-    if (!leads || ++state.ticks_since_answer > config_.silent_ticks) {
+    if (!is_leader || ++state.ticks_since_ack > config_.transfer_timeout_ticks) {
       transfer = transfers_.erase(transfer);
-      if (leads) node_->report_snapshot(to, false);
+      if (is_leader) node_->report_snapshot(to, false);
       continue;
     }
     if (++state.ticks_since_sent >= config_.resend_ticks) {
@@ -39,13 +39,13 @@ void Member::tick_transfers() {
   }
 }
 
-raft::StepResult Member::receive_chunk(raft::NodeId from, const SnapshotChunk& chunk) {
+raft::StepResult RaftDriver::receive_chunk(raft::NodeId from, const SnapshotChunk& chunk) {
   // Ignore chunks from a deposed leader.
   if (chunk.term < node_->core().term()) return raft::StepResult::kOk;
-  const auto answer = receiver_->on_chunk(chunk);
-  if (!answer) return raft::StepResult::kMalformed;
-  if (answer->offset == chunk.offset + chunk.bytes.size()) pieces_.push_back(chunk);
-  letters_.emplace_back(Letter{.to = from}).content = *answer;
+  const auto ack = receiver_->on_chunk(chunk);
+  if (!ack) return raft::StepResult::kMalformed;
+  if (ack->offset == chunk.offset + chunk.bytes.size()) pending_chunks_.push_back(chunk);
+  messages_.emplace_back(PeerMessage{.to = from}).content = *ack;
   const auto bytes = receiver_->take();
   if (!bytes) return raft::StepResult::kOk;
   auto snapshot = raft::decode_snapshot(*bytes);
@@ -57,11 +57,11 @@ raft::StepResult Member::receive_chunk(raft::NodeId from, const SnapshotChunk& c
                       .snapshot = std::make_shared<raft::Snapshot>(std::move(*snapshot))});
 }
 
-void Member::receive_answer(raft::NodeId from, const SnapshotChunkAnswer& answer) {
+void RaftDriver::receive_ack(raft::NodeId from, const SnapshotChunkAck& ack) {
   const auto transfer = transfers_.find(from);
   if (transfer == transfers_.end()) return;
-  transfer->second.ticks_since_answer = 0;
-  transfer->second.sender.on_answer(answer);
+  transfer->second.ticks_since_ack = 0;
+  transfer->second.sender.on_ack(ack);
   if (transfer->second.sender.finished()) {
     transfers_.erase(transfer);
     node_->report_snapshot(from, true);

@@ -14,7 +14,7 @@ namespace {
 
 using testing::HasSubstr;
 
-class Words final : public StateMachine {
+class WordLog final : public StateMachine {
  public:
   void apply(raft::Index, std::string_view entry) override { text_.append(entry).append(" "); }
   std::string encode() const override { return text_; }
@@ -27,59 +27,60 @@ class Words final : public StateMachine {
   std::string text_;
 };
 
-class ThreeMembers : public testing::Test {
+class RaftDriverTest : public testing::Test {
  protected:
   struct Node {
     explicit Node(uint64_t seed) : disk(seed), random(seed) {}
     SimulatedDisk disk;
     base::SeededRandom random;
-    std::unique_ptr<Words> machine;
-    std::unique_ptr<Member> member;  // null while stopped
+    std::unique_ptr<WordLog> state_machine;
+    std::unique_ptr<RaftDriver> driver;  // null while stopped
   };
 
-  ThreeMembers() {
+  RaftDriverTest() {
     for (raft::NodeId id = 1; id <= 3; ++id) {
       nodes_.emplace(std::piecewise_construct, std::tuple(id), std::tuple(id));
-      EXPECT_TRUE(GroupLog::found(nodes_.at(id).disk, {{1, 2, 3}, {}, {}, {}, false}, "").ok());
+      EXPECT_TRUE(
+          RaftStorage::bootstrap(nodes_.at(id).disk, {{1, 2, 3}, {}, {}, {}, false}, "").ok());
       start(id);
     }
   }
 
   void start(raft::NodeId id) {
     Node& node = nodes_.at(id);
-    node.machine = std::make_unique<Words>();
-    Member::Config config = config_;
+    node.state_machine = std::make_unique<WordLog>();
+    RaftDriver::Config config = config_;
     config.raft.id = id;
     config.log.segment_size = 4'096;
     std::vector<std::string> notes;
-    auto member = Member::start(node.disk, config, *node.machine, node.random, notes);
+    auto member = RaftDriver::start(node.disk, config, *node.state_machine, node.random, notes);
     ASSERT_TRUE(member.ok()) << member.status();
-    node.member = std::move(*member);
+    node.driver = std::move(*member);
   }
   void stop(raft::NodeId id) {
-    nodes_.at(id).member.reset();
+    nodes_.at(id).driver.reset();
     nodes_.at(id).disk.power_loss();
   }
   void damage(raft::NodeId id) {
-    nodes_.at(id).disk.flip(segment_name(1), kSegmentHeaderSize + 20);
+    nodes_.at(id).disk.flip_bit(segment_name(1), kSegmentHeaderSize + 20);
   }
 
   // Returns the number of snapshot chunks sent to any member.
-  int pieces() const { return pieces_; }
+  int chunks_sent() const { return chunks_sent_; }
 
-  Member::Config config_;
+  RaftDriver::Config config_;
 
   SimulatedDisk& disk(raft::NodeId id) { return nodes_.at(id).disk; }
-  Member& member(raft::NodeId id) { return *nodes_.at(id).member; }
+  RaftDriver& member(raft::NodeId id) { return *nodes_.at(id).driver; }
   raft::NodeId leader() {
     for (auto& [id, node] : nodes_) {
-      if (node.member && node.member->node().core().role() == raft::Role::kLeader) return id;
+      if (node.driver && node.driver->node().core().role() == raft::Role::kLeader) return id;
     }
-    return raft::kNobody;
+    return raft::kNoNode;
   }
-  bool says(const std::string& text) {
+  bool all_applied(const std::string& text) {
     for (auto& [id, node] : nodes_) {
-      if (node.member && node.machine->encode() != text) return false;
+      if (node.driver && node.state_machine->encode() != text) return false;
     }
     return true;
   }
@@ -89,7 +90,7 @@ class ThreeMembers : public testing::Test {
   bool run_until(const std::function<bool()>& done) {
     for (int tick = 0; tick < 500; ++tick) {
       for (auto& [id, node] : nodes_) {
-        if (node.member) node.member->tick();
+        if (node.driver) node.driver->tick();
       }
       do {
         if (done()) return true;
@@ -106,79 +107,80 @@ class ThreeMembers : public testing::Test {
   bool exchange() {
     bool busy = false;
     for (auto& [id, node] : nodes_) {
-      if (!node.member) continue;
-      while (const auto write = node.member->next_write()) {
-        node.member->written(*write, node.member->write(*write));
+      if (!node.driver) continue;
+      while (const auto write = node.driver->next_write()) {
+        node.driver->written(*write, node.driver->write(*write));
         busy = true;
       }
-      if (const auto snapshot = node.member->next_save())
-        node.member->saved(snapshot, node.member->save(*snapshot));
-      for (Member::Letter& letter : node.member->take_letters()) {
+      if (const auto snapshot = node.driver->next_save())
+        node.driver->saved(snapshot, node.driver->save(*snapshot));
+      for (RaftDriver::PeerMessage& peer_message : node.driver->take_messages()) {
         busy = true;
-        pieces_ += std::holds_alternative<SnapshotChunk>(letter.content) ? 1 : 0;
-        Node& to = nodes_.at(letter.to);
-        if (to.member) (void)to.member->receive(id, std::move(letter.content));
+        chunks_sent_ += std::holds_alternative<SnapshotChunk>(peer_message.content) ? 1 : 0;
+        Node& to = nodes_.at(peer_message.to);
+        if (to.driver) (void)to.driver->receive(id, std::move(peer_message.content));
       }
     }
     return busy;
   }
 
   std::map<raft::NodeId, Node> nodes_;
-  int pieces_ = 0;
+  int chunks_sent_ = 0;
 };
 
-TEST_F(ThreeMembers, CorruptLogIsRepairedFromLeader) {
-  ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
-  const raft::NodeId leads = leader();
-  const raft::NodeId damaged = leads % 3 + 1;
-  EXPECT_EQ(member(leads).propose("one"), raft::StepResult::kOk);
-  EXPECT_EQ(member(leads).propose("two"), raft::StepResult::kOk);
-  ASSERT_TRUE(run_until([&] { return says("one two "); }));
+TEST_F(RaftDriverTest, CorruptLogIsRepairedFromLeader) {
+  ASSERT_TRUE(run_until([&] { return leader() != raft::kNoNode; }));
+  const raft::NodeId old_leader = leader();
+  const raft::NodeId damaged = old_leader % 3 + 1;
+  EXPECT_EQ(member(old_leader).propose("one"), raft::StepResult::kOk);
+  EXPECT_EQ(member(old_leader).propose("two"), raft::StepResult::kOk);
+  ASSERT_TRUE(run_until([&] { return all_applied("one two "); }));
   stop(damaged);
   damage(damaged);
   start(damaged);
-  EXPECT_THAT(member(damaged).abstains_because(), HasSubstr("it neither votes nor campaigns"));
+  EXPECT_THAT(member(damaged).abstention_reason(), HasSubstr("it neither votes nor campaigns"));
   // The repair must complete without any new proposals.
-  ASSERT_TRUE(run_until([&] { return member(damaged).abstains_because().empty(); }));
-  ASSERT_TRUE(run_until([&] { return says("one two "); }));
-  EXPECT_EQ(leader(), leads) << "the repair must not cause a leader change";
+  ASSERT_TRUE(run_until([&] { return member(damaged).abstention_reason().empty(); }));
+  ASSERT_TRUE(run_until([&] { return all_applied("one two "); }));
+  EXPECT_EQ(leader(), old_leader) << "the repair must not cause a leader change";
   // The repaired member votes again, so the cluster survives the loss of the leader.
-  stop(leads);
-  ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
+  stop(old_leader);
+  ASSERT_TRUE(run_until([&] { return leader() != raft::kNoNode; }));
 }
 
-TEST_F(ThreeMembers, MemberWithCorruptLogDoesNotVote) {
-  ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
-  const raft::NodeId leads = leader();
-  const raft::NodeId damaged = leads % 3 + 1;
-  EXPECT_EQ(member(leads).propose("one"), raft::StepResult::kOk);
-  ASSERT_TRUE(run_until([&] { return says("one "); }));
-  stop(leads);
+TEST_F(RaftDriverTest, MemberWithCorruptLogDoesNotVote) {
+  ASSERT_TRUE(run_until([&] { return leader() != raft::kNoNode; }));
+  const raft::NodeId old_leader = leader();
+  const raft::NodeId damaged = old_leader % 3 + 1;
+  EXPECT_EQ(member(old_leader).propose("one"), raft::StepResult::kOk);
+  ASSERT_TRUE(run_until([&] { return all_applied("one "); }));
+  stop(old_leader);
   stop(damaged);
   damage(damaged);
   start(damaged);
-  EXPECT_FALSE(run_until([&] { return leader() != raft::kNobody; }));
-  start(leads);
-  EXPECT_TRUE(run_until([&] { return leader() != raft::kNobody && says("one "); }));
-  EXPECT_TRUE(run_until([&] { return member(damaged).abstains_because().empty(); }));
+  EXPECT_FALSE(run_until([&] { return leader() != raft::kNoNode; }));
+  start(old_leader);
+  EXPECT_TRUE(run_until([&] { return leader() != raft::kNoNode && all_applied("one "); }));
+  EXPECT_TRUE(run_until([&] { return member(damaged).abstention_reason().empty(); }));
 }
 
-TEST_F(ThreeMembers, CorruptionOnAllMembersHaltsWithRestoreInstructions) {
-  ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
+TEST_F(RaftDriverTest, CorruptionOnAllMembersHaltsWithRestoreInstructions) {
+  ASSERT_TRUE(run_until([&] { return leader() != raft::kNoNode; }));
   EXPECT_EQ(member(leader()).propose("one"), raft::StepResult::kOk);
-  ASSERT_TRUE(run_until([&] { return says("one "); }));
+  ASSERT_TRUE(run_until([&] { return all_applied("one "); }));
   for (raft::NodeId id = 1; id <= 3; ++id) stop(id), damage(id);
   for (raft::NodeId id = 1; id <= 3; ++id) start(id);
-  EXPECT_FALSE(run_until([&] { return leader() != raft::kNobody; }));
+  EXPECT_FALSE(run_until([&] { return leader() != raft::kNoNode; }));
   for (raft::NodeId id = 1; id <= 3; ++id) {
     EXPECT_TRUE(member(id).health().ok());
-    EXPECT_THAT(member(id).abstains_because(), HasSubstr("restore the data directories of a majority"));
+    EXPECT_THAT(member(id).abstention_reason(),
+                HasSubstr("restore the data directories of a majority"));
     EXPECT_EQ(member(id).propose("two"), raft::StepResult::kProposalDropped);
   }
 }
 
-TEST_F(ThreeMembers, LeaderWithFullDiskTransfersLeadershipAndRejoinsLater) {
-  ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
+TEST_F(RaftDriverTest, LeaderWithFullDiskTransfersLeadershipAndRejoinsLater) {
+  ASSERT_TRUE(run_until([&] { return leader() != raft::kNoNode; }));
   const raft::NodeId full = leader();
   std::string text;
   disk(full).set_no_space(true);
@@ -187,51 +189,51 @@ TEST_F(ThreeMembers, LeaderWithFullDiskTransfersLeadershipAndRejoinsLater) {
     ASSERT_LT(text.size(), 5'000u);
     settle();
   }
-  ASSERT_TRUE(run_until([&] { return leader() != full && leader() != raft::kNobody; }));
+  ASSERT_TRUE(run_until([&] { return leader() != full && leader() != raft::kNoNode; }));
   EXPECT_EQ(member(full).propose("refused"), raft::StepResult::kProposalDropped);
   EXPECT_EQ(member(leader()).propose("last"), raft::StepResult::kOk);
   disk(full).set_no_space(false);
-  EXPECT_TRUE(run_until([&] { return says(text + "last "); }));
+  EXPECT_TRUE(run_until([&] { return all_applied(text + "last "); }));
   EXPECT_FALSE(member(full).disk_is_full());
 }
 
-class FarBehind : public ThreeMembers {
+class RaftDriverSnapshotTest : public RaftDriverTest {
  protected:
   // Compacts the leader's log past a stopped member, which then needs a snapshot of about 100
   // chunks.
   void SetUp() override {
     config_.snapshot_every = 50;
     config_.chunk_bytes = 100;
-    config_.log.kept_entries = 1;
+    config_.log.retained_entries = 1;
     for (raft::NodeId id = 1; id <= 3; ++id) start(id);
-    ASSERT_TRUE(run_until([&] { return leader() != raft::kNobody; }));
-    behind_ = leader() % 3 + 1;
-    stop(behind_);
+    ASSERT_TRUE(run_until([&] { return leader() != raft::kNoNode; }));
+    lagging_ = leader() % 3 + 1;
+    stop(lagging_);
     const std::string word(49, 'x');
     for (int i = 0; i < 200; ++i) {
       EXPECT_EQ(member(leader()).propose(word), raft::StepResult::kOk);
       text_ += word + " ";
       settle();
     }
-    ASSERT_TRUE(run_until([&] { return says(text_); }));
+    ASSERT_TRUE(run_until([&] { return all_applied(text_); }));
   }
 
-  raft::NodeId behind_ = raft::kNobody;
+  raft::NodeId lagging_ = raft::kNoNode;
   std::string text_;
 };
 
-TEST_F(FarBehind, SnapshotTransferResumesAfterEachCrash) {
-  start(behind_);
-  int deaths = 0;
+TEST_F(RaftDriverSnapshotTest, SnapshotTransferResumesAfterEachCrash) {
+  start(lagging_);
+  int crashes = 0;
   for (int next = 10; next < 100; next += 10) {
-    ASSERT_TRUE(run_until([&] { return pieces() >= next + deaths || says(text_); }));
-    stop(behind_);
-    start(behind_);
-    ++deaths;
+    ASSERT_TRUE(run_until([&] { return chunks_sent() >= next + crashes || all_applied(text_); }));
+    stop(lagging_);
+    start(lagging_);
+    ++crashes;
   }
-  ASSERT_TRUE(run_until([&] { return says(text_); }));
-  EXPECT_LE(pieces(), 103 + deaths);
-  EXPECT_GT(pieces(), 90);
+  ASSERT_TRUE(run_until([&] { return all_applied(text_); }));
+  EXPECT_LE(chunks_sent(), 103 + crashes);
+  EXPECT_GT(chunks_sent(), 90);
 }
 
 }  // namespace

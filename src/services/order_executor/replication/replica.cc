@@ -13,10 +13,11 @@ namespace bookstore::order_executor {
 namespace {
 
 // The longest that a proposal is held back while the previous append is being synced or replicated.
-constexpr base::DurationMs kTogetherMs = 10;
-constexpr base::DurationMs kOursMs = 20;  // minimum gap before an append that no client waits for
+constexpr base::DurationMs kBatchDelayMs = 10;
+constexpr base::DurationMs kInternalBatchDelayMs =
+    20;  // minimum gap before an append that no client waits for
 
-constexpr char kForgotten[] = "the order has just finished and been removed from the executor";
+constexpr char kOrderRemoved[] = "the order has just finished and been removed from the executor";
 
 std::optional<base::DurableWrite> write_of(const Command& command) {
   using base::DurableWrite;
@@ -24,11 +25,12 @@ std::optional<base::DurableWrite> write_of(const Command& command) {
   if (std::holds_alternative<Begin>(command)) return DurableWrite::kBeginEntry;
   if (std::holds_alternative<Decide>(command)) return DurableWrite::kDecideEntry;
   if (std::holds_alternative<Finish>(command)) return DurableWrite::kFinishEntry;
-  if (std::holds_alternative<Park>(command)) return DurableWrite::kNeedsAttentionEntry;
+  if (std::holds_alternative<MarkNeedsAttention>(command))
+    return DurableWrite::kNeedsAttentionEntry;
   if (std::holds_alternative<Resume>(command)) return DurableWrite::kResumeEntry;
   if (std::holds_alternative<Fail>(command)) return DurableWrite::kFailEntry;
   if (std::holds_alternative<Retire>(command)) return DurableWrite::kRetireEntry;
-  if (std::holds_alternative<Time>(command)) return DurableWrite::kTimeEntry;
+  if (std::holds_alternative<AdvanceTime>(command)) return DurableWrite::kTimeEntry;
   return std::nullopt;
 }
 
@@ -38,17 +40,17 @@ absl::StatusOr<std::unique_ptr<Replica>> Replica::start(Disk& disk, const Config
                                                         base::Random& random, base::SteadyMs now_ms,
                                                         std::vector<std::string>& notes) {
   std::unique_ptr<Replica> replica(new Replica(config, random));
-  replica->mark_ = load_time_mark(disk);
-  BOOKSTORE_ASSIGN_OR_RETURN(replica->member_,
-                             Member::start(disk, config.member, *replica, random, notes));
-  if (replica->member_->alone()) {
-    replica->member_->campaign();
+  replica->checkpoint_ = load_clock_checkpoint(disk);
+  BOOKSTORE_ASSIGN_OR_RETURN(replica->driver_,
+                             RaftDriver::start(disk, config.driver, *replica, random, notes));
+  if (replica->driver_->is_single_node()) {
+    replica->driver_->campaign();
     while (const auto write = replica->next_write()) {
       replica->written(*write, replica->write(*write), now_ms);
     }
     BOOKSTORE_RETURN_IF_ERROR(replica->health());
     // The cluster shrank to a single member whose log was already corrupt.
-    if (!replica->leading()) return absl::DataLossError(replica->member_->abstains_because());
+    if (!replica->leading()) return absl::DataLossError(replica->driver_->abstention_reason());
   }
   return replica;
 }
@@ -60,50 +62,50 @@ void Replica::apply(raft::Index index, std::string_view bytes) {
         absl::StrCat("entry ", index, " of the order log cannot be read by this version"));
     return;
   }
-  if (const auto* raise = std::get_if<Raise>(&entry->command)) {
+  if (const auto* raise = std::get_if<RaiseFormat>(&entry->command)) {
     unreadable_ = check_format(raise->format, raise->version);
     if (!unreadable_.ok()) return;
   }
   Committed committed{index, std::move(*entry), {}};
-  committed.applied = machine_.apply(index, committed.entry);
-  if (index == states_.question().index) states_.answer(machine_.state_hash());
-  if (leading_ || !waiting_.empty()) applied_.push_back(std::move(committed));
+  committed.applied = state_machine_.apply(index, committed.entry);
+  if (index == hash_check_.round().index) hash_check_.record_hash(state_machine_.state_hash());
+  if (leader_state_ || !waiting_.empty()) applied_.push_back(std::move(committed));
 }
 
 bool Replica::restore(std::string_view bytes) {
-  auto machine = OrderMachine::decode(bytes);
-  if (!machine) unreadable_ = OrderMachine::check_format_of(bytes);
-  if (!machine) return false;
-  machine_ = std::move(*machine);
+  auto state_machine = OrderStateMachine::decode(bytes);
+  if (!state_machine) unreadable_ = OrderStateMachine::check_format_of(bytes);
+  if (!state_machine) return false;
+  state_machine_ = std::move(*state_machine);
   return true;
 }
 
-void Replica::written(const GroupLog::Write& write, const absl::Status& status,
+void Replica::written(const RaftStorage::Write& write, const absl::Status& status,
                       base::SteadyMs now_ms) {
-  member_->written(write, status);
-  settle(now_ms);
+  driver_->written(write, status);
+  process_applied(now_ms);
 }
 
-void Replica::settle(base::SteadyMs now_ms) {
-  const std::optional<raft::Term> term = member_->leads();
-  if (leading_ && term != leading_->term) leading_.reset();
+void Replica::process_applied(base::SteadyMs now_ms) {
+  const std::optional<raft::Term> term = driver_->leader_term();
+  if (leader_state_ && term != leader_state_->term) leader_state_.reset();
   for (Committed& committed : std::exchange(applied_, {})) {
-    if (leading_) follow(committed);
-    answer(committed);
+    if (leader_state_) on_leader_applied(committed);
+    complete_proposal(committed);
     // A client's entry may have created work for the coordinator.
     wake_at_ms_ = 0;
   }
-  answer_lost(health().ok() ? member_->applied() : raft::kEveryIndex);
-  answer_group_changes();
-  answer_reads();
+  fail_lost_proposals(health().ok() ? driver_->applied() : raft::kMaxIndex);
+  complete_membership_changes();
+  complete_reads();
   // Wait until the entries of an earlier coordinator in the same term have been applied.
-  const bool all_applied = member_->applied() == member_->node().core().log().last_index();
-  if (term && !leading_ && all_applied && health().ok()) lead(*term, now_ms);
+  const bool all_applied = driver_->applied() == driver_->node().core().log().last_index();
+  if (term && !leader_state_ && all_applied && health().ok()) become_coordinator(*term, now_ms);
 }
 
 void Replica::step(base::SteadyMs now_ms) {
   wake_at_ms_ = INT64_MAX;
-  if (leading()) take_duties(now_ms);
+  if (leading()) step_coordinator(now_ms);
   if (leading()) raise_format(now_ms);
   if (!proposals_.empty() && now_ms >= append_due_ms()) append(now_ms);
 }
@@ -117,10 +119,11 @@ base::SteadyMs Replica::wake_at_ms() const {
 // The coordinator's own entries, which no client waits for, are delayed longer so that under load
 // they join a client's batch. An order on an idle cluster is appended immediately.
 base::SteadyMs Replica::append_due_ms() const {
-  const bool only_ours = std::none_of(proposals_.begin(), proposals_.end(),
-                                      [](const Proposal& proposal) { return bool(proposal.done); });
-  if (only_ours) return appended_ms_ + kOursMs;
-  return waiting_.empty() ? 0 : appended_ms_ + kTogetherMs;
+  const bool only_internal =
+      std::none_of(proposals_.begin(), proposals_.end(),
+                   [](const Proposal& proposal) { return bool(proposal.done); });
+  if (only_internal) return appended_ms_ + kInternalBatchDelayMs;
+  return waiting_.empty() ? 0 : appended_ms_ + kBatchDelayMs;
 }
 
 void Replica::append(base::SteadyMs now_ms) {
@@ -130,17 +133,18 @@ void Replica::append(base::SteadyMs now_ms) {
   entries.reserve(batch.size());
   for (Proposal& proposal : batch) {
     if (const auto write = write_of(proposal.command)) BOOKSTORE_CRASH_BEFORE_ONE(*write);
-    entries.push_back(encode_entry({time_ms, std::move(proposal.command)}, machine_.format()));
+    entries.push_back(
+        encode_entry({time_ms, std::move(proposal.command)}, state_machine_.format()));
   }
-  const auto last = leading_ ? member_->append(entries) : std::nullopt;
+  const auto last = leader_state_ ? driver_->append(entries) : std::nullopt;
   if (!last) {
     // The coordinator assumes that its proposals are appended. Discard it; the next one starts from
     // the applied state.
-    leading_.reset();
+    leader_state_.reset();
     for (const Proposal& proposal : batch) {
       if (proposal.done) proposal.done(nullptr);
     }
-    return settle(now_ms);
+    return process_applied(now_ms);
   }
   raft::Index index = last->index - batch.size();
   for (Proposal& proposal : batch) {
@@ -150,17 +154,17 @@ void Replica::append(base::SteadyMs now_ms) {
 }
 
 // An entry of a later leader may have replaced the awaited entry, so compare the terms.
-void Replica::answer(const Committed& committed) {
-  answer_lost(committed.index - 1);
+void Replica::complete_proposal(const Committed& committed) {
+  fail_lost_proposals(committed.index - 1);
   if (waiting_.empty() || waiting_.front().at.index != committed.index) return;
-  if (member_->log().storage().term(committed.index) != waiting_.front().at.term) return;
+  if (driver_->log().storage().term(committed.index) != waiting_.front().at.term) return;
   if (const auto write = write_of(committed.entry.command)) BOOKSTORE_CRASH_AFTER_ONE(*write);
   const OnApplied done = std::move(waiting_.front().done);
   waiting_.pop_front();
   if (done) done(&committed);
 }
 
-void Replica::answer_lost(raft::Index until) {
+void Replica::fail_lost_proposals(raft::Index until) {
   while (!waiting_.empty() && waiting_.front().at.index <= until) {
     const OnApplied done = std::move(waiting_.front().done);
     waiting_.pop_front();
@@ -172,10 +176,10 @@ void Replica::answer_lost(raft::Index until) {
 
 void Replica::submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms) {
   if (!leading()) return done(Submitted{Outcome::kNotLeader, {}, ""});
-  if (const auto known = machine_.find(submit.id)) {
+  if (const auto known = state_machine_.find(submit.id)) {
     // A resubmission with a later accept_before still needs an entry, to extend the id's retention.
-    const bool keeps_longer = submit.accept_before_ms > machine_.accept_before_ms(submit.id);
-    if (!keeps_longer) return tell_known(submit.id, std::move(done), now_ms);
+    const bool keeps_longer = submit.accept_before_ms > state_machine_.accept_before_ms(submit.id);
+    if (!keeps_longer) return respond_with_known_order(submit.id, std::move(done), now_ms);
   } else if (disk_full) {
     return done(Submitted{Outcome::kDiskFull, {}, ""});
   }
@@ -183,40 +187,42 @@ void Replica::submit(Submit submit, bool disk_full, Done<Submitted> done, base::
       {std::move(submit), [this, done = std::move(done)](absl::StatusOr<const Committed*> entry) {
          if (!entry.ok()) return done(entry.status());
          if (*entry == nullptr) return done(Submitted{Outcome::kNotLeader, {}, ""});
-         done(answer_of(**entry));
+         done(submit_result(**entry));
        }});
 }
 
 // Uses ReadIndex because another member may have applied more and already reported it. A client
 // must never see an older state afterwards.
-void Replica::tell_known(const base::OrderId& id, Done<Submitted> done, base::SteadyMs now_ms) {
+void Replica::respond_with_known_order(const base::OrderId& id, Done<Submitted> done,
+                                       base::SteadyMs now_ms) {
   read(
       [this, id, done = std::move(done)](const absl::Status& current) {
         if (!current.ok()) return done(current);
-        const auto known = machine_.find(id);
-        if (!known) return done(absl::UnavailableError(kForgotten));
+        const auto known = state_machine_.find(id);
+        if (!known) return done(absl::UnavailableError(kOrderRemoved));
         done(Submitted{Outcome::kKnown, *known, ""});
       },
       now_ms);
 }
 
-absl::StatusOr<Replica::Submitted> Replica::answer_of(const Committed& committed) {
+absl::StatusOr<Replica::Submitted> Replica::submit_result(const Committed& committed) {
   const base::OrderId& id = std::get<Submit>(committed.entry.command).id;
   // After a partition, the order's entire lifecycle may have been applied in one batch.
-  const auto known = machine_.find(id);
-  const bool had_it = committed.applied.verdict == Verdict::kApplied ||
-                      committed.applied.verdict == Verdict::kKnown;
-  if (had_it && !known) return absl::UnavailableError(kForgotten);
+  const auto known = state_machine_.find(id);
+  const bool in_state_machine = committed.applied.verdict == Verdict::kApplied ||
+                                committed.applied.verdict == Verdict::kDuplicate;
+  if (in_state_machine && !known) return absl::UnavailableError(kOrderRemoved);
   switch (committed.applied.verdict) {
     case Verdict::kApplied: {
       // The entry is committed, so the order is accepted even if this member has since been
       // deposed.
       std::string clock = known->clock;
-      if (leading_) clock = leading_->clocks.tick(*machine_.order(id), "send Submit reply");
-      if (leading_) leading_->clocks.rest(id);
+      if (leader_state_)
+        clock = leader_state_->clocks.tick(*state_machine_.order(id), "send Submit reply");
+      if (leader_state_) leader_state_->clocks.flush(id);
       return Submitted{Outcome::kAccepted, *known, std::move(clock)};
     }
-    case Verdict::kKnown:
+    case Verdict::kDuplicate:
       return Submitted{Outcome::kKnown, *known, ""};
     case Verdict::kExpired:
       return Submitted{Outcome::kExpired, {}, ""};
@@ -230,30 +236,30 @@ absl::StatusOr<Replica::Submitted> Replica::answer_of(const Committed& committed
                   "unexpected verdict for a Submit: ", static_cast<int>(committed.applied.verdict));
 }
 
-void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminAnswer> done) {
-  if (!leading()) return done(AdminAnswer());
-  Plan planned = plan(machine_, id);
-  if (const auto* refusal = std::get_if<Refusal>(&planned)) return done(refuse(id, *refusal));
+void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminResult> done) {
+  if (!leading()) return done(AdminResult());
+  Plan planned = plan(state_machine_, id);
+  if (const auto* rejection = std::get_if<Rejection>(&planned)) return done(reject(id, *rejection));
   Command& command = std::get<Command>(planned);
   add_clock(command);  // an operator's decision is also a causal event
   proposals_.push_back(
       {std::move(command), [this, plan, id, done](absl::StatusOr<const Committed*> entry) {
          if (!entry.ok()) return done(entry.status());
-         if (*entry == nullptr) return done(AdminAnswer());
+         if (*entry == nullptr) return done(AdminResult());
          if ((*entry)->applied.verdict == Verdict::kApplied) {
-           const auto known = machine_.find(id);
-           if (!known) return done(absl::UnavailableError(kForgotten));
-           return done(AdminAnswer{AdminAnswer::Outcome::kDone, {}, *known});
+           const auto known = state_machine_.find(id);
+           if (!known) return done(absl::UnavailableError(kOrderRemoved));
+           return done(AdminResult{AdminResult::Outcome::kDone, {}, *known});
          }
          // An earlier entry changed the order. Plan again from its new state.
          administer(plan, id, done);
        }});
 }
 
-Replica::AdminAnswer Replica::refuse(const base::OrderId& id, const Refusal& refusal) const {
-  const auto known = machine_.find(id);
-  if (!known) return {AdminAnswer::Outcome::kUnknownOrder, refusal, {}};
-  return {AdminAnswer::Outcome::kRefused, refusal, *known};
+Replica::AdminResult Replica::reject(const base::OrderId& id, const Rejection& rejection) const {
+  const auto known = state_machine_.find(id);
+  if (!known) return {AdminResult::Outcome::kUnknownOrder, rejection, {}};
+  return {AdminResult::Outcome::kRejected, rejection, *known};
 }
 
 }  // namespace bookstore::order_executor

@@ -25,7 +25,7 @@ namespace bookstore::order_executor {
 struct Committed {
   uint64_t index = 0;
   Entry entry;
-  Applied applied;
+  ApplyResult applied;
 };
 
 // One replica of the order executor: a RaftDriver, the order state machine, the requests that wait
@@ -44,32 +44,32 @@ struct Committed {
 class Replica final : private StateMachine {
  public:
   struct Config {
-    Member::Config member = {.raft = {.id = 1}};
-    TwoPhase::Config two_phase;
+    RaftDriver::Config driver = {.raft = {.id = 1}};
+    TwoPhaseCommit::Config two_phase_commit;
     std::optional<Configure> queue;  // the leader proposes these settings if they differ
-    std::string boot;  // boot id; see ClusterClock
+    std::string boot;                // boot id; see ClusterClock
     // The cluster's format is not raised above this while this member belongs to it. A value below
     // kFormat keeps a rollback to an older version possible.
-    uint32_t agrees_to = kFormat;
+    uint32_t max_writable_format = kFormat;
     std::string version;  // this executor's version, reported to members that are too old
   };
 
   enum class Outcome { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
   struct Submitted {
     Outcome outcome = Outcome::kNotLeader;
-    Known known;        // kAccepted, kKnown
-    std::string clock;  // vector clock after the reply's send event; kAccepted only
+    OrderSummary known;  // kAccepted, kKnown
+    std::string clock;   // vector clock after the reply's send event; kAccepted only
   };
-  struct AdminAnswer {
-    enum class Outcome { kDone, kRefused, kUnknownOrder, kNotLeader };
+  struct AdminResult {
+    enum class Outcome { kDone, kRejected, kUnknownOrder, kNotLeader };
     Outcome outcome = Outcome::kNotLeader;
-    Refusal refusal;  // unless kDone
-    Known known;  // the order's current state; kDone and kRejected only
+    Rejection rejection;  // unless kDone
+    OrderSummary known;   // the order's current state; kDone and kRejected only
   };
   // A callback that runs exactly once, possibly before the call returns. An error status means that
   // the outcome is unknown.
-  template <class Answer>
-  using Done = std::function<void(absl::StatusOr<Answer>)>;
+  template <class Result>
+  using Done = std::function<void(absl::StatusOr<Result>)>;
 
   // Recovers a replica from `disk`, which must be bootstrapped (storage/bootstrap.h) or belong to a
   // member that will join a cluster. A single node is the leader when this returns. Appends
@@ -81,14 +81,14 @@ class Replica final : private StateMachine {
   // Proposes an order. If `disk_full` is true, orders that are not already known are rejected.
   void submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms);
   // Plans an operator command (admin_commands.h). administer() proposes the resulting command.
-  using Planner = Plan (*)(const OrderMachine&, const base::OrderId&);
-  void administer(Planner plan, const base::OrderId& id, Done<AdminAnswer> done);
+  using Planner = Plan (*)(const OrderStateMachine&, const base::OrderId&);
+  void administer(Planner plan, const base::OrderId& id, Done<AdminResult> done);
   std::optional<OrderDetail> describe(const base::OrderId& id, base::SteadyMs now_ms) const;
 
   // Delivers the result of a call from take_work(), exactly once. `coordinator` is the value that
   // came with the call. An error status means that the call's effect is unknown.
-  void on_reply(const Send& send, uint64_t coordinator,
-                const absl::StatusOr<std::vector<ClockedAnswer>>& reply, base::SteadyMs now_ms);
+  void on_reply(const BatchRequest& send, uint64_t coordinator,
+                const absl::StatusOr<std::vector<ClockedResult>>& reply, base::SteadyMs now_ms);
   // Reports that the terminal rows of these orders are durable in the database.
   void on_projected(const std::vector<RetiredOrder>& orders);
   void on_database_time(base::WallMs database_ms, base::WallMs wall_ms, base::SteadyMs now_ms);
@@ -96,12 +96,12 @@ class Replica final : private StateMachine {
   // Cluster inputs. tick() advances the election and heartbeat timers. For each delivery from a
   // peer, call receive_metadata() first and then receive() per message.
   void tick(base::SteadyMs now_ms);
-  void hear(raft::NodeId from, const Tidings& tidings, base::SteadyMs now_ms);
-  void receive(raft::NodeId from, Member::Content content, base::SteadyMs now_ms);
+  void receive_metadata(raft::NodeId from, const PeerMetadata& metadata, base::SteadyMs now_ms);
+  void receive(raft::NodeId from, RaftDriver::Content content, base::SteadyMs now_ms);
   // Returns the metadata to send with every message. It includes the time only on a leader whose
   // clock is synchronised.
-  Tidings tidings(base::SteadyMs now_ms) const;
-  void unreachable(raft::NodeId peer) { member_->report_unreachable(peer); }
+  PeerMetadata peer_metadata(base::SteadyMs now_ms) const;
+  void unreachable(raft::NodeId peer) { driver_->report_unreachable(peer); }
 
   // Runs `done` once the state machine reflects every response that any member sent before this
   // call (ReadIndex, Raft thesis §6.4). Fails if no leader is known, too many reads are pending, or
@@ -109,32 +109,32 @@ class Replica final : private StateMachine {
   void read(std::function<void(const absl::Status&)> done, base::SteadyMs now_ms);
   // Changes the membership or transfers leadership. `done` runs when the change has been applied or
   // the transfer has started.
-  void change_group(ClusterChange change, raft::NodeId id, Done<AdminAnswer> done,
-                    base::SteadyMs now_ms);
+  void change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
+                      base::SteadyMs now_ms);
   // Applies `edit` to the queue settings and replicates them. `done` receives the new settings, or
   // empty if this member is not the leader.
   void configure(const std::function<void(Configure&)>& edit, Done<std::optional<Configure>> done);
   // Starts a leader transfer to the best voter, for example before shutdown.
-  void hand_over(base::SteadyMs now_ms);
+  void step_down(base::SteadyMs now_ms);
   // Completes all pending requests at shutdown. Those already in the log get an unknown outcome.
   void abandon();
   // Returns true if any entry appended by this member has not been applied yet.
-  bool anybody_waits() const { return !waiting_.empty() || !group_changes_.empty(); }
+  bool has_pending_entries() const { return !waiting_.empty() || !membership_changes_.empty(); }
   // Returns true if a message from `peer` arrived recently.
-  bool answers(raft::NodeId peer, base::SteadyMs now_ms) const;
+  bool is_active(raft::NodeId peer, base::SteadyMs now_ms) const;
 
   void step(base::SteadyMs now_ms);
   // Returns the time at which step() must run next if no other event occurs.
   base::SteadyMs wake_at_ms() const;
 
-  struct OutgoingList {
-    Send send;
+  struct OutgoingBatch {
+    BatchRequest send;
     OutgoingCall call;
     uint64_t coordinator = 0;  // id of the coordinator instance that made the call
   };
   struct Work {
-    std::vector<OutgoingList> calls;
-    std::vector<Member::Letter> letters;
+    std::vector<OutgoingBatch> calls;
+    std::vector<RaftDriver::PeerMessage> messages;
     // Set by a new leader: the current state of every unretired order, so that transitions which
     // the previous leader did not project are projected now.
     std::vector<Transition> unretired;
@@ -143,31 +143,33 @@ class Replica final : private StateMachine {
   };
   Work take_work();
   // Makes the histories of all orders available to take_work(). Call before shutdown.
-  void rest_all();
+  void flush_histories();
 
-  std::unique_ptr<const GroupLog::Write> next_write() { return member_->next_write(); }
-  absl::Status write(const GroupLog::Write& write) { return member_->write(write); }
-  void written(const GroupLog::Write& write, const absl::Status& status, base::SteadyMs now_ms);
+  std::unique_ptr<const RaftStorage::Write> next_write() { return driver_->next_write(); }
+  absl::Status write(const RaftStorage::Write& write) { return driver_->write(write); }
+  void written(const RaftStorage::Write& write, const absl::Status& status, base::SteadyMs now_ms);
 
-  raft::SnapshotPtr next_save() { return member_->next_save(); }
-  absl::Status save(const raft::Snapshot& snapshot) { return member_->save(snapshot); }
+  raft::SnapshotPtr next_save() { return driver_->next_save(); }
+  absl::Status save(const raft::Snapshot& snapshot) { return driver_->save(snapshot); }
   void saved(const raft::SnapshotPtr& snapshot, const absl::Status& status) {
-    member_->saved(snapshot, status);
+    driver_->saved(snapshot, status);
   }
 
   // Returns true if this member is healthy, is coordinating and has not been fenced off by a
   // participant.
-  bool leading() const { return health().ok() && leading_ && !leading_->two_phase.fenced_off(); }
-  // Returns true if this member has a coordinator, even if it has been fenced off.
-  bool coordinates() const { return leading_.has_value(); }
-  bool fenced_off() const { return leading_ && leading_->two_phase.fenced_off(); }
-  bool paused(Participant participant) const {
-    return leading_ && leading_->two_phase.paused(participant);
+  bool leading() const {
+    return health().ok() && leader_state_ && !leader_state_->two_phase_commit.fenced_off();
   }
-  uint64_t term() const { return member_->node().core().term(); }
-  uint64_t parked() const { return leading_ ? leading_->parked : 0; }
-  uint64_t clocks_lost() const { return leading_ ? leading_->clocks.lost() : 0; }
-  const OrderMachine& machine() const { return machine_; }
+  // Returns true if this member has a coordinator, even if it has been fenced off.
+  bool coordinates() const { return leader_state_.has_value(); }
+  bool fenced_off() const { return leader_state_ && leader_state_->two_phase_commit.fenced_off(); }
+  bool paused(Participant participant) const {
+    return leader_state_ && leader_state_->two_phase_commit.paused(participant);
+  }
+  uint64_t term() const { return driver_->node().core().term(); }
+  uint64_t needs_attention() const { return leader_state_ ? leader_state_->needs_attention : 0; }
+  uint64_t clocks_lost() const { return leader_state_ ? leader_state_->clocks.lost() : 0; }
+  const OrderStateMachine& state_machine() const { return state_machine_; }
   // Returns an error message if this version cannot read the cluster's format, in which case the
   // member does not participate. Empty otherwise.
   const std::string& outdated() const { return outdated_; }
@@ -175,23 +177,23 @@ class Replica final : private StateMachine {
   uint32_t format() const;
   // Returns the newest format that `member` has reported it can read, or 0 if it has not reported
   // one.
-  uint32_t reads(raft::NodeId member) const;
-  const StateCheck& states() const { return states_; }
+  uint32_t max_readable_format(raft::NodeId member) const;
+  const StateHashCheck& hash_check() const { return hash_check_; }
   // Returns the members whose state hash last differed from the majority's. mismatches_found()
   // counts all such detections.
-  const std::map<raft::NodeId, StateCheck::Difference>& differences() const { return differ_; }
-  uint64_t differences_found() const { return differences_found_; }
+  const std::map<raft::NodeId, StateHashCheck::Mismatch>& mismatches() const { return mismatches_; }
+  uint64_t mismatches_found() const { return mismatches_found_; }
   // Returns true if this member's own state diverged. health() then fails, and the next start must
   // discard the state.
-  bool state_is_wrong() const { return state_is_wrong_; }
-  const Member& member() const { return *member_; }
+  bool state_diverged() const { return state_diverged_; }
+  const RaftDriver& driver() const { return *driver_; }
   // Returns the clock checkpoint to store next to the log, once per change.
-  std::optional<TimeKeeper::Mark> take_mark();
+  std::optional<ClusterClock::Checkpoint> take_checkpoint();
   // Retries allocating the log's reserve; call when disk space may be available again.
-  void try_reserve() { member_->try_reserve(); }
-  const TimeKeeper& time() const { return time_; }
+  void try_reserve() { driver_->try_reserve(); }
+  const ClusterClock& time() const { return time_; }
   // After an error, nothing is written until the process restarts.
-  const absl::Status& health() const { return member_->health(); }
+  const absl::Status& health() const { return driver_->health(); }
 
  private:
   // Receives the applied entry, or null if the proposal was never appended.
@@ -206,13 +208,13 @@ class Replica final : private StateMachine {
   };
   // Leader-only state. Recreated for each term, and within a term when the leader accepts entries
   // again after a failed leader transfer or a full disk.
-  struct Leading {
+  struct LeaderState {
     uint64_t term;
     uint64_t coordinator;  // id of this coordinator instance
-    TwoPhase two_phase;
+    TwoPhaseCommit two_phase_commit;
     OrderClocks clocks;
-    uint64_t parked = 0;
-    bool raises = false;  // a format upgrade has been proposed
+    uint64_t needs_attention = 0;
+    bool format_upgrade_proposed = false;  // a format upgrade has been proposed
   };
 
   struct Read {
@@ -220,74 +222,75 @@ class Replica final : private StateMachine {
     base::SteadyMs until_ms = 0;
   };
   struct Formats {
-    uint32_t reads = 0, agrees_to = 0;
+    uint32_t max_readable_format = 0, max_writable_format = 0;
   };
 
   Replica(const Config& config, base::Random& random)
-      : config_(config), life_(random.next()), states_(config.member.raft.id) {}
+      : config_(config), incarnation_(random.next()), hash_check_(config.driver.raft.id) {}
 
   // StateMachine
   void apply(raft::Index index, std::string_view bytes) override;
-  std::string encode() const override { return machine_.encode(); }
+  std::string encode() const override { return state_machine_.encode(); }
   bool restore(std::string_view bytes) override;
-  absl::Status refusal() const override { return unreadable_; }
+  absl::Status apply_error() const override { return unreadable_; }
 
   base::SteadyMs append_due_ms() const;
   void append(base::SteadyMs now_ms);
   // Runs callbacks and updates the leader state. Call after anything that may have applied entries
   // or changed the role.
-  void settle(base::SteadyMs now_ms);
-  void answer(const Committed& committed);
-  void answer_lost(raft::Index until);
-  absl::StatusOr<Submitted> answer_of(const Committed& committed);
-  AdminAnswer refuse(const base::OrderId& id, const Refusal& refusal) const;
+  void process_applied(base::SteadyMs now_ms);
+  void complete_proposal(const Committed& committed);
+  void fail_lost_proposals(raft::Index until);
+  absl::StatusOr<Submitted> submit_result(const Committed& committed);
+  AdminResult reject(const base::OrderId& id, const Rejection& rejection) const;
 
   // replica_membership.cc
-  void answer_reads();
-  void tell_known(const base::OrderId& id, Done<Submitted> done, base::SteadyMs now_ms);
-  void answer_group_changes();
+  void complete_reads();
+  void respond_with_known_order(const base::OrderId& id, Done<Submitted> done,
+                                base::SteadyMs now_ms);
+  void complete_membership_changes();
   void promote(base::SteadyMs now_ms);
   bool propose(const raft::ConfChange& change);
 
   // replica_consistency.cc
-  void compare_states(base::SteadyMs now_ms);
-  void judge_states();
+  void start_hash_round(base::SteadyMs now_ms);
+  void evaluate_hash_round();
   void raise_format(base::SteadyMs now_ms);
 
   // replica_leader.cc
-  void lead(uint64_t term, base::SteadyMs now_ms);
-  void take_duties(base::SteadyMs now_ms);
-  void call(const Send& send);
+  void become_coordinator(uint64_t term, base::SteadyMs now_ms);
+  void step_coordinator(base::SteadyMs now_ms);
+  void call(const BatchRequest& send);
   void add_clock(Command& command);
-  void follow(Committed& committed);
+  void on_leader_applied(Committed& committed);
 
   const Config config_;
-  std::unique_ptr<Member> member_;
-  OrderMachine machine_;
-  absl::Status unreadable_;  // set by an entry or snapshot from a newer version
-  std::vector<Committed> applied_;  // since the last process_applied(); only if needed
+  std::unique_ptr<RaftDriver> driver_;
+  OrderStateMachine state_machine_;
+  absl::Status unreadable_;          // set by an entry or snapshot from a newer version
+  std::vector<Committed> applied_;   // since the last process_applied(); only if needed
   std::vector<Proposal> proposals_;  // for the next append
-  std::deque<Waiting> waiting_;  // this member's unapplied entries, by index
-  std::optional<Leading> leading_;
+  std::deque<Waiting> waiting_;      // this member's unapplied entries, by index
+  std::optional<LeaderState> leader_state_;
   uint64_t coordinators_ = 0;  // coordinator instances since startup
-  uint64_t led_term_ = 0;  // last term led, and the number of coordinators started in it
-  uint64_t beginnings_ = 0;
+  uint64_t led_term_ = 0;      // last term led, and the number of coordinators started in it
+  uint64_t coordinators_in_term_ = 0;
 
-  const uint64_t life_;  // distinguishes this process's reads from those before a restart
-  uint64_t reads_asked_ = 0;
+  const uint64_t incarnation_;  // distinguishes this process's reads from those before a restart
+  uint64_t reads_started_ = 0;
   std::map<uint64_t, Read> reads_;
-  std::deque<Waiting> group_changes_;
-  raft::Index group_changed_at_ = 0;  // index of the last change that this leader proposed
-  std::map<raft::NodeId, base::SteadyMs> heard_ms_;
+  std::deque<Waiting> membership_changes_;
+  raft::Index last_conf_change_index_ = 0;  // index of the last change that this leader proposed
+  std::map<raft::NodeId, base::SteadyMs> last_received_ms_;
   std::map<raft::NodeId, Formats> formats_;
   std::string outdated_;
-  StateCheck states_;
-  base::SteadyMs compare_due_ms_ = 0;
-  std::map<raft::NodeId, StateCheck::Difference> differ_;
-  uint64_t differences_found_ = 0;
-  bool state_is_wrong_ = false;
-  TimeKeeper time_;
-  std::optional<TimeKeeper::Mark> mark_;  // the last one stored next to the log
+  StateHashCheck hash_check_;
+  base::SteadyMs hash_round_due_ms_ = 0;
+  std::map<raft::NodeId, StateHashCheck::Mismatch> mismatches_;
+  uint64_t mismatches_found_ = 0;
+  bool state_diverged_ = false;
+  ClusterClock time_;
+  std::optional<ClusterClock::Checkpoint> checkpoint_;  // the last one stored next to the log
   base::SteadyMs wake_at_ms_ = 0;
   // time of the last append, which advances replicated time
   base::SteadyMs appended_ms_ = INT64_MIN / 2;

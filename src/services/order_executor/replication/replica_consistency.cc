@@ -10,86 +10,90 @@ namespace {
 
 // Each check costs one hash per member, so at this interval it costs about as much as one extra
 // message.
-constexpr base::DurationMs kCompareEveryMs = 1'000;
+constexpr base::DurationMs kHashRoundIntervalMs = 1'000;
 
 }  // namespace
 
-Tidings Replica::tidings(base::SteadyMs now_ms) const {
-  Tidings tidings{.reads = kFormat,
-                  .agrees_to = config_.agrees_to,
-                  .group_format = format(),
-                  .group_version = machine_.format_version(),
-                  .states = states_.question()};
-  if (leading() && time_.settled()) tidings.time_ms = time_.now_ms(now_ms);
-  if (!leading_) {
-    std::erase_if(tidings.states.answers,
-                  [this](const auto& answer) { return answer.first != config_.member.raft.id; });
+PeerMetadata Replica::peer_metadata(base::SteadyMs now_ms) const {
+  PeerMetadata metadata{.max_readable_format = kFormat,
+                        .max_writable_format = config_.max_writable_format,
+                        .cluster_format = format(),
+                        .cluster_version = state_machine_.format_version(),
+                        .hash_round = hash_check_.round()};
+  if (leading() && time_.synchronised()) metadata.time_ms = time_.now_ms(now_ms);
+  if (!leader_state_) {
+    std::erase_if(metadata.hash_round.hashes,
+                  [this](const auto& entry) { return entry.first != config_.driver.raft.id; });
   }
-  return tidings;
+  return metadata;
 }
 
-void Replica::hear(raft::NodeId from, const Tidings& tidings, base::SteadyMs now_ms) {
-  if (tidings.time_ms != 0 && !leading_) time_.follow(tidings.time_ms, config_.boot, now_ms);
-  formats_[from] = {tidings.reads, tidings.agrees_to};
-  const absl::Status readable = check_format(tidings.group_format, tidings.group_version);
+void Replica::receive_metadata(raft::NodeId from, const PeerMetadata& metadata,
+                               base::SteadyMs now_ms) {
+  if (metadata.time_ms != 0 && !leader_state_) time_.follow(metadata.time_ms, config_.boot, now_ms);
+  formats_[from] = {metadata.max_readable_format, metadata.max_writable_format};
+  const absl::Status readable = check_format(metadata.cluster_format, metadata.cluster_version);
   if (!readable.ok()) outdated_ = base::str(readable.message());
-  states_.hear(tidings.states);
-  const uint64_t asked = states_.question().index;
-  const bool reached = asked != 0 && asked == machine_.applied_index();
-  if (reached && !states_.answered()) states_.answer(machine_.state_hash());
-  judge_states();
+  hash_check_.merge(metadata.hash_round);
+  const uint64_t round_info = hash_check_.round().index;
+  const bool reached = round_info != 0 && round_info == state_machine_.applied_index();
+  if (reached && !hash_check_.has_own_hash()) hash_check_.record_hash(state_machine_.state_hash());
+  evaluate_hash_round();
 }
 
 uint32_t Replica::format() const {
-  return member_->applied() == 0 ? 0 : machine_.format();
+  return driver_->applied() == 0 ? 0 : state_machine_.format();
 }
 
-uint32_t Replica::reads(raft::NodeId member) const {
-  if (member == config_.member.raft.id) return kFormat;
-  const auto heard = formats_.find(member);
-  return heard == formats_.end() ? 0 : heard->second.reads;
+uint32_t Replica::max_readable_format(raft::NodeId member) const {
+  if (member == config_.driver.raft.id) return kFormat;
+  const auto found = formats_.find(member);
+  return found == formats_.end() ? 0 : found->second.max_readable_format;
 }
 
-void Replica::compare_states(base::SteadyMs now_ms) {
-  if (now_ms < compare_due_ms_ || machine_.applied_index() == 0) return;
-  const bool again = states_.question().index == machine_.applied_index();
-  if (again && states_.question().term == term()) return;
-  compare_due_ms_ = now_ms + kCompareEveryMs;
-  states_.ask(term(), machine_.applied_index());
-  states_.answer(machine_.state_hash());
+void Replica::start_hash_round(base::SteadyMs now_ms) {
+  if (now_ms < hash_round_due_ms_ || state_machine_.applied_index() == 0) return;
+  const bool again = hash_check_.round().index == state_machine_.applied_index();
+  if (again && hash_check_.round().term == term()) return;
+  hash_round_due_ms_ = now_ms + kHashRoundIntervalMs;
+  hash_check_.start_round(term(), state_machine_.applied_index());
+  hash_check_.record_hash(state_machine_.state_hash());
 }
 
-void Replica::judge_states() {
-  const StateCheck::Question& asked = states_.question();
-  const auto& members = member_->node().core().tracker().progress();
-  std::erase_if(differ_, [&](const auto& known) {
-    const auto& [id, difference] = known;
-    const bool answered_since = asked.index != difference.index && asked.answers.contains(id);
-    return answered_since || members.find(id) == members.end();
+void Replica::evaluate_hash_round() {
+  const StateHashCheck::Round& round_info = hash_check_.round();
+  const auto& members = driver_->node().core().tracker().progress();
+  std::erase_if(mismatches_, [&](const auto& known) {
+    const auto& [id, mismatch] = known;
+    const bool reported_since =
+        round_info.index != mismatch.index && round_info.hashes.contains(id);
+    return reported_since || members.find(id) == members.end();
   });
-  for (const auto& difference : states_.judge(member_->configuration().voters)) {
-    if (!differ_.emplace(difference.member, difference).second) continue;
-    ++differences_found_;
-    if (difference.member != config_.member.raft.id || difference.undecided) continue;
-    state_is_wrong_ = true;
-    member_->give_up(absl::DataLossError(order_executor::describe(difference)));
+  for (const auto& mismatch : hash_check_.find_mismatches(driver_->configuration().voters)) {
+    if (!mismatches_.emplace(mismatch.member, mismatch).second) continue;
+    ++mismatches_found_;
+    if (mismatch.member != config_.driver.raft.id || mismatch.undecided) continue;
+    state_diverged_ = true;
+    driver_->halt(absl::DataLossError(order_executor::describe(mismatch)));
   }
 }
 
 // Proposes a format upgrade once every member allows a newer format. An unresponsive member blocks
 // the upgrade, because it may have been downgraded.
 void Replica::raise_format(base::SteadyMs now_ms) {
-  if (leading_->raises || machine_.format() >= config_.agrees_to) return;
-  uint32_t common = config_.agrees_to;
-  for (const auto& [id, peer] : member_->node().core().tracker().progress()) {
-    if (id == config_.member.raft.id) continue;
-    const auto heard = formats_.find(id);
-    const bool known = heard != formats_.end() && answers(id, now_ms);
-    common = std::min(common, known ? heard->second.agrees_to : 0);
+  if (leader_state_->format_upgrade_proposed ||
+      state_machine_.format() >= config_.max_writable_format)
+    return;
+  uint32_t common = config_.max_writable_format;
+  for (const auto& [id, peer] : driver_->node().core().tracker().progress()) {
+    if (id == config_.driver.raft.id) continue;
+    const auto found = formats_.find(id);
+    const bool known = found != formats_.end() && is_active(id, now_ms);
+    common = std::min(common, known ? found->second.max_writable_format : 0);
   }
-  if (common <= machine_.format()) return;
-  leading_->raises = true;
-  proposals_.push_back({Raise{common, config_.version}, nullptr});
+  if (common <= state_machine_.format()) return;
+  leader_state_->format_upgrade_proposed = true;
+  proposals_.push_back({RaiseFormat{common, config_.version}, nullptr});
 }
 
 }  // namespace bookstore::order_executor

@@ -31,98 +31,99 @@ std::string event(const char* what, Call call, const char* end = "") {
 
 }  // namespace
 
-void Replica::lead(uint64_t term, base::SteadyMs now_ms) {
-  beginnings_ = term == led_term_ ? beginnings_ + 1 : 1;
+void Replica::become_coordinator(uint64_t term, base::SteadyMs now_ms) {
+  coordinators_in_term_ = term == led_term_ ? coordinators_in_term_ + 1 : 1;
   led_term_ = term;
-  leading_.emplace(Leading{term, ++coordinators_, TwoPhase(config_.two_phase),
-                           OrderClocks(config_.member.raft.id, term, beginnings_)});
-  time_.lead(machine_.time_ms(), mark_, config_.boot, now_ms);
-  for (const auto& [id, order] : machine_.orders()) {
+  leader_state_.emplace(
+      LeaderState{term, ++coordinators_, TwoPhaseCommit(config_.two_phase_commit),
+                  OrderClocks(config_.driver.raft.id, term, coordinators_in_term_)});
+  time_.lead(state_machine_.time_ms(), checkpoint_, config_.boot, now_ms);
+  for (const auto& [id, order] : state_machine_.orders()) {
     work_.unretired.push_back(
         {id, order.state, order.state, order.reason, order.index, order.changed_ms, order.clock});
-    leading_->parked += order.state == State::kNeedsAttention ? 1 : 0;
+    leader_state_->needs_attention += order.state == State::kNeedsAttention ? 1 : 0;
   }
-  if (config_.queue && machine_.configuration() != *config_.queue) {
+  if (config_.queue && state_machine_.configuration() != *config_.queue) {
     proposals_.push_back({*config_.queue, nullptr});
   }
   wake_at_ms_ = 0;
 }
 
-void Replica::take_duties(base::SteadyMs now_ms) {
-  Duties duties = leading_->two_phase.step(machine_, now_ms);
-  for (const Send& send : duties.sends) call(send);
-  for (Command& command : duties.proposals) {
+void Replica::step_coordinator(base::SteadyMs now_ms) {
+  CoordinatorActions actions = leader_state_->two_phase_commit.step(state_machine_, now_ms);
+  for (const BatchRequest& send : actions.requests) call(send);
+  for (Command& command : actions.proposals) {
     add_clock(command);
     proposals_.push_back({std::move(command), nullptr});
   }
-  wake_at_ms_ = duties.wake_at_ms.value_or(INT64_MAX);
+  wake_at_ms_ = actions.wake_at_ms.value_or(INT64_MAX);
   // Finished ids expire by replicated time, which advances only with new entries.
-  if (machine_.finished_kept() == 0) return;
+  if (state_machine_.finished_count() == 0) return;
   const base::SteadyMs time_due_ms = appended_ms_ + kTimeEntryMs;
-  if (proposals_.empty() && now_ms >= time_due_ms) proposals_.push_back({Time{}, nullptr});
+  if (proposals_.empty() && now_ms >= time_due_ms) proposals_.push_back({AdvanceTime{}, nullptr});
   if (proposals_.empty()) wake_at_ms_ = std::min(wake_at_ms_, time_due_ms);
 }
 
-void Replica::call(const Send& send) {
-  OutgoingCall call{send.participant, send.call, leading_->term, {}};
+void Replica::call(const BatchRequest& send) {
+  OutgoingCall call{send.participant, send.call, leader_state_->term, {}};
   for (const base::OrderId& id : send.ids) {
-    const Order& order = *machine_.order(id);
+    const Order& order = *state_machine_.order(id);
     call.orders.push_back({id, order.lines, order.card_token, order.amount,
-                           leading_->clocks.tick(order, event("send ", send.call))});
+                           leader_state_->clocks.tick(order, event("send ", send.call))});
   }
-  work_.calls.push_back({send, std::move(call), leading_->coordinator});
+  work_.calls.push_back({send, std::move(call), leader_state_->coordinator});
 }
 
-void Replica::on_reply(const Send& send, uint64_t coordinator,
-                       const absl::StatusOr<std::vector<ClockedAnswer>>& reply,
+void Replica::on_reply(const BatchRequest& send, uint64_t coordinator,
+                       const absl::StatusOr<std::vector<ClockedResult>>& reply,
                        base::SteadyMs now_ms) {
   // Drop replies to a previous coordinator; the current one repeats the call.
-  if (!leading_ || leading_->coordinator != coordinator) return;
+  if (!leader_state_ || leader_state_->coordinator != coordinator) return;
   wake_at_ms_ = 0;
   const auto unfinished = [this](const base::OrderId& id) {
-    const Order* order = machine_.order(id);
+    const Order* order = state_machine_.order(id);
     return order == nullptr || orders::terminal(order->state) ? nullptr : order;
   };
   if (!reply.ok()) {
     for (const base::OrderId& id : send.ids) {
       const Order* order = unfinished(id);
-      if (order != nullptr) leading_->clocks.tick(*order, event("", send.call, " failed"));
+      if (order != nullptr) leader_state_->clocks.tick(*order, event("", send.call, " failed"));
     }
-    return leading_->two_phase.on_unavailable(send, now_ms);
+    return leader_state_->two_phase_commit.on_unavailable(send, now_ms);
   }
-  std::vector<Answer> answers;
-  for (const ClockedAnswer& clocked : *reply) {
-    answers.push_back(clocked.answer);
-    const base::OrderId& id = clocked.answer.id;
+  std::vector<ParticipantResult> results;
+  for (const ClockedResult& clocked : *reply) {
+    results.push_back(clocked.result);
+    const base::OrderId& id = clocked.result.id;
     if (const Order* order = unfinished(id)) {
-      leading_->clocks.receive(*order, event("recv ", send.call, " reply"), clocked.clock);
+      leader_state_->clocks.receive(*order, event("recv ", send.call, " reply"), clocked.clock);
     }
-    if (!clocked.events.empty()) leading_->clocks.add(id, clocked.host, clocked.events);
+    if (!clocked.events.empty()) leader_state_->clocks.add(id, clocked.host, clocked.events);
   }
-  leading_->two_phase.on_answers(machine_, send, answers, now_ms);
+  leader_state_->two_phase_commit.on_results(state_machine_, send, results, now_ms);
 }
 
 void Replica::on_projected(const std::vector<RetiredOrder>& orders) {
-  if (!leading_) return;  // the next leader projects them again
-  leading_->two_phase.on_projected(orders);
+  if (!leader_state_) return;  // the next leader projects them again
+  leader_state_->two_phase_commit.on_projected(orders);
   wake_at_ms_ = 0;
 }
 
 void Replica::on_database_time(base::WallMs database_ms, base::WallMs wall_ms,
                                base::SteadyMs now_ms) {
-  if (leading_ || time_.settled()) time_.on_database_time(database_ms, wall_ms, now_ms);
+  if (leader_state_ || time_.synchronised()) time_.on_database_time(database_ms, wall_ms, now_ms);
 }
 
-std::optional<TimeKeeper::Mark> Replica::take_mark() {
-  auto mark = time_.take_mark();
-  if (mark) mark_ = mark;
-  return mark;
+std::optional<ClusterClock::Checkpoint> Replica::take_checkpoint() {
+  auto checkpoint = time_.take_checkpoint();
+  if (checkpoint) checkpoint_ = checkpoint;
+  return checkpoint;
 }
 
 void Replica::add_clock(Command& command) {
-  OrderClocks& clocks = leading_->clocks;
+  OrderClocks& clocks = leader_state_->clocks;
   const auto order = [this](const base::OrderId& id) -> const Order& {
-    return *machine_.order(id);
+    return *state_machine_.order(id);
   };
   if (auto* decide = std::get_if<Decide>(&command)) {
     const bool commit = decide->decision == Decision::kCommit;
@@ -135,19 +136,19 @@ void Replica::add_clock(Command& command) {
     finish->clock = clocks.tick(order(finish->id),
                                 orders::to_text(commit ? State::kCompleted : State::kFailed));
   }
-  if (auto* park = std::get_if<Park>(&command)) {
+  if (auto* park = std::get_if<MarkNeedsAttention>(&command)) {
     park->clock = clocks.tick(order(park->id), orders::to_text(State::kNeedsAttention));
   }
 }
 
 // Passes an applied entry's effects to the coordinator, the vector clocks and the projection.
-void Replica::follow(Committed& committed) {
-  leading_->two_phase.on_applied(committed.entry.command);
-  OrderClocks& clocks = leading_->clocks;
+void Replica::on_leader_applied(Committed& committed) {
+  leader_state_->two_phase_commit.on_applied(committed.entry.command);
+  OrderClocks& clocks = leader_state_->clocks;
   for (Transition& transition : committed.applied.transitions) {
-    leading_->parked += transition.to == State::kNeedsAttention ? 1 : 0;
-    leading_->parked -= transition.from == State::kNeedsAttention ? 1 : 0;
-    const Order& order = *machine_.order(transition.id);
+    leader_state_->needs_attention += transition.to == State::kNeedsAttention ? 1 : 0;
+    leader_state_->needs_attention -= transition.from == State::kNeedsAttention ? 1 : 0;
+    const Order& order = *state_machine_.order(transition.id);
     // Each state is recorded as an event in the order's history. For terminal states and
     // needs_attention, add_clock() already did so; only Cancel entries carry no clock.
     if (transition.to == State::kAccepted) clocks.tick(order, "recv Submit");
@@ -155,32 +156,33 @@ void Replica::follow(Committed& committed) {
         transition.to == State::kCanceled) {
       transition.clock = clocks.tick(order, orders::to_text(transition.to));
     }
-    if (orders::terminal(transition.to)) clocks.forget(transition.id);
-    if (transition.to == State::kNeedsAttention) clocks.rest(transition.id);
+    if (orders::terminal(transition.to)) clocks.erase(transition.id);
+    if (transition.to == State::kNeedsAttention) clocks.flush(transition.id);
     work_.transitions.push_back(transition);
   }
 }
 
 Replica::Work Replica::take_work() {
   Work work = std::exchange(work_, {});
-  work.letters = member_->take_letters();
+  work.messages = driver_->take_messages();
   // Send nothing to members that cannot read the cluster's format, because they would halt on it.
-  std::erase_if(work.letters, [this](const Member::Letter& letter) {
-    const uint32_t newest = reads(letter.to);
+  std::erase_if(work.messages, [this](const RaftDriver::PeerMessage& peer_message) {
+    const uint32_t newest = max_readable_format(peer_message.to);
     return newest != 0 && newest < format();
   });
-  if (leading_) work.histories = leading_->clocks.take_ready();
+  if (leader_state_) work.histories = leader_state_->clocks.take_ready();
   return work;
 }
 
-void Replica::rest_all() {
-  if (leading_) leading_->clocks.rest_all();
+void Replica::flush_histories() {
+  if (leader_state_) leader_state_->clocks.flush_all();
 }
 
 std::optional<OrderDetail> Replica::describe(const base::OrderId& id, base::SteadyMs now_ms) const {
-  const TwoPhase nobody{TwoPhase::Config()};
-  auto detail =
-      order_executor::describe(machine_, leading_ ? leading_->two_phase : nobody, id, now_ms);
+  const TwoPhaseCommit idle_coordinator{TwoPhaseCommit::Config()};
+  auto detail = order_executor::describe(
+      state_machine_, leader_state_ ? leader_state_->two_phase_commit : idle_coordinator, id,
+      now_ms);
   if (detail) detail->leader = leading();
   return detail;
 }

@@ -5,62 +5,63 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr base::DurationMs kReadMs = 1'000;  // long enough to span an election
+constexpr base::DurationMs kReadTimeoutMs = 1'000;  // long enough to span an election
 constexpr size_t kReadsMax = 10'000;
 // A few heartbeat intervals. A member that failed more recently still counts as active, so a
 // removal in that window can cost the cluster its majority.
-constexpr base::DurationMs kSilentMs = 500;
+constexpr base::DurationMs kActiveWindowMs = 500;
 
-Replica::AdminAnswer refused(Refusal refusal) {
-  return {Replica::AdminAnswer::Outcome::kRefused, std::move(refusal), {}};
+Replica::AdminResult rejected(Rejection rejection) {
+  return {Replica::AdminResult::Outcome::kRejected, std::move(rejection), {}};
 }
 
-const Refusal kChanging{"change_in_progress", "a membership change is in progress: retry shortly"};
+const Rejection kChangeInProgress{"change_in_progress",
+                                  "a membership change is in progress: retry shortly"};
 
 }  // namespace
 
 void Replica::tick(base::SteadyMs now_ms) {
-  if (outdated_.empty()) member_->tick();
+  if (outdated_.empty()) driver_->tick();
   if (leading()) promote(now_ms);
-  if (leading()) compare_states(now_ms);
+  if (leading()) start_hash_round(now_ms);
   for (auto read = reads_.begin(); read != reads_.end() && read->second.until_ms <= now_ms;) {
     const auto done = std::move(read->second.done);
     read = reads_.erase(read);
     done(absl::UnavailableError("the read timed out waiting for a majority of the order executor"));
   }
-  settle(now_ms);
+  process_applied(now_ms);
 }
 
-void Replica::receive(raft::NodeId from, Member::Content content, base::SteadyMs now_ms) {
-  heard_ms_[from] = now_ms;
+void Replica::receive(raft::NodeId from, RaftDriver::Content content, base::SteadyMs now_ms) {
+  last_received_ms_[from] = now_ms;
   if (!outdated_.empty()) return;
-  (void)member_->receive(from, std::move(content));
-  settle(now_ms);
+  (void)driver_->receive(from, std::move(content));
+  process_applied(now_ms);
 }
 
-bool Replica::answers(raft::NodeId peer, base::SteadyMs now_ms) const {
-  const auto heard = heard_ms_.find(peer);
-  return heard != heard_ms_.end() && now_ms - heard->second < kSilentMs;
+bool Replica::is_active(raft::NodeId peer, base::SteadyMs now_ms) const {
+  const auto found = last_received_ms_.find(peer);
+  return found != last_received_ms_.end() && now_ms - found->second < kActiveWindowMs;
 }
 
 void Replica::read(std::function<void(const absl::Status&)> done, base::SteadyMs now_ms) {
   if (reads_.size() >= kReadsMax) {
     return done(absl::ResourceExhaustedError("the order executor has too many pending reads"));
   }
-  const uint64_t number = ++reads_asked_;
+  const uint64_t number = ++reads_started_;
   base::ByteWriter context;
-  context.u64(life_);
+  context.u64(incarnation_);
   context.u64(number);
-  reads_.emplace(number, Read{std::move(done), now_ms + kReadMs});
-  if (member_->read_index(context.bytes()) == raft::StepResult::kOk) return settle(now_ms);
+  reads_.emplace(number, Read{std::move(done), now_ms + kReadTimeoutMs});
+  if (driver_->read_index(context.bytes()) == raft::StepResult::kOk) return process_applied(now_ms);
   const auto dropped = reads_.extract(number);
   dropped.mapped().done(absl::UnavailableError("the order executor has no leader"));
 }
 
-void Replica::answer_reads() {
-  for (const raft::ReadState& state : member_->take_reads()) {
+void Replica::complete_reads() {
+  for (const raft::ReadState& state : driver_->take_reads()) {
     base::ByteReader context(state.context.bytes());
-    if (context.u64() != life_) continue;
+    if (context.u64() != incarnation_) continue;
     const auto read = reads_.find(context.u64());
     if (read == reads_.end()) continue;
     const auto done = std::move(read->second.done);
@@ -71,38 +72,39 @@ void Replica::answer_reads() {
 
 bool Replica::propose(const raft::ConfChange& change) {
   // While a change is pending, Raft would replace a second one with an empty entry.
-  if (member_->applied() < group_changed_at_) return false;
-  if (member_->propose_conf_change(change) != raft::StepResult::kOk) return false;
-  group_changed_at_ = member_->node().core().log().last_index();
+  if (driver_->applied() < last_conf_change_index_) return false;
+  if (driver_->propose_conf_change(change) != raft::StepResult::kOk) return false;
+  last_conf_change_index_ = driver_->node().core().log().last_index();
   return true;
 }
 
-void Replica::change_group(ClusterChange change, raft::NodeId id, Done<AdminAnswer> done,
-                           base::SteadyMs now_ms) {
-  if (!leading()) return done(AdminAnswer());
-  const raft::Core& core = member_->node().core();
-  const GroupPlan plan = plan_change(
-      core, [&](raft::NodeId peer) { return answers(peer, now_ms); }, change, id);
-  if (const auto* refusal = std::get_if<Refusal>(&plan)) return done(refused(*refusal));
+void Replica::change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
+                             base::SteadyMs now_ms) {
+  if (!leading()) return done(AdminResult());
+  const raft::Core& core = driver_->node().core();
+  const ClusterChangePlan plan = plan_change(
+      core, [&](raft::NodeId peer) { return is_active(peer, now_ms); }, change, id);
+  if (const auto* rejection = std::get_if<Rejection>(&plan)) return done(rejected(*rejection));
   if (const auto* entry = std::get_if<raft::ConfChange>(&plan)) {
-    if (!propose(*entry)) return done(refused(kChanging));
-    const raft::EntryId at{core.term(), group_changed_at_};
-    group_changes_.push_back({at, [done = std::move(done)](const auto& applied) {
-                                if (!applied.ok()) return done(applied.status());
-                                done(AdminAnswer{AdminAnswer::Outcome::kDone, {}, {}});
-                              }});
-    return settle(now_ms);
+    if (!propose(*entry)) return done(rejected(kChangeInProgress));
+    const raft::EntryId at{core.term(), last_conf_change_index_};
+    membership_changes_.push_back({at, [done = std::move(done)](const auto& applied) {
+                                     if (!applied.ok()) return done(applied.status());
+                                     done(AdminResult{AdminResult::Outcome::kDone, {}, {}});
+                                   }});
+    return process_applied(now_ms);
   }
-  member_->transfer_leadership(id);
-  settle(now_ms);
-  done(AdminAnswer{AdminAnswer::Outcome::kDone, {}, {}});
+  driver_->transfer_leadership(id);
+  process_applied(now_ms);
+  done(AdminResult{AdminResult::Outcome::kDone, {}, {}});
 }
 
-void Replica::answer_group_changes() {
-  while (!group_changes_.empty() && group_changes_.front().at.index <= member_->applied()) {
-    const Waiting change = std::move(group_changes_.front());
-    group_changes_.pop_front();
-    if (member_->log().storage().term(change.at.index) == change.at.term) {
+void Replica::complete_membership_changes() {
+  while (!membership_changes_.empty() &&
+         membership_changes_.front().at.index <= driver_->applied()) {
+    const Waiting change = std::move(membership_changes_.front());
+    membership_changes_.pop_front();
+    if (driver_->log().storage().term(change.at.index) == change.at.term) {
       change.done(nullptr);
     } else {
       change.done(absl::UnavailableError("the leader changed; check the cluster status"));
@@ -111,15 +113,15 @@ void Replica::answer_group_changes() {
 }
 
 void Replica::promote(base::SteadyMs now_ms) {
-  const auto change = plan_promotion(member_->node().core(),
-                                     [&](raft::NodeId peer) { return answers(peer, now_ms); });
+  const auto change = plan_promotion(driver_->node().core(),
+                                     [&](raft::NodeId peer) { return is_active(peer, now_ms); });
   if (change) propose(*change);
 }
 
 void Replica::configure(const std::function<void(Configure&)>& edit,
                         Done<std::optional<Configure>> done) {
   if (!leading()) return done(std::nullopt);
-  Configure settings = machine_.configuration();
+  Configure settings = state_machine_.configuration();
   edit(settings);
   proposals_.push_back({settings, [settings, done](absl::StatusOr<const Committed*> entry) {
                           if (!entry.ok()) return done(entry.status());
@@ -127,15 +129,15 @@ void Replica::configure(const std::function<void(Configure&)>& edit,
                         }});
 }
 
-void Replica::hand_over(base::SteadyMs now_ms) {
-  member_->hand_over();
-  settle(now_ms);
+void Replica::step_down(base::SteadyMs now_ms) {
+  driver_->step_down();
+  process_applied(now_ms);
 }
 
 void Replica::abandon() {
-  answer_lost(raft::kEveryIndex);
+  fail_lost_proposals(raft::kMaxIndex);
   const absl::Status stopping = absl::UnavailableError("the order executor is stopping");
-  for (const Waiting& change : std::exchange(group_changes_, {})) change.done(stopping);
+  for (const Waiting& change : std::exchange(membership_changes_, {})) change.done(stopping);
   for (const auto& [number, read] : std::exchange(reads_, {})) read.done(stopping);
   for (const Proposal& proposal : std::exchange(proposals_, {})) {
     if (proposal.done) proposal.done(nullptr);

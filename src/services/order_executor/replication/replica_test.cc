@@ -21,8 +21,8 @@ constexpr base::WallMs kStart = 1'790'000'000'000;
 
 Replica::Config small() {
   Replica::Config config;
-  config.member.log.segment_size = 2'048;  // forces frequent segment rollover
-  config.member.snapshot_every = 30;
+  config.driver.log.segment_size = 2'048;  // forces frequent segment rollover
+  config.driver.snapshot_every = 30;
   return config;
 }
 
@@ -30,7 +30,7 @@ Replica::Config small() {
 absl::StatusOr<std::unique_ptr<Replica>> start(Disk& disk, base::Random& random,
                                                base::SteadyMs now_ms = 0) {
   std::vector<std::string> notes;
-  BOOKSTORE_RETURN_IF_ERROR(adopt(disk, small().member));
+  BOOKSTORE_RETURN_IF_ERROR(bootstrap_if_empty(disk, small().driver));
   return Replica::start(disk, small(), random, now_ms, notes);
 }
 
@@ -43,25 +43,25 @@ class World {
   // Restores power if needed and starts the replica. Returns false if power is lost during
   // recovery.
   bool boot() {
-    if (disk_.died()) disk_.power_loss();
+    if (disk_.crashed()) disk_.power_loss();
     calls_.clear();
     auto started = start(disk_, random_, now_ms_);
     if (!started.ok()) {
-      EXPECT_TRUE(disk_.died()) << started.status();
+      EXPECT_TRUE(disk_.crashed()) << started.status();
       return false;
     }
     replica_ = std::move(*started);
     replica_->on_database_time(kStart + now_ms_, kStart + now_ms_, now_ms_);
-    check_promises();
-    carry_out(replica_->take_work());
+    check_accepted_orders();
+    dispatch_work(replica_->take_work());
     return true;
   }
 
-  void lose_power_after(uint64_t operations) { disk_.die_after(operations); }
-  bool powered() const { return !disk_.died(); }
-  void shop(uint64_t orders) {
+  void lose_power_after(uint64_t operations) { disk_.crash_after(operations); }
+  bool powered() const { return !disk_.crashed(); }
+  void submit_orders(uint64_t orders) {
     for (uint64_t i = 0; i < orders; ++i) {
-      Submit submit{{absl::StrCat("order-", ++shopped_)}, {}, {"EUR", 500}, "good"};
+      Submit submit{{absl::StrCat("order-", ++submitted_)}, {}, {"EUR", 500}, "good"};
       const char* books[] = {"rare", "common"};
       const char* tokens[] = {"good", "declined", "pending", "no_capture"};
       submit.lines.push_back(
@@ -73,48 +73,48 @@ class World {
     }
   }
   // Runs one iteration of the node's event loop. Returns false if power was lost.
-  bool turn(bool participants_well) {
+  bool turn(bool reliable_participants) {
     now_ms_ += static_cast<base::DurationMs>(random_.below(300));
     for (Submit& submit : std::exchange(inbox_, {})) {
       replica_->submit(
           submit, false,
-          [this, id = submit.id](const auto& answer) {
+          [this, id = submit.id](const auto& result) {
             // At this point the shopper would receive 202.
-            if (answer.ok() && answer->outcome == Replica::Outcome::kAccepted) promised_.insert(id);
+            if (result.ok() && result->outcome == Replica::Outcome::kAccepted) accepted_.insert(id);
           },
           now_ms_);
     }
     replica_->step(now_ms_);
-    carry_out(replica_->take_work());
+    dispatch_work(replica_->take_work());
     while (const auto write = replica_->next_write()) {
       replica_->written(*write, replica_->write(*write), now_ms_);
     }
-    carry_out(replica_->take_work());
+    dispatch_work(replica_->take_work());
     if (const auto snapshot = replica_->next_save()) {
       replica_->saved(snapshot, replica_->save(*snapshot));
     }
-    if (!replica_->health().ok() || disk_.died()) return false;
-    answer(participants_well);
+    if (!replica_->health().ok() || disk_.crashed()) return false;
+    complete_calls(reliable_participants);
     EXPECT_EQ(participants_.audit(), "");
     return true;
   }
 
-  bool at_rest() const {
-    return inbox_.empty() && calls_.empty() && replica_->machine().waiting() == 0 &&
-           replica_->machine().executing().empty();
+  bool idle() const {
+    return inbox_.empty() && calls_.empty() && replica_->state_machine().waiting() == 0 &&
+           replica_->state_machine().executing().empty();
   }
 
-  void settle_payments() { participants_.settle(); }
+  void settle_payments() { participants_.resolve_pending(); }
   Replica& replica() { return *replica_; }
   const FakeParticipants& participants() const { return participants_; }
-  size_t promised() const { return promised_.size(); }
+  size_t accepted_orders() const { return accepted_.size(); }
   size_t boots_with_orders() const { return boots_with_orders_; }
 
   // Checks that every accepted order is terminal or needs attention, and that the participants'
   // state matches.
-  void check_rest() {
+  void check_final_states() {
     std::map<State, int> ends;
-    for (const base::OrderId& id : promised_) {
+    for (const base::OrderId& id : accepted_) {
       const auto row = rows_.find(id);
       ASSERT_NE(row, rows_.end()) << id.value;
       const State state = row->second;
@@ -132,8 +132,8 @@ class World {
   }
 
  private:
-  void carry_out(const Replica::Work& work) {
-    for (const Replica::OutgoingList& list : work.calls) calls_.push_back(list);
+  void dispatch_work(const Replica::Work& work) {
+    for (const Replica::OutgoingBatch& list : work.calls) calls_.push_back(list);
     // A new leader projects all unretired orders.
     for (const Transition& order : work.unretired) project(order.id, order.to);
     for (const Transition& transition : work.transitions) project(transition.id, transition.to);
@@ -150,25 +150,25 @@ class World {
     if (orders::terminal(state)) replica_->on_projected({{id, 0}});
   }
 
-  void check_promises() {
-    for (const base::OrderId& id : promised_) {
-      const auto known = replica_->machine().find(id);
+  void check_accepted_orders() {
+    for (const base::OrderId& id : accepted_) {
+      const auto known = replica_->state_machine().find(id);
       const auto row = rows_.find(id);
       // A retired order remains only as its terminal row.
       const bool done = row != rows_.end() && orders::terminal(row->second);
       ASSERT_TRUE(known.has_value() || done) << "lost: " << id.value;
     }
-    boots_with_orders_ += replica_->machine().orders().empty() ? 0 : 1;
+    boots_with_orders_ += replica_->state_machine().orders().empty() ? 0 : 1;
   }
 
   // Completes every call in flight. Unless `reliable`, the request or its response may be lost.
-  void answer(bool well) {
+  void complete_calls(bool reliable) {
     for (const auto& [send, call, coordinator] : std::exchange(calls_, {})) {
-      const uint64_t luck = well ? 0 : random_.below(4);
-      absl::StatusOr<std::vector<ClockedAnswer>> reply = absl::UnavailableError("lost");
-      if (luck != 3) {
-        auto answers = participants_.call(call);
-        if (luck != 2) reply = std::move(answers);
+      const uint64_t fault = reliable ? 0 : random_.below(4);
+      absl::StatusOr<std::vector<ClockedResult>> reply = absl::UnavailableError("lost");
+      if (fault != 3) {
+        auto results = participants_.call(call);
+        if (fault != 2) reply = std::move(results);
       }
       replica_->on_reply(send, coordinator, reply, now_ms_);
     }
@@ -179,35 +179,35 @@ class World {
   FakeParticipants participants_;
   std::unique_ptr<Replica> replica_;
   base::DurationMs now_ms_ = 0;
-  uint64_t shopped_ = 0;
+  uint64_t submitted_ = 0;
   std::vector<Submit> inbox_;
-  std::vector<Replica::OutgoingList> calls_;
-  std::set<base::OrderId> promised_;
+  std::vector<Replica::OutgoingBatch> calls_;
+  std::set<base::OrderId> accepted_;
   std::map<base::OrderId, State> rows_;
   size_t boots_with_orders_ = 0;
 };
 
-void run_to_rest(World& world) {
+void run_until_idle(World& world) {
   for (int turn = 0; turn < 2'000; ++turn) {
     if (!world.turn(true)) FAIL() << "unexpected power loss";
-    if (world.at_rest()) return;
+    if (world.idle()) return;
   }
   FAIL() << "the executor never became idle";
 }
 
 TEST(Replica, AcceptedOrdersExecuteExactlyOnceAcrossPowerLoss) {
-  size_t promised = 0;
+  size_t accepted_orders = 0;
   size_t boots_with_orders = 0;
   for (uint64_t crash_at = 0; crash_at < 80; ++crash_at) {
     World world(crash_at);
     base::SeededRandom random(crash_at);
     world.lose_power_after(crash_at);
-    for (int life = 0; life < 6; ++life) {
+    for (int run = 0; run < 6; ++run) {
       if (!world.boot()) {
         continue;
       }
       for (int turn = 0; turn < 25; ++turn) {
-        world.shop(random.below(3));
+        world.submit_orders(random.below(3));
         if (!world.turn(false)) break;
       }
       if (world.powered()) world.lose_power_after(random.below(60));
@@ -219,17 +219,17 @@ TEST(Replica, AcceptedOrdersExecuteExactlyOnceAcrossPowerLoss) {
     if (!booted) booted = world.boot();
     ASSERT_TRUE(booted && world.powered()) << "crash at " << crash_at;
     world.lose_power_after(UINT32_MAX);
-    run_to_rest(world);
-    world.check_rest();
-    promised += world.promised();
+    run_until_idle(world);
+    world.check_final_states();
+    accepted_orders += world.accepted_orders();
     boots_with_orders += world.boots_with_orders();
     if (HasFatalFailure() || HasFailure()) FAIL() << "crash at " << crash_at;
   }
-  EXPECT_GT(promised, 1'500u);
+  EXPECT_GT(accepted_orders, 1'500u);
   EXPECT_GT(boots_with_orders, 150u);
 }
 
-std::string newer_promise(const SimulatedDisk& disk) {
+std::string newer_hard_state_file(const SimulatedDisk& disk) {
   const auto sequence = [&](const char* name) {
     const std::string bytes = disk.contents(name);
     return base::ByteReader(std::string_view(bytes).substr(12)).u64();
@@ -239,29 +239,29 @@ std::string newer_promise(const SimulatedDisk& disk) {
 
 TEST(Replica, RestartUsesNewTermEvenAfterTornBatch) {
   base::SeededRandom random(1);
-  for (const bool promise_too : {false, true}) {
+  for (const bool corrupt_hard_state : {false, true}) {
     SimulatedDisk disk(1);
     ASSERT_TRUE(start(disk, random).ok());
     const uint64_t term = start(disk, random).value()->term();
     EXPECT_EQ(term, 2u);
     const std::string name = segment_name(1);
-    disk.flip(name, disk.contents(name).find_last_not_of('\0'));
-    if (promise_too) disk.flip(newer_promise(disk), 20);
+    disk.flip_bit(name, disk.contents(name).find_last_not_of('\0'));
+    if (corrupt_hard_state) disk.flip_bit(newer_hard_state_file(disk), 20);
     const auto restarted = start(disk, random);
     ASSERT_TRUE(restarted.ok()) << restarted.status();
-    EXPECT_GT((*restarted)->term(), term) << promise_too;
+    EXPECT_GT((*restarted)->term(), term) << corrupt_hard_state;
   }
 }
 
 TEST(Replica, StartFailsOnEntryFromNewerVersion) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
-  ASSERT_TRUE(adopt(disk, small().member).ok());
+  ASSERT_TRUE(bootstrap_if_empty(disk, small().driver).ok());
   {
     Wal::Recovered recovered;
     auto wal = Wal::open(
         disk, {}, [](const LogEntry&) {}, recovered);
-    const std::string first = encode_entry({kStart, Time{}});
+    const std::string first = encode_entry({kStart, AdvanceTime{}});
     ASSERT_TRUE((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, "from the future"}}).ok());
   }
   const auto replica = start(disk, random);
@@ -272,14 +272,14 @@ TEST(Replica, StartFailsOnEntryFromNewerVersion) {
 TEST(Replica, UnreadableFormatErrorNamesRequiredVersion) {
   SimulatedDisk disk(1);
   base::SeededRandom random(1);
-  ASSERT_TRUE(adopt(disk, small().member).ok());
+  ASSERT_TRUE(bootstrap_if_empty(disk, small().driver).ok());
   {
     Wal::Recovered recovered;
     auto wal = Wal::open(
         disk, {}, [](const LogEntry&) {}, recovered);
-    const std::string first = encode_entry({kStart, Time{}});
+    const std::string first = encode_entry({kStart, AdvanceTime{}});
     // The format upgrade entry itself uses the old format and is therefore readable.
-    const std::string raise = encode_entry({kStart, Raise{kFormat + 1, "9.1 (abc)"}});
+    const std::string raise = encode_entry({kStart, RaiseFormat{kFormat + 1, "9.1 (abc)"}});
     ASSERT_TRUE((*wal)->append(std::nullopt, {{1, 1, first}, {1, 2, raise}, {1, 3, "new"}}).ok());
   }
   const auto replica = start(disk, random);
@@ -294,13 +294,16 @@ TEST(Replica, OutdatedMemberDoesNotJoinCluster) {
   base::SeededRandom random(1);
   std::vector<std::string> notes;
   const auto replica = Replica::start(disk, small(), random, 0, notes).value();
-  replica->hear(2, {.reads = kFormat + 1, .group_format = kFormat}, 0);
+  replica->receive_metadata(2, {.max_readable_format = kFormat + 1, .cluster_format = kFormat}, 0);
   EXPECT_EQ(replica->outdated(), "");
-  replica->hear(2, {.reads = kFormat + 1, .group_format = kFormat + 1, .group_version = "9.1"}, 0);
+  replica->receive_metadata(
+      2,
+      {.max_readable_format = kFormat + 1, .cluster_format = kFormat + 1, .cluster_version = "9.1"},
+      0);
   EXPECT_NE(replica->outdated().find("install version 9.1"), std::string::npos);
   raft::Message append{.type = raft::MessageType::kAppend, .from = 2, .to = 1, .term = 5};
   replica->receive(2, append, 0);
-  EXPECT_TRUE(replica->take_work().letters.empty());
+  EXPECT_TRUE(replica->take_work().messages.empty());
   EXPECT_EQ(replica->term(), 0u) << "an outdated member must ignore Raft messages";
 }
 
@@ -309,7 +312,7 @@ TEST(Replica, BatchOfSubmitsCostsOneSync) {
   base::SeededRandom random(1);
   const auto replica = start(disk, random).value();
   replica->on_database_time(kStart, kStart, 0);
-  const uint64_t before = replica->member().log().wal().counters().batches;
+  const uint64_t before = replica->driver().log().wal().counters().batches;
   for (int i = 0; i < 10; ++i) {
     int accepted = 0;
     for (int order = 0; order < 3; ++order) {
@@ -317,8 +320,8 @@ TEST(Replica, BatchOfSubmitsCostsOneSync) {
       submit.accept_before_ms = kStart + 1'000;
       replica->submit(
           submit, false,
-          [&](const auto& answer) {
-            accepted += answer->outcome == Replica::Outcome::kAccepted ? 1 : 0;
+          [&](const auto& result) {
+            accepted += result->outcome == Replica::Outcome::kAccepted ? 1 : 0;
           },
           0);
     }
@@ -331,7 +334,7 @@ TEST(Replica, BatchOfSubmitsCostsOneSync) {
     EXPECT_EQ(writes, 1);
     EXPECT_EQ(accepted, 3);
   }
-  EXPECT_EQ(replica->member().log().wal().counters().batches - before, 10u);
+  EXPECT_EQ(replica->driver().log().wal().counters().batches - before, 10u);
 }
 
 }  // namespace

@@ -7,16 +7,16 @@ namespace bookstore::order_executor {
 namespace {
 
 constexpr uint8_t kChunkVersion = 0xC1;
-constexpr uint8_t kAnswerVersion = 0xA1;
+constexpr uint8_t kAckVersion = 0xA1;
 
-std::string sealed(base::ByteWriter out) {
-  const uint64_t sum = base::hash64(out.bytes());
-  out.u64(sum);
+std::string with_checksum(base::ByteWriter out) {
+  const uint64_t checksum = base::hash64(out.bytes());
+  out.u64(checksum);
   return out.take();
 }
 
 // Verifies and strips the trailing checksum. Returns empty on a mismatch.
-std::optional<std::string_view> unsealed(std::string_view bytes) {
+std::optional<std::string_view> strip_checksum(std::string_view bytes) {
   if (bytes.size() < 8) return std::nullopt;
   const std::string_view content = bytes.substr(0, bytes.size() - 8);
   base::ByteReader in(bytes.substr(content.size()));
@@ -32,15 +32,15 @@ std::string encode(const SnapshotChunk& chunk) {
   out.varint(chunk.at.term);
   out.varint(chunk.at.index);
   out.varint(chunk.total_size);
-  out.u64(chunk.total_sum);
+  out.u64(chunk.total_checksum);
   out.varint(chunk.offset);
   out.string(chunk.bytes);
   out.varint(chunk.term);
-  return sealed(std::move(out));
+  return with_checksum(std::move(out));
 }
 
 std::optional<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes) {
-  const auto content = unsealed(bytes);
+  const auto content = strip_checksum(bytes);
   if (!content) return std::nullopt;
   base::ByteReader in(*content);
   if (in.u8() != kChunkVersion) return std::nullopt;
@@ -48,7 +48,7 @@ std::optional<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes) {
   chunk.at.term = in.varint();
   chunk.at.index = in.varint();
   chunk.total_size = in.varint();
-  chunk.total_sum = in.u64();
+  chunk.total_checksum = in.u64();
   chunk.offset = in.varint();
   chunk.bytes = in.string();
   chunk.term = in.varint();
@@ -56,28 +56,28 @@ std::optional<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes) {
   return chunk;
 }
 
-std::string encode(const SnapshotChunkAnswer& answer) {
+std::string encode(const SnapshotChunkAck& ack) {
   base::ByteWriter out;
-  out.u8(kAnswerVersion);
-  out.varint(answer.at.term);
-  out.varint(answer.at.index);
-  out.u64(answer.total_sum);
-  out.varint(answer.offset);
-  return sealed(std::move(out));
+  out.u8(kAckVersion);
+  out.varint(ack.at.term);
+  out.varint(ack.at.index);
+  out.u64(ack.total_checksum);
+  out.varint(ack.offset);
+  return with_checksum(std::move(out));
 }
 
-std::optional<SnapshotChunkAnswer> decode_snapshot_chunk_answer(std::string_view bytes) {
-  const auto content = unsealed(bytes);
+std::optional<SnapshotChunkAck> decode_snapshot_chunk_ack(std::string_view bytes) {
+  const auto content = strip_checksum(bytes);
   if (!content) return std::nullopt;
   base::ByteReader in(*content);
-  if (in.u8() != kAnswerVersion) return std::nullopt;
-  SnapshotChunkAnswer answer;
-  answer.at.term = in.varint();
-  answer.at.index = in.varint();
-  answer.total_sum = in.u64();
-  answer.offset = in.varint();
+  if (in.u8() != kAckVersion) return std::nullopt;
+  SnapshotChunkAck ack;
+  ack.at.term = in.varint();
+  ack.at.index = in.varint();
+  ack.total_checksum = in.u64();
+  ack.offset = in.varint();
   if (!in.finished()) return std::nullopt;
-  return answer;
+  return ack;
 }
 
 SnapshotSender::SnapshotSender(raft::EntryId at, raft::Term term, std::string bytes,
@@ -85,45 +85,46 @@ SnapshotSender::SnapshotSender(raft::EntryId at, raft::Term term, std::string by
     : at_(at),
       term_(term),
       bytes_(std::move(bytes)),
-      sum_(base::hash64(bytes_)),
+      checksum_(base::hash64(bytes_)),
       chunk_size_(chunk_size) {
   BOOKSTORE_CHECK(!bytes_.empty() && chunk_size > 0, at.index);
 }
 
 std::optional<SnapshotChunk> SnapshotSender::next() {
-  if (under_way_ || finished()) return std::nullopt;
-  under_way_ = true;
-  return SnapshotChunk{at_,  bytes_.size(), sum_, offset_, bytes_.substr(offset_, chunk_size_),
+  if (in_flight_ || finished()) return std::nullopt;
+  in_flight_ = true;
+  return SnapshotChunk{at_,  bytes_.size(), checksum_, offset_, bytes_.substr(offset_, chunk_size_),
                        term_};
 }
 
-void SnapshotSender::on_answer(const SnapshotChunkAnswer& answer) {
-  if (answer.at != at_ || answer.total_sum != sum_ || answer.offset > bytes_.size()) return;
+void SnapshotSender::on_ack(const SnapshotChunkAck& ack) {
+  if (ack.at != at_ || ack.total_checksum != checksum_ || ack.offset > bytes_.size()) return;
   // The offset can decrease if the receiver restarted or the snapshot's checksum did not match.
-  offset_ = answer.offset;
-  under_way_ = false;
+  offset_ = ack.offset;
+  in_flight_ = false;
 }
 
-std::optional<SnapshotChunkAnswer> SnapshotReceiver::on_chunk(const SnapshotChunk& chunk) {
+std::optional<SnapshotChunkAck> SnapshotReceiver::on_chunk(const SnapshotChunk& chunk) {
   if (chunk.total_size > size_max_ || chunk.offset > chunk.total_size ||
       chunk.bytes.size() > chunk.total_size - chunk.offset || chunk.at.index < at_.index) {
     return std::nullopt;
   }
-  if (chunk.at != at_ || chunk.total_sum != total_sum_ || chunk.total_size != total_size_) {
+  if (chunk.at != at_ || chunk.total_checksum != total_checksum_ ||
+      chunk.total_size != total_size_) {
     at_ = chunk.at;
     total_size_ = chunk.total_size;
-    total_sum_ = chunk.total_sum;
+    total_checksum_ = chunk.total_checksum;
     received_.clear();
     complete_ = taken_ = false;
   }
   if (!complete_ && chunk.offset == received_.size()) {
     received_ += chunk.bytes;
     if (received_.size() == total_size_) {
-      complete_ = base::hash64(received_) == total_sum_;
+      complete_ = base::hash64(received_) == total_checksum_;
       if (!complete_) received_.clear();
     }
   }
-  return SnapshotChunkAnswer{at_, total_sum_, complete_ ? total_size_ : received_.size()};
+  return SnapshotChunkAck{at_, total_checksum_, complete_ ? total_size_ : received_.size()};
 }
 
 std::optional<std::string> SnapshotReceiver::take() {

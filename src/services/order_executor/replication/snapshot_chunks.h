@@ -16,18 +16,18 @@ namespace bookstore::order_executor {
 // and the caller sets the pace by calling next().
 
 struct SnapshotChunk {
-  raft::EntryId at;  // last entry covered by the snapshot
-  uint64_t total_size = 0;  // snapshot size in bytes
-  uint64_t total_sum = 0;  // XXH3-64 of the whole snapshot
+  raft::EntryId at;             // last entry covered by the snapshot
+  uint64_t total_size = 0;      // snapshot size in bytes
+  uint64_t total_checksum = 0;  // XXH3-64 of the whole snapshot
   uint64_t offset = 0;
   std::string bytes;
   raft::Term term = 0;  // the sending leader's term
 };
 
 // Acknowledges all bytes before `offset`. The transfer is complete when it equals the total size.
-struct SnapshotChunkAnswer {
+struct SnapshotChunkAck {
   raft::EntryId at;
-  uint64_t total_sum = 0;
+  uint64_t total_checksum = 0;
   uint64_t offset = 0;
 };
 
@@ -35,8 +35,8 @@ struct SnapshotChunkAnswer {
 // for invalid input.
 std::string encode(const SnapshotChunk& chunk);
 std::optional<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes);
-std::string encode(const SnapshotChunkAnswer& answer);
-std::optional<SnapshotChunkAnswer> decode_snapshot_chunk_answer(std::string_view bytes);
+std::string encode(const SnapshotChunkAck& ack);
+std::optional<SnapshotChunkAck> decode_snapshot_chunk_ack(std::string_view bytes);
 
 // The sending side of one transfer. Not thread-safe.
 class SnapshotSender {
@@ -48,8 +48,8 @@ class SnapshotSender {
   // finished.
   std::optional<SnapshotChunk> next();
   // Treats the chunk in flight as lost, so that next() returns it again.
-  void send_again() { under_way_ = false; }
-  void on_answer(const SnapshotChunkAnswer& answer);
+  void send_again() { in_flight_ = false; }
+  void on_ack(const SnapshotChunkAck& ack);
 
   bool finished() const { return offset_ == bytes_.size(); }
   raft::EntryId at() const { return at_; }
@@ -58,10 +58,10 @@ class SnapshotSender {
   const raft::EntryId at_;
   const raft::Term term_;
   const std::string bytes_;
-  const uint64_t sum_;
+  const uint64_t checksum_;
   const uint64_t chunk_size_;
   uint64_t offset_ = 0;  // bytes acknowledged by the receiver
-  bool under_way_ = false;
+  bool in_flight_ = false;
 };
 
 // Reassembles snapshots of up to `size_max` bytes in memory. Not thread-safe.
@@ -71,7 +71,7 @@ class SnapshotReceiver {
 
   // Returns the acknowledgement to send, or empty if the chunk is out of bounds or belongs to an
   // older snapshot than the current one.
-  std::optional<SnapshotChunkAnswer> on_chunk(const SnapshotChunk& chunk);
+  std::optional<SnapshotChunkAck> on_chunk(const SnapshotChunk& chunk);
   // Returns the complete, verified snapshot exactly once; otherwise empty.
   std::optional<std::string> take();
 
@@ -79,7 +79,7 @@ class SnapshotReceiver {
   const uint64_t size_max_;
   raft::EntryId at_;
   uint64_t total_size_ = 0;
-  uint64_t total_sum_ = 0;
+  uint64_t total_checksum_ = 0;
   std::string received_;
   bool complete_ = false;
   bool taken_ = false;

@@ -10,7 +10,7 @@ namespace {
 
 constexpr raft::EntryId kAt{3, 100};
 
-std::string some_bytes(size_t size, uint64_t seed = 1) {
+std::string random_bytes(size_t size, uint64_t seed = 1) {
   base::SeededRandom random(seed);
   std::string bytes(size, '\0');
   for (char& byte : bytes) byte = static_cast<char>(random.next());
@@ -20,7 +20,7 @@ std::string some_bytes(size_t size, uint64_t seed = 1) {
 TEST(SnapshotChunks, TransferSurvivesLossDuplicationAndCorruption) {
   for (uint64_t seed = 1; seed <= 30; ++seed) {
     base::SeededRandom random(seed);
-    const std::string bytes = some_bytes(1 + random.below(5'000), seed);
+    const std::string bytes = random_bytes(1 + random.below(5'000), seed);
     SnapshotSender sender(kAt, 7, bytes, 1 + random.below(400));
     SnapshotReceiver receiver(1 << 20);
     std::optional<std::string> arrived;
@@ -35,13 +35,13 @@ TEST(SnapshotChunks, TransferSurvivesLossDuplicationAndCorruption) {
       for (uint64_t copies = random.below(3); copies > 0; --copies) {
         const auto received = decode_snapshot_chunk(wire);
         if (!received) continue;
-        const auto answer = receiver.on_chunk(*received);
-        ASSERT_TRUE(answer.has_value());
+        const auto ack = receiver.on_chunk(*received);
+        ASSERT_TRUE(ack.has_value());
         if (auto whole = receiver.take()) arrived = std::move(whole);
         if (random.below(4) == 0) continue;
-        const auto heard = decode_snapshot_chunk_answer(encode(*answer));
-        ASSERT_TRUE(heard.has_value());
-        sender.on_answer(*heard);
+        const auto decoded = decode_snapshot_chunk_ack(encode(*ack));
+        ASSERT_TRUE(decoded.has_value());
+        sender.on_ack(*decoded);
       }
     }
     ASSERT_TRUE(sender.finished()) << seed;
@@ -53,7 +53,7 @@ TEST(SnapshotChunks, TransferSurvivesLossDuplicationAndCorruption) {
 
 // The transfer is interrupted after each tenth of the snapshot.
 TEST(SnapshotChunks, NewSenderResumesAtReceiverOffset) {
-  const std::string bytes = some_bytes(10'000);
+  const std::string bytes = random_bytes(10'000);
   SnapshotReceiver receiver(1 << 20);
   uint64_t chunks = 0;
   for (int broken = 0; broken < 10; ++broken) {
@@ -62,7 +62,7 @@ TEST(SnapshotChunks, NewSenderResumesAtReceiverOffset) {
       const auto chunk = sender.next();
       ASSERT_TRUE(chunk.has_value());
       ++chunks;
-      sender.on_answer(*receiver.on_chunk(*chunk));
+      sender.on_ack(*receiver.on_chunk(*chunk));
     }
   }
   EXPECT_EQ(receiver.take(), bytes);
@@ -72,13 +72,13 @@ TEST(SnapshotChunks, NewSenderResumesAtReceiverOffset) {
 
 TEST(SnapshotChunks, TwoSnapshotsAreNeverMixed) {
   SnapshotReceiver receiver(1 << 20);
-  SnapshotSender first(kAt, 7, some_bytes(300, 1), 100);
-  SnapshotSender other(kAt, 8, some_bytes(300, 2), 100);
-  first.on_answer(*receiver.on_chunk(*first.next()));
-  const auto answer = receiver.on_chunk(*first.next());
+  SnapshotSender first(kAt, 7, random_bytes(300, 1), 100);
+  SnapshotSender other(kAt, 8, random_bytes(300, 2), 100);
+  first.on_ack(*receiver.on_chunk(*first.next()));
+  const auto ack = receiver.on_chunk(*first.next());
   // A snapshot of the same entry with different bytes restarts the transfer.
   EXPECT_EQ(receiver.on_chunk(*other.next())->offset, 100u);
-  EXPECT_EQ(receiver.on_chunk({kAt, 300, 0, 100, "late", 7})->offset, 0u) << answer->offset;
+  EXPECT_EQ(receiver.on_chunk({kAt, 300, 0, 100, "late", 7})->offset, 0u) << ack->offset;
 }
 
 TEST(SnapshotChunks, IgnoresStaleOutOfBoundsAndOversizedChunks) {
@@ -91,8 +91,8 @@ TEST(SnapshotChunks, IgnoresStaleOutOfBoundsAndOversizedChunks) {
 
 TEST(SnapshotChunks, ChecksumMismatchRestartsTransfer) {
   SnapshotReceiver receiver(1'000);
-  const auto answer = receiver.on_chunk({kAt, 5, 12345, 0, "12345", 7});
-  EXPECT_EQ(answer->offset, 0u);
+  const auto ack = receiver.on_chunk({kAt, 5, 12345, 0, "12345", 7});
+  EXPECT_EQ(ack->offset, 0u);
   EXPECT_FALSE(receiver.take().has_value());
 }
 

@@ -14,63 +14,64 @@ using testing::HasSubstr;
 constexpr uint64_t kRight = 7, kWrong = 8, kOther = 9;
 
 // Returns the mismatches that an observer finds after receiving `hashes`.
-std::vector<StateCheck::Difference> judged(std::map<raft::NodeId, uint64_t> answers,
-                                           const std::vector<raft::NodeId>& voters) {
-  StateCheck check(99);
-  check.hear({1, 100, std::move(answers)});
-  return check.judge(voters);
+std::vector<StateHashCheck::Mismatch> mismatches_of(std::map<raft::NodeId, uint64_t> hashes,
+                                                    const std::vector<raft::NodeId>& voters) {
+  StateHashCheck check(99);
+  check.merge({1, 100, std::move(hashes)});
+  return check.find_mismatches(voters);
 }
 
 TEST(StateHashCheck, MinorityHashIsMismatchOnAnyMember) {
-  EXPECT_TRUE(judged({{1, kRight}, {2, kRight}, {3, kRight}}, {1, 2, 3}).empty());
-  for (raft::NodeId odd = 1; odd <= 3; ++odd) {
-    std::map<raft::NodeId, uint64_t> answers{{1, kRight}, {2, kRight}, {3, kRight}};
-    answers[odd] = kWrong;
-    const auto differences = judged(answers, {1, 2, 3});
-    ASSERT_EQ(differences.size(), 1u) << "the leader can be the diverged member too";
-    EXPECT_EQ(differences[0].member, odd);
-    EXPECT_EQ(differences[0].index, 100u);
-    EXPECT_EQ(differences[0].hash, kWrong);
-    EXPECT_EQ(differences[0].right, kRight);
-    EXPECT_FALSE(differences[0].undecided);
-    EXPECT_THAT(describe(differences[0]), HasSubstr("after entry 100"));
+  EXPECT_TRUE(mismatches_of({{1, kRight}, {2, kRight}, {3, kRight}}, {1, 2, 3}).empty());
+  for (raft::NodeId diverged = 1; diverged <= 3; ++diverged) {
+    std::map<raft::NodeId, uint64_t> hashes{{1, kRight}, {2, kRight}, {3, kRight}};
+    hashes[diverged] = kWrong;
+    const auto mismatches = mismatches_of(hashes, {1, 2, 3});
+    ASSERT_EQ(mismatches.size(), 1u) << "the leader can be the diverged member too";
+    EXPECT_EQ(mismatches[0].member, diverged);
+    EXPECT_EQ(mismatches[0].index, 100u);
+    EXPECT_EQ(mismatches[0].hash, kWrong);
+    EXPECT_EQ(mismatches[0].majority_hash, kRight);
+    EXPECT_FALSE(mismatches[0].undecided);
+    EXPECT_THAT(describe(mismatches[0]), HasSubstr("after entry 100"));
   }
 }
 
 TEST(StateHashCheck, NoMismatchBeforeMajorityAgrees) {
-  EXPECT_TRUE(judged({{1, kRight}, {2, kWrong}}, {1, 2, 3}).empty());
-  EXPECT_TRUE(judged({{1, kRight}, {2, kRight}, {3, kWrong}}, {1, 2, 3, 4, 5}).empty());
-  EXPECT_EQ(judged({{1, kRight}, {2, kRight}, {3, kWrong}, {4, kRight}}, {1, 2, 3, 4, 5}).size(),
-            1u);
-  EXPECT_TRUE(judged({}, {}).empty());
+  EXPECT_TRUE(mismatches_of({{1, kRight}, {2, kWrong}}, {1, 2, 3}).empty());
+  EXPECT_TRUE(mismatches_of({{1, kRight}, {2, kRight}, {3, kWrong}}, {1, 2, 3, 4, 5}).empty());
+  EXPECT_EQ(
+      mismatches_of({{1, kRight}, {2, kRight}, {3, kWrong}, {4, kRight}}, {1, 2, 3, 4, 5}).size(),
+      1u);
+  EXPECT_TRUE(mismatches_of({}, {}).empty());
 }
 
 TEST(StateHashCheck, LearnerIsCheckedButDoesNotVote) {
-  const auto differences = judged({{1, kRight}, {4, kWrong}}, {1});
-  ASSERT_EQ(differences.size(), 1u);
-  EXPECT_EQ(differences[0].member, 4u);
+  const auto mismatches = mismatches_of({{1, kRight}, {4, kWrong}}, {1});
+  ASSERT_EQ(mismatches.size(), 1u);
+  EXPECT_EQ(mismatches[0].member, 4u);
 }
 
 TEST(StateHashCheck, NoMajorityIsUndecided) {
-  const auto two = judged({{1, kRight}, {2, kWrong}}, {1, 2});
+  const auto two = mismatches_of({{1, kRight}, {2, kWrong}}, {1, 2});
   ASSERT_EQ(two.size(), 2u);
   EXPECT_TRUE(two[0].undecided && two[1].undecided);
   EXPECT_THAT(describe(two[0]), HasSubstr("audit"));
-  EXPECT_EQ(judged({{1, kRight}, {2, kWrong}, {3, kOther}}, {1, 2, 3}).size(), 3u);
+  EXPECT_EQ(mismatches_of({{1, kRight}, {2, kWrong}, {3, kOther}}, {1, 2, 3}).size(), 3u);
 }
 
 TEST(StateHashCheck, MergeKeepsNewestRoundAndOwnHash) {
-  StateCheck check(2);
-  check.hear({3, 100, {{1, kRight}}});
-  EXPECT_FALSE(check.answered());
-  check.answer(kWrong);
-  check.hear({2, 500, {{3, kOther}}});  // from a deposed leader
-  check.hear({3, 90, {{3, kOther}}});
-  check.hear({3, 100, {{2, kOther}, {3, kRight}}});
-  EXPECT_EQ(check.question().answers,
+  StateHashCheck check(2);
+  check.merge({3, 100, {{1, kRight}}});
+  EXPECT_FALSE(check.has_own_hash());
+  check.record_hash(kWrong);
+  check.merge({2, 500, {{3, kOther}}});  // from a deposed leader
+  check.merge({3, 90, {{3, kOther}}});
+  check.merge({3, 100, {{2, kOther}, {3, kRight}}});
+  EXPECT_EQ(check.round().hashes,
             (std::map<raft::NodeId, uint64_t>{{1, kRight}, {2, kWrong}, {3, kRight}}));
-  check.hear({3, 101, {}});
-  EXPECT_TRUE(check.question().answers.empty());
+  check.merge({3, 101, {}});
+  EXPECT_TRUE(check.round().hashes.empty());
 }
 
 TEST(DivergedState, DiscardSurvivesPowerLoss) {
@@ -79,15 +80,16 @@ TEST(DivergedState, DiscardSurvivesPowerLoss) {
     for (const uint64_t index : {10, 20}) {
       ASSERT_TRUE(SnapshotStore(disk).save({index, 1, "state"}).ok());
     }
-    ASSERT_TRUE(give_up_wrong_state(disk).value().empty()) << "the state is not marked as diverged yet";
-    ASSERT_TRUE(mark_state_as_wrong(disk, "why").ok());
-    disk.die_after(crash_at);
-    (void)give_up_wrong_state(disk);
-    const bool died = disk.died();
+    ASSERT_TRUE(discard_diverged_state(disk).value().empty())
+        << "the state is not marked as diverged yet";
+    ASSERT_TRUE(mark_state_diverged(disk, "why").ok());
+    disk.crash_after(crash_at);
+    (void)discard_diverged_state(disk);
+    const bool died = disk.crashed();
     disk.power_loss();
-    ASSERT_TRUE(give_up_wrong_state(disk).ok());
+    ASSERT_TRUE(discard_diverged_state(disk).ok());
     EXPECT_TRUE(SnapshotStore(disk).indexes()->empty()) << "crash at " << crash_at;
-    EXPECT_EQ(give_up_wrong_state(disk).value(), "");
+    EXPECT_EQ(discard_diverged_state(disk).value(), "");
     if (!died) break;
   }
 }

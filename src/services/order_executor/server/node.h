@@ -24,8 +24,8 @@ namespace bookstore::order_executor {
 // A recent sample of the database's clock and free disk space.
 struct DatabaseReading {
   base::WallMs database_ms = 0;  // the database's clock
-  base::WallMs wall_ms = 0;  // the local wall clock at the same moment
-  Disk::Space space = {};  // its data folder, if it is on this host
+  base::WallMs wall_ms = 0;      // the local wall clock at the same moment
+  Disk::Space space = {};        // its data folder, if it is on this host
 };
 
 // Runs a Replica: provides its event loop, task queue and timers. One thread owns the replica and
@@ -38,77 +38,77 @@ class Node {
  public:
   using Outcome = Replica::Outcome;
   using Submitted = Replica::Submitted;
-  using AdminAnswer = Replica::AdminAnswer;
+  using AdminResult = Replica::AdminResult;
   // An error status means that the outcome is unknown.
-  using AdminDone = Replica::Done<AdminAnswer>;
+  using AdminDone = Replica::Done<AdminResult>;
 
   // The result of saving one snapshot.
   struct SnapshotReport {
     uint64_t index = 0;
     size_t bytes = 0, orders = 0, finished_kept = 0;
     base::DurationMs encode_ms = 0;  // blocks the node's thread
-    base::DurationMs write_ms = 0;  // on the snapshot thread
+    base::DurationMs write_ms = 0;   // on the snapshot thread
     absl::Status status;
   };
 
   // The result of a linearizable read of one order.
   struct Found {
-    std::optional<Known> known;
+    std::optional<OrderSummary> known;
     uint64_t leader_term = 0;  // this member's term if it is the leader, otherwise 0
   };
 
   // This member's view of the cluster.
-  struct GroupView {
-    struct One {
-      raft::NodeId id = raft::kNobody;
+  struct ClusterView {
+    struct MemberView {
+      raft::NodeId id = raft::kNoNode;
       std::string address;
       bool learner = false;
       // Replication progress and liveness; complete only on the leader.
       uint64_t match_index = 0;
       bool active = false, snapshot = false;
-      uint32_t reads = 0;  // 0 if not reported yet
+      uint32_t max_readable_format = 0;  // 0 if not reported yet
     };
     std::string name;
-    std::vector<One> members;
-    raft::NodeId leader_id = raft::kNobody;
+    std::vector<MemberView> members;
+    raft::NodeId leader_id = raft::kNoNode;
     std::string leader_address;
-    bool outside = false;  // not added to a cluster yet
+    bool non_member = false;  // not added to a cluster yet
   };
 
   // The node's status, published after each iteration of the event loop.
   struct Status {
-    raft::NodeId member = raft::kNobody;
-    std::shared_ptr<const GroupView> group;
+    raft::NodeId member = raft::kNoNode;
+    std::shared_ptr<const ClusterView> cluster;
     uint64_t committed_index = 0;
     base::DurationMs leaderless_ms = 0;  // time since this member last saw a leader
     bool leader = false;
     uint64_t term = 0, last_index = 0, applied_index = 0;
-    uint64_t waiting = 0, executing = 0, parked = 0, unretired = 0, finished_kept = 0;
+    uint64_t waiting = 0, executing = 0, needs_attention = 0, unretired = 0, finished_kept = 0;
     uint64_t illegal = 0, dispatched = 0, clocks_lost = 0;
     base::DurationMs recovery_ms = 0;  // duration of start()
     uint64_t log_batches = 0, log_entries = 0, log_bytes = 0, log_segments = 0;
     base::DurationMs log_write_ms = 0;  // longest write since the previous status
     uint64_t snapshots = 0, snapshots_failed = 0, snapshot_index = 0, snapshot_bytes = 0;
     base::DurationMs snapshot_encode_ms = 0;  // of the last snapshot
-    uint64_t calls_failed = 0;  // calls to participants
+    uint64_t calls_failed = 0;                // calls to participants
     bool inventory_paused = false, payment_paused = false;
     base::DurationMs database_offset_ms = 0;
     bool disk_full = false, clock_skewed = false, fenced_off = false;
-    uint32_t format = 0;  // format that the cluster writes (format_version.h)
+    uint32_t format = 0;         // format that the cluster writes (format_version.h)
     std::string format_version;  // an executor version that can read it
-    std::string outdated;  // error message if this version cannot read it
+    std::string outdated;        // error message if this version cannot read it
     // The last state hash round and the members whose hash differed.
-    StateCheck::Question states;
-    std::vector<StateCheck::Difference> differences;
-    uint64_t differences_found = 0;
+    StateHashCheck::Round hash_round;
+    std::vector<StateHashCheck::Mismatch> mismatches;
+    uint64_t mismatches_found = 0;
     std::string not_ready_reason;  // empty if a Submit would be accepted
-    std::string warning;  // a non-fatal problem for the operator
+    std::string warning;           // a non-fatal problem for the operator
   };
 
   struct Config {
     Replica::Config replica;
     // Must outlive the node. Null for a single node that cannot add members.
-    Peers* peers = nullptr;
+    Transport* transport = nullptr;
     // If true, a node with an empty data folder waits to be added to a cluster instead of
     // bootstrapping one.
     bool joins = false;
@@ -120,7 +120,7 @@ class Node {
     // Receives the histories of orders that ended, are waiting or need attention, for storage.
     std::function<void(std::vector<OrderHistory>)> on_histories;
     // Maximum number of queued tasks. Further requests are rejected before anything is proposed.
-    size_t inbox_max = 4'096;
+    size_t queued_tasks_max = 4'096;
     // Below this much free space, new orders are rejected so that accepted orders can finish.
     uint64_t disk_reserve_bytes = 64 << 20;
   };
@@ -163,9 +163,9 @@ class Node {
   void on_database(DatabaseReading reading);
 
   // Delivers messages and metadata from a peer. Drops them if the task queue is too long.
-  void deliver(raft::NodeId from, std::vector<Member::Content> letters, Tidings tidings);
+  void deliver(raft::NodeId from, std::vector<RaftDriver::Content> messages, PeerMetadata metadata);
   // Changes the membership or transfers leadership. `address` is used only when adding a member.
-  void change_group(ClusterChange change, raft::NodeId id, std::string address, AdminDone done);
+  void change_cluster(ClusterChange change, raft::NodeId id, std::string address, AdminDone done);
   // Applies `edit` to the queue settings. `done` receives the new settings, or empty if this member
   // is not the leader.
   void configure(std::function<void(Configure&)> edit,
@@ -179,33 +179,34 @@ class Node {
  private:
   // Posts `task`, which must call `done`. Calls `done` with UNAVAILABLE if the queue is full or
   // closed.
-  template <class Answer>
-  void ask(const Replica::Done<Answer>& done, Inbox::Task task);
+  template <class Result>
+  void post_request(const Replica::Done<Result>& done, TaskQueue::Task task);
   void run();
-  void turn();
+  void run_iteration();
   base::DurationMs wait_ms() const;
   void write_log();
-  void written(const GroupLog::Write& write, const absl::Status& status, base::SteadyMs begun_ms);
+  void written(const RaftStorage::Write& write, const absl::Status& status,
+               base::SteadyMs started_ms);
   void fail(const absl::Status& status);
-  void carry_out(Replica::Work work);
-  void call(Replica::OutgoingList list);
+  void dispatch_work(Replica::Work work);
+  void call(Replica::OutgoingBatch list);
   void save_snapshot();
   void on_saved(const SnapshotReport& report);
 
   // node_cluster.cc
-  bool alone() const { return replica_->member().alone(); }
+  bool is_single_node() const { return replica_->driver().is_single_node(); }
   // A single node needs no ticks once it is the leader. The last member of a shrunken cluster needs
   // them to get elected.
-  bool ticks() const { return !alone() || !replica_->leading(); }
+  bool needs_ticks() const { return !is_single_node() || !replica_->leading(); }
   void tick();
-  void write_aside();
-  void leave();
-  void look_at_group();
+  void write_in_background();
+  void drain();
+  void refresh_cluster_view();
 
   // node_status.cc
-  void look_at_disk();
-  std::string disk_full(const char* whose, const Disk::Space& space) const;
-  void leave_time_mark();
+  void check_disk_space();
+  std::string disk_full(const char* owner, const Disk::Space& space) const;
+  void save_checkpoint();
   void publish();
   std::string not_ready_reason() const;
   std::string no_leader_reason() const;
@@ -216,7 +217,7 @@ class Node {
   Participants& participants_;
   const base::Clock& clock_;
   base::SystemRandom random_;
-  const std::shared_ptr<Inbox> inbox_ = std::make_shared<Inbox>();
+  const std::shared_ptr<TaskQueue> task_queue_ = std::make_shared<TaskQueue>();
   OnTransitions on_transitions_;
   OnFatal on_fatal_;
   std::thread thread_;
@@ -226,8 +227,8 @@ class Node {
   // Owned by the node's thread once it runs.
   std::unique_ptr<Replica> replica_;
   base::SteadyMs disk_due_ms_ = 0;  // time of the next disk space check
-  Disk::Space database_space_;  // last reported value
-  std::string disk_full_;  // reason for rejecting new orders; empty if there is space
+  Disk::Space database_space_;      // last reported value
+  std::string disk_full_;           // reason for rejecting new orders; empty if there is space
   uint64_t calls_failed_ = 0;
   base::DurationMs recovery_ms_ = 0;
   base::DurationMs log_write_ms_ = 0, apply_ms_ = 0;
@@ -235,10 +236,10 @@ class Node {
   uint64_t snapshots_ = 0, snapshots_failed_ = 0, snapshot_bytes_ = 0;
   base::DurationMs snapshot_encode_ms_ = 0;
   bool failed_ = false;
-  base::SteadyMs tick_due_ms_ = 0, group_due_ms_ = 0;
-  base::SteadyMs led_ms_ = 0;  // when a leader was last known
-  std::shared_ptr<const GroupView> group_;
-  std::optional<std::promise<void>> left_;  // set once shutdown has drained all requests
+  base::SteadyMs tick_due_ms_ = 0, cluster_view_due_ms_ = 0;
+  base::SteadyMs leader_seen_ms_ = 0;  // when a leader was last known
+  std::shared_ptr<const ClusterView> cluster_;
+  std::optional<std::promise<void>> drained_;  // set once shutdown has drained all requests
 
   mutable std::mutex status_mutex_;  // guards the fields below
   Status published_;

@@ -9,79 +9,82 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr base::DurationMs kLeaveMs = 2'000;  // one election plus a margin
-constexpr base::DurationMs kLookAtGroupMs = 200;
+constexpr base::DurationMs kDrainTimeoutMs = 2'000;  // one election plus a margin
+constexpr base::DurationMs kClusterViewIntervalMs = 200;
 // A leader whose log write takes longer than this transfers leadership. It applies nothing during
 // the write, so all orders wait, although the other members could commit them.
 constexpr base::DurationMs kStalledMs = 500;
 // Peer messages are dropped beyond this queue length; Raft retransmits them.
-constexpr size_t kLettersMax = 16'384;
+constexpr size_t kPeerTasksMax = 16'384;
 
 }  // namespace
 
-void Node::deliver(raft::NodeId from, std::vector<Member::Content> letters, Tidings tidings) {
-  inbox_->try_post(
-      [this, from, letters = std::move(letters), tidings = std::move(tidings)]() mutable {
+void Node::deliver(raft::NodeId from, std::vector<RaftDriver::Content> messages,
+                   PeerMetadata metadata) {
+  task_queue_->try_post(
+      [this, from, messages = std::move(messages), metadata = std::move(metadata)]() mutable {
         const base::SteadyMs now_ms = clock_.steady_ms();
-        replica_->hear(from, tidings, now_ms);
-        for (Member::Content& letter : letters) {
-          replica_->receive(from, std::move(letter), now_ms);
+        replica_->receive_metadata(from, metadata, now_ms);
+        for (RaftDriver::Content& peer_message : messages) {
+          replica_->receive(from, std::move(peer_message), now_ms);
         }
       },
-      kLettersMax);
+      kPeerTasksMax);
 }
 
-void Node::change_group(ClusterChange change, raft::NodeId id, std::string address, AdminDone done) {
-  ask(done, [this, change, id, address = std::move(address), done] {
-    if (config_.peers == nullptr) {
-      const Refusal lone{"no_transport", "this order executor was started without a peer address"};
-      return done(AdminAnswer{AdminAnswer::Outcome::kRefused, lone, {}});
+void Node::change_cluster(ClusterChange change, raft::NodeId id, std::string address,
+                          AdminDone done) {
+  post_request(done, [this, change, id, address = std::move(address), done] {
+    if (config_.transport == nullptr) {
+      const Rejection no_transport{"no_transport",
+                                   "this order executor was started without a peer address"};
+      return done(AdminResult{AdminResult::Outcome::kRejected, no_transport, {}});
     }
-    if (change == ClusterChange::kAdd) config_.peers->meet(id, address);
-    const auto tell = [this, done](const absl::StatusOr<AdminAnswer>& answer) {
-      group_due_ms_ = 0;  // refresh the view so that the next Status shows the change
-      done(answer);
+    if (change == ClusterChange::kAdd) config_.transport->update_peer(id, address);
+    const auto on_done = [this, done](const absl::StatusOr<AdminResult>& result) {
+      cluster_view_due_ms_ = 0;  // refresh the view so that the next Status shows the change
+      done(result);
     };
-    replica_->change_group(change, id, tell, clock_.steady_ms());
+    replica_->change_cluster(change, id, on_done, clock_.steady_ms());
   });
 }
 
 void Node::configure(std::function<void(Configure&)> edit,
                      Replica::Done<std::optional<Configure>> done) {
-  ask(done, [this, edit = std::move(edit), done] { replica_->configure(edit, done); });
+  post_request(done, [this, edit = std::move(edit), done] { replica_->configure(edit, done); });
 }
 
 void Node::tick() {
-  look_at_group();
+  refresh_cluster_view();
   const base::SteadyMs now_ms = clock_.steady_ms();
-  if (!ticks() || now_ms < tick_due_ms_) return;
+  if (!needs_ticks() || now_ms < tick_due_ms_) return;
   // Missed ticks are skipped. Otherwise a process that was paused would start an election before
   // reading the leader's queued heartbeats.
   tick_due_ms_ = std::max(tick_due_ms_ + config_.tick_ms, now_ms + config_.tick_ms / 2);
   replica_->tick(now_ms);
   const bool stalled = writing_since_ms_ && now_ms - *writing_since_ms_ > kStalledMs;
-  if (left_ || stalled) replica_->hand_over(now_ms);
-  if (!left_) return;
-  if (!replica_->coordinates() && !replica_->anybody_waits()) {
-    std::exchange(left_, std::nullopt)->set_value();
+  if (drained_ || stalled) replica_->step_down(now_ms);
+  if (!drained_) return;
+  if (!replica_->coordinates() && !replica_->has_pending_entries()) {
+    std::exchange(drained_, std::nullopt)->set_value();
   }
 }
 
 // One write is in flight at a time. Entries that arrive meanwhile share the next one.
-void Node::write_aside() {
-  const std::shared_ptr<const GroupLog::Write> write = replica_->next_write();
+void Node::write_in_background() {
+  const std::shared_ptr<const RaftStorage::Write> write = replica_->next_write();
   if (write == nullptr) {
     if (!replica_->health().ok()) fail(replica_->health());
     return;
   }
   writing_since_ms_ = clock_.steady_ms();
-  const bool taken = log_writer_.try_submit([this, inbox = inbox_, write] {
-    const base::SteadyMs begun_ms = clock_.steady_ms();
+  const bool taken = log_writer_.try_submit([this, task_queue = task_queue_, write] {
+    const base::SteadyMs started_ms = clock_.steady_ms();
     const absl::Status status = replica_->write(*write);
     // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
-    inbox->post([this, write, status, begun_ms] {
+    task_queue->post([this, write, status, started_ms] {
       writing_since_ms_.reset();
-      written(*write, status, begun_ms);
+      written(*write, status, started_ms);
     });
   });
   BOOKSTORE_CHECK(taken, "the log writer must be idle when a write starts");
@@ -89,30 +92,31 @@ void Node::write_aside() {
 
 // Runs before the task queue closes. Transfers leadership and waits up to kDrainTimeoutMs for
 // pending entries.
-void Node::leave() {
+void Node::drain() {
   if (!thread_.joinable()) return;
-  std::promise<void> left;
-  const std::future<void> gone = left.get_future();
-  const auto shared = std::make_shared<std::promise<void>>(std::move(left));
-  const bool posted = inbox_->post([this, shared] {
-    if (alone()) return shared->set_value();
-    left_ = std::move(*shared);
+  std::promise<void> drained;
+  const std::future<void> drain_finished = drained.get_future();
+  const auto shared = std::make_shared<std::promise<void>>(std::move(drained));
+  const bool posted = task_queue_->post([this, shared] {
+    if (is_single_node()) return shared->set_value();
+    drained_ = std::move(*shared);
   });
-  if (posted) gone.wait_for(std::chrono::milliseconds(kLeaveMs));
+  if (posted) drain_finished.wait_for(std::chrono::milliseconds(kDrainTimeoutMs));
 }
 
-void Node::look_at_group() {
+void Node::refresh_cluster_view() {
   const base::SteadyMs now_ms = clock_.steady_ms();
-  const raft::Core& core = replica_->member().node().core();
-  const bool new_leader = group_ && group_->leader_id != core.lead();
-  if (core.lead() != raft::kNobody) led_ms_ = now_ms;
-  if (group_ && !new_leader && now_ms < group_due_ms_) return;
-  group_due_ms_ = now_ms + kLookAtGroupMs;
+  const raft::Core& core = replica_->driver().node().core();
+  const bool new_leader = cluster_ && cluster_->leader_id != core.lead();
+  if (core.lead() != raft::kNoNode) leader_seen_ms_ = now_ms;
+  if (cluster_ && !new_leader && now_ms < cluster_view_due_ms_) return;
+  cluster_view_due_ms_ = now_ms + kClusterViewIntervalMs;
   const auto address = [this](raft::NodeId id) {
-    return config_.peers == nullptr || id == raft::kNobody ? "" : config_.peers->address(id);
+    return config_.transport == nullptr || id == raft::kNoNode ? ""
+                                                               : config_.transport->address(id);
   };
-  const auto view = std::make_shared<GroupView>();
-  if (config_.peers != nullptr) view->name = config_.peers->group();
+  const auto view = std::make_shared<ClusterView>();
+  if (config_.transport != nullptr) view->name = config_.transport->cluster();
   view->leader_id = core.lead();
   view->leader_address = address(core.lead());
   for (const auto& [id, peer] : core.tracker().progress()) {
@@ -121,12 +125,12 @@ void Node::look_at_group() {
                              .address = address(id),
                              .learner = peer.is_learner,
                              .match_index = peer.match(),
-                             .active = self || replica_->answers(id, now_ms),
+                             .active = self || replica_->is_active(id, now_ms),
                              .snapshot = peer.state() == raft::ProgressState::kSnapshot,
-                             .reads = replica_->reads(id)});
+                             .max_readable_format = replica_->max_readable_format(id)});
   }
-  view->outside = view->members.empty();
-  group_ = view;
+  view->non_member = view->members.empty();
+  cluster_ = view;
 }
 
 }  // namespace bookstore::order_executor

@@ -15,21 +15,23 @@ namespace bookstore::order_executor {
 namespace {
 
 // Delivers messages between the attached nodes. Thread-safe.
-class Post {
+class InMemoryNetwork {
  public:
-  void enter(raft::NodeId id, Node* node) {
+  void attach(raft::NodeId id, Node* node) {
     const std::lock_guard lock(mutex_);
     nodes_[id] = node;
   }
-  void leave(raft::NodeId id) {
+  void detach(raft::NodeId id) {
     const std::lock_guard lock(mutex_);
     nodes_.erase(id);
   }
-  bool deliver(raft::NodeId from, const Member::Letter& letter, const Tidings& tidings) {
+  bool deliver(raft::NodeId from, const RaftDriver::PeerMessage& peer_message,
+               const PeerMetadata& metadata) {
     const std::lock_guard lock(mutex_);
-    const auto to = nodes_.find(letter.to);
+    const auto to = nodes_.find(peer_message.to);
     if (to == nodes_.end() || !nodes_.contains(from)) return false;
-    to->second->deliver(from, {*decode_letter(encode_letter(letter.content))}, tidings);
+    to->second->deliver(from, {*decode_peer_message(encode_peer_message(peer_message.content))},
+                        metadata);
     return true;
   }
 
@@ -38,24 +40,24 @@ class Post {
   std::map<raft::NodeId, Node*> nodes_;
 };
 
-class PostPeers final : public Peers {
+class InMemoryTransport final : public Transport {
  public:
-  PostPeers(raft::NodeId id, Post& post) : id_(id), post_(post) {}
+  InMemoryTransport(raft::NodeId id, InMemoryNetwork& network) : id_(id), network_(network) {}
   void start(std::function<void(raft::NodeId)> on_unreachable) override {
     on_unreachable_ = std::move(on_unreachable);
   }
-  void send(std::vector<Member::Letter> letters, Tidings tidings) override {
-    for (const Member::Letter& letter : letters) {
-      if (!post_.deliver(id_, letter, tidings)) on_unreachable_(letter.to);
+  void send(std::vector<RaftDriver::PeerMessage> messages, PeerMetadata metadata) override {
+    for (const RaftDriver::PeerMessage& peer_message : messages) {
+      if (!network_.deliver(id_, peer_message, metadata)) on_unreachable_(peer_message.to);
     }
   }
   std::string address(raft::NodeId id) const override { return absl::StrCat("member-", id); }
-  void meet(raft::NodeId, const std::string&) override {}
-  std::string group() const override { return "bookstore"; }
+  void update_peer(raft::NodeId, const std::string&) override {}
+  std::string cluster() const override { return "bookstore"; }
 
  private:
   const raft::NodeId id_;
-  Post& post_;
+  InMemoryNetwork& network_;
   std::function<void(raft::NodeId)> on_unreachable_;
 };
 
@@ -120,56 +122,56 @@ class StallingDisk final : public SharedDisk {
   Gate& gate_;
 };
 
-class NodeGroupTest : public testing::Test {
+class NodeClusterTest : public testing::Test {
  protected:
-  struct One {
+  struct TestMember {
     std::shared_ptr<SimulatedDisk> disk;
     Gate gate;  // stalls this member's disk
-    std::unique_ptr<PostPeers> peers;
+    std::unique_ptr<InMemoryTransport> transport;
     std::unique_ptr<Node> node;
   };
 
   void start(raft::NodeId id) {
-    One& one = ones_[id];
-    if (one.disk == nullptr) one.disk = std::make_shared<SimulatedDisk>(id);
-    one.peers = std::make_unique<PostPeers>(id, post_);
+    TestMember& member = members_[id];
+    if (member.disk == nullptr) member.disk = std::make_shared<SimulatedDisk>(id);
+    member.transport = std::make_unique<InMemoryTransport>(id, network_);
     Node::Config config;
-    config.peers = one.peers.get();
+    config.transport = member.transport.get();
     config.joins = id != 1;
     config.tick_ms = 10;
-    config.replica.member.raft.id = id;
-    config.replica.member.raft.disable_proposal_forwarding = true;
-    config.replica.member.log.segment_size = 1 << 16;
-    one.node = std::make_unique<Node>(config, std::make_unique<StallingDisk>(one.disk, one.gate),
-                                      participants_, clock_);
+    config.replica.driver.raft.id = id;
+    config.replica.driver.raft.disable_proposal_forwarding = true;
+    config.replica.driver.log.segment_size = 1 << 16;
+    member.node = std::make_unique<Node>(
+        config, std::make_unique<StallingDisk>(member.disk, member.gate), participants_, clock_);
     std::vector<std::string> notes;
-    Node* const node = one.node.get();
+    Node* const node = member.node.get();
     const auto started =
         node->start([this, node](const auto& transitions) { project(*node, transitions); },
-                    [this, id](const std::string& reason) { on_death(id, reason); }, notes);
+                    [this, id](const std::string& reason) { on_fatal(id, reason); }, notes);
     ASSERT_TRUE(started.ok()) << started;
     node->on_database({clock_.wall_ms(), clock_.wall_ms()});
-    post_.enter(id, node);
+    network_.attach(id, node);
   }
   // Simulates a killed process: disconnects the node before destroying it.
   void kill(raft::NodeId id) {
-    post_.leave(id);
-    ones_.at(id).node.reset();
+    network_.detach(id);
+    members_.at(id).node.reset();
   }
   void TearDown() override {
-    for (auto& [id, one] : ones_) post_.leave(id);
-    for (auto& [id, one] : ones_) one.node.reset();
+    for (auto& [id, member] : members_) network_.detach(id);
+    for (auto& [id, member] : members_) member.node.reset();
   }
 
   // Records a fatal error, on which a real process would exit.
-  void on_death(raft::NodeId id, const std::string& reason) {
-    const std::lock_guard lock(deaths_mutex_);
-    EXPECT_EQ(id, mortal_) << reason;
-    death_ = reason;
+  void on_fatal(raft::NodeId id, const std::string& reason) {
+    const std::lock_guard lock(fatal_mutex_);
+    EXPECT_EQ(id, expected_fatal_) << reason;
+    fatal_reason_ = reason;
   }
-  std::string death() {
-    const std::lock_guard lock(deaths_mutex_);
-    return death_;
+  std::string fatal_reason() {
+    const std::lock_guard lock(fatal_mutex_);
+    return fatal_reason_;
   }
 
   static void project(Node& node, const std::vector<Transition>& transitions) {
@@ -181,75 +183,75 @@ class NodeGroupTest : public testing::Test {
   }
 
   // Polls until `condition` holds. Returns false on timeout.
-  static bool soon(const std::function<bool()>& is_so) {
-    const auto until = std::chrono::steady_clock::now() + kPatience;
-    while (!is_so()) {
+  static bool eventually(const std::function<bool()>& condition) {
+    const auto until = std::chrono::steady_clock::now() + kWaitTimeout;
+    while (!condition()) {
       if (std::chrono::steady_clock::now() > until) return false;
       std::this_thread::yield();
     }
     return true;
   }
   raft::NodeId leader() {
-    for (const auto& [id, one] : ones_) {
-      if (one.node != nullptr && one.node->status().leader) return id;
+    for (const auto& [id, member] : members_) {
+      if (member.node != nullptr && member.node->status().leader) return id;
     }
-    return raft::kNobody;
+    return raft::kNoNode;
   }
   size_t voters(raft::NodeId at) {
-    const auto group = ones_.at(at).node->status().group;
-    return static_cast<size_t>(std::count_if(group->members.begin(), group->members.end(),
-                                             [](const auto& one) { return !one.learner; }));
+    const auto cluster = members_.at(at).node->status().cluster;
+    return static_cast<size_t>(std::count_if(cluster->members.begin(), cluster->members.end(),
+                                             [](const auto& member) { return !member.learner; }));
   }
   // Returns true if member `at` reports member `id` as active.
-  bool answers(raft::NodeId at, raft::NodeId id) {
-    const auto group = ones_.at(at).node->status().group;
-    return std::any_of(group->members.begin(), group->members.end(),
-                       [id](const auto& one) { return one.id == id && one.active; });
+  bool is_active(raft::NodeId at, raft::NodeId id) {
+    const auto cluster = members_.at(at).node->status().cluster;
+    return std::any_of(cluster->members.begin(), cluster->members.end(),
+                       [id](const auto& member) { return member.id == id && member.active; });
   }
-  Node::AdminAnswer change(ClusterChange change, raft::NodeId id) {
-    using Outcome = Node::AdminAnswer::Outcome;
-    Node::AdminAnswer answer;
+  Node::AdminResult change(ClusterChange change, raft::NodeId id) {
+    using Outcome = Node::AdminResult::Outcome;
+    Node::AdminResult response;
     // Retry on the current leader, because an election may intervene.
-    EXPECT_TRUE(soon([&] {
+    EXPECT_TRUE(eventually([&] {
       const raft::NodeId at = leader();
-      if (at == raft::kNobody) return false;
-      std::promise<absl::StatusOr<Node::AdminAnswer>> told;
-      ones_.at(at).node->change_group(change, id, absl::StrCat("member-", id),
-                                      [&told](auto result) { told.set_value(result); });
-      auto future = told.get_future();
-      BOOKSTORE_CHECK(future.wait_for(kPatience) == std::future_status::ready,
+      if (at == raft::kNoNode) return false;
+      std::promise<absl::StatusOr<Node::AdminResult>> promise;
+      members_.at(at).node->change_cluster(change, id, absl::StrCat("member-", id),
+                                           [&promise](auto result) { promise.set_value(result); });
+      auto future = promise.get_future();
+      BOOKSTORE_CHECK(future.wait_for(kWaitTimeout) == std::future_status::ready,
                       "the cluster change timed out");
-      const auto heard = future.get();
-      if (heard.ok()) answer = *heard;
-      return heard.ok() && answer.outcome != Outcome::kNotLeader;
+      const auto received = future.get();
+      if (received.ok()) response = *received;
+      return received.ok() && response.outcome != Outcome::kNotLeader;
     }));
-    return answer;
+    return response;
   }
   // Transfers leadership until `id` is the leader. On a busy host another member may win an
   // election first.
-  void let_lead(raft::NodeId id) {
-    ASSERT_TRUE(soon([&] {
+  void make_leader(raft::NodeId id) {
+    ASSERT_TRUE(eventually([&] {
       if (leader() != id) change(ClusterChange::kLead, id);
       return leader() == id;
     }));
   }
   // Bootstraps member 1 and adds members 2 and 3.
-  void found_three() {
+  void bootstrap_three() {
     start(1);
     start(2);
     start(3);
     for (const raft::NodeId id : {2, 3}) {
-      ASSERT_TRUE(soon([&] {
-        const auto answer = change(ClusterChange::kAdd, id);
-        return answer.outcome == Node::AdminAnswer::Outcome::kDone ||
-               answer.refusal.code == "already_member";
+      ASSERT_TRUE(eventually([&] {
+        const auto response = change(ClusterChange::kAdd, id);
+        return response.outcome == Node::AdminResult::Outcome::kDone ||
+               response.rejection.code == "already_member";
       }));
     }
-    ASSERT_TRUE(soon([&] { return voters(1) == 3; }));
+    ASSERT_TRUE(eventually([&] { return voters(1) == 3; }));
   }
 
   absl::StatusOr<Node::Submitted> submit(raft::NodeId at, const std::string& id) {
-    std::promise<absl::StatusOr<Node::Submitted>> answer;
+    std::promise<absl::StatusOr<Node::Submitted>> response;
     const Submit order{{id},
                        {{"book", 1}},
                        {"EUR", 100},
@@ -257,139 +259,140 @@ class NodeGroupTest : public testing::Test {
                        ShippingClass::kExpress,
                        VectorClock().encode(),
                        clock_.wall_ms() + 120'000};
-    ones_.at(at).node->submit(order, [&answer](auto result) { answer.set_value(result); });
-    return answer.get_future().get();
+    members_.at(at).node->submit(order, [&response](auto result) { response.set_value(result); });
+    return response.get_future().get();
   }
   absl::StatusOr<Node::Found> find(raft::NodeId at, const std::string& id) {
-    std::promise<absl::StatusOr<Node::Found>> answer;
-    ones_.at(at).node->find({id}, [&answer](auto result) { answer.set_value(result); });
-    return answer.get_future().get();
+    std::promise<absl::StatusOr<Node::Found>> response;
+    members_.at(at).node->find({id}, [&response](auto result) { response.set_value(result); });
+    return response.get_future().get();
   }
 
-  Post post_;
+  InMemoryNetwork network_;
   base::SystemClock clock_;
   InstantParticipants participants_;
-  std::map<raft::NodeId, One> ones_;
-  std::mutex deaths_mutex_;  // guards the fields below
-  raft::NodeId mortal_ = raft::kNobody;
-  std::string death_;
+  std::map<raft::NodeId, TestMember> members_;
+  std::mutex fatal_mutex_;  // guards the fields below
+  raft::NodeId expected_fatal_ = raft::kNoNode;
+  std::string fatal_reason_;
 };
 
-TEST_F(NodeGroupTest, AcceptedOrderSurvivesLeaderCrash) {
-  found_three();
-  let_lead(1);
+TEST_F(NodeClusterTest, AcceptedOrderSurvivesLeaderCrash) {
+  bootstrap_three();
+  make_leader(1);
   ASSERT_EQ(submit(1, "a")->outcome, Node::Outcome::kAccepted);
   EXPECT_EQ(submit(2, "b")->outcome, Node::Outcome::kNotLeader);
-  const auto term = ones_.at(1).node->status().term;
+  const auto term = members_.at(1).node->status().term;
   kill(1);
-  ASSERT_TRUE(soon([&] { return leader() != raft::kNobody; }));
-  EXPECT_GT(ones_.at(leader()).node->status().term, term);
+  ASSERT_TRUE(eventually([&] { return leader() != raft::kNoNode; }));
+  EXPECT_GT(members_.at(leader()).node->status().term, term);
   // The order completes under the new leader and is visible on the follower.
-  EXPECT_TRUE(soon([&] {
+  EXPECT_TRUE(eventually([&] {
     const auto found = find(leader() == 2 ? 3 : 2, "a");
     return found.ok() && found->known && found->known->state == State::kCompleted;
   }));
   ASSERT_EQ(submit(leader(), "c")->outcome, Node::Outcome::kAccepted);
   start(1);
-  EXPECT_TRUE(soon([&] {
+  EXPECT_TRUE(eventually([&] {
     const auto found = find(1, "c");
     return found.ok() && found->known && found->known->state == State::kCompleted;
   })) << "the restarted member must catch up";
 }
 
-TEST_F(NodeGroupTest, StoppingLeaderCompletesRequestsAndTransfersLeadership) {
-  found_three();
-  let_lead(1);
-  std::promise<absl::StatusOr<Node::Submitted>> answer;
-  ones_.at(1).node->submit({{"last"},
-                            {{"book", 1}},
-                            {"EUR", 100},
-                            "good",
-                            ShippingClass::kExpress,
-                            VectorClock().encode(),
-                            clock_.wall_ms() + 120'000},
-                           [&answer](auto result) { answer.set_value(result); });
-  ones_.at(1).node->stop();
-  const auto last = answer.get_future().get();
+TEST_F(NodeClusterTest, StoppingLeaderCompletesRequestsAndTransfersLeadership) {
+  bootstrap_three();
+  make_leader(1);
+  std::promise<absl::StatusOr<Node::Submitted>> response;
+  members_.at(1).node->submit({{"last"},
+                               {{"book", 1}},
+                               {"EUR", 100},
+                               "good",
+                               ShippingClass::kExpress,
+                               VectorClock().encode(),
+                               clock_.wall_ms() + 120'000},
+                              [&response](auto result) { response.set_value(result); });
+  members_.at(1).node->stop();
+  const auto last = response.get_future().get();
   ASSERT_TRUE(last.ok()) << last.status();
   EXPECT_EQ(last->outcome, Node::Outcome::kAccepted);
-  EXPECT_TRUE(soon([&] { return leader() == 2 || leader() == 3; }));
+  EXPECT_TRUE(eventually([&] { return leader() == 2 || leader() == 3; }));
 }
 
-TEST_F(NodeGroupTest, MinorityRejectsRequestsAndReportsReason) {
-  found_three();
+TEST_F(NodeClusterTest, MinorityRejectsRequestsAndReportsReason) {
+  bootstrap_three();
   kill(2);
   kill(3);
-  EXPECT_TRUE(soon([&] { return !ones_.at(1).node->status().leader; }));
+  EXPECT_TRUE(eventually([&] { return !members_.at(1).node->status().leader; }));
   EXPECT_EQ(submit(1, "a")->outcome, Node::Outcome::kNotLeader);
   EXPECT_FALSE(find(1, "a").ok());
-  EXPECT_TRUE(soon([&] {
-    return ones_.at(1).node->status().not_ready_reason ==
+  EXPECT_TRUE(eventually([&] {
+    return members_.at(1).node->status().not_ready_reason ==
            "no_leader: 1 of 3 members are reachable, 2 are needed";
-  })) << ones_.at(1).node->status().not_ready_reason;
+  })) << members_.at(1).node->status().not_ready_reason;
 }
 
-TEST_F(NodeGroupTest, ValidatesAndAppliesClusterChanges) {
-  found_three();
-  EXPECT_EQ(change(ClusterChange::kAdd, 2).refusal.code, "already_member");
-  EXPECT_EQ(change(ClusterChange::kRemove, 9).refusal.code, "unknown_member");
-  EXPECT_EQ(change(ClusterChange::kLead, 1).refusal.code, "already_leader");
-  EXPECT_EQ(change(ClusterChange::kLead, 3).outcome, Node::AdminAnswer::Outcome::kDone);
-  ASSERT_TRUE(soon([&] { return leader() == 3 && answers(3, 2); }));
+TEST_F(NodeClusterTest, ValidatesAndAppliesClusterChanges) {
+  bootstrap_three();
+  EXPECT_EQ(change(ClusterChange::kAdd, 2).rejection.code, "already_member");
+  EXPECT_EQ(change(ClusterChange::kRemove, 9).rejection.code, "unknown_member");
+  EXPECT_EQ(change(ClusterChange::kLead, 1).rejection.code, "already_leader");
+  EXPECT_EQ(change(ClusterChange::kLead, 3).outcome, Node::AdminResult::Outcome::kDone);
+  ASSERT_TRUE(eventually([&] { return leader() == 3 && is_active(3, 2); }));
   kill(2);
-  ASSERT_TRUE(soon([&] { return !answers(3, 2); }));
-  EXPECT_EQ(change(ClusterChange::kRemove, 1).refusal.code, "no_majority");
-  EXPECT_EQ(change(ClusterChange::kRemove, 2).outcome, Node::AdminAnswer::Outcome::kDone);
-  EXPECT_TRUE(soon([&] { return voters(3) == 2; }));
+  ASSERT_TRUE(eventually([&] { return !is_active(3, 2); }));
+  EXPECT_EQ(change(ClusterChange::kRemove, 1).rejection.code, "no_majority");
+  EXPECT_EQ(change(ClusterChange::kRemove, 2).outcome, Node::AdminResult::Outcome::kDone);
+  EXPECT_TRUE(eventually([&] { return voters(3) == 2; }));
 }
 
-TEST_F(NodeGroupTest, LeaderWithStalledDiskStepsDownAndCatchesUp) {
-  found_three();
-  let_lead(1);
-  ones_.at(1).gate.set_open(false);
-  std::promise<absl::StatusOr<Node::Submitted>> answer;
-  std::thread client([&] { answer.set_value(submit(1, "a")); });
-  EXPECT_TRUE(soon([&] { return leader() == 2 || leader() == 3; }));
+TEST_F(NodeClusterTest, LeaderWithStalledDiskStepsDownAndCatchesUp) {
+  bootstrap_three();
+  make_leader(1);
+  members_.at(1).gate.set_open(false);
+  std::promise<absl::StatusOr<Node::Submitted>> response;
+  std::thread client([&] { response.set_value(submit(1, "a")); });
+  EXPECT_TRUE(eventually([&] { return leader() == 2 || leader() == 3; }));
   EXPECT_EQ(submit(leader(), "b")->outcome, Node::Outcome::kAccepted);
-  ones_.at(1).gate.set_open(true);
+  members_.at(1).gate.set_open(true);
   client.join();
-  EXPECT_TRUE(soon([&] {
+  EXPECT_TRUE(eventually([&] {
     const auto found = find(1, "b");
     return found.ok() && found->known.has_value();
   })) << "the former leader must catch up";
 }
 
-TEST_F(NodeGroupTest, DivergedMemberHaltsAndRecoversFromLeader) {
-  found_three();
-  let_lead(1);
+TEST_F(NodeClusterTest, DivergedMemberHaltsAndRecoversFromLeader) {
+  bootstrap_three();
+  make_leader(1);
   kill(2);
-  change_state(*ones_.at(2).disk);
-  mortal_ = 2;
+  diverge_snapshots(*members_.at(2).disk);
+  expected_fatal_ = 2;
   start(2);
   // A new hash round starts only after the applied index changes.
   ASSERT_EQ(submit(leader(), "a")->outcome, Node::Outcome::kAccepted);
-  ASSERT_TRUE(soon([&] { return !death().empty(); }));
-  EXPECT_NE(death().find("state_hash_mismatch: after entry"), std::string::npos) << death();
-  EXPECT_TRUE(soon([&] { return !ones_.at(1).node->status().differences.empty(); }));
+  ASSERT_TRUE(eventually([&] { return !fatal_reason().empty(); }));
+  EXPECT_NE(fatal_reason().find("state_hash_mismatch: after entry"), std::string::npos)
+      << fatal_reason();
+  EXPECT_TRUE(eventually([&] { return !members_.at(1).node->status().mismatches.empty(); }));
   kill(2);
   start(2);  // the supervisor's restart
   ASSERT_EQ(submit(leader(), "b")->outcome, Node::Outcome::kAccepted);
-  EXPECT_TRUE(soon([&] {
-    const Node::Status status = ones_.at(1).node->status();
-    return status.differences.empty() && status.states.answers.size() == 3;
+  EXPECT_TRUE(eventually([&] {
+    const Node::Status status = members_.at(1).node->status();
+    return status.mismatches.empty() && status.hash_round.hashes.size() == 3;
   })) << "the state hashes must match after recovery";
-  EXPECT_EQ(ones_.at(1).node->status().differences_found, 1u);
+  EXPECT_EQ(members_.at(1).node->status().mismatches_found, 1u);
   EXPECT_TRUE(find(2, "b")->known.has_value());
 }
 
-TEST_F(NodeGroupTest, ClusterShrinksToSingleNode) {
-  found_three();
+TEST_F(NodeClusterTest, ClusterShrinksToSingleNode) {
+  bootstrap_three();
   for (const raft::NodeId last : {3, 2}) {
-    let_lead(last);
-    ASSERT_TRUE(soon([&] {  // may be rejected with change_in_progress
-      return change(ClusterChange::kRemove, last).outcome == Node::AdminAnswer::Outcome::kDone;
+    make_leader(last);
+    ASSERT_TRUE(eventually([&] {  // may be rejected with change_in_progress
+      return change(ClusterChange::kRemove, last).outcome == Node::AdminResult::Outcome::kDone;
     })) << "the leader can remove itself";
-    ASSERT_TRUE(soon([&] { return leader() != last && leader() != raft::kNobody; }));
+    ASSERT_TRUE(eventually([&] { return leader() != last && leader() != raft::kNoNode; }));
   }
   EXPECT_EQ(submit(1, "a")->outcome, Node::Outcome::kAccepted);
 }

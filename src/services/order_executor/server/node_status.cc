@@ -11,44 +11,44 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr base::DurationMs kLookAtDiskMs = 1'000;
+constexpr base::DurationMs kDiskCheckIntervalMs = 1'000;
 
 }  // namespace
 
 // Rejects new orders while the log and the database still have space to finish the accepted ones,
 // so that neither hits a fatal write error. Accepts orders again once space is available.
-void Node::look_at_disk() {
+void Node::check_disk_space() {
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (now_ms < disk_due_ms_) return;
-  disk_due_ms_ = now_ms + kLookAtDiskMs;
+  disk_due_ms_ = now_ms + kDiskCheckIntervalMs;
   const Disk::Space log = disk_->space();
   const auto scarce = [this](const Disk::Space& space) {
     return space.free_bytes < config_.disk_reserve_bytes;
   };
-  const bool on_reserve = replica_->member().disk_is_full();
+  const bool on_reserve = replica_->driver().disk_is_full();
   if (!scarce(log) && on_reserve) {
     replica_->try_reserve();
     write_log();
   }
   disk_full_.clear();
-  if (scarce(log) || replica_->member().disk_is_full()) {
+  if (scarce(log) || replica_->driver().disk_is_full()) {
     disk_full_ = disk_full("the order executor", log);
   } else if (scarce(database_space_)) {
     disk_full_ = disk_full("PostgreSQL", database_space_);
   }
 }
 
-std::string Node::disk_full(const char* whose, const Disk::Space& space) const {
-  return absl::StrCat("disk_full: ", whose, " has ", base::mebibytes(space.free_bytes), " left in ",
-                      space.folder, "; new orders are rejected until ",
-                      base::mebibytes(config_.disk_reserve_bytes),
+std::string Node::disk_full(const char* owner, const Disk::Space& space) const {
+  return absl::StrCat("disk_full: ", owner, " has ", base::format_mebibytes(space.free_bytes),
+                      " left in ", space.folder, "; new orders are rejected until ",
+                      base::format_mebibytes(config_.disk_reserve_bytes),
                       " are free, accepted orders still complete");
 }
 
 // Best effort: without a checkpoint, a restart derives the elapsed time from the database's clock.
-void Node::leave_time_mark() {
-  const auto mark = replica_->take_mark();
-  if (mark) (void)save_time_mark(*disk_, *mark);
+void Node::save_checkpoint() {
+  const auto checkpoint = replica_->take_checkpoint();
+  if (checkpoint) (void)save_clock_checkpoint(*disk_, *checkpoint);
 }
 
 std::string Node::not_ready_reason() const {
@@ -58,30 +58,31 @@ std::string Node::not_ready_reason() const {
     return "a participant has seen a newer leader: another executor uses this database, or this "
            "log is out of date";
   }
-  if (group_ && group_->outside) {
+  if (cluster_ && cluster_->non_member) {
     return "this member is not in a cluster yet: add it with `bookstorectl cluster add`";
   }
-  if (!alone() && group_ && group_->leader_id == raft::kNobody) return no_leader_reason();
+  if (!is_single_node() && cluster_ && cluster_->leader_id == raft::kNoNode)
+    return no_leader_reason();
   return disk_full_;
 }
 
 std::string Node::no_leader_reason() const {
-  const std::string why = replica_->member().abstains_because();
-  if (!why.empty()) return why;
-  size_t voters = 0, heard = 0;
-  for (const GroupView::One& member : group_->members) {
+  const std::string reason = replica_->driver().abstention_reason();
+  if (!reason.empty()) return reason;
+  size_t voters = 0, reachable = 0;
+  for (const ClusterView::MemberView& member : cluster_->members) {
     if (member.learner) continue;
     ++voters;
-    heard += member.id == config_.replica.member.raft.id || member.active ? 1 : 0;
+    reachable += member.id == config_.replica.driver.raft.id || member.active ? 1 : 0;
   }
-  return absl::StrCat("no_leader: ", heard, " of ", voters, " members are reachable, ",
+  return absl::StrCat("no_leader: ", reachable, " of ", voters, " members are reachable, ",
                       voters / 2 + 1, " are needed");
 }
 
 // Clock skew is only a warning, because replicated time does not follow the wall clock.
 std::string Node::warning() const {
-  if (!replica_->differences().empty()) {
-    return order_executor::describe(replica_->differences().begin()->second);
+  if (!replica_->mismatches().empty()) {
+    return order_executor::describe(replica_->mismatches().begin()->second);
   }
   if (!replica_->time().skewed()) return "";
   const base::DurationMs ahead_ms = -replica_->time().offset_ms().value_or(0);
@@ -96,24 +97,24 @@ std::optional<base::WallMs> Node::time_ms() const {
 }
 
 void Node::publish() {
-  const OrderMachine& machine = replica_->machine();
-  const Wal::Counters& wal = replica_->member().written_so_far();
+  const OrderStateMachine& state_machine = replica_->state_machine();
+  const Wal::Counters& wal = replica_->driver().wal_counters();
   Status now;
-  now.member = config_.replica.member.raft.id;
-  now.group = group_;
-  now.committed_index = replica_->member().node().core().log().committed();
-  now.leaderless_ms = clock_.steady_ms() - led_ms_;
+  now.member = config_.replica.driver.raft.id;
+  now.cluster = cluster_;
+  now.committed_index = replica_->driver().node().core().log().committed();
+  now.leaderless_ms = clock_.steady_ms() - leader_seen_ms_;
   now.leader = replica_->leading();
   now.term = replica_->term();
-  now.last_index = replica_->member().log().storage().last_index();
-  now.applied_index = replica_->member().applied();
-  now.waiting = machine.waiting();
-  now.executing = machine.executing().size();
-  now.parked = replica_->parked();
-  now.unretired = machine.orders().size();
-  now.finished_kept = machine.finished_kept();
-  now.illegal = machine.illegal();
-  now.dispatched = machine.dispatched();
+  now.last_index = replica_->driver().log().storage().last_index();
+  now.applied_index = replica_->driver().applied();
+  now.waiting = state_machine.waiting();
+  now.executing = state_machine.executing().size();
+  now.needs_attention = replica_->needs_attention();
+  now.unretired = state_machine.orders().size();
+  now.finished_kept = state_machine.finished_count();
+  now.illegal = state_machine.illegal();
+  now.dispatched = state_machine.dispatched();
   now.clocks_lost = replica_->clocks_lost();
   now.recovery_ms = recovery_ms_;
   now.log_batches = wal.batches;
@@ -123,7 +124,7 @@ void Node::publish() {
   now.log_write_ms = std::exchange(log_write_ms_, 0);
   now.snapshots = snapshots_;
   now.snapshots_failed = snapshots_failed_;
-  now.snapshot_index = replica_->member().log().newest_snapshot()->at.index;
+  now.snapshot_index = replica_->driver().log().newest_snapshot()->at.index;
   now.snapshot_bytes = snapshot_bytes_;
   now.snapshot_encode_ms = snapshot_encode_ms_;
   now.calls_failed = calls_failed_;
@@ -134,18 +135,18 @@ void Node::publish() {
   now.clock_skewed = replica_->time().skewed();
   now.fenced_off = replica_->fenced_off();
   now.format = replica_->format();
-  now.format_version = machine.format_version();
+  now.format_version = state_machine.format_version();
   now.outdated = replica_->outdated();
-  now.states = replica_->states().question();
-  for (const auto& [id, difference] : replica_->differences()) {
-    now.differences.push_back(difference);
+  now.hash_round = replica_->hash_check().round();
+  for (const auto& [id, mismatch] : replica_->mismatches()) {
+    now.mismatches.push_back(mismatch);
   }
-  now.differences_found = replica_->differences_found();
+  now.mismatches_found = replica_->mismatches_found();
   now.not_ready_reason = not_ready_reason();
   now.warning = warning();
   if (config_.on_status) config_.on_status(now);
   std::optional<base::DurationMs> time_ahead_ms;
-  if (now.leader && replica_->time().settled()) time_ahead_ms = replica_->time().now_ms(0);
+  if (now.leader && replica_->time().synchronised()) time_ahead_ms = replica_->time().now_ms(0);
   const std::lock_guard lock(status_mutex_);
   published_ = std::move(now);
   time_ahead_ms_ = time_ahead_ms;

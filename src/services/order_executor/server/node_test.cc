@@ -10,11 +10,11 @@ TEST_F(NodeTest, AcceptedOrderRunsToCompletion) {
   ASSERT_TRUE(submitted.ok());
   EXPECT_EQ(submitted->outcome, Node::Outcome::kAccepted);
   EXPECT_EQ(submitted->known.state, State::kAccepted);
-  EXPECT_TRUE(reaches("a", State::kCompleted));
+  EXPECT_TRUE(wait_for_state("a", State::kCompleted));
   EXPECT_EQ(submit(order("a"))->outcome, Node::Outcome::kKnown);
   EXPECT_EQ(submit(order("a"))->known.state, State::kCompleted);
   ASSERT_EQ(submit(order("b", "declined"))->outcome, Node::Outcome::kAccepted);
-  EXPECT_TRUE(reaches("b", State::kFailed));
+  EXPECT_TRUE(wait_for_state("b", State::kFailed));
   node_->stop();
   EXPECT_EQ(last()["b"].reason, "card_declined");
   EXPECT_EQ(node_->status().illegal, 0u);
@@ -28,7 +28,7 @@ TEST_F(NodeTest, VectorClocksOfOrderFormOneHistory) {
   ASSERT_TRUE(reply.has_value());
   EXPECT_EQ(reply->at("orchestrator-1"), 1u);
   EXPECT_EQ(reply->at("executor-1.1"), 3u);  // recv Submit, accepted, send Submit reply
-  ASSERT_TRUE(reaches("a", State::kCompleted));
+  ASSERT_TRUE(wait_for_state("a", State::kCompleted));
   node_->stop();
   const auto end = VectorClock::decode(last()["a"].clock);
   ASSERT_TRUE(end.has_value());
@@ -40,26 +40,27 @@ TEST_F(NodeTest, VectorClocksOfOrderFormOneHistory) {
 }
 
 TEST_F(NodeTest, AbortCancelsWaitingOrderAndRejectsFinishedOrder) {
-  using Outcome = Node::AdminAnswer::Outcome;
+  using Outcome = Node::AdminResult::Outcome;
   start();
   ASSERT_TRUE(submit(order("done")).ok());
-  ASSERT_TRUE(reaches("done", State::kCompleted));
-  EXPECT_EQ(abort("done").refusal.code, "finished");
+  ASSERT_TRUE(wait_for_state("done", State::kCompleted));
+  EXPECT_EQ(abort("done").rejection.code, "finished");
   EXPECT_EQ(abort("nobody").outcome, Outcome::kUnknownOrder);
-  participants_.set_away(true);
+  participants_.set_unavailable(true);
   // The first order is dispatched as a probe; the second waits until the participants recover.
   ASSERT_TRUE(submit(order("first")).ok());
-  ASSERT_TRUE(reaches("first", State::kExecuting));
+  ASSERT_TRUE(wait_for_state("first", State::kExecuting));
   ASSERT_TRUE(submit(order("second")).ok());
   const auto canceled = abort("second");
   EXPECT_EQ(canceled.outcome, Outcome::kDone);
   EXPECT_EQ(canceled.known.state, State::kCanceled);
   const auto aborted = abort("first");
   EXPECT_EQ(aborted.outcome, Outcome::kDone);
-  EXPECT_EQ(aborted.known.state, State::kExecuting) << "the abort has not reached the participants yet";
-  EXPECT_EQ(abort("first").refusal.code, "decided_abort");
-  participants_.set_away(false);
-  EXPECT_TRUE(reaches("first", State::kFailed));
+  EXPECT_EQ(aborted.known.state, State::kExecuting)
+      << "the abort has not reached the participants yet";
+  EXPECT_EQ(abort("first").rejection.code, "decided_abort");
+  participants_.set_unavailable(false);
+  EXPECT_TRUE(wait_for_state("first", State::kFailed));
   node_->stop();
   EXPECT_EQ(last()["first"].reason, "aborted_by_operator");
   EXPECT_EQ(last()["second"].reason, "canceled_by_operator");
@@ -67,25 +68,25 @@ TEST_F(NodeTest, AbortCancelsWaitingOrderAndRejectsFinishedOrder) {
 }
 
 TEST_F(NodeTest, RetryResumesOrderThatNeedsAttention) {
-  using Outcome = Node::AdminAnswer::Outcome;
-  participants_.set_contradicting(true);
+  using Outcome = Node::AdminResult::Outcome;
+  participants_.set_protocol_violation(true);
   start();
   ASSERT_TRUE(submit(order("a")).ok());
-  ASSERT_TRUE(reaches("a", State::kNeedsAttention));
-  participants_.set_contradicting(false);
+  ASSERT_TRUE(wait_for_state("a", State::kNeedsAttention));
+  participants_.set_protocol_violation(false);
   auto described = std::make_shared<std::promise<std::optional<OrderDetail>>>();
   auto detail = described->get_future();
-  node_->describe({"a"}, [described](auto answer) { described->set_value(*answer); });
-  ASSERT_EQ(detail.wait_for(kPatience), std::future_status::ready);
-  EXPECT_EQ(detail.get()->parked, ParkKind::kContradiction);
+  node_->describe({"a"}, [described](auto result) { described->set_value(*result); });
+  ASSERT_EQ(detail.wait_for(kWaitTimeout), std::future_status::ready);
+  EXPECT_EQ(detail.get()->attention_kind, AttentionKind::kProtocolViolation);
   EXPECT_EQ(retry("a").outcome, Outcome::kDone);
-  EXPECT_TRUE(reaches("a", State::kCompleted));
-  EXPECT_EQ(retry("a").refusal.code, "finished");
+  EXPECT_TRUE(wait_for_state("a", State::kCompleted));
+  EXPECT_EQ(retry("a").rejection.code, "finished");
 }
 
 TEST_F(NodeTest, TakesSnapshotsAndRestartsFromThem) {
   std::atomic<uint64_t> reported = 0;
-  config_.replica.member.snapshot_every = 20;
+  config_.replica.driver.snapshot_every = 20;
   config_.on_snapshot = [&](const Node::SnapshotReport& report) {
     EXPECT_TRUE(report.status.ok()) << report.status;
     EXPECT_GT(report.bytes, 0u);
@@ -97,7 +98,7 @@ TEST_F(NodeTest, TakesSnapshotsAndRestartsFromThem) {
   while (reported < 3 && orders < 1'000) {
     const std::string id = absl::StrCat("a", ++orders);
     ASSERT_EQ(submit(order(id))->outcome, Node::Outcome::kAccepted);
-    ASSERT_TRUE(reaches(id, State::kCompleted));
+    ASSERT_TRUE(wait_for_state(id, State::kCompleted));
   }
   EXPECT_GE(reported, 3u);
   node_->stop();
@@ -113,18 +114,18 @@ TEST_F(NodeTest, TakesSnapshotsAndRestartsFromThem) {
 }
 
 TEST_F(NodeTest, OrdersWaitForParticipantsAndResumeAfterRestart) {
-  participants_.set_away(true);
+  participants_.set_unavailable(true);
   start();
   for (int i = 0; i < 10; ++i) {
     EXPECT_EQ(submit(order(absl::StrCat("order-", i)))->outcome, Node::Outcome::kAccepted);
   }
   node_->stop();
   EXPECT_EQ(node_->status().unretired, 10u);
-  participants_.set_away(false);
+  participants_.set_unavailable(false);
   start();
   EXPECT_EQ(last().size(), 10u) << "a new leader projects every order that is not retired";
   for (int i = 0; i < 10; ++i) {
-    EXPECT_TRUE(reaches(absl::StrCat("order-", i), State::kCompleted));
+    EXPECT_TRUE(wait_for_state(absl::StrCat("order-", i), State::kCompleted));
   }
   EXPECT_EQ(participants_.highest_fence(), 2u);
 }
@@ -135,8 +136,8 @@ TEST_F(NodeTest, TimeEntriesExpireFinishedIds) {
   Submit soon = order("a");
   soon.accept_before_ms = clock_.wall_ms() + 300;
   ASSERT_EQ(submit(soon)->outcome, Node::Outcome::kAccepted);
-  ASSERT_TRUE(reaches("a", State::kCompleted));
-  const auto deadline = std::chrono::steady_clock::now() + kPatience;
+  ASSERT_TRUE(wait_for_state("a", State::kCompleted));
+  const auto deadline = std::chrono::steady_clock::now() + kWaitTimeout;
   const auto forgotten = [&] {
     const Node::Status now = node_->status();
     return now.unretired == 0 && now.finished_kept == 0;
@@ -152,7 +153,7 @@ TEST_F(NodeTest, DiskErrorGivesUnknownOutcomeAndIsFatal) {
   const auto submitted = submit(order("a"));
   EXPECT_FALSE(submitted.ok()) << "the order may or may not be in the log";
   auto reason = fatal_.get_future();
-  ASSERT_EQ(reason.wait_for(kPatience), std::future_status::ready);
+  ASSERT_EQ(reason.wait_for(kWaitTimeout), std::future_status::ready);
   EXPECT_NE(reason.get().find("first disk error"), std::string::npos);
   EXPECT_EQ(submit(order("b"))->outcome, Node::Outcome::kNotLeader);
   node_->stop();
@@ -189,8 +190,8 @@ TEST_F(NodeTest, ConcurrentSubmitsShareSyncs) {
       if (++accepted == kOrders) all.set_value();
     });
   }
-  ASSERT_EQ(all.get_future().wait_for(kPatience), std::future_status::ready);
-  ASSERT_TRUE(reaches(absl::StrCat("order-", kOrders - 1), State::kCompleted));
+  ASSERT_EQ(all.get_future().wait_for(kWaitTimeout), std::future_status::ready);
+  ASSERT_TRUE(wait_for_state(absl::StrCat("order-", kOrders - 1), State::kCompleted));
   node_->stop();
   const Node::Status end = node_->status();
   // Each order has Submit, Decide and Finish entries, plus a share of Begin and Retire entries.

@@ -15,7 +15,7 @@ using std::chrono::milliseconds;
 
 // Linger time per transition of the previous batch. Above the reciprocal rate, 250 transitions per
 // second, the wait grows to its maximum; below it, the wait shrinks to its minimum.
-constexpr base::DurationMs kLingerEachMs = 4;
+constexpr base::DurationMs kLingerPerTransitionMs = 4;
 
 }  // namespace
 
@@ -74,8 +74,8 @@ std::vector<orders::Transition> Projector::next_batch() {
   }
   changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
   const base::DurationMs linger_ms =
-      std::clamp(static_cast<base::DurationMs>(last_batch_) * kLingerEachMs, config_.linger_ms,
-                 std::max(config_.linger_ms, config_.linger_max_ms));
+      std::clamp(static_cast<base::DurationMs>(last_batch_) * kLingerPerTransitionMs,
+                 config_.linger_ms, std::max(config_.linger_ms, config_.linger_max_ms));
   changed_.wait_for(lock, milliseconds(linger_ms),
                     [this] { return stopping_ || waiting_.size() >= config_.batch_max; });
   std::vector<orders::Transition> batch;
@@ -95,7 +95,7 @@ void Projector::write(const std::vector<orders::Transition>& batch) {
     telemetry::log(
         telemetry::Level::kWarning, "projection_failed",
         {{"orders", std::to_string(batch.size())}, {"reason", base::describe(report.status())}});
-    return put_back(batch);
+    return requeue(batch);
   }
   BOOKSTORE_CRASH_AFTER(kProjection);
   if (report->illegal + report->unknown > 0) {
@@ -120,7 +120,7 @@ void Projector::write(const std::vector<orders::Transition>& batch) {
   if (!durable.empty()) on_durable_(std::move(durable));
 }
 
-void Projector::put_back(const std::vector<orders::Transition>& batch) {
+void Projector::requeue(const std::vector<orders::Transition>& batch) {
   const std::lock_guard lock(mutex_);
   ++failures_in_a_row_;
   ++counters_.failures;
@@ -128,8 +128,9 @@ void Projector::put_back(const std::vector<orders::Transition>& batch) {
 }
 
 void Projector::put_locked(orders::Transition transition) {
-  const auto [place, fresh] = waiting_.try_emplace(transition.order_id, transition);
-  if (!fresh && place->second.index < transition.index) place->second = std::move(transition);
+  const auto [position, inserted] = waiting_.try_emplace(transition.order_id, transition);
+  if (!inserted && position->second.index < transition.index)
+    position->second = std::move(transition);
 }
 
 }  // namespace bookstore::order_executor

@@ -61,7 +61,7 @@ class Projector {
   void run();
   std::vector<orders::Transition> next_batch();
   void write(const std::vector<orders::Transition>& batch);
-  void put_back(const std::vector<orders::Transition>& batch);
+  void requeue(const std::vector<orders::Transition>& batch);
   void put_locked(orders::Transition transition);
 
   const Config config_;

@@ -85,7 +85,7 @@ class Rows {
   int failures_left_ = 0;
 };
 
-std::vector<Transition> moved(const std::string& id, State to, uint64_t index) {
+std::vector<Transition> transition_to(const std::string& id, State to, uint64_t index) {
   Transition transition;
   transition.id = {id};
   transition.to = to;
@@ -98,9 +98,9 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   base::SystemClock clock;
   Projector projector({.linger_ms = 1}, rows.write(), clock);
   projector.start(rows.on_durable());
-  projector.add(moved("attention", State::kNeedsAttention, 1));
-  projector.add(moved("done", State::kCompleted, 2));
-  projector.add(moved("canceled", State::kCanceled, 3));
+  projector.add(transition_to("attention", State::kNeedsAttention, 1));
+  projector.add(transition_to("done", State::kCompleted, 2));
+  projector.add(transition_to("canceled", State::kCanceled, 3));
   ASSERT_TRUE(rows.wait_durable(2));
   projector.stop();
   EXPECT_EQ(rows.durable(), (std::vector<std::string>{"done", "canceled"}));
@@ -112,8 +112,8 @@ TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {
   Projector projector({.linger_ms = 1}, rows.write(), clock);
   projector.start(rows.on_durable());
   // the fake table does not confirm this row
-  projector.add(moved("rejected", State::kCompleted, 1));
-  projector.add(moved("done", State::kCompleted, 77));
+  projector.add(transition_to("rejected", State::kCompleted, 1));
+  projector.add(transition_to("done", State::kCompleted, 77));
   ASSERT_TRUE(rows.wait_durable(1));
   projector.stop();
   EXPECT_EQ(rows.durable(), std::vector<std::string>{"done"});
@@ -125,10 +125,10 @@ TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
   rows.fail(2);
   base::SystemClock clock;
   Projector projector({.linger_ms = 1, .retry_min_ms = 1}, rows.write(), clock);
-  projector.add(moved("a", State::kAccepted, 1));
+  projector.add(transition_to("a", State::kAccepted, 1));
   projector.start(rows.on_durable());
   ASSERT_TRUE(rows.wait_writes(1));
-  projector.add(moved("a", State::kCompleted, 9));
+  projector.add(transition_to("a", State::kCompleted, 9));
   ASSERT_TRUE(rows.wait_durable(1));
   EXPECT_EQ(rows.state("a"), State::kCompleted);
   EXPECT_EQ(projector.counters().failures, 2u);
@@ -140,7 +140,7 @@ TEST(Projector, BatchSizeIsBounded) {
   base::SystemClock clock;
   Projector projector({}, rows.write(), clock);
   for (int i = 0; i < 200; ++i) {
-    projector.add(moved(std::to_string(i), State::kFailed, 1 + static_cast<uint64_t>(i)));
+    projector.add(transition_to(std::to_string(i), State::kFailed, 1 + static_cast<uint64_t>(i)));
   }
   projector.start(rows.on_durable());
   ASSERT_TRUE(rows.wait_durable(200));
@@ -155,7 +155,7 @@ TEST(Projector, StopsDuringDatabaseOutage) {
   Projector projector({.linger_ms = 1, .retry_min_ms = 60'000, .retry_max_ms = 60'000},
                       rows.write(), clock);
   projector.start(rows.on_durable());
-  projector.add(moved("a", State::kCompleted, 1));
+  projector.add(transition_to("a", State::kCompleted, 1));
   ASSERT_TRUE(rows.wait_writes(1));
   projector.stop();
   EXPECT_TRUE(rows.durable().empty());

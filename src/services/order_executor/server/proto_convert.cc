@@ -37,7 +37,7 @@ contracts::common::ShippingClass wire_class(ShippingClass shipping_class) {
   return contracts::common::SHIPPING_CLASS_ECONOMY;
 }
 
-wire::GetOrderReply wire_order(const Known& known) {
+wire::GetOrderReply wire_order(const OrderSummary& known) {
   wire::GetOrderReply reply;
   reply.set_state(wire_state(known.state));
   reply.set_reason(known.reason);

@@ -8,6 +8,6 @@ namespace bookstore::order_executor {
 // Conversions from state machine types to their protobuf equivalents, used by the gRPC handlers.
 contracts::executor::OrderState wire_state(State state);
 contracts::common::ShippingClass wire_class(ShippingClass shipping_class);
-contracts::executor::GetOrderReply wire_order(const Known& known);
+contracts::executor::GetOrderReply wire_order(const OrderSummary& known);
 
 }  // namespace bookstore::order_executor

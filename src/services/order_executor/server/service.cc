@@ -47,19 +47,19 @@ std::optional<ShippingClass> read_class(contracts::common::ShippingClass shippin
   }
 }
 
-absl::Status wrong(std::string_view what) {
-  return rpc::refuse(absl::StatusCode::kInvalidArgument, "bad_request", what);
+absl::Status invalid_request(std::string_view what) {
+  return rpc::make_error(absl::StatusCode::kInvalidArgument, "bad_request", what);
 }
 
 absl::StatusOr<std::vector<Line>> read_lines(const wire::SubmitRequest& request) {
   if (request.lines_size() < 1 || request.lines_size() > kLinesMax) {
-    return wrong("an order must have 1 to 100 lines");
+    return invalid_request("an order must have 1 to 100 lines");
   }
   std::vector<Line> lines;
   for (const auto& line : request.lines()) {
-    if (!base::valid_book_id(line.book_id())) return wrong("a book id is malformed");
+    if (!base::valid_book_id(line.book_id())) return invalid_request("a book id is malformed");
     if (line.quantity() < 1 || line.quantity() > kQuantityMax) {
-      return wrong("a quantity is not between 1 and 99");
+      return invalid_request("a quantity is not between 1 and 99");
     }
     lines.push_back({line.book_id(), line.quantity()});
   }
@@ -85,7 +85,7 @@ wire::StatusReply write(const Node::Status& snapshot) {
   reply.set_applied_index(snapshot.applied_index);
   reply.set_waiting(snapshot.waiting);
   reply.set_executing(snapshot.executing);
-  reply.set_parked(snapshot.parked);
+  reply.set_needs_attention(snapshot.needs_attention);
   reply.set_inventory_paused(snapshot.inventory_paused);
   reply.set_payment_paused(snapshot.payment_paused);
   reply.set_not_ready_reason(snapshot.not_ready_reason);
@@ -97,37 +97,37 @@ wire::StatusReply write(const Node::Status& snapshot) {
   reply.set_warning(snapshot.warning);
   reply.set_format(snapshot.format);
   reply.set_format_version(snapshot.format_version);
-  reply.set_reads(kFormat);
-  const auto state = snapshot.states.answers.find(snapshot.member);
-  if (state != snapshot.states.answers.end()) {
-    reply.set_state_index(snapshot.states.index);
+  reply.set_max_readable_format(kFormat);
+  const auto state = snapshot.hash_round.hashes.find(snapshot.member);
+  if (state != snapshot.hash_round.hashes.end()) {
+    reply.set_state_index(snapshot.hash_round.index);
     reply.set_state_hash(state->second);
   }
-  if (snapshot.group == nullptr) return reply;
-  reply.set_leader_id(snapshot.group->leader_id);
-  reply.set_leader_address(snapshot.group->leader_address);
-  reply.set_outside(snapshot.group->outside);
-  reply.set_group(snapshot.group->name);
-  for (const Node::GroupView::One& one : snapshot.group->members) {
+  if (snapshot.cluster == nullptr) return reply;
+  reply.set_leader_id(snapshot.cluster->leader_id);
+  reply.set_leader_address(snapshot.cluster->leader_address);
+  reply.set_non_member(snapshot.cluster->non_member);
+  reply.set_cluster(snapshot.cluster->name);
+  for (const Node::ClusterView::MemberView& view : snapshot.cluster->members) {
     auto& member = *reply.add_members();
-    member.set_id(one.id);
-    member.set_address(one.address);
-    member.set_role(one.learner ? wire::MEMBER_ROLE_LEARNER : wire::MEMBER_ROLE_VOTER);
-    member.set_match_index(one.match_index);
-    member.set_active(one.active);
-    member.set_snapshot(one.snapshot);
-    member.set_reads(one.reads);
+    member.set_id(view.id);
+    member.set_address(view.address);
+    member.set_role(view.learner ? wire::MEMBER_ROLE_LEARNER : wire::MEMBER_ROLE_VOTER);
+    member.set_match_index(view.match_index);
+    member.set_active(view.active);
+    member.set_snapshot(view.snapshot);
+    member.set_max_readable_format(view.max_readable_format);
   }
   return reply;
 }
 
 std::string leader_hint(const Node& node) {
-  const auto group = node.status().group;
-  return group == nullptr ? "" : group->leader_address;
+  const auto cluster = node.status().cluster;
+  return cluster == nullptr ? "" : cluster->leader_address;
 }
 
 template <class Reply>
-Reply timed(const Node& node, Reply reply) {
+Reply with_time(const Node& node, Reply reply) {
   reply.set_time_ms(node.time_ms().value_or(0));
   return reply;
 }
@@ -148,7 +148,7 @@ void add_submit(rpc::Server& server, Node& node) {
                       if (result->outcome == Node::Outcome::kNotLeader) {
                         reply.set_leader_hint(leader_hint(node));
                       }
-                      respond(timed(node, std::move(reply)));
+                      respond(with_time(node, std::move(reply)));
                     });
       });
 }
@@ -162,7 +162,7 @@ void add_get_order(rpc::Server& server, Node& node) {
           wire::GetOrderReply reply =
               found->known ? wire_order(*found->known) : wire::GetOrderReply();
           reply.set_leader_term(found->leader_term);
-          respond(timed(node, std::move(reply)));
+          respond(with_time(node, std::move(reply)));
         });
       });
 }
@@ -177,7 +177,7 @@ void add_status(rpc::Server& server, Node& node, const RpcParticipants& particip
           for (const rpc::BreakerReport& breaker : participants.breakers())
             *reply.add_breakers() = rpc::write_breaker(breaker);
         }
-        respond(timed(node, std::move(reply)));
+        respond(with_time(node, std::move(reply)));
       });
 }
 
@@ -187,23 +187,23 @@ absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
                                    const causality::VectorClock& carried) {
   Submit submit;
   const auto id = base::parse_order_id(request.order_id());
-  if (!id) return wrong("the order id is malformed");
+  if (!id) return invalid_request("the order id is malformed");
   submit.id = *id;
   BOOKSTORE_ASSIGN_OR_RETURN(submit.lines, read_lines(request));
   submit.amount = {request.amount().currency(), request.amount().minor()};
   if (submit.amount.currency.size() != 3 || submit.amount.minor <= 0) {
-    return wrong("the amount is malformed");
+    return invalid_request("the amount is malformed");
   }
   submit.card_token = request.card_token();
   if (submit.card_token.empty() || submit.card_token.size() > kTokenLengthMax) {
-    return wrong("the card token is malformed");
+    return invalid_request("the card token is malformed");
   }
   const auto shipping_class = read_class(request.shipping_class());
-  if (!shipping_class) return wrong("the shipping class is unknown");
+  if (!shipping_class) return invalid_request("the shipping class is unknown");
   submit.shipping_class = *shipping_class;
   auto clock = request.clock().empty() ? causality::VectorClock()
                                        : causality::VectorClock::decode(request.clock());
-  if (!clock || !clock->merge(carried)) return wrong("the vector clock is malformed");
+  if (!clock || !clock->merge(carried)) return invalid_request("the vector clock is malformed");
   submit.clock = clock->encode();
   submit.accept_before_ms = request.accept_before_ms();
   return submit;
@@ -214,7 +214,7 @@ void add_service(rpc::Server& server, Node& node, const RpcParticipants& partici
   add_get_order(server, node);
   add_status(server, node, participants);
   add_admin(server, node);
-  add_group(server, node);
+  add_cluster(server, node);
 }
 
 }  // namespace bookstore::order_executor

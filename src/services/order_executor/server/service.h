@@ -16,7 +16,7 @@ void add_service(rpc::Server& server, Node& node, const RpcParticipants& partici
 // Registers RetryOrder, AbortOrder, CancelOrder and DescribeOrder. Called by add_service().
 void add_admin(rpc::Server& server, Node& node);
 // Registers ChangeCluster and Configure. Called by add_service().
-void add_group(rpc::Server& server, Node& node);
+void add_cluster(rpc::Server& server, Node& node);
 
 // Validates a request and converts it to a Submit command. Returns InvalidArgument, without quoting
 // any value, if it is malformed. `carried` is the call's vector clock, including the caller's send

@@ -7,13 +7,13 @@ namespace bookstore::order_executor {
 namespace {
 
 namespace wire = contracts::executor;
-using Outcome = Node::AdminAnswer::Outcome;
+using Outcome = Node::AdminResult::Outcome;
 
 wire::AdminOutcome wire_outcome(Outcome outcome) {
   switch (outcome) {
     case Outcome::kDone:
       return wire::ADMIN_OUTCOME_DONE;
-    case Outcome::kRefused:
+    case Outcome::kRejected:
       return wire::ADMIN_OUTCOME_REJECTED;
     case Outcome::kUnknownOrder:
       return wire::ADMIN_OUTCOME_UNKNOWN_ORDER;
@@ -35,49 +35,50 @@ wire::OrderDecision wire_decision(Decision decision) {
   return wire::ORDER_DECISION_ABORT;
 }
 
-wire::AttentionReason wire_park(const std::optional<ParkKind>& parked) {
-  if (!parked) return wire::ATTENTION_REASON_NONE;
-  return *parked == ParkKind::kCaptureRefused ? wire::ATTENTION_REASON_CAPTURE_DECLINED
-                                              : wire::ATTENTION_REASON_PROTOCOL_VIOLATION;
+wire::AttentionReason wire_attention_reason(const std::optional<AttentionKind>& attention_kind) {
+  if (!attention_kind) return wire::ATTENTION_REASON_NONE;
+  return *attention_kind == AttentionKind::kCaptureRefused
+             ? wire::ATTENTION_REASON_CAPTURE_DECLINED
+             : wire::ATTENTION_REASON_PROTOCOL_VIOLATION;
 }
 
-wire::AdminReply write(const Node::AdminAnswer& answer) {
+wire::AdminReply write(const Node::AdminResult& result) {
   wire::AdminReply reply;
-  reply.set_outcome(wire_outcome(answer.outcome));
-  reply.set_refusal_code(answer.refusal.code);
-  reply.set_refusal(answer.refusal.sentence);
-  if (answer.outcome == Outcome::kDone || answer.outcome == Outcome::kRefused) {
-    reply.set_state(wire_state(answer.known.state));
-    reply.set_reason(answer.known.reason);
-    reply.set_index(answer.known.index);
-    reply.set_clock(answer.known.clock);
+  reply.set_outcome(wire_outcome(result.outcome));
+  reply.set_rejection_code(result.rejection.code);
+  reply.set_rejection(result.rejection.message);
+  if (result.outcome == Outcome::kDone || result.outcome == Outcome::kRejected) {
+    reply.set_state(wire_state(result.known.state));
+    reply.set_reason(result.known.reason);
+    reply.set_index(result.known.index);
+    reply.set_clock(result.known.clock);
   }
   return reply;
 }
 
 wire::DescribeOrderReply write(const OrderDetail& detail) {
   wire::DescribeOrderReply reply;
-  *reply.mutable_order() = wire_order(detail.known);
+  *reply.mutable_order() = wire_order(detail.summary);
   reply.set_leader(detail.leader);
   reply.set_retired(detail.retired);
-  reply.set_retry_refusal(detail.retry_refusal);
-  reply.set_abort_refusal(detail.abort_refusal);
+  reply.set_retry_rejection(detail.retry_rejection);
+  reply.set_abort_rejection(detail.abort_rejection);
   reply.set_inventory_paused(detail.inventory_paused);
   reply.set_payment_paused(detail.payment_paused);
   reply.set_queue_length(detail.queue_length);
   if (detail.retired) return reply;
   reply.set_decision(wire_decision(detail.decision));
-  reply.set_park(wire_park(detail.parked));
+  reply.set_attention_reason(wire_attention_reason(detail.attention_kind));
   reply.set_shipping_class(wire_class(detail.shipping_class));
   reply.mutable_amount()->set_currency(detail.amount.currency);
   reply.mutable_amount()->set_minor(detail.amount.minor);
   reply.set_since_ms(detail.since_ms);
   reply.set_accept_before_ms(detail.accept_before_ms);
-  reply.set_queue_place(detail.queue_place);
+  reply.set_queue_position(detail.queue_position);
   reply.set_queue_key_ms(detail.queue_key_ms);
   if (detail.progress) {
     reply.set_waits_for(detail.progress->waits_for);
-    reply.set_asked(detail.progress->asked);
+    reply.set_in_flight(detail.progress->in_flight);
     reply.set_tries(detail.progress->tries);
     reply.set_next_try_in_ms(detail.progress->next_try_in_ms);
   }
@@ -89,9 +90,9 @@ wire::DescribeOrderReply write(const OrderDetail& detail) {
 void add_admin(rpc::Server& server, Node& node) {
   using Respond = std::function<void(absl::StatusOr<wire::AdminReply>)>;
   const auto responder = [](Respond respond) -> Node::AdminDone {
-    return [respond = std::move(respond)](absl::StatusOr<Node::AdminAnswer> answer) {
-      if (!answer.ok()) return respond(answer.status());
-      respond(write(*answer));
+    return [respond = std::move(respond)](absl::StatusOr<Node::AdminResult> result) {
+      if (!result.ok()) return respond(result.status());
+      respond(write(*result));
     };
   };
   server.handle_async(wire::kRetryOrder,

@@ -6,16 +6,16 @@ namespace {
 
 namespace wire = contracts::executor;
 
-wire::ChangeClusterReply write_change(const Node& node, const Node::AdminAnswer& answer) {
-  using Answer = Node::AdminAnswer::Outcome;
+wire::ChangeClusterReply write_change(const Node& node, const Node::AdminResult& result) {
+  using AdminOutcome = Node::AdminResult::Outcome;
   wire::ChangeClusterReply reply;
-  const auto group = node.status().group;
-  if (group != nullptr) reply.set_leader_hint(group->leader_address);
-  reply.set_refusal_code(answer.refusal.code);
-  reply.set_refusal(answer.refusal.sentence);
-  reply.set_outcome(answer.outcome == Answer::kDone      ? wire::ADMIN_OUTCOME_DONE
-                    : answer.outcome == Answer::kRefused ? wire::ADMIN_OUTCOME_REJECTED
-                                                         : wire::ADMIN_OUTCOME_NOT_LEADER);
+  const auto cluster = node.status().cluster;
+  if (cluster != nullptr) reply.set_leader_hint(cluster->leader_address);
+  reply.set_rejection_code(result.rejection.code);
+  reply.set_rejection(result.rejection.message);
+  reply.set_outcome(result.outcome == AdminOutcome::kDone       ? wire::ADMIN_OUTCOME_DONE
+                    : result.outcome == AdminOutcome::kRejected ? wire::ADMIN_OUTCOME_REJECTED
+                                                                : wire::ADMIN_OUTCOME_NOT_LEADER);
   return reply;
 }
 
@@ -34,7 +34,7 @@ std::optional<ClusterChange> read_change(wire::ClusterChange change) {
 
 }  // namespace
 
-void add_group(rpc::Server& server, Node& node) {
+void add_cluster(rpc::Server& server, Node& node) {
   server.handle_async(
       wire::kChangeCluster,
       [&node](const std::shared_ptr<rpc::ServerCall>&, wire::ChangeClusterRequest request,
@@ -45,11 +45,11 @@ void add_group(rpc::Server& server, Node& node) {
           return respond(absl::InvalidArgumentError(
               "the change must add a member (with HOST:PORT), remove one, or transfer leadership"));
         }
-        node.change_group(*change, request.id(), request.address(),
-                          [&node, respond](absl::StatusOr<Node::AdminAnswer> answer) {
-                            if (!answer.ok()) return respond(answer.status());
-                            respond(write_change(node, *answer));
-                          });
+        node.change_cluster(*change, request.id(), request.address(),
+                            [&node, respond](absl::StatusOr<Node::AdminResult> result) {
+                              if (!result.ok()) return respond(result.status());
+                              respond(write_change(node, *result));
+                            });
       });
   server.handle_async(
       wire::kConfigure,
@@ -71,8 +71,8 @@ void add_group(rpc::Server& server, Node& node) {
         node.configure(edit, [&node, respond](absl::StatusOr<std::optional<Configure>> now) {
           if (!now.ok()) return respond(now.status());
           wire::ConfigureReply reply;
-          const auto group = node.status().group;
-          if (group != nullptr) reply.set_leader_hint(group->leader_address);
+          const auto cluster = node.status().cluster;
+          if (cluster != nullptr) reply.set_leader_hint(cluster->leader_address);
           reply.set_outcome(*now ? wire::ADMIN_OUTCOME_DONE : wire::ADMIN_OUTCOME_NOT_LEADER);
           if (*now) {
             reply.set_queue_capacity((*now)->queue_capacity);

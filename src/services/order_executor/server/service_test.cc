@@ -16,7 +16,7 @@ namespace {
 namespace wire = contracts::executor;
 
 // Never responds, so accepted orders make no progress.
-class SilentParticipants final : public Participants {
+class UnresponsiveParticipants final : public Participants {
  public:
   void call(const OutgoingCall&, Done) override {}
 };
@@ -60,8 +60,8 @@ class ServiceTest : public testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  SilentParticipants participants_;
-  resilience::PolicyInForce policies_;
+  UnresponsiveParticipants participants_;
+  resilience::ActivePolicy policies_;
   RpcParticipants guarded_{
       {.inventory = {"127.0.0.1:1"}, .payment = {"127.0.0.1:1"}, .policies = &policies_},
       clock_,
@@ -113,17 +113,17 @@ TEST_F(ServiceTest, LateSubmitIsExpired) {
 
 TEST_F(ServiceTest, InvalidSubmitIsRejectedBeforeLogAppend) {
   const uint64_t before = node_.status().last_index;
-  std::vector<wire::SubmitRequest> wrong(9, request());
-  wrong[0].set_order_id("1");
-  wrong[1].clear_lines();
-  wrong[2].mutable_lines(0)->set_quantity(100);
-  wrong[3].mutable_lines(0)->set_book_id("../");
-  wrong[4].mutable_amount()->set_minor(0);
-  wrong[5].clear_card_token();
-  wrong[6].clear_shipping_class();
-  wrong[7].set_clock("x");
-  wrong[8].mutable_amount()->set_currency("EURO");
-  for (const auto& request : wrong) {
+  std::vector<wire::SubmitRequest> invalid(9, request());
+  invalid[0].set_order_id("1");
+  invalid[1].clear_lines();
+  invalid[2].mutable_lines(0)->set_quantity(100);
+  invalid[3].mutable_lines(0)->set_book_id("../");
+  invalid[4].mutable_amount()->set_minor(0);
+  invalid[5].clear_card_token();
+  invalid[6].clear_shipping_class();
+  invalid[7].set_clock("x");
+  invalid[8].mutable_amount()->set_currency("EURO");
+  for (const auto& request : invalid) {
     const auto reply = client_->call_and_wait(wire::kSubmit, request, within(10'000));
     EXPECT_EQ(reply.status().code(), absl::StatusCode::kInvalidArgument)
         << request.ShortDebugString();
@@ -142,13 +142,13 @@ TEST_F(ServiceTest, OperatorDescribesAndAbortsOrderOnce) {
   EXPECT_TRUE(shown->leader());
   EXPECT_EQ(shown->decision(), wire::ORDER_DECISION_NONE);
   EXPECT_EQ(shown->amount().minor(), 2'599);
-  EXPECT_EQ(shown->abort_refusal(), "");
-  EXPECT_NE(shown->retry_refusal(), "");
+  EXPECT_EQ(shown->abort_rejection(), "");
+  EXPECT_NE(shown->retry_rejection(), "");
   wire::AdminRequest admin;
   admin.set_order_id(submit.order_id());
   const auto retried = client_->call_and_wait(wire::kRetryOrder, admin, within(10'000));
   EXPECT_EQ(retried->outcome(), wire::ADMIN_OUTCOME_REJECTED);
-  EXPECT_EQ(retried->refusal_code(), "not_parked");
+  EXPECT_EQ(retried->rejection_code(), "not_parked");
   const auto aborted = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
   EXPECT_EQ(aborted->outcome(), wire::ADMIN_OUTCOME_DONE);
   const auto again = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
@@ -170,7 +170,7 @@ TEST_F(ServiceTest, CustomerCancelsWaitingOrder) {
     EXPECT_EQ(reply->state(), wire::ORDER_STATE_CANCELED);
     EXPECT_EQ(reply->reason(), "canceled_by_customer");
   } else {
-    EXPECT_EQ(reply->refusal_code(), "begun");
+    EXPECT_EQ(reply->rejection_code(), "begun");
   }
 }
 
@@ -204,30 +204,31 @@ TEST_F(ServiceTest, RepliesCarryReplicatedTime) {
 
 TEST_F(ServiceTest, StatusIncludesBreakersOnRequest) {
   using State = resilience::CircuitBreaker::State;
-  const auto states = [&] {
-    wire::StatusRequest asked;
-    asked.set_with_breakers(true);
-    const auto status = client_->call_and_wait(wire::kStatus, asked, within(10'000));
+  const auto breaker_states = [&] {
+    wire::StatusRequest status_request;
+    status_request.set_with_breakers(true);
+    const auto status = client_->call_and_wait(wire::kStatus, status_request, within(10'000));
     std::map<std::string, State> by_target;
     for (const auto& breaker : status.value().breakers())
-      by_target[breaker.target()] = rpc::read_breaker(breaker).value().now.state;
+      by_target[breaker.target()] = rpc::read_breaker(breaker).value().snapshot.state;
     return by_target;
   };
-  EXPECT_EQ(states().size(), 2u) << "breakers must be listed before the first order";
-  policies_.force({"payment", resilience::Work::kExecution},
-                  resilience::CircuitBreaker::Mode::kForcedOpen);
-  EXPECT_EQ(states().at("payment"), State::kForcedOpen);
-  EXPECT_EQ(states().at("inventory"), State::kClosed);
+  EXPECT_EQ(breaker_states().size(), 2u) << "breakers must be listed before the first order";
+  policies_.set_override({"payment", resilience::TrafficClass::kExecution},
+                         resilience::CircuitBreaker::Mode::kForcedOpen);
+  EXPECT_EQ(breaker_states().at("payment"), State::kForcedOpen);
+  EXPECT_EQ(breaker_states().at("inventory"), State::kClosed);
 }
 
 TEST_F(ServiceTest, ParticipantsAreNotCalledUntilOverridesAreLoaded) {
-  RpcParticipants ignorant(
-      {.inventory = {"127.0.0.1:1"}, .payment = {"127.0.0.1:1"}, .may_ask = [] { return false; }},
-      clock_, random_);
+  RpcParticipants unloaded({.inventory = {"127.0.0.1:1"},
+                            .payment = {"127.0.0.1:1"},
+                            .calls_allowed = [] { return false; }},
+                           clock_, random_);
   std::promise<absl::Status> ended;
-  ignorant.call({}, [&](const auto& answers) { ended.set_value(answers.status()); });
+  unloaded.call({}, [&](const auto& results) { ended.set_value(results.status()); });
   EXPECT_TRUE(absl::IsUnavailable(ended.get_future().get()));
-  EXPECT_EQ(ignorant.inventory().counters().calls + ignorant.payment().counters().calls, 0u);
+  EXPECT_EQ(unloaded.inventory().counters().calls + unloaded.payment().counters().calls, 0u);
 }
 
 }  // namespace

@@ -15,35 +15,34 @@ class StatusLog {
  public:
   explicit StatusLog(const base::Clock& clock) : clock_(clock) {}
   // Logs the changes since the previous call.
-  void look(const Node::Status& now);
+  void update(const Node::Status& now);
 
  private:
   // The start time of a condition, or empty while it does not hold.
   using Episode = std::optional<base::SteadyMs>;
-  struct News {
+  struct Change {
     bool began = false, ended = false;
     base::DurationMs lasted_ms = 0;
   };
-  static News follow(Episode& episode, bool is_so, base::SteadyMs now_ms);
-  void look_at_leader(const Node::Status& now, base::SteadyMs now_ms);
-  void look_at_members(const Node::GroupView& group);
-  void look_at_agreement(const Node::Status& now);
-  void look_at_participant(Episode& episode, std::string_view name, bool paused,
-                           base::SteadyMs now_ms);
-  void look_at_queue(const Node::Status& now, base::SteadyMs now_ms);
-  void look_at_writes(const Node::Status& now, base::SteadyMs now_ms);
+  static Change track(Episode& episode, bool condition, base::SteadyMs now_ms);
+  void log_leader(const Node::Status& now, base::SteadyMs now_ms);
+  void log_membership(const Node::ClusterView& cluster);
+  void log_consistency(const Node::Status& now);
+  void log_participant(Episode& episode, std::string_view name, bool paused, base::SteadyMs now_ms);
+  void log_queue(const Node::Status& now, base::SteadyMs now_ms);
+  void log_slow_writes(const Node::Status& now, base::SteadyMs now_ms);
 
   const base::Clock& clock_;
   Episode leading_, disk_full_, inventory_paused_, payment_paused_, skewed_, fenced_off_;
   Episode leaderless_;
-  raft::NodeId followed_ = raft::kNobody;
+  raft::NodeId followed_ = raft::kNoNode;
   uint32_t format_ = 0;
-  uint64_t differences_ = 0;
+  uint64_t mismatch_count_ = 0;
   bool outdated_ = false;
-  std::string members_;  // as last logged
-  Episode standing_;  // orders are waiting and none is dispatched
+  std::string members_;    // as last logged
+  Episode queue_stalled_;  // orders are waiting and none is dispatched
   uint64_t dispatched_ = 0;
-  base::SteadyMs queue_said_ms_ = 0, slow_said_ms_ = 0;
+  base::SteadyMs queue_logged_ms_ = 0, slow_write_logged_ms_ = 0;
   base::DurationMs slowest_ms_ = 0;  // slowest write since the last slow_sync event
   uint64_t slow_writes_ = 0;
 };

@@ -25,7 +25,7 @@ class StatusLogTest : public testing::Test {
   std::vector<std::string> after(base::DurationMs passed_ms) {
     clock_.advance(passed_ms);
     lines_.clear();
-    log_.look(status_);
+    log_.update(status_);
     return lines_;
   }
 
@@ -46,31 +46,33 @@ TEST_F(StatusLogTest, LogsParticipantPauseAndResume) {
 }
 
 TEST_F(StatusLogTest, LogsLeaderChanges) {
-  const auto group = [](raft::NodeId leader) {
-    Node::GroupView view;
+  const auto cluster = [](raft::NodeId leader) {
+    Node::ClusterView view;
     view.members = {{.id = 1}, {.id = 2}, {.id = 3, .learner = true}};
     view.leader_id = leader;
     view.leader_address = "there:1";
-    return std::make_shared<const Node::GroupView>(std::move(view));
+    return std::make_shared<const Node::ClusterView>(std::move(view));
   };
   status_.member = 1;
   status_.leader = true;
   status_.term = 4;
-  status_.group = group(1);
-  EXPECT_THAT(after(10), ElementsAre(HasSubstr("event=leadership_acquired term=4"),
-                                     HasSubstr("event=membership_changed members=\"1 2 3 (learner)\"")));
+  status_.cluster = cluster(1);
+  EXPECT_THAT(after(10),
+              ElementsAre(HasSubstr("event=leadership_acquired term=4"),
+                          HasSubstr("event=membership_changed members=\"1 2 3 (learner)\"")));
   status_.leader = false;
-  status_.group = group(raft::kNobody);
+  status_.cluster = cluster(raft::kNoNode);
   status_.leaderless_ms = 300;
   EXPECT_THAT(after(700), ElementsAre(HasSubstr("event=leadership_ended term=4 led_ms=700")));
   status_.leaderless_ms = 1'000;
   EXPECT_THAT(after(700), ElementsAre(HasSubstr("level=warning")));
   EXPECT_THAT(lines_[0], HasSubstr("event=leader_missing term=4 leaderless_ms=1000"));
   status_.leaderless_ms = 0;
-  status_.group = group(2);
+  status_.cluster = cluster(2);
   status_.term = 5;
-  EXPECT_THAT(after(500), ElementsAre(HasSubstr("event=leader_restored term=5 leaderless_ms=1500"),
-                                      HasSubstr("event=leader_changed leader=2 peer=there:1 term=5")));
+  EXPECT_THAT(after(500),
+              ElementsAre(HasSubstr("event=leader_restored term=5 leaderless_ms=1500"),
+                          HasSubstr("event=leader_changed leader=2 peer=there:1 term=5")));
   EXPECT_THAT(after(500), IsEmpty());
 }
 

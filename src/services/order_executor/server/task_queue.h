@@ -16,7 +16,7 @@ namespace bookstore::order_executor {
 // The queue through which other threads pass tasks to the node's thread. It is held by shared_ptr,
 // so that a reply that arrives after the node has been destroyed is dropped safely. Thread-safe,
 // with any number of producers and one consumer.
-class Inbox {
+class TaskQueue {
  public:
   using Task = std::function<void()>;
 

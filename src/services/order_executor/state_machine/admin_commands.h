@@ -14,45 +14,46 @@
 namespace bookstore::order_executor {
 
 // The reason why a request is not allowed: a machine-readable code and a human-readable message.
-struct Refusal {
+struct Rejection {
   std::string code;
-  std::string sentence;
+  std::string message;
 };
 
 // The command to propose, or the reason for not proposing one.
-using Plan = std::variant<Command, Refusal>;
+using Plan = std::variant<Command, Rejection>;
 
 // Plans to resume an order that needs attention from the step where it stopped.
-Plan plan_retry(const OrderMachine& machine, const base::OrderId& id);
+Plan plan_retry(const OrderStateMachine& state_machine, const base::OrderId& id);
 // Plans an operator's abort: Cancel for a waiting order, Decide ABORT for an undecided one, and
 // Fail if the capture was permanently declined. Rejects all other cases, in which participants may
 // already have received a decision.
-Plan plan_abort(const OrderMachine& machine, const base::OrderId& id);
+Plan plan_abort(const OrderStateMachine& state_machine, const base::OrderId& id);
 // Plans a customer's cancellation, which is allowed only until the order begins executing (E5).
-Plan plan_cancel(const OrderMachine& machine, const base::OrderId& id);
+Plan plan_cancel(const OrderStateMachine& state_machine, const base::OrderId& id);
 
 // The details of one order, shown by `bookstorectl orders show`.
 struct OrderDetail {
-  Known known;
-  bool leader = false;  // Whether the reporting node is the leader.
+  OrderSummary summary;
+  bool leader = false;   // Whether the reporting node is the leader.
   bool retired = false;  // If true, the order's own fields below are unset.
   Decision decision = Decision::kNone;
-  std::optional<ParkKind> parked;  // Set while the order needs attention.
-  std::optional<AbortScope> abort_scope;  // Set once ABORT is decided.
+  std::optional<AttentionKind> attention_kind;  // Set while the order needs attention.
+  std::optional<AbortScope> abort_scope;        // Set once ABORT is decided.
   ShippingClass shipping_class = ShippingClass::kStandard;
   base::Money amount;
   base::WallMs since_ms = 0;  // Cluster time of the last state transition.
   base::WallMs accept_before_ms = 0;
-  size_t queue_place = 0;  // 1-based position by key; 0 if the order is not waiting.
+  size_t queue_position = 0;  // 1-based position by key; 0 if the order is not waiting.
   size_t queue_length = 0;
   int64_t queue_key_ms = 0;
   std::optional<Progress> progress;  // Set while the order is executing.
   bool inventory_paused = false, payment_paused = false;
   // Why a retry or an abort would be rejected; empty if it is allowed.
-  std::string retry_refusal, abort_refusal;
+  std::string retry_rejection, abort_rejection;
 };
 // Returns the details of order `id`, or nullopt if it is unknown.
-std::optional<OrderDetail> describe(const OrderMachine& machine, const TwoPhase& two_phase,
-                                    const base::OrderId& id, base::SteadyMs now_ms);
+std::optional<OrderDetail> describe(const OrderStateMachine& state_machine,
+                                    const TwoPhaseCommit& coordinator, const base::OrderId& id,
+                                    base::SteadyMs now_ms);
 
 }  // namespace bookstore::order_executor

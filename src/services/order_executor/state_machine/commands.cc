@@ -13,8 +13,9 @@ using base::ByteWriter;
 constexpr uint64_t kLinesMax = 1'000;
 
 // A command's tag is its index in the Command variant, so new commands must be appended.
-constexpr const char* kNames[] = {"submit", "begin",  "decide", "finish",    "mark_needs_attention", "resume",
-                                  "fail",   "cancel", "retire", "configure", "time", "raise"};
+constexpr const char* kNames[] = {"submit", "begin", "decide", "finish", "mark_needs_attention",
+                                  "resume", "fail",  "cancel", "retire", "configure",
+                                  "time",   "raise"};
 static_assert(std::size(kNames) == std::variant_size_v<Command>);
 
 struct Encoder {
@@ -51,7 +52,7 @@ struct Encoder {
     out.string(c.id.value);
     out.string(c.clock);
   }
-  void operator()(const Park& c) {
+  void operator()(const MarkNeedsAttention& c) {
     out.string(c.id.value);
     out.u8(static_cast<uint8_t>(c.kind));
     out.string(c.reason);
@@ -79,8 +80,8 @@ struct Encoder {
     out.varint(c.executing_capacity);
     for (const auto offset : c.class_offset_ms) out.u64(static_cast<uint64_t>(offset));
   }
-  void operator()(const Time&) {}
-  void operator()(const Raise& c) {
+  void operator()(const AdvanceTime&) {}
+  void operator()(const RaiseFormat& c) {
     out.varint(c.format);
     out.string(c.version);
   }
@@ -107,7 +108,7 @@ class Decoder {
         command = Finish{id(), in_.string()};
         break;
       case 4:
-        command = park();
+        command = mark_needs_attention();
         break;
       case 5:
         command = Resume{id()};
@@ -125,10 +126,10 @@ class Decoder {
         command = configure();
         break;
       case 10:
-        command = Time{};
+        command = AdvanceTime{};
         break;
       case 11:
-        command = Raise{u32(), in_.string()};
+        command = RaiseFormat{u32(), in_.string()};
         break;
       default:
         return std::nullopt;
@@ -179,16 +180,16 @@ class Decoder {
     Decide c;
     c.id = id();
     c.decision = enumerator(Decision::kCommit, Decision::kAbort);
-    c.abort_scope = enumerator(AbortScope::kNobody, AbortScope::kBoth);
+    c.abort_scope = enumerator(AbortScope::kNone, AbortScope::kBoth);
     c.reason = in_.string();
     c.clock = in_.string();
     return c;
   }
 
-  Park park() {
-    Park c;
+  MarkNeedsAttention mark_needs_attention() {
+    MarkNeedsAttention c;
     c.id = id();
-    c.kind = enumerator(ParkKind::kContradiction, ParkKind::kCaptureRefused);
+    c.kind = enumerator(AttentionKind::kProtocolViolation, AttentionKind::kCaptureRefused);
     c.reason = in_.string();
     c.clock = in_.string();
     return c;
@@ -231,7 +232,7 @@ const char* command_name(const Command& command) {
 }
 
 std::string encode_entry(const Entry& entry, uint32_t format) {
-  BOOKSTORE_CHECK(format >= kFirstGroupFormat && format <= kFormat, format);
+  BOOKSTORE_CHECK(format >= kOldestFormat && format <= kFormat, format);
   ByteWriter out;
   out.u8(static_cast<uint8_t>(format));
   out.u8(static_cast<uint8_t>(entry.command.index()));
@@ -243,7 +244,7 @@ std::string encode_entry(const Entry& entry, uint32_t format) {
 std::optional<Entry> decode_entry(std::string_view bytes) {
   ByteReader in(bytes);
   const uint8_t format = in.u8();
-  if (format < kFirstGroupFormat || format > kFormat) return std::nullopt;
+  if (format < kOldestFormat || format > kFormat) return std::nullopt;
   const uint8_t tag = in.u8();
   Entry entry;
   entry.time_ms = static_cast<base::WallMs>(in.u64());

@@ -50,7 +50,7 @@ struct Decide {
   base::OrderId id;
   Decision decision = Decision::kNone;
   AbortScope abort_scope = AbortScope::kBoth;  // Read only for kAbort.
-  std::string reason;  // For example out_of_stock or card_declined.
+  std::string reason;                          // For example out_of_stock or card_declined.
   std::string clock;
   friend bool operator==(const Decide&, const Decide&) = default;
 };
@@ -63,12 +63,12 @@ struct Finish {
 };
 
 // Stops executing an order until an operator intervenes.
-struct Park {
+struct MarkNeedsAttention {
   base::OrderId id;
-  ParkKind kind = ParkKind::kContradiction;
+  AttentionKind kind = AttentionKind::kProtocolViolation;
   std::string reason;
   std::string clock;
-  friend bool operator==(const Park&, const Park&) = default;
+  friend bool operator==(const MarkNeedsAttention&, const MarkNeedsAttention&) = default;
 };
 
 // Resumes an order that needs attention. Issued by an operator.
@@ -118,20 +118,20 @@ struct Configure {
 };
 
 // Advances cluster time and has no other effect.
-struct Time {
-  friend bool operator==(const Time&, const Time&) = default;
+struct AdvanceTime {
+  friend bool operator==(const AdvanceTime&, const AdvanceTime&) = default;
 };
 
 // Upgrades the cluster's format, once every member can read `format`. This entry itself is still
 // encoded in the previous format.
-struct Raise {
+struct RaiseFormat {
   uint32_t format = kFormat;
   std::string version;  // A software version that reads `format`, for error messages.
-  friend bool operator==(const Raise&, const Raise&) = default;
+  friend bool operator==(const RaiseFormat&, const RaiseFormat&) = default;
 };
 
-using Command = std::variant<Submit, Begin, Decide, Finish, Park, Resume, Fail, Cancel, Retire,
-                             Configure, Time, Raise>;
+using Command = std::variant<Submit, Begin, Decide, Finish, MarkNeedsAttention, Resume, Fail,
+                             Cancel, Retire, Configure, AdvanceTime, RaiseFormat>;
 
 struct Entry {
   base::WallMs time_ms = 0;  // Cluster time at which the entry was proposed.

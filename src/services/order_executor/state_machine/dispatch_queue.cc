@@ -8,8 +8,8 @@
 namespace bookstore::order_executor {
 
 void DispatchQueue::push(base::OrderId id, int64_t key, uint64_t index) {
-  const bool fresh = by_key_.emplace(Place{key, index}, std::move(id)).second;
-  BOOKSTORE_CHECK(fresh && key_by_index_.emplace(index, key).second, "duplicate index ", index);
+  const bool inserted = by_key_.emplace(SortKey{key, index}, std::move(id)).second;
+  BOOKSTORE_CHECK(inserted && key_by_index_.emplace(index, key).second, "duplicate index ", index);
 }
 
 void DispatchQueue::dispatch(int64_t key, uint64_t index) {

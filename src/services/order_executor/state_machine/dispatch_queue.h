@@ -34,15 +34,15 @@ class DispatchQueue {
   // diagnostics.
   size_t ahead_of(int64_t key, uint64_t index) const;
 
-  bool holds(uint64_t index) const { return key_by_index_.count(index) != 0; }
+  bool contains(uint64_t index) const { return key_by_index_.count(index) != 0; }
   size_t size() const { return by_key_.size(); }
   uint64_t dispatched() const { return dispatched_; }
 
  private:
-  using Place = std::pair<int64_t, uint64_t>;  // Key and index of the Submit entry.
+  using SortKey = std::pair<int64_t, uint64_t>;  // Key and index of the Submit entry.
 
   // Invariant: both maps hold the same orders, and indexes are unique.
-  std::map<Place, base::OrderId> by_key_;
+  std::map<SortKey, base::OrderId> by_key_;
   std::map<uint64_t, int64_t> key_by_index_;  // Oldest order first.
   uint64_t dispatched_ = 0;
 };

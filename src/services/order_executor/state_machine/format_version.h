@@ -16,7 +16,7 @@ namespace bookstore::order_executor {
 // format, and add a line here:
 //   2  The oldest supported format. The simulator tests rolling upgrades from it.
 //   3  The encoded state starts with its format and ends with its hash.
-inline constexpr uint32_t kFirstGroupFormat = 2;
+inline constexpr uint32_t kOldestFormat = 2;
 inline constexpr uint32_t kFormat = 3;
 
 // Returns FailedPrecondition if `format` is newer than kFormat. The message recommends installing

@@ -18,9 +18,9 @@ enum class Decision : uint8_t { kNone = 0, kCommit = 1, kAbort = 2 };
 
 // The participants that may hold a reservation for an aborted order. Only these receive Abort, so
 // an out-of-stock order never reaches payment.
-enum class AbortScope : uint8_t { kNobody = 0, kInventory = 1, kBoth = 2 };
+enum class AbortScope : uint8_t { kNone = 0, kInventory = 1, kBoth = 2 };
 
 // The reason why an order needs attention. The Fail command is legal only for kCaptureRefused.
-enum class ParkKind : uint8_t { kContradiction = 1, kCaptureRefused = 2 };
+enum class AttentionKind : uint8_t { kProtocolViolation = 1, kCaptureRefused = 2 };
 
 }  // namespace bookstore::order_executor

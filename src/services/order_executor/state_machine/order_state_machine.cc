@@ -7,23 +7,23 @@
 
 namespace bookstore::order_executor {
 
-Applied OrderMachine::apply(uint64_t index, const Entry& entry) {
+ApplyResult OrderStateMachine::apply(uint64_t index, const Entry& entry) {
   BOOKSTORE_CHECK(index > applied_index_, "entry ", index, " after ", applied_index_);
   applied_index_ = index;
   time_ms_ = std::max(time_ms_, entry.time_ms);
-  Applied applied;
+  ApplyResult applied;
   applied.verdict =
       std::visit([&](const auto& command) { return on(command, applied); }, entry.command);
   if (applied.verdict == Verdict::kIllegal) ++illegal_;
-  forget_finished();
-  hash_changed();
+  expire_finished();
+  rehash_changed();
   return applied;
 }
 
-Verdict OrderMachine::on(const Submit& c, Applied& applied) {
+Verdict OrderStateMachine::on(const Submit& c, ApplyResult& applied) {
   if (find(c.id)) {
     raise_accept_before(c);
-    return Verdict::kKnown;
+    return Verdict::kDuplicate;
   }
   // expire_finished() uses the same condition, so a repeated Submit is always either detected as a
   // duplicate or expired.
@@ -41,43 +41,43 @@ Verdict OrderMachine::on(const Submit& c, Applied& applied) {
   queue_.push(c.id, order.key, applied_index_);
   Order& stored = orders_.emplace(c.id, std::move(order)).first->second;
   changed_.push_back(&stored);
-  move(stored, State::kAccepted, "", c.clock, applied);
+  transition_to(stored, State::kAccepted, "", c.clock, applied);
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Begin& c, Applied& applied) {
+Verdict OrderStateMachine::on(const Begin& c, ApplyResult& applied) {
   for (const base::OrderId& id : c.ids) {
     Order* order = find_order(id);
     // Skip an order that was canceled after it was selected, or that was selected twice.
     if (order == nullptr || order->state != State::kAccepted) continue;
     if (executing_.size() >= configuration_.executing_capacity) break;
     queue_.dispatch(order->key, order->accepted_index);
-    move(*order, State::kExecuting, "", "", applied);
+    transition_to(*order, State::kExecuting, "", "", applied);
   }
   return applied.transitions.empty() ? Verdict::kNoEffect : Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Decide& c, Applied& applied) {
+Verdict OrderStateMachine::on(const Decide& c, ApplyResult& applied) {
   Order* order = find_order(c.id);
   if (order == nullptr) return Verdict::kIllegal;
   if (order->decision != Decision::kNone) return Verdict::kNoEffect;
-  const bool parked = order->state == State::kNeedsAttention;
-  if (order->state != State::kExecuting && !parked) return Verdict::kIllegal;
+  const bool needs_attention = order->state == State::kNeedsAttention;
+  if (order->state != State::kExecuting && !needs_attention) return Verdict::kIllegal;
   // An operator may abort an undecided order that needs attention. Only the coordinator, which has
   // collected all yes votes, may commit.
-  if (parked && c.decision == Decision::kCommit) return Verdict::kIllegal;
+  if (needs_attention && c.decision == Decision::kCommit) return Verdict::kIllegal;
   order->decision = c.decision;
   order->abort_scope = c.abort_scope;
   if (c.decision == Decision::kAbort) order->reason = c.reason;
-  if (parked) {
-    move(*order, State::kExecuting, c.reason, c.clock, applied);
+  if (needs_attention) {
+    transition_to(*order, State::kExecuting, c.reason, c.clock, applied);
   } else if (!c.clock.empty()) {
     order->clock = c.clock;
   }
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Finish& c, Applied& applied) {
+Verdict OrderStateMachine::on(const Finish& c, ApplyResult& applied) {
   Order* order = find_order(c.id);
   if (order == nullptr) return Verdict::kIllegal;
   if (orders::terminal(order->state)) return Verdict::kNoEffect;
@@ -85,50 +85,51 @@ Verdict OrderMachine::on(const Finish& c, Applied& applied) {
     return Verdict::kIllegal;
   }
   const bool commit = order->decision == Decision::kCommit;
-  move(*order, commit ? State::kCompleted : State::kFailed, commit ? "" : order->reason, c.clock,
-       applied);
+  transition_to(*order, commit ? State::kCompleted : State::kFailed, commit ? "" : order->reason,
+                c.clock, applied);
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Park& c, Applied& applied) {
+Verdict OrderStateMachine::on(const MarkNeedsAttention& c, ApplyResult& applied) {
   Order* order = find_order(c.id);
   if (order == nullptr) return Verdict::kIllegal;
   if (order->state == State::kNeedsAttention) return Verdict::kNoEffect;
   if (order->state != State::kExecuting) return Verdict::kIllegal;
-  order->park_kind = c.kind;
-  move(*order, State::kNeedsAttention, c.reason, c.clock, applied);
+  order->attention_kind = c.kind;
+  transition_to(*order, State::kNeedsAttention, c.reason, c.clock, applied);
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Resume& c, Applied& applied) {
+Verdict OrderStateMachine::on(const Resume& c, ApplyResult& applied) {
   Order* order = find_order(c.id);
   if (order == nullptr || order->state != State::kNeedsAttention) return Verdict::kIllegal;
-  move(*order, State::kExecuting, "", "", applied);
+  transition_to(*order, State::kExecuting, "", "", applied);
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Fail& c, Applied& applied) {
+Verdict OrderStateMachine::on(const Fail& c, ApplyResult& applied) {
   Order* order = find_order(c.id);
   if (order == nullptr || order->state != State::kNeedsAttention ||
-      order->park_kind != ParkKind::kCaptureRefused || order->decision != Decision::kCommit) {
+      order->attention_kind != AttentionKind::kCaptureRefused ||
+      order->decision != Decision::kCommit) {
     return Verdict::kIllegal;
   }
   // The capture has failed permanently, so void the authorisation and release the stock.
   order->decision = Decision::kAbort;
   order->abort_scope = AbortScope::kBoth;
-  move(*order, State::kExecuting, c.reason, "", applied);
+  transition_to(*order, State::kExecuting, c.reason, "", applied);
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Cancel& c, Applied& applied) {
+Verdict OrderStateMachine::on(const Cancel& c, ApplyResult& applied) {
   Order* order = find_order(c.id);
   if (order == nullptr || order->state != State::kAccepted) return Verdict::kIllegal;
   queue_.drop(order->key, order->accepted_index);
-  move(*order, State::kCanceled, c.reason, "", applied);
+  transition_to(*order, State::kCanceled, c.reason, "", applied);
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Retire& c, Applied&) {
+Verdict OrderStateMachine::on(const Retire& c, ApplyResult&) {
   size_t retired = 0;
   bool illegal = false;
   for (const auto& [id, newest_ms] : c.orders) {
@@ -142,7 +143,7 @@ Verdict OrderMachine::on(const Retire& c, Applied&) {
     const base::WallMs keep_until_ms = std::max(order.accept_before_ms, newest_ms);
     by_expiry_.emplace(keep_until_ms, id);
     const Finished finished{order.state, order.reason, order.index, keep_until_ms};
-    sum_ += hash_of(id, finished) - order.hash;
+    hash_sum_ += hash_of(id, finished) - order.hash;
     finished_.emplace(id, finished);
     orders_.erase(found);
     ++retired;
@@ -151,16 +152,16 @@ Verdict OrderMachine::on(const Retire& c, Applied&) {
   return retired == 0 ? Verdict::kNoEffect : Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Configure& c, Applied&) {
+Verdict OrderStateMachine::on(const Configure& c, ApplyResult&) {
   configuration_ = c;
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Time&, Applied&) {
+Verdict OrderStateMachine::on(const AdvanceTime&, ApplyResult&) {
   return Verdict::kApplied;
 }
 
-Verdict OrderMachine::on(const Raise& c, Applied&) {
+Verdict OrderStateMachine::on(const RaiseFormat& c, ApplyResult&) {
   BOOKSTORE_CHECK(c.format <= kFormat,
                   "a member must stop before applying an unsupported format: ", c.format);
   if (c.format <= format_) return Verdict::kNoEffect;
@@ -169,32 +170,32 @@ Verdict OrderMachine::on(const Raise& c, Applied&) {
   return Verdict::kApplied;
 }
 
-std::optional<Known> OrderMachine::find(const base::OrderId& id) const {
+std::optional<OrderSummary> OrderStateMachine::find(const base::OrderId& id) const {
   if (const Order* found = order(id)) {
-    return Known{found->state, found->reason, found->index, found->clock};
+    return OrderSummary{found->state, found->reason, found->index, found->clock};
   }
   const auto finished = finished_.find(id);
   if (finished == finished_.end()) return std::nullopt;
-  return Known{finished->second.state, finished->second.reason, finished->second.index};
+  return OrderSummary{finished->second.state, finished->second.reason, finished->second.index};
 }
 
-const Order* OrderMachine::order(const base::OrderId& id) const {
+const Order* OrderStateMachine::order(const base::OrderId& id) const {
   const auto found = orders_.find(id);
   return found == orders_.end() ? nullptr : &found->second;
 }
 
-std::vector<base::OrderId> OrderMachine::next_to_begin(size_t count) const {
+std::vector<base::OrderId> OrderStateMachine::next_to_begin(size_t count) const {
   const size_t capacity = configuration_.executing_capacity;
   if (executing_.size() >= capacity) return {};
   return queue_.next(std::min({count, kBatchMax, capacity - executing_.size()}));
 }
 
-size_t OrderMachine::queue_place(const Order& order) const {
+size_t OrderStateMachine::queue_position(const Order& order) const {
   if (order.state != State::kAccepted) return 0;
   return queue_.ahead_of(order.key, order.accepted_index) + 1;
 }
 
-base::WallMs OrderMachine::accept_before_ms(const base::OrderId& id) const {
+base::WallMs OrderStateMachine::accept_before_ms(const base::OrderId& id) const {
   if (const Order* found = order(id)) return found->accept_before_ms;
   const auto finished = finished_.find(id);
   return finished == finished_.end() ? 0 : finished->second.accept_before_ms;
@@ -202,7 +203,7 @@ base::WallMs OrderMachine::accept_before_ms(const base::OrderId& id) const {
 
 // Extends the retention of the id, because a duplicate Submit with a later accept_before may itself
 // be repeated until that time.
-void OrderMachine::raise_accept_before(const Submit& c) {
+void OrderStateMachine::raise_accept_before(const Submit& c) {
   if (Order* order = find_order(c.id)) {
     order->accept_before_ms = std::max(order->accept_before_ms, c.accept_before_ms);
     return;
@@ -210,22 +211,22 @@ void OrderMachine::raise_accept_before(const Submit& c) {
   Finished& finished = finished_.at(c.id);
   if (c.accept_before_ms <= finished.accept_before_ms) return;
   by_expiry_.erase({finished.accept_before_ms, c.id});
-  sum_ -= hash_of(c.id, finished);
+  hash_sum_ -= hash_of(c.id, finished);
   finished.accept_before_ms = c.accept_before_ms;
-  sum_ += hash_of(c.id, finished);
+  hash_sum_ += hash_of(c.id, finished);
   by_expiry_.emplace(finished.accept_before_ms, c.id);
 }
 
-Order* OrderMachine::find_order(const base::OrderId& id) {
+Order* OrderStateMachine::find_order(const base::OrderId& id) {
   const auto found = orders_.find(id);
   if (found == orders_.end()) return nullptr;
   changed_.push_back(&found->second);
   return &found->second;
 }
 
-void OrderMachine::move(Order& order, State to, std::string reason, std::string_view clock,
-                        Applied& applied) {
-  BOOKSTORE_CHECK(orders::legal_move(order.state, to), order.id.value, ": ",
+void OrderStateMachine::transition_to(Order& order, State to, std::string reason,
+                                      std::string_view clock, ApplyResult& applied) {
+  BOOKSTORE_CHECK(orders::is_legal_transition(order.state, to), order.id.value, ": ",
                   base::absl_view(orders::to_text(order.state)), " to ",
                   base::absl_view(orders::to_text(to)));
   if (order.state == State::kExecuting) executing_.erase(order.id);
@@ -245,10 +246,10 @@ void OrderMachine::move(Order& order, State to, std::string reason, std::string_
       {order.id, from, to, order.reason, applied_index_, time_ms_, order.clock});
 }
 
-void OrderMachine::forget_finished() {
+void OrderStateMachine::expire_finished() {
   while (!by_expiry_.empty() && time_ms_ > by_expiry_.begin()->first) {
     const auto finished = finished_.find(by_expiry_.begin()->second);
-    sum_ -= hash_of(finished->first, finished->second);
+    hash_sum_ -= hash_of(finished->first, finished->second);
     finished_.erase(finished);
     by_expiry_.erase(by_expiry_.begin());
   }

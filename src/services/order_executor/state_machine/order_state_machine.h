@@ -21,9 +21,9 @@ struct Order {
   base::OrderId id;
   State state = State::kSubmitting;
   uint64_t accepted_index = 0;  // Index of the Submit entry.
-  uint64_t index = 0;  // Index of the entry that set `state`.
+  uint64_t index = 0;           // Index of the entry that set `state`.
   base::WallMs changed_ms = 0;  // Cluster time of that entry.
-  int64_t key = 0;  // Sort key in the DispatchQueue.
+  int64_t key = 0;              // Sort key in the DispatchQueue.
   // `lines` and `card_token` are cleared when the order reaches a terminal state.
   std::vector<Line> lines;
   base::Money amount;
@@ -33,7 +33,8 @@ struct Order {
 
   Decision decision = Decision::kNone;
   AbortScope abort_scope = AbortScope::kBoth;
-  ParkKind park_kind = ParkKind::kContradiction;  // Valid only while the order needs attention.
+  AttentionKind attention_kind =
+      AttentionKind::kProtocolViolation;  // Valid only while the order needs attention.
   std::string reason;
   std::string clock;  // Encoded vector clock from the last entry that carried one.
 
@@ -53,21 +54,21 @@ struct Transition {
 
 // The outcome of applying one entry.
 enum class Verdict : uint8_t {
-  kApplied,  // The command took effect (Begin, Retire: for at least one order).
-  kKnown,  // Submit of an order that was already accepted.
-  kExpired,  // Submit after its accept_before.
+  kApplied,    // The command took effect (Begin, Retire: for at least one order).
+  kDuplicate,  // Submit of an order that was already accepted.
+  kExpired,    // Submit after its accept_before.
   kQueueFull,  // Submit while the queue is full.
-  kNoEffect,  // Legal, but changes nothing; for example a second Decide or Finish.
-  kIllegal,  // Not allowed in the order's state; counted in illegal().
+  kNoEffect,   // Legal, but changes nothing; for example a second Decide or Finish.
+  kIllegal,    // Not allowed in the order's state; counted in illegal().
 };
 
-struct Applied {
+struct ApplyResult {
   Verdict verdict = Verdict::kApplied;
   std::vector<Transition> transitions;
 };
 
 // The fields that are available for both live and retired orders.
-struct Known {
+struct OrderSummary {
   State state = State::kAccepted;
   std::string reason;
   uint64_t index = 0;
@@ -79,17 +80,17 @@ struct Known {
 // yields a Verdict, never an error.
 //
 // Not thread-safe; owned by the node thread.
-class OrderMachine {
+class OrderStateMachine {
  public:
-  explicit OrderMachine(uint32_t format = kFormat) : format_(format) {}
+  explicit OrderStateMachine(uint32_t format = kFormat) : format_(format) {}
 
   // Applies `entry`. `index` must be greater than applied_index().
-  Applied apply(uint64_t index, const Entry& entry);
+  ApplyResult apply(uint64_t index, const Entry& entry);
 
   // Returns the time until which the id is retained at least, or 0 if it is unknown.
   base::WallMs accept_before_ms(const base::OrderId& id) const;
   // Returns nullopt if the id was never accepted, or was retired and has expired (see Retire).
-  std::optional<Known> find(const base::OrderId& id) const;
+  std::optional<OrderSummary> find(const base::OrderId& id) const;
   // Returns null if the order is unknown or retired. The pointer is valid until the next apply().
   const Order* order(const base::OrderId& id) const;
   // Returns all accepted orders that are not retired.
@@ -101,10 +102,10 @@ class OrderMachine {
 
   // Returns the order's 1-based queue position by key, or 0 if it is not waiting. Takes linear
   // time.
-  size_t queue_place(const Order& order) const;
+  size_t queue_position(const Order& order) const;
 
   size_t waiting() const { return queue_.size(); }
-  size_t finished_kept() const { return finished_.size(); }
+  size_t finished_count() const { return finished_.size(); }
   uint64_t dispatched() const { return queue_.dispatched(); }
   uint64_t illegal() const { return illegal_; }
   base::WallMs time_ms() const { return time_ms_; }
@@ -118,7 +119,7 @@ class OrderMachine {
   // Serialises the whole state (serialization.cc). The encoding is canonical: equal states produce
   // equal bytes. decode() returns nullopt for malformed input or an unsupported format.
   std::string encode() const;
-  static std::optional<OrderMachine> decode(std::string_view bytes);
+  static std::optional<OrderStateMachine> decode(std::string_view bytes);
   // Returns FailedPrecondition, naming the version to install, if `bytes` have a newer format than
   // decode() supports.
   static absl::Status check_format_of(std::string_view bytes);
@@ -135,38 +136,39 @@ class OrderMachine {
     base::WallMs accept_before_ms;
   };
 
-  Verdict on(const Submit& c, Applied& applied);
-  Verdict on(const Begin& c, Applied& applied);
-  Verdict on(const Decide& c, Applied& applied);
-  Verdict on(const Finish& c, Applied& applied);
-  Verdict on(const Park& c, Applied& applied);
-  Verdict on(const Resume& c, Applied& applied);
-  Verdict on(const Fail& c, Applied& applied);
-  Verdict on(const Cancel& c, Applied& applied);
-  Verdict on(const Retire& c, Applied& applied);
-  Verdict on(const Configure& c, Applied& applied);
-  Verdict on(const Time& c, Applied& applied);
-  Verdict on(const Raise& c, Applied& applied);
+  Verdict on(const Submit& c, ApplyResult& applied);
+  Verdict on(const Begin& c, ApplyResult& applied);
+  Verdict on(const Decide& c, ApplyResult& applied);
+  Verdict on(const Finish& c, ApplyResult& applied);
+  Verdict on(const MarkNeedsAttention& c, ApplyResult& applied);
+  Verdict on(const Resume& c, ApplyResult& applied);
+  Verdict on(const Fail& c, ApplyResult& applied);
+  Verdict on(const Cancel& c, ApplyResult& applied);
+  Verdict on(const Retire& c, ApplyResult& applied);
+  Verdict on(const Configure& c, ApplyResult& applied);
+  Verdict on(const AdvanceTime& c, ApplyResult& applied);
+  Verdict on(const RaiseFormat& c, ApplyResult& applied);
 
   // Returns the order for modification and schedules it for rehashing. Returns null if not found.
   Order* find_order(const base::OrderId& id);
   void raise_accept_before(const Submit& c);
-  void move(Order& order, State to, std::string reason, std::string_view clock, Applied& applied);
-  void forget_finished();
-  bool take_back(Order order);
-  bool take_back(base::OrderId id, Finished finished);
+  void transition_to(Order& order, State to, std::string reason, std::string_view clock,
+                     ApplyResult& applied);
+  void expire_finished();
+  bool restore(Order order);
+  bool restore(base::OrderId id, Finished finished);
 
   // Defined in serialization.cc.
   template <class Writer>
-  void write_head(Writer& out) const;
+  void write_header(Writer& out) const;
   template <class Writer>
   static void write_finished(const base::OrderId& id, const Finished& finished, Writer& out);
   static uint64_t hash_of(const base::OrderId& id, const Finished& finished);
-  void hash_changed();
+  void rehash_changed();
 
   std::map<base::OrderId, Order> orders_;
   std::set<base::OrderId> executing_;  // Exactly the orders_ in state kExecuting.
-  DispatchQueue queue_;  // Exactly the orders_ in state kAccepted.
+  DispatchQueue queue_;                // Exactly the orders_ in state kAccepted.
   // Retired orders, retained to detect duplicate Submits. by_expiry_ holds the same ids.
   std::unordered_map<base::OrderId, Finished> finished_;
   std::set<std::pair<base::WallMs, base::OrderId>> by_expiry_;
@@ -176,7 +178,7 @@ class OrderMachine {
   uint64_t illegal_ = 0;
   uint32_t format_;
   std::string format_version_;
-  uint64_t sum_ = 0;  // Sum of the hashes of all live and retired orders.
+  uint64_t hash_sum_ = 0;        // Sum of the hashes of all live and retired orders.
   std::vector<Order*> changed_;  // Orders that the current entry may have modified.
 };
 

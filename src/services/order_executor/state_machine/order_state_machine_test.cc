@@ -20,16 +20,16 @@ Submit submit_of(const std::string& id, ShippingClass shipping_class = ShippingC
 // Wraps a state machine and assigns an index and a time to each entry.
 class Log {
  public:
-  Applied add(Command command, base::DurationMs later_ms = 0) {
+  ApplyResult add(Command command, base::DurationMs later_ms = 0) {
     now_ms_ += later_ms;
     entries_.push_back({now_ms_, std::move(command)});
-    return machine.apply(entries_.size(), entries_.back());
+    return state_machine.apply(entries_.size(), entries_.back());
   }
   Verdict verdict(Command command) { return add(std::move(command)).verdict; }
-  State state(const std::string& id) const { return machine.find({id})->state; }
+  State state(const std::string& id) const { return state_machine.find({id})->state; }
   const std::vector<Entry>& entries() const { return entries_; }
 
-  OrderMachine machine;
+  OrderStateMachine state_machine;
 
  private:
   base::WallMs now_ms_ = kNow;
@@ -44,12 +44,12 @@ TEST(OrderStateMachine, CommittedOrderPassesThroughAllStates) {
   EXPECT_EQ(log.state("a"), State::kExecuting);
   log.add(Decide{{"a"}, Decision::kCommit, {}, "", "clock2"});
   EXPECT_EQ(log.state("a"), State::kExecuting);
-  const Applied finished = log.add(Finish{{"a"}, "clock3"});
+  const ApplyResult finished = log.add(Finish{{"a"}, "clock3"});
   ASSERT_EQ(finished.transitions.size(), 1u);
   EXPECT_EQ(finished.transitions[0].to, State::kCompleted);
   EXPECT_EQ(finished.transitions[0].clock, "clock3");
   EXPECT_EQ(finished.transitions[0].index, 4u);
-  EXPECT_EQ(log.machine.illegal(), 0u);
+  EXPECT_EQ(log.state_machine.illegal(), 0u);
 }
 
 TEST(OrderStateMachine, FailedOrderKeepsAbortReason) {
@@ -59,7 +59,7 @@ TEST(OrderStateMachine, FailedOrderKeepsAbortReason) {
   log.add(Decide{{"a"}, Decision::kAbort, AbortScope::kInventory, "card_declined", ""});
   log.add(Finish{{"a"}, ""});
   EXPECT_EQ(log.state("a"), State::kFailed);
-  EXPECT_EQ(log.machine.find({"a"})->reason, "card_declined");
+  EXPECT_EQ(log.state_machine.find({"a"})->reason, "card_declined");
 }
 
 TEST(OrderStateMachine, FirstDecisionWins) {
@@ -81,7 +81,7 @@ TEST(OrderStateMachine, CancelIsIllegalAfterBegin) {
   EXPECT_EQ(log.state("a"), State::kCanceled);
   EXPECT_EQ(log.state("b"), State::kExecuting);
   EXPECT_EQ(log.verdict(Cancel{{"b"}, ""}), Verdict::kIllegal);
-  EXPECT_EQ(log.machine.illegal(), 1u);
+  EXPECT_EQ(log.state_machine.illegal(), 1u);
 }
 
 TEST(OrderStateMachine, FinishRequiresDecision) {
@@ -91,27 +91,31 @@ TEST(OrderStateMachine, FinishRequiresDecision) {
   log.add(Begin{{{"a"}}});
   EXPECT_EQ(log.verdict(Finish{{"a"}, ""}), Verdict::kIllegal);
   EXPECT_EQ(log.verdict(Decide{{"nobody"}, Decision::kCommit, {}, "", ""}), Verdict::kIllegal);
-  EXPECT_EQ(log.machine.illegal(), 3u);
+  EXPECT_EQ(log.state_machine.illegal(), 3u);
 }
 
 TEST(OrderStateMachine, OrderNeedingAttentionCanBeResumedOrAborted) {
   Log log;
   for (const char* id : {"resumed", "failed", "undecided", "odd"}) log.add(submit_of(id));
-  log.add(Begin{log.machine.next_to_begin(4)});
+  log.add(Begin{log.state_machine.next_to_begin(4)});
   for (const char* id : {"resumed", "failed", "odd"}) {
     log.add(Decide{{id}, Decision::kCommit, {}, "", ""});
   }
-  log.add(Park{{"resumed"}, ParkKind::kCaptureRefused, "payment: capture_refused", ""});
-  log.add(Park{{"failed"}, ParkKind::kCaptureRefused, "payment: capture_refused", ""});
-  log.add(Park{{"undecided"}, ParkKind::kContradiction, "inventory: contradiction", ""});
-  log.add(Park{{"odd"}, ParkKind::kContradiction, "inventory: contradiction", ""});
-  EXPECT_EQ(log.machine.executing().size(), 0u);
+  log.add(MarkNeedsAttention{
+      {"resumed"}, AttentionKind::kCaptureRefused, "payment: capture_refused", ""});
+  log.add(MarkNeedsAttention{
+      {"failed"}, AttentionKind::kCaptureRefused, "payment: capture_refused", ""});
+  log.add(MarkNeedsAttention{
+      {"undecided"}, AttentionKind::kProtocolViolation, "inventory: contradiction", ""});
+  log.add(MarkNeedsAttention{
+      {"odd"}, AttentionKind::kProtocolViolation, "inventory: contradiction", ""});
+  EXPECT_EQ(log.state_machine.executing().size(), 0u);
 
   EXPECT_EQ(log.verdict(Resume{{"resumed"}}), Verdict::kApplied);
-  EXPECT_EQ(log.machine.order({"resumed"})->decision, Decision::kCommit);
+  EXPECT_EQ(log.state_machine.order({"resumed"})->decision, Decision::kCommit);
   // Fail is legal after a declined capture, but not after a protocol violation.
   EXPECT_EQ(log.verdict(Fail{{"failed"}, "given_up"}), Verdict::kApplied);
-  EXPECT_EQ(log.machine.order({"failed"})->decision, Decision::kAbort);
+  EXPECT_EQ(log.state_machine.order({"failed"})->decision, Decision::kAbort);
   EXPECT_EQ(log.verdict(Fail{{"odd"}, "given_up"}), Verdict::kIllegal);
   EXPECT_EQ(log.verdict(Decide{{"odd"}, Decision::kAbort, {}, "", ""}), Verdict::kNoEffect);
   // Before the decision, an operator may abort but only the coordinator may commit.
@@ -121,28 +125,28 @@ TEST(OrderStateMachine, OrderNeedingAttentionCanBeResumedOrAborted) {
   log.add(Finish{{"failed"}, ""});
   log.add(Finish{{"undecided"}, ""});
   EXPECT_EQ(log.state("failed"), State::kFailed);
-  EXPECT_EQ(log.machine.find({"failed"})->reason, "given_up");
-  EXPECT_EQ(log.machine.find({"undecided"})->reason, "operator");
+  EXPECT_EQ(log.state_machine.find({"failed"})->reason, "given_up");
+  EXPECT_EQ(log.state_machine.find({"undecided"})->reason, "operator");
 }
 
 TEST(OrderStateMachine, DuplicateSubmitIsDetectedUntilAcceptBefore) {
   Log log;
   const Submit again = submit_of("a", ShippingClass::kExpress, kNow + 1'000);
   log.add(again);
-  EXPECT_EQ(log.verdict(again), Verdict::kKnown);
+  EXPECT_EQ(log.verdict(again), Verdict::kDuplicate);
   log.add(Begin{{{"a"}}});
   log.add(Decide{{"a"}, Decision::kCommit, {}, "", ""});
   EXPECT_EQ(log.verdict(Retire{{{{"a"}, 0}}}), Verdict::kIllegal);
   log.add(Finish{{"a"}, ""});
   EXPECT_EQ(log.verdict(Retire{{{{"a"}, 0}}}), Verdict::kApplied);
-  EXPECT_EQ(log.machine.order({"a"}), nullptr);
-  EXPECT_EQ(log.verdict(again), Verdict::kKnown);
+  EXPECT_EQ(log.state_machine.order({"a"}), nullptr);
+  EXPECT_EQ(log.verdict(again), Verdict::kDuplicate);
   EXPECT_EQ(log.state("a"), State::kCompleted);
   // accept_before is inclusive. After it, a Submit expires, so the id can be dropped.
-  log.add(Time{}, 1'000);
-  EXPECT_EQ(log.machine.finished_kept(), 1u);
-  log.add(Time{}, 1);
-  EXPECT_EQ(log.machine.finished_kept(), 0u);
+  log.add(AdvanceTime{}, 1'000);
+  EXPECT_EQ(log.state_machine.finished_count(), 1u);
+  log.add(AdvanceTime{}, 1);
+  EXPECT_EQ(log.state_machine.finished_count(), 0u);
   EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 1'000)), Verdict::kExpired);
 }
 
@@ -155,9 +159,10 @@ TEST(OrderStateMachine, RetiredIdIsRetainedUntilLatestAcceptBeforeOfRow) {
   log.add(Decide{{"a"}, Decision::kCommit, {}, "", ""});
   log.add(Finish{{"a"}, ""});
   EXPECT_EQ(log.verdict(Retire{{{{"a"}, kNow + 5'000}}}), Verdict::kApplied);
-  log.add(Time{}, 4'999);
-  EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 5'000)), Verdict::kKnown);
-  log.add(Time{}, 2);
+  log.add(AdvanceTime{}, 4'999);
+  EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 5'000)),
+            Verdict::kDuplicate);
+  log.add(AdvanceTime{}, 2);
   EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 5'000)), Verdict::kExpired);
 }
 
@@ -167,22 +172,23 @@ TEST(OrderStateMachine, DuplicateSubmitWithLaterAcceptBeforeExtendsRetention) {
     log.add(submit_of("a", ShippingClass::kExpress, kNow + 1'000));
     log.add(Cancel{{"a"}, ""});
     if (!live) log.add(Retire{{{{"a"}, 0}}});
-    EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 3'000)), Verdict::kKnown);
-    EXPECT_EQ(log.machine.accept_before_ms({"a"}), kNow + 3'000);
+    EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 3'000)),
+              Verdict::kDuplicate);
+    EXPECT_EQ(log.state_machine.accept_before_ms({"a"}), kNow + 3'000);
     if (live) log.add(Retire{{{{"a"}, 0}}});
-    log.add(Time{}, 3'000);
+    log.add(AdvanceTime{}, 3'000);
     EXPECT_EQ(log.state("a"), State::kCanceled);
-    log.add(Time{}, 1);
-    EXPECT_EQ(log.machine.finished_kept(), 0u);
+    log.add(AdvanceTime{}, 1);
+    EXPECT_EQ(log.state_machine.finished_count(), 0u);
   }
 }
 
 TEST(OrderStateMachine, LateSubmitExpiresEvenIfEntryTimeGoesBackwards) {
   Log log;
-  log.add(Time{}, 500);
+  log.add(AdvanceTime{}, 500);
   EXPECT_EQ(log.add(submit_of("a", ShippingClass::kStandard, kNow + 400), -500).verdict,
             Verdict::kExpired);
-  EXPECT_EQ(log.machine.time_ms(), kNow + 500);
+  EXPECT_EQ(log.state_machine.time_ms(), kNow + 500);
 }
 
 TEST(OrderStateMachine, FullQueueRejectsNewOrders) {
@@ -193,7 +199,7 @@ TEST(OrderStateMachine, FullQueueRejectsNewOrders) {
   log.add(submit_of("a"));
   log.add(submit_of("b"));
   EXPECT_EQ(log.verdict(submit_of("c")), Verdict::kQueueFull);
-  EXPECT_EQ(log.verdict(submit_of("a")), Verdict::kKnown);
+  EXPECT_EQ(log.verdict(submit_of("a")), Verdict::kDuplicate);
   log.add(Begin{{{"a"}}});
   EXPECT_EQ(log.verdict(submit_of("c")), Verdict::kApplied);
 }
@@ -201,12 +207,12 @@ TEST(OrderStateMachine, FullQueueRejectsNewOrders) {
 TEST(OrderStateMachine, BeginRespectsExecutingCapacity) {
   Log log;
   for (int i = 0; i < 100; ++i) log.add(submit_of(std::to_string(i)));
-  while (!log.machine.next_to_begin(kBatchMax).empty()) {
-    log.add(Begin{log.machine.next_to_begin(kBatchMax)});
+  while (!log.state_machine.next_to_begin(kBatchMax).empty()) {
+    log.add(Begin{log.state_machine.next_to_begin(kBatchMax)});
   }
-  EXPECT_EQ(log.machine.executing().size(), 64u);
+  EXPECT_EQ(log.state_machine.executing().size(), 64u);
   EXPECT_EQ(log.verdict(Begin{{{"99"}}}), Verdict::kNoEffect);
-  EXPECT_EQ(log.machine.waiting(), 36u);
+  EXPECT_EQ(log.state_machine.waiting(), 36u);
 }
 
 // Returns the default queue offset of `shipping_class`.
@@ -227,18 +233,18 @@ TEST(OrderStateMachine, WaitIsBoundedUnderOverload) {
         const std::string id = std::to_string(log.entries().size());
         const auto shipping_class =
             random.below(10) == 0 ? ShippingClass::kEconomy : ShippingClass::kExpress;
-        ahead[{id}] = log.machine.waiting();
+        ahead[{id}] = log.state_machine.waiting();
         served_at_entry[{id}] = served;
         log.add(submit_of(id, shipping_class, std::numeric_limits<int64_t>::max()),
                 static_cast<base::DurationMs>(random.below(200)));
       }
-      const auto next = log.machine.next_to_begin(1 + random.below(3));
+      const auto next = log.state_machine.next_to_begin(1 + random.below(3));
       for (const auto& id : next) {
         // Every tenth dispatch takes the oldest order, which bounds the wait.
         EXPECT_LE(served - served_at_entry[id], 10 * (ahead[id] + 1)) << "seed " << seed;
         // An order overtakes an older one only within the difference of their class offsets.
-        const Order& served_order = *log.machine.order(id);
-        for (const auto& [other, order] : log.machine.orders()) {
+        const Order& served_order = *log.state_machine.order(id);
+        for (const auto& [other, order] : log.state_machine.orders()) {
           if (order.state != State::kAccepted || other == id) continue;
           if (served_order.accepted_index < order.accepted_index) continue;
           if (std::find(next.begin(), next.end(), other) != next.end()) continue;
@@ -286,7 +292,8 @@ std::vector<Entry> random_entries(uint64_t seed) {
         command = Finish{id, "e"};
         break;
       case 6:
-        command = Park{id, static_cast<ParkKind>(1 + random.below(2)), "why", ""};
+        command =
+            MarkNeedsAttention{id, static_cast<AttentionKind>(1 + random.below(2)), "why", ""};
         break;
       case 7:
         command = Resume{id};
@@ -301,7 +308,7 @@ std::vector<Entry> random_entries(uint64_t seed) {
         command = Retire{{{id, 0}}};
         break;
       default:
-        command = Time{};
+        command = AdvanceTime{};
         break;
     }
     entries.push_back({now_ms, std::move(command)});
@@ -312,8 +319,8 @@ std::vector<Entry> random_entries(uint64_t seed) {
 TEST(OrderStateMachine, SameEntriesProduceSameHashAfterEachEntry) {
   for (uint64_t seed = 0; seed < 20; ++seed) {
     const auto entries = random_entries(seed);
-    OrderMachine first;
-    OrderMachine second;
+    OrderStateMachine first;
+    OrderStateMachine second;
     uint64_t index = 0;
     uint64_t previous = 0;
     for (const Entry& entry : entries) {
@@ -325,7 +332,7 @@ TEST(OrderStateMachine, SameEntriesProduceSameHashAfterEachEntry) {
       ASSERT_NE(first.state_hash(), previous);
       previous = first.state_hash();
       // decode() verifies the incrementally maintained hash against a recomputed one.
-      ASSERT_TRUE(OrderMachine::decode(first.encode()).has_value()) << seed << " " << index;
+      ASSERT_TRUE(OrderStateMachine::decode(first.encode()).has_value()) << seed << " " << index;
     }
   }
 }
@@ -333,23 +340,24 @@ TEST(OrderStateMachine, SameEntriesProduceSameHashAfterEachEntry) {
 TEST(OrderStateMachine, RandomEntriesProduceOnlyLegalTransitions) {
   uint64_t terminal_seen = 0;
   for (uint64_t seed = 100; seed < 140; ++seed) {
-    OrderMachine machine;
+    OrderStateMachine state_machine;
     std::map<base::OrderId, State> known;
     uint64_t index = 0;
     for (const Entry& entry : random_entries(seed)) {
-      for (const Transition& transition : machine.apply(++index, entry).transitions) {
+      for (const Transition& transition : state_machine.apply(++index, entry).transitions) {
         const auto before = known.find(transition.id);
         const bool fresh = transition.from == State::kSubmitting;
         if (!fresh) {
           ASSERT_NE(before, known.end());
           ASSERT_EQ(before->second, transition.from);
         }
-        ASSERT_TRUE(orders::legal_move(transition.from, transition.to));
+        ASSERT_TRUE(orders::is_legal_transition(transition.from, transition.to));
         known[transition.id] = transition.to;
         terminal_seen += orders::terminal(transition.to) ? 1 : 0;
       }
-      for (const auto& [id, order] : machine.orders()) ASSERT_EQ(known.at(id), order.state);
-      ASSERT_LE(machine.executing().size() + machine.waiting(), machine.orders().size());
+      for (const auto& [id, order] : state_machine.orders()) ASSERT_EQ(known.at(id), order.state);
+      ASSERT_LE(state_machine.executing().size() + state_machine.waiting(),
+                state_machine.orders().size());
     }
   }
   EXPECT_GT(terminal_seen, 200u);

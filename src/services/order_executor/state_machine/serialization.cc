@@ -11,8 +11,8 @@ namespace {
 using base::ByteReader;
 using base::ByteWriter;
 
-constexpr uint8_t kFirstMachine = 1;  // First byte of a state in kOldestFormat.
-constexpr uint32_t kNamesItsFormat = 3;
+constexpr uint8_t kOldestFormatTag = 1;  // First byte of a state in kOldestFormat.
+constexpr uint32_t kFirstSelfDescribingFormat = 3;
 
 // Has the interface of ByteWriter but only computes a hash. It does not allocate, because an order
 // is rehashed on every change.
@@ -74,7 +74,7 @@ void write_order(const Order& order, Writer& out) {
   out.u64(static_cast<uint64_t>(order.accept_before_ms));
   out.u8(static_cast<uint8_t>(order.decision));
   out.u8(static_cast<uint8_t>(order.abort_scope));
-  out.u8(static_cast<uint8_t>(order.park_kind));
+  out.u8(static_cast<uint8_t>(order.attention_kind));
   out.string(order.reason);
   out.string(order.clock);
 }
@@ -87,7 +87,7 @@ void write_configuration(const Configure& configuration, Writer& out) {
 }
 
 // Returns true for the states that an order can have in the state machine.
-bool of_the_log(State state) {
+bool is_replicated_state(State state) {
   return state == State::kAccepted || state == State::kExecuting || state == State::kCompleted ||
          state == State::kFailed || state == State::kNeedsAttention || state == State::kCanceled;
 }
@@ -108,7 +108,7 @@ class Reader {
   }
   State state() {
     const State state = enumerator(State::kReceived, State::kCanceled);
-    expect(of_the_log(state));
+    expect(is_replicated_state(state));
     return state;
   }
   int64_t i64() { return static_cast<int64_t>(in_.u64()); }
@@ -135,8 +135,9 @@ class Reader {
     order.shipping_class = enumerator(ShippingClass::kExpress, ShippingClass::kEconomy);
     order.accept_before_ms = i64();
     order.decision = enumerator(Decision::kNone, Decision::kAbort);
-    order.abort_scope = enumerator(AbortScope::kNobody, AbortScope::kBoth);
-    order.park_kind = enumerator(ParkKind::kContradiction, ParkKind::kCaptureRefused);
+    order.abort_scope = enumerator(AbortScope::kNone, AbortScope::kBoth);
+    order.attention_kind =
+        enumerator(AttentionKind::kProtocolViolation, AttentionKind::kCaptureRefused);
     order.reason = in_.string();
     order.clock = in_.string();
     return order;
@@ -158,12 +159,12 @@ class Reader {
 }  // namespace
 
 template <class Writer>
-void OrderMachine::write_head(Writer& out) const {
-  if (format_ >= kNamesItsFormat) {
+void OrderStateMachine::write_header(Writer& out) const {
+  if (format_ >= kFirstSelfDescribingFormat) {
     out.u8(static_cast<uint8_t>(format_));
     out.string(format_version_);
   } else {
-    out.u8(kFirstMachine);
+    out.u8(kOldestFormatTag);
   }
   out.u64(applied_index_);
   out.u64(static_cast<uint64_t>(time_ms_));
@@ -173,7 +174,8 @@ void OrderMachine::write_head(Writer& out) const {
 }
 
 template <class Writer>
-void OrderMachine::write_finished(const base::OrderId& id, const Finished& finished, Writer& out) {
+void OrderStateMachine::write_finished(const base::OrderId& id, const Finished& finished,
+                                       Writer& out) {
   out.u64(static_cast<uint64_t>(finished.accept_before_ms));
   out.string(id.value);
   out.u8(static_cast<uint8_t>(finished.state));
@@ -181,99 +183,103 @@ void OrderMachine::write_finished(const base::OrderId& id, const Finished& finis
   out.u64(finished.index);
 }
 
-std::string OrderMachine::encode() const {
+std::string OrderStateMachine::encode() const {
   ByteWriter out;
-  write_head(out);
+  write_header(out);
   out.varint(orders_.size());
   for (const auto& [id, order] : orders_) write_order(order, out);
   out.varint(by_expiry_.size());
   for (const auto& [accept_before_ms, id] : by_expiry_) write_finished(id, finished_.at(id), out);
-  if (format_ >= kNamesItsFormat) out.u64(state_hash());
+  if (format_ >= kFirstSelfDescribingFormat) out.u64(state_hash());
   return out.take();
 }
 
-absl::Status OrderMachine::check_format_of(std::string_view bytes) {
+absl::Status OrderStateMachine::check_format_of(std::string_view bytes) {
   ByteReader in(bytes);
   const uint32_t format = in.u8();
-  return check_format(format, format >= kNamesItsFormat ? in.string() : "");
+  return check_format(format, format >= kFirstSelfDescribingFormat ? in.string() : "");
 }
 
-std::optional<OrderMachine> OrderMachine::decode(std::string_view bytes) {
+std::optional<OrderStateMachine> OrderStateMachine::decode(std::string_view bytes) {
   Reader reader(bytes);
   const uint8_t first = reader.in().u8();
-  if (first != kFirstMachine && (first < kNamesItsFormat || first > kFormat)) return std::nullopt;
-  OrderMachine machine(first == kFirstMachine ? kFirstGroupFormat : first);
-  if (machine.format_ >= kNamesItsFormat) machine.format_version_ = reader.in().string();
-  machine.applied_index_ = reader.in().u64();
-  machine.time_ms_ = reader.i64();
-  machine.illegal_ = reader.in().u64();
-  machine.queue_ = DispatchQueue(reader.in().u64());
-  machine.configuration_ = reader.configuration();
+  if (first != kOldestFormatTag && (first < kFirstSelfDescribingFormat || first > kFormat))
+    return std::nullopt;
+  OrderStateMachine state_machine(first == kOldestFormatTag ? kOldestFormat : first);
+  if (state_machine.format_ >= kFirstSelfDescribingFormat)
+    state_machine.format_version_ = reader.in().string();
+  state_machine.applied_index_ = reader.in().u64();
+  state_machine.time_ms_ = reader.i64();
+  state_machine.illegal_ = reader.in().u64();
+  state_machine.queue_ = DispatchQueue(reader.in().u64());
+  state_machine.configuration_ = reader.configuration();
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
     Order order = reader.order();
-    if (!reader.ok() || !machine.take_back(std::move(order))) return std::nullopt;
+    if (!reader.ok() || !state_machine.restore(std::move(order))) return std::nullopt;
   }
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
     const base::WallMs accept_before_ms = reader.i64();
     base::OrderId id{reader.in().string()};
     Finished finished{reader.state(), reader.in().string(), reader.in().u64(), accept_before_ms};
     reader.expect(orders::terminal(finished.state));
-    if (!reader.ok() || !machine.take_back(std::move(id), std::move(finished))) return std::nullopt;
+    if (!reader.ok() || !state_machine.restore(std::move(id), std::move(finished)))
+      return std::nullopt;
   }
   // Compare the recomputed hash with the writer's incremental one. A mismatch reveals memory
   // corruption in the writer.
-  if (machine.format_ >= kNamesItsFormat) reader.expect(reader.in().u64() == machine.state_hash());
+  if (state_machine.format_ >= kFirstSelfDescribingFormat)
+    reader.expect(reader.in().u64() == state_machine.state_hash());
   if (!reader.ok() || !reader.in().finished()) return std::nullopt;
-  return machine;
+  return state_machine;
 }
 
 // Inserts a decoded order. Returns false if encode() cannot have produced it.
-bool OrderMachine::take_back(Order order) {
+bool OrderStateMachine::restore(Order order) {
   if (!orders_.empty() && !(orders_.rbegin()->first < order.id)) return false;
   if (order.accepted_index > order.index || order.index > applied_index_) return false;
   if (order.state == State::kAccepted) {
-    if (queue_.holds(order.accepted_index)) return false;
+    if (queue_.contains(order.accepted_index)) return false;
     queue_.push(order.id, order.key, order.accepted_index);
   }
   if (order.state == State::kExecuting) executing_.insert(executing_.end(), order.id);
   const base::OrderId id = order.id;
   changed_.push_back(&orders_.emplace_hint(orders_.end(), id, std::move(order))->second);
-  hash_changed();
+  rehash_changed();
   return true;
 }
 
-bool OrderMachine::take_back(base::OrderId id, Finished finished) {
-  const std::pair<base::WallMs, base::OrderId> place(finished.accept_before_ms, id);
-  if (!by_expiry_.empty() && !(*by_expiry_.rbegin() < place)) return false;
+bool OrderStateMachine::restore(base::OrderId id, Finished finished) {
+  const std::pair<base::WallMs, base::OrderId> expiry_key(finished.accept_before_ms, id);
+  if (!by_expiry_.empty() && !(*by_expiry_.rbegin() < expiry_key)) return false;
   const uint64_t hash = hash_of(id, finished);
   if (orders_.count(id) != 0 || !finished_.emplace(std::move(id), std::move(finished)).second) {
     return false;
   }
-  sum_ += hash;
-  by_expiry_.insert(by_expiry_.end(), place);
+  hash_sum_ += hash;
+  by_expiry_.insert(by_expiry_.end(), expiry_key);
   return true;
 }
 
-uint64_t OrderMachine::hash_of(const base::OrderId& id, const Finished& finished) {
+uint64_t OrderStateMachine::hash_of(const base::OrderId& id, const Finished& finished) {
   HashWriter out;
   write_finished(id, finished, out);
   return out.hash();
 }
 
-void OrderMachine::hash_changed() {
+void OrderStateMachine::rehash_changed() {
   for (Order* const order : changed_) {
     HashWriter out;
     write_order(*order, out);
-    sum_ += out.hash() - order->hash;
+    hash_sum_ += out.hash() - order->hash;
     order->hash = out.hash();
   }
   changed_.clear();
 }
 
-uint64_t OrderMachine::state_hash() const {
+uint64_t OrderStateMachine::state_hash() const {
   HashWriter out;
-  write_head(out);
-  out.u64(sum_);
+  write_header(out);
+  out.u64(hash_sum_);
   return out.hash();
 }
 

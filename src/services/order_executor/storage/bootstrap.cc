@@ -12,8 +12,8 @@ namespace {
 
 // Returns whether the directory has a hard state or a readable snapshot. Log entries without either
 // are an unsupported format. An interrupted bootstrap can leave a log without entries.
-absl::StatusOr<bool> holds_data(Disk& disk, const Member::Config& config) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const bool has_hard_state, Promises::made(disk));
+absl::StatusOr<bool> holds_data(Disk& disk, const RaftDriver::Config& config) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool has_hard_state, HardStateStore::exists(disk));
   if (has_hard_state) return true;
   BOOKSTORE_ASSIGN_OR_RETURN(const SnapshotStore::Loaded snapshots, SnapshotStore(disk).load());
   if (snapshots.newest) return true;
@@ -32,16 +32,16 @@ absl::StatusOr<bool> holds_data(Disk& disk, const Member::Config& config) {
 
 }  // namespace
 
-absl::Status adopt(Disk& disk, const Member::Config& config) {
+absl::Status bootstrap_if_empty(Disk& disk, const RaftDriver::Config& config) {
   BOOKSTORE_ASSIGN_OR_RETURN(const bool bootstrapped, holds_data(disk, config));
   if (bootstrapped) return absl::OkStatus();
   const raft::Snapshot initial{.at = {1, 1},
                                .config = {.voters = {config.raft.id}},
-                               .data = raft::Payload(OrderMachine().encode())};
+                               .data = raft::Payload(OrderStateMachine().encode())};
   return SnapshotStore(disk).save({initial.at.index, initial.at.term, raft::encode(initial)});
 }
 
-absl::Status check_data_directory(Disk& disk, const Member::Config& config) {
+absl::Status check_data_directory(Disk& disk, const RaftDriver::Config& config) {
   return holds_data(disk, config).status();
 }
 

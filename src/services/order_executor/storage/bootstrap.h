@@ -8,10 +8,10 @@ namespace bookstore::order_executor {
 // Bootstraps a single-member cluster in a data directory that holds no data yet: writes the initial
 // snapshot, whose only voter is `config.raft.id`. Does nothing if the directory holds data. Can be
 // repeated after a crash. Returns the errors of check_data_directory(). Not thread-safe.
-absl::Status adopt(Disk& disk, const Member::Config& config);
+absl::Status bootstrap_if_empty(Disk& disk, const RaftDriver::Config& config);
 
 // Checks the format of a data directory that no cluster member has opened yet. Returns
 // FailedPrecondition if the format is unsupported, or the disk's error. Not thread-safe.
-absl::Status check_data_directory(Disk& disk, const Member::Config& config);
+absl::Status check_data_directory(Disk& disk, const RaftDriver::Config& config);
 
 }  // namespace bookstore::order_executor

@@ -36,19 +36,20 @@ class GoldenDirectoryTest : public testing::TestWithParam<GoldenDirectory> {
   }
   absl::StatusOr<std::unique_ptr<Replica>> start(Disk& disk) {
     Replica::Config config;
-    config.member.log.segment_size = 4'096;
+    config.driver.log.segment_size = 4'096;
     notes_.clear();
-    BOOKSTORE_RETURN_IF_ERROR(adopt(disk, config.member));
+    BOOKSTORE_RETURN_IF_ERROR(bootstrap_if_empty(disk, config.driver));
     return Replica::start(disk, config, random_, 0, notes_);
   }
   static void check(const Replica& replica) {
-    EXPECT_EQ(base::hash64(replica.machine().encode()), GetParam().state_hash);
-    EXPECT_EQ(replica.machine().format(), 3u);
-    EXPECT_GT(replica.term(), kGoldenTerm) << "participants have already received that term as a fence";
+    EXPECT_EQ(base::hash64(replica.state_machine().encode()), GetParam().state_hash);
+    EXPECT_EQ(replica.state_machine().format(), 3u);
+    EXPECT_GT(replica.term(), kGoldenTerm)
+        << "participants have already received that term as a fence";
     EXPECT_TRUE(replica.leading());
-    EXPECT_EQ(replica.machine().find({"first"})->state, State::kExecuting);
-    EXPECT_EQ(replica.machine().find({"second"})->state, State::kAccepted);
-    EXPECT_EQ(replica.machine().find({"third"})->state, State::kAccepted);
+    EXPECT_EQ(replica.state_machine().find({"first"})->state, State::kExecuting);
+    EXPECT_EQ(replica.state_machine().find({"second"})->state, State::kAccepted);
+    EXPECT_EQ(replica.state_machine().find({"third"})->state, State::kAccepted);
   }
 
   base::SeededRandom random_{1};
@@ -72,9 +73,9 @@ TEST_P(GoldenDirectoryTest, OpensAfterPowerLossDuringStart) {
   for (uint64_t crash_at = 0;; ++crash_at) {
     SimulatedDisk disk(crash_at);
     load(disk);
-    disk.die_after(crash_at);
+    disk.crash_after(crash_at);
     (void)start(disk);
-    if (!disk.died()) {
+    if (!disk.crashed()) {
       EXPECT_GT(crash_at, 3u);
       break;
     }
@@ -92,7 +93,7 @@ TEST_P(GoldenDirectoryTest, OpensWithCorruptNewestSnapshot) {
   std::vector<std::string> names = disk.list().value();
   std::erase_if(names, [](const auto& name) { return !absl::StartsWith(name, "snapshot-"); });
   if (names.size() < 2) GTEST_SKIP() << "the directory has only the bootstrap snapshot";
-  disk.flip(names.back(), 100);
+  disk.flip_bit(names.back(), 100);
   const auto replica = start(disk);
   ASSERT_TRUE(replica.ok()) << replica.status();
   check(**replica);
@@ -112,9 +113,10 @@ std::unique_ptr<Wal> open_bare_log(Disk& disk) {
 }
 
 void expect_unsupported_format(Disk& disk) {
-  const Member::Config config = Replica::Config().member;
+  const RaftDriver::Config config = Replica::Config().driver;
   const std::vector<std::string> files = disk.list().value();
-  for (const absl::Status& status : {adopt(disk, config), check_data_directory(disk, config)}) {
+  for (const absl::Status& status :
+       {bootstrap_if_empty(disk, config), check_data_directory(disk, config)}) {
     EXPECT_TRUE(absl::IsFailedPrecondition(status)) << status;
     EXPECT_TRUE(absl::StrContains(status.message(), "unsupported format")) << status;
   }
@@ -123,7 +125,8 @@ void expect_unsupported_format(Disk& disk) {
 
 TEST(Bootstrap, LogEntriesWithoutSnapshotOrHardStateAreRejected) {
   SimulatedDisk disk(1);
-  ASSERT_TRUE(open_bare_log(disk)->append(std::nullopt, {{1, 1, encode_entry({1, Time{}})}}).ok());
+  ASSERT_TRUE(
+      open_bare_log(disk)->append(std::nullopt, {{1, 1, encode_entry({1, AdvanceTime{}})}}).ok());
   expect_unsupported_format(disk);
 }
 
@@ -138,8 +141,8 @@ TEST(Bootstrap, LogWithoutEntriesIsBootstrapped) {
   SimulatedDisk disk(1);
   open_bare_log(disk);
   Replica::Config config;
-  config.member.log.segment_size = 4'096;
-  ASSERT_TRUE(adopt(disk, config.member).ok());
+  config.driver.log.segment_size = 4'096;
+  ASSERT_TRUE(bootstrap_if_empty(disk, config.driver).ok());
   base::SeededRandom random(1);
   std::vector<std::string> notes;
   const auto replica = Replica::start(disk, config, random, 0, notes);
@@ -150,38 +153,41 @@ TEST(Bootstrap, LogWithoutEntriesIsBootstrapped) {
 TEST(Bootstrap, LeaderDurablyRaisesOlderFormat) {
   SimulatedDisk disk(1);
   ASSERT_TRUE(
-      GroupLog::found(disk, {.voters = {1}}, OrderMachine(kFirstGroupFormat).encode()).ok());
+      RaftStorage::bootstrap(disk, {.voters = {1}}, OrderStateMachine(kOldestFormat).encode())
+          .ok());
   Replica::Config config;
-  config.member.log.segment_size = 4'096;
+  config.driver.log.segment_size = 4'096;
   base::SeededRandom random(1);
   std::vector<std::string> notes;
   auto replica = Replica::start(disk, config, random, 0, notes).value();
   replica->on_database_time(1, 1, 0);
   replica->step(0);
-  EXPECT_EQ(replica->machine().format(), kFirstGroupFormat) << "the entry is not applied yet";
+  EXPECT_EQ(replica->state_machine().format(), kOldestFormat) << "the entry is not applied yet";
   while (const auto write = replica->next_write()) {
     replica->written(*write, replica->write(*write), 0);
   }
-  EXPECT_EQ(replica->machine().format(), kFormat);
+  EXPECT_EQ(replica->state_machine().format(), kFormat);
   replica.reset();
   disk.power_loss();
-  EXPECT_EQ(Replica::start(disk, config, random, 0, notes).value()->machine().format(), kFormat);
+  EXPECT_EQ(Replica::start(disk, config, random, 0, notes).value()->state_machine().format(),
+            kFormat);
 }
 
 TEST(Bootstrap, EmptyDirectoryIsBootstrappedAfterCrashAtAnyPoint) {
   for (uint64_t crash_at = 0;; ++crash_at) {
     SimulatedDisk disk(crash_at);
     Replica::Config config;
-    config.member.log.segment_size = 4'096;
+    config.driver.log.segment_size = 4'096;
     base::SeededRandom random(1);
     std::vector<std::string> notes;
-    disk.die_after(crash_at);
-    if (adopt(disk, config.member).ok()) (void)Replica::start(disk, config, random, 0, notes);
-    if (!disk.died()) break;
+    disk.crash_after(crash_at);
+    if (bootstrap_if_empty(disk, config.driver).ok())
+      (void)Replica::start(disk, config, random, 0, notes);
+    if (!disk.crashed()) break;
     disk.power_loss();
     notes.clear();
-    const absl::Status adopted = adopt(disk, config.member);
-    ASSERT_TRUE(adopted.ok()) << adopted << " crash at " << crash_at;
+    const absl::Status bootstrapped = bootstrap_if_empty(disk, config.driver);
+    ASSERT_TRUE(bootstrapped.ok()) << bootstrapped << " crash at " << crash_at;
     const auto replica = Replica::start(disk, config, random, 0, notes);
     ASSERT_TRUE(replica.ok()) << replica.status() << " crash at " << crash_at;
     EXPECT_TRUE((*replica)->leading());

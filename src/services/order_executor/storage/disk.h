@@ -41,7 +41,7 @@ class Disk {
   virtual absl::StatusOr<std::unique_ptr<DiskFile>> create(const std::string& name) = 0;
   virtual absl::StatusOr<std::unique_ptr<DiskFile>> open(const std::string& name) = 0;
   // Hints that the whole file will be read soon. Errors are ignored.
-  virtual void will_read(const std::string& /*name*/) {}
+  virtual void prefetch(const std::string& /*name*/) {}
   // Replaces `to` if it exists.
   virtual absl::Status rename(const std::string& from, const std::string& to) = 0;
   virtual absl::Status remove(const std::string& name) = 0;
@@ -49,7 +49,7 @@ class Disk {
 
   struct Space {
     uint64_t free_bytes = UINT64_MAX;  // UINT64_MAX if unknown.
-    std::string folder;  // Path, for messages.
+    std::string folder;                // Path, for messages.
   };
   virtual Space space() const { return {}; }
 };

@@ -11,86 +11,87 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr std::string_view kPromiseMagic = "BKPROM\r\n";
-constexpr uint32_t kPromiseVersion = 1;
-constexpr size_t kPromiseSize = 8 + 4 + 6 * 8;
+constexpr std::string_view kHardStateMagic = "BKPROM\r\n";
+constexpr uint32_t kHardStateVersion = 1;
+constexpr size_t kSlotRecordSize = 8 + 4 + 6 * 8;
 // A record must be written atomically. A torn record reads as corrupt, and a failed sync followed
 // by a crash could leave one in each file.
-static_assert(kPromiseSize <= kTearUnit);
+static_assert(kSlotRecordSize <= kTearUnit);
 
-constexpr uint64_t kLost = 1, kAlone = 2;
+constexpr uint64_t kLostFlag = 1, kSingleMemberFlag = 2;
 
 std::string name_of(int slot) {
   return absl::StrCat("promise-", slot, ".bin");
 }
 
-struct Written {
+struct SlotRecord {
   uint64_t sequence = 0;
-  Promises::Kept kept;
+  HardStateStore::StoredState stored;
 };
 
-std::string encode(const Written& written) {
+std::string encode(const SlotRecord& record) {
   base::ByteWriter out;
-  out.raw(kPromiseMagic);
-  out.u32(kPromiseVersion);
-  out.u64(written.sequence);
-  out.u64(written.kept.term);
-  out.u64(written.kept.vote);
-  out.u64((written.kept.lost_after ? kLost : 0) | (written.kept.alone ? kAlone : 0));
-  out.u64(written.kept.lost_after.value_or(0));
-  const uint64_t sum = base::hash64(out.bytes());
-  out.u64(sum);
-  BOOKSTORE_CHECK(out.bytes().size() == kPromiseSize, out.bytes().size());
+  out.raw(kHardStateMagic);
+  out.u32(kHardStateVersion);
+  out.u64(record.sequence);
+  out.u64(record.stored.term);
+  out.u64(record.stored.vote);
+  out.u64((record.stored.lost_after ? kLostFlag : 0) |
+          (record.stored.single_member ? kSingleMemberFlag : 0));
+  out.u64(record.stored.lost_after.value_or(0));
+  const uint64_t checksum = base::hash64(out.bytes());
+  out.u64(checksum);
+  BOOKSTORE_CHECK(out.bytes().size() == kSlotRecordSize, out.bytes().size());
   return out.take();
 }
 
-std::optional<Written> decode(std::string_view bytes) {
+std::optional<SlotRecord> decode(std::string_view bytes) {
   base::ByteReader in(bytes);
-  Written written;
-  if (in.raw(kPromiseMagic.size()) != kPromiseMagic || in.u32() != kPromiseVersion)
+  SlotRecord record;
+  if (in.raw(kHardStateMagic.size()) != kHardStateMagic || in.u32() != kHardStateVersion)
     return std::nullopt;
-  written.sequence = in.u64();
-  written.kept.term = in.u64();
-  written.kept.vote = in.u64();
+  record.sequence = in.u64();
+  record.stored.term = in.u64();
+  record.stored.vote = in.u64();
   const uint64_t flags = in.u64();
   const uint64_t lost_after = in.u64();
-  written.kept.alone = (flags & kAlone) != 0;
-  if (in.u64() != base::hash64(bytes.substr(0, kPromiseSize - 8)) || !in.finished())
+  record.stored.single_member = (flags & kSingleMemberFlag) != 0;
+  if (in.u64() != base::hash64(bytes.substr(0, kSlotRecordSize - 8)) || !in.finished())
     return std::nullopt;
-  if ((flags & kLost) != 0) written.kept.lost_after = lost_after;
-  return written;
+  if ((flags & kLostFlag) != 0) record.stored.lost_after = lost_after;
+  return record;
 }
 
 }  // namespace
 
-absl::StatusOr<bool> Promises::made(Disk& disk) {
+absl::StatusOr<bool> HardStateStore::exists(Disk& disk) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk.list());
   return std::any_of(names.begin(), names.end(), [](const std::string& name) {
     return name == name_of(0) || name == name_of(1);
   });
 }
 
-absl::StatusOr<std::unique_ptr<Promises>> Promises::open(Disk& disk) {
-  std::unique_ptr<Promises> promises(new Promises(disk));
+absl::StatusOr<std::unique_ptr<HardStateStore>> HardStateStore::open(Disk& disk) {
+  std::unique_ptr<HardStateStore> store(new HardStateStore(disk));
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk.list());
   int missing = 0;
   int damaged = 0;
   for (int slot = 0; slot < 2; ++slot) {
-    auto& file = promises->files_[slot];
+    auto& file = store->files_[slot];
     if (std::find(names.begin(), names.end(), name_of(slot)) == names.end()) {
       ++missing;
       continue;
     }
     BOOKSTORE_ASSIGN_OR_RETURN(file, disk.open(name_of(slot)));
-    BOOKSTORE_ASSIGN_OR_RETURN(const std::string bytes, file->read(0, kPromiseSize));
-    const auto written = decode(bytes);
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string bytes, file->read(0, kSlotRecordSize));
+    const auto record = decode(bytes);
     if (all_zeros(bytes)) {
       ++missing;  // A crash occurred between creating the file and its first write.
-    } else if (!written || written->sequence % 2 != static_cast<uint64_t>(slot)) {
+    } else if (!record || record->sequence % 2 != static_cast<uint64_t>(slot)) {
       ++damaged;
-    } else if (written->sequence >= promises->sequence_) {
-      promises->sequence_ = written->sequence;
-      promises->kept_ = written->kept;
+    } else if (record->sequence >= store->sequence_) {
+      store->sequence_ = record->sequence;
+      store->stored_ = record->stored;
     }
   }
   if (damaged == 2) {
@@ -100,28 +101,28 @@ absl::StatusOr<std::unique_ptr<Promises>> Promises::open(Disk& disk) {
                      "backup, or remove this member from the cluster and let it join again with an "
                      "empty directory"));
   }
-  promises->may_be_outdated_ = damaged + missing > 0;
+  store->may_be_outdated_ = damaged + missing > 0;
   for (int slot = 0; slot < 2; ++slot) {
-    if (promises->files_[slot] == nullptr) BOOKSTORE_RETURN_IF_ERROR(promises->make(slot));
+    if (store->files_[slot] == nullptr) BOOKSTORE_RETURN_IF_ERROR(store->create_slot(slot));
   }
   if (missing > 0) BOOKSTORE_RETURN_IF_ERROR(disk.sync_directory());
   // Write the state to both files, so that either one can be lost later.
-  BOOKSTORE_RETURN_IF_ERROR(promises->keep(promises->kept_));
-  BOOKSTORE_RETURN_IF_ERROR(promises->keep(promises->kept_));
-  return promises;
+  BOOKSTORE_RETURN_IF_ERROR(store->save(store->stored_));
+  BOOKSTORE_RETURN_IF_ERROR(store->save(store->stored_));
+  return store;
 }
 
-absl::Status Promises::make(int slot) {
+absl::Status HardStateStore::create_slot(int slot) {
   BOOKSTORE_ASSIGN_OR_RETURN(files_[slot], disk_.create(name_of(slot)));
-  BOOKSTORE_RETURN_IF_ERROR(files_[slot]->preallocate(kPromiseSize));
+  BOOKSTORE_RETURN_IF_ERROR(files_[slot]->preallocate(kSlotRecordSize));
   return files_[slot]->sync();
 }
 
-absl::Status Promises::keep(const Kept& kept) {
-  kept_ = kept;
+absl::Status HardStateStore::save(const StoredState& stored) {
+  stored_ = stored;
   ++sequence_;
   DiskFile& file = *files_[sequence_ % 2];
-  BOOKSTORE_RETURN_IF_ERROR(file.write(0, encode({sequence_, kept})));
+  BOOKSTORE_RETURN_IF_ERROR(file.write(0, encode({sequence_, stored})));
   return file.sync();
 }
 

@@ -21,38 +21,38 @@ namespace bookstore::order_executor {
 // Both are preallocated, so a full disk cannot prevent a member from voting or stepping down.
 //
 // Not thread-safe.
-class Promises {
+class HardStateStore {
  public:
-  struct Kept {
+  struct StoredState {
     uint64_t term = 0;
     uint64_t vote = 0;
     // If set, acknowledged entries after this index may have been lost.
     std::optional<uint64_t> lost_after;
     // True if this has always been the cluster's only member, so no peer can repair its log.
-    bool alone = false;
-    friend bool operator==(const Kept&, const Kept&) = default;
+    bool single_member = false;
+    friend bool operator==(const StoredState&, const StoredState&) = default;
   };
 
   // Returns true if either file exists, which means that a member has used this directory.
-  static absl::StatusOr<bool> made(Disk& disk);
+  static absl::StatusOr<bool> exists(Disk& disk);
   // Loads the newest intact record and creates missing files. Returns DataLoss if both files are
   // corrupt. `disk` must outlive the store.
-  static absl::StatusOr<std::unique_ptr<Promises>> open(Disk& disk);
+  static absl::StatusOr<std::unique_ptr<HardStateStore>> open(Disk& disk);
 
-  const Kept& kept() const { return kept_; }
+  const StoredState& stored() const { return stored_; }
   // Returns true if a file was missing or corrupt at open(). It may have held the newer record.
   bool may_be_outdated() const { return may_be_outdated_; }
   // Writes and syncs `stored`. After an error, the process must restart.
-  absl::Status keep(const Kept& kept);
+  absl::Status save(const StoredState& stored);
 
  private:
-  explicit Promises(Disk& disk) : disk_(disk) {}
-  absl::Status make(int slot);
+  explicit HardStateStore(Disk& disk) : disk_(disk) {}
+  absl::Status create_slot(int slot);
 
   Disk& disk_;
   std::unique_ptr<DiskFile> files_[2];
   uint64_t sequence_ = 0;  // Sequence number of the newest record, in files_[sequence_ % 2].
-  Kept kept_;
+  StoredState stored_;
   bool may_be_outdated_ = false;
 };
 

@@ -8,12 +8,12 @@ namespace {
 
 constexpr char kPartialName[] = "snapshot.part";
 
-absl::Status append(Disk& disk, bool anew, uint64_t at, const std::string& bytes) {
+absl::Status append(Disk& disk, bool first_chunk, uint64_t at, const std::string& bytes) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto file,
-                             anew ? disk.create(kPartialName) : disk.open(kPartialName));
+                             first_chunk ? disk.create(kPartialName) : disk.open(kPartialName));
   BOOKSTORE_RETURN_IF_ERROR(file->write(at, bytes));
   BOOKSTORE_RETURN_IF_ERROR(file->sync());
-  return anew ? disk.sync_directory() : absl::OkStatus();
+  return first_chunk ? disk.sync_directory() : absl::OkStatus();
 }
 
 absl::StatusOr<std::string> read_all(Disk& disk) {
@@ -41,14 +41,14 @@ std::vector<SnapshotChunk> PartialSnapshot::load() {
 }
 
 void PartialSnapshot::add(const SnapshotChunk& chunk) {
-  const bool anew = chunk.offset == 0;
-  if (!anew && size_ == 0) return;  // The earlier chunks were not stored.
-  if (anew) size_ = 0;
+  const bool first_chunk = chunk.offset == 0;
+  if (!first_chunk && size_ == 0) return;  // The earlier chunks were not stored.
+  if (first_chunk) size_ = 0;
   base::ByteWriter out;
   const std::string encoded = encode(chunk);
   out.u32(static_cast<uint32_t>(encoded.size()));
   out.raw(encoded);
-  if (!append(disk_, anew, size_, out.bytes()).ok()) return remove();
+  if (!append(disk_, first_chunk, size_, out.bytes()).ok()) return remove();
   size_ += out.bytes().size();
 }
 

@@ -104,11 +104,11 @@ absl::StatusOr<std::unique_ptr<PosixDisk>> PosixDisk::open_directory(const std::
   if (::mkdir(path.c_str(), 0700) == 0) {
     // A new directory is durable only after its parent has been synced.
     const std::string parent = path.substr(0, path.find_last_of('/') + 1);
-    const int above = ::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY);
-    if (above < 0) return system_error(errno, absl::StrCat("open ", parent));
-    const int synced = ::fsync(above);
+    const int parent_fd = ::open(parent.empty() ? "." : parent.c_str(), O_RDONLY | O_DIRECTORY);
+    if (parent_fd < 0) return system_error(errno, absl::StrCat("open ", parent));
+    const int synced = ::fsync(parent_fd);
     const int error = errno;
-    ::close(above);
+    ::close(parent_fd);
     if (synced != 0) return system_error(error, absl::StrCat("sync ", parent));
   } else if (errno != EEXIST) {
     return system_error(errno, absl::StrCat("create the log directory ", path));
@@ -154,7 +154,7 @@ absl::StatusOr<std::unique_ptr<DiskFile>> PosixDisk::open(const std::string& nam
   return open_file(name, O_RDWR | O_CLOEXEC);
 }
 
-void PosixDisk::will_read(const std::string& name) {
+void PosixDisk::prefetch(const std::string& name) {
   const int file = ::openat(directory_, name.c_str(), O_RDONLY | O_CLOEXEC);
   if (file < 0) return;
   ::posix_fadvise(file, 0, 0, POSIX_FADV_WILLNEED);

@@ -21,7 +21,7 @@ class PosixDisk final : public Disk {
   absl::StatusOr<std::vector<std::string>> list() override;
   absl::StatusOr<std::unique_ptr<DiskFile>> create(const std::string& name) override;
   absl::StatusOr<std::unique_ptr<DiskFile>> open(const std::string& name) override;
-  void will_read(const std::string& name) override;
+  void prefetch(const std::string& name) override;
   absl::Status rename(const std::string& from, const std::string& to) override;
   absl::Status remove(const std::string& name) override;
   absl::Status sync_directory() override;
@@ -34,7 +34,7 @@ class PosixDisk final : public Disk {
 
   const std::string path_;
   const int directory_;  // File descriptor.
-  const int lock_;  // File descriptor of the lock file.
+  const int lock_;       // File descriptor of the lock file.
 };
 
 // Returns the kernel's boot id, or an empty string if it is unavailable. Steady clock readings are

@@ -79,26 +79,26 @@ TEST_F(PosixDiskTest, MissingParentReturnsNotFound) {
 // Runs the log on the real file system; the other storage tests use SimulatedDisk.
 TEST_F(PosixDiskTest, LogRollsSegmentsAndRecoversAfterRestart) {
   Replica::Config config;
-  config.member.log.segment_size = 4'096;
+  config.driver.log.segment_size = 4'096;
   base::SeededRandom random(1);
   std::vector<std::string> notes;
   uint64_t orders = 0, accepted = 0, term = 0;
-  for (int life = 1; life <= 3; ++life) {
+  for (int run = 1; run <= 3; ++run) {
     auto disk = open();
-    ASSERT_TRUE(adopt(*disk, config.member).ok());
+    ASSERT_TRUE(bootstrap_if_empty(*disk, config.driver).ok());
     auto replica = Replica::start(*disk, config, random, 0, notes);
     ASSERT_TRUE(replica.ok()) << replica.status();
     EXPECT_GT((*replica)->term(), term);
     term = (*replica)->term();
     for (uint64_t order = 0; order < orders; ++order)
-      EXPECT_TRUE((*replica)->machine().find({std::to_string(order)})) << order;
+      EXPECT_TRUE((*replica)->state_machine().find({std::to_string(order)})) << order;
     for (int batch = 0; batch < 50; ++batch) {
       Submit submit{{std::to_string(orders++)}, {{"book", 1}}, {"EUR", 100}, "token"};
       submit.accept_before_ms = std::numeric_limits<base::WallMs>::max();
       (*replica)->submit(
           submit, false,
-          [&](const absl::StatusOr<Replica::Submitted>& answer) {
-            accepted += answer.ok() && answer->outcome == Replica::Outcome::kAccepted;
+          [&](const absl::StatusOr<Replica::Submitted>& result) {
+            accepted += result.ok() && result->outcome == Replica::Outcome::kAccepted;
           },
           0);
       (*replica)->step(0);

@@ -11,7 +11,7 @@ namespace bookstore::order_executor {
 namespace {
 
 // Term and index of the bootstrap snapshot that all initial members share.
-constexpr raft::EntryId kFoundation{1, 1};
+constexpr raft::EntryId kBootstrapEntry{1, 1};
 
 Snapshot file_of(const raft::Snapshot& snapshot) {
   return {snapshot.at.index, snapshot.at.term, raft::encode(snapshot)};
@@ -27,7 +27,7 @@ std::optional<HardState> hard_state_of(const std::vector<raft::Message>& appends
 
 // Returns true if the write contains a snapshot or a configuration change. This is conservative: it
 // does not check whether a peer is actually added.
-bool may_bring_peers(const GroupLog::Write& write) {
+bool may_add_peers(const RaftStorage::Write& write) {
   return std::any_of(write.appends.begin(), write.appends.end(), [](const raft::Message& append) {
     return append.snapshot != nullptr ||
            std::any_of(append.entries.begin(), append.entries.end(),
@@ -37,40 +37,42 @@ bool may_bring_peers(const GroupLog::Write& write) {
 
 }  // namespace
 
-absl::Status GroupLog::found(Disk& disk, const raft::ConfState& config, std::string_view state) {
+absl::Status RaftStorage::bootstrap(Disk& disk, const raft::ConfState& config,
+                                    std::string_view state) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk.list());
   if (!names.empty()) {
     return absl::FailedPreconditionError("the directory of the order log is not empty");
   }
-  return SnapshotStore(disk).save(file_of({kFoundation, config, raft::Payload(state)}));
+  return SnapshotStore(disk).save(file_of({kBootstrapEntry, config, raft::Payload(state)}));
 }
 
-absl::StatusOr<std::unique_ptr<GroupLog>> GroupLog::open(Disk& disk, const Options& options,
-                                                         std::vector<std::string>& notes) {
-  std::unique_ptr<GroupLog> log(new GroupLog(disk, options));
+absl::StatusOr<std::unique_ptr<RaftStorage>> RaftStorage::open(Disk& disk, const Options& options,
+                                                               std::vector<std::string>& notes) {
+  std::unique_ptr<RaftStorage> log(new RaftStorage(disk, options));
   BOOKSTORE_RETURN_IF_ERROR(log->recover(notes));
   return log;
 }
 
-absl::Status GroupLog::recover(std::vector<std::string>& notes) {
-  BOOKSTORE_ASSIGN_OR_RETURN(promises_, Promises::open(disk_));
+absl::Status RaftStorage::recover(std::vector<std::string>& notes) {
+  BOOKSTORE_ASSIGN_OR_RETURN(hard_state_store_, HardStateStore::open(disk_));
   BOOKSTORE_RETURN_IF_ERROR(load_snapshot(notes));
-  pieces_ = partial_.load();
-  if (!pieces_.empty() && pieces_.front().at.index <= image_.last_index()) {
+  chunks_ = partial_.load();
+  if (!chunks_.empty() && chunks_.front().at.index <= memory_.last_index()) {
     partial_.remove();
-    pieces_.clear();
+    chunks_.clear();
   }
-  if (promises_->kept().term == 0) {  // First start in this directory.
-    const raft::ConfState& config = image_.snapshot()->config;
-    const raft::ConfState lone{config.voters, {}, {}, {}, false};
-    BOOKSTORE_RETURN_IF_ERROR(keep_alone(config.voters.size() == 1 && config == lone));
+  if (hard_state_store_->stored().term == 0) {  // First start in this directory.
+    const raft::ConfState& config = memory_.snapshot()->config;
+    const raft::ConfState voters_only{config.voters, {}, {}, {}, false};
+    BOOKSTORE_RETURN_IF_ERROR(
+        set_single_member(config.voters.size() == 1 && config == voters_only));
   }
   return open_log(notes);
 }
 
-absl::Status GroupLog::load_snapshot(std::vector<std::string>& notes) {
+absl::Status RaftStorage::load_snapshot(std::vector<std::string>& notes) {
   BOOKSTORE_ASSIGN_OR_RETURN(const SnapshotStore::Loaded loaded, snapshots_.load());
-  if (!loaded.newest && !loaded.damaged.empty() && alone()) {
+  if (!loaded.newest && !loaded.damaged.empty() && single_member()) {
     return absl::DataLossError(
         "the order log has no readable snapshot, so accepted orders are missing; restore the "
         "directory from a backup");
@@ -78,49 +80,51 @@ absl::Status GroupLog::load_snapshot(std::vector<std::string>& notes) {
   for (const std::string& name : loaded.damaged) {
     notes.push_back(absl::StrCat("the snapshot ", name, " is damaged and was quarantined"));
   }
-  BOOKSTORE_RETURN_IF_ERROR(snapshots_.set_aside(loaded.damaged));
+  BOOKSTORE_RETURN_IF_ERROR(snapshots_.quarantine(loaded.damaged));
   if (!loaded.newest) return absl::OkStatus();
   auto snapshot = raft::decode_snapshot(loaded.newest->state);
   if (!snapshot || snapshot->at.index != loaded.newest->index) {
-    return absl::DataLossError(absl::StrCat("the snapshot ", snapshot_name(loaded.newest->index),
-                                            " has a valid checksum, but this version cannot decode it"));
+    return absl::DataLossError(
+        absl::StrCat("the snapshot ", snapshot_name(loaded.newest->index),
+                     " has a valid checksum, but this version cannot decode it"));
   }
-  const bool installed = image_.install(std::make_shared<raft::Snapshot>(std::move(*snapshot)));
+  const bool installed = memory_.install(std::make_shared<raft::Snapshot>(std::move(*snapshot)));
   BOOKSTORE_CHECK(installed, "cannot install a snapshot into empty storage");
   return absl::OkStatus();
 }
 
-absl::Status GroupLog::keep_alone(bool alone) {
-  Promises::Kept kept = promises_->kept();
-  if (kept.alone == alone) return absl::OkStatus();
-  kept.alone = alone;
-  BOOKSTORE_RETURN_IF_ERROR(promises_->keep(kept));
-  return promises_->keep(kept);
+absl::Status RaftStorage::set_single_member(bool single_member) {
+  HardStateStore::StoredState stored = hard_state_store_->stored();
+  if (stored.single_member == single_member) return absl::OkStatus();
+  stored.single_member = single_member;
+  BOOKSTORE_RETURN_IF_ERROR(hard_state_store_->save(stored));
+  return hard_state_store_->save(stored);
 }
 
-absl::Status GroupLog::open_log(std::vector<std::string>& notes) {
+absl::Status RaftStorage::open_log(std::vector<std::string>& notes) {
   Wal::Options options;
   options.segment_size = options_.segment_size;
-  options.snapshot_index = image_.last_index();
-  options.snapshot_term = *image_.term(image_.last_index());
+  options.snapshot_index = memory_.last_index();
+  options.snapshot_term = *memory_.term(memory_.last_index());
   options.keep_reserve = true;
-  options.is_new = image_.last_index() == kFoundation.index && promises_->kept().term == 0;
+  options.is_new =
+      memory_.last_index() == kBootstrapEntry.index && hard_state_store_->stored().term == 0;
   const auto on_loss = [this](raft::Index after) -> absl::Status {
-    if (promises_->may_be_outdated()) {
+    if (hard_state_store_->may_be_outdated()) {
       return absl::DataLossError(
           "the order log and one of its hard state files are damaged, so this member's term and "
           "vote are unknown; remove it from the cluster and let it join again with an empty "
           "directory");
     }
-    Promises::Kept kept = promises_->kept();
+    HardStateStore::StoredState stored = hard_state_store_->stored();
     // If an earlier loss has not been repaired yet, keep the lower index.
-    kept.lost_after = std::min(kept.lost_after.value_or(after), after);
-    return promises_->keep(kept);
+    stored.lost_after = std::min(stored.lost_after.value_or(after), after);
+    return hard_state_store_->save(stored);
   };
-  if (!alone()) options.on_loss = on_loss;
+  if (!single_member()) options.on_loss = on_loss;
   const auto replay = [this](const LogEntry& record) {
     raft::Entry entry{record.term, record.index, record.kind, raft::Payload(record.payload)};
-    image_.append({&entry, 1});
+    memory_.append({&entry, 1});
   };
   Wal::Recovered recovered;
   BOOKSTORE_ASSIGN_OR_RETURN(wal_, Wal::open(disk_, options, replay, recovered));
@@ -131,57 +135,57 @@ absl::Status GroupLog::open_log(std::vector<std::string>& notes) {
 
 // After a loss, the entries beyond the snapshot may be stale: the lost records may have overwritten
 // them. Discard them unless the recovered commit index has reached the snapshot.
-absl::Status GroupLog::connect_to_snapshot(const Wal::Recovered& recovered) {
-  const raft::EntryId snapshot = image_.snapshot()->at;
-  if (!promises_->kept().lost_after || recovered.hard_state.commit >= snapshot.index) {
+absl::Status RaftStorage::connect_to_snapshot(const Wal::Recovered& recovered) {
+  const raft::EntryId snapshot = memory_.snapshot()->at;
+  if (!hard_state_store_->stored().lost_after || recovered.hard_state.commit >= snapshot.index) {
     return absl::OkStatus();
   }
   return wal_->append({std::nullopt, snapshot, {}});
 }
 
 // Merges the hard state from the WAL with the copy in HardStateStore.
-absl::Status GroupLog::reconcile(const Wal::Recovered& recovered) {
-  if (image_.last_index() > wal_->last_index()) image_.truncate_to(wal_->last_index());
+absl::Status RaftStorage::reconcile(const Wal::Recovered& recovered) {
+  if (memory_.last_index() > wal_->last_index()) memory_.truncate_to(wal_->last_index());
   HardState state = recovered.hard_state;
-  Promises::Kept kept = promises_->kept();
-  if (kept.term > state.term || (kept.term == state.term && state.vote == raft::kNobody)) {
-    state.term = kept.term;
-    state.vote = kept.vote;
+  HardStateStore::StoredState stored = hard_state_store_->stored();
+  if (stored.term > state.term || (stored.term == state.term && state.vote == raft::kNoNode)) {
+    state.term = stored.term;
+    state.vote = stored.vote;
   }
   // A truncated batch may have started a term that participants have received as a fence.
   // HardStateStore has that term unless a file was missing or corrupt; in that case, skip one term
   // for each such batch.
-  if (alone() && recovered.doubtful_copies > 0 && promises_->may_be_outdated()) {
-    state.term += recovered.doubtful_copies;
-    state.vote = raft::kNobody;
+  if (single_member() && recovered.suspect_copies > 0 && hard_state_store_->may_be_outdated()) {
+    state.term += recovered.suspect_copies;
+    state.vote = raft::kNoNode;
   }
   // The commit index may point into the lost entries. It advances again when they are repaired.
-  state.commit = std::clamp(state.commit, image_.first_index() - 1, image_.last_index());
-  lost_after_ = kept.lost_after;
-  image_.set_hard_state({state.term, state.vote, state.commit});
-  kept.term = state.term;
-  kept.vote = state.vote;
-  return kept == promises_->kept() ? absl::OkStatus() : promises_->keep(kept);
+  state.commit = std::clamp(state.commit, memory_.first_index() - 1, memory_.last_index());
+  lost_after_ = stored.lost_after;
+  memory_.set_hard_state({state.term, state.vote, state.commit});
+  stored.term = state.term;
+  stored.vote = state.vote;
+  return stored == hard_state_store_->stored() ? absl::OkStatus() : hard_state_store_->save(stored);
 }
 
-absl::Status GroupLog::keep_promises(const Write& write,
-                                     const std::optional<HardState>& hard_state) {
-  if (may_bring_peers(write)) BOOKSTORE_RETURN_IF_ERROR(keep_alone(false));
-  Promises::Kept kept = promises_->kept();
+absl::Status RaftStorage::save_hard_state(const Write& write,
+                                          const std::optional<HardState>& hard_state) {
+  if (may_add_peers(write)) BOOKSTORE_RETURN_IF_ERROR(set_single_member(false));
+  HardStateStore::StoredState stored = hard_state_store_->stored();
   if (hard_state) {
-    kept.term = hard_state->term;
-    kept.vote = hard_state->vote;
+    stored.term = hard_state->term;
+    stored.vote = hard_state->vote;
   }
-  if (write.repaired) kept.lost_after.reset();
-  return kept == promises_->kept() ? absl::OkStatus() : promises_->keep(kept);
+  if (write.repaired) stored.lost_after.reset();
+  return stored == hard_state_store_->stored() ? absl::OkStatus() : hard_state_store_->save(stored);
 }
 
-absl::Status GroupLog::write(const Write& write) {
-  for (const SnapshotChunk& piece : write.pieces) partial_.add(piece);
+absl::Status RaftStorage::write(const Write& write) {
+  for (const SnapshotChunk& chunk : write.chunks) partial_.add(chunk);
   Wal::Batch batch;
   batch.hard_state = hard_state_of(write.appends);
   // Save the hard state first, so that the WAL never has a newer term or vote than HardStateStore.
-  BOOKSTORE_RETURN_IF_ERROR(keep_promises(write, batch.hard_state));
+  BOOKSTORE_RETURN_IF_ERROR(save_hard_state(write, batch.hard_state));
   std::vector<Wal::EntryView> views;
   for (const raft::Message& append : write.appends) {
     for (const raft::Entry& entry : append.entries) {
@@ -203,33 +207,33 @@ absl::Status GroupLog::write(const Write& write) {
   return write.prune_to == 0 ? absl::OkStatus() : prune(write.prune_to);
 }
 
-absl::Status GroupLog::prune(raft::Index to) {
+absl::Status RaftStorage::prune(raft::Index to) {
   const std::vector<std::string> segments = wal_->segments_up_to(to);
   BOOKSTORE_RETURN_IF_ERROR(snapshots_.prune(segments));
-  wal_->forget(segments);
+  wal_->forget_segments(segments);
   wal_->restore_reserve();
   return absl::OkStatus();
 }
 
-void GroupLog::written(const Write& write) {
+void RaftStorage::written(const Write& write) {
   for (const raft::Message& append : write.appends) {
-    if (append.term != 0) image_.set_hard_state({append.term, append.vote, append.commit});
-    if (append.snapshot != nullptr) (void)image_.install(append.snapshot);
-    image_.append(append.entries);
+    if (append.term != 0) memory_.set_hard_state({append.term, append.vote, append.commit});
+    if (append.snapshot != nullptr) (void)memory_.install(append.snapshot);
+    memory_.append(append.entries);
   }
   if (write.repaired) lost_after_.reset();
 }
 
-absl::Status GroupLog::save(const raft::Snapshot& snapshot) {
+absl::Status RaftStorage::save(const raft::Snapshot& snapshot) {
   return snapshots_.save(file_of(snapshot));
 }
 
-raft::Index GroupLog::saved(const raft::SnapshotPtr& snapshot) {
-  const raft::Index before = image_.snapshot()->at.index;
+raft::Index RaftStorage::saved(const raft::SnapshotPtr& snapshot) {
+  const raft::Index before = memory_.snapshot()->at.index;
   if (snapshot->at.index <= before) return 0;  // A newer snapshot has arrived from the leader.
-  image_.keep(snapshot);
-  if (snapshot->at.index > options_.kept_entries) {
-    (void)image_.compact(snapshot->at.index - options_.kept_entries);
+  memory_.set_snapshot(snapshot);
+  if (snapshot->at.index > options_.retained_entries) {
+    (void)memory_.compact(snapshot->at.index - options_.retained_entries);
   }
   return before;
 }

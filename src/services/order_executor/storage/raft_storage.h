@@ -19,31 +19,31 @@ namespace bookstore::order_executor {
 //
 // Not thread-safe, but its state is partitioned by thread: write() and wal() belong to the disk
 // thread, save() may run on a snapshot thread, and all other methods belong to the Raft thread.
-class GroupLog {
+class RaftStorage {
  public:
   struct Options {
     uint64_t segment_size = 16 << 20;
     // Entries kept in memory before the latest snapshot, for followers that lag slightly.
-    uint64_t kept_entries = 5'000;
+    uint64_t retained_entries = 5'000;
   };
 
   // Initialises an empty directory for an initial member of a new cluster. All initial members must
   // use the same `config` and `state`, the encoded state machine before any entry. Returns
   // FailedPrecondition if the directory is not empty.
-  static absl::Status found(Disk& disk, const raft::ConfState& config, std::string_view state);
+  static absl::Status bootstrap(Disk& disk, const raft::ConfState& config, std::string_view state);
   // Recovers the state in `disk`, which must outlive the result, and appends messages for the
   // operator to `notes`. A directory that was never bootstrapped opens as a joining member, which
   // waits for a snapshot. Returns DataLoss if the term and vote cannot be determined. A member that
   // has always been the only one has no peer to repair from, so the single-member rules in wal.h
   // apply.
-  static absl::StatusOr<std::unique_ptr<GroupLog>> open(Disk& disk, const Options& options,
-                                                        std::vector<std::string>& notes);
+  static absl::StatusOr<std::unique_ptr<RaftStorage>> open(Disk& disk, const Options& options,
+                                                           std::vector<std::string>& notes);
 
   // Returns the log as the Raft core reads it. Raft thread only.
-  const raft::Storage& storage() const { return image_; }
-  raft::SnapshotPtr newest_snapshot() const { return image_.snapshot(); }
+  const raft::Storage& storage() const { return memory_; }
+  raft::SnapshotPtr newest_snapshot() const { return memory_.snapshot(); }
   // Removes and returns the chunks of a leader's snapshot that were received before the restart.
-  std::vector<SnapshotChunk> take_pieces() { return std::exchange(pieces_, {}); }
+  std::vector<SnapshotChunk> take_chunks() { return std::exchange(chunks_, {}); }
   // If set, acknowledged entries after this index may have been lost.
   const std::optional<raft::Index>& lost_after() const { return lost_after_; }
 
@@ -58,7 +58,7 @@ class GroupLog {
     // Tries to allocate the WAL's reserve segment again.
     bool try_reserve = false;
     // Received chunks of a leader's snapshot, in arrival order.
-    std::vector<SnapshotChunk> pieces;
+    std::vector<SnapshotChunk> chunks;
   };
   // Makes `write` durable. Disk thread only. The caller must not write again after an error.
   absl::Status write(const Write& write);
@@ -75,29 +75,29 @@ class GroupLog {
   const Wal& wal() const { return *wal_; }
 
  private:
-  GroupLog(Disk& disk, const Options& options)
+  RaftStorage(Disk& disk, const Options& options)
       : options_(options), snapshots_(disk), partial_(disk), disk_(disk) {}
   absl::Status recover(std::vector<std::string>& notes);
   absl::Status load_snapshot(std::vector<std::string>& notes);
   absl::Status open_log(std::vector<std::string>& notes);
-  bool alone() const { return promises_->kept().alone; }
+  bool single_member() const { return hard_state_store_->stored().single_member; }
   absl::Status connect_to_snapshot(const Wal::Recovered& recovered);
   absl::Status reconcile(const Wal::Recovered& recovered);
   // Writes the flag to both hard state files, so that losing one cannot restore the old value.
-  absl::Status keep_alone(bool alone);
-  absl::Status keep_promises(const Write& write, const std::optional<HardState>& hard_state);
+  absl::Status set_single_member(bool single_member);
+  absl::Status save_hard_state(const Write& write, const std::optional<HardState>& hard_state);
   absl::Status prune(raft::Index to);
 
   const Options options_;
   // Used by the Raft thread.
-  raft::MemoryStorage image_;
+  raft::MemoryStorage memory_;
   std::optional<raft::Index> lost_after_;
-  std::vector<SnapshotChunk> pieces_;
+  std::vector<SnapshotChunk> chunks_;
   // Used by the disk thread.
   SnapshotStore snapshots_;
   PartialSnapshot partial_;
   Disk& disk_;
-  std::unique_ptr<Promises> promises_;
+  std::unique_ptr<HardStateStore> hard_state_store_;
   std::unique_ptr<Wal> wal_;
 };
 

@@ -10,47 +10,49 @@ namespace bookstore::order_executor {
 namespace {
 
 const raft::ConfState kThree{{1, 2, 3}, {}, {}, {}, false};
-constexpr GroupLog::Options kSmall{.segment_size = 2'048, .kept_entries = 10};
+constexpr RaftStorage::Options kSmall{.segment_size = 2'048, .retained_entries = 10};
 
-absl::StatusOr<std::unique_ptr<GroupLog>> open_log(Disk& disk,
-                                                   std::vector<std::string>* notes = nullptr) {
-  std::vector<std::string> unread;
-  return GroupLog::open(disk, kSmall, notes == nullptr ? unread : *notes);
+absl::StatusOr<std::unique_ptr<RaftStorage>> open_log(Disk& disk,
+                                                      std::vector<std::string>* notes = nullptr) {
+  std::vector<std::string> ignored_notes;
+  return RaftStorage::open(disk, kSmall, notes == nullptr ? ignored_notes : *notes);
 }
 
-void found(Disk& disk) {
-  ASSERT_TRUE(GroupLog::found(disk, kThree, "nothing yet").ok());
+void bootstrap_three_members(Disk& disk) {
+  ASSERT_TRUE(RaftStorage::bootstrap(disk, kThree, "nothing yet").ok());
 }
 
-GroupLog::Write entries(raft::Index from, raft::Index to, raft::Term term, raft::Index commit = 0) {
+RaftStorage::Write entries(raft::Index from, raft::Index to, raft::Term term,
+                           raft::Index commit = 0) {
   raft::Message append{
       .type = raft::MessageType::kStorageAppend, .term = term, .commit = commit, .vote = 2};
   for (raft::Index index = from; index <= to; ++index) {
     append.entries.push_back(
         {term, index, raft::EntryKind::kNormal, raft::Payload("entry " + std::to_string(index))});
   }
-  GroupLog::Write write;
+  RaftStorage::Write write;
   write.appends.push_back(append);
   return write;
 }
 
-void write(GroupLog& log, const GroupLog::Write& what) {
-  ASSERT_TRUE(log.write(what).ok());
-  log.written(what);
+void write(RaftStorage& log, const RaftStorage::Write& request) {
+  ASSERT_TRUE(log.write(request).ok());
+  log.written(request);
 }
 
-raft::Index last_index(const GroupLog& log) {
+raft::Index last_index(const RaftStorage& log) {
   return log.storage().last_index();
 }
 
 TEST(RaftStorage, InitialMemberStartsWithBootstrapSnapshotAndJoinerStartsEmpty) {
   SimulatedDisk disk(1);
-  found(disk);
-  const auto founder = open_log(disk);
-  ASSERT_TRUE(founder.ok()) << founder.status();
-  EXPECT_EQ(last_index(**founder), 1u);
-  EXPECT_EQ((*founder)->storage().start().config, kThree);
-  EXPECT_FALSE(GroupLog::found(disk, kThree, "").ok()) << "the directory is already bootstrapped";
+  bootstrap_three_members(disk);
+  const auto initial_member = open_log(disk);
+  ASSERT_TRUE(initial_member.ok()) << initial_member.status();
+  EXPECT_EQ(last_index(**initial_member), 1u);
+  EXPECT_EQ((*initial_member)->storage().initial_state().config, kThree);
+  EXPECT_FALSE(RaftStorage::bootstrap(disk, kThree, "").ok())
+      << "the directory is already bootstrapped";
   SimulatedDisk empty(2);
   const auto joiner = open_log(empty);
   ASSERT_TRUE(joiner.ok());
@@ -59,7 +61,7 @@ TEST(RaftStorage, InitialMemberStartsWithBootstrapSnapshotAndJoinerStartsEmpty) 
 
 TEST(RaftStorage, OverwritingEntriesSurvivePowerLoss) {
   SimulatedDisk disk(3);
-  found(disk);
+  bootstrap_three_members(disk);
   {
     auto log = open_log(disk);
     write(**log, entries(2, 9, 2));
@@ -71,17 +73,17 @@ TEST(RaftStorage, OverwritingEntriesSurvivePowerLoss) {
   EXPECT_EQ(last_index(**log), 6u);
   EXPECT_EQ((*log)->storage().term(4), 2u);
   EXPECT_EQ((*log)->storage().term(5), 3u);
-  EXPECT_EQ((*log)->storage().start().hard_state, (raft::HardState{3, 2, 1}));
+  EXPECT_EQ((*log)->storage().initial_state().hard_state, (raft::HardState{3, 2, 1}));
   EXPECT_FALSE((*log)->lost_after().has_value());
 }
 
 TEST(RaftStorage, LeaderSnapshotReplacesLog) {
   SimulatedDisk disk(4);
-  found(disk);
+  bootstrap_three_members(disk);
   {
     auto log = open_log(disk);
     write(**log, entries(2, 9, 2));
-    GroupLog::Write install;
+    RaftStorage::Write install;
     install.appends.push_back({.type = raft::MessageType::kStorageAppend,
                                .term = 5,
                                .vote = 1,
@@ -105,7 +107,7 @@ TEST(RaftStorage, CorruptionAtAnyOffsetIsRecordedAndTermIsPreserved) {
   uint64_t lost = 0;
   for (size_t at = 0; at < 1'100; at += 3) {
     SimulatedDisk disk(5);
-    found(disk);
+    bootstrap_three_members(disk);
     {
       auto log = open_log(disk);
       for (raft::Index index = 2; index <= 9; ++index) {
@@ -114,11 +116,11 @@ TEST(RaftStorage, CorruptionAtAnyOffsetIsRecordedAndTermIsPreserved) {
     }
     disk.power_loss();
     if (at >= disk.contents(segment_name(1)).find_last_not_of('\0')) break;
-    disk.flip(segment_name(1), at);
+    disk.flip_bit(segment_name(1), at);
     std::vector<std::string> notes;
     const auto log = open_log(disk, &notes);
     ASSERT_TRUE(log.ok()) << "byte " << at << ": " << log.status();
-    EXPECT_EQ((*log)->storage().start().hard_state.term, 9u) << "byte " << at;
+    EXPECT_EQ((*log)->storage().initial_state().hard_state.term, 9u) << "byte " << at;
     if (last_index(**log) == 9) continue;  // The corruption is after the last batch.
     ++lost;
     // The last readable batch has the preceding entry as its commit index.
@@ -134,22 +136,23 @@ TEST(RaftStorage, CorruptionAtAnyOffsetIsRecordedAndTermIsPreserved) {
 
 TEST(RaftStorage, LossIsClearedOnlyByRepair) {
   SimulatedDisk disk(6);
-  found(disk);
+  bootstrap_three_members(disk);
   {
     auto log = open_log(disk);
     for (raft::Index index = 2; index <= 6; ++index) write(**log, entries(index, index, 2));
   }
   disk.power_loss();
-  disk.flip(segment_name(1), kSegmentHeaderSize + 20);
+  disk.flip_bit(segment_name(1), kSegmentHeaderSize + 20);
   {
     auto log = open_log(disk);
     ASSERT_TRUE((*log)->lost_after().has_value());
     write(**log, entries(2, 20, 3));
-    EXPECT_TRUE((*open_log(disk))->lost_after().has_value()) << "appending entries must not clear the loss";
+    EXPECT_TRUE((*open_log(disk))->lost_after().has_value())
+        << "appending entries must not clear the loss";
   }
   {
     auto log = open_log(disk);
-    GroupLog::Write repaired;
+    RaftStorage::Write repaired;
     repaired.repaired = true;
     write(**log, repaired);
     EXPECT_FALSE((*log)->lost_after().has_value());
@@ -161,7 +164,7 @@ TEST(RaftStorage, LossIsClearedOnlyByRepair) {
 // reappear, so only those up to the commit index can be trusted.
 TEST(RaftStorage, UncommittedEntriesBeforeCorruptionCountAsLost) {
   SimulatedDisk disk(10);
-  found(disk);
+  bootstrap_three_members(disk);
   size_t end = 0;
   {
     auto log = open_log(disk);
@@ -170,7 +173,7 @@ TEST(RaftStorage, UncommittedEntriesBeforeCorruptionCountAsLost) {
     write(**log, entries(5, 6, 3, 4));
   }
   disk.power_loss();
-  disk.flip(segment_name(1), end + kBatchHeaderSize + 20);
+  disk.flip_bit(segment_name(1), end + kBatchHeaderSize + 20);
   const auto log = open_log(disk);
   ASSERT_TRUE(log.ok()) << log.status();
   EXPECT_EQ(last_index(**log), 9u);
@@ -181,7 +184,7 @@ TEST(RaftStorage, UncommittedEntriesBeforeCorruptionCountAsLost) {
 // follow that snapshot.
 TEST(RaftStorage, PossiblyStaleEntriesAfterSnapshotAreDiscarded) {
   SimulatedDisk disk(11);
-  found(disk);
+  bootstrap_three_members(disk);
   size_t end = 0;
   {
     auto log = open_log(disk);
@@ -191,7 +194,7 @@ TEST(RaftStorage, PossiblyStaleEntriesAfterSnapshotAreDiscarded) {
     ASSERT_TRUE((*log)->save({{3, 6}, kThree, raft::Payload("state")}).ok());
   }
   disk.power_loss();
-  disk.flip(segment_name(1), end + kBatchHeaderSize + 20);
+  disk.flip_bit(segment_name(1), end + kBatchHeaderSize + 20);
   for (int start = 0; start < 2; ++start) {
     const auto log = open_log(disk);
     ASSERT_TRUE(log.ok()) << log.status();
@@ -203,14 +206,14 @@ TEST(RaftStorage, PossiblyStaleEntriesAfterSnapshotAreDiscarded) {
 
 TEST(RaftStorage, CorruptLogAndHardStateFileReturnDataLoss) {
   SimulatedDisk disk(7);
-  found(disk);
+  bootstrap_three_members(disk);
   {
     auto log = open_log(disk);
     for (raft::Index index = 2; index <= 6; ++index) write(**log, entries(index, index, 2));
   }
   disk.power_loss();
-  disk.flip(segment_name(1), kSegmentHeaderSize + 20);
-  disk.flip("promise-0.bin", 20);
+  disk.flip_bit(segment_name(1), kSegmentHeaderSize + 20);
+  disk.flip_bit("promise-0.bin", 20);
   const auto log = open_log(disk);
   EXPECT_EQ(log.status().code(), absl::StatusCode::kDataLoss);
   EXPECT_NE(log.status().ToString().find("join again"), std::string::npos) << log.status();
@@ -219,16 +222,16 @@ TEST(RaftStorage, CorruptLogAndHardStateFileReturnDataLoss) {
 TEST(RaftStorage, RecoversFromOneCorruptHardStateFile) {
   for (const char* name : {"promise-0.bin", "promise-1.bin"}) {
     SimulatedDisk disk(8);
-    found(disk);
+    bootstrap_three_members(disk);
     {
       auto log = open_log(disk);
       write(**log, entries(2, 2, 7));
     }
     disk.power_loss();
-    disk.flip(name, 30);
+    disk.flip_bit(name, 30);
     const auto log = open_log(disk);
     ASSERT_TRUE(log.ok()) << log.status();
-    EXPECT_EQ((*log)->storage().start().hard_state.term, 7u);
+    EXPECT_EQ((*log)->storage().initial_state().hard_state.term, 7u);
   }
 }
 
@@ -236,7 +239,7 @@ TEST(RaftStorage, RecoversFromOneCorruptHardStateFile) {
 // should accept no new orders.
 TEST(RaftStorage, FullDiskFallsBackToReserveSegment) {
   SimulatedDisk disk(9);
-  found(disk);
+  bootstrap_three_members(disk);
   auto log = open_log(disk);
   disk.set_no_space(true);
   raft::Index index = 2;
@@ -247,7 +250,7 @@ TEST(RaftStorage, FullDiskFallsBackToReserveSegment) {
   }
   write(**log, entries(index, index, 3));
   disk.set_no_space(false);
-  GroupLog::Write retry;
+  RaftStorage::Write retry;
   retry.try_reserve = true;
   write(**log, retry);
   EXPECT_FALSE((*log)->wal().on_reserve());

@@ -13,9 +13,9 @@ namespace {
 
 constexpr std::string_view kSnapshotMagic = "BKSNAP\r\n";
 constexpr size_t kHeaderSize = 8 + 4 + 8 + 8 + 8 + 8 + 8;
-constexpr size_t kKept = 2;
+constexpr size_t kSnapshotsRetained = 2;
 // Snapshots are synced in chunks of this size, so that WAL syncs do not wait for a whole snapshot.
-constexpr size_t kPieceSize = 1 << 20;
+constexpr size_t kSyncChunkSize = 1 << 20;
 
 std::string encode_header(const Snapshot& snapshot) {
   base::ByteWriter out;
@@ -25,13 +25,13 @@ std::string encode_header(const Snapshot& snapshot) {
   out.u64(snapshot.index);
   out.u64(snapshot.state.size());
   out.u64(base::hash64(snapshot.state));
-  const uint64_t sum = base::hash64(out.bytes());
-  out.u64(sum);
+  const uint64_t checksum = base::hash64(out.bytes());
+  out.u64(checksum);
   BOOKSTORE_CHECK(out.bytes().size() == kHeaderSize, out.bytes().size());
   return out.take();
 }
 
-absl::Status remove_if_there(Disk& disk, const std::string& name) {
+absl::Status remove_if_exists(Disk& disk, const std::string& name) {
   const absl::Status removed = disk.remove(name);
   return absl::IsNotFound(removed) ? absl::OkStatus() : removed;
 }
@@ -65,7 +65,7 @@ absl::StatusOr<SnapshotStore::Loaded> SnapshotStore::load() {
   return loaded;
 }
 
-absl::Status SnapshotStore::set_aside(const std::vector<std::string>& damaged) {
+absl::Status SnapshotStore::quarantine(const std::vector<std::string>& damaged) {
   if (damaged.empty()) return absl::OkStatus();
   for (const std::string& name : damaged) {
     BOOKSTORE_RETURN_IF_ERROR(disk_.rename(name, name + ".damaged"));
@@ -90,8 +90,8 @@ absl::Status SnapshotStore::write(const std::string& name, const Snapshot& snaps
   BOOKSTORE_ASSIGN_OR_RETURN(auto file, disk_.create(name));
   BOOKSTORE_RETURN_IF_ERROR(file->write(0, encode_header(snapshot)));
   const std::string_view state = snapshot.state;
-  for (size_t at = 0; at < state.size(); at += kPieceSize) {
-    BOOKSTORE_RETURN_IF_ERROR(file->write(kHeaderSize + at, state.substr(at, kPieceSize)));
+  for (size_t at = 0; at < state.size(); at += kSyncChunkSize) {
+    BOOKSTORE_RETURN_IF_ERROR(file->write(kHeaderSize + at, state.substr(at, kSyncChunkSize)));
     BOOKSTORE_RETURN_IF_ERROR(file->sync());
   }
   return absl::OkStatus();
@@ -99,11 +99,11 @@ absl::Status SnapshotStore::write(const std::string& name, const Snapshot& snaps
 
 absl::Status SnapshotStore::prune(const std::vector<std::string>& segments) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<uint64_t> all, indexes());
-  for (size_t i = 0; i + kKept < all.size(); ++i) {
-    BOOKSTORE_RETURN_IF_ERROR(remove_if_there(disk_, snapshot_name(all[i])));
+  for (size_t i = 0; i + kSnapshotsRetained < all.size(); ++i) {
+    BOOKSTORE_RETURN_IF_ERROR(remove_if_exists(disk_, snapshot_name(all[i])));
   }
   for (const std::string& segment : segments) {
-    BOOKSTORE_RETURN_IF_ERROR(remove_if_there(disk_, segment));
+    BOOKSTORE_RETURN_IF_ERROR(remove_if_exists(disk_, segment));
   }
   return disk_.sync_directory();
 }
@@ -130,9 +130,10 @@ absl::StatusOr<std::optional<Snapshot>> SnapshotStore::read(uint64_t index) {
   snapshot.term = in.u64();
   snapshot.index = in.u64();
   const uint64_t size = in.u64();
-  const uint64_t state_sum = in.u64();
-  const uint64_t header_sum = in.u64();
-  if (!in.ok() || header_sum != base::hash64(std::string_view(bytes).substr(0, kHeaderSize - 8))) {
+  const uint64_t state_checksum = in.u64();
+  const uint64_t header_checksum = in.u64();
+  if (!in.ok() ||
+      header_checksum != base::hash64(std::string_view(bytes).substr(0, kHeaderSize - 8))) {
     return std::nullopt;
   }
   if (snapshot.version != Snapshot::kVersion) {
@@ -141,7 +142,7 @@ absl::StatusOr<std::optional<Snapshot>> SnapshotStore::read(uint64_t index) {
                      snapshot.version, ", and this executor reads version ", Snapshot::kVersion));
   }
   bytes.erase(0, kHeaderSize);
-  if (snapshot.index != index || bytes.size() != size || base::hash64(bytes) != state_sum) {
+  if (snapshot.index != index || bytes.size() != size || base::hash64(bytes) != state_checksum) {
     return std::nullopt;
   }
   snapshot.state = std::move(bytes);

@@ -33,15 +33,15 @@ class SnapshotStore {
   explicit SnapshotStore(Disk& disk) : disk_(disk) {}
 
   struct Loaded {
-    std::optional<Snapshot> newest;  // The newest readable snapshot.
+    std::optional<Snapshot> newest;    // The newest readable snapshot.
     std::vector<std::string> damaged;  // Names of newer files that are corrupt.
-    std::vector<uint64_t> indexes;  // Indexes of the remaining files, ascending.
+    std::vector<uint64_t> indexes;     // Indexes of the remaining files, ascending.
   };
   // Loads the newest readable snapshot. Returns FailedPrecondition if it has a version other than
   // kVersion.
   absl::StatusOr<Loaded> load();
   // Appends `.damaged` to the names of the files in `damaged`, so that they are not loaded again.
-  absl::Status set_aside(const std::vector<std::string>& damaged);
+  absl::Status quarantine(const std::vector<std::string>& damaged);
 
   // Writes `snapshot` atomically: after a crash the file is either complete or absent. It is
   // durable when this returns OK.

@@ -29,7 +29,9 @@ class Entries {
     if (kind < 8) return Begin{{id}};
     if (kind < 10) return decide(id);
     if (kind < 12) return Finish{id, "clock"};
-    if (kind == 12) return Park{id, static_cast<ParkKind>(1 + random_.below(2)), "why", "clock"};
+    if (kind == 12)
+      return MarkNeedsAttention{id, static_cast<AttentionKind>(1 + random_.below(2)), "why",
+                                "clock"};
     if (kind == 13) return Resume{id};
     if (kind == 14) return random_.below(2) == 0 ? Command(Fail{id, "up"}) : Cancel{id, "no"};
     return Retire{{{id, kTakenAt + static_cast<base::WallMs>(random_.below(4'000))}}};
@@ -59,55 +61,55 @@ class Entries {
   base::WallMs now_ms_ = 0;
 };
 
-OrderMachine machine_after(uint64_t seed, uint64_t count) {
+OrderStateMachine state_machine_after(uint64_t seed, uint64_t count) {
   Entries entries(seed);
-  OrderMachine machine;
+  OrderStateMachine state_machine;
   for (uint64_t index = 1; index <= count; ++index) {
     const base::WallMs time_ms = entries.time();
-    machine.apply(index, {time_ms, entries.next()});
+    state_machine.apply(index, {time_ms, entries.next()});
   }
-  return machine;
+  return state_machine;
 }
 
 TEST(StateMachineSnapshot, RestoredStateMatchesOriginalAfterFurtherEntries) {
   for (uint64_t seed = 0; seed < 60; ++seed) {
     Entries entries(seed);
-    OrderMachine machine;
+    OrderStateMachine state_machine;
     for (uint64_t index = 1; index <= 60; ++index) {
-      machine.apply(index, {entries.time(), entries.next()});
+      state_machine.apply(index, {entries.time(), entries.next()});
     }
-    auto restored = OrderMachine::decode(machine.encode());
+    auto restored = OrderStateMachine::decode(state_machine.encode());
     ASSERT_TRUE(restored.has_value()) << seed;
-    EXPECT_EQ(restored->encode(), machine.encode());
-    EXPECT_EQ(restored->state_hash(), machine.state_hash());
+    EXPECT_EQ(restored->encode(), state_machine.encode());
+    EXPECT_EQ(restored->state_hash(), state_machine.state_hash());
     // Apply more entries to check the derived state that is not in the encoding.
     for (uint64_t index = 61; index <= 300; ++index) {
       const Entry entry{entries.time(), entries.next()};
-      const Applied applied = machine.apply(index, entry);
+      const ApplyResult applied = state_machine.apply(index, entry);
       ASSERT_EQ(restored->apply(index, entry).verdict, applied.verdict) << seed << " " << index;
-      ASSERT_EQ(restored->next_to_begin(8), machine.next_to_begin(8));
-      ASSERT_EQ(restored->executing(), machine.executing());
+      ASSERT_EQ(restored->next_to_begin(8), state_machine.next_to_begin(8));
+      ASSERT_EQ(restored->executing(), state_machine.executing());
     }
-    EXPECT_EQ(restored->state_hash(), machine.state_hash()) << seed;
+    EXPECT_EQ(restored->state_hash(), state_machine.state_hash()) << seed;
   }
 }
 
 TEST(StateMachineSnapshot, CorruptInputIsRejectedOrRoundTrips) {
   base::SeededRandom random(1);
   uint64_t seed = 0;
-  while (machine_after(seed, 120).finished_kept() < 2) ASSERT_LT(++seed, 1'000u);
-  const OrderMachine machine = machine_after(seed, 120);
-  ASSERT_GT(machine.orders().size(), 5u);
-  const std::string bytes = machine.encode();
+  while (state_machine_after(seed, 120).finished_count() < 2) ASSERT_LT(++seed, 1'000u);
+  const OrderStateMachine state_machine = state_machine_after(seed, 120);
+  ASSERT_GT(state_machine.orders().size(), 5u);
+  const std::string bytes = state_machine.encode();
   for (size_t size = 0; size < bytes.size(); ++size) {
-    ASSERT_FALSE(OrderMachine::decode(bytes.substr(0, size)).has_value()) << size;
+    ASSERT_FALSE(OrderStateMachine::decode(bytes.substr(0, size)).has_value()) << size;
   }
-  EXPECT_FALSE(OrderMachine::decode(bytes + '\0').has_value());
+  EXPECT_FALSE(OrderStateMachine::decode(bytes + '\0').has_value());
   for (int round = 0; round < 5'000; ++round) {
     std::string changed = bytes;
     changed[random.below(changed.size())] = static_cast<char>(random.next());
     // Any input that decode() accepts must re-encode to the same bytes.
-    const auto decoded = OrderMachine::decode(changed);
+    const auto decoded = OrderStateMachine::decode(changed);
     if (decoded) {
       EXPECT_EQ(decoded->encode(), changed);
     }
@@ -118,32 +120,32 @@ TEST(StateMachineSnapshot, CorruptInputIsRejectedOrRoundTrips) {
 class Queue final : public StateMachine {
  public:
   void apply(raft::Index index, std::string_view entry) override {
-    machine.apply(index, *decode_entry(entry));
+    state_machine.apply(index, *decode_entry(entry));
   }
-  std::string encode() const override { return machine.encode(); }
+  std::string encode() const override { return state_machine.encode(); }
   bool restore(std::string_view bytes) override {
-    auto decoded = OrderMachine::decode(bytes);
-    if (decoded) machine = std::move(*decoded);
+    auto decoded = OrderStateMachine::decode(bytes);
+    if (decoded) state_machine = std::move(*decoded);
     return decoded.has_value();
   }
-  OrderMachine machine;
+  OrderStateMachine state_machine;
 };
 
 // A single-member cluster that also records every proposed entry, so that the expected state can be
 // computed after a restart.
-class Life {
+class SingleNode {
  public:
-  explicit Life(SimulatedDisk& disk) : disk_(disk) {}
+  explicit SingleNode(SimulatedDisk& disk) : disk_(disk) {}
 
   absl::Status start() {
-    Member::Config config;
+    RaftDriver::Config config;
     config.raft.id = 1;
     config.log.segment_size = 1'024;  // Small, so that segments roll often.
     config.snapshot_every = 12;
     notes_.clear();
     queue_ = std::make_unique<Queue>();
-    BOOKSTORE_RETURN_IF_ERROR(adopt(disk_, config));
-    BOOKSTORE_ASSIGN_OR_RETURN(member_, Member::start(disk_, config, *queue_, random_, notes_));
+    BOOKSTORE_RETURN_IF_ERROR(bootstrap_if_empty(disk_, config));
+    BOOKSTORE_ASSIGN_OR_RETURN(member_, RaftDriver::start(disk_, config, *queue_, random_, notes_));
     member_->campaign();
     write();
     return member_->health();
@@ -166,15 +168,16 @@ class Life {
   // Checks that all acknowledged entries were recovered, followed by at most a prefix of the
   // unacknowledged ones.
   void check_start() {
-    OrderMachine expected;
+    OrderStateMachine expected;
     for (auto entry = proposed_.begin(); entry != proposed_.end(); ++entry) {
-      if (entry->first > acknowledged_ && expected.state_hash() == queue_->machine.state_hash()) {
+      if (entry->first > acknowledged_ &&
+          expected.state_hash() == queue_->state_machine.state_hash()) {
         proposed_.erase(entry, proposed_.end());
         break;
       }
       expected.apply(entry->first, entry->second);
     }
-    ASSERT_EQ(queue_->machine.state_hash(), expected.state_hash());
+    ASSERT_EQ(queue_->state_machine.state_hash(), expected.state_hash());
     acknowledged_ = member_->applied();
   }
 
@@ -205,7 +208,7 @@ class Life {
   SimulatedDisk& disk_;
   base::SeededRandom random_{1};
   std::unique_ptr<Queue> queue_;
-  std::unique_ptr<Member> member_;
+  std::unique_ptr<RaftDriver> member_;
   std::vector<std::string> notes_;
   std::map<raft::Index, Entry> proposed_;
   raft::Index acknowledged_ = 0;
@@ -224,20 +227,20 @@ std::vector<std::string> names(SimulatedDisk& disk, std::string_view what) {
 
 TEST(Snapshot, LogIsCompactedAndRestartRestoresState) {
   SimulatedDisk disk(1);
-  Life life(disk);
-  ASSERT_TRUE(life.start().ok());
-  life.check_start();
+  SingleNode node(disk);
+  ASSERT_TRUE(node.start().ok());
+  node.check_start();
   Entries entries(1);
-  for (int i = 0; i < 200; ++i) ASSERT_TRUE(life.commit(entries));
-  EXPECT_GT(life.snapshots(), 20);
-  EXPECT_GT(life.segments_removed(), 10u);
+  for (int i = 0; i < 200; ++i) ASSERT_TRUE(node.commit(entries));
+  EXPECT_GT(node.snapshots(), 20);
+  EXPECT_GT(node.segments_removed(), 10u);
   EXPECT_LT(names(disk, "wal-").size(), 6u);
   EXPECT_EQ(names(disk, "snapshot-").size(), 2u);
   disk.power_loss();
-  ASSERT_TRUE(life.start().ok());
-  life.check_start();
-  EXPECT_TRUE(life.notes().empty());
-  EXPECT_EQ(life.term(), 2u) << "the term must survive the removal of old segments";
+  ASSERT_TRUE(node.start().ok());
+  node.check_start();
+  EXPECT_TRUE(node.notes().empty());
+  EXPECT_EQ(node.term(), 2u) << "the term must survive the removal of old segments";
 }
 
 // Injects a crash at every disk operation: log writes, snapshot writes, removals and the following
@@ -248,33 +251,33 @@ TEST(Snapshot, PowerLossAtAnyPointLosesNoAcknowledgedEntry) {
   for (uint64_t seed = 0; seed < 4; ++seed) {
     for (uint64_t crash_at = 0;; ++crash_at) {
       SimulatedDisk disk(seed * 1'000 + crash_at);
-      Life life(disk);
+      SingleNode node(disk);
       Entries entries(seed);
       bool crashed = false;
-      disk.die_after(crash_at);
-      if (!life.start().ok()) {
+      disk.crash_after(crash_at);
+      if (!node.start().ok()) {
         crashed = true;
       } else {
-        life.check_start();
-        for (int i = 0; i < 40 && !crashed; ++i) crashed = !life.commit(entries);
+        node.check_start();
+        for (int i = 0; i < 40 && !crashed; ++i) crashed = !node.commit(entries);
       }
-      ASSERT_EQ(crashed, disk.died()) << "crash at " << crash_at;
+      ASSERT_EQ(crashed, disk.crashed()) << "crash at " << crash_at;
       if (!crashed) break;
       disk.power_loss();
-      disk.die_after(crash_at % 23);  // Crash again during or soon after recovery.
-      if (life.start().ok()) {
-        life.check_start();
-        while (life.commit(entries)) {
+      disk.crash_after(crash_at % 23);  // Crash again during or soon after recovery.
+      if (node.start().ok()) {
+        node.check_start();
+        while (node.commit(entries)) {
         }
       }
-      ASSERT_TRUE(disk.died());
+      ASSERT_TRUE(disk.crashed());
       disk.power_loss();
-      const absl::Status started = life.start();
+      const absl::Status started = node.start();
       ASSERT_TRUE(started.ok()) << started << " seed " << seed << " crash at " << crash_at;
-      life.check_start();
+      node.check_start();
       if (HasFatalFailure()) FAIL() << "seed " << seed << " crash at " << crash_at;
-      snapshots += life.snapshots();
-      removed += life.segments_removed();
+      snapshots += node.snapshots();
+      removed += node.segments_removed();
     }
   }
   EXPECT_GT(snapshots, 500);
@@ -284,38 +287,38 @@ TEST(Snapshot, PowerLossAtAnyPointLosesNoAcknowledgedEntry) {
 class DamagedSnapshot : public testing::Test {
  protected:
   void SetUp() override {
-    ASSERT_TRUE(life_.start().ok());
-    life_.check_start();
+    ASSERT_TRUE(node_.start().ok());
+    node_.check_start();
     Entries entries(7);
-    for (int i = 0; i < 60; ++i) ASSERT_TRUE(life_.commit(entries));
+    for (int i = 0; i < 60; ++i) ASSERT_TRUE(node_.commit(entries));
     disk_.power_loss();
     files_ = names(disk_, "snapshot-");
     ASSERT_EQ(files_.size(), 2u);
   }
   void damage(const std::string& name, base::Random& random) {
-    disk_.flip(name, random.below(disk_.contents(name).size()));
+    disk_.flip_bit(name, random.below(disk_.contents(name).size()));
   }
 
   SimulatedDisk disk_{7};
-  Life life_{disk_};
+  SingleNode node_{disk_};
   std::vector<std::string> files_;
 };
 
 TEST_F(DamagedSnapshot, RecoversFromPreviousSnapshotAndLog) {
   base::SeededRandom random(1);
   damage(files_[1], random);
-  ASSERT_TRUE(life_.start().ok());
-  life_.check_start();
-  ASSERT_EQ(life_.notes().size(), 1u);
-  EXPECT_NE(life_.notes()[0].find(files_[1]), std::string::npos);
+  ASSERT_TRUE(node_.start().ok());
+  node_.check_start();
+  ASSERT_EQ(node_.notes().size(), 1u);
+  EXPECT_NE(node_.notes()[0].find(files_[1]), std::string::npos);
   EXPECT_EQ(names(disk_, ".damaged").size(), 1u);
   // Later snapshots and restarts must be unaffected by the corrupt file.
   Entries entries(8);
-  for (int i = 0; i < 60; ++i) ASSERT_TRUE(life_.commit(entries));
+  for (int i = 0; i < 60; ++i) ASSERT_TRUE(node_.commit(entries));
   disk_.power_loss();
-  ASSERT_TRUE(life_.start().ok());
-  life_.check_start();
-  EXPECT_TRUE(life_.notes().empty());
+  ASSERT_TRUE(node_.start().ok());
+  node_.check_start();
+  EXPECT_TRUE(node_.notes().empty());
 }
 
 TEST_F(DamagedSnapshot, StartFailsWithoutChangingFilesIfAllSnapshotsAreCorrupt) {
@@ -328,23 +331,23 @@ TEST_F(DamagedSnapshot, StartFailsWithoutChangingFilesIfAllSnapshotsAreCorrupt) 
     return all;
   };
   const auto before = files();
-  const absl::Status started = life_.start();
+  const absl::Status started = node_.start();
   EXPECT_EQ(started.code(), absl::StatusCode::kDataLoss);
   EXPECT_NE(started.message().find("no readable snapshot"), std::string::npos) << started;
   EXPECT_EQ(files(), before);
-  EXPECT_EQ(life_.start().code(), absl::StatusCode::kDataLoss) << "second start";
+  EXPECT_EQ(node_.start().code(), absl::StatusCode::kDataLoss) << "second start";
 }
 
 TEST_F(DamagedSnapshot, StartFailsIfLogDoesNotReachOlderSnapshot) {
   ASSERT_TRUE(disk_.remove(names(disk_, "wal-")[0]).ok());
   base::SeededRandom random(3);
   damage(files_[1], random);
-  EXPECT_EQ(life_.start().code(), absl::StatusCode::kDataLoss);
+  EXPECT_EQ(node_.start().code(), absl::StatusCode::kDataLoss);
 }
 
 TEST_F(DamagedSnapshot, StartFailsIfLogIsMissing) {
   for (const std::string& name : names(disk_, "wal-")) ASSERT_TRUE(disk_.remove(name).ok());
-  EXPECT_EQ(life_.start().code(), absl::StatusCode::kDataLoss);
+  EXPECT_EQ(node_.start().code(), absl::StatusCode::kDataLoss);
 }
 
 TEST(Snapshot, FailedSaveLeavesNoFileAndCanBeRetried) {
@@ -360,7 +363,7 @@ TEST(Snapshot, FailedSaveLeavesNoFileAndCanBeRetried) {
 // Prints the size and encoding time of a snapshot with a full queue. The limits are loose and catch
 // only gross regressions.
 TEST(Snapshot, FullQueueEncodesWithinSizeAndTimeLimits) {
-  OrderMachine machine;
+  OrderStateMachine state_machine;
   for (uint64_t index = 1; index <= 100'000; ++index) {
     Submit submit{{absl::StrCat("ord_0000000000000000000", 1'000'000 + index)},
                   {{"bk-0001", 1}, {"bk-0002", 2}},
@@ -369,16 +372,16 @@ TEST(Snapshot, FullQueueEncodesWithinSizeAndTimeLimits) {
                   ShippingClass::kStandard,
                   std::string(60, 'c'),
                   kTakenAt + 120'000};
-    machine.apply(index, {kTakenAt, std::move(submit)});
+    state_machine.apply(index, {kTakenAt, std::move(submit)});
   }
-  ASSERT_EQ(machine.waiting(), 100'000u);
+  ASSERT_EQ(state_machine.waiting(), 100'000u);
   const auto begun = std::chrono::steady_clock::now();
-  const std::string bytes = machine.encode();
+  const std::string bytes = state_machine.encode();
   const auto encoded = std::chrono::steady_clock::now();
-  const auto restored = OrderMachine::decode(bytes);
+  const auto restored = OrderStateMachine::decode(bytes);
   const auto decoded = std::chrono::steady_clock::now();
   ASSERT_TRUE(restored.has_value());
-  EXPECT_EQ(restored->state_hash(), machine.state_hash());
+  EXPECT_EQ(restored->state_hash(), state_machine.state_hash());
   const auto ms = [](auto duration) {
     return std::chrono::duration_cast<std::chrono::milliseconds>(duration).count();
   };

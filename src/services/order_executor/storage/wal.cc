@@ -69,8 +69,8 @@ absl::Status Wal::append(const Batch& batch) {
   // Roll early if the batch would exceed the preallocated segment, because a full disk can only
   // write to preallocated space.
   const uint64_t size = kBatchHeaderSize + body_size(batch) + kTrailerSize;
-  const bool begun = offset_ > kSegmentHeaderSize + kBatchHeaderSize + kHardStateSize + 100;
-  if (options_.keep_reserve && begun && offset_ + size > options_.segment_size) {
+  const bool has_batches = offset_ > kSegmentHeaderSize + kBatchHeaderSize + kHardStateSize + 100;
+  if (options_.keep_reserve && has_batches && offset_ + size > options_.segment_size) {
     health_ = roll();
     if (!health_.ok()) return health_;
   }
@@ -203,7 +203,7 @@ std::vector<std::string> Wal::segments_up_to(uint64_t index) const {
   return names;
 }
 
-void Wal::forget(const std::vector<std::string>& segments) {
+void Wal::forget_segments(const std::vector<std::string>& segments) {
   for (const std::string& name : segments) segments_.erase(*segment_number(name));
 }
 

@@ -66,7 +66,7 @@ class Wal {
     uint64_t last_term = 0;  // Term of the last entry.
     // Number of copies of truncated batches that may have been acknowledged, from this or an
     // earlier recovery. Each may contain a term that was already used.
-    uint64_t doubtful_copies = 0;
+    uint64_t suspect_copies = 0;
     std::vector<std::string> notes;  // Messages for the operator.
   };
   using Replay = std::function<void(const LogEntry&)>;
@@ -104,7 +104,7 @@ class Wal {
   // removes the files in this order and then calls forget_segments(). If a crash leaves some of
   // them behind, recovery skips their entries.
   std::vector<std::string> segments_up_to(uint64_t index) const;
-  void forget(const std::vector<std::string>& segments);
+  void forget_segments(const std::vector<std::string>& segments);
 
   uint64_t last_index() const { return last_index_; }
   // Returns OK, or the error that stopped the log.
@@ -138,7 +138,7 @@ class Wal {
   // Maps each segment number to the last entry index before that segment. The last one is file_.
   std::map<uint64_t, uint64_t> segments_;
   uint64_t offset_ = 0;  // Offset of the next batch in file_.
-  uint64_t chain_ = 0;  // Checksum of the last record.
+  uint64_t chain_ = 0;   // Checksum of the last record.
   uint64_t last_index_ = 0;
   uint64_t last_term_ = 0;
   uint64_t synced_index_ = 0;  // last_index_ at the last sync.

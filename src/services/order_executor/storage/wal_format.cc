@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::string_view kWalMagic = "BKWAL\r\n\x01";
 constexpr uint32_t kWalVersion = 1;
-constexpr size_t kSumOffset = kRecordHeaderSize - 8;
+constexpr size_t kChecksumOffset = kRecordHeaderSize - 8;
 constexpr int kAttemptShift = 24;  // `attempt` occupies the top 8 bits of the `zero_units` field.
 
 bool known_type(uint8_t type) {
@@ -28,8 +28,8 @@ bool known_type(uint8_t type) {
   return false;
 }
 
-uint64_t record_sum(std::string_view header, std::string_view payload, uint64_t chain) {
-  return base::hash64(payload, base::hash64(header.substr(0, kSumOffset), chain));
+uint64_t record_checksum(std::string_view header, std::string_view payload, uint64_t chain) {
+  return base::hash64(payload, base::hash64(header.substr(0, kChecksumOffset), chain));
 }
 
 }  // namespace
@@ -55,8 +55,8 @@ std::string encode_segment_header(const SegmentHeader& header) {
   out.u64(header.last_index);
   out.u64(header.last_term);
   out.u64(header.chain);
-  const uint64_t sum = base::hash64(out.bytes());
-  out.u64(sum);
+  const uint64_t checksum = base::hash64(out.bytes());
+  out.u64(checksum);
   BOOKSTORE_CHECK(out.bytes().size() == kSegmentHeaderSize, out.bytes().size());
   return out.take();
 }
@@ -81,11 +81,11 @@ uint64_t append_record(const Record& record, uint64_t chain, std::string& out) {
   header.u8(static_cast<uint8_t>(record.type));
   header.u64(record.term);
   header.u64(record.index);
-  const uint64_t sum = record_sum(header.bytes(), record.payload, chain);
-  header.u64(sum);
+  const uint64_t checksum = record_checksum(header.bytes(), record.payload, chain);
+  header.u64(checksum);
   out += header.bytes();
   out += record.payload;
-  return sum;
+  return checksum;
 }
 
 std::optional<ReadRecord> read_record(std::string_view bytes, uint64_t chain) {
@@ -96,12 +96,13 @@ std::optional<ReadRecord> read_record(std::string_view bytes, uint64_t chain) {
   ReadRecord read;
   read.record.term = in.u64();
   read.record.index = in.u64();
-  read.sum = in.u64();
+  read.checksum = in.u64();
   if (!known_type(type) || length > kPayloadMax || length > in.remaining()) return std::nullopt;
   read.record.type = static_cast<RecordType>(type);
   read.record.payload = bytes.substr(kRecordHeaderSize, length);
   read.size = kRecordHeaderSize + length;
-  if (record_sum(bytes.substr(0, kRecordHeaderSize), read.record.payload, chain) != read.sum) {
+  if (record_checksum(bytes.substr(0, kRecordHeaderSize), read.record.payload, chain) !=
+      read.checksum) {
     return std::nullopt;
   }
   return read;
@@ -137,7 +138,7 @@ std::optional<ReadBatchHeader> read_batch_header(std::string_view bytes) {
   if (!header) return std::nullopt;
   const auto read = read_record(bytes, header->chain);
   if (!read || read->size != kBatchHeaderSize) return std::nullopt;
-  return ReadBatchHeader{*header, read->sum, read->size};
+  return ReadBatchHeader{*header, read->checksum, read->size};
 }
 
 bool is_entry(RecordType type) {

@@ -57,7 +57,7 @@ struct BatchHeader {
   // acknowledged.
   uint32_t zero_units = 0;
   uint32_t attempt = 0;  // Encoding attempt, which varies the checksums; below 2^8.
-  uint64_t chain = 0;  // Checksum of the preceding record.
+  uint64_t chain = 0;    // Checksum of the preceding record.
 };
 
 // Convert between a segment number and its file name. segment_number() returns nullopt for other
@@ -74,7 +74,7 @@ uint64_t append_record(const Record& record, uint64_t chain, std::string& out);
 // A decoded record. Its payload points into the input.
 struct ReadRecord {
   Record record;
-  uint64_t sum = 0;
+  uint64_t checksum = 0;
   size_t size = 0;  // Bytes of header and payload.
 };
 // Decodes the record at the start of `bytes`. Returns nullopt if it is incomplete or if its
@@ -86,7 +86,7 @@ std::optional<BatchHeader> decode_batch_header(std::string_view payload);
 // A decoded batch header record.
 struct ReadBatchHeader {
   BatchHeader header;
-  uint64_t sum = 0;
+  uint64_t checksum = 0;
   size_t size = 0;
 };
 // Decodes the batch header at the start of `bytes` and validates it against the chain value that it

@@ -26,7 +26,7 @@ raft::EntryKind kind_of(RecordType type) {
 absl::Status WalRecovery::run() {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<uint64_t> numbers, segments());
   if (numbers.empty()) {
-    if (snapshot_index() > 0 && !may_be_behind_snapshot()) return short_of_snapshot();
+    if (snapshot_index() > 0 && !may_be_behind_snapshot()) return behind_snapshot_error();
     wal_.last_index_ = wal_.synced_index_ = snapshot_index();
     wal_.last_term_ = wal_.options_.snapshot_term;
     BOOKSTORE_RETURN_IF_ERROR(wal_.roll());
@@ -34,7 +34,7 @@ absl::Status WalRecovery::run() {
     BOOKSTORE_RETURN_IF_ERROR(read_segments(numbers));
     BOOKSTORE_RETURN_IF_ERROR(make_tail_durable());
     wal_.synced_index_ = wal_.last_index_;
-    BOOKSTORE_RETURN_IF_ERROR(meet_snapshot());
+    BOOKSTORE_RETURN_IF_ERROR(catch_up_with_snapshot());
   }
   wal_.restore_reserve();
   recovered_.hard_state = wal_.hard_state_;
@@ -50,7 +50,7 @@ absl::StatusOr<std::vector<uint64_t>> WalRecovery::segments() {
     if (const auto number = segment_number(name)) {
       numbers.push_back(*number);
     } else if (name.find(kWalCopyInfix) != std::string::npos) {
-      ++recovered_.doubtful_copies;
+      ++recovered_.suspect_copies;
     } else if (ends_with(name, ".tmp") || name == Wal::kReserveName) {
       // A temporary file is left by a crash before its rename and holds no acknowledged data. The
       // spare segment may be incomplete and is allocated again.
@@ -65,7 +65,7 @@ absl::Status WalRecovery::read_segments(const std::vector<uint64_t>& numbers) {
   for (size_t i = 0; i < numbers.size(); ++i) {
     std::optional<WalBreak> damage;
     if (numbers[i] != numbers[0] + i) {
-      if (alone()) {
+      if (single_member()) {
         return absl::DataLossError(
             absl::StrCat("the order log is missing its segment ", segment_name(numbers[0] + i),
                          ", so accepted orders are lost; restore the directory from a backup"));
@@ -73,12 +73,12 @@ absl::Status WalRecovery::read_segments(const std::vector<uint64_t>& numbers) {
       damage = WalBreak{numbers[i - 1], wal_.offset_};
     } else {
       // Prefetch the next segment while this one is replayed.
-      if (i + 1 < numbers.size()) disk_.will_read(segment_name(numbers[i + 1]));
+      if (i + 1 < numbers.size()) disk_.prefetch(segment_name(numbers[i + 1]));
       BOOKSTORE_ASSIGN_OR_RETURN(damage, read_segment(numbers[i], i == 0, i + 1 == numbers.size()));
     }
     if (!damage) continue;
-    if (alone()) return hole(*damage);
-    return set_damage_aside(*damage, numbers);
+    if (single_member()) return corruption_error(*damage);
+    return quarantine_damage(*damage, numbers);
   }
   return absl::OkStatus();
 }
@@ -94,7 +94,7 @@ absl::Status WalRecovery::open_segment(uint64_t number) {
 
 // Initialises the log position from the oldest segment. Returns false if there is a gap between the
 // snapshot and that segment.
-bool WalRecovery::begin(const SegmentHeader& header) {
+bool WalRecovery::start_from(const SegmentHeader& header) {
   if (header.last_index > snapshot_index()) return false;
   wal_.chain_ = header.chain;
   wal_.last_index_ = header.last_index;
@@ -112,13 +112,14 @@ absl::StatusOr<std::optional<WalBreak>> WalRecovery::read_segment(uint64_t numbe
   // and not a torn write.
   const bool readable = header && header->number == number;
   if (first) {
-    if (readable && !begin(*header)) {
-      if (alone()) return no_beginning(header->last_index);
+    if (readable && !start_from(*header)) {
+      if (single_member()) return missing_prefix_error(header->last_index);
       return WalBreak{number, 0};
     }
     if (!readable) return WalBreak{number, 0};
   } else if (!readable || header->chain != wal_.chain_ || header->last_index != wal_.last_index_) {
-    if (!alone() || !readable) return WalBreak{alone() ? number : before, alone() ? 0 : before_end};
+    if (!single_member() || !readable)
+      return WalBreak{single_member() ? number : before, single_member() ? 0 : before_end};
     return absl::DataLossError(
         absl::StrCat("the order log ends at entry ", wal_.last_index_, " before segment ", name_,
                      ", which begins after entry ", header->last_index,
@@ -132,20 +133,20 @@ absl::StatusOr<std::optional<WalBreak>> WalRecovery::read_segment(uint64_t numbe
     position += batch_size;
   }
   wal_.offset_ = position;
-  if (all_zeros(rest(position))) return std::nullopt;
-  if (!last || written_later(position)) return WalBreak{number, position};
-  if (!never_acknowledged(position) && !alone()) return WalBreak{number, position};
-  BOOKSTORE_RETURN_IF_ERROR(cut(position));
+  if (all_zeros(remaining_bytes(position))) return std::nullopt;
+  if (!last || has_later_batch(position)) return WalBreak{number, position};
+  if (!never_acknowledged(position) && !single_member()) return WalBreak{number, position};
+  BOOKSTORE_RETURN_IF_ERROR(truncate_tail(position));
   return std::nullopt;
 }
 
-std::string_view WalRecovery::rest(size_t position) const {
+std::string_view WalRecovery::remaining_bytes(size_t position) const {
   return std::string_view(bytes_).substr(std::min(position, bytes_.size()));
 }
 
 // Replays the batch at `position` and returns its size in bytes, or 0 if it is not valid.
 size_t WalRecovery::read_batch(size_t position) {
-  const std::string_view bytes = rest(position);
+  const std::string_view bytes = remaining_bytes(position);
   const auto header = read_batch_header(bytes);
   if (!header || header->header.chain != wal_.chain_) return 0;
   const uint64_t body_size = header->header.body_size;
@@ -153,12 +154,13 @@ size_t WalRecovery::read_batch(size_t position) {
     return 0;
   }
   std::vector<Record> records;
-  const auto chain = read_batch_body(bytes.substr(header->size, body_size), header->sum, records);
+  const auto chain =
+      read_batch_body(bytes.substr(header->size, body_size), header->checksum, records);
   if (!chain) return 0;
   const auto trailer = read_record(bytes.substr(header->size + body_size), *chain);
   if (!trailer || trailer->record.type != RecordType::kTrailer) return 0;
-  if (!take(records)) return 0;
-  wal_.chain_ = trailer->sum;
+  if (!replay_records(records)) return 0;
+  wal_.chain_ = trailer->checksum;
   return header->size + body_size + trailer->size;
 }
 
@@ -168,7 +170,7 @@ std::optional<uint64_t> read_batch_body(std::string_view body, uint64_t chain,
     const auto read = read_record(body, chain);
     if (!read) return std::nullopt;
     records.push_back(read->record);
-    chain = read->sum;
+    chain = read->checksum;
     body.remove_prefix(read->size);
   }
   return chain;
@@ -176,7 +178,7 @@ std::optional<uint64_t> read_batch_body(std::string_view body, uint64_t chain,
 
 // Replays the records of one batch. Returns false, without replaying any, if they are inconsistent
 // with the log or the snapshot.
-bool WalRecovery::take(const std::vector<Record>& records) {
+bool WalRecovery::replay_records(const std::vector<Record>& records) {
   uint64_t last = wal_.last_index_;
   for (const Record& record : records) {
     if (record.type == RecordType::kRestart) {
@@ -208,9 +210,9 @@ bool WalRecovery::take(const std::vector<Record>& records) {
 
 // Returns true if there is a valid batch header after `position`. A batch is written only after all
 // earlier ones were synced, so the data at `position` was durable.
-bool WalRecovery::written_later(size_t position) const {
+bool WalRecovery::has_later_batch(size_t position) const {
   for (size_t at = position + 1; at + kBatchHeaderSize <= bytes_.size(); ++at) {
-    if (read_batch_header(rest(at))) return true;
+    if (read_batch_header(remaining_bytes(at))) return true;
   }
   return false;
 }
@@ -218,7 +220,7 @@ bool WalRecovery::written_later(size_t position) const {
 // Returns true if the batch at `position` is provably torn: its trailer is missing, or it has more
 // all-zero units than were written.
 bool WalRecovery::never_acknowledged(size_t position) const {
-  const std::string_view bytes = rest(position);
+  const std::string_view bytes = remaining_bytes(position);
   if (bytes.size() < kBatchHeaderSize) return true;
   const auto header = read_batch_header(bytes);
   // A header that spans two units may have lost one. An intact header has no all-zero unit.
@@ -245,9 +247,9 @@ absl::Status WalRecovery::make_tail_durable() {
 // Handles a log that ends before the snapshot. A local snapshot covers only synced entries, so for
 // a single member this is data loss. Other members may have crashed between saving a leader's
 // snapshot and writing the restart record, which is then written here.
-absl::Status WalRecovery::meet_snapshot() {
+absl::Status WalRecovery::catch_up_with_snapshot() {
   if (wal_.last_index_ >= snapshot_index()) return absl::OkStatus();
-  if (!may_be_behind_snapshot()) return short_of_snapshot();
+  if (!may_be_behind_snapshot()) return behind_snapshot_error();
   return wal_.append(
       {std::nullopt, raft::EntryId{wal_.options_.snapshot_term, snapshot_index()}, {}});
 }

@@ -31,9 +31,9 @@ class WalRecovery {
     size_t size = 0;
   };
 
-  bool alone() const { return !wal_.options_.on_loss; }
+  bool single_member() const { return !wal_.options_.on_loss; }
   // A member may have crashed after saving a snapshot but before its log reached that snapshot.
-  bool may_be_behind_snapshot() const { return !alone() || wal_.options_.is_new; }
+  bool may_be_behind_snapshot() const { return !single_member() || wal_.options_.is_new; }
   uint64_t snapshot_index() const { return wal_.options_.snapshot_index; }
 
   absl::StatusOr<std::vector<uint64_t>> segments();
@@ -41,31 +41,31 @@ class WalRecovery {
   // Replays one segment. Returns the location of corruption, or nullopt if there is none left.
   absl::StatusOr<std::optional<WalBreak>> read_segment(uint64_t number, bool first, bool last);
   absl::Status open_segment(uint64_t number);
-  bool begin(const SegmentHeader& header);
+  bool start_from(const SegmentHeader& header);
   size_t read_batch(size_t position);
-  bool take(const std::vector<Record>& records);
+  bool replay_records(const std::vector<Record>& records);
 
-  std::string_view rest(size_t position) const;
-  bool written_later(size_t position) const;
+  std::string_view remaining_bytes(size_t position) const;
+  bool has_later_batch(size_t position) const;
   bool never_acknowledged(size_t position) const;
 
-  absl::Status cut(size_t position);
-  absl::StatusOr<std::string> copy_rest(size_t position);
-  absl::Status zeros_from(size_t position);
-  absl::Status set_damage_aside(const WalBreak& damage, const std::vector<uint64_t>& numbers);
-  absl::Status start_anew(const std::vector<uint64_t>& numbers);
+  absl::Status truncate_tail(size_t position);
+  absl::StatusOr<std::string> copy_tail(size_t position);
+  absl::Status zero_fill_from(size_t position);
+  absl::Status quarantine_damage(const WalBreak& damage, const std::vector<uint64_t>& numbers);
+  absl::Status restart_after_snapshot(const std::vector<uint64_t>& numbers);
   absl::Status make_tail_durable();
-  absl::Status meet_snapshot();
+  absl::Status catch_up_with_snapshot();
 
-  absl::Status hole(const WalBreak& damage) const;
-  absl::Status no_beginning(uint64_t last_index) const;
-  absl::Status short_of_snapshot() const;
+  absl::Status corruption_error(const WalBreak& damage) const;
+  absl::Status missing_prefix_error(uint64_t last_index) const;
+  absl::Status behind_snapshot_error() const;
 
   Disk& disk_;
   Wal& wal_;
   const Wal::Replay& replay_;
   Wal::Recovered& recovered_;
-  std::string name_;  // Name of the segment being read.
+  std::string name_;   // Name of the segment being read.
   std::string bytes_;  // Contents of that segment.
   Extent last_batch_;  // Last valid batch in that segment.
 };

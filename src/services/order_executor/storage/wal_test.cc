@@ -79,8 +79,8 @@ TEST(Wal, CrashAtAnyPointLosesNoConfirmedEntry) {
       uint64_t confirmed = 0;
       uint64_t term = 0;
       std::vector<LogEntry> appended;  // Entries appended or recovered by the previous run.
-      disk.die_after(crash_at);
-      for (int life = 0; life < 4; ++life) {
+      disk.crash_after(crash_at);
+      for (int run = 0; run < 4; ++run) {
         Opened opened = open_wal(disk);
         if (opened.wal.ok()) {
           ASSERT_GE(opened.entries.size(), confirmed)
@@ -102,11 +102,11 @@ TEST(Wal, CrashAtAnyPointLosesNoConfirmedEntry) {
             confirmed = appended.size();
           }
         } else {
-          ASSERT_TRUE(disk.died()) << opened.wal.status();
+          ASSERT_TRUE(disk.crashed()) << opened.wal.status();
         }
-        crashes += disk.died() ? 1 : 0;
+        crashes += disk.crashed() ? 1 : 0;
         disk.power_loss();
-        disk.die_after(random.below(60));
+        disk.crash_after(random.below(60));
       }
     }
   }
@@ -171,13 +171,13 @@ TEST(Wal, CorruptionBeforeLaterBatchFailsRecoveryWithoutTruncating) {
   const auto [name, end] = tail_of(disk);
   const size_t last_batch = kBatchHeaderSize + kRecordHeaderSize + 7 + 40 + kTrailerSize;
   for (size_t at = 0; at + last_batch < end; ++at) {
-    disk.flip(name, at);
+    disk.flip_bit(name, at);
     const std::string before = disk.contents(name);
     const Opened opened = open_wal(disk, {.segment_size = 8'192});
     ASSERT_EQ(opened.wal.status().code(), absl::StatusCode::kDataLoss) << "byte " << at;
     EXPECT_THAT(base::str(opened.wal.status().message()), HasSubstr("damaged"));
     ASSERT_EQ(disk.contents(name), before) << "recovery modified a corrupt log";
-    disk.flip(name, at);
+    disk.flip_bit(name, at);
   }
   EXPECT_TRUE(open_wal(disk, {.segment_size = 8'192}).wal.ok());
 }
@@ -189,7 +189,7 @@ TEST(Wal, CorruptionInEarlierSegmentFailsRecovery) {
     ASSERT_TRUE((*opened.wal)->append(std::nullopt, entries_from(1, 30)).ok());
     ASSERT_EQ((*opened.wal)->counters().segments, 2u);
   }
-  disk.flip(segment_name(1), kSegmentHeaderSize + kBatchHeaderSize + 30);
+  disk.flip_bit(segment_name(1), kSegmentHeaderSize + kBatchHeaderSize + 30);
   EXPECT_EQ(open_wal(disk).wal.status().code(), absl::StatusCode::kDataLoss);
 }
 
@@ -226,7 +226,7 @@ TEST(Wal, BatchMissingLastByteIsTornForAnyChecksum) {
     const Opened opened = open_wal(disk);
     ASSERT_TRUE(opened.wal.ok()) << opened.wal.status();
     ASSERT_TRUE(opened.entries.empty()) << i;
-    ASSERT_EQ(opened.recovered.doubtful_copies, 0u) << i;
+    ASSERT_EQ(opened.recovered.suspect_copies, 0u) << i;
   }
 }
 
@@ -262,7 +262,7 @@ TEST(Wal, RecoveryTruncatesCorruptLastBatchAndKeepsCopy) {
   }
   const auto [name, end] = tail_of(disk);
   const std::string intact = disk.contents(name);
-  disk.flip(name, end - kTrailerSize - 5);
+  disk.flip_bit(name, end - kTrailerSize - 5);
   const Opened opened = open_wal(disk);
   ASSERT_TRUE(opened.wal.ok()) << opened.wal.status();
   EXPECT_EQ(opened.entries, entries_from(1, 2));
@@ -276,8 +276,9 @@ TEST(Wal, RecoveryTruncatesCorruptLastBatchAndKeepsCopy) {
     EXPECT_THAT(disk.contents(file), HasSubstr("entry 3"));
   }
   EXPECT_TRUE(copied);
-  EXPECT_EQ(opened.recovered.doubtful_copies, 1u);
-  EXPECT_EQ(open_wal(disk).recovered.doubtful_copies, 1u) << "a later recovery must count the copy too";
+  EXPECT_EQ(opened.recovered.suspect_copies, 1u);
+  EXPECT_EQ(open_wal(disk).recovered.suspect_copies, 1u)
+      << "a later recovery must count the copy too";
 }
 
 }  // namespace

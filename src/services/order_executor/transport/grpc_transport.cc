@@ -14,12 +14,12 @@ namespace {
 
 namespace wire = contracts::executor;
 
-constexpr base::DurationMs kIntroduceMs = 1'000;
+constexpr base::DurationMs kAddressGossipMs = 1'000;
 constexpr base::DurationMs kReconnectMs = 200;
 constexpr int kCallsMax = 2;  // concurrent calls per peer
 
-absl::Status refuse_letters(std::string_view why) {
-  return rpc::refuse(absl::StatusCode::kFailedPrecondition, "not_addressed", why);
+absl::Status reject_messages(std::string_view reason) {
+  return rpc::make_error(absl::StatusCode::kFailedPrecondition, "not_addressed", reason);
 }
 
 rpc::Client::Config client_config(raft::NodeId id, const std::string& address) {
@@ -29,72 +29,73 @@ rpc::Client::Config client_config(raft::NodeId id, const std::string& address) {
   return config;
 }
 
-void write(const Tidings& tidings, wire::DeliverRequest& request) {
-  request.set_time_ms(tidings.time_ms);
-  request.set_format(tidings.reads);
-  request.set_agrees_to(tidings.agrees_to);
-  request.set_group_format(tidings.group_format);
-  request.set_group_version(tidings.group_version);
-  if (tidings.states.index == 0) return;
-  wire::StateHashRound& states = *request.mutable_states();
-  states.set_term(tidings.states.term);
-  states.set_index(tidings.states.index);
-  for (const auto& [member, hash] : tidings.states.answers) {
-    (*states.mutable_answers())[member] = hash;
+void write(const PeerMetadata& metadata, wire::DeliverRequest& request) {
+  request.set_time_ms(metadata.time_ms);
+  request.set_max_readable_format(metadata.max_readable_format);
+  request.set_max_writable_format(metadata.max_writable_format);
+  request.set_cluster_format(metadata.cluster_format);
+  request.set_cluster_version(metadata.cluster_version);
+  if (metadata.hash_round.index == 0) return;
+  wire::StateHashRound& hash_round = *request.mutable_hash_round();
+  hash_round.set_term(metadata.hash_round.term);
+  hash_round.set_index(metadata.hash_round.index);
+  for (const auto& [member, hash] : metadata.hash_round.hashes) {
+    (*hash_round.mutable_hashes())[member] = hash;
   }
 }
 
-Tidings read_tidings(const wire::DeliverRequest& request) {
-  Tidings tidings{.time_ms = request.time_ms(),
-                  .reads = request.format(),
-                  .agrees_to = request.agrees_to(),
-                  .group_format = request.group_format(),
-                  .group_version = request.group_version()};
-  tidings.states.term = request.states().term();
-  tidings.states.index = request.states().index();
-  for (const auto& [member, hash] : request.states().answers()) {
-    tidings.states.answers[member] = hash;
+PeerMetadata read_metadata(const wire::DeliverRequest& request) {
+  PeerMetadata metadata{.time_ms = request.time_ms(),
+                        .max_readable_format = request.max_readable_format(),
+                        .max_writable_format = request.max_writable_format(),
+                        .cluster_format = request.cluster_format(),
+                        .cluster_version = request.cluster_version()};
+  metadata.hash_round.term = request.hash_round().term();
+  metadata.hash_round.index = request.hash_round().index();
+  for (const auto& [member, hash] : request.hash_round().hashes()) {
+    metadata.hash_round.hashes[member] = hash;
   }
-  return tidings;
+  return metadata;
 }
 
-bool may_wait(const Member::Content& letter) {
-  const auto* message = std::get_if<raft::Message>(&letter);
+bool may_wait(const RaftDriver::Content& peer_message) {
+  const auto* message = std::get_if<raft::Message>(&peer_message);
   return message != nullptr && message->type == raft::MessageType::kAppend &&
          message->entries.empty();
 }
 
 // Returns true if the receiver normally responds to this message. If it does not, the next
 // heartbeat releases the held reply.
-bool is_answered(const Member::Content& letter) {
-  const auto* message = std::get_if<raft::Message>(&letter);
-  return message != nullptr && (message->type == raft::MessageType::kHeartbeat ||
-                                (message->type == raft::MessageType::kAppend && !may_wait(letter)));
+bool expects_response(const RaftDriver::Content& peer_message) {
+  const auto* message = std::get_if<raft::Message>(&peer_message);
+  return message != nullptr &&
+         (message->type == raft::MessageType::kHeartbeat ||
+          (message->type == raft::MessageType::kAppend && !may_wait(peer_message)));
 }
 
 }  // namespace
 
-RpcPeers::RpcPeers(Config config, const base::Clock& clock, base::Random& random)
+GrpcTransport::GrpcTransport(Config config, const base::Clock& clock, base::Random& random)
     : config_(std::move(config)), clock_(clock), random_(random) {
-  for (const auto& [id, address] : config_.known) meet(id, address);
+  for (const auto& [id, address] : config_.known) update_peer(id, address);
 }
 
-RpcPeers::~RpcPeers() {
+GrpcTransport::~GrpcTransport() {
   std::vector<std::unique_ptr<Connection>> connections;
   {
     const std::lock_guard lock(mutex_);
-    ending_ = true;
+    stopping_ = true;
     connections.swap(retired_);
     for (auto& [id, peer] : peers_) connections.push_back(std::move(peer.connection));
   }
   connections.clear();  // waits for callbacks, which take the lock
 }
 
-void RpcPeers::meet(raft::NodeId id, const std::string& address) {
-  if (id == config_.id || id == raft::kNobody || address.empty()) return;
+void GrpcTransport::update_peer(raft::NodeId id, const std::string& address) {
+  if (id == config_.id || id == raft::kNoNode || address.empty()) return;
   {
     const std::lock_guard lock(mutex_);
-    if (ending_) return;
+    if (stopping_) return;
     Peer& peer = peers_[id];
     if (peer.address == address) return;  // never true for a new peer
     if (peer.connection != nullptr) {
@@ -110,12 +111,12 @@ void RpcPeers::meet(raft::NodeId id, const std::string& address) {
   destroy_idle_connections();
 }
 
-void RpcPeers::release(Connection& connection) {
+void GrpcTransport::release(Connection& connection) {
   const std::lock_guard lock(mutex_);
   --connection.users;
 }
 
-void RpcPeers::destroy_idle_connections() {
+void GrpcTransport::destroy_idle_connections() {
   std::vector<std::unique_ptr<Connection>> idle;  // destroyed after the lock is released
   const std::lock_guard lock(mutex_);
   for (auto& connection : retired_) {
@@ -124,84 +125,84 @@ void RpcPeers::destroy_idle_connections() {
   std::erase(retired_, nullptr);
 }
 
-size_t RpcPeers::retired_connections() const {
+size_t GrpcTransport::retired_connections() const {
   const std::lock_guard lock(mutex_);
   return retired_.size();
 }
 
-std::string RpcPeers::address(raft::NodeId id) const {
+std::string GrpcTransport::address(raft::NodeId id) const {
   if (id == config_.id) return config_.address;
   const std::lock_guard lock(mutex_);
   const auto found = peers_.find(id);
   return found == peers_.end() ? "" : found->second.address;
 }
 
-void RpcPeers::send(std::vector<Member::Letter> letters, Tidings tidings) {
+void GrpcTransport::send(std::vector<RaftDriver::PeerMessage> messages, PeerMetadata metadata) {
   std::vector<raft::NodeId> to;
   std::vector<std::pair<Reply, wire::DeliverReply>> replies;
   {
     const std::lock_guard lock(mutex_);
-    tidings_ = std::move(tidings);
-    for (const Member::Letter& letter : letters) {
-      const auto found = peers_.find(letter.to);
+    metadata_ = std::move(metadata);
+    for (const RaftDriver::PeerMessage& peer_message : messages) {
+      const auto found = peers_.find(peer_message.to);
       if (found == peers_.end()) continue;  // address not known yet
       Peer& peer = found->second;
-      std::string bytes = encode_letter(letter.content);
+      std::string bytes = encode_peer_message(peer_message.content);
       if (peer.waiting_bytes + bytes.size() > config_.waiting_bytes_max) continue;
       peer.waiting_bytes += bytes.size();
       peer.waiting.push_back(std::move(bytes));
-      peer.urgent |= !may_wait(letter.content);
+      peer.urgent |= !may_wait(peer_message.content);
     }
     for (auto& [id, peer] : peers_) {
-      if (peer.urgent && peer.open) {
+      if (peer.urgent && peer.held_reply) {
         wire::DeliverReply reply;
-        *reply.mutable_back() = next_request(id, peer);
-        replies.emplace_back(std::exchange(peer.open, nullptr), std::move(reply));
+        *reply.mutable_piggyback() = next_request(id, peer);
+        replies.emplace_back(std::exchange(peer.held_reply, nullptr), std::move(reply));
       }
       if (peer.urgent) to.push_back(id);
     }
   }
-  for (auto& [reply, answers] : replies) reply(std::move(answers));
+  for (auto& [reply, piggyback] : replies) reply(std::move(piggyback));
   for (const raft::NodeId id : to) call(id);
   destroy_idle_connections();
 }
 
-wire::DeliverRequest RpcPeers::next_request(raft::NodeId id, Peer& peer) {
+wire::DeliverRequest GrpcTransport::next_request(raft::NodeId id, Peer& peer) {
   wire::DeliverRequest request;
-  request.set_group(config_.group);
+  request.set_cluster(config_.cluster);
   request.set_from(config_.id);
   request.set_to(id);
   request.set_address(config_.address);
-  write(tidings_, request);
-  request.set_answers_in_reply(true);
+  write(metadata_, request);
+  request.set_allow_piggyback(true);
   size_t bytes = 0;
   while (!peer.waiting.empty() &&
          (bytes == 0 || bytes + peer.waiting.front().size() <= config_.call_bytes_max)) {
     bytes += peer.waiting.front().size();
-    request.add_letters(std::move(peer.waiting.front()));
+    request.add_messages(std::move(peer.waiting.front()));
     peer.waiting.pop_front();
   }
   peer.waiting_bytes -= bytes;
   peer.urgent = !peer.waiting.empty();
   const base::SteadyMs now_ms = clock_.steady_ms();
-  if (now_ms - peer.introduced_ms < kIntroduceMs) return request;
-  peer.introduced_ms = now_ms;
+  if (now_ms - peer.addresses_sent_ms < kAddressGossipMs) return request;
+  peer.addresses_sent_ms = now_ms;
   for (const auto& [other, known] : peers_) {
     if (other == id) continue;
-    auto& introduced = *request.add_known();
-    introduced.set_id(other);
-    introduced.set_address(known.address);
+    auto& entry = *request.add_known_peers();
+    entry.set_id(other);
+    entry.set_address(known.address);
   }
   return request;
 }
 
-void RpcPeers::call(raft::NodeId id) {
+void GrpcTransport::call(raft::NodeId id) {
   wire::DeliverRequest request;
   Connection* connection = nullptr;
   {
     const std::lock_guard lock(mutex_);
     Peer& peer = peers_.at(id);
-    if (ending_ || !peer.urgent || peer.calls == kCallsMax) return;
+    if (stopping_ || !peer.urgent || peer.calls == kCallsMax) return;
     ++peer.calls;
     request = next_request(id, peer);
     connection = peer.connection.get();
@@ -216,7 +217,7 @@ void RpcPeers::call(raft::NodeId id) {
   release(*connection);
 }
 
-void RpcPeers::call_ended(raft::NodeId id, const absl::StatusOr<wire::DeliverReply>& reply) {
+void GrpcTransport::call_ended(raft::NodeId id, const absl::StatusOr<wire::DeliverReply>& reply) {
   {
     const std::lock_guard lock(mutex_);
     Peer& peer = peers_.at(id);
@@ -226,69 +227,70 @@ void RpcPeers::call_ended(raft::NodeId id, const absl::StatusOr<wire::DeliverRep
       peer.waiting_bytes = 0;
       peer.urgent = false;
     }
-    if (ending_) return;
+    if (stopping_) return;
   }
   if (!reply.ok()) return on_unreachable_(id);
-  if (reply->has_back()) {
-    auto letters = read(reply->back());
-    if (letters.ok()) on_letters_(id, *std::move(letters), read_tidings(reply->back()));
+  if (reply->has_piggyback()) {
+    auto messages = read(reply->piggyback());
+    if (messages.ok()) on_messages_(id, *std::move(messages), read_metadata(reply->piggyback()));
   }
   call(id);
 }
 
-absl::StatusOr<std::vector<Member::Content>> RpcPeers::read(const wire::DeliverRequest& request) {
-  if (request.group() != config_.group) {
-    return refuse_letters("the messages are for another executor cluster");
+absl::StatusOr<std::vector<RaftDriver::Content>> GrpcTransport::read(
+    const wire::DeliverRequest& request) {
+  if (request.cluster() != config_.cluster) {
+    return reject_messages("the messages are for another executor cluster");
   }
   if (request.to() != config_.id || request.from() == config_.id) {
-    return refuse_letters("the messages are for another member");
+    return reject_messages("the messages are for another member");
   }
-  meet(request.from(), request.address());
-  for (const wire::Peer& known : request.known()) {
-    if (address(known.id()).empty()) meet(known.id(), known.address());
+  update_peer(request.from(), request.address());
+  for (const wire::Peer& known : request.known_peers()) {
+    if (address(known.id()).empty()) update_peer(known.id(), known.address());
   }
-  std::vector<Member::Content> letters;
-  for (const std::string& bytes : request.letters()) {
-    auto letter = decode_letter(bytes);
-    if (!letter) return refuse_letters("a peer message is malformed");
-    letters.push_back(std::move(*letter));
+  std::vector<RaftDriver::Content> messages;
+  for (const std::string& bytes : request.messages()) {
+    auto peer_message = decode_peer_message(bytes);
+    if (!peer_message) return reject_messages("a peer message is malformed");
+    messages.push_back(std::move(*peer_message));
   }
-  return letters;
+  return messages;
 }
 
-void RpcPeers::wait_for_answers(raft::NodeId from, Reply reply) {
+void GrpcTransport::hold_reply(raft::NodeId from, Reply reply) {
   {
     const std::lock_guard lock(mutex_);
     const auto peer = peers_.find(from);
-    if (replies_wait_ && peer != peers_.end()) std::swap(peer->second.open, reply);
+    if (hold_replies_ && peer != peers_.end()) std::swap(peer->second.held_reply, reply);
   }
   if (reply) reply(wire::DeliverReply());
 }
 
-void RpcPeers::end_replies() {
-  std::vector<Reply> open;
+void GrpcTransport::release_held_replies() {
+  std::vector<Reply> held;
   {
     const std::lock_guard lock(mutex_);
-    replies_wait_ = false;
-    for (auto& [id, peer] : peers_) open.push_back(std::exchange(peer.open, nullptr));
+    hold_replies_ = false;
+    for (auto& [id, peer] : peers_) held.push_back(std::exchange(peer.held_reply, nullptr));
   }
-  for (const Reply& reply : open) {
+  for (const Reply& reply : held) {
     if (reply) reply(wire::DeliverReply());
   }
 }
 
-void RpcPeers::serve(rpc::Server& server, OnLetters on_letters) {
-  on_letters_ = std::move(on_letters);
+void GrpcTransport::serve(rpc::Server& server, OnMessages on_messages) {
+  on_messages_ = std::move(on_messages);
   server.handle_async(
       wire::kDeliver, [this](const std::shared_ptr<rpc::ServerCall>&,
                              const wire::DeliverRequest& request, const Reply& reply) {
-        auto letters = read(request);
-        if (!letters.ok()) return reply(letters.status());
-        const bool waits = request.answers_in_reply() &&
-                           std::any_of(letters->begin(), letters->end(), is_answered);
+        auto messages = read(request);
+        if (!messages.ok()) return reply(messages.status());
+        const bool waits = request.allow_piggyback() &&
+                           std::any_of(messages->begin(), messages->end(), expects_response);
         // Hold the reply first, because responses may be sent before on_messages_ returns.
-        if (waits) wait_for_answers(request.from(), reply);
-        on_letters_(request.from(), *std::move(letters), read_tidings(request));
+        if (waits) hold_reply(request.from(), reply);
+        on_messages_(request.from(), *std::move(messages), read_metadata(request));
         if (!waits) reply(wire::DeliverReply());
       });
 }

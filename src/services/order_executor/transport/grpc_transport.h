@@ -29,11 +29,11 @@ namespace bookstore::order_executor {
 // Addresses are learned: some are configured, every call carries the sender's, and periodically a
 // call carries all addresses known to the sender. Members may therefore change address, even all at
 // once, as long as each is configured with one correct peer address.
-class RpcPeers final : public Peers {
+class GrpcTransport final : public Transport {
  public:
   struct Config {
-    raft::NodeId id = raft::kNobody;
-    std::string group;  // cluster name; must differ between clusters
+    raft::NodeId id = raft::kNoNode;
+    std::string cluster;  // cluster name; must differ between clusters
     std::string address;  // this member's advertised address
     std::map<raft::NodeId, std::string> known;
     // Deadline of each call. Longer than an election.
@@ -41,25 +41,26 @@ class RpcPeers final : public Peers {
     size_t call_bytes_max = 768 << 10;  // rpc::Server accepts up to 1 MiB
     size_t waiting_bytes_max = 64 << 20;
   };
-  using OnLetters = std::function<void(raft::NodeId, std::vector<Member::Content>, Tidings)>;
+  using OnMessages =
+      std::function<void(raft::NodeId, std::vector<RaftDriver::Content>, PeerMetadata)>;
 
   // `clock` and `random` must outlive this object.
-  RpcPeers(Config config, const base::Clock& clock, base::Random& random);
-  ~RpcPeers() override;
+  GrpcTransport(Config config, const base::Clock& clock, base::Random& random);
+  ~GrpcTransport() override;
 
   // Registers the Deliver handler. Call before server.start(). `on_messages` must stay valid until
   // the server's last call has ended.
-  void serve(rpc::Server& server, OnLetters on_letters);
+  void serve(rpc::Server& server, OnMessages on_messages);
   // Sends all held replies and stops holding new ones. Call before the server shuts down.
-  void end_replies();
+  void release_held_replies();
 
   void start(std::function<void(raft::NodeId)> on_unreachable) override {
     on_unreachable_ = std::move(on_unreachable);
   }
-  void send(std::vector<Member::Letter> letters, Tidings tidings) override;
+  void send(std::vector<RaftDriver::PeerMessage> messages, PeerMetadata metadata) override;
   std::string address(raft::NodeId id) const override;
-  void meet(raft::NodeId id, const std::string& address) override;
-  std::string group() const override { return config_.group; }
+  void update_peer(raft::NodeId id, const std::string& address) override;
+  std::string cluster() const override { return config_.cluster; }
 
   // Returns the number of clients for former addresses that have not been destroyed yet. Each is
   // destroyed by the first send() or address change after its calls have ended. Thread-safe.
@@ -77,10 +78,10 @@ class RpcPeers final : public Peers {
     std::string address;
     std::deque<std::string> waiting;  // encoded messages
     size_t waiting_bytes = 0;
-    bool urgent = false;  // a queued message must be sent without delay
-    int calls = 0;  // calls in flight
-    Reply open;  // the peer's last call, if held for piggybacking
-    base::SteadyMs introduced_ms = 0;  // when the address list was last sent to it
+    bool urgent = false;                   // a queued message must be sent without delay
+    int calls = 0;                         // calls in flight
+    Reply held_reply;                      // the peer's last call, if held for piggybacking
+    base::SteadyMs addresses_sent_ms = 0;  // when the address list was last sent to it
     // Null only in the destructor.
     std::unique_ptr<Connection> connection;
   };
@@ -91,26 +92,26 @@ class RpcPeers final : public Peers {
   void destroy_idle_connections();
   void call_ended(raft::NodeId id, const absl::StatusOr<contracts::executor::DeliverReply>& reply);
   // Validates and decodes a request, and learns the addresses in it.
-  absl::StatusOr<std::vector<Member::Content>> read(
+  absl::StatusOr<std::vector<RaftDriver::Content>> read(
       const contracts::executor::DeliverRequest& request);
   // Holds `reply` for piggybacking and sends the previously held reply, if any.
-  void wait_for_answers(raft::NodeId from, Reply reply);
+  void hold_reply(raft::NodeId from, Reply reply);
   contracts::executor::DeliverRequest next_request(raft::NodeId id, Peer& peer);
 
   const Config config_;
   const base::Clock& clock_;
   base::Random& random_;
   std::function<void(raft::NodeId)> on_unreachable_;
-  OnLetters on_letters_;
+  OnMessages on_messages_;
 
   mutable std::mutex mutex_;  // guards the fields below
   std::map<raft::NodeId, Peer> peers_;
-  Tidings tidings_;  // from the latest send()
+  PeerMetadata metadata_;  // from the latest send()
   // Connections to former addresses, kept until their calls end. Bounded by the limit on calls in
   // flight per peer, which counts calls to all of the peer's addresses.
   std::vector<std::unique_ptr<Connection>> retired_;
-  bool ending_ = false;
-  bool replies_wait_ = true;
+  bool stopping_ = false;
+  bool hold_replies_ = true;
 };
 
 }  // namespace bookstore::order_executor

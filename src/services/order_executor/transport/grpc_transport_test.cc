@@ -17,23 +17,23 @@ namespace {
 using testing::ElementsAre;
 using testing::IsEmpty;
 
-constexpr std::chrono::seconds kPatience{10};
+constexpr std::chrono::seconds kWaitTimeout{10};
 
-class RpcPeersTest : public testing::Test {
+class GrpcTransportTest : public testing::Test {
  protected:
   // Records the index of each message that a member receives. Thread-safe.
-  class Heard {
+  class ReceivedIndexes {
    public:
-    void add(const std::vector<Member::Content>& letters) {
+    void add(const std::vector<RaftDriver::Content>& messages) {
       const std::lock_guard lock(mutex_);
-      for (const Member::Content& letter : letters) {
-        indexes_.push_back(std::get<raft::Message>(letter).index);
+      for (const RaftDriver::Content& peer_message : messages) {
+        indexes_.push_back(std::get<raft::Message>(peer_message).index);
       }
       changed_.notify_all();
     }
     std::vector<raft::Index> after(size_t count) {
       std::unique_lock lock(mutex_);
-      changed_.wait_for(lock, kPatience, [&] { return indexes_.size() >= count; });
+      changed_.wait_for(lock, kWaitTimeout, [&] { return indexes_.size() >= count; });
       return indexes_;
     }
 
@@ -42,39 +42,40 @@ class RpcPeersTest : public testing::Test {
     std::condition_variable changed_;
     std::vector<raft::Index> indexes_;
   };
-  struct One {
-    Heard heard;
-    Tidings tidings;  // of the last call; written before `received`, read after it
-    std::unique_ptr<RpcPeers> peers;
+  struct TestMember {
+    ReceivedIndexes received;
+    PeerMetadata metadata;  // of the last call; written before `received`, read after it
+    std::unique_ptr<GrpcTransport> transport;
     std::unique_ptr<rpc::Server> server;
   };
 
-  RpcPeersTest() {
+  GrpcTransportTest() {
     std::string folder = "/tmp/bookstore-peers-XXXXXX";
     folder_ = mkdtemp(folder.data());
   }
-  ~RpcPeersTest() override {
-    for (auto& [id, one] : ones_) one.peers->end_replies();
-    for (auto& [id, one] : ones_) one.server.reset();
-    for (auto& [id, one] : ones_) one.peers.reset();
+  ~GrpcTransportTest() override {
+    for (auto& [id, member] : members_) member.transport->release_held_replies();
+    for (auto& [id, member] : members_) member.server.reset();
+    for (auto& [id, member] : members_) member.transport.reset();
     std::filesystem::remove_all(folder_);
   }
   std::string address(raft::NodeId id) const { return absl::StrCat("unix:", folder_, "/", id); }
   void start(raft::NodeId id, std::map<raft::NodeId, std::string> known,
-             const std::string& group = "shop") {
-    One& one = ones_[id];
-    one.peers = std::make_unique<RpcPeers>(
-        RpcPeers::Config{
-            .id = id, .group = group, .address = address(id), .known = std::move(known)},
+             const std::string& cluster = "shop") {
+    TestMember& member = members_[id];
+    member.transport = std::make_unique<GrpcTransport>(
+        GrpcTransport::Config{
+            .id = id, .cluster = cluster, .address = address(id), .known = std::move(known)},
         clock_, random_);
-    one.peers->start([](raft::NodeId) {});
-    one.server = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = address(id)}, clock_);
-    one.peers->serve(*one.server,
-                     [&one](raft::NodeId, const auto& letters, const Tidings& tidings) {
-                       one.tidings = tidings;
-                       one.heard.add(letters);
-                     });
-    const auto started = one.server->start();
+    member.transport->start([](raft::NodeId) {});
+    member.server =
+        std::make_unique<rpc::Server>(rpc::Server::Config{.listen = address(id)}, clock_);
+    member.transport->serve(*member.server, [&member](raft::NodeId, const auto& messages,
+                                                      const PeerMetadata& metadata) {
+      member.metadata = metadata;
+      member.received.add(messages);
+    });
+    const auto started = member.server->start();
     ASSERT_TRUE(started.ok()) << started.status();
   }
   // Sends an append with one entry, or an empty one that only advances the commit index.
@@ -85,122 +86,127 @@ class RpcPeersTest : public testing::Test {
     message.to = to;
     message.index = index;
     if (with_entry) message.entries.emplace_back();
-    ones_.at(from).peers->send({{to, std::move(message)}}, tidings_);
+    members_.at(from).transport->send({{to, std::move(message)}}, metadata_);
   }
 
-  Tidings tidings_;  // sent with every message
+  PeerMetadata metadata_;  // sent with every message
   const base::SystemClock clock_;
   base::SystemRandom random_;
   std::string folder_;
-  std::map<raft::NodeId, One> ones_;
+  std::map<raft::NodeId, TestMember> members_;
 };
 
-TEST_F(RpcPeersTest, LearnsSenderAddress) {
+TEST_F(GrpcTransportTest, LearnsSenderAddress) {
   start(1, {});
   start(2, {{1, address(1)}});
   send(2, 1, 7);
-  EXPECT_THAT(ones_[1].heard.after(1), ElementsAre(7));
-  EXPECT_EQ(ones_[1].peers->address(2), address(2));
+  EXPECT_THAT(members_[1].received.after(1), ElementsAre(7));
+  EXPECT_EQ(members_[1].transport->address(2), address(2));
   send(1, 2, 8);
-  EXPECT_THAT(ones_[2].heard.after(1), ElementsAre(8));
+  EXPECT_THAT(members_[2].received.after(1), ElementsAre(8));
 }
 
-TEST_F(RpcPeersTest, NewPeerAfterManyAddressChangesIsReachable) {
+TEST_F(GrpcTransportTest, NewPeerAfterManyAddressChangesIsReachable) {
   start(1, {{2, address(2)}});
   start(3, {});
   for (raft::NodeId change = 1; change <= 100; ++change) {
-    ones_[1].peers->meet(2, address(100 + change));
+    members_[1].transport->update_peer(2, address(100 + change));
   }
-  ones_[1].peers->meet(3, address(3));
+  members_[1].transport->update_peer(3, address(3));
   send(1, 3, 7);
-  EXPECT_THAT(ones_[3].heard.after(1), ElementsAre(7));
+  EXPECT_THAT(members_[3].received.after(1), ElementsAre(7));
 }
 
-TEST_F(RpcPeersTest, HundredthAddressChangeIsFollowedAndIdleClientsAreDestroyed) {
+TEST_F(GrpcTransportTest, HundredthAddressChangeIsFollowedAndIdleClientsAreDestroyed) {
   start(1, {{2, address(100)}});
   start(2, {});
-  RpcPeers& peers = *ones_[1].peers;
-  for (raft::NodeId change = 1; change < 100; ++change) peers.meet(2, address(100 + change));
-  peers.meet(2, address(2));
-  EXPECT_EQ(peers.address(2), address(2));
-  EXPECT_EQ(peers.retired_connections(), 0u);
+  GrpcTransport& transport = *members_[1].transport;
+  for (raft::NodeId change = 1; change < 100; ++change)
+    transport.update_peer(2, address(100 + change));
+  transport.update_peer(2, address(2));
+  EXPECT_EQ(transport.address(2), address(2));
+  EXPECT_EQ(transport.retired_connections(), 0u);
   send(1, 2, 7);
-  EXPECT_THAT(ones_[2].heard.after(1), ElementsAre(7));
+  EXPECT_THAT(members_[2].received.after(1), ElementsAre(7));
 }
 
 // The response carries the new address, so the client is retired from inside its own callback.
-TEST_F(RpcPeersTest, ClientRetiredDuringItsCallIsDestroyedAfterTheCall) {
+TEST_F(GrpcTransportTest, ClientRetiredDuringItsCallIsDestroyedAfterTheCall) {
   start(1, {{2, absl::StrCat("unix:", folder_, "/./2")}});  // an alias of address(2)
   start(2, {});
   send(1, 2, 7);
-  ASSERT_THAT(ones_[2].heard.after(1), ElementsAre(7));
+  ASSERT_THAT(members_[2].received.after(1), ElementsAre(7));
   send(2, 1, 8);
-  ASSERT_THAT(ones_[1].heard.after(1), ElementsAre(8));
-  RpcPeers& peers = *ones_[1].peers;
-  EXPECT_EQ(peers.address(2), address(2));
-  const auto deadline = std::chrono::steady_clock::now() + kPatience;
-  while (peers.retired_connections() > 0 && std::chrono::steady_clock::now() < deadline) {
-    peers.send({}, {});
+  ASSERT_THAT(members_[1].received.after(1), ElementsAre(8));
+  GrpcTransport& transport = *members_[1].transport;
+  EXPECT_EQ(transport.address(2), address(2));
+  const auto deadline = std::chrono::steady_clock::now() + kWaitTimeout;
+  while (transport.retired_connections() > 0 && std::chrono::steady_clock::now() < deadline) {
+    transport.send({}, {});
     std::this_thread::yield();
   }
-  EXPECT_EQ(peers.retired_connections(), 0u);
+  EXPECT_EQ(transport.retired_connections(), 0u);
 }
 
-TEST_F(RpcPeersTest, RejectsMessagesFromAnotherCluster) {
+TEST_F(GrpcTransportTest, RejectsMessagesFromAnotherCluster) {
   start(1, {});
   start(2, {{1, address(1)}}, "another");
   start(3, {{1, address(1)}});
   send(2, 1, 7);
   send(3, 1, 8);
-  EXPECT_THAT(ones_[1].heard.after(1), ElementsAre(8));
-  EXPECT_EQ(ones_[1].peers->address(2), "");
+  EXPECT_THAT(members_[1].received.after(1), ElementsAre(8));
+  EXPECT_EQ(members_[1].transport->address(2), "");
 }
 
-TEST_F(RpcPeersTest, ResponseIsPiggybackedOnReply) {
+TEST_F(GrpcTransportTest, ResponseIsPiggybackedOnReply) {
   start(1, {{2, address(2)}});
   start(2, {{1, address(1)}});
   send(1, 2, 7);
-  EXPECT_THAT(ones_[2].heard.after(1), ElementsAre(7));
+  EXPECT_THAT(members_[2].received.after(1), ElementsAre(7));
   send(2, 1, 8);
-  EXPECT_THAT(ones_[1].heard.after(1), ElementsAre(8));
-  EXPECT_EQ(ones_[1].server->counters().calls, 0u);
+  EXPECT_THAT(members_[1].received.after(1), ElementsAre(8));
+  EXPECT_EQ(members_[1].server->counters().calls, 0u);
 }
 
-TEST_F(RpcPeersTest, DeliversWhenReceiverSendsNoResponses) {
+TEST_F(GrpcTransportTest, DeliversWhenReceiverSendsNoResponses) {
   start(1, {{2, address(2)}});
   start(2, {});
   for (const raft::Index index : {7, 8, 9, 10}) {
     send(1, 2, index);
-    EXPECT_EQ(ones_[2].heard.after(index - 6).back(), index);
+    EXPECT_EQ(members_[2].received.after(index - 6).back(), index);
   }
 }
 
-TEST_F(RpcPeersTest, MetadataIsSentWithMessages) {
+TEST_F(GrpcTransportTest, MetadataIsSentWithMessages) {
   start(1, {});
   start(2, {{1, address(1)}});
-  tidings_ = {.time_ms = 5, .reads = 4, .agrees_to = 3, .group_format = 2, .group_version = "9"};
-  tidings_.states = {7, 100, {{1, 11}, {2, UINT64_MAX}}};
+  metadata_ = {.time_ms = 5,
+               .max_readable_format = 4,
+               .max_writable_format = 3,
+               .cluster_format = 2,
+               .cluster_version = "9"};
+  metadata_.hash_round = {7, 100, {{1, 11}, {2, UINT64_MAX}}};
   send(2, 1, 7);
-  EXPECT_THAT(ones_[1].heard.after(1), ElementsAre(7));
-  const Tidings& heard = ones_[1].tidings;
-  EXPECT_EQ(heard.time_ms, 5);
-  EXPECT_EQ(heard.reads, 4u);
-  EXPECT_EQ(heard.agrees_to, 3u);
-  EXPECT_EQ(heard.group_format, 2u);
-  EXPECT_EQ(heard.group_version, "9");
-  EXPECT_EQ(heard.states.term, 7u);
-  EXPECT_EQ(heard.states.index, 100u);
-  EXPECT_EQ(heard.states.answers, tidings_.states.answers);
+  EXPECT_THAT(members_[1].received.after(1), ElementsAre(7));
+  const PeerMetadata& received = members_[1].metadata;
+  EXPECT_EQ(received.time_ms, 5);
+  EXPECT_EQ(received.max_readable_format, 4u);
+  EXPECT_EQ(received.max_writable_format, 3u);
+  EXPECT_EQ(received.cluster_format, 2u);
+  EXPECT_EQ(received.cluster_version, "9");
+  EXPECT_EQ(received.hash_round.term, 7u);
+  EXPECT_EQ(received.hash_round.index, 100u);
+  EXPECT_EQ(received.hash_round.hashes, metadata_.hash_round.hashes);
 }
 
-TEST_F(RpcPeersTest, CommitOnlyAppendWaitsForNextMessage) {
+TEST_F(GrpcTransportTest, CommitOnlyAppendWaitsForNextMessage) {
   start(1, {});
   start(2, {{1, address(1)}});
   send(2, 1, 7, false);
   send(2, 1, 8, false);
-  EXPECT_THAT(ones_[1].heard.after(0), IsEmpty());
+  EXPECT_THAT(members_[1].received.after(0), IsEmpty());
   send(2, 1, 9);
-  EXPECT_THAT(ones_[1].heard.after(3), ElementsAre(7, 8, 9));
+  EXPECT_THAT(members_[1].received.after(3), ElementsAre(7, 8, 9));
 }
 
 }  // namespace

@@ -5,39 +5,39 @@
 namespace bookstore::order_executor {
 namespace {
 
-enum class LetterKind : char { kMessage = 'm', kChunk = 'c', kChunkAnswer = 'a' };
+enum class PeerMessageKind : char { kMessage = 'm', kChunk = 'c', kChunkAck = 'a' };
 
 template <class T>
-std::optional<Member::Content> content_of(std::optional<T> decoded) {
+std::optional<RaftDriver::Content> content_of(std::optional<T> decoded) {
   if (!decoded) return std::nullopt;
-  return Member::Content(std::move(*decoded));
+  return RaftDriver::Content(std::move(*decoded));
 }
 
 }  // namespace
 
-std::string encode_letter(const Member::Content& content) {
-  const auto sealed = [](LetterKind kind, const std::string& bytes) {
+std::string encode_peer_message(const RaftDriver::Content& content) {
+  const auto tagged = [](PeerMessageKind kind, const std::string& bytes) {
     return static_cast<char>(kind) + bytes;
   };
   if (const auto* message = std::get_if<raft::Message>(&content)) {
-    return sealed(LetterKind::kMessage, raft::encode(*message));
+    return tagged(PeerMessageKind::kMessage, raft::encode(*message));
   }
   if (const auto* chunk = std::get_if<SnapshotChunk>(&content)) {
-    return sealed(LetterKind::kChunk, encode(*chunk));
+    return tagged(PeerMessageKind::kChunk, encode(*chunk));
   }
-  return sealed(LetterKind::kChunkAnswer, encode(std::get<SnapshotChunkAnswer>(content)));
+  return tagged(PeerMessageKind::kChunkAck, encode(std::get<SnapshotChunkAck>(content)));
 }
 
-std::optional<Member::Content> decode_letter(std::string_view bytes) {
+std::optional<RaftDriver::Content> decode_peer_message(std::string_view bytes) {
   if (bytes.empty()) return std::nullopt;
   const std::string_view content = bytes.substr(1);
-  switch (static_cast<LetterKind>(bytes[0])) {
-    case LetterKind::kMessage:
+  switch (static_cast<PeerMessageKind>(bytes[0])) {
+    case PeerMessageKind::kMessage:
       return content_of(raft::decode_message(content));
-    case LetterKind::kChunk:
+    case PeerMessageKind::kChunk:
       return content_of(decode_snapshot_chunk(content));
-    case LetterKind::kChunkAnswer:
-      return content_of(decode_snapshot_chunk_answer(content));
+    case PeerMessageKind::kChunkAck:
+      return content_of(decode_snapshot_chunk_ack(content));
   }
   return std::nullopt;
 }

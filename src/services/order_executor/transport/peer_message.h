@@ -10,7 +10,7 @@ namespace bookstore::order_executor {
 
 // The wire encoding of a message between members: a type byte followed by a Raft message, a
 // snapshot chunk or a chunk acknowledgement. decode_peer_message() returns empty for invalid input.
-std::string encode_letter(const Member::Content& content);
-std::optional<Member::Content> decode_letter(std::string_view bytes);
+std::string encode_peer_message(const RaftDriver::Content& content);
+std::optional<RaftDriver::Content> decode_peer_message(std::string_view bytes);
 
 }  // namespace bookstore::order_executor

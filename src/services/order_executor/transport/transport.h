@@ -11,19 +11,19 @@ namespace bookstore::order_executor {
 
 // Transport to the other Raft members, used by Node. Messages may be dropped, duplicated or
 // delayed. Implementations are thread-safe and never block.
-class Peers {
+class Transport {
  public:
-  virtual ~Peers() = default;
+  virtual ~Transport() = default;
   // Must be called before the first send(). `on_unreachable` is called with the id of a peer whose
   // messages may have been lost.
   virtual void start(std::function<void(raft::NodeId)> on_unreachable) = 0;
-  virtual void send(std::vector<Member::Letter> letters, Tidings tidings) = 0;
+  virtual void send(std::vector<RaftDriver::PeerMessage> messages, PeerMetadata metadata) = 0;
   // Returns a member's address, or an empty string if it is not known yet.
   virtual std::string address(raft::NodeId id) const = 0;
   // Adds a peer or updates its address.
-  virtual void meet(raft::NodeId id, const std::string& address) = 0;
+  virtual void update_peer(raft::NodeId id, const std::string& address) = 0;
   // Returns the cluster name.
-  virtual std::string group() const = 0;
+  virtual std::string cluster() const = 0;
 };
 
 }  // namespace bookstore::order_executor

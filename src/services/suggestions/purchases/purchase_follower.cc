@@ -8,9 +8,9 @@ namespace bookstore::suggestions {
 namespace {
 
 constexpr char kOrdersChannel[] = "orders_completed";  // db/migrations/0012_customers.sql
-constexpr base::DurationMs kCountStatementMs = 10'000;
+constexpr base::DurationMs kCountStatementTimeoutMs = 10'000;
 // Polling interval while an older open transaction holds back completed orders.
-constexpr base::DurationMs kHeldBackMs = 50;
+constexpr base::DurationMs kHeldBackPollMs = 50;
 
 postgres::OutageLog& counting_outages() {
   static auto& log =
@@ -35,18 +35,18 @@ void PurchaseFollower::start() {
               [this](std::stop_token stop) { return run_once(stop); });
 }
 
-std::string PurchaseFollower::behind() const {
+std::string PurchaseFollower::lag_reason() const {
   const std::lock_guard lock(mutex_);
-  return behind_;
+  return lag_reason_;
 }
 
-void PurchaseFollower::set_behind(std::string reason) {
+void PurchaseFollower::set_lag_reason(std::string reason) {
   const std::lock_guard lock(mutex_);
-  behind_ = std::move(reason);
+  lag_reason_ = std::move(reason);
 }
 
 base::Deadline PurchaseFollower::deadline() const {
-  return base::Deadline::after(clock_, kCountStatementMs);
+  return base::Deadline::after(clock_, kCountStatementTimeoutMs);
 }
 
 // Counts new orders, then waits for more. Returns the delay until the next call.
@@ -55,18 +55,18 @@ base::DurationMs PurchaseFollower::run_once(const std::stop_token& stop) {
   absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
   if (status.ok()) {
     const absl::StatusOr<bool> caught_up = catch_up(stop);
-    if (caught_up.ok() && !*caught_up) return kHeldBackMs;
+    if (caught_up.ok() && !*caught_up) return kHeldBackPollMs;
     status = caught_up.status();
   }
   if (stop.stop_requested()) return 0;
-  counting_outages().note("", status, clock_.steady_ms());
+  counting_outages().record("", status, clock_.steady_ms());
   if (status.ok()) status = wait_for_orders(stop);
   if (status.ok() || stop.stop_requested()) {
     retries_ = 0;
     return 0;
   }
   failures_.increment();
-  set_behind(base::describe(status));
+  set_lag_reason(base::describe(status));
   listener_ = nullptr;
   return base::Backoff{config_.retry_first_ms, config_.retry_max_ms}.delay_ms(retries_++);
 }
@@ -84,20 +84,21 @@ absl::StatusOr<bool> PurchaseFollower::catch_up(const std::stop_token& stop) {
     if (absl::IsCancelled(progress.status())) continue;
     if (!progress.ok()) return progress.status();
     orders_.increment(progress->orders);
-    if (progress->more) continue;
+    if (progress->increment) continue;
     if (progress->held_back) return false;
     break;
   }
-  set_behind("");
+  set_lag_reason("");
   return true;
 }
 
 absl::Status PurchaseFollower::wait_for_orders(const std::stop_token& stop) {
   const std::stop_callback interrupt(stop, [this] { listener_->interrupt(); });
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const bool heard, listener_->wait_for_any(base::Deadline::after(clock_, config_.recheck_ms),
-                                                config_.gather_ms));
-  return heard ? absl::OkStatus() : store_.refresh_scores(deadline()).status();
+      const bool notified,
+      listener_->wait_for_any(base::Deadline::after(clock_, config_.recheck_ms),
+                              config_.debounce_ms));
+  return notified ? absl::OkStatus() : store_.refresh_scores(deadline()).status();
 }
 
 }  // namespace bookstore::suggestions

@@ -20,9 +20,9 @@ class PurchaseFollower {
  public:
   struct Config {
     std::string conninfo;  // For the LISTEN connection.
-    size_t batch = 256;  // Orders per transaction.
+    size_t batch = 256;    // Orders per transaction.
     // Orders arrive in bursts. Those that complete within this window are counted together.
-    base::DurationMs gather_ms = 500;
+    base::DurationMs debounce_ms = 500;
     // After this long without a notification, polls for orders in case one was lost, and refreshes
     // the scores.
     base::DurationMs recheck_ms = 60'000;
@@ -39,7 +39,7 @@ class PurchaseFollower {
   void start();
   // Returns why the counts are not up to date, or "" if they are. For the readiness report.
   // Thread-safe.
-  std::string behind() const;
+  std::string lag_reason() const;
 
  private:
   base::DurationMs run_once(const std::stop_token& stop);
@@ -47,7 +47,7 @@ class PurchaseFollower {
   // Counts new orders. Returns false if an open transaction still holds some back.
   absl::StatusOr<bool> catch_up(const std::stop_token& stop);
   absl::Status wait_for_orders(const std::stop_token& stop);
-  void set_behind(std::string reason);
+  void set_lag_reason(std::string reason);
   base::Deadline deadline() const;
 
   const Config config_;
@@ -56,7 +56,7 @@ class PurchaseFollower {
   telemetry::Counter& orders_;
   telemetry::Counter& failures_;
   mutable std::mutex mutex_;  // Guards lag_reason_.
-  std::string behind_ = "the orders have not been read yet";
+  std::string lag_reason_ = "the orders have not been read yet";
   std::unique_ptr<postgres::Listener> listener_;  // Used only by task_.
   int64_t retries_ = 0;                           // Consecutive failures. Used only by task_.
   base::PeriodicTask task_;

@@ -37,7 +37,7 @@ constexpr Statement kAddNames{
     "SELECT name, buyer FROM unnest($1::text[], $2::text[]) AS n(name, buyer) "
     "ON CONFLICT (name) DO NOTHING"};
 
-constexpr Statement kShelves{
+constexpr Statement kBooksByBuyer{
     "SELECT DISTINCT buyer, book_id FROM suggestions.purchase WHERE buyer = ANY($1::text[])"};
 constexpr Statement kAddPurchases{
     "INSERT INTO suggestions.purchase (buyer, book_id, customer_id, order_id) "
@@ -130,7 +130,7 @@ constexpr Statement kByAuthors{
     " WHERE c.authors @> ARRAY[author.name] AND s.free > 0 AND c.book_id <> ALL($2::text[]) "
     " ORDER BY demand DESC, c.book_id LIMIT $4) b"};
 
-constexpr Statement kSelling{
+constexpr Statement kTrending{
     "SELECT b.book_id, b.title, b.authors, b.subjects, s.free, p.buyers, "
     " exp(p.demand - extract(epoch FROM now())::float8 / 604800 / $4) AS demand "
     "FROM suggestions.book_buyers p JOIN catalogue.published_books b USING (book_id) "
@@ -150,7 +150,7 @@ constexpr Statement kSellable{
     "WHERE book_id = ANY($1::text[]) AND free > 0"};
 
 // A book with two matching authors appears twice. merge() removes the duplicate.
-std::vector<Candidate> read_selling(const postgres::Result& rows) {
+std::vector<Candidate> read_sales_candidates(const postgres::Result& rows) {
   std::vector<Candidate> candidates;
   for (const postgres::Row& row : rows) {
     candidates.push_back(
@@ -161,10 +161,10 @@ std::vector<Candidate> read_selling(const postgres::Result& rows) {
 
 }  // namespace
 
-absl::StatusOr<PurchaseStore::Next> PurchaseStore::read_next(size_t limit,
-                                                             base::Deadline deadline) {
+absl::StatusOr<PurchaseStore::OrderBatch> PurchaseStore::read_next(size_t limit,
+                                                                   base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto cursor, pool_.query(kCursor, {}, deadline));
-  Next next;
+  OrderBatch next;
   next.from_transaction = next.to_transaction = cursor[0].int64("transaction");
   next.from_order = next.to_order = cursor[0].text("order_id");
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -185,7 +185,7 @@ absl::StatusOr<PurchaseStore::Next> PurchaseStore::read_next(size_t limit,
 
 absl::StatusOr<PurchaseStore::Progress> PurchaseStore::count_next(size_t limit,
                                                                   base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Next next, read_next(limit, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const OrderBatch next, read_next(limit, deadline));
   if (!next.purchases.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
         pool_, deadline,
@@ -196,27 +196,28 @@ absl::StatusOr<PurchaseStore::Progress> PurchaseStore::count_next(size_t limit,
   return Progress{next.purchases.size(), next.purchases.size() == limit, next.held_back};
 }
 
-absl::Status PurchaseStore::write(postgres::Transaction& transaction, const Next& next) {
+absl::Status PurchaseStore::write(postgres::Transaction& transaction, const OrderBatch& next) {
   // Advances the cursor first. If two callers read the same orders, the second blocks on the row
   // lock here and then finds that the cursor has changed.
   BOOKSTORE_ASSIGN_OR_RETURN(const auto advanced,
                              transaction.query(kAdvance, {next.from_transaction, next.from_order,
                                                           next.to_transaction, next.to_order}));
-  if (advanced.affected() == 0) return absl::CancelledError("another instance already counted these orders");
+  if (advanced.affected() == 0)
+    return absl::CancelledError("another instance already counted these orders");
 
-  std::vector<std::string> asked;
+  std::vector<std::string> batch_aliases;
   for (const Purchase& purchase : next.purchases) {
     for (const std::string* name : {&purchase.customer_id, &purchase.customer_key}) {
-      if (!name->empty()) asked.push_back(*name);
+      if (!name->empty()) batch_aliases.push_back(*name);
     }
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto known, transaction.query(kNames, {asked}));
-  BuyerNames names;
-  for (const postgres::Row& row : known) names[row.text("name")] = row.text("buyer");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto known, transaction.query(kNames, {batch_aliases}));
+  BuyerAliases aliases;
+  for (const postgres::Row& row : known) aliases[row.text("name")] = row.text("buyer");
 
   std::vector<std::string> buyers, book_buyers, books, customers, orders;
   for (const Purchase& purchase : next.purchases) {
-    buyers.push_back(buyer_of(purchase, names));
+    buyers.push_back(buyer_of(purchase, aliases));
     for (const std::string& book : purchase.book_ids) {
       book_buyers.push_back(buyers.back());
       books.push_back(book);
@@ -224,56 +225,59 @@ absl::Status PurchaseStore::write(postgres::Transaction& transaction, const Next
       orders.push_back(purchase.order_id);
     }
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto shelved, transaction.query(kShelves, {buyers}));
-  Shelves shelves;
-  for (const postgres::Row& row : shelved) shelves[row.text("buyer")].insert(row.text("book_id"));
-  const Growth growth = count(next.purchases, names, shelves, rule_);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto purchase_rows, transaction.query(kBooksByBuyer, {buyers}));
+  BooksByBuyer books_by_buyer;
+  for (const postgres::Row& row : purchase_rows)
+    books_by_buyer[row.text("buyer")].insert(row.text("book_id"));
+  const CountDeltas deltas = count(next.purchases, aliases, books_by_buyer, config_);
 
-  std::vector<std::string> new_names, their_buyers;
-  for (const auto& [name, buyer] : names) {
-    new_names.push_back(name);
-    their_buyers.push_back(buyer);
+  std::vector<std::string> alias_column, buyer_column;
+  for (const auto& [name, buyer] : aliases) {
+    alias_column.push_back(name);
+    buyer_column.push_back(buyer);
   }
-  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kAddNames, {new_names, their_buyers}).status());
+  BOOKSTORE_RETURN_IF_ERROR(transaction.query(kAddNames, {alias_column, buyer_column}).status());
   BOOKSTORE_RETURN_IF_ERROR(
       transaction.query(kAddPurchases, {book_buyers, books, customers, orders}).status());
-  return write_growth(transaction, growth);
+  return write_deltas(transaction, deltas);
 }
 
-absl::Status PurchaseStore::write_growth(postgres::Transaction& transaction, const Growth& growth) {
-  if (growth.buyers.empty()) return absl::OkStatus();
+absl::Status PurchaseStore::write_deltas(postgres::Transaction& transaction,
+                                         const CountDeltas& deltas) {
+  if (deltas.buyers.empty()) return absl::OkStatus();
   std::vector<std::string> books;
   std::vector<int64_t> buyers;
   std::vector<double> demands;
-  for (const auto& [book, more] : growth.buyers) {
+  for (const auto& [book, increment] : deltas.buyers) {
     books.push_back(book);
-    buyers.push_back(more);
-    demands.push_back(growth.demand.at(book));
+    buyers.push_back(increment);
+    demands.push_back(deltas.demand.at(book));
   }
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kAddBuyers, {books, buyers, demands}).status());
-  if (growth.pairs.empty()) return absl::OkStatus();
+  if (deltas.pairs.empty()) return absl::OkStatus();
   std::vector<std::string> firsts, seconds;
   std::vector<int64_t> pairs;
-  for (const auto& [pair, more] : growth.pairs) {
+  for (const auto& [pair, increment] : deltas.pairs) {
     firsts.push_back(pair.first);
     seconds.push_back(pair.second);
-    pairs.push_back(more);
+    pairs.push_back(increment);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto shown,
-                             transaction.query(kAddPairs, {firsts, seconds, pairs, rule_.shrinkage,
-                                                           rule_.damping, rule_.buyers_min}));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto neighbour_rows,
+      transaction.query(kAddPairs, {firsts, seconds, pairs, config_.shrinkage, config_.damping,
+                                    config_.buyers_min}));
   std::set<std::string> touched;
-  for (const postgres::Row& row : shown) touched.insert(row.text("book_id"));
+  for (const postgres::Row& row : neighbour_rows) touched.insert(row.text("book_id"));
   if (touched.empty()) return absl::OkStatus();
   return transaction
-      .query(kTrim, {std::vector<std::string>(touched.begin(), touched.end()), rule_.neighbours_max,
-                     rule_.shrinkage, rule_.damping})
+      .query(kTrim, {std::vector<std::string>(touched.begin(), touched.end()),
+                     config_.neighbours_max, config_.shrinkage, config_.damping})
       .status();
 }
 
 absl::StatusOr<int64_t> PurchaseStore::refresh_scores(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto rows, pool_.query(kRefreshScores, {rule_.shrinkage, rule_.damping}, deadline));
+      const auto rows, pool_.query(kRefreshScores, {config_.shrinkage, config_.damping}, deadline));
   return rows.affected();
 }
 
@@ -287,44 +291,45 @@ absl::StatusOr<std::vector<std::string>> PurchaseStore::bought_by(const std::str
   return books;
 }
 
-PurchaseStore::Found PurchaseStore::add_questions(postgres::Batch& batch,
-                                                  const Question& question) const {
-  const auto& [anchors, excluded, selling] = question;
-  Found places;
-  places.bought_with = batch.add(kBoughtWith, {anchors, excluded, kCandidatesMax});
-  places.by_authors = batch.add(
-      kByAuthors, {anchors, excluded, rule_.buyers_min, kByAuthorMax, kAuthorsMax, kFadingWeeks});
-  if (selling) {
-    places.selling = batch.add(kSelling, {excluded, rule_.buyers_min, kSellingMax, kFadingWeeks});
+PurchaseStore::ResultIndices PurchaseStore::add_candidate_queries(
+    postgres::Batch& batch, const CandidateQuery& query) const {
+  const auto& [anchors, excluded, trending] = query;
+  ResultIndices indices;
+  indices.bought_with = batch.add(kBoughtWith, {anchors, excluded, kCandidatesMax});
+  indices.by_authors = batch.add(
+      kByAuthors, {anchors, excluded, config_.buyers_min, kByAuthorMax, kAuthorsMax, kDecayWeeks});
+  if (trending) {
+    indices.trending =
+        batch.add(kTrending, {excluded, config_.buyers_min, kTrendingMax, kDecayWeeks});
   }
-  return places;
+  return indices;
 }
 
-std::vector<Candidate> PurchaseStore::read_found(const std::vector<postgres::Result>& results,
-                                                 Found places) {
+std::vector<Candidate> PurchaseStore::read_candidates(const std::vector<postgres::Result>& results,
+                                                      ResultIndices indices) {
   std::vector<Candidate> bought_with;
-  for (const postgres::Row& row : results[places.bought_with]) {
+  for (const postgres::Row& row : results[indices.bought_with]) {
     if (bought_with.empty() || bought_with.back().book.id != row.raw("book_id")) {
       bought_with.push_back({read_book(row), row.int64("free"), {}, {}});
     }
     bought_with.back().bought_with.push_back(
         {row.text("anchor_id"), row.int64("buyers"), row.real("score")});
   }
-  auto found = merge(std::move(bought_with), read_selling(results[places.by_authors]));
-  if (!places.selling) return found;
-  return merge(std::move(found), read_selling(results[*places.selling]));
+  auto found = merge(std::move(bought_with), read_sales_candidates(results[indices.by_authors]));
+  if (!indices.trending) return found;
+  return merge(std::move(found), read_sales_candidates(results[*indices.trending]));
 }
 
 absl::StatusOr<std::vector<Suggestion>> PurchaseStore::popular(
     const std::vector<std::string>& excluded, size_t limit, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool_.query(kPopular, {rule_.buyers_min, excluded, limit}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows, pool_.query(kPopular, {config_.buyers_min, excluded, limit}, deadline));
   std::vector<Suggestion> suggestions;
   for (const postgres::Row& row : rows) {
     const int64_t buyers = row.int64("buyers");
-    const auto most = static_cast<double>(rows[0].int64("buyers"));
+    const auto max_buyers = static_cast<double>(rows[0].int64("buyers"));
     suggestions.push_back(
-        {read_book(row), static_cast<double>(buyers) / most, popularity_reason(buyers)});
+        {read_book(row), static_cast<double>(buyers) / max_buyers, popularity_reason(buyers)});
   }
   return suggestions;
 }
@@ -337,22 +342,22 @@ absl::StatusOr<std::set<std::string>> PurchaseStore::sellable(
   return sellable;
 }
 
-std::vector<Candidate> merge(std::vector<Candidate> some, std::vector<Candidate> others) {
-  std::unordered_map<std::string, size_t> places;
-  for (size_t i = 0; i < some.size(); ++i) places.emplace(some[i].book.id, i);
-  for (Candidate& other : others) {
-    const auto [place, is_new] = places.emplace(other.book.id, some.size());
+std::vector<Candidate> merge(std::vector<Candidate> first, std::vector<Candidate> second) {
+  std::unordered_map<std::string, size_t> indices;
+  for (size_t i = 0; i < first.size(); ++i) indices.emplace(first[i].book.id, i);
+  for (Candidate& other : second) {
+    const auto [entry, is_new] = indices.emplace(other.book.id, first.size());
     if (is_new) {
-      some.push_back(std::move(other));
+      first.push_back(std::move(other));
       continue;
     }
-    Candidate& same = some[place->second];
+    Candidate& same = first[entry->second];
     if (same.similarities.empty()) same.similarities = std::move(other.similarities);
     if (same.bought_with.empty()) same.bought_with = std::move(other.bought_with);
     same.buyers = std::max(same.buyers, other.buyers);
     same.demand = std::max(same.demand, other.demand);
   }
-  return some;
+  return first;
 }
 
 }  // namespace bookstore::suggestions

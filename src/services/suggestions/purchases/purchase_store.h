@@ -21,18 +21,18 @@ namespace bookstore::suggestions {
 // Thread-safe. Methods with a deadline block on the database.
 class PurchaseStore {
  public:
-  static constexpr size_t kOwnedMax = 1'000;  // Most recent purchases loaded per customer.
+  static constexpr size_t kOwnedMax = 1'000;    // Most recent purchases loaded per customer.
   static constexpr size_t kCandidatesMax = 40;  // Co-purchase candidates per anchor.
-  static constexpr size_t kByAuthorMax = 50;  // Candidates per author.
-  static constexpr size_t kAuthorsMax = 100;  // Authors across all anchors.
-  static constexpr size_t kSellingMax = 40;  // Trending candidates.
+  static constexpr size_t kByAuthorMax = 50;    // Candidates per author.
+  static constexpr size_t kAuthorsMax = 100;    // Authors across all anchors.
+  static constexpr size_t kTrendingMax = 40;    // Trending candidates.
 
-  explicit PurchaseStore(postgres::Pool& pool, CoPurchaseRule rule = {})
-      : pool_(pool), rule_(rule) {}
+  explicit PurchaseStore(postgres::Pool& pool, CoPurchaseConfig config = {})
+      : pool_(pool), config_(config) {}
 
   struct Progress {
-    size_t orders = 0;  // Orders counted by this call.
-    bool more = false;  // The batch was full.
+    size_t orders = 0;       // Orders counted by this call.
+    bool increment = false;  // The batch was full.
     bool held_back = false;  // The next order must wait until an older transaction ends.
   };
   // Counts up to `limit` further completed orders and advances the cursor in the same transaction.
@@ -52,21 +52,21 @@ class PurchaseStore {
   // Selects candidates that are in stock and not in `excluded`: books co-purchased with the
   // anchors, books by the anchors' authors and, if `include_trending` is set, the books with the
   // highest demand.
-  struct Question {
+  struct CandidateQuery {
     const std::vector<std::string>& anchors;
     const std::vector<std::string>& excluded;
-    bool selling = false;
+    bool include_trending = false;
   };
   // Positions of the results in the batch.
-  struct Found {
+  struct ResultIndices {
     size_t bought_with = 0, by_authors = 0;
-    std::optional<size_t> selling;
+    std::optional<size_t> trending;
   };
   // Adds the statements for `query` to the caller's batch. Pass the return value and the batch's
   // results to read_candidates().
-  Found add_questions(postgres::Batch& batch, const Question& question) const;
-  static std::vector<Candidate> read_found(const std::vector<postgres::Result>& results,
-                                           Found places);
+  ResultIndices add_candidate_queries(postgres::Batch& batch, const CandidateQuery& query) const;
+  static std::vector<Candidate> read_candidates(const std::vector<postgres::Result>& results,
+                                                ResultIndices indices);
 
   // Returns the in-stock books with the most buyers. This is the cold-start fallback.
   absl::StatusOr<std::vector<Suggestion>> popular(const std::vector<std::string>& excluded,
@@ -76,21 +76,21 @@ class PurchaseStore {
                                                  base::Deadline deadline);
 
  private:
-  struct Next {
+  struct OrderBatch {
     std::vector<Purchase> purchases;
     int64_t from_transaction = 0, to_transaction = 0;
     std::string from_order, to_order;
     bool held_back = false;
   };
-  absl::StatusOr<Next> read_next(size_t limit, base::Deadline deadline);
-  absl::Status write(postgres::Transaction& transaction, const Next& next);
-  absl::Status write_growth(postgres::Transaction& transaction, const Growth& growth);
+  absl::StatusOr<OrderBatch> read_next(size_t limit, base::Deadline deadline);
+  absl::Status write(postgres::Transaction& transaction, const OrderBatch& next);
+  absl::Status write_deltas(postgres::Transaction& transaction, const CountDeltas& deltas);
 
   postgres::Pool& pool_;
-  const CoPurchaseRule rule_;
+  const CoPurchaseConfig config_;
 };
 
 // Merges two candidate lists by book id, combining the data that each has for a book.
-std::vector<Candidate> merge(std::vector<Candidate> some, std::vector<Candidate> others);
+std::vector<Candidate> merge(std::vector<Candidate> first, std::vector<Candidate> second);
 
 }  // namespace bookstore::suggestions

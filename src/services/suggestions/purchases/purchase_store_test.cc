@@ -61,18 +61,19 @@ class Purchases : public testing::Test {
       const auto progress = purchases_->count_next(batch, deadline());
       ASSERT_TRUE(progress.ok()) << progress.status();
       // Another test's transaction on the same server can briefly hold back an order.
-      if (!progress->more && !progress->held_back) return;
+      if (!progress->increment && !progress->held_back) return;
       std::this_thread::yield();
     }
   }
-  std::vector<Suggestion> ask(const Recommender::Question& question) {
-    auto found = recommender_->suggest(question, deadline());
+  std::vector<Suggestion> recommend(const Recommender::Query& query) {
+    auto found = recommender_->suggest(query, deadline());
     EXPECT_TRUE(found.ok()) << found.status();
     return found.ok() ? *std::move(found) : std::vector<Suggestion>();
   }
   static std::vector<std::string> reasons(const std::vector<Suggestion>& suggestions) {
     std::vector<std::string> all;
-    for (const auto& one : suggestions) all.push_back(one.book.id + ": " + sentence(one.reason));
+    for (const auto& one : suggestions)
+      all.push_back(one.book.id + ": " + format_reason(one.reason));
     return all;
   }
   static std::string email(int n) { return "shopper" + std::to_string(n) + "@example.org"; }
@@ -93,15 +94,16 @@ TEST_F(Purchases, PairIsRecommendedFromFiveBuyers) {
     orders_->complete(TestOrders::customer(n), email(n), {"dune", "emma"});
   }
   count_all();
-  EXPECT_THAT(ask({.books = {"dune"}, .limit = 3}), IsEmpty()) << "four buyers are below the threshold";
+  EXPECT_THAT(recommend({.books = {"dune"}, .limit = 3}), IsEmpty())
+      << "four buyers are below the threshold";
   // The fifth customer buys the books in separate orders.
   orders_->complete(TestOrders::customer(5), email(5), {"emma"});
   orders_->complete(TestOrders::customer(5), email(5), {"dune"});
   count_all();
-  EXPECT_THAT(reasons(ask({.books = {"dune"}, .limit = 3})),
+  EXPECT_THAT(reasons(recommend({.books = {"dune"}, .limit = 3})),
               ElementsAre("emma: often bought with Dune (5 customers)"));
   catalogue_->set_stock("emma", 0);
-  EXPECT_THAT(ask({.books = {"dune"}, .limit = 3}), IsEmpty());
+  EXPECT_THAT(recommend({.books = {"dune"}, .limit = 3}), IsEmpty());
 }
 
 TEST_F(Purchases, RecommendsOtherBooksByCartAuthors) {
@@ -112,7 +114,7 @@ TEST_F(Purchases, RecommendsOtherBooksByCartAuthors) {
   put({"gone", "Gone", {"Frank Herbert"}, {}, ""}, /*stock=*/0);
   for (int n = 1; n <= 5; ++n) orders_->complete(TestOrders::customer(n), email(n), {"whipping"});
   count_all();
-  EXPECT_THAT(reasons(ask({.books = {"dune"}, .limit = 10})),
+  EXPECT_THAT(reasons(recommend({.books = {"dune"}, .limit = 10})),
               ElementsAre("whipping: by Frank Herbert, like Dune",
                           "santaroga: by Frank Herbert, like Dune"));
 }
@@ -127,15 +129,16 @@ TEST_F(Purchases, RecentSalesOutrankOldSales) {
   for (int n = 1; n <= 4; ++n) orders_->complete(TestOrders::customer(n), email(n), {"rare"});
   orders_->complete(TestOrders::customer(20), email(20), {"mine"});
   count_all(2);
-  EXPECT_THAT(
-      reasons(ask({.customer_id = TestOrders::customer(20), .by_history = true, .limit = 5})),
-      ElementsAre("new: bought by 5 customers", "old: bought by 9 customers"));
+  EXPECT_THAT(reasons(recommend(
+                  {.customer_id = TestOrders::customer(20), .use_history = true, .limit = 5})),
+              ElementsAre("new: bought by 5 customers", "old: bought by 9 customers"));
   // The stored demand agrees with the C++ formula.
   const auto rows =
       sql("SELECT demand, extract(epoch FROM now())::float8 / 604800 AS week "
           "FROM suggestions.book_buyers WHERE book_id = 'new'");
-  EXPECT_NEAR(buyers_now(rows[0].real("demand"), rows[0].real("week")), 5, 0.01);
-  EXPECT_THAT(ask({.books = {"mine"}, .limit = 5}), IsEmpty()) << "trending books must not appear on a book's page";
+  EXPECT_NEAR(decayed_buyers(rows[0].real("demand"), rows[0].real("week")), 5, 0.01);
+  EXPECT_THAT(recommend({.books = {"mine"}, .limit = 5}), IsEmpty())
+      << "trending books must not appear on a book's page";
 }
 
 TEST_F(Purchases, CustomerWithOnlyDeletedBooksGetsTrendingBooks) {
@@ -145,12 +148,12 @@ TEST_F(Purchases, CustomerWithOnlyDeletedBooksGetsTrendingBooks) {
   count_all();
   ASSERT_TRUE(
       catalogue::remove_book("gone", TestDatabase::shared().pool(), deadline()).value_or(false));
-  const Recommender::Question his{
-      .customer_id = TestOrders::customer(20), .by_history = true, .limit = 5};
-  EXPECT_THAT(ask(his), IsEmpty());
+  const Recommender::Query history_query{
+      .customer_id = TestOrders::customer(20), .use_history = true, .limit = 5};
+  EXPECT_THAT(recommend(history_query), IsEmpty());
   for (int n = 1; n <= 5; ++n) orders_->complete(TestOrders::customer(n), email(n), {"dune"});
   count_all();
-  EXPECT_THAT(reasons(ask(his)), ElementsAre("dune: bought by 5 customers"));
+  EXPECT_THAT(reasons(recommend(history_query)), ElementsAre("dune: bought by 5 customers"));
 }
 
 TEST_F(Purchases, RepeatPurchasesByOneShopperCountOnce) {
@@ -178,14 +181,14 @@ TEST_F(Purchases, HistoryIsKeyedByCustomerIdNotEmail) {
   orders_->complete(TestOrders::customer(8), "seven@example.org", {"emma"});
   count_all();
   EXPECT_THAT(
-      reasons(ask({.customer_id = TestOrders::customer(7), .by_history = true, .limit = 3})),
+      reasons(recommend({.customer_id = TestOrders::customer(7), .use_history = true, .limit = 3})),
       ElementsAre("emma: because you bought Dune: 7 customers bought both"));
-  EXPECT_THAT(ask({.customer_id = TestOrders::customer(1), .by_history = true, .limit = 3}),
+  EXPECT_THAT(recommend({.customer_id = TestOrders::customer(1), .use_history = true, .limit = 3}),
               IsEmpty())
       << "books that the customer owns must be excluded";
-  EXPECT_THAT(
-      reasons(ask({.customer_id = TestOrders::customer(99), .by_history = true, .limit = 3})),
-      ElementsAre("dune: bought by 7 customers", "emma: bought by 7 customers"));
+  EXPECT_THAT(reasons(recommend(
+                  {.customer_id = TestOrders::customer(99), .use_history = true, .limit = 3})),
+              ElementsAre("dune: bought by 7 customers", "emma: bought by 7 customers"));
 }
 
 TEST_F(Purchases, CountsOnceDespiteCursorResetOrConcurrentCounters) {
@@ -232,19 +235,19 @@ TEST_F(Purchases, SqlScoreMatchesCppScore) {
     const auto pair = static_cast<int64_t>(1 + random.below(50));
     const auto book = pair + static_cast<int64_t>(random.below(1'000));
     const auto neighbour = pair + static_cast<int64_t>(random.below(1'000));
-    const CoPurchaseRule rule{.shrinkage = static_cast<double>(random.below(20)),
-                              .damping = static_cast<double>(random.below(10)) / 10};
+    const CoPurchaseConfig config{.shrinkage = static_cast<double>(random.below(20)),
+                                  .damping = static_cast<double>(random.below(10)) / 10};
     const auto rows = sql("SELECT suggestions.co_purchase_score($1, $2, $3, $4, $5) AS score",
-                          {pair, book, neighbour, rule.shrinkage, rule.damping});
-    EXPECT_NEAR(rows[0].real("score"), co_purchase_score(pair, book, neighbour, rule), 1e-12);
+                          {pair, book, neighbour, config.shrinkage, config.damping});
+    EXPECT_NEAR(rows[0].real("score"), co_purchase_score(pair, book, neighbour, config), 1e-12);
   }
 }
 
 // Counts one order per batch, to check that trimming does not depend on batch boundaries.
 TEST_F(Purchases, TrimmingKeepsBestNeighbours) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
-  const CoPurchaseRule rule{.buyers_min = 1, .neighbours_max = 3};
-  PurchaseStore store(TestDatabase::shared().pool(), rule);
+  const CoPurchaseConfig config{.buyers_min = 1, .neighbours_max = 3};
+  PurchaseStore store(TestDatabase::shared().pool(), config);
   int shopper = 0;
   for (int book = 1; book <= 6; ++book) {
     for (int i = 0; i < book; ++i) {
@@ -256,7 +259,7 @@ TEST_F(Purchases, TrimmingKeepsBestNeighbours) {
   for (auto progress = store.count_next(1, deadline());;
        progress = store.count_next(1, deadline())) {
     ASSERT_TRUE(progress.ok()) << progress.status();
-    if (!progress->more && !progress->held_back) break;
+    if (!progress->increment && !progress->held_back) break;
   }
   std::vector<std::string> kept;
   for (const auto& row :
@@ -271,12 +274,12 @@ TEST_F(Purchases, FollowerCountsOrderOnNotification) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   telemetry::Registry metrics;
   const base::SystemClock clock;
-  PurchaseFollower follower({.conninfo = TestDatabase::shared().conninfo(), .gather_ms = 1},
+  PurchaseFollower follower({.conninfo = TestDatabase::shared().conninfo(), .debounce_ms = 1},
                             TestDatabase::shared().pool(), clock, metrics);
   follower.start();
   const base::Deadline within = base::Deadline::after(clock, 20'000);
-  while (!follower.behind().empty() && !within.passed(clock)) std::this_thread::yield();
-  ASSERT_EQ(follower.behind(), "");
+  while (!follower.lag_reason().empty() && !within.passed(clock)) std::this_thread::yield();
+  ASSERT_EQ(follower.lag_reason(), "");
   // The next poll is a minute away, so only the notification can wake the follower.
   orders_->complete(TestOrders::customer(1), email(1), {"dune"});
   while (sql("SELECT FROM suggestions.book_buyers").empty() && !within.passed(clock)) {
@@ -297,9 +300,9 @@ struct History {
 
   // Returns each buyer's books. An order belongs to the buyer of an earlier order with the same
   // customer id, or else with the same e-mail address, or else to a new buyer.
-  std::map<std::string, std::set<std::string>> shelves() const {
+  std::map<std::string, std::set<std::string>> books_by_buyer() const {
     std::map<std::string, std::string> known;
-    std::map<std::string, std::set<std::string>> shelves;
+    std::map<std::string, std::set<std::string>> books_by_buyer;
     for (const Order& order : orders) {
       const auto by_id = known.find(order.customer_id);
       const auto by_email = known.find(order.email);
@@ -308,13 +311,14 @@ struct History {
                                                           : order.id;
       known.emplace(order.customer_id, buyer);
       known.emplace(order.email, buyer);
-      shelves[buyer].insert(order.books.begin(), order.books.end());
+      books_by_buyer[buyer].insert(order.books.begin(), order.books.end());
     }
-    return shelves;
+    return books_by_buyer;
   }
   int64_t buyers_of(const std::string& a, const std::string& b) const {
     int64_t buyers = 0;
-    for (const auto& [buyer, shelf] : shelves()) buyers += shelf.contains(a) && shelf.contains(b);
+    for (const auto& [buyer, owned_books] : books_by_buyer())
+      buyers += owned_books.contains(a) && owned_books.contains(b);
     return buyers;
   }
   bool bought(const std::string& customer_id, const std::string& book) const {
@@ -350,9 +354,9 @@ TEST_F(Purchases, ReasonsMatchOrdersAndCatalogueForRandomHistories) {
                 {},
                 ""};
       for (int s = number(3); s > 0; --s) book.subjects.push_back("s" + std::to_string(number(6)));
-      const bool gone = number(7) == 0;
-      put(book, gone ? 0 : 3);
-      if (gone) sold_out.insert(book.id);
+      const bool out_of_stock = number(7) == 0;
+      put(book, out_of_stock ? 0 : 3);
+      if (out_of_stock) sold_out.insert(book.id);
       if (number(5) > 0) {
         index(book.id, TestCatalogue::direction(static_cast<size_t>(number(4)),
                                                 static_cast<float>(number(10)) / 10));
@@ -374,25 +378,25 @@ TEST_F(Purchases, ReasonsMatchOrdersAndCatalogueForRandomHistories) {
     count_all();
 
     for (int q = 0; q < 12; ++q) {
-      Recommender::Question question{.limit = static_cast<size_t>(1 + number(8))};
+      Recommender::Query query{.limit = static_cast<size_t>(1 + number(8))};
       for (int b = number(3); b > 0; --b)
-        question.books.push_back(ids[static_cast<size_t>(number(14))]);
-      if (number(3) > 0) question.customer_id = TestOrders::customer(number(18));
-      question.by_history = number(2) == 0;
-      const auto found = recommender_->suggest(question, deadline());
+        query.books.push_back(ids[static_cast<size_t>(number(14))]);
+      if (number(3) > 0) query.customer_id = TestOrders::customer(number(18));
+      query.use_history = number(2) == 0;
+      const auto found = recommender_->suggest(query, deadline());
       if (!found.ok()) {
         EXPECT_TRUE(absl::IsUnavailable(found.status())) << found.status();
         continue;
       }
       std::set<std::string> seen;
       for (const Suggestion& one : *found) {
-        SCOPED_TRACE(one.book.id + " " + sentence(one.reason));
+        SCOPED_TRACE(one.book.id + " " + format_reason(one.reason));
         const Reason& reason = one.reason;
         EXPECT_TRUE(seen.insert(one.book.id).second);
         EXPECT_EQ(one.book, books_[one.book.id]);
         EXPECT_FALSE(sold_out.contains(one.book.id));
-        EXPECT_FALSE(has(question.books, one.book.id)) << "in the cart";
-        EXPECT_FALSE(history.bought(question.customer_id, one.book.id)) << "owned";
+        EXPECT_FALSE(has(query.books, one.book.id)) << "in the cart";
+        EXPECT_FALSE(history.bought(query.customer_id, one.book.id)) << "owned";
         EXPECT_TRUE(one.score >= 0 && one.score <= 1) << one.score;
         if (reason.kind == Reason::Kind::kPopular) {
           EXPECT_EQ(reason.buyers, history.buyers_of(one.book.id, one.book.id));
@@ -420,11 +424,11 @@ TEST_F(Purchases, ReasonsMatchOrdersAndCatalogueForRandomHistories) {
           ++next_volume;
         }
         if (reason.kind == Reason::Kind::kBecauseYouBought) {
-          EXPECT_TRUE(question.by_history);
-          EXPECT_TRUE(history.bought(question.customer_id, reason.book_id));
+          EXPECT_TRUE(query.use_history);
+          EXPECT_TRUE(history.bought(query.customer_id, reason.book_id));
           ++because;
         } else {
-          EXPECT_TRUE(has(question.books, reason.book_id));
+          EXPECT_TRUE(has(query.books, reason.book_id));
           EXPECT_EQ(reason.kind == Reason::Kind::kBoughtTogether, reason.buyers > 0);
           ++(reason.buyers > 0 ? together : similar);
         }

@@ -8,45 +8,45 @@
 namespace bookstore::suggestions {
 
 double co_purchase_score(int64_t pair, int64_t book, int64_t neighbour,
-                         const CoPurchaseRule& rule) {
+                         const CoPurchaseConfig& config) {
   const auto both = static_cast<double>(pair);
   const auto others = static_cast<double>(neighbour);
-  return both / std::sqrt(static_cast<double>(book) * others) * both / (both + rule.shrinkage) /
-         std::pow(others, rule.damping);
+  return both / std::sqrt(static_cast<double>(book) * others) * both / (both + config.shrinkage) /
+         std::pow(others, config.damping);
 }
 
-std::string buyer_of(const Purchase& purchase, BuyerNames& names) {
+std::string buyer_of(const Purchase& purchase, BuyerAliases& aliases) {
   std::string buyer = purchase.order_id;
   for (const std::string* name : {&purchase.customer_id, &purchase.customer_key}) {
-    const auto known = names.find(*name);
-    if (name->empty() || known == names.end()) continue;
+    const auto known = aliases.find(*name);
+    if (name->empty() || known == aliases.end()) continue;
     buyer = known->second;
     break;
   }
   for (const std::string* name : {&purchase.customer_id, &purchase.customer_key}) {
-    if (!name->empty()) names.emplace(*name, buyer);
+    if (!name->empty()) aliases.emplace(*name, buyer);
   }
   return buyer;
 }
 
-Growth count(const std::vector<Purchase>& purchases, BuyerNames& names, Shelves& shelves,
-             const CoPurchaseRule& rule) {
-  Growth growth;
+CountDeltas count(const std::vector<Purchase>& purchases, BuyerAliases& aliases,
+                  BooksByBuyer& books_by_buyer, const CoPurchaseConfig& config) {
+  CountDeltas deltas;
   for (const Purchase& purchase : purchases) {
-    std::set<std::string>& shelf = shelves[buyer_of(purchase, names)];
+    std::set<std::string>& owned_books = books_by_buyer[buyer_of(purchase, aliases)];
     for (const std::string& book : purchase.book_ids) {
-      if (shelf.contains(book)) continue;
-      ++growth.buyers[book];
+      if (owned_books.contains(book)) continue;
+      ++deltas.buyers[book];
       const double demand = demand_of(purchase.week);
-      const auto [known, first] = growth.demand.emplace(book, demand);
-      if (!first) known->second = both_demands(known->second, demand);
-      if (shelf.size() < rule.books_paired_max) {
-        for (const std::string& other : shelf) ++growth.pairs[std::minmax(book, other)];
+      const auto [known, first] = deltas.demand.emplace(book, demand);
+      if (!first) known->second = combine_demands(known->second, demand);
+      if (owned_books.size() < config.books_paired_max) {
+        for (const std::string& other : owned_books) ++deltas.pairs[std::minmax(book, other)];
       }
-      shelf.insert(book);
+      owned_books.insert(book);
     }
   }
-  return growth;
+  return deltas;
 }
 
 }  // namespace bookstore::suggestions

@@ -29,14 +29,14 @@ Purchase any_purchase(int number) {
 }
 
 TEST(Demand, DecaysExponentiallyWithPurchaseAge) {
-  const double now = 3'000, week_before = 2'999, long_ago = now - 10 * kFadingWeeks;
-  EXPECT_NEAR(buyers_now(demand_of(now), now), 1, 1e-9);
-  EXPECT_NEAR(buyers_now(demand_of(now - kFadingWeeks), now), std::exp(-1), 1e-9);
-  const double two = both_demands(demand_of(now), demand_of(week_before));
-  EXPECT_NEAR(buyers_now(two, now), 1 + std::exp(-1 / kFadingWeeks), 1e-9);
-  EXPECT_EQ(two, both_demands(demand_of(week_before), demand_of(now)));
+  const double now = 3'000, week_before = 2'999, long_ago = now - 10 * kDecayWeeks;
+  EXPECT_NEAR(decayed_buyers(demand_of(now), now), 1, 1e-9);
+  EXPECT_NEAR(decayed_buyers(demand_of(now - kDecayWeeks), now), std::exp(-1), 1e-9);
+  const double two = combine_demands(demand_of(now), demand_of(week_before));
+  EXPECT_NEAR(decayed_buyers(two, now), 1 + std::exp(-1 / kDecayWeeks), 1e-9);
+  EXPECT_EQ(two, combine_demands(demand_of(week_before), demand_of(now)));
   // Two old purchases rank below one recent purchase, whenever they are compared.
-  EXPECT_LT(both_demands(demand_of(long_ago), demand_of(long_ago)), demand_of(now));
+  EXPECT_LT(combine_demands(demand_of(long_ago), demand_of(long_ago)), demand_of(now));
 }
 
 std::vector<Purchase> any_purchases() {
@@ -47,11 +47,11 @@ std::vector<Purchase> any_purchases() {
 }
 
 // Returns the number of buyers of each pair, computed directly from each buyer's books.
-std::map<Pair, int64_t> pairs_of(const Shelves& shelves) {
+std::map<Pair, int64_t> pairs_of(const BooksByBuyer& books_by_buyer) {
   std::map<Pair, int64_t> pairs;
-  for (const auto& [buyer, shelf] : shelves) {
-    for (auto a = shelf.begin(); a != shelf.end(); ++a) {
-      for (auto b = std::next(a); b != shelf.end(); ++b) ++pairs[{*a, *b}];
+  for (const auto& [buyer, owned_books] : books_by_buyer) {
+    for (auto a = owned_books.begin(); a != owned_books.end(); ++a) {
+      for (auto b = std::next(a); b != owned_books.end(); ++b) ++pairs[{*a, *b}];
     }
   }
   return pairs;
@@ -59,42 +59,42 @@ std::map<Pair, int64_t> pairs_of(const Shelves& shelves) {
 
 RC_GTEST_PROP(CoPurchase, CountsDistinctBuyersRegardlessOfBatching, ()) {
   const auto purchases = any_purchases();
-  BuyerNames names;
-  Shelves shelves;
+  BuyerAliases aliases;
+  BooksByBuyer books_by_buyer;
   std::map<Pair, int64_t> pairs;
   std::map<std::string, int64_t> buyers;
   for (size_t at = 0; at < purchases.size();) {
     const auto batch = *rc::gen::inRange<size_t>(1, 5);
     const size_t end = std::min(purchases.size(), at + batch);
-    const Growth growth = count({purchases.begin() + static_cast<ptrdiff_t>(at),
-                                 purchases.begin() + static_cast<ptrdiff_t>(end)},
-                                names, shelves, {});
-    for (const auto& [pair, more] : growth.pairs) pairs[pair] += more;
-    for (const auto& [book, more] : growth.buyers) buyers[book] += more;
+    const CountDeltas deltas = count({purchases.begin() + static_cast<ptrdiff_t>(at),
+                                      purchases.begin() + static_cast<ptrdiff_t>(end)},
+                                     aliases, books_by_buyer, {});
+    for (const auto& [pair, increment] : deltas.pairs) pairs[pair] += increment;
+    for (const auto& [book, increment] : deltas.buyers) buyers[book] += increment;
     at = end;
   }
-  RC_ASSERT(pairs == pairs_of(shelves));
+  RC_ASSERT(pairs == pairs_of(books_by_buyer));
   for (const auto& [book, number] : buyers) {
-    const auto has = [&](const auto& shelf) { return shelf.second.contains(book); };
-    RC_ASSERT(number == std::count_if(shelves.begin(), shelves.end(), has));
+    const auto has = [&](const auto& owned_books) { return owned_books.second.contains(book); };
+    RC_ASSERT(number == std::count_if(books_by_buyer.begin(), books_by_buyer.end(), has));
   }
 }
 
 RC_GTEST_PROP(CoPurchase, CountingIsIdempotent, ()) {
   const auto purchases = any_purchases();
-  BuyerNames names;
-  Shelves shelves;
-  count(purchases, names, shelves, {});
-  const Growth again = count(purchases, names, shelves, {});
+  BuyerAliases aliases;
+  BooksByBuyer books_by_buyer;
+  count(purchases, aliases, books_by_buyer, {});
+  const CountDeltas again = count(purchases, aliases, books_by_buyer, {});
   RC_ASSERT(again.buyers.empty());
   RC_ASSERT(again.pairs.empty());
 }
 
 RC_GTEST_PROP(CoPurchase, BuyerCountNeverExceedsDistinctAliases, ()) {
   const auto purchases = any_purchases();
-  BuyerNames names;
-  Shelves shelves;
-  count(purchases, names, shelves, {});
+  BuyerAliases aliases;
+  BooksByBuyer books_by_buyer;
+  count(purchases, aliases, books_by_buyer, {});
   std::set<std::string> customers, keys;
   size_t without_id = 0;
   for (const Purchase& purchase : purchases) {
@@ -105,39 +105,40 @@ RC_GTEST_PROP(CoPurchase, BuyerCountNeverExceedsDistinctAliases, ()) {
       customers.insert(purchase.customer_id);
     }
   }
-  RC_ASSERT(shelves.size() <= keys.size());
-  if (without_id == 0) RC_ASSERT(shelves.size() <= customers.size());
+  RC_ASSERT(books_by_buyer.size() <= keys.size());
+  if (without_id == 0) RC_ASSERT(books_by_buyer.size() <= customers.size());
 }
 
 TEST(CoPurchase, LinksOrdersByCustomerIdOrEmail) {
-  BuyerNames names;
-  EXPECT_EQ(buyer_of({"o1", "token", "mail", {}}, names), "o1");
-  EXPECT_EQ(buyer_of({"o2", "", "mail", {}}, names), "o1");
-  EXPECT_EQ(buyer_of({"o3", "new token", "mail", {}}, names), "o1");
-  EXPECT_EQ(buyer_of({"o4", "token", "new mail", {}}, names), "o1");
-  EXPECT_EQ(buyer_of({"o5", "", "new mail", {}}, names), "o1");
-  EXPECT_EQ(buyer_of({"o6", "stranger", "other mail", {}}, names), "o6");
+  BuyerAliases aliases;
+  EXPECT_EQ(buyer_of({"o1", "token", "mail", {}}, aliases), "o1");
+  EXPECT_EQ(buyer_of({"o2", "", "mail", {}}, aliases), "o1");
+  EXPECT_EQ(buyer_of({"o3", "new token", "mail", {}}, aliases), "o1");
+  EXPECT_EQ(buyer_of({"o4", "token", "new mail", {}}, aliases), "o1");
+  EXPECT_EQ(buyer_of({"o5", "", "new mail", {}}, aliases), "o1");
+  EXPECT_EQ(buyer_of({"o6", "stranger", "other mail", {}}, aliases), "o6");
 }
 
 TEST(CoPurchase, BulkBuyerAddsNoPairsBeyondLimit) {
-  CoPurchaseRule rule;
-  rule.books_paired_max = 2;
-  BuyerNames names;
-  Shelves shelves;
-  const Growth growth = count({{"o", "c", "k", {"a", "b", "c", "d"}}}, names, shelves, rule);
-  EXPECT_EQ(growth.pairs, (std::map<Pair, int64_t>{{{"a", "b"}, 1}}));
-  EXPECT_EQ(growth.buyers.size(), 4u);
+  CoPurchaseConfig config;
+  config.books_paired_max = 2;
+  BuyerAliases aliases;
+  BooksByBuyer books_by_buyer;
+  const CountDeltas deltas =
+      count({{"o", "c", "k", {"a", "b", "c", "d"}}}, aliases, books_by_buyer, config);
+  EXPECT_EQ(deltas.pairs, (std::map<Pair, int64_t>{{{"a", "b"}, 1}}));
+  EXPECT_EQ(deltas.buyers.size(), 4u);
 }
 
 TEST(CoPurchase, ScoreIsCosineWithShrinkageAndDamping) {
-  CoPurchaseRule plain;
+  CoPurchaseConfig plain;
   plain.shrinkage = 0;
   plain.damping = 0;
   EXPECT_DOUBLE_EQ(co_purchase_score(6, 9, 16, plain), 0.5);
-  CoPurchaseRule shrunk = plain;
+  CoPurchaseConfig shrunk = plain;
   shrunk.shrinkage = 6;
   EXPECT_DOUBLE_EQ(co_purchase_score(6, 9, 16, shrunk), 0.25);
-  CoPurchaseRule damped = plain;
+  CoPurchaseConfig damped = plain;
   damped.damping = 0.5;
   EXPECT_DOUBLE_EQ(co_purchase_score(6, 9, 16, damped), 0.125);
 }

@@ -6,16 +6,16 @@
 namespace bookstore::suggestions {
 
 double demand_of(double week) {
-  return week / kFadingWeeks;
+  return week / kDecayWeeks;
 }
 
 // Factors out the larger term to avoid overflow.
-double both_demands(double a, double b) {
+double combine_demands(double a, double b) {
   return std::max(a, b) + std::log1p(std::exp(-std::abs(a - b)));
 }
 
-double buyers_now(double demand, double week) {
-  return std::exp(demand - week / kFadingWeeks);
+double decayed_buyers(double demand, double week) {
+  return std::exp(demand - week / kDecayWeeks);
 }
 
 }  // namespace bookstore::suggestions

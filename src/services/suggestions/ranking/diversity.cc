@@ -24,8 +24,8 @@ size_t share_of(size_t limit, double share) {
 
 // Returns true if `book` is within the author and series limits and is not an edition of a chosen
 // book.
-bool has_room(const Book& book, const std::vector<const Book*>& chosen, size_t author_max,
-              size_t series_max) {
+bool within_limits(const Book& book, const std::vector<const Book*>& chosen, size_t author_max,
+                   size_t series_max) {
   for (const std::string& author : book.authors) {
     const auto has = [&](const Book* other) {
       return std::find(other->authors.begin(), other->authors.end(), author) !=
@@ -45,7 +45,7 @@ bool has_room(const Book& book, const std::vector<const Book*>& chosen, size_t a
 
 }  // namespace
 
-double likeness(const Book& a, const Book& b) {
+double metadata_similarity(const Book& a, const Book& b) {
   const double authors = count_shared(a.authors, b.authors) > 0 ? 0.5 : 0;
   const size_t both = count_shared(a.subjects, b.subjects);
   const size_t all = a.subjects.size() + b.subjects.size() - both;
@@ -53,34 +53,36 @@ double likeness(const Book& a, const Book& b) {
 }
 
 std::vector<size_t> choose_diverse(const std::vector<Scored>& candidates, size_t limit,
-                                   const DiversityRule& rule) {
-  const size_t author_max = share_of(limit, rule.author_share);
-  const size_t series_max = share_of(limit, rule.series_share);
+                                   const DiversityConfig& config) {
+  const size_t author_max = share_of(limit, config.author_share);
+  const size_t series_max = share_of(limit, config.series_share);
   std::vector<double> nearest(candidates.size(), 0);  // Highest similarity to a chosen book.
-  std::vector<bool> gone(candidates.size(), false);
+  std::vector<bool> removed(candidates.size(), false);
   std::vector<size_t> chosen;
   std::vector<const Book*> books;
   while (chosen.size() < limit) {
     size_t best = candidates.size();
     double best_value = 0;
     for (size_t i = 0; i < candidates.size(); ++i) {
-      if (gone[i]) continue;
-      const double value = rule.relevance * candidates[i].score - (1 - rule.relevance) * nearest[i];
+      if (removed[i]) continue;
+      const double value =
+          config.relevance * candidates[i].score - (1 - config.relevance) * nearest[i];
       if (best != candidates.size() && value <= best_value) continue;
-      if (!has_room(*candidates[i].book, books, author_max, series_max)) {
-        gone[i] = true;
+      if (!within_limits(*candidates[i].book, books, author_max, series_max)) {
+        removed[i] = true;
         continue;
       }
       best = i;
       best_value = value;
     }
     if (best == candidates.size()) break;
-    gone[best] = true;
+    removed[best] = true;
     chosen.push_back(best);
     books.push_back(candidates[best].book);
     for (size_t i = 0; i < candidates.size(); ++i) {
-      if (!gone[i]) {
-        nearest[i] = std::max(nearest[i], likeness(*candidates[i].book, *candidates[best].book));
+      if (!removed[i]) {
+        nearest[i] =
+            std::max(nearest[i], metadata_similarity(*candidates[i].book, *candidates[best].book));
       }
     }
   }

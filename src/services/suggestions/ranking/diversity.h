@@ -8,7 +8,7 @@
 namespace bookstore::suggestions {
 
 // Parameters of the diversity re-ranking, the last stage of rank().
-struct DiversityRule {
+struct DiversityConfig {
   // Lambda of maximal marginal relevance (Carbonell and Goldstein, 1998). 1 uses only the score; 0
   // uses only diversity.
   double relevance = 0.95;
@@ -19,7 +19,7 @@ struct DiversityRule {
 
 // Returns a similarity in 0..1: 0.5 for a shared author, plus 0.5 times the Jaccard index of the
 // subjects.
-double likeness(const Book& a, const Book& b);
+double metadata_similarity(const Book& a, const Book& b);
 
 struct Scored {
   const Book* book = nullptr;
@@ -33,6 +33,6 @@ struct Scored {
 // Skips other editions of selected books, and books whose author or series has reached its share,
 // even if the list stays shorter than `limit`.
 std::vector<size_t> choose_diverse(const std::vector<Scored>& candidates, size_t limit,
-                                   const DiversityRule& rule);
+                                   const DiversityConfig& config);
 
 }  // namespace bookstore::suggestions

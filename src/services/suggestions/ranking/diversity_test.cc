@@ -53,9 +53,9 @@ TEST(Series, MatchesBySeriesNameOrByAuthorAndTitlePrefix) {
 
 TEST(Diversity, SimilarityWeightsAuthorAndSubjectsEqually) {
   const Book a{"a", "A", {"X"}, {"sea", "war"}, ""};
-  EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"X"}, {"War", "Sea"}, ""}), 1);
-  EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"Y"}, {"war", "love"}, ""}), 0.5 / 3);
-  EXPECT_DOUBLE_EQ(likeness(a, {"b", "B", {"Y"}, {}, ""}), 0);
+  EXPECT_DOUBLE_EQ(metadata_similarity(a, {"b", "B", {"X"}, {"War", "Sea"}, ""}), 1);
+  EXPECT_DOUBLE_EQ(metadata_similarity(a, {"b", "B", {"Y"}, {"war", "love"}, ""}), 0.5 / 3);
+  EXPECT_DOUBLE_EQ(metadata_similarity(a, {"b", "B", {"Y"}, {}, ""}), 0);
 }
 
 TEST(Diversity, PrefersDissimilarBookAtLowRelevanceWeight) {
@@ -63,10 +63,10 @@ TEST(Diversity, PrefersDissimilarBookAtLowRelevanceWeight) {
   const Book again{"b", "B", {"Y"}, {"sea"}, ""};
   const Book other{"c", "C", {"Z"}, {"love"}, ""};
   const std::vector<Scored> candidates = {{&first, 1}, {&again, 0.9}, {&other, 0.8}};
-  DiversityRule rule{.relevance = 0.5};
-  EXPECT_EQ(choose_diverse(candidates, 2, rule), (std::vector<size_t>{0, 2}));
-  rule.relevance = 1;
-  EXPECT_EQ(choose_diverse(candidates, 2, rule), (std::vector<size_t>{0, 1}));
+  DiversityConfig config{.relevance = 0.5};
+  EXPECT_EQ(choose_diverse(candidates, 2, config), (std::vector<size_t>{0, 2}));
+  config.relevance = 1;
+  EXPECT_EQ(choose_diverse(candidates, 2, config), (std::vector<size_t>{0, 1}));
 }
 
 RC_GTEST_PROP(Diversity, RespectsAuthorAndSeriesLimits, ()) {
@@ -82,16 +82,16 @@ RC_GTEST_PROP(Diversity, RespectsAuthorAndSeriesLimits, ()) {
   std::vector<Scored> candidates;
   for (const Book& book : books) candidates.push_back({&book, *rc::gen::inRange(0, 100) / 100.0});
   const auto limit = *rc::gen::inRange<size_t>(1, 21);
-  const DiversityRule rule;
-  const auto chosen = choose_diverse(candidates, limit, rule);
+  const DiversityConfig config;
+  const auto chosen = choose_diverse(candidates, limit, config);
   RC_ASSERT(chosen.size() <= limit);
   RC_ASSERT(std::set<size_t>(chosen.begin(), chosen.end()).size() == chosen.size());
   const size_t author_max = (limit + 3) / 4;
   const size_t series_max = (limit + 4) / 5;
   std::map<std::string, size_t> authors, series;
-  for (const size_t place : chosen) {
-    RC_ASSERT(++authors[books[place].authors[0]] <= author_max);
-    RC_ASSERT(++series[series_of(books[place].title)] <= series_max);
+  for (const size_t index : chosen) {
+    RC_ASSERT(++authors[books[index].authors[0]] <= author_max);
+    RC_ASSERT(++series[series_of(books[index].title)] <= series_max);
   }
   // The top-scoring candidate is always selected first.
   if (!chosen.empty()) {

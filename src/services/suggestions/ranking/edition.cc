@@ -17,7 +17,7 @@ using Words = std::vector<std::string>;
 constexpr std::array<std::string_view, 14> kEditions = {
     "audiobook", "ausgabe", "auflage",  "ebook",     "ed",        "edicion",   "edition",
     "edizione",  "edn",     "hardback", "hardcover", "paperback", "softcover", "taschenbuch"};
-constexpr std::array<std::string_view, 36> kBesideThem = {
+constexpr std::array<std::string_view, 36> kEditionModifiers = {
     "a",        "abridged",      "and",        "anniversary", "annotated",  "classic",
     "classics", "collector",     "collectors", "complete",    "critical",   "deluxe",
     "expanded", "film",          "gift",       "illustrated", "illustree",  "ilustrada",
@@ -35,7 +35,7 @@ bool is_one_of(const std::array<std::string_view, kSize>& words, const std::stri
   return std::find(words.begin(), words.end(), word) != words.end();
 }
 
-bool names_edition(const std::string& word) {
+bool is_edition_word(const std::string& word) {
   return is_one_of(kEditions, word);
 }
 
@@ -48,11 +48,11 @@ bool is_ordinal(const std::string& word) {
   return begins_with_digit(word) && (word.back() < '0' || word.back() > '9');
 }
 
-bool stands_beside(const std::string& word) {
-  return is_one_of(kBesideThem, word) || is_ordinal(word);
+bool is_edition_modifier(const std::string& word) {
+  return is_one_of(kEditionModifiers, word) || is_ordinal(word);
 }
 
-bool names_volume(const Words& words) {
+bool has_volume_marker(const Words& words) {
   return std::any_of(words.begin(), words.end(), [](const std::string& word) {
     return is_one_of(kVolumes, word) || (begins_with_digit(word) && !is_ordinal(word));
   });
@@ -84,13 +84,13 @@ Words split_words(std::u32string_view text) {
 // Edition". Clears `words` if it has no other words.
 void drop_edition(Words& words) {
   if (std::all_of(words.begin(), words.end(), [](const std::string& word) {
-        return names_edition(word) || stands_beside(word);
+        return is_edition_word(word) || is_edition_modifier(word);
       })) {
     return words.clear();
   }
-  if (!names_edition(words.back())) return;
+  if (!is_edition_word(words.back())) return;
   words.pop_back();
-  while (!words.empty() && (stands_beside(words.back()) || names_edition(words.back())))
+  while (!words.empty() && (is_edition_modifier(words.back()) || is_edition_word(words.back())))
     words.pop_back();
 }
 
@@ -113,7 +113,7 @@ std::u32string without_brackets(std::u32string text) {
     if (open == std::u32string::npos || close == std::u32string::npos) return text;
     const std::u32string inside = text.substr(open + 1, close - open - 1);
     const Words words = split_words(inside);
-    const bool volume = !words.empty() && names_volume({words.front()});
+    const bool volume = !words.empty() && has_volume_marker({words.front()});
     text.replace(open, close - open + 1, volume ? U" " + inside : U"");
   }
 }
@@ -134,7 +134,7 @@ Work work_of(const Book& book) {
   if (!work.subtitle.empty()) drop_edition(work.subtitle);
   for (const std::string& author : book.authors) {
     for (std::string& name : split_words(fold(author)))
-      if (name.size() > 2) work.names.push_back(std::move(name));
+      if (name.size() > 2) work.author_words.push_back(std::move(name));
   }
   return work;
 }
@@ -142,10 +142,11 @@ Work work_of(const Book& book) {
 bool same_work(const Work& a, const Work& b) {
   if (a.title.empty() || a.title != b.title) return false;
   const bool same_subtitle = a.subtitle == b.subtitle ||
-                             (a.subtitle.empty() && !names_volume(b.subtitle)) ||
-                             (b.subtitle.empty() && !names_volume(a.subtitle));
-  return same_subtitle && std::find_first_of(a.names.begin(), a.names.end(), b.names.begin(),
-                                             b.names.end()) != a.names.end();
+                             (a.subtitle.empty() && !has_volume_marker(b.subtitle)) ||
+                             (b.subtitle.empty() && !has_volume_marker(a.subtitle));
+  return same_subtitle &&
+         std::find_first_of(a.author_words.begin(), a.author_words.end(), b.author_words.begin(),
+                            b.author_words.end()) != a.author_words.end();
 }
 
 }  // namespace bookstore::suggestions

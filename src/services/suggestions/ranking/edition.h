@@ -15,7 +15,7 @@ struct Work {
   std::vector<std::string> title;
   // Words after ':', ';', a dash or ", or ", without the edition.
   std::vector<std::string> subtitle;
-  std::vector<std::string> names;  // Words of the authors' names.
+  std::vector<std::string> author_words;  // Words of the authors' names.
 };
 
 Work work_of(const Book& book);

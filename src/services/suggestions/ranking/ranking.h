@@ -49,7 +49,7 @@ struct Suggestion {
 
 // Weights of the ranking signals. Tuned on the validation split of `bench recommend`; see
 // docs/measurements/recommendations.md.
-struct RankingRule {
+struct RankingConfig {
   double co_purchase_weight = 1.0;
   double vector_weight = 0.4;
   double author_weight = 1.0;
@@ -61,7 +61,7 @@ struct RankingRule {
   // Cosine similarity c contributes exp(sharpness * (c - 1)), which strongly favours close matches.
   double sharpness = 6;
   double owned_weight = 0.5;  // Weight of a past purchase relative to a book in the cart.
-  DiversityRule diversity = {};
+  DiversityConfig diversity = {};
 };
 
 // Ranks the candidates and returns up to `limit`, best first, with ties broken by book id. Omits
@@ -76,6 +76,6 @@ struct RankingRule {
 std::vector<Suggestion> rank(const std::vector<Anchor>& anchors,
                              const std::set<std::string>& excluded,
                              const std::vector<Candidate>& candidates, size_t limit,
-                             const RankingRule& rule = {});
+                             const RankingConfig& config = {});
 
 }  // namespace bookstore::suggestions

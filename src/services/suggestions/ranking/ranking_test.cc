@@ -19,7 +19,7 @@ Candidate candidate(const std::string& id, std::vector<std::pair<std::string, do
   return {{id, "Title of " + id, {"Author of " + id}, {}, ""}, free, std::move(near), {}};
 }
 
-std::vector<Anchor> carted(const std::vector<Book>& books) {
+std::vector<Anchor> cart_anchors(const std::vector<Book>& books) {
   std::vector<Anchor> anchors;
   for (const Book& book : books) anchors.push_back({book, /*owned=*/false});
   return anchors;
@@ -32,7 +32,7 @@ std::vector<std::string> ids(const std::vector<Suggestion>& suggestions) {
 }
 
 TEST(Ranking, ReturnsNearestFirstUpToLimit) {
-  const auto ranked = rank(carted({kDune}), {},
+  const auto ranked = rank(cart_anchors({kDune}), {},
                            {candidate("far", {{"dune", 0.1}}), candidate("near", {{"dune", 0.9}}),
                             candidate("middle", {{"dune", 0.5}})},
                            2);
@@ -42,7 +42,7 @@ TEST(Ranking, ReturnsNearestFirstUpToLimit) {
 TEST(Ranking, ExcludesCartAndSoldOutBooks) {
   Candidate sold_out = candidate("gone", {{"dune", 0.99}}, 0);
   Candidate in_cart{kDune, 5, {{"dune", 1.0}}, {}};
-  EXPECT_TRUE(rank(carted({kDune}), {}, {sold_out, in_cart}, 10).empty());
+  EXPECT_TRUE(rank(cart_anchors({kDune}), {}, {sold_out, in_cart}, 10).empty());
 }
 
 TEST(Ranking, ExcludesOtherEditionsOfAnchorsAndResults) {
@@ -50,15 +50,16 @@ TEST(Ranking, ExcludesOtherEditionsOfAnchorsAndResults) {
     return Candidate{{id, title, {"Frank Herbert"}, {}, ""}, 1, {{"dune", 0.9}}, {}};
   };
   const auto ranked = rank(
-      carted({kDune}), {},
+      cart_anchors({kDune}), {},
       {by_herbert("paperback", "Dune"), by_herbert("gift", "Dune: Deluxe Edition"),
        by_herbert("second", "Dune Messiah"), by_herbert("second-too", "Dune Messiah (Paperback)")},
       10);
-  EXPECT_EQ(ids(ranked), std::vector<std::string>{"second"}) << "only one edition of each work may be suggested";
+  EXPECT_EQ(ids(ranked), std::vector<std::string>{"second"})
+      << "only one edition of each work may be suggested";
 }
 
 TEST(Ranking, OneStrongMatchOutranksTwoWeakMatches) {
-  const auto ranked = rank(carted({kDune, kEmma}), {},
+  const auto ranked = rank(cart_anchors({kDune, kEmma}), {},
                            {candidate("both", {{"dune", 0.5}, {"emma", 0.5}}),
                             candidate("one", {{"dune", 0.8}, {"emma", 0.1}})},
                            10);
@@ -68,12 +69,13 @@ TEST(Ranking, OneStrongMatchOutranksTwoWeakMatches) {
 TEST(Ranking, ReasonNamesNearestAnchorAndSharedAttributes) {
   Candidate similar = candidate("hyperion", {{"emma", 0.2}, {"dune", 0.7}});
   similar.book.subjects = {"Ecology", "war", "science fiction", "ecology"};
-  EXPECT_EQ(sentence(rank(carted({kEmma, kDune}), {}, {similar}, 1)[0].reason),
+  EXPECT_EQ(format_reason(rank(cart_anchors({kEmma, kDune}), {}, {similar}, 1)[0].reason),
             "similar to Dune: Ecology, science fiction");
   similar.book.subjects = {"war"};
-  EXPECT_EQ(sentence(rank(carted({kEmma, kDune}), {}, {similar}, 1)[0].reason), "similar to Dune");
+  EXPECT_EQ(format_reason(rank(cart_anchors({kEmma, kDune}), {}, {similar}, 1)[0].reason),
+            "similar to Dune");
   similar.book.authors = {"Frank Herbert"};
-  EXPECT_EQ(sentence(rank(carted({kEmma, kDune}), {}, {similar}, 1)[0].reason),
+  EXPECT_EQ(format_reason(rank(cart_anchors({kEmma, kDune}), {}, {similar}, 1)[0].reason),
             "by Frank Herbert, like Dune");
 }
 
@@ -83,14 +85,14 @@ TEST(Ranking, NextVolumeOutranksAuthorsBestseller) {
   next.book.title = "Saga 2";
   next.book.authors = bestseller.book.authors = {"Vaughan"};
   bestseller.demand = 500;
-  const auto ranked = rank(carted({first, kEmma}), {}, {bestseller, next, other}, 10);
+  const auto ranked = rank(cart_anchors({first, kEmma}), {}, {bestseller, next, other}, 10);
   ASSERT_EQ(ids(ranked), (std::vector<std::string>{"s2", "y"}));
-  EXPECT_EQ(sentence(ranked[0].reason), "the next volume after Saga 1");
-  EXPECT_EQ(sentence(ranked[1].reason), "by Vaughan, like Saga 1");
+  EXPECT_EQ(format_reason(ranked[0].reason), "the next volume after Saga 1");
+  EXPECT_EQ(format_reason(ranked[1].reason), "by Vaughan, like Saga 1");
   bestseller.demand = 0;
   const auto owned = rank({{first, /*owned=*/true}}, {}, {next, bestseller}, 10);
-  EXPECT_EQ(sentence(owned[0].reason), "because you bought Saga 1: this is the next volume");
-  EXPECT_EQ(sentence(owned[1].reason), "because you bought Saga 1, also by Vaughan");
+  EXPECT_EQ(format_reason(owned[0].reason), "because you bought Saga 1: this is the next volume");
+  EXPECT_EQ(format_reason(owned[1].reason), "because you bought Saga 1, also by Vaughan");
 }
 
 TEST(Ranking, CoPurchaseReasonWinsTieWithAuthorReason) {
@@ -102,7 +104,8 @@ TEST(Ranking, CoPurchaseReasonWinsTieWithAuthorReason) {
     both.bought_with = {{"dune", 6, 0.011 * i}};
     const auto ranked =
         rank({{earlier, /*owned=*/true}, {kDune, /*owned=*/true}}, {}, {both, rival}, 1);
-    ASSERT_EQ(sentence(ranked[0].reason), "because you bought Dune: 6 customers bought both") << i;
+    ASSERT_EQ(format_reason(ranked[0].reason), "because you bought Dune: 6 customers bought both")
+        << i;
   }
 }
 
@@ -110,22 +113,23 @@ TEST(Ranking, DemandAppliesToHistoryButNotToCart) {
   Candidate selling = candidate("hit", {});
   selling.demand = 40;
   selling.buyers = 90;
-  EXPECT_TRUE(rank(carted({kDune}), {}, {selling}, 1).empty());
+  EXPECT_TRUE(rank(cart_anchors({kDune}), {}, {selling}, 1).empty());
   const auto ranked = rank({{kDune, /*owned=*/true}}, {}, {selling}, 1);
   ASSERT_EQ(ids(ranked), std::vector<std::string>{"hit"});
-  EXPECT_EQ(sentence(ranked[0].reason), "bought by 90 customers");
+  EXPECT_EQ(format_reason(ranked[0].reason), "bought by 90 customers");
 }
 
 TEST(Ranking, IgnoresPlaceholderAuthors) {
   Candidate other = candidate("edda", {});
   other.book.authors = {"Anonymous"};
   EXPECT_TRUE(
-      rank(carted({{"beowulf", "Beowulf", {"Anonymous"}, {}, ""}}), {}, {other}, 1).empty());
+      rank(cart_anchors({{"beowulf", "Beowulf", {"Anonymous"}, {}, ""}}), {}, {other}, 1).empty());
 }
 
 TEST(Ranking, DropsCandidatesWithoutAnySignal) {
   EXPECT_TRUE(
-      rank(carted({kDune}), {}, {candidate("x", {}), candidate("y", {{"emma", 0.9}})}, 10).empty());
+      rank(cart_anchors({kDune}), {}, {candidate("x", {}), candidate("y", {{"emma", 0.9}})}, 10)
+          .empty());
   EXPECT_TRUE(rank({}, {}, {candidate("x", {{"dune", 0.9}})}, 10).empty());
 }
 
@@ -152,7 +156,7 @@ RC_GTEST_PROP(Ranking, ResultIsInStockSortedAndHasValidReasons, ()) {
     candidates.push_back(std::move(next));
   }
   const auto limit = *rc::gen::inRange<size_t>(0, 8);
-  const auto ranked = rank(carted(cart), {}, candidates, limit);
+  const auto ranked = rank(cart_anchors(cart), {}, candidates, limit);
   RC_ASSERT(ranked.size() <= limit);
   std::set<std::string> seen;
   double last = 1;
@@ -166,18 +170,19 @@ RC_GTEST_PROP(Ranking, ResultIsInStockSortedAndHasValidReasons, ()) {
     RC_ASSERT(std::any_of(candidates.begin(), candidates.end(), sellable));
     for (const Book& book : cart) RC_ASSERT(book.id != suggestion.book.id);
     // A valid reason names a book in the cart and only subjects that both books have.
-    const auto said = [&](const Book& book) {
-      if (!sentence(suggestion.reason).starts_with("similar to " + book.title)) return false;
+    const auto reason_matches = [&](const Book& book) {
+      if (!format_reason(suggestion.reason).starts_with("similar to " + book.title)) return false;
       for (const std::string& subject : suggestion.book.subjects) {
-        const bool named = sentence(suggestion.reason).find(" " + subject) != std::string::npos;
+        const bool named =
+            format_reason(suggestion.reason).find(" " + subject) != std::string::npos;
         const auto& others = book.subjects;
         if (named && std::find(others.begin(), others.end(), subject) == others.end()) return false;
       }
       return true;
     };
     const bool by_author =
-        sentence(suggestion.reason).starts_with("by " + suggestion.book.authors[0]);
-    RC_ASSERT(by_author || std::any_of(cart.begin(), cart.end(), said));
+        format_reason(suggestion.reason).starts_with("by " + suggestion.book.authors[0]);
+    RC_ASSERT(by_author || std::any_of(cart.begin(), cart.end(), reason_matches));
   }
 }
 

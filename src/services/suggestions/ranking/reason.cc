@@ -53,7 +53,7 @@ std::string_view to_text(Reason::Kind kind) {
   return "similar";
 }
 
-std::string sentence(const Reason& reason) {
+std::string format_reason(const Reason& reason) {
   switch (reason.kind) {
     case Reason::Kind::kBoughtTogether:
       return absl::StrCat("often bought with ", reason.title, " (", reason.buyers, " customers)");

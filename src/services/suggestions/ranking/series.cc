@@ -25,51 +25,52 @@ int roman_value(absl::string_view number) {
   const auto value = [](char letter) { return letter == 'i' ? 1 : letter == 'v' ? 5 : 10; };
   int sum = 0;
   for (size_t i = 0; i < number.size(); ++i) {
-    const bool taken_away = i + 1 < number.size() && value(number[i]) < value(number[i + 1]);
-    sum += taken_away ? -value(number[i]) : value(number[i]);
+    const bool subtractive = i + 1 < number.size() && value(number[i]) < value(number[i + 1]);
+    sum += subtractive ? -value(number[i]) : value(number[i]);
   }
   return sum;
 }
 
-struct Place {
-  std::string series;  // Empty if the title names no series.
+struct SeriesPosition {
+  std::string series;         // Empty if the title names no series.
   std::optional<int> volume;  // Nullopt if the number may not be a volume, as in "Henry IV".
 };
 
 // Parses a suffix of the form "…, Book 2", "… #2" or "… 2".
-Place place_at_end(const std::string& lower) {
+SeriesPosition parse_series_suffix(const std::string& lower) {
   std::vector<std::string> words = absl::StrSplit(lower, absl::ByAnyChar(" ,:"), absl::SkipEmpty());
   if (words.size() < 2) return {};
   const std::string number(absl::StripPrefix(words.back(), "#"));
   words.pop_back();
   const bool is_volume =
       std::find(kVolumeWords.begin(), kVolumeWords.end(), words.back()) != kVolumeWords.end();
-  Place place;
+  SeriesPosition position;
   if (int volume = 0; number.size() <= 3 && absl::SimpleAtoi(number, &volume)) {
-    place.volume = volume;
+    position.volume = volume;
   } else if (number.size() > 5 || !consists_of(number, "ivx") ||
              (number.size() == 1 && !is_volume)) {
     return {};
   } else if (is_volume) {
-    place.volume = roman_value(number);
+    position.volume = roman_value(number);
   }
   if (is_volume) words.pop_back();
-  for (const std::string& word : words) place.series += (place.series.empty() ? "" : " ") + word;
-  return place;
+  for (const std::string& word : words)
+    position.series += (position.series.empty() ? "" : " ") + word;
+  return position;
 }
 
-Place place_of(const std::string& title) {
+SeriesPosition parse_series(const std::string& title) {
   const std::string lower = absl::AsciiStrToLower(title);
   const size_t open = lower.rfind('(');
   if (open != std::string::npos && lower.ends_with(')')) {
-    Place inside = place_at_end(lower.substr(open + 1, lower.size() - open - 2));
+    SeriesPosition inside = parse_series_suffix(lower.substr(open + 1, lower.size() - open - 2));
     if (!inside.series.empty()) return inside;
   }
-  return place_at_end(lower);
+  return parse_series_suffix(lower);
 }
 
 // Returns the first two words of the title in lowercase, or "" if it has fewer than three.
-std::string beginning(const std::string& title) {
+std::string title_prefix(const std::string& title) {
   const std::vector<std::string> words =
       absl::StrSplit(absl::AsciiStrToLower(title), absl::ByAnyChar(" ,:"), absl::SkipEmpty());
   if (words.size() < 3) return "";
@@ -85,22 +86,22 @@ bool share_author(const Book& a, const Book& b) {
 }  // namespace
 
 std::string series_of(const std::string& title) {
-  return place_of(title).series;
+  return parse_series(title).series;
 }
 
 bool is_next_volume(const Book& book, const Book& other) {
-  const Place place = place_of(book.title);
-  if (place.series.empty() || !place.volume) return false;
-  const Place before = place_of(other.title);
-  return before.series == place.series && before.volume == *place.volume - 1 &&
+  const SeriesPosition position = parse_series(book.title);
+  if (position.series.empty() || !position.volume) return false;
+  const SeriesPosition before = parse_series(other.title);
+  return before.series == position.series && before.volume == *position.volume - 1 &&
          share_author(book, other);
 }
 
 bool same_series(const Book& a, const Book& b) {
   const std::string series = series_of(a.title);
   if (!series.empty() && series == series_of(b.title)) return true;
-  const std::string words = beginning(a.title);
-  return !words.empty() && words == beginning(b.title) && share_author(a, b);
+  const std::string words = title_prefix(a.title);
+  return !words.empty() && words == title_prefix(b.title) && share_author(a, b);
 }
 
 }  // namespace bookstore::suggestions

@@ -11,15 +11,15 @@ namespace bookstore::suggestions {
 // $1 is hnsw.ef_search as text. $2 is hnsw.iterative_scan: kIterativeScanOn if a filter can drop
 // candidates, so that the scan continues until enough rows match, or else kIterativeScanOff, which
 // takes a third less time.
-inline constexpr postgres::Statement kByIndex{
+inline constexpr postgres::Statement kHnswSettings{
     "SELECT set_config('hnsw.ef_search', $1, true), "
     " set_config('hnsw.iterative_scan', $2, true), "
     " set_config('enable_sort', 'off', true), set_config('enable_hashjoin', 'off', true), "
     " set_config('enable_mergejoin', 'off', true)"};
-inline constexpr char kUntilEnough[] = "relaxed_order", kOnce[] = "off";
+inline constexpr char kIterativeScanOn[] = "relaxed_order", kIterativeScanOff[] = "off";
 // Restores the planner settings. Add it if other statements follow, because their plans are cached
 // too.
-inline constexpr postgres::Statement kAsUsual{
+inline constexpr postgres::Statement kRestoreSettings{
     "SELECT set_config('enable_sort', 'on', true), set_config('enable_hashjoin', 'on', true), "
     " set_config('enable_mergejoin', 'on', true)"};
 

@@ -14,7 +14,7 @@ namespace {
 
 constexpr char kCatalogueChannel[] = "catalogue_changed";  // db/migrations/0001_catalogue.sql
 // Timeout per statement. The largest, which saves a batch, takes milliseconds.
-constexpr base::DurationMs kIndexStatementMs = 10'000;
+constexpr base::DurationMs kIndexStatementTimeoutMs = 10'000;
 // Lowers the thread's priority, so that an import does not slow down checkouts on the same host.
 constexpr int kNiceness = 10;
 
@@ -32,10 +32,10 @@ Indexer::Indexer(Config config, Store& store, Encode encode, const base::Clock& 
       encode_(std::move(encode)),
       clock_(clock),
       embedded_(metrics.counter("bookstore_suggestions_embedded_total", "Books embedded.")),
-      failures_(metrics.counter("bookstore_suggestions_index_failures_total",
-                                "Failed indexing passes.")),
-      batch_ms_(metrics.histogram("bookstore_suggestions_index_batch_duration_seconds",
-                                  "Time to embed and save one batch of books.")),
+      failures_(
+          metrics.counter("bookstore_suggestions_index_failures_total", "Failed indexing passes.")),
+      batch_seconds_(metrics.histogram("bookstore_suggestions_index_batch_duration_seconds",
+                                       "Time to embed and save one batch of books.")),
       books_(metrics.gauge("bookstore_suggestions_books", "Books in the catalogue.",
                            {{"model", store.model_revision()}})),
       covered_(metrics.gauge("bookstore_suggestions_books_covered",
@@ -47,18 +47,18 @@ void Indexer::start() {
               [this](std::stop_token stop) { return run_once(stop); });
 }
 
-std::string Indexer::behind() const {
+std::string Indexer::lag_reason() const {
   const std::lock_guard lock(mutex_);
-  return behind_;
+  return lag_reason_;
 }
 
-void Indexer::set_behind(std::string reason) {
+void Indexer::set_lag_reason(std::string reason) {
   const std::lock_guard lock(mutex_);
-  behind_ = std::move(reason);
+  lag_reason_ = std::move(reason);
 }
 
 base::Deadline Indexer::deadline() const {
-  return base::Deadline::after(clock_, kIndexStatementMs);
+  return base::Deadline::after(clock_, kIndexStatementTimeoutMs);
 }
 
 // Indexes pending books, then waits for a change. Returns the delay until the next call.
@@ -67,14 +67,14 @@ base::DurationMs Indexer::run_once(const std::stop_token& stop) {
   absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
   if (status.ok()) status = catch_up();
   if (stop.stop_requested()) return 0;
-  indexing_outages().note(store_.model_revision(), status, clock_.steady_ms());
+  indexing_outages().record(store_.model_revision(), status, clock_.steady_ms());
   if (status.ok()) status = wait_for_change(stop);
   if (status.ok() || stop.stop_requested()) {
     retries_ = 0;
     return 0;
   }
   failures_.increment();
-  set_behind(base::describe(status));
+  set_lag_reason(base::describe(status));
   listener_ = nullptr;
   return base::Backoff{config_.retry_first_ms, config_.retry_max_ms}.delay_ms(retries_++);
 }
@@ -89,40 +89,40 @@ absl::Status Indexer::listen() {
 absl::Status Indexer::catch_up() {
   BOOKSTORE_RETURN_IF_ERROR(store_.use_model(deadline()).status());
   BOOKSTORE_RETURN_IF_ERROR(store_.drop_orphans(deadline()));
-  BOOKSTORE_RETURN_IF_ERROR(look_how_far());
-  BOOKSTORE_ASSIGN_OR_RETURN(const bool loading, store_.loading(deadline()));
+  BOOKSTORE_RETURN_IF_ERROR(refresh_status());
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool loading, store_.has_import_lease(deadline()));
   if (loading) return absl::OkStatus();  // The import sends a notification when it finishes.
-  base::SteadyMs looked_ms = clock_.steady_ms();
+  base::SteadyMs refreshed_ms = clock_.steady_ms();
   std::string last;
   bool changed = false;
   do {
     BOOKSTORE_ASSIGN_OR_RETURN(last, index_batch(last));
     changed = changed || !last.empty();
-    if (last.empty() || clock_.steady_ms() - looked_ms < config_.look_every_ms) continue;
-    BOOKSTORE_RETURN_IF_ERROR(look_how_far());
+    if (last.empty() || clock_.steady_ms() - refreshed_ms < config_.status_interval_ms) continue;
+    BOOKSTORE_RETURN_IF_ERROR(refresh_status());
     // Yields to an import that started during this pass and would duplicate the work.
-    BOOKSTORE_ASSIGN_OR_RETURN(const bool import_began, store_.loading(deadline()));
+    BOOKSTORE_ASSIGN_OR_RETURN(const bool import_began, store_.has_import_lease(deadline()));
     if (import_began) return absl::OkStatus();
-    looked_ms = clock_.steady_ms();
+    refreshed_ms = clock_.steady_ms();
   } while (!last.empty() && !stopping());
   if (stopping()) return absl::OkStatus();
   // Skips the count, which reads every row, in the common case that nothing changed.
   if (changed) {
-    BOOKSTORE_RETURN_IF_ERROR(look_how_far());
+    BOOKSTORE_RETURN_IF_ERROR(refresh_status());
   }
-  set_behind("");
-  return config_.caught_up ? config_.caught_up(last_look_) : absl::OkStatus();
+  set_lag_reason("");
+  return config_.on_caught_up ? config_.on_caught_up(last_status_) : absl::OkStatus();
 }
 
-absl::Status Indexer::look_how_far() {
+absl::Status Indexer::refresh_status() {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(deadline()));
-  last_look_ = status;
+  last_status_ = status;
   complete_ = status.covered >= status.books;
   covered_.set(static_cast<double>(status.covered));
   books_.set(static_cast<double>(status.books));
-  if (config_.counted) config_.counted(status);
+  if (config_.on_status) config_.on_status(status);
   if (status.indexed < status.books) {
-    set_behind(absl::StrCat(status.indexed, " of ", status.books, " books are embedded"));
+    set_lag_reason(absl::StrCat(status.indexed, " of ", status.books, " books are embedded"));
   }
   return absl::OkStatus();
 }
@@ -152,7 +152,7 @@ absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
   BOOKSTORE_RETURN_IF_ERROR(store_.confirm(unchanged, deadline()));
   BOOKSTORE_RETURN_IF_ERROR(store_.save(embedded, deadline()));
   embedded_.increment(embedded.size());
-  batch_ms_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
+  batch_seconds_.observe(static_cast<double>(clock_.steady_ms() - started_ms) / 1'000);
   return pending.back().book.id;
 }
 

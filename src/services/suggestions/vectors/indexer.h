@@ -29,18 +29,18 @@ class Indexer {
  public:
   struct Config {
     std::string conninfo;  // For the LISTEN connection.
-    size_t batch = 32;  // Books per batch.
+    size_t batch = 32;     // Books per batch.
     // Starts a pass after this long without a notification, in case one was lost.
     base::DurationMs recheck_ms = 60'000;
     // Interval between progress counts during a pass. A count reads every row.
-    base::DurationMs look_every_ms = 2'000;
+    base::DurationMs status_interval_ms = 2'000;
     base::DurationMs retry_first_ms = 250;
     base::DurationMs retry_max_ms = 10'000;
     // Called on the indexer's thread after each progress count. May be null.
-    std::function<void(const Store::IndexStatus&)> counted;
+    std::function<void(const Store::IndexStatus&)> on_status;
     // Called on the indexer's thread after each complete pass. An error fails the pass. May be
     // null.
-    std::function<absl::Status(const Store::IndexStatus&)> caught_up;
+    std::function<absl::Status(const Store::IndexStatus&)> on_caught_up;
   };
   // All arguments must outlive the indexer.
   Indexer(Config config, Store& store, Encode encode, const base::Clock& clock,
@@ -54,7 +54,7 @@ class Indexer {
   absl::Status catch_up();
   // Returns why the embeddings are not up to date, or "" after a complete pass. For the readiness
   // report. Thread-safe.
-  std::string behind() const;
+  std::string lag_reason() const;
   // Returns true if every book has an embedding from this model, possibly of an outdated text.
   // Thread-safe.
   bool complete() const { return complete_; }
@@ -63,9 +63,9 @@ class Indexer {
   base::DurationMs run_once(const std::stop_token& stop);
   absl::Status listen();
   absl::StatusOr<std::string> index_batch(const std::string& after);
-  absl::Status look_how_far();
+  absl::Status refresh_status();
   absl::Status wait_for_change(const std::stop_token& stop);
-  void set_behind(std::string reason);
+  void set_lag_reason(std::string reason);
   bool stopping() const { return task_.stop_requested(); }
   base::Deadline deadline() const;
 
@@ -75,15 +75,15 @@ class Indexer {
   const base::Clock& clock_;
   telemetry::Counter& embedded_;
   telemetry::Counter& failures_;
-  telemetry::Histogram& batch_ms_;
+  telemetry::Histogram& batch_seconds_;
   telemetry::Gauge& books_;
   telemetry::Gauge& covered_;
   std::atomic<bool> complete_{false};
   mutable std::mutex mutex_;  // Guards lag_reason_.
-  std::string behind_ = "the catalogue has not been read yet";
+  std::string lag_reason_ = "the catalogue has not been read yet";
   std::unique_ptr<postgres::Listener> listener_;  // Used only by task_.
   int64_t retries_ = 0;                           // Consecutive failures. Used only by task_.
-  Store::IndexStatus last_look_;  // Used only by task_.
+  Store::IndexStatus last_status_;                // Used only by task_.
   base::PeriodicTask task_;
 };
 

@@ -83,12 +83,12 @@ class IndexerTest : public testing::Test {
 
 TEST_F(IndexerTest, EmbedsEachBookOnceInBatches) {
   for (int i = 0; i < 11; ++i) catalogue_->put(plain_book("b" + std::to_string(10 + i)));
-  EXPECT_NE(indexer_->behind(), "");
+  EXPECT_NE(indexer_->lag_reason(), "");
   ASSERT_TRUE(indexer_->catch_up().ok());
   EXPECT_EQ(indexed(*store_), 11u);
   EXPECT_EQ(model_.take_texts().size(), 11u);
   EXPECT_EQ(model_.batch_max(), 4u);
-  EXPECT_EQ(indexer_->behind(), "");
+  EXPECT_EQ(indexer_->lag_reason(), "");
   ASSERT_TRUE(indexer_->catch_up().ok());
   EXPECT_THAT(model_.take_texts(), IsEmpty());
 }
@@ -123,16 +123,16 @@ TEST_F(IndexerTest, YieldsToImportThatStartsDuringPass) {
   for (int i = 0; i < 11; ++i) catalogue_->put(plain_book("b" + std::to_string(10 + i)));
   const auto deadline = [] { return TestDatabase::shared().deadline(); };
   Indexer indexer(
-      {.conninfo = TestDatabase::shared().conninfo(), .batch = 4, .look_every_ms = 0}, *store_,
+      {.conninfo = TestDatabase::shared().conninfo(), .batch = 4, .status_interval_ms = 0}, *store_,
       [&](std::span<const std::string> texts) {
-        EXPECT_TRUE(store_->begin_loading(deadline()).ok());
+        EXPECT_TRUE(store_->acquire_import_lease(deadline()).ok());
         return model_.encode()(texts);
       },
       TestDatabase::shared().clock(), metrics_);
   ASSERT_TRUE(indexer.catch_up().ok());
   EXPECT_EQ(model_.take_texts().size(), 4u);
-  EXPECT_EQ(indexer.behind(), "4 of 11 books are embedded");
-  ASSERT_TRUE(store_->end_loading(deadline()).ok());
+  EXPECT_EQ(indexer.lag_reason(), "4 of 11 books are embedded");
+  ASSERT_TRUE(store_->release_import_lease(deadline()).ok());
   ASSERT_TRUE(indexer_->catch_up().ok());
   EXPECT_EQ(model_.take_texts().size(), 7u);
 }
@@ -148,9 +148,9 @@ TEST_F(IndexerTest, CatalogueNotificationWakesIndexer) {
 }
 
 TEST_F(IndexerTest, ReportsLagAndStopsPromptlyWithoutDatabase) {
-  postgres::Pool nowhere({"postgresql://nobody@127.0.0.1:1/none", 1},
-                         TestDatabase::shared().clock());
-  Store store(nowhere, "model.1");
+  postgres::Pool unreachable({"postgresql://nobody@127.0.0.1:1/none", 1},
+                             TestDatabase::shared().clock());
+  Store store(unreachable, "model.1");
   EXPECT_FALSE(Indexer({.conninfo = "postgresql://nobody@127.0.0.1:1/none"}, store, model_.encode(),
                        TestDatabase::shared().clock(), metrics_)
                    .catch_up()
@@ -160,7 +160,7 @@ TEST_F(IndexerTest, ReportsLagAndStopsPromptlyWithoutDatabase) {
                    .retry_max_ms = 60'000},
                   store, model_.encode(), TestDatabase::shared().clock(), metrics_);
   indexer.start();
-  EXPECT_NE(indexer.behind(), "");
+  EXPECT_NE(indexer.lag_reason(), "");
 }  // The destructor must not wait for the one-minute backoff.
 
 }  // namespace

@@ -21,18 +21,18 @@ using postgres::TestDatabase;
 
 // A 64-dimensional model whose output is placed at an offset in the 384-dimensional column. Models
 // with different offsets are orthogonal, so comparing vectors across them gives a similarity of 0.
-class PlacedModel {
+class OffsetModel {
  public:
-  PlacedModel(embedding::TinyModel::Names names, size_t place) : files_(names), place_(place) {
+  OffsetModel(embedding::TinyModel::Names names, size_t offset) : files_(names), offset_(offset) {
     auto model = embedding::Model::load_unpinned(files_.folder());
     EXPECT_TRUE(model.ok()) << model.status();
     model_.emplace(*std::move(model));
   }
   const std::string& revision() const { return model_->revision(); }
   std::vector<float> encode(const std::string& text) const {
-    std::vector<float> vector(Store::kWidth);
+    std::vector<float> vector(Store::kDimension);
     const auto small = model_->encode(text);
-    std::copy(small.begin(), small.end(), vector.begin() + static_cast<ptrdiff_t>(place_));
+    std::copy(small.begin(), small.end(), vector.begin() + static_cast<ptrdiff_t>(offset_));
     return vector;
   }
   Encode encoder() const {
@@ -45,11 +45,11 @@ class PlacedModel {
 
  private:
   const embedding::TinyModel files_;
-  const size_t place_;
+  const size_t offset_;
   std::optional<embedding::Model> model_;
 };
 
-class AnotherModel : public testing::Test {
+class ModelChange : public testing::Test {
  protected:
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
@@ -63,7 +63,7 @@ class AnotherModel : public testing::Test {
   }
   static postgres::Pool& pool() { return TestDatabase::shared().pool(); }
   static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
-  Indexer& indexer(Store& store, const PlacedModel& model, size_t batch = 2) {
+  Indexer& indexer(Store& store, const OffsetModel& model, size_t batch = 2) {
     return *indexers_.emplace_back(std::make_unique<Indexer>(
         Indexer::Config{.conninfo = TestDatabase::shared().conninfo(), .batch = batch}, store,
         model.encoder(), clock_, metrics_));
@@ -84,13 +84,15 @@ class AnotherModel : public testing::Test {
     ASSERT_TRUE(new_store_->load(rows, deadline()).ok());
   }
   // Runs a search on a service that has the new model, and also the old one if `with_old` is set.
-  api::SearchReply ask(bool with_old) {
+  api::SearchReply run_search(bool with_old) {
     const VectorSearch old_vectors(pool(), old_.revision()), new_vectors(pool(), new_.revision());
-    const auto model = [](const PlacedModel& placed, const VectorSearch& vectors, Store& store) {
-      return QuestionModel{[&placed](const std::string& text) { return placed.encode(text); },
-                           &vectors, [&store] { return covered(store) == 6; }};
+    const auto model = [](const OffsetModel& offset_model, const VectorSearch& vectors,
+                          Store& store) {
+      return QueryModel{
+          [&offset_model](const std::string& text) { return offset_model.encode(text); }, &vectors,
+          [&store] { return covered(store) == 6; }};
     };
-    std::vector<QuestionModel> models = {model(new_, new_vectors, *new_store_)};
+    std::vector<QueryModel> models = {model(new_, new_vectors, *new_store_)};
     if (with_old) models.push_back(model(old_, old_vectors, *old_store_));
     SearchService search({}, models, clock_, metrics_);
     Service service({}, *new_store_, {pool(), *new_store_}, clock_, metrics_);
@@ -103,7 +105,7 @@ class AnotherModel : public testing::Test {
         {.peer = "suggestions", .addresses = {"127.0.0.1:" + std::to_string(port.value_or(0))}},
         clock_, random_);
     api::SearchRequest request;
-    request.set_question("a book shop");
+    request.set_query("a book shop");
     request.set_limit(10);
     const auto reply = client.call_and_wait(api::kSearch, request, {.deadline = deadline()});
     EXPECT_TRUE(reply.ok()) << reply.status();
@@ -115,49 +117,49 @@ class AnotherModel : public testing::Test {
   base::SystemClock clock_;
   base::SystemRandom random_;
   telemetry::Registry metrics_;
-  PlacedModel old_{embedding::TinyModel::Names::kPlain, 0};
-  PlacedModel new_{embedding::TinyModel::Names::kPrefixed, 64};
+  OffsetModel old_{embedding::TinyModel::Names::kPlain, 0};
+  OffsetModel new_{embedding::TinyModel::Names::kPrefixed, 64};
   std::optional<TestCatalogue> catalogue_;
   std::optional<Store> old_store_, new_store_;
   std::vector<std::unique_ptr<Indexer>> indexers_;
 };
 
-TEST_F(AnotherModel, SearchUsesOldModelUntilNewModelIsComplete) {
+TEST_F(ModelChange, SearchUsesOldModelUntilNewModelIsComplete) {
   ASSERT_NE(old_.revision(), new_.revision());
   embed_some(3);
-  const auto meanwhile = ask(/*with_old=*/true);
-  EXPECT_EQ(meanwhile.hits_size(), 6);
-  EXPECT_TRUE(meanwhile.complete());
+  const auto during_reindex = run_search(/*with_old=*/true);
+  EXPECT_EQ(during_reindex.hits_size(), 6);
+  EXPECT_TRUE(during_reindex.complete());
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
-  const auto after = ask(/*with_old=*/true);
+  const auto after = run_search(/*with_old=*/true);
   EXPECT_EQ(after.hits_size(), 6);
   EXPECT_TRUE(after.complete());
 }
 
-TEST_F(AnotherModel, SearchWithoutOldModelReturnsPartialResults) {
+TEST_F(ModelChange, SearchWithoutOldModelReturnsPartialResults) {
   embed_some(3);
-  const auto meanwhile = ask(/*with_old=*/false);
-  EXPECT_EQ(meanwhile.hits_size(), 3);
-  EXPECT_FALSE(meanwhile.complete());
+  const auto during_reindex = run_search(/*with_old=*/false);
+  EXPECT_EQ(during_reindex.hits_size(), 3);
+  EXPECT_FALSE(during_reindex.complete());
 }
 
-TEST_F(AnotherModel, NeighboursUseOldEmbeddingsUntilReindexed) {
+TEST_F(ModelChange, NeighboursUseOldEmbeddingsUntilReindexed) {
   embed_some(2);
   EXPECT_EQ(covered(*new_store_), 2u);
   EXPECT_EQ(new_store_->neighbours_revision(), old_.revision());
   auto lease = pool().acquire(deadline());
   ASSERT_TRUE(lease.ok()) << lease.status();
   postgres::Batch batch(**lease);
-  const auto places =
-      new_store_->add_near(batch, {.anchors = {"f"}, .excluded = {"f"}, .per_book = 5});
+  const auto indices = new_store_->add_neighbour_queries(
+      batch, {.anchors = {"f"}, .excluded = {"f"}, .per_book = 5});
   const auto results = batch.run(deadline());
   ASSERT_TRUE(results.ok()) << results.status();
-  EXPECT_EQ(Store::read_near(*results, places).candidates.size(), 5u);
+  EXPECT_EQ(Store::read_neighbours(*results, indices).candidates.size(), 5u);
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
   EXPECT_EQ(new_store_->neighbours_revision(), new_.revision());
 }
 
-TEST_F(AnotherModel, OldEmbeddingsAreDroppedAfterRetentionPeriod) {
+TEST_F(ModelChange, OldEmbeddingsAreDroppedAfterRetentionPeriod) {
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
   EXPECT_EQ(covered(*old_store_), 6u) << "a process with the old model may still run";
   ASSERT_TRUE(pool()
@@ -170,11 +172,11 @@ TEST_F(AnotherModel, OldEmbeddingsAreDroppedAfterRetentionPeriod) {
   EXPECT_EQ(covered(*new_store_), 6u);
 }
 
-TEST_F(AnotherModel, IndexerPausesWhileImportHoldsLease) {
-  ASSERT_TRUE(new_store_->begin_loading(deadline()).ok());
+TEST_F(ModelChange, IndexerPausesWhileImportHoldsLease) {
+  ASSERT_TRUE(new_store_->acquire_import_lease(deadline()).ok());
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
   EXPECT_EQ(covered(*new_store_), 0u);
-  ASSERT_TRUE(new_store_->end_loading(deadline()).ok());
+  ASSERT_TRUE(new_store_->release_import_lease(deadline()).ok());
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
   EXPECT_EQ(covered(*new_store_), 6u);
 }

@@ -5,20 +5,20 @@
 namespace bookstore::suggestions {
 namespace {
 
-constexpr base::DurationMs kCountMs = 10'000;
+constexpr base::DurationMs kCountTimeoutMs = 10'000;
 
 }  // namespace
 
-absl::StatusOr<std::unique_ptr<Models>> Models::load(const embedding::ModelChoice& present,
+absl::StatusOr<std::unique_ptr<Models>> Models::load(const embedding::ModelChoice& current,
                                                      const std::filesystem::path& previous,
                                                      postgres::Pool& pool,
                                                      const std::string& conninfo) {
   std::unique_ptr<Models> models(new Models(pool, conninfo));
-  BOOKSTORE_ASSIGN_OR_RETURN(models->present_, ServedModel::load(present, pool, conninfo));
+  BOOKSTORE_ASSIGN_OR_RETURN(models->current_, ServedModel::load(current, pool, conninfo));
   if (previous.empty()) return models;
   BOOKSTORE_ASSIGN_OR_RETURN(
       models->previous_,
-      ServedModel::load({.folder = previous, .own = true, .precision = present.precision}, pool,
+      ServedModel::load({.folder = previous, .own = true, .precision = current.precision}, pool,
                         conninfo));
   return models;
 }
@@ -26,19 +26,22 @@ absl::StatusOr<std::unique_ptr<Models>> Models::load(const embedding::ModelChoic
 Indexer::Config Models::indexer_config() {
   Indexer::Config config;
   config.conninfo = conninfo_;
-  config.counted = [this](const Store::IndexStatus& status) {
-    const bool wanted = previous_ != nullptr && status.covered < status.books;
-    if (wanted) previous_->count(base::Deadline::after(pool_.clock(), kCountMs));
+  config.on_status = [this](const Store::IndexStatus& status) {
+    const bool needs_previous = previous_ != nullptr && status.covered < status.books;
+    if (needs_previous)
+      previous_->refresh_coverage(base::Deadline::after(pool_.clock(), kCountTimeoutMs));
   };
-  config.caught_up = [this](const Store::IndexStatus& status) { return present_->settle(status); };
+  config.on_caught_up = [this](const Store::IndexStatus& status) {
+    return current_->build_index_and_check(status);
+  };
   return config;
 }
 
-std::vector<QuestionModel> Models::for_questions(std::function<bool()> complete) const {
-  std::vector<QuestionModel> models = {present_->for_questions(std::move(complete))};
+std::vector<QueryModel> Models::for_queries(std::function<bool()> complete) const {
+  std::vector<QueryModel> models = {current_->for_queries(std::move(complete))};
   if (previous_ != nullptr) {
-    models.push_back(previous_->for_questions(
-        [previous = previous_.get()] { return previous->counted_complete(); }));
+    models.push_back(previous_->for_queries(
+        [previous = previous_.get()] { return previous->covers_all_books(); }));
   }
   return models;
 }

@@ -19,17 +19,17 @@ class Models {
   // Loads the models. `previous` is any sentence-transformers folder, or empty for none. It is
   // always loaded as an unpinned model, with the current model's precision. `pool` must outlive the
   // result.
-  static absl::StatusOr<std::unique_ptr<Models>> load(const embedding::ModelChoice& present,
+  static absl::StatusOr<std::unique_ptr<Models>> load(const embedding::ModelChoice& current,
                                                       const std::filesystem::path& previous,
                                                       postgres::Pool& pool,
                                                       const std::string& conninfo);
 
-  ServedModel& present() { return *present_; }
+  ServedModel& current() { return *current_; }
   // Returns the configuration for the current model's indexer. Its callbacks build and check the
   // HNSW index and track the previous model's coverage. They refer to this object.
   Indexer::Config indexer_config();
   // Returns the models for SearchService, current first. `complete` is Indexer::complete().
-  std::vector<QuestionModel> for_questions(std::function<bool()> complete) const;
+  std::vector<QueryModel> for_queries(std::function<bool()> complete) const;
 
  private:
   Models(postgres::Pool& pool, std::string conninfo)
@@ -37,7 +37,7 @@ class Models {
 
   postgres::Pool& pool_;
   const std::string conninfo_;
-  std::unique_ptr<ServedModel> present_;
+  std::unique_ptr<ServedModel> current_;
   std::unique_ptr<ServedModel> previous_;  // May be null.
 };
 

@@ -6,7 +6,7 @@
 namespace bookstore::suggestions {
 namespace {
 
-constexpr base::DurationMs kTestMs = 30'000;
+constexpr base::DurationMs kCheckTimeoutMs = 30'000;
 
 }  // namespace
 
@@ -15,7 +15,7 @@ absl::StatusOr<std::unique_ptr<ServedModel>> ServedModel::load(const embedding::
                                                                const std::string& conninfo) {
   auto model = embedding::load_chosen(choice);
   if (!model.ok()) return model.status();
-  if (model->width() != Store::kWidth) {
+  if (model->dimension() != Store::kDimension) {
     return absl::FailedPreconditionError(choice.folder.string() +
                                          ": the model's embedding dimension must be 384");
   }
@@ -24,39 +24,40 @@ absl::StatusOr<std::unique_ptr<ServedModel>> ServedModel::load(const embedding::
   return std::unique_ptr<ServedModel>(new ServedModel(*std::move(model), pool, conninfo));
 }
 
-QuestionModel ServedModel::for_questions(std::function<bool()> complete) const {
+QueryModel ServedModel::for_queries(std::function<bool()> complete) const {
   return {[this](const std::string& text) { return model_.encode(text); }, &vectors_,
           std::move(complete)};
 }
 
-absl::Status ServedModel::settle(const Store::IndexStatus& status) {
+absl::Status ServedModel::build_index_and_check(const Store::IndexStatus& status) {
   if (status.covered >= VectorIndex::kVectorsMin) {
     // Uses no parallel workers, so that the build does not slow down searches.
     BOOKSTORE_RETURN_IF_ERROR(index_.build(status.covered, /*workers=*/0));
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const bool usable, index_.usable());
   vectors_.set_indexed(usable);
-  BOOKSTORE_ASSIGN_OR_RETURN(std::string fault,
-                             test_.run(status, base::Deadline::after(pool_.clock(), kTestMs)));
-  const bool new_fault = [&] {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      std::string check_error,
+      integrity_check_.run(status, base::Deadline::after(pool_.clock(), kCheckTimeoutMs)));
+  const bool error_changed = [&] {
     const std::lock_guard lock(mutex_);
-    return std::exchange(fault_, fault) != fault;
+    return std::exchange(check_error_, check_error) != check_error;
   }();
-  if (!new_fault) return absl::OkStatus();
-  telemetry::log(fault.empty() ? telemetry::Level::kInfo : telemetry::Level::kError,
-                 "vector_check_changed", {{"error", fault}, {"revision", revision()}});
+  if (!error_changed) return absl::OkStatus();
+  telemetry::log(check_error.empty() ? telemetry::Level::kInfo : telemetry::Level::kError,
+                 "vector_check_changed", {{"error", check_error}, {"revision", revision()}});
   return absl::OkStatus();
 }
 
-std::string ServedModel::fault() const {
+std::string ServedModel::check_error() const {
   const std::lock_guard lock(mutex_);
-  return fault_;
+  return check_error_;
 }
 
-void ServedModel::count(base::Deadline deadline) {
+void ServedModel::refresh_coverage(base::Deadline deadline) {
   const auto used = store_.use_model(deadline);
   const auto status = store_.index_status(deadline);
-  counted_complete_ = used.ok() && status.ok() && status->covered >= status->books;
+  covers_all_books_ = used.ok() && status.ok() && status->covered >= status->books;
   const auto usable = index_.usable();
   vectors_.set_indexed(usable.ok() && *usable);
 }

@@ -38,39 +38,39 @@ class ServedModel {
   }
   // Builds the HNSW index if it is missing and there are enough embeddings, then runs
   // IntegrityCheck. Call it on the indexer's thread after each pass.
-  absl::Status settle(const Store::IndexStatus& status);
+  absl::Status build_index_and_check(const Store::IndexStatus& status);
   // Returns the problem that the last integrity check found, or "" if there was none or no check
   // has run.
-  std::string fault() const;
+  std::string check_error() const;
 
   // Marks this model as in use and checks whether it still covers every book, so that it can serve
   // queries while another model is being indexed. Call it on the indexer's thread.
-  void count(base::Deadline deadline);
-  bool counted_complete() const { return counted_complete_; }
+  void refresh_coverage(base::Deadline deadline);
+  bool covers_all_books() const { return covers_all_books_; }
 
   // Returns this model for SearchService. `complete` reports whether it covers every book.
-  QuestionModel for_questions(std::function<bool()> complete) const;
+  QueryModel for_queries(std::function<bool()> complete) const;
 
  private:
   ServedModel(embedding::Model model, postgres::Pool& pool, const std::string& conninfo)
       : pool_(pool),
         model_(std::move(model)),
         store_(pool, model_.revision()),
-        searches_(postgres::pool_for_searches(conninfo), pool.clock()),
-        vectors_(searches_, model_.revision()),
+        search_pool_(postgres::pool_for_searches(conninfo), pool.clock()),
+        vectors_(search_pool_, model_.revision()),
         index_(conninfo, model_.revision(), pool.clock()),
-        test_(pool, vectors_) {}
+        integrity_check_(pool, vectors_) {}
 
   postgres::Pool& pool_;
   const embedding::Model model_;
   Store store_;
-  postgres::Pool searches_;  // Dedicated to search queries.
+  postgres::Pool search_pool_;  // Dedicated to search queries.
   VectorSearch vectors_;
   const VectorIndex index_;
-  SelfTest test_;  // Used only on the indexer's thread.
-  std::atomic<bool> counted_complete_{false};
+  IntegrityCheck integrity_check_;  // Used only on the indexer's thread.
+  std::atomic<bool> covers_all_books_{false};
   mutable std::mutex mutex_;  // Guards check_error_.
-  std::string fault_;
+  std::string check_error_;
 };
 
 }  // namespace bookstore::suggestions

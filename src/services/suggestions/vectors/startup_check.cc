@@ -10,7 +10,7 @@ namespace bookstore::suggestions {
 namespace {
 
 // Minimum similarity of a vector to itself. Half-precision rounding causes a smaller error.
-constexpr double kSame = 0.9999;
+constexpr double kSelfSimilarityMin = 0.9999;
 constexpr size_t kNearest = 10;
 
 constexpr postgres::Statement kOperatorClass{
@@ -41,8 +41,8 @@ std::vector<float> read_vector(std::string_view text) {
 
 }  // namespace
 
-absl::StatusOr<std::string> SelfTest::run(const Store::IndexStatus& expected,
-                                          base::Deadline deadline) {
+absl::StatusOr<std::string> IntegrityCheck::run(const Store::IndexStatus& expected,
+                                                base::Deadline deadline) {
   const std::string& revision = search_.model_revision();
   std::vector<postgres::Result> results;
   {  // Releases the connection before search_for() acquires one.
@@ -68,17 +68,17 @@ absl::StatusOr<std::string> SelfTest::run(const Store::IndexStatus& expected,
 }
 
 // An exact scan must find every canary. The approximate index must find at least half of them.
-absl::StatusOr<std::string> SelfTest::search_for(const postgres::Result& canaries,
-                                                 base::Deadline deadline) const {
+absl::StatusOr<std::string> IntegrityCheck::search_for(const postgres::Result& canaries,
+                                                       base::Deadline deadline) const {
   size_t found = 0;
   for (const postgres::Row& canary : canaries) {
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto near,
         search_.nearest(read_vector(canary.raw("embedding")), {}, kNearest, deadline));
-    found += !near.empty() && near[0].similarity > kSame;
+    found += !near.empty() && near[0].similarity > kSelfSimilarityMin;
   }
-  const size_t wanted = search_.indexed() ? (canaries.rows() + 1) / 2 : canaries.rows();
-  if (found >= wanted) return "";
+  const size_t required = search_.indexed() ? (canaries.rows() + 1) / 2 : canaries.rows();
+  if (found >= required) return "";
   return absl::StrCat("search found only ", found, " of ", canaries.rows(), " stored embeddings");
 }
 

@@ -16,14 +16,14 @@ namespace bookstore::suggestions {
 // embeddings are missing, they have unit length, and searching for a stored vector finds it. Each
 // run reads only the next kReadMax vectors and wraps around at the end, which bounds the work on
 // large catalogues. Not thread-safe.
-class SelfTest {
+class IntegrityCheck {
  public:
   static constexpr int64_t kReadMax = 1'000;
   // Number of stored vectors that each run uses as search queries.
   static constexpr int64_t kCanaries = 5;
 
   // Both arguments must outlive this object.
-  SelfTest(postgres::Pool& pool, const VectorSearch& search) : pool_(pool), search_(search) {}
+  IntegrityCheck(postgres::Pool& pool, const VectorSearch& search) : pool_(pool), search_(search) {}
 
   // Returns "" if all checks pass, or else a message for the operator. Returns an error status if a
   // database query fails.

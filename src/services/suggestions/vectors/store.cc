@@ -64,16 +64,16 @@ constexpr postgres::Statement kDropModels{
 constexpr postgres::Statement kDropVectors{
     "DELETE FROM suggestions.book_embedding e WHERE NOT EXISTS "
     "(SELECT FROM suggestions.model m WHERE m.revision = e.model_revision)"};
-constexpr postgres::Statement kBeginLoading{
+constexpr postgres::Statement kAcquireImportLease{
     "INSERT INTO suggestions.model AS m (revision, loading_until) "
     "VALUES ($1, now() + $2 * interval '1 millisecond') "
     "ON CONFLICT (revision) DO UPDATE SET used_at = now(), "
     " loading_until = excluded.loading_until"};
 // Indexers that paused for the import listen on this channel.
-constexpr postgres::Statement kEndLoading{
+constexpr postgres::Statement kReleaseImportLease{
     "WITH ended AS (UPDATE suggestions.model SET loading_until = NULL WHERE revision = $1) "
     "SELECT pg_notify('catalogue_changed', '')"};
-constexpr postgres::Statement kLoading{
+constexpr postgres::Statement kHasImportLease{
     "SELECT EXISTS (SELECT FROM suggestions.model WHERE revision = $1 AND loading_until > now()) "
     "AS loading"};
 
@@ -107,7 +107,7 @@ constexpr postgres::Statement kAnchors{
 // Finds each anchor's nearest neighbours, then computes the similarity of every neighbour to every
 // anchor. The revision is a literal, so that the planner can use that model's partial index. <#> is
 // the negative inner product.
-std::string near_sql(const std::string& model_revision, const char* distance) {
+std::string neighbour_sql(const std::string& model_revision, const char* distance) {
   check_revision(model_revision);
   const std::string revision = absl::StrCat("'", model_revision, "'");
   return absl::StrCat(
@@ -156,18 +156,19 @@ Book read_book(const postgres::Row& row) {
 absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kPgvector, {}, deadline));
   if (rows.empty()) {
-    return absl::FailedPreconditionError("the pgvector extension is not installed in the database; run the migrations first");
+    return absl::FailedPreconditionError(
+        "the pgvector extension is not installed in the database; run the migrations first");
   }
-  const std::string here = rows[0].text("extversion");
-  const auto version = parse_version(here);
+  const std::string installed = rows[0].text("extversion");
+  const auto version = parse_version(installed);
   if (version && *version >= kPgvectorMin) return absl::OkStatus();
   const auto floor = parse_version(accepted);
   if (version && floor && *version >= *floor) return absl::OkStatus();
   return absl::FailedPreconditionError(
-      absl::StrCat("pgvector ", here,
+      absl::StrCat("pgvector ", installed,
                    " is older than 0.8.6, which fixes lost rows and index corruption; install a "
                    "newer version or start with --accept-pgvector ",
-                   here));
+                   installed));
 }
 
 absl::StatusOr<std::vector<Store::Pending>> Store::pending(const std::string& after, size_t limit,
@@ -189,7 +190,7 @@ absl::Status Store::save(std::span<const Embedded> books, base::Deadline deadlin
   std::vector<std::string> ids, hashes, vectors;
   std::vector<int64_t> revisions;
   for (const Embedded& book : books) {
-    BOOKSTORE_CHECK(book.vector.size() == kWidth, book.vector.size());
+    BOOKSTORE_CHECK(book.vector.size() == kDimension, book.vector.size());
     ids.push_back(book.book_id);
     revisions.push_back(book.book_revision);
     hashes.push_back(book.text_hash);
@@ -201,7 +202,7 @@ absl::Status Store::save(std::span<const Embedded> books, base::Deadline deadlin
 absl::Status Store::load(std::span<const Embedded> books, base::Deadline deadline) {
   std::string data;
   for (const Embedded& book : books) {
-    BOOKSTORE_CHECK(book.vector.size() == kWidth, book.vector.size());
+    BOOKSTORE_CHECK(book.vector.size() == kDimension, book.vector.size());
     absl::StrAppend(&data, book.book_id, "\t", book.book_revision, "\t", book.text_hash, "\t",
                     vector_text(book.vector), "\n");
   }
@@ -217,7 +218,7 @@ absl::StatusOr<int64_t> Store::use_model(base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
   batch.add(kUseModel, {model_revision_});
-  const size_t dropped = batch.add(kDropModels, {kModelKept});
+  const size_t dropped = batch.add(kDropModels, {kModelRetention});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (results[dropped].affected() > 0) {
     BOOKSTORE_RETURN_IF_ERROR(lease->query(kDropVectors, {}, deadline).status());
@@ -225,16 +226,17 @@ absl::StatusOr<int64_t> Store::use_model(base::Deadline deadline) {
   return results[dropped].affected();
 }
 
-absl::Status Store::begin_loading(base::Deadline deadline) {
-  return pool_.query(kBeginLoading, {model_revision_, kLoadingMs}, deadline).status();
+absl::Status Store::acquire_import_lease(base::Deadline deadline) {
+  return pool_.query(kAcquireImportLease, {model_revision_, kImportLeaseMs}, deadline).status();
 }
 
-absl::Status Store::end_loading(base::Deadline deadline) {
-  return pool_.query(kEndLoading, {model_revision_}, deadline).status();
+absl::Status Store::release_import_lease(base::Deadline deadline) {
+  return pool_.query(kReleaseImportLease, {model_revision_}, deadline).status();
 }
 
-absl::StatusOr<bool> Store::loading(base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kLoading, {model_revision_}, deadline));
+absl::StatusOr<bool> Store::has_import_lease(base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool_.query(kHasImportLease, {model_revision_}, deadline));
   return rows[0].boolean("loading");
 }
 
@@ -278,42 +280,44 @@ std::string Store::neighbours_revision() const {
   return neighbours_revision_;
 }
 
-Store::NearStatement Store::near_statement() const {
+Store::NeighbourStatement Store::neighbour_statement() const {
   const std::lock_guard lock(mutex_);
-  const auto [found, is_new] = near_sql_.try_emplace({neighbours_revision_, neighbours_indexed_});
+  const auto [found, is_new] =
+      neighbour_sql_.try_emplace({neighbours_revision_, neighbours_indexed_});
   if (is_new) {
-    found->second =
-        near_sql(neighbours_revision_,
-                 neighbours_indexed_ ? "e.embedding::halfvec(384) <#> a.embedding::halfvec(384)"
-                                     : "e.embedding <#> a.embedding, e.book_id");
+    found->second = neighbour_sql(neighbours_revision_,
+                                  neighbours_indexed_
+                                      ? "e.embedding::halfvec(384) <#> a.embedding::halfvec(384)"
+                                      : "e.embedding <#> a.embedding, e.book_id");
   }
   return {neighbours_revision_, neighbours_indexed_, {found->second}};
 }
 
-Store::NearPlaces Store::add_near(postgres::Batch& batch, const NearQuestion& question) const {
-  const auto& all = question.anchors;
+Store::ResultIndices Store::add_neighbour_queries(postgres::Batch& batch,
+                                                  const NeighbourQuery& query) const {
+  const auto& all = query.anchors;
   const std::vector<std::string> anchors(
       all.begin(), all.begin() + static_cast<ptrdiff_t>(std::min(all.size(), kAnchorsMax)));
-  const NearStatement near = near_statement();
-  NearPlaces places;
-  places.anchors = batch.add(kAnchors, {near.revision, all});
-  if (near.indexed) batch.add(kByIndex, {std::to_string(kEfSearch), kUntilEnough});
-  places.near = batch.add(near.statement,
-                          {anchors, question.excluded, static_cast<int64_t>(question.per_book)});
-  if (near.indexed) batch.add(kAsUsual, {});
-  return places;
+  const NeighbourStatement near = neighbour_statement();
+  ResultIndices indices;
+  indices.anchors = batch.add(kAnchors, {near.revision, all});
+  if (near.indexed) batch.add(kHnswSettings, {std::to_string(kEfSearch), kIterativeScanOn});
+  indices.near =
+      batch.add(near.statement, {anchors, query.excluded, static_cast<int64_t>(query.per_book)});
+  if (near.indexed) batch.add(kRestoreSettings, {});
+  return indices;
 }
 
-Store::Neighbourhood Store::read_near(const std::vector<postgres::Result>& results,
-                                      NearPlaces places) {
+Store::Neighbourhood Store::read_neighbours(const std::vector<postgres::Result>& results,
+                                            ResultIndices indices) {
   Neighbourhood result;
-  result.unknown = results[places.anchors].empty();
+  result.unknown = results[indices.anchors].empty();
   result.unindexed = true;
-  for (const postgres::Row& row : results[places.anchors]) {
+  for (const postgres::Row& row : results[indices.anchors]) {
     result.anchors.push_back(read_book(row));
     result.unindexed = result.unindexed && !row.boolean("indexed");
   }
-  for (const postgres::Row& row : results[places.near]) {
+  for (const postgres::Row& row : results[indices.near]) {
     if (result.candidates.empty() || result.candidates.back().book.id != row.text("book_id")) {
       result.candidates.push_back({read_book(row), row.int64("free"), {}});
     }

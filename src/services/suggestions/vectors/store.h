@@ -27,7 +27,7 @@ Book read_book(const postgres::Row& row);
 // read through their published views. Thread-safe. Methods with a deadline block on the database.
 class Store {
  public:
-  static constexpr size_t kWidth = 384;  // Dimension of the vector column.
+  static constexpr size_t kDimension = 384;  // Dimension of the vector column.
   static constexpr size_t kAnchorsMax = 20;  // Bounds the cost of one neighbour query.
 
   Store(postgres::Pool& pool, std::string model_revision)
@@ -62,15 +62,15 @@ class Store {
 
   // use_model() marks this model as in use and deletes the embeddings of models that have been
   // unused for kModelRetention. Returns the number of models deleted.
-  static constexpr char kModelKept[] = "1 hour";
+  static constexpr char kModelRetention[] = "1 hour";
   absl::StatusOr<int64_t> use_model(base::Deadline deadline);
   // An import holds a lease while it computes embeddings, and indexers pause while
   // has_import_lease() is true. acquire_import_lease() takes or renews the lease for
   // kImportLeaseMs. release_import_lease() also wakes the indexers.
-  static constexpr base::DurationMs kLoadingMs = 60'000;
-  absl::Status begin_loading(base::Deadline deadline);
-  absl::Status end_loading(base::Deadline deadline);
-  absl::StatusOr<bool> loading(base::Deadline deadline);
+  static constexpr base::DurationMs kImportLeaseMs = 60'000;
+  absl::Status acquire_import_lease(base::Deadline deadline);
+  absl::Status release_import_lease(base::Deadline deadline);
+  absl::StatusOr<bool> has_import_lease(base::Deadline deadline);
 
   // A book with a new revision but the same text, so that its embedding is still valid.
   struct Unchanged {
@@ -100,30 +100,31 @@ class Store {
   struct Neighbourhood {
     std::vector<Book> anchors;
     std::vector<Candidate> candidates;
-    bool unknown = false;  // No anchor is in the catalogue.
+    bool unknown = false;    // No anchor is in the catalogue.
     bool unindexed = false;  // No anchor has an embedding yet.
   };
-  struct NearQuestion {
+  struct NeighbourQuery {
     std::vector<std::string> anchors;
     std::vector<std::string> excluded;
     size_t per_book = 0;
   };
   // Positions of the results in the batch.
-  struct NearPlaces {
+  struct ResultIndices {
     size_t anchors = 0, near = 0;
   };
   // The neighbour query's SQL. $1 is the anchors, $2 the excluded books and $3 the limit per
   // anchor. Public so that tests can check its plan.
-  struct NearStatement {
+  struct NeighbourStatement {
     std::string revision;  // Model revision whose embeddings it compares.
     bool indexed = false;  // Uses the HNSW index.
     postgres::Statement statement;
   };
-  NearStatement near_statement() const;
+  NeighbourStatement neighbour_statement() const;
   // Adds the statements for `query` to the caller's batch, using the HNSW index if there is one.
   // Pass the return value and the batch's results to read_neighbours().
-  NearPlaces add_near(postgres::Batch& batch, const NearQuestion& question) const;
-  static Neighbourhood read_near(const std::vector<postgres::Result>& results, NearPlaces places);
+  ResultIndices add_neighbour_queries(postgres::Batch& batch, const NeighbourQuery& query) const;
+  static Neighbourhood read_neighbours(const std::vector<postgres::Result>& results,
+                                       ResultIndices indices);
 
   const std::string& model_revision() const { return model_revision_; }
 
@@ -134,7 +135,7 @@ class Store {
   std::string neighbours_revision_;
   bool neighbours_indexed_ = false;
   // Keyed by revision and index use. Entries are never removed, because statements point into them.
-  mutable std::map<std::pair<std::string, bool>, std::string> near_sql_;
+  mutable std::map<std::pair<std::string, bool>, std::string> neighbour_sql_;
 };
 
 }  // namespace bookstore::suggestions

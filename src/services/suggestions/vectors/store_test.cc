@@ -51,10 +51,10 @@ class SuggestionsStore : public testing::Test {
     const auto lease = TestDatabase::shared().pool().acquire(deadline());
     EXPECT_TRUE(lease.ok()) << lease.status();
     postgres::Batch batch(**lease);
-    const auto places = store_->add_near(batch, {cart, cart, per_book});
+    const auto indices = store_->add_neighbour_queries(batch, {cart, cart, per_book});
     const auto results = batch.run(deadline());
     EXPECT_TRUE(results.ok()) << results.status();
-    return Store::read_near(*results, places);
+    return Store::read_neighbours(*results, indices);
   }
   std::vector<std::string> candidate_ids(const std::vector<std::string>& cart, size_t per_book) {
     std::vector<std::string> ids;
@@ -119,9 +119,9 @@ TEST_F(SuggestionsStore, NeverComparesEmbeddingsOfDifferentModels) {
   index(book("a"), TestCatalogue::direction(0));
   index(book("b"), TestCatalogue::direction(0, 0.1f));
   Store other(TestDatabase::shared().pool(), "model.2");
-  const Store::Embedded strange{"b", revision_of("b"), std::string(16, '0'),
-                                TestCatalogue::direction(100)};
-  ASSERT_TRUE(other.save({&strange, 1}, deadline()).ok());
+  const Store::Embedded other_model_row{"b", revision_of("b"), std::string(16, '0'),
+                                        TestCatalogue::direction(100)};
+  ASSERT_TRUE(other.save({&other_model_row, 1}, deadline()).ok());
   const auto found = near({"a"}, 5);
   ASSERT_EQ(found.candidates.size(), 1u);
   ASSERT_EQ(found.candidates[0].similarities.size(), 1u);
@@ -181,7 +181,7 @@ TEST_F(SuggestionsStore, RejectsOldPgvectorUnlessAccepted) {
   const auto row = TestDatabase::shared().pool().query(
       {"SELECT extversion FROM pg_extension WHERE extname = 'vector'"}, {}, deadline());
   ASSERT_TRUE(row.ok()) << row.status();
-  const std::string here = (*row)[0].text("extversion");
+  const std::string installed = (*row)[0].text("extversion");
   for (const auto& [version, accepted, good] :
        std::initializer_list<std::tuple<const char*, const char*, bool>>{
            {"0.8.6", "", true},
@@ -197,7 +197,7 @@ TEST_F(SuggestionsStore, RejectsOldPgvectorUnlessAccepted) {
     if (good) continue;
     EXPECT_THAT(std::string(status.message()), HasSubstr("--accept-pgvector 0.8.0"));
   }
-  ASSERT_TRUE(rename(here).ok());
+  ASSERT_TRUE(rename(installed).ok());
 }
 
 }  // namespace

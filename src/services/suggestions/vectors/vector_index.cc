@@ -12,7 +12,7 @@ namespace bookstore::suggestions {
 namespace {
 
 constexpr char kSchema[] = "suggestions.";
-constexpr base::DurationMs kAskMs = 10'000;
+constexpr base::DurationMs kQueryTimeoutMs = 10'000;
 // Size of one halfvec with its HNSW links, plus headroom.
 constexpr uint64_t kBytesPerVector = 1'400;
 constexpr uint64_t kMemoryMinMb = 64, kMemoryMaxMb = 2'000;
@@ -47,7 +47,7 @@ VectorIndex::VectorIndex(std::string conninfo, std::string model_revision, const
       clock_(clock) {}
 
 absl::StatusOr<bool> VectorIndex::usable() const {
-  const auto deadline = base::Deadline::after(clock_, kAskMs);
+  const auto deadline = base::Deadline::after(clock_, kQueryTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(auto session, postgres::Connection::open(conninfo_, clock_, deadline));
   return usable(*session, model_revision_, deadline);
 }
@@ -61,7 +61,7 @@ absl::StatusOr<bool> VectorIndex::usable(postgres::Connection& connection,
 }
 
 absl::Status VectorIndex::build(uint64_t vectors, int workers) const {
-  const auto deadline = base::Deadline::after(clock_, kBuildMs);
+  const auto deadline = base::Deadline::after(clock_, kBuildTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(auto session, postgres::Connection::open(conninfo_, clock_, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, session->query(kUsable, {kSchema + name_}, deadline));
   if (!rows.empty() && (rows[0].boolean("usable") || rows[0].boolean("being_made")))
@@ -72,28 +72,28 @@ absl::Status VectorIndex::build(uint64_t vectors, int workers) const {
       absl::StrCat("SET statement_timeout = 0; SET maintenance_work_mem = '", memory_mb, "MB'"),
       deadline));
   const base::SteadyMs started_ms = clock_.steady_ms();
-  absl::Status made;
-  for (const int tried : {workers, 0}) {
+  absl::Status status;
+  for (const int worker_count : {workers, 0}) {
     // An interrupted build leaves an invalid index behind.
     BOOKSTORE_RETURN_IF_ERROR(session->run(
         absl::StrCat("DROP INDEX CONCURRENTLY IF EXISTS suggestions.", name_), deadline));
-    BOOKSTORE_RETURN_IF_ERROR(
-        session->run(absl::StrCat("SET max_parallel_maintenance_workers = ", tried), deadline));
-    made = session->run(absl::StrCat("CREATE INDEX CONCURRENTLY ", name_,
-                                     " ON suggestions.book_embedding USING hnsw "
-                                     "((embedding::halfvec(384)) halfvec_ip_ops) WITH (m = ",
-                                     kLinks, ", ef_construction = ", kEfConstruction,
-                                     ") WHERE model_revision = '", model_revision_, "'"),
-                        deadline);
-    if (made.ok() || made.code() != absl::StatusCode::kResourceExhausted) break;
+    BOOKSTORE_RETURN_IF_ERROR(session->run(
+        absl::StrCat("SET max_parallel_maintenance_workers = ", worker_count), deadline));
+    status = session->run(absl::StrCat("CREATE INDEX CONCURRENTLY ", name_,
+                                       " ON suggestions.book_embedding USING hnsw "
+                                       "((embedding::halfvec(384)) halfvec_ip_ops) WITH (m = ",
+                                       kLinks, ", ef_construction = ", kEfConstruction,
+                                       ") WHERE model_revision = '", model_revision_, "'"),
+                          deadline);
+    if (status.ok() || status.code() != absl::StatusCode::kResourceExhausted) break;
   }
-  if (made.ok()) {
+  if (status.ok()) {
     telemetry::log(telemetry::Level::kInfo, "vector_index_built",
                    {{"name", name_},
                     {"vectors", std::to_string(vectors)},
                     {"ms", std::to_string(clock_.steady_ms() - started_ms)}});
   }
-  return base::annotate(made, "building the HNSW index");
+  return base::annotate(status, "building the HNSW index");
 }
 
 }  // namespace bookstore::suggestions

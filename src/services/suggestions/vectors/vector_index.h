@@ -26,7 +26,7 @@ class VectorIndex {
   // The HNSW parameters m (links per node) and ef_construction (candidate list size).
   static constexpr int kLinks = 16;
   static constexpr int kEfConstruction = 256;
-  static constexpr base::DurationMs kBuildMs = 3'600'000;
+  static constexpr base::DurationMs kBuildTimeoutMs = 3'600'000;
 
   // `model_revision` must pass check_revision(). `clock` must outlive this object.
   VectorIndex(std::string conninfo, std::string model_revision, const base::Clock& clock);

@@ -14,8 +14,8 @@ namespace {
 using suggestions::Store;
 
 // Books per batch: a few seconds of work and 1.5 MB of vectors.
-constexpr size_t kStep = 1'000;
-constexpr base::DurationMs kLoadStatementMs = 60'000;
+constexpr size_t kBatchSize = 1'000;
+constexpr base::DurationMs kLoadStatementTimeoutMs = 60'000;
 
 int cores() {
   return std::max(1, static_cast<int>(std::thread::hardware_concurrency()));
@@ -26,7 +26,7 @@ int cores() {
 absl::StatusOr<std::unique_ptr<VectorLoader>> VectorLoader::open(
     const embedding::ModelChoice& choice, const std::string& conninfo, postgres::Pool& pool) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto model, embedding::load_chosen(choice));
-  if (model.width() != Store::kWidth)
+  if (model.dimension() != Store::kDimension)
     return absl::FailedPreconditionError("the model's embedding dimension must be 384");
   return std::unique_ptr<VectorLoader>(new VectorLoader(std::move(model), conninfo, pool));
 }
@@ -34,11 +34,11 @@ absl::StatusOr<std::unique_ptr<VectorLoader>> VectorLoader::open(
 absl::StatusOr<LoadedVectors> VectorLoader::run(
     const std::function<void(const base::Progress&)>& progress) {
   const base::Clock& clock = pool_.clock();
-  const auto deadline = [&] { return base::Deadline::after(clock, kLoadStatementMs); };
-  BOOKSTORE_RETURN_IF_ERROR(store_.begin_loading(deadline()));
+  const auto deadline = [&] { return base::Deadline::after(clock, kLoadStatementTimeoutMs); };
+  BOOKSTORE_RETURN_IF_ERROR(store_.acquire_import_lease(deadline()));
   LoadedVectors loaded;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(deadline()));
-  loaded.kept = status.indexed;
+  loaded.up_to_date = status.indexed;
   const absl::Status computed = compute(status.books - status.indexed, loaded, progress);
   if (computed.ok() && status.books >= suggestions::VectorIndex::kVectorsMin) {
     const base::SteadyMs started_ms = clock.steady_ms();
@@ -47,7 +47,7 @@ absl::StatusOr<LoadedVectors> VectorLoader::run(
     loaded.indexed = true;
     loaded.index_ms = clock.steady_ms() - started_ms;
   }
-  BOOKSTORE_RETURN_IF_ERROR(store_.end_loading(deadline()));
+  BOOKSTORE_RETURN_IF_ERROR(store_.release_import_lease(deadline()));
   if (!computed.ok()) return computed;
   return loaded;
 }
@@ -65,7 +65,8 @@ absl::Status VectorLoader::compute(uint64_t missing, LoadedVectors& loaded,
     if (last.empty()) break;
     loaded.computed += done;
     loaded.computed_ms = clock.steady_ms() - started_ms;
-    BOOKSTORE_RETURN_IF_ERROR(store_.begin_loading(base::Deadline::after(clock, kLoadStatementMs)));
+    BOOKSTORE_RETURN_IF_ERROR(
+        store_.acquire_import_lease(base::Deadline::after(clock, kLoadStatementTimeoutMs)));
   }
   model_.release_pages();
   return absl::OkStatus();
@@ -75,8 +76,10 @@ absl::Status VectorLoader::compute(uint64_t missing, LoadedVectors& loaded,
 // Sets `last` to the batch's last id, or to "" if there were none.
 absl::StatusOr<uint64_t> VectorLoader::load_after(std::string& last,
                                                   const std::function<void(size_t)>& done) {
-  const auto deadline = [&] { return base::Deadline::after(pool_.clock(), kLoadStatementMs); };
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto pending, store_.pending(last, kStep, deadline()));
+  const auto deadline = [&] {
+    return base::Deadline::after(pool_.clock(), kLoadStatementTimeoutMs);
+  };
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto pending, store_.pending(last, kBatchSize, deadline()));
   last = pending.empty() ? "" : pending.back().book.id;
   std::vector<std::string> texts;
   std::vector<Store::Embedded> books;

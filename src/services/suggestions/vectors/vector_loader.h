@@ -16,7 +16,7 @@ namespace bookstore::suggestions {
 // Statistics of one VectorLoader::run().
 struct LoadedVectors {
   uint64_t computed = 0;
-  uint64_t kept = 0;  // Books whose embedding was already up to date.
+  uint64_t up_to_date = 0;  // Books whose embedding was already up to date.
   base::DurationMs computed_ms = 0;
   bool indexed = false;  // The catalogue is large enough to have an HNSW index.
   base::DurationMs index_ms = 0;

@@ -57,8 +57,8 @@ std::string index_sql(const std::string& revision, size_t rerank, bool filters) 
       ") SELECT book_id, -distance AS similarity FROM near ORDER BY distance, book_id LIMIT $2");
 }
 
-std::vector<Near> read_near(const postgres::Result& rows) {
-  std::vector<Near> near;
+std::vector<Neighbour> read_neighbours(const postgres::Result& rows) {
+  std::vector<Neighbour> near;
   for (const postgres::Row& row : rows)
     if (!row.is_null("book_id")) near.push_back({row.text("book_id"), row.real("similarity")});
   return near;
@@ -67,9 +67,9 @@ std::vector<Near> read_near(const postgres::Result& rows) {
 }  // namespace
 
 size_t rerank_class(size_t limit) {
-  const size_t wanted = limit + 10;
+  const size_t required = limit + 10;
   const auto found = std::find_if(std::begin(kRerankClasses), std::end(kRerankClasses),
-                                  [&](size_t rows) { return rows >= wanted; });
+                                  [&](size_t rows) { return rows >= required; });
   BOOKSTORE_CHECK(found != std::end(kRerankClasses), limit);
   return static_cast<size_t>(found - std::begin(kRerankClasses));
 }
@@ -92,9 +92,10 @@ VectorSearch::VectorSearch(postgres::Pool& pool, std::string model_revision, int
 
 VectorSearch::~VectorSearch() = default;
 
-absl::StatusOr<std::vector<Near>> VectorSearch::exact(std::span<const float> vector,
-                                                      const catalogue::Filters& filters,
-                                                      size_t limit, base::Deadline deadline) const {
+absl::StatusOr<std::vector<Neighbour>> VectorSearch::exact(std::span<const float> vector,
+                                                           const catalogue::Filters& filters,
+                                                           size_t limit,
+                                                           base::Deadline deadline) const {
   std::vector<postgres::Param> params = {vector_bytes(vector), static_cast<int64_t>(limit)};
   catalogue::FilteredStatement::add_params(filters, params);
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
@@ -102,10 +103,10 @@ absl::StatusOr<std::vector<Near>> VectorSearch::exact(std::span<const float> vec
   batch.add(kScanSettings, {});
   batch.add(statements_->scan(filters), std::move(params));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  return read_near(results[1]);
+  return read_neighbours(results[1]);
 }
 
-absl::StatusOr<std::optional<std::vector<Near>>> VectorSearch::filtered(
+absl::StatusOr<std::optional<std::vector<Neighbour>>> VectorSearch::filtered(
     postgres::Connection& connection, std::span<const float> vector,
     const catalogue::Filters& filters, size_t limit, base::Deadline deadline) const {
   std::vector<postgres::Param> params = {vector_bytes(vector), static_cast<int64_t>(limit),
@@ -114,32 +115,33 @@ absl::StatusOr<std::optional<std::vector<Near>>> VectorSearch::filtered(
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(statements_->filtered(filters),
                                                                std::move(params), deadline));
   if (rows[0].int64("books") > kFilteredMax) return std::nullopt;
-  return read_near(rows);
+  return read_neighbours(rows);
 }
 
-absl::StatusOr<std::vector<Near>> VectorSearch::by_index(postgres::Connection& connection,
-                                                         std::span<const float> vector,
-                                                         const catalogue::Filters& filters,
-                                                         size_t limit,
-                                                         base::Deadline deadline) const {
+absl::StatusOr<std::vector<Neighbour>> VectorSearch::by_index(postgres::Connection& connection,
+                                                              std::span<const float> vector,
+                                                              const catalogue::Filters& filters,
+                                                              size_t limit,
+                                                              base::Deadline deadline) const {
   postgres::Batch batch(connection);
   const size_t rerank = rerank_class(limit);
   const auto candidates = std::max(ef_search_, static_cast<int>(kRerankClasses[rerank]));
-  batch.add(kByIndex, {std::to_string(candidates), filters.any() ? kUntilEnough : kOnce});
+  batch.add(kHnswSettings,
+            {std::to_string(candidates), filters.any() ? kIterativeScanOn : kIterativeScanOff});
   std::vector<postgres::Param> params = {vector_bytes(vector), static_cast<int64_t>(limit)};
   catalogue::FilteredStatement::add_params(filters, params);
   batch.add(statements_->index[rerank](filters), std::move(params));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
-  return read_near(results[1]);
+  return read_neighbours(results[1]);
 }
 
-absl::StatusOr<std::vector<Near>> VectorSearch::nearest(std::span<const float> vector,
-                                                        const catalogue::Filters& filters,
-                                                        size_t limit,
-                                                        base::Deadline deadline) const {
+absl::StatusOr<std::vector<Neighbour>> VectorSearch::nearest(std::span<const float> vector,
+                                                             const catalogue::Filters& filters,
+                                                             size_t limit,
+                                                             base::Deadline deadline) const {
   BOOKSTORE_CHECK(limit >= 1 && limit <= kNearestMax, limit);
   if (!indexed_) return exact(vector, filters, limit, deadline);
-  std::vector<Near> near;
+  std::vector<Neighbour> near;
   {  // Releases the connection before exact() acquires one.
     BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
     if (filters.any()) {

@@ -17,7 +17,7 @@
 
 namespace bookstore::suggestions {
 
-struct Near {
+struct Neighbour {
   std::string book_id;
   double similarity = 0;  // Cosine similarity.
 };
@@ -45,13 +45,13 @@ class VectorSearch {
   ~VectorSearch();
 
   // Returns the nearest books first, with ties broken by id. `limit` must be 1..kNearestMax.
-  absl::StatusOr<std::vector<Near>> nearest(std::span<const float> vector,
-                                            const catalogue::Filters& filters, size_t limit,
-                                            base::Deadline deadline) const;
+  absl::StatusOr<std::vector<Neighbour>> nearest(std::span<const float> vector,
+                                                 const catalogue::Filters& filters, size_t limit,
+                                                 base::Deadline deadline) const;
   // Like nearest(), but always scans all embeddings. This is the ground truth for measuring recall.
-  absl::StatusOr<std::vector<Near>> exact(std::span<const float> vector,
-                                          const catalogue::Filters& filters, size_t limit,
-                                          base::Deadline deadline) const;
+  absl::StatusOr<std::vector<Neighbour>> exact(std::span<const float> vector,
+                                               const catalogue::Filters& filters, size_t limit,
+                                               base::Deadline deadline) const;
 
   // Enables or disables use of the HNSW index. ServedModel calls it after checking the index.
   void set_indexed(bool indexed) { indexed_ = indexed; }
@@ -65,15 +65,15 @@ class VectorSearch {
 
  private:
   // Returns nullopt if more than kFilteredMax books match the filters.
-  absl::StatusOr<std::optional<std::vector<Near>>> filtered(postgres::Connection& connection,
-                                                            std::span<const float> vector,
-                                                            const catalogue::Filters& filters,
-                                                            size_t limit,
-                                                            base::Deadline deadline) const;
-  absl::StatusOr<std::vector<Near>> by_index(postgres::Connection& connection,
-                                             std::span<const float> vector,
-                                             const catalogue::Filters& filters, size_t limit,
-                                             base::Deadline deadline) const;
+  absl::StatusOr<std::optional<std::vector<Neighbour>>> filtered(postgres::Connection& connection,
+                                                                 std::span<const float> vector,
+                                                                 const catalogue::Filters& filters,
+                                                                 size_t limit,
+                                                                 base::Deadline deadline) const;
+  absl::StatusOr<std::vector<Neighbour>> by_index(postgres::Connection& connection,
+                                                  std::span<const float> vector,
+                                                  const catalogue::Filters& filters, size_t limit,
+                                                  base::Deadline deadline) const;
 
   postgres::Pool& pool_;
   const std::string model_revision_;
@@ -87,8 +87,8 @@ class VectorSearch {
 inline constexpr size_t kRerankClasses[] = {20, 60, 110};
 
 struct VectorSearch::Statements {
-  catalogue::FilteredStatement scan;  // $2: limit.
-  catalogue::FilteredStatement filtered;  // $2: limit, $3: maximum matching books.
+  catalogue::FilteredStatement scan;                // $2: limit.
+  catalogue::FilteredStatement filtered;            // $2: limit, $3: maximum matching books.
   std::vector<catalogue::FilteredStatement> index;  // Parallel to kRerankClasses. $2: limit.
 };
 

@@ -35,7 +35,7 @@ const Filters kThousandth{.subject = "thousandth"};
 // dimension of text embeddings.
 std::vector<float> random_unit(std::mt19937& engine) {
   std::normal_distribution<float> normal;
-  std::vector<float> vector(Store::kWidth);
+  std::vector<float> vector(Store::kDimension);
   for (float& value : vector) value = 0.02f * normal(engine);
   for (uint32_t direction = 0; direction < 12; ++direction) {
     std::mt19937 along(1'000 + direction);
@@ -95,17 +95,17 @@ class VectorSearchTest : public testing::Test {
     const auto done = (*lease)->run(sql, deadline());
     ASSERT_TRUE(done.ok()) << sql << ": " << done;
   }
-  std::vector<Near> nearest(const std::vector<float>& vector, const Filters& filters,
-                            size_t limit = 10) {
+  std::vector<Neighbour> nearest(const std::vector<float>& vector, const Filters& filters,
+                                 size_t limit = 10) {
     const auto near = search_.nearest(vector, filters, limit, deadline());
     EXPECT_TRUE(near.ok()) << near.status();
-    return near.value_or(std::vector<Near>{});
+    return near.value_or(std::vector<Neighbour>{});
   }
-  std::vector<Near> exact(const std::vector<float>& vector, const Filters& filters,
-                          size_t limit = 10) {
+  std::vector<Neighbour> exact(const std::vector<float>& vector, const Filters& filters,
+                               size_t limit = 10) {
     const auto near = search_.exact(vector, filters, limit, deadline());
     EXPECT_TRUE(near.ok()) << near.status();
-    return near.value_or(std::vector<Near>{});
+    return near.value_or(std::vector<Neighbour>{});
   }
   // Returns the statement's EXPLAIN output, optionally under the planner settings for index
   // searches.
@@ -151,9 +151,9 @@ class VectorSearchTest : public testing::Test {
   VectorSearch search_{database().pool(), kRevision};
 };
 
-double recall(const std::vector<Near>& near, const std::vector<Near>& truth) {
+double recall(const std::vector<Neighbour>& near, const std::vector<Neighbour>& truth) {
   size_t found = 0;
-  for (const Near& hit : near) found += hit.similarity >= truth.back().similarity - 1e-6;
+  for (const Neighbour& hit : near) found += hit.similarity >= truth.back().similarity - 1e-6;
   return static_cast<double>(found) / static_cast<double>(truth.size());
 }
 
@@ -163,25 +163,25 @@ TEST_F(VectorSearchTest, IndexHasHighRecallAndFullResultsAtAnySelectivity) {
       {}, kHalf, {.subject = "tenth"}, {.price_minor_max = 100 + kBooks}, {.in_stock = true}};
   for (const Filters& each : filters) {
     double total = 0;
-    constexpr int kQuestions = 20;
-    for (int i = 0; i < kQuestions; ++i) {
-      const auto question = random_unit(engine);
-      const auto near = nearest(question, each), truth = exact(question, each);
+    constexpr int kQueries = 20;
+    for (int i = 0; i < kQueries; ++i) {
+      const auto query = random_unit(engine);
+      const auto near = nearest(query, each), truth = exact(query, each);
       EXPECT_EQ(near.size(), 10u);
       total += recall(near, truth);
     }
     // For recall on real texts, see docs/measurements/search.md.
-    EXPECT_GE(total / kQuestions, 0.95);
+    EXPECT_GE(total / kQueries, 0.95);
   }
 }
 
 TEST_F(VectorSearchTest, SelectiveFilterUsesExactSearch) {
   std::mt19937 engine(4);
-  const auto question = random_unit(engine);
-  const auto near = nearest(question, kThousandth), truth = exact(question, kThousandth);
+  const auto query = random_unit(engine);
+  const auto near = nearest(query, kThousandth), truth = exact(query, kThousandth);
   ASSERT_EQ(near.size(), 6u) << "all matching books must be returned";
   for (size_t i = 0; i < near.size(); ++i) EXPECT_EQ(near[i].book_id, truth[i].book_id);
-  EXPECT_TRUE(nearest(question, {.subject = "none"}).empty());
+  EXPECT_TRUE(nearest(query, {.subject = "none"}).empty());
 }
 
 TEST_F(VectorSearchTest, StoredVectorIsItsOwnNearestNeighbour) {
@@ -192,9 +192,9 @@ TEST_F(VectorSearchTest, StoredVectorIsItsOwnNearestNeighbour) {
     ASSERT_EQ(near.size(), limit);
     EXPECT_EQ(near[0].book_id, "b1");
     EXPECT_NEAR(near[0].similarity, 1, 1e-5);
-    EXPECT_TRUE(std::is_sorted(near.begin(), near.end(), [](const Near& a, const Near& b) {
-      return a.similarity > b.similarity;
-    }));
+    EXPECT_TRUE(std::is_sorted(
+        near.begin(), near.end(),
+        [](const Neighbour& a, const Neighbour& b) { return a.similarity > b.similarity; }));
   }
 }
 
@@ -251,28 +251,28 @@ TEST_F(VectorSearchTest, StatementsUseExpectedPlans) {
 
 TEST_F(VectorSearchTest, NeighbourQueryUsesIndex) {
   Store store(database().pool(), kRevision);
-  const Store::NearQuestion question{{"b2", "b3"}, {"b2", "b3"}, 10};
-  const auto ask = [&] {
+  const Store::NeighbourQuery query{{"b2", "b3"}, {"b2", "b3"}, 10};
+  const auto neighbour_ids = [&] {
     const auto lease = database().pool().acquire(deadline());
     EXPECT_TRUE(lease.ok()) << lease.status();
     postgres::Batch batch(**lease);
-    const auto places = store.add_near(batch, question);
+    const auto indices = store.add_neighbour_queries(batch, query);
     const auto results = batch.run(deadline());
     EXPECT_TRUE(results.ok()) << results.status();
     std::set<std::string> ids;
-    for (const Candidate& near : Store::read_near(*results, places).candidates) {
+    for (const Candidate& near : Store::read_neighbours(*results, indices).candidates) {
       EXPECT_EQ(near.similarities.size(), 2u) << near.book.id;
       EXPECT_GT(near.free, 0) << near.book.id;
       ids.insert(near.book.id);
     }
     return ids;
   };
-  EXPECT_FALSE(store.near_statement().indexed) << "index_status() has not been called yet";
-  const auto exact = ask();
+  EXPECT_FALSE(store.neighbour_statement().indexed) << "index_status() has not been called yet";
+  const auto exact = neighbour_ids();
   ASSERT_TRUE(store.index_status(deadline()).ok());
-  const auto near = store.near_statement();
+  const auto near = store.neighbour_statement();
   ASSERT_TRUE(near.indexed);
-  const auto by_index = ask();
+  const auto by_index = neighbour_ids();
   EXPECT_GE(exact.size(), 10u);
   std::set<std::string> both;
   std::set_intersection(exact.begin(), exact.end(), by_index.begin(), by_index.end(),
@@ -286,14 +286,15 @@ TEST_F(VectorSearchTest, NeighbourQueryUsesIndex) {
 TEST_F(VectorSearchTest, IntegrityCheckDetectsMissingAndNonUnitEmbeddings) {
   const auto test = [&](uint64_t covered) {
     // Each run checks only part of the embeddings.
-    SelfTest self_test(database().pool(), search_);
-    std::string fault;
-    for (int64_t read = 0; read <= kBooks && fault.empty(); read += SelfTest::kReadMax) {
-      const auto found = self_test.run({kBooks, kBooks, covered}, deadline());
+    IntegrityCheck check(database().pool(), search_);
+    std::string check_error;
+    for (int64_t read = 0; read <= kBooks && check_error.empty();
+         read += IntegrityCheck::kReadMax) {
+      const auto found = check.run({kBooks, kBooks, covered}, deadline());
       EXPECT_TRUE(found.ok()) << found.status();
-      fault = found.value_or("check failed to run");
+      check_error = found.value_or("check failed to run");
     }
-    return fault;
+    return check_error;
   };
   EXPECT_EQ(test(kBooks), "");
   EXPECT_THAT(test(kBooks + 1), HasSubstr("expected 6001"));

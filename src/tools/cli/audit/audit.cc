@@ -13,13 +13,13 @@ namespace {
 using postgres::Statement;
 using postgres::Transaction;
 
-constexpr base::DurationMs kLookAgainMs = 50;
+constexpr base::DurationMs kPollIntervalMs = 50;
 
 // Violations that inventory and payment each find in their own schema.
 constexpr Statement kStock{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
     "FROM inventory.published_audit ORDER BY name, subject LIMIT $1"};
-constexpr Statement kMoney{
+constexpr Statement kPayments{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
     "FROM payment.published_audit ORDER BY name, subject LIMIT $1"};
 
@@ -40,7 +40,8 @@ constexpr Statement kOrders{
     "  FULL JOIN payment.published_payments p USING (order_id)"
     "  FULL JOIN captures c USING (order_id)), "
     "wrong AS ("
-    "  SELECT 'ended' AS name, order_id AS subject, 'a final state or an attention reason' AS expected,"
+    "  SELECT 'ended' AS name, order_id AS subject, 'a final state or an attention reason' AS "
+    "expected,"
     "         state AS found FROM counted"
     "  WHERE ($2 AND state IN ('submitting', 'accepted', 'executing'))"
     "     OR (state = 'needs_attention' AND coalesce(reason, '') = '')"
@@ -74,7 +75,7 @@ constexpr Statement kAccepted{
     "WHERE state IS NULL OR state = 'received' OR (state = 'rejected' AND NOT was_in_review) "
     "ORDER BY promised LIMIT $1"};
 
-constexpr Statement kFigures{
+constexpr Statement kCounts{
     "SELECT 'orders ' || state AS name, count(*) AS n FROM orders.published_order_states "
     "GROUP BY state "
     "UNION ALL SELECT 'payments ' || state, count(*) FROM payment.published_payments "
@@ -85,14 +86,14 @@ constexpr Statement kFigures{
     "UNION ALL SELECT 'copies free', coalesce(sum(greatest(free, 0)), 0) "
     "FROM inventory.published_stock"};
 
-constexpr Statement kUnderWay{
+constexpr Statement kInFlight{
     "SELECT state, count(*) AS n FROM orders.published_order_states "
     "WHERE state IN ('submitting', 'accepted', 'executing') GROUP BY state ORDER BY state"};
 
-absl::Status look(Transaction& transaction, const Statement& question,
-                  std::vector<postgres::Param> params, AuditReport& report) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(question, std::move(params)));
-  if (!rows.empty()) report.wrong += rows[0].int64("wrong");
+absl::Status collect_findings(Transaction& transaction, const Statement& query,
+                              std::vector<postgres::Param> params, AuditReport& report) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(query, std::move(params)));
+  if (!rows.empty()) report.violations += rows[0].int64("wrong");
   for (const auto row : rows) {
     report.findings.push_back(
         {row.text("name"), row.text("subject"), row.text("expected"), row.text("found")});
@@ -103,60 +104,64 @@ absl::Status look(Transaction& transaction, const Statement& question,
 }  // namespace
 
 std::string AuditReport::to_string() const {
-  std::string text = absl::StrCat(wrong, wrong == 1 ? " violation\n" : " violations\n");
+  std::string text = absl::StrCat(violations, violations == 1 ? " violation\n" : " violations\n");
   for (const AuditFinding& finding : findings) {
     absl::StrAppend(&text, finding.name, " ", finding.subject, ": expected ", finding.expected,
                     ", found ", finding.found, "\n");
   }
-  for (const auto& [name, n] : figures) absl::StrAppend(&text, n, " ", name, "\n");
+  for (const auto& [name, n] : counts) absl::StrAppend(&text, n, " ", name, "\n");
   return text;
 }
 
 json::Object AuditReport::to_json() const {
-  json::Array wrong_things;
+  json::Array findings_json;
   for (const AuditFinding& finding : findings) {
-    wrong_things.push_back(json::Object{{"name", finding.name},
-                                        {"subject", finding.subject},
-                                        {"expected", finding.expected},
-                                        {"found", finding.found}});
+    findings_json.push_back(json::Object{{"name", finding.name},
+                                         {"subject", finding.subject},
+                                         {"expected", finding.expected},
+                                         {"found", finding.found}});
   }
-  json::Object counts;
-  for (const auto& [name, n] : figures) counts[name] = n;
-  return {{"ok", ok()}, {"violations", wrong}, {"findings", wrong_things}, {"counts", counts}};
+  json::Object counts_json;
+  for (const auto& [name, n] : counts) counts_json[name] = n;
+  return {{"ok", ok()},
+          {"violations", violations},
+          {"findings", findings_json},
+          {"counts", counts_json}};
 }
 
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
-                                  const std::vector<std::string>& accepted, AuditMoment moment) {
+                                  const std::vector<std::string>& accepted, AuditMode mode) {
   AuditReport report;
-  const auto questions = [&](Transaction& transaction) -> absl::Status {
+  const auto run_queries = [&](Transaction& transaction) -> absl::Status {
     report = {};
-    const int64_t most = AuditReport::kFindingsMax;
-    BOOKSTORE_RETURN_IF_ERROR(look(transaction, kStock, {most}, report));
-    BOOKSTORE_RETURN_IF_ERROR(look(transaction, kMoney, {most}, report));
+    const int64_t limit = AuditReport::kFindingsMax;
+    BOOKSTORE_RETURN_IF_ERROR(collect_findings(transaction, kStock, {limit}, report));
+    BOOKSTORE_RETURN_IF_ERROR(collect_findings(transaction, kPayments, {limit}, report));
     BOOKSTORE_RETURN_IF_ERROR(
-        look(transaction, kOrders, {most, moment == AuditMoment::kAtRest}, report));
-    BOOKSTORE_RETURN_IF_ERROR(look(transaction, kAccepted, {most, accepted}, report));
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto figures, transaction.query(kFigures));
-    for (const auto row : figures) report.figures[row.text("name")] = row.int64("n");
+        collect_findings(transaction, kOrders, {limit, mode == AuditMode::kIdle}, report));
+    BOOKSTORE_RETURN_IF_ERROR(collect_findings(transaction, kAccepted, {limit, accepted}, report));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto count_rows, transaction.query(kCounts));
+    for (const auto row : count_rows) report.counts[row.text("name")] = row.int64("n");
     return absl::OkStatus();
   };
   BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
-      pool, deadline, questions, {.isolation = postgres::Isolation::kRepeatableRead}));
+      pool, deadline, run_queries, {.isolation = postgres::Isolation::kRepeatableRead}));
   return report;
 }
 
-absl::Status wait_for_rest(postgres::Pool& pool, base::Deadline deadline) {
+absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline) {
   for (;;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto under_way, pool.query(kUnderWay, {}, deadline));
-    if (under_way.empty()) return absl::OkStatus();
-    if (deadline.remaining_ms(pool.clock()) <= kLookAgainMs) {
-      std::string left;
-      for (const auto row : under_way) {
-        absl::StrAppend(&left, left.empty() ? "" : ", ", row.int64("n"), " ", row.text("state"));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto in_flight, pool.query(kInFlight, {}, deadline));
+    if (in_flight.empty()) return absl::OkStatus();
+    if (deadline.remaining_ms(pool.clock()) <= kPollIntervalMs) {
+      std::string remaining;
+      for (const auto row : in_flight) {
+        absl::StrAppend(&remaining, remaining.empty() ? "" : ", ", row.int64("n"), " ",
+                        row.text("state"));
       }
-      return absl::DeadlineExceededError("orders are still in flight: " + left);
+      return absl::DeadlineExceededError("orders are still in flight: " + remaining);
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(kLookAgainMs));
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPollIntervalMs));
   }
 }
 

@@ -77,14 +77,14 @@ class AuditTest : public testing::Test {
     return id;
   }
   // Returns the names of the violated invariants in query order, e.g. "charged captured".
-  std::string wrong(const std::vector<std::string>& accepted = {}) {
+  std::string violated_invariants(const std::vector<std::string>& accepted = {}) {
     const auto report = audit(database_->pool(), database_->deadline(), accepted);
     if (!report.ok()) return report.status().ToString();
     std::string names;
     for (const AuditFinding& finding : report->findings) {
       names += (names.empty() ? "" : " ") + finding.name;
     }
-    EXPECT_EQ(report->wrong, static_cast<int64_t>(report->findings.size()));
+    EXPECT_EQ(report->violations, static_cast<int64_t>(report->findings.size()));
     EXPECT_EQ(report->ok(), names.empty()) << report->to_string();
     return names;
   }
@@ -94,100 +94,102 @@ class AuditTest : public testing::Test {
 };
 
 TEST_F(AuditTest, ConsistentOrdersHaveNoViolations) {
-  EXPECT_EQ(wrong(), "");
+  EXPECT_EQ(violated_invariants(), "");
   const std::string done = completed_order();
   const std::string failed = failed_order();
   at_provider(failed, "void", "approved");
-  const std::string parked = new_order("needs_attention", "capture_refused");
-  EXPECT_EQ(wrong({done, failed, parked}), "");
+  const std::string needs_attention = new_order("needs_attention", "capture_refused");
+  EXPECT_EQ(violated_invariants({done, failed, needs_attention}), "");
   const auto report = audit(database_->pool(), database_->deadline());
   ASSERT_TRUE(report.ok()) << report.status();
-  EXPECT_EQ(report->figures.at("orders completed"), 1);
-  EXPECT_EQ(report->figures.at("provider capture approved"), 1);
-  EXPECT_EQ(report->figures.at("copies free"), 8);
+  EXPECT_EQ(report->counts.at("orders completed"), 1);
+  EXPECT_EQ(report->counts.at("provider capture approved"), 1);
+  EXPECT_EQ(report->counts.at("copies free"), 8);
 }
 
 TEST_F(AuditTest, DetectsLostAcceptedOrder) {
   const std::string rejected = new_order("rejected", "no_leader");
-  EXPECT_EQ(wrong(), "");
-  EXPECT_EQ(wrong({rejected}), "promised");
-  EXPECT_EQ(wrong({"ord_00000000000000000000000000"}), "promised");
+  EXPECT_EQ(violated_invariants(), "");
+  EXPECT_EQ(violated_invariants({rejected}), "promised");
+  EXPECT_EQ(violated_invariants({"ord_00000000000000000000000000"}), "promised");
 }
 
 TEST_F(AuditTest, DetectsInFlightOrderAndAttentionWithoutReason) {
   new_order("executing");
   new_order("needs_attention");
-  EXPECT_EQ(wrong(), "ended ended");
-  const auto going_on = audit(database_->pool(), database_->deadline(), {}, AuditMoment::kUnderWay);
-  ASSERT_TRUE(going_on.ok()) << going_on.status();
-  EXPECT_EQ(going_on->wrong, 1) << "only the order that needs attention: " << going_on->to_string();
+  EXPECT_EQ(violated_invariants(), "ended ended");
+  const auto under_load =
+      audit(database_->pool(), database_->deadline(), {}, AuditMode::kUnderLoad);
+  ASSERT_TRUE(under_load.ok()) << under_load.status();
+  EXPECT_EQ(under_load->violations, 1)
+      << "only the order that needs attention: " << under_load->to_string();
   const auto soon = base::Deadline::after(database_->clock(), 100);
-  const auto waited = wait_for_rest(database_->pool(), soon);
-  EXPECT_EQ(waited.code(), absl::StatusCode::kDeadlineExceeded);
-  EXPECT_EQ(waited.message(), "orders are still in flight: 1 executing");
+  const auto wait_status = wait_until_idle(database_->pool(), soon);
+  EXPECT_EQ(wait_status.code(), absl::StatusCode::kDeadlineExceeded);
+  EXPECT_EQ(wait_status.message(), "orders are still in flight: 1 executing");
 }
 
 TEST_F(AuditTest, DetectsCaptureForFailedOrder) {
   const std::string id = new_order("failed", "out_of_stock");
   at_provider(id, "authorise", "approved");
   at_provider(id, "capture", "approved");
-  EXPECT_EQ(wrong(), "authorised captured charged");
+  EXPECT_EQ(violated_invariants(), "authorised captured charged");
 }
 
 TEST_F(AuditTest, DetectsAuthorisationThatWasNotVoided) {
   const std::string id = failed_order();
-  EXPECT_EQ(wrong(), "authorised");
+  EXPECT_EQ(violated_invariants(), "authorised");
   at_provider(id, "void", "approved");
-  EXPECT_EQ(wrong(), "");
+  EXPECT_EQ(violated_invariants(), "");
 }
 
 TEST_F(AuditTest, DetectsMissingOrWrongCapture) {
   const std::string id = completed_order();
   sql({"DELETE FROM sandbox.operation WHERE kind = 'capture'"});
-  EXPECT_EQ(wrong(), "captured ledger charged");
+  EXPECT_EQ(violated_invariants(), "captured ledger charged");
   sql(kOperation, {id, "capture", "approved", 941});
-  EXPECT_EQ(wrong(), "captured charged");
+  EXPECT_EQ(violated_invariants(), "captured charged");
 }
 
 TEST_F(AuditTest, DetectsStockThatDoesNotMatchOrders) {
   completed_order();
   sql({"UPDATE inventory.stock SET held = 2"});
-  EXPECT_EQ(wrong(), "held");
+  EXPECT_EQ(violated_invariants(), "held");
   sql({"UPDATE inventory.stock SET held = 0, sold = 0"});
-  EXPECT_EQ(wrong(), "sold");
+  EXPECT_EQ(violated_invariants(), "sold");
   sql({"DELETE FROM inventory.stock"});
-  EXPECT_EQ(wrong(), "held sold stock");
+  EXPECT_EQ(violated_invariants(), "held sold stock");
 }
 
 TEST_F(AuditTest, DetectsUnrecordedStockAndOverselling) {
   sql({"UPDATE inventory.stock SET initial = 10"});
-  EXPECT_EQ(wrong(), "stock");
+  EXPECT_EQ(violated_invariants(), "stock");
   sql({"UPDATE inventory.stock SET initial = 9"});
   const std::string id = new_order("needs_attention", "capture_refused");
   sql(kHold, {id, "prepared"});
   sql({"UPDATE inventory.stock SET held = 1"});
   sql({"SELECT inventory.import_stock('{emma}', '{0}')"});
-  EXPECT_EQ(wrong(), "") << "a count may find fewer than are held";
+  EXPECT_EQ(violated_invariants(), "") << "a count may find fewer than are held";
   sql({"ALTER TABLE inventory.stock DISABLE TRIGGER guard"});
   sql({"UPDATE inventory.stock SET held = 2"});
-  EXPECT_EQ(wrong(), "held oversold");
+  EXPECT_EQ(violated_invariants(), "held oversold");
 }
 
 TEST_F(AuditTest, DetectsHoldOfFinishedOrder) {
   const std::string id = new_order("failed", "card_declined");
   sql(kHold, {id, "prepared"});
   sql({"UPDATE inventory.stock SET held = 1"});
-  EXPECT_EQ(wrong(), "executed");
+  EXPECT_EQ(violated_invariants(), "executed");
 }
 
 TEST_F(AuditTest, DetectsProviderCallWithoutIntentAndIntentWithoutOutcome) {
   const std::string id = failed_order();
   sql(kOperation, {id, "void", "approved", 0});
-  EXPECT_EQ(wrong(), "ledger");
+  EXPECT_EQ(violated_invariants(), "ledger");
   sql(kIntent, {id, "void", "unknown"});
-  EXPECT_EQ(wrong(), "intents");
+  EXPECT_EQ(violated_invariants(), "intents");
   sql({"UPDATE payment.ledger SET outcome = 'approved' WHERE step = 'void'"});
-  EXPECT_EQ(wrong(), "");
+  EXPECT_EQ(violated_invariants(), "");
 }
 
 TEST_F(AuditTest, DetectsCardRetainedAfterOrderEnded) {
@@ -195,17 +197,17 @@ TEST_F(AuditTest, DetectsCardRetainedAfterOrderEnded) {
   sql({"INSERT INTO payment.vault (token, order_id, attempt, restart, refusal, brand, last4, clock,"
        " created_at) VALUES ('t', $1, 1, 0, 'x', '', '', '', now() - interval '1 hour')"},
       {id});
-  EXPECT_EQ(wrong(), "");  // within the sweeper's one-minute grace period
+  EXPECT_EQ(violated_invariants(), "");  // within the sweeper's one-minute grace period
   sql({"UPDATE orders.orders SET updated_at = now() - interval '2 minutes'"});
-  EXPECT_EQ(wrong(), "vault");
+  EXPECT_EQ(violated_invariants(), "vault");
 }
 
 TEST_F(AuditTest, DetectsFenceAboveHighestAndDisabledGuard) {
   completed_order();
   sql({"UPDATE payment.fence SET highest = 0"});
-  EXPECT_EQ(wrong(), "fence");
+  EXPECT_EQ(violated_invariants(), "fence");
   sql({"ALTER TABLE inventory.participant DISABLE TRIGGER guard"});
-  EXPECT_EQ(wrong(), "fence fence");
+  EXPECT_EQ(violated_invariants(), "fence fence");
 }
 
 }  // namespace

@@ -17,13 +17,13 @@ namespace bookstore::cli {
 namespace {
 
 constexpr base::DurationMs kTimelineRequestMs = 5'000;
-constexpr base::DurationMs kAgainMs = 200;  // between polls of incomplete timelines
+constexpr base::DurationMs kTimelinePollIntervalMs = 200;  // between polls of incomplete timelines
 // Time after an order's clean-up by which every process has stored its remaining events.
-constexpr base::DurationMs kStoredMs = 2'000;
+constexpr base::DurationMs kFlushDelayMs = 2'000;
 constexpr size_t kProblemsMax = 50;
 
 // An order whose timeline is not complete.
-struct Waiting {
+struct PendingOrder {
   std::string order_id;
   base::SteadyMs cleaned_up_ms = 0;  // when the clean-up was first observed; 0 if not yet
 };
@@ -40,24 +40,24 @@ absl::StatusOr<std::string> read_timeline(http::Client& client, const std::strin
 }
 
 // Returns true once the timeline can no longer grow. Events still missing were lost in a crash.
-bool is_final(http::Client& client, Waiting& order, const base::Clock& clock) {
+bool is_final(http::Client& client, PendingOrder& order, const base::Clock& clock) {
   const base::SteadyMs now_ms = clock.steady_ms();
-  if (order.cleaned_up_ms != 0) return now_ms - order.cleaned_up_ms >= kStoredMs;
+  if (order.cleaned_up_ms != 0) return now_ms - order.cleaned_up_ms >= kFlushDelayMs;
   const auto text = read_timeline(client, order.order_id, "", clock);
   if (!text.ok()) return false;
-  const auto timeline = json::parse(*text, {.bytes_max = text->size()});
+  const auto timeline = json::parse(*text, {.max_bytes = text->size()});
   if (timeline.ok() && timeline->at("cleaned_up").as_bool()) order.cleaned_up_ms = now_ms;
   return false;
 }
 
 // Returns the first problem in `log`, or "". Sets `complete` if no event is missing.
-std::string judge(const causality::ShivizLog& log, bool& complete) {
+std::string validate_log(const causality::ShivizLog& log, bool& complete) {
   complete = false;
-  if (!log.problems.empty()) return log.problems.front();
+  if (!log.errors.empty()) return log.errors.front();
   // An empty timeline is incomplete: its events are not stored yet, and it would pass vacuously.
   complete = log.executions.at(0).comments.empty() && !log.executions[0].events.empty();
   if (!complete) return "";
-  const auto broken = causality::broken_order(log.executions[0].events);
+  const auto broken = causality::find_order_violations(log.executions[0].events);
   return broken.empty() ? "" : broken.front();
 }
 
@@ -77,27 +77,27 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
   CausalityReport report;
   report.orders = order_ids.size();
   std::string exported = causality::shiviz_header();
-  std::deque<Waiting> waiting;
+  std::deque<PendingOrder> waiting;
   for (const std::string& order_id : order_ids) waiting.push_back({order_id});
   size_t in_a_row = 0;  // consecutive incomplete timelines
   while (!waiting.empty()) {
-    Waiting order = std::move(waiting.front());
+    PendingOrder order = std::move(waiting.front());
     waiting.pop_front();
     const auto text = read_timeline(client, order.order_id, "?format=shiviz", clock);
-    const bool last_look = deadline.passed(clock);
-    if (!text.ok() && last_look) return text.status();
+    const bool last_attempt = deadline.passed(clock);
+    if (!text.ok() && last_attempt) return text.status();
     bool complete = false;
     causality::ShivizLog log;
     std::string problem;
     if (text.ok()) {
       log = causality::read_shiviz(*text);
-      problem = judge(log, complete);
+      problem = validate_log(log, complete);
     }
-    if (!complete && problem.empty() && !last_look && !is_final(client, order, clock)) {
+    if (!complete && problem.empty() && !last_attempt && !is_final(client, order, clock)) {
       waiting.push_back(std::move(order));
       if (++in_a_row < waiting.size()) continue;
       in_a_row = 0;
-      std::this_thread::sleep_for(std::chrono::milliseconds(kAgainMs));
+      std::this_thread::sleep_for(std::chrono::milliseconds(kTimelinePollIntervalMs));
       continue;
     }
     in_a_row = 0;
@@ -112,10 +112,10 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
   return report;
 }
 
-std::string causality_sentence(const CausalityReport& report) {
+std::string causality_summary(const CausalityReport& report) {
   std::string text =
       std::to_string(report.orders) + " orders, " + std::to_string(report.events) + " events: ";
-  text += report.sound() ? "causality holds" : std::to_string(report.problems.size()) + " problems";
+  text += report.valid() ? "causality holds" : std::to_string(report.problems.size()) + " problems";
   if (report.incomplete > 0) {
     text += "; " + std::to_string(report.incomplete) + " have events missing";
   }
@@ -131,12 +131,12 @@ int check_shiviz_file(const std::filesystem::path& file) {
     events += execution.events.size();
     commented += execution.comments.empty() ? 0 : 1;
   }
-  for (const std::string& problem : log.problems) {
+  for (const std::string& problem : log.errors) {
     std::fprintf(stderr, "%s: %s\n", file.c_str(), problem.c_str());
   }
   std::printf("%zu executions, %zu events, %zu with a comment: %s\n", log.executions.size(), events,
-              commented, log.problems.empty() ? "valid" : "INVALID");
-  return log.problems.empty() ? 0 : 2;
+              commented, log.errors.empty() ? "valid" : "INVALID");
+  return log.errors.empty() ? 0 : 2;
 }
 
 }  // namespace bookstore::cli

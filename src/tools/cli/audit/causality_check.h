@@ -15,11 +15,11 @@ namespace bookstore::cli {
 // Result of checking the vector clocks in order timelines (`--check-causality`).
 struct CausalityReport {
   size_t orders = 0;
-  size_t complete = 0;  // timelines without missing events
+  size_t complete = 0;    // timelines without missing events
   size_t incomplete = 0;  // timelines with events lost or not yet stored
   size_t events = 0;
   std::vector<std::string> problems;  // "ord_…: …"
-  bool sound() const { return problems.empty(); }
+  bool valid() const { return problems.empty(); }
 };
 
 // Fetches each order's timeline from `orchestrator`, polling until it is complete, can no longer
@@ -33,7 +33,7 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
                                                 const base::Clock& clock, base::Deadline deadline);
 
 // Returns a summary such as "1000 orders, 52311 events: causality holds; 12 have events missing".
-std::string causality_sentence(const CausalityReport& report);
+std::string causality_summary(const CausalityReport& report);
 
 // Implements `check shiviz FILE`. Returns 0 if the log is valid, 1 if unreadable and 2 if invalid.
 int check_shiviz_file(const std::filesystem::path& file);

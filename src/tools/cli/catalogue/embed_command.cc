@@ -26,7 +26,7 @@ namespace {
 namespace fs = std::filesystem;
 
 // Shorter runs show no progress bar.
-constexpr base::DurationMs kQuietMs = 1'000;
+constexpr base::DurationMs kProgressDelayMs = 1'000;
 
 size_t thread_count(const EmbedOptions& options) {
   if (options.threads > 0) return static_cast<size_t>(options.threads);
@@ -41,16 +41,16 @@ std::vector<EmbeddedText> embed_texts(const embedding::Model& model, const Embed
   std::vector<EmbeddedText> result(texts.size());
   std::vector<size_t> lengths;
   for (size_t i = 0; i < texts.size(); ++i) {
-    result[i].ids = model.tokenise(texts[i], specials);
+    result[i].ids = model.tokenize(texts[i], specials);
     lengths.push_back(result[i].ids.size());
   }
   const auto batches = embedding::plan_batches(lengths, embedding::kPassTokens);
   embedding::run_jobs(
       batches.size(), thread_count(options),
       [&](size_t job) {
-        std::vector<std::vector<embedding::TokenId>> together;
-        for (const size_t index : batches[job]) together.push_back(result[index].ids);
-        auto vectors = model.encode_ids(together);
+        std::vector<std::vector<embedding::TokenId>> batch;
+        for (const size_t index : batches[job]) batch.push_back(result[index].ids);
+        auto vectors = model.encode_ids(batch);
         for (size_t i = 0; i < vectors.size(); ++i) {
           result[batches[job][i]].embedding = std::move(vectors[i]);
         }
@@ -107,7 +107,7 @@ class EmbedProgress {
 
   void operator()(uint64_t lines) {
     const base::DurationMs elapsed_ms = clock_.steady_ms() - started_ms_;
-    if (total_ > 0 && elapsed_ms > kQuietMs) {
+    if (total_ > 0 && elapsed_ms > kProgressDelayMs) {
       console_.progress({"texts", lines, std::max(lines, total_), elapsed_ms});
     }
   }

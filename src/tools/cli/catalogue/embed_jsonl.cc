@@ -42,11 +42,11 @@ class LineEmbedder {
   LineEmbedder(int out, const EmbedTexts& embed, const std::function<void(uint64_t)>& done)
       : out_(out), embed_(embed), done_(done) {}
 
-  absl::Status take(std::string_view bytes) {
+  absl::Status consume(std::string_view bytes) {
     for (;;) {
       const size_t end = bytes.find('\n');
-      rest_.append(bytes.substr(0, end));
-      if (rest_.size() > kEmbedLineBytesMax) {
+      partial_line_.append(bytes.substr(0, end));
+      if (partial_line_.size() > kEmbedLineBytesMax) {
         BOOKSTORE_RETURN_IF_ERROR(flush());
         return at_line(
             absl::InvalidArgumentError(absl::StrCat("longer than ", kEmbedLineBytesMax, " bytes")));
@@ -58,7 +58,7 @@ class LineEmbedder {
   }
 
   absl::Status finish() {
-    if (!rest_.empty()) BOOKSTORE_RETURN_IF_ERROR(end_line());
+    if (!partial_line_.empty()) BOOKSTORE_RETURN_IF_ERROR(end_line());
     return flush();
   }
 
@@ -78,13 +78,13 @@ class LineEmbedder {
 
  private:
   absl::Status end_line() {
-    auto text = parse_embed_line(rest_);
+    auto text = parse_embed_line(partial_line_);
     if (!text.ok()) {
       BOOKSTORE_RETURN_IF_ERROR(flush());
       return at_line(text.status());
     }
     ++lines_;
-    rest_.clear();
+    partial_line_.clear();
     texts_.push_back(std::move(*text));
     return texts_.size() < kBatchTexts ? absl::OkStatus() : flush();
   }
@@ -96,7 +96,7 @@ class LineEmbedder {
   const int out_;
   const EmbedTexts& embed_;
   const std::function<void(uint64_t)>& done_;
-  std::string rest_;  // the incomplete last line
+  std::string partial_line_;  // the incomplete last line
   std::vector<std::string> texts_;
   uint64_t lines_ = 0;  // valid lines consumed
 };
@@ -118,7 +118,7 @@ absl::StatusOr<std::string> format_embedded(const EmbeddedText& text) {
 
 absl::StatusOr<std::string> parse_embed_line(std::string_view line) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto value,
-                             json::parse(line, {.bytes_max = kEmbedLineBytesMax}));
+                             json::parse(line, {.max_bytes = kEmbedLineBytesMax}));
   const json::Object* object = value.if_object();
   const json::Value* text = object == nullptr ? nullptr : object->if_contains("text");
   if (text == nullptr || !text->is_string()) {
@@ -132,12 +132,12 @@ absl::Status embed_lines(int in, int out, const EmbedTexts& embed,
   LineEmbedder embedder(out, embed, done);
   std::string buffer(kReadBytes, '\0');
   for (;;) {
-    const ssize_t got = ::read(in, buffer.data(), buffer.size());
-    if (got < 0 && errno == EINTR) continue;
-    if (got < 0) return absl::ErrnoToStatus(errno, "cannot read the texts");
-    if (got == 0) return embedder.finish();
+    const ssize_t bytes_read = ::read(in, buffer.data(), buffer.size());
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0) return absl::ErrnoToStatus(errno, "cannot read the texts");
+    if (bytes_read == 0) return embedder.finish();
     BOOKSTORE_RETURN_IF_ERROR(
-        embedder.take(std::string_view(buffer.data(), static_cast<size_t>(got))));
+        embedder.consume(std::string_view(buffer.data(), static_cast<size_t>(bytes_read))));
     BOOKSTORE_RETURN_IF_ERROR(embedder.flush());
   }
 }

@@ -48,19 +48,19 @@ Outcome run(const std::string& input) {
   Pipe in, out;
   Outcome result;
   std::jthread writer([&] {
-    std::string_view left = input;
-    while (!left.empty()) {
-      const ssize_t written = ::write(in.write_end.get(), left.data(), left.size());
+    std::string_view remaining = input;
+    while (!remaining.empty()) {
+      const ssize_t written = ::write(in.write_end.get(), remaining.data(), remaining.size());
       if (written <= 0) break;
-      left.remove_prefix(static_cast<size_t>(written));
+      remaining.remove_prefix(static_cast<size_t>(written));
     }
     in.write_end.close();
   });
   std::jthread reader([&] {
     char buffer[4096];
-    ssize_t got;
-    while ((got = ::read(out.read_end.get(), buffer, sizeof buffer)) > 0) {
-      result.output.append(buffer, static_cast<size_t>(got));
+    ssize_t bytes_read;
+    while ((bytes_read = ::read(out.read_end.get(), buffer, sizeof buffer)) > 0) {
+      result.output.append(buffer, static_cast<size_t>(bytes_read));
     }
   });
   result.status = embed_lines(in.read_end.get(), out.write_end.get(), embed_length,
@@ -82,14 +82,14 @@ TEST(EmbedLines, WritesOneLinePerInputLine) {
 }
 
 TEST(EmbedLines, PreservesOrderAcrossBatches) {
-  std::string input, wanted;
+  std::string input, expected;
   for (size_t i = 0; i < 3000; ++i) {
     input += "{\"text\":\"" + std::string(i % 700, 'x') + "\"}\n";
-    wanted += line_of(i % 700);
+    expected += line_of(i % 700);
   }
   const Outcome all = run(input);
   EXPECT_TRUE(all.status.ok()) << all.status;
-  EXPECT_EQ(all.output, wanted);
+  EXPECT_EQ(all.output, expected);
 }
 
 TEST(EmbedLines, InvalidLineReportsNumberAfterWritingEarlierLines) {
@@ -125,10 +125,10 @@ TEST(EmbedLines, WritesResultBeforeNextLineArrives) {
     const std::string line = "{\"text\":\"" + std::string(length, 'x') + "\"}\n";
     ASSERT_EQ(::write(in.write_end.get(), line.data(), line.size()),
               static_cast<ssize_t>(line.size()));
-    char answer[256];
-    const ssize_t got = ::read(out.read_end.get(), answer, sizeof answer);  // blocks
-    ASSERT_GT(got, 0);
-    EXPECT_EQ(std::string(answer, static_cast<size_t>(got)), line_of(length));
+    char response[256];
+    const ssize_t bytes_read = ::read(out.read_end.get(), response, sizeof response);  // blocks
+    ASSERT_GT(bytes_read, 0);
+    EXPECT_EQ(std::string(response, static_cast<size_t>(bytes_read)), line_of(length));
   }
   in.write_end.close();
 }

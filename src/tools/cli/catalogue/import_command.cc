@@ -18,7 +18,7 @@ namespace {
 
 // Formats e.g. "100000 vectors computed in 9 min 10 s (182/s), 340 up to date; index built in 40
 // s".
-std::string to_sentence(const suggestions::LoadedVectors& loaded) {
+std::string format_summary(const suggestions::LoadedVectors& loaded) {
   std::string text = std::to_string(loaded.computed) + " vectors computed";
   if (loaded.computed > 0) {
     const auto per_s = loaded.computed * 1'000 /
@@ -26,7 +26,7 @@ std::string to_sentence(const suggestions::LoadedVectors& loaded) {
     text += " in " + terminal::format_duration(loaded.computed_ms) + " (" + std::to_string(per_s) +
             "/s)";
   }
-  text += ", " + std::to_string(loaded.kept) + " up to date";
+  text += ", " + std::to_string(loaded.up_to_date) + " up to date";
   if (loaded.indexed) text += "; index built in " + terminal::format_duration(loaded.index_ms);
   return text;
 }
@@ -38,61 +38,60 @@ constexpr size_t kShownMax = 50;
 constexpr base::DurationMs kTickMs = 10;
 
 // Prints a warning to stderr, separate from the report.
-void note(const std::string& sentence) {
-  std::fprintf(stderr, "%s\n", sentence.c_str());
+void print_warning(const std::string& message) {
+  std::fprintf(stderr, "%s\n", message.c_str());
 }
 
 // Prints the first kShownMax items and the number of remaining ones.
 template <class Item, class ToLine>
-void list(const std::vector<Item>& items, terminal::Console& console, ToLine to_line) {
+void print_list(const std::vector<Item>& items, terminal::Console& console, ToLine to_line) {
   const size_t shown = std::min(items.size(), kShownMax);
   for (size_t i = 0; i < shown; ++i) console.line(to_line(items[i]));
-  if (items.size() > shown)
-    console.line("and " + std::to_string(items.size() - shown) + " more");
+  if (items.size() > shown) console.line("and " + std::to_string(items.size() - shown) + " more");
 }
 
-void tell(const catalogue::ImportReport& report, const ImportOptions& options,
-          base::WallMs counted_at_ms, terminal::Console& console) {
+void print_report(const catalogue::ImportReport& report, const ImportOptions& options,
+                  base::WallMs counted_at_ms, terminal::Console& console) {
   if (options.check) {
-    list(report.changes, console, [](const std::string& change) { return change; });
-    list(report.recounts, console, [](const catalogue::Recount& book) {
+    print_list(report.changes, console, [](const std::string& change) { return change; });
+    print_list(report.recounts, console, [](const catalogue::Recount& book) {
       return book.book_id + ": " + std::to_string(book.free_before) + " for sale now, " +
              std::to_string(book.free_after) + " after this count";
     });
   }
-  list(report.bad, console, [&](const catalogue::BadLine& bad) {
+  print_list(report.bad, console, [&](const catalogue::BadLine& bad) {
     return options.file.string() + ":" + std::to_string(bad.line) + ": " + bad.reason +
            (bad.book.empty() ? "" : " (" + bad.book + ")");
   });
   if (!report.recounts.empty()) {
     const size_t books = report.recounts.size();
     console.line(std::to_string(books) + (books == 1 ? " book" : " books") +
-                 " recounted, minus sales since " +
-                 terminal::format_local_time(counted_at_ms) +
+                 " recounted, minus sales since " + terminal::format_local_time(counted_at_ms) +
                  (options.counted_at.empty() ? ", when the file was written (--counted-at)" : ""));
   }
-  if (report.counted_since > 0) {
-    console.line(std::to_string(report.counted_since) +
-                 (report.counted_since == 1 ? " book keeps its" : " books keep their") +
+  if (report.outdated_counts > 0) {
+    console.line(std::to_string(report.outdated_counts) +
+                 (report.outdated_counts == 1 ? " book keeps its" : " books keep their") +
                  " newer stock count (use --recount to override)");
   }
-  if (report.as_before > 0) {
+  if (report.repeated_counts > 0) {
     console.line(
-        std::to_string(report.as_before) + (report.as_before == 1 ? " book has" : " books have") +
+        std::to_string(report.repeated_counts) +
+        (report.repeated_counts == 1 ? " book has" : " books have") +
         " the same quantity as in the last import; stock left unchanged (use --recount to apply "
         "it as a new count)");
   }
   if (report.removed > 0) {
-    console.line(
-        std::to_string(report.removed) + (report.removed == 1 ? " book" : " books") +
-        " not in the file: " + (options.check ? "would be removed" : "removed from sale"));
+    console.line(std::to_string(report.removed) + (report.removed == 1 ? " book" : " books") +
+                 " not in the file: " + (options.check ? "would be removed" : "removed from sale"));
   } else if (options.only && !report.bad.empty()) {
     console.line("--only removed nothing, because rejected lines may contain books to keep");
   }
   if (report.covers > 0 && !options.check) {
-    console.line(std::to_string(report.covers) + (report.covers == 1 ? " cover" : " covers") +
-                 " to fetch: the platform downloads covers in the background; './bookstore logs' shows "
-                 "cover_download_failed for each unusable one");
+    console.line(
+        std::to_string(report.covers) + (report.covers == 1 ? " cover" : " covers") +
+        " to fetch: the platform downloads covers in the background; './bookstore logs' shows "
+        "cover_download_failed for each unusable one");
   }
   console.line(std::to_string(report.inserted) + " new, " + std::to_string(report.changed) +
                " changed, " + std::to_string(report.unchanged) + " unchanged, " +
@@ -106,7 +105,7 @@ absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const b
     if (stat(options.file.c_str(), &file) != 0) return clock.wall_ms();
     return base::WallMs{file.st_mtim.tv_sec} * 1'000 + file.st_mtim.tv_nsec / 1'000'000 + kTickMs;
   }
-  const auto time_ms = terminal::read_local_time(options.counted_at);
+  const auto time_ms = terminal::parse_local_time(options.counted_at);
   if (!time_ms)
     return absl::InvalidArgumentError("--counted-at must be a time such as '2026-03-14 18:00'");
   if (*time_ms > clock.wall_ms())
@@ -136,7 +135,7 @@ int import_file(const ImportOptions& options) {
   if (!bytes.ok()) return terminal::fail(bytes.status());
   const catalogue::DecodedText decoded = catalogue::decode_text(*std::move(bytes));
   if (!decoded.error.empty()) return terminal::fail(file + ": " + decoded.error);
-  if (!decoded.remark.empty()) note(file + ": " + decoded.remark);
+  if (!decoded.warning.empty()) print_warning(file + ": " + decoded.warning);
   const auto counted_at_ms = time_of_count(options, clock);
   if (!counted_at_ms.ok()) return terminal::fail(counted_at_ms.status());
   const auto currency = catalogue::read_currency(options.currency);
@@ -158,20 +157,20 @@ int import_file(const ImportOptions& options) {
   const auto report = catalogue::import_csv(decoded.text, pool, clock, show,
                                             {.counted_at_ms = *counted_at_ms,
                                              .recount = options.recount,
-                                             .check = options.check,
-                                             .only = options.only,
+                                             .dry_run = options.check,
+                                             .remove_missing = options.only,
                                              .currency = currency.value_or("")});
   if (!report.ok()) return terminal::fail(file + ": " + base::str(report.status().message()));
   if (!report->ignored.empty())
-    note(file + ": ignored columns: " + absl::StrJoin(report->ignored, ", "));
+    print_warning(file + ": ignored columns: " + absl::StrJoin(report->ignored, ", "));
   absl::Status computed;
   if (vectors != nullptr) {
     const auto loaded = vectors->run(show);
     console.end_progress();
-    if (loaded.ok()) console.line(to_sentence(*loaded));
+    if (loaded.ok()) console.line(format_summary(*loaded));
     computed = loaded.status();
   }
-  tell(*report, options, *counted_at_ms, console);
+  print_report(*report, options, *counted_at_ms, console);
   if (!computed.ok()) return terminal::fail(computed);
   return report->bad.empty() ? 0 : 1;
 }

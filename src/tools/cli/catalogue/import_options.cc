@@ -17,17 +17,22 @@ std::string import_help() {
          "  b-17;0-306-40615-2;The Pocket Atlas;;12,50;EUR;7\n"
          "  b-18;;Two Rivers;Mara Lind;9,90;EUR;\n\n"
          "Columns are matched by name, in any order and case. Unknown columns are reported and\n"
-         "ignored. Every row needs id (or isbn). New books also need title, price (or price_minor:\n"
+         "ignored. Every row needs id (or isbn). New books also need title, price (or "
+         "price_minor:\n"
          "1250 for 12.50) and currency (as a column, in the price, or from --currency). Missing\n"
-         "columns and empty cells keep their current values, so a stock count needs only isbn;qty.\n"
+         "columns and empty cells keep their current values, so a stock count needs only "
+         "isbn;qty.\n"
          "Columns and their aliases:\n" +
-         catalogue::BookTable::describe_names() +
+         catalogue::BookCsvParser::describe_names() +
          "\nSeparators: comma, semicolon or tab. Encodings: UTF-8, UTF-16 or Windows-1252.\n"
          "Separate multiple authors or subjects with ';' (quote the cell if ';' also separates\n"
          "columns). Languages can be written as en, eng or English.\n\n"
-         "Stock is the number of copies on the shelf, including held copies and excluding those of\n"
-         "completed orders. A quantity equal to that of the last import changes nothing, so a file\n"
-         "can safely be imported twice. Any other quantity is a new count; sales since the file was\n"
+         "Stock is the number of copies on the shelf, including held copies and excluding those "
+         "of\n"
+         "completed orders. A quantity equal to that of the last import changes nothing, so a "
+         "file\n"
+         "can safely be imported twice. Any other quantity is a new count; sales since the file "
+         "was\n"
          "written are subtracted. If the stock was counted earlier, specify the time:\n\n"
          "  ./bookstore import shelf.csv --check --counted-at '2026-03-14 18:00'\n\n"
          "Invalid lines are rejected with their line number and the reason. The other lines are\n"
@@ -56,11 +61,14 @@ void add_import(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   command->add_option("--state", options->state, "state folder of the platform")
       ->capture_default_str()
       ->type_name("DIR");
-  command->add_option("--database", options->database, "import into this PostgreSQL database (libpq URL)")
+  command
+      ->add_option("--database", options->database,
+                   "import into this PostgreSQL database (libpq URL)")
       ->type_name("URL");
   command
-      ->add_option("--model", options->model,
-                   "compute the vectors locally, on all cores, with this sentence-transformers model")
+      ->add_option(
+          "--model", options->model,
+          "compute the vectors locally, on all cores, with this sentence-transformers model")
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
   command->add_flag("--own-model", options->own_model, "allow a model other than the pinned one");

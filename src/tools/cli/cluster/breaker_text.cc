@@ -19,7 +19,7 @@ std::string count_at(const json::Value& breaker, const char* name) {
 }
 
 // Shows the effect next to the state, because "open" is easily misread as "allows calls".
-terminal::Cell what_happens(const std::string& state) {
+terminal::Cell state_cell(const std::string& state) {
   if (state == "closed") return {"closed (calls allowed)", terminal::Colour::kGreen};
   if (state == "half_open") return {"half_open (probing)", terminal::Colour::kYellow};
   if (state == "observing") return {"observing (calls always allowed)", terminal::Colour::kYellow};
@@ -41,11 +41,10 @@ std::string last_trip(const json::Value& breaker) {
 
 // Reports calls that started before the override. They can still charge a card, so an operator who
 // pauses payments must see them.
-std::string asked_before(const json::Value& breaker) {
+std::string in_flight_warning(const json::Value& breaker) {
   if (text_at(breaker, "/traffic_class") != "execution") return "";
   const std::string calls = count_at(breaker, "in_flight");
-  return calls.empty() || calls == "0" ? ""
-                                       : "; earlier calls still in flight: " + calls;
+  return calls.empty() || calls == "0" ? "" : "; earlier calls still in flight: " + calls;
 }
 
 }  // namespace
@@ -61,23 +60,24 @@ std::vector<std::string> breaker_header() {
 std::vector<terminal::Cell> breaker_row(const json::Value& breaker) {
   return {{breaker_name(breaker)},
           {text_at(breaker, "/address")},
-          what_happens(text_at(breaker, "/state")),
+          state_cell(text_at(breaker, "/state")),
           {text_at(breaker, "/since")},
           {count_at(breaker, "calls")},
           {count_at(breaker, "failures")},
           {count_at(breaker, "slow")}};
 }
 
-std::string breaker_remark(const json::Value& breaker) {
+std::string breaker_explanation(const json::Value& breaker) {
   const std::string state = text_at(breaker, "/state");
   const std::string name = breaker_name(breaker);
   if (const std::string mode = text_at(breaker, "/override/mode"); !mode.empty()) {
-    const std::string who = absl::Utf8SafeCEscape(absl::StrCat(
+    const std::string actor = absl::Utf8SafeCEscape(absl::StrCat(
         text_at(breaker, "/override/by"), " (", text_at(breaker, "/override/reason"), ")"));
-    return absl::StrCat(
-        name, ": overridden by ", who, mode == state ? "" : ", not yet confirmed by the executor leader",
-        mode == "forced_open" ? asked_before(breaker) : "",
-        "; persists across restarts until './bookstore breakers release ", name, "'");
+    return absl::StrCat(name, ": overridden by ", actor,
+                        mode == state ? "" : ", not yet confirmed by the executor leader",
+                        mode == "forced_open" ? in_flight_warning(breaker) : "",
+                        "; persists across restarts until './bookstore breakers release ", name,
+                        "'");
   }
   if (state == "closed") {
     const std::string failures = count_at(breaker, "failures");

@@ -17,6 +17,6 @@ std::string breaker_name(const json::Value& breaker);
 std::vector<std::string> breaker_header();
 std::vector<terminal::Cell> breaker_row(const json::Value& breaker);
 // Explains an abnormal state and how it will end. Returns "" for a healthy breaker.
-std::string breaker_remark(const json::Value& breaker);
+std::string breaker_explanation(const json::Value& breaker);
 
 }  // namespace bookstore::cli

@@ -12,7 +12,7 @@ namespace bookstore::cli {
 // since each has its own breaker state.
 int breakers_list(const CtlOptions& options);
 // Sets or removes an override. `breaker` is e.g. "fraud/checkout"; `mode` is "forced_open",
-// "observing" or "automatic". Returns kCtlDone only if the change is active.
+// "observing" or "automatic". Returns kCtlSuccess only if the change is active.
 int breakers_set(const CtlOptions& options, const std::string& breaker, const std::string& mode,
                  const std::string& reason);
 

@@ -27,12 +27,12 @@ namespace {
 
 namespace executor = contracts::executor;
 using executor_client::Client;
-using executor_client::GroupReport;
+using executor_client::ClusterReport;
 
-constexpr base::DurationMs kGroupLookMs = 1'000;
-constexpr base::DurationMs kChangeMs = 10'000;
-constexpr base::DurationMs kCatchUpMs = 300'000;  // a new member must receive every order
-constexpr base::DurationMs kGroupAgainMs = 200;
+constexpr base::DurationMs kStatusTimeoutMs = 1'000;
+constexpr base::DurationMs kChangeTimeoutMs = 10'000;
+constexpr base::DurationMs kCatchUpTimeoutMs = 300'000;  // a new member must receive every order
+constexpr base::DurationMs kStatusPollIntervalMs = 200;
 
 absl::Status choose_transport(const ClusterOptions& options) {
   using rpc::Transport;
@@ -54,70 +54,72 @@ absl::Status choose_transport(const ClusterOptions& options) {
   return absl::OkStatus();
 }
 
-bool inventory_answers(const platform::Endpoints& endpoints, const base::Clock& clock) {
+bool inventory_responds(const platform::Endpoints& endpoints, const base::Clock& clock) {
   rpc::HealthCheck check("inventory", endpoints.grpc_address("inventory"), clock);
-  return check.ask(base::Deadline::after(clock, kGroupLookMs)).ok();
+  return check.check(base::Deadline::after(clock, kStatusTimeoutMs)).ok();
 }
 
 // A client for the members given in the options and any further members that they report.
-class Group {
+class ClusterConnection {
  public:
-  static absl::StatusOr<std::unique_ptr<Group>> find(const ClusterOptions& options) {
+  static absl::StatusOr<std::unique_ptr<ClusterConnection>> find(const ClusterOptions& options) {
     std::vector<std::string> members = options.members;
-    std::optional<platform::Endpoints> here;
+    std::optional<platform::Endpoints> local_endpoints;
     BOOKSTORE_RETURN_IF_ERROR(choose_transport(options));
     if (members.empty()) {
       BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints endpoints,
                                  platform::running_endpoints(platform::StateDir(options.state)));
       if (options.certificates.empty()) platform::use_certificate(endpoints, "operator");
-      here = endpoints;
+      local_endpoints = endpoints;
       for (int member = 1; member <= endpoints.executors(); ++member) {
         members.push_back(endpoints.grpc_address(platform::executor_name(member)));
       }
     }
-    std::unique_ptr<Group> group(new Group(std::move(members)));
-    group->platform_ = std::move(here);
-    group->look();  // discovers the leader, which may not be among the given members
-    return group;
+    std::unique_ptr<ClusterConnection> cluster(new ClusterConnection(std::move(members)));
+    cluster->platform_ = std::move(local_endpoints);
+    cluster->fetch_report();  // discovers the leader, which may not be among the given members
+    return cluster;
   }
 
-  GroupReport look() {
-    auto status = client_->status(within(kGroupLookMs));
-    const auto further = executor_client::further_addresses(status);
+  ClusterReport fetch_report() {
+    auto status = client_->status(scope_with_timeout(kStatusTimeoutMs));
+    const auto further = executor_client::undiscovered_addresses(status);
     if (!further.empty()) {
       members_.insert(members_.end(), further.begin(), further.end());
       connect();
-      status = client_->status(within(kGroupLookMs));
+      status = client_->status(scope_with_timeout(kStatusTimeoutMs));
     }
-    return executor_client::report_group(status);
+    return executor_client::report_cluster(status);
   }
   // As report(), but for a local platform also checks whether the orchestrators accept orders.
-  GroupReport look_around() {
-    GroupReport report = look();
+  ClusterReport fetch_full_report() {
+    ClusterReport report = fetch_report();
     if (!platform_) return report;
     // Lists these first, because a database outage also explains inventory and payment failures.
-    const std::vector<std::string> sentences = turned_away(*platform_, clock_);
-    report.why.insert(report.why.begin(), sentences.begin(), sentences.end());
+    const std::vector<std::string> messages = readiness_issues(*platform_, clock_);
+    report.issues.insert(report.issues.begin(), messages.begin(), messages.end());
     // Probes inventory directly: no orchestrator calls it, and the leader detects an outage only
     // when it executes an order.
-    if (report.why.empty() && !inventory_answers(*platform_, clock_))
-      report.why.push_back("inventory is not responding, so the next order will wait; " +
-                           std::string(kIfItHangs));
+    if (report.issues.empty() && !inventory_responds(*platform_, clock_))
+      report.issues.push_back("inventory is not responding, so the next order will wait; " +
+                              std::string(kHungProcessHint));
     return report;
   }
   // Returns the status of the process at `address`, which need not be a cluster member.
-  absl::StatusOr<executor::StatusReply> ask(const std::string& address) {
+  absl::StatusOr<executor::StatusReply> member_status(const std::string& address) {
     Client only({.members = {address}}, clock_, random_);
-    return only.status(within(kGroupLookMs)).at(0).status;
+    return only.status(scope_with_timeout(kStatusTimeoutMs)).at(0).status;
   }
   Client& client() { return *client_; }
-  Client::CallScope within(base::DurationMs duration_ms) const {
+  Client::CallScope scope_with_timeout(base::DurationMs duration_ms) const {
     return {base::Deadline::after(clock_, duration_ms)};
   }
   const base::Clock& clock() const { return clock_; }
 
  private:
-  explicit Group(std::vector<std::string> members) : members_(std::move(members)) { connect(); }
+  explicit ClusterConnection(std::vector<std::string> members) : members_(std::move(members)) {
+    connect();
+  }
   void connect() {
     client_ = std::make_unique<Client>(Client::Config{.members = members_}, clock_, random_);
   }
@@ -130,41 +132,43 @@ class Group {
 };
 
 // Describes the cluster's log format version and which members prevent an upgrade.
-std::string format_line(const GroupReport& report) {
+std::string format_line(const ClusterReport& report) {
   uint32_t newest = report.format;
-  for (const GroupReport::Row& row : report.members) newest = std::max(newest, row.reads);
+  for (const ClusterReport::Row& row : report.members)
+    newest = std::max(newest, row.max_readable_format);
   std::string line = absl::StrCat("format: ", report.format);
   if (newest == report.format) return line;
   std::vector<uint64_t> older;
-  for (const GroupReport::Row& row : report.members) {
-    if (row.reads < newest) older.push_back(row.id);
+  for (const ClusterReport::Row& row : report.members) {
+    if (row.max_readable_format < newest) older.push_back(row.id);
   }
-  if (older.empty()) return absl::StrCat(line, "; upgrades to ", newest, " once all members confirm it");
+  if (older.empty())
+    return absl::StrCat(line, "; upgrades to ", newest, " once all members confirm it");
   return absl::StrCat(line, "; upgrades to ", newest,
                       " once these members are upgraded: ", absl::StrJoin(older, ", "));
 }
 
-void print_group(const GroupReport& report) {
+void print_cluster(const ClusterReport& report) {
   using terminal::Cell;
   using terminal::Colour;
   terminal::Console console(stdout);
   std::vector<std::vector<Cell>> rows;
-  for (const GroupReport::Row& row : report.members) {
-    const bool well = row.role == "leader" || row.role == "follower";
+  for (const ClusterReport::Row& row : report.members) {
+    const bool healthy = row.role == "leader" || row.role == "follower";
     const auto number = [&](uint64_t value) -> Cell {
       return {row.role == "unreachable" ? "" : std::to_string(value)};
     };
     rows.push_back({{row.id == 0 ? "?" : std::to_string(row.id)},
-                    {row.role, well ? Colour::kGreen : Colour::kRed},
+                    {row.role, healthy ? Colour::kGreen : Colour::kRed},
                     number(row.term),
                     number(row.last),
                     number(row.committed),
                     number(row.applied),
-                    number(row.behind),
+                    number(row.lag_entries),
                     number(row.snapshot),
                     {row.address},
                     {row.version},
-                    {row.reads == 0 ? "" : std::to_string(row.reads)}});
+                    {row.max_readable_format == 0 ? "" : std::to_string(row.max_readable_format)}});
   }
   console.table({"member", "role", "term", "last index", "committed", "applied", "lag", "snapshot",
                  "address", "version", "max format"},
@@ -173,30 +177,31 @@ void print_group(const GroupReport& report) {
   console.line(report.leader == 0
                    ? "orders: unknown while there is no leader; accepted orders are retained"
                    : absl::StrCat("orders: ", report.waiting, " waiting, ", report.executing,
-                                  " executing, ", report.parked, " need attention"));
+                                  " executing, ", report.needs_attention, " need attention"));
   if (report.format != 0) console.line(format_line(report));
-  for (const std::string& sentence : report.why) console.line(sentence);
+  for (const std::string& message : report.issues) console.line(message);
 }
 
-int exit_of(const GroupReport& report) {
-  return report.leader == 0 ? kCtlUnreachable : kCtlDone;
+int exit_code_of(const ClusterReport& report) {
+  return report.leader == 0 ? kCtlUnreachable : kCtlSuccess;
 }
 
 // Requests a membership or leadership change. Returns nullopt on success, else the exit code.
-std::optional<int> change(Group& group, executor::ClusterChange what, uint64_t id,
+std::optional<int> change(ClusterConnection& cluster, executor::ClusterChange kind, uint64_t id,
                           const std::string& address = "") {
   executor::ChangeClusterRequest request;
-  request.set_change(what);
+  request.set_change(kind);
   request.set_id(id);
   request.set_address(address);
-  const auto reply = group.client().change_group(request, group.within(kChangeMs));
-  if (!reply.ok()) return complain(base::str(reply.status().message()), kCtlUnreachable);
+  const auto reply =
+      cluster.client().change_cluster(request, cluster.scope_with_timeout(kChangeTimeoutMs));
+  if (!reply.ok()) return report_error(base::str(reply.status().message()), kCtlUnreachable);
   if (reply->outcome() == executor::ADMIN_OUTCOME_DONE) return std::nullopt;
-  return complain(reply->refusal(), kCtlRefused);
+  return report_error(reply->rejection(), kCtlRejected);
 }
 
-const GroupReport::Row* find_row(const GroupReport& report, uint64_t id) {
-  for (const GroupReport::Row& row : report.members) {
+const ClusterReport::Row* find_row(const ClusterReport& report, uint64_t id) {
+  for (const ClusterReport::Row& row : report.members) {
     if (row.id == id) return &row;
   }
   return nullptr;
@@ -204,61 +209,64 @@ const GroupReport::Row* find_row(const GroupReport& report, uint64_t id) {
 
 // Polls until `done` returns true, showing the catch-up progress of member `id`. Returns false on
 // timeout.
-bool wait_until(Group& group, uint64_t id, base::DurationMs patience_ms,
-                const std::function<bool(const GroupReport&)>& done) {
-  const base::Deadline deadline = base::Deadline::after(group.clock(), patience_ms);
+bool wait_until(ClusterConnection& cluster, uint64_t id, base::DurationMs timeout_ms,
+                const std::function<bool(const ClusterReport&)>& done) {
+  const base::Deadline deadline = base::Deadline::after(cluster.clock(), timeout_ms);
   terminal::Console console(stderr);
-  const base::SteadyMs begun_ms = group.clock().steady_ms();
-  while (!deadline.passed(group.clock())) {
-    const GroupReport report = group.look();
+  const base::SteadyMs start_ms = cluster.clock().steady_ms();
+  while (!deadline.passed(cluster.clock())) {
+    const ClusterReport report = cluster.fetch_report();
     if (done(report)) {
       console.end_progress();
       return true;
     }
-    if (const auto* row = find_row(report, id); row != nullptr && row->behind > 0) {
-      console.progress({.what = "entries",
+    if (const auto* row = find_row(report, id); row != nullptr && row->lag_entries > 0) {
+      console.progress({.description = "entries",
                         .done = row->last,
-                        .total = row->last + row->behind,
-                        .elapsed_ms = group.clock().steady_ms() - begun_ms});
+                        .total = row->last + row->lag_entries,
+                        .elapsed_ms = cluster.clock().steady_ms() - start_ms});
     }
-    std::this_thread::sleep_for(std::chrono::milliseconds(kGroupAgainMs));
+    std::this_thread::sleep_for(std::chrono::milliseconds(kStatusPollIntervalMs));
   }
   return false;
 }
 
 // Returns why the process at `address` cannot join as member `id`, or "" if it can. Without this
 // check the cluster could add a member that never responds.
-std::string unfit(Group& group, uint64_t id, const std::string& address) {
-  const GroupReport ours = group.look();
-  const auto asked = group.ask(address);
-  if (!asked.ok()) {
+std::string join_error(ClusterConnection& cluster, uint64_t id, const std::string& address) {
+  const ClusterReport report = cluster.fetch_report();
+  const auto candidate = cluster.member_status(address);
+  if (!candidate.ok()) {
     return absl::StrCat("no response from ", address, ": start member ", id, " there first with ",
                         "'order_executor --member ", id, " --join --cluster ",
-                        ours.name.empty() ? "NAME" : ours.name, "'");
+                        report.name.empty() ? "NAME" : report.name, "'");
   }
-  if (asked->member() != id) {
-    return absl::StrCat("the process at ", address, " is member ", asked->member(), ", not ", id);
+  if (candidate->member() != id) {
+    return absl::StrCat("the process at ", address, " is member ", candidate->member(), ", not ",
+                        id);
   }
-  if (!asked->group().empty() && !ours.name.empty() && asked->group() != ours.name) {
-    return absl::StrCat("member ", id, " was started for cluster '", asked->group(),
-                        "', but this cluster is '", ours.name, "' (--cluster)");
+  if (!candidate->cluster().empty() && !report.name.empty() &&
+      candidate->cluster() != report.name) {
+    return absl::StrCat("member ", id, " was started for cluster '", candidate->cluster(),
+                        "', but this cluster is '", report.name, "' (--cluster)");
   }
   return "";
 }
 
-int add(Group& group, uint64_t id, const std::string& address) {
-  if (const std::string why = unfit(group, id, address); !why.empty()) {
-    return complain(why, kCtlRefused);
+int add(ClusterConnection& cluster, uint64_t id, const std::string& address) {
+  if (const std::string error = join_error(cluster, id, address); !error.empty()) {
+    return report_error(error, kCtlRejected);
   }
-  if (const auto exit_code = change(group, executor::CLUSTER_CHANGE_ADD, id, address)) {
+  if (const auto exit_code = change(cluster, executor::CLUSTER_CHANGE_ADD, id, address)) {
     return *exit_code;
   }
-  const bool votes = wait_until(group, id, kCatchUpMs, [id](const GroupReport& report) {
-    const auto* row = find_row(report, id);
-    return row != nullptr && (row->role == "follower" || row->role == "leader");
-  });
-  if (votes) return kCtlDone;
-  return complain(
+  const bool is_voter =
+      wait_until(cluster, id, kCatchUpTimeoutMs, [id](const ClusterReport& report) {
+        const auto* row = find_row(report, id);
+        return row != nullptr && (row->role == "follower" || row->role == "leader");
+      });
+  if (is_voter) return kCtlSuccess;
+  return report_error(
       absl::StrCat("member ", id,
                    " was added but has not caught up yet; it becomes a voter when it does. Check "
                    "its progress with 'bookstorectl cluster status'"),
@@ -268,99 +276,104 @@ int add(Group& group, uint64_t id, const std::string& address) {
 }  // namespace
 
 int cluster_status(const ClusterOptions& options) {
-  const auto group = Group::find(options);
-  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
-  const GroupReport report = (*group)->look_around();
+  const auto cluster = ClusterConnection::find(options);
+  if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
+  const ClusterReport report = (*cluster)->fetch_full_report();
   if (options.as_json) {
     std::puts(json::write(executor_client::to_json(report)).c_str());
   } else {
-    print_group(report);
+    print_cluster(report);
   }
-  return exit_of(report);
+  return exit_code_of(report);
 }
 
-int cluster_why(const ClusterOptions& options) {
-  const auto group = Group::find(options);
-  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
-  const GroupReport report = (*group)->look_around();
-  if (report.why.empty()) {
+int cluster_diagnose(const ClusterOptions& options) {
+  const auto cluster = ClusterConnection::find(options);
+  if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
+  const ClusterReport report = (*cluster)->fetch_full_report();
+  if (report.issues.empty()) {
     std::printf("cluster is healthy: member %llu is the leader in term %llu\n",
                 static_cast<unsigned long long>(report.leader),
                 static_cast<unsigned long long>(report.term));
   }
-  for (const std::string& sentence : report.why) std::puts(sentence.c_str());
-  return report.why.empty()            ? kCtlDone
-         : exit_of(report) == kCtlDone ? kCtlRefused
-                                       : exit_of(report);
+  for (const std::string& message : report.issues) std::puts(message.c_str());
+  return report.issues.empty()                 ? kCtlSuccess
+         : exit_code_of(report) == kCtlSuccess ? kCtlRejected
+                                               : exit_code_of(report);
 }
 
 int cluster_add(const ClusterOptions& options, uint64_t id, const std::string& address) {
-  const auto group = Group::find(options);
-  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
-  const int exit_code = add(**group, id, address);
-  if (exit_code == kCtlDone)
+  const auto cluster = ClusterConnection::find(options);
+  if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
+  const int exit_code = add(**cluster, id, address);
+  if (exit_code == kCtlSuccess)
     std::printf("member %llu added as a voter\n", static_cast<unsigned long long>(id));
   return exit_code;
 }
 
 int cluster_remove(const ClusterOptions& options, uint64_t id) {
-  const auto group = Group::find(options);
-  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
-  if (const auto exit_code = change(**group, executor::CLUSTER_CHANGE_REMOVE, id)) return *exit_code;
+  const auto cluster = ClusterConnection::find(options);
+  if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
+  if (const auto exit_code = change(**cluster, executor::CLUSTER_CHANGE_REMOVE, id))
+    return *exit_code;
   std::printf("member %llu removed; stop its process and do not reuse its data folder\n",
               static_cast<unsigned long long>(id));
-  return kCtlDone;
+  return kCtlSuccess;
 }
 
 int cluster_transfer(const ClusterOptions& options, uint64_t id) {
-  const auto group = Group::find(options);
-  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
-  if ((*group)->look().leader == id) {
+  const auto cluster = ClusterConnection::find(options);
+  if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
+  if ((*cluster)->fetch_report().leader == id) {
     std::printf("member %llu is already the leader\n", static_cast<unsigned long long>(id));
-    return kCtlDone;
+    return kCtlSuccess;
   }
-  if (const auto exit_code = change(**group, executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id)) return *exit_code;
-  const bool leads = wait_until(**group, id, kChangeMs,
-                                [id](const GroupReport& report) { return report.leader == id; });
-  if (!leads) {
-    return complain(absl::StrCat("member ", id,
-                                 " did not become the leader in time; check 'bookstorectl cluster "
-                                 "status'"),
-                    kCtlUnreachable);
+  if (const auto exit_code = change(**cluster, executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id))
+    return *exit_code;
+  const bool is_leader =
+      wait_until(**cluster, id, kChangeTimeoutMs,
+                 [id](const ClusterReport& report) { return report.leader == id; });
+  if (!is_leader) {
+    return report_error(
+        absl::StrCat("member ", id,
+                     " did not become the leader in time; check 'bookstorectl cluster "
+                     "status'"),
+        kCtlUnreachable);
   }
   std::printf("leadership transferred to member %llu\n", static_cast<unsigned long long>(id));
-  return kCtlDone;
+  return kCtlSuccess;
 }
 
 int cluster_replace(const ClusterOptions& options, uint64_t old_id, uint64_t id,
                     const std::string& address) {
-  const auto group = Group::find(options);
-  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
-  if (const int exit_code = add(**group, id, address); exit_code != kCtlDone) return exit_code;
-  if (const auto exit_code = change(**group, executor::CLUSTER_CHANGE_REMOVE, old_id)) {
+  const auto cluster = ClusterConnection::find(options);
+  if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
+  if (const int exit_code = add(**cluster, id, address); exit_code != kCtlSuccess) return exit_code;
+  if (const auto exit_code = change(**cluster, executor::CLUSTER_CHANGE_REMOVE, old_id)) {
     return *exit_code;
   }
   std::printf("member %llu replaced member %llu\n", static_cast<unsigned long long>(id),
               static_cast<unsigned long long>(old_id));
-  return kCtlDone;
+  return kCtlSuccess;
 }
 
 int cluster_configure(const ClusterOptions& options, std::optional<uint64_t> queue_capacity,
                       std::optional<uint32_t> executing_capacity) {
-  const auto group = Group::find(options);
-  if (!group.ok()) return complain(base::str(group.status().message()), kCtlUnreachable);
+  const auto cluster = ClusterConnection::find(options);
+  if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
   executor::ConfigureRequest request;
   if (queue_capacity) request.set_queue_capacity(*queue_capacity);
   if (executing_capacity) request.set_executing_capacity(*executing_capacity);
-  const auto reply = (*group)->client().configure(request, (*group)->within(kChangeMs));
+  const auto reply =
+      (*cluster)->client().configure(request, (*cluster)->scope_with_timeout(kChangeTimeoutMs));
   if (absl::IsInvalidArgument(reply.status())) {
-    return complain(base::str(reply.status().message()), kCtlUsage);
+    return report_error(base::str(reply.status().message()), kCtlUsage);
   }
-  if (!reply.ok()) return complain(base::str(reply.status().message()), kCtlUnreachable);
+  if (!reply.ok()) return report_error(base::str(reply.status().message()), kCtlUnreachable);
   std::printf("queue capacity: %llu orders; executing capacity: %u orders\n",
               static_cast<unsigned long long>(reply->queue_capacity()),
               reply->executing_capacity());
-  return kCtlDone;
+  return kCtlSuccess;
 }
 
 }  // namespace bookstore::cli

@@ -15,15 +15,15 @@ namespace bookstore::cli {
 // command returns the exit code (CtlExit).
 struct ClusterOptions {
   std::filesystem::path state = platform::default_state_folder();
-  std::vector<std::string> members;  // HOST:PORT of remote members; if empty, read from `state`
+  std::vector<std::string> members;    // HOST:PORT of remote members; if empty, read from `state`
   std::filesystem::path certificates;  // folder with ca.pem and operator.pem, for remote members
-  bool plaintext = false;  // connect to remote members without TLS
+  bool plaintext = false;              // connect to remote members without TLS
   bool as_json = false;
 };
 
 int cluster_status(const ClusterOptions& options);
 // Prints only the current problems and their remedies.
-int cluster_why(const ClusterOptions& options);
+int cluster_diagnose(const ClusterOptions& options);
 // Adds the member and waits until it is a voter.
 int cluster_add(const ClusterOptions& options, uint64_t id, const std::string& address);
 int cluster_remove(const ClusterOptions& options, uint64_t id);

@@ -12,14 +12,14 @@ namespace bookstore::cli {
 namespace {
 
 // Parsed arguments, shared by the subcommand callbacks.
-struct Cluster {
+struct ClusterArguments {
   ClusterOptions options;
   uint64_t id = 0, old_id = 0;
   std::string address;
   uint64_t queue = 0;
   uint32_t executing = 0;
 };
-using ClusterPtr = std::shared_ptr<Cluster>;
+using ClusterArgumentsPtr = std::shared_ptr<ClusterArguments>;
 
 std::string member_error(const std::string& text) {
   uint64_t number = 0;
@@ -31,90 +31,100 @@ std::string address_error(const std::string& text) {
   return address.ok() ? "" : std::string(address.status().message());
 }
 
-CLI::App* add_command(CLI::App& cluster, const ClusterPtr& to, const std::string& name,
-                      const std::string& purpose) {
-  CLI::App* const command = cluster.add_subcommand(name, purpose);
-  command->add_option("--state", to->options.state, "state folder of a local platform")
+CLI::App* add_command(CLI::App& cluster, const ClusterArgumentsPtr& arguments,
+                      const std::string& name, const std::string& description) {
+  CLI::App* const command = cluster.add_subcommand(name, description);
+  command->add_option("--state", arguments->options.state, "state folder of a local platform")
       ->capture_default_str()
       ->type_name("DIR");
-  command->add_option("--members", to->options.members, "remote members (one is sufficient)")
+  command->add_option("--members", arguments->options.members, "remote members (one is sufficient)")
       ->delimiter(',')
       ->type_name("HOST:PORT,…");
   command
-      ->add_option("--certificates", to->options.certificates,
+      ->add_option("--certificates", arguments->options.certificates,
                    "folder with ca.pem and operator.pem, for remote members")
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
-  command->add_flag("--plaintext", to->options.plaintext, "connect without TLS");
+  command->add_flag("--plaintext", arguments->options.plaintext, "connect without TLS");
   return command;
 }
 
 void add_member(CLI::App& command, uint64_t& id, const std::string& name,
-                const std::string& purpose) {
-  command.add_option(name, id, purpose)
+                const std::string& description) {
+  command.add_option(name, id, description)
       ->required()
       ->check(CLI::Validator(member_error, ""))
       ->type_name("ID");
 }
 
-void add_address(CLI::App& command, const ClusterPtr& to) {
-  command.add_option("address", to->address, "listen address of the new member")
+void add_address(CLI::App& command, const ClusterArgumentsPtr& arguments) {
+  command.add_option("address", arguments->address, "listen address of the new member")
       ->required()
       ->check(CLI::Validator(address_error, ""))
       ->type_name("HOST:PORT");
 }
 
-void add_looks(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
+void add_status_commands(CLI::App& cluster, const ClusterArgumentsPtr& arguments, int& exit_code) {
   CLI::App* const status =
-      add_command(cluster, to, "status", "Show the members, the leader and replication lag");
-  status->add_flag("--json", to->options.as_json, "print JSON");
-  status->callback([to, &exit_code] { exit_code = cluster_status(to->options); });
+      add_command(cluster, arguments, "status", "Show the members, the leader and replication lag");
+  status->add_flag("--json", arguments->options.as_json, "print JSON");
+  status->callback([arguments, &exit_code] { exit_code = cluster_status(arguments->options); });
   status->footer("'lag' is the number of log entries by which a member trails the leader.");
-  CLI::App* const why = add_command(
-      cluster, to, "why", "Diagnose problems, such as why orders are not accepted");
-  why->callback([to, &exit_code] { exit_code = cluster_why(to->options); });
+  CLI::App* const why_command = add_command(
+      cluster, arguments, "why", "Diagnose problems, such as why orders are not accepted");
+  why_command->callback(
+      [arguments, &exit_code] { exit_code = cluster_diagnose(arguments->options); });
 }
 
-void add_changes(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
-  CLI::App* const add = add_command(cluster, to, "add", "Add a member to the cluster");
-  add_member(*add, to->id, "member", "id of the new member; must never have been used");
-  add_address(*add, to);
-  add->callback([to, &exit_code] { exit_code = cluster_add(to->options, to->id, to->address); });
+void add_membership_commands(CLI::App& cluster, const ClusterArgumentsPtr& arguments,
+                             int& exit_code) {
+  CLI::App* const add = add_command(cluster, arguments, "add", "Add a member to the cluster");
+  add_member(*add, arguments->id, "member", "id of the new member; must never have been used");
+  add_address(*add, arguments);
+  add->callback([arguments, &exit_code] {
+    exit_code = cluster_add(arguments->options, arguments->id, arguments->address);
+  });
   add->footer(
       "First start the new member with an empty data folder:\n"
       "  order_executor --member ID --join --cluster NAME\n"
-      "'cluster status' shows the cluster's NAME. The member becomes a voter once it has caught up.");
-  CLI::App* const remove = add_command(cluster, to, "remove", "Remove a member from the cluster");
-  add_member(*remove, to->id, "member", "id of the member to remove");
-  remove->callback([to, &exit_code] { exit_code = cluster_remove(to->options, to->id); });
+      "'cluster status' shows the cluster's NAME. The member becomes a voter once it has caught "
+      "up.");
+  CLI::App* const remove =
+      add_command(cluster, arguments, "remove", "Remove a member from the cluster");
+  add_member(*remove, arguments->id, "member", "id of the member to remove");
+  remove->callback(
+      [arguments, &exit_code] { exit_code = cluster_remove(arguments->options, arguments->id); });
   remove->footer("Rejected if the remaining members would not have a healthy quorum.");
   CLI::App* const replace =
-      add_command(cluster, to, "replace", "Add a new member, then remove an old one");
-  add_member(*replace, to->old_id, "old", "id of the member to remove");
-  add_member(*replace, to->id, "member", "id of the new member");
-  add_address(*replace, to);
-  replace->callback([to, &exit_code] {
-    exit_code = cluster_replace(to->options, to->old_id, to->id, to->address);
+      add_command(cluster, arguments, "replace", "Add a new member, then remove an old one");
+  add_member(*replace, arguments->old_id, "old", "id of the member to remove");
+  add_member(*replace, arguments->id, "member", "id of the new member");
+  add_address(*replace, arguments);
+  replace->callback([arguments, &exit_code] {
+    exit_code =
+        cluster_replace(arguments->options, arguments->old_id, arguments->id, arguments->address);
   });
-  CLI::App* const transfer =
-      add_command(cluster, to, "transfer", "Transfer leadership, e.g. before stopping the leader");
-  add_member(*transfer, to->id, "member", "id of the new leader");
-  transfer->callback([to, &exit_code] { exit_code = cluster_transfer(to->options, to->id); });
+  CLI::App* const transfer = add_command(cluster, arguments, "transfer",
+                                         "Transfer leadership, e.g. before stopping the leader");
+  add_member(*transfer, arguments->id, "member", "id of the new leader");
+  transfer->callback(
+      [arguments, &exit_code] { exit_code = cluster_transfer(arguments->options, arguments->id); });
 }
 
-void add_settings(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
+void add_settings(CLI::App& cluster, const ClusterArgumentsPtr& arguments, int& exit_code) {
   CLI::App* const settings =
-      add_command(cluster, to, "settings", "Show or change the queue settings at runtime");
+      add_command(cluster, arguments, "settings", "Show or change the queue settings at runtime");
   CLI::Option* const queue =
-      settings->add_option("--queue-capacity", to->queue, "maximum queued orders")
+      settings->add_option("--queue-capacity", arguments->queue, "maximum queued orders")
           ->check(CLI::Range(1, 1'000'000));
   CLI::Option* const executing =
-      settings->add_option("--executing", to->executing, "maximum concurrently executing orders")
+      settings
+          ->add_option("--executing", arguments->executing, "maximum concurrently executing orders")
           ->check(CLI::Range(1, 1'024));
-  settings->callback([to, queue, executing, &exit_code] {
+  settings->callback([arguments, queue, executing, &exit_code] {
     exit_code = cluster_configure(
-        to->options, queue->count() != 0 ? std::optional(to->queue) : std::nullopt,
-        executing->count() != 0 ? std::optional(to->executing) : std::nullopt);
+        arguments->options, queue->count() != 0 ? std::optional(arguments->queue) : std::nullopt,
+        executing->count() != 0 ? std::optional(arguments->executing) : std::nullopt);
   });
 }
 
@@ -122,14 +132,14 @@ void add_settings(CLI::App& cluster, const ClusterPtr& to, int& exit_code) {
 
 void add_cluster(CLI::App& app, int& exit_code) {
   CLI::App* const cluster = app.add_subcommand("cluster", command_summary("cluster"));
-  const auto to = std::make_shared<Cluster>();
+  const auto arguments = std::make_shared<ClusterArguments>();
   cluster->require_subcommand(0, 1);
-  cluster->callback([cluster, to, &exit_code] {
-    if (cluster->get_subcommands().empty()) exit_code = cluster_status(to->options);
+  cluster->callback([cluster, arguments, &exit_code] {
+    if (cluster->get_subcommands().empty()) exit_code = cluster_status(arguments->options);
   });
-  add_looks(*cluster, to, exit_code);
-  add_changes(*cluster, to, exit_code);
-  add_settings(*cluster, to, exit_code);
+  add_status_commands(*cluster, arguments, exit_code);
+  add_membership_commands(*cluster, arguments, exit_code);
+  add_settings(*cluster, arguments, exit_code);
 }
 
 }  // namespace bookstore::cli

@@ -9,7 +9,7 @@
 namespace bookstore::cli {
 namespace {
 
-constexpr base::DurationMs kEndMs = 30'000;
+constexpr base::DurationMs kOrderTimeoutMs = 30'000;
 
 std::string signed_number(int64_t number) {
   return (number >= 0 ? "+" : "") + std::to_string(number);
@@ -17,7 +17,7 @@ std::string signed_number(int64_t number) {
 
 class Demo {
  public:
-  Demo(Shop& shop, const base::Clock& clock, base::Random& random,
+  Demo(ShopClient& shop, const base::Clock& clock, base::Random& random,
        std::vector<std::string>* order_ids)
       : shop_(shop), clock_(clock), random_(random), order_ids_(order_ids) {}
 
@@ -28,84 +28,85 @@ class Demo {
   // Places an order and describes the result, e.g. "202, completed, stock -2, 1 capture".
   absl::StatusOr<std::string> place(const Shopper& shopper, const CheckoutLine& line) {
     BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.free_stock(line.book_id));
-    BOOKSTORE_ASSIGN_OR_RETURN(const http::Response answer,
+    BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,
                                shop_.checkout(checkout_body(shopper, line), new_key()));
-    if (answer.status != 202) return refusal(answer);
-    return outcome(answer, line.book_id, before);
+    if (response.status != 202) return describe_error(response);
+    return describe_outcome(response, line.book_id, before);
   }
 
-  absl::StatusOr<std::string> place_everyday(const Shopper& shopper, int64_t quantity) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.everyday_book());
+  absl::StatusOr<std::string> place_typical(const Shopper& shopper, int64_t quantity) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.pick_stocked_book());
     return place(shopper, {book_id, quantity});
   }
 
-  absl::StatusOr<std::string> place_more_than_the_stock() {
-    BOOKSTORE_ASSIGN_OR_RETURN(const CheckoutLine line, shop_.more_than_the_stock());
+  absl::StatusOr<std::string> place_exceeding_stock() {
+    BOOKSTORE_ASSIGN_OR_RETURN(const CheckoutLine line, shop_.line_exceeding_stock());
     return place(shopper(), line);
   }
 
   absl::StatusOr<std::string> place_twice_with_one_key() {
-    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.everyday_book());
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.pick_stocked_book());
     BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.free_stock(book_id));
     const std::string body = checkout_body(shopper(), {book_id, 1});
     const std::string key = new_key();
     BOOKSTORE_ASSIGN_OR_RETURN(const http::Response first, shop_.checkout(body, key));
     BOOKSTORE_ASSIGN_OR_RETURN(const http::Response second, shop_.checkout(body, key));
-    if (first.status != 202) return refusal(first);
+    if (first.status != 202) return describe_error(first);
     const std::string replay =
         second.headers.get("Idempotency-Replayed") == "true" ? "replayed" : "not replayed";
     const std::string bytes = first.body == second.body ? "the same body" : "a different body";
-    BOOKSTORE_ASSIGN_OR_RETURN(const std::string end, outcome(first, book_id, before));
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string end, describe_outcome(first, book_id, before));
     return std::to_string(second.status) + " " + replay + " with " + bytes + "; " + end;
   }
 
   // Orders 99 copies with express shipping and a disposable e-mail address.
   absl::StatusOr<std::string> place_fraud() {
-    Shopper thief = shopper();
-    thief.name = "X Y";
-    thief.email = thief.email.substr(0, thief.email.find('@')) + "@mailinator.com";
-    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.everyday_book(99));
+    Shopper fraudster = shopper();
+    fraudster.name = "X Y";
+    fraudster.email = fraudster.email.substr(0, fraudster.email.find('@')) + "@mailinator.com";
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.pick_stocked_book(99));
     BOOKSTORE_ASSIGN_OR_RETURN(
-        const http::Response answer,
-        shop_.checkout(checkout_body(thief, {book_id, 99}, "express"), new_key()));
-    return answer.status == 202 ? "202" : refusal(answer);
+        const http::Response response,
+        shop_.checkout(checkout_body(fraudster, {book_id, 99}, "express"), new_key()));
+    return response.status == 202 ? "202" : describe_error(response);
   }
 
  private:
   std::string new_key() { return "demo-" + base::make_ulid(clock_, random_); }
 
   // Describes an error response, e.g. "422 card_invalid, /card/number luhn_failed".
-  std::string refusal(const http::Response& answer) {
-    std::string text = std::to_string(answer.status);
-    const auto problem = json::parse(answer.body);
+  std::string describe_error(const http::Response& response) {
+    std::string text = std::to_string(response.status);
+    const auto problem = json::parse(response.body);
     if (!problem.ok()) return text;
-    note(text_at(*problem, "/order_id"));
+    record_order(text_at(*problem, "/order_id"));
     text += " " + text_at(*problem, "/code");
     const std::string pointer = text_at(*problem, "/errors/0/pointer");
     return pointer.empty() ? text
                            : text + ", " + pointer + " " + text_at(*problem, "/errors/0/code");
   }
 
-  absl::StatusOr<std::string> outcome(const http::Response& answer, const std::string& book_id,
-                                      int64_t before) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value accepted, json::parse(answer.body));
+  absl::StatusOr<std::string> describe_outcome(const http::Response& response,
+                                               const std::string& book_id, int64_t before) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value accepted, json::parse(response.body));
     const std::string order_id = text_at(accepted, "/id");
-    note(order_id);
-    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value order,
-                               shop_.wait_for_end(order_id, base::Deadline::after(clock_, kEndMs)));
+    record_order(order_id);
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const json::Value order,
+        shop_.wait_for_end(order_id, base::Deadline::after(clock_, kOrderTimeoutMs)));
     BOOKSTORE_ASSIGN_OR_RETURN(const int64_t after, shop_.free_stock(book_id));
     BOOKSTORE_ASSIGN_OR_RETURN(const int64_t captures, shop_.captures(order_id));
     const std::string reason = text_at(order, "/reason");
-    return std::to_string(answer.status) + ", " + text_at(order, "/status") +
+    return std::to_string(response.status) + ", " + text_at(order, "/status") +
            (reason.empty() ? "" : " " + reason) + ", stock " + signed_number(after - before) +
            ", " + std::to_string(captures) + (captures == 1 ? " capture" : " captures");
   }
 
-  void note(const std::string& order_id) {
+  void record_order(const std::string& order_id) {
     if (order_ids_ != nullptr && !order_id.empty()) order_ids_->push_back(order_id);
   }
 
-  Shop& shop_;
+  ShopClient& shop_;
   const base::Clock& clock_;
   base::Random& random_;
   std::vector<std::string>* const order_ids_;
@@ -115,52 +116,51 @@ class Demo {
 int check_timelines(const platform::Endpoints& endpoints, const std::vector<std::string>& order_ids,
                     const base::Clock& clock, terminal::Console& console) {
   const auto report = check_causality({"127.0.0.1", endpoints.http_port_of(1)}, order_ids, "",
-                                      clock, base::Deadline::after(clock, kEndMs));
+                                      clock, base::Deadline::after(clock, kOrderTimeoutMs));
   if (!report.ok()) return terminal::fail(report.status());
-  console.line(causality_sentence(*report));
+  console.line(causality_summary(*report));
   for (const std::string& problem : report->problems) console.line(problem);
-  if (report->sound() && report->incomplete == 0) return 0;
+  if (report->valid() && report->incomplete == 0) return 0;
   return terminal::fail("causality check failed: timelines are invalid or incomplete");
 }
 
 }  // namespace
 
-std::vector<DemoStep> demo_steps(Shop& shop, const base::Clock& clock, base::Random& random,
+std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, base::Random& random,
                                  std::vector<std::string>* order_ids) {
   const auto demo = std::make_shared<Demo>(shop, clock, random, order_ids);
   return {
       {"a valid order", "202, completed, stock -2, 1 capture",
-       [demo] { return demo->place_everyday(demo->shopper(), 2); }},
+       [demo] { return demo->place_typical(demo->shopper(), 2); }},
       {"an American Express card (15 digits, 4-digit CVC)", "202, completed, stock -1, 1 capture",
        [demo] {
          Shopper shopper = demo->shopper();
          shopper.card_number = demo->american_express();
          shopper.cvc = "1234";
-         return demo->place_everyday(shopper, 1);
+         return demo->place_typical(shopper, 1);
        }},
       {"a mistyped card number", "422 card_invalid, /card/number luhn_failed",
        [demo] {
          Shopper shopper = demo->shopper();
          char& last = shopper.card_number.back();
          last = last == '9' ? '0' : static_cast<char>(last + 1);
-         return demo->place_everyday(shopper, 1);
+         return demo->place_typical(shopper, 1);
        }},
       {"an expired card", "422 card_invalid, /card/expiry_year expired",
        [demo] {
          Shopper shopper = demo->shopper();
          shopper.expiry_year -= 3;
-         return demo->place_everyday(shopper, 1);
+         return demo->place_typical(shopper, 1);
        }},
       {"a declined payment", "202, failed card_declined, stock +0, 0 captures",
        [demo] {
          Shopper shopper = demo->shopper();
          shopper.card_number = "4000000000000002";  // the provider's test card for a decline
-         return demo->place_everyday(shopper, 1);
+         return demo->place_typical(shopper, 1);
        }},
-      {"a fraudulent order", "422 order_declined",
-       [demo] { return demo->place_fraud(); }},
+      {"a fraudulent order", "422 order_declined", [demo] { return demo->place_fraud(); }},
       {"an order that exceeds the stock", "409 out_of_stock, /items/0/quantity out_of_stock",
-       [demo] { return demo->place_more_than_the_stock(); }},
+       [demo] { return demo->place_exceeding_stock(); }},
       {"a repeated Idempotency-Key",
        "202 replayed with the same body; 202, completed, stock -1, 1 capture",
        [demo] { return demo->place_twice_with_one_key(); }},
@@ -172,20 +172,20 @@ int demo(const std::filesystem::path& state, bool check_causality) {
   if (!endpoints.ok()) return terminal::fail(endpoints.status());
   const base::SystemClock clock;
   base::SystemRandom random;
-  Shop shop(*endpoints, clock);
+  ShopClient shop(*endpoints, clock);
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> rows;
   int differences = 0;
   std::vector<std::string> order_ids;
   for (const DemoStep& step : demo_steps(shop, clock, random, &order_ids)) {
-    const absl::StatusOr<std::string> played = step.play();
-    const std::string got = played.ok() ? *played : base::str(played.status().message());
-    const bool same = got == step.expected;
+    const absl::StatusOr<std::string> result = step.run();
+    const std::string actual = result.ok() ? *result : base::str(result.status().message());
+    const bool same = actual == step.expected;
     differences += same ? 0 : 1;
     rows.push_back(
         {{step.name},
          {step.expected},
-         {got, same ? terminal::Colour::kPlain : terminal::Colour::kRed},
+         {actual, same ? terminal::Colour::kPlain : terminal::Colour::kRed},
          {same ? "ok" : "FAILED", same ? terminal::Colour::kGreen : terminal::Colour::kRed}});
   }
   console.table({"scenario", "expected", "actual", "result"}, rows);

@@ -15,13 +15,13 @@ namespace bookstore::cli {
 struct DemoStep {
   std::string name;
   std::string expected;
-  std::function<absl::StatusOr<std::string>()> play;
+  std::function<absl::StatusOr<std::string>()> run;
 };
 
 // Returns the eight demo steps: three that succeed and five that fail. Each run uses new shoppers.
 // If `order_ids` is not null, it receives the id of every order created. All arguments must outlive
 // the steps.
-std::vector<DemoStep> demo_steps(Shop& shop, const base::Clock& clock, base::Random& random,
+std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, base::Random& random,
                                  std::vector<std::string>* order_ids = nullptr);
 
 // Runs the steps against the platform in the state folder. Returns 0 if all results are as expected

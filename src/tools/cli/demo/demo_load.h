@@ -21,43 +21,43 @@ namespace bookstore::cli {
 // shoppers is visible. Each simulated shopper follows the API's retry contract: it uses one
 // idempotency key per purchase and retries, on the next orchestrator, until it gets a final
 // response. Thread-safe.
-class PlayOrders {
+class DemoLoad {
  public:
   // Maximum rate in orders per second.
   static constexpr int kRateMax = 20;
 
   // All arguments must outlive this object. The initial rate is 0.
-  PlayOrders(const platform::Endpoints& endpoints, postgres::Pool& pool, const base::Clock& clock,
-             base::Random& random);
-  ~PlayOrders();
-  PlayOrders(const PlayOrders&) = delete;
-  PlayOrders& operator=(const PlayOrders&) = delete;
+  DemoLoad(const platform::Endpoints& endpoints, postgres::Pool& pool, const base::Clock& clock,
+           base::Random& random);
+  ~DemoLoad();
+  DemoLoad(const DemoLoad&) = delete;
+  DemoLoad& operator=(const DemoLoad&) = delete;
 
   // Clamps the rate to [0, kRateMax]. At 0 no new purchases start; those in flight still finish.
-  void set_rate(int orders_a_second);
+  void set_rate(int orders_per_second);
 
-  struct Count {
-    int a_second = 0;
-    uint64_t promised = 0;  // received 202
-    uint64_t refused = 0;  // any other final response, or none within a minute
-    uint64_t again = 0;  // requests that were retried
-    uint64_t waiting = 0;  // purchases in flight
+  struct Stats {
+    int per_second = 0;
+    uint64_t accepted = 0;  // received 202
+    uint64_t rejected = 0;  // any other final response, or none within a minute
+    uint64_t retries = 0;   // requests that were retried
+    uint64_t waiting = 0;   // purchases in flight
   };
-  Count count() const;
+  Stats stats() const;
   // Returns the ids of the most recent kAcceptedMax accepted orders.
-  std::vector<std::string> promised() const;
+  std::vector<std::string> accepted_orders() const;
 
  private:
   static constexpr size_t kShoppers = 16;
-  static constexpr size_t kPromisedMax = 10'000;
+  static constexpr size_t kAcceptedMax = 10'000;
 
-  void shop(size_t first_door);
+  void run_shopper(size_t first_client);
   bool wait_for_turn();
-  bool pause(base::DurationMs pause_ms);
+  bool wait_before_retry(base::DurationMs pause_ms);
   // Returns a book with enough stock, or "" if there is none or the query fails.
   std::string choose_book();
   // Returns the order id, or "" after a rejection, a timeout or shutdown.
-  std::string buy(std::vector<std::unique_ptr<http::Client>>& doors, size_t& door,
+  std::string buy(std::vector<std::unique_ptr<http::Client>>& clients, size_t& client_index,
                   const std::string& body);
 
   const platform::Endpoints& endpoints_;
@@ -66,9 +66,9 @@ class PlayOrders {
   base::Random& random_;
   mutable std::mutex mutex_;  // guards all fields below except threads_
   std::condition_variable changed_;
-  Count count_;
+  Stats stats_;
   base::SteadyMs next_ms_ = 0;  // earliest start of the next purchase
-  std::deque<std::string> promised_;
+  std::deque<std::string> accepted_;
   std::vector<std::string> books_;
   bool stopping_ = false;
   std::vector<std::thread> threads_;

@@ -21,26 +21,26 @@ namespace bookstore::cli {
 //
 // By default "cut_off" is a full partition. These optional fields narrow it: "from": [NAME, …],
 // "allow_inbound": true, "allow_outbound": true and "delay_ms" (at most kDelayMaxMs).
-class PlayDoor {
+class FaultServer {
  public:
   static constexpr int64_t kDelayMaxMs = 10'000;
 
   // Starts the server on a free port. The fault injector must outlive it. Destroying the server
   // heals all faults.
-  static absl::StatusOr<std::unique_ptr<PlayDoor>> open(platform::Playground& playground,
-                                                        const platform::Endpoints& endpoints);
-  ~PlayDoor();
-  PlayDoor(const PlayDoor&) = delete;
-  PlayDoor& operator=(const PlayDoor&) = delete;
+  static absl::StatusOr<std::unique_ptr<FaultServer>> open(platform::FaultInjector& injector,
+                                                           const platform::Endpoints& endpoints);
+  ~FaultServer();
+  FaultServer(const FaultServer&) = delete;
+  FaultServer& operator=(const FaultServer&) = delete;
 
   // Returns "SECRET@127.0.0.1:PORT", the value of an orchestrator's --play option.
   const std::string& address() const { return address_; }
 
  private:
-  class Room;
-  PlayDoor(std::unique_ptr<Room> room, std::string address);
+  class Impl;
+  FaultServer(std::unique_ptr<Impl> impl, std::string address);
 
-  std::unique_ptr<Room> room_;
+  std::unique_ptr<Impl> impl_;
   const std::string address_;
 };
 

@@ -13,7 +13,7 @@ namespace {
 constexpr base::DurationMs kCheckoutRequestMs = 15'000;
 constexpr base::DurationMs kQueryMs = 10'000;
 
-constexpr postgres::Statement kEverydayBook{
+constexpr postgres::Statement kStockedBook{
     "SELECT book_id FROM inventory.published_stock JOIN catalogue.published_books USING (book_id) "
     "WHERE free >= $1 AND price_minor BETWEEN 500 AND 2500 ORDER BY random() LIMIT 1"};
 constexpr postgres::Statement kLeastStock{
@@ -38,8 +38,8 @@ const char* pick(const std::array<const char*, N>& names, base::Random& random) 
 
 }  // namespace
 
-std::string make_card_number(base::Random& random, std::string begins, size_t digits) {
-  std::string number = std::move(begins);
+std::string make_card_number(base::Random& random, std::string prefix, size_t digits) {
+  std::string number = std::move(prefix);
   while (number.size() + 1 < digits) number += static_cast<char>('0' + random.below(10));
   number += '0';
   while (!transaction_verification::luhn_valid(number)) ++number.back();
@@ -85,18 +85,21 @@ std::string checkout_body(const Shopper& shopper, const CheckoutLine& line,
   return json::write(body);
 }
 
-Shop::Shop(const platform::Endpoints& endpoints, const base::Clock& clock, int orchestrator)
+ShopClient::ShopClient(const platform::Endpoints& endpoints, const base::Clock& clock,
+                       int orchestrator)
     : clock_(clock),
       client_("127.0.0.1", endpoints.http_port_of(orchestrator), clock),
       pool_({.conninfo = endpoints.database, .connections_max = 1}, clock) {}
 
-absl::StatusOr<http::Response> Shop::checkout(const std::string& body, const std::string& key) {
+absl::StatusOr<http::Response> ShopClient::checkout(const std::string& body,
+                                                    const std::string& key) {
   return client_.request("POST", "/v1/checkout",
                          {{"Content-Type", "application/json"}, {"Idempotency-Key", key}}, body,
                          base::Deadline::after(clock_, kCheckoutRequestMs));
 }
 
-absl::StatusOr<json::Value> Shop::order(const std::string& order_id, base::Deadline deadline) {
+absl::StatusOr<json::Value> ShopClient::order(const std::string& order_id,
+                                              base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const http::Response response,
       client_.request("GET", "/v1/orders/" + order_id, {{"Prefer", "wait=5"}}, "",
@@ -107,8 +110,8 @@ absl::StatusOr<json::Value> Shop::order(const std::string& order_id, base::Deadl
   return json::parse(response.body);
 }
 
-absl::StatusOr<json::Value> Shop::wait_for_end(const std::string& order_id,
-                                               base::Deadline deadline) {
+absl::StatusOr<json::Value> ShopClient::wait_for_end(const std::string& order_id,
+                                                     base::Deadline deadline) {
   for (;;) {
     BOOKSTORE_ASSIGN_OR_RETURN(json::Value now, order(order_id, deadline));
     if (has_ended(text_at(now, "/status"))) return now;
@@ -117,17 +120,17 @@ absl::StatusOr<json::Value> Shop::wait_for_end(const std::string& order_id,
   }
 }
 
-absl::StatusOr<std::string> Shop::everyday_book(int64_t copies) {
+absl::StatusOr<std::string> ShopClient::pick_stocked_book(int64_t copies) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto result,
-      pool_.query(kEverydayBook, {copies}, base::Deadline::after(clock_, kQueryMs)));
+      pool_.query(kStockedBook, {copies}, base::Deadline::after(clock_, kQueryMs)));
   if (result.empty())
     return absl::FailedPreconditionError("no book has " + std::to_string(copies) +
                                          " copies left; add stock with './bookstore import'");
   return result[0].text("book_id");
 }
 
-absl::StatusOr<CheckoutLine> Shop::more_than_the_stock() {
+absl::StatusOr<CheckoutLine> ShopClient::line_exceeding_stock() {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto result,
                              pool_.query(kLeastStock, {}, base::Deadline::after(clock_, kQueryMs)));
   if (result.empty())
@@ -136,19 +139,20 @@ absl::StatusOr<CheckoutLine> Shop::more_than_the_stock() {
   return CheckoutLine{result[0].text("book_id"), result[0].int64("free") + 1};
 }
 
-absl::StatusOr<int64_t> Shop::number(const postgres::Statement& statement, const std::string& key) {
+absl::StatusOr<int64_t> ShopClient::query_number(const postgres::Statement& statement,
+                                                 const std::string& key) {
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto result, pool_.query(statement, {key}, base::Deadline::after(clock_, kQueryMs)));
   if (result.empty()) return absl::NotFoundError("no row found for " + key);
   return result[0].int64("n");
 }
 
-absl::StatusOr<int64_t> Shop::free_stock(const std::string& book_id) {
-  return number(kFreeStock, book_id);
+absl::StatusOr<int64_t> ShopClient::free_stock(const std::string& book_id) {
+  return query_number(kFreeStock, book_id);
 }
 
-absl::StatusOr<int64_t> Shop::captures(const std::string& order_id) {
-  return number(kCaptures, order_id);
+absl::StatusOr<int64_t> ShopClient::captures(const std::string& order_id) {
+  return query_number(kCaptures, order_id);
 }
 
 std::string text_at(const json::Value& value, const char* pointer) {

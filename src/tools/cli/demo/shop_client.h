@@ -29,7 +29,7 @@ struct Shopper {
 Shopper make_shopper(const base::Clock& clock, base::Random& random);
 // Returns a random card number that passes the Luhn check. The default prefix gives a Visa number
 // that is not one of the provider's special test cards.
-std::string make_card_number(base::Random& random, std::string begins = "453201",
+std::string make_card_number(base::Random& random, std::string prefix = "453201",
                              size_t digits = 16);
 
 struct CheckoutLine {
@@ -43,13 +43,15 @@ std::string checkout_body(const Shopper& shopper, const CheckoutLine& line,
 // Client for a running platform, used by the demo, the benchmarks and the system tests. It places
 // orders through the public HTTP API and checks their effects in the database's published views.
 // Not thread-safe.
-class Shop {
+class ShopClient {
  public:
   // `orchestrator` is the instance to use, starting at 1. `clock` must outlive the client.
-  Shop(const platform::Endpoints& endpoints, const base::Clock& clock, int orchestrator = 1);
+  ShopClient(const platform::Endpoints& endpoints, const base::Clock& clock, int orchestrator = 1);
 
   // Sets a listener that is called for every response; see http::Client.
-  void listen(http::Client::Listener listener) { client_.listen(std::move(listener)); }
+  void set_response_observer(http::Client::ResponseObserver listener) {
+    client_.set_response_observer(std::move(listener));
+  }
 
   absl::StatusOr<http::Response> checkout(const std::string& body, const std::string& key);
   // Waits until the order is final or needs attention, and returns its JSON.
@@ -58,15 +60,16 @@ class Shop {
 
   // Returns a random book with at least `copies` free copies and a price of 500 to 2500 minor
   // units.
-  absl::StatusOr<std::string> everyday_book(int64_t copies = 20);
+  absl::StatusOr<std::string> pick_stocked_book(int64_t copies = 20);
   // Returns a line that orders one copy too many of the book with the least stock.
-  absl::StatusOr<CheckoutLine> more_than_the_stock();
+  absl::StatusOr<CheckoutLine> line_exceeding_stock();
   absl::StatusOr<int64_t> free_stock(const std::string& book_id);
   // Returns the number of approved captures for this order in the provider's own ledger.
   absl::StatusOr<int64_t> captures(const std::string& order_id);
 
  private:
-  absl::StatusOr<int64_t> number(const postgres::Statement& statement, const std::string& key);
+  absl::StatusOr<int64_t> query_number(const postgres::Statement& statement,
+                                       const std::string& key);
 
   const base::Clock& clock_;
   http::Client client_;

@@ -33,14 +33,14 @@ std::string day_of(base::WallMs time_ms) {
 }
 
 int certificates(const std::filesystem::path& folder, int days) {
-  if (const auto made = platform::make_certificates(folder, days); !made.ok())
+  if (const auto made = platform::issue_certificates(folder, days); !made.ok())
     return terminal::fail(made);
   std::vector<std::vector<terminal::Cell>> rows;
   for (const std::string_view role : contracts::kRoles) {
     const std::string file = platform::certificate_files(folder, role).certificate;
-    const auto facts = crypto::read_certificate(file);
-    if (!facts.ok()) return terminal::fail(facts.status());
-    rows.push_back({{std::string(role)}, {file}, {day_of(facts->valid_until_ms)}});
+    const auto info = crypto::read_certificate(file);
+    if (!info.ok()) return terminal::fail(info.status());
+    rows.push_back({{std::string(role)}, {file}, {day_of(info->valid_until_ms)}});
   }
   terminal::Console console(stdout);
   console.table({"role", "key and certificate", "valid until"}, rows);
@@ -53,14 +53,14 @@ int certificates(const std::filesystem::path& folder, int days) {
 
 void add_certificates(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   auto folder = std::make_shared<std::filesystem::path>();
-  auto days = std::make_shared<int>(platform::kCertificateDays);
+  auto days = std::make_shared<int>(platform::kCertificateValidityDays);
   CLI::App* const command = app.add_subcommand("certificates", command_summary("certificates"));
   command->add_option("folder", *folder, "output folder; an existing one is renewed")
       ->required()
       ->type_name("DIR");
   command->add_option("--days", *days, "validity period in days")
       ->capture_default_str()
-      ->check(CLI::Range(1, platform::kAuthorityDays))
+      ->check(CLI::Range(1, platform::kCaValidityDays))
       ->type_name("N");
   command->callback([=] { *exit_code = certificates(*folder, *days); });
   command->footer(kFooter);

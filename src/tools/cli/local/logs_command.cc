@@ -30,9 +30,9 @@ class Follower {
   void print_new() {
     print_rest();
     struct stat now {};
-    struct stat ours {};
+    struct stat opened {};
     if (stat(path_.c_str(), &now) != 0) return;
-    if (file_.open() && fstat(file_.get(), &ours) == 0 && ours.st_ino == now.st_ino) return;
+    if (file_.open() && fstat(file_.get(), &opened) == 0 && opened.st_ino == now.st_ino) return;
     file_ = platform::Fd(open(path_.c_str(), O_RDONLY | O_CLOEXEC));
     offset_ = 0;
     print_rest();

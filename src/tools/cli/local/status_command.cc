@@ -13,13 +13,13 @@
 namespace bookstore::cli {
 namespace {
 
-constexpr base::DurationMs kProbeMs = 1'000;
+constexpr base::DurationMs kProbeTimeoutMs = 1'000;
 
 struct Row {
   platform::ServiceView view;
   bool ready = false;
-  std::string why_not;  // set if the process is running but not ready
-  std::string degraded;  // failing checks of a ready process
+  std::string not_ready_reason;  // set if the process is running but not ready
+  std::string degraded;          // failing checks of a ready process
   uint64_t memory_bytes = 0;
   std::string address;
 };
@@ -40,50 +40,50 @@ std::string failed_checks(const std::string& body) {
   return failed;
 }
 
-void ask_readiness(uint16_t port, const base::Clock& clock, Row& row) {
+void check_readiness(uint16_t port, const base::Clock& clock, Row& row) {
   http::Client client("127.0.0.1", port, clock);
   const auto response =
-      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeMs));
+      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs));
   if (!response.ok()) {
-    row.why_not = "/readyz: " + base::str(response.status().message());
+    row.not_ready_reason = "/readyz: " + base::str(response.status().message());
   } else {
-    (response->status == 200 ? row.degraded : row.why_not) = failed_checks(response->body);
+    (response->status == 200 ? row.degraded : row.not_ready_reason) = failed_checks(response->body);
   }
 }
 
 // Runs a test query, because a running server may still be recovering or hung. Returns the error
 // message, or "" on success.
-std::string why_no_database(const std::string& url, const base::Clock& clock) {
-  const base::Deadline deadline = base::Deadline::after(clock, kProbeMs);
+std::string database_error(const std::string& url, const base::Clock& clock) {
+  const base::Deadline deadline = base::Deadline::after(clock, kProbeTimeoutMs);
   const auto connection = postgres::Connection::open(url, clock, deadline);
   if (!connection.ok()) return base::str(connection.status().message());
   return base::str((*connection)->query({"SELECT 1"}, {}, deadline).status().message());
 }
 
-std::optional<platform::ServiceName> service_named(const std::string& name,
-                                                   const platform::Endpoints& endpoints) {
+std::optional<platform::ServiceInstance> service_named(const std::string& name,
+                                                       const platform::Endpoints& endpoints) {
   for (const auto& group : platform::service_groups(endpoints))
-    for (const platform::ServiceName& service : group)
+    for (const platform::ServiceInstance& service : group)
       if (service.name == name) return service;
   return std::nullopt;
 }
 
-Row look_at(const platform::ServiceView& view, const platform::Endpoints& endpoints,
-            const base::Clock& clock) {
+Row inspect_service(const platform::ServiceView& view, const platform::Endpoints& endpoints,
+                    const base::Clock& clock) {
   Row row{.view = view};
   if (view.pid > 0) row.memory_bytes = platform::proportional_memory(view.pid);
-  const std::optional<platform::ServiceName> service = service_named(view.name, endpoints);
+  const std::optional<platform::ServiceInstance> service = service_named(view.name, endpoints);
   const bool database = !service.has_value();
   row.address = database             ? endpoints.database
                 : service->port == 0 ? endpoints.http_url(service->instance)
                                      : endpoints.grpc_address(view.name);
   if (view.state != platform::ServiceState::kRunning) return row;
   if (database) {
-    row.why_not = why_no_database(endpoints.database, clock);
+    row.not_ready_reason = database_error(endpoints.database, clock);
   } else {
-    ask_readiness(platform::readiness_port(*service, endpoints), clock, row);
+    check_readiness(platform::readiness_port(*service, endpoints), clock, row);
   }
-  row.ready = row.why_not.empty();
+  row.ready = row.not_ready_reason.empty();
   return row;
 }
 
@@ -91,10 +91,10 @@ json::Object to_json(const Row& row) {
   return {{"name", row.view.name},
           {"state", platform::name_of(row.view.state)},
           {"ready", row.ready},
-          {"not_ready_reason", row.why_not},
+          {"not_ready_reason", row.not_ready_reason},
           {"degraded", row.degraded},
           {"pid", row.view.pid},
-          {"restarts", row.view.ends},
+          {"restarts", row.view.unexpected_exits},
           {"last_exit", row.view.last_exit},
           {"since", base::format_rfc3339(row.view.since_ms)},
           {"memory_bytes", row.memory_bytes},
@@ -102,10 +102,10 @@ json::Object to_json(const Row& row) {
 }
 
 // Describes the allowed CORS origins and trusted proxies that were passed to `up`.
-std::string who_may_come(const platform::PlatformStatus& platform) {
-  std::string pages = absl::StrJoin(platform.allowed_origins, ", ");
-  if (pages == "*") pages = "all";
-  std::string text = "allowed origins: " + pages + " (--allow-origin)";
+std::string access_summary(const platform::PlatformStatus& platform) {
+  std::string origins = absl::StrJoin(platform.allowed_origins, ", ");
+  if (origins == "*") origins = "all";
+  std::string text = "allowed origins: " + origins + " (--allow-origin)";
   if (!platform.trusted_proxies.empty())
     text += "; trusted proxies: " + absl::StrJoin(platform.trusted_proxies, ", ");
   return text;
@@ -120,8 +120,8 @@ std::vector<terminal::Cell> to_cells(const Row& row, base::WallMs now_ms) {
           {state, row.ready ? terminal::Colour::kGreen : terminal::Colour::kRed},
           {row.view.pid > 0 ? std::to_string(row.view.pid) : "-"},
           {terminal::format_duration(now_ms - row.view.since_ms)},
-          {std::to_string(row.view.ends),
-           row.view.ends > 0 ? terminal::Colour::kYellow : terminal::Colour::kPlain},
+          {std::to_string(row.view.unexpected_exits),
+           row.view.unexpected_exits > 0 ? terminal::Colour::kYellow : terminal::Colour::kPlain},
           {terminal::format_bytes(row.memory_bytes)},
           {row.address}};
 }
@@ -142,7 +142,7 @@ int status(const std::filesystem::path& path, bool as_json) {
   const base::SystemClock clock;
   std::vector<Row> rows;
   for (const platform::ServiceView& view : platform->services)
-    rows.push_back(look_at(view, *endpoints, clock));
+    rows.push_back(inspect_service(view, *endpoints, clock));
   // Includes the supervisor and all its descendants.
   const uint64_t memory_bytes = platform::proportional_memory(platform->supervisor);
   bool ready = true;
@@ -165,15 +165,16 @@ int status(const std::filesystem::path& path, bool as_json) {
   for (const Row& row : rows) cells.push_back(to_cells(row, clock.wall_ms()));
   console.table({"service", "state", "pid", "age", "restarts", "memory", "address"}, cells);
   for (const Row& row : rows) {
-    if (!row.why_not.empty()) console.line(row.view.name + " is not ready: " + row.why_not);
+    if (!row.not_ready_reason.empty())
+      console.line(row.view.name + " is not ready: " + row.not_ready_reason);
     if (!row.degraded.empty()) console.line(row.view.name + " is degraded: " + row.degraded);
-    if (row.view.ends > 0)
+    if (row.view.unexpected_exits > 0)
       console.line(row.view.name + " last exited unexpectedly: " + row.view.last_exit);
   }
   console.line("failure policy: " + endpoints->failure_policy_file());
-  console.line(who_may_come(*platform));
-  console.line("admin console: " + endpoints->http_url() + "/console, token file: " +
-               endpoints->admin_token_file);
+  console.line(access_summary(*platform));
+  console.line("admin console: " + endpoints->http_url() +
+               "/console, token file: " + endpoints->admin_token_file);
   console.line("supervisor " + std::to_string(platform->supervisor) + ", " +
                terminal::format_bytes(memory_bytes) + " total memory (PSS)");
   return ready ? 0 : 1;

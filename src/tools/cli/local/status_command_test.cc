@@ -39,12 +39,12 @@ class Status : public ::testing::Test {
             .ok());
   }
   // Runs `status --json` and returns the exit code and the only service.
-  std::pair<int, json::Value> ask() {
+  std::pair<int, json::Value> run_status() {
     ::testing::internal::CaptureStdout();
     const int exit_code = status(state_->path(), /*as_json=*/true);
-    const auto said = json::parse(::testing::internal::GetCapturedStdout());
-    EXPECT_TRUE(said.ok()) << said.status();
-    return {exit_code, said.ok() ? said->at("services").at(0) : json::Value()};
+    const auto output = json::parse(::testing::internal::GetCapturedStdout());
+    EXPECT_TRUE(output.ok()) << output.status();
+    return {exit_code, output.ok() ? output->at("services").at(0) : json::Value()};
   }
 
   std::unique_ptr<platform::StateDir> state_;
@@ -54,9 +54,9 @@ class Status : public ::testing::Test {
 TEST_F(Status, JsonModeExitsWithOneWhenServiceIsDown) {
   platform("host=/nowhere", {.name = "payment",
                              .state = platform::ServiceState::kWaiting,
-                             .ends = 1,
+                             .unexpected_exits = 1,
                              .last_exit = "killed"});
-  const auto [exit_code, payment] = ask();
+  const auto [exit_code, payment] = run_status();
   EXPECT_EQ(exit_code, 1);
   EXPECT_FALSE(payment.at("ready").as_bool());
   EXPECT_EQ(text_at(payment, "/last_exit"), "killed");
@@ -65,7 +65,7 @@ TEST_F(Status, JsonModeExitsWithOneWhenServiceIsDown) {
 TEST_F(Status, DatabaseThatRefusesConnectionsIsNotReady) {
   platform("host=/nowhere",
            {.name = "postgres", .state = platform::ServiceState::kRunning, .pid = getpid()});
-  const auto [exit_code, postgres] = ask();
+  const auto [exit_code, postgres] = run_status();
   EXPECT_EQ(exit_code, 1);
   EXPECT_FALSE(postgres.at("ready").as_bool());
   EXPECT_NE(text_at(postgres, "/not_ready_reason").find("/nowhere"), std::string::npos);
@@ -75,7 +75,7 @@ TEST_F(Status, ReachableDatabaseExitsWithZero) {
   if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
   platform(postgres::TestDatabase::shared().conninfo(),
            {.name = "postgres", .state = platform::ServiceState::kRunning, .pid = getpid()});
-  const auto [exit_code, postgres] = ask();
+  const auto [exit_code, postgres] = run_status();
   EXPECT_EQ(exit_code, 0);
   EXPECT_TRUE(postgres.at("ready").as_bool());
   EXPECT_EQ(text_at(postgres, "/not_ready_reason"), "");

@@ -16,20 +16,20 @@ namespace bookstore::cli {
 namespace {
 
 // Exceeds the sum of the shutdown grace periods of all service groups and the database.
-constexpr int kDownMs = 90'000;
-constexpr base::DurationMs kAskOwnerMs = 1'000;
+constexpr int kStopTimeoutMs = 90'000;
+constexpr base::DurationMs kOwnerPollMs = 1'000;
 
-absl::StatusOr<std::optional<platform::Detached>> leave_terminal(bool detach,
-                                                                 platform::StopSignal& stop) {
+absl::StatusOr<std::optional<platform::Daemon>> detach_if_requested(bool detach,
+                                                                    platform::StopSignal& stop) {
   if (!detach) return std::nullopt;
-  BOOKSTORE_ASSIGN_OR_RETURN(platform::Detached detached, platform::Detached::leave_terminal(stop));
-  return std::optional<platform::Detached>(std::move(detached));
+  BOOKSTORE_ASSIGN_OR_RETURN(platform::Daemon detached, platform::Daemon::daemonize(stop));
+  return std::optional<platform::Daemon>(std::move(detached));
 }
 
 // Blocks until a stop signal arrives or the process `owner` (if not 0) exits.
-void wait_for_end(pid_t owner, platform::StopSignal& stop) {
+void wait_for_stop(pid_t owner, platform::StopSignal& stop) {
   const platform::Fd process(owner == 0 ? -1 : static_cast<int>(syscall(SYS_pidfd_open, owner, 0)));
-  while (!stop.wait_ms(kAskOwnerMs)) {
+  while (!stop.wait_ms(kOwnerPollMs)) {
     if (owner == 0) continue;
     pollfd event{process.get(), POLLIN, 0};
     if (!process.open() || poll(&event, 1, 0) == 1) return;
@@ -40,32 +40,33 @@ void wait_for_end(pid_t owner, platform::StopSignal& stop) {
 
 int up(platform::PlatformOptions options, bool detach) {
   platform::StopSignal stop;
-  std::unique_ptr<PlayDoor> play;
-  options.open_play = [&play](platform::Playground& playground,
-                              const platform::Endpoints& endpoints) -> absl::StatusOr<std::string> {
-    BOOKSTORE_ASSIGN_OR_RETURN(play, PlayDoor::open(playground, endpoints));
-    return play->address();
+  std::unique_ptr<FaultServer> fault_server;
+  options.start_fault_server =
+      [&fault_server](platform::FaultInjector& injector,
+                      const platform::Endpoints& endpoints) -> absl::StatusOr<std::string> {
+    BOOKSTORE_ASSIGN_OR_RETURN(fault_server, FaultServer::open(injector, endpoints));
+    return fault_server->address();
   };
-  auto detached = leave_terminal(detach, stop);
+  auto detached = detach_if_requested(detach, stop);
   if (!detached.ok()) return terminal::fail(detached.status());
   terminal::Console console(stdout);
   platform::Platform platform(options, console, stop);
   if (const absl::Status started = platform.start(); !started.ok()) {
-    play.reset();
+    fault_server.reset();
     platform.stop();
     console.end_progress();
     return terminal::fail(started);
   }
-  platform.introduce();
+  platform.print_summary();
   if (detached->has_value()) {
-    (*detached)->ready(platform::StateDir(options.state).logs() / "supervisor.log");
+    (*detached)->report_ready(platform::StateDir(options.state).logs() / "supervisor.log");
   } else {
     console.line("Press Ctrl-C to stop the platform. Service logs follow:");
     platform.show_logs();
   }
-  wait_for_end(options.owner, stop);
+  wait_for_stop(options.owner, stop);
   if (!detached->has_value()) console.line("stopping");
-  play.reset();
+  fault_server.reset();
   platform.stop();
   return 0;
 }
@@ -80,14 +81,15 @@ int down(const std::filesystem::path& path) {
   }
   // If a container shares the folder, the lock holds a pid from the container's PID namespace.
   if (!platform::name_of_process(*pid).starts_with("bookstore"))
-    return terminal::fail("the platform in " + state.path().string() +
-                          " is not visible from this shell; it may be running in another container");
+    return terminal::fail(
+        "the platform in " + state.path().string() +
+        " is not visible from this shell; it may be running in another container");
   const platform::Fd process(static_cast<int>(syscall(SYS_pidfd_open, *pid, 0)));
   if (kill(*pid, SIGTERM) != 0 && errno == EPERM)
     return terminal::fail("the platform belongs to another user (process " + std::to_string(*pid) +
                           ")");
   pollfd event{process.get(), POLLIN, 0};
-  if (process.open() && poll(&event, 1, kDownMs) == 0)
+  if (process.open() && poll(&event, 1, kStopTimeoutMs) == 0)
     return terminal::fail("process " + std::to_string(*pid) +
                           " did not stop in time; check './bookstore logs'");
   console.line("stopped");

@@ -10,12 +10,12 @@
 namespace bookstore::cli {
 namespace {
 
-CLI::Validator one_sentence(std::function<std::string(const std::string&)> error_of) {
+CLI::Validator make_validator(std::function<std::string(const std::string&)> error_of) {
   return CLI::Validator([error_of](std::string& text) { return error_of(text); }, "");
 }
 
 std::string origin_error(const std::string& origin) {
-  const auto rules = http::CrossOrigin::parse(origin);
+  const auto rules = http::CorsPolicy::parse(origin);
   return rules.ok() ? "" : std::string(rules.status().message());
 }
 
@@ -25,21 +25,21 @@ std::string network_error(const std::string& network) {
 }
 
 // Adds the options for access through browsers and reverse proxies.
-void add_door_options(CLI::App& command, platform::PlatformOptions& options) {
+void add_access_options(CLI::App& command, platform::PlatformOptions& options) {
   command
       .add_option("--allow-origin", options.allowed_origins,
                   "allowed CORS origin, e.g. https://shop.example; '*' allows all and 'none' "
                   "allows none (repeatable)")
       ->capture_default_str()
       ->allow_extra_args(false)
-      ->check(one_sentence(origin_error))
+      ->check(make_validator(origin_error))
       ->type_name("ORIGIN");
   command
       .add_option("--trusted-proxy", options.trusted_proxies,
                   "address or network of reverse proxies whose X-Forwarded-For is trusted, "
                   "e.g. 10.1.0.0/16 (repeatable)")
       ->allow_extra_args(false)
-      ->check(one_sentence(network_error))
+      ->check(make_validator(network_error))
       ->type_name("NETWORK");
 }
 
@@ -106,7 +106,7 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
   command.add_flag("--play", options.play,
                    "enable fault injection (kill, freeze, partition, slow down) at /console/break; "
                    "do not use in production");
-  add_door_options(command, options);
+  add_access_options(command, options);
 }
 
 }  // namespace bookstore::cli

@@ -8,19 +8,19 @@
 namespace bookstore::cli {
 namespace {
 
-struct Words {
+struct Description {
   std::string_view name;
   std::string_view text;
 };
 
 // Templates for log events. {field} is replaced by the value of that field.
-constexpr auto kLogWords = std::to_array<Words>({
+constexpr auto kLogDescriptions = std::to_array<Description>({
     {"call_failed", "failed to call {method} on {peer}: {status}"},
     {"server_overloaded", "shed a {method} call, {queued} calls were waiting"},
-    {"provider_timed_out",
-     "has no result from the provider for '{step}': {error}; will retry"},
+    {"provider_timed_out", "has no result from the provider for '{step}': {error}; will retry"},
     {"provider_responded", "received the provider's result for '{step}'"},
-    {"protocol_violation", "reported a protocol violation: {method} conflicts with the recorded outcome: {reason}"},
+    {"protocol_violation",
+     "reported a protocol violation: {method} conflicts with the recorded outcome: {reason}"},
     {"order_needs_attention", "flagged the order for attention: {reason}"},
     {"operator_action", "handled an operator action by {by}: {action} ({reason}), {outcome}"},
     {"policy_applied", "applied the fallback '{policy}', because of {reason}"},
@@ -30,12 +30,14 @@ constexpr auto kLogWords = std::to_array<Words>({
 });
 
 // Templates for platform-wide events, which affect every order in flight at the time.
-constexpr auto kStateWords = std::to_array<Words>({
+constexpr auto kPlatformDescriptions = std::to_array<Description>({
     {kSupervisorNote, "{note}"},
     {"peer_unreachable", "cannot reach {peer}"},
     {"peer_recovered", "reconnected to {peer} after {down_ms} ms"},
-    {"breaker_opened", "opened the breaker for {peer}: {failures} of the last {calls} calls failed"},
-    {"breaker_closed", "closed the breaker for {peer} after {open_ms} ms and {rejected} blocked calls"},
+    {"breaker_opened",
+     "opened the breaker for {peer}: {failures} of the last {calls} calls failed"},
+    {"breaker_closed",
+     "closed the breaker for {peer} after {open_ms} ms and {rejected} blocked calls"},
     {"database_lost", "cannot reach the database: {error}"},
     {"database_recovered", "reconnected to the database after {down_ms} ms"},
     {"pool_exhausted", "is waiting for one of its {connections} database connections"},
@@ -52,7 +54,7 @@ constexpr auto kStateWords = std::to_array<Words>({
 
 // Descriptions of timeline events, keyed by "service event" or by the event alone. Events with an
 // empty description are omitted.
-constexpr auto kClockWords = std::to_array<Words>({
+constexpr auto kClockDescriptions = std::to_array<Description>({
     {"received", "received the order"},
     {"billing checked", "checked the billing address"},
     {"send CheckBilling reply", "checked the billing address"},
@@ -88,28 +90,29 @@ constexpr auto kClockWords = std::to_array<Words>({
 });
 
 // Short forms of gRPC's errors for an unreachable peer. The details after them are dropped.
-constexpr auto kErrorWords = std::to_array<Words>({
+constexpr auto kErrorDescriptions = std::to_array<Description>({
     {"DEADLINE_EXCEEDED: Deadline Exceeded", "timed out"},
     {"UNAVAILABLE: failed to connect to all addresses", "cannot connect"},
 });
 
 template <size_t kSize>
-const Words* words_in(const std::array<Words, kSize>& table, std::string_view name) {
-  for (const Words& words : table) {
-    if (words.name == name) return &words;
+const Description* find_description(const std::array<Description, kSize>& table,
+                                    std::string_view name) {
+  for (const Description& description : table) {
+    if (description.name == name) return &description;
   }
   return nullptr;
 }
 
-std::string plain(std::string value) {
-  for (const Words& error : kErrorWords) {
+std::string shorten_error(std::string value) {
+  for (const Description& error : kErrorDescriptions) {
     if (const size_t at = value.find(error.name); at != std::string::npos)
       value.replace(at, std::string::npos, error.text);
   }
   return value;
 }
 
-std::string fill_in(std::string_view text, const LogLine& line) {
+std::string expand_template(std::string_view text, const LogLine& line) {
   std::string result;
   while (!text.empty()) {
     const size_t open = text.find('{');
@@ -117,7 +120,7 @@ std::string fill_in(std::string_view text, const LogLine& line) {
     if (open == std::string_view::npos) break;
     const size_t close = text.find('}', open);
     const std::string value =
-        plain(line.field(std::string(text.substr(open + 1, close - open - 1))));
+        shorten_error(line.field(std::string(text.substr(open + 1, close - open - 1))));
     result += value.empty() ? "?" : value;
     text.remove_prefix(close + 1);
   }
@@ -133,27 +136,29 @@ std::string service_of(const std::string& host) {
   return service;
 }
 
-bool is_state_of_platform(std::string_view event) {
-  return words_in(kStateWords, event) != nullptr;
+bool is_platform_event(std::string_view event) {
+  return find_description(kPlatformDescriptions, event) != nullptr;
 }
 
 std::map<std::string, std::string> log_message_templates() {
   std::map<std::string, std::string> templates;
-  for (const Words& words : kLogWords) templates.emplace(words.name, words.text);
-  for (const Words& words : kStateWords) templates.emplace(words.name, words.text);
+  for (const Description& description : kLogDescriptions)
+    templates.emplace(description.name, description.text);
+  for (const Description& description : kPlatformDescriptions)
+    templates.emplace(description.name, description.text);
   return templates;
 }
 
-std::string words_of(const LogLine& line) {
+std::string describe(const LogLine& line) {
   std::string text;
-  const Words* words = words_in(kLogWords, line.event);
-  if (words == nullptr) words = words_in(kStateWords, line.event);
-  if (words != nullptr) {
-    text = fill_in(words->text, line);
+  const Description* description = find_description(kLogDescriptions, line.event);
+  if (description == nullptr) description = find_description(kPlatformDescriptions, line.event);
+  if (description != nullptr) {
+    text = expand_template(description->text, line);
   } else {
-    text = spoken(line.event);
+    text = humanise(line.event);
     for (const auto& [name, value] : line.fields()) {
-      if (name != "order_id" && name != "suppressed") text += ", " + spoken(name) + " " + value;
+      if (name != "order_id" && name != "suppressed") text += ", " + humanise(name) + " " + value;
     }
   }
   if (const std::string more = line.field("suppressed"); !more.empty())
@@ -162,25 +167,26 @@ std::string words_of(const LogLine& line) {
   return text;
 }
 
-bool tells_of_trouble(const ClockEvent& event) {
+bool is_failed_call(const ClockEvent& event) {
   return event.text.find(" failed") != std::string::npos || event.text.ends_with(" spared");
 }
 
-std::string words_of(const ClockEvent& event) {
+std::string describe(const ClockEvent& event) {
   const std::string& text = event.text;
   if (const size_t failed = text.find(" failed"); failed != std::string::npos)
     return "failed to call " + text.substr(0, failed);
   if (text.ends_with(" spared"))
-    return "skipped the call to " + text.substr(0, text.size() - std::string_view(" spared").size()) +
+    return "skipped the call to " +
+           text.substr(0, text.size() - std::string_view(" spared").size()) +
            ": the circuit breaker is open";
   std::string service = service_of(event.host);
   service = service.substr(0, service.find('-'));  // strips the instance number
-  const Words* words = words_in(kClockWords, service + " " + text);
-  if (words == nullptr) words = words_in(kClockWords, text);
-  if (words != nullptr) return std::string(words->text);
+  const Description* description = find_description(kClockDescriptions, service + " " + text);
+  if (description == nullptr) description = find_description(kClockDescriptions, text);
+  if (description != nullptr) return std::string(description->text);
   // Omits all other calls, which are bookkeeping.
   const bool call = text.starts_with("send ") || text.starts_with("recv ");
-  return call || text.ends_with(" reply without clock") ? "" : spoken(text);
+  return call || text.ends_with(" reply without clock") ? "" : humanise(text);
 }
 
 }  // namespace bookstore::cli

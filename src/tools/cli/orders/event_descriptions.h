@@ -16,14 +16,14 @@ std::string service_of(const std::string& host);
 
 // Describes a log line for an operator. An unknown event is described by its name and fields, so a
 // new event needs no entry here.
-std::string words_of(const LogLine& line);
+std::string describe(const LogLine& line);
 // Describes a timeline event. Returns "" for an event that is omitted from the trace.
-std::string words_of(const ClockEvent& event);
+std::string describe(const ClockEvent& event);
 
 // Returns true if the event is a call that failed or was blocked by a circuit breaker.
-bool tells_of_trouble(const ClockEvent& event);
+bool is_failed_call(const ClockEvent& event);
 // Returns true if the log event concerns the whole platform rather than one order.
-bool is_state_of_platform(std::string_view event);
+bool is_platform_event(std::string_view event);
 
 // Returns the message templates of describe() by log event name; "{name}" stands for a field. Tests
 // compare them with the log statements.

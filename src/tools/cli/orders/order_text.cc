@@ -76,9 +76,9 @@ std::string time_of(const json::Value* time) {
 
 // Formats the difference of two timestamps such as "2026-12-20T06:36:02.080Z" as "3 s later".
 // Returns "" if either is missing.
-std::string later(const json::Value* from, const json::Value* until) {
+std::string format_elapsed(const json::Value* from, const json::Value* until) {
   const auto moment = [](const json::Value* time) {
-    auto at_ms = terminal::read_local_time(time_of(time));
+    auto at_ms = terminal::parse_local_time(time_of(time));
     const std::string text = text_of(time);
     if (const size_t dot = text.find('.'); at_ms && dot != std::string::npos)
       *at_ms += std::atoi(text.substr(dot + 1, 3).c_str());
@@ -91,7 +91,7 @@ std::string later(const json::Value* from, const json::Value* until) {
 
 // Describes what the order is waiting for and what an operator can do. Returns "" if it is not
 // waiting.
-std::string waiting_sentence(const json::Value& order, const std::string& state) {
+std::string waiting_message(const json::Value& order, const std::string& state) {
   const std::string id = text_of(at(order, "/id"));
   if (state == "in_review")
     return "Awaiting manual review until " + time_of(at(order, "/operator/review/decide_until")) +
@@ -107,8 +107,8 @@ std::string waiting_sentence(const json::Value& order, const std::string& state)
              ", which is unavailable or has its breaker forced open; see ./bookstore cluster why.";
   }
   if (waits_for.empty()) return "";
-  return "Waiting for " + waits_for + " since " +
-         time_of(at(order, "/operator/executor/since")) + "; retrying automatically.";
+  return "Waiting for " + waits_for + " since " + time_of(at(order, "/operator/executor/since")) +
+         "; retrying automatically.";
 }
 
 terminal::Colour colour_of(const std::string& state) {
@@ -121,7 +121,7 @@ terminal::Colour colour_of(const std::string& state) {
 
 }  // namespace
 
-std::string spoken(std::string code) {
+std::string humanise(std::string code) {
   for (char& c : code) c = c == '_' ? ' ' : c;
   return code;
 }
@@ -133,7 +133,7 @@ std::vector<std::string> order_list_header() {
 std::vector<terminal::Cell> order_list_row(const json::Value& listed) {
   const std::string state = text_of(at(listed, "/status"));
   const std::string until = time_of(at(listed, "/decide_until"));
-  const std::string know =
+  const std::string details =
       state == "in_review" ? "review by " + until : text_of(at(listed, "/reason"));
   return {{text_of(at(listed, "/id"))},
           {state, colour_of(state)},
@@ -141,14 +141,14 @@ std::vector<terminal::Cell> order_list_row(const json::Value& listed) {
           {money_of(at(listed, "/total"))},
           {text_of(at(listed, "/customer_name"))},
           {number_of(at(listed, "/fraud_score"))},
-          {know}};
+          {details}};
 }
 
 std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   std::vector<std::vector<terminal::Cell>> rows;
-  const auto add = [&rows](const char* what, const std::string& how,
+  const auto add = [&rows](const char* field, const std::string& value,
                            terminal::Colour colour = terminal::Colour::kPlain) {
-    if (!how.empty()) rows.push_back({{what, terminal::Colour::kDim}, {how, colour}});
+    if (!value.empty()) rows.push_back({{field, terminal::Colour::kDim}, {value, colour}});
   };
   const std::string state = text_of(at(order, "/status"));
   add("order", text_of(at(order, "/id")), terminal::Colour::kBold);
@@ -171,8 +171,7 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   add("policies", text_of(at(order, "/operator/policies")));
   add("degraded", text_of(at(order, "/degraded")));
   add("policy reason", text_of(at(order, "/operator/policy_reason")));
-  add("review by",
-      state == "in_review" ? time_of(at(order, "/operator/review/decide_until")) : "");
+  add("review by", state == "in_review" ? time_of(at(order, "/operator/review/decide_until")) : "");
   add("decided by", text_of(at(order, "/operator/review/decided_by")));
   add("decided at", time_of(at(order, "/operator/review/decided_at")));
   add("note", text_of(at(order, "/operator/review/note")));
@@ -187,25 +186,26 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   return rows;
 }
 
-std::vector<std::string> order_sentences(const json::Value& order) {
+std::vector<std::string> order_summary(const json::Value& order) {
   const std::string state = text_of(at(order, "/status"));
-  const std::string reason = spoken(text_of(at(order, "/reason")));
+  const std::string reason = humanise(text_of(at(order, "/reason")));
   const bool bad_end = colour_of(state) == terminal::Colour::kRed;
   const bool ended = bad_end || colour_of(state) == terminal::Colour::kGreen;
   const std::string verb = state == "failed" ? " " : bad_end ? " was " : " is ";
-  std::vector<std::string> sentences{text_of(at(order, "/id")) + verb + spoken(state) +
-                                     (reason.empty() ? "" : ": " + reason) + "."};
-  const std::string end = ended ? later(at(order, "/created_at"), at(order, "/updated_at")) : "";
-  sentences.push_back("Created at " + time_of(at(order, "/created_at")) +
-                      (end.empty() ? "" : " and ended " + end) + ".");
-  if (const std::string waiting = waiting_sentence(order, state); !waiting.empty())
-    sentences.push_back(waiting);
+  std::vector<std::string> messages{text_of(at(order, "/id")) + verb + humanise(state) +
+                                    (reason.empty() ? "" : ": " + reason) + "."};
+  const std::string end =
+      ended ? format_elapsed(at(order, "/created_at"), at(order, "/updated_at")) : "";
+  messages.push_back("Created at " + time_of(at(order, "/created_at")) +
+                     (end.empty() ? "" : " and ended " + end) + ".");
+  if (const std::string waiting = waiting_message(order, state); !waiting.empty())
+    messages.push_back(waiting);
   if (const std::string policies = text_of(at(order, "/operator/policies")); !policies.empty()) {
     const std::string why = text_of(at(order, "/operator/policy_reason"));
-    sentences.push_back("Fallback applied because a service was unavailable: " + policies +
-                        (why.empty() ? "" : " (" + why + ")") + ".");
+    messages.push_back("Fallback applied because a service was unavailable: " + policies +
+                       (why.empty() ? "" : " (" + why + ")") + ".");
   }
-  return sentences;
+  return messages;
 }
 
 std::vector<std::string> order_lines_header() {
@@ -226,15 +226,15 @@ std::vector<std::vector<terminal::Cell>> order_lines(const json::Value& order) {
   return rows;
 }
 
-std::string problem_sentence(const json::Value& problem) {
-  std::string sentence = text_of(at(problem, "/title"));
-  if (const json::Value* detail = at(problem, "/detail")) sentence += ": " + text_of(detail);
+std::string problem_message(const json::Value& problem) {
+  std::string message = text_of(at(problem, "/title"));
+  if (const json::Value* detail = at(problem, "/detail")) message += ": " + text_of(detail);
   if (const json::Value* errors = at(problem, "/errors");
       errors != nullptr && errors->is_array() && at(problem, "/detail") == nullptr) {
     for (const json::Value& error : errors->get_array())
-      sentence += "; " + text_of(at(error, "/pointer")) + " " + text_of(at(error, "/detail"));
+      message += "; " + text_of(at(error, "/pointer")) + " " + text_of(at(error, "/detail"));
   }
-  return sentence + " (" + text_of(at(problem, "/code")) + ")";
+  return message + " (" + text_of(at(problem, "/code")) + ")";
 }
 
 }  // namespace bookstore::cli

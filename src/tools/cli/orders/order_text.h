@@ -13,7 +13,7 @@ namespace bookstore::cli {
 // escape sequences.
 
 // Replaces underscores with spaces: "card_declined" → "card declined".
-std::string spoken(std::string code);
+std::string humanise(std::string code);
 
 std::vector<std::string> order_list_header();
 // Formats one element of "items" in the order list.
@@ -25,9 +25,9 @@ std::vector<std::string> order_lines_header();
 std::vector<std::vector<terminal::Cell>> order_lines(const json::Value& order);
 
 // Summarises the order's state, its reason and anything it is waiting for, one message per line.
-std::vector<std::string> order_sentences(const json::Value& order);
+std::vector<std::string> order_summary(const json::Value& order);
 
 // Formats a problem response as "<title>: <detail> (<code>)".
-std::string problem_sentence(const json::Value& problem);
+std::string problem_message(const json::Value& problem);
 
 }  // namespace bookstore::cli

@@ -60,21 +60,22 @@ TEST(OrderText, AmountHasTheDecimalsOfItsCurrency) {
 }
 
 TEST(OrderText, SummaryDescribesStateDurationAndWait) {
-  const auto sentences = [](const char* order) { return order_sentences(parse(order)); };
-  EXPECT_THAT(sentences(R"({"id":"ord_1","status":"failed","reason":"card_declined",)"
-                        R"("created_at":"2026-01-02T03:04:05.678Z",)"
-                        R"("updated_at":"2026-01-02T03:04:17.700Z",)"
-                        R"("operator":{"policies":["fraud_unavailable"]}})"),
-              ElementsAre("ord_1 failed: card declined.",
-                          "Created at 2026-01-02T03:04:05Z and ended 12 s later.",
-                          "Fallback applied because a service was unavailable: fraud_unavailable."));
-  EXPECT_THAT(sentences(R"({"id":"ord_1","status":"executing",)"
-                        R"("created_at":"2026-01-02T03:04:05.678Z","operator":{"executor":)"
-                        R"({"waits_for":"inventory prepare","since":"2026-01-02T03:04:06Z"}}})"),
+  const auto messages = [](const char* order) { return order_summary(parse(order)); };
+  EXPECT_THAT(
+      messages(R"({"id":"ord_1","status":"failed","reason":"card_declined",)"
+               R"("created_at":"2026-01-02T03:04:05.678Z",)"
+               R"("updated_at":"2026-01-02T03:04:17.700Z",)"
+               R"("operator":{"policies":["fraud_unavailable"]}})"),
+      ElementsAre("ord_1 failed: card declined.",
+                  "Created at 2026-01-02T03:04:05Z and ended 12 s later.",
+                  "Fallback applied because a service was unavailable: fraud_unavailable."));
+  EXPECT_THAT(messages(R"({"id":"ord_1","status":"executing",)"
+                       R"("created_at":"2026-01-02T03:04:05.678Z","operator":{"executor":)"
+                       R"({"waits_for":"inventory prepare","since":"2026-01-02T03:04:06Z"}}})"),
               ElementsAre("ord_1 is executing.", "Created at 2026-01-02T03:04:05Z.",
                           "Waiting for inventory prepare since 2026-01-02T03:04:06Z; retrying "
                           "automatically."));
-  EXPECT_THAT(sentences(R"({"id":"ord_1","status":"needs_attention","reason":"capture_refused"})"),
+  EXPECT_THAT(messages(R"({"id":"ord_1","status":"needs_attention","reason":"capture_refused"})"),
               Contains(HasSubstr("./bookstore orders show ord_1")));
 }
 
@@ -86,9 +87,9 @@ TEST(OrderText, ReplacesControlCharacters) {
 }
 
 TEST(OrderText, ProblemMessageIncludesDetailAndCode) {
-  EXPECT_EQ(problem_sentence(parse(R"({"title":"No","detail":"It is paid.","code":"x"})")),
+  EXPECT_EQ(problem_message(parse(R"({"title":"No","detail":"It is paid.","code":"x"})")),
             "No: It is paid. (x)");
-  EXPECT_EQ(problem_sentence(parse(
+  EXPECT_EQ(problem_message(parse(
                 R"({"title":"No","code":"x","errors":[{"pointer":"/reason","detail":"Why?"}]})")),
             "No; /reason Why? (x)");
 }

@@ -9,7 +9,7 @@ namespace bookstore::cli {
 namespace {
 
 // Returns the participant RPC that triggers this provider step.
-std::string ask_of_step(const std::string& step) {
+std::string method_of_step(const std::string& step) {
   if (step == "authorise") return "Prepare";
   if (step == "capture") return "Commit";
   return step.empty() ? "" : "Abort";
@@ -18,7 +18,7 @@ std::string ask_of_step(const std::string& step) {
 // Returns the RPC method that the line refers to, or "".
 std::string call_of(const LogLine& line) {
   if (line.event == "submit_unknown") return "Submit";
-  return line.field("method") + line.field("ask") + ask_of_step(line.field("step"));
+  return line.field("method") + line.field("ask") + method_of_step(line.field("step"));
 }
 
 bool explains(const LogLine& line, const ClockEvent& event) {
@@ -32,9 +32,8 @@ bool explains(const LogLine& line, const ClockEvent& event) {
 
 // Returns true if a log line reports this failed call. The line is preferred, because it names the
 // peer and the number of failures.
-bool told_by_log(const ClockEvent& event, const std::vector<LogLine>& lines) {
-  return tells_of_trouble(event) &&
-         std::any_of(lines.begin(), lines.end(), [&](const LogLine& line) {
+bool is_covered_by_log(const ClockEvent& event, const std::vector<LogLine>& lines) {
+  return is_failed_call(event) && std::any_of(lines.begin(), lines.end(), [&](const LogLine& line) {
            return line.event == "call_failed" && explains(line, event);
          });
 }
@@ -45,7 +44,8 @@ void sort_by_time(std::vector<LogLine>& lines) {
 }
 
 // Returns, for each line, the index of the event that it follows, or -1 if it precedes all events.
-std::vector<int> places(const std::vector<ClockEvent>& events, const std::vector<LogLine>& lines) {
+std::vector<int> line_positions(const std::vector<ClockEvent>& events,
+                                const std::vector<LogLine>& lines) {
   const int end = static_cast<int>(events.size());
   std::vector<int> result;
   std::map<std::string, int> explained;  // per service, the last event matched to a line
@@ -74,12 +74,12 @@ std::vector<int> places(const std::vector<ClockEvent>& events, const std::vector
 }
 
 // Collects trace lines and collapses consecutive repetitions into one line with a count.
-class Story {
+class TraceBuilder {
  public:
-  void add(StoryLine line) {
+  void add(TraceLine line) {
     if (line.text.empty()) return;
     const bool repeated = !lines_.empty() && line.time.empty() && lines_.back().time.empty() &&
-                          lines_.back().who == line.who && last_text_ == line.text;
+                          lines_.back().service == line.service && last_text_ == line.text;
     times_ = repeated ? times_ + 1 : 1;
     last_text_ = line.text;
     if (repeated) {
@@ -88,21 +88,21 @@ class Story {
       lines_.push_back(std::move(line));
     }
   }
-  std::vector<StoryLine> take() { return std::move(lines_); }
+  std::vector<TraceLine> take() { return std::move(lines_); }
 
  private:
-  std::vector<StoryLine> lines_;
+  std::vector<TraceLine> lines_;
   std::string last_text_;
   int times_ = 0;
 };
 
-struct Absence {
+struct Outage {
   std::string from, until;
-  bool over = false;  // true if the last line reported recovery
+  bool recovered = false;  // true if the last line reported recovery
 };
 
 // Returns the service whose availability the line concerns, or "".
-std::string whose_absence(const LogLine& line) {
+std::string affected_service(const LogLine& line) {
   const bool note = line.event == kSupervisorNote;
   if (line.event == "database_lost" || line.event == "database_recovered" ||
       (note && line.service == "postgres"))
@@ -110,10 +110,10 @@ std::string whose_absence(const LogLine& line) {
   return note ? line.service : line.field("peer") + line.field("participant");
 }
 
-std::string to_text(const Absence& absence) {
-  const std::string from = time_of_day(absence.from), until = time_of_day(absence.until);
+std::string to_text(const Outage& outage) {
+  const std::string from = time_of_day(outage.from), until = time_of_day(outage.until);
   if (from == until) return "at " + from;
-  return "from " + from + (absence.over ? " to " : " to at least ") + until;
+  return "from " + from + (outage.recovered ? " to " : " to at least ") + until;
 }
 
 }  // namespace
@@ -122,53 +122,53 @@ std::string time_of_day(const std::string& time) {
   return time.substr(std::string_view("2026-12-20T").size(), std::string_view("06:36:02").size());
 }
 
-bool concerns(const LogLine& line, std::string_view order_id) {
+bool is_relevant(const LogLine& line, std::string_view order_id) {
   const std::string named = line.field("order_id");
   if (!named.empty()) return named == order_id;
   // These warnings cannot delay an order.
   if (line.event == "statement_slow" || line.event == "cover_download_failed") return false;
-  return line.warning() || is_state_of_platform(line.event);
+  return line.warning() || is_platform_event(line.event);
 }
 
-std::vector<StoryLine> tell_story(const std::vector<ClockEvent>& events,
-                                  std::vector<LogLine> lines) {
+std::vector<TraceLine> build_trace(const std::vector<ClockEvent>& events,
+                                   std::vector<LogLine> lines) {
   sort_by_time(lines);
-  const std::vector<int> behind = places(events, lines);
-  Story story;
-  size_t told = 0;
+  const std::vector<int> positions = line_positions(events, lines);
+  TraceBuilder trace;
+  size_t next_line = 0;
   for (int at = -1; at < static_cast<int>(events.size()); ++at) {
     if (at >= 0) {
       const ClockEvent& event = events[static_cast<size_t>(at)];
-      if (!told_by_log(event, lines))
-        story.add({event.time, service_of(event.host), words_of(event), tells_of_trouble(event)});
+      if (!is_covered_by_log(event, lines))
+        trace.add({event.time, service_of(event.host), describe(event), is_failed_call(event)});
     }
-    for (; told < lines.size() && behind[told] == at; ++told) {
-      const LogLine& line = lines[told];
-      story.add({line.time, line.service, words_of(line), line.warning()});
+    for (; next_line < lines.size() && positions[next_line] == at; ++next_line) {
+      const LogLine& line = lines[next_line];
+      trace.add({line.time, line.service, describe(line), line.warning()});
     }
   }
-  return story.take();
+  return trace.take();
 }
 
-std::vector<std::string> who_was_away(std::vector<LogLine> lines) {
+std::vector<std::string> describe_outages(std::vector<LogLine> lines) {
   sort_by_time(lines);
-  std::map<std::string, std::vector<Absence>> away;
+  std::map<std::string, std::vector<Outage>> outages_by_service;
   for (const LogLine& line : lines) {
-    const std::string who = whose_absence(line);
-    if (who.empty() || (!line.warning() && !away.contains(who))) continue;
-    std::vector<Absence>& absences = away[who];
-    if (absences.empty() || (line.warning() && absences.back().over))
-      absences.push_back({.from = line.time});
-    absences.back().until = line.time;
-    absences.back().over = !line.warning();
+    const std::string service = affected_service(line);
+    if (service.empty() || (!line.warning() && !outages_by_service.contains(service))) continue;
+    std::vector<Outage>& outages = outages_by_service[service];
+    if (outages.empty() || (line.warning() && outages.back().recovered))
+      outages.push_back({.from = line.time});
+    outages.back().until = line.time;
+    outages.back().recovered = !line.warning();
   }
-  std::vector<std::string> sentences;
-  for (const auto& [who, absences] : away) {
-    std::string sentence = who;
-    for (const Absence& absence : absences) sentence += ", " + to_text(absence);
-    sentences.push_back(std::move(sentence));
+  std::vector<std::string> messages;
+  for (const auto& [service, outages] : outages_by_service) {
+    std::string message = service;
+    for (const Outage& outage : outages) message += ", " + to_text(outage);
+    messages.push_back(std::move(message));
   }
-  return sentences;
+  return messages;
 }
 
 }  // namespace bookstore::cli

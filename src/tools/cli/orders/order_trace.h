@@ -14,7 +14,7 @@ using telemetry::parse_log_line;
 
 // Returns true if the line may belong in the order's trace: it names this order, or it names no
 // order and is a warning or a platform-wide event such as a database outage or recovery.
-bool concerns(const LogLine& line, std::string_view order_id);
+bool is_relevant(const LogLine& line, std::string_view order_id);
 
 // An event of an order's timeline. The API returns the events in causal order.
 struct ClockEvent {
@@ -24,23 +24,23 @@ struct ClockEvent {
 };
 
 // One row of the trace that `logs --why` prints.
-struct StoryLine {
-  std::string time;  // empty for most timeline events
-  std::string who;  // name of the service
-  std::string text;  // description, with the service as its implied subject
+struct TraceLine {
+  std::string time;     // empty for most timeline events
+  std::string service;  // name of the service
+  std::string text;     // description, with the service as its implied subject
   bool warning = false;
 };
 
 // Merges an order's timeline events and log lines into one trace. Events keep their causal order
 // and log lines their time order. Where possible, a line follows the event that it explains.
-std::vector<StoryLine> tell_story(const std::vector<ClockEvent>& events,
-                                  std::vector<LogLine> lines);
+std::vector<TraceLine> build_trace(const std::vector<ClockEvent>& events,
+                                   std::vector<LogLine> lines);
 
 // Returns the time of day, e.g. "06:36:02", of an RFC 3339 timestamp.
 std::string time_of_day(const std::string& time);
 
 // Returns one message per service that was unavailable according to `lines`, listing each outage:
 // "inventory, from 06:36:02 to 06:36:07".
-std::vector<std::string> who_was_away(std::vector<LogLine> lines);
+std::vector<std::string> describe_outages(std::vector<LogLine> lines);
 
 }  // namespace bookstore::cli

@@ -12,11 +12,11 @@ using ::testing::ElementsAre;
 using ::testing::IsEmpty;
 
 // Renders each line as "12:00:03 executor …". Warnings start with "!"; the time is optional.
-std::vector<std::string> told(const std::vector<StoryLine>& story) {
+std::vector<std::string> render(const std::vector<TraceLine>& trace) {
   std::vector<std::string> lines;
-  for (const StoryLine& line : story) {
+  for (const TraceLine& line : trace) {
     const std::string time = line.time.empty() ? "" : line.time.substr(11, 8) + " ";
-    lines.push_back((line.warning ? "! " : "") + time + line.who + " " + line.text);
+    lines.push_back((line.warning ? "! " : "") + time + line.service + " " + line.text);
   }
   return lines;
 }
@@ -29,28 +29,27 @@ LogLine at_second(int second, const std::string& service, const std::string& res
 }
 
 TEST(OrderTrace, DescribesTimelineOfSuccessfulOrder) {
-  const auto story = tell_story({{"orchestrator-1", "received", "2026-12-20T03:00:01.000Z"},
-                                 {"orchestrator-1", "send Init", ""},
-                                 {"fraud", "recv Init", ""},
-                                 {"fraud", "send Init reply", ""},
-                                 {"orchestrator-1", "recv Init reply", ""},
-                                 {"orchestrator-1", "send ScoreOrder", ""},
-                                 {"fraud", "recv ScoreOrder", ""},
-                                 {"fraud", "send ScoreOrder reply", ""},
-                                 {"orchestrator-1", "recv ScoreOrder reply", ""},
-                                 {"orchestrator-1", "submitting", ""},
-                                 {"orchestrator-1#c1", "send Seal", ""},
-                                 {"payment", "preparing", ""},
-                                 {"payment", "prepared", ""},
-                                 {"executor-1.1", "completed", "2026-12-20T03:00:02.000Z"}},
-                                {});
-  EXPECT_THAT(told(story),
-              ElementsAre("03:00:01 orchestrator received the order",
-                          "fraud scored the fraud risk",
-                          "orchestrator validated the order and submitted it to the "
-                          "executor",
-                          "payment authorised the payment",
-                          "03:00:02 executor completed the order"));
+  const auto trace = build_trace({{"orchestrator-1", "received", "2026-12-20T03:00:01.000Z"},
+                                  {"orchestrator-1", "send Init", ""},
+                                  {"fraud", "recv Init", ""},
+                                  {"fraud", "send Init reply", ""},
+                                  {"orchestrator-1", "recv Init reply", ""},
+                                  {"orchestrator-1", "send ScoreOrder", ""},
+                                  {"fraud", "recv ScoreOrder", ""},
+                                  {"fraud", "send ScoreOrder reply", ""},
+                                  {"orchestrator-1", "recv ScoreOrder reply", ""},
+                                  {"orchestrator-1", "submitting", ""},
+                                  {"orchestrator-1#c1", "send Seal", ""},
+                                  {"payment", "preparing", ""},
+                                  {"payment", "prepared", ""},
+                                  {"executor-1.1", "completed", "2026-12-20T03:00:02.000Z"}},
+                                 {});
+  EXPECT_THAT(
+      render(trace),
+      ElementsAre("03:00:01 orchestrator received the order", "fraud scored the fraud risk",
+                  "orchestrator validated the order and submitted it to the "
+                  "executor",
+                  "payment authorised the payment", "03:00:02 executor completed the order"));
 }
 
 // The order waits while payment is down. The executor's log lines do not name the order, because
@@ -64,16 +63,16 @@ TEST(OrderTrace, WarningsFollowTheEventsTheyExplain) {
       at_second(3, "payment",
                 "level=warning event=provider_timed_out order_id=ord_1 step=authorise "
                 "error=UNAVAILABLE")};
-  const auto story = tell_story({{"executor-1.1", "accepted", ""},
-                                 {"executor-1.1", "send Prepare", ""},
-                                 {"executor-1.1", "Prepare failed", ""},
-                                 {"executor-1.1", "send Prepare", ""},
-                                 {"executor-1.1", "Prepare failed", ""},
-                                 {"executor-1.1", "send Prepare", ""},
-                                 {"payment", "recv Prepare", ""},
-                                 {"payment", "prepared", ""}},
-                                lines);
-  EXPECT_THAT(told(story),
+  const auto trace = build_trace({{"executor-1.1", "accepted", ""},
+                                  {"executor-1.1", "send Prepare", ""},
+                                  {"executor-1.1", "Prepare failed", ""},
+                                  {"executor-1.1", "send Prepare", ""},
+                                  {"executor-1.1", "Prepare failed", ""},
+                                  {"executor-1.1", "send Prepare", ""},
+                                  {"payment", "recv Prepare", ""},
+                                  {"payment", "prepared", ""}},
+                                 lines);
+  EXPECT_THAT(render(trace),
               ElementsAre("executor stored the order durably in the Raft log",
                           "! 03:00:01 executor failed to call Prepare on payment: "
                           "UNAVAILABLE: Socket closed (and 2 more like this)",
@@ -81,17 +80,17 @@ TEST(OrderTrace, WarningsFollowTheEventsTheyExplain) {
                           "UNAVAILABLE; will retry",
                           "03:00:04 executor reconnected to payment after 900 ms",
                           "payment authorised the payment"));
-  EXPECT_THAT(who_was_away(lines), ElementsAre("payment, from 03:00:01 to 03:00:04"));
+  EXPECT_THAT(describe_outages(lines), ElementsAre("payment, from 03:00:01 to 03:00:04"));
 }
 
 TEST(OrderTrace, IncludesSupervisorNotes) {
   const auto killed = parse_log_line(
       "payment", "-- 2026-12-20T03:00:01.000Z killed by signal 9 (Killed); restarting");
   ASSERT_TRUE(killed.has_value());
-  EXPECT_TRUE(concerns(*killed, "ord_1"));
-  EXPECT_THAT(told(tell_story({}, {*killed})),
+  EXPECT_TRUE(is_relevant(*killed, "ord_1"));
+  EXPECT_THAT(render(build_trace({}, {*killed})),
               ElementsAre("! 03:00:01 payment killed by signal 9 (Killed); restarting"));
-  EXPECT_THAT(who_was_away({*killed}), ElementsAre("payment, at 03:00:01"));
+  EXPECT_THAT(describe_outages({*killed}), ElementsAre("payment, at 03:00:01"));
   EXPECT_FALSE(parse_log_line("payment", "-- a note without a time").has_value());
 }
 
@@ -101,44 +100,44 @@ TEST(OrderTrace, CollapsesRepeatedEvents) {
     events.push_back({"executor-1.1", "send Commit", ""});
     events.push_back({"executor-1.1", "Commit failed", ""});
   }
-  EXPECT_THAT(told(tell_story(events, {})),
+  EXPECT_THAT(render(build_trace(events, {})),
               ElementsAre("! executor failed to call Commit (12 times)"));
 }
 
 // A line that explains no event is placed by the events that have timestamps.
 TEST(OrderTrace, UnmatchedLineFollowsEarlierEvents) {
-  const auto story =
-      tell_story({{"orchestrator-1", "received", "2026-12-20T03:00:01.000Z"},
-                  {"executor-1.1", "completed", "2026-12-20T03:00:03.000Z"}},
-                 {at_second(2, "fraud", "level=warning event=statement_slow duration_ms=700"),
-                  at_second(4, "orchestrator", "level=warning event=cleanup_delayed orders=1")});
-  EXPECT_THAT(told(story),
-              ElementsAre("03:00:01 orchestrator received the order",
-                          "! 03:00:02 fraud statement slow, ms 700",
-                          "03:00:03 executor completed the order",
-                          "! 03:00:04 orchestrator clean up behind, orders 1"));
+  const auto trace =
+      build_trace({{"orchestrator-1", "received", "2026-12-20T03:00:01.000Z"},
+                   {"executor-1.1", "completed", "2026-12-20T03:00:03.000Z"}},
+                  {at_second(2, "fraud", "level=warning event=statement_slow duration_ms=700"),
+                   at_second(4, "orchestrator", "level=warning event=cleanup_delayed orders=1")});
+  EXPECT_THAT(render(trace), ElementsAre("03:00:01 orchestrator received the order",
+                                         "! 03:00:02 fraud statement slow, ms 700",
+                                         "03:00:03 executor completed the order",
+                                         "! 03:00:04 orchestrator clean up behind, orders 1"));
 }
 
 TEST(OrderTrace, WithoutTimelineSortsLogLinesByTime) {
-  const auto story = tell_story(
+  const auto trace = build_trace(
       {}, {at_second(2, "executor", "level=error event=order_needs_attention reason=void_refused"),
            at_second(1, "orchestrator", "level=info event=something_new order_id=ord_1 shelf=7")});
-  EXPECT_THAT(told(story),
+  EXPECT_THAT(render(trace),
               ElementsAre("03:00:01 orchestrator something new, shelf 7",
                           "! 03:00:02 executor flagged the order for attention: void_refused"));
 }
 
 TEST(OrderTrace, OmitsOtherOrdersAndRoutineEvents) {
   const auto concerned = [](const char* rest) {
-    return concerns(at_second(1, "executor", rest), "ord_1");
+    return is_relevant(at_second(1, "executor", rest), "ord_1");
   };
   EXPECT_TRUE(concerned("level=info event=operator_action order_id=ord_1"));
   EXPECT_FALSE(concerned("level=error event=order_needs_attention order_id=ord_2"));
   EXPECT_TRUE(concerned("level=warning event=whatever"));
   EXPECT_TRUE(concerned("level=info event=database_recovered"));
   EXPECT_FALSE(concerned("level=info event=snapshot_saved"));
-  EXPECT_THAT(who_was_away({at_second(1, "executor", "level=info event=peer_recovered peer=payment")}),
-              IsEmpty())
+  EXPECT_THAT(
+      describe_outages({at_second(1, "executor", "level=info event=peer_recovered peer=payment")}),
+      IsEmpty())
       << "the outage began before this order was created";
 }
 
@@ -152,15 +151,16 @@ TEST(OrderTrace, MapsClockHostToServiceName) {
 
 TEST(OrderTrace, OutageWithoutRecoveryIsOpenEnded) {
   const char* const failed = "level=warning event=call_failed peer=inventory";
-  EXPECT_THAT(who_was_away({at_second(1, "executor", failed), at_second(6, "executor", failed)}),
-              ElementsAre("inventory, from 03:00:01 to at least 03:00:06"));
+  EXPECT_THAT(
+      describe_outages({at_second(1, "executor", failed), at_second(6, "executor", failed)}),
+      ElementsAre("inventory, from 03:00:01 to at least 03:00:06"));
 }
 
 TEST(OrderTrace, ReportsSeparateOutagesSeparately) {
   const char* const lost = "level=warning event=database_lost";
   const char* const back = "level=info event=database_recovered";
-  EXPECT_THAT(who_was_away({at_second(1, "payment", lost), at_second(2, "payment", back),
-                            at_second(7, "payment", lost), at_second(8, "payment", back)}),
+  EXPECT_THAT(describe_outages({at_second(1, "payment", lost), at_second(2, "payment", back),
+                                at_second(7, "payment", lost), at_second(8, "payment", back)}),
               ElementsAre("the database, from 03:00:01 to 03:00:02, from 03:00:07 to 03:00:08"));
 }
 

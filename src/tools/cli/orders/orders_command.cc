@@ -36,7 +36,7 @@ void print_order(const CtlOptions& options, const json::Value& order) {
   console.table(order_lines_header(), order_lines(order));
 }
 
-std::string what_follows(const std::string& action, const std::string& state) {
+std::string next_step_note(const std::string& action, const std::string& state) {
   if (state == "submitting") return "; submission continues automatically";
   if (action == "abort" && (state == "accepted" || state == "executing"))
     return "; abort recorded; the order ends once inventory and payment have been notified";
@@ -44,23 +44,23 @@ std::string what_follows(const std::string& action, const std::string& state) {
 }
 
 // Prints the order's state after an action, or the error. Returns the exit code.
-int print_done(const CtlOptions& options, const std::string& action,
-               const absl::StatusOr<AdminReply>& reply) {
-  if (!reply.ok()) return complain(reply.status());
-  if (!reply->ok()) return complain_about(reply->body, reply->status);
+int print_action_result(const CtlOptions& options, const std::string& action,
+                        const absl::StatusOr<AdminResponse>& reply) {
+  if (!reply.ok()) return report_error(reply.status());
+  if (!reply->ok()) return report_problem(reply->body, reply->status);
   if (options.as_json) {
     std::puts(json::write(reply->body).c_str());
   } else {
     const std::string state = text_at(reply->body, "/status");
     std::printf("%s is %s%s\n", text_at(reply->body, "/id").c_str(), state.c_str(),
-                what_follows(action, state).c_str());
+                next_step_note(action, state).c_str());
   }
-  return kCtlDone;
+  return kCtlSuccess;
 }
 
 // Fetches one page of orders.
-absl::StatusOr<AdminReply> read_page(AdminClient& client, const std::string& state, int limit,
-                                     const std::string& cursor) {
+absl::StatusOr<AdminResponse> read_page(AdminClient& client, const std::string& state, int limit,
+                                        const std::string& cursor) {
   std::string path = "/orders?limit=" + std::to_string(limit);
   if (state != "all") path += "&state=" + http::percent_encode(state);
   if (!cursor.empty()) path += "&cursor=" + http::percent_encode(cursor);
@@ -72,7 +72,7 @@ struct Page {
   std::string next;  // "STATE --cursor ID" for the next page; empty on the last page
 };
 
-void print_page(const CtlOptions& options, const Page& page, std::string_view nothing) {
+void print_page(const CtlOptions& options, const Page& page, std::string_view empty_message) {
   if (options.as_json) {
     std::puts(json::write(json::Object{{"items", page.items},
                                        {"next", page.next.empty() ? json::Value(nullptr)
@@ -81,7 +81,7 @@ void print_page(const CtlOptions& options, const Page& page, std::string_view no
     return;
   }
   terminal::Console console(stdout);
-  if (page.items.empty()) return console.line(std::string(nothing));
+  if (page.items.empty()) return console.line(std::string(empty_message));
   std::vector<std::vector<terminal::Cell>> rows;
   for (const json::Value& item : page.items) rows.push_back(order_list_row(item));
   console.table(order_list_header(), rows);
@@ -93,53 +93,55 @@ void print_page(const CtlOptions& options, const Page& page, std::string_view no
 int orders_list(const CtlOptions& options, const std::string& state, int limit,
                 const std::string& cursor) {
   auto client = connect(options.admin);
-  if (!client.ok()) return complain(client.status());
+  if (!client.ok()) return report_error(client.status());
   const std::vector<std::string> states =
       state.empty() ? std::vector<std::string>{"needs_attention", "in_review"}
                     : std::vector<std::string>{state};
   Page page;
   for (const std::string& each : states) {
     const auto reply = read_page(*client, each, limit, cursor);
-    if (!reply.ok()) return complain(reply.status());
-    if (!reply->ok()) return complain_about(reply->body, reply->status);
+    if (!reply.ok()) return report_error(reply.status());
+    if (!reply->ok()) return report_problem(reply->body, reply->status);
     for (const json::Value& item : reply->body.at("items").as_array()) page.items.push_back(item);
     const std::string next = text_at(reply->body, "/next_cursor");
     if (!next.empty()) page.next = each + " --cursor " + next;
   }
   print_page(options, page,
-             state.empty() ? "no orders need attention or review; use 'orders list all' to list all orders"
-                           : "no orders found");
-  return kCtlDone;
+             state.empty()
+                 ? "no orders need attention or review; use 'orders list all' to list all orders"
+                 : "no orders found");
+  return kCtlSuccess;
 }
 
-int orders_find(const CtlOptions& options, const std::string& about, int limit) {
+int orders_find(const CtlOptions& options, const std::string& query, int limit) {
   auto client = connect(options.admin);
-  if (!client.ok()) return complain(client.status());
+  if (!client.ok()) return report_error(client.status());
   const auto reply =
-      client->get("/orders?limit=" + std::to_string(limit) + "&q=" + http::percent_encode(about));
-  if (!reply.ok()) return complain(reply.status());
-  if (!reply->ok()) return complain_about(reply->body, reply->status);
+      client->get("/orders?limit=" + std::to_string(limit) + "&q=" + http::percent_encode(query));
+  if (!reply.ok()) return report_error(reply.status());
+  if (!reply->ok()) return report_problem(reply->body, reply->status);
   const json::Array& found = reply->body.at("items").as_array();
   print_page(options, {.items = found}, "no orders found");
   const bool more = !text_at(reply->body, "/next_cursor").empty();
-  if (more && !options.as_json) std::puts("showing the newest matches; increase --limit to see more");
-  return found.empty() ? kCtlNoSuchOrder : kCtlDone;
+  if (more && !options.as_json)
+    std::puts("showing the newest matches; increase --limit to see more");
+  return found.empty() ? kCtlNoSuchOrder : kCtlSuccess;
 }
 
 int orders_show(const CtlOptions& options, const std::string& id) {
   auto client = connect(options.admin);
-  if (!client.ok()) return complain(client.status());
+  if (!client.ok()) return report_error(client.status());
   const auto reply = client->get(order_path(id));
-  if (!reply.ok()) return complain(reply.status());
-  if (!reply->ok()) return complain_about(reply->body, reply->status);
+  if (!reply.ok()) return report_error(reply.status());
+  if (!reply->ok()) return report_problem(reply->body, reply->status);
   print_order(options, reply->body);
-  return kCtlDone;
+  return kCtlSuccess;
 }
 
 // Uses a public route, so no token is sent.
 int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format) {
   const auto target = find_admin(options.admin, clock());
-  if (!target.ok()) return complain(target.status());
+  if (!target.ok()) return report_error(target.status());
   http::Client client(target->address.host, target->address.port, clock());
   const auto read = [&](const std::string& wanted) {
     return client.request("GET", "/v1" + order_path(id) + "/timeline?format=" + wanted, {}, "",
@@ -147,49 +149,50 @@ int orders_timeline(const CtlOptions& options, const std::string& id, const std:
   };
   const bool drawn = format == "diagram" && !options.as_json;
   const auto response = read(drawn || format == "shiviz" ? "shiviz" : "json");
-  if (!response.ok()) return complain(response.status());
+  if (!response.ok()) return report_error(response.status());
   if (response->status != 200) {
     const auto problem = json::parse(response->body);
-    if (problem.ok()) return complain_about(*problem, response->status);
-    return complain("HTTP " + std::to_string(response->status), kCtlUnreachable);
+    if (problem.ok()) return report_problem(*problem, response->status);
+    return report_error("HTTP " + std::to_string(response->status), kCtlUnreachable);
   }
   if (!drawn) {
     std::fputs(response->body.c_str(), stdout);
     if (!response->body.ends_with('\n')) std::puts("");
-    return kCtlDone;
+    return kCtlSuccess;
   }
   const causality::ShivizLog log = causality::read_shiviz(response->body);
-  if (!log.problems.empty()) return complain(log.problems.front(), kCtlRefused);
+  if (!log.errors.empty()) return report_error(log.errors.front(), kCtlRejected);
   const terminal::Console console(stdout);
   std::vector<causality::Event> events = log.executions.at(0).events;
   std::erase_if(events,
                 [](const auto& event) { return event.host == causality::kShivizCommentHost; });
-  std::fputs(draw_space_time(events, console.coloured()).c_str(), stdout);
+  std::fputs(draw_timeline_diagram(events, console.coloured()).c_str(), stdout);
   for (const std::string& comment : log.executions[0].comments) std::puts(comment.c_str());
-  return kCtlDone;
+  return kCtlSuccess;
 }
 
 int orders_act(const CtlOptions& options, const std::string& action, const std::string& id,
                const std::string& reason) {
   auto client = connect(options.admin);
-  if (!client.ok()) return complain(client.status());
-  json::Object said{{"by", options.by}};
-  if (!reason.empty()) said["reason"] = reason;
-  return print_done(options, action, client->post(order_path(id) + "/" + action, said, ""));
+  if (!client.ok()) return report_error(client.status());
+  json::Object action_request{{"by", options.by}};
+  if (!reason.empty()) action_request["reason"] = reason;
+  return print_action_result(options, action,
+                             client->post(order_path(id) + "/" + action, action_request, ""));
 }
 
 int orders_review(const CtlOptions& options, const std::string& id, bool approve,
                   const std::string& reason) {
   auto client = connect(options.admin);
-  if (!client.ok()) return complain(client.status());
+  if (!client.ok()) return report_error(client.status());
   const auto order = client->get(order_path(id));
-  if (!order.ok()) return complain(order.status());
-  if (!order->ok()) return complain_about(order->body, order->status);
-  json::Object said{{"by", options.by}};
-  if (!reason.empty()) said["reason"] = reason;
+  if (!order.ok()) return report_error(order.status());
+  if (!order->ok()) return report_problem(order->body, order->status);
+  json::Object action_request{{"by", options.by}};
+  if (!reason.empty()) action_request["reason"] = reason;
   const std::string action = approve ? "approve" : "decline";
-  return print_done(options, action,
-                    client->post(order_path(id) + "/" + action, said, order->etag));
+  return print_action_result(
+      options, action, client->post(order_path(id) + "/" + action, action_request, order->etag));
 }
 
 }  // namespace bookstore::cli

@@ -8,9 +8,9 @@ namespace bookstore::cli {
 
 // Exit codes of bookstorectl. The `orders` commands declared below return them.
 enum CtlExit : int {
-  kCtlDone = 0,
-  kCtlRefused = 1,  // the platform rejected the request
-  kCtlUsage = 2,  // invalid command line
+  kCtlSuccess = 0,
+  kCtlRejected = 1,     // the platform rejected the request
+  kCtlUsage = 2,        // invalid command line
   kCtlUnreachable = 3,  // unreachable or temporarily unavailable; retry later
   kCtlNoSuchOrder = 4,
 };
@@ -27,7 +27,7 @@ struct CtlOptions {
 int orders_list(const CtlOptions& options, const std::string& state, int limit,
                 const std::string& cursor);
 // Lists the newest orders that match a customer or an id suffix; see GET /admin/v1/orders.
-int orders_find(const CtlOptions& options, const std::string& about, int limit);
+int orders_find(const CtlOptions& options, const std::string& query, int limit);
 int orders_show(const CtlOptions& options, const std::string& id);
 // Prints the order's events on all hosts. `format` is "diagram" for a space-time diagram, or "json"
 // or "shiviz" for the unmodified response.

@@ -9,8 +9,8 @@ namespace bookstore::cli {
 
 // A period in which an operator had forced a breaker open, as shown by `logs --why`. Times are log
 // timestamps (RFC 3339).
-struct Hold {
-  std::string peer, work;
+struct OverridePeriod {
+  std::string peer, traffic_class;
   std::string from;
   std::string until;  // empty if the override is still active
 
@@ -21,13 +21,14 @@ struct Hold {
 
 // Extracts the periods from the log lines about overrides. Every process logs each change at a
 // slightly different time; these duplicates are merged.
-std::vector<Hold> holds_in(std::vector<LogLine> lines);
+std::vector<OverridePeriod> find_override_periods(std::vector<LogLine> lines);
 
 // Removes the lines that result from an override, which would make a healthy service appear
 // unavailable.
-std::vector<LogLine> without_echoes(std::vector<LogLine> lines, const std::vector<Hold>& holds);
+std::vector<LogLine> remove_override_lines(std::vector<LogLine> lines,
+                                           const std::vector<OverridePeriod>& periods);
 
 // Returns e.g. "payment/execution, from 06:36:02 to 06:36:07" or "…, since 06:36:02".
-std::string to_text(const Hold& hold);
+std::string to_text(const OverridePeriod& period);
 
 }  // namespace bookstore::cli

@@ -17,34 +17,37 @@ LogLine warning_at(int number, const std::string& service, const std::string& re
   return parse_log_line(service, "ts=" + second(number) + " level=warning event=" + rest).value();
 }
 
-const std::string kHeld = "breaker_set peer=payment traffic_class=execution mode=forced_open";
+const std::string kForcedOpen = "breaker_set peer=payment traffic_class=execution mode=forced_open";
 const std::string kReleased = "breaker_set peer=payment traffic_class=execution mode=automatic";
 const std::string kPaused = "participant_paused participant=payment";
 
 TEST(OverridePeriods, MergesLinesFromAllProcesses) {
-  const auto holds =
-      holds_in({warning_at(2, "executor", kHeld), warning_at(5, "executor", kReleased),
-                warning_at(8, "executor", kHeld), warning_at(1, "orchestrator", kHeld),
-                warning_at(4, "orchestrator", kReleased)});
-  ASSERT_EQ(holds.size(), 2u);
-  EXPECT_EQ(to_text(holds[0]), "payment/execution, from 03:00:01 to 03:00:04");
-  EXPECT_EQ(to_text(holds[1]), "payment/execution, since 03:00:08");
-  EXPECT_TRUE(holds[0].overlaps(second(2), second(3))) << "the override began before the order was created";
-  EXPECT_FALSE(holds[0].overlaps(second(5), second(9)));
-  EXPECT_FALSE(holds[1].overlaps(second(5), second(7)));
+  const auto periods = find_override_periods(
+      {warning_at(2, "executor", kForcedOpen), warning_at(5, "executor", kReleased),
+       warning_at(8, "executor", kForcedOpen), warning_at(1, "orchestrator", kForcedOpen),
+       warning_at(4, "orchestrator", kReleased)});
+  ASSERT_EQ(periods.size(), 2u);
+  EXPECT_EQ(to_text(periods[0]), "payment/execution, from 03:00:01 to 03:00:04");
+  EXPECT_EQ(to_text(periods[1]), "payment/execution, since 03:00:08");
+  EXPECT_TRUE(periods[0].overlaps(second(2), second(3)))
+      << "the override began before the order was created";
+  EXPECT_FALSE(periods[0].overlaps(second(5), second(9)));
+  EXPECT_FALSE(periods[1].overlaps(second(5), second(7)));
 }
 
 TEST(OverridePeriods, OverriddenServiceIsNotReportedAsUnavailable) {
   const std::vector lines = {
       warning_at(1, "orchestrator", "operator_action action=breaker peer=payment"),
-      warning_at(1, "executor", kHeld), warning_at(2, "executor", kPaused)};
-  EXPECT_THAT(who_was_away(without_echoes(lines, holds_in(lines))), IsEmpty());
+      warning_at(1, "executor", kForcedOpen), warning_at(2, "executor", kPaused)};
+  EXPECT_THAT(describe_outages(remove_override_lines(lines, find_override_periods(lines))),
+              IsEmpty());
 }
 
 TEST(OverridePeriods, OutageAfterReleaseIsReported) {
-  const std::vector lines = {warning_at(1, "executor", kHeld), warning_at(2, "executor", kReleased),
+  const std::vector lines = {warning_at(1, "executor", kForcedOpen),
+                             warning_at(2, "executor", kReleased),
                              warning_at(3, "executor", kPaused)};
-  EXPECT_THAT(who_was_away(without_echoes(lines, holds_in(lines))),
+  EXPECT_THAT(describe_outages(remove_override_lines(lines, find_override_periods(lines))),
               ElementsAre("payment, at 03:00:03"));
 }
 

@@ -48,13 +48,13 @@ std::string row(size_t hosts, size_t at, std::optional<size_t> from, bool colour
   const size_t right = from ? std::max(at, *from) : at;
   for (size_t host = 0; host < hosts; ++host) {
     if (host == at) {
-      text += terminal::paint(terminal::Colour::kGreen, "●", coloured);
+      text += terminal::colourise(terminal::Colour::kGreen, "●", coloured);
     } else if (from && host == *from) {
-      text += terminal::paint(terminal::Colour::kCyan, host < at ? "├" : "┤", coloured);
+      text += terminal::colourise(terminal::Colour::kCyan, host < at ? "├" : "┤", coloured);
     } else if (from && host > left && host < right) {
-      text += terminal::paint(terminal::Colour::kCyan, "┼", coloured);
+      text += terminal::colourise(terminal::Colour::kCyan, "┼", coloured);
     } else {
-      text += terminal::paint(terminal::Colour::kDim, "│", coloured);
+      text += terminal::colourise(terminal::Colour::kDim, "│", coloured);
     }
     if (host + 1 == hosts) break;
     if (!from || host < left || host >= right) {
@@ -62,11 +62,11 @@ std::string row(size_t hosts, size_t at, std::optional<size_t> from, bool colour
     } else {
       const bool into_next = host + 1 == at;
       const bool from_next = host == at;
-      text += terminal::paint(terminal::Colour::kCyan,
-                              into_next   ? "──▶"
-                              : from_next ? "◀──"
-                                          : "───",
-                              coloured);
+      text += terminal::colourise(terminal::Colour::kCyan,
+                                  into_next   ? "──▶"
+                                  : from_next ? "◀──"
+                                              : "───",
+                                  coloured);
     }
   }
   return text;
@@ -74,16 +74,16 @@ std::string row(size_t hosts, size_t at, std::optional<size_t> from, bool colour
 
 }  // namespace
 
-std::string draw_space_time(const std::vector<Event>& events, bool coloured) {
+std::string draw_timeline_diagram(const std::vector<Event>& events, bool coloured) {
   const std::vector<std::string> hosts = hosts_of(events);
   std::string text;
   // Prints one host name per row, above its column, so that long names fit.
   for (size_t i = 0; i < hosts.size(); ++i) {
     for (size_t bar = 0; bar < i; ++bar) {
-      text +=
-          terminal::paint(terminal::Colour::kDim, "│", coloured) + std::string(kColumn - 1, ' ');
+      text += terminal::colourise(terminal::Colour::kDim, "│", coloured) +
+              std::string(kColumn - 1, ' ');
     }
-    text += terminal::paint(terminal::Colour::kBold, hosts[i], coloured) + "\n";
+    text += terminal::colourise(terminal::Colour::kBold, hosts[i], coloured) + "\n";
   }
   std::map<std::string, const Event*> last;
   for (const Event& event : events) {
@@ -95,7 +95,7 @@ std::string draw_space_time(const std::vector<Event>& events, bool coloured) {
     std::optional<size_t> from;
     if (sender) from = place(*sender);
     text += row(hosts.size(), place(event.host), from, coloured);
-    text += "  " + terminal::paint(terminal::Colour::kDim, event.host + ": ", coloured) +
+    text += "  " + terminal::colourise(terminal::Colour::kDim, event.host + ": ", coloured) +
             event.text + "\n";
     before = &event;
   }

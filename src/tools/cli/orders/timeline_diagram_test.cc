@@ -8,13 +8,13 @@ namespace bookstore::cli {
 namespace {
 
 TEST(TimelineDiagram, DrawsArrowsForRequestAndResponse) {
-  causality::History door("orchestrator-1"), fraud("fraud");
-  door.local("received");
-  fraud.receive("recv Init", door.send("send Init"));
-  door.receive("recv Init reply", fraud.send("send Init reply"));
-  std::vector<causality::Event> events = door.events();
+  causality::History orchestrator("orchestrator-1"), fraud("fraud");
+  orchestrator.local("received");
+  fraud.receive("recv Init", orchestrator.send("send Init"));
+  orchestrator.receive("recv Init reply", fraud.send("send Init reply"));
+  std::vector<causality::Event> events = orchestrator.events();
   for (auto& event : fraud.events()) events.push_back(std::move(event));
-  EXPECT_EQ(draw_space_time(causality::make_timeline(events).events, false),
+  EXPECT_EQ(draw_timeline_diagram(causality::make_timeline(events).events, false),
             "orchestrator-1\n"
             "│   fraud\n"
             "●   │  orchestrator-1: received\n"
@@ -29,7 +29,7 @@ TEST(TimelineDiagram, ArrowCrossesIntermediateColumns) {
   const auto clock = a.send("send");
   b.local("step");
   c.receive("recv", clock);
-  EXPECT_EQ(draw_space_time({a.events()[0], b.events()[0], c.events()[0]}, false),
+  EXPECT_EQ(draw_timeline_diagram({a.events()[0], b.events()[0], c.events()[0]}, false),
             "a\n│   b\n│   │   c\n"
             "●   │   │  a: send\n│   ●   │  b: step\n├───┼──▶●  c: recv\n");
 }

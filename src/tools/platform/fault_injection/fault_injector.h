@@ -17,18 +17,18 @@ namespace bookstore::platform {
 
 // A fault that can be injected into a process of a platform started with `up --play`.
 enum class Fault {
-  kKill,  // SIGKILL; the supervisor restarts the process
+  kKill,    // SIGKILL; the supervisor restarts the process
   kFreeze,  // SIGSTOP until the fault is healed
   kCutOff,  // network partition from the other services; the database stays reachable
-  kSlow,  // repeatedly paused for 200 ms
+  kSlow,    // repeatedly paused for 200 ms
 };
 // Parameters of a kCutOff fault. The default blocks all traffic to and from all services.
-struct Cut {
-  std::vector<std::string> others = {};  // affected peers; empty: all
-  bool hears = false;  // traffic from the peers still arrives
-  bool speaks = false;  // traffic to the peers still arrives
+struct Partition {
+  std::vector<std::string> peers = {};  // affected peers; empty: all
+  bool allow_inbound = false;           // traffic from the peers still arrives
+  bool allow_outbound = false;          // traffic to the peers still arrives
   // A smaller value delays the traffic instead of blocking it.
-  base::DurationMs delay_ms = PlayNetwork::kForEver;
+  base::DurationMs delay_ms = FaultProxy::kBlockedDelayMs;
 };
 std::string_view name_of(Fault fault);  // "kill", "freeze", "cut_off", "slow"
 // Returns the fault with this name, or nullopt if there is none.
@@ -36,49 +36,49 @@ std::optional<Fault> fault_from_name(std::string_view name);
 
 // Injects faults into supervised processes; used by the fault injection server and the chaos tests.
 // A fault ends after kFaultDurationMs, on heal(), or when the injector is destroyed. Thread-safe.
-class Playground {
+class FaultInjector {
  public:
-  static constexpr base::DurationMs kFaultMs = 20'000;
+  static constexpr base::DurationMs kFaultDurationMs = 20'000;
 
   // All arguments must outlive the injector.
-  Playground(Supervisor& supervisor, PlayNetwork& network, const base::Clock& clock);
-  ~Playground();
-  Playground(const Playground&) = delete;
-  Playground& operator=(const Playground&) = delete;
+  FaultInjector(Supervisor& supervisor, FaultProxy& proxy, const base::Clock& clock);
+  ~FaultInjector();
+  FaultInjector(const FaultInjector&) = delete;
+  FaultInjector& operator=(const FaultInjector&) = delete;
 
   // Injects `fault` into `process`; `partition` applies only to kCutOff. Returns NotFound for an
   // unknown process, and FailedPrecondition if it already has a fault, is not running or does not
   // support this fault. Error messages are suitable for display.
-  absl::Status do_to(const std::string& process, Fault fault, const Cut& cut = {});
+  absl::Status inject(const std::string& process, Fault fault, const Partition& partition = {});
   // Ends the active fault of `process`, if any.
-  void mend(const std::string& process);
+  void heal(const std::string& process);
 
-  struct View {
+  struct ProcessView {
     ServiceView service;
-    std::vector<Fault> possible;
-    std::optional<Fault> fault;  // the active fault, if any
-    base::DurationMs left_ms = 0;  // until the active fault expires
+    std::vector<Fault> supported_faults;
+    std::optional<Fault> fault;         // the active fault, if any
+    base::DurationMs remaining_ms = 0;  // until the active fault expires
   };
   // Returns every supervised process with its fault state.
-  std::vector<View> processes() const;
+  std::vector<ProcessView> processes() const;
 
  private:
-  struct Broken {
+  struct ActiveFault {
     Fault fault;
-    base::SteadyMs until_ms;
-    base::SteadyMs turn_ms = 0;  // kSlow: time of the next pause or resume
-    bool stands_still = false;
-    std::vector<PlayNetwork::Way> held_up = {};  // kCutOff only
+    base::SteadyMs expires_at_ms;
+    base::SteadyMs next_toggle_ms = 0;  // kSlow: time of the next pause or resume
+    bool paused = false;
+    std::vector<FaultProxy::Link> delayed_links = {};  // kCutOff only
   };
 
   base::DurationMs step(base::SteadyMs now_ms);
-  void end(const std::string& process, const Broken& broken);
+  void revert(const std::string& process, const ActiveFault& active);
 
   Supervisor& supervisor_;
-  PlayNetwork& network_;
+  FaultProxy& proxy_;
   const base::Clock& clock_;
   mutable std::mutex mutex_;  // guards active_faults_
-  std::map<std::string, Broken> broken_;
+  std::map<std::string, ActiveFault> active_faults_;
   base::PeriodicTask task_;
 };
 

@@ -58,7 +58,7 @@ class EchoServer {
   std::thread thread_;
 };
 
-Fd call_at(uint16_t port) {
+Fd connect_to(uint16_t port) {
   Fd caller(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0));
   const sockaddr_in address = EchoServer::loopback_at(port);
   EXPECT_EQ(connect(caller.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address), 0);
@@ -66,66 +66,66 @@ Fd call_at(uint16_t port) {
 }
 
 // Returns the next byte received within `wait_ms`, or 0 if none arrives.
-char heard(const Fd& caller, int wait_ms) {
+char read_byte(const Fd& caller, int wait_ms) {
   const timeval wait{wait_ms / 1000, (wait_ms % 1000) * 1000};
   setsockopt(caller.get(), SOL_SOCKET, SO_RCVTIMEO, &wait, sizeof wait);
   char byte = 0;
   return read(caller.get(), &byte, 1) == 1 ? byte : '\0';
 }
 
-class PlayNetworkTest : public testing::Test {
+class FaultProxyTest : public testing::Test {
  protected:
-  PlayNetworkTest() {
+  FaultProxyTest() {
     base::SystemRandom random;
     const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
     front_ = ports.at("front");
     echo_ = std::make_unique<EchoServer>(ports.at("behind"));
-    EXPECT_TRUE(network_.stand_before("inventory", front_, ports.at("behind")).ok());
+    EXPECT_TRUE(proxy_.add_route("inventory", front_, ports.at("behind")).ok());
   }
-  Fd call() const { return call_at(front_); }
+  Fd connect_to_proxy() const { return connect_to(front_); }
 
   std::string caller_ = "executor";
   uint16_t front_ = 0;
   std::unique_ptr<EchoServer> echo_;
-  PlayNetwork network_{[this](uint16_t from, uint16_t to) {
-    EXPECT_EQ(who_connects(from, to, {getpid()}), getpid());
+  FaultProxy proxy_{[this](uint16_t from, uint16_t to) {
+    EXPECT_EQ(find_connection_owner(from, to, {getpid()}), getpid());
     return caller_;
   }};
 };
 
-TEST_F(PlayNetworkTest, RelaysRequestAndResponse) {
-  const Fd caller = call();
+TEST_F(FaultProxyTest, RelaysRequestAndResponse) {
+  const Fd caller = connect_to_proxy();
   ASSERT_EQ(write(caller.get(), "a", 1), 1);
-  EXPECT_EQ(heard(caller, 10'000), 'a');
+  EXPECT_EQ(read_byte(caller, 10'000), 'a');
 }
 
-TEST_F(PlayNetworkTest, BlockedDataArrivesAfterLinkIsRestored) {
-  const Fd caller = call();
-  const std::vector<PlayNetwork::Way> ways = {
+TEST_F(FaultProxyTest, BlockedDataArrivesAfterLinkIsRestored) {
+  const Fd caller = connect_to_proxy();
+  const std::vector<FaultProxy::Link> links = {
       {"", "inventory"}, {"executor", ""}, {"inventory", "executor"}};
-  for (const PlayNetwork::Way& way : ways) {
-    network_.hold_up(way);
+  for (const FaultProxy::Link& link : links) {
+    proxy_.delay_link(link);
     ASSERT_EQ(write(caller.get(), "b", 1), 1);
-    EXPECT_EQ(heard(caller, 100), '\0') << way.from << " to " << way.to;
-    network_.let_through(way);
-    EXPECT_EQ(heard(caller, 10'000), 'b') << way.from << " to " << way.to;
+    EXPECT_EQ(read_byte(caller, 100), '\0') << link.from << " to " << link.to;
+    proxy_.restore_link(link);
+    EXPECT_EQ(read_byte(caller, 10'000), 'b') << link.from << " to " << link.to;
   }
-  network_.hold_up({"payment", "inventory"});
-  network_.hold_up({"executor", "payment"});
+  proxy_.delay_link({"payment", "inventory"});
+  proxy_.delay_link({"executor", "payment"});
   ASSERT_EQ(write(caller.get(), "c", 1), 1);
-  EXPECT_EQ(heard(caller, 10'000), 'c') << "other links are unaffected";
+  EXPECT_EQ(read_byte(caller, 10'000), 'c') << "other links are unaffected";
 }
 
-TEST_F(PlayNetworkTest, DelayedLinkDeliversLate) {
-  const Fd caller = call();
-  network_.hold_up({"inventory", "executor"}, 200);
+TEST_F(FaultProxyTest, DelayedLinkDeliversLate) {
+  const Fd caller = connect_to_proxy();
+  proxy_.delay_link({"inventory", "executor"}, 200);
   ASSERT_EQ(write(caller.get(), "d", 1), 1);
-  EXPECT_EQ(heard(caller, 50), '\0');
-  EXPECT_EQ(heard(caller, 10'000), 'd');
+  EXPECT_EQ(read_byte(caller, 50), '\0');
+  EXPECT_EQ(read_byte(caller, 10'000), 'd');
 }
 
 // Returns the errno of the next read, or 0 if it succeeds or reaches end of file.
-int error_of(const Fd& caller) {
+int read_errno(const Fd& caller) {
   char byte = 0;
   return read(caller.get(), &byte, 1) < 0 ? errno : 0;
 }
@@ -134,34 +134,34 @@ TEST(FaultProxyRoutes, InterceptorModifiesDataAndResetsConnection) {
   base::SystemRandom random;
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
   const EchoServer echo(ports.at("behind"));
-  PlayNetwork network([](uint16_t, uint16_t) { return std::string("executor"); },
-                      [](const PlayNetwork::Passage& passage, std::string& bytes) {
-                        if (!passage.answer) return true;
-                        EXPECT_EQ(passage.way, (PlayNetwork::Way{"payment", "executor"}));
-                        ++bytes[0];
-                        return bytes != "y";
-                      });
-  ASSERT_TRUE(network.stand_before("payment", ports.at("front"), ports.at("behind")).ok());
-  const Fd caller = call_at(ports.at("front"));
+  FaultProxy proxy([](uint16_t, uint16_t) { return std::string("executor"); },
+                   [](const FaultProxy::ChunkInfo& chunk, std::string& bytes) {
+                     if (!chunk.is_response) return true;
+                     EXPECT_EQ(chunk.link, (FaultProxy::Link{"payment", "executor"}));
+                     ++bytes[0];
+                     return bytes != "y";
+                   });
+  ASSERT_TRUE(proxy.add_route("payment", ports.at("front"), ports.at("behind")).ok());
+  const Fd caller = connect_to(ports.at("front"));
   ASSERT_EQ(write(caller.get(), "a", 1), 1);
-  EXPECT_EQ(heard(caller, 10'000), 'b');
+  EXPECT_EQ(read_byte(caller, 10'000), 'b');
   ASSERT_EQ(write(caller.get(), "x", 1), 1);
-  EXPECT_EQ(heard(caller, 10'000), 'y');
-  EXPECT_EQ(error_of(caller), ECONNRESET);
+  EXPECT_EQ(read_byte(caller, 10'000), 'y');
+  EXPECT_EQ(read_errno(caller), ECONNRESET);
 }
 
-TEST_F(PlayNetworkTest, CloseConnectionsAffectsOneServiceAndAllowsReconnect) {
-  const Fd first = call();
+TEST_F(FaultProxyTest, CloseConnectionsAffectsOneServiceAndAllowsReconnect) {
+  const Fd first = connect_to_proxy();
   ASSERT_EQ(write(first.get(), "a", 1), 1);
-  EXPECT_EQ(heard(first, 10'000), 'a');
-  network_.hang_up("payment");
+  EXPECT_EQ(read_byte(first, 10'000), 'a');
+  proxy_.close_connections("payment");
   ASSERT_EQ(write(first.get(), "b", 1), 1);
-  EXPECT_EQ(heard(first, 10'000), 'b');
-  network_.hang_up("inventory");
-  EXPECT_EQ(error_of(first), 0) << "expected end of file";
-  const Fd second = call();
+  EXPECT_EQ(read_byte(first, 10'000), 'b');
+  proxy_.close_connections("inventory");
+  EXPECT_EQ(read_errno(first), 0) << "expected end of file";
+  const Fd second = connect_to_proxy();
   ASSERT_EQ(write(second.get(), "c", 1), 1);
-  EXPECT_EQ(heard(second, 10'000), 'c');
+  EXPECT_EQ(read_byte(second, 10'000), 'c');
 }
 
 // PostgreSQL is reached through a Unix socket.
@@ -172,30 +172,30 @@ TEST(FaultProxyRoutes, RelaysThroughUnixSockets) {
   base::SystemRandom random;
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
   const EchoServer echo(ports.at("behind"));
-  PlayNetwork network([](uint16_t, uint16_t) { return std::string(); });
-  ASSERT_TRUE(network.stand_before("postgres", folder / "inner", ports.at("behind")).ok());
-  ASSERT_TRUE(network.stand_before("postgres", ports.at("front"), folder / "inner").ok());
-  const Fd caller = call_at(ports.at("front"));
+  FaultProxy proxy([](uint16_t, uint16_t) { return std::string(); });
+  ASSERT_TRUE(proxy.add_route("postgres", folder / "inner", ports.at("behind")).ok());
+  ASSERT_TRUE(proxy.add_route("postgres", ports.at("front"), folder / "inner").ok());
+  const Fd caller = connect_to(ports.at("front"));
   ASSERT_EQ(write(caller.get(), "a", 1), 1);
-  EXPECT_EQ(heard(caller, 10'000), 'a');
+  EXPECT_EQ(read_byte(caller, 10'000), 'a');
   std::filesystem::remove_all(folder);
 }
 
-class PlaygroundTest : public testing::Test {
+class FaultInjectorTest : public testing::Test {
  protected:
-  PlaygroundTest()
+  FaultInjectorTest()
       : folder_(std::filesystem::temp_directory_path() /
                 ("fault_injector_test." + std::to_string(getpid()))) {
     std::filesystem::create_directories(folder_);
     for (const char* name : {"payment", "postgres"}) {
       supervisor_.start({.name = name, .child = {.argv = {"/usr/bin/tail", "-f", "/dev/null"}}});
-      EXPECT_TRUE(supervisor_.wait(name, runs, soon()));
+      EXPECT_TRUE(supervisor_.wait(name, is_running, test_deadline()));
     }
   }
-  ~PlaygroundTest() override { std::filesystem::remove_all(folder_); }
+  ~FaultInjectorTest() override { std::filesystem::remove_all(folder_); }
 
-  static bool runs(const ServiceView& view) { return view.state == ServiceState::kRunning; }
-  base::Deadline soon() const { return base::Deadline::after(clock_, 20'000); }
+  static bool is_running(const ServiceView& view) { return view.state == ServiceState::kRunning; }
+  base::Deadline test_deadline() const { return base::Deadline::after(clock_, 20'000); }
   // Returns the state field of /proc/PID/stat: T is stopped, S is sleeping.
   char state_of(const std::string& process) const {
     std::ifstream file("/proc/" + std::to_string(supervisor_.service(process).pid) + "/stat");
@@ -204,8 +204,8 @@ class PlaygroundTest : public testing::Test {
     file >> number >> name >> state;
     return state;
   }
-  bool becomes(const std::string& process, char state) const {
-    const base::Deadline deadline = soon();
+  bool wait_for_state(const std::string& process, char state) const {
+    const base::Deadline deadline = test_deadline();
     while (state_of(process) != state && !deadline.passed(clock_)) std::this_thread::yield();
     return state_of(process) == state;
   }
@@ -213,69 +213,71 @@ class PlaygroundTest : public testing::Test {
   const std::filesystem::path folder_;
   const base::SystemClock clock_;
   base::SeededRandom random_{1};
-  LogBook logs_{folder_};
+  LogCollector logs_{folder_};
   Supervisor supervisor_{logs_, clock_, random_};
-  PlayNetwork network_{[](uint16_t, uint16_t) { return std::string(); }};
+  FaultProxy proxy_{[](uint16_t, uint16_t) { return std::string(); }};
 };
 
-TEST_F(PlaygroundTest, FrozenProcessResumesOnHealAndOnDestruction) {
+TEST_F(FaultInjectorTest, FrozenProcessResumesOnHealAndOnDestruction) {
   {
-    Playground playground(supervisor_, network_, clock_);
-    ASSERT_TRUE(playground.do_to("payment", Fault::kFreeze).ok());
-    EXPECT_TRUE(becomes("payment", 'T'));
-    EXPECT_EQ(playground.processes()[0].fault, Fault::kFreeze);
-    EXPECT_GT(playground.processes()[0].left_ms, 0);
-    EXPECT_TRUE(absl::IsFailedPrecondition(playground.do_to("payment", Fault::kSlow)));
-    playground.mend("payment");
-    EXPECT_TRUE(becomes("payment", 'S'));
-    EXPECT_EQ(playground.processes()[0].fault, std::nullopt);
-    ASSERT_TRUE(playground.do_to("payment", Fault::kFreeze).ok());
+    FaultInjector injector(supervisor_, proxy_, clock_);
+    ASSERT_TRUE(injector.inject("payment", Fault::kFreeze).ok());
+    EXPECT_TRUE(wait_for_state("payment", 'T'));
+    EXPECT_EQ(injector.processes()[0].fault, Fault::kFreeze);
+    EXPECT_GT(injector.processes()[0].remaining_ms, 0);
+    EXPECT_TRUE(absl::IsFailedPrecondition(injector.inject("payment", Fault::kSlow)));
+    injector.heal("payment");
+    EXPECT_TRUE(wait_for_state("payment", 'S'));
+    EXPECT_EQ(injector.processes()[0].fault, std::nullopt);
+    ASSERT_TRUE(injector.inject("payment", Fault::kFreeze).ok());
   }
-  EXPECT_TRUE(becomes("payment", 'S'));
+  EXPECT_TRUE(wait_for_state("payment", 'S'));
 }
 
-TEST_F(PlaygroundTest, SlowProcessIsPausedRepeatedly) {
-  Playground playground(supervisor_, network_, clock_);
-  ASSERT_TRUE(playground.do_to("postgres", Fault::kSlow).ok());
+TEST_F(FaultInjectorTest, SlowProcessIsPausedRepeatedly) {
+  FaultInjector injector(supervisor_, proxy_, clock_);
+  ASSERT_TRUE(injector.inject("postgres", Fault::kSlow).ok());
   for (int times = 0; times < 2; ++times) {
-    EXPECT_TRUE(becomes("postgres", 'T'));
-    EXPECT_TRUE(becomes("postgres", 'S'));
+    EXPECT_TRUE(wait_for_state("postgres", 'T'));
+    EXPECT_TRUE(wait_for_state("postgres", 'S'));
   }
 }
 
-TEST_F(PlaygroundTest, KilledProcessIsRestarted) {
-  Playground playground(supervisor_, network_, clock_);
+TEST_F(FaultInjectorTest, KilledProcessIsRestarted) {
+  FaultInjector injector(supervisor_, proxy_, clock_);
   const pid_t first = supervisor_.service("payment").pid;
-  ASSERT_TRUE(playground.do_to("payment", Fault::kKill).ok());
+  ASSERT_TRUE(injector.inject("payment", Fault::kKill).ok());
   EXPECT_TRUE(supervisor_.wait(
-      "payment", [&](const ServiceView& view) { return runs(view) && view.pid != first; }, soon()));
+      "payment", [&](const ServiceView& view) { return is_running(view) && view.pid != first; },
+      test_deadline()));
 }
 
-TEST_F(PlaygroundTest, PartitionBlocksOnlyListedPeers) {
+TEST_F(FaultInjectorTest, PartitionBlocksOnlyListedPeers) {
   base::SystemRandom random;
   const auto ports = *choose_free_ports({{"front", 0}, {"behind", 0}}, random);
   const EchoServer echo(ports.at("behind"));
-  PlayNetwork network([](uint16_t, uint16_t) { return std::string("executor"); });
-  ASSERT_TRUE(network.stand_before("payment", ports.at("front"), ports.at("behind")).ok());
-  Playground playground(supervisor_, network, clock_);
-  const Fd caller = call_at(ports.at("front"));
-  for (const Cut& cut : {Cut{.others = {"executor"}}, Cut{.others = {"executor"}, .hears = true},
-                         Cut{.others = {"executor"}, .speaks = true}, Cut{}}) {
-    ASSERT_TRUE(playground.do_to("payment", Fault::kCutOff, cut).ok());
+  FaultProxy proxy([](uint16_t, uint16_t) { return std::string("executor"); });
+  ASSERT_TRUE(proxy.add_route("payment", ports.at("front"), ports.at("behind")).ok());
+  FaultInjector injector(supervisor_, proxy, clock_);
+  const Fd caller = connect_to(ports.at("front"));
+  for (const Partition& partition :
+       {Partition{.peers = {"executor"}}, Partition{.peers = {"executor"}, .allow_inbound = true},
+        Partition{.peers = {"executor"}, .allow_outbound = true}, Partition{}}) {
+    ASSERT_TRUE(injector.inject("payment", Fault::kCutOff, partition).ok());
     ASSERT_EQ(write(caller.get(), "e", 1), 1);
-    EXPECT_EQ(heard(caller, 100), '\0');
-    playground.mend("payment");
-    EXPECT_EQ(heard(caller, 10'000), 'e');
+    EXPECT_EQ(read_byte(caller, 100), '\0');
+    injector.heal("payment");
+    EXPECT_EQ(read_byte(caller, 10'000), 'e');
   }
-  ASSERT_TRUE(playground.do_to("payment", Fault::kCutOff, {.others = {"inventory"}}).ok());
+  ASSERT_TRUE(injector.inject("payment", Fault::kCutOff, {.peers = {"inventory"}}).ok());
   ASSERT_EQ(write(caller.get(), "f", 1), 1);
-  EXPECT_EQ(heard(caller, 10'000), 'f');
+  EXPECT_EQ(read_byte(caller, 10'000), 'f');
 }
 
-TEST_F(PlaygroundTest, RejectsUnknownProcessAndUnsupportedFault) {
-  Playground playground(supervisor_, network_, clock_);
-  EXPECT_TRUE(absl::IsNotFound(playground.do_to("unknown", Fault::kKill)));
-  EXPECT_TRUE(absl::IsFailedPrecondition(playground.do_to("postgres", Fault::kCutOff)));
+TEST_F(FaultInjectorTest, RejectsUnknownProcessAndUnsupportedFault) {
+  FaultInjector injector(supervisor_, proxy_, clock_);
+  EXPECT_TRUE(absl::IsNotFound(injector.inject("unknown", Fault::kKill)));
+  EXPECT_TRUE(absl::IsFailedPrecondition(injector.inject("postgres", Fault::kCutOff)));
 }
 
 }  // namespace

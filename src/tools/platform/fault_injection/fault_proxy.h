@@ -21,76 +21,78 @@ namespace bookstore::platform {
 // that partitions work without packet filter privileges. A blocked link behaves like a failed
 // switch: neither data nor the end of a connection is delivered, and pending data arrives once the
 // link is restored. Thread-safe.
-class PlayNetwork {
+class FaultProxy {
  public:
   // Returns the service that opened the connection from port `from` to port `to`, or "" if unknown.
-  using CallerOf = std::function<std::string(uint16_t from, uint16_t to)>;
+  using CallerResolver = std::function<std::string(uint16_t from, uint16_t to)>;
 
   // One direction of traffic between two services. In a delay rule, "" matches any service.
-  struct Way {
+  struct Link {
     std::string from, to;
-    friend auto operator<=>(const Way&, const Way&) = default;
+    friend auto operator<=>(const Link&, const Link&) = default;
   };
   // Identifies the connection and direction of a relayed chunk of bytes.
-  struct Passage {
+  struct ChunkInfo {
     uint64_t connection = 0;
-    Way way;
-    bool answer = false;  // true: from the service to its caller
+    Link link;
+    bool is_response = false;  // true: from the service to its caller
   };
   // Lets tests corrupt traffic. Called for each chunk before it is forwarded, and may modify
   // `bytes`. If it returns false, the chunk is forwarded and the connection is then reset at both
   // ends. Must be thread-safe.
-  using Meddler = std::function<bool(const Passage& passage, std::string& bytes)>;
+  using Interceptor = std::function<bool(const ChunkInfo& chunk, std::string& bytes)>;
 
-  explicit PlayNetwork(CallerOf caller_of, Meddler meddler = nullptr);
+  explicit FaultProxy(CallerResolver resolve_caller, Interceptor interceptor = nullptr);
   // Closes all connections.
-  ~PlayNetwork();
-  PlayNetwork(const PlayNetwork&) = delete;
-  PlayNetwork& operator=(const PlayNetwork&) = delete;
+  ~FaultProxy();
+  FaultProxy(const FaultProxy&) = delete;
+  FaultProxy& operator=(const FaultProxy&) = delete;
 
   // A loopback TCP port or a Unix socket path.
-  struct Place {
-    Place(uint16_t port_in) : port(port_in) {}
-    Place(std::filesystem::path file_in) : file(std::move(file_in)) {}
+  struct SocketEndpoint {
+    SocketEndpoint(uint16_t port_in) : port(port_in) {}
+    SocketEndpoint(std::filesystem::path file_in) : file(std::move(file_in)) {}
     uint16_t port = 0;
     std::filesystem::path file = {};
   };
   // Listens on `front` and relays connections to `service`, which listens on `backend`. Returns
   // Unavailable if `front` cannot be bound, or ResourceExhausted if no thread is available.
-  absl::Status stand_before(const std::string& service, const Place& place, const Place& behind);
+  absl::Status add_route(const std::string& service, const SocketEndpoint& front,
+                         const SocketEndpoint& backend);
   // Closes all current connections to `service`.
-  void hang_up(const std::string& service);
+  void close_connections(const std::string& service);
 
   // A delay longer than any timeout, which in effect blocks the link.
-  static constexpr base::DurationMs kForEver = 86'400'000;
+  static constexpr base::DurationMs kBlockedDelayMs = 86'400'000;
   // Delays each chunk on the links that match `link`. The longest matching delay applies.
-  void hold_up(const Way& way, base::DurationMs by_ms = kForEver);
+  void delay_link(const Link& link, base::DurationMs link_delay_ms = kBlockedDelayMs);
   // Removes the rule that delay_link() added for exactly this `link`.
-  void let_through(const Way& way);
+  void restore_link(const Link& link);
 
  private:
-  struct Line;
+  struct Connection;
 
-  void accept_all(const std::string& service, int listener, const Place& place,
-                  const Place& behind);
+  void accept_loop(const std::string& service, int listener, const SocketEndpoint& front,
+                   const SocketEndpoint& backend);
   // Connects to the backend and relays data until the connection ends.
-  void connect(Fd caller, const std::string& service, const Place& place, const Place& behind);
-  void carry(Line& line, bool answer);
+  void serve_connection(Fd caller, const std::string& service, const SocketEndpoint& front,
+                        const SocketEndpoint& backend);
+  void relay(Connection& connection, bool is_response);
   // Writes one chunk to the socket `to`. Returns false if the connection has ended.
-  bool pass_on(const Passage& passage, std::string_view bytes, Line& line, int to);
+  bool forward(const ChunkInfo& chunk, std::string_view bytes, Connection& connection, int to);
   // Blocks for the link's delay. Returns false if the proxy is shutting down.
-  bool wait_for_passage(const Way& way);
-  base::DurationMs delay_of(const Way& way) const;
+  bool wait_for_link(const Link& link);
+  base::DurationMs delay_of(const Link& link) const;
   // Registers a socket for shutdown by the destructor. `service` is the connection's target, or ""
   // for a listening socket. Returns false if the proxy is already shutting down.
-  bool enter(int socket, const std::string& service);
-  void leave(int socket);
+  bool register_socket(int socket, const std::string& service);
+  void unregister_socket(int socket);
 
-  const CallerOf caller_of_;
-  const Meddler meddler_;  // may be null
-  std::mutex mutex_;  // guards the fields below
+  const CallerResolver resolve_caller_;
+  const Interceptor interceptor_;  // may be null
+  std::mutex mutex_;               // guards the fields below
   std::condition_variable changed_;
-  std::map<Way, base::DurationMs> held_up_;
+  std::map<Link, base::DurationMs> link_delays_ms_;
   std::map<int, std::string> sockets_;
   uint64_t connections_ = 0;  // total accepted; used as connection ID
   bool stopping_ = false;

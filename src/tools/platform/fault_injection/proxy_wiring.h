@@ -14,11 +14,12 @@ namespace bookstore::platform {
 //
 // Returns a resolver that maps a connection to the service of `supervisor` that opened it.
 // `supervisor` must outlive the resolver.
-PlayNetwork::CallerOf callers_among(const Supervisor& supervisor);
+FaultProxy::CallerResolver make_caller_resolver(const Supervisor& supervisor);
 
 // Puts `proxy` in front of `service`: changes `child` to listen on a newly chosen port, and makes
 // the proxy listen on the service's published port. Call it before starting `child`.
-absl::Status stand_between(PlayNetwork& network, const ServiceName& service,
-                           const Endpoints& endpoints, base::Random& random, ChildSpec& child);
+absl::Status route_through_proxy(FaultProxy& proxy, const ServiceInstance& service,
+                                 const Endpoints& endpoints, base::Random& random,
+                                 SubprocessSpec& child);
 
 }  // namespace bookstore::platform

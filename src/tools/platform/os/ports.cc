@@ -14,14 +14,14 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr base::DurationMs kPortAgainMs = 50;
+constexpr base::DurationMs kPortRetryMs = 50;
 constexpr uint16_t kFirstPort = 10'000;
 constexpr uint16_t kLastPort = 31'000;  // + kMetricsPortOffset stays below 32768
 constexpr int kTriesMax = 2'000;
 
-bool usable(uint16_t port, const std::set<uint16_t>& promised) {
+bool usable(uint16_t port, const std::set<uint16_t>& reserved) {
   const auto metrics = static_cast<uint16_t>(port + kMetricsPortOffset);
-  return !promised.contains(port) && !promised.contains(metrics) && port_is_free(port) &&
+  return !reserved.contains(port) && !reserved.contains(metrics) && port_is_free(port) &&
          port_is_free(metrics);
 }
 
@@ -52,8 +52,9 @@ absl::Status check_port(uint16_t port) {
   // The two errors occur on hosts without IPv6.
   if (error == 0 || error == EAFNOSUPPORT || error == EADDRNOTAVAIL) return absl::OkStatus();
   if (error == EACCES)
-    return absl::PermissionDeniedError("port " + std::to_string(port) + " requires root privileges");
-  const std::string owner = listener_on(port);
+    return absl::PermissionDeniedError("port " + std::to_string(port) +
+                                       " requires root privileges");
+  const std::string owner = describe_listener(port);
   const std::string in_use = "port " + std::to_string(port) + " is in use by ";
   return owner.empty() ? absl::UnavailableError(in_use + "another program")
                        : absl::AlreadyExistsError(in_use + owner);
@@ -62,7 +63,7 @@ absl::Status check_port(uint16_t port) {
 absl::Status wait_for_port(uint16_t port, const base::Clock& clock, base::Deadline deadline) {
   absl::Status status = check_port(port);
   while (absl::IsUnavailable(status) && !deadline.passed(clock)) {
-    std::this_thread::sleep_for(std::chrono::milliseconds(kPortAgainMs));
+    std::this_thread::sleep_for(std::chrono::milliseconds(kPortRetryMs));
     status = check_port(port);
   }
   return status;
@@ -74,22 +75,22 @@ bool port_is_free(uint16_t port) {
 
 absl::StatusOr<std::map<std::string, uint16_t>> choose_ports(
     const std::map<std::string, uint16_t>& wanted, base::Random& random,
-    const std::set<uint16_t>& promised) {
+    const std::set<uint16_t>& reserved) {
   for (const auto& [name, port] : wanted)
-    if (!usable(port, promised)) return choose_free_ports(wanted, random, promised);
+    if (!usable(port, reserved)) return choose_free_ports(wanted, random, reserved);
   return wanted;
 }
 
 absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
     const std::map<std::string, uint16_t>& names, base::Random& random,
-    const std::set<uint16_t>& promised) {
+    const std::set<uint16_t>& reserved) {
   std::map<std::string, uint16_t> chosen;
   std::map<uint16_t, bool> taken;
   auto next = names.begin();
   for (int tries = 0; tries < kTriesMax && next != names.end(); ++tries) {
     const auto port = static_cast<uint16_t>(kFirstPort + random.below(kLastPort - kFirstPort));
     const auto metrics = static_cast<uint16_t>(port + kMetricsPortOffset);
-    if (taken[port] || taken[metrics] || !usable(port, promised)) continue;
+    if (taken[port] || taken[metrics] || !usable(port, reserved)) continue;
     taken[port] = taken[metrics] = true;
     chosen[next->first] = port;
     ++next;
@@ -98,7 +99,7 @@ absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
   return chosen;
 }
 
-absl::StatusOr<uint16_t> choose_free_row(int count, base::Random& random) {
+absl::StatusOr<uint16_t> choose_consecutive_ports(int count, base::Random& random) {
   for (int tries = 0; tries < kTriesMax; ++tries) {
     const auto first = static_cast<uint16_t>(kFirstPort + random.below(kLastPort - kFirstPort));
     int free = 0;

@@ -31,13 +31,13 @@ bool port_is_free(uint16_t port);
 // `reserved`, the ports that are assigned but not yet bound.
 absl::StatusOr<std::map<std::string, uint16_t>> choose_ports(
     const std::map<std::string, uint16_t>& wanted, base::Random& random,
-    const std::set<uint16_t>& promised = {});
+    const std::set<uint16_t>& reserved = {});
 // Returns a random free port, with a free metrics port, for each key of `names`. All are below the
 // kernel's ephemeral port range. Returns ResourceExhausted if none are found.
 absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
     const std::map<std::string, uint16_t>& names, base::Random& random,
-    const std::set<uint16_t>& promised = {});
+    const std::set<uint16_t>& reserved = {});
 // Returns the first of `count` consecutive free ports from the same range.
-absl::StatusOr<uint16_t> choose_free_row(int count, base::Random& random);
+absl::StatusOr<uint16_t> choose_consecutive_ports(int count, base::Random& random);
 
 }  // namespace bookstore::platform

@@ -73,12 +73,12 @@ TEST(Ports, WaitsForPortWithoutVisibleOwner) {
   }
   EXPECT_EQ(wait_for_port(port, clock, base::Deadline::after(clock, 0)).code(),
             absl::StatusCode::kUnavailable);
-  std::thread ends([&] {
+  std::thread closer([&] {
     close(pair[0]);
     close(pair[1]);
   });
   EXPECT_TRUE(wait_for_port(port, clock, base::Deadline::after(clock, 10'000)).ok());
-  ends.join();
+  closer.join();
 }
 
 TEST(Ports, Ipv6OnlyListenerMakesPortBusy) {
@@ -114,12 +114,12 @@ TEST(Ports, ReservedPortIsNotChosen) {
   const auto first = choose_free_ports({{"inventory", 0}}, random);
   ASSERT_TRUE(first.ok());
   const uint16_t port = first->at("inventory");
-  for (const uint16_t promised : {port, static_cast<uint16_t>(port + kMetricsPortOffset)}) {
+  for (const uint16_t reserved : {port, static_cast<uint16_t>(port + kMetricsPortOffset)}) {
     base::SeededRandom again(7);
-    const auto other = choose_ports({{"inventory", port}}, again, {promised});
+    const auto other = choose_ports({{"inventory", port}}, again, {reserved});
     ASSERT_TRUE(other.ok());
     EXPECT_NE(other->at("inventory"), port);
-    EXPECT_NE(other->at("inventory"), promised);
+    EXPECT_NE(other->at("inventory"), reserved);
   }
 }
 

@@ -24,7 +24,7 @@ fs::path proc(pid_t pid) {
 
 // Returns the numeric fields of /proc/PID/stat, starting at the fourth. The second field, the name
 // in parentheses, may contain any character.
-std::vector<uint64_t> numbers_of(pid_t pid) {
+std::vector<uint64_t> read_stat_fields(pid_t pid) {
   std::string text;
   std::getline(std::ifstream(proc(pid) / "stat"), text);
   const size_t name_end = text.rfind(") ");
@@ -36,14 +36,14 @@ std::vector<uint64_t> numbers_of(pid_t pid) {
 }
 
 std::optional<pid_t> parent_of(pid_t pid) {
-  const std::vector<uint64_t> numbers = numbers_of(pid);
+  const std::vector<uint64_t> numbers = read_stat_fields(pid);
   if (numbers.empty()) return std::nullopt;
   return static_cast<pid_t>(numbers[0]);
 }
 
 // Sums utime, stime, cutime and cstime (fields 14 to 17).
 uint64_t own_cpu_ms(pid_t pid) {
-  const std::vector<uint64_t> numbers = numbers_of(pid);
+  const std::vector<uint64_t> numbers = read_stat_fields(pid);
   if (numbers.size() < 14) return 0;
   uint64_t ticks = 0;
   for (size_t i = 10; i < 14; ++i) ticks += numbers[i];
@@ -75,8 +75,8 @@ uint16_t port_in(const std::string& address) {
 
 // Returns the link targets of the matching TCP sockets. Columns 2 and 3 are the addresses, column 4
 // is the state and column 10 is the inode.
-template <class Wanted>
-std::set<std::string> tcp_sockets(const Wanted& wanted) {
+template <class Predicate>
+std::set<std::string> tcp_sockets(const Predicate& matches) {
   constexpr char kListening[] = "0A";
   std::set<std::string> links;
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
@@ -87,18 +87,18 @@ std::set<std::string> tcp_sockets(const Wanted& wanted) {
       for (std::string& field : fields) columns >> field;
       const TcpSocket socket{port_in(fields[1]), port_in(fields[2]), fields[3] == kListening,
                              "socket:[" + fields[9] + "]"};
-      if (wanted(socket)) links.insert(socket.link);
+      if (matches(socket)) links.insert(socket.link);
     }
   }
   return links;
 }
 
-bool has_one_of(pid_t pid, const std::set<std::string>& sockets) {
+bool owns_any_socket(pid_t pid, const std::set<std::string>& sockets) {
   std::error_code error;
   for (fs::directory_iterator file(proc(pid) / "fd", error), end; !error && file != end;
        file.increment(error)) {
-    std::error_code gone;
-    if (sockets.contains(fs::read_symlink(file->path(), gone).string())) return true;
+    std::error_code ignored;
+    if (sockets.contains(fs::read_symlink(file->path(), ignored).string())) return true;
   }
   return false;
 }
@@ -142,28 +142,28 @@ std::vector<std::string> arguments_of(pid_t pid) {
   return arguments;
 }
 
-fs::path folder_of(pid_t pid) {
+fs::path working_directory_of(pid_t pid) {
   std::error_code error;
   return fs::read_symlink(proc(pid) / "cwd", error);
 }
 
-std::string listener_on(uint16_t port) {
+std::string describe_listener(uint16_t port) {
   const std::set<std::string> sockets = tcp_sockets(
       [port](const TcpSocket& socket) { return socket.listens && socket.local_port == port; });
   if (sockets.empty()) return "";
   for (const pid_t pid : all_processes()) {
-    if (has_one_of(pid, sockets))
+    if (owns_any_socket(pid, sockets))
       return name_of_process(pid) + " (process " + std::to_string(pid) + ")";
   }
   return "";
 }
 
-pid_t who_connects(uint16_t from, uint16_t to, const std::vector<pid_t>& among) {
+pid_t find_connection_owner(uint16_t from, uint16_t to, const std::vector<pid_t>& candidates) {
   const std::set<std::string> sockets = tcp_sockets([from, to](const TcpSocket& socket) {
     return socket.local_port == from && socket.remote_port == to;
   });
-  for (const pid_t pid : among) {
-    if (has_one_of(pid, sockets)) return pid;
+  for (const pid_t pid : candidates) {
+    if (owns_any_socket(pid, sockets)) return pid;
   }
   return -1;
 }

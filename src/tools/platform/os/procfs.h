@@ -15,16 +15,16 @@ namespace bookstore::platform {
 std::vector<pid_t> all_processes();
 
 // These return an empty value if the process has exited or access is denied.
-std::string name_of_process(pid_t pid);  // such as "postgres"; at most 15 characters
+std::string name_of_process(pid_t pid);            // such as "postgres"; at most 15 characters
 std::vector<std::string> arguments_of(pid_t pid);  // command line, or the title it has set
-std::filesystem::path folder_of(pid_t pid);
+std::filesystem::path working_directory_of(pid_t pid);
 
 // Describes the process that listens on TCP `port`, such as "nginx (process 77)". Returns "" if
 // there is none or it is not visible.
-std::string listener_on(uint16_t port);
+std::string describe_listener(uint16_t port);
 
 // Returns the candidate that owns the TCP connection from local port `from` to port `to`, or -1.
-pid_t who_connects(uint16_t from, uint16_t to, const std::vector<pid_t>& among);
+pid_t find_connection_owner(uint16_t from, uint16_t to, const std::vector<pid_t>& candidates);
 
 // Returns `pid` followed by all of its descendants.
 std::vector<pid_t> with_descendants(pid_t pid);

@@ -23,7 +23,7 @@ namespace fs = std::filesystem;
 
 constexpr char kRole[] = "bookstore";
 constexpr char kDatabase[] = "bookstore";
-constexpr char kVectorWanted[] = "0.8.6";
+constexpr char kVectorMinVersion[] = "0.8.6";
 // Backends exit soon after their postmaster dies. One that is still in a long query after this time
 // is killed, which is safe when there is no postmaster.
 constexpr base::DurationMs kOrphanGraceMs = 10'000;
@@ -41,14 +41,15 @@ std::string socket_root() {
 
 // Returns a predicate that is true once no process of a previous server remains. It then removes
 // the stale lock files.
-std::function<bool()> wait_for_remains(const PostgresRemains& remains, const base::Clock& clock) {
+std::function<bool()> make_start_condition(const StaleLocks& stale_locks,
+                                           const base::Clock& clock) {
   const auto since_ms = std::make_shared<base::SteadyMs>(0);
-  return [remains, &clock, since_ms] {
-    if (remains.server().has_value()) return false;
-    const std::vector<pid_t> sessions = remains.sessions();
+  return [stale_locks, &clock, since_ms] {
+    if (stale_locks.server().has_value()) return false;
+    const std::vector<pid_t> sessions = stale_locks.sessions();
     if (sessions.empty()) {
       *since_ms = 0;
-      remains.remove_locks();
+      stale_locks.remove_locks();
       return true;
     }
     if (*since_ms == 0) *since_ms = clock.steady_ms();
@@ -58,7 +59,7 @@ std::function<bool()> wait_for_remains(const PostgresRemains& remains, const bas
   };
 }
 
-absl::Status own_folder(const fs::path& path, const std::optional<User>& user) {
+absl::Status ensure_private_folder(const fs::path& path, const std::optional<User>& user) {
   const uid_t owner = user.has_value() ? user->uid : geteuid();
   if (mkdir(path.c_str(), 0700) != 0 && errno != EEXIST)
     return absl::PermissionDeniedError("cannot create " + path.string() + ": " +
@@ -76,7 +77,7 @@ absl::Status own_folder(const fs::path& path, const std::optional<User>& user) {
 }
 
 bool reachable_by(const User& user, const fs::path& folder) {
-  const auto finished = run_to_end(
+  const auto finished = run_subprocess(
       {.argv = {"/usr/bin/test", "-x", folder.string()}, .user = user, .directory = "/"});
   return finished.ok() && finished->ok();
 }
@@ -87,11 +88,12 @@ std::string last_lines(const std::string& output) {
   return text;
 }
 
-absl::Status judge_vector(const std::string& version) {
+absl::Status check_vector_version(const std::string& version) {
   const char* accepted = std::getenv("BOOKSTORE_ACCEPT_PGVECTOR");
-  const std::string floor = accepted != nullptr && *accepted != '\0' ? accepted : kVectorWanted;
-  if (!older_version(version, floor)) return absl::OkStatus();
-  return absl::FailedPreconditionError("pgvector " + version + " is too old, " + kVectorWanted +
+  const std::string min_version =
+      accepted != nullptr && *accepted != '\0' ? accepted : kVectorMinVersion;
+  if (!older_version(version, min_version)) return absl::OkStatus();
+  return absl::FailedPreconditionError("pgvector " + version + " is too old, " + kVectorMinVersion +
                                        " or later is required; to continue anyway, pass "
                                        "--accept-pgvector " +
                                        version);
@@ -113,9 +115,9 @@ bool older_version(std::string_view a, std::string_view b) {
   return numbers(a) < numbers(b);
 }
 
-absl::StatusOr<PrivatePostgres> PrivatePostgres::prepare(const StateDir& state,
-                                                         const PrivatePostgresOptions& options) {
-  PrivatePostgres database;
+absl::StatusOr<EmbeddedPostgres> EmbeddedPostgres::prepare(const StateDir& state,
+                                                           const EmbeddedPostgresOptions& options) {
+  EmbeddedPostgres database;
   database.options_ = options;
   BOOKSTORE_ASSIGN_OR_RETURN(const PostgresVersions installed, installed_postgres());
   if (geteuid() == 0) {
@@ -124,7 +126,7 @@ absl::StatusOr<PrivatePostgres> PrivatePostgres::prepare(const StateDir& state,
   BOOKSTORE_RETURN_IF_ERROR(database.choose_data_folder(state));
   BOOKSTORE_ASSIGN_OR_RETURN(database.bin_, choose_postgres(installed, database.data_));
   database.socket_ = fs::path(socket_root()) / ("bookstore-" + state.short_name());
-  BOOKSTORE_RETURN_IF_ERROR(own_folder(database.socket_, database.user_));
+  BOOKSTORE_RETURN_IF_ERROR(ensure_private_folder(database.socket_, database.user_));
   if (!fs::exists(database.data_ / "PG_VERSION")) {
     BOOKSTORE_RETURN_IF_ERROR(database.init_cluster());
   }
@@ -132,7 +134,7 @@ absl::StatusOr<PrivatePostgres> PrivatePostgres::prepare(const StateDir& state,
   return database;
 }
 
-absl::Status PrivatePostgres::choose_data_folder(const StateDir& state) {
+absl::Status EmbeddedPostgres::choose_data_folder(const StateDir& state) {
   const fs::path link = state.path() / "postgres";
   std::error_code error;
   fs::path home = link;
@@ -143,30 +145,33 @@ absl::Status PrivatePostgres::choose_data_folder(const StateDir& state) {
     if (error)
       return absl::FailedPreconditionError(
           "the database folder " + fs::read_symlink(link, error).string() + " (the target of " +
-          link.string() + ") is missing; restore it, or remove " + link.string() + " to start with an empty database");
+          link.string() + ") is missing; restore it, or remove " + link.string() +
+          " to start with an empty database");
   } else if (user_.has_value() && !reachable_by(*user_, state.path())) {
     home = fs::path("/var/lib/bookstore") / state.short_name();
     if (fs::exists(home / "data", error))
       return absl::FailedPreconditionError(
           home.string() +
           " holds the database of a state folder that was removed together with its key; " +
-          "restore both folders from a backup, or run 'rm -r " + home.string() + "' to start with an empty database");
+          "restore both folders from a backup, or run 'rm -r " + home.string() +
+          "' to start with an empty database");
     fs::create_directories(home.parent_path(), error);
-    BOOKSTORE_RETURN_IF_ERROR(own_folder(home, user_));
+    BOOKSTORE_RETURN_IF_ERROR(ensure_private_folder(home, user_));
     fs::create_directory_symlink(home, link, error);
     if (error)
       return absl::PermissionDeniedError("cannot link " + link.string() + " to " + home.string());
   }
   if (home != link)
-    remark_ = "the database is stored in " + home.string() + " so that the user postgres can access it";
-  BOOKSTORE_RETURN_IF_ERROR(own_folder(home, user_));
+    warning_ =
+        "the database is stored in " + home.string() + " so that the user postgres can access it";
+  BOOKSTORE_RETURN_IF_ERROR(ensure_private_folder(home, user_));
   data_ = home / "data";
   return absl::OkStatus();
 }
 
-ChildSpec PrivatePostgres::program(const std::string& name,
-                                   std::vector<std::string> arguments) const {
-  ChildSpec spec{.argv = {(bin_ / name).string()}, .user = user_, .directory = "/"};
+SubprocessSpec EmbeddedPostgres::program(const std::string& name,
+                                         std::vector<std::string> arguments) const {
+  SubprocessSpec spec{.argv = {(bin_ / name).string()}, .user = user_, .directory = "/"};
   spec.argv.insert(spec.argv.end(), arguments.begin(), arguments.end());
   // These variables could redirect libpq or the server to another database.
   for (const char* variable : {"PGDATA", "PGHOST", "PGPORT", "PGOPTIONS", "PGUSER", "PGDATABASE"})
@@ -176,7 +181,7 @@ ChildSpec PrivatePostgres::program(const std::string& name,
 
 // Runs initdb in a temporary folder and renames it, so that an interruption leaves no partial
 // cluster.
-absl::Status PrivatePostgres::init_cluster() const {
+absl::Status EmbeddedPostgres::init_cluster() const {
   const fs::path part = data_.parent_path() / "data.part";
   std::error_code ignored;
   fs::remove_all(part, ignored);
@@ -192,7 +197,8 @@ absl::Status PrivatePostgres::init_cluster() const {
                                         "--data-checksums",
                                         "--no-instructions"};
   if (!options_.durable) arguments.push_back("--no-sync");
-  BOOKSTORE_ASSIGN_OR_RETURN(const Finished finished, run_to_end(program("initdb", arguments)));
+  BOOKSTORE_ASSIGN_OR_RETURN(const SubprocessResult finished,
+                             run_subprocess(program("initdb", arguments)));
   if (!finished.ok())
     return absl::UnavailableError("PostgreSQL's initdb failed: " + last_lines(finished.output));
   fs::rename(part, data_, ignored);
@@ -201,13 +207,13 @@ absl::Status PrivatePostgres::init_cluster() const {
 }
 
 // Allows only peer authentication on the Unix socket, for the user that runs the platform.
-absl::Status PrivatePostgres::write_access_rules(const fs::path& cluster) const {
-  std::string people = current_user().name;
+absl::Status EmbeddedPostgres::write_access_rules(const fs::path& cluster) const {
+  std::string user_name = current_user().name;
   BOOKSTORE_RETURN_IF_ERROR(
       base::write_file(cluster / "pg_hba.conf", "local all all peer map=platform\n"));
   BOOKSTORE_RETURN_IF_ERROR(base::write_file(
-      cluster / "pg_ident.conf", "platform " + people + " postgres\nplatform " + people + " " +
-                                     kRole + "\nplatform postgres postgres\n"));
+      cluster / "pg_ident.conf", "platform " + user_name + " postgres\nplatform " + user_name +
+                                     " " + kRole + "\nplatform postgres postgres\n"));
   if (!user_.has_value()) return absl::OkStatus();
   for (const char* name : {"pg_hba.conf", "pg_ident.conf"})
     if (lchown((cluster / name).c_str(), user_->uid, user_->gid) != 0)
@@ -216,7 +222,7 @@ absl::Status PrivatePostgres::write_access_rules(const fs::path& cluster) const 
   return absl::OkStatus();
 }
 
-ServiceSpec PrivatePostgres::service(const base::Clock& clock) const {
+ServiceSpec EmbeddedPostgres::service(const base::Clock& clock) const {
   const std::string durable = options_.durable ? "on" : "off";
   ServiceSpec spec{.name = "postgres"};
   std::vector<std::string> arguments = {"-D", data_.string()};
@@ -238,44 +244,44 @@ ServiceSpec PrivatePostgres::service(const base::Clock& clock) const {
     arguments.push_back(setting);
   }
   spec.child = program("postgres", arguments);
-  spec.child.waits_its_turn = true;
+  spec.child.batch_scheduling = true;
   // SIGINT requests a fast shutdown, which ends sessions and flushes all data.
   spec.child.death_signal = SIGINT;
   spec.stop_signal = SIGINT;
   spec.stop_grace_ms = 20'000;
-  spec.last_signal = SIGQUIT;
-  spec.may_start = wait_for_remains(remains(), clock);
+  spec.escalation_signal = SIGQUIT;
+  spec.can_start = make_start_condition(stale_locks(), clock);
   return spec;
 }
 
 // Reads the process ID and the "ready" status from postmaster.pid, as pg_ctl does.
-bool PrivatePostgres::accepts(pid_t postmaster) const {
+bool EmbeddedPostgres::accepts_connections(pid_t postmaster) const {
   const auto text = base::read_file(data_ / "postmaster.pid");
   return text.ok() && text->starts_with(std::to_string(postmaster) + "\n") &&
          text->find("\nready") != std::string::npos;
 }
 
-PostgresRemains PrivatePostgres::remains() const {
+StaleLocks EmbeddedPostgres::stale_locks() const {
   return {data_, socket_};
 }
 
-absl::Status PrivatePostgres::check_alone() const {
+absl::Status EmbeddedPostgres::check_no_other_server() const {
   const auto text = base::read_file(data_ / "postmaster.pid");
   // A server left by the previous run has the status "stopping" and exits by itself.
   if (!text.ok() || text->find("\nready") == std::string::npos) return absl::OkStatus();
-  const std::optional<pid_t> other = remains().server();
+  const std::optional<pid_t> other = stale_locks().server();
   if (!other.has_value()) return absl::OkStatus();
   const std::string pid = std::to_string(*other);
-  return absl::FailedPreconditionError("another PostgreSQL server is running on " +
-                                       data_.string() + " (process " + pid + "); 'kill -INT " +
-                                       pid + "' stops it cleanly");
+  return absl::FailedPreconditionError("another PostgreSQL server is running on " + data_.string() +
+                                       " (process " + pid + "); 'kill -INT " + pid +
+                                       "' stops it cleanly");
 }
 
-std::string PrivatePostgres::url(const std::string& role, const std::string& database) const {
+std::string EmbeddedPostgres::url(const std::string& role, const std::string& database) const {
   return "postgresql://" + role + "@/" + database + "?host=" + socket_.string();
 }
 
-absl::Status PrivatePostgres::provision(const base::Clock& clock, base::Deadline deadline) const {
+absl::Status EmbeddedPostgres::provision(const base::Clock& clock, base::Deadline deadline) const {
   BOOKSTORE_ASSIGN_OR_RETURN(
       auto server, postgres::Connection::open(url("postgres", "postgres"), clock, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto role, server->query(kRoleExists, {kRole}, deadline));
@@ -287,11 +293,11 @@ absl::Status PrivatePostgres::provision(const base::Clock& clock, base::Deadline
   if (database.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(server->run("CREATE DATABASE bookstore OWNER bookstore", deadline));
   }
-  return provide_vector_extension(url("postgres", kDatabase), clock, deadline);
+  return ensure_vector_extension(url("postgres", kDatabase), clock, deadline);
 }
 
-absl::Status provide_vector_extension(const std::string& conninfo, const base::Clock& clock,
-                                      base::Deadline deadline) {
+absl::Status ensure_vector_extension(const std::string& conninfo, const base::Clock& clock,
+                                     base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto server, postgres::Connection::open(conninfo, clock, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto before, server->query(kVectorVersion, {}, deadline));
   if (before.empty()) {
@@ -302,33 +308,35 @@ absl::Status provide_vector_extension(const std::string& conninfo, const base::C
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto available, server->query(kVectorAvailable, {}, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto version, server->query(kVectorVersion, {}, deadline));
-  std::string have = version[0].text("extversion");
+  std::string installed_version = version[0].text("extversion");
   // If a newer library has been installed, update the extension's SQL objects to match.
-  if (!available.empty() && older_version(have, available[0].text("version"))) {
+  if (!available.empty() && older_version(installed_version, available[0].text("version"))) {
     BOOKSTORE_RETURN_IF_ERROR(server->run("ALTER EXTENSION vector UPDATE", deadline));
-    have = available[0].text("version");
+    installed_version = available[0].text("version");
   }
-  return judge_vector(have);
+  return check_vector_version(installed_version);
 }
 
 absl::Status check_standby(const std::string& conninfo, const base::Clock& clock,
                            base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto connection,
                              postgres::Connection::open(conninfo, clock, deadline));
-  const bool several = postgres::names_several_servers(conninfo);
-  const auto why = several ? postgres::why_no_standby : postgres::why_commits_wait;
-  BOOKSTORE_ASSIGN_OR_RETURN(const base::Trouble trouble, why(*connection, deadline));
-  if (trouble.none()) return absl::OkStatus();
-  std::string reason = trouble.reason;
-  if (several) {
+  const bool multi_host = postgres::has_multiple_hosts(conninfo);
+  const auto check = multi_host ? postgres::check_standby : postgres::check_commits_blocked;
+  BOOKSTORE_ASSIGN_OR_RETURN(const base::HealthIssue issue, check(*connection, deadline));
+  if (issue.empty()) return absl::OkStatus();
+  std::string reason = issue.reason;
+  if (multi_host) {
     reason += ". To start without a standby, pass only " + connection->server() +
-              " in --database, and list both again once there is a standby. It has the newest timeline of the "
-              "reachable servers; if an unreachable server was promoted since, the latest orders are on that server";
+              " in --database, and list both again once there is a standby. It has the newest "
+              "timeline of the "
+              "reachable servers; if an unreachable server was promoted since, the latest orders "
+              "are on that server";
   }
   return absl::FailedPreconditionError(reason);
 }
 
-void PrivatePostgres::remove_socket_folder() const {
+void EmbeddedPostgres::remove_socket_folder() const {
   std::error_code ignored;
   fs::remove_all(socket_, ignored);
 }

@@ -14,7 +14,7 @@
 
 namespace bookstore::platform {
 
-struct PrivatePostgresOptions {
+struct EmbeddedPostgresOptions {
   // If false, disables fsync. Only for disposable databases, such as those of tests.
   bool durable = true;
 };
@@ -23,19 +23,19 @@ struct PrivatePostgresOptions {
 // on a Unix socket and never runs as root. Its data is in the state folder; if the user postgres
 // cannot access that folder (for example a clone in root's home), the data is under
 // /var/lib/bookstore and the state folder holds a symlink to it.
-class PrivatePostgres {
+class EmbeddedPostgres {
  public:
   // Selects the server version and folders and runs initdb if needed. Does not start the server.
-  static absl::StatusOr<PrivatePostgres> prepare(const StateDir& state,
-                                                 const PrivatePostgresOptions& options);
+  static absl::StatusOr<EmbeddedPostgres> prepare(const StateDir& state,
+                                                  const EmbeddedPostgresOptions& options);
 
   // Returns the supervisor's spec for the server. `clock` must outlive it.
   ServiceSpec service(const base::Clock& clock) const;
   // Returns true if the server with this process ID is ready for connections.
-  bool accepts(pid_t postmaster) const;
+  bool accepts_connections(pid_t postmaster) const;
   // Returns FailedPrecondition, with the process ID, if another server is running on this data
   // folder. That server is not stopped.
-  absl::Status check_alone() const;
+  absl::Status check_no_other_server() const;
   // Returns a libpq URL. The roles are `postgres` (superuser) and `bookstore` (owns its database).
   std::string url(const std::string& role, const std::string& database) const;
   // Creates the role, the database and the vector extension if they are missing.
@@ -45,28 +45,28 @@ class PrivatePostgres {
 
   const std::filesystem::path& data() const { return data_; }
   // Returns a notice for the user if the data is outside the state folder, otherwise "".
-  const std::string& remark() const { return remark_; }
+  const std::string& warning() const { return warning_; }
 
  private:
   absl::Status choose_data_folder(const StateDir& state);
   absl::Status init_cluster() const;
   absl::Status write_access_rules(const std::filesystem::path& cluster) const;
-  PostgresRemains remains() const;
-  ChildSpec program(const std::string& name, std::vector<std::string> arguments) const;
+  StaleLocks stale_locks() const;
+  SubprocessSpec program(const std::string& name, std::vector<std::string> arguments) const;
 
-  PrivatePostgresOptions options_;
+  EmbeddedPostgresOptions options_;
   std::filesystem::path bin_;  // folder of the server binaries
-  std::optional<User> user_;  // set only when running as root
+  std::optional<User> user_;   // set only when running as root
   std::filesystem::path data_;
   std::filesystem::path socket_;  // folder of the Unix socket
-  std::string remark_;
+  std::string warning_;
 };
 
 // Creates the vector extension in this database, or updates it to the installed library version.
 // Returns FailedPrecondition if that version is too old, unless BOOKSTORE_ACCEPT_PGVECTOR allows
 // it.
-absl::Status provide_vector_extension(const std::string& conninfo, const base::Clock& clock,
-                                      base::Deadline deadline);
+absl::Status ensure_vector_extension(const std::string& conninfo, const base::Clock& clock,
+                                     base::Deadline deadline);
 
 // Returns FailedPrecondition if `conninfo` lists several servers but no synchronous standby
 // confirms commits, or if commits would block on a missing standby. No service could become ready

@@ -22,7 +22,7 @@ namespace fs = std::filesystem;
 using ::testing::HasSubstr;
 
 // Creates a socket file that has no listener.
-void leave_socket(const fs::path& path) {
+void create_stale_socket(const fs::path& path) {
   const Fd fd(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0));
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
@@ -31,16 +31,16 @@ void leave_socket(const fs::path& path) {
   ASSERT_EQ(bind(fd.get(), reinterpret_cast<sockaddr*>(&address), sizeof address), 0);
 }
 
-class PrivatePostgresTest : public ::testing::Test {
+class EmbeddedPostgresTest : public ::testing::Test {
  protected:
-  PrivatePostgresTest() {
-    auto database = PrivatePostgres::prepare(state_, {.durable = false});
+  EmbeddedPostgresTest() {
+    auto database = EmbeddedPostgres::prepare(state_, {.durable = false});
     EXPECT_TRUE(database.ok()) << base::describe(database.status());
     database_.emplace(*std::move(database));
     const std::string url = database_->url("postgres", "postgres");
     socket_ = url.substr(url.find("?host=") + 6);
   }
-  ~PrivatePostgresTest() override {
+  ~EmbeddedPostgresTest() override {
     database_->remove_socket_folder();
     fs::remove_all(state_.path());
   }
@@ -52,13 +52,13 @@ class PrivatePostgresTest : public ::testing::Test {
   }
   // Starts an unrelated process as the server's user. PostgreSQL treats a lock file as live only if
   // the process in it belongs to that user.
-  Child stranger() const {
-    ChildSpec spec{.argv = {"/usr/bin/tail", "-f", "/dev/null"}, .directory = "/"};
+  Subprocess spawn_unrelated_process() const {
+    SubprocessSpec spec{.argv = {"/usr/bin/tail", "-f", "/dev/null"}, .directory = "/"};
     if (geteuid() == 0) spec.user = *find_user("postgres");
     return *spawn(spec);
   }
 
-  static StateDir made_folder() {
+  static StateDir make_state_dir() {
     StateDir state(fs::temp_directory_path() / ("pg_test." + std::to_string(getpid())));
     EXPECT_TRUE(state.create().ok());
     // the server's user must be able to traverse it
@@ -66,29 +66,29 @@ class PrivatePostgresTest : public ::testing::Test {
     return state;
   }
 
-  const StateDir state_ = made_folder();
+  const StateDir state_ = make_state_dir();
   const base::SystemClock clock_;
   base::SystemRandom random_;
-  LogBook logs_{state_.logs()};
+  LogCollector logs_{state_.logs()};
   StopSignal stop_;
-  std::optional<PrivatePostgres> database_;
+  std::optional<EmbeddedPostgres> database_;
   fs::path socket_;
 };
 
-TEST_F(PrivatePostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {
+TEST_F(EmbeddedPostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {
   {
     Supervisor supervisor(logs_, clock_, random_);
     ASSERT_TRUE(start(supervisor).ok());
     // The supervisor's destructor kills the server.
   }
-  const Child other = stranger();
+  const Subprocess other = spawn_unrelated_process();
   const std::string pid = std::to_string(other.pid);
   const std::string lock = pid + "\n" + database_->data().string() + "\n1\n5432\n" +
                            socket_.string() + "\n\n  1 1\nready   \n";
   ASSERT_TRUE(base::write_file(database_->data() / "postmaster.pid", lock).ok());
   ASSERT_TRUE(base::write_file(socket_ / ".s.PGSQL.5432.lock", lock).ok());
   fs::remove(socket_ / ".s.PGSQL.5432");
-  leave_socket(socket_ / ".s.PGSQL.5432");
+  create_stale_socket(socket_ / ".s.PGSQL.5432");
 
   Supervisor supervisor(logs_, clock_, random_);
   const absl::Status started = start(supervisor);
@@ -98,17 +98,17 @@ TEST_F(PrivatePostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {
   supervisor.stop({"postgres"});
 }
 
-TEST_F(PrivatePostgresTest, ReportsOtherRunningServerAndLeavesItRunning) {
+TEST_F(EmbeddedPostgresTest, ReportsOtherRunningServerAndLeavesItRunning) {
   Supervisor theirs(logs_, clock_, random_);
   ASSERT_TRUE(start(theirs).ok());
   const pid_t server = theirs.service("postgres").pid;
-  EXPECT_EQ(PostgresRemains(database_->data(), socket_).server(), server);
+  EXPECT_EQ(StaleLocks(database_->data(), socket_).server(), server);
 
   Supervisor ours(logs_, clock_, random_);
-  const absl::Status refused = start(ours);
-  EXPECT_EQ(refused.code(), absl::StatusCode::kFailedPrecondition);
-  EXPECT_THAT(base::str(refused.message()), HasSubstr("(process " + std::to_string(server) + ")"));
-  EXPECT_TRUE(database_->accepts(server));  // its lock file still exists
+  const absl::Status status = start(ours);
+  EXPECT_EQ(status.code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_THAT(base::str(status.message()), HasSubstr("(process " + std::to_string(server) + ")"));
+  EXPECT_TRUE(database_->accepts_connections(server));  // its lock file still exists
   theirs.stop({"postgres"});
 }
 

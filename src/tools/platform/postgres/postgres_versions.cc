@@ -24,14 +24,15 @@ int leading_number(std::string_view text) {
 
 // Parses output such as "postgres (PostgreSQL) 15.20 (Debian 15.20-0+deb12u1)".
 absl::StatusOr<int> version_of_programs(const fs::path& bin) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Finished said,
-                             run_to_end({.argv = {(bin / "postgres").string(), "--version"}}));
-  const size_t name_end = said.output.find(") ");
+  BOOKSTORE_ASSIGN_OR_RETURN(const SubprocessResult result,
+                             run_subprocess({.argv = {(bin / "postgres").string(), "--version"}}));
+  const size_t name_end = result.output.find(") ");
   const int version = name_end == std::string::npos
                           ? 0
-                          : leading_number(std::string_view(said.output).substr(name_end + 2));
+                          : leading_number(std::string_view(result.output).substr(name_end + 2));
   if (version > 0) return version;
-  return absl::NotFoundError(bin.string() + " (BOOKSTORE_POSTGRES_BIN) does not contain a PostgreSQL server");
+  return absl::NotFoundError(bin.string() +
+                             " (BOOKSTORE_POSTGRES_BIN) does not contain a PostgreSQL server");
 }
 
 }  // namespace
@@ -62,14 +63,14 @@ absl::StatusOr<fs::path> choose_postgres(const PostgresVersions& installed, cons
   const int needed = version_of_database(data);
   if (needed == 0) return installed.rbegin()->second;
   if (const auto found = installed.find(needed); found != installed.end()) return found->second;
-  std::string have;
+  std::string installed_list;
   for (const auto& [version, bin] : installed)
-    have += (have.empty() ? "" : ", ") + std::to_string(version);
+    installed_list += (installed_list.empty() ? "" : ", ") + std::to_string(version);
   const std::string package = "postgresql-" + std::to_string(needed);
   return absl::FailedPreconditionError(
       "the database in " + data.string() + " was created by PostgreSQL " + std::to_string(needed) +
-      " and requires that version (installed: " + have + "). Install it with 'apt-get install " +
-      package +
+      " and requires that version (installed: " + installed_list +
+      "). Install it with 'apt-get install " + package +
       "' and start again. If apt cannot find it, 'apt-get install postgresql-common && "
       "/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh' adds the PostgreSQL repository. "
       "To move the data to a newer version, see docs/upgrade-postgresql.md");

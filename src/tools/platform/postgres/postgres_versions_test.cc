@@ -18,7 +18,7 @@ class PostgresVersionsTest : public ::testing::Test {
   PostgresVersionsTest() { fs::create_directories(data_); }
   ~PostgresVersionsTest() override { fs::remove_all(data_); }
 
-  void made_by(const std::string& version) {
+  void write_pg_version(const std::string& version) {
     ASSERT_TRUE(base::write_file(data_ / "PG_VERSION", version + "\n").ok());
   }
 
@@ -32,19 +32,19 @@ TEST_F(PostgresVersionsTest, NewDatabaseUsesNewestVersion) {
 }
 
 TEST_F(PostgresVersionsTest, ExistingDatabaseUsesItsOwnVersion) {
-  made_by("14");
+  write_pg_version("14");
   EXPECT_EQ(*choose_postgres(installed_, data_), "/fourteen");
 }
 
 TEST_F(PostgresVersionsTest, MissingVersionErrorNamesPackageToInstall) {
   for (const char* version : {"13", "18"}) {  // one older and one newer than the newest installed
-    made_by(version);
+    write_pg_version(version);
     const absl::Status status = choose_postgres(installed_, data_).status();
     ASSERT_EQ(status.code(), absl::StatusCode::kFailedPrecondition);
-    const std::string sentence = base::str(status.message());
-    EXPECT_THAT(sentence, HasSubstr(data_.string()));
-    EXPECT_THAT(sentence, HasSubstr("installed: 9, 14, 16"));
-    EXPECT_THAT(sentence, HasSubstr("apt-get install postgresql-" + std::string(version)));
+    const std::string message = base::str(status.message());
+    EXPECT_THAT(message, HasSubstr(data_.string()));
+    EXPECT_THAT(message, HasSubstr("installed: 9, 14, 16"));
+    EXPECT_THAT(message, HasSubstr("apt-get install postgresql-" + std::string(version)));
   }
 }
 

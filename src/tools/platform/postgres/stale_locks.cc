@@ -23,7 +23,7 @@ constexpr std::string_view kSessionTitle = "postgres: ";
 constexpr char kSocket[] = ".s.PGSQL.5432";
 
 // Returns the process ID in the first line of postmaster.pid.
-std::optional<pid_t> named_in(const fs::path& file) {
+std::optional<pid_t> read_pid_file(const fs::path& file) {
   const auto text = base::read_file(file);
   pid_t pid = 0;
   if (!text.ok() ||
@@ -34,38 +34,38 @@ std::optional<pid_t> named_in(const fs::path& file) {
 
 }  // namespace
 
-PostgresRemains::PostgresRemains(fs::path data, fs::path socket)
+StaleLocks::StaleLocks(fs::path data, fs::path socket)
     : data_(std::move(data)), socket_(std::move(socket)) {}
 
 // In a container, even root may be unable to read the working directory of another user's process.
 // The command line is always readable, and a server's contains the data folder.
-bool PostgresRemains::is_server(pid_t pid) const {
+bool StaleLocks::is_server(pid_t pid) const {
   if (name_of_process(pid) != kProgram) return false;
   const std::vector<std::string> arguments = arguments_of(pid);
   if (arguments.empty() || arguments[0].starts_with(kSessionTitle)) return false;
-  return folder_of(pid) == data_ ||
+  return working_directory_of(pid) == data_ ||
          std::find(arguments.begin(), arguments.end(), data_.string()) != arguments.end();
 }
 
-std::optional<pid_t> PostgresRemains::server() const {
-  const std::optional<pid_t> named = named_in(data_ / "postmaster.pid");
+std::optional<pid_t> StaleLocks::server() const {
+  const std::optional<pid_t> named = read_pid_file(data_ / "postmaster.pid");
   if (named.has_value() && is_server(*named)) return named;
-  if (const std::optional<pid_t> answering = listener()) return answering;
+  if (const std::optional<pid_t> listening_pid = listener()) return listening_pid;
   for (const pid_t pid : all_processes())
     if (is_server(pid)) return pid;
   return std::nullopt;
 }
 
-std::vector<pid_t> PostgresRemains::sessions() const {
+std::vector<pid_t> StaleLocks::sessions() const {
   std::vector<pid_t> found;
   for (const pid_t pid : all_processes())
-    if (name_of_process(pid) == kProgram && folder_of(pid) == data_ && !is_server(pid))
+    if (name_of_process(pid) == kProgram && working_directory_of(pid) == data_ && !is_server(pid))
       found.push_back(pid);
   return found;
 }
 
 // Returns the process that listens on the socket, regardless of the lock files.
-std::optional<pid_t> PostgresRemains::listener() const {
+std::optional<pid_t> StaleLocks::listener() const {
   const std::string path = socket_ / kSocket;
   sockaddr_un address{};
   address.sun_family = AF_UNIX;
@@ -80,7 +80,7 @@ std::optional<pid_t> PostgresRemains::listener() const {
   return peer.pid;
 }
 
-void PostgresRemains::remove_locks() const {
+void StaleLocks::remove_locks() const {
   std::error_code ignored;
   fs::remove(data_ / "postmaster.pid", ignored);
   fs::remove(socket_ / kSocket, ignored);

@@ -12,10 +12,10 @@ namespace bookstore::platform {
 // files; used by EmbeddedPostgres before each start. After a power failure or container restart,
 // the process ID in a lock file may belong to an unrelated process, and PostgreSQL would refuse to
 // start. Processes are therefore identified by name and working directory, never by ID alone.
-class PostgresRemains {
+class StaleLocks {
  public:
   // `data` is the data folder and `socket` is the folder of the Unix socket.
-  PostgresRemains(std::filesystem::path data, std::filesystem::path socket);
+  StaleLocks(std::filesystem::path data, std::filesystem::path socket);
 
   // Returns the server that is running on the data folder, if any. Its files must not be touched.
   std::optional<pid_t> server() const;

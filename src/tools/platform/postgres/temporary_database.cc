@@ -18,7 +18,7 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr base::DurationMs kStartMs = 30'000;
+constexpr base::DurationMs kTemporaryDatabaseStartTimeoutMs = 30'000;
 
 // A temporary folder that is removed recursively on destruction.
 class TemporaryFolder {
@@ -43,31 +43,32 @@ class TemporaryFolder {
 };
 
 absl::StatusOr<int> run_program(const std::vector<std::string>& command, const std::string& url) {
-  ChildSpec spec{.argv = {"/usr/bin/env"},
-                 .environment = {"BOOKSTORE_TEST_DATABASE=" + url},
-                 .inherit_output = true};
+  SubprocessSpec spec{.argv = {"/usr/bin/env"},
+                      .environment = {"BOOKSTORE_TEST_DATABASE=" + url},
+                      .inherit_output = true};
   spec.argv.insert(spec.argv.end(), command.begin(), command.end());
-  BOOKSTORE_ASSIGN_OR_RETURN(const Finished finished, run_to_end(spec));
+  BOOKSTORE_ASSIGN_OR_RETURN(const SubprocessResult finished, run_subprocess(spec));
   return WIFEXITED(finished.wait_status) ? WEXITSTATUS(finished.wait_status) : 1;
 }
 
 }  // namespace
 
-absl::StatusOr<int> beside_database(
+absl::StatusOr<int> with_temporary_database(
     const std::function<absl::StatusOr<int>(const std::string& url)>& work) {
   StopSignal stop;
   BOOKSTORE_ASSIGN_OR_RETURN(const TemporaryFolder folder, TemporaryFolder::make());
   const StateDir state(folder.path());
   BOOKSTORE_RETURN_IF_ERROR(state.create());
-  BOOKSTORE_ASSIGN_OR_RETURN(const PrivatePostgres database,
-                             PrivatePostgres::prepare(state, {.durable = false}));
+  BOOKSTORE_ASSIGN_OR_RETURN(const EmbeddedPostgres database,
+                             EmbeddedPostgres::prepare(state, {.durable = false}));
   const base::SystemClock clock;
   base::SystemRandom random;
-  LogBook logs(state.logs());
+  LogCollector logs(state.logs());
   Supervisor supervisor(logs, clock, random);
   supervisor.start(database.service(clock));
-  const absl::Status ready = wait_for_postgres(database, supervisor, logs, stop, clock,
-                                               base::Deadline::after(clock, kStartMs));
+  const absl::Status ready =
+      wait_for_postgres(database, supervisor, logs, stop, clock,
+                        base::Deadline::after(clock, kTemporaryDatabaseStartTimeoutMs));
   const absl::StatusOr<int> result =
       ready.ok() ? work(database.url("postgres", "postgres")) : absl::StatusOr<int>(ready);
   supervisor.stop({"postgres"});
@@ -75,9 +76,9 @@ absl::StatusOr<int> beside_database(
   return result;
 }
 
-int with_database(const std::vector<std::string>& command) {
+int run_with_temporary_database(const std::vector<std::string>& command) {
   const absl::StatusOr<int> exit_code =
-      beside_database([&](const std::string& url) { return run_program(command, url); });
+      with_temporary_database([&](const std::string& url) { return run_program(command, url); });
   if (exit_code.ok()) return *exit_code;
   std::fprintf(stderr, "bookstore: %s\n", base::str(exit_code.status().message()).c_str());
   return 1;

@@ -9,7 +9,7 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr base::DurationMs kTimelineLookMs = 1'000;
+constexpr base::DurationMs kTimelinePollMs = 1'000;
 
 // A primary and its standbys share the system identifier. The timeline has eight hexadecimal
 // digits, so it can be compared as text.
@@ -17,7 +17,7 @@ constexpr postgres::Statement kTimelineOfSystem{
     "SELECT system_identifier::text AS system, "
     " left(pg_walfile_name(pg_current_wal_insert_lsn()), 8) AS timeline FROM pg_control_system()"};
 
-bool will_not_tell(const absl::Status& status) {
+bool is_timeline_unavailable(const absl::Status& status) {
   const std::string state = postgres::sqlstate(status);
   // SQLSTATE class 42: access denied or undefined function. Class 0A: not supported.
   return state.starts_with("42") || state.starts_with("0A");
@@ -35,13 +35,13 @@ absl::StatusOr<std::unique_ptr<TimelineWatch>> TimelineWatch::start(std::string 
                                                                     base::Deadline deadline) {
   std::unique_ptr<TimelineWatch> watch(
       new TimelineWatch(std::move(conninfo), std::move(folder), clock));
-  const absl::Status first = watch->look(deadline);
-  if (will_not_tell(first)) return watch;
+  const absl::Status first = watch->check_timeline(deadline);
+  if (is_timeline_unavailable(first)) return watch;
   BOOKSTORE_RETURN_IF_ERROR(first);
   watch->started_ = true;
-  watch->task_.start({.initial_delay_ms = kTimelineLookMs}, [self = watch.get()](std::stop_token) {
+  watch->task_.start({.initial_delay_ms = kTimelinePollMs}, [self = watch.get()](std::stop_token) {
     self->poll();
-    return kTimelineLookMs;
+    return kTimelinePollMs;
   });
   return watch;
 }
@@ -51,7 +51,7 @@ TimelineWatch::~TimelineWatch() {
   if (started_) poll();
 }
 
-absl::Status TimelineWatch::look(base::Deadline deadline) {
+absl::Status TimelineWatch::check_timeline(base::Deadline deadline) {
   auto connection = std::move(connection_);  // restored only on success
   if (connection == nullptr || !connection->alive()) {
     BOOKSTORE_ASSIGN_OR_RETURN(connection, postgres::Connection::open(conninfo_, clock_, deadline));
@@ -75,7 +75,7 @@ absl::Status TimelineWatch::look(base::Deadline deadline) {
 
 // Ignores errors: /readyz reports an unavailable database, and the next poll retries.
 void TimelineWatch::poll() {
-  look(base::Deadline::after(clock_, kTimelineLookMs)).IgnoreError();
+  check_timeline(base::Deadline::after(clock_, kTimelinePollMs)).IgnoreError();
 }
 
 }  // namespace bookstore::platform

@@ -29,7 +29,7 @@ class TimelineWatch {
 
  private:
   TimelineWatch(std::string conninfo, std::filesystem::path folder, const base::Clock& clock);
-  absl::Status look(base::Deadline deadline);
+  absl::Status check_timeline(base::Deadline deadline);
   void poll();
 
   const std::string conninfo_;

@@ -27,14 +27,15 @@ TEST_F(TimelineWatchTest, RejectsFormerPrimaryAfterObservedPromotion) {
     ASSERT_TRUE(servers_.kill(kFirst).ok());
     ASSERT_TRUE(servers_.promote(kSecond).ok());
   }
-  ASSERT_TRUE(servers_.start_again(kFirst).ok());
+  ASSERT_TRUE(servers_.restart(kFirst).ok());
   EXPECT_THAT(up(servers_.conninfo(kFirst)).status().ToString(),
               ::testing::HasSubstr("is a former primary"));
   EXPECT_EQ(up(servers_.conninfo(kSecond)).status(), absl::OkStatus());
 
   TwoServers unrelated;
   ASSERT_TRUE(unrelated.start().ok());
-  EXPECT_EQ(up(unrelated.conninfo()).status(), absl::OkStatus()) << "timelines are tracked per system identifier";
+  EXPECT_EQ(up(unrelated.conninfo()).status(), absl::OkStatus())
+      << "timelines are tracked per system identifier";
 }
 
 TEST_F(TimelineWatchTest, AcceptsServerThatDoesNotExposeTimeline) {

@@ -6,7 +6,8 @@
 namespace bookstore::platform {
 
 absl::StatusOr<Address> parse_address(const std::string& url) {
-  const auto wrong = absl::InvalidArgumentError("'" + url + "' is not a valid address; expected a form like http://127.0.0.1:8080");
+  const auto invalid = absl::InvalidArgumentError(
+      "'" + url + "' is not a valid address; expected a form like http://127.0.0.1:8080");
   std::string_view rest = url;
   if (rest.starts_with("http://")) rest.remove_prefix(7);
   if (rest.ends_with('/')) rest.remove_suffix(1);
@@ -15,10 +16,11 @@ absl::StatusOr<Address> parse_address(const std::string& url) {
     address.host = std::string(rest.substr(0, colon));
     const std::string_view port = rest.substr(colon + 1);
     const auto [end, error] = std::from_chars(port.data(), port.data() + port.size(), address.port);
-    if (error != std::errc() || end != port.data() + port.size() || address.port == 0) return wrong;
+    if (error != std::errc() || end != port.data() + port.size() || address.port == 0)
+      return invalid;
   }
   if (address.host.empty() || address.host.find_first_of("/?#@ ") != std::string::npos)
-    return wrong;
+    return invalid;
   if (address.host == "localhost") address.host = "127.0.0.1";
   return address;
 }

@@ -17,8 +17,7 @@ namespace {
 constexpr char kHost[] = "127.0.0.1:";
 
 absl::Status damaged(const std::filesystem::path& path) {
-  return absl::DataLossError(path.string() +
-                             " is damaged; the next './bookstore up' rewrites it");
+  return absl::DataLossError(path.string() + " is damaged; the next './bookstore up' rewrites it");
 }
 
 // Returns the number after the last colon, or 0 if there is none.
@@ -108,7 +107,7 @@ absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints&
                         {"services", services}};
   if (!endpoints.certificates.empty()) document["certificates"] = endpoints.certificates;
   if (!endpoints.failure_policy.empty()) document["failure_policy"] = endpoints.failure_policy;
-  document["database_is_outside"] = endpoints.database_is_outside;
+  document["database_is_outside"] = endpoints.database_is_external;
   document["options"] = json::Array(endpoints.options.begin(), endpoints.options.end());
   return base::write_file(path, json::write(document) + "\n", {.mode = 0600});
 }
@@ -118,15 +117,15 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
   const auto document = json::parse(text);
   if (!document.ok() || !document->is_object()) return damaged(path);
   const json::Object& object = document->get_object();
-  const json::Value* database_is_outside = object.if_contains("database_is_outside");
-  if (database_is_outside == nullptr && object.contains("database")) {
+  const json::Value* database_is_external = object.if_contains("database_is_outside");
+  if (database_is_external == nullptr && object.contains("database")) {
     return absl::FailedPreconditionError(
         path.string() + " has an unsupported format: an older version wrote this state folder");
   }
-  if (database_is_outside == nullptr) return damaged(path);
+  if (database_is_external == nullptr) return damaged(path);
   Endpoints endpoints{.http_port = port_of(object.if_contains("http")),
                       .database = text_of(object.if_contains("database")),
-                      .database_is_outside = *database_is_outside == true,
+                      .database_is_external = *database_is_external == true,
                       .key_file = text_of(object.if_contains("key_file")),
                       .admin_token_file = text_of(object.if_contains("admin_token_file")),
                       .certificates = text_of(object.if_contains("certificates")),

@@ -17,15 +17,15 @@ namespace bookstore::platform {
 struct Endpoints {
   uint16_t http_port = 0;  // of the first orchestrator; the others use the following ports
   int orchestrators = 1;
-  std::string database;              // libpq URL
-  bool database_is_outside = false;  // true: the platform does not run the database
+  std::string database;               // libpq URL
+  bool database_is_external = false;  // true: the platform does not run the database
   std::string key_file;
-  std::string admin_token_file;  // read by bookstorectl
-  std::string certificates;  // certificate folder; empty: no TLS
-  std::string failure_policy;  // policy file; empty: data/failure_policy.json
-  std::string precision = "fp32";  // model precision; imports use the same
+  std::string admin_token_file;          // read by bookstorectl
+  std::string certificates;              // certificate folder; empty: no TLS
+  std::string failure_policy;            // policy file; empty: data/failure_policy.json
+  std::string precision = "fp32";        // model precision; imports use the same
   std::map<std::string, uint16_t> grpc;  // gRPC port by service; metrics are at port + 1000
-  std::vector<std::string> options;  // see non_persistent_options()
+  std::vector<std::string> options;      // see non_persistent_options()
 
   // Returns the number of order executors.
   int executors() const;

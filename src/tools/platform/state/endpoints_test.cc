@@ -22,11 +22,11 @@ class EndpointsFile : public ::testing::Test {
       ("endpoints-" + std::to_string(base::SystemClock().steady_ms()) + ".json");
 };
 
-Endpoints several(int orchestrators) {
+Endpoints make_endpoints(int orchestrators) {
   return {.http_port = 18'080,
           .orchestrators = orchestrators,
           .database = "postgresql:///x",
-          .database_is_outside = orchestrators > 1,
+          .database_is_external = orchestrators > 1,
           .key_file = "/k",
           .precision = "int8",
           .grpc = default_ports(),
@@ -40,7 +40,7 @@ TEST_F(EndpointsFile, OlderFormatIsRejected) {
 
 TEST_F(EndpointsFile, WriteThenReadRoundTrips) {
   for (const int orchestrators : {1, 2, kOrchestratorsMax}) {
-    const Endpoints written = several(orchestrators);
+    const Endpoints written = make_endpoints(orchestrators);
     ASSERT_TRUE(write_endpoints(path_, written).ok());
     const auto read = read_endpoints(path_);
     ASSERT_TRUE(read.ok()) << read.status();
@@ -49,7 +49,7 @@ TEST_F(EndpointsFile, WriteThenReadRoundTrips) {
 }
 
 TEST(Services, SeveralOrchestratorsDifferInNamePortAndClockHost) {
-  const Endpoints endpoints = several(2);
+  const Endpoints endpoints = make_endpoints(2);
   const StateDir state(::testing::TempDir());
   const auto orchestrators = service_groups(endpoints).back();
   ASSERT_EQ(orchestrators.size(), 2u);

@@ -18,14 +18,14 @@ std::filesystem::path pages_folder() {
 }
 
 bool has_pages() {
-  std::error_code unknown;
-  return std::filesystem::exists(pages_folder() / "routes.json", unknown);
+  std::error_code ignored;
+  return std::filesystem::exists(pages_folder() / "routes.json", ignored);
 }
 
 std::filesystem::path default_state_folder() {
-  std::error_code unknown;
-  const bool at_home = std::filesystem::equivalent(project_root(), ".", unknown);
-  return at_home ? std::filesystem::path("var") : project_root() / "var";
+  std::error_code ignored;
+  const bool in_project_root = std::filesystem::equivalent(project_root(), ".", ignored);
+  return in_project_root ? std::filesystem::path("var") : project_root() / "var";
 }
 
 }  // namespace bookstore::platform

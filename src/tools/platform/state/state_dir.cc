@@ -91,7 +91,7 @@ std::optional<pid_t> running_supervisor(const StateDir& state) {
   return read_pid(file.get());
 }
 
-absl::Status provide_key_file(const std::filesystem::path& path) {
+absl::Status ensure_key_file(const std::filesystem::path& path) {
   struct stat status {};
   if (stat(path.c_str(), &status) == 0) {
     if ((status.st_mode & 077) != 0)

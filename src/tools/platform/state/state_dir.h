@@ -54,6 +54,6 @@ std::optional<pid_t> running_supervisor(const StateDir& state);
 
 // Creates a key file (32 random bytes in hex, mode 0600) unless it exists. Used for the platform
 // key and the admin token. Returns PermissionDenied if other users can access an existing file.
-absl::Status provide_key_file(const std::filesystem::path& path);
+absl::Status ensure_key_file(const std::filesystem::path& path);
 
 }  // namespace bookstore::platform

@@ -55,29 +55,29 @@ TEST_F(StateDirTest, LockIsReleasedWhenHolderIsKilled) {
 }
 
 TEST_F(StateDirTest, KeyFileIsCreatedOnceWithOwnerOnlyAccess) {
-  ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
+  ASSERT_TRUE(ensure_key_file(state_.key_file()).ok());
   struct stat status {};
   ASSERT_EQ(stat(state_.key_file().c_str(), &status), 0);
   EXPECT_EQ(status.st_mode & 0777, 0600u);
   const auto key = base::read_file(state_.key_file());
   ASSERT_TRUE(key.ok());
   EXPECT_EQ(key->size(), 65u);
-  ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
+  ASSERT_TRUE(ensure_key_file(state_.key_file()).ok());
   EXPECT_EQ(*base::read_file(state_.key_file()), *key);
 }
 
 TEST_F(StateDirTest, NewPlatformKeyIsSyncedThenLinkedThenDirectoryIsSynced) {
   base::FileCallRecorder recorder;
-  ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
+  ASSERT_TRUE(ensure_key_file(state_.key_file()).ok());
   EXPECT_THAT(recorder.calls,
               testing::ElementsAre("fsync file of 65 bytes", "link to platform.key",
                                    "fsync directory " + state_.path().filename().string()));
 }
 
 TEST_F(StateDirTest, RejectsKeyFileReadableByOthers) {
-  ASSERT_TRUE(provide_key_file(state_.key_file()).ok());
+  ASSERT_TRUE(ensure_key_file(state_.key_file()).ok());
   chmod(state_.key_file().c_str(), 0644);
-  EXPECT_EQ(provide_key_file(state_.key_file()).code(), absl::StatusCode::kPermissionDenied);
+  EXPECT_EQ(ensure_key_file(state_.key_file()).code(), absl::StatusCode::kPermissionDenied);
 }
 
 TEST_F(StateDirTest, CreateReportsFolderThatCannotBeCreated) {

@@ -10,13 +10,13 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr int kLookForCtrlCEveryMs = 200;
+constexpr int kStopSignalPollMs = 200;
 
 [[noreturn]] void wait_for(pid_t child, const Fd& report, StopSignal& stop) {
   pollfd event{report.get(), POLLIN, 0};
-  bool asked = false;
-  while (poll(&event, 1, kLookForCtrlCEveryMs) <= 0) {
-    if (!asked && stop.requested()) asked = kill(child, SIGTERM) == 0;
+  bool signal_forwarded = false;
+  while (poll(&event, 1, kStopSignalPollMs) <= 0) {
+    if (!signal_forwarded && stop.requested()) signal_forwarded = kill(child, SIGTERM) == 0;
   }
   char byte = 0;
   if (read(report.get(), &byte, 1) == 1) _exit(0);
@@ -27,7 +27,7 @@ constexpr int kLookForCtrlCEveryMs = 200;
 
 }  // namespace
 
-absl::StatusOr<Detached> Detached::leave_terminal(StopSignal& stop) {
+absl::StatusOr<Daemon> Daemon::daemonize(StopSignal& stop) {
   std::array<int, 2> ends;
   if (pipe2(ends.data(), O_CLOEXEC) != 0) return absl::UnavailableError("cannot create a pipe");
   Fd read_end(ends[0]);
@@ -39,10 +39,10 @@ absl::StatusOr<Detached> Detached::leave_terminal(StopSignal& stop) {
     wait_for(child, read_end, stop);
   }
   setsid();
-  return Detached(std::move(write_end));
+  return Daemon(std::move(write_end));
 }
 
-void Detached::ready(const std::filesystem::path& log) {
+void Daemon::report_ready(const std::filesystem::path& log) {
   const Fd null(open("/dev/null", O_RDONLY | O_CLOEXEC));
   const Fd file(open(log.c_str(), O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0640));
   dup2(null.get(), STDIN_FILENO);

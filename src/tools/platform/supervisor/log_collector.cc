@@ -43,19 +43,19 @@ std::string padded(std::string name) {
 
 }  // namespace
 
-BoundedFile::BoundedFile(std::filesystem::path path, uint64_t bytes_max)
+RotatingFile::RotatingFile(std::filesystem::path path, uint64_t bytes_max)
     : path_(std::move(path)), bytes_max_(bytes_max) {
   reopen();
 }
 
-void BoundedFile::reopen() {
+void RotatingFile::reopen() {
   file_ = Fd(open(path_.c_str(), O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0640));
   struct stat status {};
   size_ =
       file_.open() && fstat(file_.get(), &status) == 0 ? static_cast<uint64_t>(status.st_size) : 0;
 }
 
-void BoundedFile::append(std::string_view text) {
+void RotatingFile::append(std::string_view text) {
   if (size_ + text.size() > bytes_max_) {
     std::error_code ignored;
     std::filesystem::rename(path_, path_.string() + ".1", ignored);
@@ -65,21 +65,21 @@ void BoundedFile::append(std::string_view text) {
   size_ += text.size();
 }
 
-LogBook::LogBook(std::filesystem::path folder, uint64_t file_bytes_max)
+LogCollector::LogCollector(std::filesystem::path folder, uint64_t file_bytes_max)
     : folder_(std::move(folder)),
       file_bytes_max_(file_bytes_max),
       platform_(folder_ / "platform.log", file_bytes_max) {}
 
-LogBook::Service& LogBook::service(const std::string& name) {
+LogCollector::Service& LogCollector::service(const std::string& name) {
   auto [entry, added] = services_.try_emplace(name);
   if (added) {
-    entry->second.file = BoundedFile(folder_ / (name + ".log"), file_bytes_max_);
+    entry->second.file = RotatingFile(folder_ / (name + ".log"), file_bytes_max_);
     entry->second.colour = static_cast<int>((services_.size() - 1) % kColours.size());
   }
   return entry->second;
 }
 
-void LogBook::append(const std::string& name, std::string_view bytes) {
+void LogCollector::append(const std::string& name, std::string_view bytes) {
   const std::lock_guard lock(mutex_);
   Service& from = service(name);
   from.partial += bytes;
@@ -99,7 +99,7 @@ void LogBook::append(const std::string& name, std::string_view bytes) {
   from.partial.erase(0, start);
 }
 
-void LogBook::note(const std::string& name, std::string_view line) {
+void LogCollector::note(const std::string& name, std::string_view line) {
   const std::lock_guard lock(mutex_);
   Service& about = service(name);
   const std::string last = about.last_line;
@@ -107,35 +107,35 @@ void LogBook::note(const std::string& name, std::string_view line) {
   about.last_line = last;  // last_line() reports only the service's own output
 }
 
-void LogBook::write_line(const std::string& name, Service& from, std::string_view line) {
+void LogCollector::write_line(const std::string& name, Service& from, std::string_view line) {
   if (!line.empty()) from.last_line = std::string(line);
   if (classify_line(line) == LineKind::kError) from.last_error_line = std::string(line);
   const std::string text = std::string(line) + "\n";
   from.file.append(text);
   platform_.append(padded(name) + " | " + text);
-  if (shown_on_ < 0) return;
+  if (echo_fd_ < 0) return;
   const std::string prefix = padded(name) + " | ";
   if (coloured_)
-    write_or_drop(shown_on_, "\x1b[" + std::string(kColours[static_cast<size_t>(from.colour)]) +
-                                 "m" + prefix + "\x1b[0m" + text);
+    write_or_drop(echo_fd_, "\x1b[" + std::string(kColours[static_cast<size_t>(from.colour)]) +
+                                "m" + prefix + "\x1b[0m" + text);
   else
-    write_or_drop(shown_on_, prefix + text);
+    write_or_drop(echo_fd_, prefix + text);
 }
 
-void LogBook::show_on(int fd, bool coloured) {
+void LogCollector::echo_to(int fd, bool coloured) {
   const std::lock_guard lock(mutex_);
-  shown_on_ = fd;
+  echo_fd_ = fd;
   coloured_ = coloured;
 }
 
-std::string LogBook::last_line(const std::string& name) const {
+std::string LogCollector::last_line(const std::string& name) const {
   const std::lock_guard lock(mutex_);
   const auto entry = services_.find(name);
   if (entry == services_.end()) return "";
   return entry->second.partial.empty() ? entry->second.last_line : entry->second.partial;
 }
 
-std::string LogBook::failure_line(const std::string& name) const {
+std::string LogCollector::failure_line(const std::string& name) const {
   std::string last = last_line(name);
   // Output in an unknown format is usually a crash message.
   if (classify_line(last) != LineKind::kRoutine) return last;

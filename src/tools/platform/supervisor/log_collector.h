@@ -18,10 +18,10 @@ inline constexpr size_t kLogLineMax = 16 * 1024;
 // An append-only file that is renamed to NAME.1, replacing the previous one, before it would exceed
 // `bytes_max`. Write errors are ignored, so a full disk loses lines but does not stop the platform.
 // Not thread-safe.
-class BoundedFile {
+class RotatingFile {
  public:
-  BoundedFile() = default;
-  BoundedFile(std::filesystem::path path, uint64_t bytes_max);
+  RotatingFile() = default;
+  RotatingFile(std::filesystem::path path, uint64_t bytes_max);
   void append(std::string_view text);
 
  private:
@@ -35,16 +35,16 @@ class BoundedFile {
 
 // Collects the output of supervised services. Writes each line to FOLDER/<service>.log and,
 // prefixed with the service name, to FOLDER/platform.log and optionally the terminal. Thread-safe.
-class LogBook {
+class LogCollector {
  public:
-  explicit LogBook(std::filesystem::path folder, uint64_t file_bytes_max = kLogFileMax);
+  explicit LogCollector(std::filesystem::path folder, uint64_t file_bytes_max = kLogFileMax);
 
   // Appends raw output of a service. An incomplete line is buffered until its newline arrives.
   void append(const std::string& service, std::string_view bytes);
   // Writes a supervisor message to the service's log. It does not affect last_line().
   void note(const std::string& service, std::string_view line);
   // Also writes subsequent lines to `fd`, which is not owned. Pass -1 to stop.
-  void show_on(int fd, bool coloured);
+  void echo_to(int fd, bool coloured);
   // Returns the service's latest non-empty line, even if incomplete, or "" if there is none.
   std::string last_line(const std::string& service) const;
   // Returns the line that best explains why `service` exited: its latest error line if routine
@@ -53,7 +53,7 @@ class LogBook {
 
  private:
   struct Service {
-    BoundedFile file;
+    RotatingFile file;
     std::string partial;  // incomplete last line
     std::string last_line;
     std::string last_error_line;
@@ -66,8 +66,8 @@ class LogBook {
   const uint64_t file_bytes_max_;
   mutable std::mutex mutex_;  // guards everything below
   std::map<std::string, Service> services_;
-  BoundedFile platform_;
-  int shown_on_ = -1;
+  RotatingFile platform_;
+  int echo_fd_ = -1;
   bool coloured_ = false;
 };
 

@@ -11,70 +11,72 @@ namespace {
 
 namespace fs = std::filesystem;
 
-class LogBookTest : public testing::Test {
+class LogCollectorTest : public testing::Test {
  protected:
-  LogBookTest()
+  LogCollectorTest()
       : folder_(fs::temp_directory_path() / ("log_collector_test." + std::to_string(getpid()))) {
     fs::create_directories(folder_);
   }
-  ~LogBookTest() override { fs::remove_all(folder_); }
+  ~LogCollectorTest() override { fs::remove_all(folder_); }
   std::string text(const std::string& file) const {
     return base::read_file(folder_ / file).value_or("");
   }
   const fs::path folder_;
 };
 
-TEST_F(LogBookTest, ReassemblesLinesSplitAcrossWrites) {
-  LogBook book(folder_);
-  book.append("payment", "first li");
-  book.append("fraud", "other\n");
-  book.append("payment", "ne\nsecond\nthi");
+TEST_F(LogCollectorTest, ReassemblesLinesSplitAcrossWrites) {
+  LogCollector collector(folder_);
+  collector.append("payment", "first li");
+  collector.append("fraud", "other\n");
+  collector.append("payment", "ne\nsecond\nthi");
   EXPECT_EQ(text("payment.log"), "first line\nsecond\n");
   EXPECT_EQ(text("platform.log"),
             "fraud                    | other\n"
             "payment                  | first line\n"
             "payment                  | second\n");
-  EXPECT_EQ(book.last_line("payment"), "thi") << "the last line may lack a newline";
+  EXPECT_EQ(collector.last_line("payment"), "thi") << "the last line may lack a newline";
 }
 
-TEST_F(LogBookTest, NoteDoesNotChangeLastLine) {
-  LogBook book(folder_);
-  book.append("payment", "cannot open the key file\n");
-  book.note("payment", "exit code 1; restarting in 100 ms");
-  EXPECT_EQ(book.last_line("payment"), "cannot open the key file");
+TEST_F(LogCollectorTest, NoteDoesNotChangeLastLine) {
+  LogCollector collector(folder_);
+  collector.append("payment", "cannot open the key file\n");
+  collector.note("payment", "exit code 1; restarting in 100 ms");
+  EXPECT_EQ(collector.last_line("payment"), "cannot open the key file");
 }
 
-TEST_F(LogBookTest, FailureLineSkipsPostgresShutdownMessages) {
-  LogBook book(folder_);
-  book.append("postgres", "[7] FATAL:  bad setting\n[7] HINT:  Fix it.\n[7] LOG:  shut down\n");
-  EXPECT_EQ(book.failure_line("postgres"), "[7] FATAL:  bad setting");
+TEST_F(LogCollectorTest, FailureLineSkipsPostgresShutdownMessages) {
+  LogCollector collector(folder_);
+  collector.append("postgres",
+                   "[7] FATAL:  bad setting\n[7] HINT:  Fix it.\n[7] LOG:  shut down\n");
+  EXPECT_EQ(collector.failure_line("postgres"), "[7] FATAL:  bad setting");
 }
 
-TEST_F(LogBookTest, FailureLinePrefersCrashMessageToEarlierError) {
-  LogBook book(folder_);
-  book.append("payment", "ts=T level=error event=failure_policy_rejected\ncheck failed: x > 0\n");
-  EXPECT_EQ(book.failure_line("payment"), "check failed: x > 0");
+TEST_F(LogCollectorTest, FailureLinePrefersCrashMessageToEarlierError) {
+  LogCollector collector(folder_);
+  collector.append("payment",
+                   "ts=T level=error event=failure_policy_rejected\ncheck failed: x > 0\n");
+  EXPECT_EQ(collector.failure_line("payment"), "check failed: x > 0");
 }
 
-TEST_F(LogBookTest, FailureLineWithoutErrorIsLastLine) {
-  LogBook book(folder_);
-  book.append("payment", "ts=T level=info event=started\n");
-  EXPECT_EQ(book.failure_line("payment"), "ts=T level=info event=started");
+TEST_F(LogCollectorTest, FailureLineWithoutErrorIsLastLine) {
+  LogCollector collector(folder_);
+  collector.append("payment", "ts=T level=info event=started\n");
+  EXPECT_EQ(collector.failure_line("payment"), "ts=T level=info event=started");
 }
 
-TEST_F(LogBookTest, RotationBoundsFilesAndKeepsNewestLines) {
+TEST_F(LogCollectorTest, RotationBoundsFilesAndKeepsNewestLines) {
   constexpr uint64_t kMax = 1000;
-  LogBook book(folder_, kMax);
+  LogCollector collector(folder_, kMax);
   for (int line = 0; line < 500; ++line)
-    book.append("payment", "line " + std::to_string(line) + "\n");
+    collector.append("payment", "line " + std::to_string(line) + "\n");
   EXPECT_LE(fs::file_size(folder_ / "payment.log"), kMax);
   EXPECT_LE(fs::file_size(folder_ / "payment.log.1"), kMax);
   EXPECT_NE(text("payment.log").find("line 499\n"), std::string::npos);
 }
 
-TEST_F(LogBookTest, SplitsOverlongLine) {
-  LogBook book(folder_);
-  book.append("payment", std::string(3 * kLogLineMax, 'x'));
+TEST_F(LogCollectorTest, SplitsOverlongLine) {
+  LogCollector collector(folder_);
+  collector.append("payment", std::string(3 * kLogLineMax, 'x'));
   EXPECT_EQ(text("payment.log").size(), 3 * (kLogLineMax + 1));
 }
 

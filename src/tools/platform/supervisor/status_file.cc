@@ -47,7 +47,7 @@ absl::Status write_status_file(const std::filesystem::path& path, const Platform
     services.push_back(json::Object{{"name", service.name},
                                     {"state", name_of(service.state)},
                                     {"pid", service.pid},
-                                    {"restarts", service.ends},
+                                    {"restarts", service.unexpected_exits},
                                     {"last_exit", service.last_exit},
                                     {"since_ms", service.since_ms}});
   // Not durable: the supervisor thread rewrites this file on every state change and must not block
@@ -78,7 +78,7 @@ absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& pat
     status.services.push_back({.name = text(*service, "name"),
                                .state = state_named(text(*service, "state")),
                                .pid = static_cast<pid_t>(number(*service, "pid")),
-                               .ends = static_cast<int>(number(*service, "restarts")),
+                               .unexpected_exits = static_cast<int>(number(*service, "restarts")),
                                .last_exit = text(*service, "last_exit"),
                                .since_ms = number(*service, "since_ms")});
   }

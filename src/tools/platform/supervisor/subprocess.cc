@@ -38,14 +38,14 @@ absl::StatusOr<Pipe> make_pipe() {
 
 // The arguments of execve(), built before fork(). The child may only make async-signal-safe calls,
 // because another thread may have held any lock.
-struct Prepared {
+struct ExecArguments {
   std::vector<char*> argv;
   std::vector<std::string> environment_text;
   std::vector<char*> environment;
 };
 
-Prepared prepare(const ChildSpec& spec) {
-  Prepared prepared;
+ExecArguments prepare(const SubprocessSpec& spec) {
+  ExecArguments prepared;
   for (const std::string& arg : spec.argv) prepared.argv.push_back(const_cast<char*>(arg.c_str()));
   prepared.argv.push_back(nullptr);
   const auto overridden = [&spec](std::string_view entry) {
@@ -69,12 +69,12 @@ Prepared prepare(const ChildSpec& spec) {
   _exit(127);
 }
 
-bool become(const User& user) {
+bool switch_user(const User& user) {
   return setgroups(0, nullptr) == 0 && setresgid(user.gid, user.gid, user.gid) == 0 &&
          setresuid(user.uid, user.uid, user.uid) == 0;
 }
 
-[[noreturn]] void run_child(const ChildSpec& spec, const Prepared& prepared, pid_t parent,
+[[noreturn]] void run_child(const SubprocessSpec& spec, const ExecArguments& prepared, pid_t parent,
                             int output_fd, int error_fd) {
   sigset_t none;
   sigemptyset(&none);
@@ -88,15 +88,15 @@ bool become(const User& user) {
       fail_in_child(error_fd);
   }
   if (!spec.directory.empty() && chdir(spec.directory.c_str()) != 0) fail_in_child(error_fd);
-  if (spec.user.has_value() && !become(*spec.user)) fail_in_child(error_fd);
+  if (spec.user.has_value() && !switch_user(*spec.user)) fail_in_child(error_fd);
   if (spec.niceness > 0) {
     // raising the nice value needs no privilege
     [[maybe_unused]] const int now = nice(spec.niceness);
   }
-  if (spec.waits_its_turn) {
-    const sched_param none_needed{};
+  if (spec.batch_scheduling) {
+    const sched_param no_priority{};
     sched_setscheduler(0, SCHED_BATCH,
-                       &none_needed);  // on failure, the default policy stays in effect
+                       &no_priority);  // on failure, the default policy stays in effect
   }
   // Set after switching user, which would clear it. Then check that the parent has not already
   // exited.
@@ -119,8 +119,8 @@ User current_user() {
   return {entry != nullptr ? entry->pw_name : std::to_string(geteuid()), geteuid(), getegid()};
 }
 
-absl::StatusOr<Child> spawn(const ChildSpec& spec) {
-  const Prepared prepared = prepare(spec);
+absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec) {
+  const ExecArguments prepared = prepare(spec);
   BOOKSTORE_ASSIGN_OR_RETURN(Pipe error, make_pipe());
   Pipe output;
   if (!spec.inherit_output) {
@@ -139,9 +139,9 @@ absl::StatusOr<Child> spawn(const ChildSpec& spec) {
     errno = child_errno;
     return system_error("cannot start " + spec.argv[0]);
   }
-  Child child{.pid = pid,
-              .pidfd = Fd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0))),
-              .output = std::move(output.read)};
+  Subprocess child{.pid = pid,
+                   .pidfd = Fd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0))),
+                   .output = std::move(output.read)};
   if (!child.pidfd.open()) return system_error("pidfd_open");
   if (child.output.open()) fcntl(child.output.get(), F_SETFL, O_NONBLOCK);
   return child;
@@ -155,9 +155,9 @@ std::string describe_exit(int wait_status) {
   return "exit code " + std::to_string(WEXITSTATUS(wait_status));
 }
 
-absl::StatusOr<Finished> run_to_end(const ChildSpec& spec) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const Child child, spawn(spec));
-  Finished finished;
+absl::StatusOr<SubprocessResult> run_subprocess(const SubprocessSpec& spec) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const Subprocess child, spawn(spec));
+  SubprocessResult finished;
   std::array<char, 4096> buffer;
   while (child.output.open()) {
     pollfd ready{child.output.get(), POLLIN, 0};

@@ -24,25 +24,25 @@ absl::StatusOr<User> find_user(const std::string& name);
 User current_user();
 
 // Describes how to start a child process. Used by the supervisor and for helper programs.
-struct ChildSpec {
+struct SubprocessSpec {
   std::vector<std::string> argv;         // argv[0] is the program's path
   std::vector<std::string> environment;  // NAME=value; overrides the inherited environment
-  std::optional<User> user;  // user to run as (requires root); empty: inherited
-  std::string directory;  // working directory; empty: inherited
+  std::optional<User> user;              // user to run as (requires root); empty: inherited
+  std::string directory;                 // working directory; empty: inherited
   // Signal that the kernel sends to the child when the parent dies (PR_SET_PDEATHSIG).
   int death_signal = SIGKILL;
   int niceness = 0;  // added to the parent's nice value
   // Runs the child under SCHED_BATCH, so that its threads do not preempt others when they wake.
   // Otherwise, on a host with few CPUs, every message preempts its sender (ADR 55).
-  bool waits_its_turn = false;
+  bool batch_scheduling = false;
   // Inherits stdin, stdout and stderr instead of capturing the output in a pipe.
   bool inherit_output = false;
 };
 
 // A started child process. The owner must reap it with waitpid().
-struct Child {
+struct Subprocess {
   pid_t pid = -1;
-  Fd pidfd;  // becomes readable when the process exits
+  Fd pidfd;   // becomes readable when the process exits
   Fd output;  // stdout and stderr, non-blocking; not open with inherit_output
 };
 
@@ -50,18 +50,18 @@ struct Child {
 // reaches only the parent, which stops the services in order. Returns Unavailable if the program
 // cannot be executed.
 // The death signal is tied to the calling *thread*, which must therefore outlive the child.
-absl::StatusOr<Child> spawn(const ChildSpec& spec);
+absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec);
 
 // Formats a wait status, such as "exit code 1" or "killed by signal 9 (Killed)".
 std::string describe_exit(int wait_status);
 
-struct Finished {
+struct SubprocessResult {
   int wait_status = 0;
   std::string output;  // the last 64 KiB of stdout and stderr
 
   bool ok() const { return wait_status == 0; }
 };
 // Runs a short-lived program, such as initdb, and blocks until it exits. There is no timeout.
-absl::StatusOr<Finished> run_to_end(const ChildSpec& spec);
+absl::StatusOr<SubprocessResult> run_subprocess(const SubprocessSpec& spec);
 
 }  // namespace bookstore::platform

@@ -8,12 +8,12 @@
 namespace bookstore::platform {
 namespace {
 
-ChildSpec shell(const std::string& script) {
+SubprocessSpec shell(const std::string& script) {
   return {.argv = {"/bin/sh", "-c", script}};
 }
 
 TEST(Subprocess, RunReturnsOutputAndExitStatus) {
-  const auto finished = run_to_end(shell("echo out; echo err >&2; exit 3"));
+  const auto finished = run_subprocess(shell("echo out; echo err >&2; exit 3"));
   ASSERT_TRUE(finished.ok()) << finished.status();
   EXPECT_EQ(finished->output, "out\nerr\n");
   EXPECT_FALSE(finished->ok());
@@ -28,24 +28,24 @@ TEST(Subprocess, SpawnFailsForMissingProgram) {
 
 TEST(Subprocess, EnvironmentOverridesInheritedVariables) {
   setenv("BOOKSTORE_CHILD_TEST", "inherited", 1);
-  ChildSpec spec = shell("echo $BOOKSTORE_CHILD_TEST");
+  SubprocessSpec spec = shell("echo $BOOKSTORE_CHILD_TEST");
   spec.environment = {"BOOKSTORE_CHILD_TEST=ours"};
-  const auto finished = run_to_end(spec);
+  const auto finished = run_subprocess(spec);
   ASSERT_TRUE(finished.ok());
   EXPECT_EQ(finished->output, "ours\n");
 }
 
 TEST(Subprocess, AppliesNiceness) {
-  ChildSpec spec = shell("nice");
-  const int ours = std::stoi(run_to_end(spec)->output);
+  SubprocessSpec spec = shell("nice");
+  const int ours = std::stoi(run_subprocess(spec)->output);
   spec.niceness = 3;
-  EXPECT_EQ(std::stoi(run_to_end(spec)->output), std::min(19, ours + 3));
+  EXPECT_EQ(std::stoi(run_subprocess(spec)->output), std::min(19, ours + 3));
 }
 
 TEST(Subprocess, AppliesBatchScheduling) {
-  ChildSpec spec = shell("chrt -p $$");
-  spec.waits_its_turn = true;
-  EXPECT_NE(run_to_end(spec)->output.find("SCHED_BATCH"), std::string::npos);
+  SubprocessSpec spec = shell("chrt -p $$");
+  spec.batch_scheduling = true;
+  EXPECT_NE(run_subprocess(spec)->output.find("SCHED_BATCH"), std::string::npos);
 }
 
 TEST(Subprocess, RunsInOwnProcessGroup) {
@@ -53,36 +53,37 @@ TEST(Subprocess, RunsInOwnProcessGroup) {
   ASSERT_TRUE(child.ok());
   int wait_status = 0;
   ASSERT_EQ(waitpid(child->pid, &wait_status, 0), child->pid);
-  const auto finished = run_to_end(shell("test $(ps -o pgid= -p $$) -eq $$ && echo own"));
+  const auto finished = run_subprocess(shell("test $(ps -o pgid= -p $$) -eq $$ && echo own"));
   ASSERT_TRUE(finished.ok());
   EXPECT_EQ(finished->output, "own\n");
 }
 
 // Kills an intermediate parent and detects its child's exit through a pipe that the child holds.
 TEST(Subprocess, DiesWhenParentIsKilled) {
-  int life[2];
-  ASSERT_EQ(pipe(life), 0);
+  int child_pipe[2];
+  ASSERT_EQ(pipe(child_pipe), 0);
   const pid_t parent = fork();
   if (parent == 0) {
-    close(life[0]);
-    ChildSpec spec{.argv = {"/bin/sh", "-c",
-                            "trap '' TERM INT HUP; echo up; while :; do read x; done < /dev/zero"},
-                   .inherit_output = true};
-    dup2(life[1], STDOUT_FILENO);
-    close(life[1]);
+    close(child_pipe[0]);
+    SubprocessSpec spec{
+        .argv = {"/bin/sh", "-c",
+                 "trap '' TERM INT HUP; echo up; while :; do read x; done < /dev/zero"},
+        .inherit_output = true};
+    dup2(child_pipe[1], STDOUT_FILENO);
+    close(child_pipe[1]);
     const auto child = spawn(spec);
     if (!child.ok()) _exit(1);
     for (;;) pause();
   }
-  close(life[1]);
+  close(child_pipe[1]);
   char text[3];
-  ASSERT_EQ(read(life[0], text, sizeof text), 3) << "the child never ran";
+  ASSERT_EQ(read(child_pipe[0], text, sizeof text), 3) << "the child never ran";
   kill(parent, SIGKILL);
   ASSERT_EQ(waitpid(parent, nullptr, 0), parent);
   // Returns only when the child, the pipe's last writer, has exited. CTest's timeout bounds the
   // wait.
-  EXPECT_EQ(read(life[0], text, sizeof text), 0);
-  close(life[0]);
+  EXPECT_EQ(read(child_pipe[0], text, sizeof text), 0);
+  close(child_pipe[0]);
 }
 
 }  // namespace

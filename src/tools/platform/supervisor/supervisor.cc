@@ -18,9 +18,9 @@ namespace bookstore::platform {
 namespace {
 
 // Polling interval for ServiceSpec::can_start.
-constexpr base::DurationMs kAskAgainMs = 20;
+constexpr base::DurationMs kCanStartRetryMs = 20;
 // Time between the escalation signal and SIGKILL.
-constexpr base::DurationMs kLastGraceMs = 5'000;
+constexpr base::DurationMs kKillGraceMs = 5'000;
 
 }  // namespace
 
@@ -38,7 +38,7 @@ std::string_view name_of(ServiceState state) {
   return "";
 }
 
-Supervisor::Supervisor(LogBook& logs, const base::Clock& clock, base::Random& random)
+Supervisor::Supervisor(LogCollector& logs, const base::Clock& clock, base::Random& random)
     : logs_(logs), clock_(clock), random_(random), wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   BOOKSTORE_CHECK(wake_.open());
   thread_ = std::thread([this] { run(); });
@@ -49,7 +49,7 @@ Supervisor::~Supervisor() {
     const std::lock_guard lock(mutex_);
     quit_ = true;
     for (auto& [name, service] : services_) {
-      service.wanted = false;
+      service.should_run = false;
       if (service.child.has_value())
         kill(service.child->pid, SIGKILL);
       else
@@ -95,7 +95,7 @@ bool Supervisor::wait(const std::string& name, const std::function<bool(const Se
 
 bool Supervisor::signal(const std::string& name, int signal) {
   const std::lock_guard lock(mutex_);  // prevents reaping, so the ID cannot be reused
-  const std::optional<Child>& child = services_.at(name).child;
+  const std::optional<Subprocess>& child = services_.at(name).child;
   if (!child.has_value()) return false;
   for (const pid_t pid : with_descendants(child->pid)) kill(pid, signal);
   return true;
@@ -103,7 +103,7 @@ bool Supervisor::signal(const std::string& name, int signal) {
 
 void Supervisor::stop(const std::vector<std::string>& names) {
   std::unique_lock lock(mutex_);
-  for (const std::string& name : names) ask_to_stop(services_.at(name));
+  for (const std::string& name : names) request_stop(services_.at(name));
   lock.unlock();
   wake();
   lock.lock();
@@ -115,8 +115,8 @@ void Supervisor::stop(const std::vector<std::string>& names) {
   });
 }
 
-void Supervisor::ask_to_stop(Service& service) {
-  service.wanted = false;
+void Supervisor::request_stop(Service& service) {
+  service.should_run = false;
   if (!service.child.has_value()) {
     set_state(service, ServiceState::kStopped);
   } else if (service.state != ServiceState::kStopping) {
@@ -154,20 +154,20 @@ bool Supervisor::finished() const {
 void Supervisor::start_due(base::SteadyMs now_ms) {
   for (auto& [name, service] : services_) {
     if (service.state != ServiceState::kWaiting || service.start_at > now_ms || quit_) continue;
-    if (service.spec.may_start && !service.spec.may_start())
-      service.start_at = now_ms + kAskAgainMs;
+    if (service.spec.can_start && !service.spec.can_start())
+      service.start_at = now_ms + kCanStartRetryMs;
     else
       start_now(service);
   }
 }
 
 void Supervisor::start_now(Service& service) {
-  ChildSpec spec = service.spec.child;
-  if (service.spec.more_arguments) {
-    const std::vector<std::string> more = service.spec.more_arguments();
+  SubprocessSpec spec = service.spec.child;
+  if (service.spec.extra_arguments) {
+    const std::vector<std::string> more = service.spec.extra_arguments();
     spec.argv.insert(spec.argv.end(), more.begin(), more.end());
   }
-  absl::StatusOr<Child> child = spawn(spec);
+  absl::StatusOr<Subprocess> child = spawn(spec);
   service.started_at = clock_.steady_ms();
   if (child.ok()) {
     service.child = std::move(*child);
@@ -175,18 +175,18 @@ void Supervisor::start_now(Service& service) {
     return;
   }
   logs_.append(service.spec.name, base::str(child.status().message()) + "\n");
-  ++service.ends;
+  ++service.unexpected_exits;
   service.last_exit = base::str(child.status().message());
-  plan_restart(service, 0);
+  schedule_restart(service, 0);
 }
 
 void Supervisor::escalate_due(base::SteadyMs now_ms) {
   for (auto& [name, service] : services_) {
     if (!service.escalate_at.has_value() || *service.escalate_at > now_ms) continue;
-    const int signal = service.escalations++ == 0 ? service.spec.last_signal : SIGKILL;
+    const int signal = service.escalations++ == 0 ? service.spec.escalation_signal : SIGKILL;
     note(service, "did not stop in time, sending signal " + std::to_string(signal));
     kill(service.child->pid, signal);
-    service.escalate_at = now_ms + kLastGraceMs;
+    service.escalate_at = now_ms + kKillGraceMs;
   }
 }
 
@@ -241,13 +241,13 @@ void Supervisor::reap(Service& service) {
   service.child.reset();
   service.escalate_at.reset();
   service.escalations = 0;
-  if (!service.wanted) {
+  if (!service.should_run) {
     set_state(service, ServiceState::kStopped);
     return;
   }
-  ++service.ends;
+  ++service.unexpected_exits;
   service.last_exit = describe_exit(wait_status);
-  plan_restart(service, clock_.steady_ms() - service.started_at);
+  schedule_restart(service, clock_.steady_ms() - service.started_at);
 }
 
 base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_ms,
@@ -257,12 +257,11 @@ base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_m
                                                             random);
 }
 
-void Supervisor::plan_restart(Service& service, base::DurationMs ran_ms) {
+void Supervisor::schedule_restart(Service& service, base::DurationMs ran_ms) {
   const base::DurationMs delay_ms =
       next_restart_delay_ms(service.failures, ran_ms, service.spec.restart_delay_max_ms, random_);
   service.start_at = clock_.steady_ms() + delay_ms;
-  note(service,
-       service.last_exit + "; restarting in " + terminal::format_duration(delay_ms));
+  note(service, service.last_exit + "; restarting in " + terminal::format_duration(delay_ms));
   set_state(service, ServiceState::kWaiting);
 }
 
@@ -282,7 +281,7 @@ ServiceView Supervisor::view(const Service& service) const {
   return {.name = service.spec.name,
           .state = service.state,
           .pid = service.child.has_value() ? service.child->pid : -1,
-          .ends = service.ends,
+          .unexpected_exits = service.unexpected_exits,
           .last_exit = service.last_exit,
           .since_ms = service.since_ms};
 }

@@ -31,16 +31,16 @@ base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_m
 // Describes how the supervisor starts, restarts and stops one service.
 struct ServiceSpec {
   std::string name;
-  ChildSpec child;
+  SubprocessSpec child;
   int stop_signal = SIGTERM;
   base::DurationMs stop_grace_ms = 12'000;  // time until escalation_signal is sent
-  int last_signal = SIGKILL;
+  int escalation_signal = SIGKILL;
   // Called on the supervisor's thread before every start, and polled until it returns true; used to
   // wait for processes of a previous run. Must not block. If unset, the service starts immediately.
-  std::function<bool()> may_start;
+  std::function<bool()> can_start;
   // Returns arguments to append. Called on the supervisor's thread before every start. May be
   // unset.
-  std::function<std::vector<std::string>()> more_arguments;
+  std::function<std::vector<std::string>()> extra_arguments;
   base::DurationMs restart_delay_max_ms = kRestartDelayMaxMs;
 };
 
@@ -52,8 +52,8 @@ struct ServiceView {
   std::string name;
   ServiceState state = ServiceState::kWaiting;
   pid_t pid = -1;
-  int ends = 0;  // exits and failed starts, excluding requested stops
-  std::string last_exit;  // description of the latest unexpected exit
+  int unexpected_exits = 0;   // exits and failed starts, excluding requested stops
+  std::string last_exit;      // description of the latest unexpected exit
   base::WallMs since_ms = 0;  // time of the last state change
 };
 
@@ -62,7 +62,7 @@ struct ServiceView {
 // exactly when the supervisor ends. The constructor's arguments must outlive it. Thread-safe.
 class Supervisor {
  public:
-  Supervisor(LogBook& logs, const base::Clock& clock, base::Random& random);
+  Supervisor(LogCollector& logs, const base::Clock& clock, base::Random& random);
   // Kills all running processes with SIGKILL.
   ~Supervisor();
   Supervisor(const Supervisor&) = delete;
@@ -90,14 +90,14 @@ class Supervisor {
   struct Service {
     ServiceSpec spec;
     ServiceState state = ServiceState::kWaiting;
-    std::optional<Child> child;
+    std::optional<Subprocess> child;
     int64_t failures = 0;  // See next_restart_delay_ms().
-    bool wanted = true;
+    bool should_run = true;
     base::SteadyMs start_at = 0;                // while waiting
     base::SteadyMs started_at = 0;              // while running
     std::optional<base::SteadyMs> escalate_at;  // while stopping
     int escalations = 0;
-    int ends = 0;
+    int unexpected_exits = 0;
     std::string last_exit;
     base::WallMs since_ms = 0;
   };
@@ -107,19 +107,19 @@ class Supervisor {
   void start_due(base::SteadyMs now_ms);
   void start_now(Service& service);
   void escalate_due(base::SteadyMs now_ms);
-  void ask_to_stop(Service& service);
+  void request_stop(Service& service);
   int timeout_ms(base::SteadyMs now_ms) const;
   void wait_for_events(int timeout_ms);
   bool copy_output(Service& service);
   void reap(Service& service);
-  void plan_restart(Service& service, base::DurationMs ran_ms);
+  void schedule_restart(Service& service, base::DurationMs ran_ms);
   void note(const Service& service, const std::string& line);
   void set_state(Service& service, ServiceState state);
   ServiceView view(const Service& service) const;
   std::vector<ServiceView> views() const;
   void wake();
 
-  LogBook& logs_;
+  LogCollector& logs_;
   const base::Clock& clock_;
   base::Random& random_;
   Fd wake_;

@@ -28,38 +28,39 @@ class SupervisorTest : public testing::Test {
   ServiceSpec service(const std::string& name, const std::string& script) const {
     return {.name = name, .child = {.argv = {"/bin/sh", "-c", script}}};
   }
-  base::Deadline soon() const { return base::Deadline::after(clock_, 20'000); }
+  base::Deadline test_deadline() const { return base::Deadline::after(clock_, 20'000); }
 
   const fs::path folder_;
   const base::SystemClock clock_;
   base::SeededRandom random_{1};
-  LogBook logs_{folder_};
+  LogCollector logs_{folder_};
 };
 
 // A command that never exits. Reading stdin would not block, because it is /dev/null.
-constexpr char kStays[] = "exec tail -f /dev/null";
+constexpr char kRunForever[] = "exec tail -f /dev/null";
 
 TEST_F(SupervisorTest, RestartsKilledServiceAndLeavesOthersRunning) {
   Supervisor supervisor(logs_, clock_, random_);
-  supervisor.start(service("victim", kStays));
-  supervisor.start(service("other", kStays));
+  supervisor.start(service("victim", kRunForever));
+  supervisor.start(service("other", kRunForever));
   const auto running = [](const ServiceView& view) { return view.state == ServiceState::kRunning; };
-  ASSERT_TRUE(supervisor.wait("victim", running, soon()));
-  ASSERT_TRUE(supervisor.wait("other", running, soon()));
+  ASSERT_TRUE(supervisor.wait("victim", running, test_deadline()));
+  ASSERT_TRUE(supervisor.wait("other", running, test_deadline()));
   const pid_t first = supervisor.service("victim").pid;
   const pid_t other = supervisor.service("other").pid;
 
   kill(first, SIGKILL);
   ASSERT_TRUE(supervisor.wait(
       "victim", [&](const ServiceView& view) { return running(view) && view.pid != first; },
-      soon()));
-  EXPECT_EQ(supervisor.service("victim").ends, 1);
+      test_deadline()));
+  EXPECT_EQ(supervisor.service("victim").unexpected_exits, 1);
   EXPECT_EQ(supervisor.service("victim").last_exit, "killed by signal 9 (Killed)");
   EXPECT_EQ(supervisor.service("other").pid, other);
   std::ifstream log(folder_ / "victim.log");
   std::string line;
   std::getline(log, line);
-  EXPECT_THAT(line, testing::MatchesRegex("-- 20.*T.*Z killed by signal 9 .Killed.; restarting in .*"));
+  EXPECT_THAT(line,
+              testing::MatchesRegex("-- 20.*T.*Z killed by signal 9 .Killed.; restarting in .*"));
 }
 
 TEST_F(SupervisorTest, StartFailureQuotesErrorLineInsteadOfLastLine) {
@@ -72,7 +73,7 @@ TEST_F(SupervisorTest, StartFailureQuotesErrorLineInsteadOfLastLine) {
                            "echo ts=T level=error event=stopping reason=wrong_key; "
                            "echo ts=T level=info event=drained ms=15; exit 1"));
   const absl::Status status = wait_for_service(
-      "fraud", [] { return false; }, supervisor, logs_, stop, clock_, soon());
+      "fraud", [] { return false; }, supervisor, logs_, stop, clock_, test_deadline());
   EXPECT_EQ(base::str(status.message()),
             "fraud did not start (exit code 1): ts=T level=error event=stopping reason=wrong_key");
 }
@@ -81,7 +82,8 @@ TEST_F(SupervisorTest, KeepsLastLineOfCrashLoopingService) {
   Supervisor supervisor(logs_, clock_, random_);
   supervisor.start(service("broken", "echo the model file is wrong; exit 1"));
   ASSERT_TRUE(supervisor.wait(
-      "broken", [](const ServiceView& view) { return view.ends >= 2; }, soon()));
+      "broken", [](const ServiceView& view) { return view.unexpected_exits >= 2; },
+      test_deadline()));
   EXPECT_EQ(logs_.last_line("broken"), "the model file is wrong");
   EXPECT_EQ(supervisor.service("broken").last_exit, "exit code 1");
   supervisor.stop({"broken"});
@@ -95,48 +97,49 @@ TEST_F(SupervisorTest, StopSendsStopSignalAndDoesNotRestart) {
       "trap 'echo drained; exit 0' TERM; echo up; while :; do tail -f /dev/null & wait; done"));
   while (logs_.last_line("polite") != "up")
     ASSERT_FALSE(supervisor.wait(
-        "polite", [](const ServiceView& view) { return view.ends > 0; },
+        "polite", [](const ServiceView& view) { return view.unexpected_exits > 0; },
         base::Deadline::after(clock_, 1)));
   supervisor.stop({"polite"});
   EXPECT_EQ(logs_.last_line("polite"), "drained");
   EXPECT_EQ(supervisor.service("polite").state, ServiceState::kStopped);
-  EXPECT_EQ(supervisor.service("polite").ends, 0);
+  EXPECT_EQ(supervisor.service("polite").unexpected_exits, 0);
 }
 
 TEST_F(SupervisorTest, KillsServiceThatIgnoresStopSignalAfterGracePeriod) {
   Supervisor supervisor(logs_, clock_, random_);
-  ServiceSpec stubborn =
+  ServiceSpec spec =
       service("stubborn", "trap '' TERM; echo up; while :; do read x; done < /dev/zero");
-  stubborn.stop_grace_ms = 10;
-  supervisor.start(stubborn);
+  spec.stop_grace_ms = 10;
+  supervisor.start(spec);
   ASSERT_TRUE(supervisor.wait(
-      "stubborn", [](const ServiceView& view) { return view.pid > 0; }, soon()));
+      "stubborn", [](const ServiceView& view) { return view.pid > 0; }, test_deadline()));
   supervisor.stop({"stubborn"});
   EXPECT_EQ(supervisor.service("stubborn").state, ServiceState::kStopped);
 }
 
 TEST_F(SupervisorTest, DefersStartUntilCanStartReturnsTrue) {
   Supervisor supervisor(logs_, clock_, random_);
-  std::atomic<int> asked = 0;
-  ServiceSpec database = service("database", kStays);
-  database.may_start = [&asked] { return ++asked >= 3; };
+  std::atomic<int> calls = 0;
+  ServiceSpec database = service("database", kRunForever);
+  database.can_start = [&calls] { return ++calls >= 3; };
   supervisor.start(database);
   ASSERT_TRUE(supervisor.wait(
-      "database", [](const ServiceView& view) { return view.pid > 0; }, soon()));
-  EXPECT_EQ(asked, 3);
+      "database", [](const ServiceView& view) { return view.pid > 0; }, test_deadline()));
+  EXPECT_EQ(calls, 3);
 }
 
 TEST_F(SupervisorTest, EvaluatesExtraArgumentsOnEachStart) {
   Supervisor supervisor(logs_, clock_, random_);
-  std::atomic<int> asked = 0;
-  ServiceSpec patient = service("patient", "exit");
-  patient.child.argv = {"/bin/sh"};
-  patient.more_arguments = [&asked]() -> std::vector<std::string> {
-    return {"-c", ++asked == 1 ? "exit 7" : "exec tail -f /dev/null"};
+  std::atomic<int> calls = 0;
+  ServiceSpec spec = service("patient", "exit");
+  spec.child.argv = {"/bin/sh"};
+  spec.extra_arguments = [&calls]() -> std::vector<std::string> {
+    return {"-c", ++calls == 1 ? "exit 7" : "exec tail -f /dev/null"};
   };
-  supervisor.start(patient);
+  supervisor.start(spec);
   ASSERT_TRUE(supervisor.wait(
-      "patient", [](const ServiceView& view) { return view.pid > 0 && view.ends == 1; }, soon()));
+      "patient", [](const ServiceView& view) { return view.pid > 0 && view.unexpected_exits == 1; },
+      test_deadline()));
   EXPECT_EQ(supervisor.service("patient").last_exit, "exit code 7");
 }
 
@@ -151,9 +154,9 @@ TEST_F(SupervisorTest, NotifiesListenerOfStateChanges) {
         if (view.state == ServiceState::kStopped) seen_stopped = true;
       }
     });
-    supervisor.start(service("one", kStays));
+    supervisor.start(service("one", kRunForever));
     ASSERT_TRUE(supervisor.wait(
-        "one", [](const ServiceView& view) { return view.pid > 0; }, soon()));
+        "one", [](const ServiceView& view) { return view.pid > 0; }, test_deadline()));
     supervisor.stop({"one"});
   }
   EXPECT_TRUE(seen_running);

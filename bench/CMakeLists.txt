@@ -1,8 +1,8 @@
 # Benchmark binaries. bench/ may include src/, but src/ must not include bench/.
 
 # The open-loop load generator and its measurement helpers. tests/chaos links it too.
-add_library(bench_load STATIC load/disk_probe.cc load/latency_histogram.cc load/load.cc load/load_connection.cc
-  load/order_ends.cc load/own_platform.cc load/platform_reading.cc load/schedule.cc load/stretch.cc)
+add_library(bench_load STATIC load/disk_probe.cc load/latency_histogram.cc load/load_generator.cc load/load_connection.cc
+  load/outcome_poller.cc load/temporary_platform.cc load/platform_sample.cc load/schedule.cc load/interval_stats.cc)
 target_include_directories(bench_load PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(bench_load PUBLIC cli)
 
@@ -34,10 +34,10 @@ target_link_libraries(bench_studies PUBLIC catalogue_core platform suggestions)
 add_library(bench STATIC
   commands.cc
   checkout/checkout_bench.cc checkout/checkout_report.cc checkout/outage_bench.cc checkout/overload_bench.cc
-  checks/benched_service.cc checks/fraud_bench.cc checks/verification_bench.cc
+  checks/service_under_test.cc checks/fraud_bench.cc checks/verification_bench.cc
   clocks/checker_load.cc clocks/checkers_bench.cc clocks/clock_commands.cc
   clocks/clock_pairs_bench.cc clocks/clocks_bench.cc
-  cluster/client_load.cc cluster/cluster_bench.cc cluster/cluster_report.cc
+  cluster/closed_loop_load.cc cluster/cluster_bench.cc cluster/cluster_report.cc
   cluster/etcd_cluster.cc cluster/executor_cluster.cc cluster/member_processes.cc
   cluster/submit_request.cc
   embedding/embedding_bench.cc embedding/embedding_peer.cc embedding/embedding_texts.cc
@@ -52,8 +52,8 @@ target_link_libraries(bookstore_bench PRIVATE bench)
 set_target_properties(bookstore_bench PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 
 bookstore_test(NAME bench_test DEPS bench_load bench_studies EXTERNAL rapidcheck
-  SRCS load/latency_histogram_test.cc load/load_test.cc load/platform_reading_test.cc
-       load/schedule_test.cc load/stretch_test.cc
+  SRCS load/latency_histogram_test.cc load/load_generator_test.cc load/platform_sample_test.cc
+       load/schedule_test.cc load/interval_stats_test.cc
        recommend/list_metrics_test.cc recommend/recommendation_study_test.cc
        search/generated_catalogue_test.cc search/ranking_quality_test.cc)
 

@@ -6,9 +6,9 @@
 #include <string>
 #include <vector>
 
+#include "bench/load/interval_stats.h"
 #include "bench/load/latency_histogram.h"
-#include "bench/load/platform_reading.h"
-#include "bench/load/stretch.h"
+#include "bench/load/platform_sample.h"
 #include "cli/audit/audit.h"
 #include "cli/audit/causality_check.h"
 #include "json/fwd.h"

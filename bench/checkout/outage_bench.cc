@@ -12,7 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "base/ids.h"
 #include "base/status.h"
-#include "bench/load/load.h"
+#include "bench/load/load_generator.h"
 #include "cli/demo/shop_client.h"
 #include "json/json.h"
 #include "platform/supervisor/status_file.h"

@@ -16,7 +16,7 @@
 #include "base/deadline.h"
 #include "base/random.h"
 #include "base/status.h"
-#include "bench/checks/benched_service.h"
+#include "bench/checks/service_under_test.h"
 #include "bench/load/latency_histogram.h"
 #include "contracts/methods.h"
 #include "json/json.h"

@@ -12,7 +12,7 @@
 #include "absl/strings/str_format.h"
 #include "base/status.h"
 #include "bench/checkout/checkout_bench.h"
-#include "bench/load/own_platform.h"
+#include "bench/load/temporary_platform.h"
 #include "json/json.h"
 #include "terminal/console.h"
 

@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "bench/cluster/client_load.h"
+#include "bench/cluster/closed_loop_load.h"
 #include "bench/cluster/cluster.h"
 #include "bench/cluster/cluster_report.h"
 

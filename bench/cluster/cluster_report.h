@@ -3,7 +3,7 @@
 #include <string>
 #include <vector>
 
-#include "bench/cluster/client_load.h"
+#include "bench/cluster/closed_loop_load.h"
 #include "terminal/console.h"
 
 namespace bookstore::bench {

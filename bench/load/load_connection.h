@@ -3,7 +3,7 @@
 #include <optional>
 #include <string>
 
-#include "bench/load/load.h"
+#include "bench/load/load_generator.h"
 #include "platform/os/fd.h"
 
 namespace bookstore::bench {

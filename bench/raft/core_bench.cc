@@ -2,9 +2,9 @@
 
 #include <array>
 
-#include "bench/raft/group.h"
+#include "bench/raft/cpu_time.h"
 #include "bench/raft/heap.h"
-#include "bench/raft/processor_time.h"
+#include "bench/raft/in_memory_cluster.h"
 
 namespace bookstore::bench {
 namespace {

@@ -8,9 +8,9 @@
 
 #include "base/check.h"
 #include "base/status.h"
-#include "bench/raft/lone_member.h"
-#include "bench/raft/processor_time.h"
+#include "bench/raft/cpu_time.h"
 #include "bench/raft/scratch_disk.h"
+#include "bench/raft/single_node.h"
 
 namespace bookstore::bench {
 namespace {

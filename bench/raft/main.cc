@@ -9,7 +9,7 @@
 
 #include "absl/strings/numbers.h"
 #include "base/status.h"
-#include "bench/raft/peer.h"
+#include "bench/raft/etcd_baseline.h"
 #include "bench/raft/report.h"
 
 namespace bookstore::bench {

@@ -1,9 +1,9 @@
 # Fault injection under load: `./bookstore chaos` and `./bookstore test --suite chaos`.
-add_library(chaos_stats STATIC chaos_book.cc victims.cc)
+add_library(chaos_stats STATIC chaos_stats.cc fault_spec.cc)
 target_include_directories(chaos_stats PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(chaos_stats PUBLIC base json terminal)
 
-add_library(chaos STATIC chaos.cc faults.cc group.cc patient_buyer.cc small_disk.cc)
+add_library(chaos STATIC chaos.cc nemesis.cc executor_cluster.cc retrying_client.cc small_disk.cc)
 target_link_libraries(chaos PUBLIC bench_load chaos_stats history_recorder)
 bookstore_optimize_for_build_time(chaos)
 
@@ -15,7 +15,7 @@ add_library(chaos_slow_disk MODULE slow_disk.cc)
 set_target_properties(chaos_slow_disk PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 add_dependencies(bookstore_chaos chaos_slow_disk)
 
-bookstore_test(NAME chaos_stats_test LABELS fast pure DEPS chaos_stats SRCS chaos_book_test.cc victims_test.cc)
+bookstore_test(NAME chaos_stats_test LABELS fast pure DEPS chaos_stats SRCS chaos_stats_test.cc fault_spec_test.cc)
 
 # Starts a whole platform, so it has its own suite: `./bookstore test --suite executor-kill`.
 bookstore_test(NAME executor_kill_test LABELS executor-kill slice database TIMEOUT 400 BUILDS apps DEPS chaos

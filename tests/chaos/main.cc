@@ -6,7 +6,7 @@
 #include "platform/service_specs.h"
 #include "telemetry/log.h"
 #include "tests/chaos/chaos.h"
-#include "tests/chaos/victims.h"
+#include "tests/chaos/fault_spec.h"
 #include "tests/history/commands.h"
 
 namespace bookstore::chaos {

@@ -9,11 +9,11 @@
 #include <thread>
 
 #include "base/ids.h"
+#include "checkout_client.h"
 #include "cli/audit/audit.h"
 #include "crash_platform.h"
 #include "json/json.h"
 #include "operator.h"
-#include "patient_client.h"
 #include "result_table.h"
 
 namespace bookstore::crash_points {

@@ -21,8 +21,8 @@
 #include "resilience/built_in_policy.h"
 #include "resilience/policy_file.h"
 #include "running_platform.h"
-#include "tests/chaos/group.h"
-#include "tests/chaos/patient_buyer.h"
+#include "tests/chaos/executor_cluster.h"
+#include "tests/chaos/retrying_client.h"
 
 namespace bookstore::faults {
 namespace {

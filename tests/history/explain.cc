@@ -1,7 +1,7 @@
 #include <algorithm>
 
 #include "tests/history/check.h"
-#include "tests/history/order_places.h"
+#include "tests/history/order_model.h"
 
 namespace bookstore::history {
 namespace {

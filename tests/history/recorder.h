@@ -11,8 +11,8 @@
 #include <thread>
 #include <vector>
 
-#include "tests/history/member_calls.h"
-#include "tests/history/order_supply.h"
+#include "tests/history/cluster_client.h"
+#include "tests/history/order_generator.h"
 
 namespace bookstore::history {
 

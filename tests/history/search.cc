@@ -6,7 +6,7 @@
 #include <string>
 #include <unordered_set>
 
-#include "tests/history/order_places.h"
+#include "tests/history/order_model.h"
 
 namespace bookstore::history {
 namespace {

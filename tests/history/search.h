@@ -3,7 +3,7 @@
 #include <cstdint>
 #include <vector>
 
-#include "tests/history/call.h"
+#include "tests/history/operation.h"
 
 namespace bookstore::history {
 

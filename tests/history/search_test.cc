@@ -8,7 +8,7 @@
 #include <tuple>
 
 #include "base/random.h"
-#include "tests/history/call.h"
+#include "tests/history/operation.h"
 
 namespace bookstore::history {
 namespace {

@@ -12,7 +12,7 @@ bookstore_optimize_for_build_time(integration_harness)
 bookstore_test(NAME integration_contract_test LABELS fast DEPS integration_harness
   SRCS contract_test.cc)
 bookstore_test(NAME integration_responses_test LABELS fast database integration TIMEOUT 300
-  DEPS integration_harness SRCS answers_test.cc)
+  DEPS integration_harness SRCS responses_test.cc)
 bookstore_test(NAME integration_orders_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS orders_test.cc)
 bookstore_test(NAME integration_kill_test LABELS fast database integration TIMEOUT 300

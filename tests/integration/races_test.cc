@@ -12,8 +12,8 @@
 
 #include "cli/audit/audit.h"
 #include "running_platform.h"
-#include "tests/chaos/group.h"
-#include "tests/chaos/patient_buyer.h"
+#include "tests/chaos/executor_cluster.h"
+#include "tests/chaos/retrying_client.h"
 
 namespace bookstore::integration {
 namespace {

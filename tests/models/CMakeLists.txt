@@ -1,7 +1,7 @@
 # Explicit-state model of the commit protocol, built on the production cores (docs/adr/0011).
 add_library(checkout_model STATIC
-  canonical.cc checkout_model.cc executor.cc participants.cc provider_talk.cc replicated_log.cc
-  scopes.cc shop.cc shop_submission.cc submissions.cc)
+  canonical.cc checkout_model.cc executor.cc participants.cc provider_replay.cc replicated_log.cc
+  scopes.cc orchestrators.cc orchestrators_submission.cc submissions.cc)
 # No unity build: the sources define file-local helpers with the same names.
 set_target_properties(checkout_model PROPERTIES UNITY_BUILD OFF)
 target_include_directories(checkout_model PUBLIC "${CMAKE_SOURCE_DIR}")

@@ -3,7 +3,7 @@
 #include <algorithm>
 
 #include "tests/models/participants.h"
-#include "tests/models/words.h"
+#include "tests/models/symbols.h"
 
 namespace bookstore::models {
 namespace {

@@ -3,8 +3,8 @@
 #include <string>
 
 #include "tests/models/executor.h"
+#include "tests/models/orchestrators.h"
 #include "tests/models/participants.h"
-#include "tests/models/shop.h"
 
 namespace bookstore::models {
 

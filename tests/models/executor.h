@@ -3,10 +3,10 @@
 #include <optional>
 
 #include "tests/models/coordinators.h"
-#include "tests/models/moves.h"
 #include "tests/models/participants.h"
 #include "tests/models/replicated_log.h"
-#include "tests/models/words.h"
+#include "tests/models/symbols.h"
+#include "tests/models/transitions.h"
 
 namespace bookstore::models {
 

@@ -1,8 +1,8 @@
 #pragma once
 
-#include "tests/models/moves.h"
-#include "tests/models/provider_talk.h"
-#include "tests/models/words.h"
+#include "tests/models/provider_replay.h"
+#include "tests/models/symbols.h"
+#include "tests/models/transitions.h"
 
 namespace bookstore::models {
 

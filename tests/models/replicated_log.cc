@@ -2,7 +2,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
-#include "tests/models/words.h"
+#include "tests/models/symbols.h"
 
 namespace bookstore::models {
 namespace {

@@ -1,7 +1,7 @@
 // Browser tests of the admin console. The admin token is read from BOOKSTORE_TOKEN_FILE.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { FAULT_STATE, REVIEW, SCENES, STUCK, TIMELINE_ID, mockEvents, mockOrders, mockSession, mockTimeline } from './console_played.js';
+import { FAULT_STATE, REVIEW, SCENES, STUCK, TIMELINE_ID, mockEvents, mockOrders, mockSession, mockTimeline } from './console_mocks.js';
 import { TOKEN, signIn } from './operator.js';
 import { accessible, hasHeading, visit } from './shopper.js';
 

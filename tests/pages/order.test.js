@@ -1,7 +1,7 @@
 // Tests of the order page against a mocked order: live updates, cancellation and connection loss.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { ID, MINE, ORDER, mockOrder } from './played.js';
+import { ID, MINE, ORDER, mockOrder } from './order_mock.js';
 import { hasHeading, storedState, visit } from './shopper.js';
 
 // Opens the page of a mocked order. `update` changes the order and increments its version.

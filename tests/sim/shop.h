@@ -11,8 +11,8 @@
 #include "order_executor/replication/replica.h"
 #include "tests/fakes/order_executor/fake_participants.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
+#include "tests/sim/dispatch_checker.h"
 #include "tests/sim/simulation.h"
-#include "tests/sim/turns.h"
 
 namespace bookstore::sim {
 

@@ -10,7 +10,7 @@
 #include "tests/fakes/order_executor/simulated_disk.h"
 #include "tests/sim/environment.h"
 #include "tests/sim/invariant_checker.h"
-#include "tests/sim/machines.h"
+#include "tests/sim/state_machines.h"
 #include "tests/sim/trace.h"
 
 namespace bookstore::sim {

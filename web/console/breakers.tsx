@@ -4,7 +4,7 @@ import { useEffect, useState, type FormEvent } from 'react';
 import { fetchWithStatus, fetchJson, errorMessage } from './api';
 import { useFeed } from './feed';
 import { count, duration, plural, time } from './format';
-import { StatusIcon } from './parts';
+import { StatusIcon } from './components';
 import { Axis, HatchPattern, Lane, type TimeRange } from './time_chart';
 import { nameOf, type Cluster, type Interval } from './state';
 

@@ -2,7 +2,7 @@
 //
 // Levels: ok (no action), wait (degraded, but self-healing or not urgent), bad (act now), unknown
 // (no current data).
-import { HUNG_PROCESS_ADVICE, describeOutage } from './absence';
+import { HUNG_PROCESS_ADVICE, describeOutage } from './service_outage';
 import { joinNames, duration, plural, time } from './format';
 import { isDown, leaderOf, nameOf, quorumOf, currentInterval, type Sample, type Service, type State } from './state';
 

@@ -2,7 +2,7 @@
 import { useEffect, useState } from 'react';
 import { fetchJson } from './api';
 import { count, duration, time } from './format';
-import { RichText } from './parts';
+import { RichText } from './components';
 import { nameOf } from './state';
 
 interface Leader { at: string; leader: number; term: number; previous_leader: number | null; leaderless_ms: number }

@@ -3,7 +3,7 @@ import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { RouteProvider, Link, useRouter } from '../shared/router';
 import { ApiError, isSignedIn, onSignedOut, signOut } from './api';
-import { FaultInjectionPage, fetchFaultState } from './break';
+import { FaultInjectionPage, fetchFaultState } from './fault_injection';
 import { Breakers } from './breakers';
 import { Catalogue } from './catalogue';
 import { useFeed } from './feed';
@@ -11,7 +11,7 @@ import { summarizeHealth } from './health_summary';
 import { OrderPage } from './order';
 import { Orders } from './orders';
 import { Overview } from './overview';
-import { StatusIcon } from './parts';
+import { StatusIcon } from './components';
 import { SignIn } from './sign_in';
 
 const PAGES = [['/console', 'Overview'], ['/console/orders', 'Orders'], ['/console/breakers', 'Breakers'], ['/console/catalogue', 'Catalogue']];

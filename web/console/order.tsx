@@ -2,14 +2,14 @@
 import { useEffect, useMemo, useState } from 'react';
 import { Link } from '../shared/router';
 import { fetchJson, errorMessage } from './api';
-import { OrderSummary } from './bought';
+import { OrderSummary } from './order_summary';
 import { layout, type Event, type Layout, type PlacedEvent } from './causality';
-import type { Order } from './consequences';
-import { OrderActions } from './decision';
+import type { Order } from './action_effects';
+import { OrderActions } from './order_actions';
 import { Diagram, relationClass } from './diagram';
 import { count, plural, time } from './format';
-import { isRelated, serviceOf, counterpartOf, type LogLine } from './moments';
-import { RadioGroup } from './parts';
+import { isRelated, serviceOf, counterpartOf, type LogLine } from './event_context';
+import { RadioGroup } from './components';
 
 interface History { events: Event[]; missing: { host: string; events: number }[] }
 interface Timeline extends History { order_id: string; checked_attempt: number; complete: boolean; cleaned_up: boolean }

@@ -3,9 +3,9 @@ import { useEffect, useState } from 'react';
 import { money } from '../shared/money';
 import { Link } from '../shared/router';
 import { fetchJson, errorMessage } from './api';
-import { reviewTitle, reviewReasons, attentionDetails, attentionTitle, type ListedOrder, type Order } from './consequences';
-import { OrderActions } from './decision';
-import { OrderSearch } from './find';
+import { reviewTitle, reviewReasons, attentionDetails, attentionTitle, type ListedOrder, type Order } from './action_effects';
+import { OrderActions } from './order_actions';
+import { OrderSearch } from './order_search';
 import { date, duration } from './format';
 
 function OrderDetails({ order }: { order: Order }) {

@@ -6,7 +6,7 @@ import { duration, plural, time } from './format';
 import { summarizeHealth } from './health_summary';
 import { Leaders } from './leaders';
 import { describeUpdate } from './updates';
-import { RichText, StatusIcon } from './parts';
+import { RichText, StatusIcon } from './components';
 import { Axis, HatchPattern, type TimeRange } from './time_chart';
 import { Rows } from './rows';
 import { HISTORY_MS, type Update, type State } from './state';

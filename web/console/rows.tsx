@@ -1,10 +1,10 @@
 // Chart rows for the cluster members, services, throughput, latency and queues, on a shared time
 // axis.
 import type { ReactNode } from 'react';
-import { describeOutage } from './absence';
+import { describeOutage } from './service_outage';
 import { count, duration } from './format';
 import { MAX_LAG_ENTRIES } from './health_summary';
-import { StatusIcon } from './parts';
+import { StatusIcon } from './components';
 import { Curve, Lane, ceiling, type Line, type TimeRange } from './time_chart';
 import { isDown, nameOf, type Member, type Sample, type Service, type State } from './state';
 

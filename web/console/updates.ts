@@ -1,6 +1,6 @@
 // Derives the entries of "Recent events" from two consecutive cluster states and formats them. Has
 // no side effects.
-import { describeOutage } from './absence';
+import { describeOutage } from './service_outage';
 import { joinNames, count, duration, plural } from './format';
 import { isDown, leaderOf, nameOf, quorumOf, currentInterval, type Cluster, type Update, type State } from './state';
 

@@ -4,7 +4,7 @@ import { Problem, readBook, cachedBook, type Book, type Suggestion } from './api
 import { customerRequest } from './customer';
 import { cover } from './covers';
 import { cart, useStore } from './storage';
-import { BookItem, Cover, BookGrid, Stock, Title, languageName, money, formatSuggestionReason } from './parts';
+import { BookItem, Cover, BookGrid, Stock, Title, languageName, money, formatSuggestionReason } from './components';
 import { Link, useTitle } from '../shared/router';
 
 const RETRY_MS = 3000;

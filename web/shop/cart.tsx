@@ -1,8 +1,8 @@
 // The cart page. Removing a line can be undone.
 import { useEffect, useRef, useState } from 'react';
-import { total, useLines } from './lines';
+import { total, useLines } from './cart_lines';
 import { cart, type Item, type Line as CartLine } from './storage';
-import { Cover, Title, bookUrl, money, formatSum } from './parts';
+import { Cover, Title, bookUrl, money, formatSum } from './components';
 import { Link, useTitle } from '../shared/router';
 
 const setQuantity = (id: string, quantity: number) => cart.set(cart.items().map((item) => (item.book_id === id ? { ...item, quantity } : item)));

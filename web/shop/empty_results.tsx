@@ -1,7 +1,7 @@
 // The view for a search without results. It offers filters to remove, near matches or subjects.
 import { useEffect, useState } from 'react';
 import { readBooks, type BookPage } from './api';
-import { BookItem, BookGrid } from './parts';
+import { BookItem, BookGrid } from './components';
 import { Link } from '../shared/router';
 import { FILTERS, searchUrl, buildQuery, activeFilters, type QueryProps } from './search_query';
 

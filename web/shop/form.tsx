@@ -2,7 +2,7 @@
 // request, so API errors map to fields by name.
 import { useEffect, useId, useRef, useState, type InputHTMLAttributes, type ReactNode } from 'react';
 import { addressForm, allCountries, type AddressField } from './address';
-import { capitalise } from './parts';
+import { capitalise } from './components';
 
 export type Values = Record<string, string>;
 

@@ -8,7 +8,7 @@ import { Help } from './help';
 import { useStore } from './storage';
 import { RouteProvider, Link, navigate, useRouter, type Route } from '../shared/router';
 import { Search } from './search';
-import { OrderAlerts } from './unseen';
+import { OrderAlerts } from './order_alerts';
 
 // Loads a page's script on demand. Loading fails when the browser is offline or the server has a
 // newer build; in both cases the page is reloaded as soon as the server responds.

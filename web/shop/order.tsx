@@ -3,10 +3,10 @@ import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 're
 import { Problem, readBook, type Order, type Status } from './api';
 import { customerRequest } from './customer';
 import { brandName } from './card';
-import { isTerminal, useOrder } from './follow';
+import { isTerminal, useOrder } from './order_updates';
 import { isFailedOrRejected, cart, findReorder, settleOrder, useStore } from './storage';
 import { LOCALE } from '../shared/locale';
-import { Covers, money } from './parts';
+import { Covers, money } from './components';
 import { Link, navigate, useTitle } from '../shared/router';
 
 const STEPS: [Status, string][] = [['accepted', 'Ordered'], ['executing', 'Set aside and paid'], ['completed', 'Ready to go out']];

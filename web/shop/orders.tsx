@@ -4,7 +4,7 @@ import { Problem, apiRequest, readBook, type Order, type Status } from './api';
 import { customerRequest } from './customer';
 import { store, useStore } from './storage';
 import { LOCALE } from '../shared/locale';
-import { Covers, money } from './parts';
+import { Covers, money } from './components';
 import { Link, useTitle } from '../shared/router';
 
 const PAGE_SIZE = 10;

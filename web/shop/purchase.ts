@@ -1,10 +1,10 @@
 // React hooks that connect the checkout form to the submit attempt and select the notice to show.
 import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react';
 import type { FieldError } from './api';
-import { runAttempt, isSending, newLease } from './buying';
+import { runAttempt, isSending, newLease } from './submit_attempt';
 import type { Form } from './form';
 import { cart, store, attempts, useStore, type SubmitAttempt, type Rejection } from './storage';
-import type { useLines } from './lines';
+import type { useLines } from './cart_lines';
 import { navigate } from '../shared/router';
 import { fieldsNotice, notice, type Notice } from './problems';
 import { fieldOf, validateLocally, buildRequest, fieldMessages, recipientLines, withCardErrors } from './request';

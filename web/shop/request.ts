@@ -4,7 +4,7 @@ import type { FieldError } from './api';
 import { brandOf, digitsOf, parseExpiry, validateCard } from './card';
 import type { Values } from './form';
 import type { Line } from './storage';
-import { total } from './lines';
+import { total } from './cart_lines';
 import { fieldMessage } from './problems';
 
 export const SHIPPING = '/shipping_address';

@@ -7,7 +7,7 @@ import { ActiveFilters, Filters } from './filters';
 import { formatResultCount, useBooks } from './search_results';
 import { useStore } from './storage';
 import { EmptyResults } from './empty_results';
-import { BookItem, BookGrid, formatSuggestionReason } from './parts';
+import { BookItem, BookGrid, formatSuggestionReason } from './components';
 import { navigate, useRoute, useTitle } from '../shared/router';
 import { searchUrl, buildQuery, type QueryProps } from './search_query';
 

@@ -1,6 +1,6 @@
 // The search query (text and filters) as it is represented in the URL.
 import { shortMoney } from '../shared/money';
-import { capitalise, languageName } from './parts';
+import { capitalise, languageName } from './components';
 
 // Filters by URL parameter. `pattern` matches the valid values and `format` returns a value's
 // label.

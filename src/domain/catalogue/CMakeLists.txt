@@ -6,12 +6,12 @@ bookstore_library(NAME catalogue_core LAYER 1
   DEPS base)
 
 bookstore_library(NAME catalogue LAYER 3
-  HDRS search/filter_counts.h search/filter_sql.h import/import.h search/keyword_search.h store.h search/vocabulary.h
-  SRCS search/filter_counts.cc search/filter_sql.cc import/import.cc search/keyword_search.cc store.cc search/vocabulary.cc
+  HDRS search/facet_counts.h search/filter_sql.h import/import.h search/keyword_search.h store.h search/vocabulary.h
+  SRCS search/facet_counts.cc search/filter_sql.cc import/import.cc search/keyword_search.cc store.cc search/vocabulary.cc
   DEPS base catalogue_core postgres)
 
 bookstore_test(NAME catalogue_core_test LABELS fast pure DEPS catalogue_core EXTERNAL rapidcheck
   SRCS import/book_csv_test.cc import/bookseller_files_test.cc import/csv_test.cc search/browse_request_test.cc search/rank_fusion_test.cc isbn_test.cc import/book_merge_test.cc language_test.cc search/number_words_test.cc price_test.cc search/search_cursor_test.cc
        import/text_encoding_test.cc search/text_match_test.cc search/spelling_test.cc)
 bookstore_test(NAME catalogue_test LABELS fast database DEPS catalogue inventory postgres_test_database
-  SRCS search/filter_counts_test.cc import/import_test.cc search/keyword_search_test.cc store_test.cc)
+  SRCS search/facet_counts_test.cc import/import_test.cc search/keyword_search_test.cc store_test.cc)

@@ -1,8 +1,8 @@
 # covers_core (no I/O): image header parsing and the public address check.
 # covers: downloads cover images and stores them in PostgreSQL.
 bookstore_library(NAME covers_core LAYER 1
-  HDRS picture.h public_address.h
-  SRCS picture.cc public_address.cc
+  HDRS image_info.h public_address.h
+  SRCS image_info.cc public_address.cc
   DEPS base)
 
 bookstore_library(NAME covers LAYER 4
@@ -12,6 +12,6 @@ bookstore_library(NAME covers LAYER 4
   EXTERNAL absl curl threads)
 
 bookstore_test(NAME covers_core_test LABELS fast pure DEPS covers_core
-  SRCS picture_test.cc public_address_test.cc)
+  SRCS image_info_test.cc public_address_test.cc)
 bookstore_test(NAME covers_test LABELS fast database DEPS covers http postgres_test_database
   SRCS download_test.cc fetcher_test.cc)

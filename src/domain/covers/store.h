@@ -6,7 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "covers/picture.h"
+#include "covers/image_info.h"
 #include "postgres/pool.h"
 
 namespace bookstore::covers {

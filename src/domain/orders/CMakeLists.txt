@@ -4,8 +4,8 @@ bookstore_library(NAME orders_core LAYER 1
   DEPS base)
 
 bookstore_library(NAME orders LAYER 3
-  HDRS clean_up_rows.h customer_orders.h history_rows.h history_writer.h lease.h operator_view.h rows.h store.h
-  SRCS claim.cc clean_up_rows.cc customer_orders.cc history_rows.cc history_writer.cc operator_view.cc outcome_rows.cc
+  HDRS cleanup_rows.h customer_orders.h history_rows.h history_writer.h lease.h operator_view.h rows.h store.h
+  SRCS claim.cc cleanup_rows.cc customer_orders.cc history_rows.cc history_writer.cc operator_view.cc outcome_rows.cc
        projection.cc review.cc store.cc takeover.cc
   DEPS base causality orders_core postgres telemetry
   EXTERNAL threads)
@@ -18,4 +18,4 @@ bookstore_library(NAME forced_breakers LAYER 3
 bookstore_test(NAME orders_core_test LABELS fast pure DEPS orders_core
   SRCS key_decision_test.cc state_test.cc)
 bookstore_test(NAME orders_test LABELS fast database DEPS orders postgres_test_database
-  SRCS clean_up_rows_test.cc customer_orders_test.cc history_rows_test.cc lease_test.cc operator_view_test.cc plans_test.cc review_test.cc store_test.cc)
+  SRCS cleanup_rows_test.cc customer_orders_test.cc history_rows_test.cc lease_test.cc operator_view_test.cc query_plans_test.cc review_test.cc store_test.cc)

@@ -1,7 +1,7 @@
 // Tests lease expiry after the database clock is set back by three hours.
 #include "orders/lease.h"
 
-#include "orders/clean_up_rows.h"
+#include "orders/cleanup_rows.h"
 #include "tests/fakes/orders/store_fixture.h"
 
 namespace bookstore::orders {

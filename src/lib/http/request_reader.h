@@ -6,7 +6,7 @@
 #include <string>
 #include <string_view>
 
-#include "http/body_rule.h"
+#include "http/body_limit_override.h"
 #include "http/chunk_decoder.h"
 #include "http/message.h"
 #include "http/net.h"

@@ -7,7 +7,7 @@
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "base/random.h"
-#include "http/body_rule.h"
+#include "http/body_limit_override.h"
 #include "http/cross_origin.h"
 #include "http/router.h"
 #include "telemetry/metrics.h"

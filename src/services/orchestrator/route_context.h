@@ -8,7 +8,7 @@
 #include "base/clock.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/deadline.h"
-#include "catalogue/search/filter_counts.h"
+#include "catalogue/search/facet_counts.h"
 #include "catalogue/store.h"
 #include "checkout/idempotency/hmac_keys.h"
 #include "checkout/runner.h"

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "gmock/gmock.h"
-#include "tests/fakes/payment/bad_line.h"
+#include "tests/fakes/payment/flaky_provider.h"
 #include "tests/fakes/payment/test_fixture.h"
 
 namespace bookstore::payment {

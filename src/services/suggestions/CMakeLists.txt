@@ -7,8 +7,8 @@ bookstore_library(NAME suggestions_core LAYER 2
   EXTERNAL absl)
 
 bookstore_library(NAME suggestions LAYER 4
-  HDRS vectors/index_settings.h vectors/indexer.h vectors/models.h purchases/purchase_follower.h purchases/purchase_store.h recommender.h search_service.h vectors/startup_check.h vectors/served_model.h service.h vectors/store.h vectors/vector_index.h vectors/vector_loader.h vectors/vector_search.h vectors/vector_text.h
-  SRCS vectors/indexer.cc vectors/models.cc purchases/purchase_follower.cc purchases/purchase_store.cc recommender.cc search_service.cc vectors/startup_check.cc vectors/served_model.cc service.cc vectors/store.cc vectors/vector_index.cc vectors/vector_loader.cc vectors/vector_search.cc vectors/vector_text.cc
+  HDRS vectors/index_settings.h vectors/indexer.h vectors/models.h purchases/purchase_follower.h purchases/purchase_store.h recommender.h search_service.h vectors/integrity_check.h vectors/served_model.h service.h vectors/store.h vectors/vector_index.h vectors/vector_loader.h vectors/vector_search.h vectors/vector_text.h
+  SRCS vectors/indexer.cc vectors/models.cc purchases/purchase_follower.cc purchases/purchase_store.cc recommender.cc search_service.cc vectors/integrity_check.cc vectors/served_model.cc service.cc vectors/store.cc vectors/vector_index.cc vectors/vector_loader.cc vectors/vector_search.cc vectors/vector_text.cc
   DEPS base catalogue catalogue_core contracts embedding postgres rpc suggestions_core telemetry
   EXTERNAL absl threads)
 

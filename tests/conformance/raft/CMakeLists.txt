@@ -1,6 +1,6 @@
 # Replays etcd-io/raft's data-driven scripts against src/lib/raft. Built as a test and as the
 # program behind `./bookstore conformance raft`.
-add_library(raft_conformance STATIC comparison.cc confchange_suite.cc group.cc
+add_library(raft_conformance STATIC comparison.cc confchange_suite.cc cluster.cc
             interaction_suite.cc quorum_suite.cc report.cc
             runner.cc script.cc)
 target_include_directories(raft_conformance PUBLIC "${CMAKE_SOURCE_DIR}")

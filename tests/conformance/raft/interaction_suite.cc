@@ -5,8 +5,8 @@
 #include <map>
 
 #include "raft/describe.h"
+#include "tests/conformance/raft/cluster.h"
 #include "tests/conformance/raft/comparison.h"
-#include "tests/conformance/raft/group.h"
 #include "tests/conformance/raft/suite.h"
 
 namespace bookstore::raft_conformance {

@@ -12,7 +12,7 @@
 #include "base/status.h"
 #include "checkout/cleanup/protocol.h"
 #include "contracts/methods.h"
-#include "orders/clean_up_rows.h"
+#include "orders/cleanup_rows.h"
 #include "postgres/outage_log.h"
 #include "rpc/client.h"
 #include "telemetry/throttle.h"

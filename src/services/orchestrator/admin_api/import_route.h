@@ -1,6 +1,6 @@
 #pragma once
 
-#include "http/body_rule.h"
+#include "http/body_limit_override.h"
 #include "orchestrator/admin_api/admin_router.h"
 #include "orchestrator/route_context.h"
 

@@ -3,7 +3,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
-#include "tests/fakes/orchestrator/order_waits_fixture.h"
+#include "tests/fakes/orchestrator/subscription_fixture.h"
 
 namespace bookstore::orchestrator {
 namespace {

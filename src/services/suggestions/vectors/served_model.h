@@ -13,7 +13,7 @@
 #include "postgres/pool.h"
 #include "suggestions/search_service.h"
 #include "suggestions/vectors/indexer.h"
-#include "suggestions/vectors/startup_check.h"
+#include "suggestions/vectors/integrity_check.h"
 #include "suggestions/vectors/store.h"
 #include "suggestions/vectors/vector_index.h"
 #include "suggestions/vectors/vector_search.h"

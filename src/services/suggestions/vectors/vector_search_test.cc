@@ -10,7 +10,7 @@
 #include <random>
 #include <set>
 
-#include "suggestions/vectors/startup_check.h"
+#include "suggestions/vectors/integrity_check.h"
 #include "suggestions/vectors/vector_index.h"
 #include "suggestions/vectors/vector_text.h"
 #include "tests/fakes/postgres/test_database.h"

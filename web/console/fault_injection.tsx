@@ -1,0 +1,147 @@
+// Fault injection page: injects process faults, generates demo load and shows the audit. Available
+// only on a platform started with `up --play`.
+import { useEffect, useRef, useState, type ReactNode } from 'react';
+import { ApiError, fetchJson } from './api';
+import { FAULTS, expected, type Fault } from './faults';
+import { useFeed } from './feed';
+import { count, duration, plural, time } from './format';
+import { RecentEvents } from './overview';
+import { RadioGroup, StatusIcon } from './components';
+import { Axis, HatchPattern, type TimeRange } from './time_chart';
+import { Rows } from './rows';
+import type { Cluster } from './state';
+
+interface Process { name: string; running: boolean; exits: number; possible: Fault[]; fault: Fault | null; remaining_ms: number }
+interface Audit { at: string; completed: number; in_flight: number; lost: number; charged_wrongly: number; oversold: number; other: number; findings: string[] }
+export interface FaultState {
+  processes: Process[]; audit: Audit | null;
+  orders: { per_second: number; accepted: number; rejected: number; retries: number; waiting: number };
+}
+type Action = { action: Fault | 'heal'; process: string } | { action: 'orders'; per_second: number };
+
+const PATH = '/admin/v1/play';
+const SPAN_MS = 60_000;
+const POLL_MS = 1000;
+const RATES = { 0: 'Off', 1: '1 per second', 5: '5 per second', 20: '20 per second' };
+
+export const fetchFaultState = () => fetchJson<FaultState>(PATH);
+
+const Stat = ({ name, bad, children }: { name: string; bad?: boolean; children: ReactNode }) => (
+  <div className={bad ? 'bad' : ''}><dt>{name}</dt><dd>{children}</dd></div>
+);
+
+// Shows the latest audit of all orders and any invariant violations.
+function AuditPanel({ audit, now }: { audit: Audit | null; now: number }) {
+  if (!audit) return <p className="audit soft">Running the audit.</p>;
+  const { at, completed, in_flight, lost, charged_wrongly, oversold, other, findings } = audit;
+  const clean = lost + charged_wrongly + oversold + other === 0;
+  return (
+    <section className="audit" aria-label="Audit">
+      <p className={clean ? '' : 'bad'}><StatusIcon kind={clean ? 'ok' : 'bad'} /><b>{clean ? 'All invariants hold' : 'Invariant violated'}</b> <span className="soft">{duration(Math.max(1000, now - Date.parse(at)))} ago</span></p>
+      <dl>
+        <Stat name="completed">{count(completed)}</Stat>
+        <Stat name="in flight">{count(in_flight)}</Stat>
+        <Stat name="lost" bad={lost > 0}>{count(lost)}</Stat>
+        <Stat name="wrongly charged" bad={charged_wrongly > 0}>{count(charged_wrongly)}</Stat>
+        <Stat name="oversold" bad={oversold > 0}>{count(oversold)}</Stat>
+      </dl>
+      {!clean && <ul>{findings.slice(0, 5).map((finding) => <li key={finding}>{finding}</li>)}</ul>}
+    </section>
+  );
+}
+
+interface ProcessesProps { faultState: FaultState; fault: Fault; cluster: Cluster; act: (action: Action) => void }
+
+// Rows keep their position and only their text changes, so that a button never moves under the
+// pointer.
+const Processes = ({ faultState: { processes }, fault, cluster, act }: ProcessesProps) => (
+  <ul className="processes">{processes.map(({ name, running, possible, fault: active, remaining_ms }) => {
+    const unavailable = active !== null || !running || !possible.includes(fault);
+    return (
+      <li key={name}>
+        <button className={active || !running ? 'button second broken' : 'button second'} aria-disabled={unavailable} onClick={() => unavailable || act({ action: fault, process: name })}>
+          {active ? `${name} is ${FAULTS[active].done}` : running ? `${FAULTS[fault].name} ${name}` : `${name} is starting`}
+        </button>
+        {active ? <span>Recovers in {duration(Math.max(1000, remaining_ms))}. <button className="button text" onClick={() => act({ action: 'heal', process: name })}>Heal {name} now</button></span>
+          : <span>{possible.includes(fault) ? expected(fault, name, cluster) : 'Not available: it is not reached over the network.'}</span>}
+      </li>
+    );
+  })}</ul>
+);
+
+const DemoLoad = ({ orders: { per_second, accepted, rejected, retries, waiting }, act }: { orders: FaultState['orders']; act: (action: Action) => void }) => (
+  <div className="load">
+    <RadioGroup name="Demo orders" showLegend options={RATES} selected={`${per_second}`} select={(rate) => act({ action: 'orders', per_second: Number(rate) })} />
+    <p aria-live="off">{accepted + rejected + waiting === 0 ? 'Start the demo orders, then inject a fault.' : <>
+      {plural(accepted, 'order')} accepted, {count(waiting)} awaiting a response, {plural(retries, 'retry', 'retries')}{rejected > 0 ? `, ${count(rejected)} abandoned or rejected` : ''}.
+    </>}</p>
+  </div>
+);
+
+function LiveStatus() {
+  const { state, now } = useFeed();
+  const second = state.seconds.at(-1);
+  const range: TimeRange = { from: now - SPAN_MS, to: now, receivedAt: state.received_at };
+  return (
+    <section className="watch" aria-label="Live status">
+      {second && <>
+        <Rows range={range} state={state} second={second} />
+        <div className="row"><div className="strip"><Axis range={range} step={30_000} seconds /></div></div>
+      </>}
+      <RecentEvents state={state} />
+      <HatchPattern />
+    </section>
+  );
+}
+
+// Polls the fault injection state every second. The response to an action updates it immediately.
+function useFaultState() {
+  const [faultState, setFaultState] = useState<FaultState | null>(null);
+  const [disabled, setDisabled] = useState('');  // Non-empty if fault injection is disabled.
+  const [error, setError] = useState('');
+  const latestRequest = useRef(0);  // Sequence number; a stale response must not overwrite a newer one.
+  const track = (request: Promise<FaultState>) => {
+    const sequence = ++latestRequest.current;
+    return request.then((latest) => {
+      if (sequence === latestRequest.current) setFaultState(latest);
+      setError('');
+    }, (problem) => {
+      if (problem instanceof ApiError && problem.code === 'not_for_breaking') setDisabled(problem.message);
+      else setError(problem instanceof ApiError ? problem.message : 'The orchestrator that serves this page is not responding. Retrying every second.');
+    });
+  };
+  useEffect(() => {
+    let timer = 0, stopped = false;
+    const poll = () => track(fetchFaultState()).then(() => { if (!stopped) timer = window.setTimeout(poll, POLL_MS); });
+    poll();
+    return () => { stopped = true; clearTimeout(timer); };
+  }, []);
+  const act = (action: Action) => track(fetchJson<FaultState>(PATH, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(action) }));
+  return { faultState, disabled, error, act };
+}
+
+export function FaultInjectionPage() {
+  const { faultState, disabled, error, act } = useFaultState();
+  const { state: { cluster }, now } = useFeed();
+  const [fault, setFault] = useState<Fault>('kill');
+  return (
+    <main id="main" tabIndex={-1} aria-busy={!faultState && !disabled}>
+      <h1>Fault injection</h1>
+      {disabled && <div className="notice wait">
+        <p>Fault injection is disabled on this platform.</p>
+        <p>Start a separate one with it enabled: <code>./bookstore up --play --state play --http 8090</code></p>
+      </div>}
+      {faultState && cluster && !disabled && <div className="break">
+        <AuditPanel audit={faultState.audit} now={now} />
+        <section aria-label="Faults">
+          <DemoLoad orders={faultState.orders} act={act} />
+          <RadioGroup name="Fault type" options={Object.fromEntries(Object.entries(FAULTS).map(([kind, { name }]) => [kind, name]))} selected={fault} select={(kind) => setFault(kind as Fault)} />
+          <p>{FAULTS[fault].description}</p>
+          <p role="status" className="action-error">{error && `${error} (${time(now)})`}</p>
+          <Processes faultState={faultState} fault={fault} cluster={cluster} act={act} />
+        </section>
+        <LiveStatus />
+      </div>}
+    </main>
+  );
+}

@@ -35,11 +35,11 @@ std::string with_diagram(const std::string& page, const std::string& diagram) {
 // Run with BOOKSTORE_REWRITE_DOCS=1 to regenerate the diagram from the transition table, then
 // review the diff.
 TEST(Docs, StateDiagramMatchesTransitionTable) {
-  const std::string page = read("docs/ARCHITECTURE.md");
+  const std::string page = read("docs/architecture.md");
   const std::string updated = with_diagram(page, "```mermaid\n" + orders::mermaid() + "```\n");
-  ASSERT_NE(updated, "") << "docs/ARCHITECTURE.md has no order-states markers";
+  ASSERT_NE(updated, "") << "docs/architecture.md has no order-states markers";
   if (std::getenv("BOOKSTORE_REWRITE_DOCS") != nullptr && updated != page) {
-    std::ofstream(kRoot / "docs/ARCHITECTURE.md") << updated;
+    std::ofstream(kRoot / "docs/architecture.md") << updated;
     return;
   }
   EXPECT_EQ(page, updated) << "run docs_test with BOOKSTORE_REWRITE_DOCS=1";

@@ -1,4 +1,4 @@
-# Adds the source folders in layer order (docs/ARCHITECTURE.md).
+# Adds the source folders in layer order (docs/architecture.md).
 cmake_minimum_required(VERSION 3.25)
 project(bookstore VERSION 0.1.0 LANGUAGES CXX)
 

@@ -257,7 +257,7 @@ void add_bench_search(CLI::App& bench, const ExitCode& exit_code) {
   command->add_option("--database", options->database, "libpq URL of the database to search")
       ->type_name("URL");
   command
-      ->add_option("--questions", options->queries,
+      ->add_option("--queries", options->queries,
                    "labelled queries (default: bench/search/queries.tsv)")
       ->check(CLI::ExistingFile)
       ->type_name("FILE.tsv");

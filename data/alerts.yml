@@ -1,4 +1,4 @@
-# Prometheus alerting rules; see docs/alerts.md. `severity: page` pages the on-call engineer, and
+# Prometheus alerting rules; see docs/operations.md. `severity: page` pages the on-call engineer, and
 # `severity: ticket` can wait until working hours. The rules are tested in data/alerts_test.yml.
 groups:
   - name: bookstore
@@ -38,7 +38,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "An executor's state differs from the majority's."
-          description: "The member has stopped voting. Identify it with `./bookstore cluster status` and rebuild it with `./bookstore cluster replace`."
+          description: "If a majority agrees, the differing member has stopped voting. Identify it with `./bookstore cluster status` and rebuild it with `./bookstore cluster replace`."
       - alert: ProcessDown
         expr: up{job=~"bookstore-.*"} < 1
         for: 5m

@@ -68,11 +68,11 @@ check_old_pgvector() {
     if [[ $installed != none ]] && newer_or_equal "$installed" "$version"; then continue; fi
     log "  fixed in $version: $fix"
   done < <(pgvector_fixes)
+  [[ $installed == none ]] && die "pgvector could not be installed; the logs are in $ROOT/build/pgvector"
   if [[ -n $ACCEPT_PGVECTOR ]] && newer_or_equal "$installed" "$ACCEPT_PGVECTOR"; then
     log "continuing with $installed because of --accept-pgvector $ACCEPT_PGVECTOR"
     return
   fi
-  [[ $installed == none ]] && die "pgvector could not be installed; the logs are in $ROOT/build/pgvector"
   die "to continue anyway, pass --accept-pgvector $installed"
 }
 

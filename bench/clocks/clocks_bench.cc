@@ -97,9 +97,9 @@ struct Memory {
   size_t orders = 0, tombstones = 0;
   double us_per_order = 0;
   // Returns (max - min) / (max + min) of the PSS values, ignoring the first tombstone period.
-  // Returns 0 if there are fewer than three periods.
+  // Returns 1 if there are fewer than three periods.
   double spread() const {
-    if (pss_kb.size() < 3) return 0;
+    if (pss_kb.size() < 3) return 1;
     const auto [lowest, highest] = std::minmax_element(pss_kb.begin() + 1, pss_kb.end());
     return static_cast<double>(*highest - *lowest) / static_cast<double>(*highest + *lowest);
   }

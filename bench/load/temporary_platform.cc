@@ -95,7 +95,7 @@ absl::Status TemporaryPlatform::up(const std::vector<std::string>& environment) 
                                         "--owner",  // The platform stops if this process dies.
                                         std::to_string(getpid())};
   if (config_.own_model) arguments.push_back("--own-model");
-  if (config_.fault_injection) arguments.push_back("--play");
+  if (config_.fault_injection) arguments.push_back("--fault-injection");
   return run(std::move(arguments), environment);
 }
 

@@ -43,7 +43,7 @@ class TemporaryPlatform {
 
   // Adds a NAME=value pair for all processes. Takes effect at the next up().
   void add_environment(std::string setting) { config_.environment.push_back(std::move(setting)); }
-  // Enables fault injection (`up --play`). Takes effect at the next up().
+  // Enables fault injection (`up --fault-injection`). Takes effect at the next up().
   void enable_fault_injection() { config_.fault_injection = true; }
   // Assigns new ports to the services but keeps the public HTTP ports. Takes effect at the next
   // up().

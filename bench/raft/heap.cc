@@ -25,7 +25,8 @@ HeapUse heap_use() {
 
 }  // namespace bookstore::bench
 
-// The array and nothrow forms call this one.
+// The array and nothrow forms call this one. If operator delete were inlined, GCC would report its
+// free() as a mismatched deallocation.
 void* operator new(std::size_t size) {
   bookstore::bench::add(bookstore::bench::allocations, 1);
   bookstore::bench::add(bookstore::bench::allocated_bytes, size);
@@ -33,9 +34,9 @@ void* operator new(std::size_t size) {
   if (memory == nullptr) throw std::bad_alloc();
   return memory;
 }
-void operator delete(void* memory) noexcept {
+[[gnu::noinline]] void operator delete(void* memory) noexcept {
   std::free(memory);
 }
-void operator delete(void* memory, std::size_t) noexcept {
+[[gnu::noinline]] void operator delete(void* memory, std::size_t) noexcept {
   std::free(memory);
 }

@@ -288,7 +288,7 @@ catalogue::Book GeneratedCatalogue::next() {
   const Language& language = choose_language(sampler);
   const Genre& genre = sampler.pick(genres());
   catalogue::Book book;
-  char id[24];
+  char id[32];
   std::snprintf(id, sizeof id, "gen_%07lld", static_cast<long long>(++count_));
   book.id = id;
   book.isbn13 = isbn_of(count_);

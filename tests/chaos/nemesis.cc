@@ -143,7 +143,7 @@ absl::Status Nemesis::post_fault_action(const std::string& action, const std::st
                              cli::connect({.state = platform_.state().path()}));
   more["action"] = action;
   more["process"] = process;
-  BOOKSTORE_ASSIGN_OR_RETURN(const cli::AdminResponse reply, admin.post("/play", more, ""));
+  BOOKSTORE_ASSIGN_OR_RETURN(const cli::AdminResponse reply, admin.post("/faults", more, ""));
   if (reply.ok()) return absl::OkStatus();
   return absl::FailedPreconditionError(
       absl::StrCat(action, " ", process, ": ", json::write(reply.body)));

@@ -35,7 +35,7 @@ class CheckoutClient {
 
  private:
   const base::Clock& clock_;
-  cli::Shop shop_;
+  cli::ShopClient shop_;
   http::Client http_;
   std::string body_;
   const std::string key_;

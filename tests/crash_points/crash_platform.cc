@@ -40,7 +40,7 @@ CrashPlatform::CrashPlatform() : folder_(make_folder()), admin_token_(64, 'a') {
   std::ofstream(token_file) << admin_token_ << "\n";
   std::filesystem::permissions(token_file, std::filesystem::perms(0600));
   integration::TestPlatform::Settings settings;
-  settings.without = {"suggestions", "fraud"};
+  settings.excluded = {"suggestions", "fraud"};
   settings.environment = {"BOOKSTORE_CRASH_FOLDER=" + folder_.string()};
   settings.arguments["orchestrator"] = {"--admin-token-file", token_file.string()};
   settings.restart_delay_max_ms = kRestartDelayMaxMs;
@@ -84,7 +84,7 @@ size_t CrashPlatform::fired() const {
 
 int CrashPlatform::exits() const {
   int sum = 0;
-  for (const std::string& service : services()) sum += processes_->view(service).ends;
+  for (const std::string& service : services()) sum += processes_->view(service).unexpected_exits;
   return sum;
 }
 

@@ -194,7 +194,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     ASSERT_TRUE(noticed.ok()) << noticed;
     // The next Submit may still go to the cached leader. Orders from other shoppers clear that
     // cache.
-    cli::Shop shop(processes().endpoints(), processes().clock());
+    cli::ShopClient shop(processes().endpoints(), processes().clock());
     std::string received;
     for (const auto deadline = within(kCrashTimeoutMs);
          received != "503 no_leader" && !deadline.passed(processes().clock());) {

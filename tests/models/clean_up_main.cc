@@ -1,4 +1,5 @@
 // Command that model-checks the cleanup protocol, or verifies that each mutant is detected.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <cstring>
@@ -79,6 +80,11 @@ int run(int argc, char** argv) {
       mutants = true;
     } else if (std::strcmp(argv[i], "--scope") == 0 && i + 1 < argc) {
       only = argv[++i];
+      const auto is_named = [&](const CleanupScope& scope) { return scope.name == only; };
+      if (std::ranges::none_of(cleanup_scopes(), is_named)) {
+        std::fprintf(stderr, "clean_up_models: --scope %s: unknown scope\n%s", only.c_str(), kHelp);
+        return 2;
+      }
     } else if (std::strcmp(argv[i], "--seconds") == 0 && i + 1 < argc) {
       seconds_max = std::atof(argv[++i]);
     } else {

@@ -1,4 +1,5 @@
 // Command that model-checks the commit protocol, or verifies that each mutant is detected.
+#include <algorithm>
 #include <cstdio>
 #include <cstdlib>
 #include <string>
@@ -120,7 +121,14 @@ int run(int argc, char** argv) {
       options.mutants = true;
     } else if (argument == "--scope" && *value != '\0') {
       options.scope = argv[++i];
+      const auto is_named = [&](const Scenario& scenario) {
+        return scenario.scope.name == options.scope;
+      };
+      if (std::ranges::none_of(scenarios(), is_named))
+        return usage_error(absl::StrCat("--scope ", value));
     } else if (argument == "--mutant" && absl::SimpleAtoi(value, &options.mutant)) {
+      if (options.mutant < 1 || options.mutant > std::ssize(mutants()))
+        return usage_error(absl::StrCat("--mutant ", value));
       ++i;
     } else if (argument == "--seconds" && absl::SimpleAtod(value, &options.seconds)) {
       ++i;

@@ -195,8 +195,8 @@ test('the overview lists the leader changes of the last hour', async (t) => {
 });
 
 test('with fault injection disabled, the page offers no faults and explains how to enable it', async (t) => {
-  const page = await visitMocked(t, '/console/break');
-  await page.getByText('./bookstore up --play --state play --http 8090').waitFor();
+  const page = await visitMocked(t, '/console/faults');
+  await page.getByText('./bookstore up --fault-injection --state var-faults --http 8090').waitFor();
   assert.equal(await page.getByRole('button', { name: /^Kill/ }).count(), 0);
   assert.equal(await page.getByRole('link', { name: 'Faults' }).count(), 0);
 });
@@ -228,8 +228,8 @@ const VIEWS = {
   'orders that need action': ['/console/orders', 'healthy', '.decision'],
   catalogue: ['/console/catalogue', 'healthy', '.notice, .drop'],
   breakers: ['/console/breakers', 'healthy', '.breaker'],
-  'fault injection': ['/console/break', 'leader failure', '.processes', FAULT_STATE],
-  'fault injection disabled': ['/console/break', 'healthy', '.notice'],
+  'fault injection': ['/console/faults', 'leader failure', '.processes', FAULT_STATE],
+  'fault injection disabled': ['/console/faults', 'healthy', '.notice'],
   'order timeline': [`/console/orders/${TIMELINE_ID}`, 'healthy', '.event'],
 };
 const { PICTURES } = process.env;

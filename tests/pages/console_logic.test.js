@@ -59,7 +59,7 @@ const START = Date.parse('2026-12-19T03:08:00Z');
 function stateAfter(...snapshots) {
   return snapshots.reduce((state, { s, leader = 1, unreachable = [], missing = [], code = 'failing', problem = 'no response', warnings = [], forced_open = [], refused = 0, accepted = 40, hasOrders = true }) => {
     const at = new Date(START + 1000 * s).toISOString();
-    const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', sync_p99_ms: 3, role: unreachable.includes(id) ? 'unreachable' : id === leader ? 'leader' : 'follower' }));
+    const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', role: unreachable.includes(id) ? 'unreachable' : id === leader ? 'leader' : 'follower' }));
     const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', code: missing.includes(name) ? code : '', problem: missing.includes(name) ? problem : '' }));
     const none = { orders: 0, oldest_at: null };
     const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, has_orders: hasOrders };

@@ -6,7 +6,7 @@ const group = (orders, oldest_at = null) => ({ orders, oldest_at });
 
 const member = (id, leader, unreachable) => ({
   id, address: `127.0.0.1:720${id}`, role: unreachable ? 'unreachable' : id === leader ? 'leader' : 'follower', term: 41, last: 184223,
-  committed: 184223, applied: 184223, behind: unreachable ? 3120 : 0, snapshot: 180000, version: '0.3.0', problem: unreachable ? 'no connection' : '', sync_p99_ms: unreachable ? 0 : 3.1,
+  committed: 184223, applied: 184223, behind: unreachable ? 3120 : 0, snapshot: 180000, version: '0.3.0', problem: unreachable ? 'no connection' : '',
 });
 
 const cluster = (at, { leader = 1, unreachable = [], missing = [] }) => ({
@@ -134,7 +134,7 @@ const leaders = () => [
 // injection.
 export async function mockSession(page, faultState = null) {
   await page.route('**/admin/v1/session', (route) => route.fulfill({ status: 204 }));
-  await page.route('**/admin/v1/play', (route) => route.fulfill(faultState ? { json: faultState() }
+  await page.route('**/admin/v1/faults', (route) => route.fulfill(faultState ? { json: faultState() }
     : { status: 403, json: { code: 'not_for_breaking', title: 'Fault injection is disabled on this platform', detail: 'Start a separate platform that has it enabled.' } }));
   await page.route('**/admin/v1/breakers', (route) => route.fulfill({ json: { items: [BREAKERS[0], open(BREAKERS[1]), open(BREAKERS[2]), ...BREAKERS.slice(3)] } }));
   await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { without_it: 'review' } } } } } }));

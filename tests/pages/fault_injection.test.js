@@ -1,5 +1,5 @@
 // End-to-end tests of the fault injection page under demo load, without mocks. The platform must
-// run with `up --play`.
+// run with `up --fault-injection`.
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { faultState, signIn } from './operator.js';

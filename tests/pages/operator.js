@@ -12,8 +12,8 @@ export async function signIn(test, options) {
   return page;
 }
 
-// Read the fault injection state and post an action. The platform must run with `up --play`.
-export const faultState = (page) => page.evaluate(() => fetch('/admin/v1/play').then((response) => response.json()));
-export const postFaultAction = (page, action) => page.evaluate((body) => fetch('/admin/v1/play', {
+// Read the fault injection state and post an action. The platform must run with `up --fault-injection`.
+export const faultState = (page) => page.evaluate(() => fetch('/admin/v1/faults').then((response) => response.json()));
+export const postFaultAction = (page, action) => page.evaluate((body) => fetch('/admin/v1/faults', {
   method: 'POST', headers: { 'Content-Type': 'application/json', 'Bookstore-Console': '1' }, body: JSON.stringify(body),
 }).then((response) => response.status), action);

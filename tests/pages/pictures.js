@@ -1,4 +1,4 @@
-// Regenerates the screenshots in docs/pictures from a platform that runs with `up --play`: npm run
+// Regenerates the screenshots in docs/pictures from a platform that runs with `up --fault-injection`: npm run
 // pictures
 import test from 'node:test';
 import { postFaultAction, faultState, signIn } from './operator.js';

@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <cstring>
 #include <memory>
+#include <optional>
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
@@ -82,7 +83,7 @@ class Worker {
     SeedRecord record;
     const ssize_t got = ::read(pipe_, &record, sizeof(record));
     if (got == static_cast<ssize_t>(sizeof(record))) {
-      running_ = record.begins ? record.seed : 0;
+      running_ = record.begins ? std::optional(record.seed) : std::nullopt;
       if (!record.begins) {
         next_ = record.seed - plan_.first_seed + plan_.jobs;
         add(record, report);
@@ -90,11 +91,11 @@ class Worker {
       return true;
     }
     end();
-    if (running_ == 0) return false;
+    if (!running_) return false;
     // The process crashed during a seed. Report that seed and continue with the next one.
-    report.failures.push_back({running_, "the process crashed or a CHECK failed (see above)"});
+    report.failures.push_back({*running_, "the process crashed or a CHECK failed (see above)"});
     ++report.seeds;
-    next_ = std::exchange(running_, 0) - plan_.first_seed + plan_.jobs;
+    next_ = *std::exchange(running_, std::nullopt) - plan_.first_seed + plan_.jobs;
     if (next_ >= plan_.seeds) return false;
     begin();
     return true;
@@ -137,8 +138,8 @@ class Worker {
   }
 
   const Plan& plan_;
-  uint64_t next_;  // Offset of the next seed from first_seed.
-  uint64_t running_ = 0;
+  uint64_t next_;                    // Offset of the next seed from first_seed.
+  std::optional<uint64_t> running_;  // The seed in progress.
   pid_t process_ = -1;
   int pipe_ = -1;
 };

@@ -1,5 +1,5 @@
 // Fault injection page: injects process faults, generates demo load and shows the audit. Available
-// only on a platform started with `up --play`.
+// only on a platform started with `up --fault-injection`.
 import { useEffect, useRef, useState, type ReactNode } from 'react';
 import { ApiError, fetchJson } from './api';
 import { FAULTS, expected, type Fault } from './faults';
@@ -19,7 +19,7 @@ export interface FaultState {
 }
 type Action = { action: Fault | 'heal'; process: string } | { action: 'orders'; per_second: number };
 
-const PATH = '/admin/v1/play';
+const PATH = '/admin/v1/faults';
 const SPAN_MS = 60_000;
 const POLL_MS = 1000;
 const RATES = { 0: 'Off', 1: '1 per second', 5: '5 per second', 20: '20 per second' };
@@ -129,7 +129,7 @@ export function FaultInjectionPage() {
       <h1>Fault injection</h1>
       {disabled && <div className="notice wait">
         <p>Fault injection is disabled on this platform.</p>
-        <p>Start a separate one with it enabled: <code>./bookstore up --play --state play --http 8090</code></p>
+        <p>Start a separate one with it enabled: <code>./bookstore up --fault-injection --state var-faults --http 8090</code></p>
       </div>}
       {faultState && cluster && !disabled && <div className="break">
         <AuditPanel audit={faultState.audit} now={now} />

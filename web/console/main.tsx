@@ -15,7 +15,7 @@ import { StatusIcon } from './components';
 import { SignIn } from './sign_in';
 
 const PAGES = [['/console', 'Overview'], ['/console/orders', 'Orders'], ['/console/breakers', 'Breakers'], ['/console/catalogue', 'Catalogue']];
-const FAULTS_PAGE = ['/console/break', 'Faults'];  // Listed only if fault injection is enabled.
+const FAULTS_PAGE = ['/console/faults', 'Faults'];  // Listed only if fault injection is enabled.
 const TITLE = 'Bookstore console';
 
 function pageAt(path: string): ReactNode {
@@ -23,7 +23,7 @@ function pageAt(path: string): ReactNode {
   if (!first) return <Overview />;
   if (first === 'catalogue') return <Catalogue />;
   if (first === 'breakers') return <Breakers />;
-  if (first === 'break') return <FaultInjectionPage />;
+  if (first === 'faults') return <FaultInjectionPage />;
   if (first !== 'orders') return <main id="main" tabIndex={-1}><h1>Page not found</h1></main>;
   return id ? <OrderPage key={id} id={decodeURIComponent(id)} /> : <Orders />;
 }

@@ -39,12 +39,11 @@ function MemberRow({ range, second, member, lanes }: { range: TimeRange; second:
   const [icon, label] = MEMBER_STATES[kind];
   const interval = intervalAt(lanes, name, second.at);
   // 0 means no write in the last minute.
-  const disk = member.sync_p99_ms > 0 && `disk ${duration(member.sync_p99_ms)}`;
   const down = interval && `for ${interval.startUnknown ? 'at least ' : ''}${duration(second.at - interval.from)}`;
   const behind = member.behind > 2 ? `${count(member.behind)} entries behind` : 'up to date';
   return (
     <Row kind={kind} title={<><StatusIcon kind={icon} /><b>{name}</b> <span className="row-status">{label}</span></>}
-      details={kind === 'down' ? down : [kind === 'lead' ? `term ${count(member.term)}` : behind, disk].filter(Boolean).join(', ')}>
+      details={kind === 'down' ? down : kind === 'lead' ? `term ${count(member.term)}` : behind}>
       <Lane range={range} intervals={lanes[name] ?? []} />
     </Row>
   );

@@ -2,7 +2,7 @@
 
 export interface Member {
   id: number; address: string; role: 'leader' | 'follower' | 'learner' | 'non_member' | 'unreachable';
-  term: number; last: number; behind: number; problem: string; sync_p99_ms: number;
+  term: number; last: number; behind: number; problem: string;
 }
 export interface Service { name: string; code: string; problem: string; needed: boolean }
 export interface Cluster { at: string; leader: number | null; term: number; quorum: number; members: Member[]; services: Service[]; warnings?: string[]; forced_open?: string[] }

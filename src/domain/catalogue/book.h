@@ -30,7 +30,7 @@ struct Book {
   std::vector<std::string> subjects;
   std::string description;  // Paragraphs are separated by line breaks.
   base::Money price;
-  int64_t initial_stock = 0;        // Stock at first import; inventory has the current level.
+  int64_t initial_stock = 0;        // Copies at the first import, not the current level.
   std::optional<CoverImage> cover;  // If absent, the web pages draw a placeholder.
   friend bool operator==(const Book&, const Book&) = default;
 };

@@ -19,7 +19,8 @@ std::optional<std::string> read_currency(std::string_view text);
 
 // Parses a price from raw input such as "12.50", "12,50", "€ 12.50", "1.234,50" or "1 234.50 EUR".
 // `currency` is the expected ISO 4217 code; if it is empty, `text` must specify the currency.
-// Returns an error message for the bookseller if the price is invalid or ambiguous ("12.500").
+// Returns an error message for the bookseller if the price is invalid or ambiguous ("12.500"). The
+// caller checks the range, including kPriceMinorMax.
 std::variant<base::Money, std::string> read_price(std::string_view text, std::string_view currency);
 
 }  // namespace bookstore::catalogue

@@ -32,9 +32,10 @@ void sort_books(std::vector<ListedBook>& books, Sort sort);
 struct Price {
   std::string title;
   base::Money price;
-  std::optional<int64_t> available;  // Free copies according to inventory.published_stock.
+  std::optional<int64_t> available;  // Unreserved copies; nullopt without a stock row.
 };
 
+// Numbers of books by the outcome of Store::upsert().
 struct UpsertReport {
   int64_t inserted = 0;
   int64_t changed = 0;
@@ -42,15 +43,16 @@ struct UpsertReport {
 };
 
 // Reads and writes books and prices in PostgreSQL (schema catalogue). Used by the catalogue API,
-// checkout and the importer. `pool` must outlive the store. Thread-safe. Calls block on the
-// database.
+// checkout and the importer. Every writer takes the import lock, a PostgreSQL advisory lock that is
+// held until its transaction ends. `pool` must outlive the store. Thread-safe. Calls block on the
+// database and return its errors.
 class Store {
  public:
   explicit Store(postgres::Pool& pool) : pool_(pool) {}
 
   // Returns one page of the books that match `request.filters`, sorted by `request.sort`. Ignores
   // `request.query`. A page past the end is empty. Returns InvalidArgument if the cursor is not the
-  // id of an existing book.
+  // id of an existing book. CHECKs that the limit is 1 to kPageSizeMax and the page at least 1.
   absl::StatusOr<Page> list(const BrowseRequest& request, base::Deadline deadline);
   // Returns the book, or NotFound.
   absl::StatusOr<ListedBook> get(const std::string& book_id, base::Deadline deadline);
@@ -69,9 +71,10 @@ class Store {
                                                            const std::vector<std::string>& isbns);
 
   // Inserts new books and updates those that differ; identical books are not written. Runs in the
-  // caller's transaction so that the importer can update stock atomically with the books. Notifies
-  // catalogue_changed on commit. Ids must be unique (CHECKed). The import lock serializes writers,
-  // so revisions become visible in increasing order.
+  // caller's transaction so that the importer can update stock atomically with the books. If any
+  // book was written, the commit notifies the PostgreSQL channel catalogue_changed. Ids must be
+  // unique (CHECKed). The import lock serializes writers, so revisions become visible in increasing
+  // order.
   static absl::StatusOr<UpsertReport> upsert(postgres::Transaction& transaction,
                                              std::span<const Book> books);
   // Like the overload above, but runs in its own transaction.

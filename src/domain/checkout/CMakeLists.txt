@@ -21,4 +21,4 @@ bookstore_library(NAME checkout LAYER 4
 bookstore_test(NAME checkout_test LABELS fast database
   DEPS checkout checkout_fakes postgres_test_database
   SRCS validation/decline_reports_test.cc submission/submit_test.cc checker_failover_test.cc idempotency/status_by_key_test.cc idempotency/hmac_keys_test.cc outcome_test.cc submission/review_test.cc
-       runner_test.cc validation/step_messages_test.cc)
+       cleanup/worker_test.cc runner_test.cc validation/step_messages_test.cc)

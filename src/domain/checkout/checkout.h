@@ -21,9 +21,13 @@
 
 namespace bookstore::checkout {
 
-// Executes one POST /v1/checkout request: looks up the idempotency key, prices and claims the
-// order, runs the checks, stores the outcome and submits the order to the executor. Runner creates
+// Executes one POST /v1/checkout request: looks up the idempotency key, prices the order and
+// inserts ("claims") it, validates it (validation/step_graph.h), stores the outcome and submits the
+// order to the executor, the Raft cluster that reserves stock and charges the card. Runner creates
 // one per request. Every call blocks, at most until the request's deadline. Not thread-safe.
+//
+// A lease is one request's time-limited right to process an order. After it expires, another
+// request or process may take the order over with the next attempt number.
 class Checkout {
  public:
   // `context` must outlive this object. The request's deadline starts here.
@@ -37,15 +41,16 @@ class Checkout {
   Response overloaded();
 
  private:
-  // Runs one round. The functions that return an optional return nullopt if they lost a
-  // compare-and-set on the order. run() then looks the key up again, as a client retry would.
+  // Runs one round: a key lookup and the action that follows from it. The functions that return an
+  // optional return nullopt if they lost a compare-and-set on the order. run() then starts another
+  // round, as a client retry would, and returns 409 `in_progress` after three.
   std::optional<Response> attempt(bool first);
   std::optional<Response> process_order(const orders::LeasedOrder& order, int32_t rejections);
   std::optional<Response> finish_order(const orders::LeasedOrder& order,
                                        const ValidationReport& validation,
                                        const std::shared_ptr<causality::Recorder>& recorder);
   std::optional<Response> finish_submitting(const orders::KeyRecord& record);
-  // Maps the result of a Submit to a response. `only_try` means that no earlier Submit of this
+  // Maps the result of a Submit to a response. `only_submit` means that no earlier Submit of this
   // order can still reach the executor. Returns `success_response` if the executor has the order.
   std::optional<Response> response_for_submit(const executor_client::SubmitResult& result,
                                               int32_t attempt, bool only_try,
@@ -58,6 +63,8 @@ class Checkout {
   // Prices the request. Returns the claim for a new order, or an error response.
   std::variant<orders::Claim, Response> price_order(KeyAndPrices lookup,
                                                     const orders::KeyDecision& key_decision);
+  // Returns the response stored for the key, or the current order if a stored 202 is over a day
+  // old.
   Response replay(const orders::KeyRecord& record);
 
   // Builds a problem response. `retry_after_ms` replaces the code's default if it is longer.
@@ -66,6 +73,7 @@ class Checkout {
   Response in_progress(base::DurationMs retry_after_ms);
   Response database_failed(const absl::Status& status);
   Problem problem(std::string_view code) const;
+  // Returns the bearer token with which the shopper can later list and cancel their orders.
   std::string customer_token(const orders::OrderCustomer& customer) const;
   // Wipes the card data and updates the counters. Every response passes through here.
   Response finalize(Response response);
@@ -76,6 +84,7 @@ class Checkout {
   CheckoutRequest request_;
   const RequestContext request_context_;
   const base::Deadline deadline_;
+  // Ends validation early enough to leave 35% of the timeout for the outcome and the Submit.
   const base::Deadline checks_deadline_;
 
   orders::Key key_;

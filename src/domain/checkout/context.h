@@ -29,9 +29,9 @@ struct Context {
         lookups(services.pool),
         decline_reports(services.fraud, services.clock) {}
 
-  // Returns the time, on the executor's clock, until which it may accept an order submitted now.
-  // Falls back to the local clock if no member has reported its time yet, in which case no order
-  // can be in flight.
+  // Returns the time until which the executor (the Raft cluster that executes orders) may accept an
+  // order submitted now, on the executor's own clock. Falls back to the local clock if no leader
+  // has reported its time yet, in which case no order can be in flight.
   base::WallMs accept_before_ms() const {
     const auto executor_ms = services.executor.time_ms();
     return executor_ms.value_or(services.clock.wall_ms()) + config.accept_before_ms;

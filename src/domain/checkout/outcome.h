@@ -11,7 +11,7 @@
 namespace bookstore::checkout {
 
 // The decision on a validated order: the row update, the HTTP response and, if the new state is
-// `submitting`, the request for the executor.
+// `submitting`, the request that hands the order to the executor for stock reservation and payment.
 struct CheckoutDecision {
   orders::Outcome outcome;
   Response response;
@@ -23,13 +23,15 @@ struct DecisionInput {
   const orders::LeasedOrder& order;
   const ValidationReport& validation;
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
-  base::WallMs accept_before_ms = 0;  // On the executor's clock.
-  std::string customer_token;         // Returned to the shopper; never stored.
+  // Latest time at which the executor may accept the order, on its clock.
+  base::WallMs accept_before_ms = 0;
+  std::string customer_token;  // The shopper's bearer token. Returned, but never stored.
   std::string trace_id;
 };
 
 // Turns the validation result into a decision and records the new state as an event in `recorder`.
-// Does no I/O.
-CheckoutDecision decide(const DecisionInput& order, causality::Recorder& recorder);
+// An accepted order becomes `submitting`, one that needs review `in_review`, and one that was
+// rejected or could not be checked `rejected`. Does no I/O.
+CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorder);
 
 }  // namespace bookstore::checkout

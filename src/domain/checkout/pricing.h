@@ -32,13 +32,16 @@ struct PricingError {
   std::vector<FieldError> errors;
 };
 
-// Prices a checkout request, merging items of the same book. Uses only catalogue prices (`tags`, by
-// book id). The client's expected total is compared with the result but never charged.
+// Prices a checkout request, merging items of the same book. Uses only catalogue prices (`prices`,
+// by book id). The client's expected total is compared with the result but never charged. Fails
+// with `validation_failed` for an unknown book, mixed currencies, more than 99 copies of a book or
+// an overflowing total.
 std::variant<PricedOrder, PricingError> price(const CheckoutRequest& request,
                                               const std::map<std::string, CataloguePrice>& prices);
 
-// Minimum key length for a new order. A key must be unique across shoppers: a UUID is, "order-1" is
-// not. Shorter keys are still looked up, because earlier versions accepted them.
+// Minimum length of the Idempotency-Key header for a new order. A key must be unique across
+// shoppers: a UUID is, "order-1" is not. Shorter keys are still looked up, because earlier versions
+// accepted them.
 inline constexpr size_t kIdempotencyKeyMin = 16;
 // Returns true if `key` has 1 to 255 printable ASCII characters and no spaces.
 bool valid_idempotency_key(std::string_view key);

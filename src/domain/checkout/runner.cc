@@ -83,7 +83,7 @@ class Runner::Impl {
     if (now_ms() >= warn_until_ms_) return "";
     return "checkouts arrive faster than they can be processed. Some are rejected as 'overloaded' "
            "and are not charged. No restart is needed. If this persists, check for a slow service "
-           "or disk, or add CPUs (docs/several-machines.md)";
+           "or disk, or add CPUs (docs/deployment.md)";
   }
 
   void start_workers() {

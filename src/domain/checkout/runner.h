@@ -42,30 +42,36 @@ struct RequestContext {
   std::string idempotency_key;  // As sent. Empty if the header was missing.
   std::string traceparent;      // May be empty.
   std::string client_ip;
-  std::string customer_id;  // From a verified customer token. Empty if none was sent.
+  std::string customer_id;  // From the shopper's verified bearer token. Empty if none was sent.
 };
 
-// Entry point of the checkout module, used by the orchestrator (docs/life-of-a-checkout.md).
-// Applies admission control, runs each checkout (checkout.h) on one pool thread, and owns the lease
-// recovery and cleanup workers. Thread-safe, except for start_workers().
+// Entry point of the checkout module, used by the orchestrator, the shop's HTTP server
+// (docs/life-of-a-checkout.md). Applies admission control and runs each checkout (checkout.h) on
+// one pool thread. Also owns two background workers: LeaseRecovery resumes interrupted orders, and
+// CleanupWorker frees the per-order state in the checkers (the verification, fraud and suggestions
+// services). Thread-safe, except for start_workers().
 class Runner {
  public:
   struct Config {
     std::string host = "orchestrator-1";  // This process's name in vector clocks.
     // Timeout of a whole checkout.
     base::DurationMs request_ms = 2'000;
+    // Maximum number of book suggestions in a response.
     uint32_t suggestions_limit = 3;
     // Timeout for looking up a `submitting` order at the executor.
     base::DurationMs executor_lookup_ms = 500;
-    // Lease on an order. Must exceed request_ms and not exceed orders::kLeaseMaxMs.
+    // How long one request has the exclusive right to process an order, before others may take it
+    // over. Must exceed request_ms and not exceed orders::kLeaseMaxMs (CHECKed).
     base::DurationMs lease_ms = 5'000;
     // How long the executor may still accept a Submit after it was created.
     base::DurationMs accept_before_ms = 120'000;
+    // Pause between rounds of LeaseRecovery.
     base::DurationMs recovery_interval_ms = 1'000;
     // How long cleanup waits for more outcomes to fill a batch. A batch costs two calls per
     // checker, which from 40 orders per second is at most one call per ten orders.
     base::DurationMs cleanup_linger_ms = 500;
-    // Call timeouts, and the fallback for each unavailable service.
+    // The failure policy: call timeouts, and the fallback for unavailable fraud detection. Not
+    // owned.
     const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
   };
   struct Services {
@@ -77,6 +83,7 @@ class Runner {
     orders::Store& orders;
     orders::HistoryWriter& histories;
     postgres::Pool& pool;  // For key and price lookups and the background workers.
+    // The secret, shared by the shop's processes, from which HMAC and token keys are derived.
     const crypto::Secret& platform_key;
     // One thread per checkout in flight. The runner stops this pool, so it must not be shared. It
     // should have no queue, because resilience::Admission does the queueing.
@@ -84,8 +91,13 @@ class Runner {
     const base::Clock& clock;
     base::Random& random;
   };
-  // Exported as metrics by the orchestrator. `rejected_early` counts requests that got an error
-  // response other than 503 without acquiring an order; `rejected` counts those that had one.
+  // Exported as metrics by the orchestrator. Each finished checkout counts in exactly one of:
+  // - `replayed`: it returned the stored response of an earlier request with the same key;
+  // - `unavailable`: any other 503, including those in `shed` (overload) and `unknown`
+  //   (`outcome_unknown`);
+  // - `rejected_early`, `rejected`: another error, before or after it acquired an order's lease;
+  // - `accepted`, `in_review`: 202.
+  // `checker_restarts` counts repetitions of a checker's steps for one order, not process restarts.
   struct Counters {
     std::atomic<uint64_t> concurrency_limit{
         0};  // Gauge: the current limit on concurrent checkouts.
@@ -106,9 +118,9 @@ class Runner {
   // request. Returns nullopt if the caller should proceed to run().
   std::optional<Response> shed(std::string_view traceparent);
 
-  // Starts or queues a checkout. `done` is called exactly once, normally on the checkout's thread.
-  // If the request is shed, `done` receives 503 `overloaded` before anything is read or written,
-  // and may run on this or another caller's thread.
+  // Starts or queues a checkout. `done` is called exactly once with no lock held, normally on the
+  // checkout's thread. If the request is shed, `done` receives 503 `overloaded` before anything is
+  // read or written, and may run on this thread, another caller's or a pool thread.
   void run(CheckoutRequest request, RequestContext request_context,
            std::function<void(Response)> done);
 

@@ -10,8 +10,8 @@
 // thread-safe.
 namespace bookstore::contracts {
 
-// All roles. The supervisor and bookstorectl use `operator` to start the platform and manage the
-// executor cluster.
+// All roles. `operator` is the role of the process supervisor and of bookstorectl, which use it to
+// check readiness and manage the executor cluster.
 inline constexpr std::array<std::string_view, 8> kRoles = {
     "orchestrator", "verification", "fraud",    "suggestions",
     "inventory",    "payment",      "executor", "operator"};

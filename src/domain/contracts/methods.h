@@ -11,8 +11,13 @@
 #include "bookstore/transaction_verification/v1/transaction_verification.pb.h"
 #include "contracts/method.h"
 
-// The descriptors of all RPC methods, with one namespace per service. Clients pass them to call(),
-// as in client.call(verification::kCheckCard, ...).
+// The descriptors of all RPC methods, with one namespace per service. Clients pass them to
+// rpc::Client::call(), as in client.call(verification::kCheckCard, ...). The .proto files in
+// proto/bookstore/ document each method.
+//
+// Verification, fraud and suggestions keep an order in memory: Init stores it, Seal ends the calls
+// for it and Clear discards it. Prepare, Commit and Abort are the two-phase commit that the
+// executor runs with inventory and payment.
 namespace bookstore::contracts {
 
 namespace common = ::bookstore::common::v1;
@@ -37,6 +42,7 @@ using namespace ::bookstore::fraud_detection::v1;
 inline constexpr char kService[] = "bookstore.fraud_detection.v1.FraudDetection";
 inline constexpr Method<InitRequest, InitReply> kInit{kService, "Init"};
 inline constexpr Method<ScoreOrderRequest, ScoreOrderReply> kScoreOrder{kService, "ScoreOrder"};
+// Reports orders whose card was declined.
 inline constexpr Method<ReportRequest, ReportReply> kReport{kService, "Report"};
 }  // namespace fraud
 
@@ -62,6 +68,7 @@ inline constexpr Method<FinishRequest, common::ParticipantReply> kAbort{kService
 namespace payment {
 using namespace ::bookstore::payment::v1;
 inline constexpr char kService[] = "bookstore.payment.v1.Payment";
+// Exchanges card details for a token.
 inline constexpr Method<TokeniseRequest, TokeniseReply> kTokenise{kService, "Tokenise"};
 inline constexpr Method<PrepareRequest, common::ParticipantReply> kPrepare{kService, "Prepare"};
 inline constexpr Method<FinishRequest, common::ParticipantReply> kCommit{kService, "Commit"};
@@ -81,8 +88,10 @@ inline constexpr Method<GetOrderRequest, DescribeOrderReply> kDescribeOrder{kSer
                                                                             "DescribeOrder"};
 inline constexpr Method<ChangeClusterRequest, ChangeClusterReply> kChangeCluster{kService,
                                                                                  "ChangeCluster"};
+// Changes the replicated queue settings.
 inline constexpr Method<ConfigureRequest, ConfigureReply> kConfigure{kService, "Configure"};
 inline constexpr char kPeersService[] = "bookstore.order_executor.v1.ExecutorPeers";
+// Carries Raft messages between executor members.
 inline constexpr Method<DeliverRequest, DeliverReply> kDeliver{kPeersService, "Deliver"};
 }  // namespace executor
 

@@ -14,14 +14,16 @@ struct DownloadPolicy {
   // Required. Called with the resolved IP address of every connection, including redirects, which
   // prevents DNS rebinding. Returning false blocks the connection.
   std::function<bool(const base::IpAddress&)> may_connect;
+  // Maximum size of the response body.
   size_t bytes_max = 2 << 20;
+  // For the whole transfer, including redirects.
   base::DurationMs timeout_ms = 15'000;
 };
 
 // Sends an HTTP or HTTPS GET request, follows up to three redirects and returns the response body.
-// Returns InvalidArgument for permanent failures (malformed URL, blocked address, body too large,
-// 4xx other than 408 and 429) and Unavailable for failures that may be retried. Blocking.
-// Thread-safe.
+// Returns InvalidArgument for permanent failures (malformed URL, other protocol, blocked address,
+// too many redirects, body too large, 4xx other than 408 and 429) and Unavailable for all others,
+// which may be retried. Blocks, and calls `may_connect` on the calling thread. Thread-safe.
 absl::StatusOr<std::string> download(const std::string& url, const DownloadPolicy& policy);
 
 }  // namespace bookstore::covers

@@ -9,14 +9,16 @@
 namespace bookstore::covers {
 
 // Downloads the cover images that imports have queued. Runs on background threads so that an import
-// does not wait for third-party servers. Transient failures are retried with exponential backoff.
-// If a download fails permanently, the book keeps its previous image or placeholder. Several
-// processes may run a Fetcher concurrently.
+// does not wait for third-party servers. Accepts JPEG, PNG and WebP images of up to 6000 pixels per
+// side. Transient failures are retried with exponential backoff, for up to 6 attempts in total. If
+// a download fails permanently, the book keeps its previous image or placeholder. Several processes
+// may run a Fetcher concurrently.
 class Fetcher {
  public:
   // Starts the threads. `pool` and `clock` must outlive this object.
   Fetcher(postgres::Pool& pool, const base::Clock& clock, DownloadPolicy policy);
-  // Waits for the downloads in flight.
+  // Waits for the downloads in flight, each for at most `policy.timeout_ms` plus two database calls
+  // of 5 s.
   ~Fetcher();
   Fetcher(const Fetcher&) = delete;
   Fetcher& operator=(const Fetcher&) = delete;

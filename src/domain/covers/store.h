@@ -32,15 +32,15 @@ class Store {
   // Claims the download that has been due the longest. Returns nullopt if none is due.
   absl::StatusOr<std::optional<DownloadJob>> claim(base::Deadline deadline);
 
-  // Stores the image and bumps the book's revision. Discards the image if the book's cover URL has
-  // changed since the claim.
+  // Stores the image and increments the book's revision, which is its ETag. Discards the image, and
+  // still returns OK, if the book's cover URL has changed since the claim.
   absl::Status save(const DownloadJob& job, const ImageInfo& image, std::string_view bytes,
                     base::Deadline deadline);
   // Schedules a retry after `delay_ms`, or abandons the download if `delay_ms` is nullopt.
   absl::Status reschedule(const DownloadJob& job, std::optional<base::DurationMs> delay_ms,
                           base::Deadline deadline);
 
-  // Returns the image with the given CoverImage::name, or NotFound.
+  // Returns the image whose content hash is `name` (catalogue::CoverImage::name), or NotFound.
   absl::StatusOr<Cover> read(const std::string& name, base::Deadline deadline);
 
  private:

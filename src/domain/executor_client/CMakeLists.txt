@@ -14,4 +14,5 @@ bookstore_library(NAME executor_client LAYER 3
   DEPS base contracts executor_client_core json rpc telemetry
   EXTERNAL threads)
 
-bookstore_test(NAME executor_client_test DEPS executor_client SRCS client_test.cc cluster_report_test.cc)
+bookstore_test(NAME executor_client_test DEPS executor_client
+  SRCS client_test.cc cluster_report_test.cc member_names_test.cc)

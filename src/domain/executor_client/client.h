@@ -19,11 +19,12 @@
 
 namespace bookstore::executor_client {
 
-// The outcome of one submission (docs/protocol.md S4, S5).
+// The outcome of one submission. A Submit without a reply may still be accepted, so a rejection is
+// reported only with proof (docs/protocol.md S4, S5).
 struct SubmitResult {
   enum class Kind {
     kAccepted,  // this submission's entry is durable, applied and accepted
-    kKnown,     // an earlier attempt was accepted; see `state`
+    kKnown,     // the executor already has the order, from this call or an earlier one
     kRejected,  // no attempt of this submission can be in the log; see `rejection`
     kUnknown,   // a Submit was sent and its outcome was still unknown at the deadline
   };
@@ -42,14 +43,21 @@ struct OrderView {
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
   std::string reason;
   uint64_t index = 0;
-  std::string clock = {};  // encoded vector clock; empty once the order is retired
+  std::string clock = {};  // encoded vector clock; empty once the executor has dropped the details
 };
 
 // The leader's response to a retry, abort or cancel request.
 struct AdminResult {
   enum class Kind { kDone, kRejected, kUnknownOrder };
   Kind kind = Kind::kDone;
-  std::string code;     // unless kDone: finished, decided_commit, decided_abort, ...
+  // Unless kDone, one of:
+  //   unknown_order   the executor has no record of the order
+  //   finished        the order is in a terminal state
+  //   not_parked      retry: the order is not in `needs_attention`
+  //   decided_commit  abort: the two-phase commit has decided to commit
+  //   decided_abort   abort: the order is already being aborted
+  //   begun           cancel: execution has started
+  std::string code;
   std::string message;  // human-readable form of `code`
   // The order's current state (kDone and kRejected only).
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
@@ -67,9 +75,10 @@ struct MemberStatus {
 // claims it. The pointer refers into `members`.
 const contracts::executor::StatusReply* leader_of(const std::vector<MemberStatus>& members);
 
-// Client for the order executor cluster: discovers the leader, submits orders, reads their state
-// and sends operator commands. Used by the orchestrator and the command-line tools. Each call
-// blocks until it completes or its deadline passes. Thread-safe.
+// Client for the order executor, the Raft cluster that queues orders and runs their two-phase
+// commit. It discovers the leader, submits orders, reads their state and sends operator commands.
+// Used by the orchestrator and the command-line tools. Each call blocks until it completes or its
+// deadline passes. Thread-safe.
 class Client {
  public:
   struct Config {
@@ -88,12 +97,14 @@ class Client {
     base::DurationMs leader_fresh_ms = 1'000;
     MemberNames::Resolver resolver = executor_client::resolve;
   };
+  // The deadline of a whole operation, and the vector clock and trace context of its RPCs.
   struct CallScope {
     base::Deadline deadline;
     rpc::OrderScope order = {};
     std::string traceparent = {};
   };
   struct Counters {
+    // Calls of submit(), in total and by SubmitResult::Kind.
     uint64_t submits = 0, accepted = 0, known = 0, rejected = 0, unknown = 0;
   };
 
@@ -113,17 +124,21 @@ class Client {
   // if no member responds.
   absl::StatusOr<OrderView> get_order(const std::string& order_id, const CallScope& scope);
 
-  // Returns the status of every member, in the order of Config::members. Also refreshes the member
-  // addresses, so call it periodically to follow DNS and membership changes.
+  // Returns the status of every known member once, in address order: Config::members with DNS names
+  // expanded, then addresses learned from the cluster. Also refreshes the member addresses, so call
+  // it periodically to follow DNS and membership changes.
   std::vector<MemberStatus> status(const CallScope& scope);
 
-  // Operator commands. Unavailable means that no leader was found and nothing was changed. After
-  // any other error the outcome is unknown; check the order's state before retrying.
+  // Operator commands. retry_order() resumes an order that is suspended in `needs_attention`, and
+  // abort_order() ends an order without a charge. Unavailable means that no leader was found and
+  // InvalidArgument that the request is malformed; in both cases nothing was changed. After any
+  // other error the outcome is unknown; check the order's state before retrying.
   absl::StatusOr<AdminResult> retry_order(const std::string& order_id, const CallScope& scope);
   absl::StatusOr<AdminResult> abort_order(const std::string& order_id, const CallScope& scope);
   // Cancels a waiting order for its customer. Rejected with `begun` once execution has started.
   absl::StatusOr<AdminResult> cancel_order(const std::string& order_id, const CallScope& scope);
-  // Change the membership or leader, and the queue settings. Errors are as for retry_order().
+  // change_cluster() changes the membership or the leader, and configure() the queue settings.
+  // Errors are as for retry_order().
   absl::StatusOr<contracts::executor::ChangeClusterReply> change_cluster(
       const contracts::executor::ChangeClusterRequest& request, const CallScope& scope);
   absl::StatusOr<contracts::executor::ConfigureReply> configure(
@@ -133,10 +148,11 @@ class Client {
   absl::StatusOr<contracts::executor::DescribeOrderReply> describe_order(
       const std::string& order_id, const CallScope& scope);
 
-  // Returns the replicated time from which accept_before is computed: the last value received from
-  // a leader, advanced by the local steady clock. Empty until a leader has reported one.
+  // Returns the executor's own clock, which is replicated through its log: the last value received
+  // from a leader, advanced by the local steady clock. A Submit's expiry time (accept_before_ms)
+  // must be computed from it. Empty until a leader has reported one.
   std::optional<base::WallMs> time_ms() const { return names_.members()->time_ms(); }
-  // Returns true if the leader recently reported that it has no disk space for new orders.
+  // Returns true if the leader reported in the last 5 s that it has no disk space for new orders.
   bool disk_full() const { return names_.members()->disk_full(); }
 
   // Returns the address of the last known leader, or an empty string.
@@ -183,7 +199,7 @@ class Client {
   std::atomic<bool> needs_refresh_{false};  // as of the last status() call
   mutable std::mutex mutex_;                // guards execution_breakers_
   std::vector<rpc::BreakerReport> execution_breakers_;
-  MemberNames names_;  // declared last: its call callbacks use the other members
+  MemberNames names_;  // declared last, so that it is destroyed first
 };
 
 }  // namespace bookstore::executor_client

@@ -53,8 +53,7 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
       .max_readable_format = status.max_readable_format(),
       .state_index = status.state_index(),
       .state_hash = status.state_hash(),
-      .problem = status.not_ready_reason().empty() ? status.warning() : status.not_ready_reason(),
-      .sync_p99_ms = status.sync_p99_us() / 1'000.0};
+      .problem = status.not_ready_reason().empty() ? status.warning() : status.not_ready_reason()};
   const executor::Member* const member = find_member(leader, row.id);
   if (member != nullptr && member->role() == executor::MEMBER_ROLE_LEARNER) row.role = "learner";
   if (leader != nullptr && leader->member() == row.id) row.role = "leader";
@@ -183,8 +182,7 @@ json::Object to_json(const ClusterReport& report) {
                      {"max_readable_format", row.max_readable_format},
                      {"state_index", row.state_index},
                      {"state_hash", absl::StrCat(absl::Hex(row.state_hash, absl::kZeroPad16))},
-                     {"problem", row.problem},
-                     {"sync_p99_ms", row.sync_p99_ms}});
+                     {"problem", row.problem}});
   }
   json::Array issues;
   for (const std::string& message : report.issues) issues.emplace_back(message);

@@ -9,28 +9,29 @@
 
 namespace bookstore::executor_client {
 
-// A summary of the order executor cluster, built from the members' Status replies. Shown by the
-// `cluster` commands and the admin API.
+// A summary of the order executor's Raft cluster, built from the members' Status replies. Shown by
+// the `./bookstore cluster` commands and the admin API.
 struct ClusterReport {
   struct Row {
     uint64_t id = 0;  // 0 if the member is unreachable and its id is unknown
     std::string address;
     std::string role;  // leader, follower, learner, non_member or unreachable
+    // The Raft term and the indexes of the last, committed, applied and snapshot log entries.
     uint64_t term = 0, last = 0, committed = 0, applied = 0, snapshot = 0;
     uint64_t lag_entries = 0;  // log entries behind the leader
     std::string version;
-    uint32_t max_readable_format = 0;  // 0 if unknown
-    // The log index of the last state hash check (0 if none yet) and this member's hash at that
-    // index.
+    uint32_t max_readable_format = 0;  // newest data format that it can read; 0 if unknown
+    // Members compare hashes of their state to detect divergence. These are the log index of the
+    // last check (0 if none yet) and this member's hash at that index.
     uint64_t state_index = 0, state_hash = 0;
-    std::string problem;     // as reported by the member, or the error of the Status call
-    double sync_p99_ms = 0;  // p99 log sync latency over the last minute
+    std::string problem;  // as reported by the member, or the error of the Status call
   };
   std::string name;     // cluster name; empty without a leader
-  uint64_t leader = 0;  // 0 without a leader
+  uint64_t leader = 0;  // member id; 0 without a leader
   uint64_t term = 0;
   uint64_t quorum = 0;  // voters needed for a majority; 0 if the membership is unknown
-  uint32_t format = 0;  // format that the cluster writes; 0 without a leader
+  uint32_t format = 0;  // data format version that the cluster writes; 0 without a leader
+  // Orders that are queued, in two-phase commit, and suspended for an operator.
   uint64_t waiting = 0, executing = 0, needs_attention = 0;  // order counts on the leader
   std::vector<Row> members;                                  // sorted by id
   // One message per problem, with the remedy where known. Empty if the cluster is healthy.

@@ -39,7 +39,9 @@ std::vector<std::string> resolve_dns_name(std::string_view name_and_port) {
 }
 
 constexpr size_t kMembersKept = 8;
-constexpr size_t kLearnedMax = 5;  // the oldest learned address is dropped beyond this
+// The size of the largest cluster, including learners. The oldest learned address is dropped beyond
+// this.
+constexpr size_t kLearnedMax = 7;
 
 }  // namespace
 

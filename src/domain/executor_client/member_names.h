@@ -21,8 +21,9 @@ bool is_dns_name(const std::string& member);
 // they do not resolve; other entries are returned unchanged. Blocks in the system resolver.
 std::vector<std::string> resolve(const std::vector<std::string>& members);
 
-// Resolves the configured member names for Client and holds the current Members, which is replaced
-// when the addresses change. Thread-safe.
+// Resolves the configured names of the executor cluster's members for Client and holds the current
+// Members (members.h), which is replaced when the addresses change. The constructor, refresh() and
+// learn() block in the resolver. `clock` and `random` must outlive this object. Thread-safe.
 class MemberNames {
  public:
   using Resolver = std::function<std::vector<std::string>(const std::vector<std::string>&)>;

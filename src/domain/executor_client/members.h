@@ -17,9 +17,11 @@
 
 namespace bookstore::executor_client {
 
-// One set of executor members as seen by Client: an RPC client per member (so that a dead member
-// opens only its own breaker), the last known leader and term, and the leader's replicated time and
-// disk state. Members are identified by their index in `addresses`. Thread-safe.
+// Client's connections to the members of the executor's Raft cluster: an RPC client per member (so
+// that a dead member opens only its own circuit breaker), the last known leader and term, and the
+// leader's disk state and replicated time (the cluster's own clock, which decides when a Submit
+// expires). Members are identified by their index in `addresses`, which must not be empty.
+// Thread-safe.
 class Members {
  public:
   Members(const std::vector<std::string>& addresses, const base::Clock& clock,
@@ -33,6 +35,7 @@ class Members {
   std::optional<size_t> find(const std::string& address) const;
 
   void record_leader(size_t member);
+  // Clears the cached leader if it is `member`.
   void forget_leader(size_t member);
   // Returns the cached leader, or empty if there is none or its last response is older than
   // `age_max_ms`.
@@ -44,15 +47,17 @@ class Members {
 
   // Records the replicated time that a leader just reported. Ignores 0.
   void record_time(base::WallMs time_ms);
+  // Records the reply's term and, if it is from a leader, its time and disk state.
   void record_status(const contracts::executor::StatusReply& status);
-  // Returns the last recorded replicated time, advanced by the local steady clock.
+  // Returns the last recorded replicated time, advanced by the local steady clock. Empty if none
+  // was recorded.
   std::optional<base::WallMs> time_ms() const;
   // Returns true if the leader reported a full disk within the last 5 s.
   bool disk_full() const;
 
-  // call_all() sends one read-only call to all members in parallel. It blocks until all calls have
-  // ended or `enough` returns true for a reply; calls still in flight are then reported as
-  // UNAVAILABLE.
+  // call_all() sends one read-only call to all members in parallel and returns one result per
+  // member. It blocks until all calls have ended or `enough`, which runs on the calling thread,
+  // returns true for a reply. Calls still in flight then continue, but are reported as UNAVAILABLE.
   template <class M>
   using Replies = std::vector<absl::StatusOr<typename M::Reply>>;
   template <class M>
@@ -79,7 +84,7 @@ class Members {
   const std::vector<std::string> addresses_;
   const base::Clock& clock_;
 
-  mutable std::mutex mutex_;  // guards the fields below
+  mutable std::mutex mutex_;  // guards the fields below, except clients_
   std::optional<size_t> leader_;
   std::optional<size_t> last_leader_;  // kept after forget_leader(), to log leader changes
   base::SteadyMs leader_seen_at_ms_ = 0;

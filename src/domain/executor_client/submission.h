@@ -10,21 +10,26 @@
 
 namespace bookstore::executor_client {
 
-// The client-side state machine for submitting one order, driven by Client::submit(). It performs
-// no I/O: each method takes an event and returns the next step. It enforces docs/protocol.md S4 and
-// S5: a Submit is resent only after the executor has proved that the previous one is not in its
-// log, and the result is kRejected only if no attempt can still reach the log. Not thread-safe.
+// The client-side state machine for submitting one order to the executor's Raft cluster, driven by
+// Client::submit(). It performs no I/O: each method takes an event and returns the next step. It
+// enforces docs/protocol.md S4 and S5: a Submit is resent only after the executor has proved that
+// the previous one is not in its log, and the result is kRejected only if no Submit can still be
+// accepted. Not thread-safe.
 class Submission {
  public:
   struct Config {
+    // The number of members, which are identified by index.
     size_t members = 1;
+    // How long after start() to search for a leader before rejecting with `no_leader`.
     base::DurationMs leader_wait_ms = 700;
+    // The pause between rounds doubles from the minimum to the maximum.
     base::DurationMs pause_min_ms = 20;
     base::DurationMs pause_max_ms = 200;
     base::SteadyMs deadline_ms = 0;
   };
 
-  // The outcomes that the executor itself returns for Submit.
+  // The outcomes that the executor itself returns for Submit. kExpired means that the request's
+  // accept_before_ms has passed.
   enum class Outcome { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
 
   struct Step {
@@ -33,9 +38,11 @@ class Submission {
       kSubmit,  // send Submit to `member`, then submitted() or not_sent()
       kQuery,   // call GetOrder on all members, then queried()
       kPause,   // wait `pause_ms`, then paused()
+      // Final steps.
       kAccepted,
       kKnown,
-      kRejected,  // see `rejection`
+      kRejected,  // `rejection` is no_leader, queue_full, expired or disk_full
+      // A Submit was sent, and its outcome was still unknown at the deadline.
       kUnknown,
     };
     Kind kind = Kind::kProbe;
@@ -66,7 +73,7 @@ class Submission {
                  base::SteadyMs now_ms);
   // Reports that the Submit never left this process.
   Step not_sent(base::SteadyMs now_ms);
-  // `known` is true if any member has the order. `later_leader` is a member that leads a later term
+  // `found` is true if any member has the order. `later_leader` is a member that leads a later term
   // than the last Submit's and does not have the order; that Submit can then never commit and may
   // be resent.
   Step queried(bool known, std::optional<size_t> later_leader, base::SteadyMs now_ms);

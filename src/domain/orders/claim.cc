@@ -156,11 +156,11 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
   return records;
 }
 
-absl::StatusOr<std::optional<KeyRecord>> Store::find_key(const KeyQuery& queries,
+absl::StatusOr<std::optional<KeyRecord>> Store::find_key(const KeyQuery& query,
                                                          base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
-  const KeyQuery* const only = &queries;
+  const KeyQuery* const only = &query;
   const size_t at = add_find_keys(batch, std::span(&only, 1));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   return std::move(read_keys(results[at], 1).front());

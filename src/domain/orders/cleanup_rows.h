@@ -11,17 +11,22 @@
 #include "orders/history_rows.h"
 #include "postgres/pool.h"
 
-// Access to orders.cleanup_pending, the queue of orders whose state must still be removed from the
-// checkers. Used by checkout's CleanupWorker. All functions block on the database. A write with an
-// unknown result is safe to repeat.
+// Access to orders.cleanup_pending, the queue of orders whose in-memory state must still be removed
+// from the checkers (the verification, fraud and suggestions services). CleanupWorker
+// (checkout/cleanup/worker.h) first seals an order at each checker, which ends its calls and
+// returns its vector clock, stores the merged "final" clock, and then clears the order there. All
+// functions block on the database. A write with an unknown result is safe to repeat.
 namespace bookstore::orders {
 
-// An order leased to the caller for cleanup.
+// An order that is reserved for the caller's cleanup until its lease expires.
 struct CleanupClaim {
   base::OrderId order_id;
+  // The checkout attempt whose state the checkers hold.
   int32_t checked_attempt = 0;
-  int32_t tries = 0;  // Incremented by each claim; acts as a fencing token.
+  int32_t tries = 0;  // Incremented by each claim. Writes with an older value are ignored.
+  // Checker instances that received the order, as "service=HOST:PORT". Empty: unknown, so all.
   std::vector<std::string> instances;
+  // The encoded vector clock of the checkout's outcome.
   std::string clock;
   std::string final_clock;  // Empty until every checker has sealed the order.
 };
@@ -34,6 +39,7 @@ absl::StatusOr<std::vector<CleanupClaim>> claim_cleanup(postgres::Pool& pool, si
 // The progress to store for one claim.
 struct CleanupStep {
   base::OrderId order_id;
+  // From the CleanupClaim.
   int32_t tries = 0;
   std::string final_clock;           // Empty: not final yet, or invalidated by a conflict.
   base::DurationMs retry_in_ms = 0;  // Delay until the next claim. 0: keep the current lease.

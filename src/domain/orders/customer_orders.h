@@ -28,7 +28,8 @@ struct CustomerQuery {
   size_t limit = 20;
 };
 
-// Lists a customer's orders, newest first. Includes only orders whose checkout returned 202.
+// Lists a customer's orders, newest first. Includes only orders whose checkout returned HTTP 202
+// (accepted or in review), whatever their state is now.
 absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& pool,
                                                                 const CustomerQuery& query,
                                                                 base::Deadline deadline);

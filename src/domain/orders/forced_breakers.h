@@ -13,25 +13,28 @@
 
 namespace bookstore::orders {
 
-// Circuit breaker overrides set by operators. They are stored in the database and polled, so they
-// apply to every process, including ones started later, until they are released (ADR 54). While the
+// Circuit breaker overrides, with which operators force the breaker for a service and traffic class
+// to reject or to admit all calls. They are stored in the database and polled, so they apply to
+// every process, including ones started later, until they are released (docs/adr/0054). While the
 // database is unavailable, the overrides last read stay active. Thread-safe.
 class ForcedBreakers {
  public:
   struct Override {
     resilience::ActivePolicy::Mode mode =
         resilience::ActivePolicy::Mode::kAutomatic;  // kAutomatic releases the override.
+    // The operator's name and explanation.
     std::string by, reason;
   };
   using OverrideMap = std::map<resilience::ActivePolicy::Target, Override>;
   static constexpr base::DurationMs kPollIntervalMs = 500;
 
-  // `pool` and `policies` must outlive this object.
+  // `policies` is this process's breaker configuration, to which the overrides are applied. It and
+  // `pool` must outlive this object.
   ForcedBreakers(postgres::Pool& pool, resilience::ActivePolicy& policies)
       : pool_(pool), policies_(policies) {}
 
-  // Attempts one read before returning, then polls every kPollIntervalMs on a background thread.
-  // Call once.
+  // Attempts one read, for up to 1 s, before returning, then polls every kPollIntervalMs on a
+  // background thread. Call once.
   void start_polling();
   // Stores or releases an override. On OK it is durable and active in this process. After an error
   // it may or may not have been stored.

@@ -10,13 +10,15 @@
 #include "causality/timeline.h"
 #include "postgres/pool.h"
 
-// Access to orders.event, which stores the vector-clock event history of each order, by attempt and
-// host. Functions that take a pool block on the database.
+// Access to orders.event, which stores each order's events with their vector clocks, so that its
+// timeline across processes can be shown. Events are grouped by host (the recording process) and
+// attempt, which starts at 1 and increases whenever the order is taken over after an interrupted
+// checkout. Functions that take a pool block on the database.
 namespace bookstore::orders {
 
 struct HistoryRow {
   std::string order_id;
-  int32_t attempt = 0;  // 0: events of the order's execution.
+  int32_t attempt = 0;  // 0: events of the order's review or execution.
   std::string host;
   std::string events;  // Chunks in the format of causality/history.h, from this host only.
 };
@@ -33,7 +35,7 @@ absl::Status append_histories(postgres::Pool& pool, std::vector<HistoryRow> hist
 // later attempts.
 struct StoredTimeline {
   int32_t checked_attempt = 0;  // 0: no outcome yet.
-  bool cleaned_up = false;      // The checkers' events have been stored.
+  bool cleaned_up = false;      // The verification, fraud and suggestions events are stored.
   causality::Timeline timeline;
 };
 // Returns NotFound for an unknown order and DataLoss if a row is corrupt.
@@ -45,8 +47,8 @@ struct AbandonedAttempt {
   int32_t attempt = 0;
   causality::Timeline timeline;
 };
-// Returns the attempts in ascending order, or none for an unknown order. Returns DataLoss if a row
-// is corrupt.
+// Returns the attempts in ascending order, from at most the newest 100 rows, or none for an unknown
+// order. Returns DataLoss if a row is corrupt.
 absl::StatusOr<std::vector<AbandonedAttempt>> read_abandoned_attempts(postgres::Pool& pool,
                                                                       const base::OrderId& order_id,
                                                                       base::Deadline deadline);

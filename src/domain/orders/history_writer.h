@@ -12,19 +12,23 @@
 
 namespace bookstore::orders {
 
-// Writes order histories asynchronously, in batches, on its own thread. Beyond rows_max queued
-// rows, histories are dropped and counted, and the timeline reports the missing events. Failed
-// writes are retried. Thread-safe.
+// Writes the event histories of orders (history_rows.h) asynchronously, in batches, on its own
+// thread, so that checkouts do not wait for them. Beyond rows_max queued rows, new histories are
+// dropped and counted, and the order's timeline reports the missing events. Failed writes are
+// retried without limit. Thread-safe.
 class HistoryWriter {
  public:
   struct Config {
     size_t orders_max = 32;            // Per transaction.
     base::DurationMs linger_ms = 100;  // Batching delay. A crash loses the events still queued.
+    // The timeout of one write, and the pause after a failed one.
     base::DurationMs timeout_ms = 5'000;
     base::DurationMs retry_ms = 500;
     size_t rows_max = 20'000;
   };
   struct Counters {
+    // `batches` and `failures` count successful and failed transactions; the others count rows.
+    // `waiting` is the current queue length.
     uint64_t written = 0, dropped = 0, batches = 0, failures = 0, waiting = 0;
   };
 
@@ -45,7 +49,7 @@ class HistoryWriter {
 
   const Config config_;
   postgres::Pool& pool_;
-  mutable std::mutex mutex_;  // Guards the members below.
+  mutable std::mutex mutex_;  // Guards waiting_, counters_ and stopping_.
   std::condition_variable changed_;
   std::vector<HistoryRow> waiting_;
   Counters counters_;

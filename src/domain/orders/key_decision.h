@@ -7,9 +7,14 @@
 #include "base/clock.h"
 #include "orders/state.h"
 
-// Decides how to handle a request, given the stored state of its Idempotency-Key. A key that led to
-// a purchase never creates another order. A key that did not may be retried with the same or a
-// corrected request. These are pure functions, used by the checkout module.
+// Decides how to handle a checkout request, given the stored state of its Idempotency-Key. A key
+// that led to a purchase never creates another order. A key that did not may be retried with the
+// same or a corrected request. These are pure functions, used by the checkout module.
+//
+// A lease is one request's time-limited right to process an order; taking over an expired lease
+// increments the order's attempt number. A business rejection is one for the request's content,
+// such as a declined card, and not for an outage. The executor is the Raft cluster that executes
+// validated orders, which it receives in a Submit request.
 namespace bookstore::orders {
 
 // The state of a used key and its order, read in one statement.
@@ -35,7 +40,7 @@ enum class KeyAction {
   kRetake,         // Validate the same order again as attempt + 1, at the same prices.
   kReplay,         // Return the stored response, byte for byte.
   kQueryExecutor,  // The outcome is durable. Check whether the executor has the order.
-  kTooManyTries,   // 429: kRejectionsMax business rejections under this key.
+  kTooManyTries,   // 429: kRejectionsMax business rejections or failed orders under this key.
 };
 struct KeyDecision {
   KeyAction action;
@@ -54,8 +59,8 @@ enum class KeyStatus {
 };
 KeyStatus key_status(const std::optional<FoundKey>& found);
 
-// For this long, an identical request gets the rejection replayed. This covers double clicks and
-// lost responses.
+// For this long after a business rejection, an identical request gets the stored response again.
+// This covers double clicks and lost responses.
 inline constexpr base::DurationMs kRejectionReplayMs = 10'000;
 inline constexpr int32_t kRejectionsMax = 10;
 
@@ -65,6 +70,8 @@ base::DurationMs in_progress_retry_ms(base::DurationMs lease_left_ms);
 
 // The result of looking the order up at the executor, after KeyAction::kQueryExecutor.
 enum class ExecutorLookup { kKnown, kUnknown, kUnreachable };
+// The action for a `submitting` order: kReplay if the executor has it, kOutcomeUnknown if the
+// executor is unreachable, and otherwise one of the other two, depending on the lease.
 enum class SubmittingAction {
   kReplay,
   kInProgress,      // The current attempt still holds the lease.

@@ -2,7 +2,9 @@
 
 #include "base/clock.h"
 
-// SQL fragments that define lease expiry for every statement on the `orders` schema.
+// SQL fragments that define lease expiry for every statement on the `orders` schema. A lease is one
+// worker's time-limited right to process an order. After it expires, another worker may take the
+// order over, which increments the order's attempt number.
 //
 // Leases use the database clock, which may be set back by hours. A lease that ends further in the
 // future than the maximum lease length therefore also counts as expired. Taking over an order that
@@ -13,7 +15,8 @@ namespace bookstore::orders {
 // Maximum length of any lease. Must match the '1 minute' below.
 inline constexpr base::DurationMs kLeaseMaxMs = 60'000;
 
-// True if the clock was set back after the lease was written. `until` is a column name.
+// True if the lease ends more than kLeaseMaxMs from now, which means that the clock was set back.
+// `until` is a column name.
 #define LEASE_IS_STRANDED(until) until " > now() + interval '1 minute' "
 #define LEASE_IS_OVER(until) "(" until " <= now() OR " LEASE_IS_STRANDED(until) ") "
 

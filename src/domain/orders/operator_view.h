@@ -15,29 +15,37 @@
 // and stored request and response bytes. All functions block on the database.
 namespace bookstore::orders {
 
+// The details of one order.
 struct OperatorView {
   Order order;
   Customer customer;
   Address billing_address;
   std::optional<ShippingAddress> shipping_address;  // Empty: the billing address.
+  // Starts at 1 and increases with each takeover or approval. `checked_attempt` is the attempt that
+  // stored the validation result, if any.
   int32_t attempt = 0;
   std::optional<int32_t> checked_attempt;
-  base::DurationMs lease_left_ms = 0;  // By the database clock. 0: expired.
+  base::DurationMs lease_left_ms = 0;  // Until others may take the order over. 0: expired.
   std::string fraud_verdict;           // Empty if there is no score.
+  // Risk from 0 to 1.
   std::optional<double> fraud_score;
   std::vector<std::string> fraud_reasons;
+  // The fallbacks that were applied because of an outage, and the errors that caused them.
   std::vector<std::string> policies;
   std::string policy_reason;
   bool was_in_review = false;
+  // When an undecided review is declined automatically.
   std::optional<base::WallMs> review_until_ms;
   std::optional<base::WallMs> reviewed_at_ms;
   std::string reviewed_by;
   std::string review_note;
+  // Latest time at which the executor may accept the order, on its clock.
   std::optional<base::WallMs> accept_before_ms;
+  // Raft log index of the last executor transition in the row. 0: none.
   uint64_t executor_index = 0;
   std::optional<int> response_status;  // HTTP status of the checkout's response.
-  // Earlier business rejections under the order's idempotency key. Empty if a later order has taken
-  // over the key.
+  // Earlier business rejections (such as a declined card) under the order's idempotency key. Empty
+  // if a later order has taken over the key.
   std::optional<int64_t> key_rejections;
 };
 
@@ -47,8 +55,9 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
 
 struct ListQuery {
   std::optional<State> state;  // Empty: all states.
-  // Matches words of the customer's name, a full e-mail address, or an order id or its suffix.
-  // Empty: no filter. A search scans orders from the newest until the page is full.
+  // Matches words of the customer's name, a full e-mail address, or an order id or at least its
+  // last four characters. Empty: no filter. A search scans orders from the newest until the page is
+  // full.
   std::string search;
   std::string after;  // Last id of the previous page. Empty for the first page.
   size_t limit = 50;
@@ -80,7 +89,9 @@ struct WaitingOrders {
   };
   // Accepted orders whose execution has not started, by shipping class. Every class has an entry.
   std::map<std::string, Group> accepted;
+  // Orders whose execution is suspended for an operator, and orders in manual fraud review.
   Group needs_attention, in_review;
+  // True if there is any order at all, in any state.
   bool has_orders = false;
 };
 

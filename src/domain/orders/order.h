@@ -19,6 +19,7 @@ struct Line {
   std::string book_id;
   std::string title;
   uint32_t quantity = 0;  // 1..99
+  // In minor units (such as cents) of the currency of the order's total.
   int64_t unit_price_minor = 0;
   friend bool operator==(const Line&, const Line&) = default;
 };
@@ -54,8 +55,8 @@ std::optional<ShippingClass> shipping_class_from_text(std::string_view text);
 struct Order {
   base::OrderId id;
   State state = State::kReceived;
-  std::string reason;    // Empty unless rejected, failed, canceled or needing attention.
-  int64_t revision = 1;  // Used as the ETag.
+  std::string reason;    // Empty unless rejected, failed, canceled or needs_attention.
+  int64_t revision = 1;  // Increases with each state change. Used as the ETag.
   base::WallMs created_at_ms = 0;
   base::WallMs updated_at_ms = 0;
   std::vector<Line> lines;
@@ -63,6 +64,7 @@ struct Order {
   ShippingClass shipping_class = ShippingClass::kStandard;
   std::string card_brand;
   std::string card_last4;
+  // Services that were unavailable and skipped at checkout: "fraud" or "suggestions".
   std::vector<std::string> degraded;
   std::string suggestions_json = "[]";
   std::string clock;  // Encoded causality::VectorClock.
@@ -76,7 +78,9 @@ std::optional<base::Money> total_of(const std::vector<Line>& lines, const std::s
 inline constexpr std::string_view kReasonUnavailable = "unavailable";
 inline constexpr std::string_view kReasonNoLeader = "no_leader";
 inline constexpr std::string_view kReasonQueueFull = "queue_full";
+// The executor did not receive the order before its acceptance deadline.
 inline constexpr std::string_view kReasonExpired = "expired";
+// The checkout was interrupted and not retried within 10 minutes.
 inline constexpr std::string_view kReasonAbandoned = "abandoned";
 inline constexpr std::string_view kReasonSuperseded = "superseded";  // By a corrected request.
 // Returns true unless `rejection_reason` is one of the reasons above.
@@ -85,6 +89,6 @@ bool is_business_rejection(std::string_view rejection_reason);
 // Reasons for ending an order in manual review. Its stored response remains the original 202.
 inline constexpr std::string_view kReasonReviewDeclined = "review_declined";
 inline constexpr std::string_view kReasonCanceled = "canceled_by_customer";
-inline constexpr std::string_view kReasonReviewOverdue = "review_overdue";  // Not decided in time.
+inline constexpr std::string_view kReasonReviewOverdue = "review_overdue";  // After seven days.
 
 }  // namespace bookstore::orders

@@ -13,6 +13,7 @@
 
 namespace bookstore::orders {
 
+// CHECK-fails if the `state` column holds an unknown state.
 inline State state_of(const postgres::Row& row) {
   const auto state = state_from_text(row.raw("state"));
   BOOKSTORE_CHECK(state.has_value(), "unknown order state in orders.orders");
@@ -23,6 +24,7 @@ inline std::optional<std::string> text_or_null(const std::string& text) {
   return text.empty() ? std::nullopt : std::optional(text);
 }
 
+// Reads the stored HTTP response of the checkout. The status is 0 if there is none yet.
 inline StoredResponse response_of(const postgres::Row& row) {
   return {static_cast<int>(row.maybe_int64("answer_status").value_or(0)),
           row.maybe_bytes("answer_body").value_or("")};

@@ -7,16 +7,18 @@
 #include <string>
 #include <string_view>
 
-// The order state machine. Its transition table is the single source for the orchestrator, the
-// executor's projection, the SQL (through paths_text()) and the diagram in docs/ARCHITECTURE.md
-// (through mermaid()).
+// The order state machine. The orchestrator moves an order up to `submitting`. The executor, a Raft
+// cluster, then runs a two-phase commit with inventory and payment, and copies ("projects") each
+// state from its log to the order's database row. The transition table is the single source for
+// both, for the SQL (through paths_text()) and for the diagram in docs/ARCHITECTURE.md (through
+// mermaid()).
 namespace bookstore::orders {
 
 enum class State : uint8_t {
-  kReceived,        // Claimed and priced; validation is in progress.
+  kReceived,        // Stored and priced; validation is in progress.
   kRejected,        // Terminal. Never executed; see the order's reason.
   kInReview,        // Waiting for manual review; not charged.
-  kSubmitting,      // The outcome is durable; the executor may or may not have the order.
+  kSubmitting,      // Validated; the executor may or may not have the order.
   kAccepted,        // In the executor's log; will be executed exactly once.
   kExecuting,       // Two-phase commit has started.
   kCompleted,       // Terminal. Payment captured and stock consumed.
@@ -61,6 +63,7 @@ enum class Projection {
   kOlder,    // The row has a newer index.
   kIllegal,  // No legal path. The transition is rejected and counted.
 };
+// A state and the index of the executor's log entry that produced it.
 struct Projected {
   State state;
   uint64_t executor_index = 0;  // 0: the row was never projected.
@@ -71,7 +74,7 @@ Projection classify_projection(const Projected& row, const Projected& transition
 // SQL.
 std::span<const std::string> paths_text();
 
-// Returns the table as a Mermaid stateDiagram-v2, exactly as shown in docs/ARCHITECTURE.md.
+// Returns the table as a Mermaid stateDiagram-v2, exactly as shown in docs/architecture.md.
 std::string mermaid();
 
 }  // namespace bookstore::orders

@@ -17,6 +17,14 @@
 
 namespace bookstore::orders {
 
+// The order store and the types that it reads and writes. Terms:
+// - Lease: one worker's time-limited right to process an order. Taking over an expired lease
+//   increments the order's `attempt`, which invalidates the previous holder's writes.
+// - Submit: the request that hands a validated order to the executor, the Raft cluster that
+//   executes it. The executor rejects it after `accept_before_ms`, on the executor's clock.
+// - Projection: copying states from the executor's log to the order rows.
+// - Every `clock` is an encoded causality::VectorClock.
+
 // The stored form of an Idempotency-Key. The strings are 32-byte HMACs.
 struct Key {
   std::string scope;  // HMAC of the route.
@@ -32,13 +40,13 @@ struct KeyQuery {
   std::string fingerprint;  // HMAC of the canonical body.
 };
 
-// The checkout's HTTP response, kept for replay.
+// The checkout's HTTP response, returned again for a repeated request with the same key.
 struct StoredResponse {
   int status = 0;  // 0: the order has no response yet.
   std::string body;
 };
 
-// The customer id and issue time that go into an order's customer token.
+// The customer id and issue time that go into the shopper's bearer token for an order.
 struct OrderCustomer {
   std::string id;  // "cus_…". Empty for orders that predate customer ids.
   base::WallMs since_ms = 0;
@@ -98,19 +106,23 @@ struct Outcome {
   std::string reason;           // Only if rejected.
   std::string card_token, card_brand, card_last4;
   std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
+  // Risk from 0 to 1.
   double fraud_score = 0;
   std::vector<std::string> fraud_reasons;
+  // Fallbacks that were applied because of an outage.
   std::vector<std::string> policies;
   std::string policy_reason;  // Which services failed, and how. May be empty.
+  // Services that were unavailable and skipped.
   std::vector<std::string> degraded;
   std::string suggestions_json = "[]";
   StoredResponse response;
-  std::string submit_bytes;           // Only if submitting.
+  std::string submit_bytes;           // The serialised Submit. Only if submitting.
   base::WallMs accept_before_ms = 0;  // Only if submitting. On the executor's clock.
   std::string clock;
-  // Checker instances that received the order, as "verification=HOST:PORT".
+  // Instances of the checkers (the verification, fraud and suggestions services) that received the
+  // order, as "verification=HOST:PORT".
   std::vector<std::string> instances;
-  bool needs_cleanup = true;  // Whether to queue cleanup at the checkers.
+  bool needs_cleanup = true;  // Whether to queue the removal of the order from the checkers.
 };
 
 // A `submitting` order whose expired lease this process has taken over.
@@ -145,7 +157,7 @@ struct ReviewDecision {
   int64_t revision = 0;
   State to = State::kRejected;  // submitting (as attempt + 1), rejected or canceled.
   std::string reason;           // Empty if submitting.
-  std::string by;               // An operator's name, "customer" or "sweep".
+  std::string by;               // An operator's name, "customer", or "sweep" if overdue.
   std::string note;             // May be empty.
   std::string clock;
   base::DurationMs lease_ms = 0;  // This and the next two fields: only if submitting.
@@ -180,6 +192,7 @@ struct ProjectionReport {
   std::vector<SettledRow> settled;  // Excludes illegal and unknown transitions.
 };
 
+// An order that the executor may still change, with the log index of its last projected state.
 struct Unfinished {
   base::OrderId order_id;
   State state = State::kSubmitting;
@@ -194,6 +207,7 @@ struct Unfinished {
 // that fails with UNAVAILABLE or DEADLINE_EXCEEDED may still have committed.
 class Store {
  public:
+  // Maximum number of transitions per call of project().
   static constexpr size_t kBatchMax = 32;
 
   // `pool` must outlive the store.
@@ -204,8 +218,8 @@ class Store {
   static size_t add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries);
   static std::vector<std::optional<KeyRecord>> read_keys(const postgres::Result& rows,
                                                          size_t queries);
-  absl::StatusOr<std::optional<KeyRecord>> find_key(const KeyQuery& queries,
-                                                    base::Deadline deadline);
+  // Looks up one key. Returns nullopt if it is unused.
+  absl::StatusOr<std::optional<KeyRecord>> find_key(const KeyQuery& query, base::Deadline deadline);
   // Inserts the order as `received`, attempt 1, and claims its key or takes it over from
   // `claim.replaces`, in one transaction. Returns AlreadyExists if another request won the race.
   absl::StatusOr<LeasedOrder> claim(const Claim& claim, base::Deadline deadline);
@@ -217,12 +231,12 @@ class Store {
   // Changes received → `outcome.to` if `outcome.attempt` is still current. Concurrent calls are
   // batched.
   absl::StatusOr<bool> write_outcome(const Outcome& outcome, base::Deadline deadline);
-  // Changes submitting → accepted if `attempt` is still current. Also returns false if the
-  // projection got there first.
+  // Changes submitting → accepted if `attempt` is still current. `index` is the executor's log
+  // index of the acceptance. Also returns false if the projection got there first.
   absl::StatusOr<bool> accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
   // Changes submitting → rejected if `attempt` is still current and the order was never in review.
-  // `reason` must not be a business rejection.
+  // CHECK-fails if is_business_rejection(reason).
   absl::StatusOr<bool> reject_submitting(const base::OrderId& order_id, int32_t attempt,
                                          std::string_view reason, const StoredResponse& response,
                                          base::Deadline deadline);
@@ -262,7 +276,8 @@ class Store {
   absl::StatusOr<Order> read(const base::OrderId& order_id, base::Deadline deadline);
 
   // Applies the transitions that classify_projection() allows, in one transaction. Only the newest
-  // transition of each order is used. Takes at most kBatchMax transitions. Idempotent.
+  // transition of each order is used. CHECK-fails for more than kBatchMax transitions. Returns
+  // Aborted if a row changed concurrently. Idempotent, so it can be retried after any error.
   absl::StatusOr<ProjectionReport> project(std::span<const Transition> transitions,
                                            base::Deadline deadline);
   // Lists orders that the executor may still change, in id order, starting after `after` (empty:

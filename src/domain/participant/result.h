@@ -9,8 +9,10 @@
 #include "absl/status/status.h"
 #include "causality/recorder.h"
 
-// Request and result types shared by the two-phase commit participants, inventory and payment
-// (docs/protocol.md P1 to P5). Performs no I/O.
+// Request and result types shared by inventory and payment, the participants in the two-phase
+// commit that the order executor coordinates for each order (docs/protocol.md P1 to P5). Every call
+// carries the coordinator's Raft term as a fencing token, and a participant rejects any term below
+// the highest that it has seen. Performs no I/O.
 namespace bookstore::participant {
 
 inline constexpr size_t kBatchOrdersMax = 32;  // Maximum number of orders in one call.

@@ -40,9 +40,9 @@ ReplyWriter::ReplyWriter(telemetry::Registry& metrics, std::string_view name, Ph
   }
 }
 
-wire::ParticipantReply ReplyWriter::write(const std::vector<OrderResult>& writer) const {
+wire::ParticipantReply ReplyWriter::write(const std::vector<OrderResult>& results) const {
   wire::ParticipantReply reply;
-  for (const OrderResult& result : writer) {
+  for (const OrderResult& result : results) {
     counters_.at(result.code)->increment();
     auto& order = *reply.add_orders();
     order.set_order_id(result.order_id);

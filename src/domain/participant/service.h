@@ -15,7 +15,7 @@
 
 namespace bookstore::participant {
 
-// gRPC glue shared by the inventory and payment services.
+// gRPC handlers shared by inventory and payment, the participants in an order's two-phase commit.
 
 // Converts the results of one RPC method to its reply. Counts every result in
 // bookstore_<name>_results_total and logs a warning for each protocol violation. Thread-safe.
@@ -23,7 +23,7 @@ class ReplyWriter {
  public:
   // `name` is "inventory" or "payment". `metrics` must outlive the writer.
   ReplyWriter(telemetry::Registry& metrics, std::string_view name, Phase phase);
-  contracts::common::ParticipantReply write(const std::vector<OrderResult>& writer) const;
+  contracts::common::ParticipantReply write(const std::vector<OrderResult>& results) const;
 
  private:
   Phase phase_;
@@ -33,9 +33,12 @@ class ReplyWriter {
 // Registers the handler of one participant method (Prepare, Commit or Abort) with `server`.
 //
 // The handler decodes each order into an OrderCall, which must have the fields `order_id` and
-// `clock`, and calls `fill(from, to)` for the remaining fields. `call(phase, fence, orders,
-// deadline)` then executes the batch. A malformed vector clock fails the whole call with
-// INVALID_ARGUMENT. Everything that `fill` and `call` refer to must outlive the server's last call.
+// `clock`, and calls `fill(from, to)` to copy the remaining fields from the protobuf message.
+// `call(phase, fence, orders, deadline)` then executes the batch and returns
+// StatusOr<vector<OrderResult>>; `fence` is the coordinator's Raft term. An error from `call` fails
+// the whole RPC, as does a malformed vector clock (INVALID_ARGUMENT). `fill` and `call` run
+// concurrently on the server's threads, and everything that they refer to must outlive the server's
+// last call.
 template <class OrderCall, class M, class Fill, class Call>
 void add_method(rpc::Server& server, ReplyWriter writer, const M& method, Phase phase, Fill fill,
                 Call call) {

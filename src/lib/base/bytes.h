@@ -6,10 +6,10 @@
 
 namespace bookstore::base {
 
-// Encodes values in the binary format of log entries, snapshots and clocks. Fixed-width integers
-// are little-endian, varints are LEB128, and a string is a varint length followed by its bytes.
-// Protobuf is not used for data that is stored or hashed because its encoding is not canonical. Not
-// thread-safe.
+// Encodes values in the binary format of Raft log entries, snapshots and vector clocks. Fixed-width
+// integers are little-endian, varints are LEB128, and a string is a varint length followed by its
+// bytes. Protobuf is not used for data that is stored or hashed because its encoding is not
+// canonical. Not thread-safe.
 class ByteWriter {
  public:
   void u8(uint8_t value) { bytes_.push_back(static_cast<char>(value)); }

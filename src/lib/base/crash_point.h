@@ -67,14 +67,15 @@ struct CrashPlanStep {
 std::optional<std::vector<CrashPlanStep>> parse_crash_plan(std::string_view text);
 
 // Executes the crash plan that a test writes to the file `plan` in a shared folder. The steps are
-// armed one at a time, in order. The process that triggers step N creates the file `fired-N`
-// exclusively and durably, then kills itself. Each step therefore fires exactly once, across all
-// processes and restarts. Thread-safe.
+// armed one at a time, in order. The process that triggers step N (counted from 1) creates the file
+// `fired-N` exclusively and durably, then kills itself. Each step therefore fires exactly once,
+// across all processes and restarts. Thread-safe.
 class CrashInjector {
  public:
   explicit CrashInjector(std::filesystem::path folder) : folder_(std::move(folder)) {}
 
-  // Records that `point` was reached. Does not return if this triggers the armed step.
+  // Records that `point` was reached. Does not return if this triggers the armed step. Rereads the
+  // plan file on every call, and CHECK-fails if it is malformed.
   void hit(CrashPoint point);
 
   static std::filesystem::path plan_file(const std::filesystem::path& folder);

@@ -6,10 +6,22 @@
 #include <string_view>
 
 // The list of all durable writes in an order's lifecycle. The system must tolerate a crash
-// immediately before or after each of them. The crash point macros (crash_point.h) refer to these
-// entries, the `crash-points` test suite crashes at each one, and docs/failure-model.md states the
-// invariants that must hold afterwards.
-//   X(enumerator, name, writing process, description of the data written)
+// immediately before or after each of them. The crash point macros (base/crash_point.h) refer to
+// these entries, the `crash-points` test suite crashes at each one, and docs/failure-model.md
+// states the invariants that must hold afterwards.
+//
+// The orchestrator serves checkout requests and has each order examined by the checkers (the
+// verification, fraud and suggestions services). It then submits the order to the executor, a Raft
+// cluster that runs two-phase commit across the participants (payment and inventory). Terms:
+// - Attempt, lease: one numbered try at an order, and an orchestrator's time-limited ownership of
+//   it. An order has lapsed if its lease expired.
+// - Clean-up: collecting the checkers' vector clocks and events and freeing their per-order state.
+// - Vault: the payment service's store of encrypted cards. Provider: the card processor.
+// - Intent: a record, written before a provider call, that the call is about to be made.
+// - Needs attention: the executor cannot finish the order without an operator.
+// - Replicated time: the time as agreed through the Raft log.
+//
+// Each entry is X(enumerator, name, writing process, description of the data written).
 #define BOOKSTORE_DURABLE_WRITES(X)                                                              \
   X(kClaim, "claim", "orchestrator", "order row, order lines and idempotency key")               \
   X(kRetake, "retake", "orchestrator", "new attempt and lease of a lapsed order")                \

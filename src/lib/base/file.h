@@ -39,7 +39,8 @@ absl::Status write_file(const std::filesystem::path& path, std::string_view cont
                         const WriteFileOptions& options = {});
 
 // Converts the current errno to a status with the message "<action> <path>: <strerror>". The code
-// is NOT_FOUND, ALREADY_EXISTS, PERMISSION_DENIED, RESOURCE_EXHAUSTED (disk full) or UNAVAILABLE.
+// is NOT_FOUND, ALREADY_EXISTS, PERMISSION_DENIED (also for a read-only file system),
+// RESOURCE_EXHAUSTED (disk full or quota exceeded), or UNAVAILABLE for any other errno.
 absl::Status file_error(std::string_view action, const std::filesystem::path& path);
 
 }  // namespace bookstore::base

@@ -26,7 +26,7 @@ OrderId make_order_id(const Clock& clock, Random& random);
 // Returns nullopt unless `text` has exactly the format that make_order_id() produces.
 std::optional<OrderId> parse_order_id(std::string_view text);
 
-// Returns a new 26-character ULID. Vault tokens and request ids use it without a prefix.
+// Returns a new 26-character ULID without a prefix, for other ids such as card tokens.
 std::string make_ulid(const Clock& clock, Random& random);
 
 // Returns true if `text` is a valid catalogue book id: 1 to 64 characters of [A-Za-z0-9_.-].

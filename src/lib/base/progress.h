@@ -7,7 +7,8 @@
 
 namespace bookstore::base {
 
-// A progress report of a long-running operation: `done` out of `total` units are complete.
+// A progress report of a long-running operation, such as a catalogue import, for display by the
+// command-line tools: `done` out of `total` units are complete.
 struct Progress {
   std::string description;
   uint64_t done = 0;

@@ -20,6 +20,7 @@ class BlockQueue {
     }
     at(end_++) = value;
   }
+  // Requires !empty(), as does front(). operator[] requires index < size(). None of them checks it.
   void pop_front() {
     if (++begin_ < kBlock) return;
     spare_ = std::move(blocks_.front());

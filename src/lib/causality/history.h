@@ -18,9 +18,10 @@ struct Event {
   std::string text;
 };
 
-// History records one host's events for one order, together with the host's vector clock. Each
-// send, receive and local decision ticks the clock and adds one event. Events are kept in the
-// delta-encoded form in which they are transmitted and stored.
+// History records what one host (a process's name in the vector clock) did for one order, so that
+// the events of all hosts can later be shown and checked in causal order. Each send, receive and
+// local decision ticks the host's clock and adds one event. Events are kept in the delta-encoded
+// form in which they are transmitted and stored.
 //
 // Not thread-safe; Recorder is the thread-safe wrapper.
 class History {
@@ -31,16 +32,17 @@ class History {
 
   // Records a local event.
   void local(std::string_view text);
-  // Records a send event ("send X") and returns the clock to attach to the message.
+  // Records a send event and returns the clock to attach to the message. `text` is stored as given;
+  // by convention it is "send <method>".
   const VectorClock& send(std::string_view text);
-  // Merges `incoming`, then records a receive event ("recv X"). If the merge would exceed
-  // VectorClock::kHostsMax, it is skipped and a note is appended to the event's text.
+  // Merges `incoming`, then records a receive event, by convention "recv <method>". If the merge
+  // would exceed VectorClock::kHostsMax, it is skipped and a note is appended to the event's text.
   void receive(std::string_view text, const VectorClock& incoming);
 
   const std::string& host() const { return host_; }
   const VectorClock& clock() const { return clock_; }
-  // Returns the events since construction or the last take(). After kEventsMax events in total,
-  // further events tick the clock but are not recorded.
+  // Returns the events since construction or the last take(). After kEventsMax (1,000) events in
+  // total, further events tick the clock but are not recorded.
   std::vector<Event> events() const;
   bool empty() const { return events_ == 0; }
   // Returns the number of events dropped because the clock already had kHostsMax other hosts.

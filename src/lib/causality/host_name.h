@@ -11,12 +11,12 @@
 namespace bookstore::causality {
 
 // HostName identifies a host in a vector clock. It has 1 to kLengthMax characters from
-// [a-z0-9._#-], all of which ShiViz accepts.
+// [a-z0-9._#-], all of which the ShiViz log visualiser accepts.
 //
 // Each side of an RPC compares, encodes and decodes about ten names, so the characters are packed
-// into integers for fast comparison. A known service prefix is abbreviated to its first letter:
-// "executor-3.11" is stored as that letter plus "-3.11". Names without a service prefix sort first;
-// within each of the two classes, the order is lexicographic.
+// into integers for fast comparison. A known service prefix (kServices in host_name.cc) is
+// abbreviated to its first letter: "executor-3.11" is stored as that letter plus "-3.11". Names
+// without a service prefix sort first; within each of the two classes, the order is lexicographic.
 class HostName {
  public:
   static constexpr size_t kLengthMax = 23;
@@ -35,7 +35,8 @@ class HostName {
   }
 
   // The wire form is the service code (0xff for none), the length of the rest of the name, and the
-  // rest. write() returns the end of the encoding. It may overwrite all kWireMax bytes at `at`.
+  // rest. write() returns the end of the encoding. It may overwrite all kWireMax bytes at
+  // `position`.
   static constexpr size_t kWireMax = 2 + 24;
   char* write(char* at) const;
   // Sets the name from a decoded service code and rest. Returns false unless they are the canonical

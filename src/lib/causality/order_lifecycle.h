@@ -7,11 +7,11 @@
 
 namespace bookstore::causality {
 
-// Epoch identifies one execution of an order at a checker. Epochs are ordered by attempt, then by
-// restart.
+// Epoch identifies one run of an order's checks at a checker (the verification, fraud or
+// suggestions service). Epochs are ordered by attempt, then by restart.
 struct Epoch {
-  uint32_t attempt = 0;
-  uint32_t restart = 0;
+  uint32_t attempt = 0;  // Increases each time an orchestrator starts the order's checks anew.
+  uint32_t restart = 0;  // Repetitions within the attempt, after the checker lost the order.
   friend auto operator<=>(const Epoch&, const Epoch&) = default;
 };
 
@@ -20,24 +20,44 @@ constexpr Epoch last_epoch_of(uint32_t attempt) {
   return {attempt, UINT32_MAX};
 }
 
+// State of an order at a checker.
+// - kUnknown: there is no record of the order.
+// - kActive: an Init created the state, and calls are accepted.
+// - kSealed: calls are rejected and the vector clock is final.
+// - kTombstone: the state is deleted; only the highest epoch remains, to reject delayed calls.
 enum class Phase : uint8_t { kUnknown, kActive, kSealed, kTombstone };
 
-// OrderLifecycle is the state machine of one order at a checker: active → sealed → tombstone. It
-// implements the clean-up protocol (docs/adr/0023). OrderRegistry keeps one per order, and the
-// model checker in tests/models explores it. The owner keeps the History of the same epoch next to
-// it.
+// OrderLifecycle decides when a checker may create and delete its state for one order, so that a
+// delayed call can neither recreate deleted state nor add an unrecorded event. The Init call
+// delivers the order and creates the state. Once the order's outcome is durable, the orchestrator
+// cleans up in two calls: Seal stops new calls and collects the checker's events, and Clear deletes
+// the state (docs/adr/0023). OrderRegistry keeps one lifecycle per order, next to the History of
+// the same epoch. The model checker in tests/models explores this class.
 //
 // Copyable. Not thread-safe.
 struct OrderLifecycle {
-  enum class InitResult : uint8_t { kCreated, kTooOld, kStaleEpoch };
-  enum class BeginResult : uint8_t { kBegun, kUnknown, kSealed, kCleared };
+  enum class InitResult : uint8_t {
+    kCreated,
+    kTooOld,      // Issued before the process started, or more than age_max_ms ago.
+    kStaleEpoch,  // The epoch is not above `highest`.
+  };
+  enum class BeginResult : uint8_t {
+    kBegun,
+    kUnknown,  // No Init created this epoch.
+    kSealed,   // A Seal has completed or is waiting for running calls.
+    kCleared,  // The epoch was cleared or replaced by a later one.
+  };
   enum class SealResult : uint8_t {
     kSealed,   // The order's clock at this checker is final.
     kBusy,     // New calls are rejected; retry when the running calls have ended.
     kCleared,  // Already a tombstone, or superseded by a later attempt.
     kUnknown,  // There was no state. A tombstone now rejects delayed calls.
   };
-  enum class ClearResult : uint8_t { kCleared, kUnknown, kConflict };
+  enum class ClearResult : uint8_t {
+    kCleared,   // Now or already a tombstone, or superseded by a later attempt.
+    kUnknown,   // There was no state. A tombstone now rejects delayed calls.
+    kConflict,  // The state is unchanged; see clear().
+  };
 
   struct InitTimes {
     base::WallMs issued_at_ms = 0;
@@ -52,14 +72,16 @@ struct OrderLifecycle {
   InitResult init(Epoch epoch_in, const InitTimes& times);
   // Begins a call in `epoch_in`. If the result is kBegun, the caller must call end().
   BeginResult begin(Epoch epoch_in);
+  // Ends a call. Does nothing if the state of `epoch_in` has been discarded.
   void end(Epoch epoch_in);
 
   // Seals every epoch up to and including `attempt`. The first successful call records "recv Seal"
   // and its reply in `history`; repeated calls leave it unchanged. `history` may be null unless
   // has_state().
   SealResult seal(uint32_t attempt, const VectorClock& incoming, History* history);
-  // Replaces the state with a tombstone, without ticking. Returns kConflict if calls are running or
-  // `final` does not cover the history's clock.
+  // Replaces the state of every epoch up to and including `attempt` with a tombstone, without
+  // recording an event. `final` is the order's vector clock after the clean-up has collected all
+  // events. Returns kConflict if calls are running or the history has an event that `final` lacks.
   ClearResult clear(uint32_t attempt, const VectorClock& final, const History* history);
 
   bool has_state() const { return phase == Phase::kActive || phase == Phase::kSealed; }

@@ -18,17 +18,21 @@
 
 namespace bookstore::causality {
 
-// OrderRegistry holds a checker's per-order state: the lifecycle (order_lifecycle.h) and the
-// history of each order until its clean-up, and a tombstone for some time afterwards. Thread-safe.
+// OrderRegistry holds the per-order state of a checker (the verification, fraud or suggestions
+// service): each order's lifecycle and event history from the Init call, which delivers the order,
+// until its clean-up (Seal, then Clear; see causality/order_lifecycle.h). A tombstone then rejects
+// delayed calls for some time. An epoch is one run of an order's checks. Thread-safe.
 //
 // Memory is bounded. Init is rejected if there are already orders_max orders, or if there would be
 // no capacity for the order's tombstone. State that is never cleaned up is replaced by a tombstone
-// idle_max_ms after its Init, long after its last possible call, and is counted in Counters::idle.
+// idle_max_ms after its Init, long after its last possible call. Expiry runs within init(), seal()
+// and clear(); there is no timer.
 class OrderRegistry {
  public:
   struct Config {
     // This checker's host name in vector clocks.
     std::string host;
+    // An Init that was issued longer ago than this is rejected.
     base::DurationMs init_age_max_ms = 60'000;
     // How long a tombstone is kept.
     base::DurationMs tombstone_ms = 900'000;
@@ -37,10 +41,13 @@ class OrderRegistry {
     size_t tombstones_max = 1'000'000;  // Includes one reserved for each order with state.
   };
   struct Counters {
+    // Orders sealed; orders cleared; Seals and Clears of unknown orders; Seals that found running
+    // calls; Clears that returned kConflict.
     uint64_t sealed = 0, cleared = 0, unknown = 0, busy = 0, conflicts = 0;
     uint64_t rejected_late = 0;   // Calls and Inits that arrived after Seal or Clear.
     uint64_t rejected_stale = 0;  // Inits that were too old or had a stale epoch.
-    uint64_t full = 0, idle = 0;
+    uint64_t full = 0;            // Inits, Seals and Clears rejected at capacity.
+    uint64_t idle = 0;            // Orders that expired after idle_max_ms.
   };
 
   // RAII handle for a call in flight for an order. The order cannot be sealed until the handle is
@@ -98,8 +105,10 @@ class OrderRegistry {
   // initialised, or with `sealed_order` if it was superseded or its clean-up has started.
   absl::StatusOr<Call> begin(const std::string& order_id, Epoch epoch);
 
-  // The two clean-up steps (docs/adr/0023); see OrderLifecycle. Both return ResourceExhausted if
-  // the order is unknown and there is no capacity for its tombstone.
+  // The two clean-up steps, for all epochs up to `attempt`: seal() stops new calls and returns the
+  // order's events, and clear() replaces its state with a tombstone. Both are idempotent and never
+  // wait for running calls. Both return ResourceExhausted if the order is unknown and there is no
+  // capacity for its tombstone.
   absl::StatusOr<Sealed> seal(const std::string& order_id, uint32_t attempt,
                               const VectorClock& incoming);
   absl::StatusOr<Cleared> clear(const std::string& order_id, uint32_t attempt,

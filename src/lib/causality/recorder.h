@@ -10,8 +10,9 @@
 
 namespace bookstore::causality {
 
-// Recorder is a thread-safe History. rpc::call uses its caller's recorder, and rpc::serve uses the
-// one from the OrderRegistry.
+// Recorder is a thread-safe History (one host's events and vector clock for one order), shared by
+// the order's concurrent calls. rpc::Client records in the one passed in CallOptions, and
+// rpc::Server in the one from its OrderRegistry.
 class Recorder {
  public:
   explicit Recorder(std::string_view host, const VectorClock& initial = {})
@@ -45,7 +46,8 @@ class Recorder {
     return history_.events();
   }
 
-  // Calls `steps(History&)` with the lock held and returns its result.
+  // Calls `steps(History&)` with the lock held and returns its result. `steps` must not call this
+  // recorder.
   template <class Steps>
   auto locked(Steps steps) {
     const std::lock_guard lock(mutex_);

@@ -9,9 +9,10 @@
 
 namespace bookstore::causality {
 
-// Writer and validator for the log format of ShiViz (https://github.com/DistributedClocks/shiviz).
-// Line 1 is the regular expression for an event and line 2 the one for the delimiter between
-// executions. Each event then takes two lines.
+// Writer and validator for the log format of ShiViz (https://github.com/DistributedClocks/shiviz),
+// which draws an order's events as a space-time diagram. Line 1 is the regular expression for an
+// event and line 2 the one for the delimiter between executions (one timeline each). Each event
+// then takes two lines.
 inline constexpr std::string_view kShivizParser = R"((?<host>\S*) (?<clock>{.*})\n(?<event>.*))";
 inline constexpr std::string_view kShivizDelimiter = "=== (?<trace>.*) ===";
 // Pseudo host whose only event describes what is missing from an incomplete timeline.
@@ -25,13 +26,14 @@ std::string shiviz_execution(std::string_view label, const Timeline& timeline);
 struct ShivizExecution {
   std::string label;          // Empty if the log has no delimiters.
   std::vector<Event> events;  // In file order.
+  // Texts of the events of kShivizCommentHost.
   std::vector<std::string> comments;
 };
 
 struct ShivizLog {
   std::vector<ShivizExecution> executions;
   // Errors that ShiViz would report, and causal inconsistencies that it would not detect, each with
-  // a line number. Empty if the log is valid.
+  // a line number; at most 100. Empty if the log is valid.
   std::vector<std::string> errors;
 };
 

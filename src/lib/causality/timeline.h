@@ -10,7 +10,7 @@
 namespace bookstore::causality {
 
 // Timeline is the events of one order from all hosts, merged into causal order for display and for
-// the ShiViz export.
+// export to the ShiViz log visualiser.
 struct Timeline {
   // Events of one host that other clocks refer to but that are absent, because the process crashed
   // before they were stored or because they are not stored yet.
@@ -24,7 +24,8 @@ struct Timeline {
   // present. Renumbering preserves happens-before and concurrency.
   std::vector<Event> events;
   std::vector<Missing> missing;  // Sorted by host.
-  // True if the order is still in progress or its last events are not stored yet.
+  // True if the order is still in progress or its last events are not stored yet. Set by the
+  // caller; make_timeline() leaves it false.
   bool in_progress = false;
   bool complete() const { return missing.empty() && !in_progress; }
 };

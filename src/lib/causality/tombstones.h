@@ -12,21 +12,24 @@
 
 namespace bookstore::causality {
 
-// Tombstones is an expiring map from cleared orders to the highest epoch cleared. OrderRegistry
-// uses it to reject delayed calls. Order ids are stored as 128-bit hashes, so two given orders
-// collide with probability 2^-128. Not thread-safe.
+// Tombstones remembers, for a limited time, the orders whose state a service has deleted, each with
+// the highest epoch (run of the order's checks) deleted. OrderRegistry uses it to reject delayed
+// calls, which would otherwise recreate that state. Order ids are stored as 128-bit hashes, so two
+// given orders collide with probability 2^-128. Not thread-safe.
 class Tombstones {
  public:
   // Upper bound on the memory per tombstone, verified in tombstones_test.cc.
   static constexpr size_t kBytesMax = 64;
 
-  // Adds a tombstone that covers epochs up to `covers`. If one exists, raises its epoch and keeps
-  // its expiry time. `expires_at_ms` must not decrease from one call to the next.
+  // Adds a tombstone that covers epochs up to and including `covers`. If one exists, raises its
+  // epoch and keeps its expiry time. `expires_at_ms` must not decrease from one call to the next.
   void put(std::string_view order_id, Epoch covers, base::SteadyMs expires_at_ms);
   // Returns the highest epoch covered, or nullopt if the order has no tombstone.
   std::optional<Epoch> find(std::string_view order_id) const;
   // Removes the tombstone, if any. Called when a later epoch of the order is initialised.
   void remove(std::string_view order_id);
+  // Removes the tombstones that expire at or before `now_ms`. Until then, find() still returns
+  // them.
   void drop_expired(base::SteadyMs now_ms);
 
   size_t size() const { return count_; }

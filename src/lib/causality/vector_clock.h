@@ -26,8 +26,8 @@ enum class Order { kEqual, kBefore, kAfter, kConcurrent };
 // Copyable. Not thread-safe.
 class VectorClock {
  public:
-  // An order typically involves one or two orchestrators, three checkers, inventory, payment and a
-  // few executor leaders.
+  // An order typically involves one or two orchestrators, verification, fraud, suggestions,
+  // inventory, payment and a few executor leaders.
   static constexpr size_t kHostsMax = 16;
 
   VectorClock() {}
@@ -73,7 +73,7 @@ class VectorClock {
   // malformed; the clock may then be partly updated.
   [[nodiscard]] bool read_changes(base::ByteReader& reader);
 
-  // Returns the clock as ShiViz expects it, for example {"executor-1.3":4, "inventory":2}.
+  // Returns the clock as JSON for ShiViz logs, for example {"executor-1.3":4, "inventory":2}.
   std::string to_json() const;
 
   struct Entry {

@@ -9,6 +9,7 @@
 
 namespace bookstore::crypto {
 
+// 30 days.
 inline constexpr base::DurationMs kCustomerTokenLifetimeMs = 30LL * 24 * 60 * 60 * 1'000;
 
 // Returns true if `text` is "cus_" followed by 26 digits or uppercase letters.
@@ -21,7 +22,8 @@ bool valid_customer_id(std::string_view text);
 // until it expires and must never be logged or written to the database. Thread-safe.
 class CustomerTokens {
  public:
-  // Derives the signing key from `platform_key`, which does not need to outlive this object.
+  // Derives the signing key from `platform_key`, the master secret of the installation
+  // (crypto/platform_key.h), which does not need to outlive this object.
   explicit CustomerTokens(const Secret& platform_key);
 
   // Returns a token that expires kCustomerTokenLifetimeMs after `since_ms`, rounded down to a whole

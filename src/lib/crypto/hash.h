@@ -37,8 +37,8 @@ class Sha256 {
 // Returns the HMAC-SHA256 (RFC 2104) of `message` as 32 raw bytes.
 std::string hmac_sha256(std::string_view key, std::string_view message);
 
-// Derives a key of `size` bytes (at most 8160) with HKDF-SHA256 (RFC 5869). `info` identifies the
-// purpose of the key.
+// Derives a key of `size` bytes with HKDF-SHA256 (RFC 5869). `info` identifies the purpose of the
+// key. CHECK-fails if `size` exceeds 8160.
 Secret hkdf_sha256(std::string_view key, std::string_view salt, std::string_view info, size_t size);
 
 }  // namespace bookstore::crypto

@@ -10,8 +10,9 @@
 
 namespace bookstore::crypto {
 
-// The platform key is the master secret that all processes of a platform share. Keys for specific
-// purposes are derived from it.
+// The platform key is the 32-byte master secret shared by the processes of one installation of the
+// bookstore (the platform). Keys for specific purposes, such as encrypting stored cards and signing
+// customers' bearer tokens, are derived from it.
 inline constexpr size_t kPlatformKeySize = 32;
 inline constexpr char kPlatformKeyVariable[] = "BOOKSTORE_PLATFORM_KEY";
 
@@ -34,11 +35,12 @@ absl::StatusOr<Secret> load_key_file(const std::filesystem::path& file);
 // Parses 64 hex digits with an optional trailing newline. Returns nullopt for any other input.
 std::optional<Secret> parse_key(std::string_view text);
 
-// Derives a 32-byte key for one purpose, such as "vault" or "key scope", with HKDF.
+// Derives a 32-byte key with HKDF. `purpose` is a fixed label, such as "customer token"; different
+// labels give independent keys. CHECK-fails unless `platform_key` has kPlatformKeySize bytes.
 Secret derive_key(const Secret& platform_key, std::string_view purpose);
 
-// Returns a fingerprint that reveals nothing about the key. The database stores it to detect a
-// process that was started with a different key.
+// Returns a fingerprint (64 hex digits) that reveals nothing about the key. The database stores it
+// to detect a process that was started with a different key.
 std::string key_check_value(const Secret& platform_key);
 
 }  // namespace bookstore::crypto

@@ -8,8 +8,9 @@
 
 namespace bookstore::crypto {
 
-// Authenticated encryption with AES-256-GCM (NIST SP 800-38D). Sizes are in bytes. All functions
-// are thread-safe.
+// Authenticated encryption with AES-256-GCM (NIST SP 800-38D), for data stored at rest such as card
+// numbers. Sizes are in bytes. A key or nonce of the wrong size fails a CHECK. All functions are
+// thread-safe.
 inline constexpr size_t kAesKeySize = 32;
 inline constexpr size_t kAesNonceSize = 12;
 inline constexpr size_t kAesTagSize = 16;

@@ -14,11 +14,11 @@ namespace bookstore::embedding {
 inline constexpr size_t kPassTokens = 512;
 
 // Texts that share one forward pass. Their tokens form one matrix.
-using Batch = std::vector<size_t>;  // Indices into `lengths`.
+using Batch = std::vector<size_t>;  // Indices into the `lengths` of plan_batches().
 
-// Partitions the indices of `lengths` into batches of at most `tokens_max` tokens. A longer text
-// gets its own batch. Texts are stably sorted by descending length, so that the cheapest batches
-// run last and parallel threads finish close together. Pure.
+// Partitions the indices of `lengths`, the token counts of the texts, into batches of at most
+// `tokens_max` tokens. A longer text gets its own batch. Texts are stably sorted by descending
+// length, so that the cheapest batches run last and parallel threads finish close together. Pure.
 std::vector<Batch> plan_batches(std::span<const size_t> lengths, size_t tokens_max);
 
 // Runs job(0) to job(count - 1) once each, started in index order, on `threads` new threads (at

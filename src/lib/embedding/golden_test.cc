@@ -103,7 +103,7 @@ TEST_F(Golden, BatchEncodingMatchesReference) {
   }
 }
 
-// Checks the accuracy that docs/measurements/embeddings.md documents for int8.
+// Checks that int8 embeddings stay close to the reference vectors.
 TEST_F(Golden, Int8MeetsDocumentedCosineSimilarity) {
   const auto model = Model::load(model_folder_, kAllMiniLmL6V2, Precision::kInt8);
   ASSERT_TRUE(model.ok()) << model.status();

@@ -27,9 +27,10 @@ enum class VectorLength {
 // Immutable and thread-safe. Each call computes on the calling thread only.
 class Model {
  public:
-  // Loads the model pinned by `manifest`. Returns FailedPrecondition if a file or a tokenizer or
-  // pooling setting differs from the manifest, and NotFound or a similar status if a file cannot be
-  // read.
+  // Loads the model pinned by `manifest`, which lists the checksums of its files. Returns
+  // FailedPrecondition if a file or a tokenizer or pooling setting differs from the manifest,
+  // InvalidArgument for a malformed file, and the errno's status (such as NotFound) if a file
+  // cannot be read.
   static absl::StatusOr<Model> load(const std::filesystem::path& folder,
                                     const Manifest& manifest = kAllMiniLmL6V2,
                                     Precision precision = Precision::kFloat32);
@@ -84,8 +85,8 @@ class Model {
 // Model selection from the command line.
 struct ModelChoice {
   std::filesystem::path folder;
-  bool own = false;                // Accept any model, not only the pinned one (--own-model).
-  std::string revision;            // Required revision. Empty accepts any.
+  bool own = false;                // Accept any model, not only the default one (--own-model).
+  std::string revision;            // Required Model::revision(). Empty accepts any.
   std::string precision = "fp32";  // "fp32" or "int8".
 };
 // Loads the selected model. In addition to the errors of Model::load(), returns InvalidArgument for

@@ -16,6 +16,8 @@ class ChunkDecoder {
  public:
   enum class State { kReading, kDone, kMalformed, kTooLarge };
 
+  // The state becomes kTooLarge if the decoded body exceeds `max_body_bytes`, or the framing
+  // exceeds eight times that. Every state other than kReading is final.
   explicit ChunkDecoder(size_t max_body_bytes);
 
   // Decodes `bytes` and appends the data to `body`. Returns the number of bytes consumed, which is

@@ -23,8 +23,9 @@ class Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Sends a request and returns the response, whatever its HTTP status. Returns UNAVAILABLE if the
-  // connection fails or the response is invalid or too large, and DEADLINE_EXCEEDED on timeout.
+  // Sends a request and returns the response, whatever its HTTP status. `target` is the path and
+  // query. Returns UNAVAILABLE if the connection fails or the response is invalid or too large, and
+  // DEADLINE_EXCEEDED on timeout. The deadline does not cover resolving the host name.
   absl::StatusOr<Response> request(std::string method, std::string target, Headers headers,
                                    std::string body, base::Deadline deadline);
 

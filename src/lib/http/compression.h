@@ -28,9 +28,9 @@ class Compression {
   // Reads Accept-Encoding and strips the suffix from the If-Match and If-None-Match headers.
   explicit Compression(Request& request);
 
-  // Compresses the body if the client accepts gzip, and updates Vary and ETag. Skips small bodies
-  // and media types that are not compressible(). A body that already has a Content-Encoding is not
-  // compressed again.
+  // Compresses the body if the client accepts gzip, and updates Vary and ETag. Skips bodies below 1
+  // KiB and media types that are not compressible(). A body that already has a Content-Encoding is
+  // not compressed again.
   void apply(Response& response) const;
 
  private:

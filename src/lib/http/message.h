@@ -43,9 +43,11 @@ struct Request {
   std::vector<std::pair<std::string, std::string>> query;  // Percent-decoded, in order.
   Headers headers;
   std::string body;
+  // IP address of the TCP peer, which may be a proxy (see http/trusted_proxies.h).
   std::string remote_address;
   std::map<std::string, std::string> path_params;  // By parameter name, percent-decoded.
-  std::string traceparent;  // Always valid: a child span of the client's trace, or a new trace.
+  // W3C Trace Context header. Always valid: a child span of the client's trace, or a new trace.
+  std::string traceparent;
 
   std::string_view header(std::string_view name) const { return headers.get(name); }
   // Returns a path parameter. CHECK-fails if the route's pattern does not declare it.

@@ -13,8 +13,10 @@
 
 namespace bookstore::http {
 
-// The server's implementation of Exchange. It posts all output to its Session on the HTTP thread,
-// so a handler can respond from any thread.
+// The server's implementation of Exchange (http/router.h), the handle through which a handler
+// responds to one request. It posts all output to its Session (the connection) on the HTTP thread,
+// the server's event loop, so a handler can respond from any thread. `serial` is the request's
+// number on the connection; the Session uses it to ignore output that arrives too late.
 class Session::PendingExchange final : public Exchange {
  public:
   PendingExchange(std::shared_ptr<Session> session, uint64_t serial, Request request)

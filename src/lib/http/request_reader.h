@@ -25,7 +25,8 @@ class RequestReader {
     // Optional. Must outlive the reader.
     const BodyLimitOverride* body_limit_override = nullptr;
   };
-  // The reason why a request was rejected. `detail` never contains client input.
+  // The reason why a request was rejected: 400 `malformed_request`, 413 `body_too_large`, 417
+  // `expectation_failed` or 431 `headers_too_large`. `detail` never contains client input.
   struct Rejection {
     int status = 400;
     std::string_view code = "malformed_request";

@@ -12,14 +12,16 @@
 namespace bookstore::http {
 
 // One request and the means to respond to it exactly once. If an exchange is destroyed without a
-// response, it responds with 500, so the client never waits indefinitely. Thread-safe, except for
-// take_body().
+// response, it responds with 500, so the client never waits indefinitely. No method blocks on the
+// network: output is written by the HTTP thread, the server's single event loop. Thread-safe,
+// except for take_body().
 class Exchange {
  public:
   virtual ~Exchange() = default;
   // Returns the request, which only take_body() modifies.
   virtual const Request& request() const = 0;
-  // Moves the body out, for handlers that must control when it is wiped. Not thread-safe.
+  // Moves the body out, for handlers that must control when its memory is zeroed. Otherwise the
+  // destructor zeroes it. Not thread-safe.
   virtual std::string take_body() = 0;
   // Sends the response. Ignored if a response was already sent or the client has disconnected.
   virtual void respond(Response response) = 0;
@@ -30,10 +32,12 @@ class Exchange {
   virtual void begin_stream(Response head) = 0;
   virtual void send(std::string events) = 0;
   virtual void finish() = 0;
-  // Returns true if the connection was closed before the response was complete.
+  // Returns true if the connection has been closed or the stream was rejected, so that further
+  // output is discarded.
   virtual bool closed() const = 0;
   // Registers a callback that runs once on the HTTP thread when closed() becomes true, or as soon
-  // as possible if it already is. Replaces any earlier callback.
+  // as possible if it already is. It runs with no lock held and must not block. Replaces any
+  // earlier callback.
   virtual void on_close(std::function<void()> closed) = 0;
 };
 
@@ -64,6 +68,8 @@ class Router {
 
   // The result of match(). The pointers refer to data owned by the router.
   struct Match {
+    // kOptions: an OPTIONS request without its own handler. kBadPath: the path does not start with
+    // '/' or has a malformed percent escape.
     enum class Kind { kHandler, kOptions, kMethodNotAllowed, kNotFound, kBadPath };
     Kind kind = Kind::kNotFound;
     const Handler* handler = nullptr;                    // Set for kHandler.
@@ -76,8 +82,9 @@ class Router {
   // Finds the route for a percent-encoded path without a query.
   Match match(std::string_view method, std::string_view path) const;
 
-  // Produces the response, such as an HTML page, for a path that has no route. If it is unset or
-  // returns nullopt, the server responds with a 404 problem.
+  // Produces the response, such as an HTML page, for a path that has no route. Runs on the HTTP
+  // thread and must not block. If it is unset or returns nullopt, the server responds with a 404 in
+  // the problem details format (RFC 9457).
   using NotFoundHandler = std::function<std::optional<Response>(const Request&)>;
   void set_not_found_handler(NotFoundHandler handler) { not_found_handler_ = std::move(handler); }
   std::optional<Response> not_found_response(const Request& request) const {

@@ -14,7 +14,7 @@
 
 namespace bookstore::http {
 
-// The problem codes of the error responses that the server generates itself.
+// The values of `code` in the error responses (RFC 9457) that the server generates itself.
 inline constexpr std::string_view kServerProblemCodes[] = {"malformed_request",
                                                            "no_such_route",
                                                            "method_not_allowed",
@@ -53,8 +53,10 @@ class Server {
     size_t max_connections = 1'024;
     // Limits the time to receive a request, and the wait for a new connection's first byte.
     base::DurationMs request_timeout_ms = 10'000;
-    base::DurationMs idle_timeout_ms = 60'000;     // Between requests on a keep-alive connection.
-    base::DurationMs handler_timeout_ms = 40'000;  // Must exceed the longest `Prefer: wait`.
+    base::DurationMs idle_timeout_ms = 60'000;  // Between requests on a keep-alive connection.
+    // Time that a handler has to respond. Must exceed the longest long poll (`Prefer: wait`, 30 s).
+    base::DurationMs handler_timeout_ms = 40'000;
+    // Time to write one response or one piece of a stream. The connection is then closed.
     base::DurationMs write_timeout_ms = 10'000;
     // Event streams are never idle, so they could occupy every connection without their own limit.
     // Further streams get 503 `overloaded`.
@@ -64,7 +66,7 @@ class Server {
     // Maximum interval between writes on a stream. Heartbeats keep proxies from closing the
     // connection and detect dead clients.
     base::DurationMs heartbeat_ms = 15'000;
-    CorsPolicy cross_origin;  // The CORS policy.
+    CorsPolicy cross_origin;  // By default, no origin is allowed.
   };
 
   // `router`, `clock`, `random` and `metrics` must outlive the server. `metrics` may be null.

@@ -18,7 +18,8 @@ namespace bookstore::http {
 
 class Session;
 
-// State shared by all sessions of one server. Only the HTTP thread may use it, except for post().
+// State shared by all sessions (connections) of one Server. Only the HTTP thread, the server's
+// single event loop, may use it, except for post().
 struct ServerCore {
   ServerCore(Server::Config config_in, const Router& router_in, const base::Clock& clock_in,
              base::Random& random_in, telemetry::Registry* metrics_in)
@@ -41,6 +42,7 @@ struct ServerCore {
   telemetry::Registry* const metrics;  // May be null.
   asio::io_context io{1};
   std::set<Session*> sessions;  // Open connections.
+  // Shutdown has begun: no new connections or requests are accepted.
   bool draining = false;
   size_t streams = 0;  // Open event streams.
   // Cached metrics, because registry lookups take locks. Bounded by the routes and statuses in use.
@@ -78,6 +80,10 @@ class Session : public std::enable_shared_from_this<Session> {
   void finish_stream(uint64_t serial);
 
  private:
+  // kIdle: waiting for a request's first byte. kReading: receiving the request. kHandling: waiting
+  // for the handler's response. kWriting: sending it. kStreaming: sending Server-Sent Events.
+  // kLingering: discarding input for up to 2 s before closing, because closing with unread input
+  // would reset the connection and could lose the response.
   enum class Phase { kIdle, kReading, kHandling, kWriting, kStreaming, kLingering, kClosed };
   class PendingExchange;
 
@@ -141,7 +147,7 @@ class Session : public std::enable_shared_from_this<Session> {
 };
 
 // Returns the client's X-Request-Id if it has 1 to 128 characters of [A-Za-z0-9._-] and no run of
-// 13 digits. Otherwise returns the trace id.
+// 13 digits, which could be a card number (the id is logged). Otherwise returns the trace id.
 std::string select_request_id(const Request& request);
 
 // Serialises a response. `head_only` omits the body but keeps its Content-Length.

@@ -21,8 +21,9 @@ class TrustedProxies {
 
   // Returns the client's IP address. This is the peer address unless the peer is a trusted proxy,
   // in which case it is the rightmost untrusted hop in X-Forwarded-For, or the leftmost hop if all
-  // are trusted. A malformed hop and everything to its left are ignored, because they may be
-  // forged. A hop may have a port ("192.0.2.1:80", "[2001:db8::1]:80").
+  // are trusted. Only the 32 rightmost hops are read. A malformed hop and everything to its left
+  // are ignored, because they may be forged. A hop may have a port ("192.0.2.1:80",
+  // "[2001:db8::1]:80").
   std::string client_address(const Request& request) const;
 
  private:

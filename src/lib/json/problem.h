@@ -28,6 +28,7 @@ struct Problem {
   std::string order_id;
   std::string trace_id;
   std::vector<ProblemError> errors;
+  // True if sending the same request again may succeed.
   bool retryable = false;
   int64_t retry_after_ms = 0;  // Suggested retry delay, or 0 for none.
 };
@@ -39,7 +40,8 @@ std::string problem_type(std::string_view code);
 // Serialises `problem` as JSON.
 std::string render_problem(const Problem& problem);
 
-// Returns the value of a Retry-After header. Rounds up, so that the client does not retry early.
+// Returns the value of a Retry-After header, in whole seconds. Rounds up, so that the client does
+// not retry early.
 std::string retry_after_seconds(int64_t retry_after_ms);
 
 }  // namespace bookstore::json

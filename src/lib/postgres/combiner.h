@@ -22,7 +22,8 @@ namespace bookstore::postgres {
 
 // Parameters of Combiner.
 struct CombinerConfig {
-  // Interval between batches while the arrival rate exceeds busy_per_second.
+  // Minimum interval between the starts of batches while more than busy_per_second requests arrive
+  // per second. A full batch starts without this delay.
   base::DurationMs gather_ms = 15;
   double busy_per_second = 150;
   size_t batch_size_max = 32;
@@ -39,7 +40,9 @@ template <class Request, class Reply>
 class Combiner {
  public:
   using Requests = std::span<const Request* const>;
-  // Executes a batch atomically, in one transaction. Returns one reply per request, in order.
+  // Executes a batch atomically, in one transaction. Must return one reply per request, in order.
+  // It is called with no lock held and must be thread-safe, because requests that run alone can
+  // overlap with a batch and with each other.
   using Run = std::function<absl::StatusOr<std::vector<Reply>>(Requests, base::Deadline)>;
 
   Combiner(const base::Clock& clock, Run run, CombinerConfig config = {})
@@ -47,9 +50,10 @@ class Combiner {
   Combiner(const Combiner&) = delete;
   Combiner& operator=(const Combiner&) = delete;
 
-  // Blocks until the request has run and returns its reply. Returns DEADLINE_EXCEEDED without a
-  // SQLSTATE also if the deadline expires in the queue. If the database rejects a batch and rolls
-  // it back, each request is rerun alone, so that only the offending one fails.
+  // Blocks until the request has run and returns its reply, or the error of its batch. If the
+  // deadline expires in the queue, returns DEADLINE_EXCEEDED and the request has not run. If the
+  // database rejects a batch and rolls it back, each request is rerun alone, so that only the
+  // offending one fails.
   absl::StatusOr<Reply> call(const Request& request, base::Deadline deadline) {
     if (deadline_is_near(deadline)) return run_alone(request, deadline);
     Caller self{&request, deadline};

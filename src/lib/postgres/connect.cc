@@ -216,7 +216,7 @@ absl::Status no_primary_error(const std::vector<Candidate>& candidates) {
   if (std::ranges::any_of(candidates, &Candidate::is_standby)) {
     reasons =
         "only a standby is reachable: restart the primary, or make sure that it stays down and "
-        "promote the standby (docs/database-standby.md); " +
+        "promote the standby (docs/deployment.md); " +
         reasons;
   }
   return absl::UnavailableError("database: " + reasons);

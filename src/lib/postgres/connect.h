@@ -12,16 +12,19 @@ struct pg_conn;
 
 namespace bookstore::postgres {
 
-// Returns true if `conninfo` lists more than one host, that is, a primary and its standbys.
+// Returns true if `conninfo`, a libpq connection string, lists more than one host, that is, a
+// primary and its standbys.
 bool has_multiple_hosts(const std::string& conninfo);
 
-// Connects to the current primary. The caller owns the returned connection. Returns UNAVAILABLE,
-// with each server's error, if no primary is reachable before `deadline`.
+// Connects to the current primary. The caller owns the returned connection and frees it with
+// PQfinish(). Returns UNAVAILABLE, with each server's error, if no primary is reachable before
+// `deadline`. Thread-safe.
 //
 // All hosts in `conninfo` are tried in parallel, because a host that is down may not respond at all
-// and would use up the deadline. If two servers accept writes, the one with the higher timeline
-// wins: the other is a former primary that lacks recent orders and would sell the same stock again.
-// This process rejects it from then on, even while the newer primary is unavailable.
+// and would use up the deadline. Once one accepts writes, the others get 100 ms more. If two accept
+// writes, the one with the higher timeline (a number that each promotion increases) wins: the other
+// is a former primary that lacks recent orders and would sell the same stock again. This process
+// rejects it from then on, even while the newer primary is unavailable.
 absl::StatusOr<pg_conn*> connect_to_primary(const std::string& conninfo, const base::Clock& clock,
                                             base::Deadline deadline);
 

@@ -33,22 +33,24 @@ struct Statement {
 };
 
 inline constexpr size_t kStatementsMax = 512;
-// Maximum number of statements in one Batch.
+// Maximum number of statements in one Batch. Batch::add() CHECK-fails beyond it.
 inline constexpr size_t kBatchMax = 4096;
 // Server-side statement_timeout, a backstop in case client-side deadlines fail to end a statement.
 inline constexpr base::DurationMs kServerTimeoutMs = 60'000;
-// Server-side idle_in_transaction_session_timeout. A process that stalls inside a transaction holds
-// locks that the next executor leader or another orchestrator needs.
+// Server-side idle_in_transaction_session_timeout. It ends the session of a process that stalls
+// inside a transaction, whose locks would block the process that takes over its work.
 inline constexpr base::DurationMs kIdleTransactionTimeoutMs = 2'000;
 
-// One PostgreSQL session. Not thread-safe.
+// One PostgreSQL session. Calls block. Not thread-safe.
 //
-// A statement that reaches its deadline is cancelled and gets another 500 ms to finish. After that
-// the connection is broken() and must be discarded, which Pool does. See error.h for status codes.
+// A statement that reaches its deadline is cancelled and gets another 500 ms to finish. If it does
+// not, the connection is broken() and must be discarded, which Pool does. See postgres/error.h for
+// status codes.
 class Connection {
  public:
   // Connects to the primary among the hosts in `conninfo`, a libpq URL or key=value string (see
-  // connect.h). The password never appears in an error.
+  // postgres/connect.h). Returns UNAVAILABLE if none is reachable. The password never appears in an
+  // error. `clock` must outlive the connection.
   static absl::StatusOr<std::unique_ptr<Connection>> open(const std::string& conninfo,
                                                           const base::Clock& clock,
                                                           base::Deadline deadline);
@@ -67,6 +69,8 @@ class Connection {
   // format that `sql` specifies.
   absl::Status copy_in(const std::string& sql, std::string_view data, base::Deadline deadline);
 
+  // Returns true if the connection is unusable, for example after a network error. All further
+  // statements then return UNAVAILABLE.
   bool broken() const { return broken_; }
   bool in_transaction() const;
   // Returns true if a statement of the open transaction has failed, so that it can only roll back.

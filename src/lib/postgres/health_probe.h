@@ -12,16 +12,18 @@
 
 namespace bookstore::postgres {
 
-// HealthIssue codes.
+// Values of base::HealthIssue::code.
 inline constexpr std::string_view kNoStandby = "no_standby";  // Commits block on a missing standby.
 // Commits succeed but are not replicated.
 inline constexpr std::string_view kOneServer = "one_server";
 
-// Checks that a synchronous standby confirms commits. Returns the issue if none does, or an empty
-// issue if one does.
+// Checks that the server is configured to wait for a synchronous standby and that one is attached.
+// Returns an empty issue if so; otherwise kNoStandby, kOneServer, or a generic issue if the role
+// may not read the replication status. Returns an error if the query fails.
 absl::StatusOr<base::HealthIssue> check_standby(Connection& connection, base::Deadline deadline);
 // Checks only for the worst case, which also matters to single-server setups: the server is
 // configured to wait for a standby that is not attached, so reads succeed and all commits block.
+// Returns kNoStandby in that case, and otherwise an empty issue or the query's error.
 absl::StatusOr<base::HealthIssue> check_commits_blocked(Connection& connection,
                                                         base::Deadline deadline);
 
@@ -36,12 +38,16 @@ class HealthProbe {
   static constexpr base::DurationMs kIntervalMs = 1'000;
   static constexpr base::DurationMs kTimeoutMs = 2'000;
 
+  // Starts the thread. `interval_ms` is the pause between checks. `timeout_ms` limits one check,
+  // and thus the destructor's wait; a lagging standby that makes no progress for that long is
+  // reported as kNoStandby.
   explicit HealthProbe(Pool& pool, base::DurationMs interval_ms = kIntervalMs,
                        base::DurationMs timeout_ms = kTimeoutMs);
   HealthProbe(const HealthProbe&) = delete;
   HealthProbe& operator=(const HealthProbe&) = delete;
 
-  // Returns the result of the last check; empty if it found no issue. Non-blocking and thread-safe.
+  // Returns the result of the last check: empty if it found no issue, and
+  // HealthIssue::not_checked() until the first one completes. Non-blocking and thread-safe.
   base::HealthIssue issue() const;
 
  private:

@@ -21,15 +21,17 @@ struct Notification {
 // recovery of the connection are logged. Not thread-safe, except for interrupt().
 class Listener {
  public:
-  // Connects and subscribes. CHECKs that channel names contain only a-z, 0-9 and _.
+  // Connects to the primary and subscribes. Returns UNAVAILABLE if it is unreachable. CHECKs that
+  // channel names contain only a-z, 0-9 and _. `clock` must outlive the listener.
   static absl::StatusOr<std::unique_ptr<Listener>> open(const std::string& conninfo,
                                                         const std::vector<std::string>& channels,
                                                         const base::Clock& clock,
                                                         base::Deadline deadline);
   ~Listener();
 
-  // Returns the next notification, or empty at the deadline. Returns CANCELLED after interrupt(),
-  // and UNAVAILABLE if the connection is lost; open a new Listener then.
+  // Returns the next notification, or nullopt at the deadline. Returns CANCELLED after interrupt(),
+  // and UNAVAILABLE if the connection is lost; open a new Listener then. After 5 s without data it
+  // pings the server, which can delay the return by about 2 s.
   absl::StatusOr<std::optional<Notification>> wait(base::Deadline deadline);
   // Like wait(), but returns only whether a notification arrived. Discards it and all that follow
   // within `gather_ms`. For callers that reread the full state anyway.

@@ -15,12 +15,14 @@ struct MigrationReport {
   int version = 0;                   // Highest applied version.
 };
 
-// Applies the new migrations in `folder` (NNNN_name.sql, forward only). Each file runs in one
-// transaction together with its row in public.schema_migration. An advisory lock serialises
-// concurrent processes, which wait until `deadline` at most.
+// Brings the database schema up to date by applying the new migrations in `folder` (NNNN_name.sql,
+// forward only). Each file runs in one transaction together with its row in
+// public.schema_migration, so after an error the earlier files stay applied. An advisory lock
+// serialises concurrent processes, which wait until `deadline` at most.
 //
 // Returns FAILED_PRECONDITION if an applied file was changed or is missing, if a new file sorts
-// before an applied one, or if two files have the same number.
+// before an applied one, if two files have the same number, or if a .sql file is misnamed. Returns
+// NOT_FOUND if `folder` cannot be listed, and otherwise the file or database error.
 absl::StatusOr<MigrationReport> migrate(Connection& connection, const std::filesystem::path& folder,
                                         base::Deadline deadline);
 

@@ -18,6 +18,7 @@
 namespace bookstore::postgres {
 
 struct PoolOptions {
+  // A libpq URL or key=value string; it may list a primary and its standbys.
   std::string conninfo;
   size_t connections_max = 4;
 };
@@ -48,12 +49,13 @@ class Lease {
   std::unique_ptr<Connection> connection_;  // Null when moved from.
 };
 
-// Pool of at most `connections_max` connections, opened on demand and kept open. Thread-safe.
+// Pool of at most `connections_max` connections, opened on demand and kept open. The destructor
+// CHECKs that no Lease is outstanding. Thread-safe.
 // - When a connection breaks, all idle ones are closed too, because they use the same server.
 // - Waiters are served in FIFO order. Otherwise a thread that releases and reacquires in a loop
 //   could starve the others.
-// - After a failed connect, further attempts return the same error for kConnectPauseMs, so that
-//   many callers do not slow down the database's recovery.
+// - After a connect fails with UNAVAILABLE, further attempts return the same error for
+//   kConnectPauseMs, so that many callers do not slow down the database's recovery.
 class Pool {
  public:
   static constexpr base::DurationMs kConnectPauseMs = 200;
@@ -100,7 +102,8 @@ inline constexpr int kTransactionTriesMax = 5;
 
 // Runs `work(Transaction&) -> absl::Status` in a transaction and commits it, unless `work` failed
 // or committed itself. On ABORTED (deadlock, serialization failure), starts over, up to
-// kTransactionTriesMax tries within the deadline. `work` must have no effects outside the database.
+// kTransactionTriesMax tries within the deadline, so `work` must have no effects outside the
+// database. Returns the status of the last try.
 template <class Work>
 absl::Status in_transaction(Pool& pool, base::Deadline deadline, Work work,
                             Transaction::Options options = {}) {

@@ -59,6 +59,7 @@ class Result {
   bool empty() const { return rows() == 0; }
   // Returns the number of rows changed by INSERT, UPDATE or DELETE, or returned by SELECT.
   int64_t affected() const;
+  // Returns the row at a zero-based index. CHECK-fails if it is out of range.
   Row operator[](size_t row) const;
 
   class Iterator {
@@ -87,7 +88,7 @@ class Result {
 };
 
 // Parses the text form of a one-dimensional PostgreSQL array, such as {1,2} or {"a b",c}. Returns
-// empty if the text is malformed or has a NULL element.
+// nullopt if the text is malformed or has a NULL element.
 std::optional<std::vector<std::string>> parse_array(std::string_view text);
 
 }  // namespace bookstore::postgres

@@ -11,9 +11,12 @@ namespace bookstore::postgres {
 inline constexpr base::DurationMs kSlowMs = 500;
 
 // Scoped timer for one database round trip. Logs `statement_slow` on destruction if it took at
-// least kSlowMs, whether or not it succeeded. Logs the start of `sql`, but never parameter values.
+// least kSlowMs, whether or not it succeeded, throttled to one line per statement every 5 s. Logs
+// the start of `sql`, but never parameter values.
 class StatementWatch {
  public:
+  // `statements` is the number of statements in the round trip, of which `sql` is one. `clock` and
+  // `sql` must outlive this object.
   StatementWatch(const base::Clock& clock, std::string_view sql, size_t statements)
       : clock_(clock), sql_(sql), statements_(statements), started_ms_(clock.steady_ms()) {}
   ~StatementWatch() {
@@ -31,7 +34,8 @@ class StatementWatch {
   const base::SteadyMs started_ms_;
 };
 
-// Returns the first 100 bytes of `sql`, with whitespace collapsed.
+// Returns the first 100 bytes of `sql` after collapsing whitespace, followed by "…" if it is
+// longer.
 std::string statement_prefix(std::string_view sql);
 
 }  // namespace bookstore::postgres

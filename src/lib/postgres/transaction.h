@@ -19,15 +19,17 @@ enum class Durability { kDurable, kRelaxed };
 inline constexpr Statement kRelaxed{"SELECT set_config('synchronous_commit', 'off', true)"};
 
 // A transaction on one connection, under a single deadline that is also set as the server's
-// statement_timeout. BEGIN is sent with the first statement. The destructor rolls back unless the
-// transaction was committed, and after a failed statement it can only roll back. The connection
-// must outlive it. Not thread-safe.
+// statement_timeout (at most 60 s). BEGIN is sent with the first statement. The destructor rolls
+// back, with a deadline of 1 s, unless the transaction was committed. After a failed statement it
+// can only roll back. The connection must outlive it. Not thread-safe.
 class Transaction {
  public:
   struct Options {
     Isolation isolation = Isolation::kReadCommitted;
     Durability durability = Durability::kDurable;
   };
+  // Returns DEADLINE_EXCEEDED if `deadline` has passed. CHECK-fails if the connection already has
+  // an open transaction.
   static absl::StatusOr<Transaction> begin(Connection& connection, base::Deadline deadline);
   static absl::StatusOr<Transaction> begin(Connection& connection, base::Deadline deadline,
                                            Options options);
@@ -43,6 +45,8 @@ class Transaction {
   absl::Status commit();
   // Runs `last` and commits in one round trip. If a statement fails, nothing is committed.
   absl::StatusOr<std::vector<Result>> commit(Batch last);
+  // Returns true once a commit has ended the transaction. No other method may be called then,
+  // except deadline().
   bool ended() const { return connection_ == nullptr; }
   base::Deadline deadline() const { return deadline_; }
 

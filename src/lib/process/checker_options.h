@@ -9,17 +9,21 @@
 
 namespace bookstore::process {
 
-// Command-line options shared by the checkers (verification, fraud and suggestions), which keep
-// per-order state until clean-up. Must outlive option parsing. Not thread-safe.
+// Command-line options shared by the checkers: the verification, fraud and suggestions services,
+// which examine an order during checkout. A checker keeps state for each order until the
+// orchestrator requests its deletion (clean-up), and then a tombstone that rejects late calls. The
+// options limit the number of orders with state (--orders-max) and set the tombstones' lifetime
+// (--tombstone-seconds). Must outlive option parsing. Not thread-safe.
 class CheckerOptions {
  public:
   // Declares the options on `process`. `host` is the default host name in vector clocks; each of
   // several instances overrides it with --clock-host.
   CheckerOptions(Process& process, std::string host);
 
-  // Calls Process::parse() and validates these options. Returns an exit code if the process must
-  // exit.
+  // Calls Process::parse() and validates these options. Returns nullopt on success; otherwise the
+  // exit code of Process::parse(), or 1 for an invalid --clock-host.
   std::optional<int> parse();
+  // Returns the parsed options as the configuration of the checker's per-order state.
   causality::OrderRegistry::Config registry_config() const;
   size_t orders_max() const { return static_cast<size_t>(orders_max_); }
 

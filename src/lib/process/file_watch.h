@@ -13,7 +13,9 @@ namespace bookstore::process {
 // misses changes behind a symbolic link (a Kubernetes ConfigMap) or on another host.
 class FileWatch {
  public:
-  // Calls `changed` on the polling thread, once per burst of writes. Ignores empty paths.
+  // Calls `changed` on the polling thread, with no lock held, once per burst of writes. The
+  // destructor waits for a running call. Ignores empty paths, and treats an unreadable file as
+  // empty.
   FileWatch(std::vector<std::filesystem::path> files, std::function<void()> changed);
 
  private:

@@ -12,16 +12,19 @@
 
 namespace bookstore::process {
 
-// Handles --failure-policy for Process. Sets the active failure policy to the built-in one, or to
-// that of a file, which is reloaded when it changes. Not thread-safe.
+// Handles --failure-policy for Process. The failure policy holds the deadlines, retries and circuit
+// breaker settings of calls to other services (resilience/failure_policy.h). This class activates,
+// process-wide, the built-in policy or that of a file, which a background thread reloads when it
+// changes. Not thread-safe.
 class PolicyOptions {
  public:
   void declare(Options& options);
   // Activates the policy. Call after Options::parse(). If the file is invalid, falls back to the
-  // last valid copy; returns an error if there is none.
+  // last valid copy (--failure-policy-copy); returns the file's error if there is none.
   absl::Status apply();
   // Reports an invalid policy file as a readiness warning and a gauge, so that operators can fix it
-  // before it blocks the next `up`. Also exports the number of breaker overrides.
+  // before it makes the next `./bookstore up` fail. Also exports the number of circuit breakers
+  // whose mode an operator has overridden.
   static void add_monitoring(Readiness& readiness, telemetry::Registry& metrics);
 
  private:

@@ -24,7 +24,7 @@
 // Options for jemalloc, which every service links; it reads them before main(). libc's malloc
 // retains peak memory, so a small process would double in size over days. With these options freed
 // memory is returned within 50 ms. A single arena and small thread caches let all gRPC threads
-// reuse each other's freed memory (docs/measurements/memory.md).
+// reuse each other's freed memory.
 extern "C" [[gnu::visibility("default")]] const char* const malloc_conf;
 const char* const malloc_conf =
     "narenas:1,background_thread:true,dirty_decay_ms:50,muzzy_decay_ms:0,"

@@ -19,7 +19,7 @@ namespace bookstore::process {
 // Common runtime of every service in apps/: options, logging, signals, the metrics listener and
 // graceful shutdown. Typical use:
 //
-//   Process process({.name = "fraud_detection", .purpose = "Scores orders.",
+//   Process process({.name = "fraud_detection", .description = "Scores orders.",
 //                    .listen = "127.0.0.1:7102"}, argc, argv);
 //   std::string database;
 //   process.option("database", &database, "PostgreSQL URL");
@@ -55,7 +55,8 @@ class Process {
   Process& operator=(const Process&) = delete;
 
   // The following functions declare options and must be called before parse(). The initial `*value`
-  // is the default. With `Required::kYes`, parse() fails if the option is missing.
+  // is the default, and bounds are inclusive. With `Required::kYes`, parse() fails if the option is
+  // missing.
   enum class Required { kNo, kYes };
   void option(const std::string& name, std::string* value, const std::string& help,
               Required required = Required::kNo);
@@ -75,10 +76,11 @@ class Process {
   void choice(const std::string& name, std::string* value, const std::string& help,
               const std::vector<std::string>& choices);
 
-  // Parses the options and initialises logging, the transport and the failure policy. Returns
-  // nullopt on success. Otherwise returns the exit code: 0 after --help or --version, 2 for an
-  // invalid option, 1 for an unusable transport configuration or failure policy. Errors are printed
-  // to stderr.
+  // Parses the options, disables core dumps and initialises logging, the gRPC transport (TLS or
+  // plaintext) and the failure policy (deadlines, retries and circuit breakers of outgoing calls).
+  // Returns nullopt on success. Otherwise returns the exit code: 0 after --help or --version, 2 for
+  // an invalid option, 1 for an unusable transport configuration or failure policy. Errors are
+  // printed to stderr.
   std::optional<int> parse();
 
   const std::string& listen() const;  // value of --listen; valid after parse()
@@ -88,14 +90,17 @@ class Process {
   Readiness& readiness();
   void set_ready(bool ready, std::string reason = "");  // sets the readiness check "process"
 
-  // Starts the metrics listener. Returns AlreadyExists if its port is in use.
+  // Starts the metrics listener, if configured. Returns ALREADY_EXISTS if its port is in use, or
+  // another error of http::Server::start().
   absl::Status start();
   // Prints the message of `status` to stderr and returns the exit code 1.
   int fail(const absl::Status& status);
-  // Shuts the process down as SIGTERM does, but logs `reason` and exits with code 1. Thread-safe.
+  // Requests a shutdown as SIGTERM does and returns at once. run_until_stopped() then logs
+  // `reason`, which must not be empty, and returns 1. Thread-safe.
   void stop(std::string reason);
-  // Blocks until SIGTERM, SIGINT or stop(). Then marks the process not ready, calls `drain` with a
-  // deadline of 10 s and returns the exit code. A second signal during the drain kills the process.
+  // Blocks until SIGTERM, SIGINT or stop(). Then marks the process not ready and calls `drain` on
+  // this thread with a deadline of 10 s, which `drain` itself must honour. Returns the exit code: 0
+  // after a signal, 1 after stop(). A second signal during the drain kills the process.
   int run_until_stopped(std::function<void(base::Deadline)> drain);
 
  private:

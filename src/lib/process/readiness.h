@@ -22,9 +22,9 @@ class Readiness {
   };
   // Sets the state of the required check `name`. An empty `reason` means ready.
   void set(const std::string& name, std::string reason);
-  // Adds a check whose callback runs on each report(). The callback must not block, and the objects
-  // that it uses must outlive the last report. If `required` is false, an issue is reported but the
-  // process stays ready (degraded).
+  // Adds a check whose callback runs on each report(), with no lock held. The callback must be
+  // thread-safe and must not block, and the objects that it uses must outlive the last report. If
+  // `required` is false, an issue is reported but the process stays ready (degraded).
   void add_check(std::string name, std::function<base::HealthIssue()> issue, bool required = true);
   // As above, for a dependency that is required only while `required_now` returns true.
   void add_check(std::string name, std::function<base::HealthIssue()> issue,

@@ -26,9 +26,9 @@ enum class StepResult : uint8_t {
   // entry was appended in its place.
   kConfChangeRejected,
   kReadDropped,   // No leader is known, or max_pending_reads is reached.
-  kLocalMessage,  // A storage message whose sender is not a storage thread.
+  kLocalMessage,  // A storage message whose sender is not kAppendThread or kApplyThread.
   kUnknownPeer,   // A response from a node outside the configuration.
-  kMalformed,     // See is_malformed().
+  kMalformed,     // No correct peer can have sent it; see is_malformed() in raft/message.h.
 };
 
 // Core is the Raft state machine: it consumes messages and ticks and produces messages and state
@@ -69,7 +69,9 @@ class Core {
   const Options& options() const { return options_; }
   Term term() const { return term_; }
   Role role() const { return role_; }
+  // Returns the known leader, or kNoNode.
   NodeId lead() const { return lead_; }
+  // Returns the target of the leader transfer in progress, or kNoNode.
   NodeId transferee() const { return transferee_; }
   SoftState soft_state() const { return {lead_, role_}; }
   HardState hard_state() const { return {term_, vote_, log_.committed()}; }

@@ -16,7 +16,7 @@ const char* name_of(Role role);
 const char* name_of(StepResult result);
 std::string name_of(NodeId id);
 
-// Example: 1/12 EntryNormal "prop"
+// Formats term/index, kind and payload, for example: 1/12 EntryNormal "prop"
 std::string describe(const Entry& entry);
 std::string describe_entries(const std::vector<Entry>& entries);
 // Example: Index:4 Term:1 ConfState:…

@@ -10,9 +10,10 @@
 namespace bookstore::raft {
 
 // LogRepair tracks the recovery of a node whose log was corrupt (docs/adr/0025). Entries that the
-// node acknowledged after index `after` may be missing, or may have reverted to entries that were
-// later overwritten, so the length of the log proves nothing. Until the repair is complete the node
-// neither grants votes nor campaigns, because a committed entry could otherwise lose its quorum.
+// node acknowledged after index `lost_after` may be missing, or may have reverted to entries that
+// were later overwritten, so the length of the log proves nothing. Until the repair is complete the
+// node neither grants votes nor campaigns, because a committed entry could otherwise lose its
+// quorum.
 //
 // The repair is complete once a leader has reported its last index and, in the same term, the local
 // log durably matches the leader's up to that index. The leader's log contains every entry
@@ -34,7 +35,7 @@ class LogRepair {
   bool has_leader_last_index() const { return leader_last_.has_value(); }
   // Records that the local log matches the leader's up to `index`.
   void record_match(Index index);
-  // Returns the last index known to be intact: `after`, or the match index of this term if higher.
+  // Returns the last index known to be intact: `lost_after`, or this term's match index if higher.
   Index last_intact_index() const { return std::max(after_, match_); }
   // Returns true if the repair is complete. `durable` is the last durable index of the local log.
   bool is_complete(Index durable) const;

@@ -9,9 +9,9 @@
 
 namespace bookstore::raft {
 
-// HardState is the state that must survive a restart: currentTerm and votedFor (paper fig. 2), plus
-// the commit index, which lets a restarted node apply entries without waiting for a leader. It is
-// written as one record.
+// HardState is the state that must survive a restart: currentTerm and votedFor (Raft paper, fig.
+// 2), plus the commit index, which lets a restarted node apply entries without waiting for a
+// leader. It is written as one record.
 struct HardState {
   Term term = 0;
   NodeId vote = kNoNode;
@@ -48,7 +48,7 @@ enum class MessageType : uint8_t {
   kTimeoutNow,         // Makes the transferee campaign immediately (thesis §3.10).
   kReadIndex,          // To the leader: entries[0] holds the request context.
   kReadIndexResp,      // index is the read index; entries[0] holds the context.
-  kForgetLeader,       // See Node::forget_leader().
+  kForgetLeader,       // Local: a follower forgets its leader so that it can vote.
   kStorageAppend,      // To kAppendThread: persist hard state, entries and snapshot.
   kStorageAppendResp,  // The log is durable up to (log_term, index).
   kStorageApply,       // To kApplyThread: apply entries.

@@ -21,21 +21,24 @@ class Node {
   void tick() { core_.tick(); }
   // Starts an election, unless the node is already the leader or is not eligible.
   void campaign() { core_.campaign(); }
-  // Proposes one entry. A follower forwards it to the leader. kOk does not guarantee that the entry
-  // will be committed.
+  // Proposes one entry. A follower forwards it to the leader. Returns kOk, which does not guarantee
+  // that the entry will be committed, or kProposalDropped (StepResult, raft/core.h).
   [[nodiscard]] StepResult propose(std::string_view data);
-  // Proposes one or more entries as a batch.
+  // Proposes a batch, which must not be empty. The leader assigns terms and indexes.
   [[nodiscard]] StepResult propose(std::vector<Entry> entries);
-  // Proposes a configuration change. It takes effect in apply_conf_change().
+  // Proposes a configuration change. It takes effect in apply_conf_change(). A leader returns
+  // kConfChangeRejected if the change is invalid or an earlier one is unfinished.
   [[nodiscard]] StepResult propose_conf_change(const ConfChange& change,
                                                EntryKind kind = EntryKind::kConfChangeV2);
   // Requests a linearizable read. Once the read index is confirmed, `context` is returned in this
-  // node's Ready::read_states. The request may be lost, so the caller needs a timeout.
+  // node's Ready::read_states. Returns kReadDropped without a leader or at max_pending_reads. The
+  // request may also be lost after kOk, so the caller needs a timeout.
   [[nodiscard]] StepResult read_index(std::string_view context);
-  // Processes a message from a peer or a storage thread.
+  // Processes a message from a peer or, with asynchronous writes, from a local storage thread.
   [[nodiscard]] StepResult step(Message message);
 
-  // Starts a leader transfer to `to` (thesis §3.10). It is aborted after an election timeout.
+  // Starts a leader transfer to `to` (Ongaro's thesis §3.10). It is aborted after an election
+  // timeout, and ignored if `to` is a learner or not a member.
   void transfer_leadership(NodeId to);
   // Makes a follower forget its leader so that it can vote immediately. Ignored with lease reads.
   void forget_leader();
@@ -46,12 +49,14 @@ class Node {
   void report_snapshot(NodeId peer, bool delivered) { core_.report_snapshot(peer, delivered); }
   // Applies a committed configuration change. Call it once for each such entry, and store the
   // result in the next snapshot. To reject a change, pass it with its node ids set to 0.
+  // CHECK-fails if the change is invalid.
   ConfState apply_conf_change(const ConfChange& change) { return core_.apply_conf_change(change); }
 
   // Returns true if ready() would return any work.
   bool has_ready() const;
   // Moves all pending work into `*ready`; each item is returned only once. Overwrites the previous
-  // contents but keeps the vectors' capacity, so reusing one Ready avoids allocations.
+  // contents but keeps the vectors' capacity, so reusing one Ready avoids allocations. With
+  // synchronous writes, CHECK-fails if advance() has not been called for the previous Ready.
   void ready(Ready* ready);
   Ready ready();
   // Reports that the last Ready has been persisted and applied. Must not be called with

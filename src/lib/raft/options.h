@@ -8,10 +8,10 @@
 
 namespace bookstore::raft {
 
-// How a leader confirms its leadership before serving a read.
+// How a leader confirms its leadership before serving a read ("thesis": Ongaro 2014).
 // - kQuorum: a quorum acknowledges a round of heartbeats (thesis §6.4).
-// - kLease: the leader relies on a lease of one election timeout. This is safe only with bounded
-//   clock drift (§6.4.1) and requires check_quorum.
+// - kLease: the leader assumes that no other leader is elected within one election timeout. This is
+//   safe only with bounded clock drift (§6.4.1) and requires check_quorum.
 enum class ReadMode : uint8_t { kQuorum, kLease };
 
 // Options configures a Node.
@@ -20,15 +20,17 @@ struct Options {
   // A follower campaigns after a random number of ticks in [election_ticks, 2 * election_ticks)
   // without a message from the leader.
   int election_ticks = 10;
+  // Interval between heartbeats; at least 1 and below election_ticks.
   int heartbeat_ticks = 1;
   // Last index applied to the state machine before a restart. 0 means the snapshot's index.
   Index applied = 0;
-  // Set if entries acknowledged after this index may be missing from storage. The node then starts
-  // in log repair (raft/log_repair.h).
+  // Set if entries acknowledged after this index may be missing from storage. The node then neither
+  // votes nor campaigns until a leader has restored them (raft/log_repair.h).
   std::optional<Index> lost_after = {};
 
-  // If true, writes and applies are sent as messages to kAppendThread and kApplyThread, and several
-  // may be in flight. If false, each Ready is persisted and applied before advance().
+  // If true, writes and applies are sent as messages to the pseudo node ids kAppendThread and
+  // kApplyThread, which the application serves, and several may be in flight. If false, each Ready
+  // is persisted and applied before Node::advance().
   bool asynchronous_writes = false;
 
   uint64_t max_append_bytes = 1 << 20;        // Entry bytes per append message.

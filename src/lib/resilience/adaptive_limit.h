@@ -23,6 +23,7 @@ namespace bookstore::resilience {
 class AdaptiveLimit {
  public:
   struct Config {
+    // Bounds, inclusive, of the limit on queued plus running calls. The limit starts at `max`.
     int64_t min = 8;  // Above the thread count, so that threads do not idle between calls.
     int64_t max = 256;
     base::DurationMs tolerated_queue_ms = 10;  // Queue time that never lowers the limit.
@@ -30,14 +31,16 @@ class AdaptiveLimit {
     // Minimum number of calls between two updates.
     int64_t window_calls = 20;
   };
-  // Returns the configuration for a pool with `threads` threads and `queue` queue slots.
+  // Returns the configuration for a pool with `threads` threads and `queue` queue slots: `max` is
+  // their sum, and `min` is twice the threads but at most `max`.
   static Config for_pool(size_t threads, size_t queue);
 
   explicit AdaptiveLimit(const Config& config);
 
   // Takes a slot, or returns false if the call must be shed. Checkout and execution calls are
-  // admitted up to 150% of the limit, other calls up to 100%. Each traffic class also has a
-  // reserved share that the other classes cannot take.
+  // admitted while all calls in flight are below 150% of the limit, other calls below 100%. Beyond
+  // that, a class is still admitted while its own calls are below a reserved share of the limit:
+  // 80% for checkout and for execution, 15% for browse, 5% otherwise, and at least one call.
   bool try_acquire(TrafficClass traffic_class);
   // After a successful try_acquire(), call exactly one of these two. abandon() is for a call that
   // never started: it records no sample, because a rejection must not count as a fast call.

@@ -17,8 +17,9 @@ struct AdmissionConfig {
   LatencyLimit::Config limit = {};  // Its `max` bounds running plus queued requests.
   // Saturation for longer than this counts as overload.
   base::DurationMs max_queue_ms = 1'000;
-  // Percentage of the limit that applies while more requests are shed than served. The full limit
-  // has headroom for normal bursts; using it continuously adds latency and almost no throughput.
+  // Percentage of the limit that applies once recent rejections exceed admissions by more than
+  // kHeavyOverloadExcess. The full limit has headroom for normal bursts; using it continuously adds
+  // latency and almost no throughput.
   int64_t heavy_overload_percent = 75;
   // Maximum queue time during overload: just enough to refill slots when many requests end at once.
   base::DurationMs overload_max_queue_ms = 20;
@@ -27,7 +28,7 @@ struct AdmissionConfig {
   base::DurationMs recovery_ms = 200;  // Overload ends after this long without a rejection.
   // Overload that recurs within this time means that load is slightly above capacity. For this long
   // after each further rejection, overload is detected sooner: after the slots have been busy for
-  // twice the tolerated latency.
+  // twice LatencyLimit::tolerated_ms(), if that is below max_queue_ms.
   base::DurationMs recurrence_window_ms = 5'000;
 };
 
@@ -54,8 +55,9 @@ class Admission {
 
   explicit Admission(const AdmissionConfig& config) : config_(config), limit_(config.limit) {}
 
-  // Returns true if a new request must be shed at once, even before it is parsed. In that case, do
-  // not call arrive() for it.
+  // Returns true if a new request must be shed at once, even before it is parsed, because the
+  // server is overloaded and the queue has reached overload_queue_percent. In that case, do not
+  // call arrive() for it.
   bool try_shed(base::SteadyMs now_ms) {
     if (!overloaded(now_ms) || queue_.empty() || overdue(queue_.front(), now_ms)) return false;
     if (100 * std::ssize(queue_) < config_.overload_queue_percent * limit()) return false;
@@ -63,7 +65,8 @@ class Admission {
     return true;
   }
 
-  // Queues a new request. The result may contain it as well as older requests.
+  // Queues a new request. The result may contain it as well as older requests. If running plus
+  // queued requests exceed `limit.max`, the oldest queued ones are rejected.
   Decision arrive(Request request, base::SteadyMs now_ms) {
     queue_.push_back({std::move(request), now_ms});
     return decide(now_ms);

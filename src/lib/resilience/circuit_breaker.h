@@ -17,9 +17,9 @@ namespace bookstore::resilience {
 // it. Callers pass in time and randomness. Thread-safe.
 //
 // Two details differ from common implementations (docs/adr/0044):
-// - A permit carries the generation in which it was issued, so a call that was admitted in an
-//   earlier state cannot affect a later one.
-// - A probe's permit is a lease, so a caller that never reports cannot keep the breaker half-open
+// - A permit carries the generation (count of state transitions) in which it was issued, so a call
+//   that was admitted in an earlier state cannot affect a later one.
+// - A probe's permit expires, so a caller that never reports cannot keep the breaker half-open
 //   forever.
 class CircuitBreaker {
  public:
@@ -32,16 +32,20 @@ class CircuitBreaker {
     Mode mode = Mode::kAutomatic;
     base::DurationMs window_ms = 10'000;
     // Minimum number of calls in the window before the rates are evaluated. The same number of
-    // consecutive timeouts trips the breaker at once; otherwise a hung peer would cost every caller
-    // a full timeout until the earlier successes leave the window.
+    // consecutive timeouts also trips the breaker, provided that the last of these calls started
+    // after the first had ended; otherwise a hung peer would cost every caller a full timeout until
+    // the earlier successes leave the window.
     int64_t calls_min = 20;
+    // The breaker trips when failed or slow calls reach these percentages of the window's calls.
     int64_t failure_percent = 50;
     int64_t slow_percent = 50;
-    base::DurationMs slow_ms = 1'000;
-    base::DurationMs open_min_ms = 500;  // Doubles with every failed probe.
+    base::DurationMs slow_ms = 1'000;  // A call that takes at least this long is slow.
+    // Open period, with 20% jitter. It doubles with every failed or slow probe, up to the maximum.
+    base::DurationMs open_min_ms = 500;
     base::DurationMs open_max_ms = 5'000;
-    // Number of successful probes that close the breaker. The first probe runs alone, because it
-    // may wait out a full timeout. "trials" in the policy file.
+    // Number of successful probes that close the breaker, at most kProbesMax. The first probe runs
+    // alone, because it may wait out a full timeout. The key in data/failure_policy.json is
+    // "trials".
     int64_t probes = 3;
 
     bool operator==(const Config&) const = default;

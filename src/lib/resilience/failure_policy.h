@@ -30,11 +30,12 @@ inline constexpr std::array kTrafficClasses = {TrafficClass::kCheckout, TrafficC
                                                TrafficClass::kConsensus};
 std::string_view to_text(TrafficClass traffic_class);
 
-// Deadline, retry, hedging and breaker settings for one target and traffic class.
+// Deadline, retry, hedging and breaker settings for one target (the called service) and traffic
+// class.
 struct CallPolicy {
   base::DurationMs deadline_ms = 60'000;  // For one call, including its retries.
   // Time reserved for this call while earlier calls run. With less remaining, it is not started.
-  // "min_remaining_ms" in the policy file.
+  // The key in the policy file is "least_ms".
   base::DurationMs min_remaining_ms = 0;
   int64_t retries = 2;         // Maximum per call; idempotent calls only.
   int64_t retry_percent = 10;  // Long-run limit on retries, in percent of calls (RetryBudget).
@@ -44,17 +45,25 @@ struct CallPolicy {
 
 // How checkout handles an order while fraud detection is unavailable. Verification and the card
 // vault have no such fallback: without them, no order is accepted.
-enum class FraudFallback : uint8_t { kAcceptSmall, kReview, kRefuse };
+enum class FraudFallback : uint8_t {
+  kAcceptSmall,  // Accepts orders up to small_order_max_minor; larger ones go to manual review.
+  kReview,       // Sends every order to manual review.
+  kRefuse,       // Fails the checkout.
+};
 
-// In-memory form of data/failure_policy.json. The defaults are lenient; they apply to tests and to
-// targets that the file does not list.
+// The failure policy defines, for every call between services, its deadline, retries, circuit
+// breaker and fallback. This is the in-memory form of data/failure_policy.json. The defaults are
+// lenient; they apply to tests and to targets that the file does not list.
 struct FailurePolicy {
+  // The called service, such as "fraud", and the traffic class.
   using Target = std::pair<std::string, TrafficClass>;
 
   std::string name = "none";
   std::map<Target, CallPolicy> calls;
   FraudFallback fraud_fallback = FraudFallback::kAcceptSmall;
-  int64_t small_minor = 5'000;  // Largest amount that kAcceptSmall accepts, in minor units.
+  // Largest order amount, inclusive, that kAcceptSmall accepts, in minor currency units (cents).
+  // The key in the policy file is "small_minor".
+  int64_t small_minor = 5'000;
   // For display only; each entry of `calls` has its own copy.
   CircuitBreaker::Config common_breaker = {};
 
@@ -82,7 +91,7 @@ class ActivePolicy {
   std::string load_error() const;
 
   // Overrides the breaker mode of the policy file until clear_override() is called (see
-  // orders/forced_breakers.h). Mode::kAutomatic clears the override.
+  // src/domain/orders/forced_breakers.h). Mode::kAutomatic clears the override.
   void set_override(const Target& target, Mode mode);
   void clear_override(const Target& target);
   std::map<Target, Mode> overrides() const;
@@ -93,7 +102,7 @@ class ActivePolicy {
   uint64_t version() const { return version_.load(std::memory_order_acquire); }
 
  private:
-  mutable std::mutex mutex_;  // Guards the members below.
+  mutable std::mutex mutex_;  // Guards the members below; version_ is also read without it.
   std::shared_ptr<const FailurePolicy> policy_;
   std::string load_error_;
   std::map<Target, Mode> overrides_;

@@ -12,23 +12,26 @@
 
 namespace bookstore::resilience {
 
-// Combines the deadline, circuit breaker and retry budget for one target and traffic class. Picks
-// up changes of the active policy automatically. Thread-safe.
+// Guard decides whether a call to one service may start, be retried or be hedged. It combines the
+// deadline, circuit breaker and retry budget that the failure policy (data/failure_policy.json)
+// sets for that service and traffic class, and picks up policy changes automatically. Thread-safe.
 class Guard {
  public:
   // `policies` must outlive the guard.
   Guard(FailurePolicy::Target target, const ActivePolicy& policies);
 
   struct Admission {
-    // The smaller of the caller's remaining time and the policy's deadline.
+    // The caller's remaining time, capped at the policy's deadline unless the call is a long poll.
     base::DurationMs timeout_ms = 0;
     std::optional<CircuitBreaker::Permit> permit;
-    // True if the caller had little time left, so that a timeout must not count against the target.
+    // True if the caller had less than 100 ms and less than the policy's deadline left, so that a
+    // timeout must not count against the target.
     bool deadline_near = false;
   };
   // Decides whether a call may start. `remaining_ms` is the time until the caller's deadline; a
   // long poll may use all of it. If the result has no permit, either too little time remains
-  // (`timeout_ms` is 0) or the breaker rejected the call.
+  // (`timeout_ms` is 0) or the breaker rejected the call. Pass a permit to breaker().report()
+  // exactly once.
   Admission admit(base::DurationMs remaining_ms, bool long_poll, base::SteadyMs now_ms);
   // Returns whether a call that was retried `retries` times may be retried again, and if so charges
   // the retry budget. A half-open probe is never retried.

@@ -10,7 +10,8 @@
 
 namespace bookstore::resilience {
 
-// Parses a failure policy in the format of data/failure_policy.json. The format offers only safe
+// Parses a failure policy (deadlines, retries, circuit breakers and fallbacks for calls between
+// services) in the format of data/failure_policy.json, at most 64 KiB. The format offers only safe
 // fallbacks: no setting lets an unverified card pass.
 //
 // Returns InvalidArgument with a JSON pointer to the invalid value, for example
@@ -21,6 +22,7 @@ absl::StatusOr<FailurePolicy> read_failure_policy(const std::filesystem::path& f
 // Returns the policy that was embedded at build time.
 const FailurePolicy& built_in_failure_policy();
 
+// Convert a mode to and from "automatic", "forced_open" or "observing"; other text yields nullopt.
 std::string_view to_text(CircuitBreaker::Mode mode);
 std::optional<CircuitBreaker::Mode> mode_from_text(std::string_view text);
 

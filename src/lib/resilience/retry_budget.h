@@ -12,6 +12,7 @@ namespace bookstore::resilience {
 // limit. Thread-safe.
 class RetryBudget {
  public:
+  // Capacity in tokens; the bucket starts full.
   static constexpr int64_t kReserve = 10;
 
   // Credits `percent` hundredths of a token for one call.
@@ -22,7 +23,7 @@ class RetryBudget {
                                               std::memory_order_relaxed)) {
     }
   }
-  // Spends one token. Returns false if none is available.
+  // Spends one token, for one retry or hedged request. Returns false if none is available.
   bool try_spend() {
     int64_t current = hundredths_.load(std::memory_order_relaxed);
     while (current >= 100) {

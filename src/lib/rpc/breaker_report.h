@@ -21,19 +21,19 @@ struct BreakerReport {
     std::string last_error;  // Error of the call that tripped the breaker.
   };
 
-  std::string peer;  // The service, as named in the failure policy.
-  std::string name;  // The instance (Client::Peer::name).
+  std::string peer;  // The called service, such as "fraud".
+  std::string name;  // Its instance, such as "fraud-2".
   std::string address;
   resilience::TrafficClass traffic_class = resilience::TrafficClass::kCheckout;
   resilience::CircuitBreaker::Snapshot snapshot;
-  bool by_operator = false;     // An override set the state, not call outcomes or the policy file.
-  base::WallMs since_ms = 0;    // When the state began; 0 if the breaker never tripped.
+  bool by_operator = false;     // An operator has overridden the breaker's mode.
+  base::WallMs since_ms = 0;    // snapshot.since_ms as wall time; 0 if that is empty.
   std::vector<Change> changes;  // Oldest first.
   // Calls of all classes in flight to the instance. Opening a breaker does not cancel them.
   uint32_t in_flight = 0;
 };
 
-// Logs when a breaker opens or closes, and keeps the latest changes for reports. Thread-safe.
+// Logs when a breaker opens or closes, and keeps the latest 50 changes for reports. Thread-safe.
 class BreakerChanges {
  public:
   // `last` is the status of the call that caused the change.

@@ -10,8 +10,9 @@
 
 namespace bookstore::rpc {
 
-// Identifies the order that a call belongs to and the causal history that it extends. Empty for
-// calls that concern no order; those are counted separately.
+// Identifies the order that a call belongs to, the run of its checks (`epoch`), and the recorder
+// for the call's send and receive events and vector clock. Empty for calls that concern no order;
+// those are counted separately.
 struct OrderScope {
   std::string order_id;
   causality::Epoch epoch;
@@ -30,13 +31,14 @@ struct CallOptions {
   // W3C trace context, passed through unchanged ("00-<32 hex>-<16 hex>-01"); may be empty.
   std::string traceparent = {};
   // If true, the call is retried with jitter within the deadline when the server is unavailable or
-  // sheds it, and hedged, both as far as the failure policy allows. Leave false if only the reply
-  // to the original attempt proves the outcome (Submit).
+  // sheds it, and hedged, both as far as data/failure_policy.json allows. Leave false if only the
+  // reply to the first request proves the outcome, as for submitting an order to the executors.
   bool idempotent = false;
-  // Pins the call to one of the client's addresses. If empty, the load balancer chooses.
+  // Pins the call to one of the client's addresses (HOST:PORT). If it is empty or not one of them,
+  // the load balancer chooses.
   std::string instance = {};
-  // The call is expected to wait: the policy's deadline does not cap it, and it never counts as
-  // slow.
+  // The call is expected to wait: the failure policy's deadline does not cap it, and the circuit
+  // breaker never counts it as slow.
   bool long_poll = false;
 };
 

@@ -11,7 +11,8 @@ class AuthContext;
 class ChannelArguments;
 }  // namespace grpc
 
-// Role checks based on mutual TLS certificates. Internal to rpc.
+// Role checks based on mutual TLS certificates. A role is the kind of process that a certificate
+// identifies, such as "fraud" (src/domain/contracts/callers.h). Internal to rpc.
 namespace bookstore::rpc {
 
 // Returns PermissionDenied `wrong_role` unless the caller's certificate names one of `roles`.

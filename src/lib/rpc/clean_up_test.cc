@@ -1,4 +1,4 @@
-// Tests the CleanupWorker service of a checker over a real socket.
+// Tests the CleanUp service of a checker over a real socket.
 #include "rpc/clean_up.h"
 
 #include <gtest/gtest.h>

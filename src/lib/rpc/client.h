@@ -30,8 +30,9 @@ class Call {
 };
 using CallHandle = std::shared_ptr<Call>;
 
-// gRPC client for one service. Applies the failure policy of each method's traffic class
-// (traffic_class.h) and balances load across the service's instances. Thread-safe.
+// gRPC client for one service. Applies the failure policy (deadline, retries, hedging and circuit
+// breaker from data/failure_policy.json) of each method's traffic class (rpc/traffic_class.h), and
+// balances load across the service's instances. Thread-safe.
 //
 // The deadline is checked first, then the circuit breaker, and then the call is attempted:
 // - With too little time left, the call fails with DEADLINE_EXCEEDED and is not sent.
@@ -41,15 +42,20 @@ class Client {
  public:
   struct Config {
     std::string peer;                    // Name in logs, metrics and events, such as "fraud".
-    std::vector<std::string> addresses;  // HOST:PORT
+    std::vector<std::string> addresses;  // HOST:PORT of each instance; at least one.
     base::DurationMs reconnect_max_ms = 1'000;  // Maximum reconnect backoff.
-    // Role that the server's certificate must name (contracts/callers.h); defaults to `peer`.
+    // With mutual TLS, the kind of process that the server's certificate must name
+    // (src/domain/contracts/callers.h). Also the target's name in the failure policy. Defaults to
+    // `peer`.
     std::string role = {};
     std::shared_ptr<const Transport> transport = Transport::of_process();
     const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
     // The breaker of this class is always reported; the others only once used or overridden.
     resilience::TrafficClass main_traffic_class = resilience::TrafficClass::kCheckout;
   };
+  // `calls` includes calls that were never sent, hedged requests and retries at another instance.
+  // `failures` excludes the caller's own cancellations. `without_order` counts calls that have no
+  // OrderScope::recorder.
   struct Counters {
     uint64_t calls = 0, failures = 0, retries = 0, hedges = 0, rejected_by_breaker = 0,
              without_order = 0;
@@ -60,13 +66,16 @@ class Client {
     std::string name;
     std::string address;
   };
+  // `clock`, `random` and `config.policies` must outlive the client.
   Client(Config config, const base::Clock& clock, base::Random& random);
-  // Cancels all calls in flight and waits until every `done` has run.
+  // Cancels all calls in flight and waits, without a timeout, until every `done` has run. Must not
+  // be called from a `done`.
   ~Client();
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Starts an asynchronous call. `done` runs exactly once, on a gRPC thread, and must not block.
+  // Starts an asynchronous call of `method`, a constant from src/domain/contracts/methods.h. `done`
+  // runs exactly once, on a gRPC thread, and must not block.
   template <class M>
   CallHandle call(const M& method, const typename M::Request& request, CallOptions options,
                   std::function<void(absl::StatusOr<typename M::Reply>)> done) {
@@ -82,8 +91,7 @@ class Client {
                  });
   }
 
-  // Makes a blocking call. Only for threads that may block, such as a CLI or a coordinator's
-  // worker.
+  // Like call(), but blocks until the call ends. Must not be called from a gRPC thread.
   template <class M>
   absl::StatusOr<typename M::Reply> call_and_wait(const M& method,
                                                   const typename M::Request& request,
@@ -97,10 +105,10 @@ class Client {
 
   const std::string& peer() const;
   const std::vector<Peer>& peers() const;
-  // Returns the address of the instance that should handle a new order (load_balancer.h). `avoid`
-  // is the address of an instance that has already failed this order.
+  // Returns the address of the instance that should handle a new order (rpc/load_balancer.h).
+  // `avoid` is the address of an instance that has already failed this order; it is a last resort.
   const std::string& choose(std::string_view avoid = {}) const;
-  // Returns one report per instance and traffic class.
+  // Returns one report per instance and reported traffic class (see Config::main_traffic_class).
   std::vector<BreakerReport> breakers() const;
   Counters counters() const;             // Sum over all instances.
   Counters counters(size_t peer) const;  // `peer` is an index into peers().

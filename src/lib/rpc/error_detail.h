@@ -14,6 +14,7 @@ namespace bookstore::rpc {
 struct ErrorDetail {
   std::string code;  // Stable, snake_case.
   bool retryable = false;
+  // Suggested delay before a retry; 0 if there is none.
   int64_t retry_after_ms = 0;
 };
 

@@ -15,8 +15,9 @@
 
 namespace bookstore::rpc {
 
-// The resilience::Guard objects of one peer instance, one per traffic class, with their logging and
-// reports. Internal to rpc. Thread-safe.
+// The resilience::Guard objects (deadline, circuit breaker and retry budget) that a client keeps
+// for one server process, one per traffic class, with their logging and reports. Internal to rpc.
+// Thread-safe.
 class Guards {
  public:
   // `config` must outlive this object. `peer` is one of its instances.
@@ -41,12 +42,15 @@ class Guards {
     const absl::Status& status;
     int attempts = 0;
     bool cancelled_by_us = false;
-    bool deadline_near = false;  // See resilience::Guard::Admission.
+    bool deadline_near = false;  // Too little time was left for a timeout to count as a failure.
     bool long_poll = false;
   };
-  // Reports the result to the breaker, and logs it if it counts as a failure of the peer.
+  // Reports the result to the breaker. UNAVAILABLE, INTERNAL, UNKNOWN, RESOURCE_EXHAUSTED and
+  // DEADLINE_EXCEEDED count as failures and are logged; any other status counts as a success. Local
+  // cancellations, and timeouts with `deadline_near`, are not counted.
   void report(Entry& entry, CallResult result);
 
+  // Returns a report for the client's main traffic class and for each used or overridden one.
   std::vector<BreakerReport> reports();
 
  private:

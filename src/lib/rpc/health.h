@@ -13,7 +13,8 @@ namespace bookstore::rpc {
 // channel and bypasses the circuit breakers. Not thread-safe.
 class HealthCheck {
  public:
-  // With mutual TLS, the server's certificate must name `role`.
+  // `address` is HOST:PORT. With mutual TLS, the server's certificate must name `role`, the kind of
+  // process, such as "fraud".
   HealthCheck(const std::string& role, std::string address, const base::Clock& clock);
   ~HealthCheck();
   HealthCheck(const HealthCheck&) = delete;

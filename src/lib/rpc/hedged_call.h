@@ -24,11 +24,13 @@ class HedgedCall final : public Call, public std::enable_shared_from_this<Hedged
   // runs.
   using Begin = std::function<CallHandle(Message* reply, Done)>;
 
+  // `reply` receives the winning response and must stay valid until `done` has run.
   explicit HedgedCall(Message* reply) : reply_(reply) {}
 
-  // Starts the first call; may be called once. `done` runs after both calls have ended, so that no
-  // event is added to the order's history afterwards. If neither succeeds, it receives the status
-  // of the first call.
+  // Starts the first call, and `hedge` if the first is still running after `hedge_after_ms`. May be
+  // called once. `done` runs on a gRPC thread after both calls have ended, so that neither records
+  // an event for its order afterwards. If neither succeeds, it receives the status of the first
+  // call.
   void start(const Begin& first, base::DurationMs hedge_after_ms, Begin hedge, Done done);
   void cancel() override;
 

@@ -21,14 +21,15 @@ class Channel;
 
 namespace bookstore::rpc {
 
-// A client's view of one server process: its channel, guards, counters and reachability. Internal
-// to rpc. Thread-safe.
+// A client's view of one server process: its channel, guards (circuit breakers and retry budgets),
+// counters and reachability. Internal to rpc. Thread-safe.
 class Instance {
  public:
   // `client` must outlive this object. `peer` is one of its instances.
   Instance(const Client::Config& client, const Client::Peer& peer, const base::Clock& clock,
            base::Random& random);
 
+  // See Client::Counters. `rejected` counts calls that the circuit breaker rejected.
   struct Counters {
     std::atomic<uint64_t> calls{0}, failures{0}, retries{0}, hedges{0}, rejected{0},
         without_order{0};
@@ -39,7 +40,8 @@ class Instance {
   const std::string& name() const { return peer_.name; }
   const std::string& address() const { return peer_.address; }
   Guards& guards() { return guards_; }
-  // Returns an error if the transport forbids calls to this address (Transport::allows).
+  // Returns FailedPrecondition if a call to this address would send plaintext off this host without
+  // permission (Transport::allows).
   const absl::Status& allowed() const { return allowed_; }
   grpc::GenericStub& stub();
   // Updates reachability from the status of an attempt, and logs each transition. An error returned
@@ -66,7 +68,8 @@ class Instances {
 
   // Returns the instance at `address`, or null if there is none.
   Instance* find(std::string_view address);
-  // Picks the instance for a call of that traffic class (load_balancer.h). `avoid` may be null.
+  // Picks the instance for a call of that traffic class (rpc/load_balancer.h). `avoid`, which may
+  // be null, is chosen only as a last resort.
   Instance& choose(resilience::TrafficClass traffic_class, const Instance* avoid);
 
   size_t size() const { return all_.size(); }

@@ -14,9 +14,9 @@ struct Candidate {
   int in_flight = 0;        // This client's calls in flight to it.
 };
 
-// Returns the index of the candidate to call. Samples two eligible candidates and takes the one
-// with fewer calls in flight (power of two choices, Mitzenmacher 2001). A stalled instance
-// accumulates calls, so it is avoided before its breaker opens.
+// Returns the index of the candidate to call. Samples two eligible candidates (those with
+// `would_admit`) and takes the one with fewer calls in flight (power of two choices, Mitzenmacher
+// 2001). A stalled instance accumulates calls, so it is avoided before its breaker opens.
 //
 // `avoid` is a candidate that has already failed this caller; it is chosen only if no other is
 // eligible. If none is eligible, the choice is random. `candidates` must not be empty.

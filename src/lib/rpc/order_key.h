@@ -6,15 +6,18 @@
 #include "bookstore/common/v1/common.pb.h"
 #include "rpc/server.h"
 
-// Helpers for the checkers, which keep an order's data between calls.
+// Helpers for the checkers (the verification, fraud and suggestions services), which keep an
+// order's data from its first call, Init, to its last. The data belongs to one epoch: the pair
+// (attempt, restart) that identifies one run of the order's checks.
 namespace bookstore::rpc {
 
-// Returns a map key that is unique per (order, attempt, restart).
+// Returns the map key "<order id>/<attempt>/<restart>".
 std::string key_text(const common::v1::OrderKey& order);
 std::string key_text(const std::string& order_id, causality::Epoch epoch);
 
 // A call to a checker names its order twice: in the message, and in the metadata that carries the
 // vector clock. Returns InvalidArgument `order_mismatch` if they differ or the message names none.
+// A call without that metadata passes.
 absl::Status check_same_order(const ServerCall& call, const common::v1::OrderKey& order);
 
 // Returns FailedPrecondition `unknown_order`: this checker has no data for the order and epoch.

@@ -9,8 +9,8 @@
 
 namespace bookstore::rpc {
 
-// The gRPC request metadata of a call that concerns an order: the order, its epoch and the sender's
-// vector clock.
+// The gRPC request metadata of a call that concerns an order: the order, its epoch (which run of
+// the order's checks this is) and the sender's vector clock.
 struct OrderMetadata {
   std::string order_id;
   causality::Epoch epoch;

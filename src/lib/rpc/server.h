@@ -24,6 +24,7 @@ namespace bookstore::rpc {
 class ServerCall {
  public:
   virtual ~ServerCall() = default;
+  // Returns the client's deadline, capped at 60 s after the call arrived.
   virtual base::Deadline deadline() const = 0;
   // Returns true once the client has cancelled or disconnected. The reply will then be discarded,
   // so the handler may stop early.
@@ -40,28 +41,34 @@ class ServerCall {
 };
 
 // gRPC server for this process's services, with health checking and reflection.
-// - With mutual TLS, each method is restricted to the roles in contracts/callers.h. The health
-//   service accepts any valid certificate.
+// - With mutual TLS, each method is restricted to the kinds of process listed in
+//   src/domain/contracts/callers.h. The health service accepts any valid certificate.
 // - Handlers registered with handle() run on a bounded pool and may block. Calls above the
 //   concurrency limit (resilience::AdaptiveLimit) fail at once with RESOURCE_EXHAUSTED
 //   `overloaded`.
-// - With an order registry, the server records the receive and send events and returns the vector
-//   clock for every call that carries an order, so handlers need not. A method named Init creates
-//   the order's state; all other methods require it.
+// - With an order registry (per-order state and event history), the server records the receive and
+//   send events and returns the vector clock for every call that carries order metadata, so
+//   handlers need not. A method named Init creates the order's state; other such calls fail with
+//   FAILED_PRECONDITION without it.
 class Server {
  public:
   struct Config {
     std::string listen;  // HOST:PORT; port 0 selects a free port.
+    // Threads and queue slots of the pool for blocking handlers.
     size_t threads = 4;
     size_t queue_capacity = 256;
+    // Largest request accepted.
     size_t message_bytes_max = 1 << 20;
     std::shared_ptr<const Transport> transport = Transport::of_process();
   };
+  // `failures` counts all error replies, including the `overloaded` ones. `without_order` counts
+  // accepted calls that carry no order metadata.
   struct Counters {
     uint64_t calls = 0, failures = 0, overloaded = 0, without_order = 0;
   };
   // The order registry may be null. It and `clock` must outlive the server.
   Server(Config config, const base::Clock& clock, causality::OrderRegistry* ledger = nullptr);
+  // Calls shutdown() with an expired deadline.
   ~Server();
   Server(const Server&) = delete;
   Server& operator=(const Server&) = delete;
@@ -118,7 +125,9 @@ class Server {
   absl::StatusOr<int> start();
   // Sets the health status of the server and of each of its services.
   void set_serving(bool serving);
-  // Rejects new calls, lets running calls finish until `deadline`, then cancels them. Idempotent.
+  // Rejects new calls, lets running calls finish until `deadline`, then cancels them. It still
+  // waits, without a timeout, for running handlers to respond. Idempotent. Must not be called from
+  // a handler.
   void shutdown(base::Deadline deadline);
   Counters counters() const;
   // Exports per-method counters (bookstore_rpc_served_*). Call it after the last handle().

@@ -22,6 +22,7 @@ class Transport {
   enum class Plaintext { kOnThisMachine, kEverywhere };
   // Paths of PEM files. The key and the certificate may share a file, to be replaced atomically.
   struct Files {
+    // Certificates of the trusted certificate authorities.
     std::string authorities;
     std::string certificate;
     std::string key;
@@ -51,6 +52,8 @@ class Transport {
   // there is none. The name is abstract (unix(7)): like a port, it is released when the process
   // exits and is scoped to a network namespace.
   std::string unix_socket(std::string_view address) const;
+  // Returns the gRPC target for `address`: its Unix socket if it is one of `local_peers` and has
+  // one, otherwise `address` itself.
   std::string target(const std::string& address) const;
   std::shared_ptr<grpc::ChannelCredentials> for_channel() const;
   std::shared_ptr<grpc::ServerCredentials> for_server() const;

@@ -64,12 +64,14 @@ class Registry {
 
   Counter& counter(const std::string& name, const std::string& help, const Labels& labels = {});
   Gauge& gauge(const std::string& name, const std::string& help, const Labels& labels = {});
-  // `buckets` are upper bounds in ascending order. The default is for values in seconds.
+  // `buckets` are inclusive upper bounds in ascending order. The default spans 0.0005 to 10
+  // seconds.
   Histogram& histogram(const std::string& name, const std::string& help, const Labels& labels = {},
                        const std::vector<double>& buckets = default_buckets_seconds());
 
   // Registers a callback that runs at the start of every render(), for values that are cheaper to
-  // compute on demand. Everything it references must outlive the last render().
+  // compute on demand. It runs on the thread that calls render(), usually an HTTP event loop, with
+  // no lock held, and should not block. Everything it references must outlive the last render().
   void on_collect(std::function<void()> collect);
 
   // Register a counter or gauge whose value is read from the given callback on every render().

@@ -15,8 +15,9 @@
 namespace bookstore::telemetry {
 
 // Rate-limits a log event that can occur thousands of times per second. The first occurrence is
-// logged immediately and opens a window of `window_ms`. Later occurrences in the window are
-// suppressed. When the window ends, the last of them is logged with the count of the others:
+// logged immediately and opens a window of `window_ms`. Occurrences beyond `max_lines` in the
+// window are suppressed. After the window, their count is logged with the next occurrence or, if
+// flush_throttled() runs first, with the last suppressed one:
 //
 //   telemetry::Throttle("pool_exhausted", pool, 5'000)
 //       .log(telemetry::Level::kWarning, {{"waiting", std::to_string(waiting)}});
@@ -42,7 +43,7 @@ class Throttle {
   const int max_lines_;
 };
 
-// Selects the windows that flush_throttled() flushes.
+// Selects the windows that flush_throttled() flushes: those that have ended, or all.
 enum class FlushScope { kExpired, kAll };
 // Logs the last suppressed line of each selected window. process::Process calls this every second
 // and at exit. Otherwise a count would not be logged until its event occurs again. Thread-safe.

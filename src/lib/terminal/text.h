@@ -18,8 +18,9 @@ struct Cell {
   Colour colour = Colour::kPlain;
 };
 
-// Formats a table. Each column is as wide as its widest cell, in UTF-8 code points, and two spaces
-// separate columns. Every line ends with a newline and has no trailing spaces.
+// Formats a table. Each column is as wide as its widest cell, in Unicode code points, and two
+// spaces separate columns. Cells beyond the header's columns are dropped. Every line ends with a
+// newline and has no trailing spaces.
 std::string format_table(const std::vector<std::string>& header,
                          const std::vector<std::vector<Cell>>& rows, bool coloured);
 

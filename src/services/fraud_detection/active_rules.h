@@ -29,7 +29,7 @@ class ActiveRules {
 
   std::shared_ptr<const RuleSet> rules() const;
   std::shared_ptr<const RuleSet> shadow() const;  // Null if there is no shadow rule set.
-  // Returns the error of the last reload, or an empty string if it succeeded.
+  // Returns the error of the last reload, or an empty string if it succeeded or there was none.
   std::string load_error() const;
   const Config& config() const { return config_; }
 
@@ -44,8 +44,9 @@ class ActiveRules {
 // Reloads an ActiveRules whenever one of its files changes on disk.
 class RulesWatch {
  public:
-  // Calls `on_reload` with the result of each reload. `rules` and anything that `on_reload`
-  // references must outlive this object.
+  // Calls `on_reload` with the result of each reload, on the watcher's thread and with no lock
+  // held. The destructor waits for a running call. `rules` and anything that `on_reload` references
+  // must outlive this object.
   RulesWatch(ActiveRules& rules, std::function<void(const absl::Status&)> on_reload);
 
  private:

@@ -4,8 +4,8 @@
 
 namespace bookstore::fraud_detection {
 
-// Returns the contents of data/fraud_rules.json, embedded at build time. Parsed by
-// built_in_rules().
+// Returns the default fraud rules: the contents of data/fraud_rules.json, embedded at build time.
+// built_in_rules() in rules_file.h parses them.
 std::string_view built_in_rules_text();
 
 }  // namespace bookstore::fraud_detection

@@ -12,9 +12,10 @@
 
 namespace bookstore::fraud_detection {
 
-// The kinds of entity that have velocity counters: card number, e-mail address, billing address,
-// client network (IPv4 /24, IPv6 /48) and gift recipient. A subject is identified only by a 64-bit
-// HMAC under the platform key (subject_keys.h), so the counters hold no personal data in clear.
+// Velocity counters count recent purchase attempts and card declines per subject, as input to fraud
+// scoring. The kinds of subject are card number, e-mail address, billing address, client network
+// (IPv4 /24, IPv6 /48) and gift recipient. A subject is identified only by a 64-bit HMAC
+// (subject_keys.h), so the counters hold no personal data in clear.
 enum class Subject : uint8_t { kCard, kEmail, kAddress, kNetwork, kRecipient };
 inline constexpr size_t kSubjectCount = 5;
 inline constexpr std::array<std::string_view, kSubjectCount> kSubjectNames = {
@@ -22,19 +23,22 @@ inline constexpr std::array<std::string_view, kSubjectCount> kSubjectNames = {
 using SubjectKey = uint64_t;
 inline constexpr SubjectKey kNoSubject = 0;  // Key of an absent subject, which is not counted.
 
-// One purchase attempt. `intent` is the same for all retries of a purchase, even after its
-// idempotency key was released, so retries during an outage do not raise a shopper's counts.
+// One attempt by a shopper to buy. `intent` identifies the purchase: it is derived from the
+// Idempotency-Key and stays the same when a retry creates a new order, so retries during an outage
+// do not raise a shopper's counts.
 struct Attempt {
   uint64_t intent = 0;  // HMAC. Attempts with intent 0 are never deduplicated.
   uint64_t order = 0;   // HMAC of the order id. Declines are reported by this key.
   base::WallMs at_ms = 0;
   // Indexed by Subject.
   std::array<SubjectKey, kSubjectCount> keys{};
-  uint32_t currency = 0;  // The three ASCII letters of the ISO 4217 code.
+  // The three ASCII letters of the ISO 4217 code, the first in the highest used byte.
+  uint32_t currency = 0;
   int64_t amount_minor = 0;
 };
 
-// Velocity counts of one subject of an attempt, including that attempt.
+// Velocity counts of one subject of an attempt, including that attempt. A WindowCounts has one
+// count each for the last minute, 10 minutes, hour, 24 hours and 7 days.
 struct SubjectCounts {
   WindowCounts attempts{};
   WindowCounts declines{};
@@ -46,23 +50,25 @@ struct SubjectCounts {
 struct Counts {
   // Indexed by Subject.
   std::array<SubjectCounts, kSubjectCount> by_subject{};
-  // Number and mean amount of the e-mail's other attempts in this currency that were not declined.
+  // Number and mean amount (in minor units) of the e-mail's other attempts that were not declined.
+  // Both are 0 unless this attempt is in the first currency seen for the e-mail.
   uint32_t customer_orders = 0;
   double customer_mean_minor = 0;
 };
 
-// In-memory velocity counters. Attempts and declines are deduplicated, and the counts do not depend
-// on the order of arrival as long as a decline follows its attempt. Counters rebuilt from History
-// therefore equal the live ones.
-//
-// Memory is bounded: at the limit, the least recently used subject or intent is evicted, which can
-// lower counts but never raises them. Not thread-safe.
+// In-memory velocity counters. Attempts and declines are deduplicated, and the window counts do not
+// depend on the order of arrival as long as a decline follows its attempt. They can therefore be
+// rebuilt from the attempts stored in the database (history.h).
+// Memory is bounded: at the limit, the least recently recorded subject or intent is evicted. An
+// evicted subject starts again from zero, and a retry of an evicted intent is counted again. Not
+// thread-safe.
 class Counters {
  public:
   struct Config {
     size_t subjects_max = 50'000;  // Per kind of subject. About 0.35 KB each.
     size_t intents_max = 200'000;  // About 0.2 KB each.
   };
+  // Maximum distinct cards, e-mails or addresses kept per subject. The oldest is dropped first.
   static constexpr size_t kLinkedMax = 16;
 
   explicit Counters(Config config);

@@ -3,12 +3,14 @@
 #include <optional>
 #include <string_view>
 
-// Static lookup tables for the country features of features.h. Thread-safe.
+// Static lookup tables with which fraud scoring finds a card's country and a shopper's local time.
+// Thread-safe.
 namespace bookstore::fraud_detection {
 
-// Returns the issuing country (ISO 3166-1 alpha-2) for a six-digit IIN of a domestic card scheme
-// (Mir, Troy, Elo, Hipercard, Hiper, Verve, Naranja), or an empty string for any other input. The
-// ranges come from the IIN table of transaction_verification.
+// Returns the issuing country (ISO 3166-1 alpha-2) if `bin`, the first six digits of a card number,
+// belongs to a domestic card scheme (Mir, Troy, Elo, Hipercard, Hiper, Verve, Naranja), or an empty
+// string for any other input. The ranges come from
+// src/services/transaction_verification/iin_ranges.inc.
 std::string_view country_of_card(std::string_view bin);
 
 // Returns the standard UTC offset of a country, or nullopt if the country has several offsets or is

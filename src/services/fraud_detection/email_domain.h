@@ -5,7 +5,7 @@
 
 namespace bookstore::fraud_detection {
 
-// Classification of e-mail domains, for the e-mail features of features.h. The functions in this
+// Classification of e-mail domains, as input to fraud scoring (features.h). The functions in this
 // file are thread-safe.
 enum class DomainClass {
   kOrdinary,

@@ -12,27 +12,27 @@
 
 namespace bookstore::fraud_detection {
 
-// The order attributes from which features are computed. A feature is a number that rules
-// (scorer.h) compare with a threshold. The string views do not own their data. The functions in
-// this file are thread-safe.
+// The order attributes from which fraud features are computed. A feature is a number that fraud
+// rules (scorer.h) compare with a threshold. The string views do not own their data. The functions
+// in this file are thread-safe.
 struct Order {
   std::string_view email;
   std::string_view country;                // Billing country, ISO 3166-1 alpha-2.
   std::string_view shipping_country = {};  // Empty unless the order is a gift.
   std::string_view currency;               // ISO 4217. Assumed to have two decimals.
   int64_t amount_minor = 0;
-  uint32_t quantity_max = 0;  // Largest quantity of any one title.
-  uint32_t items = 0;         // Total quantity of all titles.
-  bool express = false;
+  uint32_t quantity_max = 0;    // Largest quantity of any one title.
+  uint32_t items = 0;           // Total quantity of all titles.
+  bool express = false;         // Express shipping.
   std::string_view card_bin;    // First six digits of the card number (IIN).
   std::string_view ip_country;  // Country of the client's IP address. Empty if unknown.
   base::WallMs at_ms = 0;
 };
 
-// The features other than the raw velocity counts. Boolean features are 0 or 1. Rules refer to a
-// feature by its name (feature_name()).
+// The features other than the raw velocity counts (recent attempts and declines, see counters.h).
+// Boolean features are 0 or 1. Rules refer to a feature by its name (feature_name()).
 enum class Feature : size_t {
-  kAmount,  // In major currency units.
+  kAmount,  // Minor units divided by 100, in every currency and without conversion.
   kQuantityMax,
   kItems,
   kExpress,
@@ -41,25 +41,29 @@ enum class Feature : size_t {
   kEmailCountryDiffers,  // This and the next two compare with the billing country.
   kCardCountryDiffers,
   kIpCountryDiffers,
+  // The currency is not that of the billing country. 0 for USD and for unlisted currencies.
   kForeignCurrency,
+  // The card's IIN is listed as fraudulent. The list holds only one test range.
   kReportedCard,
+  // This and the next: no earlier attempt with the card or billing address is on record.
   kCardFirstUse,
   kAddressFirstUse,
   kNight,           // 0:00 to 4:59 in the billing country. 0 if its UTC offset is unknown.
   kAmountOverMean,  // Amount divided by the customer's mean. 0 below three earlier orders.
   kGift,            // The order has a separate shipping address.
   kShippingCountryDiffers,
-  // Attempts in the last hour, divided by the hourly mean of the six days before the last 24 hours
-  // (at least 1).
+  // Attempts from the client's IP network in the last hour, divided by its hourly mean over the six
+  // days before the last 24 hours. The divisor is at least 1.
   kNetworkSurge,
-  kNetworkDeclinedShare,  // Declined fraction of the last hour's attempts. 0 below three declines.
+  // Declined fraction of that network's attempts in the last hour. 0 below three declines.
+  kNetworkDeclinedShare,
   kCount
 };
 inline constexpr size_t kPlainFeatureCount = static_cast<size_t>(Feature::kCount);
 
-// The velocity features follow the plain ones, one per subject, count and window, for example
-// "card_attempts_10min", "network_declines_1h" and "email_cards_7d". The last three counts are
-// distinct counts.
+// The velocity features follow those of Feature, one per subject (such as a card), count and time
+// window, for example "card_attempts_10min", "network_declines_1h" and "email_cards_7d". The last
+// three counts are the distinct cards, e-mails and addresses seen with the subject.
 inline constexpr std::array<std::string_view, 5> kCountNames = {"attempts", "declines", "cards",
                                                                 "emails", "addresses"};
 inline constexpr size_t kFeatureCount =
@@ -68,6 +72,7 @@ using Features = std::array<double, kFeatureCount>;
 
 // Returns the index into Features for a feature name, or nullopt if there is no such feature.
 std::optional<size_t> feature_index(std::string_view name);
+// `index` must be below kFeatureCount.
 std::string feature_name(size_t index);
 constexpr size_t index_of(Feature feature) {
   return static_cast<size_t>(feature);

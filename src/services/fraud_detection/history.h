@@ -17,14 +17,13 @@
 
 namespace bookstore::fraud_detection {
 
-// Persists the attempts of the velocity counters in the PostgreSQL table fraud.attempt. Loads them
-// once at startup, then writes new ones in batches with synchronous_commit off. If several
-// instances share the table, it also polls for their rows, so that all counters converge.
-//
-// record() and decline() never block on the database. While it is unavailable, items are queued;
-// beyond `queue_max` the oldest are dropped and counted. Dropped items remain in the in-memory
-// counters until a restart.
-//
+// Persists the purchase attempts and card declines behind the fraud velocity counters (counters.h)
+// in the PostgreSQL table fraud.attempt, so that the counters survive a restart. Loads them once at
+// startup, then writes new ones in batches with synchronous_commit off. If several instances share
+// the table, it also polls for their rows, so that all counters converge.
+// record() and decline() never block on the database. While it is unavailable, items are queued and
+// retried every second; beyond `queue_max` items are dropped, oldest first. Dropped items remain in
+// the in-memory counters until a restart.
 // Owns a background thread. Thread-safe.
 class History {
  public:
@@ -32,37 +31,45 @@ class History {
     base::DurationMs flush_ms = 200;  // Maximum time to wait for a batch to fill.
     size_t batch_max = 512;
     size_t queue_max = 20'000;
-    // Interval at which queued items are written and the rows of other instances are polled. 0
-    // disables polling.
+    // Interval at which the rows of other instances are polled. It also caps `flush_ms`. 0 disables
+    // polling.
     base::DurationMs poll_interval_ms = 0;
+    // Older rows are not loaded, and are deleted.
     base::DurationMs retention_ms = int64_t{30} * 24 * kHourMs;
     // Loads at most this many of the newest attempts at startup, which takes about two seconds.
     int64_t load_max = 500'000;
-    // crypto::key_check_value of the platform key. Stored subject keys are only valid under that
-    // key. Empty skips the check.
+    // crypto::key_check_value of the platform key, the secret under which the stored identifiers
+    // are hashed. It is compared with the value in the database before loading. Empty skips the
+    // check.
     std::string key_check;
   };
   struct Declined {
-    uint64_t intent = 0;
+    uint64_t intent = 0;  // Attempt::intent of the declined purchase.
     base::WallMs at_ms = 0;
   };
-  // A page of stored attempts, passed to the callback on the background thread. The initial load
-  // delivers the oldest first. Later polls deliver the rows of all instances, including this one.
+  // A page of up to 20,000 stored attempts. The initial load delivers the oldest first. Later polls
+  // deliver the rows of all instances, including this one.
   struct Page {
     std::vector<Attempt> attempts;
+    // Order key and time of each decline among `attempts`.
     std::vector<std::pair<uint64_t, base::WallMs>> declined_orders;
   };
   using PageCallback = std::function<void(const Page&)>;
+  // Totals since construction: items written and dropped, failed database operations, and attempts
+  // read at startup (`loaded`) and by polling (`polled`). `queued` is the current queue length.
   struct Stats {
     uint64_t written = 0, dropped = 0, failures = 0, loaded = 0, shared = 0;
     size_t queued = 0;
   };
 
-  // Starts the background thread. `on_wrong_key` is called at most once, if the database was
-  // created with a different platform key. `pool` must outlive this object.
+  // Starts the background thread, which runs both callbacks with no lock held. `on_wrong_key` is
+  // called at most once, if the database was created with a different platform key; nothing is then
+  // loaded or written. `pool` must outlive this object.
   History(postgres::Pool& pool, Config config, PageCallback loaded,
           std::function<void()> on_wrong_key);
-  ~History();  // Flushes the queue if the database is available.
+  // Writes the queued items if the initial load has finished, and stops at the first failed write.
+  // Each database operation has a 5 s timeout.
+  ~History();
   History(const History&) = delete;
   History& operator=(const History&) = delete;
 
@@ -103,7 +110,7 @@ class History {
   const Config config_;
   const PageCallback on_page_;
   const std::function<void()> on_wrong_key_;
-  mutable std::mutex mutex_;  // Guards the members below.
+  mutable std::mutex mutex_;  // Guards the members below, except thread_ and where noted.
   std::condition_variable wake_;
   std::condition_variable idle_;
   std::deque<Item> queue_;

@@ -11,7 +11,7 @@
 
 namespace bookstore::fraud_detection {
 
-// IP geolocation table for the `ip_country_differs` feature. Reads the files of Debian's
+// IP geolocation table for the fraud feature `ip_country_differs`. Reads the files of Debian's
 // tor-geoipdb package (/usr/share/tor/geoip and geoip6; CC BY-SA 4.0, derived from the IPFire
 // location database) or others in that format. Each line is "FROM,TO,CC", where FROM and TO are
 // integers (IPv4) or addresses (IPv6). Lines that start with '#' are comments. Immutable and

@@ -10,8 +10,8 @@
 
 namespace bookstore::fraud_detection {
 
-// A fixed-capacity map with least-recently-used eviction, which bounds the memory of the velocity
-// counters. Not thread-safe.
+// A fixed-capacity map with least-recently-used eviction, which bounds the memory of the fraud
+// velocity counters. Not thread-safe.
 //
 // All storage is reserved up front and a new key reuses the slot of the evicted one, so neither
 // insertion nor eviction allocates. Small long-lived allocations would otherwise be interleaved
@@ -19,6 +19,7 @@ namespace bookstore::fraud_detection {
 template <class Value>
 class LruMap {
  public:
+  // CHECK-fails unless 0 < capacity < UINT32_MAX.
   explicit LruMap(size_t capacity) : capacity_(capacity) {
     BOOKSTORE_CHECK(capacity > 0 && capacity < kNone, capacity);
     items_.reserve(capacity);
@@ -26,7 +27,8 @@ class LruMap {
   }
 
   // Returns the value for `key`, default-constructed if the key is new, and marks it as most
-  // recently used. Sets `*is_new` if given. The reference is valid until the next call.
+  // recently used. Sets `*is_new` if given. The reference is valid until the key is evicted, which
+  // any later insertion may do.
   Value& get_or_insert(uint64_t key, bool* is_new = nullptr) {
     const auto [found, inserted] = index_.try_emplace(key, kNone);
     if (is_new != nullptr) *is_new = inserted;

@@ -8,18 +8,18 @@
 
 namespace bookstore::fraud_detection {
 
-// Tracks the lowest PostgreSQL transaction id that may have written attempts which History has not
-// read yet. Transactions commit in any order, so the safe watermark is the oldest running
-// transaction. An unrelated one, such as an index build, can run for an hour, and every poll would
-// then re-read an hour of attempts. Writers of attempts finish within kWriteTimeMaxMs, so the
-// watermark also advances past all transactions that are older than that. Does no I/O. Not
-// thread-safe.
+// Lets History (history.h) poll the table fraud.attempt for new rows without missing any. Tracks
+// the lowest PostgreSQL transaction id that may have written rows that were not read yet.
+// Transactions commit in any order, so the safe watermark is the oldest running transaction. An
+// unrelated one, such as an index build, can run for an hour, and every poll would then re-read an
+// hour of rows. Writers of this table finish within kWriteTimeMaxMs, so the watermark also advances
+// past all transactions that are older than that. Does no I/O. Not thread-safe.
 class ReadWatermark {
  public:
   // Upper bound on the duration of a transaction that writes attempts.
   static constexpr base::DurationMs kWriteTimeMaxMs = 10'000;
 
-  // Returns the transaction id from which the next poll must read.
+  // Returns the transaction id from which the next poll must read, inclusive.
   int64_t from() const { return from_; }
 
   // Records a completed read of all visible rows. `oldest` and `next` are xmin and xmax of the
@@ -39,8 +39,8 @@ class ReadWatermark {
     int64_t next;
   };
   std::deque<Read> reads_;  // The reads of the last kWriteTimeMaxMs.
-  int64_t writers_ended_before_ =
-      0;  // All writers of attempts with a lower transaction id have ended.
+  // All writers of the table with a lower transaction id have ended.
+  int64_t writers_ended_before_ = 0;
   int64_t from_ = 0;
 };
 

@@ -53,8 +53,9 @@ class FieldReader {
   // Reads an identifier of lower-case letters, digits, '_', '-' and '.'.
   absl::StatusOr<std::string> name(const std::string& member) {
     BOOKSTORE_ASSIGN_OR_RETURN(const json::Value* value, get(member));
-    const std::string text =
-        value->is_string() ? std::string(value->get_string().c_str()) : std::string();
+    const std::string text = value->is_string()
+                                 ? text_of({value->get_string().data(), value->get_string().size()})
+                                 : std::string();
     const bool valid = !text.empty() && text.size() <= kNameBytesMax &&
                        std::all_of(text.begin(), text.end(), [](char c) {
                          return (c >= 'a' && c <= 'z') || (c >= '0' && c <= '9') || c == '_' ||

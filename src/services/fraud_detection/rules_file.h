@@ -8,14 +8,17 @@
 
 namespace bookstore::fraud_detection {
 
-// Parses a fraud rule set in the format of data/fraud_rules.json:
+// Parses a fraud rule set of at most 1 MiB in the format of data/fraud_rules.json:
 //   {"version": "rules-3", "review_from": 0.5, "reject_from": 0.8,
-//    "rules": [{"code": "high_amount", "when": {"amount": 300}, "weight": 0.1}, …]}
-// Returns InvalidArgument with the JSON pointer of the first error, such as an unknown feature, a
-// weight outside (0, 1), an unknown field or more than 500 rules.
+//    "rules": [{"code": "high_amount", "when": {"amount": 300}, "weight": 0.1}]}
+// There are 1 to 500 rules. "when" maps 1 to 8 feature names (features.h) to inclusive minimum
+// values above 0. Weights and the two score thresholds are in (0, 1), with review_from <=
+// reject_from. Returns InvalidArgument with the JSON pointer of the first invalid, missing or
+// unknown field.
 absl::StatusOr<RuleSet> parse_rules(std::string_view text);
 
-// Reads and parses a rules file. The message of a parse error starts with the file name.
+// Reads and parses a rules file. Returns InvalidArgument if it is unreadable or invalid. The
+// message of a parse error starts with the file name.
 absl::StatusOr<RuleSet> read_rules(const std::filesystem::path& file);
 
 // Returns the rule set that was embedded at build time. Thread-safe.

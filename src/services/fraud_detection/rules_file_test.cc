@@ -66,6 +66,14 @@ TEST(RulesFile, ReportsFirstErrorWithJsonPointer) {
   EXPECT_FALSE(read_rules("/nowhere/rules.json").ok());
 }
 
+TEST(RulesFile, NameWithEmbeddedNulIsRejected) {
+  std::string text(kValidRules);
+  text.replace(text.find("v1"), 2, R"(v1\u0000x)");
+  const auto rules = parse_rules(text);
+  ASSERT_FALSE(rules.ok());
+  EXPECT_TRUE(base::str(rules.status().message()).starts_with("/version: ")) << rules.status();
+}
+
 // The remaining tests cover the built-in rules.
 
 Counts first_attempt_counts() {

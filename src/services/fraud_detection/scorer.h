@@ -9,7 +9,8 @@
 
 namespace bookstore::fraud_detection {
 
-// Matches if the feature's value is at least the threshold.
+// One condition of a fraud rule. Matches if the feature (a number computed from the order, see
+// features.h) is at least the threshold.
 struct Condition {
   size_t feature = 0;  // Index from feature_index().
   double at_least = 0;
@@ -26,6 +27,7 @@ struct Rule {
 // A versioned list of rules with its verdict thresholds. rules_file.h parses it from JSON.
 struct RuleSet {
   std::string version;  // Returned with every score and stored with the order.
+  // Lowest scores, inclusive, at which an order is held for manual review and rejected.
   double review_from = 0.5;
   double reject_from = 0.8;
   std::vector<Rule> rules;

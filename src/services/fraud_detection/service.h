@@ -20,22 +20,25 @@
 
 namespace bookstore::fraud_detection {
 
-// The FraudDetection gRPC service. Init stores the order's data and records the attempt, ScoreOrder
-// scores the order, and Report records declines. The velocity counters are in memory and are
-// optionally persisted by a History, so no call blocks on the database. Thread-safe once
-// registered.
+// The FraudDetection gRPC service, which scores the fraud risk of each checkout. Init stores the
+// order's data and counts the purchase attempt, ScoreOrder scores the order, and Report counts card
+// declines. The velocity counters (recent attempts and declines per card, e-mail, address, network
+// and recipient) are in memory and are optionally persisted by a History, so no call blocks on the
+// database. Thread-safe once registered.
 class Service {
  public:
   struct Config {
-    base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
-    size_t orders_max = 100'000;                  // Init is rejected beyond this limit.
+    // How long the data from Init is kept. Longer than any checkout deadline.
+    base::DurationMs order_lifetime_ms = 60'000;
+    // Maximum orders kept. Beyond it, Init fails with ResourceExhausted `too_many_orders`.
+    size_t orders_max = 100'000;
     Counters::Config counters = {};
   };
   // All referenced objects must outlive the service, and the service must outlive the server.
   struct Dependencies {
     const base::Clock& clock;
     telemetry::Registry& metrics;
-    const crypto::Secret& platform_key;
+    const crypto::Secret& platform_key;  // Secret under which identifiers are hashed.
     ActiveRules& rules;
     const IpCountries& ip_countries;
   };
@@ -49,7 +52,8 @@ class Service {
   void use_history(History& history) { history_ = &history; }
   // Logs and counts the result of a rules reload.
   void on_rules_reloaded(const absl::Status& status);
-  // Drops the data that Init stored for an order. Called by checkout cleanup.
+  // Drops the data that Init stored for one run (`epoch`) of an order's checks, when that data is
+  // no longer needed. Ignores an unknown order. The velocity counters are unaffected.
   void drop_order(const std::string& order_id, causality::Epoch epoch);
 
  private:

@@ -10,9 +10,10 @@
 
 namespace bookstore::fraud_detection {
 
-// Derives the keys of the velocity counters from a shopper's identifiers. A key is the first 64
-// bits of an HMAC-SHA-256 under a key derived from the platform key, and is kNoSubject only if the
-// identifier is empty. Immutable and thread-safe.
+// Derives the keys of the fraud velocity counters from a shopper's identifiers, so that no personal
+// data is stored in clear. A key is the first 64 bits of an HMAC-SHA-256 under a key derived from
+// the platform key, the secret that the services share. It is kNoSubject (0) only for an empty
+// e-mail or an address whose first line has no letters or digits. Immutable and thread-safe.
 class SubjectKeys {
  public:
   explicit SubjectKeys(const crypto::Secret& platform_key);
@@ -28,8 +29,8 @@ class SubjectKeys {
   SubjectKey network(const base::IpAddress& address) const;
   uint64_t order(std::string_view order_id) const;
 
-  // Truncates a value that is already an HMAC (card fingerprint, intent) to a key. Returns
-  // kNoSubject if it is shorter than 8 bytes.
+  // Truncates a value that is already an HMAC (of a card number or an Idempotency-Key) to a key.
+  // Returns kNoSubject if it is shorter than 8 bytes.
   static uint64_t from_hmac(std::string_view hmac);
 
  private:

@@ -10,13 +10,14 @@
 
 namespace bookstore::fraud_detection {
 
-// Sliding-window counter for the velocity counters: a ring of `kBuckets` buckets, each covering
-// `kSpanMs` of event time. Memory is fixed and old events expire without cleanup. The newest bucket
-// is partial, so the window is between kBuckets - 1 and kBuckets spans long. Events may arrive in
-// any order. A bucket saturates at 65,535. Not thread-safe.
+// Sliding-window counter of events such as purchase attempts, for fraud scoring: a ring of
+// `kBuckets` buckets, each covering `kSpanMs` of event time. Memory is fixed and old events expire
+// without cleanup. The newest bucket is partial, so the window is between kBuckets - 1 and kBuckets
+// spans long. Events may arrive in any order. A bucket saturates at 65,535. Not thread-safe.
 template <base::DurationMs kSpanMs, size_t kBuckets>
 class RingCounter {
  public:
+  // Counts one event. Ignores it if it is older than the window that ends at the newest event.
   void add(base::WallMs at_ms) {
     const int64_t span = at_ms / kSpanMs;
     if (span - newest_ >= static_cast<int64_t>(kBuckets)) {
@@ -27,6 +28,7 @@ class RingCounter {
     if (span <= newest_ - static_cast<int64_t>(kBuckets)) return;
     if (bucket(span) < UINT16_MAX) ++bucket(span);
   }
+  // Returns the number of events in the window that ends at `now_ms`.
   uint32_t count(base::WallMs now_ms) const {
     const int64_t now_span = now_ms / kSpanMs;
     const int64_t buckets = static_cast<int64_t>(kBuckets);
@@ -57,6 +59,7 @@ inline constexpr base::DurationMs kHourMs = 60 * kMinuteMs;
 inline constexpr std::array<base::DurationMs, kWindowCount> kWindowMs = {
     kMinuteMs, 10 * kMinuteMs, kHourMs, 24 * kHourMs, 7 * 24 * kHourMs};
 
+// Indexed by Window.
 using WindowCounts = std::array<uint32_t, kWindowCount>;
 
 // Counts one kind of event in all five sliding windows. Not thread-safe.

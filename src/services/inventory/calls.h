@@ -11,8 +11,12 @@
 
 namespace bookstore::inventory {
 
-// Executes a two-phase commit call against rows that the caller has loaded and locked. Performs no
-// I/O, so Store and the simulators' InMemoryInventory share it.
+// Executes one Prepare, Commit or Abort call of the two-phase commit that reserves and sells an
+// order's books. The caller has loaded and locked the rows. Performs no I/O, so Store (store.h) and
+// the simulators' InMemoryInventory share it.
+//
+// The coordinator is the executor's Raft leader. Every call carries its term as a fencing token
+// (`fence`), so that calls from a deposed leader can be rejected.
 
 // One order of a batch. Only Prepare reads `lines`.
 struct OrderCall {
@@ -26,7 +30,7 @@ using participant::OrderResult;
 // A row of inventory.participant.
 struct OrderRow {
   State state = State::kNone;
-  // Why the order was refused; empty otherwise.
+  // Reason for a vote to abort ("unknown_book" or "out_of_stock"); empty otherwise.
   std::string reason;
   std::vector<Line> lines;  // One line per book, sorted by book id.
   causality::VectorClock clock;

@@ -7,14 +7,17 @@
 
 namespace bookstore::inventory {
 
-// The state machine of an order in the inventory participant. Performs no I/O.
+// The state machine of an order at the inventory service, which is a participant in the order's
+// two-phase commit: Prepare holds the books and votes, Commit sells them and Abort releases them.
+// Performs no I/O.
 
 // State of an order's row. kNone means that there is no row; kRefused is a vote to abort.
 enum class State { kNone, kPrepared, kRefused, kCommitted, kAborted };
 using participant::name_of;
 using participant::Phase;
 using participant::ResultCode;
-// Effect of a state transition on the stock.
+// Effect of a state transition on the ordered copies: kHold makes available copies held, kConsume
+// makes held copies sold, and kRelease makes held copies available again.
 enum class Effect { kNone, kHold, kConsume, kRelease };
 
 struct Decision {
@@ -35,7 +38,8 @@ struct Decision {
 // kAborted, but the row stays refused. Commit of an unknown, refused or aborted order and Abort of
 // a committed order are protocol violations and change nothing.
 //
-// `shortage` is the result of Stock::shortage(). It is read only for the Prepare of a new order.
+// `shortage` is the reason to refuse the order, or empty if its books are available (see
+// Stock::shortage()). It is read only for the Prepare of a new order.
 Decision decide(State state, Phase phase, std::string_view shortage);
 
 // Convert between a state and its name in the database. parse_state() returns nullopt for an

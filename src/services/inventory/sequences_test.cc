@@ -155,7 +155,7 @@ TEST_F(InventorySequences, StoreAndFakeMatchModel) {
       OrderCall order{base::make_order_id(clock_, random).value, {}, {}};
       for (uint64_t i = 0; i <= random.below(3); ++i) {
         const uint64_t pick = random.below(60);
-        order.lines.push_back({pick == 0 ? "nobody-wrote-this" : books[pick % books.size()],
+        order.lines.push_back({pick == 0 ? "no-such-book" : books[pick % books.size()],
                                static_cast<int64_t>(1 + random.below(4))});
       }
       active.push_back(order);

@@ -12,7 +12,8 @@
 
 namespace bookstore::inventory {
 
-// Stock arithmetic for one batch of orders, used by execute_call(). Performs no I/O.
+// Stock arithmetic for one batch of orders, used by execute_call() in calls.h. A copy is available,
+// held (reserved for a prepared order) or sold. Performs no I/O.
 
 // An order line: a book and its number of copies.
 struct Line {
@@ -32,14 +33,15 @@ struct Delta {
 // that the preceding orders left and accumulates the changes to write. Not thread-safe.
 class Stock {
  public:
-  // Adds a book with `free` available copies. `free` is negative if a stock count found fewer
-  // copies than orders hold.
+  // Adds a book with `available` copies. The number is negative if a physical stock count found
+  // fewer copies than orders hold.
   void add(std::string_view book_id, int64_t free);
 
-  // Returns an empty string if every line is available (`free >= quantity`), otherwise
-  // "unknown_book" or "out_of_stock".
+  // Returns an empty string if each book has at least as many available copies as `lines` request
+  // in total, otherwise "unknown_book" (never added) or "out_of_stock".
   std::string_view shortage(std::span<const Line> lines) const;
-  // Applies `effect` to the book of each line. kHold requires that shortage() is empty (CHECKed).
+  // Applies `effect` to the book of each line. kHold requires that shortage() is empty. Copies that
+  // kRelease frees do not count as available in this object.
   void apply(Effect effect, std::span<const Line> lines);
 
   // Returns the accumulated changes by book id, which is also the lock order.

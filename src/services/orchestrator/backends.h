@@ -13,13 +13,15 @@
 
 namespace bookstore::orchestrator {
 
-// Owns the pools, stores, clients and background tasks behind the routes of one orchestrator
-// process. Created by main() and by the test platform.
+// Owns the pools, stores, clients and background tasks behind the routes of one orchestrator (HTTP
+// API) process. Created by main() and by tests. route_context.h describes the members that handlers
+// use.
 //
 // The member order matters: later members use earlier ones, which are destroyed last.
 struct Backends {
-  // `readiness`, `clock`, `random` and `platform_key` must outlive this object. If `admin_token` is
-  // null, the admin routes are disabled.
+  // `platform_key` is the master secret from which the signing and HMAC keys are derived. It,
+  // `readiness`, `clock` and `random` must outlive this object. If `admin_token` is null, the admin
+  // routes are disabled.
   Backends(const Options& options, const crypto::Secret& platform_key,
            std::shared_ptr<const AdminToken> admin_token, const process::Readiness& readiness,
            const base::Clock& clock, base::Random& random);
@@ -29,12 +31,14 @@ struct Backends {
   // object is destroyed.
   void export_metrics(telemetry::Registry& metrics);
 
+  // Database connections: general, and for keyword searches.
   postgres::Pool pool, searches;
   orders::ForcedBreakers forced_breakers;
   orders::Store orders;
   orders::HistoryWriter histories;
   catalogue::Store catalogue;
   resilience::AdaptiveLimit database_limit;
+  // Threads for blocking database work, and for running checkouts.
   base::WorkerPool database, checkouts;
   rpc::Client verification, fraud, suggestions, payment;
   executor_client::Client executor;

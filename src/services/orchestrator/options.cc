@@ -19,7 +19,7 @@ void Options::declare(process::Process& process) {
                  "File containing the admin token (64 hex digits, mode 0600); enables /admin");
   process.option("pages", &pages, "Folder of built web pages, including routes.json");
   process.option("logs", &logs, "Folder of the platform's logs, shown in the operator console");
-  process.option("play", &fault_server, "Fault injection server, as SECRET@127.0.0.1:PORT");
+  process.option("fault-server", &fault_server, "Fault injection server, as SECRET@127.0.0.1:PORT");
   process.addresses("verification", &verification, "transaction_verification", kYes);
   process.addresses("fraud", &fraud, "fraud_detection", kYes);
   process.addresses("suggestions", &suggestions, "suggestions", kYes);

@@ -17,33 +17,38 @@
 
 namespace bookstore::orchestrator {
 
-// Command-line options of the orchestrator, with their defaults. Call declare(), parse the command
-// line, then call finalize().
+// Command-line options of the orchestrator (the HTTP API process), with their defaults. Call
+// declare(), parse the command line, then call finalize().
 struct Options {
+  // PostgreSQL URL.
   std::string database;
+  // File with the platform key, the master secret that the services share.
   std::string key_file;
   std::string admin_token_file;  // Empty disables the admin routes.
   std::string pages;             // Folder of built web pages; empty serves none.
-  std::string logs;              // Folder of the platform's logs; may be empty.
-  std::string fault_server;      // See fault_route.h; empty disables fault injection.
+  std::string logs;              // Folder of the services' logs; may be empty.
+  std::string fault_server;      // SECRET@127.0.0.1:PORT; empty disables fault injection.
+  // Addresses of the instances of each service.
   std::vector<std::string> verification, fraud, suggestions, payment, executor;
   int64_t database_threads = 8;
-  int64_t queue = 1'024;
-  int64_t connections = 1'024;
-  int64_t checkouts = 256;
+  int64_t queue = 1'024;                 // Maximum queued database tasks.
+  int64_t connections = 1'024;           // Maximum HTTP connections.
+  int64_t checkouts = 256;               // Maximum running or queued checkouts.
   http::TrustedProxies trusted_proxies;  // Set by finalize().
   checkout::Runner::Config runner;
 
   // Registers the options with `process`.
   void declare(process::Process& process);
-  // Validates the parsed options and derives the dependent values, such as the order lease, which
-  // must outlast the request timeout. Returns InvalidArgument for an invalid value.
+  // Validates the parsed options and derives the dependent values. The order lease, during which no
+  // other request may take over an order, is the request timeout plus 3 s. Returns InvalidArgument
+  // for an invalid value.
   absl::Status finalize();
 
   // Returns the HTTP server configuration for the address `listen`. Requires finalize().
   http::Server::Config server_config(const std::string& listen) const;
 
-  // Loads the admin token. Returns null if --admin-token-file is not set.
+  // Loads the admin token. Returns null if --admin-token-file is not set, and an error if the file
+  // is unreadable or invalid.
   absl::StatusOr<std::shared_ptr<const AdminToken>> load_admin_token() const;
 
   // Returns the services that /readyz probes, and whether each is required. The result refers to
@@ -52,7 +57,7 @@ struct Options {
 
  private:
   std::string trusted_proxies_text_ = "127.0.0.0/8,::1";
-  std::string allowed_origins_ = "*";  // See docs/adr/0034.
+  std::string allowed_origins_ = "*";  // CORS origins; all by default (docs/adr/0034).
   http::CorsPolicy cross_origin_;
 };
 

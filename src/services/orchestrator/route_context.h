@@ -27,10 +27,11 @@
 
 namespace bookstore::orchestrator {
 
-// Dependencies shared by all route handlers. Backends owns them, and they outlive the HTTP server.
+// Dependencies shared by all HTTP route handlers. Backends (backends.h) owns them, and they outlive
+// the HTTP server.
 //
 // Calls to the stores, the connection pools and the executor client block, so make them only on the
-// `database` threads (see run_on_database_thread()).
+// `database` threads (see middleware/database_dispatch.h).
 struct RouteContext {
   static constexpr base::DurationMs kReadTimeoutMs = 1'000;     // One database read.
   static constexpr base::DurationMs kSuggestTimeoutMs = 1'000;  // One suggestions call.
@@ -45,24 +46,28 @@ struct RouteContext {
   CheckoutStats& checkout_stats;
   orders::Store& orders;
   catalogue::Store& catalogue;
+  // Counts the books per filter value.
   std::shared_ptr<catalogue::FacetCounter> filter_counter;
   postgres::Pool& pool;
-  postgres::Pool& searches;                   // See postgres::pool_for_searches.
-  resilience::AdaptiveLimit& database_limit;  // Limits the tasks submitted to `database`.
+  postgres::Pool& searches;                   // Separate connections for keyword searches.
+  resilience::AdaptiveLimit& database_limit;  // Sheds tasks for `database` under overload.
   base::WorkerPool& database;
   executor_client::Client& executor;
   rpc::Client& suggestions;
-  std::vector<const rpc::Client*> services;  // Clients of the checkers and the payment service.
+  std::vector<const rpc::Client*> services;  // Verification, payment, fraud and suggestions.
   LeaderHistory& leaders;
+  // The failure policy in effect (circuit breaker and fallback settings). Never null.
   resilience::ActivePolicy* policies;
+  // Operators' circuit breaker overrides.
   orders::ForcedBreakers& forced_breakers;
   const base::Clock& clock;
   const checkout::HmacKeys& keys;
+  // Issues and verifies the bearer tokens that identify shoppers.
   const crypto::CustomerTokens& customer_tokens;
   std::shared_ptr<const AdminToken> admin_token;  // Null disables the admin routes.
   http::TrustedProxies trusted_proxies;           // Peers whose X-Forwarded-For is trusted.
   std::filesystem::path logs;  // Folder with SERVICE.log and SERVICE.log.1; may be empty.
-  std::string fault_server;    // See fault_route.h; empty disables fault injection.
+  std::string fault_server;    // SECRET@127.0.0.1:PORT; empty disables fault injection.
 };
 
 }  // namespace bookstore::orchestrator

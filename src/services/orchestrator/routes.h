@@ -9,8 +9,9 @@
 
 namespace bookstore::orchestrator {
 
-// Registers all API routes of the orchestrator, which are exactly those in openapi.json. All
-// arguments must outlive the router's server.
+// Registers all API routes of the orchestrator, as documented in middleware/openapi.json. The
+// /admin routes are omitted if `context.admin_token` is null. All arguments must outlive the
+// router's server.
 void add_routes(http::Router& router, const RouteContext& context,
                 SubscriptionRegistry& subscriptions, StatusStream& status_stream,
                 const process::Readiness& readiness, telemetry::Registry& metrics);

@@ -21,7 +21,9 @@ struct Options {
   // set. Returns an error if a --members item is malformed or its address is not allowed.
   absl::StatusOr<GrpcTransport::Config> transport_config(const std::string& listen) const;
 
+  // PostgreSQL URL; directory of the write-ahead log
   std::string database, data;
+  // Addresses of inventory and payment.
   RpcParticipants::Config peers;
 
  private:

@@ -12,12 +12,18 @@
 
 namespace bookstore::payment {
 
-// Executes a two-phase commit call against rows that the caller has loaded and locked. Performs no
-// I/O, so Payments and the simulators' InMemoryPayments share it.
+// Executes one Prepare, Commit or Abort call of the two-phase commit that charges an order's card.
+// The caller has loaded and locked the rows, and calls the payment provider between begin_call()
+// and finish_call(). Performs no I/O, so Payments (payments.h) and the simulators' InMemoryPayments
+// share it.
+//
+// The coordinator is the executor's Raft leader. Every call carries its term as a fencing token
+// (`fence`), so that calls from a deposed leader can be rejected.
 
 // One order of a batch. Prepare reads `token` and `amount`; Commit reads `amount`.
 struct OrderCall {
   std::string order_id;
+  // The vault's token for the card.
   std::string token;
   base::Money amount;
   causality::VectorClock clock;  // The coordinator's clock, including its send event.
@@ -25,19 +31,21 @@ struct OrderCall {
 
 using participant::OrderResult;
 
-// A row of payment.participant, together with the order's outcomes from payment.ledger.
+// A row of payment.participant, together with the order's outcomes from payment.ledger, the table
+// that records every provider step.
 struct OrderRow {
   State state = State::kNone;
-  // Why the order was refused; empty otherwise.
+  // Reason for a vote to abort: a decline code or "unknown_token". Empty otherwise.
   std::string reason;
   std::string token;
   base::Money amount;
   causality::VectorClock clock;
   StepOutcomes outcomes;
-  // The provider's reason for the authorisation's outcome.
+  // The provider's reason for the authorisation's outcome, such as a decline code.
   std::string authorise_reason;
 };
-// Copies one ledger entry into `row`. `step` is one of the step names in provider_steps.h.
+// Copies one ledger entry into `row`. `step` is "authorise", "capture", "cancel" or "void"; any
+// other is ignored.
 void set_step_outcome(std::string_view step, Outcome outcome, std::string reason, OrderRow& row);
 
 // The columns of payment.vault that Prepare needs.
@@ -61,10 +69,10 @@ struct RowWrite {
   State from;
   OrderRow row;
 };
-// A ledger entry that is committed before the provider is called, once per key (docs/protocol.md
-// M1).
+// A ledger entry that is committed before the provider is called, once per key, so that a crash
+// cannot hide that the call may have been made (docs/protocol.md M1).
 struct Intent {
-  // Idempotency key; see step_key().
+  // Idempotency key: "<order id>:<step>".
   std::string key;
   std::string order_id;
   std::string_view step;

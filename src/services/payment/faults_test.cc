@@ -113,6 +113,20 @@ TEST_F(FaultsTest, LogsTimeoutAndLaterResponseWithOrderId) {
               ElementsAre(HasSubstr("order_id=" + call.order_id + " step=capture duration_ms=")));
 }
 
+TEST_F(FaultsTest, LostVoidIsLoggedAndCountedAsUnknown) {
+  restart(/*pending_after_ms=*/10'000);  // Only lost calls are pending, even on a slow host.
+  const OrderCall call = new_call_with("void", "lost_before", 0, 2);
+  ASSERT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
+  const telemetry::CapturedLog log;
+  const auto of_order = HasSubstr("order_id=" + call.order_id);
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(send_one(Phase::kAbort, call).code, ResultCode::kPending);
+  EXPECT_THAT(log.of("provider_timed_out"), ElementsAre(of_order, of_order));
+  EXPECT_THAT(log.of("provider_responded"), ElementsAre());
+  EXPECT_EQ(send_one(Phase::kAbort, call).code, ResultCode::kAborted);
+  EXPECT_THAT(log.of("provider_responded"), ElementsAre(of_order));
+  EXPECT_EQ(payments_->provider_counters().unknown, 2u);
+}
+
 TEST_F(FaultsTest, LostResponseIsRecoveredByLookup) {
   for (const char* step : {"authorise", "capture"}) {
     expect_charged_once(new_call_with(step, "lost_after", 0, 1));

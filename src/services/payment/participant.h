@@ -7,10 +7,13 @@
 
 namespace bookstore::payment {
 
-// The state machine of an order in the payment participant. Performs no I/O.
+// The state machine of an order at the payment service, which is a participant in the order's
+// two-phase commit: Prepare authorises the amount with the payment provider and votes, Commit
+// captures it and Abort voids the authorisation. Performs no I/O.
 
 // State of an order's row. kNone means that there is no row, and kRefused is a vote to abort. In
-// kPreparing, kCommitting and kAborting, the order waits for the provider.
+// kPreparing, kCommitting and kAborting, the order waits for the provider. kCaptureRefused means
+// that the provider declined the capture; only Abort leaves that state.
 enum class State {
   kNone,
   kPreparing,
@@ -25,12 +28,15 @@ enum class State {
 using participant::name_of;
 using participant::Phase;
 using participant::ResultCode;
-// The provider calls that an order needs next.
+// The provider calls that an order needs next. kCancelAndVoid closes the authorisation's
+// idempotency key, so that a delayed request cannot take effect, and then voids any approved
+// authorisation.
 enum class ProviderAction { kNone, kAuthorise, kCapture, kCancelAndVoid };
 
-// Outcome of one provider step, as stored in payment.ledger. kClosed means that the idempotency key
-// was canceled. kAmountMismatch means that the provider approved a different amount than requested;
-// it never counts as an approval.
+// Outcome of one provider step, as stored in the table payment.ledger. kClosed means that the
+// idempotency key was canceled, and kNotNeeded that there was nothing to void. kAmountMismatch
+// means that the provider approved a different amount than requested; it never counts as an
+// approval.
 enum class Outcome { kUnknown, kApproved, kDeclined, kClosed, kNotNeeded, kAmountMismatch };
 
 // The ledger outcomes of one order, by step.
@@ -41,7 +47,8 @@ struct StepOutcomes {
   Outcome void_ = Outcome::kUnknown;   // kNotNeeded if nothing was authorised.
 };
 
-// Inputs of decide() that are derived from the request, the order's row, the vault and the ledger.
+// Inputs of decide() that are derived from the request, the order's row, the card vault and the
+// ledger.
 struct DecisionContext {
   // Reason to refuse a new order without calling the provider ("unknown_token"), or empty.
   std::string_view rejection = {};

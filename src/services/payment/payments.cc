@@ -193,13 +193,15 @@ std::vector<StepResult> Payments::call_provider(const std::vector<OrderCall>& or
 }
 
 ProviderCalls::Job Payments::job_for(const std::string& order_id, const ProviderTask& task) {
-  return [&provider = provider_, keys = step_keys(order_id), order_id, task,
-          &clock = pool_.clock()](base::Deadline deadline) {
+  return [&provider = provider_, &calls = provider_calls_, keys = step_keys(order_id), order_id,
+          task, &clock = pool_.clock()](base::Deadline deadline) {
     const base::SteadyMs started_ms = clock.steady_ms();
-    auto step_results = payment::run_provider_task(provider, keys, task, deadline);
-    if (!step_results.ok() || task.is_retry)
-      log_provider_status(order_id, task.action, step_results.status(),
-                          clock.steady_ms() - started_ms);
+    absl::Status void_error;
+    auto step_results = payment::run_provider_task(provider, keys, task, deadline, &void_error);
+    if (!void_error.ok()) calls.count_unknown();
+    const absl::Status status = step_results.ok() ? void_error : step_results.status();
+    if (!status.ok() || task.is_retry)
+      log_provider_status(order_id, task.action, status, clock.steady_ms() - started_ms);
     return step_results;
   };
 }

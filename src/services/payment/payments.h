@@ -16,39 +16,47 @@
 
 namespace bookstore::payment {
 
+// Maximum orders per call (32).
 using participant::kBatchOrdersMax;
 
-// Payments is the payment participant on PostgreSQL, behind the Payment gRPC service. Prepare
-// authorises, Commit captures and Abort voids. A call has three steps:
-//   1. One transaction updates the order rows and commits an intent for each provider call.
-//   2. The provider calls run outside any transaction, and are awaited for `pending_after_ms`.
-//   3. One transaction writes the provider's results and advances the rows.
+// Payments charges the cards of orders through the payment provider and keeps their state in
+// PostgreSQL, behind the Payment gRPC service. It is a participant in each order's two-phase
+// commit: Prepare authorises, Commit captures and Abort voids. A call has three steps:
+// 1. One transaction updates the order rows and commits an intent (a row of payment.ledger without
+//    an outcome) for each provider call.
+// 2. The provider calls run outside any transaction, and are awaited for at most
+//    `pending_after_ms`.
+// 3. One transaction writes the provider's results and advances the rows.
+//
 // A result that arrives later is written to the ledger on arrival and applied by the next call. A
 // crash at any point is safe, because a retry uses the same idempotency keys. Thread-safe.
 class Payments {
  public:
   struct Config {
     std::string host = "payment";  // This service's name in vector clocks.
-    // Time until a call returns kPending.
+    // Time after which orders that still wait for the provider get kPending; the caller then
+    // retries.
     base::DurationMs pending_after_ms = 1'500;
     base::DurationMs provider_timeout_ms = 5'000;  // Timeout of one provider action.
-    // Threads for first attempts; retries get half as many.
+    // Threads for first tries of provider calls; retries get a pool of half the size.
     size_t provider_threads = 32;
     // Queue capacity of each of the two thread pools.
     size_t provider_queue = 256;
-    // Invoked after each call in which a payment was committed, aborted or refused. Must not block.
+    // Invoked on the calling thread, without locks, at the end of each call() that returns a
+    // committed, aborted or refused order. Must not block.
     std::function<void()> payment_ended = [] {};
   };
   // `pool` and `provider` must outlive this object.
   Payments(postgres::Pool& pool, Provider& provider, Config config);
 
-  // Executes `phase` for `orders` under the fencing token `fence`, and returns one result per
-  // order, in the same order. Blocks on the database and the provider. An empty batch changes
-  // nothing, not even the highest fencing token.
+  // Executes `phase` for `orders` and returns one result per order, in the same order. `fence` is
+  // the calling leader's Raft term; if a higher one has been received, the results are kStaleFence.
+  // Blocks on the database and the provider. An empty batch changes nothing, not even the highest
+  // fencing token.
   //
-  // Returns INVALID_ARGUMENT for the whole call if any part is malformed or an order id is
-  // repeated. After any other error the outcome is unknown; calls are idempotent, so the caller
-  // retries.
+  // Returns INVALID_ARGUMENT for the whole call if it is too large, an order id is malformed or
+  // repeated, or a required card token or positive amount is missing. After any other error the
+  // outcome is unknown; calls are idempotent, so the caller retries.
   absl::StatusOr<std::vector<OrderResult>> call(Phase phase, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
                                                 base::Deadline deadline);

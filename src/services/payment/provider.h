@@ -11,7 +11,8 @@
 
 namespace bookstore::payment {
 
-// The interface to a payment provider, used by Vault and Payments. SandboxProvider implements it.
+// The interface to the external payment provider that validates and charges cards, used by Vault
+// (vault.h) and Payments (payments.h). SandboxProvider (sandbox.h) implements it.
 
 // Card details. The views point into buffers that their owner zeroes after use; do not copy them
 // into longer-lived storage.

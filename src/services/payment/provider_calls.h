@@ -19,19 +19,20 @@
 
 namespace bookstore::payment {
 
-// ProviderCalls runs the provider calls of Payments on dedicated thread pools. An unresponsive
-// provider therefore never holds a transaction open, and holds an RPC thread only until the wait's
-// deadline. Retries run in a second pool of half the size, so that they cannot starve first
-// attempts (docs/protocol.md M4).
+// ProviderCalls runs the calls of Payments (payments.h) to the external payment provider on
+// dedicated thread pools. An unresponsive provider therefore never holds a transaction open, and
+// holds an RPC thread only until the wait's deadline. Retries run in a second pool of half the
+// size, so that stuck orders cannot delay new ones (docs/protocol.md M4).
 //
 // At most one call per key is in flight; a second start() with that key joins it. A call continues
-// after its waiters have timed out, and its results then go to the `on_late` callback. Thread-safe.
+// after its waiters have timed out, and its results then go to the LateCallback. Thread-safe.
 class ProviderCalls {
  public:
   // Performs the provider calls and returns their results in chronological order. An error status
   // means that the outcome is unknown.
   using Job = std::function<absl::StatusOr<std::vector<StepResult>>(base::Deadline)>;
-  // Receives results that arrived after a waiter had timed out. Runs on a pool thread.
+  // Receives results that arrived after a waiter had timed out. Runs on a pool thread without
+  // locks, and may block.
   using LateCallback = std::function<void(const std::vector<StepResult>&)>;
 
   // Numbers of calls that were queued, failed with an unknown outcome, finished after a waiter's
@@ -44,7 +45,8 @@ class ProviderCalls {
   // this object.
   ProviderCalls(const base::Clock& clock, size_t threads, size_t queue_capacity,
                 base::DurationMs call_timeout_ms, LateCallback late);
-  // Waits for running calls. Queued calls end immediately with an unknown outcome.
+  // Waits for running calls, which end by their deadline, and for their LateCallback. Queued calls
+  // end immediately with an unknown outcome.
   ~ProviderCalls();
 
   // Handle of a started or joined call.
@@ -57,6 +59,9 @@ class ProviderCalls {
   // ticket; they are empty if the call failed or is still in flight.
   std::vector<std::vector<StepResult>> wait(std::span<const std::shared_ptr<Ticket>> tickets,
                                             base::Deadline deadline);
+  // Increments Counters::unknown. For a job that returns partial results instead of an error,
+  // because only its last step has an unknown outcome.
+  void count_unknown();
   Counters counters() const;
 
  private:

@@ -71,7 +71,8 @@ absl::StatusOr<std::vector<StepResult>> run_capture(Provider& provider, const St
 
 absl::StatusOr<std::vector<StepResult>> run_cancel_and_void(Provider& provider,
                                                             const StepKeys& keys,
-                                                            base::Deadline deadline) {
+                                                            base::Deadline deadline,
+                                                            absl::Status* void_error) {
   BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse authorised,
                              provider.cancel(keys.authorise, deadline));
   if (authorised.outcome == Outcome::kUnknown) {
@@ -84,16 +85,20 @@ absl::StatusOr<std::vector<StepResult>> run_cancel_and_void(Provider& provider,
     return step_results;
   }
   const auto voided = provider.void_authorisation(keys.authorise, keys.void_, deadline);
+  if (void_error != nullptr) *void_error = voided.status();
   if (!voided.ok()) return step_results;  // The next Abort retries the void.
   if (voided->outcome == Outcome::kApproved || voided->outcome == Outcome::kDeclined) {
     step_results.push_back({keys.void_, voided->outcome, voided->reason});
+  } else if (void_error != nullptr) {
+    *void_error = absl::UnavailableError("the provider returned no outcome for the void");
   }
   return step_results;
 }
 
 absl::StatusOr<std::vector<StepResult>> run_provider_task(Provider& provider, const StepKeys& keys,
                                                           const ProviderTask& task,
-                                                          base::Deadline deadline) {
+                                                          base::Deadline deadline,
+                                                          absl::Status* void_error) {
   switch (task.action) {
     case ProviderAction::kAuthorise:
       return run_authorise(provider, keys, task.provider_token, task.amount, task.is_retry,
@@ -101,7 +106,7 @@ absl::StatusOr<std::vector<StepResult>> run_provider_task(Provider& provider, co
     case ProviderAction::kCapture:
       return run_capture(provider, keys, task.amount, task.is_retry, deadline);
     case ProviderAction::kCancelAndVoid:
-      return run_cancel_and_void(provider, keys, deadline);
+      return run_cancel_and_void(provider, keys, deadline, void_error);
     case ProviderAction::kNone:
       break;
   }

@@ -10,9 +10,10 @@
 
 namespace bookstore::payment {
 
-// The sequence of provider calls for each ProviderAction. Every run_*() function may be repeated at
-// any time with the same keys (docs/protocol.md M2). It returns the results to write to the ledger;
-// an error status means that the outcome is unknown. All I/O goes through `provider`.
+// The sequences of payment provider calls that authorise, capture or release an order's payment.
+// Every run_*() function may be repeated at any time with the same idempotency keys, without
+// charging twice (docs/protocol.md M2). It blocks on `provider`, does no other I/O and returns the
+// results to write to the table payment.ledger. An error status means that the outcome is unknown.
 
 // Step names, as stored in payment.ledger.
 inline constexpr std::string_view kAuthoriseStep = "authorise";
@@ -42,15 +43,19 @@ absl::StatusOr<std::vector<StepResult>> run_authorise(Provider& provider, const 
 absl::StatusOr<std::vector<StepResult>> run_capture(Provider& provider, const StepKeys& keys,
                                                     const base::Money& amount, bool is_retry,
                                                     base::Deadline deadline);
-// Closes the authorisation's key, then voids the authorisation if it was approved (docs/protocol.md
-// M3). If the void fails, returns the results so far, without one for the void.
+// Closes the authorisation's key, so that a delayed authorisation cannot take effect, then voids
+// the authorisation if it was approved (docs/protocol.md M3). If the void's outcome is unknown,
+// returns the results so far, without one for the void, and stores the error in `void_error` unless
+// that is null.
 absl::StatusOr<std::vector<StepResult>> run_cancel_and_void(Provider& provider,
                                                             const StepKeys& keys,
-                                                            base::Deadline deadline);
+                                                            base::Deadline deadline,
+                                                            absl::Status* void_error = nullptr);
 
-// Runs the function above that matches `task.action`, which must not be kNone.
+// Runs the function above that matches `task.action`. CHECK-fails for kNone.
 absl::StatusOr<std::vector<StepResult>> run_provider_task(Provider& provider, const StepKeys& keys,
                                                           const ProviderTask& task,
-                                                          base::Deadline deadline);
+                                                          base::Deadline deadline,
+                                                          absl::Status* void_error = nullptr);
 
 }  // namespace bookstore::payment

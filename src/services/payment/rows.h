@@ -12,20 +12,23 @@
 
 namespace bookstore::payment {
 
-// SQL access to payment.participant, payment.ledger and payment.fence, used by Payments. These
-// functions only load and store rows; the decisions are made in calls.h.
+// SQL access for Payments (payments.h) to the tables payment.participant (each order's two-phase
+// commit state), payment.ledger (the outcome of each provider step) and payment.fence (the highest
+// leader term received, used as fencing token). These functions block on the database and only load
+// and store rows; the decisions are made in calls.h.
 
-// Raises the highest fencing token to `fence`, locks it and then the orders by id (the lock order
-// of every call). Writes `step_results` to the ledger, then reads the orders' ledger entries and
-// the vault rows of `tokens`. Returns DATA_LOSS if an order's row is corrupt.
+// Raises the highest fencing token to `fence` if it is lower, locks it and then the orders by id
+// (the lock order of every call). Writes `step_results` to the ledger, then reads the orders'
+// ledger entries and the vault rows of the card `tokens`. Returns DATA_LOSS if an order's row is
+// corrupt.
 absl::StatusOr<LockedRows> lock_rows(postgres::Transaction& transaction, int64_t fence,
                                      const std::vector<std::string>& order_ids,
                                      const std::vector<std::string>& tokens,
                                      std::span<const StepResult> step_results);
 
-// Writes `writes` and commits, with one statement each for inserts, updates and intents. Returns
-// ABORTED, which makes in_transaction() retry, if a row was inserted or changed concurrently or a
-// higher fencing token exists.
+// Writes `writes` and commits, with one statement each for inserts, updates and new ledger entries.
+// Returns ABORTED, which makes postgres::in_transaction() retry, if a row was inserted or changed
+// concurrently or a higher fencing token exists.
 absl::Status write_and_commit(postgres::Transaction& transaction, int64_t fence,
                               const Writes& writes);
 

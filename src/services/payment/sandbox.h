@@ -14,8 +14,8 @@ namespace bookstore::payment {
 // cards deterministically (sandbox_rules.h). It keeps its own ledger (sandbox_ledger.h) on separate
 // connections, so that its operations survive a crash of the caller as a real provider's would.
 //
-// Injects the faults listed in the table sandbox.fault (see README.md). A fault with a delay blocks
-// the calling thread. Thread-safe.
+// Injects the faults listed in the table sandbox.fault (see README.md in this folder). A fault with
+// a delay blocks the calling thread. Thread-safe.
 class SandboxProvider final : public Provider {
  public:
   // `pool` must not be the pool that Payments uses. `pool` and `random` must outlive the provider.

@@ -13,7 +13,9 @@
 
 namespace bookstore::payment {
 
-// Fault injection for SandboxProvider, driven by the table sandbox.fault.
+// Fault injection for the simulated payment provider (sandbox.h), driven by the table
+// sandbox.fault. A fault is armed, that is, waits in that table, for one step of one order, which
+// is identified by the idempotency key of its authorisation.
 
 // The kinds of fault. Their order must match kKinds in sandbox_faults.cc.
 enum class FaultKind {
@@ -43,8 +45,9 @@ class SandboxFaults {
   // unchanged, so a retry does not rearm a fault.
   absl::Status arm(const std::string& authorisation, std::span<const Fault> faults,
                    base::Deadline deadline);
-  // Returns the fault armed for `step` of `authorisation` and consumes one of its calls, or returns
-  // nullopt if none is armed.
+  // Returns the fault armed for `step` ("authorise", "capture", "void", "cancel" or "lookup") of
+  // `authorisation`, or nullopt if there is none. Decrements the number of calls that the fault
+  // still affects, except for kUnresponsive, which lasts for a period from its first call.
   absl::StatusOr<std::optional<TriggeredFault>> trigger(const std::string& authorisation,
                                                         std::string_view step,
                                                         base::Deadline deadline);

@@ -16,10 +16,11 @@
 
 namespace bookstore::payment {
 
-// The durable ledger behind SandboxProvider.
+// The durable record of the authorisations, captures and voids of the simulated payment provider
+// (sandbox.h). It makes each operation idempotent by key.
 
-// One ledger operation. It is skipped while a fault is armed for its step, unless `ignore_faults`
-// is set.
+// One ledger operation. It is skipped while an injected fault (sandbox_faults.h) is armed for its
+// step, unless `ignore_faults` is set.
 struct SandboxCall {
   std::string_view step;  // One of authorise, capture, void, cancel and lookup.
   // Idempotency key.
@@ -35,7 +36,8 @@ struct SandboxCall {
 // The result of a SandboxCall.
 struct SandboxResult {
   ProviderResponse response;
-  // True if a fault is armed for the call's step.
+  // True if a fault is armed for the call's step. Unless `ignore_faults` was set, the call had no
+  // effect.
   bool armed = false;
 };
 
@@ -60,7 +62,7 @@ class SandboxLedger {
 
   postgres::Pool& pool_;
   postgres::Combiner<SandboxCall, SandboxResult> authorisations_;
-  postgres::Combiner<SandboxCall, SandboxResult> captures_and_voids_;  // Captures and voids.
+  postgres::Combiner<SandboxCall, SandboxResult> captures_and_voids_;
 };
 
 }  // namespace bookstore::payment

@@ -9,11 +9,11 @@
 
 namespace bookstore::payment {
 
-// The sandbox's rules for approving and declining cards; README.md lists the test cards. All
-// functions are pure.
+// The rules by which the simulated payment provider (sandbox.h) approves and declines cards.
+// README.md in this folder lists the test cards. All functions are pure.
 
 // A fault to inject into one step of a payment. Becomes a row of sandbox.fault; `kind` is the
-// stored name of a FaultKind.
+// stored name of a FaultKind (sandbox_faults.h), such as "lost_before".
 struct Fault {
   std::string_view step;
   std::string_view kind;
@@ -28,9 +28,9 @@ struct Fault {
 // - Declined at authorisation: …0002 card_declined, …9995 insufficient_funds, …9987 lost_card,
 //   …9979 stolen_card.
 //
-// The number 4000 0099 NNxx xxxc selects scenario NN of README.md for any digits x, so that many
-// shoppers can run one scenario with distinct cards. The token encodes the scenario or the later
-// decline code, so the sandbox stores no card numbers.
+// The number 4000 0099 NNxx xxxc (c: Luhn check digit) selects the fault scenario NN, from 01 to
+// 15, for any digits x, so that many shoppers can run one scenario with distinct cards. The token
+// encodes the scenario or the later decline code, so the sandbox stores no card numbers.
 TokeniseResponse tokenise_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
                                std::string_view token_suffix);
 

@@ -52,7 +52,7 @@ TEST_F(SandboxTest, RepeatedKeyTakesEffectOnce) {
   EXPECT_EQ(approved("authorise"), 1);
   EXPECT_EQ(approved("capture"), 1);
   EXPECT_EQ(lookup("c").outcome, Outcome::kApproved);
-  EXPECT_EQ(lookup("nobody asked").outcome, Outcome::kUnknown);
+  EXPECT_EQ(lookup("unused key").outcome, Outcome::kUnknown);
 }
 
 TEST_F(SandboxTest, DeclineIsStoredWithReason) {

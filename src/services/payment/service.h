@@ -8,14 +8,16 @@
 
 namespace bookstore::payment {
 
-// Registers the gRPC service bookstore.payment.v1.Payment. Tokenise carries the order's vector
-// clock in the call metadata; the other methods carry one per order in the request message. Call it
-// before server.start(). `vault`, `payments` and `metrics` must outlive the server's last call.
+// Registers the gRPC service bookstore.payment.v1.Payment. Tokenise stores a card in `vault` and
+// returns a token for it; Prepare, Commit and Abort authorise, capture and void the payments of a
+// batch of orders. Tokenise carries the order's vector clock in the call metadata; the other
+// methods carry one per order in the request message. Call it before server.start(). `vault`,
+// `payments` and `metrics` must outlive the server's last call.
 void add_service(rpc::Server& server, Vault& vault, Payments& payments,
                  telemetry::Registry& metrics);
 
-// Registers the counters for provider calls and vault sweeps. `payments` and `sweeper` must outlive
-// the last metrics.render().
+// Registers the counters for payment provider calls and for deleted cards. `payments` and `sweeper`
+// must outlive the last metrics.render().
 void add_metrics(telemetry::Registry& metrics, const Payments& payments,
                  const VaultSweeper& sweeper);
 

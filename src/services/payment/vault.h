@@ -19,11 +19,13 @@
 
 namespace bookstore::payment {
 
-// The card vault behind Payment.Tokenise.
+// The card vault behind the RPC Payment.Tokenise. It exchanges a card for a token at checkout, so
+// that the stored order holds no card number.
 
 // The arguments of Vault::tokenise(). The views must stay valid during the call.
 struct TokeniseCall {
   std::string order_id;
+  // Identifies one run of the order's checkout: the attempt and restart numbers.
   causality::Epoch epoch;
   Card card;
   std::string_view cvc;
@@ -47,9 +49,10 @@ struct StoredCard {
   crypto::Secret holder_name;
 };
 
-// Vault stores cards in payment.vault. Each card is encrypted with a key derived from the platform
-// key and authenticated together with its token and order id. The security code is passed to the
-// provider and never stored. All methods block on the database. Thread-safe.
+// Vault stores cards in the table payment.vault. Each card is encrypted with a key derived from the
+// platform key (the master secret that the services share) and authenticated together with its
+// token and order id. The security code is passed to the payment provider and never stored. All
+// methods block on the database. Thread-safe.
 class Vault {
  public:
   // `host` is this service's name in vector clocks. `pool`, `provider` and `random` must outlive
@@ -65,7 +68,8 @@ class Vault {
   // Validates the card with the provider, then stores the card or the decline. Idempotent by order
   // id and epoch: a retry returns the stored result, even if the provider is unavailable, and
   // continues the stored vector clock. Returns INVALID_ARGUMENT if the order id is missing or a
-  // field is too long.
+  // field is too long (order id 64 bytes, number 32, security code 8, holder name 200), or the
+  // error of the provider or the database.
   absl::StatusOr<TokeniseReply> tokenise(const TokeniseCall& call, base::Deadline deadline);
 
   // Decrypts the card of `token`. Returns NOT_FOUND for an unknown token or a declined card, and

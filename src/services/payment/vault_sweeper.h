@@ -11,10 +11,12 @@
 
 namespace bookstore::payment {
 
-// VaultSweeper deletes cards that are no longer needed from the vault (docs/protocol.md M5):
-// - cards of orders that have reached a terminal state in orders.published_order_states;
-// - cards that no order references, such as those of an earlier checkout attempt, once they are
-//   older than `unreferenced_ttl_ms` and their order is not in the state `received`.
+// VaultSweeper deletes stored cards from the vault (vault.h) once they are no longer needed
+// (docs/protocol.md M5):
+// - cards of orders that are rejected, completed, failed or canceled;
+// - cards that no order references, such as those of an abandoned checkout attempt, once they are
+//   older than `unreferenced_ttl_ms`. Orders in the state `received` are exempt, because they do
+//   not reference their card yet.
 //
 // Sweeps on its own thread, periodically and shortly after a payment ends. Any number of sweepers
 // may run against one database. Thread-safe.

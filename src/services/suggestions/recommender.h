@@ -14,8 +14,10 @@
 namespace bookstore::suggestions {
 
 // Produces recommendations for a cart, a book's page or a customer: retrieves candidates from
-// PostgreSQL and passes them to rank(). Used by Service. Thread-safe. Blocks for one database round
-// trip, plus one if a customer id is given.
+// PostgreSQL and passes them to rank() (ranking/ranking.h). Recommendations are based on anchors:
+// the query's first 10 books and, optionally, the customer's most recent purchases (10, or 50 if
+// the query has no books). Used by Service. Thread-safe. Blocks for one database round trip, plus
+// one if a customer id is given.
 class Recommender {
  public:
   // `pool` and `store` must outlive the recommender.
@@ -25,7 +27,7 @@ class Recommender {
 
   struct Query {
     std::vector<std::string> books;  // The cart, or the book whose page is shown. May be empty.
-    std::string customer_id;         // From a verified token. Empty for an anonymous shopper.
+    std::string customer_id;         // Already authenticated. Empty for an anonymous shopper.
     // If true, the customer's past purchases are used as anchors. They are always excluded from the
     // result.
     bool use_history = false;
@@ -38,7 +40,7 @@ class Recommender {
   // the retryable UNAVAILABLE `not_indexed` if no anchor has an embedding yet and no other source
   // has candidates.
   absl::StatusOr<std::vector<Suggestion>> suggest(const Query& query, base::Deadline deadline);
-  // Returns the books that are in stock. Used to revalidate cached replies.
+  // Returns the subset of `book_ids` that is in stock. Used to revalidate cached replies.
   absl::StatusOr<std::set<std::string>> sellable(const std::vector<std::string>& book_ids,
                                                  base::Deadline deadline) {
     return purchases_.sellable(book_ids, deadline);

@@ -24,9 +24,11 @@ struct QueryModel {
   std::function<bool()> complete;
 };
 
-// Implements the Search RPC: embeds the query and returns the nearest books. A query is only
-// compared with embeddings from the same model. While the catalogue is being re-embedded with a new
-// model, queries use an older model that still covers every book, if one is loaded.
+// Implements the Search RPC, the semantic half of catalogue search: embeds the query and returns
+// the nearest books. A query is only compared with embeddings from the same model. It uses the
+// first model that covers every book, so an older model serves queries while the catalogue is being
+// re-embedded. If none does, it uses the current model and marks the reply as incomplete. Returns
+// INVALID_ARGUMENT unless the limit is 1 to 100 and the query has 1 to 800 bytes.
 //
 // Thread-safe. All arguments must outlive the service, which must outlive the server.
 class SearchService {

@@ -16,14 +16,20 @@
 
 namespace bookstore::suggestions {
 
-// Implements bookstore.suggestions.v1.Suggestions, except for Search (see SearchService). Keeps
-// each order's cart in memory between Init and Suggest. Thread-safe. All arguments must outlive the
-// service, which must outlive the server.
+// Implements the recommendation RPCs of bookstore.suggestions.v1.Suggestions (for Search, see
+// search_service.h):
+// - Init stores the cart of a checkout in memory, and Suggest returns recommendations for it.
+// - Similar returns recommendations for one book, and Recommend for a customer's past purchases.
+// - IndexStatus returns how many books have an up-to-date embedding.
+//
+// A cart has 1 to 100 books, and a request's limit is 1 to 20. All RPCs except Init block on the
+// database. Thread-safe. All arguments must outlive the service, which must outlive the server.
 class Service {
  public:
   struct Config {
-    base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
-    size_t orders_max = 100'000;                  // Init is rejected at this limit.
+    // A cart's lifetime; exceeds any checkout deadline.
+    base::DurationMs order_lifetime_ms = 60'000;
+    size_t orders_max = 100'000;  // Carts held; Init fails at this limit.
     // Lifetime of cached replies for anonymous shoppers. A cached reply is not used if one of its
     // books has sold out, but it may contain outdated book details.
     base::DurationMs cache_lifetime_ms = 60'000;
@@ -33,7 +39,8 @@ class Service {
           telemetry::Registry& metrics);
 
   void register_on(rpc::Server& server);
-  // Drops the cart that Init stored. Called when the order is cleaned up.
+  // Drops the cart that Init stored, if any. Called when the order's checkout has ended. `epoch`
+  // distinguishes separate checkout runs of the same order.
   void forget(const std::string& order_id, causality::Epoch epoch);
 
  private:

@@ -13,7 +13,7 @@ struct Address {
   std::string_view city;
   std::string_view region;
   std::string_view postal_code;
-  std::string_view country;
+  std::string_view country;  // ISO 3166-1 alpha-2, in either case.
 };
 
 // Validates an address by the rules of its country. Returns the first error of each invalid field,

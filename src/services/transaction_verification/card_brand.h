@@ -10,7 +10,7 @@ namespace bookstore::transaction_verification {
 // card number. Used by check_card(). The tables are immutable and the functions are thread-safe.
 struct Brand {
   std::string_view name;  // As shown by the API, for example "visa".
-  int cvc_length;
+  int cvc_length;         // Digits of the security code.
   // Whether the Luhn check applies. False for UnionPay, which issues numbers without a check digit.
   bool luhn;
 };

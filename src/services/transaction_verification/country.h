@@ -26,7 +26,8 @@ struct AddressRule {
   std::string_view required;
   // International vehicle code, an optional prefix of the postal code ("D-").
   std::string_view vehicle_code;
-  // See postal_pattern.h. Empty if the country has no known postal code format.
+  // Pattern in the syntax of postal_pattern.h. Empty if the country has no known postal code
+  // format.
   std::string_view postal_pattern;
   std::string_view postal_example;
 
@@ -38,8 +39,8 @@ struct AddressRule {
 const AddressRule* find_address_rule(std::string_view country);
 std::span<const AddressRule> address_rules();
 
-// Return the "/postal_code" errors for a missing and an invalid code. Their messages include an
-// example for the country. `rule` must be an element of address_rules().
+// These return the "/postal_code" errors for a missing and an invalid code. Their messages include
+// an example for the country. CHECK-fails unless `rule` is an element of address_rules().
 const FieldError& missing_postal_code_error(const AddressRule& rule);
 const FieldError& invalid_postal_code_error(const AddressRule& rule);
 
@@ -55,8 +56,8 @@ struct Region {
 // the country's regions are not listed.
 const Region* find_region(std::string_view country, std::string_view name);
 std::span<const Region> regions();
-// Returns false only if the postal code belongs to a region that is neither the named one nor
-// adjacent to it. Returns true for an unknown region name, because spellings vary.
+// Returns false only if the postal code `code` belongs to a region that is neither the one called
+// `name` nor adjacent to it. Returns true for an unknown region name, because spellings vary.
 bool may_be_in_region(std::string_view country, std::string_view name, std::string_view code);
 
 // Returns the rule of a territory that has its own country code but was entered as a region of

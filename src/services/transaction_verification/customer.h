@@ -6,8 +6,9 @@
 
 namespace bookstore::transaction_verification {
 
-// Validates the customer of a checkout. Returns the errors of "/customer/name" and
-// "/customer/email", in that order; empty if both are valid. Does not allocate. Thread-safe.
+// Validates the customer of a checkout: the name must have 1 to 200 characters and no control
+// characters, and the e-mail must pass plausible_email(). Returns the errors of "/customer/name"
+// and "/customer/email", in that order; empty if both are valid. Does not allocate. Thread-safe.
 FieldErrors check_customer(std::string_view name, std::string_view email);
 
 // Returns true if `email` has a syntax that mail servers generally accept: local@domain within the

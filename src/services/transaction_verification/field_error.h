@@ -26,6 +26,7 @@ class FieldErrors {
   // A field has at most one error, and no check has more fields than an address plus a customer.
   static constexpr size_t kMax = 12;
 
+  // `error` must outlive this object. CHECK-fails beyond kMax errors.
   void push_back(const FieldError& error) {
     BOOKSTORE_CHECK(size_ < kMax, "too many field errors for FieldErrors::kMax");
     errors_[size_++] = &error;

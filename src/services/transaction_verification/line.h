@@ -8,6 +8,7 @@
 
 namespace bookstore::transaction_verification {
 
+// Maximum length, in Unicode code points, of a single-line text field of a checkout.
 inline constexpr size_t kLineCharactersMax = 200;
 
 // The possible errors of a single-line text field, such as a name or an address line.
@@ -22,7 +23,8 @@ constexpr LineErrors line_errors(std::string_view pointer, std::string_view requ
           {pointer, "invalid", "Control characters are not allowed."}};
 }
 
-// Appends at most one of `field_errors` to `errors`. A text of only spaces counts as missing.
+// Validates `text` and appends at most one of `field_errors` to `errors`. A text of only spaces
+// counts as missing, which is an error only if `required`.
 inline void check_line(const LineErrors& field_errors, std::string_view text, bool required,
                        FieldErrors& errors) {
   if (blank(text)) {

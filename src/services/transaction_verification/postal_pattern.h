@@ -2,7 +2,7 @@
 
 #include <string_view>
 
-// Matcher for the postal code patterns of the address tables. Syntax:
+// Matcher for the postal code patterns of the address rules (country.h). Syntax:
 //   d, l, c    a digit, a letter, or either
 //   [ADX0-9]   one character of the set
 //   (AB|C)     one of the alternatives; '|' also works at the top level

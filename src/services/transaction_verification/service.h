@@ -15,19 +15,23 @@
 
 namespace bookstore::transaction_verification {
 
-// The TransactionVerification gRPC service. Keeps an order's customer and addresses in memory
-// between Init and the checks, and never stores a card. `clock` and `metrics` must outlive the
-// service, and the service must outlive the server. Thread-safe.
+// The TransactionVerification gRPC service, which validates the customer, addresses and card of a
+// checkout before payment. Keeps the customer and addresses in memory between the Init call and the
+// CheckBilling and CheckCard calls, and never stores a card. No call blocks. `clock` and `metrics`
+// must outlive the service, and the service must outlive the server. Thread-safe.
 class Service {
  public:
   struct Config {
-    base::DurationMs order_lifetime_ms = 60'000;  // Longer than any checkout deadline.
-    size_t orders_max = 100'000;                  // Init is rejected beyond this limit.
+    // How long the data from Init is kept. Longer than any checkout deadline.
+    base::DurationMs order_lifetime_ms = 60'000;
+    // Maximum orders kept. Beyond it, Init fails with ResourceExhausted `too_many_orders`.
+    size_t orders_max = 100'000;
   };
   Service(Config config, const base::Clock& clock, telemetry::Registry& metrics);
 
   void register_on(rpc::Server& server);
-  // Drops the data that Init stored for an order. Called by checkout cleanup.
+  // Drops the data that Init stored for one run (`epoch`) of an order's checks, when that data is
+  // no longer needed. Ignores an unknown order.
   void drop_order(const std::string& order_id, causality::Epoch epoch);
 
  private:

@@ -19,22 +19,25 @@ struct AdminTarget {
   platform::Address address;
   std::filesystem::path token_file;
 };
-// Selects the platform that a command operates on: --state, --url and --token-file.
+// Selects the platform (the set of processes that `./bookstore up` runs) that a command operates
+// on: --state, --url and --token-file.
 struct AdminOptions {
   std::filesystem::path state = platform::default_state_folder();
   std::string url;                   // http://HOST:PORT; if empty, read from `state`
   std::filesystem::path token_file;  // if empty, read from `state`
 };
-// Returns the orchestrator at `options.url`, or all orchestrators of the local platform. Returns an
-// error if no platform is running or there is no token file.
+// Returns the orchestrator (HTTP API server) at `options.url`, or all orchestrators of the local
+// platform. Returns InvalidArgument for an invalid URL or a URL without a token file, and
+// FailedPrecondition if no local platform is running or it has no admin token.
 absl::StatusOr<std::vector<AdminTarget>> find_admins(const AdminOptions& options);
-// Returns true if /healthz responds within 1 s. An admin request to a hung process would take 10 s.
+// Returns true if /healthz responds within 1 s, with any status. An admin request to a hung process
+// would block for 10 s.
 bool is_responding(const AdminTarget& target, const base::Clock& clock);
-// Returns the first orchestrator that responds, since each can serve every order. If none responds,
-// returns the first.
+// Returns the first of find_admins() that responds, since each can serve every order. If none
+// responds, returns the first.
 absl::StatusOr<AdminTarget> find_admin(const AdminOptions& options, const base::Clock& clock);
 
-// A response of the admin API, including error responses (problem details).
+// A response of the admin API. For an error status, `body` holds the problem details (RFC 9457).
 struct AdminResponse {
   int status = 0;
   std::string etag;

@@ -6,43 +6,54 @@
 
 #include "platform/platform.h"
 
-// The commands of ./bookstore, called from cli.cc. Each returns the process exit code.
+// The commands of ./bookstore, called from cli.cc. Each returns the process exit code: unless
+// stated otherwise, 0 on success and 1 on failure. `state` is the state folder of the platform,
+// which is the set of processes that `up` runs.
 namespace bookstore::cli {
 
+// Starts the platform and blocks until a stop signal arrives or `options.owner` exits. With
+// `detach`, it continues in a background process and the foreground process exits once it is ready.
 int up(platform::PlatformOptions options, bool detach);
+// Stops the platform and waits up to 90 s for it to exit. Succeeds if none is running.
 int down(const std::filesystem::path& state);
+// Prints the state of each process. Returns 0 only if all are ready.
 int status(const std::filesystem::path& state, bool as_json);
 
 struct LogsOptions {
   std::filesystem::path state;
   std::string service;  // if empty, all services
   bool follow = false;
-  int lines = 200;
+  int lines = 200;  // number of most recent lines to print
 };
+// Prints the end of a log. With `follow`, then streams new lines until interrupted.
 int logs(const LogsOptions& options);
-// Implements `logs --why`: prints the trace of one order from its timeline and all service logs, or
-// from the logs only if the platform is down. Returns a CtlExit code.
+// Implements `logs --why`: prints the trace of one order from its timeline (the events that the
+// services recorded for it) and all service logs, or from the logs only if the platform is down.
+// Returns a CtlExit code (cli/orders/orders_command.h).
 int explain_order(const std::filesystem::path& state, const std::string& order_id, bool as_json);
 
 struct ImportOptions {
   std::filesystem::path state;
-  std::string database;  // if empty, the database of the running platform
-  std::filesystem::path file;
-  std::filesystem::path model;  // if empty, the suggestions service computes the vectors
-  bool own_model = false;
-  std::string precision;   // if empty, the platform's precision
+  std::string database;        // if empty, the database of the running platform
+  std::filesystem::path file;  // CSV
+  // embedding model; if empty, the suggestions service computes the vectors later
+  std::filesystem::path model;
+  bool own_model = false;  // allow a model other than the pinned one
+  std::string precision;   // "fp32" or "int8"; if empty, the platform's precision
   std::string counted_at;  // time of the stock count; if empty, the file's modification time
   bool recount = false;    // also apply quantities unchanged since the last import
-  bool only = false;       // remove books that are not in the file
-  bool check = false;      // dry run
-  std::string currency;    // for prices without a currency
+  bool only = false;       // remove books that are not in the file from sale
+  bool check = false;      // report the changes without applying them
+  std::string currency;    // ISO 4217 code for prices without a currency
 };
+// Imports books and stock counts. Returns 1 if any line is rejected; the valid lines are still
+// imported.
 int import_file(const ImportOptions& options);
 
 struct AuditOptions {
   std::filesystem::path state;
   std::string database;  // if empty, the database of the running platform
-  int wait_s = 0;        // how long to wait for in-flight orders
+  int wait_s = 0;        // maximum wait for in-flight orders; if 0, they are not violations
   bool as_json = false;
 };
 // Returns 0 if every invariant holds, 2 if one is violated and 1 if the audit could not run.

@@ -70,6 +70,13 @@ TEST_F(LogEventsTest, EveryComparedEventNameIsLogged) {
   }
 }
 
+TEST_F(LogEventsTest, EveryFieldThatIsReadByNameIsLogged) {
+  for (const std::string& field : substrings_between(source_, "line.field(\"", '"')) {
+    if (field == "suppressed") continue;  // added by Throttle
+    EXPECT_NE(source_.find("{\"" + field + "\", "), std::string::npos) << field;
+  }
+}
+
 TEST(LogEvents, EndOfLeadershipIsShownForEveryOrder) {
   const auto line = parse_log_line(
       "executor", "ts=2026-12-20T03:00:01.000Z level=info event=leadership_ended term=2 led_ms=90");

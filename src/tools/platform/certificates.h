@@ -12,8 +12,9 @@
 namespace bookstore::platform {
 
 // Manages the folder of mutual TLS certificates of one shop. It holds `ca.pem`, `ca.key` (needed
-// only to issue certificates) and one file with key and certificate for each role in
-// contracts/callers.h, such as `executor.pem`. Used by `up --tls` and the `certificates` command.
+// only to issue certificates) and one file with key and certificate for each role (kind of gRPC
+// caller, see contracts::kRoles), such as `executor.pem`. Used by `up --tls` and the `certificates`
+// command.
 
 inline constexpr int kCertificateValidityDays = 365;
 inline constexpr int kCaValidityDays = 3'650;
@@ -22,7 +23,8 @@ inline constexpr int kCaValidityDays = 3'650;
 // there is none. Each file is replaced atomically, so running processes can reload it. Returns
 // FailedPrecondition if `ca.pem` exists without `ca.key`.
 absl::Status issue_certificates(const std::filesystem::path& folder, int days);
-// Calls issue_certificates() unless all existing certificates are valid for another 30 days.
+// Calls issue_certificates() with kCertificateValidityDays unless every role has a certificate that
+// is valid for more than 30 further days.
 absl::Status ensure_certificates(const std::filesystem::path& folder, const base::Clock& clock);
 
 // Returns the paths of the CA, certificate and key for `role`.

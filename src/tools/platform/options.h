@@ -15,30 +15,32 @@ namespace bookstore::platform {
 
 class FaultInjector;
 
+// The --database value that selects the embedded PostgreSQL server.
 inline constexpr char kPrivateDatabase[] = "private";
 
-// The command-line options of `up`.
+// The command-line options of `./bookstore up`, which runs the platform: all processes of one shop.
 struct PlatformOptions {
   std::filesystem::path state = default_state_folder();
   uint16_t http_port = 8080;
-  int orchestrators = 1;                 // on consecutive ports, starting at http_port
-  int executors = 0;                     // 0: same as the previous run, or 3 for a new state folder
+  int orchestrators = 1;                 // HTTP API servers, on consecutive ports from http_port
+  int executors = 0;                     // Raft members; 0: as in the previous run, or 3 if none
   int checkers = 1;                      // instances each of verification and fraud detection
   std::string database;                  // URL or kPrivateDatabase; empty: same as the previous run
-  std::filesystem::path model;           // a sentence-transformers folder
+  std::filesystem::path model;           // embedding model (a sentence-transformers folder)
   bool own_model = false;                // `model` is user-supplied, not the pinned model
   std::string precision = "fp32";        // of the model's layers: fp32 or int8
-  std::filesystem::path previous_model;  // serves until `model` has all vectors; may be empty
-  bool default_state = true;             // true: try the default gRPC ports first
-  bool tls = false;  // mutual TLS between processes, with the state folder's certificates
-  std::vector<std::string> allowed_origins = {"*"};
-  std::vector<std::string> trusted_proxies;  // in addition to the loopback addresses
-  std::filesystem::path failure_policy;      // empty: same as the previous run
-  pid_t owner = 0;    // the platform stops when this process exits; 0: no owner
-  bool play = false;  // enables fault injection
-  // Required if `play` is set. Called once before the orchestrators start; starts the fault
-  // injection server and returns the value for their --play option. The caller must shut the server
-  // down before Platform::stop().
+  std::filesystem::path previous_model;  // used until `model` has embedded all books; may be empty
+  bool default_state = true;  // --state was not given, so try the default gRPC ports first
+  bool tls = false;           // mutual TLS between processes, with the state folder's certificates
+  std::vector<std::string> allowed_origins = {"*"};  // CORS origins
+  std::vector<std::string> trusted_proxies;  // whose X-Forwarded-For is trusted, besides loopback
+  // File with the deadlines, circuit breaker settings and fallbacks of calls between services.
+  std::filesystem::path failure_policy;  // empty: same as the previous run
+  pid_t owner = 0;                       // the platform stops when this process exits; 0: no owner
+  bool fault_injection = false;
+  // Required if `fault_injection` is set. Called once before the orchestrators start; starts the
+  // fault injection server and returns the value for their --fault-server option. The caller must
+  // shut the server down before Platform::stop().
   std::function<absl::StatusOr<std::string>(FaultInjector&, const Endpoints&)> start_fault_server;
 };
 

@@ -147,7 +147,7 @@ absl::Status Platform::lock_state_folder() {
   logs_ = std::make_unique<LogCollector>(state_.logs());
   supervisor_ = std::make_unique<Supervisor>(*logs_, clock_, random_);
   supervisor_->on_change([this](const std::vector<ServiceView>& views) { write_status(views); });
-  if (options_.play) {
+  if (options_.fault_injection) {
     fault_proxy_ = std::make_unique<FaultProxy>(make_caller_resolver(*supervisor_));
     fault_injector_ = std::make_unique<FaultInjector>(*supervisor_, *fault_proxy_, clock_);
   }
@@ -296,7 +296,7 @@ absl::Status Platform::start_services() {
       if (service.name == "suggestions") add_model_options(spec.child.argv);
       if (service.port == 0) add_http_options(spec.child.argv);
       add_policy_options(service, spec.child.argv);
-      if (options_.play) {
+      if (options_.fault_injection) {
         BOOKSTORE_RETURN_IF_ERROR(enable_fault_injection(service, spec.child));
       } else {
         spec.child.environment.push_back("BOOKSTORE_NEIGHBOURS=" + all_addresses(endpoints_));
@@ -325,7 +325,7 @@ absl::Status Platform::enable_fault_injection(const ServiceInstance& service,
       BOOKSTORE_ASSIGN_OR_RETURN(fault_server_address_,
                                  options_.start_fault_server(*fault_injector_, endpoints_));
     }
-    child.environment.push_back("BOOKSTORE_PLAY=" + fault_server_address_);
+    child.environment.push_back("BOOKSTORE_FAULT_SERVER=" + fault_server_address_);
     return absl::OkStatus();
   }
   return route_through_proxy(*fault_proxy_, service, endpoints_, random_, child);
@@ -428,9 +428,9 @@ void Platform::print_summary() {
       {{"OpenAPI"}, {url + "/openapi.json"}},
       {{"readiness"}, {url + "/readyz"}},
       {{"metrics"}, {url + "/metrics"}}};
-  if (has_pages() && options_.play)
+  if (has_pages() && options_.fault_injection)
     rows.insert(rows.begin(),
-                {{"fault injection"}, {url + "/console/break", terminal::Colour::kCyan}});
+                {{"fault injection"}, {url + "/console/faults", terminal::Colour::kCyan}});
   if (has_pages())
     rows.insert(rows.begin(),
                 {{{"shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},

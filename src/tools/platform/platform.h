@@ -25,22 +25,26 @@
 
 namespace bookstore::platform {
 
-// Starts and stops everything that `up` runs: the database, migrations and all services. Call
-// start() once, then stop(). `console` and `stop` must outlive it. Not thread-safe.
+// Starts and stops the platform, which is everything that `./bookstore up` runs for one shop on one
+// host: the database and all services. Call start() once, then stop(). `console` and `stop` must
+// outlive it. Not thread-safe.
 class Platform {
  public:
   Platform(PlatformOptions options, terminal::Console& console, StopSignal& stop);
   ~Platform();
 
-  // Starts all processes and blocks until they are ready, printing progress. Returns Cancelled on a
-  // stop signal, or another error with a message for the user. After an error, stop() stops the
-  // processes that have already started.
+  // Locks the state folder, chooses ports, starts and migrates the database, loads the sample books
+  // if there are none, starts the services, and waits up to 5 minutes for new books to be embedded.
+  // Blocks until all processes are ready, printing progress. Returns Cancelled on a stop signal, or
+  // another error with a message for the user. After an error, stop() stops the processes that have
+  // already started.
   absl::Status start();
   // Prints the platform's URLs and addresses, and any start-up warnings.
   void print_summary();
   // Copies the services' log output to stdout from now on.
   void show_logs();
-  // Stops all processes in reverse start order. Idempotent; also called by the destructor.
+  // Stops all processes in reverse start order and blocks until they have exited; one that exceeds
+  // its grace period is killed. Idempotent; also called by the destructor.
   void stop();
 
  private:
@@ -79,7 +83,8 @@ class Platform {
   std::vector<std::string> omitted_options_;  // given in the previous run but not in this one
   int target_executors_ = 1;
   std::optional<EmbeddedPostgres> postgres_;
-  std::unique_ptr<TimelineWatch> timeline_watch_;  // only for an external database
+  // detects a former primary; external database only
+  std::unique_ptr<TimelineWatch> timeline_watch_;
   std::unique_ptr<LogCollector> logs_;
   std::unique_ptr<Supervisor> supervisor_;
   // This and the next field are null unless fault injection is enabled.

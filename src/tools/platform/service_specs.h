@@ -11,13 +11,14 @@
 
 namespace bookstore::platform {
 
-// One service process of the platform. This header defines which processes `up` runs, in which
-// order and with which arguments.
+// One service process of a shop. This header defines which processes `./bookstore up` runs, in
+// which order and with which arguments.
 struct ServiceInstance {
   // used in commands and logs
   std::string name;
   std::string binary;
-  // default gRPC port; 0 for an orchestrator, which has none
+  // Default gRPC port; 0 for an orchestrator (HTTP API server), which has none. The port in use is
+  // in Endpoints.
   uint16_t port = 0;
   // 1-based index among the instances of the service
   int instance = 1;
@@ -25,7 +26,8 @@ struct ServiceInstance {
 
 // Maximum number of orchestrators that share one database and executor cluster on a host.
 inline constexpr int kOrchestratorsMax = 8;
-// Maximum number of instances per checker, limited by the default ports below the executors'.
+// Maximum number of instances each of transaction verification and fraud detection (the checkers).
+// Their default ports are 10 apart and must stay below the executors'.
 inline constexpr int kCheckersMax = 8;
 
 struct ServiceCounts {

@@ -13,9 +13,9 @@
 
 namespace bookstore::platform {
 
-// Polls `ready` until it returns true; used at start-up to wait for a supervised service. Returns
-// Cancelled on a stop signal, FailedPrecondition with the service's error line if it exits, or
-// DeadlineExceeded.
+// Calls `ready` every 25 ms on the calling thread until it returns true; used at start-up to wait
+// for a supervised service. Returns Cancelled on a stop signal, FailedPrecondition with the
+// service's error line if it exits, or DeadlineExceeded.
 absl::Status wait_for_service(const std::string& service, const std::function<bool()>& ready,
                               const Supervisor& supervisor, const LogCollector& logs,
                               StopSignal& stop, const base::Clock& clock, base::Deadline deadline);

@@ -37,6 +37,8 @@ class FakeServices {
   using Search = decltype(contracts::suggestions::kSearch);
   using Tokenise = decltype(contracts::payment::kTokenise);
 
+  // One handler per RPC. Handlers run on server threads with no lock held. An empty Handler<M>
+  // returns an empty reply; the executor's handlers (from `submit` on) must not be empty.
   struct Handlers {
     Handler<Billing> billing;
     Handler<CardCheck> card;
@@ -56,10 +58,12 @@ class FakeServices {
     decltype(executor_client::FakeExecutor::describe_order) describe_order;
   };
 
-  // `host_suffix` (e.g. "-2") is appended to the checkers' names in vector clocks.
+  // Starts the servers and stores their addresses in the public fields below. `host_suffix` (e.g.
+  // "-2") is appended to the vector clock host names of verification, fraud and suggestions.
   explicit FakeServices(const base::Clock& clock, const std::string& host_suffix = "");
 
-  // Calls `change` on the handlers under the lock. Thread-safe.
+  // Calls `change` on the handlers under the lock, so `change` must not call this object.
+  // Thread-safe.
   void set(const std::function<void(Handlers&)>& change) {
     const std::lock_guard lock(mutex_);
     change(handlers_);
@@ -70,6 +74,7 @@ class FakeServices {
     const std::lock_guard lock(mutex_);
     return submitted_;
   }
+  // Numbers of Submit and Tokenise calls received, including failed ones.
   size_t submits() const { return submits_; }
   size_t tokenised() const { return tokenised_; }
   // Marks the order as accepted, to simulate an executor whose response was lost.

@@ -20,8 +20,8 @@
 #include "tests/fakes/checkout/fake_services.h"
 #include "tests/fakes/postgres/test_database.h"
 
-// Fixture for end-to-end checkout tests: a Runner, fake services over real gRPC, and a real
-// database. Tests wait on responses and latches instead of sleeping.
+// Fixture for end-to-end checkout tests: a Runner (which executes checkouts), fake services over
+// real gRPC, and a real database. Tests wait on responses and latches instead of sleeping.
 namespace bookstore::checkout {
 
 using orders::State;
@@ -29,8 +29,8 @@ using postgres::TestDatabase;
 
 inline constexpr char kCardNumber[] = "4242424242424242";
 inline constexpr char kCvc[] = "739";
-inline constexpr char kKey[] = "a-shopper-s-key-1";
-inline constexpr int kThreads = 16;  // Maximum concurrent checkouts.
+inline constexpr char kKey[] = "a-shopper-s-key-1";  // Default Idempotency-Key.
+inline constexpr int kThreads = 16;                  // Maximum concurrent checkouts.
 // Request timeout for tests that must wait for it, because the executor is retried until the
 // deadline.
 inline constexpr base::DurationMs kShortRequestMs = 1'500;
@@ -110,6 +110,8 @@ class RunnerTest : public testing::Test {
     EXPECT_TRUE(rows.ok()) << rows.status() << " in " << text;
     return rows.ok() ? std::move(*rows) : postgres::Result();
   }
+  // Expires each order's lease (its time-limited reservation for one orchestrator), so that the
+  // order can be taken over.
   static void expire_leases() {
     sql("UPDATE orders.orders SET lease_until = lease_until - interval '1 minute'");
   }
@@ -127,6 +129,7 @@ class RunnerTest : public testing::Test {
     request.canonical_body = "dunes " + std::to_string(dunes);
     return request;
   }
+  // Starts a checkout without waiting for its response.
   std::future<Response> begin(CheckoutRequest request, const std::string& key = kKey) {
     auto promise = std::make_shared<std::promise<Response>>();
     auto future = promise->get_future();
@@ -153,6 +156,7 @@ class RunnerTest : public testing::Test {
     const auto* member = object.if_contains(name);
     return member != nullptr && member->is_string() ? std::string(member->as_string()) : "";
   }
+  // Returns the problem code of an error response, or an empty string.
   static std::string code(const Response& response) { return text(parse(response), "code"); }
 
   // Returns the only order in the database. Fails the test unless there is exactly one.

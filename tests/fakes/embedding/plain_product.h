@@ -19,8 +19,9 @@ inline std::vector<float> random_floats(size_t count, uint32_t seed, float scale
   return values;
 }
 
-// Computes y = post_op(x Wᵀ + b) naively in double precision. `weight` is [out × in], and `before`
-// is the previous content of the destination.
+// Computes y = post_op(x Wᵀ + b) naively in double precision. `source` (x) is [rows × in], `weight`
+// is [out × in] and the result is [rows × out], all row-major. `before` is the previous content of
+// the destination, read only for PostOp::kAddToDestination.
 inline std::vector<double> reference_product(const std::vector<float>& source, size_t in,
                                              const std::vector<float>& weight,
                                              const std::vector<float>& bias, PostOp post_op,

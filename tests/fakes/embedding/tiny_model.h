@@ -15,12 +15,13 @@ class TinyModel {
   // Tensor naming. kPrefixed adds "bert."; kOld also uses gamma and beta for LayerNorm.
   enum class Names { kPlain, kPrefixed, kOld };
 
-  // Contents of the optional configuration files. By default none is written.
+  // Variants of the model. `cased`, `cls_pooling`, `normalize` and `transformer_path` are written
+  // to the sentence-transformers configuration files, which exist only if `has_modules` is set.
   struct Options {
     Names names = Names::kPlain;
     bool cased = false;
     bool cls_pooling = false;  // CLS pooling instead of mean pooling.
-    bool normalize = true;
+    bool normalize = true;     // Scales the embedding to unit length.
     // Sub-folder named in modules.json. If not empty, the vocabulary is written to tokenizer.json
     // instead of vocab.txt.
     std::string transformer_path;
@@ -34,9 +35,11 @@ class TinyModel {
   TinyModel& operator=(const TinyModel&) = delete;
 
   const std::filesystem::path& folder() const { return folder_; }
-  // Reference implementation: encodes and pools one text naively in double precision.
+  // Reference implementation: returns the embedding (kWidth values) of at most kPositions token
+  // ids, computed naively in double precision.
   std::vector<double> encode(const std::vector<int32_t>& ids) const;
 
+  // Hidden size, attention heads, feed-forward size, layers and maximum tokens.
   static constexpr size_t kWidth = 64, kHeads = 2, kInner = 96, kLayers = 2, kPositions = 256;
 
  private:

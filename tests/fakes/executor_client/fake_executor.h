@@ -10,8 +10,10 @@
 
 namespace bookstore::executor_client {
 
-// A scriptable executor member with a real gRPC server, for tests of Client and its users. By
-// default it is the leader and accepts every request. Set the handlers before start().
+// A scriptable member of the order executor's Raft cluster with a real gRPC server, for tests of
+// executor_client::Client and its users. By default it is the leader and accepts every request
+// except Configure, which is unimplemented. Set the handlers before start(); they run on server
+// threads.
 struct FakeExecutor {
   using Submit = contracts::executor::SubmitRequest;
   using SubmitReply = contracts::executor::SubmitReply;

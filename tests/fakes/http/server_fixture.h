@@ -70,7 +70,8 @@ class RawConnection {
   bool connected_ = false;
 };
 
-// Passes exchanges from a handler to the test, which responds to them later. Thread-safe.
+// Passes exchanges (requests that await a response) from a handler to the test, which responds to
+// them later. Thread-safe.
 class ExchangeQueue {
  public:
   void put(std::shared_ptr<Exchange> exchange) {
@@ -131,6 +132,7 @@ class ServerTest : public ::testing::Test {
     EXPECT_TRUE(response.ok()) << base::describe(response.status());
     return response.ok() ? *response : Response{.status = 0};
   }
+  // Sends `bytes` on a new connection and returns the result of RawConnection::read().
   std::string exchange_raw(std::string_view bytes) {
     RawConnection connection(port_);
     connection.send(bytes);

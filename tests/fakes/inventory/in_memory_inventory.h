@@ -8,21 +8,24 @@
 
 namespace bookstore::inventory {
 
-// The inventory participant without a database, for simulators and tests. Runs the production
-// execute_call() on maps instead of locked rows; inventory/sequences_test.cc checks that it returns
-// the same results as Store. Not thread-safe.
+// The inventory service's side of two-phase commit without a database, for simulators and tests.
+// Runs the production execute_call() on maps instead of locked rows;
+// src/services/inventory/sequences_test.cc checks that it returns the same results as
+// inventory::Store. Not thread-safe.
 class InMemoryInventory {
  public:
   // `stock` maps each book id to its initial number of copies.
   explicit InMemoryInventory(const std::map<std::string, int64_t>& stock);
 
-  // Behaves like Store::call(), but does not validate its arguments.
+  // Runs Prepare, Commit or Abort and returns one result per order, like Store::call() but without
+  // validating the arguments. `fence` is the fencing token (the leader's Raft term).
   std::vector<OrderResult> call(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders);
 
   // Returns kNone for an unknown order.
   State state_of(const std::string& order_id) const;
-  // Checks the stock against the order rows, like inventory.published_audit. Returns a description
-  // of the first violation, or an empty string.
+  // Checks that each book's held and sold copies match the orders, are not negative and do not
+  // exceed its initial stock, like the SQL view inventory.published_audit. Returns a description of
+  // the first violation, or an empty string.
   std::string audit() const;
 
  private:

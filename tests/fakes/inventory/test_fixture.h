@@ -14,7 +14,8 @@
 
 namespace bookstore::inventory {
 
-// A row of inventory.stock.
+// A row of inventory.stock, in copies of one book. `held` copies are reserved by prepared orders,
+// and `available` (the column `free`) copies can still be ordered.
 struct StockRow {
   int64_t initial, held, sold, free;
   friend bool operator==(const StockRow&, const StockRow&) = default;
@@ -56,6 +57,8 @@ class InventoryFixture : public ::testing::Test {
   }
   std::string new_order() { return base::make_order_id(clock_, random_).value; }
 
+  // This and send_one() run Prepare, Commit or Abort with the fencing token `fence` (the leader's
+  // Raft term). They fail the test on an error status.
   std::vector<OrderResult> send_batch(Phase phase, uint64_t fence,
                                       const std::vector<OrderCall>& orders) {
     auto results = store_->call(phase, fence, orders, deadline());

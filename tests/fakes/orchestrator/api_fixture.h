@@ -47,6 +47,7 @@ class ApiTest : public ::testing::Test {
             .price = {"EUR", price_minor},
             .initial_stock = 10};
   }
+  // Adds or updates books in the catalogue and imports their initial stock.
   void put(const std::vector<catalogue::Book>& books) {
     catalogue::Store& catalogue = platform_->backends.catalogue;
     EXPECT_TRUE(catalogue.upsert(books, TestDatabase::shared().deadline()).ok());
@@ -55,7 +56,8 @@ class ApiTest : public ::testing::Test {
     EXPECT_TRUE(catalogue.refresh_vocabulary(TestDatabase::shared().deadline()).ok());
   }
 
-  // Dispatches a request directly to the router, without a socket. `target` may include a query.
+  // Dispatches a request directly to the router, without a socket and without waiting for the
+  // response. `target` may include a query. Returns null if no route matches.
   std::shared_ptr<FakeExchange> begin(const std::string& method, const std::string& target,
                                       http::Headers headers = {}, const std::string& body = "") {
     const size_t mark = std::min(target.find('?'), target.size());
@@ -75,7 +77,8 @@ class ApiTest : public ::testing::Test {
     return send("GET", target, std::move(headers));
   }
 
-  // Waits until the order change listener has subscribed to database notifications.
+  // Waits, without a timeout, until the order change listener has subscribed to database
+  // notifications.
   void wait_for_listener() const {
     const std::string listening =
         "SELECT 1 FROM pg_stat_activity WHERE datname = current_database() AND state = 'idle' "
@@ -88,7 +91,8 @@ class ApiTest : public ::testing::Test {
       std::this_thread::yield();
     }
   }
-  // Applies a state transition to the order's row, as the executor's projector does.
+  // Writes a state transition to the order's row, as the executor does for each committed
+  // transition.
   void project(const std::string& order_id, orders::State state, const std::string& reason = "") {
     const orders::Transition transition{{order_id}, state, reason, ++last_index_, ""};
     const auto report =
@@ -127,6 +131,7 @@ class ApiTest : public ::testing::Test {
     EXPECT_NE(waiting.body.find("\"status\":\"in_review\""), std::string::npos) << waiting.body;
     return id_of(waiting);
   }
+  // Returns the customer token (the shopper's bearer credential) of a checkout response.
   static std::string token_of(const http::Response& response) {
     const auto body = json::parse(response.body);
     EXPECT_TRUE(body.ok() && body->as_object().contains("customer_token")) << response.body;

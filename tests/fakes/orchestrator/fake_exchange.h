@@ -44,7 +44,7 @@ class FakeExchange final : public http::Exchange {
     callback_ = std::move(closed);
   }
 
-  // Simulates a client disconnect.
+  // Simulates a client disconnect. Runs the on_close() callback on this thread, with no lock held.
   void disconnect_client() {
     std::function<void()> callback;
     {
@@ -60,8 +60,8 @@ class FakeExchange final : public http::Exchange {
     changed_.wait_for(lock, std::chrono::seconds(10), [this] { return response_.has_value(); });
     return response_.value_or(http::Response{.status = 0});
   }
-  // Waits until the events sent after the response head contain `expected`, and returns all of
-  // them.
+  // Waits until the events sent after the response head contain `expected`. Returns all events so
+  // far, also on timeout.
   std::string events(std::string_view expected) {
     std::unique_lock lock(mutex_);
     changed_.wait_for(lock, std::chrono::seconds(10),
@@ -80,7 +80,7 @@ class FakeExchange final : public http::Exchange {
 
  private:
   http::Request request_;
-  mutable std::mutex mutex_;  // Guards the members below.
+  mutable std::mutex mutex_;  // Guards the members below, but not request_.
   std::condition_variable changed_;
   std::optional<http::Response> response_;
   std::string events_;

@@ -17,6 +17,7 @@
 
 namespace bookstore::orchestrator {
 
+// A conninfo with which every connection fails.
 inline constexpr char kNoDatabase[] = "host=/nowhere";
 
 // A complete in-process orchestrator for tests, with all routes and backends. The other services
@@ -76,6 +77,7 @@ struct Platform {
   std::unique_ptr<http::Server> server;
 };
 
+// Returns the Authorization header value that Platform's admin routes accept.
 inline std::string operator_bearer() {
   return "Bearer " + base::to_hex(std::string(32, 't'));
 }

@@ -7,8 +7,8 @@
 
 namespace bookstore::orchestrator {
 
-// Fixture for long-poll and SSE tests. Creates one accepted order and waits for the change
-// listener.
+// Fixture for tests that follow an order's status by long poll or server-sent events. Creates one
+// accepted order and waits until the orchestrator listens for order changes in the database.
 class SubscriptionTest : public ApiTest {
  protected:
   void SetUp() override {
@@ -24,6 +24,7 @@ class SubscriptionTest : public ApiTest {
                  std::move(headers));
   }
   SubscriptionRegistry& subscriptions() { return platform_->backends.subscriptions; }
+  // Waits, without a timeout, until at least one request is subscribed to an order.
   void wait_for_subscription() {
     while (subscriptions().size() == 0) std::this_thread::yield();
   }

@@ -12,25 +12,26 @@
 
 namespace bookstore::order_executor {
 
-// In-memory inventory and payment participants for tests and the simulator. They run the production
-// decision logic and keep a ledger that can be audited. The card token selects the provider's
-// behaviour: "declined" is declined, "pending" times out until resolve_pending(), "no_capture" is
-// authorised but its capture is permanently declined, and any other token is approved. Not
-// thread-safe.
+// In-memory inventory and payment services, the participants of two-phase commit, for tests and the
+// simulator. They run the production decision logic and keep a ledger that can be audited. The card
+// token selects the payment provider's behaviour: "declined" is declined, "pending" times out until
+// resolve_pending(), "no_capture" is authorised but its capture is permanently declined, and any
+// other token is approved. Not thread-safe.
 class FakeParticipants {
  public:
   explicit FakeParticipants(const std::map<std::string, int64_t>& stock) : inventory_(stock) {}
 
-  // Executes a call synchronously. It takes effect even if the test then drops the response.
+  // Executes a Prepare, Commit or Abort synchronously and returns one result per order. It takes
+  // effect even if the test then drops the response.
   std::vector<ClockedResult> call(const OutgoingCall& call);
 
   // The steps of call(), for simulations in which payment and the provider take time.
-  // begin_payment() returns the provider requests in `begun.tasks`; pass their results to
-  // record_facts() before finish_payment().
+  // begin_payment() returns the provider requests in `begin_result.tasks`; pass their results to
+  // record_step_results() before finish_payment().
   std::vector<ClockedResult> call_inventory(const OutgoingCall& call);
   struct PaymentCall {
     payment::Phase operation;
-    uint64_t fence;
+    uint64_t fence;  // Fencing token: the leader's Raft term.
     std::vector<payment::OrderCall> orders;
     payment::BeginResult begun;
   };
@@ -49,9 +50,9 @@ class FakeParticipants {
     return provider_.effects_of(id.value);
   }
 
-  // Checks the stock invariants or, given an id, that order's payment invariants (the same as
-  // inventory.published_audit and payment.published_audit). Returns the first violation, or an
-  // empty string.
+  // Checks that the stock matches the orders or, given an id, that the order was authorised and
+  // captured at most once and that the provider's operations match its payment state. Returns the
+  // first violation, or an empty string.
   std::string audit() const { return inventory_.audit(); }
   std::string audit(const base::OrderId& id) const;
 

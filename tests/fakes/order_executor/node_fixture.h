@@ -15,7 +15,8 @@
 #include "raft/codec.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
 
-// Fixture for Node tests, with in-memory participants, a simulated disk and an adjustable clock.
+// Fixture for tests of Node (one member of the order executor), with in-memory participants, a
+// simulated disk and an adjustable clock.
 
 namespace bookstore::order_executor {
 
@@ -23,8 +24,9 @@ using causality::VectorClock;
 
 inline constexpr auto kWaitTimeout = std::chrono::seconds(20);
 
-// Participants that respond synchronously on the caller's thread and record the last fence.
-// Thread-safe.
+// Stubs of the two-phase commit participants (inventory and payment) that respond synchronously on
+// the caller's thread. Every call succeeds, except that payment votes no for the card token
+// "declined". Thread-safe.
 class InstantParticipants final : public Participants {
  public:
   void call(const OutgoingCall& call, Done done) override {
@@ -40,9 +42,12 @@ class InstantParticipants final : public Participants {
     highest_fence_ = call.fence;
     done(std::move(results));
   }
+  // While enabled, these make every call fail with Unavailable, return kStaleFence (a newer leader
+  // exists) and return kProtocolViolation, respectively.
   void set_unavailable(bool unavailable) { unavailable_ = unavailable; }
   void set_fenced(bool fenced) { fenced_ = fenced; }
   void set_protocol_violation(bool enabled) { protocol_violation_ = enabled; }
+  // Returns the fencing token (the leader's Raft term) of the last call that did not fail.
   uint64_t highest_fence() const { return highest_fence_; }
 
  private:
@@ -121,6 +126,7 @@ class JumpingClock final : public base::Clock {
 
 class NodeTest : public testing::Test {
  protected:
+  // Starts the node and waits, without a timeout, until it has a cluster time.
   void start() {
     config_.replica.driver.log.segment_size = 1 << 16;
     node_ =
@@ -172,7 +178,8 @@ class NodeTest : public testing::Test {
     return transitioned_.wait_for(lock, kWaitTimeout, [&] { return seen_.contains({id, state}); });
   }
 
-  // Replaces the projector: records transitions and immediately reports terminal ones as durable.
+  // Replaces the projector, which writes state transitions to the database: records them and
+  // immediately reports terminal ones as durable.
   void on_transitions(const std::vector<Transition>& transitions) {
     std::vector<RetiredOrder> done;
     const std::lock_guard lock(mutex_);
@@ -184,6 +191,7 @@ class NodeTest : public testing::Test {
     transitioned_.notify_all();
     if (!done.empty()) node_->projected(done);
   }
+  // Returns the latest transition of each order, by order id.
   std::map<std::string, Transition> last() {
     const std::lock_guard lock(mutex_);
     return last_;

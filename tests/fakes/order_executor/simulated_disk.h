@@ -13,12 +13,12 @@
 
 namespace bookstore::order_executor {
 
-// An in-memory Disk with fault injection. Each file has a cached image, which reads return, and a
-// durable image. power_loss() drops a random part of the unsynced changes: writes in independent
-// units of 64 bytes, and directory changes from some point on, like a journalling file system. A
-// test can also crash the process at any operation or fail any sync.
-//
-// Thread-safe as specified by Disk. Inject faults from one thread only.
+// An in-memory Disk with fault injection, for crash-recovery tests of the executor's storage. Each
+// file has a cached image, which reads return, and a durable image. power_loss() drops a random
+// part of the unsynced changes: writes in independent units of 64 bytes, and directory changes from
+// some point on, like a journalling file system. A test can also crash the process at any operation
+// or fail any file sync.
+// Thread-safe. Inject faults from one thread only.
 class SimulatedDisk final : public Disk {
  public:
   explicit SimulatedDisk(uint64_t seed) : random_(seed) {}
@@ -31,8 +31,9 @@ class SimulatedDisk final : public Disk {
   absl::Status sync_directory() override;
   Space space() const override;
 
-  // Simulates a process crash after `operations` more operations. The next one fails but may take
-  // partial effect, and all later ones fail until power_loss().
+  // Simulates a process crash after `operations` more operations (file changes, directory changes
+  // and syncs; reads do not count). The next one fails but may take partial effect, and all later
+  // ones fail until power_loss().
   void crash_after(uint64_t operations) {
     const std::lock_guard lock(mutex_);
     crash_at_ = operations_ + operations;
@@ -41,8 +42,8 @@ class SimulatedDisk final : public Disk {
     const std::lock_guard lock(mutex_);
     return crashed_;
   }
-  // Fails the next sync. As on Linux, its pages are then marked clean although they may not be
-  // durable.
+  // Fails the next file sync with Internal. As on Linux, its pages are then marked clean although
+  // they may not be durable.
   void fail_next_sync() {
     const std::lock_guard lock(mutex_);
     fail_sync_ = true;
@@ -82,7 +83,7 @@ class SimulatedDisk final : public Disk {
   }
   // Flips one bit of the byte at `offset` in both images. The file must have no unsynced changes.
   void flip_bit(const std::string& name, uint64_t offset);
-  // Returns the cached image of the file.
+  // Returns the cached image of the file, which must exist.
   std::string contents(const std::string& name) const;
 
  private:

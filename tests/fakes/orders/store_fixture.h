@@ -13,8 +13,8 @@ namespace bookstore::orders {
 
 using postgres::TestDatabase;
 
-// Fixture for Store tests: empties the orders table and provides helpers that create orders in a
-// given state.
+// Fixture for orders::Store tests: empties the orders table and provides helpers that create orders
+// in a given state.
 class OrdersStore : public testing::Test {
  protected:
   void SetUp() override {
@@ -30,11 +30,14 @@ class OrdersStore : public testing::Test {
     const absl::Status status = (*lease)->run(text, deadline());
     ASSERT_TRUE(status.ok()) << status;
   }
-  // Simulates the passage of time by moving every lease back by the SQL interval `by`.
+  // Simulates the passage of time by moving every lease (an order's time-limited reservation for
+  // one orchestrator) back by the SQL interval `by`.
   static void expire_leases(const std::string& by = "1 minute") {
     sql("UPDATE orders.orders SET lease_until = lease_until - interval '" + by + "'");
   }
 
+  // Returns a claim: the request that creates an order and acquires its idempotency key. `key_name`
+  // has at most 32 bytes.
   Claim new_claim(const std::string& key_name = "key") {
     Claim claim;
     claim.order_id = base::make_order_id(clock_, random_);
@@ -55,6 +58,7 @@ class OrdersStore : public testing::Test {
     EXPECT_TRUE(leased.ok()) << leased.status();
     return leased.value_or(LeasedOrder{});
   }
+  // Returns the result of the order's checks, which moves it to the state `to`.
   static Outcome outcome(const LeasedOrder& leased, State to, const std::string& reason = "") {
     Outcome outcome;
     outcome.order_id = leased.order_id;
@@ -67,11 +71,13 @@ class OrdersStore : public testing::Test {
     outcome.clock = std::string("\x01\x00", 2);
     return outcome;
   }
+  // Stores the outcome. Returns false if its compare-and-set fails.
   bool write(const Outcome& outcome) {
     const auto won = store_->write_outcome(outcome, deadline());
     EXPECT_TRUE(won.ok()) << won.status();
     return won.value_or(false);
   }
+  // Creates an order in the state `submitting`.
   LeasedOrder submitting() {
     const LeasedOrder leased = claim(new_claim("key" + std::to_string(++keys_)));
     EXPECT_TRUE(write(outcome(leased, State::kSubmitting)));

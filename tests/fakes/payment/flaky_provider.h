@@ -9,7 +9,7 @@
 
 namespace bookstore::payment {
 
-// FlakyProvider wraps a Provider for tests and simulates an unreliable network: it can drop
+// FlakyProvider wraps a payment Provider for tests and simulates an unreliable network: it can drop
 // requests, drop responses and block calls until resume(). tokenise() is unaffected. Thread-safe,
 // but set the public fields only while no call is in flight.
 class FlakyProvider final : public Provider {
@@ -17,8 +17,11 @@ class FlakyProvider final : public Provider {
   // `provider` must outlive this object.
   explicit FlakyProvider(Provider& provider) : provider_(provider) {}
 
+  // kRequestLost returns Unavailable without calling the provider. kReplyLost calls it and then
+  // returns DeadlineExceeded.
   enum class Fault { kNone, kRequestLost, kReplyLost };
-  // Selects the fault for each call other than tokenise().
+  // Selects the fault for each call other than tokenise(). Runs under the lock, so it must not call
+  // this object.
   std::function<Fault()> fault = [] { return Fault::kNone; };
 
   // Blocks subsequent calls, regardless of their deadlines, until resume() is called.

@@ -11,15 +11,16 @@
 
 namespace bookstore::payment {
 
-// The payment participant without a database, for simulators and tests. Runs the production
-// begin_call() and finish_call() on maps instead of locked rows; payment/sequences_test.cc checks
-// that it returns the same results as Payments. The owner calls the provider between begin() and
-// finish(). Not thread-safe.
+// The payment service's side of two-phase commit without a database, for simulators and tests. Runs
+// the production begin_call() and finish_call() on maps instead of locked rows;
+// src/services/payment/sequences_test.cc checks that it returns the same results as Payments. The
+// owner calls the payment provider between begin() and finish(). Not thread-safe.
 class InMemoryPayments {
  public:
   void add_card(const std::string& token, VaultRow card) { vault_[token] = std::move(card); }
 
-  // Runs the first transaction of a call and returns the provider tasks.
+  // Runs the first transaction of a Prepare, Commit or Abort and returns the provider calls to
+  // make. `fence` is the fencing token (the leader's Raft term).
   BeginResult begin(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders);
   // Writes provider results to the ledger. May be called at any time, also after finish().
   void record_step_results(std::span<const StepResult> step_results);
@@ -35,7 +36,8 @@ class InMemoryPayments {
   void write(Writes writes);
 
   std::map<std::string, OrderRow> rows_;
-  std::set<std::string> intent_keys_;           // Keys of all intents written.
+  // Idempotency keys of all intents (records written before a provider call).
+  std::set<std::string> intent_keys_;
   std::map<std::string, Intent> open_intents_;  // Intents without an outcome, by key.
   std::map<std::string, VaultRow> vault_;
   uint64_t highest_fence_ = 0;

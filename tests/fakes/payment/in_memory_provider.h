@@ -7,17 +7,19 @@
 
 namespace bookstore::payment {
 
-// In-memory version of SandboxProvider, for simulators and tests; payment/sequences_test.cc
-// compares their ledgers key by key. Of the test cards, it supports the public numbers that are
-// declined at authorisation, the declined capture and the unresponsive provider. tokenise() returns
+// In-memory version of SandboxProvider, the simulated payment provider, for simulators and tests;
+// src/services/payment/sequences_test.cc compares their ledgers key by key. Every `key` is an
+// idempotency key of the form ORDER_ID:STEP, and `authorisation` is the key that was passed to
+// authorise(). Of the test cards, it supports the public numbers that are declined at
+// authorisation, the declined capture and the unresponsive provider. tokenise() returns
 // UNIMPLEMENTED. Not thread-safe.
 class InMemoryProvider final : public Provider {
  public:
   struct Operation {
     Outcome outcome = Outcome::kUnknown;
-    std::string reason;
+    std::string reason;  // Decline code, or empty.
     base::Money amount;
-    bool closed = false;
+    bool closed = false;         // True once cancel() was called for the key.
     std::string provider_token;  // Set for authorisations only.
   };
   // Numbers of approved operations for one order, across all keys.

@@ -16,7 +16,8 @@
 namespace bookstore::payment {
 
 // Test fixture that provides a real PostgreSQL database with empty payment tables, and a
-// SandboxProvider with its own connection pool. Skips the test if no database is available.
+// SandboxProvider (the simulated payment provider) with its own connection pool. Skips the test if
+// no database is available.
 class PaymentFixture : public ::testing::Test {
  protected:
   void SetUp() override {
@@ -42,7 +43,8 @@ class PaymentFixture : public ::testing::Test {
   }
   std::string new_order() { return base::make_order_id(clock_, random_).value; }
 
-  // Stores a card for `order` in the vault and returns its token.
+  // Stores a card for `order` in the vault (the encrypted card store) and returns its token, or an
+  // empty string if it is declined.
   std::string vault_card(const std::string& order, const std::string& number = "4242424242424242") {
     const crypto::Secret platform_key(std::string(32, 'p'));
     Vault vault(*pool_, *sandbox_, random_, platform_key, "payment");

@@ -34,6 +34,7 @@ class TestDatabase {
   void allow_connections(bool enabled) const;
   // Returns a pool of up to 8 connections to this database.
   Pool& pool() { return *pool_; }
+  // Returns a deadline 20 s from now.
   base::Deadline deadline() const { return base::Deadline::after(clock_, 20'000); }
 
  private:

@@ -10,6 +10,7 @@
 #include <utility>
 
 #include "absl/strings/str_cat.h"
+#include "base/check.h"
 #include "base/status.h"
 #include "platform/os/ports.h"
 #include "platform/postgres/postgres_versions.h"
@@ -204,6 +205,7 @@ absl::Status TwoServers::wait_for_exit(int server) {
 }
 
 void TwoServers::freeze(int server, bool enabled) const {
+  BOOKSTORE_CHECK(servers_[server].process.pid > 0, "kill(-1) would signal every process");
   for (const pid_t pid : processes(server)) ::kill(pid, enabled ? SIGSTOP : SIGCONT);
 }
 

@@ -17,11 +17,11 @@ namespace bookstore::postgres {
 
 // Test fixture with two real PostgreSQL servers in a temporary folder, on free local ports. The
 // first is the primary and the second its synchronous standby, set up as in
-// docs/database-standby.md. Not thread-safe. The servers exit when the thread that started them
+// docs/deployment.md. Not thread-safe. The servers exit when the thread that started them
 // does.
 class TwoServers {
  public:
-  static constexpr int kFirst = 0, kSecond = 1;
+  static constexpr int kFirst = 0, kSecond = 1;  // The values of every `server` argument.
 
   TwoServers() = default;
   ~TwoServers();
@@ -40,6 +40,7 @@ class TwoServers {
   std::string conninfo(int server, const std::string& database = "postgres") const;
   base::Deadline deadline() const { return base::Deadline::after(clock_, 30'000); }
   const base::Clock& clock() const { return clock_; }
+  // Returns the server's data folder.
   std::filesystem::path data(int server) const;
 
   // Runs `sql` as superuser on one server.
@@ -47,7 +48,7 @@ class TwoServers {
   // Changes a setting with ALTER SYSTEM and reloads the configuration.
   absl::Status set(int server, const std::string& name, const std::string& value) const;
   // Turns synchronous replication on or off (synchronous_standby_names). Turning it on waits until
-  // a standby is synchronous.
+  // a standby is synchronous, and returns DeadlineExceeded after 30 s.
   absl::Status set_synchronous_replication(int server, bool enabled) const;
 
   // Sends SIGKILL to all of the server's processes, to simulate a power failure.
@@ -58,7 +59,8 @@ class TwoServers {
   absl::Status restart(int server);
   // Restarts a killed server as a standby of the other one, using pg_rewind.
   absl::Status rejoin(int server);
-  // Suspends (SIGSTOP) or resumes (SIGCONT) all of the server's processes.
+  // Suspends (SIGSTOP) all of the server's processes if `enabled`, or resumes them (SIGCONT). The
+  // server must have been started and not killed.
   void freeze(int server, bool enabled) const;
 
  private:

@@ -15,14 +15,17 @@ class TestCatalogue {
   explicit TestCatalogue(postgres::TestDatabase& database) : database_(database) { clear(); }
 
   void clear();
-  // Inserts or updates the book with a new revision, sets its stock and notifies catalogue_changed.
+  // Inserts or updates the book with a new revision, sets its stock and sends a NOTIFY on the
+  // channel catalogue_changed.
   void put(const Book& book, int64_t stock = 5);
-  // Creates a new revision without changing the embedded text.
+  // Raises the price by one minor unit, which creates a new revision without changing the embedded
+  // text.
   void change_price(const std::string& book_id);
   void remove(const std::string& book_id);
   void set_stock(const std::string& book_id, int64_t free);
 
-  // Returns the unit vector along `axis`, tilted towards the next axis by the ratio `tilt`.
+  // Returns a test embedding: the unit vector along `axis`, tilted towards the next axis by the
+  // ratio `tilt`.
   static std::vector<float> direction(size_t axis, float tilt = 0);
 
  private:

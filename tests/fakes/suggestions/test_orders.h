@@ -7,16 +7,16 @@
 
 namespace bookstore::suggestions {
 
-// Test helper that writes completed orders to the test database, as checkout and the executor's
-// projection would. The constructor calls clear().
+// Test helper that writes completed orders to the test database, as input for purchase-based
+// recommendations. The constructor calls clear().
 class TestOrders {
  public:
   explicit TestOrders(postgres::TestDatabase& database) : database_(database) { clear(); }
 
   // Deletes all orders and the purchase statistics derived from them.
   void clear();
-  // Inserts an order that completed now, notifies orders_completed and returns the order id. An
-  // empty `customer_id` is stored as NULL, as in orders that predate customer ids.
+  // Inserts an order that completed now, sends a NOTIFY on orders_completed and returns the order
+  // id. An empty `customer_id` is stored as NULL, as in orders that predate customer ids.
   std::string complete(const std::string& customer_id, const std::string& email,
                        const std::vector<std::string>& book_ids);
 

@@ -91,7 +91,8 @@ int run(int argc, char** argv) {
                        (argument == "--seeds-max" && absl::SimpleAtoi(value, &options.seeds_max)) ||
                        (argument == "--mutant" && absl::SimpleAtoi(value, &options.mutant)) ||
                        (argument == "--jobs" && absl::SimpleAtoi(value, &options.jobs));
-    if (!valid || options.starts == 0 || options.jobs == 0) {
+    const bool mutant_exists = options.mutant >= 0 && options.mutant <= std::ssize(mutant_cases());
+    if (!valid || !mutant_exists || options.starts == 0 || options.jobs == 0) {
       std::fprintf(stderr, "raft_sim_mutants: %s %s: invalid argument\n%s", argv[i], value, kHelp);
       return 2;
     }

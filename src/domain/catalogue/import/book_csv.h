@@ -52,8 +52,9 @@ struct BadRow {
 class BookCsvParser {
  public:
   // Creates a parser from the header record `names`. `currency` (ISO 4217, or empty) is the default
-  // for rows that do not specify one. Returns an error message if a required column is missing or
-  // two columns are duplicates.
+  // for rows that do not specify one. Requires an id or ISBN column, at least one other known
+  // column, and a currency for prices in minor units. Returns an error message if one of them is
+  // missing or two columns have the same meaning and neither takes precedence.
   static std::variant<BookCsvParser, std::string> read_header(std::span<const std::string> names,
                                                               std::string currency = "");
 

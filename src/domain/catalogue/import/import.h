@@ -18,8 +18,9 @@
 
 namespace bookstore::catalogue {
 
-// Imports books and stock counts from a CSV file into PostgreSQL. Used by `bookstore import`, the
-// admin API and platform startup. All functions are thread-safe and block on the database.
+// Imports books and stock counts from a CSV file into PostgreSQL. A stock count is the number of
+// copies that the bookseller found on the shelf. Used by `bookstore import`, the admin API and
+// `bookstore up`. All functions are thread-safe and block on the database.
 
 // A rejected line of the CSV file.
 struct BadLine {
@@ -28,8 +29,8 @@ struct BadLine {
   std::string book;    // Title, ISBN or id of the book, if the line has one.
 };
 
-// The free stock of a book before and after a new count. It is negative if orders have reserved
-// more copies than were counted.
+// The copies of a book that are available for sale, before and after a new count. The number is
+// negative if orders have reserved more copies than were counted.
 struct Recount {
   std::string book_id;
   int64_t free_before = 0;
@@ -38,6 +39,7 @@ struct Recount {
 
 // The result of import_csv().
 struct ImportReport {
+  // `inserted`, `changed` and `unchanged` count books.
   int64_t inserted = 0;
   int64_t changed = 0;
   int64_t unchanged = 0;
@@ -45,7 +47,7 @@ struct ImportReport {
   int64_t removed = 0;               // Books deleted by ImportOptions::remove_missing.
   std::vector<Recount> recounts;     // Only books that already had stock.
   size_t outdated_counts = 0;        // Counts ignored because the book has a more recent count.
-  size_t repeated_counts = 0;        // Counts ignored as repeats, although free stock differs.
+  size_t repeated_counts = 0;        // Ignored repeats that differ from the available stock.
   std::vector<std::string> changes;  // Changes that a dry run would make.
   std::vector<BadLine> bad;          // In file order.
   std::vector<std::string> ignored;  // Names of the ignored columns.
@@ -99,9 +101,10 @@ absl::StatusOr<bool> remove_book(const std::string& book_id, postgres::Pool& poo
                                  base::Deadline deadline);
 
 // Imports a CSV file from UTF-8 `text`; book_csv.h and csv.h describe the accepted format. Rows are
-// upserted by id in batches, each in one transaction with its stock, so readers never see a book
-// without stock. Invalid rows and repeated ids are reported and skipped. `progress` receives the
-// number of rows read and the total, which is an estimate until the last call.
+// upserted by id in batches of 100, each in one transaction with its stock, so readers never see a
+// book without stock. Invalid rows and repeated ids are reported and skipped. `progress` is called
+// on the calling thread with the number of rows read and the total, which is an estimate until the
+// last call.
 //
 // Returns InvalidArgument if the file is empty or its header is invalid. After a database error,
 // earlier batches remain committed.

@@ -12,6 +12,7 @@
 
 namespace bookstore::catalogue {
 
+// The maximum and default number of books per page, and the maximum query length in code points.
 inline constexpr size_t kPageMax = 100;
 inline constexpr size_t kPageDefault = 20;
 inline constexpr size_t kQueryCharactersMax = 200;
@@ -36,6 +37,7 @@ struct BrowseRequest {
   SearchMode mode = SearchMode::kHybrid;
   Filters filters;
   Sort sort = Sort::kDefault;  // Default: by title, or by relevance if there is a query.
+  // Books per page; 1 to kPageSizeMax.
   size_t limit = kPageDefault;
   size_t page = 1;     // 1-based; ignored if `cursor` is set.
   std::string cursor;  // Opaque value from the client; empty selects `page`.

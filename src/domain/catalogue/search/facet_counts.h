@@ -24,7 +24,7 @@ struct FacetCounts {
 
   int64_t total = 0;                               // Books that match all filters.
   CountsByValue<std::string> languages, subjects;  // By descending count; at most kValuesMax each.
-  CountsByValue<int64_t> prices;  // Books at or below each of a few prices in minor units.
+  CountsByValue<int64_t> prices;  // Books at or below 1000, 1500 and 2500 minor units.
   int64_t in_stock = 0;
 };
 

@@ -17,8 +17,10 @@ namespace bookstore::catalogue {
 // because the returned statements refer to its strings.
 class FilteredStatement {
  public:
-  // `sql` contains the placeholder FILTERS, which is replaced by the " AND …" conditions. `book` is
-  // the alias of catalogue.book or catalogue.published_books. Filter parameters start at $`first`.
+  // `sql` must contain the placeholder FILTERS (CHECKed), which is replaced by the " AND …"
+  // conditions. `book_alias` is the statement's alias for catalogue.book or its view
+  // catalogue.published_books. The filter values are the SQL parameters numbered from
+  // `first_parameter`.
   FilteredStatement(std::string_view sql, std::string_view book, int first);
   // Like the constructor above, for SQL that depends on whether any filter is set.
   FilteredStatement(const std::function<std::string(bool filtered)>& sql, std::string_view book,
@@ -26,7 +28,7 @@ class FilteredStatement {
 
   postgres::Statement operator()(const Filters& filters) const { return {texts_[index(filters)]}; }
   // Appends the values of the set filters to `params`, which must hold the parameters before
-  // `first`.
+  // `first_parameter`.
   static void add_params(const Filters& filters, std::vector<postgres::Param>& params);
 
  private:

@@ -24,15 +24,16 @@ class KeywordSearch {
  public:
   // Maximum number of query terms; further terms are ignored.
   static constexpr size_t kTermsMax = 12;
-  // Maximum number of books scored per lookup; see plan_text_match().
+  // Maximum number of books scored per lookup; see plan_text_match() in text_match.h.
   static constexpr size_t kCandidatesMax = 300;
 
   explicit KeywordSearch(postgres::Pool& pool) : pool_(pool) {}
 
   struct Result {
     std::vector<std::string> exact_matches;  // Books whose ISBN or id equals the query.
-    std::vector<ScoredBook> matches;         // Best first; at most kListDepth.
-    bool has_known_term = false;             // See ParsedQuery::has_known_term().
+    std::vector<ScoredBook> matches;         // Best first; at most kListDepth (rank_fusion.h).
+    // Some query term is a stop word or occurs in a book without spelling correction.
+    bool has_known_term = false;
     // The corrected query that found the top result, in lower case without accents. Empty if the
     // query was not corrected.
     std::string corrected_query;

@@ -13,9 +13,8 @@ namespace {
 constexpr double kKeywordWeight = 0.5;
 
 // Cosine similarity thresholds for the top hit, for the top hit of a query without known terms, and
-// for all other hits. Measured on bench/search/queries.tsv (docs/measurements/search.md). The
-// second is higher because random letters embed close to books in languages that the model does not
-// support.
+// for all other hits. Measured on bench/search/queries.tsv (docs/adr/0016). The second is higher
+// because random letters embed close to books in languages that the model does not support.
 constexpr double kTopSimilarityMin = 0.28, kUnknownQuerySimilarityMin = 0.45, kSimilarityMin = 0.2;
 
 // Keyword score that the top hit needs if there is no semantic hit. For example, matching only

@@ -18,19 +18,20 @@ inline constexpr size_t kListDepth = 50;
 // Maximum length of a fused ranking: both lists plus an exact id or ISBN match.
 inline constexpr size_t kResultsMax = 2 * kListDepth + 1;
 
-// A search hit. The score is the query coverage plus title and author boosts for keyword search,
-// and the cosine similarity for semantic search.
+// A search hit. For semantic search, the score is the cosine similarity. For keyword search, it is
+// the weighted fraction of the query terms that the book contains (0 to 1), plus up to 0.2 for a
+// similar title, plus 1 for an exact title or author match.
 struct ScoredBook {
   std::string id;
   double score = 0;
   bool operator==(const ScoredBook&) const = default;
 };
 
-// Ranks the union of both lists by cosine similarity plus half the keyword score. This is a convex
-// combination of scores (Bruch, Gai, Ingber, ACM TOIS 2023), not reciprocal rank fusion, and needs
-// no per-list normalization: matching all terms dominates, while matching a few common terms has
-// little effect. A book that is missing from `semantic` gets the similarity of its last entry.
-// Returns book ids, best first, with ties broken by id.
+// Ranks the union of both lists by cosine similarity plus half the keyword score. This is a
+// weighted sum of scores (compare Bruch, Gai, Ingber, ACM TOIS 2023), not reciprocal rank fusion,
+// and needs no per-list normalization: matching all terms dominates, while matching a few common
+// terms has little effect. A book that is missing from `semantic` gets the similarity of its last
+// entry. Returns book ids, best first, with ties broken by id.
 std::vector<std::string> fuse(std::span<const ScoredBook> keyword,
                               std::span<const ScoredBook> semantic);
 
@@ -44,16 +45,23 @@ struct SearchLists {
   std::vector<ScoredBook> keyword;
   std::optional<std::vector<ScoredBook>> semantic;  // nullopt if vector search was unavailable.
   bool semantic_complete = true;                    // False while some books have no vector.
-  bool has_known_term = true;                       // Some query term occurs in the catalogue.
+  // Some query term is a stop word or occurs in a book without spelling correction
+  // (ParsedQuery::has_known_term() in vocabulary.h). False indicates gibberish.
+  bool has_known_term = true;
 };
 
-// Returns the final ranking for `mode` as book ids, best first. Uses keyword results in every mode
-// if vector search is unavailable or incomplete. Vector search always returns a nearest book, so
-// its hits count only above a similarity threshold; a nonsense query therefore has no results.
+// Returns the final ranking for `mode` as book ids: exact matches, then the best hits first. Uses
+// only the keyword hits if vector search is unavailable, and fuses both lists even in semantic mode
+// if it is incomplete.
+//
+// Vector search always returns a nearest book, so its hits count only if the best one has a cosine
+// similarity of at least 0.28 (0.45 without a known term), and then only those with at least 0.2.
+// If it is complete and no hit counts, hybrid mode also drops the keyword hits unless the best
+// scores at least 0.5. A nonsense query therefore has no results.
 std::vector<std::string> rank_results(SearchMode mode, SearchLists lists);
 
-// Returns up to `limit` semantic hits, nearest first, to suggest when rank_results() is empty.
-// Applies only the lowest similarity threshold. Returns nothing if no query term is known.
+// Returns up to `limit` semantic hits with a cosine similarity of at least 0.2, nearest first, to
+// suggest when rank_results() is empty. Returns nothing if no query term is known.
 std::vector<std::string> near_misses(const SearchLists& lists, size_t limit);
 
 }  // namespace bookstore::catalogue

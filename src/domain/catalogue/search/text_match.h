@@ -13,7 +13,7 @@ namespace bookstore::catalogue {
 // A vocabulary word that a query term expands to.
 struct Expansion {
   std::string word;       // The term itself, a stem, a completion or a spelling correction.
-  int64_t books = 0;      // Document frequency as of the last import.
+  int64_t books = 0;      // Books that contain `word`, as of the last import.
   double similarity = 1;  // In [0, 1]; below 1 for a spelling correction.
 };
 
@@ -38,16 +38,16 @@ struct TextMatch {
   std::string surname;
 };
 
-// Plans the search for `terms` in a catalogue of `books` books.
+// Plans the search for `terms` in a catalogue of `book_count` books.
 //
 // Terms are weighted by inverse document frequency (IDF). The weight of a corrected term is
-// multiplied by its similarity, and the difference is not redistributed. Stop words are dropped
-// unless the query has no other terms.
+// multiplied by its similarity, and the difference is not redistributed. Only significant terms are
+// used: stop words are dropped unless the query has no other terms.
 //
 // Candidates are the books that contain any of the rarest terms, using as many terms as fit within
 // a total document frequency of `candidates_max`. Common terms thus affect the score but do not add
-// candidates. If even the rarest term exceeds the limit, candidates must contain all terms, except
-// those that occur in more than 20% of the books. The rarest term is always required.
+// candidates. If even the rarest term exceeds the limit, candidates must contain it and all other
+// terms that occur in at most 20% of the books.
 TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t books, int64_t candidates_max);
 
 // Maximum number of significant terms in a query that is treated as a possible name or title.

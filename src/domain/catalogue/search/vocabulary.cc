@@ -144,7 +144,7 @@ size_t add_query_expansion(postgres::Batch& batch, const std::string& query,
   return at;
 }
 
-ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t at) {
+ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t first_index) {
   ParsedQuery parsed;
   std::vector<Expansion> candidates;
   const auto finish_term = [&] {
@@ -157,7 +157,7 @@ ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, s
     if (word.expansions.empty()) word.expansions.push_back({word.text, 0, 1});
     candidates.clear();
   };
-  for (const postgres::Row& row : results[at]) {
+  for (const postgres::Row& row : results[first_index]) {
     if (parsed.terms.empty() || parsed.terms.back().text != row.text("term")) {
       finish_term();
       parsed.terms.push_back({row.text("term"), row.boolean("stop"), {}});
@@ -171,7 +171,7 @@ ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, s
     }
   }
   finish_term();
-  const postgres::Result& books = results[at + 1];
+  const postgres::Result& books = results[first_index + 1];
   if (!books.empty()) parsed.books = books[0].int64("books");
   return parsed;
 }

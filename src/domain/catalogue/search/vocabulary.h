@@ -15,13 +15,14 @@ namespace bookstore::catalogue {
 // (materialized view catalogue.word).
 
 // The terms of a query. Each has at least one expansion: itself and its stems or, if those are not
-// in the vocabulary, prefix completions (last term only) or words with similar spelling or sound.
+// in the vocabulary, prefix completions (last term only) or words with similar spelling or sound. A
+// term with none of these expands to itself, with a document frequency of 0.
 struct ParsedQuery {
   std::vector<QueryTerm> terms;  // In query order.
   int64_t books = 0;             // Size of the catalogue as of the last import.
 
-  // Returns true if some term is a stop word or occurs in a book without spelling correction.
-  // Returns false for gibberish.
+  // Returns true if some term is a stop word or occurs in a book without spelling correction (as
+  // typed, stemmed or completed). Returns false for gibberish.
   bool has_known_term() const;
 };
 
@@ -30,11 +31,11 @@ struct ParsedQuery {
 // terms.
 size_t add_query_expansion(postgres::Batch& batch, const std::string& query,
                            const std::string& language, size_t terms_max);
-// Parses the results of add_query_expansion(). `at` is the index that it returned.
-ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t at);
+// Parses the results of add_query_expansion(). `first_index` is the index that it returned.
+ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, size_t first_index);
 
-// Returns, for each term, the vocabulary words with similar spelling or sound, best first. Includes
-// terms that are in the vocabulary themselves.
+// Returns, for each term, up to 8 other vocabulary words with similar spelling or sound, best
+// first. Unlike query expansion, it also does so for terms that are in the vocabulary.
 absl::StatusOr<std::vector<std::vector<Expansion>>> find_alternatives(
     postgres::Connection& connection, const std::vector<QueryTerm>& terms, base::Deadline deadline);
 

@@ -11,9 +11,10 @@
 
 namespace bookstore::checkout {
 
-// Reads the fields of one JSON object for parse_request(), collecting errors (at most 50) so that
-// the client receives them all at once. An invalid field reads as empty or zero. Errors never
-// include a field's value, which could be a card number.
+// Reads the fields of one JSON object for parse_request() (request.h), collecting errors (the first
+// 50) so that the client receives them all at once. An invalid field reads as empty or zero. Errors
+// never include a field's value, which could be a card number. An absent field is an error, except
+// in the optional_*() methods. All bounds are inclusive.
 //
 // Text is normalised by base/text/clean_text.h. Lengths are then counted in characters, as in JSON
 // Schema. Unambiguous variations are accepted: null or "" for an absent field, numbers as strings,
@@ -27,7 +28,8 @@ class FieldReader {
   // card number is rejected, because it would be stored unencrypted for years.
   std::string text(std::string_view name, size_t characters_max);
   std::string optional_text(std::string_view name, size_t characters_max);
-  // Read an identifier or code. A JSON number is converted to its digits.
+  // Read an identifier or code. A non-negative JSON integer is converted to its digits. Codes are
+  // not checked for card numbers.
   std::string code(std::string_view name, size_t characters_max);
   std::string optional_code(std::string_view name, size_t characters_max);
   int64_t integer(std::string_view name, int64_t min, int64_t max);

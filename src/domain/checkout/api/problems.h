@@ -7,8 +7,8 @@
 
 namespace bookstore::checkout {
 
-// Status, title and retry behaviour of one problem code that a checkout can return. The codes match
-// those in openapi.json.
+// HTTP status, title and retry behaviour of one error code that a checkout can return in an
+// application/problem+json response. The codes match those in openapi.json.
 struct ProblemKind {
   std::string_view code;
   int status;

@@ -18,6 +18,7 @@ namespace bookstore::checkout {
 // request.
 struct Card {
   std::string number;  // Digits only; the parser removes separators.
+  // Month 1 to 12 and four-digit year.
   uint32_t expiry_month = 0;
   uint32_t expiry_year = 0;
   std::string cvc;
@@ -40,6 +41,7 @@ struct CheckoutRequest {
   std::optional<orders::ShippingAddress> shipping_address;  // Empty: ship to the billing address.
   Card card;
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
+  // The total that the shopper saw. If set, a different total fails the checkout.
   std::optional<base::Money> expected_total;
   // Canonical JSON of all fields above except card.cvc. A retry with the same key must match it. It
   // contains the card number, so only its HMAC may leave the process.
@@ -49,7 +51,8 @@ struct CheckoutRequest {
 // An error in one field. Never includes the field's value.
 using FieldError = json::ProblemError;
 
-// A parse failure: 400 if the body is not JSON, or 422 with the list of invalid fields.
+// A parse failure: 400 with `detail` if the body is not JSON, or 422 with the invalid fields in
+// `errors`.
 struct BadRequest {
   int status = 400;
   std::string detail;
@@ -60,10 +63,10 @@ struct BadRequest {
 // items, quantity 1–99, field lengths) and rejects unknown fields.
 std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body);
 
-// The HTTP response of a checkout, original or replayed.
+// The HTTP response of a checkout: new, or replayed from storage for a repeated idempotency key.
 struct Response {
   int status = 0;
-  std::vector<std::pair<std::string, std::string>> headers;  // Content-Type, Location, …
+  std::vector<std::pair<std::string, std::string>> headers;  // Name and value.
   std::string body;
 };
 

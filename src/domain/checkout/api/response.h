@@ -10,13 +10,14 @@
 #include "json/problem.h"
 #include "orders/order.h"
 
-// Builds the HTTP responses for orders and problems. Checkout, replay and GET all use these
-// functions, so they show an order in the same format.
+// Builds the HTTP responses for orders and problems (errors as application/problem+json).
+// Checkouts, their replays for a repeated idempotency key, and GET all use these functions, so they
+// show an order in the same format.
 namespace bookstore::checkout {
 
 using json::Problem;
-// Builds the problem for a code from problems.h. If `order_id` is not empty, the problem links to
-// that order.
+// Builds the problem for a code from problems.h; CHECK-fails for any other code. If `order_id` is
+// not empty, the problem links to that order.
 Problem make_problem(std::string_view code, const std::string& order_id, std::string trace_id);
 // Renders `problem`, with Location and Retry-After headers where they apply.
 Response problem_response(const Problem& problem);
@@ -25,14 +26,16 @@ Response problem_response(const Problem& problem);
 std::string order_body(const orders::Order& order);
 // Returns the revision in double quotes.
 std::string order_etag(int64_t revision);
+// Returns "/v1/orders/{id}".
 std::string order_path(const base::OrderId& order_id);
 
 // Returns a 202 response with Location, ETag and Retry-After headers.
 Response order_response(const orders::Order& order);
 // Rebuilds a stored response. The body is unchanged and the headers are derived from it.
 Response stored_response(int status, std::string body, const base::OrderId& order_id);
-// Appends `customer_token` to the body of a 200 or 202 response. Other responses are returned
-// unchanged. The token is never stored: a replay issues it again from the order's row.
+// Appends `customer_token`, the bearer token that identifies a returning shopper, to the body of a
+// 200 or 202 response. Does nothing for other responses or an empty token. The token is never
+// stored: a replay issues it again from the order's row.
 Response with_customer_token(Response response, std::string_view customer_token);
 
 }  // namespace bookstore::checkout

@@ -9,10 +9,15 @@
 
 namespace bookstore::checkout {
 
-// State machine that removes one order's state from the checker instances that received it, called
-// targets (docs/adr/0023). It seals every target, merges their vector clocks into a final clock,
-// and then clears every target. Does no I/O: the caller (CleanupWorker) must make final_clock()
-// durable before the first Clear. Not thread-safe.
+// State machine that frees the in-memory state that the checkers (the verification, fraud and
+// suggestions services) keep for one order, without losing its event history (docs/adr/0023). The
+// instances that received the order are its targets, numbered from 0. It has two phases:
+// 1. Seal: each target stops accepting calls for the order and returns its vector clock. The merge
+//    of these clocks is the final clock.
+// 2. Clear: each target discards the order if the final clock covers its own.
+//
+// Does no I/O: the caller (CleanupWorker) must make final_clock() durable before the first Clear.
+// Not thread-safe.
 class CleanupProtocol {
  public:
   enum class Seal : uint8_t {
@@ -21,11 +26,13 @@ class CleanupProtocol {
     kSealed,
     kAbsent,  // The target has no state for the order and will not accept any.
   };
+  // The result of a Clear. kAbsent is success: the target no longer has the order. For kConflict,
+  // see has_conflict().
   enum class Clear : uint8_t { kNoResponse, kRetryLater, kAbsent, kConflict };
 
   // `host` is this worker's name in vector clocks and `outcome_clock` is the clock stored with the
-  // outcome. A non-empty `final_clock` was stored by an earlier claim, and the protocol resumes at
-  // the Clear phase.
+  // checkout's outcome. A non-empty `final_clock` was stored by an earlier run, and the protocol
+  // resumes at the Clear phase.
   CleanupProtocol(std::string host, const causality::VectorClock& outcome_clock, size_t targets,
                   const causality::VectorClock& final_clock);
 

@@ -9,7 +9,8 @@
 
 namespace bookstore::checkout {
 
-// Wakes the CleanupWorker when a checkout's outcome has become durable. Thread-safe.
+// Wakes the CleanupWorker (worker.h), which frees an order's state in the validation services, when
+// a checkout's outcome has become durable. Thread-safe.
 class CleanupTrigger {
  public:
   // Signals one new outcome.
@@ -24,8 +25,13 @@ class CleanupTrigger {
     stopping_ = true;
     changed_.notify_all();
   }
-  // Waits up to `wait_ms` for an outcome, then up to `linger_ms` for `batch_size` outcomes. Returns
-  // false if stopped.
+  bool stopped() const {
+    const std::lock_guard lock(mutex_);
+    return stopping_;
+  }
+  // Waits up to `wait_ms` for an outcome and, if there is one, up to `linger_ms` more for
+  // `batch_size` outcomes. Resets the count. Returns false if stopped and true otherwise, also
+  // after a timeout.
   bool wait(base::DurationMs wait_ms, base::DurationMs linger_ms, size_t batch_size) {
     using std::chrono::milliseconds;
     std::unique_lock lock(mutex_);
@@ -39,7 +45,7 @@ class CleanupTrigger {
   }
 
  private:
-  std::mutex mutex_;  // Guards the members below.
+  mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable changed_;
   size_t outcomes_ = 0;
   bool stopping_ = false;

@@ -322,7 +322,7 @@ void CleanupWorker::run() {
   base::DurationMs wait_ms = kPollIntervalMs;
   while (context_.cleanup_trigger.wait(wait_ms, context_.config.cleanup_linger_ms, kBatchMax)) {
     wait_ms = kPollIntervalMs;
-    for (;;) {
+    while (!context_.cleanup_trigger.stopped()) {
       BOOKSTORE_CRASH_BEFORE(kCleanUpClaim);
       auto claims =
           orders::claim_cleanup(context_.services.pool, kBatchMax, kLeaseMs,

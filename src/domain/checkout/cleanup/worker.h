@@ -6,16 +6,18 @@
 
 namespace bookstore::checkout {
 
-// Background thread that removes an order's state from the checkers once its outcome is durable
-// (docs/adr/0023). It works in batches, with one call per instance and phase, and three commits per
-// batch. It wakes on this process's outcomes, and once a second to pick up orders left by other
-// processes. Every orchestrator runs one; a lease on each row assigns the order to one worker.
+// Background thread that frees an order's in-memory state in the checkers (the verification, fraud
+// and suggestions services) once the checkout's outcome is durable. It runs CleanupProtocol
+// (protocol.h, docs/adr/0023) on batches of up to 32 orders, with one call per instance and phase,
+// and normally three database commits per batch. It wakes on this process's outcomes, and once a
+// second to pick up orders left by other processes. Every orchestrator runs one; a time-limited
+// lease on each row assigns the order to one worker.
 class CleanupWorker {
  public:
   // Starts the thread. `context` must outlive the worker.
   explicit CleanupWorker(Context& context);
-  // Stops the thread once it has finished the batches that are due. Other workers claim the
-  // remaining orders when their leases expire.
+  // Stops the thread once it has finished the current batch, whose calls all have timeouts. Other
+  // workers claim the remaining orders.
   ~CleanupWorker();
   CleanupWorker(const CleanupWorker&) = delete;
   CleanupWorker& operator=(const CleanupWorker&) = delete;

@@ -10,7 +10,8 @@
 namespace bookstore::checkout {
 
 // Computes the HMAC-SHA256 values (32 bytes each) that a checkout stores or sends in place of
-// sensitive data. Each purpose has its own key, derived from the platform key. Thread-safe.
+// sensitive data. Each purpose has its own key, derived from `platform_key`, the secret that the
+// shop's processes share. Thread-safe.
 class HmacKeys {
  public:
   explicit HmacKeys(const crypto::Secret& platform_key);
@@ -24,8 +25,9 @@ class HmacKeys {
   std::string fingerprint(std::string_view canonical_body) const;
   // Identifies a card number in the fraud counters.
   std::string card(std::string_view number) const;
-  // Identifies one purchase attempt in the fraud counters. `rejections` is the number of earlier
-  // business rejections under the key.
+  // Identifies one purchase in fraud detection's counters. `key` is the Idempotency-Key and
+  // `rejections` the number of earlier business rejections (such as a declined card) under it, so a
+  // retry after an outage has the same value and a retry after a rejection has a new one.
   std::string intent(std::string_view key, int32_t rejections) const;
 
  private:

@@ -15,7 +15,7 @@
 
 namespace bookstore::checkout {
 
-// The data that a checkout reads before it claims an order.
+// The data that a checkout reads before it inserts an order.
 struct KeyAndPrices {
   std::optional<orders::KeyRecord> key;            // Empty if the key is unused.
   std::map<std::string, catalogue::Price> prices;  // By book id. Unknown books are absent.
@@ -33,6 +33,7 @@ class KeyAndPriceLookup {
  public:
   // `pool` must outlive this object.
   explicit KeyAndPriceLookup(postgres::Pool& pool);
+  // Fails only with a database error or when `deadline` passes.
   absl::StatusOr<KeyAndPrices> look_up(const LookupRequest& request, base::Deadline deadline) {
     return combiner_.call(request, deadline);
   }

@@ -73,7 +73,7 @@ TEST_F(StatusByKeyTest, ReportsInProgressUntilLeaseExpires) {
 }
 
 TEST_F(StatusByKeyTest, RejectsUnknownMissingAndInvalidKeys) {
-  EXPECT_EQ(report("nobody-used-this-one").status, 404);
+  EXPECT_EQ(report("an-unused-key-000000").status, 404);
   EXPECT_EQ(code(report("")), "idempotency_key_missing");
   EXPECT_EQ(code(report("short")), "idempotency_key_invalid");
   EXPECT_EQ(code(report("has a blank in the middle")), "idempotency_key_invalid");

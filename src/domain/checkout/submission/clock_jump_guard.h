@@ -8,8 +8,9 @@
 namespace bookstore::checkout {
 
 // Detects forward jumps of the database clock by comparing it with the local steady clock. After a
-// jump every row looks old, so LeaseRecovery delays expiring rows until they have really reached
-// that age or an operator has had time to correct the clock. Not thread-safe.
+// jump every order looks old, so LeaseRecovery (lease_recovery.h) pauses rejecting orders for their
+// age: abandoned checkouts for 10 minutes, and overdue reviews for an hour, in which an operator
+// can correct the clock. Not thread-safe.
 class ClockJumpGuard {
  public:
   // Records a sample of both clocks. Returns the time since the last forward jump of more than 5

@@ -7,14 +7,18 @@
 
 namespace bookstore::checkout {
 
-// Background task that takes over `submitting` orders with an expired lease and resends their
-// stored Submit, until the executor has them or they expire. It also rejects abandoned orders and
-// overdue reviews. It uses one thread, plus one per order in a batch. Every orchestrator runs one;
-// compare-and-set on the row resolves races between them.
+// Background task that finishes orders whose checkout was interrupted, as shown by an expired lease
+// (a request's time-limited right to process the order). Each round takes over up to 32
+// `submitting` orders and resends their stored Submit request to the executor. This repeats until
+// the executor has the order or rejects it as too old. Every 30th round also rejects orders left
+// `received` for 10 minutes after their lease and reviews undecided for seven days.
+//
+// It uses one thread, plus one per order in a round. Every orchestrator runs one; compare-and-set
+// on the row resolves races between them.
 class LeaseRecovery {
  public:
-  // Starts the thread. `context` must outlive this object. The destructor waits for resubmissions
-  // in flight.
+  // Starts the thread. `context` must outlive this object. The destructor waits for the current
+  // round, whose calls all have timeouts.
   explicit LeaseRecovery(Context& context);
   LeaseRecovery(const LeaseRecovery&) = delete;
   LeaseRecovery& operator=(const LeaseRecovery&) = delete;

@@ -9,13 +9,14 @@
 
 namespace bookstore::checkout {
 
-// A decision on an order in manual review. An operator may approve or decline it; its customer may
-// only cancel it.
+// A decision on an order that the fraud check sent to manual review. An operator may approve or
+// decline it; its customer may only cancel it.
 struct ReviewRequest {
   enum class Decision { kApprove, kDecline, kCancel };
   base::OrderId order_id;
   Decision decision = Decision::kDecline;
   std::optional<int64_t> revision;  // The revision that the operator saw. Empty: any.
+  // An operator's name or "customer", and an optional note. Both are stored with the order.
   std::string by;
   std::string note;
 };
@@ -28,12 +29,14 @@ enum class ReviewResult {
   kStale,        // The order's revision differs from the requested one.
 };
 
-// Stores the decision and submits the order if it was approved. If the Submit fails, LeaseRecovery
-// repeats it. After an error the decision may or may not be stored, so the caller should read the
-// order again. Blocks.
+// Stores the decision and, if the order was approved, submits it to the executor. If that fails,
+// LeaseRecovery (lease_recovery.h) repeats it. After an error, which is always a database error,
+// the decision may or may not be stored, so the caller should read the order again. Blocks for at
+// most two database timeouts and one request timeout.
 absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest& request);
 
-// Declines up to `limit` orders whose review is overdue. Returns the number declined. Blocks.
+// Declines up to `limit` orders that have been in review for seven days. Returns the number
+// declined. Blocks.
 absl::StatusOr<size_t> decline_overdue(Context& context, size_t limit, base::Deadline deadline);
 
 }  // namespace bookstore::checkout

@@ -9,11 +9,14 @@
 #include "executor_client/client.h"
 #include "orders/store.h"
 
-// Sends `submitting` orders to the executor, for checkouts, reviews and lease recovery. The submit
-// functions block.
+// Hands validated orders (state `submitting`) to the executor, the Raft cluster that executes them,
+// with its Submit RPC. Used by checkouts, reviews and LeaseRecovery. Only the holder of an order's
+// lease (the time-limited right to process it) may submit it, and each takeover of the lease
+// increments `attempt`. The submit functions block.
 namespace bookstore::checkout {
 
-// Sends one Submit and records its events in `recorder`. The caller must hold the order's lease.
+// Submits the order through executor_client::Client::submit() and records the vector clock events
+// in `recorder`. Does not update the order's row.
 executor_client::SubmitResult submit(Context& context,
                                      const contracts::executor::SubmitRequest& request,
                                      int32_t attempt,
@@ -30,13 +33,15 @@ struct ResubmitResult {
 ResubmitResult resubmit(Context& context, const orders::TakenOverOrder& order,
                         base::Deadline deadline, const std::string& traceparent);
 
-// Counts and logs the takeover of an order with an expired lease. `by` is "retry" or "sweep".
+// Counts and logs the takeover of an order with an expired lease. `by` is "retry" (a client's
+// request) or "sweep" (LeaseRecovery).
 void count_taken_over(Context& context, const base::OrderId& order_id, int32_t attempt,
                       std::string_view by);
 
-// Like resubmit(), but with no client waiting. Updates the row from the executor's response and
-// rejects the order if it has expired. After any failure the lease expires and the order is taken
-// over again.
+// Like resubmit(), but with no client waiting. Updates the row from the executor's response.
+// Rejects the order if the executor reports that its acceptance deadline has passed, unless an
+// operator approved it. After any other failure the lease expires and the order is taken over
+// again.
 void resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
 
 }  // namespace bookstore::checkout

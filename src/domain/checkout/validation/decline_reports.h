@@ -10,9 +10,10 @@
 
 namespace bookstore::checkout {
 
-// Reports declined cards to fraud detection, which feeds them into its counters. Reports are sent
-// asynchronously, one batch at a time. If the queue is full or fraud detection is unavailable,
-// reports are dropped and counted, which only makes scoring slightly more lenient. Thread-safe.
+// Reports declined cards to every fraud detection instance, which feeds them into its counters.
+// Reports are sent asynchronously, one batch at a time, with a timeout of 1 s. A full queue drops
+// its oldest report, and a batch that no instance received is dropped too, which only makes scoring
+// slightly more lenient. Thread-safe.
 class DeclineReports {
  public:
   static constexpr size_t kQueueMax = 1'024;
@@ -26,6 +27,7 @@ class DeclineReports {
   void report(std::string order_id);
 
   struct Counters {
+    // Numbers of reports that at least one instance received, and that were dropped.
     uint64_t sent = 0, lost = 0;
   };
   Counters counters() const;

@@ -20,7 +20,10 @@
 //   fraud_init ───────→ score ──┐  └──┐
 //   suggestions_init ───────────┴─────┴→ suggest
 //
-// An init response may include the result of its service's first check, which is then skipped.
+// An init step stores the order in its service's memory. The response may include the result of
+// the service's first check, which is then skipped. `billing` and `card` verify the address and
+// the card, `tokenise` exchanges the card for a payment token, `score` rates the fraud risk, and
+// `suggest` recommends books.
 namespace bookstore::checkout {
 
 enum class Step : uint8_t {
@@ -58,7 +61,7 @@ struct StepResult {
   std::string code = {};                   // For kRejected.
   std::vector<FieldError> errors = {};     // For kRejected.
   std::vector<std::string> policies = {};  // Fallbacks that the service applied.
-  base::DurationMs retry_after_ms = 0;     // For kUnavailable. 0: unknown.
+  base::DurationMs retry_after_ms = 0;     // For kUnavailable and kLost. 0: unknown.
   bool with_first_check = false;  // For an init: this is also the result of billing or score.
 };
 
@@ -86,27 +89,31 @@ struct StepActions {
 class StepGraph {
  public:
   struct Config {
+    // The order's total. Both amounts are in minor currency units, such as cents.
     int64_t amount_minor = 0;
-    // With the default policy, if fraud detection is unavailable, orders up to this amount are
-    // accepted and larger ones go to manual review.
+    // With kAcceptSmall, if fraud detection is unavailable, orders up to and including this amount
+    // are accepted and larger ones go to manual review.
     int64_t fraud_floor_minor = 0;
     resilience::FraudFallback without_fraud = resilience::FraudFallback::kAcceptSmall;
   };
+  // A kLost result beyond this limit, or from payment, counts as kUnavailable.
   static constexpr uint32_t kRestartsMax = 1;  // Per service.
 
   explicit StepGraph(Config config) : config_(config) {}
 
   // Returns the first steps to start. Call once, before on_finished().
   StepActions begin();
-  // Call exactly once for each started step, including cancelled ones. After a rejection the result
-  // is returned only when the last step has finished, so that it includes every error received.
+  // Call exactly once for each started step, including cancelled ones; CHECK-fails if `step` is not
+  // running. After a rejection the result is returned only when the last step has finished, so that
+  // it includes every error received. Validation fails if verification or payment is unavailable,
+  // follows Config::without_fraud if fraud detection is, and continues without suggestions.
   StepActions on_finished(Step step, StepResult result);
 
   // Returns the mandatory steps that run in sequence after `step`.
   static std::span<const Step> needed_after(Step step);
 
-  // Returns how often the service's steps were restarted. This is the second component of its
-  // epoch.
+  // Returns how often the service's steps were restarted. Calls carry (attempt, restarts) as their
+  // epoch, so that a service can reject delayed calls from an earlier run.
   uint32_t restarts(Service service) const { return restarts_[static_cast<size_t>(service)]; }
   bool running(Step step) const { return state(step) == State::kRunning; }
   // Returns true once validation has failed and the running steps have been cancelled.

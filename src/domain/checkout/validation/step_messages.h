@@ -12,18 +12,20 @@
 #include "contracts/methods.h"
 #include "orders/order.h"
 
-// Builds the RPC request of each validation step and converts its response to a StepResult. Does no
-// I/O.
+// Builds the RPC request of each validation step of a checkout (step_graph.h) and converts its
+// response to a StepResult. Also builds the Submit request that hands a validated order to the
+// executor. Does no I/O.
 namespace bookstore::checkout {
 
 // Data collected from the step responses, to be stored with the outcome.
 struct StepOutputs {
   std::string card_brand, card_last4, card_token;
   std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
+  // Risk from 0 to 1.
   double fraud_score = 0;
   std::vector<std::string> fraud_reasons;
   std::string suggestions_json = "[]";
-  std::string payment_host, payment_events;  // History from the payment service's responses.
+  std::string payment_host, payment_events;  // The payment service's vector clock host and events.
 };
 
 // The order data from which requests are built. The references must outlive this struct.
@@ -32,19 +34,22 @@ struct StepInput {
   const std::vector<orders::Line>& lines;
   const base::Money& total;
   std::string order_id;
+  // Starts at 1 and increases each time a retry takes the order over.
   uint32_t attempt = 1;
   base::WallMs now_ms = 0;
-  std::string customer_id = {};  // From the customer token. Empty for an anonymous shopper.
+  std::string customer_id = {};  // From the shopper's bearer token. Empty if anonymous.
 };
 
+// In this and the following functions, `restart` is StepGraph::restarts() of the called service.
 contracts::common::OrderKey order_key(const StepInput& input, uint32_t restart);
 
 contracts::verification::InitRequest verification_init(const StepInput& input, uint32_t restart);
 contracts::verification::CheckCardRequest check_card(const StepInput& input, uint32_t restart);
 contracts::suggestions::InitRequest suggestions_init(const StepInput& input, uint32_t restart);
 contracts::payment::TokeniseRequest tokenise(const StepInput& input, uint32_t restart);
-// `card` and `intent` are HMACs, so fraud detection never receives a full card number or an
-// idempotency key.
+// `card` and `intent` are HMACs of the card number and the idempotency key
+// (idempotency/hmac_keys.h), so fraud detection receives neither, apart from the card's first six
+// digits.
 contracts::fraud::InitRequest fraud_init(const StepInput& input, uint32_t restart, std::string card,
                                          std::string intent, std::string client_ip);
 
@@ -56,7 +61,9 @@ struct SubmitInput {
   const base::Money& total;
   const std::string& card_token;
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
+  // The order's encoded vector clock.
   std::string clock;
+  // Latest time at which the executor may accept the order, on its clock.
   base::WallMs accept_before_ms = 0;
 };
 contracts::executor::SubmitRequest submit_request(const SubmitInput& input);
@@ -70,7 +77,9 @@ StepResult read_card(const contracts::verification::CheckReply& reply, StepOutpu
 StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutputs& outputs);
 StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs);
 StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, StepOutputs& outputs);
-// Interprets a failed call. If `has_other_instances`, the steps can restart on another instance.
+// Interprets a failed call. Returns kLost, which restarts the service's steps, if the service no
+// longer has the order (FAILED_PRECONDITION) or `has_other_instances`. Otherwise returns
+// kUnavailable.
 StepResult read_failure(const absl::Status& status, bool has_other_instances);
 
 // Converts the executor's order state. Returns nullopt if the executor does not have the order.

@@ -21,6 +21,7 @@ struct ValidationInput {
   const RequestContext& request_context;
   int32_t rejections = 0;  // Earlier business rejections under the same idempotency key.
   base::Deadline deadline;
+  // Receives the vector clock events of the calls.
   std::shared_ptr<causality::Recorder> recorder;
 };
 
@@ -28,14 +29,15 @@ struct ValidationInput {
 struct ValidationReport {
   ValidationResult result;
   StepOutputs outputs;
-  std::set<std::string> instances;  // Checker instances that received the order.
+  std::set<std::string> instances;  // Those that were sent an Init, as "service=HOST:PORT".
   std::string failure_reason;       // The errors of failed steps, for operators.
-  std::string policy_name;          // The failure policy that was applied.
+  std::string policy_name;          // Name of the active timeout and fallback configuration.
 };
 
-// Executes the step graph (step_graph.h) for one order, running independent calls in parallel. The
-// first rejection cancels the calls in flight. Blocks until every call has finished, which is
-// bounded by the deadline.
+// Validates one order by executing the step graph (step_graph.h) against the verification, fraud,
+// suggestions and payment services, running independent calls in parallel. The first rejection, or
+// the failure of a mandatory service, cancels the calls in flight. Blocks until every call has
+// finished, which is bounded by the deadline.
 ValidationReport run_validation(Context& context, const ValidationInput& order);
 
 }  // namespace bookstore::checkout

@@ -45,8 +45,9 @@ class PeriodicTask {
   void request_stop() { thread_.request_stop(); }
   bool stop_requested() const { return thread_.get_stop_token().stop_requested(); }
 
-  // Calls request_stop() and joins the thread. Idempotent, and a no-op before start(). Must not be
-  // called from the callback or from two threads at once.
+  // Calls request_stop() and joins the thread, which waits for the current run without a timeout.
+  // Idempotent, and a no-op before start(). Must not be called from the callback or from two
+  // threads at once.
   void stop();
 
  private:

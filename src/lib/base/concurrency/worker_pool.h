@@ -18,17 +18,18 @@ namespace bookstore::base {
 // except for concurrent calls to stop().
 class WorkerPool {
  public:
-  // `name` is the thread name, truncated to 15 bytes. A positive `niceness` lowers the scheduling
-  // priority of the pool's threads (see nice(2)).
+  // `name` is the thread name, truncated to 15 bytes. `max_threads` must be positive. A positive
+  // `niceness` lowers the scheduling priority of the pool's threads (see nice(2)).
   WorkerPool(std::string name, size_t max_threads, size_t queue_capacity, int niceness = 0);
   ~WorkerPool();
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
 
-  // Schedules `task`. Returns false, without running it, if the pool is full or stopped.
+  // Schedules `task`, which runs on a pool thread with no lock held. Does not block. Returns false,
+  // without running it, if the pool is full or stopped.
   [[nodiscard]] bool try_submit(std::function<void()> task);
-  // Rejects new tasks, runs the queued ones and joins the threads. Idempotent. Must not be called
-  // from a pool thread.
+  // Rejects new tasks, runs the queued ones and joins the threads, without a timeout. Idempotent.
+  // Must not be called from a pool thread.
   void stop();
 
   size_t queued() const;

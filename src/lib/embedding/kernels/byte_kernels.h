@@ -62,7 +62,7 @@ extern const ByteKernels kAvx2ByteKernels;
 extern const ByteKernels kAvx512VnniByteKernels;
 #endif
 
-// Returns the kernels for the widest instruction set that best_isa() allows.
+// Returns the kernels for the widest instruction set that best_isa() (isa.h) allows.
 const ByteKernels& best_byte_kernels();
 
 }  // namespace bookstore::embedding

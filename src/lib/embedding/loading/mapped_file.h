@@ -12,7 +12,8 @@ namespace bookstore::embedding {
 // be truncated while it is mapped; replacing it by rename is safe.
 class MappedFile {
  public:
-  // Maps the file. Errors (NotFound, PermissionDenied and others) include the path.
+  // Maps the file, which must be a regular file. An error is the errno's status, such as NotFound,
+  // and includes the path.
   static absl::StatusOr<MappedFile> open(const std::filesystem::path& path);
   MappedFile(MappedFile&& other) noexcept;
   MappedFile& operator=(MappedFile&&) = delete;

@@ -49,7 +49,7 @@ class Vocabulary {
   }
 
   // Appends the ids of the word's pieces, by greedy longest match. Appends a single [UNK] if the
-  // word is too long or cannot be matched completely.
+  // word has more than 100 code points or cannot be matched completely.
   void append_pieces(const Word& word, std::vector<TokenId>& out) const;
 
   const std::vector<SpecialToken>& specials() const { return specials_; }

@@ -25,7 +25,7 @@ struct Entry {
   friend bool operator==(const Entry&, const Entry&) = default;
 };
 
-// Returns the size of `entry` for size limits: its payload plus a fixed overhead.
+// Returns the size of `entry` for size limits: its payload plus 24 bytes of overhead.
 inline uint64_t entry_bytes(const Entry& entry) {
   constexpr uint64_t kOverhead = 24;
   return entry.data.size() + kOverhead;

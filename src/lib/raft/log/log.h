@@ -9,8 +9,9 @@
 
 namespace bookstore::raft {
 
-// Log is Core's view of the Raft log: the durable prefix in Storage, the unstable suffix in memory,
-// and the commit and applied indexes. It corresponds to raftLog in etcd-io/raft. Not thread-safe.
+// Log is Core's view of the Raft log: the durable prefix in Storage, the unstable (not yet durable)
+// suffix in memory, and the commit and applied indexes. It corresponds to raftLog in etcd-io/raft.
+// Not thread-safe.
 //
 // Invariant (CHECKed): applied <= applying <= committed <= last_index().
 class Log {
@@ -34,13 +35,15 @@ class Log {
   Index committed() const { return committed_; }
   EntryId committed_id() const;
   Index applied() const { return applied_; }
+  // Returns the last index passed to the application, which may still be applying it.
   Index applying() const { return applying_; }
 
-  // Appends the entries in [from, to) to `out`, up to `max_bytes` but at least one. Returns false
-  // if `from` is compacted.
+  // Appends the entries in [from, to) to `out`, up to `max_bytes` but at least one unless the range
+  // is empty. Returns false if `from` is compacted. CHECK-fails unless from <= to <= last_index() +
+  // 1.
   [[nodiscard]] bool read(Index from, Index to, uint64_t max_bytes, std::vector<Entry>* out) const;
 
-  // Handles AppendEntries. Returns nullopt if the log does not contain `before`. Otherwise
+  // Handles AppendEntries. Returns nullopt if the log does not contain `previous`. Otherwise
   // truncates conflicting entries, appends the new ones, advances the commit index and returns the
   // index of the last entry in the request. CHECK-fails on a conflict with a committed entry.
   std::optional<Index> maybe_append(EntryId before, std::span<const Entry> entries, Index commit);

@@ -33,6 +33,7 @@ class MemoryStorage : public Storage {
   // Stores a locally created snapshot of an entry in the log. Does not discard entries.
   void set_snapshot(SnapshotPtr snapshot) { snapshot_ = std::move(snapshot); }
   // Discards the entries up to and including `index`. Returns false if they are already compacted.
+  // CHECK-fails if `index` exceeds last_index().
   [[nodiscard]] bool compact(Index index);
 
  private:

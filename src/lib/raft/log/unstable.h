@@ -43,7 +43,10 @@ class Unstable {
   // Drops the pending snapshot if its index is `index`.
   void stable_snapshot(Index index);
 
+  // Discards all entries and makes `snapshot` the pending snapshot.
   void restore(SnapshotPtr snapshot);
+  // Replaces the entries from the first index of `entries` on. `entries` must not be empty.
+  // CHECK-fails on a gap.
   void truncate_and_append(std::span<const Entry> entries);
 
  private:

@@ -33,6 +33,7 @@ class Changer {
   // Calls simple(), enter_joint() or leave_joint(), as `change` requires.
   ChangeResult apply(const ConfChange& change) const;
   // Builds the configuration stored in a snapshot, with initial progress for every member.
+  // CHECK-fails if `state` is invalid.
   ChangedConfiguration restore(const ConfState& state) const;
 
  private:

@@ -11,6 +11,7 @@
 namespace bookstore::raft {
 
 // Configuration changes as they are proposed and stored in log entries. Changer applies them.
+// kAddVoter also promotes a learner, kAddLearner also demotes a voter, and Raft ignores kUpdate.
 enum class ConfChangeKind : uint8_t { kAddVoter = 0, kRemove = 1, kUpdate = 2, kAddLearner = 3 };
 
 struct NodeChange {
@@ -20,13 +21,13 @@ struct NodeChange {
 };
 
 // How a change uses joint consensus.
-// - kAuto: enters a joint configuration only for multiple changes, and leaves it automatically.
-// - kImplicit: always enters a joint configuration, and leaves it automatically.
+// - kAuto: enters a joint configuration only for multiple changes, and exits it automatically.
+// - kImplicit: always enters a joint configuration, and exits it automatically.
 // - kExplicit: always enters a joint configuration, and stays until an empty change is proposed.
 enum class Transition : uint8_t { kAuto = 0, kImplicit = 1, kExplicit = 2 };
 
-// ConfChange is the payload of a configuration entry. An empty kAuto change leaves the joint
-// configuration.
+// ConfChange is the payload of a configuration entry. An empty kAuto change means "exit the joint
+// configuration".
 struct ConfChange {
   Transition transition = Transition::kAuto;
   std::vector<NodeChange> changes;

@@ -30,6 +30,7 @@ struct Configuration {
   JointVoters voters;
   NodeSet learners;
   NodeSet learners_next;
+  // If true, the leader proposes the end of the joint configuration by itself.
   bool auto_leave = false;
 
   // CHECK-fails if `state` violates an invariant.

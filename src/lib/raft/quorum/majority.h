@@ -49,6 +49,7 @@ Index committed_index(const NodeSet& voters, const Acked& acked) {
   return majority_index(indexes);
 }
 
+// Computes the result described below from the numbers of voters, grants and rejections.
 VoteResult vote_result(size_t voters, size_t granted, size_t rejected);
 
 // Returns kWon once a majority has granted its vote, kLost once that is impossible, and kPending

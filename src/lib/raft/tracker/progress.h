@@ -17,7 +17,7 @@ const char* to_string(ProgressState state);
 
 // Progress is the leader's view of one follower (nextIndex and matchIndex, Raft paper §5.3). Not
 // thread-safe. Invariants:
-// - match < next (CHECKed after each change). Entries between the two are in flight.
+// - match < next (CHECKed after each change). In kReplicate, the entries in between are in flight.
 // - become_snapshot() sets next to pending_snapshot + 1.
 class Progress {
  public:
@@ -26,6 +26,7 @@ class Progress {
   Index match() const { return match_; }
   Index next() const { return next_; }
   ProgressState state() const { return state_; }
+  // Returns the index of the snapshot being sent, or 0.
   Index pending_snapshot() const { return pending_snapshot_; }
   const Inflights& inflights() const { return inflights_; }
 
@@ -37,7 +38,8 @@ class Progress {
   void become_replicate();
   void become_snapshot(Index snapshot);
 
-  // Records an append of `entries` entries starting at next(). Not allowed in kSnapshot.
+  // Records an append of `entry_count` entries with `bytes` of payload, starting at next().
+  // CHECK-fails in kSnapshot.
   void sent_entries(size_t entries, uint64_t bytes);
   // Returns true if sending `commit` now could advance the follower's commit index.
   bool can_bump_commit(Index commit) const;
@@ -54,6 +56,7 @@ class Progress {
   void reset_for_repair(Index hint);
   void free_inflights(Index index) { inflights_.free_up_to(index); }
 
+  // Returns true if no append may be sent now.
   bool paused() const { return state_ == ProgressState::kSnapshot || append_paused_; }
   void pause_appends() { append_paused_ = true; }
   void resume_appends() { append_paused_ = false; }

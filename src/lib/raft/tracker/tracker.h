@@ -19,6 +19,7 @@ std::string to_string(const ProgressMap& progress);
 // Invariant: progress() has exactly the members of the configuration, with matching is_learner.
 class Tracker {
  public:
+  // `window` must be empty. It supplies the flow control limits for every member.
   explicit Tracker(const Inflights& window) : window_(window) {}
 
   const Configuration& config() const { return config_; }

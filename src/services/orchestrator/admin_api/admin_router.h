@@ -11,7 +11,7 @@ namespace bookstore::orchestrator {
 // Registers the routes under /admin/ on an http::Router, each behind operator authentication.
 //
 // A handler runs only for an authenticated request; other requests get 401 or 403 (see
-// authenticate_operator()). If there is no admin token, no route is registered. Handlers need
+// auth/admin_auth.h). If there is no admin token, no route is registered. Handlers need
 // not set `Cache-Control: no-store`: http::Server adds it to every response without that header.
 //
 // Not thread-safe; use it before the server starts. The registered routes do not refer to this
@@ -28,7 +28,7 @@ class AdminRouter {
            std::vector<std::string> produces = {"application/json"});
 
   // Like add(), but the handler runs on a database thread and may block. The response is 503
-  // `overloaded` if the adaptive database limit rejects the request.
+  // `overloaded` if those threads are overloaded.
   void add_blocking(std::string method, std::string pattern, http::Handler handler);
 
   // Like add(), but requires the bearer token; a session cookie is not accepted.

@@ -6,11 +6,14 @@
 
 namespace bookstore::orchestrator {
 
-// Registers the admin routes for the failure policy:
-// - GET /admin/v1/policy returns this process's active policy and the breaker overrides.
-// - POST /admin/v1/breakers/{target}/{traffic_class}/{mode} stores a breaker override for all
-//   processes. The status is 202 instead of 200 if an override of execution traffic is stored but
-//   not yet confirmed by the executor leader.
+// Registers the admin routes for the failure policy, which configures circuit breakers and
+// fallbacks:
+// - GET /admin/v1/policy returns this process's active policy and the operators' breaker overrides.
+// - POST /admin/v1/breakers/{target}/{traffic_class}/{mode} stores an override for all processes.
+//   `target` is the called service, and `mode` is forced_open, observing or automatic (no
+//   override). The traffic class `execution` covers the executor's calls to inventory and payment;
+//   for it, the status is 202 instead of 200 if the executor's leader has not confirmed the stored
+//   override within 2 s.
 void add_breaker_routes(AdminRouter& router, const RouteContext& context);
 
 // Returns the response body of both routes (schema ActivePolicy in openapi.json).

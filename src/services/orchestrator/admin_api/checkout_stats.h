@@ -10,8 +10,9 @@
 
 namespace bookstore::orchestrator {
 
-// Counts this process's checkout responses and measures their latency, for the console's status
-// stream. Thread-safe.
+// Counts this process's accepted (202) and turned-away (429, 503) checkouts and measures the
+// latency of the accepted ones, for the operator console (status_stream.h). Other statuses are
+// ignored. Thread-safe.
 class CheckoutStats {
  public:
   explicit CheckoutStats(const base::Clock& clock) : clock_(clock), since_ms_(clock.steady_ms()) {}
@@ -26,7 +27,7 @@ class CheckoutStats {
     base::DurationMs window_ms = 0;                     // Length of the measured interval.
     uint64_t accepted = 0;                              // Responses with status 202.
     uint64_t rejected = 0;                              // Status 429 or 503; nothing was charged.
-    std::optional<base::DurationMs> median_ms, p99_ms;  // Latency of the 202s; empty if none.
+    std::optional<base::DurationMs> median_ms, p99_ms;  // Of the first 10,000 202s; empty if none.
   };
   // Returns the statistics since construction or the previous call, and resets them.
   Snapshot take_snapshot();

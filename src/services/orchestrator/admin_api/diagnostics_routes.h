@@ -10,8 +10,11 @@
 
 namespace bookstore::orchestrator {
 
-// Registers the diagnostic routes of the operator console: GET /admin/v1/breakers,
-// /admin/v1/leaders, /admin/v1/orders/{id}/attempts and /admin/v1/orders/{id}/log.
+// Registers the diagnostic GET routes of the operator console, under /admin/v1:
+// - /breakers lists the circuit breakers and their state changes of the last hour.
+// - /leaders lists the executor cluster's leader changes of the last hour.
+// - /orders/{id}/attempts lists the events of earlier checkout runs that produced no outcome.
+// - /orders/{id}/log lists the log lines that concern the order.
 void add_diagnostics_routes(AdminRouter& router, const RouteContext& context);
 
 // Serialize the list items of those routes; exposed for tests. breaker_json() includes the state

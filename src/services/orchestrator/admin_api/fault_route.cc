@@ -16,10 +16,10 @@ namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 
-constexpr char kFaultPath[] = "/admin/v1/play";
+constexpr char kFaultPath[] = "/admin/v1/faults";
 constexpr char kDisabledMessage[] =
     "Fault injection is disabled on this platform. Start a separate one that has it enabled: "
-    "./bookstore up --play --state play --http 8090";
+    "./bookstore up --fault-injection --state var-faults --http 8090";
 constexpr base::DurationMs kForwardTimeoutMs = 3'000;
 
 // Forwards requests to the supervisor's fault injection server. It has its own threads, because an
@@ -36,7 +36,7 @@ class SupervisorClient {
     const bool submitted = threads_.try_submit([this, exchange, body] {
       http::Client client("127.0.0.1", port_, clock_);
       const auto response = client.request(
-          exchange->request().method, "/play",
+          exchange->request().method, "/faults",
           {{"Authorization", "Bearer " + secret_}, {"Content-Type", "application/json"}}, body,
           base::Deadline::after(clock_, kForwardTimeoutMs));
       if (!response.ok()) {

@@ -5,10 +5,10 @@
 
 namespace bookstore::orchestrator {
 
-// Registers GET and POST /admin/v1/play, the fault injection API of a platform started with `up
-// --play`. The supervisor owns the processes, so requests are forwarded to it at
-// `context.fault_server` ("SECRET@127.0.0.1:PORT"). If that is empty, both routes return 403
-// `not_for_breaking`.
+// Registers GET and POST /admin/v1/faults, the fault injection API that `./bookstore up
+// --fault-injection` enables. Requests are forwarded to the supervisor, which owns the service
+// processes, at `context.fault_server` ("SECRET@127.0.0.1:PORT"). If that is empty, both routes
+// return 403 with the code `not_for_breaking` (fault injection is disabled).
 void add_fault_route(AdminRouter& router, const RouteContext& context);
 
 }  // namespace bookstore::orchestrator

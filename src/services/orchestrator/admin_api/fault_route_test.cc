@@ -17,7 +17,7 @@ class FaultRouteTest : public ::testing::Test {
  protected:
   FaultRouteTest() {
     for (const char* method : {"GET", "POST"}) {
-      supervisor_.add(method, "/play", [this](const std::shared_ptr<http::Exchange>& exchange) {
+      supervisor_.add(method, "/faults", [this](const std::shared_ptr<http::Exchange>& exchange) {
         last_request_ = exchange->request().method + " " + exchange->request().body;
         secret_ = exchange->request().header("Authorization");
         exchange->respond(response_);
@@ -29,7 +29,7 @@ class FaultRouteTest : public ::testing::Test {
                       const std::string& body = "", bool by_cookie = false) {
     Platform platform(kNoDatabase, clock_, Platform::AdminRoutes::kEnabled, endpoint);
     const AdminToken& token = *platform.backends.context.admin_token;
-    http::Request request{.method = method, .path = "/admin/v1/play"};
+    http::Request request{.method = method, .path = "/admin/v1/faults"};
     if (by_cookie) {
       request.headers.set("Cookie",
                           token.cookie_name() + "=" + token.create_session(clock_.wall_ms()));
@@ -56,7 +56,7 @@ TEST_F(FaultRouteTest, Returns403WhenFaultInjectionIsDisabled) {
     const auto rejected = send(method, "", kKill);
     EXPECT_EQ(rejected.status, 403);
     EXPECT_THAT(rejected.body, HasSubstr("not_for_breaking"));
-    EXPECT_THAT(rejected.body, HasSubstr("./bookstore up --play"));
+    EXPECT_THAT(rejected.body, HasSubstr("./bookstore up --fault-injection"));
   }
 }
 

@@ -6,8 +6,9 @@
 
 namespace bookstore::orchestrator {
 
-// Registers POST /admin/v1/catalogue/import, which imports a CSV file like `./bookstore import`.
-// With dry_run=true it returns the report without changing the catalogue.
+// Registers POST /admin/v1/catalogue/import, which imports books and stock from a CSV file like
+// `./bookstore import`, and responds with a report. With dry_run=true it changes nothing. A process
+// runs one import at a time; a second gets 503.
 void add_import_route(AdminRouter& router, const RouteContext& context);
 
 // Maximum size of an imported file, in bytes.

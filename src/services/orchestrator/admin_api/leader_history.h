@@ -10,9 +10,9 @@
 
 namespace bookstore::orchestrator {
 
-// Records the leader changes of the executor cluster that this process observed in the last hour,
-// for GET /admin/v1/leaders and /readyz. The dependency probes feed it once per second, and the
-// status stream more often while a console is open. Thread-safe.
+// Records the last 200 Raft leader changes of the executor cluster that this process observed, for
+// GET /admin/v1/leaders and /readyz. DependencyProbes feeds it once per second, and StatusStream
+// more often while an operator console is open. Thread-safe.
 class LeaderHistory {
  public:
   explicit LeaderHistory(const base::Clock& clock)
@@ -23,13 +23,14 @@ class LeaderHistory {
   struct Change {
     base::WallMs at_ms = 0;  // When the new leader was first observed.
     uint64_t leader = 0, term = 0;
-    uint64_t previous_leader = 0;  // Previous leader; 0 if unknown.
+    uint64_t previous_leader = 0;  // Member id, like `leader`; 0 if unknown.
     // Upper bound on the time without a leader, measured from the last poll that saw the previous
-    // one.
+    // one; 0 if that is unknown.
     base::DurationMs leaderless_ms = 0;
   };
 
-  // Records the result of one status poll of all members.
+  // Records the result of one status poll of all members. A leader with a higher term than before
+  // is a change, even if it is the same member.
   void record(const std::vector<executor_client::MemberStatus>& members);
   // Returns the changes of the last hour, oldest first.
   std::vector<Change> last_hour() const;

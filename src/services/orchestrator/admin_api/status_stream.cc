@@ -89,8 +89,8 @@ json::Object second_json(const CheckoutStats::Snapshot& stats,
                          {"accepted", stats.accepted},
                          {"refused", stats.rejected},
                          {"median_ms", or_null(stats.median_ms)},
-                         // `waiting` stays null if the query failed.
                          {"p99_ms", or_null(stats.p99_ms)},
+                         // Stays null if the query failed.
                          {"waiting", nullptr}};
   if (!waiting.ok()) return second;
   json::Object queue;

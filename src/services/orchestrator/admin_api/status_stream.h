@@ -13,10 +13,12 @@
 
 namespace bookstore::orchestrator {
 
-// Serves GET /admin/v1/events, the console's live platform status, as Server-Sent Events:
+// Serves GET /admin/v1/events, the live system status of the operator console, as Server-Sent
+// Events of two types:
 // - `cluster` has the status of the executor cluster and the services. It is sent once per second
 //   and whenever the leader, a member's role or a service's health changes.
-// - `second` has the checkout statistics and the pending orders. It is sent once per second.
+// - `second` has the checkout statistics and the counts of unfinished orders. It is sent once per
+//   second.
 //
 // One thread polls for all viewers, and continues at a lower rate without viewers. A new viewer
 // first receives the last five minutes of events, so that an operator who responds to an alert can
@@ -33,7 +35,7 @@ class StatusStream {
   StatusStream(const StatusStream&) = delete;
   StatusStream& operator=(const StatusStream&) = delete;
 
-  // Adds `exchange` as a viewer. Responds with 503 after stop() or at the viewer limit.
+  // Adds `exchange` as a viewer. Responds with 503 after stop() or if there are already 50 viewers.
   void stream(const std::shared_ptr<http::Exchange>& exchange);
   // Ends all streams and rejects new ones. Called when the process drains.
   void stop();

@@ -18,13 +18,14 @@ inline constexpr base::DurationMs kSessionMs = 12LL * 60 * 60 * 1'000;
 // the sessions that browsers use in its place. Immutable and thread-safe.
 class AdminToken {
  public:
-  // Loads the token from a file in the format of the platform key: 64 hex digits, readable only by
-  // its owner. Returns an error otherwise.
+  // Loads the token from a file that holds 64 hex digits and is readable only by its owner. Returns
+  // an error otherwise.
   static absl::StatusOr<std::shared_ptr<const AdminToken>> load(const std::filesystem::path& file);
   explicit AdminToken(crypto::Secret token);
 
   enum class Verdict { kValid, kMissing, kWrong };
-  // Checks the value of an Authorization header. The comparison takes constant time.
+  // Checks the value of an Authorization header. Returns kMissing if it is empty or has another
+  // scheme than Bearer. The comparison takes constant time.
   Verdict verify(std::string_view authorization) const;
 
   // Returns "<expiry in Unix seconds>.<64 hex digits of HMAC-SHA256>", valid until kSessionMs after
@@ -34,7 +35,7 @@ class AdminToken {
   // Returns true if `session` was issued with this token and has not expired.
   bool is_valid_session(std::string_view session, base::WallMs now_ms) const;
   // Returns the name of the session cookie. It is derived from the token because browsers share
-  // cookies between the ports of a host, and the consoles of two platforms may be open at once.
+  // cookies between the ports of a host, and the consoles of two installations may be open at once.
   const std::string& cookie_name() const { return cookie_name_; }
 
  private:

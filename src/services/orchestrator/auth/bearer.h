@@ -6,7 +6,7 @@
 namespace bookstore::orchestrator {
 
 // Returns the text after "Bearer " (case-insensitive) in an Authorization header value, or nullopt
-// for another scheme or an empty value. The token is not validated.
+// if the value does not start with it. The token is not validated and may be empty.
 std::optional<std::string_view> bearer_token(std::string_view authorization);
 
 }  // namespace bookstore::orchestrator

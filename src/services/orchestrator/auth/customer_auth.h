@@ -8,7 +8,8 @@
 
 namespace bookstore::orchestrator {
 
-// How a route treats the customer token in the Authorization header.
+// How a route treats the customer token in the Authorization header. That signed token identifies a
+// shopper, who receives it in the response to a checkout.
 enum class TokenPolicy {
   kOptional,       // A missing token yields an empty customer id; an invalid one gets 401.
   kIgnoreInvalid,  // A missing or invalid token yields an empty id, so it never blocks a sale.

@@ -12,7 +12,7 @@ namespace bookstore::orchestrator {
 // in the suggestions service concurrently, then merges both into one ranking. If nothing matches,
 // `items` is empty and `suggestions` holds the closest books.
 //
-// If the service is unavailable or some books have no vector yet, the response relies on the
+// If the service is unavailable or some books have no embedding yet, the response relies on the
 // keyword results and lists "semantic" in `degraded`. Each page repeats the search.
 //
 // Responds asynchronously. Thread-safe. `context` must outlive the exchange.

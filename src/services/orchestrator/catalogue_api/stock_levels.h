@@ -11,8 +11,9 @@
 
 namespace bookstore::orchestrator {
 
-// Returns the copies that can be sold now by book id, as published by inventory. Books unknown to
-// inventory are absent. Blocks on the database.
+// Returns the number of copies that can be sold now (never negative) by book id, read from the
+// inventory service's SQL view. Books unknown to inventory are absent. Blocks on the database and
+// returns its error on failure.
 absl::StatusOr<std::map<std::string, int64_t>> read_available(
     postgres::Pool& pool, const std::vector<std::string>& book_ids, base::Deadline deadline);
 

@@ -25,22 +25,24 @@ inline constexpr std::string_view kBreakerOpen = "breaker_open";   // Recovers a
 inline constexpr std::string_view kForcedOpen = "forced_open";  // Lasts until an operator ends it.
 
 // Checks the health of the services that a checkout depends on, once per second on its own thread,
-// so that /readyz can report without blocking which one is unavailable and why.
+// so that /readyz can report without blocking which one is unavailable and why. Thread-safe.
 class DependencyProbes {
  public:
   struct Service {
     std::string name;
     std::vector<std::string> addresses;  // One healthy address is enough.
     bool required = true;                // If true, no order can be accepted without the service.
-    // Additional check, run when an address is healthy. Returns why the service still cannot be
-    // used, or no issue. May be null.
+    // Additional check, run on the probe thread when an address is healthy. Returns why the service
+    // still cannot be used, or no issue. May be null.
     std::function<base::HealthIssue(base::Deadline)> extra_check = nullptr;
     // With several addresses, also reports each as an optional check: "fraud-1", "fraud-2".
     bool report_each = false;
-    // Overrides `required` where the failure policy decides it. May be null.
+    // If set, replaces `required` for a service whose need depends on runtime configuration. Called
+    // when readiness is reported, so it must be thread-safe and must not block.
     std::function<bool()> required_now = nullptr;
   };
   static constexpr base::DurationMs kIntervalMs = 1'000;
+  // Timeout of one health call or `extra_check`.
   static constexpr base::DurationMs kTimeoutMs = 300;
 
   // Registers the checks with `readiness` and starts probing. `readiness` and `clock` must outlive
@@ -64,16 +66,16 @@ class DependencyProbes {
 base::HealthIssue breaker_issue(const rpc::BreakerReport& breaker);
 base::HealthIssue breaker_issue(const rpc::Client& service);
 
-// Returns the breakers forced open by the policy file or an override, such as
-// "inventory/execution".
+// Returns the circuit breakers that the failure policy file or an operator's override has forced
+// open, as "service/traffic class", such as "inventory/execution".
 std::vector<std::string> forced_open_breakers(const resilience::ActivePolicy& policies);
 // Returns a warning that lists those breakers so that none is forgotten, or no issue if there are
 // none.
 base::HealthIssue forced_open_warning(const resilience::ActivePolicy& policies);
 
-// Returns why the executor cannot accept an order now: there is no reachable leader, the leader is
-// not ready, or its breaker is open. Records the current leader in `leaders`. Blocks until
-// `deadline` at most.
+// Returns why the executor cluster cannot accept an order now: no leader has been reachable for 3
+// s, the leader is not ready, or its breaker is open. Otherwise returns no issue. Records the
+// current leader in `leaders`. Blocks until `deadline` at most.
 base::HealthIssue executor_issue(executor_client::Client& executor, LeaderHistory& leaders,
                                  base::Deadline deadline);
 

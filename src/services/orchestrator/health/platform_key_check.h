@@ -6,10 +6,11 @@
 
 namespace bookstore::orchestrator {
 
-// Verifies at startup that the database was created with `platform_key`. The first process stores
-// the key's check value. Returns FailedPrecondition on a mismatch, because idempotency keys,
-// fingerprints and customers derived from another key would not be found. Returns the database
-// error if the query does not succeed within ten seconds.
+// Verifies at startup that the database was created with `platform_key`, the master secret that the
+// services share. The first process stores a check value derived from the key. Returns
+// FailedPrecondition on a mismatch, because stored values that were derived from the original key,
+// such as hashed idempotency keys, would no longer match. Returns the database error if the query
+// does not succeed within ten seconds.
 absl::Status check_platform_key(postgres::Pool& pool, const crypto::Secret& platform_key);
 
 }  // namespace bookstore::orchestrator

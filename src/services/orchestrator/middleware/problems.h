@@ -11,12 +11,12 @@
 
 namespace bookstore::orchestrator {
 
-// Returns the problem types that the routes define. Those of a checkout are in
-// checkout/api/problems.h.
+// Returns the error types (code, HTTP status and title) that the orchestrator's routes define.
+// Those of a checkout are in src/domain/checkout/api/problems.h.
 std::span<const checkout::ProblemKind> route_problems();
 
-// Returns the problem details response for `code`, including the request's trace id. `code` must be
-// a route problem or a checkout problem.
+// Returns the problem details response (RFC 9457) for `code`, including the request's trace id.
+// `errors` lists the invalid fields. CHECK-fails if `code` is in neither of those two lists.
 http::Response error_response(const http::Exchange& exchange, std::string_view code,
                               std::string detail = "", std::vector<http::ProblemError> errors = {});
 

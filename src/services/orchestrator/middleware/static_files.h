@@ -17,8 +17,9 @@ namespace bookstore::orchestrator {
 // route, never a file, so path traversal is impossible. `headers` apply to all pages; the default
 // Content-Security-Policy allows only same-origin resources.
 //
-// Returns an error if routes.json or a listed file is invalid or unreadable. Call it after
-// add_routes(), so that a page that conflicts with an API route is detected.
+// Returns an error if routes.json or a listed file is invalid or unreadable, or beyond 1,000
+// routes, 8 MiB per file or 64 MiB in total. Call it after add_routes(), so that a page that
+// conflicts with an API route is detected.
 absl::Status add_pages(http::Router& router, const std::filesystem::path& folder);
 
 }  // namespace bookstore::orchestrator

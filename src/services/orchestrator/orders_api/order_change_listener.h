@@ -12,14 +12,15 @@
 namespace bookstore::orchestrator {
 
 // Listens for order state changes by any process (PostgreSQL LISTEN/NOTIFY) on its own thread, and
-// wakes the long-poll and SSE requests for those orders. Also passes card declines to the runner,
-// which reports them to fraud detection.
+// wakes the long-poll and Server-Sent Events requests for those orders. Also passes card declines
+// to checkout::Runner, which reports them to fraud detection.
 //
 // Notifications are lost while the database is unavailable. After reconnecting, all subscriptions
 // read their order again; declines from the gap are never reported.
 class OrderChangeListener {
  public:
-  // `subscriptions`, `runner` and `clock` must outlive this object.
+  // Starts the thread. `conninfo` is the PostgreSQL connection string. `subscriptions`, `runner`
+  // and `clock` must outlive this object.
   OrderChangeListener(std::string conninfo, SubscriptionRegistry& subscriptions,
                       checkout::Runner& runner, const base::Clock& clock);
   OrderChangeListener(const OrderChangeListener&) = delete;

@@ -5,7 +5,8 @@
 
 namespace bookstore::orchestrator {
 
-// Registers GET /v1/orders/{id} and GET /v1/orders/{id}/events. `subscriptions` must outlive the
+// Registers GET /v1/orders/{id} (an order's status, optionally as a long poll) and GET
+// /v1/orders/{id}/events (the same as Server-Sent Events). `subscriptions` must outlive the
 // router's server.
 void add_order_route(http::Router& router, SubscriptionRegistry& subscriptions);
 

@@ -11,9 +11,10 @@
 
 namespace bookstore::orchestrator {
 
-// Base class for one request that follows an order (long poll or SSE). It reads the order, waits
-// for a change notification or its deadline, and reads again. Reads never overlap: a notification
-// during a read schedules one more read. Owned by SubscriptionRegistry. Thread-safe.
+// Base class for one HTTP request that follows an order's status (long poll or Server-Sent Events).
+// It reads the order, waits for a change notification or its deadline, and reads again. Reads never
+// overlap: a notification during a read schedules one more read. Owned by SubscriptionRegistry.
+// Thread-safe.
 class OrderSubscription : public std::enable_shared_from_this<OrderSubscription> {
  public:
   static constexpr base::SteadyMs kNever = std::numeric_limits<base::SteadyMs>::max();
@@ -24,7 +25,8 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
     base::WorkerPool& database;
     const base::Clock& clock;
   };
-  // Keeps subscriptions alive and schedules their reads.
+  // Keeps subscriptions alive and schedules their reads. Called from any thread, without the
+  // subscription's lock.
   class Owner {
    public:
     // Called once, when `subscription` has finished.
@@ -56,10 +58,12 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
   OrderSubscription(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
                     base::OrderId order_id, base::SteadyMs due_ms);
 
-  // Handles the result of a read; `last` is true for the final read. Both callbacks return true if
-  // the subscription is finished, and are called by one thread at a time.
+  // Handles the result of a read, on a database thread; `last` is true for the final read. Both
+  // callbacks return true if the subscription is finished, and are called by one thread at a time,
+  // without locks.
   virtual bool on_order(const orders::Order& order, bool last) = 0;
-  // Handles a failed read. `code` is a problem code (see problems.h).
+  // Handles a failed read; returning false requests a retry, unless the read was the last. `code`
+  // is "no_such_order", "database_unavailable" or "overloaded".
   virtual bool on_failure(std::string_view code) = 0;
 
   const std::shared_ptr<http::Exchange> exchange_;

@@ -10,8 +10,9 @@
 
 namespace bookstore::orchestrator {
 
-// Parses the query parameters `cursor` (into `after`) and `limit` (1 to 100) of an order list. An
-// absent parameter leaves its output unchanged. Appends invalid parameters to `errors`.
+// Parses the query parameters `cursor` (the id of the previous page's last order, into `after`) and
+// `limit` (1 to 100) of an order list. An absent parameter leaves its output unchanged. Appends
+// invalid parameters to `errors`.
 void parse_pagination(const http::Request& request, std::string& after, size_t& limit,
                       std::vector<http::ProblemError>& errors);
 

@@ -23,16 +23,18 @@ class SubscriptionRegistry final : private OrderSubscription::Owner {
 
   // The objects in `source` must outlive the registry and the exchanges that it holds.
   explicit SubscriptionRegistry(const OrderSubscription::Source& source);
-  // Calls stop() and blocks until all subscriptions have finished.
+  // Calls stop() and blocks, without a timeout, until each subscription's last read has run. The
+  // database threads must still be running.
   ~SubscriptionRegistry();
   SubscriptionRegistry(const SubscriptionRegistry&) = delete;
   SubscriptionRegistry& operator=(const SubscriptionRegistry&) = delete;
 
-  // Serves GET /v1/orders/{id}. With `Prefer: wait`, responds when the order is terminal, in review
-  // or needs attention; with If-None-Match as well, when it has changed or is terminal. Otherwise
-  // responds immediately, but waits up to one second for an order that is being submitted.
+  // Serves GET /v1/orders/{id}. With `Prefer: wait`, waits up to that long (at most 30 s) until the
+  // order is terminal or needs an operator (states in_review and needs_attention); with
+  // If-None-Match as well, until it has changed or is terminal. Otherwise responds immediately, but
+  // waits up to one second for an order that is being submitted to the executor.
   void poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id);
-  // Serves GET /v1/orders/{id}/events (see OrderEventStream).
+  // Serves GET /v1/orders/{id}/events as Server-Sent Events (order_sse.h).
   void stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id);
   // Ends all subscriptions with the current order and disables waiting. Called when the process
   // drains.

@@ -7,9 +7,9 @@
 
 namespace bookstore::orchestrator {
 
-// Registers GET /v1/orders/{id}/timeline, which returns an order's events from all hosts in causal
-// order, as JSON or, with ?format=shiviz, as a ShiViz log. `context` must outlive the router's
-// server.
+// Registers GET /v1/orders/{id}/timeline, which returns an order's events from all services in
+// causal (vector clock) order, as JSON or, with ?format=shiviz, as a log for the ShiViz visualiser.
+// `context` must outlive the router's server.
 void add_timeline_route(http::Router& router, const RouteContext& context);
 
 // Returns the JSON form of a timeline (schema Timeline in openapi.json).

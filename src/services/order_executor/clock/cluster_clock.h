@@ -7,10 +7,11 @@
 
 namespace bookstore::order_executor {
 
-// Provides cluster time, the replicated timestamp that the leader puts into each log entry. It
-// resumes from the last entry, adds the time elapsed since then, and afterwards advances only with
-// this process's steady clock. Setting the wall clock, on this host or the database's, therefore
-// neither expires nor delays an order (docs/adr/0031).
+// Provides cluster time (also called replicated time), the timestamp that the Raft leader puts into
+// each log entry so that all members agree on when a Submit expires and in which sequence orders
+// are queued. It resumes from the last entry, adds the time elapsed since then, and afterwards
+// advances only with this process's steady clock. Setting the wall clock, on this host or the
+// database's, therefore neither expires nor delays an order (docs/adr/0031).
 //
 // Not thread-safe; owned by the node thread.
 class ClusterClock {
@@ -25,9 +26,10 @@ class ClusterClock {
     friend bool operator==(const Checkpoint&, const Checkpoint&) = default;
   };
 
-  // Starts leading. `last_ms` is the time of the last log entry. If `saved` has the same boot id as
-  // `boot`, the steady clock gives the elapsed time; otherwise the clock is not synchronised until
-  // on_database_time(). `boot` is empty if unknown.
+  // Called when this member becomes leader. `last_ms` is the time of the last log entry. Unless the
+  // clock is already synchronised: if `saved` has the same kernel boot id as `boot`, the steady
+  // clock gives the elapsed time; otherwise the clock is not synchronised until on_database_time().
+  // `boot` is empty if unknown.
   void lead(base::WallMs last_ms, const std::optional<Checkpoint>& saved, std::string boot,
             base::SteadyMs steady_ms);
   // Adopts the leader's cluster time. A member that has done so needs neither a checkpoint nor the
@@ -44,7 +46,7 @@ class ClusterClock {
   // offset has changed by a second or more. Otherwise returns nullopt.
   std::optional<Checkpoint> take_checkpoint();
 
-  // Returns true if the local and the database wall clocks differ by more than kSkewMax ms.
+  // Returns true if the local and the database wall clocks differ by more than kSkewMaxMs.
   bool skewed() const { return offset_ms_ && (*offset_ms_ > kSkewMax || *offset_ms_ < -kSkewMax); }
   // Returns database time minus local wall time at the last reading, or nullopt before the first.
   std::optional<base::DurationMs> offset_ms() const { return offset_ms_; }

@@ -9,10 +9,11 @@
 
 namespace bookstore::order_executor {
 
-// Polls the database for its current time and free disk space every kIntervalMs on a background
-// thread, and passes each reading to `on_reading`. The first poll runs in the constructor, so that
-// ClusterClock can account for the downtime before the node serves requests. Failed queries and
-// those slower than kTimeoutMs are discarded.
+// Polls PostgreSQL for its current time and free disk space every kIntervalMs on a background
+// thread, and calls `on_reading` on that thread. The executor uses the time to measure its downtime
+// and detect clock skew, and the space to reject orders before the disk fills. The first poll runs
+// in the constructor, on the caller's thread, so that ClusterClock can account for the downtime
+// before the node serves requests. Failed queries and those slower than kTimeoutMs are discarded.
 class DatabaseClock {
  public:
   using OnReading = std::function<void(const DatabaseReading&)>;

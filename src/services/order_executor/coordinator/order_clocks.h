@@ -18,16 +18,18 @@ namespace bookstore::order_executor {
 struct OrderHistory {
   base::OrderId id;
   std::string host;
-  std::string events;  // Encoded chunks; see causality/history.h.
+  std::string events;  // Encoded chunks; see src/lib/causality/history.h.
 };
 
-// Tracks the vector clock and the events of each order that this leader handles, including the
-// events that participants return in their responses.
+// Tracks the vector clock and the events of each order that this leader handles, from which the
+// order's causal timeline is built. Includes the events that the participants (inventory and
+// payment) return in their responses.
 //
 // The leader's host name in the clocks is `executor-N.T`, where N is the member id and T the term,
-// or `executor-N.T.2` and so on if it restarts its leader state within a term. Every send, receive
-// and local decision is a tick. A new leader continues from the clock stored in the order's last
-// log entry. Clocks of idle orders are kept encoded, because 100,000 orders may be waiting.
+// or `executor-N.T.I` if `incarnation` I is above 1 because it restarted its leader state within a
+// term. Every send, receive and local decision is a tick. A new leader continues from the clock
+// stored in the order's last log entry. Clocks of idle orders are kept encoded, because 100,000
+// orders may be waiting.
 //
 // Not thread-safe; owned by the node thread.
 class OrderClocks {

@@ -17,14 +17,17 @@ struct OutgoingOrder {
   std::vector<Line> lines;
   std::string card_token;
   base::Money amount;
+  // The order's encoded vector clock.
   std::string clock;
 };
 
+// One Prepare, Commit or Abort call for a batch of orders.
 struct OutgoingCall {
   Participant participant = Participant::kInventory;
   Call call = Call::kPrepare;
+  // The leader's Raft term; participants reject a stale one.
   uint64_t fence = 0;
-  std::vector<OutgoingOrder> orders;  // At most kBatchMax.
+  std::vector<OutgoingOrder> orders;  // At most kBatchMax (32).
 };
 
 // A participant's result for one order, with its encoded vector clock and events.
@@ -32,7 +35,7 @@ struct ClockedResult {
   ParticipantResult result;
   std::string clock;
   std::string host = {};    // The participant's host name in the clocks; empty if no events.
-  std::string events = {};  // Encoded chunks; see causality/history.h.
+  std::string events = {};  // Encoded chunks; see src/lib/causality/history.h.
 };
 
 // Interface through which the executor calls the two-phase commit participants, inventory and

@@ -11,18 +11,20 @@
 
 namespace bookstore::order_executor {
 
-// Implements Participants with gRPC clients for inventory and payment. Does not retry calls.
+// Calls the two-phase commit participants, inventory and payment, over gRPC. Does not retry calls,
+// because the coordinator does.
 class RpcParticipants final : public Participants {
  public:
   struct Config {
     std::vector<std::string> inventory;  // HOST:PORT
     std::vector<std::string> payment;
     // Deadline of each call. Exceeds the 1.5 s after which payment returns PENDING for an
-    // unresponsive provider.
+    // unresponsive card provider.
     base::DurationMs timeout_ms = 2'000;
+    // Source of the clients' circuit breaker settings. Must outlive this object.
     const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
     // While this returns false, every call fails with UNAVAILABLE. Used to hold calls back until
-    // the breaker overrides have been loaded.
+    // the breaker overrides (circuit breaker states forced by an operator) have been loaded.
     std::function<bool()> calls_allowed = [] { return true; };
   };
   RpcParticipants(const Config& config, const base::Clock& clock, base::Random& random);

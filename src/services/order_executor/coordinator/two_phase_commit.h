@@ -13,17 +13,21 @@
 
 namespace bookstore::order_executor {
 
+// The two services that take part in each order's two-phase commit.
 enum class Participant : uint8_t { kInventory = 0, kPayment = 1 };
 enum class Call : uint8_t { kPrepare = 0, kCommit = 1, kAbort = 2 };
 
-// The state of one order as reported by a participant (see inventory.proto and payment.proto).
+// The state of one order as reported by a participant (common.v1.ParticipantState on the wire).
 enum class ParticipantState : uint8_t {
   kPrepared,
+  // A no vote, such as out of stock or a declined card.
   kRefused,
   kCommitted,
   kAborted,
-  kPending,  // Payment only: the provider has not responded yet, so the call must be retried.
+  kPending,  // Payment only: the card provider has not responded yet; retry the call.
+  // The call conflicts with the participant's record of the order.
   kProtocolViolation,
+  // The call's fence (Raft term) is older than one the participant has seen.
   kStaleFence,
 };
 
@@ -34,7 +38,7 @@ struct ParticipantResult {
   std::string reason;
 };
 
-// One call to one participant for at most kBatchMax orders.
+// One call to one participant for at most kBatchMax (32) orders.
 struct BatchRequest {
   Participant participant = Participant::kInventory;
   Call call = Call::kPrepare;
@@ -60,18 +64,19 @@ struct CoordinatorActions {
   std::optional<base::SteadyMs> wake_at_ms;
 };
 
-// The two-phase commit coordinator (docs/protocol.md E1 to E8), run by the leader. It performs no
-// I/O: its actions are a function of the applied state, the participants' results and the time. It
-// holds only volatile state (calls in flight and retry timers), so each new leader creates a new
-// instance.
+// The two-phase commit coordinator (docs/protocol.md E1 to E8), run by the Raft leader, which
+// ensures that an order either takes both the stock and the money or neither. It performs no I/O:
+// its actions are a function of the applied state, the participants' results and the time. It holds
+// only volatile state (calls in flight and retry timers), so each new leader creates a new
+// instance. Begin, Decide, Finish and Retire are log commands (state_machine/commands.h).
 //
-//   undecided:      hold stock → authorise → Decide COMMIT (or Decide ABORT on a no vote)
-//   decided COMMIT: capture → consume → Finish
-//   decided ABORT:  void → release (as far as the AbortScope requires) → Finish
+//   undecided:      hold stock → authorise card → Decide COMMIT (or Decide ABORT on a no vote)
+//   decided COMMIT: capture payment → consume stock → Finish
+//   decided ABORT:  void authorisation → release stock (each if in the AbortScope) → Finish
 //
 // An unavailable participant pauses calls to it and the Begin of new orders. An order is marked as
-// needing attention only on a protocol violation or a permanently declined capture, never because
-// of an outage.
+// needing attention (stopped until an operator acts) only on a protocol violation or a permanently
+// declined capture, never because of an outage.
 //
 // Not thread-safe; owned by the node thread.
 class TwoPhaseCommit {
@@ -82,6 +87,7 @@ class TwoPhaseCommit {
     // Minimum interval between two Begin entries, unless a full batch is waiting. Orders that begin
     // together share all their calls, so each participant transaction serves several orders.
     base::DurationMs begin_linger_ms = 60;
+    // Bounds of the backoff between retries. The number of retries is unlimited.
     base::DurationMs retry_min_ms = 100;
     base::DurationMs retry_max_ms = 5'000;
   };
@@ -98,7 +104,8 @@ class TwoPhaseCommit {
                   const std::vector<ParticipantResult>& results, base::SteadyMs now_ms);
   // Handles a call whose outcome is unknown: unavailable, timed out, or rejected by the breaker.
   void on_unavailable(const BatchRequest& request, base::SteadyMs now_ms);
-  // Records that the terminal rows of `orders` are durable. The next step() proposes their Retire.
+  // Records that the final states of `orders` are durable in PostgreSQL. The next step() proposes
+  // their Retire, which drops their details from the state machine.
   void on_projected(const std::vector<RetiredOrder>& orders);
 
   // Returns true if the last call to `participant` failed. Until a call succeeds, only one probe
@@ -173,7 +180,7 @@ class TwoPhaseCommit {
       executions_;  // Exactly the executing orders after sync_with().
   std::array<CallState, 2> call_states_;
   std::vector<Command> proposals_;                   // Returned by the next step().
-  std::map<base::OrderId, base::WallMs> to_retire_;  // Maps to the latest accept_before.
+  std::map<base::OrderId, base::WallMs> to_retire_;  // Maps to RetiredOrder::accept_before_ms.
   bool begin_proposed_ = false;                      // At most one Begin is in flight.
   base::SteadyMs begin_at_ms_ = 0;                   // Earliest next Begin of a partial batch.
   bool fenced_off_ = false;

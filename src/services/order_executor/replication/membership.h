@@ -17,15 +17,19 @@ enum class ClusterChange { kAdd, kRemove, kLead };
 // rejection.
 using ClusterChangePlan = std::variant<raft::ConfChange, std::monostate, Rejection>;
 
-// Returns true if a message from the given member arrived recently.
+// Returns true if a message from the given member arrived recently (Replica: within 500 ms).
 using IsActive = std::function<bool(raft::NodeId)>;
 // Plans `change` for member `id`. A new member joins as a learner, so that an empty or unreachable
-// member cannot block commits. A removal that would leave no responsive majority is rejected.
+// member cannot block commits. The rejection codes are:
+//   any       change_in_progress
+//   add       bad_id, already_member, too_many (7 members at most)
+//   remove    unknown_member, last_voter, no_majority (no active majority would remain)
+//   transfer  unknown_member, already_leader, learner, unreachable
 ClusterChangePlan plan_change(const raft::Core& leader, const IsActive& is_active,
                               ClusterChange change, raft::NodeId id);
 
-// Returns the promotion of one active learner that has caught up, or empty if there is none or a
-// change is in progress.
+// Returns the promotion of one active learner that is within 64 entries of the leader's log, or
+// empty if there is none or the configuration is joint.
 std::optional<raft::ConfChange> plan_promotion(const raft::Core& leader, const IsActive& is_active);
 
 }  // namespace bookstore::order_executor

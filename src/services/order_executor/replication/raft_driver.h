@@ -30,10 +30,10 @@ class StateMachine {
 };
 
 // Drives one Raft member: connects the consensus core, its storage and the state machine. It
-// processes every Ready in order (raft/ready.h): append and sync, send the messages that depend on
-// the write, apply. The owner (Replica) supplies the clock, the network and the threads:
+// processes every Ready (src/lib/raft/ready.h) in order: append and sync, send the messages that
+// depend on the write, apply. The owner (Replica) supplies the clock, the network and the threads:
 //
-//   core thread    start(), tick(), receive(), propose(), ...; then send take_messages(), and pass
+//   core thread    any input, such as tick() or receive(); then send take_messages(), and pass
 //                  next_write() to the disk thread and next_save() to another thread
 //   disk threads   write(), save(); these access only the disk, never the core
 //   core thread    written(), saved()
@@ -46,11 +46,13 @@ class RaftDriver {
   struct Config {
     raft::Options raft;
     RaftStorage::Options log;
-    // Entries between snapshots. After a large snapshot, the next one also waits for as many bytes
-    // of entries as that snapshot had, so that a long queue is not rewritten repeatedly (Raft
-    // thesis §5.1.3).
+    // Entries between snapshots. After a snapshot above 1 MiB, the next one also waits for as many
+    // bytes of entries as that snapshot had, so that a large state is not rewritten repeatedly
+    // (Raft thesis §5.1.3).
     raft::Index snapshot_every = 10'000;
+    // per snapshot transfer message
     uint64_t chunk_bytes = 256 << 10;
+    // largest snapshot accepted from a leader
     uint64_t snapshot_bytes_max = uint64_t{4} << 30;
     // An unacknowledged snapshot chunk is resent after `resend_ticks`. After
     // `transfer_timeout_ticks` without any acknowledgement, the transfer is aborted and reported to
@@ -65,8 +67,9 @@ class RaftDriver {
   };
 
   // Recovers the log from `disk` and restores `state_machine`, which must be in its initial state.
-  // Appends recovery warnings for the operator to `notes`. `disk`, `state_machine` and `random`
-  // must outlive the driver.
+  // Appends recovery warnings for the operator to `notes`. Returns the errors of
+  // RaftStorage::open(), or an error if this version cannot read the snapshot or an entry. `disk`,
+  // `state_machine` and `random` must outlive the driver.
   static absl::StatusOr<std::unique_ptr<RaftDriver>> start(Disk& disk, const Config& config,
                                                            StateMachine& state_machine,
                                                            base::Random& random,
@@ -115,9 +118,9 @@ class RaftDriver {
   std::optional<raft::Term> leader_term() const;
   // Returns true if this is the only member, in which case the caller may write synchronously.
   bool is_single_node() const;
-  // Returns true if the disk is full and the log is using its reserve. Until space is available,
-  // the member drops entries and transfers leadership away. A single node keeps running on the
-  // reserve; its owner must reject new orders and only finish accepted ones.
+  // Returns true if the disk is too full to preallocate the log's reserve (one spare WAL segment).
+  // Until space is available, the member drops entries and transfers leadership away. A single node
+  // keeps running; its owner must reject new orders and only finish accepted ones.
   bool disk_is_full() const { return disk_is_full_; }
   // Makes the next write try to reallocate the reserve. Call when space may be available again.
   void try_reserve() { ticks_full_ = config_.raft.election_ticks + 1; }

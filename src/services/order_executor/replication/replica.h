@@ -30,17 +30,22 @@ struct Committed {
 
 // One replica of the order executor: a RaftDriver, the order state machine, the requests that wait
 // for log entries and, on the leader, the two-phase commit coordinator. The owner (Node, or the
-// simulator) supplies the clock, disk, network and participants:
+// simulator) supplies the clock, disk, network and participants (inventory and payment):
 //
-//   submit(), administer(), on_reply(), ...   queue proposals
+//   inputs such as submit() and on_reply()    queue proposals
 //   step()                                    appends the queued proposals as one batch
 //   take_work()                               returns calls and messages that can be sent now
 //   next_write(), write(), written()          syncs once, applies entries and runs callbacks
 //   take_work()                               returns the resulting state transitions
 //
 // A leader starts coordinating once it has applied an entry of its own term, with a coordinator
-// rebuilt from the applied state, and stops when it loses leadership. Not thread-safe, except for
-// write() and save() (see raft_driver.h). All `now_ms` parameters are steady-clock time.
+// rebuilt from the applied state, and stops when it loses leadership. It is "fenced off" once a
+// participant reports having seen a newer term. To "project" a transition is to write it to
+// PostgreSQL; an order is "retired" once its final state is projected. A "format" is a version of
+// the entry and snapshot encoding (state_machine/format_version.h).
+//
+// Not thread-safe, except that write() and save() may run on other threads. Callbacks run inside
+// this class's methods. All `now_ms` parameters are steady-clock time.
 class Replica final : private StateMachine {
  public:
   struct Config {
@@ -54,10 +59,12 @@ class Replica final : private StateMachine {
     std::string version;  // this executor's version, reported to members that are too old
   };
 
+  // The result of submit(). kDuplicate: the order was accepted earlier. kExpired: its deadline,
+  // Submit::accept_before_ms, has passed.
   enum class Outcome { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
   struct Submitted {
     Outcome outcome = Outcome::kNotLeader;
-    OrderSummary known;  // kAccepted, kKnown
+    OrderSummary known;  // kAccepted, kDuplicate
     std::string clock;   // vector clock after the reply's send event; kAccepted only
   };
   struct AdminResult {
@@ -80,7 +87,8 @@ class Replica final : private StateMachine {
 
   // Proposes an order. If `disk_full` is true, orders that are not already known are rejected.
   void submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms);
-  // Plans an operator command (admin_commands.h). administer() proposes the resulting command.
+  // Plans an operator command (state_machine/admin_commands.h). administer() proposes the resulting
+  // command.
   using Planner = Plan (*)(const OrderStateMachine&, const base::OrderId&);
   void administer(Planner plan, const base::OrderId& id, Done<AdminResult> done);
   std::optional<OrderDetail> describe(const base::OrderId& id, base::SteadyMs now_ms) const;
@@ -104,12 +112,12 @@ class Replica final : private StateMachine {
   void unreachable(raft::NodeId peer) { driver_->report_unreachable(peer); }
 
   // Runs `done` once the state machine reflects every response that any member sent before this
-  // call (ReadIndex, Raft thesis §6.4). Fails if no leader is known, too many reads are pending, or
-  // the read times out.
+  // call (ReadIndex, Raft thesis §6.4). Fails with Unavailable if no leader is known or after 1 s,
+  // and with ResourceExhausted if 10,000 reads are pending.
   void read(std::function<void(const absl::Status&)> done, base::SteadyMs now_ms);
   // Changes the membership or transfers leadership. `done` runs when the change has been applied or
-  // the transfer has started.
-  void change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
+  // the transfer has started. Returns true if a membership change was proposed.
+  bool change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
                       base::SteadyMs now_ms);
   // Applies `edit` to the queue settings and replicates them. `done` receives the new settings, or
   // empty if this member is not the leader.
@@ -120,7 +128,7 @@ class Replica final : private StateMachine {
   void abandon();
   // Returns true if any entry appended by this member has not been applied yet.
   bool has_pending_entries() const { return !waiting_.empty() || !membership_changes_.empty(); }
-  // Returns true if a message from `peer` arrived recently.
+  // Returns true if a message from `peer` arrived in the last 500 ms.
   bool is_active(raft::NodeId peer, base::SteadyMs now_ms) const;
 
   void step(base::SteadyMs now_ms);
@@ -167,6 +175,7 @@ class Replica final : private StateMachine {
     return leader_state_ && leader_state_->two_phase_commit.paused(participant);
   }
   uint64_t term() const { return driver_->node().core().term(); }
+  // Returns the number of orders that are stopped until an operator acts; 0 unless coordinating.
   uint64_t needs_attention() const { return leader_state_ ? leader_state_->needs_attention : 0; }
   uint64_t clocks_lost() const { return leader_state_ ? leader_state_->clocks.lost() : 0; }
   const OrderStateMachine& state_machine() const { return state_machine_; }
@@ -189,7 +198,7 @@ class Replica final : private StateMachine {
   const RaftDriver& driver() const { return *driver_; }
   // Returns the clock checkpoint to store next to the log, once per change.
   std::optional<ClusterClock::Checkpoint> take_checkpoint();
-  // Retries allocating the log's reserve; call when disk space may be available again.
+  // Retries allocating the log's spare segment; call when disk space may be available again.
   void try_reserve() { driver_->try_reserve(); }
   const ClusterClock& time() const { return time_; }
   // After an error, nothing is written until the process restarts.
@@ -292,7 +301,7 @@ class Replica final : private StateMachine {
   ClusterClock time_;
   std::optional<ClusterClock::Checkpoint> checkpoint_;  // the last one stored next to the log
   base::SteadyMs wake_at_ms_ = 0;
-  // time of the last append, which advances replicated time
+  // steady time of the last append
   base::SteadyMs appended_ms_ = INT64_MIN / 2;
   Work work_;
 };

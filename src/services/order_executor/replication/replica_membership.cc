@@ -78,25 +78,36 @@ bool Replica::propose(const raft::ConfChange& change) {
   return true;
 }
 
-void Replica::change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
+bool Replica::change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
                              base::SteadyMs now_ms) {
-  if (!leading()) return done(AdminResult());
+  if (!leading()) {
+    done(AdminResult());
+    return false;
+  }
   const raft::Core& core = driver_->node().core();
   const ClusterChangePlan plan = plan_change(
       core, [&](raft::NodeId peer) { return is_active(peer, now_ms); }, change, id);
-  if (const auto* rejection = std::get_if<Rejection>(&plan)) return done(rejected(*rejection));
+  if (const auto* rejection = std::get_if<Rejection>(&plan)) {
+    done(rejected(*rejection));
+    return false;
+  }
   if (const auto* entry = std::get_if<raft::ConfChange>(&plan)) {
-    if (!propose(*entry)) return done(rejected(kChangeInProgress));
+    if (!propose(*entry)) {
+      done(rejected(kChangeInProgress));
+      return false;
+    }
     const raft::EntryId at{core.term(), last_conf_change_index_};
     membership_changes_.push_back({at, [done = std::move(done)](const auto& applied) {
                                      if (!applied.ok()) return done(applied.status());
                                      done(AdminResult{AdminResult::Outcome::kDone, {}, {}});
                                    }});
-    return process_applied(now_ms);
+    process_applied(now_ms);
+    return true;
   }
   driver_->transfer_leadership(id);
   process_applied(now_ms);
   done(AdminResult{AdminResult::Outcome::kDone, {}, {}});
+  return false;
 }
 
 void Replica::complete_membership_changes() {

@@ -58,10 +58,10 @@ class StateHashCheck {
 std::string describe(const StateHashCheck::Mismatch& mismatch);
 
 // Durably records that this member's state has diverged. Call before the process exits. The next
-// start sets the log and snapshots aside, as after corruption, and recovers from the leader.
+// start quarantines the log and snapshots, as after corruption, and recovers from the leader.
 absl::Status mark_state_diverged(Disk& disk, const std::string& reason);
-// If the state is marked as diverged, sets the snapshots aside, removes the marker and returns the
-// recorded reason. Otherwise returns an empty string.
+// If the state is marked as diverged, renames the snapshots to `*.damaged`, removes the marker and
+// returns the recorded reason. Otherwise returns an empty string. Errors are those of the disk.
 absl::StatusOr<std::string> discard_diverged_state(Disk& disk);
 
 }  // namespace bookstore::order_executor

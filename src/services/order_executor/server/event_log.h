@@ -11,11 +11,13 @@ namespace bookstore::order_executor {
 
 // Adapters that connect Node's callbacks to the process log and the database.
 //
-// Returns a callback that logs the orders that need attention and then passes all transitions to
-// `projector`, which must outlive the callback.
+// Returns a callback that logs an error for each order that needs attention (is stopped until an
+// operator acts) and then queues all transitions in `projector`, which writes them to PostgreSQL
+// and must outlive the callback.
 Node::OnTransitions log_then(Projector& projector);
 
-// Returns a callback that queues order histories in `histories`, which must outlive the callback.
+// Returns a callback that queues order histories (vector clock events) in `histories`, which must
+// outlive the callback.
 std::function<void(std::vector<OrderHistory>)> store_in(orders::HistoryWriter& histories);
 
 // Logs a saved or failed snapshot.

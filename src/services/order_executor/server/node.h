@@ -28,12 +28,17 @@ struct DatabaseReading {
   Disk::Space space = {};        // its data folder, if it is on this host
 };
 
-// Runs a Replica: provides its event loop, task queue and timers. One thread owns the replica and
-// turns all queued tasks into one write with one sync. It writes synchronously, except on the
-// leader of a multi-member cluster, which uses a writer thread so that a slow disk cannot prevent a
-// leader transfer.
-// Thread-safe. Callbacks must not block. They run on the node's thread, or on the caller's if the
-// request cannot be queued.
+// One member of the order executor's Raft cluster, as used by the gRPC handlers. Runs a Replica and
+// provides its event loop, task queue and timers. One thread owns the replica and turns all queued
+// tasks into one write with one sync. It writes synchronously, except on the leader of a
+// multi-member cluster, which uses a writer thread so that a slow disk cannot prevent a leader
+// transfer.
+//
+// The participants are inventory and payment. An order "needs attention" while it is stopped until
+// an operator acts, and is "retired" once its final state is durable in PostgreSQL.
+//
+// Thread-safe. Callbacks must not block or call stop(). They run on the node's thread, except
+// during start() or if a request cannot be queued, when they run on the caller's.
 class Node {
  public:
   using Outcome = Replica::Outcome;
@@ -45,6 +50,8 @@ class Node {
   // The result of saving one snapshot.
   struct SnapshotReport {
     uint64_t index = 0;
+    // `orders` counts unretired orders; `retired_ids` the retired ones still kept to detect
+    // duplicates.
     size_t bytes = 0, orders = 0, finished_kept = 0;
     base::DurationMs encode_ms = 0;  // blocks the node's thread
     base::DurationMs write_ms = 0;   // on the snapshot thread
@@ -53,6 +60,7 @@ class Node {
 
   // The result of a linearizable read of one order.
   struct Found {
+    // empty if the order is unknown
     std::optional<OrderSummary> known;
     uint64_t leader_term = 0;  // this member's term if it is the leader, otherwise 0
   };
@@ -65,6 +73,7 @@ class Node {
       bool learner = false;
       // Replication progress and liveness; complete only on the leader.
       uint64_t match_index = 0;
+      // `active`: a message from it arrived in the last 500 ms. `snapshot`: it is being sent one.
       bool active = false, snapshot = false;
       uint32_t max_readable_format = 0;  // 0 if not reported yet
     };
@@ -83,18 +92,22 @@ class Node {
     base::DurationMs leaderless_ms = 0;  // time since this member last saw a leader
     bool leader = false;
     uint64_t term = 0, last_index = 0, applied_index = 0;
+    // Order counts. `retired_ids` are kept to detect duplicate Submits.
     uint64_t waiting = 0, executing = 0, needs_attention = 0, unretired = 0, finished_kept = 0;
+    // Totals of illegal log entries, orders taken from the queue and lost vector clock events.
     uint64_t illegal = 0, dispatched = 0, clocks_lost = 0;
     base::DurationMs recovery_ms = 0;  // duration of start()
     uint64_t log_batches = 0, log_entries = 0, log_bytes = 0, log_segments = 0;
     base::DurationMs log_write_ms = 0;  // longest write since the previous status
     uint64_t snapshots = 0, snapshots_failed = 0, snapshot_index = 0, snapshot_bytes = 0;
     base::DurationMs snapshot_encode_ms = 0;  // of the last snapshot
-    uint64_t calls_failed = 0;                // calls to participants
+    uint64_t calls_failed = 0;                // failed calls to participants
     bool inventory_paused = false, payment_paused = false;
+    // database clock minus local clock
     base::DurationMs database_offset_ms = 0;
+    // `clock_skewed`: the offset exceeds 5 s. `fenced_off`: a participant has seen a newer term.
     bool disk_full = false, clock_skewed = false, fenced_off = false;
-    uint32_t format = 0;         // format that the cluster writes (format_version.h)
+    uint32_t format = 0;         // data format that the cluster writes
     std::string format_version;  // an executor version that can read it
     std::string outdated;        // error message if this version cannot read it
     // The last state hash round and the members whose hash differed.
@@ -125,7 +138,7 @@ class Node {
     uint64_t disk_reserve_bytes = 64 << 20;
   };
 
-  // Receives applied state transitions for projection (projector.h). Called on the node's thread.
+  // Receives applied state transitions, to be written to PostgreSQL (server/projector.h).
   using OnTransitions = std::function<void(const std::vector<Transition>&)>;
   // Called once if the log cannot accept more entries. The process must restart.
   using OnFatal = std::function<void(const std::string& reason)>;
@@ -138,21 +151,24 @@ class Node {
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
-  // Recovers the log and starts the node's thread. A single node is the leader when this returns.
-  // On becoming leader, a node first passes the current state of every unretired order to
-  // `on_transitions`. Appends recovery warnings to `notes`.
+  // Recovers the log and starts the node's thread; call once. A single node is the leader when this
+  // returns. On becoming leader, a node first passes the current state of every unretired order to
+  // `on_transitions`. Appends recovery warnings to `notes`. Returns an error if the data directory
+  // is unreadable, corrupt or in an unsupported format.
   absl::Status start(OnTransitions on_transitions, OnFatal on_fatal,
                      std::vector<std::string>& notes);
-  // Transfers leadership and completes the pending requests. Later requests are rejected.
+  // Transfers leadership, waits up to 2 s for pending entries, fails the remaining requests and
+  // joins the threads, which waits for any disk write in progress. Later requests are rejected.
   // Idempotent.
   void stop();
 
   // Submits an order. An error status means that the order may or may not be in the log.
   void submit(Submit submit, Replica::Done<Submitted> done);
-  // Reads an order linearizably. Returns UNAVAILABLE if the node is stopping or overloaded, or if
-  // no majority responds.
+  // Reads an order linearizably. Returns UNAVAILABLE if the node is stopping, its task queue is
+  // full or no majority responds within 1 s, and RESOURCE_EXHAUSTED if 10,000 reads are pending.
   void find(base::OrderId id, Replica::Done<Found> done);
-  // Operator commands (admin_commands.h). `done` runs once the entry is durable and applied.
+  // Operator commands (state_machine/admin_commands.h). `done` runs once the entry is durable and
+  // applied, or with a rejection.
   void retry(base::OrderId id, AdminDone done);
   void abort(base::OrderId id, AdminDone done);
   void cancel(base::OrderId id, AdminDone done);  // on behalf of the customer
@@ -162,7 +178,7 @@ class Node {
   void projected(std::vector<RetiredOrder> orders);
   void on_database(DatabaseReading reading);
 
-  // Delivers messages and metadata from a peer. Drops them if the task queue is too long.
+  // Delivers messages and metadata from a peer. Drops them if 16,384 tasks are queued.
   void deliver(raft::NodeId from, std::vector<RaftDriver::Content> messages, PeerMetadata metadata);
   // Changes the membership or transfers leadership. `address` is used only when adding a member.
   void change_cluster(ClusterChange change, raft::NodeId id, std::string address, AdminDone done);
@@ -172,8 +188,8 @@ class Node {
                  Replica::Done<std::optional<Configure>> done);
 
   Status status() const;
-  // Returns the current replicated time, or empty unless this node is the leader and its clock is
-  // synchronised.
+  // Returns the current replicated time (the clock stamped on log entries; clock/cluster_clock.h),
+  // or empty unless this node is the leader and its clock is synchronised.
   std::optional<base::WallMs> time_ms() const;
 
  private:

@@ -40,12 +40,13 @@ void Node::change_cluster(ClusterChange change, raft::NodeId id, std::string add
                                    "this order executor was started without a peer address"};
       return done(AdminResult{AdminResult::Outcome::kRejected, no_transport, {}});
     }
-    if (change == ClusterChange::kAdd) config_.transport->update_peer(id, address);
     const auto on_done = [this, done](const absl::StatusOr<AdminResult>& result) {
       cluster_view_due_ms_ = 0;  // refresh the view so that the next Status shows the change
       done(result);
     };
-    replica_->change_cluster(change, id, on_done, clock_.steady_ms());
+    const bool proposed = replica_->change_cluster(change, id, on_done, clock_.steady_ms());
+    // A rejected request must not change the address of an existing member.
+    if (proposed && change == ClusterChange::kAdd) config_.transport->update_peer(id, address);
   });
 }
 

@@ -25,6 +25,15 @@ class InMemoryNetwork {
     const std::lock_guard lock(mutex_);
     nodes_.erase(id);
   }
+  // Counts the calls of update_peer() for member `id`, over all transports.
+  void count_address_update(raft::NodeId id) {
+    const std::lock_guard lock(mutex_);
+    ++address_updates_[id];
+  }
+  int address_updates(raft::NodeId id) {
+    const std::lock_guard lock(mutex_);
+    return address_updates_[id];
+  }
   bool deliver(raft::NodeId from, const RaftDriver::PeerMessage& peer_message,
                const PeerMetadata& metadata) {
     const std::lock_guard lock(mutex_);
@@ -38,6 +47,7 @@ class InMemoryNetwork {
  private:
   std::mutex mutex_;
   std::map<raft::NodeId, Node*> nodes_;
+  std::map<raft::NodeId, int> address_updates_;
 };
 
 class InMemoryTransport final : public Transport {
@@ -52,7 +62,9 @@ class InMemoryTransport final : public Transport {
     }
   }
   std::string address(raft::NodeId id) const override { return absl::StrCat("member-", id); }
-  void update_peer(raft::NodeId, const std::string&) override {}
+  void update_peer(raft::NodeId id, const std::string&) override {
+    network_.count_address_update(id);
+  }
   std::string cluster() const override { return "bookstore"; }
 
  private:
@@ -343,6 +355,14 @@ TEST_F(NodeClusterTest, ValidatesAndAppliesClusterChanges) {
   EXPECT_EQ(change(ClusterChange::kRemove, 1).rejection.code, "no_majority");
   EXPECT_EQ(change(ClusterChange::kRemove, 2).outcome, Node::AdminResult::Outcome::kDone);
   EXPECT_TRUE(eventually([&] { return voters(3) == 2; }));
+}
+
+TEST_F(NodeClusterTest, RejectedAddKeepsAddressOfExistingMember) {
+  bootstrap_three();
+  const int updates = network_.address_updates(2);
+  EXPECT_GT(updates, 0) << "an accepted add must store the address";
+  EXPECT_EQ(change(ClusterChange::kAdd, 2).rejection.code, "already_member");
+  EXPECT_EQ(network_.address_updates(2), updates);
 }
 
 TEST_F(NodeClusterTest, LeaderWithStalledDiskStepsDownAndCatchesUp) {

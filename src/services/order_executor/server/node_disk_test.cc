@@ -10,7 +10,7 @@ class NodeDiskTest : public NodeTest {
   void wait_for_disk_check() {
     clock_.advance(2'000);
     auto checked = std::make_shared<std::promise<void>>();
-    node_->find({"nobody"}, [checked](const auto&) { checked->set_value(); });
+    node_->find({"missing"}, [checked](const auto&) { checked->set_value(); });
     ASSERT_EQ(checked->get_future().wait_for(kWaitTimeout), std::future_status::ready);
   }
 };

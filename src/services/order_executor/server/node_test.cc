@@ -45,7 +45,7 @@ TEST_F(NodeTest, AbortCancelsWaitingOrderAndRejectsFinishedOrder) {
   ASSERT_TRUE(submit(order("done")).ok());
   ASSERT_TRUE(wait_for_state("done", State::kCompleted));
   EXPECT_EQ(abort("done").rejection.code, "finished");
-  EXPECT_EQ(abort("nobody").outcome, Outcome::kUnknownOrder);
+  EXPECT_EQ(abort("missing").outcome, Outcome::kUnknownOrder);
   participants_.set_unavailable(true);
   // The first order is dispatched as a probe; the second waits until the participants recover.
   ASSERT_TRUE(submit(order("first")).ok());

@@ -15,11 +15,12 @@
 
 namespace bookstore::order_executor {
 
-// Projects state transitions from the log into the orders table in batches, using the log index as
-// the row version. Reports durable terminal states to the node, which then retires those orders.
-// Only the newest pending transition per order is kept, so during a database outage the backlog is
-// bounded by the number of unretired orders. Owns one thread, which blocks on the database. add()
-// and counters() are thread-safe.
+// Copies ("projects") state transitions from the Raft log into PostgreSQL's orders table in
+// batches, using the log index as the row version. Reports durable terminal states to the node,
+// which then retires those orders, that is, drops their details from the state machine. Only the
+// newest pending transition per order is kept, so during a database outage the backlog is bounded
+// by the number of unretired orders. Owns one thread, which blocks on the database. add() and
+// counters() are thread-safe.
 class Projector {
  public:
   struct Config {
@@ -28,13 +29,17 @@ class Projector {
     // transitions coalesce into one row update instead of three.
     base::DurationMs linger_ms = 20;
     base::DurationMs linger_max_ms = 150;
+    // per batch
     base::DurationMs timeout_ms = 5'000;
+    // Bounds of the backoff after a failed batch, which is retried without limit.
     base::DurationMs retry_min_ms = 100;
     base::DurationMs retry_max_ms = 2'000;
   };
   struct Counters {
+    // Written batches, then transitions by result: row updated, already up to date, row is newer,
+    // illegal transition, no such row.
     uint64_t batches = 0, applied = 0, known = 0, older = 0, illegal = 0, unknown = 0;
-    uint64_t failures = 0, waiting = 0;
+    uint64_t failures = 0, waiting = 0;  // failed batches; orders queued now
   };
   // Writes one batch durably. After an error the outcome is unknown, and the batch is retried.
   using Write = std::function<absl::StatusOr<orders::ProjectionReport>(
@@ -47,10 +52,12 @@ class Projector {
   Projector(const Projector&) = delete;
   Projector& operator=(const Projector&) = delete;
 
-  // Starts the thread. `on_durable` runs on it and receives the orders whose terminal state is
-  // durable, with the newest accept_before of their rows.
+  // Starts the thread. `on_durable` runs on it, without the lock, and receives the orders whose
+  // terminal state is durable, each with the latest Submit deadline (accept_before_ms) of its row.
+  // It must not call stop().
   void start(OnDurable on_durable);
-  // Joins the thread. Pending transitions are dropped; the next leader projects them again.
+  // Joins the thread, which waits for a write in progress (deadline `timeout_ms`). Pending
+  // transitions are dropped; the next leader projects them again.
   void stop();
   // Queues transitions without waiting for the database. May be called before start().
   void add(const std::vector<Transition>& transitions);

@@ -10,7 +10,8 @@
 namespace bookstore::order_executor {
 
 // Registers the handlers of bookstore.order_executor.v1.OrderExecutor. Call before server.start().
-// `node` and `participants`, whose breakers Status reports, must outlive the server's last call.
+// `node` and `participants` (the inventory and payment clients, whose circuit breakers the Status
+// RPC reports) must outlive the server's last call.
 void add_service(rpc::Server& server, Node& node, const RpcParticipants& participants);
 
 // Registers RetryOrder, AbortOrder, CancelOrder and DescribeOrder. Called by add_service().
@@ -19,8 +20,9 @@ void add_admin(rpc::Server& server, Node& node);
 void add_cluster(rpc::Server& server, Node& node);
 
 // Validates a request and converts it to a Submit command. Returns InvalidArgument, without quoting
-// any value, if it is malformed. `carried` is the call's vector clock, including the caller's send
-// event.
+// any value, if a field is malformed or out of range: 1 to 100 lines, quantities of 1 to 99, a
+// positive amount, and a card token of 1 to 64 bytes. `call_clock` is the call's vector clock,
+// including the caller's send event, and is merged into the command's clock.
 absl::StatusOr<Submit> read_submit(const contracts::executor::SubmitRequest& request,
                                    const causality::VectorClock& carried);
 

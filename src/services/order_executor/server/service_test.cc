@@ -153,7 +153,7 @@ TEST_F(ServiceTest, OperatorDescribesAndAbortsOrderOnce) {
   EXPECT_EQ(aborted->outcome(), wire::ADMIN_OUTCOME_DONE);
   const auto again = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
   EXPECT_EQ(again->outcome(), wire::ADMIN_OUTCOME_REJECTED);
-  admin.set_order_id("nobody");
+  admin.set_order_id("missing");
   const auto unknown = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
   EXPECT_EQ(unknown->outcome(), wire::ADMIN_OUTCOME_UNKNOWN_ORDER);
 }
@@ -194,7 +194,7 @@ TEST_F(ServiceTest, RepliesCarryReplicatedTime) {
   const auto submitted = client_->call_and_wait(wire::kSubmit, request(), within(10'000));
   ASSERT_TRUE(submitted.ok()) << submitted.status();
   wire::GetOrderRequest get;
-  get.set_order_id("nobody");
+  get.set_order_id("missing");
   const auto got = client_->call_and_wait(wire::kGetOrder, get, within(10'000));
   const auto status = client_->call_and_wait(wire::kStatus, {}, within(10'000));
   EXPECT_GT(submitted->time_ms(), clock_.wall_ms() - 60'000);

@@ -8,9 +8,10 @@
 
 namespace bookstore::order_executor {
 
-// Turns successive Node::Status values into log events: one when a condition (such as leadership or
-// a full disk) begins, and one with its duration when it ends. Not thread-safe; called on the
-// node's thread.
+// Turns successive Node::Status values into log events, so that operators see changes rather than
+// repeated states: one when a condition (such as leadership or a full disk) begins and, for most
+// conditions, one with its duration when it ends. A stalled queue is logged at most every 30 s, and
+// log writes slower than 100 ms at most every 10 s. Not thread-safe; called on the node's thread.
 class StatusLog {
  public:
   explicit StatusLog(const base::Clock& clock) : clock_(clock) {}

@@ -21,7 +21,7 @@ class TaskQueue {
   using Task = std::function<void()>;
 
   // Queues a task regardless of the queue length; for completions of the node's own calls and
-  // timers. Returns false and drops the task after close().
+  // writes. Returns false and drops the task after close().
   bool post(Task task) { return try_post(std::move(task), SIZE_MAX); }
   // Like post(), but also returns false if `capacity` tasks are queued. For external requests.
   bool try_post(Task task, size_t capacity) {
@@ -34,7 +34,8 @@ class TaskQueue {
     changed_.notify_one();
     return true;
   }
-  // Returns all queued tasks. Waits up to `wait_ms` for a task or for close().
+  // Removes and returns all queued tasks, oldest first. Waits up to `wait_ms` for a task or for
+  // close(). Tasks queued before close() are still returned.
   std::vector<Task> take(base::DurationMs wait_ms) {
     std::unique_lock lock(mutex_);
     changed_.wait_for(lock, std::chrono::milliseconds(wait_ms),

@@ -24,9 +24,11 @@ struct Line {
 
 // The commands in the Raft log, which OrderStateMachine applies, and their encoding. A `clock`
 // field holds the order's encoded vector clock after the event that the command records, so that a
-// later leader can continue the same history.
+// later leader can continue the same history. Cluster time is the highest Entry::time_ms applied so
+// far, so it is the same on every member. The participants are inventory and payment.
 //
-// Submit adds an order to the queue, unless cluster time has passed `accept_before_ms`.
+// Submit adds an order to the queue, unless its id is already known, the queue is full, or cluster
+// time has passed the deadline `accept_before_ms` (inclusive).
 struct Submit {
   base::OrderId id;
   std::vector<Line> lines;
@@ -62,7 +64,7 @@ struct Finish {
   friend bool operator==(const Finish&, const Finish&) = default;
 };
 
-// Stops executing an order until an operator intervenes.
+// Stops executing an order until an operator intervenes; the order then "needs attention".
 struct MarkNeedsAttention {
   base::OrderId id;
   AttentionKind kind = AttentionKind::kProtocolViolation;
@@ -92,15 +94,17 @@ struct Cancel {
   friend bool operator==(const Cancel&, const Cancel&) = default;
 };
 
-// An order whose terminal row is durable in PostgreSQL, with the latest accept_before ever written
-// to that row. The row is final, so no Submit with a later accept_before can exist (docs/adr/0006).
+// An order whose terminal row is durable in PostgreSQL, with the latest Submit deadline ever
+// written to that row. The row is final, so no Submit with a later deadline can exist
+// (docs/adr/0006).
 struct RetiredOrder {
   base::OrderId id;
   base::WallMs accept_before_ms = 0;
   friend auto operator<=>(const RetiredOrder&, const RetiredOrder&) = default;
 };
 
-// Replaces up to kBatchMax finished orders by small records that detect duplicate Submits.
+// Replaces up to kBatchMax finished orders by small records that detect duplicate Submits. A record
+// is dropped once cluster time passes its `accept_before_ms`, when a duplicate would be expired.
 struct Retire {
   std::vector<RetiredOrder> orders;
   friend bool operator==(const Retire&, const Retire&) = default;
@@ -109,10 +113,13 @@ struct Retire {
 // Sets the queue parameters. They are replicated because they determine the dispatch order. Orders
 // that are already queued keep their keys.
 struct Configure {
+  // Maximum waiting orders.
   uint64_t queue_capacity = 100'000;
+  // Maximum executing orders.
   uint32_t executing_capacity = 64;
-  // Added to the enqueue time to form the queue key. An order overtakes another by key only if it
-  // arrives later by less than the difference of their offsets.
+  // Per shipping class (express, standard, economy), added to the enqueue time to form the queue
+  // key; the smallest key goes first. An order overtakes another by key only if it arrives later by
+  // less than the difference of their offsets.
   base::DurationMs class_offset_ms[kShippingClasses] = {0, 30'000, 120'000};
   friend bool operator==(const Configure&, const Configure&) = default;
 };
@@ -122,8 +129,8 @@ struct AdvanceTime {
   friend bool operator==(const AdvanceTime&, const AdvanceTime&) = default;
 };
 
-// Upgrades the cluster's format, once every member can read `format`. This entry itself is still
-// encoded in the previous format.
+// Upgrades the cluster's data format (format_version.h), once every member can read `format`. This
+// entry itself is still encoded in the previous format.
 struct RaiseFormat {
   uint32_t format = kFormat;
   std::string version;  // A software version that reads `format`, for error messages.

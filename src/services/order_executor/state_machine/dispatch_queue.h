@@ -9,12 +9,13 @@
 
 namespace bookstore::order_executor {
 
-// Priority queue of the waiting orders, part of OrderStateMachine. The smallest (key, index) is
-// dispatched first. The key is the enqueue time plus the shipping class offset and never changes;
-// the index is that of the Submit entry. To prevent starvation under overload, one dispatch in
-// kFairEvery takes the oldest order of any class instead.
+// Priority queue of the orders that wait to be executed, part of OrderStateMachine. The smallest
+// (key, index) is dispatched first. The key is the enqueue time plus the shipping class's offset,
+// in ms, and never changes; the index is the log index of the Submit entry. To prevent starvation
+// under overload, one dispatch in kFairEvery takes the oldest order of any class instead.
 //
-// Deterministic, so all replicas agree. Not thread-safe.
+// Deterministic, so all replicas agree. Not thread-safe. Pushing a duplicate index or removing an
+// order that is not queued fails a CHECK.
 class DispatchQueue {
  public:
   static constexpr uint64_t kFairEvery = 10;

@@ -7,20 +7,23 @@
 
 namespace bookstore::order_executor {
 
-// Enumerations shared by the state machine and the coordinator. Order states come from
-// orders/state.h. The log drives all transitions from `submitting`, the state of an order that the
-// state machine has not accepted yet.
+// Enumerations shared by the order state machine and the two-phase commit coordinator. The Raft log
+// drives every transition from State::kSubmitting on, the state of an order that the state machine
+// has not accepted yet.
 using orders::ShippingClass;
 using orders::State;
 inline constexpr int kShippingClasses = 3;
 
+// The two-phase commit decision for an order; kNone while it is undecided.
 enum class Decision : uint8_t { kNone = 0, kCommit = 1, kAbort = 2 };
 
-// The participants that may hold a reservation for an aborted order. Only these receive Abort, so
-// an out-of-stock order never reaches payment.
+// The participants (inventory, payment) that may hold a reservation for an aborted order. Only
+// these receive Abort, so an out-of-stock order never reaches payment.
 enum class AbortScope : uint8_t { kNone = 0, kInventory = 1, kBoth = 2 };
 
-// The reason why an order needs attention. The Fail command is legal only for kCaptureRefused.
+// The reason why an order needs attention, that is, is stopped until an operator acts: a
+// participant's response conflicted with the protocol, or payment permanently declined the capture.
+// The Fail command, an operator's abort after COMMIT, is legal only for kCaptureRefused.
 enum class AttentionKind : uint8_t { kProtocolViolation = 1, kCaptureRefused = 2 };
 
 }  // namespace bookstore::order_executor

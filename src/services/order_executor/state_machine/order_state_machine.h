@@ -16,29 +16,31 @@
 
 namespace bookstore::order_executor {
 
-// An order that has been accepted and not yet retired.
+// An order that has been accepted and not yet retired. Retiring a finished order, once its final
+// state is durable in PostgreSQL, reduces it to a small record for detecting duplicate Submits.
 struct Order {
   base::OrderId id;
   State state = State::kSubmitting;
   uint64_t accepted_index = 0;  // Index of the Submit entry.
   uint64_t index = 0;           // Index of the entry that set `state`.
-  base::WallMs changed_ms = 0;  // Cluster time of that entry.
+  base::WallMs changed_ms = 0;  // Cluster time of that entry; see time_ms().
   int64_t key = 0;              // Sort key in the DispatchQueue.
   // `lines` and `card_token` are cleared when the order reaches a terminal state.
   std::vector<Line> lines;
   base::Money amount;
   std::string card_token;
   ShippingClass shipping_class = ShippingClass::kStandard;
+  // Latest deadline of a Submit for this id, in cluster time.
   base::WallMs accept_before_ms = 0;
 
   Decision decision = Decision::kNone;
   AbortScope abort_scope = AbortScope::kBoth;
   AttentionKind attention_kind =
-      AttentionKind::kProtocolViolation;  // Valid only while the order needs attention.
+      AttentionKind::kProtocolViolation;  // Valid only in State::kNeedsAttention.
   std::string reason;
   std::string clock;  // Encoded vector clock from the last entry that carried one.
 
-  uint64_t hash = 0;  // Hash of the fields above; this order's term in the state hash.
+  uint64_t hash = 0;  // Hash of the fields above; summed into the state hash.
 };
 
 // A state transition of one order, consumed by the projector and the event log.
@@ -56,7 +58,7 @@ struct Transition {
 enum class Verdict : uint8_t {
   kApplied,    // The command took effect (Begin, Retire: for at least one order).
   kDuplicate,  // Submit of an order that was already accepted.
-  kExpired,    // Submit after its accept_before.
+  kExpired,    // Submit after its deadline, accept_before_ms.
   kQueueFull,  // Submit while the queue is full.
   kNoEffect,   // Legal, but changes nothing; for example a second Decide or Finish.
   kIllegal,    // Not allowed in the order's state; counted in illegal().
@@ -75,27 +77,29 @@ struct OrderSummary {
   std::string clock = {};  // Same as Order::clock; empty once the order is retired.
 };
 
-// The replicated state machine that holds all accepted orders (docs/protocol.md S2, S3, E3). It is
-// deterministic: the same entries produce byte-identical state on every replica. A rejected command
-// yields a Verdict, never an error.
+// The replicated state machine that holds all accepted orders: the queue, each order's two-phase
+// commit decision, and the retired ids (docs/protocol.md S2, S3, E3). It is deterministic: the same
+// entries produce byte-identical state on every replica. A rejected command yields a Verdict, never
+// an error.
 //
 // Not thread-safe; owned by the node thread.
 class OrderStateMachine {
  public:
   explicit OrderStateMachine(uint32_t format = kFormat) : format_(format) {}
 
-  // Applies `entry`. `index` must be greater than applied_index().
+  // Applies `entry`. CHECKs that `index` is greater than applied_index().
   ApplyResult apply(uint64_t index, const Entry& entry);
 
-  // Returns the time until which the id is retained at least, or 0 if it is unknown.
+  // Returns the latest Submit deadline for `id`, until which the id is retained at least, or 0 if
+  // the id is unknown.
   base::WallMs accept_before_ms(const base::OrderId& id) const;
-  // Returns nullopt if the id was never accepted, or was retired and has expired (see Retire).
+  // Returns nullopt if the id was never accepted, or was retired and its deadline has passed.
   std::optional<OrderSummary> find(const base::OrderId& id) const;
   // Returns null if the order is unknown or retired. The pointer is valid until the next apply().
   const Order* order(const base::OrderId& id) const;
   // Returns all accepted orders that are not retired.
   const std::map<base::OrderId, Order>& orders() const { return orders_; }
-  // Returns the ids of executing orders. Excludes orders that need attention.
+  // Returns the ids of executing orders. Excludes orders that are stopped and need an operator.
   const std::set<base::OrderId>& executing() const { return executing_; }
   // Returns the next waiting orders, limited by `count`, kBatchMax and the free executing capacity.
   std::vector<base::OrderId> next_to_begin(size_t count) const;
@@ -105,9 +109,11 @@ class OrderStateMachine {
   size_t queue_position(const Order& order) const;
 
   size_t waiting() const { return queue_.size(); }
+  // Returns the number of retired ids that are still retained.
   size_t finished_count() const { return finished_.size(); }
   uint64_t dispatched() const { return queue_.dispatched(); }
   uint64_t illegal() const { return illegal_; }
+  // Returns the cluster time: the highest timestamp of the applied entries.
   base::WallMs time_ms() const { return time_ms_; }
   uint64_t applied_index() const { return applied_index_; }
   const Configure& configuration() const { return configuration_; }

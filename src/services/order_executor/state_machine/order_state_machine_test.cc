@@ -90,7 +90,7 @@ TEST(OrderStateMachine, FinishRequiresDecision) {
   EXPECT_EQ(log.verdict(Finish{{"a"}, ""}), Verdict::kIllegal);
   log.add(Begin{{{"a"}}});
   EXPECT_EQ(log.verdict(Finish{{"a"}, ""}), Verdict::kIllegal);
-  EXPECT_EQ(log.verdict(Decide{{"nobody"}, Decision::kCommit, {}, "", ""}), Verdict::kIllegal);
+  EXPECT_EQ(log.verdict(Decide{{"missing"}, Decision::kCommit, {}, "", ""}), Verdict::kIllegal);
   EXPECT_EQ(log.state_machine.illegal(), 3u);
 }
 

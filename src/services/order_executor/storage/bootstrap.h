@@ -10,8 +10,9 @@ namespace bookstore::order_executor {
 // repeated after a crash. Returns the errors of check_data_directory(). Not thread-safe.
 absl::Status bootstrap_if_empty(Disk& disk, const RaftDriver::Config& config);
 
-// Checks the format of a data directory that no cluster member has opened yet. Returns
-// FailedPrecondition if the format is unsupported, or the disk's error. Not thread-safe.
+// Checks the format of a data directory without bootstrapping it, for a member that joins an
+// existing cluster. Returns FailedPrecondition if the format is unsupported, or the error from
+// reading the snapshots or the log. Not thread-safe.
 absl::Status check_data_directory(Disk& disk, const RaftDriver::Config& config);
 
 }  // namespace bookstore::order_executor

@@ -30,7 +30,8 @@ class DiskFile {
 
 // File system interface for the executor's data directory, implemented by PosixDisk and, in tests,
 // SimulatedDisk. Creating, renaming or removing a file survives a crash only after
-// sync_directory().
+// sync_directory(). Calls block. Errors include NotFound for a missing file and ResourceExhausted
+// for a full disk.
 //
 // Thread-safe, provided that each file and each name is used by one thread at a time.
 class Disk {

@@ -19,7 +19,8 @@ class PartialSnapshot {
 
   // Returns the stored chunks, from the first one up to the first corrupt one.
   std::vector<SnapshotChunk> load();
-  // Appends and syncs `chunk`. A chunk with offset 0 starts a new file. Errors discard the file.
+  // Appends and syncs `chunk`. A chunk with offset 0 starts a new file. After an error, chunks are
+  // ignored until the next one with offset 0.
   void add(const SnapshotChunk& chunk);
   // Deletes the file. Called once the complete snapshot has been saved.
   void remove();

@@ -33,9 +33,9 @@ class RaftStorage {
   static absl::Status bootstrap(Disk& disk, const raft::ConfState& config, std::string_view state);
   // Recovers the state in `disk`, which must outlive the result, and appends messages for the
   // operator to `notes`. A directory that was never bootstrapped opens as a joining member, which
-  // waits for a snapshot. Returns DataLoss if the term and vote cannot be determined. A member that
-  // has always been the only one has no peer to repair from, so the single-member rules in wal.h
-  // apply.
+  // waits for a snapshot. Returns DataLoss if the term and vote cannot be determined, if a snapshot
+  // cannot be decoded, or if a member that has always been the only one, and so has no peer to
+  // repair from, has lost entries (storage/wal.h).
   static absl::StatusOr<std::unique_ptr<RaftStorage>> open(Disk& disk, const Options& options,
                                                            std::vector<std::string>& notes);
 
@@ -55,7 +55,7 @@ class RaftStorage {
     bool repaired = false;
     // Removes segments with no entries after this index, and old snapshots. 0 removes nothing.
     raft::Index prune_to = 0;
-    // Tries to allocate the WAL's reserve segment again.
+    // Tries to allocate the WAL's spare segment again after the disk was full.
     bool try_reserve = false;
     // Received chunks of a leader's snapshot, in arrival order.
     std::vector<SnapshotChunk> chunks;
@@ -67,7 +67,8 @@ class RaftStorage {
 
   // save() writes a locally created snapshot and may run on its own thread. Afterwards, call
   // saved() on the Raft thread. It returns the value for Write::prune_to, which is the index of the
-  // previous snapshot: the log is retained from there in case the new snapshot becomes corrupt.
+  // previous snapshot: the log is retained from there in case the new snapshot becomes corrupt. It
+  // returns 0 if a newer snapshot has arrived from the leader meanwhile.
   absl::Status save(const raft::Snapshot& snapshot);
   raft::Index saved(const raft::SnapshotPtr& snapshot);
 

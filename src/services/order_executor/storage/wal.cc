@@ -164,7 +164,7 @@ absl::Status Wal::roll() {
   const std::string temporary = name + ".tmp";
   BOOKSTORE_ASSIGN_OR_RETURN(auto file, new_segment(temporary));
   std::string start = encode_segment_header({number, last_index_, last_term_, chain_});
-  // Every segment knows the hard state, because those before it may be removed.
+  // Every segment starts with the hard state, because earlier segments may be removed.
   if (!(hard_state_ == HardState())) {
     offset_ = start.size();
     start += encode_batch({hard_state_, std::nullopt, {}});

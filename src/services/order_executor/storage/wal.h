@@ -28,13 +28,14 @@ struct LogEntry {
 // Term, vote and commit index. Stored in a single record, so it is updated atomically.
 using raft::HardState;
 
-// The order executor's write-ahead log (docs/protocol.md L1, L2): a chain of checksummed records in
-// preallocated segments. append() syncs once per batch. See wal_format.h for the encoding.
+// The write-ahead log that stores the order executor's Raft entries and hard state
+// (docs/protocol.md L1, L2): a chain of checksummed records in preallocated segments. append()
+// syncs once per batch. See wal_format.h for the encoding.
 //
 // Recovery depends on whether unreadable data can have been acknowledged. A torn last batch cannot,
 // and is truncated. A batch is torn if its trailer is all zeros or beyond the end of the file, or
-// if it has more all-zero units than its header states. Any other unreadable data may have been
-// acknowledged:
+// if it has more all-zero 64-byte blocks than its header states. Any other unreadable data may have
+// been acknowledged:
 //   - A single member has no peer to repair from. If valid data follows the corruption, open()
 //     fails. Otherwise it truncates the last batch, keeps a copy next to the log and adds a note.
 //   - A member with peers first records the possible loss (Options::on_loss), then truncates the
@@ -46,9 +47,10 @@ using raft::HardState;
 class Wal {
  public:
   struct Options {
+    // In bytes.
     uint64_t segment_size = 16 << 20;
     // The last entry covered by the snapshot. Entries up to it are not replayed. The log must start
-    // at or before this position and extend at least to it.
+    // at or before this position and, for a single member, extend at least to it.
     uint64_t snapshot_index = 0;
     uint64_t snapshot_term = 0;
     // Durably records, outside the WAL, that acknowledged entries after `after` may be lost. If
@@ -97,6 +99,7 @@ class Wal {
   // fails until the process restarts, because the contents of the disk are unknown after a failed
   // write or sync.
   absl::Status append(const Batch& batch);
+  // As above, but `entries` must directly continue the log (CHECKed).
   absl::Status append(const std::optional<HardState>& hard_state,
                       const std::vector<LogEntry>& entries);
 

@@ -23,7 +23,7 @@ namespace bookstore::order_executor {
 enum class RecordType : uint8_t {
   kBatchHeader = 0xB1,
   kEntry = 0xE1,
-  kConfChange = 0xE2,  // Raft configuration changes; see raft/log/entry.h.
+  kConfChange = 0xE2,  // Raft configuration changes (raft::EntryKind).
   kConfChangeV2 = 0xE3,
   kRestart = 0x51,
   kHardState = 0xA1,
@@ -39,6 +39,7 @@ struct Record {
 
 inline constexpr size_t kRecordHeaderSize = 4 + 1 + 8 + 8 + 8;
 inline constexpr size_t kSegmentHeaderSize = 8 + 4 + 8 + 8 + 8 + 8 + 8;
+// Bytes; append_record() CHECKs it.
 inline constexpr uint64_t kPayloadMax = 16 << 20;
 
 struct SegmentHeader {
@@ -56,7 +57,7 @@ struct BatchHeader {
   // finding more proves that part of the batch never reached the disk and that it was never
   // acknowledged.
   uint32_t zero_units = 0;
-  uint32_t attempt = 0;  // Encoding attempt, which varies the checksums; below 2^8.
+  uint32_t attempt = 0;  // Varies the checksums until `zero_units` is exact; below 2^8.
   uint64_t chain = 0;    // Checksum of the preceding record.
 };
 

@@ -16,13 +16,15 @@ struct WalBreak {
   uint64_t position = 0;  // Offset of the first unreadable byte in the segment.
 };
 
-// Reads and repairs the log at startup, following the rules in wal.h. Used only by Wal::open(). Not
-// thread-safe.
+// Reads the write-ahead log at startup: replays its entries, truncates a torn last batch, and
+// handles other corruption by failing (single member) or quarantining the remainder (member with
+// peers); see storage/wal.h. Used only by Wal::open(). Not thread-safe.
 class WalRecovery {
  public:
   WalRecovery(Disk& disk, Wal& wal, const Wal::Replay& replay, Wal::Recovered& recovered)
       : disk_(disk), wal_(wal), replay_(replay), recovered_(recovered) {}
 
+  // Leaves the Wal ready to append. Returns DataLoss if the log is unusable, or the disk's error.
   absl::Status run();
 
  private:

@@ -17,16 +17,18 @@
 
 namespace bookstore::order_executor {
 
-// Transport over gRPC (peers.proto). Each call carries all messages queued for that peer since the
-// previous call. If a call fails, the peer's queue is dropped and Raft retransmits. Thread-safe.
+// Carries Raft messages between the executor's members over gRPC (the ExecutorPeers service). Each
+// call carries the messages queued for that peer, up to `call_bytes_max`. If a call fails, the
+// peer's queue is dropped and Raft retransmits. Thread-safe. Callbacks run without the lock,
+// usually on gRPC threads.
 //
 // Two optimisations reduce the number of calls. Responses to appends and heartbeats are piggybacked
 // on the reply, because a separate call would double the cost of a commit; while a reply is held,
 // one more call may be made, and its arrival releases the first. An append that only advances the
-// commit index waits for the next other message, at the latest a heartbeat; such appends used to
-// cause half of all calls.
+// commit index waits for the next other message, at the latest a heartbeat; such appends would
+// otherwise cause half of all calls.
 //
-// Addresses are learned: some are configured, every call carries the sender's, and periodically a
+// Addresses are learned: some are configured, every call carries the sender's, and once a second a
 // call carries all addresses known to the sender. Members may therefore change address, even all at
 // once, as long as each is configured with one correct peer address.
 class GrpcTransport final : public Transport {
@@ -35,10 +37,12 @@ class GrpcTransport final : public Transport {
     raft::NodeId id = raft::kNoNode;
     std::string cluster;  // cluster name; must differ between clusters
     std::string address;  // this member's advertised address
+    // HOST:PORT by member id
     std::map<raft::NodeId, std::string> known;
-    // Deadline of each call. Longer than an election.
+    // Deadline of each call; about one election timeout.
     base::DurationMs timeout_ms = 500;
     size_t call_bytes_max = 768 << 10;  // rpc::Server accepts up to 1 MiB
+    // per peer; further messages are dropped
     size_t waiting_bytes_max = 64 << 20;
   };
   using OnMessages =
@@ -46,6 +50,7 @@ class GrpcTransport final : public Transport {
 
   // `clock` and `random` must outlive this object.
   GrpcTransport(Config config, const base::Clock& clock, base::Random& random);
+  // Waits for the callbacks of calls in flight.
   ~GrpcTransport() override;
 
   // Registers the Deliver handler. Call before server.start(). `on_messages` must stay valid until

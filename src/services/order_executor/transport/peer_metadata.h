@@ -9,10 +9,11 @@
 
 namespace bookstore::order_executor {
 
-// The metadata that a member sends with every batch of Raft messages. An older version omits the
-// fields that it does not have.
+// The metadata that a member sends with every batch of Raft messages, to share the cluster's clock,
+// negotiate the format (the version of the entry and snapshot encoding) and detect diverged state
+// by comparing hashes. Fields that an older sender does not have keep their defaults.
 struct PeerMetadata {
-  base::WallMs time_ms = 0;          // replicated time from a leader, otherwise 0
+  base::WallMs time_ms = 0;          // the leader's clock for log entries; otherwise 0
   uint32_t max_readable_format = 0;  // newest format that the sender can read
   uint32_t max_writable_format = 0;  // newest format that it allows the cluster to write
   uint32_t cluster_format = 0;       // the cluster's format as of the sender's applied index

@@ -10,12 +10,12 @@
 namespace bookstore::order_executor {
 
 // Transport to the other Raft members, used by Node. Messages may be dropped, duplicated or
-// delayed. Implementations are thread-safe and never block.
+// delayed. Implementations are thread-safe and never wait for the network.
 class Transport {
  public:
   virtual ~Transport() = default;
-  // Must be called before the first send(). `on_unreachable` is called with the id of a peer whose
-  // messages may have been lost.
+  // Must be called before the first send(). `on_unreachable` is called, on any thread, with the id
+  // of a peer whose messages may have been lost.
   virtual void start(std::function<void(raft::NodeId)> on_unreachable) = 0;
   virtual void send(std::vector<RaftDriver::PeerMessage> messages, PeerMetadata metadata) = 0;
   // Returns a member's address, or an empty string if it is not known yet.

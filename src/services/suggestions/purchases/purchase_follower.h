@@ -13,9 +13,10 @@
 
 namespace bookstore::suggestions {
 
-// Background worker that updates the co-purchase counts from completed orders. It counts new
-// orders, then waits for a notification on orders_completed. After a restart it resumes from the
-// stored cursor. Database errors are retried with exponential backoff.
+// Background worker that updates the co-purchase counts (how many buyers bought each book and each
+// pair of books) from completed orders. It counts new orders, then waits on the PostgreSQL
+// notification channel orders_completed. After a restart it resumes from the stored cursor.
+// Database errors are retried with exponential backoff from `retry_first_ms` to `retry_max_ms`.
 class PurchaseFollower {
  public:
   struct Config {
@@ -35,7 +36,8 @@ class PurchaseFollower {
   PurchaseFollower(const PurchaseFollower&) = delete;
   PurchaseFollower& operator=(const PurchaseFollower&) = delete;
 
-  // Starts the thread. Call at most once. The destructor waits for the current batch.
+  // Starts the thread. Call at most once. The destructor waits for the current batch, which has a
+  // 10 s deadline.
   void start();
   // Returns why the counts are not up to date, or "" if they are. For the readiness report.
   // Thread-safe.

@@ -16,9 +16,11 @@
 
 namespace bookstore::suggestions {
 
-// Purchase statistics in the PostgreSQL schema `suggestions`, derived from the view
-// orders.published_purchases. PurchaseFollower updates them and Recommender reads them.
-// Thread-safe. Methods with a deadline block on the database.
+// Purchase statistics for recommendations: the buyers of each book and of each pair of books, and
+// each customer's purchases. They are stored in the PostgreSQL schema `suggestions` and derived
+// from the view of completed orders, orders.published_purchases. PurchaseFollower updates them and
+// Recommender reads them. An anchor is a book that recommendations are based on, such as one in the
+// cart. Thread-safe. Methods with a deadline block on the database and return its errors.
 class PurchaseStore {
  public:
   static constexpr size_t kOwnedMax = 1'000;    // Most recent purchases loaded per customer.
@@ -32,7 +34,7 @@ class PurchaseStore {
 
   struct Progress {
     size_t orders = 0;       // Orders counted by this call.
-    bool increment = false;  // The batch was full.
+    bool increment = false;  // `limit` orders were counted; more may follow.
     bool held_back = false;  // The next order must wait until an older transaction ends.
   };
   // Counts up to `limit` further completed orders and advances the cursor in the same transaction.
@@ -44,14 +46,14 @@ class PurchaseStore {
   // total number of buyers.
   absl::StatusOr<int64_t> refresh_scores(base::Deadline deadline);
 
-  // Returns the books bought under `customer_id`, newest order first. Empty for an unknown or empty
-  // id.
+  // Returns up to kOwnedMax books bought under `customer_id`, newest order first. Empty for an
+  // unknown or empty id.
   absl::StatusOr<std::vector<std::string>> bought_by(const std::string& customer_id,
                                                      base::Deadline deadline);
 
   // Selects candidates that are in stock and not in `excluded`: books co-purchased with the
   // anchors, books by the anchors' authors and, if `include_trending` is set, the books with the
-  // highest demand.
+  // most recent buyers (ranking/demand.h).
   struct CandidateQuery {
     const std::vector<std::string>& anchors;
     const std::vector<std::string>& excluded;
@@ -68,7 +70,8 @@ class PurchaseStore {
   static std::vector<Candidate> read_candidates(const std::vector<postgres::Result>& results,
                                                 ResultIndices indices);
 
-  // Returns the in-stock books with the most buyers. This is the cold-start fallback.
+  // Returns the in-stock books with the most buyers, at least CoPurchaseConfig::buyers_min each.
+  // This is the fallback if there are no anchors.
   absl::StatusOr<std::vector<Suggestion>> popular(const std::vector<std::string>& excluded,
                                                   size_t limit, base::Deadline deadline);
   // Returns the subset of `book_ids` that is in stock.

@@ -7,12 +7,12 @@
 
 namespace bookstore::suggestions {
 
-double co_purchase_score(int64_t pair, int64_t book, int64_t neighbour,
+double co_purchase_score(int64_t pair_buyers, int64_t book_buyers, int64_t neighbour_buyers,
                          const CoPurchaseConfig& config) {
-  const auto both = static_cast<double>(pair);
-  const auto others = static_cast<double>(neighbour);
-  return both / std::sqrt(static_cast<double>(book) * others) * both / (both + config.shrinkage) /
-         std::pow(others, config.damping);
+  const auto both = static_cast<double>(pair_buyers);
+  const auto others = static_cast<double>(neighbour_buyers);
+  return both / std::sqrt(static_cast<double>(book_buyers) * others) * both /
+         (both + config.shrinkage) / std::pow(others, config.damping);
 }
 
 std::string buyer_of(const Purchase& purchase, BuyerAliases& aliases) {

@@ -24,13 +24,13 @@ struct CoPurchaseConfig {
 };
 
 // Returns the cosine similarity of two books' buyer sets, with shrinkage and popularity damping
-// (Linden et al. 2003; Sarwar et al. 2001). `pair`, `book` and `neighbour` are the buyer counts of
-// both books and of each, and must be positive.
-double co_purchase_score(int64_t pair, int64_t book, int64_t neighbour,
+// (Linden et al. 2003; Sarwar et al. 2001). `pair_buyers` counts those who bought both books. All
+// three counts must be positive.
+double co_purchase_score(int64_t pair_buyers, int64_t book_buyers, int64_t neighbour_buyers,
                          const CoPurchaseConfig& config);
 
-// A completed order. Its buyer has two aliases: the customer id (empty if there was none) and
-// `customer_key`, the HMAC of the e-mail address.
+// A completed order. Its buyer has two aliases: the customer id from the shopper's signed token
+// (empty if there was none) and `customer_key`, the HMAC of the e-mail address.
 struct Purchase {
   std::string order_id;
   std::string customer_id;
@@ -54,6 +54,7 @@ using Pair = std::pair<std::string, std::string>;  // The smaller book id comes 
 struct CountDeltas {
   std::map<std::string, int64_t> buyers;  // New buyers per book.
   std::map<std::string, double> demand;   // Demand of those buyers (demand.h).
+  // New buyers of both books.
   std::map<Pair, int64_t> pairs;
 };
 // Counts `purchases` in order. `books_by_buyer` must hold the earlier purchases of their buyers.

@@ -2,12 +2,12 @@
 
 namespace bookstore::suggestions {
 
-// Demand is a book's time-decayed number of buyers, used to rank trending books. A purchase loses
-// weight by a factor of e every kDecayWeeks.
+// Demand measures a book's time-decayed number of buyers and is used to rank trending books. A
+// purchase loses weight by a factor of e every kDecayWeeks.
 //
-// It is stored as log(sum(exp(week / kDecayWeeks))) over the buyers, with weeks counted from a
-// fixed date (forward decay; Cormode et al., 2009). This value changes only on a purchase, so it
-// needs no periodic update and can be indexed.
+// A demand value is log(sum(exp(week / kDecayWeeks))) over the buyers, where `week` is the time of
+// the purchase in weeks since the Unix epoch (forward decay; Cormode et al., 2009). This value
+// changes only on a purchase, so it needs no periodic update and can be indexed.
 inline constexpr double kDecayWeeks = 8;
 
 // Returns the demand of a single purchase in `week`.

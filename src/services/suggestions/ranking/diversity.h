@@ -7,7 +7,8 @@
 
 namespace bookstore::suggestions {
 
-// Parameters of the diversity re-ranking, the last stage of rank().
+// Parameters of the diversity re-ranking, which keeps a list of recommendations from being
+// dominated by one author, series or subject. It is the last stage of rank() (ranking.h).
 struct DiversityConfig {
   // Lambda of maximal marginal relevance (Carbonell and Goldstein, 1998). 1 uses only the score; 0
   // uses only diversity.

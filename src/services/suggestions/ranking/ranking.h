@@ -31,12 +31,13 @@ struct BoughtWith {
 // A book that may be recommended, with the features that rank() scores.
 struct Candidate {
   Book book;
-  int64_t free = 0;  // Copies in stock.
+  int64_t free = 0;  // Copies available for sale.
   // Book id and cosine similarity of each anchor that has an embedding.
   std::vector<std::pair<std::string, double>> similarities;
   std::vector<BoughtWith> bought_with = {};
-  // Distinct buyers and their time-decayed number (demand.h). Set only for trending books and books
-  // by the anchors' authors, and only if the minimum number of buyers is reached.
+  // Distinct buyers and their time-decayed number (decayed_buyers() in demand.h). Set only for
+  // trending books and books by the anchors' authors, and only from CoPurchaseConfig::buyers_min
+  // buyers.
   int64_t buyers = 0;
   double demand = 0;
 };
@@ -47,14 +48,13 @@ struct Suggestion {
   Reason reason;
 };
 
-// Weights of the ranking signals. Tuned on the validation split of `bench recommend`; see
-// docs/measurements/recommendations.md.
+// Weights of the ranking signals. Tuned on the validation split of `./bookstore bench recommend`.
 struct RankingConfig {
   double co_purchase_weight = 1.0;
   double vector_weight = 0.4;
   double author_weight = 1.0;
-  // Bonus for the next volume after an anchor. The sales shares of all of an author's candidates
-  // add up to 1.
+  // Added to the author signal of the volume that follows an anchor. For scale, the sales shares of
+  // all of an author's candidates add up to 1.
   double next_volume = 1.0;
   // Weight of recent sales. Applies only if all anchors are past purchases.
   double demand_weight = 0.8;

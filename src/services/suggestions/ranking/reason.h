@@ -10,7 +10,9 @@
 namespace bookstore::suggestions {
 
 // Structured explanation of a recommendation, shown to shoppers. Every field can be verified
-// against the orders and the catalogue. `book_id` and `title` identify the anchor.
+// against the orders and the catalogue. `book_id` and `title` identify the anchor, the book that
+// the recommendation is based on: a past purchase, or a cart book (in the cart or on the page
+// shown).
 struct Reason {
   enum class Kind {
     kBoughtTogether,    // `buyers` distinct buyers bought it and the anchor, a cart book.

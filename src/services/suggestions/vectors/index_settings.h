@@ -17,8 +17,8 @@ inline constexpr postgres::Statement kHnswSettings{
     " set_config('enable_sort', 'off', true), set_config('enable_hashjoin', 'off', true), "
     " set_config('enable_mergejoin', 'off', true)"};
 inline constexpr char kIterativeScanOn[] = "relaxed_order", kIterativeScanOff[] = "off";
-// Restores the planner settings. Add it if other statements follow, because their plans are cached
-// too.
+// Restores the planner settings. Add it if other statements follow in the batch, which would
+// otherwise be planned, and their plans cached, without sorts and those joins.
 inline constexpr postgres::Statement kRestoreSettings{
     "SELECT set_config('enable_sort', 'on', true), set_config('enable_hashjoin', 'on', true), "
     " set_config('enable_mergejoin', 'on', true)"};

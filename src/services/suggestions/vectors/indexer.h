@@ -20,11 +20,12 @@ namespace bookstore::suggestions {
 // Embeds texts as vectors of Store::kDimension floats. Called only on the indexer's thread.
 using Encode = std::function<std::vector<std::vector<float>>(std::span<const std::string>)>;
 
-// Background worker that keeps the stored embeddings in sync with the catalogue. It embeds, in
-// batches, the books that have no up-to-date embedding from this model, then waits for a
-// notification on catalogue_changed. Each batch is saved separately, so a restart resumes the work.
-// Concurrent indexers duplicate work but are safe. Database errors are retried with exponential
-// backoff.
+// Background worker that keeps the stored embeddings in sync with the catalogue. In each pass it
+// embeds, in batches, the books that have no up-to-date embedding from the store's model, then
+// waits on the PostgreSQL notification channel catalogue_changed. A pass ends early while a bulk
+// import (vector_loader.h) is computing the embeddings. Each batch is saved separately, so a
+// restart resumes the work. Concurrent indexers duplicate work but are safe. Database errors are
+// retried with exponential backoff from `retry_first_ms` to `retry_max_ms`.
 class Indexer {
  public:
   struct Config {
@@ -48,7 +49,8 @@ class Indexer {
   Indexer(const Indexer&) = delete;
   Indexer& operator=(const Indexer&) = delete;
 
-  // Starts the thread. Call at most once. The destructor waits for the current batch.
+  // Starts the thread. Call at most once. The destructor waits for the current batch or callback;
+  // `on_caught_up` may be building the HNSW index, which is not interrupted.
   void start();
   // Runs one pass on the calling thread. An alternative to start().
   absl::Status catch_up();

@@ -12,10 +12,11 @@
 
 namespace bookstore::suggestions {
 
-// Checks one model's stored embeddings after each indexing pass: the HNSW operator class exists, no
-// embeddings are missing, they have unit length, and searching for a stored vector finds it. Each
-// run reads only the next kReadMax vectors and wraps around at the end, which bounds the work on
-// large catalogues. Not thread-safe.
+// Checks one model's stored embeddings after each indexing pass: the HNSW operator class exists,
+// there are at least `expected.covered` embeddings, they have unit length, and searching for a
+// stored vector finds it (every time with an exact scan, at least half the time with the index).
+// Each run reads only the next kReadMax vectors and wraps around at the end, which bounds the work
+// on large catalogues. Not thread-safe.
 class IntegrityCheck {
  public:
   static constexpr int64_t kReadMax = 1'000;

@@ -2,6 +2,7 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include <cstdlib>
 #include <optional>
 
 #include "base/random.h"
@@ -10,6 +11,7 @@
 #include "suggestions/search_service.h"
 #include "suggestions/service.h"
 #include "suggestions/vectors/indexer.h"
+#include "suggestions/vectors/models.h"
 #include "tests/fakes/embedding/tiny_model.h"
 #include "tests/fakes/suggestions/test_catalogue.h"
 
@@ -179,6 +181,20 @@ TEST_F(ModelChange, IndexerPausesWhileImportHoldsLease) {
   ASSERT_TRUE(new_store_->release_import_lease(deadline()).ok());
   ASSERT_TRUE(indexer(*new_store_, new_).catch_up().ok());
   EXPECT_EQ(covered(*new_store_), 6u);
+}
+
+TEST(PreviousModel, DefaultModelKeepsItsPinnedRevision) {
+  const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
+  if (folder == nullptr) GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
+  const auto pinned = embedding::Model::load(folder);
+  ASSERT_TRUE(pinned.ok()) << pinned.status();
+  const base::SystemClock clock;
+  postgres::Pool pool({}, clock);  // Loading opens no connection.
+  const auto models = Models::load({.folder = folder, .own = true}, folder, pool, "");
+  ASSERT_TRUE(models.ok()) << models.status();
+  const auto for_queries = (*models)->for_queries([] { return false; });
+  ASSERT_EQ(for_queries.size(), 2u);
+  EXPECT_EQ(for_queries[1].vectors->model_revision(), pinned->revision());
 }
 
 }  // namespace

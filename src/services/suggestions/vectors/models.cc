@@ -16,10 +16,14 @@ absl::StatusOr<std::unique_ptr<Models>> Models::load(const embedding::ModelChoic
   std::unique_ptr<Models> models(new Models(pool, conninfo));
   BOOKSTORE_ASSIGN_OR_RETURN(models->current_, ServedModel::load(current, pool, conninfo));
   if (previous.empty()) return models;
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      models->previous_,
-      ServedModel::load({.folder = previous, .own = true, .precision = current.precision}, pool,
-                        conninfo));
+  // The default model's embeddings are stored under its pinned revision, so try that first.
+  embedding::ModelChoice choice{.folder = previous, .precision = current.precision};
+  auto loaded = ServedModel::load(choice, pool, conninfo);
+  if (!loaded.ok()) {
+    choice.own = true;
+    loaded = ServedModel::load(choice, pool, conninfo);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(models->previous_, std::move(loaded));
   return models;
 }
 

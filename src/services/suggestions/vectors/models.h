@@ -16,9 +16,11 @@ namespace bookstore::suggestions {
 // previous one, which serves search queries until every book has an embedding from the current one.
 class Models {
  public:
-  // Loads the models. `previous` is any sentence-transformers folder, or empty for none. It is
-  // always loaded as an unpinned model, with the current model's precision. `pool` must outlive the
-  // result.
+  // Loads the models. `previous` is any sentence-transformers folder, or empty for none, and is
+  // loaded with the current model's precision. If it matches the pinned files (the checksums of the
+  // default model in src/lib/embedding/loading/manifest.h), it is loaded under the pinned revision,
+  // under which that model's embeddings are stored. Otherwise its revision is a hash of its files.
+  // Returns the errors of ServedModel::load(). `pool` must outlive the result.
   static absl::StatusOr<std::unique_ptr<Models>> load(const embedding::ModelChoice& current,
                                                       const std::filesystem::path& previous,
                                                       postgres::Pool& pool,

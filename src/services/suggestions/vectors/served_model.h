@@ -24,8 +24,8 @@ namespace bookstore::suggestions {
 // Thread-safe, except for the methods that are restricted to the indexer's thread.
 class ServedModel {
  public:
-  // Loads the model. Returns FailedPrecondition if it does not match `choice` or its dimension is
-  // not Store::kDimension. `pool` must outlive the result.
+  // Loads the model. Returns the errors of embedding::load_chosen(), and FailedPrecondition if the
+  // model's dimension is not Store::kDimension. `pool` must outlive the result.
   static absl::StatusOr<std::unique_ptr<ServedModel>> load(const embedding::ModelChoice& choice,
                                                            postgres::Pool& pool,
                                                            const std::string& conninfo);
@@ -36,15 +36,17 @@ class ServedModel {
   Encode encoder() const {
     return [this](std::span<const std::string> texts) { return model_.encode(texts); };
   }
-  // Builds the HNSW index if it is missing and there are enough embeddings, then runs
-  // IntegrityCheck. Call it on the indexer's thread after each pass.
+  // Builds the HNSW index if it is missing and there are at least VectorIndex::kVectorsMin
+  // embeddings, then runs IntegrityCheck. Returns only database errors; see check_error() for the
+  // check's result. Call it on the indexer's thread after each pass.
   absl::Status build_index_and_check(const Store::IndexStatus& status);
   // Returns the problem that the last integrity check found, or "" if there was none or no check
   // has run.
   std::string check_error() const;
 
-  // Marks this model as in use and checks whether it still covers every book, so that it can serve
-  // queries while another model is being indexed. Call it on the indexer's thread.
+  // Marks this model as in use, which keeps its embeddings from being deleted, and checks whether
+  // every book still has one, so that it can serve queries while another model is being indexed. A
+  // database error counts as incomplete coverage. Call it on the indexer's thread.
   void refresh_coverage(base::Deadline deadline);
   bool covers_all_books() const { return covers_all_books_; }
 

@@ -23,8 +23,10 @@ namespace bookstore::suggestions {
 Book read_book(const postgres::Row& row);
 
 // Stores the book embeddings of one model revision in PostgreSQL (schema `suggestions`, pgvector).
-// Indexer and VectorLoader write them, and Recommender reads them. The catalogue and the stock are
-// read through their published views. Thread-safe. Methods with a deadline block on the database.
+// Indexer and VectorLoader write them, and Recommender reads them to find the neighbours of
+// anchors, the books that recommendations are based on. The catalogue and the stock are read
+// through the SQL views that their schemas provide for other services. Thread-safe. Methods with a
+// deadline block on the database and return its errors.
 class Store {
  public:
   static constexpr size_t kDimension = 384;  // Dimension of the vector column.
@@ -56,6 +58,7 @@ class Store {
     std::vector<float> vector;
   };
   // Inserts or replaces the embeddings, except where the stored one is for a later book revision.
+  // CHECKs that each has kDimension elements.
   absl::Status save(std::span<const Embedded> books, base::Deadline deadline);
   // Like save(), but uses COPY in its own transaction. For thousands of books.
   absl::Status load(std::span<const Embedded> books, base::Deadline deadline);
@@ -64,9 +67,10 @@ class Store {
   // unused for kModelRetention. Returns the number of models deleted.
   static constexpr char kModelRetention[] = "1 hour";
   absl::StatusOr<int64_t> use_model(base::Deadline deadline);
-  // An import holds a lease while it computes embeddings, and indexers pause while
-  // has_import_lease() is true. acquire_import_lease() takes or renews the lease for
-  // kImportLeaseMs. release_import_lease() also wakes the indexers.
+  // The import lease is an expiring, non-exclusive marker in the database that a bulk import is
+  // computing this model's embeddings. Indexers pause while has_import_lease() is true, to avoid
+  // duplicate work. acquire_import_lease() sets or renews it for kImportLeaseMs.
+  // release_import_lease() also wakes the indexers.
   static constexpr base::DurationMs kImportLeaseMs = 60'000;
   absl::Status acquire_import_lease(base::Deadline deadline);
   absl::Status release_import_lease(base::Deadline deadline);
@@ -95,8 +99,8 @@ class Store {
   // queries only compare stored vectors, so they keep working while a new model is being indexed.
   std::string neighbours_revision() const;
 
-  // Result of a neighbour query: the anchors that are in the catalogue, and the `per_book` nearest
-  // in-stock books to each of the first kAnchorsMax anchors, except those in `excluded`.
+  // Result of a neighbour query: the anchors that are in the catalogue, and the `per_anchor`
+  // nearest in-stock books to each of the first kAnchorsMax anchors, except those in `excluded`.
   struct Neighbourhood {
     std::vector<Book> anchors;
     std::vector<Candidate> candidates;

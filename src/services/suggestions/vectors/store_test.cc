@@ -152,7 +152,7 @@ TEST_F(SuggestionsStore, LargeCartUsesOnlyFirstAnchors) {
 
 TEST_F(SuggestionsStore, DistinguishesUnknownFromUnindexedAnchors) {
   catalogue_->put(book("a"));
-  EXPECT_TRUE(near({"nobody"}, 5).unknown);
+  EXPECT_TRUE(near({"missing"}, 5).unknown);
   const auto unindexed = near({"a"}, 5);
   EXPECT_FALSE(unindexed.unknown);
   EXPECT_TRUE(unindexed.unindexed);

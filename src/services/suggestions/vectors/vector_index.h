@@ -20,8 +20,8 @@ void check_revision(const std::string& model_revision);
 // call opens its own connection. Not thread-safe.
 class VectorIndex {
  public:
-  // Minimum number of embeddings for building an index. Below it, an exact scan takes at most 4 ms;
-  // from there on the index takes less than half of that (docs/measurements/search.md).
+  // Minimum number of embeddings for building an index. Below it, an exact scan takes up to 4 ms;
+  // from there on the index takes less than half of that (docs/adr/0017).
   static constexpr uint64_t kVectorsMin = 2'000;
   // The HNSW parameters m (links per node) and ef_construction (candidate list size).
   static constexpr int kLinks = 16;
@@ -36,9 +36,10 @@ class VectorIndex {
   // Like usable(), but for any model and on an existing connection.
   static absl::StatusOr<bool> usable(postgres::Connection& connection,
                                      const std::string& model_revision, base::Deadline deadline);
-  // Builds the index unless it is usable or already being built. `vectors` is the number of
-  // embeddings and determines maintenance_work_mem. `workers` is the number of additional parallel
-  // workers. Retries without them if the server runs out of shared memory.
+  // Builds the index unless it is usable or already being built. Blocks for up to kBuildTimeoutMs.
+  // `vector_count` is the number of embeddings and determines maintenance_work_mem. `workers` is
+  // the number of additional parallel workers. Retries without them if the server runs out of
+  // shared memory.
   absl::Status build(uint64_t vectors, int workers) const;
 
   const std::string& name() const { return name_; }

@@ -44,7 +44,8 @@ class VectorSearch {
   VectorSearch(postgres::Pool& pool, std::string model_revision, int ef_search = kEfSearch);
   ~VectorSearch();
 
-  // Returns the nearest books first, with ties broken by id. `limit` must be 1..kNearestMax.
+  // Returns the nearest books first, with ties broken by id. CHECKs that `limit` is 1 to
+  // kNearestMax.
   absl::StatusOr<std::vector<Neighbour>> nearest(std::span<const float> vector,
                                                  const catalogue::Filters& filters, size_t limit,
                                                  base::Deadline deadline) const;

@@ -170,7 +170,7 @@ TEST_F(VectorSearchTest, IndexHasHighRecallAndFullResultsAtAnySelectivity) {
       EXPECT_EQ(near.size(), 10u);
       total += recall(near, truth);
     }
-    // For recall on real texts, see docs/measurements/search.md.
+    // `./bookstore bench search --scale` measures recall on embedded texts.
     EXPECT_GE(total / kQueries, 0.95);
   }
 }

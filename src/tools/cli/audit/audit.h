@@ -15,21 +15,22 @@ namespace bookstore::cli {
 
 // One violation of an invariant.
 struct AuditFinding {
-  std::string name;     // the invariant: `captured`, `held`, `fence`, …
-  std::string subject;  // the order, book or provider key
+  std::string name;     // short name of the invariant, e.g. `charged` or `held`
+  std::string subject;  // order id, book id or idempotency key at the payment provider
   std::string expected;
   std::string found;
 };
 
 // Result of the consistency audit, which `./bookstore audit`, the benchmarks and the system tests
-// run against the database. The invariants: no order is in flight (when idle), stock and holds add
-// up, the provider's captures match the completed orders, no authorisation remains for an order
-// that ended otherwise, the payment ledger matches the provider's, and no fencing token has
-// decreased.
+// run against the database. The invariants: no order is in flight (when idle), stock and holds
+// (copies reserved for orders) add up, the payment provider's captures match the completed orders,
+// no authorisation remains for an order that ended otherwise, the payment ledger matches the
+// provider's, and no fencing token (the number by which inventory and payment reject a former
+// executor leader) has decreased.
 struct AuditReport {
   int64_t violations = 0;                 // total, including those not in `findings`
   std::vector<AuditFinding> findings;     // at most kFindingsMax per query
-  std::map<std::string, int64_t> counts;  // `orders completed`, `captures`, `copies held`, …
+  std::map<std::string, int64_t> counts;  // totals by label, e.g. `orders completed`
 
   bool ok() const { return violations == 0; }
   // Returns the number of violations, then one line per finding and count. Failing tests print it.
@@ -39,19 +40,20 @@ struct AuditReport {
   static constexpr int64_t kFindingsMax = 100;
 };
 
-// With kIdle, an in-flight order is itself a violation. With kUnderLoad it is not, and all other
-// invariants still apply.
+// With kIdle, an in-flight order (submitting, accepted or executing) is itself a violation. With
+// kUnderLoad it is not, and all other invariants still apply.
 enum class AuditMode { kIdle, kUnderLoad };
 
-// Runs the audit on one snapshot of the published views. `accepted` lists order ids for which a
-// client received 202; each must exist and be final, in review or in need of attention. Returns an
-// error only if a query fails.
+// Runs the audit on one snapshot of the `published_*` SQL views, through which each service exposes
+// its data. `accepted` lists order ids for which a client received 202; each must exist, be past
+// the state `received`, and not be rejected unless it was in manual review. Returns an error only
+// if a query fails.
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const std::vector<std::string>& accepted = {},
                                   AuditMode mode = AuditMode::kIdle);
 
-// Blocks until no order is submitting, accepted or executing. At the deadline, returns
-// DEADLINE_EXCEEDED with the remaining counts.
+// Blocks until no order is submitting, accepted or executing. Returns DeadlineExceeded with the
+// remaining counts, or the error of a failed query.
 absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline);
 
 }  // namespace bookstore::cli

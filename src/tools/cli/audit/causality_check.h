@@ -12,21 +12,23 @@
 
 namespace bookstore::cli {
 
-// Result of checking the vector clocks in order timelines (`--check-causality`).
+// Result of checking the vector clocks in order timelines (`--check-causality`). A timeline holds
+// the events that all services recorded for one order.
 struct CausalityReport {
   size_t orders = 0;
   size_t complete = 0;    // timelines without missing events
   size_t incomplete = 0;  // timelines with events lost or not yet stored
   size_t events = 0;
-  std::vector<std::string> problems;  // "ord_…: …"
+  std::vector<std::string> problems;  // "ORDER_ID: message"; at most one per order and 50 in total
   bool valid() const { return problems.empty(); }
 };
 
 // Fetches each order's timeline from `orchestrator`, polling until it is complete, can no longer
-// grow, or the deadline passes. Checks every rule of a ShiViz log and, for complete timelines, the
-// partial order of docs/protocol.md V1. Writes all timelines as one ShiViz log to `export_to`
-// unless it is empty. Returns an error if a timeline cannot be fetched by the deadline or the
-// export fails.
+// grow, or the deadline passes. Checks that it is a valid log for the ShiViz visualiser and, if it
+// is complete, that the required happens-before relations hold, e.g. that the commit decision
+// precedes each Commit call (docs/protocol.md V1). Writes all timelines as one ShiViz log to
+// `export_to` unless it is empty. Returns an error if a timeline cannot be fetched by the deadline
+// or the export fails.
 absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchestrator,
                                                 const std::vector<std::string>& order_ids,
                                                 const std::filesystem::path& export_to,

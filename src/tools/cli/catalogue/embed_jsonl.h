@@ -28,17 +28,18 @@ absl::StatusOr<std::string> format_embedded(const EmbeddedText& text);
 // an invalid line; the message never includes the text.
 absl::StatusOr<std::string> parse_embed_line(std::string_view line);
 
-// Maximum length of an input line.
+// Maximum length of an input line, inclusive and without the newline. A longer line is invalid.
 inline constexpr size_t kEmbedLineBytesMax = 1 << 20;
 
 // Embeds a batch of texts and returns one result per text.
 using EmbedTexts =
     std::function<absl::StatusOr<std::vector<EmbeddedText>>(std::span<const std::string>)>;
 // Reads JSON lines from the descriptor `in` until EOF and writes one line for each to `out`.
-// Available lines are embedded together and written immediately, so an interactive caller receives
-// each result before it sends the next line. Buffers at most 256 lines. Calls `done` with the
-// number of lines written so far. Stops at the first invalid line, after writing the earlier ones,
-// and returns an error with its line number. Also stops if `embed` or I/O fails.
+// Available lines are embedded together, at most 256 at a time, and written immediately, so an
+// interactive caller receives each result before it sends the next line. After each batch, calls
+// `on_progress` with the number of lines written so far. Both callbacks run on the calling thread.
+// Stops at the first invalid line, after writing the earlier ones, and returns an error with its
+// line number. Also stops if `embed` or I/O fails.
 absl::Status embed_lines(int in, int out, const EmbedTexts& embed,
                          const std::function<void(uint64_t lines)>& done);
 

@@ -8,10 +8,11 @@
 
 namespace bookstore::cli {
 
-// Pure functions that format GET /admin/v1/breakers for `bookstorectl breakers`. `breaker` is one
-// element of "items".
+// Pure functions that format the circuit breaker states from GET /admin/v1/breakers for
+// `bookstorectl breakers`. `breaker` is one element of the response's "items".
 
-// Returns the name used on the command line, e.g. "fraud/checkout".
+// Returns the name used on the command line: the called service and the traffic class (kind of
+// call), e.g. "fraud/checkout".
 std::string breaker_name(const json::Value& breaker);
 
 std::vector<std::string> breaker_header();

@@ -18,14 +18,15 @@ struct DemoStep {
   std::function<absl::StatusOr<std::string>()> run;
 };
 
-// Returns the eight demo steps: three that succeed and five that fail. Each run uses new shoppers.
-// If `order_ids` is not null, it receives the id of every order created. All arguments must outlive
-// the steps.
+// Returns the eight demo steps: three in which the order is expected to complete, and five in which
+// it is expected to be rejected or to fail. Each run uses new shoppers. If `order_ids` is not null,
+// it receives the id of every order created. All arguments must outlive the steps.
 std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, base::Random& random,
                                  std::vector<std::string>* order_ids = nullptr);
 
-// Runs the steps against the platform in the state folder. Returns 0 if all results are as expected
-// and, with `check_causality`, every order's timeline is complete and valid.
+// Runs the steps against the platform running in the state folder; this places real orders. Returns
+// 0 if all results are as expected and, with `check_causality`, every order's event timeline is
+// complete and has valid vector clocks. Otherwise returns 1.
 int demo(const std::filesystem::path& state, bool check_causality);
 
 }  // namespace bookstore::cli

@@ -17,10 +17,11 @@
 
 namespace bookstore::cli {
 
-// Generates checkout traffic for fault injection (`up --play`), so that the effect of a fault on
-// shoppers is visible. Each simulated shopper follows the API's retry contract: it uses one
-// idempotency key per purchase and retries, on the next orchestrator, until it gets a final
-// response. Thread-safe.
+// Generates checkout traffic for fault injection (`up --fault-injection`), so that the effect of a
+// fault on shoppers is visible. Each simulated shopper is a thread that follows the API's retry
+// contract: it uses one idempotency key per purchase and retries, on the next orchestrator, for up
+// to a minute until it gets a final response (anything but 429, 5xx or 409 `in_progress`).
+// Thread-safe.
 class DemoLoad {
  public:
   // Maximum rate in orders per second.
@@ -29,6 +30,7 @@ class DemoLoad {
   // All arguments must outlive this object. The initial rate is 0.
   DemoLoad(const platform::Endpoints& endpoints, postgres::Pool& pool, const base::Clock& clock,
            base::Random& random);
+  // Abandons retries and waits for the requests in flight, each of which times out after 10 s.
   ~DemoLoad();
   DemoLoad(const DemoLoad&) = delete;
   DemoLoad& operator=(const DemoLoad&) = delete;
@@ -37,9 +39,9 @@ class DemoLoad {
   void set_rate(int orders_per_second);
 
   struct Stats {
-    int per_second = 0;
+    int per_second = 0;     // configured rate
     uint64_t accepted = 0;  // received 202
-    uint64_t rejected = 0;  // any other final response, or none within a minute
+    uint64_t rejected = 0;  // any other final response, none within a minute, or no book to order
     uint64_t retries = 0;   // requests that were retried
     uint64_t waiting = 0;   // purchases in flight
   };
@@ -52,6 +54,7 @@ class DemoLoad {
   static constexpr size_t kAcceptedMax = 10'000;
 
   void run_shopper(size_t first_client);
+  // These two block, and return false on shutdown.
   bool wait_for_turn();
   bool wait_before_retry(base::DurationMs pause_ms);
   // Returns a book with enough stock, or "" if there is none or the query fails.

@@ -120,10 +120,10 @@ class FaultServer::Impl {
  public:
   Impl(platform::FaultInjector& injector, const platform::Endpoints& endpoints)
       : injector_(injector), endpoints_(endpoints) {
-    router_.add("GET", "/play", authenticated([this](const ExchangePtr& exchange) {
+    router_.add("GET", "/faults", authenticated([this](const ExchangePtr& exchange) {
                   respond_with_status(exchange);
                 }));
-    router_.add("POST", "/play",
+    router_.add("POST", "/faults",
                 authenticated([this](const ExchangePtr& exchange) { handle_action(exchange); }));
   }
   // Heals all faults first, because shoppers blocked on a faulty process would delay shutdown.
@@ -214,7 +214,7 @@ class FaultServer::Impl {
   json::Value audit_ = nullptr;
   base::SteadyMs audited_ms_ = 0;
   bool auditing_ = false;
-  base::WorkerPool threads_{"play-audit", 1, 1};
+  base::WorkerPool threads_{"fault-audit", 1, 1};
   http::Router router_;
   http::Server server_{{.listen = "127.0.0.1:0", .max_connections = 64}, router_, clock_, random_};
 };

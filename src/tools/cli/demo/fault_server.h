@@ -11,16 +11,23 @@
 
 namespace bookstore::cli {
 
-// HTTP server on the loopback address behind the console's fault injection page. It runs in the
-// supervisor process under `up --play`. Only this platform's orchestrators have its secret; they
-// authenticate the operator and forward the request.
+// HTTP server on the loopback address behind the fault injection page of the operator's web
+// console. It runs in the supervisor process under `up --fault-injection`. Only this platform's
+// orchestrators (HTTP API servers) have its secret; they authenticate the operator and forward the
+// request.
 //
-//   GET /play   returns the processes, the demo load's counters and the latest audit
-//   POST /play  {"action": "kill" | "freeze" | "cut_off" | "slow" | "heal", "process": NAME}
-//               {"action": "orders", "per_second": 0 to DemoLoad::kRateMax}
+// GET /faults returns the processes, the counters of the generated orders (DemoLoad) and the latest
+// consistency audit.
 //
-// By default "cut_off" is a full partition. These optional fields narrow it: "from": [NAME, …],
-// "allow_inbound": true, "allow_outbound": true and "delay_ms" (at most kDelayMaxMs).
+// POST /faults takes one of:
+// - {"action": "kill", "freeze", "cut_off", "slow" or "heal", "process": NAME}
+// - {"action": "orders", "per_second": 0 to DemoLoad::kRateMax}
+// It returns the same body as GET, 422 for an invalid action, or 409 if the fault cannot be
+// injected. See platform::Fault for the faults.
+//
+// By default "cut_off" is a full partition. Optional fields narrow it: "from" (a list of peer
+// names), "allow_inbound": true, "allow_outbound": true, and "delay_ms" (delays traffic instead of
+// blocking it; clamped to [1, kDelayMaxMs]).
 class FaultServer {
  public:
   static constexpr int64_t kDelayMaxMs = 10'000;
@@ -33,7 +40,7 @@ class FaultServer {
   FaultServer(const FaultServer&) = delete;
   FaultServer& operator=(const FaultServer&) = delete;
 
-  // Returns "SECRET@127.0.0.1:PORT", the value of an orchestrator's --play option.
+  // Returns "SECRET@127.0.0.1:PORT", the value of an orchestrator's --fault-server option.
   const std::string& address() const { return address_; }
 
  private:

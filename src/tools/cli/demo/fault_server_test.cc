@@ -21,9 +21,13 @@ class FaultServerTest : public testing::Test {
       return view.state == platform::ServiceState::kRunning;
     };
     ASSERT_TRUE(supervisor_.wait("payment", runs, base::Deadline::after(clock_, 20'000)));
+    open_server(postgres::TestDatabase::shared());
+  }
+  void open_server(const postgres::TestDatabase& database) {
+    server_.reset();
     platform::Endpoints endpoints;
     endpoints.http_port = 1;  // no orchestrator listens on this port
-    endpoints.database = postgres::TestDatabase::shared().conninfo();
+    endpoints.database = database.conninfo();
     auto server = FaultServer::open(injector_, endpoints);
     ASSERT_TRUE(server.ok()) << server.status();
     server_ = *std::move(server);
@@ -35,10 +39,18 @@ class FaultServerTest : public testing::Test {
     const std::string& address = server_->address();
     http::Client client("127.0.0.1", std::stoi(address.substr(address.rfind(':') + 1)), clock_);
     const auto response = client.request(
-        method, "/play", {{"Authorization", "Bearer " + address.substr(0, address.find('@'))}},
+        method, "/faults", {{"Authorization", "Bearer " + address.substr(0, address.find('@'))}},
         body, base::Deadline::after(clock_, 10'000));
     EXPECT_TRUE(response.ok()) << response.status();
     return {response->status, *json::parse(response->body)};
+  }
+
+  // Returns the result of the first audit, or null on timeout.
+  json::Value wait_for_audit() {
+    const base::Deadline deadline = base::Deadline::after(clock_, 20'000);
+    json::Value audit = send("GET").second.at("audit");
+    while (audit.is_null() && !deadline.passed(clock_)) audit = send("GET").second.at("audit");
+    return audit;
   }
 
   const std::filesystem::path folder_ =
@@ -49,6 +61,7 @@ class FaultServerTest : public testing::Test {
   platform::Supervisor supervisor_{logs_, clock_, random_};
   platform::FaultProxy network_{[](uint16_t, uint16_t) { return std::string(); }};
   platform::FaultInjector injector_{supervisor_, network_, clock_};
+  std::unique_ptr<postgres::TestDatabase> own_database_;  // for tests that violate an invariant
   std::unique_ptr<FaultServer> server_;
 };
 
@@ -73,17 +86,30 @@ TEST_F(FaultServerTest, AcceptsPartialAndOneWayPartition) {
 }
 
 TEST_F(FaultServerTest, GetRequestTriggersAudit) {
-  const base::Deadline deadline = base::Deadline::after(clock_, 20'000);
-  json::Value audit = send("GET").second.at("audit");
-  while (audit.is_null() && !deadline.passed(clock_)) audit = send("GET").second.at("audit");
+  const json::Value audit = wait_for_audit();
   ASSERT_TRUE(audit.is_object());
   EXPECT_EQ(audit.at("lost"), 0);
+}
+
+TEST_F(FaultServerTest, AuditCountsNegativeFreeStockAsOversold) {
+  own_database_ = std::make_unique<postgres::TestDatabase>();
+  for (const char* statement : {"SELECT inventory.import_stock('{emma}', '{1}')",
+                                "ALTER TABLE inventory.stock DISABLE TRIGGER guard",
+                                "UPDATE inventory.stock SET held = 2"}) {
+    const auto done = own_database_->pool().query({statement}, {}, own_database_->deadline());
+    ASSERT_TRUE(done.ok()) << done.status();
+  }
+  ASSERT_NO_FATAL_FAILURE(open_server(*own_database_));
+  const json::Value audit = wait_for_audit();
+  ASSERT_TRUE(audit.is_object());
+  EXPECT_EQ(audit.at("oversold"), 2) << "the findings `held` and `oversold`";
+  EXPECT_EQ(audit.at("other"), 0);
 }
 
 TEST_F(FaultServerTest, RejectsRequestWithoutSecret) {
   const std::string& address = server_->address();
   http::Client client("127.0.0.1", std::stoi(address.substr(address.rfind(':') + 1)), clock_);
-  const auto response = client.request("POST", "/play", {{"Authorization", "Bearer "}},
+  const auto response = client.request("POST", "/faults", {{"Authorization", "Bearer "}},
                                        R"({"action":"kill","process":"payment"})",
                                        base::Deadline::after(clock_, 10'000));
   ASSERT_TRUE(response.ok()) << response.status();

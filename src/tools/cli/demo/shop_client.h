@@ -40,8 +40,9 @@ struct CheckoutLine {
 std::string checkout_body(const Shopper& shopper, const CheckoutLine& line,
                           const std::string& shipping_class = "standard");
 
-// Client for a running platform, used by the demo, the benchmarks and the system tests. It places
-// orders through the public HTTP API and checks their effects in the database's published views.
+// Client for a running shop, used by the demo, the benchmarks and the system tests. It places
+// orders through the public HTTP API and checks their effects in the `published_*` SQL views,
+// through which each service exposes its data. Calls block; database queries time out after 10 s.
 // Not thread-safe.
 class ShopClient {
  public:
@@ -53,18 +54,26 @@ class ShopClient {
     client_.set_response_observer(std::move(listener));
   }
 
+  // Sends POST /v1/checkout with `key` as the Idempotency-Key and a 15 s timeout. An HTTP error
+  // status is not an error here.
   absl::StatusOr<http::Response> checkout(const std::string& body, const std::string& key);
-  // Waits until the order is final or needs attention, and returns its JSON.
+  // Waits until the order is final or needs attention (is suspended until an operator acts), and
+  // returns its JSON. Returns DeadlineExceeded, or the first error of order().
   absl::StatusOr<json::Value> wait_for_end(const std::string& order_id, base::Deadline deadline);
+  // Returns the order's JSON; the server may hold the request for up to 5 s. Returns Unavailable
+  // for any HTTP status other than 200.
   absl::StatusOr<json::Value> order(const std::string& order_id, base::Deadline deadline);
 
-  // Returns a random book with at least `copies` free copies and a price of 500 to 2500 minor
-  // units.
+  // Returns the id of a random book with at least `copies` available copies and a price of 500 to
+  // 2500 minor currency units (e.g. cents). Returns FailedPrecondition if there is none.
   absl::StatusOr<std::string> pick_stocked_book(int64_t copies = 20);
-  // Returns a line that orders one copy too many of the book with the least stock.
+  // Returns a line that orders one copy too many of the book with the least stock. Returns
+  // FailedPrecondition if every book has 20 copies or more.
   absl::StatusOr<CheckoutLine> line_exceeding_stock();
+  // Returns the number of copies that are neither reserved nor sold, or NotFound for an unknown
+  // book.
   absl::StatusOr<int64_t> free_stock(const std::string& book_id);
-  // Returns the number of approved captures for this order in the provider's own ledger.
+  // Returns the number of approved captures for this order in the payment provider's own ledger.
   absl::StatusOr<int64_t> captures(const std::string& order_id);
 
  private:

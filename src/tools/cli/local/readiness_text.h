@@ -14,9 +14,10 @@ inline constexpr char kHungProcessHint[] =
     "hung processes are not restarted automatically: find the pid with './bookstore status' and "
     "kill -9 it to force a restart";
 
-// Queries /readyz of each orchestrator and returns one message per reason why it rejects orders or
-// is degraded. An empty result means that all are healthy. Used by `cluster status` and `cluster
-// why`, because orders can be rejected while the executor cluster is healthy.
+// Queries /readyz of each orchestrator (HTTP API server), blocking up to 1 s for each, and returns
+// one message per reason why it rejects orders or is degraded. An empty result means that all are
+// healthy. Used by `cluster status` and `cluster why`, because orders can be rejected while the
+// executor cluster is healthy.
 std::vector<std::string> readiness_issues(const platform::Endpoints& endpoints,
                                           const base::Clock& clock);
 

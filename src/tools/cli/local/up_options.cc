@@ -103,9 +103,10 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
   command.add_option("--owner", options.owner, "stop the platform when this process exits")
       ->check(CLI::PositiveNumber)
       ->type_name("PID");
-  command.add_flag("--play", options.play,
-                   "enable fault injection (kill, freeze, partition, slow down) at /console/break; "
-                   "do not use in production");
+  command.add_flag(
+      "--fault-injection", options.fault_injection,
+      "enable fault injection (kill, freeze, partition, slow down) at /console/faults; "
+      "do not use in production");
   add_access_options(command, options);
 }
 

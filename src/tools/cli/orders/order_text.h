@@ -21,13 +21,14 @@ std::vector<terminal::Cell> order_list_row(const json::Value& listed);
 
 // Returns the order's details as (field, value) rows, omitting empty values.
 std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order);
+// These two format the table of ordered books, with one row per order line.
 std::vector<std::string> order_lines_header();
 std::vector<std::vector<terminal::Cell>> order_lines(const json::Value& order);
 
 // Summarises the order's state, its reason and anything it is waiting for, one message per line.
 std::vector<std::string> order_summary(const json::Value& order);
 
-// Formats a problem response as "<title>: <detail> (<code>)".
+// Formats an error response (problem details) as "<title>: <detail> (<code>)".
 std::string problem_message(const json::Value& problem);
 
 }  // namespace bookstore::cli

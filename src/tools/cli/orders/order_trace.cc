@@ -18,7 +18,7 @@ std::string method_of_step(const std::string& step) {
 // Returns the RPC method that the line refers to, or "".
 std::string call_of(const LogLine& line) {
   if (line.event == "submit_unknown") return "Submit";
-  return line.field("method") + line.field("ask") + method_of_step(line.field("step"));
+  return line.field("method") + method_of_step(line.field("step"));
 }
 
 bool explains(const LogLine& line, const ClockEvent& event) {

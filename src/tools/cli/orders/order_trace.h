@@ -12,22 +12,25 @@ using telemetry::kSupervisorNote;
 using telemetry::LogLine;
 using telemetry::parse_log_line;
 
+// This file builds the trace that `logs --why` prints to explain the outcome of one order.
+//
 // Returns true if the line may belong in the order's trace: it names this order, or it names no
-// order and is a warning or a platform-wide event such as a database outage or recovery.
+// order and is a warning that can delay orders or a shop-wide event such as a database recovery.
 bool is_relevant(const LogLine& line, std::string_view order_id);
 
-// An event of an order's timeline. The API returns the events in causal order.
+// An event of an order's timeline, which holds the events that all services recorded for the order
+// with vector clocks. The API returns them in causal order.
 struct ClockEvent {
-  std::string host;  // vector clock host; "executor-1.3" is one incarnation of "executor"
-  std::string text;
-  std::string time;  // set only if the order record has a timestamp for this event
+  std::string host;  // vector clock host, e.g. "executor-1.3" for one run of executor 1
+  std::string text;  // event label, e.g. "prepared"
+  std::string time;  // RFC 3339; empty unless the order record has a timestamp for this event
 };
 
 // One row of the trace that `logs --why` prints.
 struct TraceLine {
-  std::string time;     // empty for most timeline events
-  std::string service;  // name of the service
-  std::string text;     // description, with the service as its implied subject
+  std::string time;  // RFC 3339; empty for most timeline events
+  std::string service;
+  std::string text;  // description, with the service as its implied subject
   bool warning = false;
 };
 

@@ -112,9 +112,9 @@ TEST(OrderTrace, UnmatchedLineFollowsEarlierEvents) {
                   {at_second(2, "fraud", "level=warning event=statement_slow duration_ms=700"),
                    at_second(4, "orchestrator", "level=warning event=cleanup_delayed orders=1")});
   EXPECT_THAT(render(trace), ElementsAre("03:00:01 orchestrator received the order",
-                                         "! 03:00:02 fraud statement slow, ms 700",
+                                         "! 03:00:02 fraud statement slow, duration ms 700",
                                          "03:00:03 executor completed the order",
-                                         "! 03:00:04 orchestrator clean up behind, orders 1"));
+                                         "! 03:00:04 orchestrator cleanup delayed, orders 1"));
 }
 
 TEST(OrderTrace, WithoutTimelineSortsLogLinesByTime) {

@@ -22,21 +22,25 @@ struct CtlOptions {
   std::string by;  // operator name, recorded in the log and on the order
 };
 
-// Lists one page of orders in `state`. An empty `state` selects needs_attention and in_review;
-// "all" selects every order, newest first.
+// Lists one page of at most `limit` orders in `state`, continuing after the order `cursor` unless
+// it is empty. An empty `state` lists a page each of the two states that wait for an operator:
+// needs_attention (cannot proceed automatically) and in_review (held for manual review). "all"
+// selects every order, newest first.
 int orders_list(const CtlOptions& options, const std::string& state, int limit,
                 const std::string& cursor);
-// Lists the newest orders that match a customer or an id suffix; see GET /admin/v1/orders.
+// Lists the newest `limit` orders that match part of a customer's name, a full e-mail address or an
+// id suffix. Returns kCtlNoSuchOrder if there is none.
 int orders_find(const CtlOptions& options, const std::string& query, int limit);
 int orders_show(const CtlOptions& options, const std::string& id);
 // Prints the order's events on all hosts. `format` is "diagram" for a space-time diagram, or "json"
-// or "shiviz" for the unmodified response.
+// or "shiviz" (the log format of the ShiViz visualiser) for the unmodified response.
 int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format);
-// Performs `action`, which is "retry" or "abort".
+// Performs `action`: "retry" resumes an order that needs attention, and "abort" ends an order and
+// releases its stock and payment authorisation. `reason` is recorded with the action.
 int orders_act(const CtlOptions& options, const std::string& action, const std::string& id,
                const std::string& reason);
-// Approves or declines the order. Reads it first and sends its ETag, so a concurrent change fails
-// the request.
+// Approves or declines an order in review. Reads it first and sends its ETag, so a concurrent
+// change fails the request.
 int orders_review(const CtlOptions& options, const std::string& id, bool approve,
                   const std::string& reason);
 

@@ -7,10 +7,11 @@
 
 namespace bookstore::cli {
 
-// A period in which an operator had forced a breaker open, as shown by `logs --why`. Times are log
-// timestamps (RFC 3339).
+// A period in which an operator had forced a circuit breaker open (an override), which blocks its
+// calls. `logs --why` shows these when it explains an order. Times are log timestamps (RFC 3339),
+// and both bounds are inclusive.
 struct OverridePeriod {
-  std::string peer, traffic_class;
+  std::string peer, traffic_class;  // called service and kind of call, e.g. payment, execution
   std::string from;
   std::string until;  // empty if the override is still active
 

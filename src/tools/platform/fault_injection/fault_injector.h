@@ -15,19 +15,19 @@
 
 namespace bookstore::platform {
 
-// A fault that can be injected into a process of a platform started with `up --play`.
+// A fault that can be injected into a process of a platform started with `up --fault-injection`.
 enum class Fault {
   kKill,    // SIGKILL; the supervisor restarts the process
   kFreeze,  // SIGSTOP until the fault is healed
   kCutOff,  // network partition from the other services; the database stays reachable
-  kSlow,    // repeatedly paused for 200 ms
+  kSlow,    // alternately paused for 200 ms and run for 50 ms
 };
 // Parameters of a kCutOff fault. The default blocks all traffic to and from all services.
 struct Partition {
   std::vector<std::string> peers = {};  // affected peers; empty: all
   bool allow_inbound = false;           // traffic from the peers still arrives
   bool allow_outbound = false;          // traffic to the peers still arrives
-  // A smaller value delays the traffic instead of blocking it.
+  // The default blocks the traffic; a smaller value only delays it.
   base::DurationMs delay_ms = FaultProxy::kBlockedDelayMs;
 };
 std::string_view name_of(Fault fault);  // "kill", "freeze", "cut_off", "slow"
@@ -35,7 +35,8 @@ std::string_view name_of(Fault fault);  // "kill", "freeze", "cut_off", "slow"
 std::optional<Fault> fault_from_name(std::string_view name);
 
 // Injects faults into supervised processes; used by the fault injection server and the chaos tests.
-// A fault ends after kFaultDurationMs, on heal(), or when the injector is destroyed. Thread-safe.
+// kKill is instantaneous. Any other fault ends after kFaultDurationMs, on heal(), or when the
+// injector is destroyed. PostgreSQL does not support kCutOff. Thread-safe.
 class FaultInjector {
  public:
   static constexpr base::DurationMs kFaultDurationMs = 20'000;

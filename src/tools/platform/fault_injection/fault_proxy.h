@@ -24,6 +24,7 @@ namespace bookstore::platform {
 class FaultProxy {
  public:
   // Returns the service that opened the connection from port `from` to port `to`, or "" if unknown.
+  // Called concurrently on the proxy's threads, without its lock.
   using CallerResolver = std::function<std::string(uint16_t from, uint16_t to)>;
 
   // One direction of traffic between two services. In a delay rule, "" matches any service.
@@ -39,11 +40,11 @@ class FaultProxy {
   };
   // Lets tests corrupt traffic. Called for each chunk before it is forwarded, and may modify
   // `bytes`. If it returns false, the chunk is forwarded and the connection is then reset at both
-  // ends. Must be thread-safe.
+  // ends. Called concurrently on the proxy's threads, without its lock.
   using Interceptor = std::function<bool(const ChunkInfo& chunk, std::string& bytes)>;
 
   explicit FaultProxy(CallerResolver resolve_caller, Interceptor interceptor = nullptr);
-  // Closes all connections.
+  // Closes all connections and joins the threads.
   ~FaultProxy();
   FaultProxy(const FaultProxy&) = delete;
   FaultProxy& operator=(const FaultProxy&) = delete;
@@ -62,7 +63,7 @@ class FaultProxy {
   // Closes all current connections to `service`.
   void close_connections(const std::string& service);
 
-  // A delay longer than any timeout, which in effect blocks the link.
+  // One day: a delay longer than any timeout, which in effect blocks the link.
   static constexpr base::DurationMs kBlockedDelayMs = 86'400'000;
   // Delays each chunk on the links that match `link`. The longest matching delay applies.
   void delay_link(const Link& link, base::DurationMs link_delay_ms = kBlockedDelayMs);
@@ -82,6 +83,7 @@ class FaultProxy {
   bool forward(const ChunkInfo& chunk, std::string_view bytes, Connection& connection, int to);
   // Blocks for the link's delay. Returns false if the proxy is shutting down.
   bool wait_for_link(const Link& link);
+  // Requires `mutex_`.
   base::DurationMs delay_of(const Link& link) const;
   // Registers a socket for shutdown by the destructor. `service` is the connection's target, or ""
   // for a listening socket. Returns false if the proxy is already shutting down.
@@ -90,11 +92,11 @@ class FaultProxy {
 
   const CallerResolver resolve_caller_;
   const Interceptor interceptor_;  // may be null
-  std::mutex mutex_;               // guards the fields below
+  std::mutex mutex_;               // guards the fields below except threads_
   std::condition_variable changed_;
   std::map<Link, base::DurationMs> link_delays_ms_;
-  std::map<int, std::string> sockets_;
-  uint64_t connections_ = 0;  // total accepted; used as connection ID
+  std::map<int, std::string> sockets_;  // descriptor to service; see register_socket()
+  uint64_t connections_ = 0;            // total accepted; used as connection ID
   bool stopping_ = false;
   base::WorkerPool threads_;  // one thread per listener and per connection direction
 };

@@ -10,14 +10,16 @@
 
 namespace bookstore::platform {
 
-// Connects a FaultProxy to supervised services; used by `up --play` and by fault tests.
+// Connects a FaultProxy to supervised services; used by `up --fault-injection` and by fault tests.
 //
 // Returns a resolver that maps a connection to the service of `supervisor` that opened it.
 // `supervisor` must outlive the resolver.
 FaultProxy::CallerResolver make_caller_resolver(const Supervisor& supervisor);
 
 // Puts `proxy` in front of `service`: changes `child` to listen on a newly chosen port, and makes
-// the proxy listen on the service's published port. Call it before starting `child`.
+// the proxy listen on the service's gRPC port in `endpoints`. Call it before starting `child`,
+// whose arguments must include --listen. Returns ResourceExhausted if no port is free, or the error
+// of FaultProxy::add_route().
 absl::Status route_through_proxy(FaultProxy& proxy, const ServiceInstance& service,
                                  const Endpoints& endpoints, base::Random& random,
                                  SubprocessSpec& child);

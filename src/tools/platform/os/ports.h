@@ -32,12 +32,14 @@ bool port_is_free(uint16_t port);
 absl::StatusOr<std::map<std::string, uint16_t>> choose_ports(
     const std::map<std::string, uint16_t>& wanted, base::Random& random,
     const std::set<uint16_t>& reserved = {});
-// Returns a random free port, with a free metrics port, for each key of `names`. All are below the
-// kernel's ephemeral port range. Returns ResourceExhausted if none are found.
+// Returns a random free port in [10000, 31000), with a free metrics port, for each key of `names`;
+// its values are ignored. All are below the kernel's default ephemeral port range. Returns
+// ResourceExhausted after 2000 tries.
 absl::StatusOr<std::map<std::string, uint16_t>> choose_free_ports(
     const std::map<std::string, uint16_t>& names, base::Random& random,
     const std::set<uint16_t>& reserved = {});
-// Returns the first of `count` consecutive free ports from the same range.
+// Returns the first of `count` consecutive free ports, starting in the same range, or
+// ResourceExhausted. Does not check metrics ports.
 absl::StatusOr<uint16_t> choose_consecutive_ports(int count, base::Random& random);
 
 }  // namespace bookstore::platform

@@ -288,6 +288,8 @@ absl::Status EmbeddedPostgres::provision(const base::Clock& clock, base::Deadlin
   if (role.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(server->run("CREATE ROLE bookstore LOGIN", deadline));
   }
+  // The executor reads `data_directory` to monitor the free space on the database's disk.
+  BOOKSTORE_RETURN_IF_ERROR(server->run("GRANT pg_read_all_settings TO bookstore", deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto database,
                              server->query(kDatabaseExists, {kDatabase}, deadline));
   if (database.empty()) {

@@ -19,9 +19,9 @@ struct EmbeddedPostgresOptions {
   bool durable = true;
 };
 
-// The PostgreSQL server that a platform runs itself unless --database gives a URL. It listens only
-// on a Unix socket and never runs as root. Its data is in the state folder; if the user postgres
-// cannot access that folder (for example a clone in root's home), the data is under
+// The PostgreSQL server that `./bookstore up` runs itself unless --database gives a URL. It listens
+// only on a Unix socket and never runs as root. Its data is in the state folder; if the user
+// postgres cannot access that folder (for example a clone in root's home), the data is under
 // /var/lib/bookstore and the state folder holds a symlink to it.
 class EmbeddedPostgres {
  public:
@@ -38,7 +38,8 @@ class EmbeddedPostgres {
   absl::Status check_no_other_server() const;
   // Returns a libpq URL. The roles are `postgres` (superuser) and `bookstore` (owns its database).
   std::string url(const std::string& role, const std::string& database) const;
-  // Creates the role, the database and the vector extension if they are missing.
+  // Creates the role and the database `bookstore` and the pgvector extension if they are missing.
+  // The server must be running.
   absl::Status provision(const base::Clock& clock, base::Deadline deadline) const;
   // Removes the socket folder, which is outside the state folder.
   void remove_socket_folder() const;
@@ -62,9 +63,9 @@ class EmbeddedPostgres {
   std::string warning_;
 };
 
-// Creates the vector extension in this database, or updates it to the installed library version.
-// Returns FailedPrecondition if that version is too old, unless BOOKSTORE_ACCEPT_PGVECTOR allows
-// it.
+// Creates the pgvector extension in this database, or updates it to the installed library version.
+// Returns FailedPrecondition if that version is older than 0.8.6, or than the version in the
+// environment variable BOOKSTORE_ACCEPT_PGVECTOR if that is set.
 absl::Status ensure_vector_extension(const std::string& conninfo, const base::Clock& clock,
                                      base::Deadline deadline);
 

@@ -14,6 +14,7 @@
 #include "platform/postgres/stale_locks.h"
 #include "platform/supervisor/signals.h"
 #include "platform/wait_ready.h"
+#include "postgres/connection.h"
 
 namespace bookstore::platform {
 namespace {
@@ -95,6 +96,19 @@ TEST_F(EmbeddedPostgresTest, StartsWhenStaleLockFilesNameUnrelatedLiveProcess) {
   EXPECT_TRUE(started.ok()) << base::describe(started);
   EXPECT_EQ(kill(other.pid, 0), 0);  // the unrelated process was not killed
   kill(other.pid, SIGKILL);
+  supervisor.stop({"postgres"});
+}
+
+TEST_F(EmbeddedPostgresTest, ProvisionedRoleCanReadDataDirectorySetting) {
+  Supervisor supervisor(logs_, clock_, random_);
+  ASSERT_TRUE(start(supervisor).ok());
+  const auto deadline = base::Deadline::after(clock_, 60'000);
+  ASSERT_TRUE(database_->provision(clock_, deadline).ok());
+  const auto connection =
+      postgres::Connection::open(database_->url("bookstore", "bookstore"), clock_, deadline);
+  ASSERT_TRUE(connection.ok());
+  const absl::Status shown = (*connection)->run("SHOW data_directory", deadline);
+  EXPECT_TRUE(shown.ok()) << base::describe(shown);
   supervisor.stop({"postgres"});
 }
 

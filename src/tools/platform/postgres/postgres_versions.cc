@@ -73,7 +73,7 @@ absl::StatusOr<fs::path> choose_postgres(const PostgresVersions& installed, cons
       "). Install it with 'apt-get install " + package +
       "' and start again. If apt cannot find it, 'apt-get install postgresql-common && "
       "/usr/share/postgresql-common/pgdg/apt.postgresql.org.sh' adds the PostgreSQL repository. "
-      "To move the data to a newer version, see docs/upgrade-postgresql.md");
+      "To move the data to a newer version, see docs/operations.md");
 }
 
 }  // namespace bookstore::platform

@@ -19,8 +19,9 @@ absl::StatusOr<PostgresVersions> installed_postgres();
 int version_of_database(const std::filesystem::path& data);
 
 // Returns the binaries for the database in `data`, since a server can only read the files of its
-// own major version. Returns the newest version if there is no database yet, or FailedPrecondition
-// with the package to install. `installed` must not be empty.
+// own major version. Returns the newest version if there is no database yet, and
+// FailedPrecondition, naming the package to install, if the required version is missing.
+// `installed` must not be empty.
 absl::StatusOr<std::filesystem::path> choose_postgres(const PostgresVersions& installed,
                                                       const std::filesystem::path& data);
 

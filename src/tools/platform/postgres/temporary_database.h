@@ -13,7 +13,9 @@ namespace bookstore::platform {
 // if it was killed or could not be run.
 int run_with_temporary_database(const std::vector<std::string>& command);
 
-// Calls `work` with the URL of an empty temporary database and returns its result.
+// Starts a temporary PostgreSQL server without fsync, calls `work` with its URL on the calling
+// thread, and deletes the server. Returns the result of `work`, or an error if the server is not
+// ready within 30 s. Leaves SIGINT, SIGTERM and SIGHUP blocked on the calling thread.
 absl::StatusOr<int> with_temporary_database(
     const std::function<absl::StatusOr<int>(const std::string& url)>& work);
 

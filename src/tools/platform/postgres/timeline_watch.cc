@@ -64,7 +64,7 @@ absl::Status TimelineWatch::check_timeline(base::Deadline deadline) {
     return absl::FailedPreconditionError(absl::StrCat(
         connection->server(),
         " is a former primary: another server has been promoted and holds the later orders. Start "
-        "that server and pass it in --database (docs/database-standby.md). Only if it is "
+        "that server and pass it in --database (docs/deployment.md). Only if it is "
         "permanently lost, together with those orders, remove ",
         file.string()));
   }

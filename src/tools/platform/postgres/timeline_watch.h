@@ -11,10 +11,11 @@
 
 namespace bookstore::platform {
 
-// Records the newest timeline of an external database in the state folder. Each promotion starts a
-// new timeline, so a server on an older one is a former primary and lacks the later orders (ADR
-// 47). Polls once per second on its own thread and connection, because a promotion can happen while
-// the platform is running.
+// Prevents a shop from starting on the former primary of an external PostgreSQL database, which
+// lacks the later orders (docs/deployment.md). Each promotion of a standby starts a new WAL
+// timeline, so this class records the newest one in the state folder and rejects a server on an
+// older one. Polls once per second on its own thread and connection, because a promotion can happen
+// while the shop is running.
 class TimelineWatch {
  public:
   // Checks the timeline and starts polling. Returns FailedPrecondition if `conninfo` connects to a
@@ -24,7 +25,7 @@ class TimelineWatch {
                                                               std::filesystem::path folder,
                                                               const base::Clock& clock,
                                                               base::Deadline deadline);
-  // Polls one last time.
+  // Stops the thread and polls one last time, with a 1 s timeout.
   ~TimelineWatch();
 
  private:

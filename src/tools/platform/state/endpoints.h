@@ -12,20 +12,21 @@
 
 namespace bookstore::platform {
 
-// The addresses and settings of one platform. `up` writes them to STATE/endpoints.json, where the
-// other commands and external programs read them.
+// The addresses and settings of one platform (the processes that `./bookstore up` runs). `up`
+// writes them to endpoints.json in the state folder, where the other commands and external programs
+// read them.
 struct Endpoints {
-  uint16_t http_port = 0;  // of the first orchestrator; the others use the following ports
+  uint16_t http_port = 0;  // of the first orchestrator (HTTP API server); others follow
   int orchestrators = 1;
   std::string database;               // libpq URL
   bool database_is_external = false;  // true: the platform does not run the database
-  std::string key_file;
-  std::string admin_token_file;          // read by bookstorectl
-  std::string certificates;              // certificate folder; empty: no TLS
-  std::string failure_policy;            // policy file; empty: data/failure_policy.json
-  std::string precision = "fp32";        // model precision; imports use the same
+  std::string key_file;               // path of the secret key shared by the services
+  std::string admin_token_file;       // read by bookstorectl
+  std::string certificates;           // certificate folder; empty: no TLS
+  std::string failure_policy;         // file of deadlines and breaker settings; empty: the default
+  std::string precision = "fp32";     // of the embedding model; imports use the same
   std::map<std::string, uint16_t> grpc;  // gRPC port by service; metrics are at port + 1000
-  std::vector<std::string> options;      // see non_persistent_options()
+  std::vector<std::string> options;      // see non_persistent_options() in platform/options.h
 
   // Returns the number of order executors.
   int executors() const;
@@ -36,8 +37,9 @@ struct Endpoints {
   // Returns an address such as "127.0.0.1:7101". CHECK-fails for an unknown service.
   std::string grpc_address(const std::string& service) const;
   std::string metrics_address(const std::string& service) const;
+  // Returns `failure_policy`, or the path of data/failure_policy.json if it is empty.
   std::string failure_policy_file() const;
-  // These take the 1-based index of an orchestrator.
+  // These take the 1-based index of an orchestrator, and CHECK-fail if it is out of range.
   uint16_t http_port_of(int instance) const;
   std::string http_address(int instance) const;
   std::string http_url(int instance = 1) const;

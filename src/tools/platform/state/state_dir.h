@@ -12,8 +12,8 @@
 
 namespace bookstore::platform {
 
-// Paths in the state folder, which holds all data of one platform: database, Raft logs, service
-// logs, keys and endpoints. Immutable.
+// Paths in the state folder, which holds all data of one platform (the processes that `./bookstore
+// up` runs): database, Raft logs, service logs, keys and endpoints. Immutable.
 class StateDir {
  public:
   explicit StateDir(const std::filesystem::path& path);
@@ -29,7 +29,8 @@ class StateDir {
   std::filesystem::path admin_token_file() const { return path_ / "admin.token"; }
   std::filesystem::path certificates() const { return path_ / "certificates"; }
   std::filesystem::path lock() const { return path_ / "lock"; }
-  // Returns a short, stable hash of the path, used to name resources outside the folder.
+  // Returns a stable hash of the path (12 hex digits), used to name the Raft cluster and resources
+  // outside the folder.
   std::string short_name() const;
 
  private:
@@ -52,8 +53,9 @@ class StateLock {
 // Returns the process that holds the folder's StateLock, or nullopt if no platform is running.
 std::optional<pid_t> running_supervisor(const StateDir& state);
 
-// Creates a key file (32 random bytes in hex, mode 0600) unless it exists. Used for the platform
-// key and the admin token. Returns PermissionDenied if other users can access an existing file.
+// Creates a key file (32 random bytes in hex, mode 0600) unless it exists. Used for the secret key
+// that the services share and for the admin token. Returns PermissionDenied if other users can
+// access an existing file.
 absl::Status ensure_key_file(const std::filesystem::path& path);
 
 }  // namespace bookstore::platform

@@ -11,6 +11,7 @@
 
 namespace bookstore::platform {
 
+// Default size at which a log file is rotated.
 inline constexpr uint64_t kLogFileMax = 8 * 1024 * 1024;
 // Longer lines are split, which bounds the memory used for a service's output.
 inline constexpr size_t kLogLineMax = 16 * 1024;

@@ -12,8 +12,8 @@
 
 namespace bookstore::platform {
 
-// The contents of STATE/status.json, which is rewritten on every service state change and read by
-// the `status` command.
+// The contents of status.json in the state folder, which the supervisor's process rewrites on every
+// service state change and `./bookstore status` reads.
 struct PlatformStatus {
   pid_t supervisor = -1;
   std::vector<ServiceView> services;
@@ -21,7 +21,9 @@ struct PlatformStatus {
   std::vector<std::string> trusted_proxies;  // from --trusted-proxy; excludes loopback
 };
 
+// Does not fsync, so the file may be stale after a power failure.
 absl::Status write_status_file(const std::filesystem::path& path, const PlatformStatus& status);
+// Returns an error if the file is missing, unreadable or damaged.
 absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& path);
 // Returns the service's process ID from the file, or -1 if it is not running or the file is
 // unreadable.

@@ -142,7 +142,12 @@ absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec) {
   Subprocess child{.pid = pid,
                    .pidfd = Fd(static_cast<int>(syscall(SYS_pidfd_open, pid, 0))),
                    .output = std::move(output.read)};
-  if (!child.pidfd.open()) return system_error("pidfd_open");
+  if (!child.pidfd.open()) {
+    const absl::Status status = system_error("pidfd_open");
+    kill(pid, SIGKILL);
+    waitpid(pid, nullptr, 0);
+    return status;
+  }
   if (child.output.open()) fcntl(child.output.get(), F_SETFL, O_NONBLOCK);
   return child;
 }

@@ -31,9 +31,10 @@ struct SubprocessSpec {
   std::string directory;                 // working directory; empty: inherited
   // Signal that the kernel sends to the child when the parent dies (PR_SET_PDEATHSIG).
   int death_signal = SIGKILL;
-  int niceness = 0;  // added to the parent's nice value
+  int niceness = 0;  // added to the parent's nice value; ignored if negative
   // Runs the child under SCHED_BATCH, so that its threads do not preempt others when they wake.
-  // Otherwise, on a host with few CPUs, every message preempts its sender (ADR 55).
+  // Otherwise, on a host with few CPUs, the receiver of every message preempts its sender (ADR 55
+  // in docs/adr).
   bool batch_scheduling = false;
   // Inherits stdin, stdout and stderr instead of capturing the output in a pipe.
   bool inherit_output = false;
@@ -56,12 +57,13 @@ absl::StatusOr<Subprocess> spawn(const SubprocessSpec& spec);
 std::string describe_exit(int wait_status);
 
 struct SubprocessResult {
-  int wait_status = 0;
-  std::string output;  // the last 64 KiB of stdout and stderr
+  int wait_status = 0;  // as returned by waitpid()
+  std::string output;   // the last 64 KiB of stdout and stderr
 
   bool ok() const { return wait_status == 0; }
 };
-// Runs a short-lived program, such as initdb, and blocks until it exits. There is no timeout.
+// Runs a short-lived program, such as initdb, and blocks until it exits. There is no timeout. A
+// non-zero exit code is reported in the result and is not an error.
 absl::StatusOr<SubprocessResult> run_subprocess(const SubprocessSpec& spec);
 
 }  // namespace bookstore::platform

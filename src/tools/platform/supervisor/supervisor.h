@@ -24,7 +24,8 @@ inline constexpr base::DurationMs kStableAfterMs = 30'000;
 
 // Returns the delay before restarting a service that exited after `ran_ms`, and updates `failures`,
 // its count of consecutive exits. A run of at least kStableAfterMs resets the count. The delay
-// doubles up to `max_ms`, less up to 50% jitter so that services do not restart together.
+// starts at kRestartDelayMinMs and doubles up to `max_ms`, less up to 50% jitter so that services
+// do not restart together.
 base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_ms,
                                        base::DurationMs max_ms, base::Random& random);
 
@@ -35,15 +36,18 @@ struct ServiceSpec {
   int stop_signal = SIGTERM;
   base::DurationMs stop_grace_ms = 12'000;  // time until escalation_signal is sent
   int escalation_signal = SIGKILL;
-  // Called on the supervisor's thread before every start, and polled until it returns true; used to
-  // wait for processes of a previous run. Must not block. If unset, the service starts immediately.
+  // Called before every start, and polled every 20 ms until it returns true; used to wait for
+  // processes of a previous run. If unset, the service starts immediately. This and the next
+  // callback run on the supervisor's thread with its lock held, so they must not block or call the
+  // Supervisor.
   std::function<bool()> can_start;
-  // Returns arguments to append. Called on the supervisor's thread before every start. May be
-  // unset.
+  // Returns arguments to append. Called before every start. May be unset.
   std::function<std::vector<std::string>()> extra_arguments;
   base::DurationMs restart_delay_max_ms = kRestartDelayMaxMs;
 };
 
+// kWaiting: a start or restart is pending. kRunning: the process exists, but need not be ready.
+// kStopping and kStopped follow a requested stop.
 enum class ServiceState { kWaiting, kRunning, kStopping, kStopped };
 std::string_view name_of(ServiceState state);
 
@@ -51,7 +55,7 @@ std::string_view name_of(ServiceState state);
 struct ServiceView {
   std::string name;
   ServiceState state = ServiceState::kWaiting;
-  pid_t pid = -1;
+  pid_t pid = -1;             // -1 if there is no process
   int unexpected_exits = 0;   // exits and failed starts, excluding requested stops
   std::string last_exit;      // description of the latest unexpected exit
   base::WallMs since_ms = 0;  // time of the last state change
@@ -63,21 +67,22 @@ struct ServiceView {
 class Supervisor {
  public:
   Supervisor(LogCollector& logs, const base::Clock& clock, base::Random& random);
-  // Kills all running processes with SIGKILL.
+  // Kills all running processes with SIGKILL and waits for them to exit.
   ~Supervisor();
   Supervisor(const Supervisor&) = delete;
   Supervisor& operator=(const Supervisor&) = delete;
 
-  // Sets a listener, which is called on the supervisor's thread, with the lock held, after state
-  // changes. Call it before start().
+  // Sets a listener, which is called after state changes on the supervisor's thread with the lock
+  // held, so it must not call the Supervisor. Call on_change() before start().
   void on_change(std::function<void(const std::vector<ServiceView>&)> listener);
 
   // Adds a service and starts it asynchronously. CHECK-fails on a duplicate name. The methods below
-  // that take a name require one that was passed to start().
+  // that take a name throw std::out_of_range unless it was passed to start().
   void start(ServiceSpec spec);
   std::vector<ServiceView> services() const;
   ServiceView service(const std::string& name) const;
   // Blocks until `done` returns true for the service. Returns false if `deadline` passes first.
+  // `done` runs with the lock held and must not call the Supervisor.
   bool wait(const std::string& name, const std::function<bool(const ServiceView&)>& done,
             base::Deadline deadline) const;
   // Sends `signal` to the process and its descendants. Returns false if it is not running.
@@ -123,7 +128,7 @@ class Supervisor {
   const base::Clock& clock_;
   base::Random& random_;
   Fd wake_;
-  mutable std::mutex mutex_;  // guards everything below; not held while waiting for events
+  mutable std::mutex mutex_;  // guards the fields below except thread_; released while polling
   mutable std::condition_variable changed_;
   std::function<void(const std::vector<ServiceView>&)> listener_;
   std::map<std::string, Service> services_;  // entries are never removed

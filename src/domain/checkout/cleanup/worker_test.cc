@@ -1,0 +1,64 @@
+#include "checkout/cleanup/worker.h"
+
+#include <atomic>
+#include <thread>
+
+#include "base/ids.h"
+#include "tests/fakes/checkout/runner_fixture.h"
+
+namespace bookstore::checkout {
+namespace {
+
+// Stops the cleanup trigger when the time is read after the first call to a checker, which happens
+// during the first batch.
+class CleanupStoppingClock final : public base::Clock {
+ public:
+  base::SteadyMs steady_ms() const override {
+    Context* const watched = context;
+    if (watched != nullptr && watched->counters.cleanup_calls > 0) watched->cleanup_trigger.stop();
+    return system_.steady_ms();
+  }
+  base::WallMs wall_ms() const override { return system_.wall_ms(); }
+
+  std::atomic<Context*> context{nullptr};
+
+ private:
+  base::SystemClock system_;
+};
+
+TEST_F(RunnerTest, CleanupWorkerStoppedDuringBatchLeavesBacklogUnclaimed) {
+  constexpr int kBatchSize = 32;
+  Platform& platform = *platform_;
+  for (int i = 0; i < 2 * kBatchSize; ++i) {
+    sql("INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) VALUES "
+        "('" +
+        base::make_order_id(platform.clock, platform.random).value + "', 1, '{}', '')");
+  }
+  CleanupStoppingClock clock;
+  Context context(Runner::Config(), {.verification = platform.verification,
+                                     .fraud = platform.fraud,
+                                     .suggestions = platform.suggestions,
+                                     .payment = platform.payment,
+                                     .executor = platform.executor,
+                                     .orders = platform.orders,
+                                     .histories = platform.histories,
+                                     .pool = TestDatabase::shared().pool(),
+                                     .platform_key = platform.key,
+                                     .threads = platform.threads,
+                                     .clock = clock,
+                                     .random = platform.random});
+  clock.context = &context;
+  context.cleanup_trigger.add();
+  {
+    const CleanupWorker worker(context);
+    const auto wait_deadline = deadline();
+    while (context.counters.cleanup_calls == 0 && !wait_deadline.passed(platform.clock)) {
+      std::this_thread::yield();
+    }
+  }
+  clock.context = nullptr;
+  EXPECT_EQ(count("orders.cleanup_pending WHERE tries = 0"), kBatchSize);
+}
+
+}  // namespace
+}  // namespace bookstore::checkout

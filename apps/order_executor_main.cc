@@ -38,20 +38,21 @@ int run(int argc, char** argv) {
       process.clock());
   orders::ForcedBreakers breaker_overrides(pool, resilience::ActivePolicy::of_process());
   breaker_overrides.start_polling();
-  options.peers.calls_allowed = [&breaker_overrides] { return breaker_overrides.loaded(); };
-  order_executor::RpcParticipants participants(options.peers, process.clock(), process.random());
+  options.participants.calls_allowed = [&breaker_overrides] { return breaker_overrides.loaded(); };
+  order_executor::RpcParticipants participants(options.participants, process.clock(),
+                                               process.random());
   const auto cluster = options.transport_config(process.listen());
   if (!cluster.ok()) return process.fail(cluster.status());
   order_executor::GrpcTransport peers(*cluster, process.clock(), process.random());
   order_executor::Node::Config config = options.node();
   config.transport = &peers;
-  config.on_histories = order_executor::store_in(histories);
+  config.on_histories = order_executor::store_histories_in(histories);
   order_executor::StatusLog status_log(process.clock());
   config.on_status = [&](const auto& status) { status_log.update(status); };
   order_executor::Node node(config, std::move(*disk), participants, process.clock());
   std::vector<std::string> notes;
   const auto started = node.start(
-      order_executor::log_then(projector), [&](const auto& reason) { process.stop(reason); },
+      order_executor::log_and_project(projector), [&](const auto& reason) { process.stop(reason); },
       notes);
   if (!started.ok()) return process.fail(started);
   order_executor::log_recovery(notes, node.status());

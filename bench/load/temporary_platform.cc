@@ -125,7 +125,7 @@ std::vector<std::string> TemporaryPlatform::processes() const {
   const auto groups = current.ok()
                           ? platform::service_groups(*current)
                           : platform::service_groups({.orchestrators = config_.orchestrators,
-                                                      .executors = platform::kExecutorsByDefault});
+                                                      .executors = platform::kDefaultExecutors});
   for (const auto& group : groups)
     for (const platform::ServiceInstance& service : group) names.push_back(service.name);
   names.insert(names.end(), {"postgres", kSupervisor});

@@ -118,7 +118,7 @@ std::string describe(const CoPurchaseConfig& config) {
 std::string describe(const RankingConfig& config) {
   return text("co-purchase %g, vectors %g, authors %g, next volume %g, sharpness %g, relevance %g",
               config.co_purchase_weight, config.vector_weight, config.author_weight,
-              config.next_volume, config.sharpness, config.diversity.relevance);
+              config.next_volume_bonus, config.sharpness, config.diversity.relevance);
 }
 
 struct Dataset {
@@ -240,7 +240,7 @@ std::vector<std::pair<double, std::string>> search_weights(const StudyConfig& co
       for (const double next_volume : {0.5, 1.0, 2.0}) {
         for (const double relevance : {0.9, 0.95, 1.0}) {
           RankingConfig ranking{
-              .vector_weight = vectors, .author_weight = authors, .next_volume = next_volume};
+              .vector_weight = vectors, .author_weight = authors, .next_volume_bonus = next_volume};
           ranking.diversity.relevance = relevance;
           evaluate({}, ranking);
         }

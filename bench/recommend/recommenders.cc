@@ -188,7 +188,7 @@ class ProductionRecommender final : public Recommender {
     const auto [entry, inserted] = found.try_emplace(item);
     if (inserted) {
       entry->second.book = history_.titles[item].book;
-      entry->second.free = 1;
+      entry->second.available = 1;
     }
     return entry->second;
   }

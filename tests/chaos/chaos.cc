@@ -261,9 +261,10 @@ class ChaosRun {
         audit_,
         cli::audit(pool, base::Deadline::after(clock_, kAuditTimeoutMs), stats_.accepted_ids()));
     for (const cli::AuditFinding& finding : audit_.findings)
-      stats_.record_order_violation(finding.subject.substr(0, finding.subject.find(':')),
-                                    absl::StrCat(finding.name, " ", finding.subject, ": expected ",
-                                                 finding.expected, ", found ", finding.found));
+      stats_.record_order_violation(
+          finding.subject.substr(0, finding.subject.find(':')),
+          absl::StrCat(finding.invariant, " ", finding.subject, ": expected ", finding.expected,
+                       ", found ", finding.found));
     if (!options_.check_causality && options_.timelines.empty()) return absl::OkStatus();
     BOOKSTORE_ASSIGN_OR_RETURN(
         causality_, cli::check_causality({"127.0.0.1", now.http_port_of(1)}, stats_.accepted_ids(),

@@ -77,7 +77,7 @@ std::vector<std::string> Nemesis::prepare(std::vector<FaultSpec>& specs) {
     platform_.enable_fault_injection();
   if (requested(FaultKind::kFullDisk)) {
     auto disk = SmallDisk::mount(platform_.state().path() /
-                                 platform::executor_name(platform::kExecutorsByDefault));
+                                 platform::executor_name(platform::kDefaultExecutors));
     if (disk.ok()) {
       disk_ = *std::move(disk);
     } else {

@@ -103,7 +103,7 @@ class FaultMatrix : public integration::RunningPlatform,
     start_platform(
         {.environment = {"BOOKSTORE_FAILURE_POLICY=" + write_relaxed_policy(),
                          absl::StrCat("BOOKSTORE_REQUEST_TIME=", kRequestTimeoutMs, "ms")},
-         .executors = platform::kExecutorsByDefault,
+         .executors = platform::kDefaultExecutors,
          .interceptor = [](const auto& chunk, std::string& bytes) {
            return injector().intercept(chunk, bytes);
          }});
@@ -176,7 +176,7 @@ class FaultMatrix : public integration::RunningPlatform,
   // Returns the callers' names as the fault proxy expects them. "" matches all callers.
   std::vector<std::string> callers() const {
     std::vector<std::string> names;
-    for (int member = 1; target_.caller == "executor" && member <= platform::kExecutorsByDefault;
+    for (int member = 1; target_.caller == "executor" && member <= platform::kDefaultExecutors;
          ++member)
       names.push_back(platform::executor_name(member));
     return names.empty() ? std::vector{target_.caller} : names;

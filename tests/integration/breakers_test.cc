@@ -73,7 +73,7 @@ TEST_F(Breakers, ForcedOpenBlocksChargesAcrossLeaderChangesAndRestarts) {
   for (const auto deadline = within(30'000); leader() == 0;)
     ASSERT_FALSE(deadline.passed(platform().clock()));
   ASSERT_TRUE(wait_for_rejected_payment_call()) << "the new leader should apply the override";
-  EXPECT_EQ(shop().captures(id).value_or(-1), 0);
+  EXPECT_EQ(shop().capture_count(id).value_or(-1), 0);
 
   platform().allow_restart(name);
   for (int member = 1; member <= 3; ++member) {
@@ -85,13 +85,13 @@ TEST_F(Breakers, ForcedOpenBlocksChargesAcrossLeaderChangesAndRestarts) {
     ASSERT_FALSE(deadline.passed(platform().clock()));
   ASSERT_TRUE(wait_for_rejected_payment_call())
       << "the override should survive a restart of all members";
-  EXPECT_EQ(shop().captures(id).value_or(-1), 0);
+  EXPECT_EQ(shop().capture_count(id).value_or(-1), 0);
 
   const cli::AdminResponse released = set_payment_mode("automatic");
   ASSERT_EQ(released.status, 200) << released.body;
   EXPECT_THAT(released.body.at("forced").as_array(), ::testing::IsEmpty());
   EXPECT_EQ(wait_for_outcome(id), "completed");
-  EXPECT_EQ(shop().captures(id).value_or(-1), 1);
+  EXPECT_EQ(shop().capture_count(id).value_or(-1), 1);
 }
 
 TEST_F(Breakers, OverrideIsUnconfirmedWhileFrozenPaymentHasPendingCalls) {

@@ -120,7 +120,7 @@ TEST_P(ServiceKill, ErrorsAreRetryableAndCheckoutsResume) {
   EXPECT_GE(responses.accepted().size(), 1u);
   for (const std::string& id : responses.accepted()) {
     EXPECT_EQ(wait_for_outcome(id), "completed") << id;
-    const auto captures = shop().captures(id);
+    const auto captures = shop().capture_count(id);
     ASSERT_TRUE(captures.ok()) << captures.status();
     EXPECT_EQ(*captures, 1) << id;
   }
@@ -174,7 +174,7 @@ TEST_F(OrchestratorKill, RetryWithSameKeyChargesOnce) {
   EXPECT_EQ(std::set(ids.begin(), ids.end()).size(), ids.size());
   for (const std::string& id : ids) {
     EXPECT_EQ(wait_for_outcome(id), "completed") << id;
-    const auto captures = shop().captures(id);
+    const auto captures = shop().capture_count(id);
     ASSERT_TRUE(captures.ok()) << captures.status();
     EXPECT_EQ(*captures, 1) << id;
   }

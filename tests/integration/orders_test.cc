@@ -20,12 +20,12 @@ class Orders : public RunningPlatform {
     return shop().checkout(body, new_key());
   }
   int64_t stock(const TestBook& book) {
-    const auto stock = shop().free_stock(book.id);
+    const auto stock = shop().available_stock(book.id);
     EXPECT_TRUE(stock.ok()) << stock.status();
     return stock.value_or(-1);
   }
   int64_t captures(const std::string& order_id) {
-    const auto captures = shop().captures(order_id);
+    const auto captures = shop().capture_count(order_id);
     EXPECT_TRUE(captures.ok()) << captures.status();
     return captures.value_or(-1);
   }
@@ -89,9 +89,9 @@ TEST_F(Orders, TimelineIsCompleteAndCleanupFinishes) {
     report = check({id});
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_EQ(report->problems, std::vector<std::string>());
-  } while (report->complete == 0 && !deadline.passed(platform().clock()));
-  EXPECT_EQ(report->complete, 1u) << "some host's events are missing";
-  EXPECT_GE(report->events, 40u);
+  } while (report->complete_count == 0 && !deadline.passed(platform().clock()));
+  EXPECT_EQ(report->complete_count, 1u) << "some host's events are missing";
+  EXPECT_GE(report->event_count, 40u);
   for (;;) {
     const auto pending = platform().pool().query(
         {"SELECT order_id FROM orders.cleanup_pending WHERE order_id = $1"}, {id}, deadline);

@@ -155,7 +155,7 @@ class Races : public RunningPlatform {
     EXPECT_EQ(audit_count("provider capture approved"), captures_before + 1);
   }
   void expect_no_oversell(const std::function<void()>& meanwhile = [] {}) {
-    const auto copies = shop().free_stock(kFifty.id);
+    const auto copies = shop().available_stock(kFifty.id);
     ASSERT_TRUE(copies.ok()) << copies.status();
     ASSERT_EQ(*copies, 50);
     Results results;
@@ -168,7 +168,7 @@ class Races : public RunningPlatform {
     for (const std::string& id : results.accepted) ++outcomes[wait_for_outcome(id)];
     EXPECT_EQ(outcomes["completed"], 50);
     EXPECT_EQ(outcomes["failed out_of_stock"], results.responses["202"] - 50);
-    EXPECT_EQ(shop().free_stock(kFifty.id).value_or(-1), 0);
+    EXPECT_EQ(shop().available_stock(kFifty.id).value_or(-1), 0);
     expect_nothing_held();
   }
   static void expect_nothing_held() {

@@ -49,7 +49,7 @@ class Review : public RunningPlatform {
     const auto order = shop().order(id, within(10'000));
     return order.ok() ? cli::text_at(*order, "/status") : std::string(order.status().message());
   }
-  int64_t captures(const std::string& id) { return shop().captures(id).value_or(-1); }
+  int64_t captures(const std::string& id) { return shop().capture_count(id).value_or(-1); }
   int64_t cards_of(const std::string& id) {
     const auto rows = platform().pool().query(
         {"SELECT count(*) AS n FROM payment.vault WHERE order_id = $1 AND sealed IS NOT NULL"},

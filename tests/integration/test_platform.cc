@@ -211,7 +211,7 @@ absl::StatusOr<platform::ServiceSpec> TestPlatform::spec_of(
       extra != settings_.arguments.end()) {
     spec.child.argv.insert(spec.child.argv.end(), extra->second.begin(), extra->second.end());
   }
-  if (network_ != nullptr && service.port != 0)
+  if (network_ != nullptr && service.default_port != 0)
     BOOKSTORE_RETURN_IF_ERROR(
         platform::route_through_proxy(*network_, service, endpoints_, random_, spec.child));
   spec.can_start = [this, name = service.name] { return may_start(name); };

@@ -274,7 +274,7 @@ void Executor::log_transitions(const State& state, int number, TransitionSink& t
     transitions.add(std::move(next), {"leader", number, "appends and applies", -1,
                                       order_executor::command_name(log_.command(command))});
   }
-  if (state_machine(state.log).finished_count() > 0 &&
+  if (state_machine(state.log).retired_count() > 0 &&
       state_machine(state.log).time_ms() < state.now) {
     State next = state;
     commit(next, number, log_.number(order_executor::AdvanceTime{}), next.now);
@@ -386,7 +386,7 @@ void Executor::project(State& state, int number, int order) {
   const auto projection =
       orders::classify_projection({row.state, row.index}, {transition.state, index});
   const bool forced = scope_.mutant == Mutant::kProjectionLeavesTerminal &&
-                      projection != orders::Projection::kKnown;
+                      projection != orders::Projection::kDuplicate;
   if (projection == orders::Projection::kIllegal) {
     state.violated = "a projection found a row in an impossible state";
   }

@@ -367,7 +367,7 @@ void Orchestrators::session_transitions(const State& state, int number,
         if (status != LeaderStatus::kLeading && status != LeaderStatus::kDeposed) continue;
         const bool known = executor_.find(state, leader, worker.order).has_value();
         const auto lookup =
-            known ? orders::ExecutorLookup::kKnown : orders::ExecutorLookup::kUnknown;
+            known ? orders::ExecutorLookup::kFound : orders::ExecutorLookup::kNotFound;
         State queried_state = state;
         Worker& updated = queried_state.workers[static_cast<size_t>(number)];
         const auto verdict = orders::decide_submitting(lookup, worker.lease_active ? 1'000 : 0);

@@ -23,7 +23,7 @@ Submission::Outcome submit_outcome(order_executor::Verdict verdict) {
     case order_executor::Verdict::kApplied:
       return Submission::Outcome::kAccepted;
     case order_executor::Verdict::kDuplicate:
-      return Submission::Outcome::kKnown;
+      return Submission::Outcome::kAlreadyAccepted;
     case order_executor::Verdict::kExpired:
       return Submission::Outcome::kExpired;
     case order_executor::Verdict::kQueueFull:
@@ -63,7 +63,7 @@ void Orchestrators::on_step(State& state, Worker& worker, const SubmissionStep& 
       worker.member = previous_member;
       return;
     case Kind::kAccepted:
-    case Kind::kKnown:
+    case Kind::kAlreadyAccepted:
       worker.pc = Pc::kRecord;
       return;
     case Kind::kUnknown:

@@ -20,8 +20,8 @@ void DurableModel::write(const order_executor::RaftStorage::Write& write) {
   peak_index_ = last();
   for (const raft::Message& append : write.appends) {
     if (append.term != 0) hard_ = {append.term, append.vote, append.commit};
-    if (append.snapshot != nullptr && append.snapshot->at.index > snapshot_id_.index) {
-      snapshot_id_ = append.snapshot->at;
+    if (append.snapshot != nullptr && append.snapshot->last_included.index > snapshot_id_.index) {
+      snapshot_id_ = append.snapshot->last_included;
       terms_.clear();
     }
     for (const raft::Entry& entry : append.entries) {

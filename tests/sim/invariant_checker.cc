@@ -202,7 +202,7 @@ void InvariantChecker::on_durable(raft::NodeId node,
   std::map<raft::Index, raft::Term> written_now;
   for (const raft::Message& append : write.appends) {
     if (append.snapshot != nullptr) {
-      written_now[append.snapshot->at.index] = append.snapshot->at.term;
+      written_now[append.snapshot->last_included.index] = append.snapshot->last_included.term;
     }
     for (const raft::Entry& entry : append.entries) {
       const auto found = written_now.find(entry.index - 1);

@@ -95,7 +95,7 @@ void Simulation::check_recovery(Node& node) {
     return checker_.report_violation(
         absl::StrCat("node ", node.id, " reports log loss although its disk is intact"));
   }
-  const raft::Index snapshot = node.driver->log().newest_snapshot()->at.index;
+  const raft::Index snapshot = node.driver->log().newest_snapshot()->last_included.index;
   if (!lost_after && !disk_faulted && snapshot < node.saved) {
     return checker_.report_violation(absl::StrCat("node ", node.id,
                                                   " starts from the snapshot of entry ", snapshot,

@@ -110,13 +110,13 @@ void ShopSimulation::pay(const PendingCallPtr& pending) {
   const uint64_t newest = newest_fence_[number_of(call.participant)];
   const auto begun = std::make_shared<order_executor::FakeParticipants::PaymentCall>(
       participants_.begin_payment(call));
-  if (begun->begun.tasks.empty()) {
+  if (begun->begin_result.tasks.empty()) {
     Results results = participants_.finish_payment(*begun);
     check_fencing(call, newest, results);
     return reply(pending, std::move(results));
   }
   uint64_t ends_at_us = 0;
-  for (const payment::ProviderTask& task : begun->begun.tasks) {
+  for (const payment::ProviderTask& task : begun->begin_result.tasks) {
     ends_at_us = std::max(ends_at_us, start_provider_job(*begun, task));
   }
   schedule(std::min(ends_at_us - now_us_, kProviderWaitUs), [this, pending, begun] {
@@ -126,7 +126,7 @@ void ShopSimulation::pay(const PendingCallPtr& pending) {
     Results results = participants_.finish_payment(*begun);
     // Check only the orders with a task; the first transaction produced the other results.
     Results finished;
-    for (const payment::ProviderTask& task : begun->begun.tasks)
+    for (const payment::ProviderTask& task : begun->begin_result.tasks)
       finished.push_back(results[task.index]);
     check_fencing(outgoing, newest_now, finished);
     reply(pending, std::move(results));
@@ -147,7 +147,7 @@ uint64_t ShopSimulation::start_provider_job(
     LossyProvider lossy_provider(*this);
     const auto facts = payment::run_provider_task(lossy_provider, payment::step_keys(order_id),
                                                   task, base::Deadline::at(now_ms() + 5'000));
-    if (facts.ok()) participants_.record_facts(*facts);
+    if (facts.ok()) participants_.record_step_results(*facts);
   });
   return job->second = now_us_ + duration_us;
 }
@@ -171,7 +171,7 @@ void ShopSimulation::end(const PendingCallPtr& pending, const absl::StatusOr<Res
     return schedule(node, 0, [this, pending, results] { end(pending, results); });
   }
   pending->ended = true;
-  node.replica->on_reply(pending->batch.send, pending->batch.coordinator, results, now_ms());
+  node.replica->on_reply(pending->batch.request, pending->batch.coordinator, results, now_ms());
   run_iteration(node);
 }
 

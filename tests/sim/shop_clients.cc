@@ -74,7 +74,7 @@ void ShopSimulation::on_submit_result(uint64_t term, const Submit& order,
                                       const Replica::Submitted& result) {
   using SubmitOutcome = Replica::Outcome;
   Purchase& purchase = purchases_.at(order.id);
-  if (result.outcome == SubmitOutcome::kAccepted || result.outcome == SubmitOutcome::kKnown) {
+  if (result.outcome == SubmitOutcome::kAccepted || result.outcome == SubmitOutcome::kDuplicate) {
     if (purchase.result == ShopperResult::kRejected) {
       report_violation(absl::StrCat(order.id.value, " was accepted after a final rejection"));
     }

@@ -116,7 +116,7 @@ void ShopSimulation::check_fencing(const order_executor::OutgoingCall& call, uin
 // Checks that inventory and the provider are consistent with the order's state at the time of the
 // transition.
 void ShopSimulation::check_order(const base::OrderId& id, State state, const std::string& reason) {
-  const inventory::State held = participants_.held(id);
+  const inventory::State held = participants_.inventory_state(id);
   const auto [authorised, captured, voided] = participants_.effects(id);
   bool consistent = true;
   if (state == State::kCompleted) {

@@ -268,7 +268,7 @@ void Simulation::finish_write(Node& node) {
   for (const raft::Message& append : write->appends) {
     if (append.snapshot == nullptr) continue;
     ++outcome_.snapshots;
-    node.saved = std::max(node.saved, append.snapshot->at.index);
+    node.saved = std::max(node.saved, append.snapshot->last_included.index);
   }
   process_output(node);
 }
@@ -276,9 +276,9 @@ void Simulation::finish_write(Node& node) {
 void Simulation::finish_save(Node& node) {
   const raft::SnapshotPtr snapshot = std::exchange(node.save, nullptr);
   const absl::Status status = node.driver->save(*snapshot);
-  trace_.event(now_us_, "saved", node.id, snapshot->at.index, status.ok() ? 1 : 0);
+  trace_.event(now_us_, "saved", node.id, snapshot->last_included.index, status.ok() ? 1 : 0);
   if (node.disk->crashed()) return stop(node, true), restart_later(node);
-  if (status.ok()) node.saved = std::max(node.saved, snapshot->at.index);
+  if (status.ok()) node.saved = std::max(node.saved, snapshot->last_included.index);
   node.driver->saved(snapshot, status);
   models_.at(node.id).compact(node.driver->log().storage().first_index() - 1);
   process_output(node);

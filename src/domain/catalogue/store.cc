@@ -221,7 +221,7 @@ void sort_books(std::vector<ListedBook>& books, Sort sort) {
 absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline deadline) {
   const size_t limit = request.limit;
   const std::string& cursor = request.cursor;
-  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageMax && request.page >= 1,
+  BOOKSTORE_CHECK(limit >= 1 && limit <= kPageSizeMax && request.page >= 1,
                   "limit or page out of range; limit ", limit);
   // Fetches one extra row to detect whether there is a next page.
   std::vector<postgres::Param> params = {static_cast<int64_t>(limit + 1)};

@@ -88,14 +88,14 @@ TEST_F(CheckerFailoverTest, StepsRestartOnOtherInstanceAfterFailure) {
     handlers.billing = [&, instance](
                            rpc::ServerCall& call,
                            const auto&) -> absl::StatusOr<contracts::verification::CheckReply> {
-      if (should_fail(dead_verification, instance)) return down();
+      if (should_fail(dead_verification, instance)) return unavailable_error();
       EXPECT_EQ(call.order().epoch, (causality::Epoch{1, 1}));
       return contracts::verification::CheckReply();
     };
     handlers.score = [&, instance](
                          rpc::ServerCall&,
                          const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
-      if (should_fail(dead_fraud, instance)) return down();
+      if (should_fail(dead_fraud, instance)) return unavailable_error();
       contracts::fraud::ScoreOrderReply reply;
       reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
       return reply;
@@ -140,7 +140,7 @@ TEST_F(CheckerFailoverTest, UnresponsiveInstanceCostsOneCallTimeout) {
 
 TEST_F(CheckerFailoverTest, Returns503WhenAllVerificationInstancesAreDown) {
   set_both([](FakeServices::Handlers& handlers, size_t) {
-    handlers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
+    handlers.billing = [](rpc::ServerCall&, const auto&) { return unavailable_error(); };
   });
   const Response response = checkout();
   EXPECT_EQ(response.status, 503);

@@ -75,14 +75,14 @@ Response Checkout::run() {
   key_ = context_.keys.idempotency(request_context_.idempotency_key, request_.customer.email);
   fingerprint_ = context_.keys.fingerprint(request_.canonical_body);
   for (int round = 1; round <= kRoundsMax; ++round) {
-    if (auto response = attempt(round == 1)) return finalize(*std::move(response));
+    if (auto response = run_round(round == 1)) return finalize(*std::move(response));
     order_id_.clear();  // The order may no longer own the key.
     leased_ = false;
   }
   return finalize(error_response("in_progress"));
 }
 
-std::optional<Response> Checkout::attempt(bool first) {
+std::optional<Response> Checkout::run_round(bool first) {
   // Nearly every key is new, so the prices are fetched in the same round trip.
   absl::StatusOr<KeyAndPrices> found =
       context_.lookups.look_up({{key_, fingerprint_}, book_ids(request_)}, deadline_);
@@ -197,7 +197,7 @@ std::optional<Response> Checkout::finish_submitting(const orders::KeyRecord& rec
                   .traceparent = request_context_.traceparent});
   ExecutorLookup executor_lookup = ExecutorLookup::kUnreachable;
   if (view.ok())
-    executor_lookup = state_of(view->state) ? ExecutorLookup::kKnown : ExecutorLookup::kUnknown;
+    executor_lookup = state_of(view->state) ? ExecutorLookup::kFound : ExecutorLookup::kNotFound;
   switch (orders::decide_submitting(executor_lookup, record.found.lease_left_ms)) {
     case SubmittingAction::kReplay:
       return replay(record);
@@ -226,12 +226,12 @@ std::optional<Response> Checkout::finish_submitting(const orders::KeyRecord& rec
 }
 
 std::optional<Response> Checkout::response_for_submit(const SubmitResult& result, int32_t attempt,
-                                                      bool only_try, Response success_response) {
+                                                      bool only_submit, Response success_response) {
   if (result.kind == SubmitResult::Kind::kUnknown) return error_response("outcome_unknown");
   if (result.kind != SubmitResult::Kind::kRejected) return success_response;
   // After a takeover, an earlier Submit may still arrive, so only expiry may reject the order.
   // After any other error it is submitted again later.
-  if (!only_try && result.rejection != orders::kReasonExpired)
+  if (!only_submit && result.rejection != orders::kReasonExpired)
     return error_response("outcome_unknown");
   Response error = error_response(result.rejection, /*detail=*/"", result.retry_after_ms);
   const std::string_view reason =

@@ -44,7 +44,7 @@ class Checkout {
   // Runs one round: a key lookup and the action that follows from it. The functions that return an
   // optional return nullopt if they lost a compare-and-set on the order. run() then starts another
   // round, as a client retry would, and returns 409 `in_progress` after three.
-  std::optional<Response> attempt(bool first);
+  std::optional<Response> run_round(bool first);
   std::optional<Response> process_order(const orders::LeasedOrder& order, int32_t rejections);
   std::optional<Response> finish_order(const orders::LeasedOrder& order,
                                        const ValidationReport& validation,
@@ -53,7 +53,7 @@ class Checkout {
   // Maps the result of a Submit to a response. `only_submit` means that no earlier Submit of this
   // order can still reach the executor. Returns `success_response` if the executor has the order.
   std::optional<Response> response_for_submit(const executor_client::SubmitResult& result,
-                                              int32_t attempt, bool only_try,
+                                              int32_t attempt, bool only_submit,
                                               Response success_response);
 
   // Reports an invalid or declined card to fraud detection and logs each fallback policy that was

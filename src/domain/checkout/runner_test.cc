@@ -78,7 +78,7 @@ TEST_F(RunnerTest, OutOfStockIsRejectedBeforeTokenisation) {
   EXPECT_EQ(response.status, 409);
   EXPECT_EQ(code(response), "out_of_stock");
   EXPECT_THAT(response.body, HasSubstr("Title of dune”: only 1 left"));
-  EXPECT_EQ(services().tokenised(), 0u);
+  EXPECT_EQ(services().tokenise_count(), 0u);
   EXPECT_EQ(count("orders.orders"), 0);
   EXPECT_EQ(checkout(cart(1)).status, 202) << "the same key, one copy fewer";
   sql("DELETE FROM inventory.stock WHERE book_id = 'dune'");
@@ -127,8 +127,8 @@ TEST_F(RunnerTest, FraudRejectionCancelsCallsInFlight) {
   EXPECT_EQ(code(response), "order_declined");
   EXPECT_THAT(response.body, testing::Not(HasSubstr("velocity"))) << "reasons are for operators";
   EXPECT_TRUE(billing_cancelled.get_future().get()) << "the billing call was not cancelled";
-  EXPECT_EQ(services().tokenised(), 0u);
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().tokenise_count(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
   EXPECT_EQ(only_order().reason, "order_declined");
 
   const Response again = checkout();
@@ -153,7 +153,7 @@ TEST_F(RunnerTest, ResponseListsAllRejectedFields) {
   EXPECT_EQ(code(response), "card_invalid");
   EXPECT_THAT(response.body, HasSubstr("/card/number"));
   EXPECT_THAT(response.body, HasSubstr("/card/expiry_month"));
-  EXPECT_EQ(services().tokenised(), 0u);
+  EXPECT_EQ(services().tokenise_count(), 0u);
 }
 
 TEST_F(RunnerTest, TokenisationDeclineReturnsCardDeclined) {
@@ -172,14 +172,14 @@ TEST_F(RunnerTest, TokenisationDeclineReturnsCardDeclined) {
 
 TEST_F(RunnerTest, VerificationOutageReturns503AndKeyCanBeRetried) {
   set([](FakeServices::Handlers& handlers) {
-    handlers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
+    handlers.billing = [](rpc::ServerCall&, const auto&) { return unavailable_error(); };
   });
   const Response response = checkout();
   EXPECT_EQ(response.status, 503);
   EXPECT_EQ(code(response), "verification_unavailable");
   EXPECT_NE(header(response, "Retry-After"), "");
   EXPECT_EQ(only_order().reason, "unavailable");
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
 
   set([](FakeServices::Handlers& handlers) { handlers.billing = nullptr; });
   const Response again = checkout();
@@ -194,7 +194,7 @@ TEST_F(RunnerTest, PaymentOutageFailsCheckoutAndKeyCanBeRetried) {
     return tokenise;
   }();
   set([](FakeServices::Handlers& handlers) {
-    handlers.tokenise = [](rpc::ServerCall&, const auto&) { return down(); };
+    handlers.tokenise = [](rpc::ServerCall&, const auto&) { return unavailable_error(); };
   });
   EXPECT_EQ(code(checkout()), "payment_unavailable");
   set([&](FakeServices::Handlers& handlers) { handlers.tokenise = good; });
@@ -204,19 +204,19 @@ TEST_F(RunnerTest, PaymentOutageFailsCheckoutAndKeyCanBeRetried) {
 TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
   const telemetry::CapturedLog log;
   set([](FakeServices::Handlers& handlers) {
-    handlers.score = [](rpc::ServerCall&, const auto&) { return down(); };
+    handlers.score = [](rpc::ServerCall&, const auto&) { return unavailable_error(); };
   });
   const Response small = checkout(cart(1), "a-small-order-0001");
   EXPECT_EQ(small.status, 202);
   EXPECT_EQ(text(parse(small), "status"), "accepted");
-  EXPECT_THAT(log.of("policy_applied"),
+  EXPECT_THAT(log.lines_of("policy_applied"),
               ElementsAre(HasSubstr("order_id=" + text(parse(small), "id") + " reason=")));
   EXPECT_THAT(small.body, HasSubstr(R"("degraded":["fraud"])"));
 
   const Response large = checkout(cart(20), "a-large-order-0001");
   EXPECT_EQ(large.status, 202);
   EXPECT_EQ(text(parse(large), "status"), "in_review");
-  EXPECT_EQ(services().submits(), 1u) << "an order in review is not submitted";
+  EXPECT_EQ(services().submit_count(), 1u) << "an order in review is not submitted";
   EXPECT_EQ(
       sql("SELECT policies FROM orders.orders WHERE state = 'in_review'")[0].texts("policies"),
       (std::vector<std::string>{"fraud_unavailable_in_review"}));
@@ -228,7 +228,7 @@ TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
 
 TEST_F(RunnerTest, SuggestionsOutageDoesNotBlockOrder) {
   set([](FakeServices::Handlers& handlers) {
-    handlers.suggest = [](rpc::ServerCall&, const auto&) { return down(); };
+    handlers.suggest = [](rpc::ServerCall&, const auto&) { return unavailable_error(); };
   });
   const Response response = checkout();
   EXPECT_EQ(response.status, 202);
@@ -301,14 +301,14 @@ TEST_F(RunnerTest, RetryFindsOrderAfterLostSubmitResponse) {
     handlers.submit = [this](const contracts::executor::SubmitRequest& request)
         -> absl::StatusOr<contracts::executor::SubmitReply> {
       services().mark_accepted(request);
-      return down();
+      return unavailable_error();
     };
   });
   const Response first = checkout();
   const Response second = checkout();
   EXPECT_EQ(second.status, 202) << second.body;
   EXPECT_TRUE(first.status == 202 || code(first) == "outcome_unknown") << first.body;
-  EXPECT_EQ(services().submits(), 1u) << "a started Submit is never sent again";
+  EXPECT_EQ(services().submit_count(), 1u) << "a started Submit is never sent again";
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
@@ -322,7 +322,7 @@ TEST_F(RunnerTest, LeaseRecoveryResubmitsAfterUnknownSubmitResult) {
     return submit;
   }();
   set([](FakeServices::Handlers& handlers) {
-    handlers.submit = [](const auto&) { return down(); };
+    handlers.submit = [](const auto&) { return unavailable_error(); };
   });
   const Response first = checkout();
   ASSERT_EQ(code(first), "outcome_unknown") << first.body;
@@ -356,7 +356,7 @@ TEST_F(RunnerTest, RetryTakesOverSubmissionWithExpiredLease) {
     return submit;
   }();
   set([](FakeServices::Handlers& handlers) {
-    handlers.submit = [](const auto&) { return down(); };
+    handlers.submit = [](const auto&) { return unavailable_error(); };
   });
   ASSERT_EQ(code(checkout()), "outcome_unknown");
   set([&](FakeServices::Handlers& handlers) { handlers.submit = good; });
@@ -366,7 +366,7 @@ TEST_F(RunnerTest, RetryTakesOverSubmissionWithExpiredLease) {
   EXPECT_EQ(header(response, "Idempotency-Replayed"), "true");
   EXPECT_EQ(only_order().state, State::kSubmitting);  // Until the executor projects it.
   EXPECT_THAT(
-      log.of("order_taken_over"),
+      log.lines_of("order_taken_over"),
       ElementsAre("order_taken_over order_id=" + only_order().id.value + " attempt=2 by=retry"));
 }
 
@@ -396,7 +396,7 @@ TEST_F(RunnerTest, SupersededAttemptDoesNotRejectOrder) {
 // order.
 TEST_F(RunnerTest, RetryResumesOrphanedOrderAtOriginalPrice) {
   set([](FakeServices::Handlers& handlers) {
-    handlers.billing = [](rpc::ServerCall&, const auto&) { return down(); };
+    handlers.billing = [](rpc::ServerCall&, const auto&) { return unavailable_error(); };
   });
   const Response failed = checkout();
   ASSERT_EQ(failed.status, 503);
@@ -474,7 +474,7 @@ TEST_F(RunnerTest, FullThreadPoolReturnsOverloaded) {
   const Response response = checkout();
   EXPECT_EQ(response.status, 503);
   EXPECT_EQ(code(response), "overloaded");
-  EXPECT_THAT(log.of("checkouts_shed"),
+  EXPECT_THAT(log.lines_of("checkouts_shed"),
               ElementsAre("checkouts_shed max=" + std::to_string(kThreads)));
   release.count_down();
   platform_->threads.stop();  // The latches must outlive the tasks.
@@ -514,10 +514,10 @@ TEST_F(RunnerTest, LogsCheckerThatDelaysCleanup) {
   sql("UPDATE orders.cleanup_pending SET tries = 20");  // About a minute of retries.
   platform_->runner.start_workers();
   const auto wait_deadline = deadline();
-  while (log.of("cleanup_delayed").empty() && !wait_deadline.passed(platform_->clock)) {
+  while (log.lines_of("cleanup_delayed").empty() && !wait_deadline.passed(platform_->clock)) {
     std::this_thread::yield();
   }
-  EXPECT_THAT(log.of("cleanup_delayed"),
+  EXPECT_THAT(log.lines_of("cleanup_delayed"),
               ElementsAre(HasSubstr("orders=1 checker=\"verification=127.0.0.1:")));
   release.count_down();
   platform_.reset();  // The latches must outlive the handlers.

@@ -39,7 +39,7 @@ class FetcherTest : public testing::Test {
         catalogue::import_csv("id,title,price,currency,cover_url\n" + lines, database_->pool(),
                               clock_, [](const base::Progress&) {});
     ASSERT_TRUE(report.ok()) << report.status();
-    ASSERT_TRUE(report->bad.empty()) << report->bad[0].reason;
+    ASSERT_TRUE(report->bad_lines.empty()) << report->bad_lines[0].reason;
   }
   catalogue::ListedBook book(const std::string& id) {
     return *catalogue::Store(database_->pool()).get(id, database_->deadline());

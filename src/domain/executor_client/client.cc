@@ -29,7 +29,7 @@ std::optional<Submission::Outcome> outcome_of(executor::SubmitOutcome outcome) {
     case executor::SUBMIT_OUTCOME_ACCEPTED:
       return Outcome::kAccepted;
     case executor::SUBMIT_OUTCOME_KNOWN:
-      return Outcome::kKnown;
+      return Outcome::kAlreadyAccepted;
     case executor::SUBMIT_OUTCOME_NOT_LEADER:
       return Outcome::kNotLeader;
     case executor::SUBMIT_OUTCOME_QUEUE_FULL:
@@ -122,7 +122,7 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
       step = send(*members, submission, step.member, request, scope, result);
     } else if (step.kind == Step::Kind::kQuery) {
       const QueryResult query = query_order(*members, request.order_id(), sent_term, scope, result);
-      step = submission.queried(query.known, query.later_leader, clock_.steady_ms());
+      step = submission.queried(query.found, query.later_leader, clock_.steady_ms());
     } else {
       pause(step.pause_ms);
       step = submission.paused(clock_.steady_ms());
@@ -132,9 +132,9 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
   if (step.kind == Step::Kind::kAccepted) {
     ++accepted_;
     result.kind = Kind::kAccepted;
-  } else if (step.kind == Step::Kind::kKnown) {
-    ++known_;
-    result.kind = Kind::kKnown;
+  } else if (step.kind == Step::Kind::kAlreadyAccepted) {
+    ++already_accepted_;
+    result.kind = Kind::kAlreadyAccepted;
   } else if (step.kind == Step::Kind::kRejected) {
     ++rejected_;
     result = {.kind = Kind::kRejected,
@@ -233,7 +233,7 @@ Client::QueryResult Client::query_order(Members& members, const std::string& ord
   result.state = view->state;
   result.reason = view->reason;
   result.index = view->index;
-  query.known = true;
+  query.found = true;
   return query;
 }
 

@@ -23,10 +23,10 @@ namespace bookstore::executor_client {
 // reported only with proof (docs/protocol.md S4, S5).
 struct SubmitResult {
   enum class Kind {
-    kAccepted,  // this submission's entry is durable, applied and accepted
-    kKnown,     // the executor already has the order, from this call or an earlier one
-    kRejected,  // no attempt of this submission can be in the log; see `rejection`
-    kUnknown,   // a Submit was sent and its outcome was still unknown at the deadline
+    kAccepted,         // this submission's entry is durable, applied and accepted
+    kAlreadyAccepted,  // the executor already has the order, from this call or an earlier one
+    kRejected,         // no attempt of this submission can be in the log; see `rejection`
+    kUnknown,          // a Submit was sent and its outcome was still unknown at the deadline
   };
   Kind kind = Kind::kUnknown;
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
@@ -105,7 +105,7 @@ class Client {
   };
   struct Counters {
     // Calls of submit(), in total and by SubmitResult::Kind.
-    uint64_t submits = 0, accepted = 0, known = 0, rejected = 0, unknown = 0;
+    uint64_t submits = 0, accepted = 0, already_accepted = 0, rejected = 0, unknown = 0;
   };
 
   // `clock` and `random` must outlive the client.
@@ -162,7 +162,9 @@ class Client {
   // Returns the leader's own breakers for inventory and payment, as of the last status() call that
   // found a leader.
   std::vector<rpc::BreakerReport> execution_breakers() const;
-  Counters counters() const { return {submits_, accepted_, known_, rejected_, unknown_}; }
+  Counters counters() const {
+    return {submits_, accepted_, already_accepted_, rejected_, unknown_};
+  }
 
  private:
   using AdminMethod =
@@ -178,7 +180,7 @@ class Client {
   // Whether any member has the order, and otherwise which member leads a later term than
   // `sent_term`.
   struct QueryResult {
-    bool known = false;
+    bool found = false;
     std::optional<size_t> later_leader;
   };
   QueryResult query_order(Members& members, const std::string& order_id, uint64_t sent_term,
@@ -195,7 +197,7 @@ class Client {
 
   const Config config_;
   const base::Clock& clock_;
-  std::atomic<uint64_t> submits_{0}, accepted_{0}, known_{0}, rejected_{0}, unknown_{0};
+  std::atomic<uint64_t> submits_{0}, accepted_{0}, already_accepted_{0}, rejected_{0}, unknown_{0};
   std::atomic<bool> needs_refresh_{false};  // as of the last status() call
   mutable std::mutex mutex_;                // guards execution_breakers_
   std::vector<rpc::BreakerReport> execution_breakers_;

@@ -95,7 +95,7 @@ TEST_F(ClientTest, FollowsLeaderHintFromDeposedLeader) {
   deposed = true;
   EXPECT_EQ(submit().kind, Kind::kAccepted);
   EXPECT_EQ(client_->leader(), b);
-  EXPECT_THAT(log.of("executor_leader_changed"),
+  EXPECT_THAT(log.lines_of("executor_leader_changed"),
               ElementsAre("executor_leader_changed from=" + a + " to=" + b));
 }
 
@@ -122,7 +122,8 @@ TEST_F(ClientTest, UnreachableExecutorCausesDefiniteRejection) {
   const SubmitResult result = submit();
   EXPECT_EQ(result.kind, Kind::kRejected);
   EXPECT_EQ(result.rejection, "no_leader");
-  EXPECT_THAT(log.of("no_leader_found"), ElementsAre(StartsWith("no_leader_found members=1 ms=")));
+  EXPECT_THAT(log.lines_of("no_leader_found"),
+              ElementsAre(StartsWith("no_leader_found members=1 ms=")));
 }
 
 TEST_F(ClientTest, WaitsForElectionWithinLeaderWait) {
@@ -158,7 +159,7 @@ TEST_F(ClientTest, FailedSubmitIsPolledInsteadOfResent) {
   };
   connect({a_.start(clock_)});
   const SubmitResult result = submit();
-  EXPECT_EQ(result.kind, Kind::kKnown);
+  EXPECT_EQ(result.kind, Kind::kAlreadyAccepted);
   EXPECT_EQ(result.state, executor::ORDER_STATE_EXECUTING);
   EXPECT_EQ(result.index, 9u);
   EXPECT_EQ(submits, 1);
@@ -181,7 +182,7 @@ TEST_F(ClientTest, UnresolvedSubmitIsUnknownAtDeadline) {
   };
   connect({a_.start(clock_)});
   EXPECT_EQ(submit(700).kind, Kind::kUnknown) << "the state machine does not have the order yet";
-  EXPECT_THAT(log.of("submit_unknown"),
+  EXPECT_THAT(log.lines_of("submit_unknown"),
               ElementsAre(StartsWith("submit_unknown order_id=ord_1 ms=")));
   release.count_down();
   a_.server.reset();  // the handler must return before the latch is destroyed
@@ -198,7 +199,7 @@ TEST_F(ClientTest, FollowerCanConfirmSubmittedOrder) {
   c_.get_order = [](const auto&) { return in_state(executor::ORDER_STATE_ACCEPTED, 4); };
   connect({a_.start(clock_), b_.start(clock_), c_.start(clock_)});
   const SubmitResult result = submit();
-  EXPECT_EQ(result.kind, Kind::kKnown);
+  EXPECT_EQ(result.kind, Kind::kAlreadyAccepted);
   EXPECT_EQ(result.state, executor::ORDER_STATE_ACCEPTED);
 }
 

@@ -49,8 +49,8 @@ Submission::Step Submission::submitted(std::optional<Outcome> outcome,
   switch (*outcome) {
     case Outcome::kAccepted:
       return {.kind = Kind::kAccepted};
-    case Outcome::kKnown:
-      return {.kind = Kind::kKnown};
+    case Outcome::kAlreadyAccepted:
+      return {.kind = Kind::kAlreadyAccepted};
     case Outcome::kExpired:  // any earlier attempt still in flight has expired too
       return {.kind = Kind::kRejected, .rejection = "expired"};
     case Outcome::kQueueFull:
@@ -80,9 +80,9 @@ Submission::Step Submission::not_sent(base::SteadyMs now_ms) {
   return unknown_ ? query_later(now_ms) : probe_later(now_ms);
 }
 
-Submission::Step Submission::queried(bool known, std::optional<size_t> later_leader,
+Submission::Step Submission::queried(bool found, std::optional<size_t> later_leader,
                                      base::SteadyMs now_ms) {
-  if (known) return {.kind = Kind::kKnown};
+  if (found) return {.kind = Kind::kAlreadyAccepted};
   if (later_leader && now_ms < config_.deadline_ms) return submit_to(*later_leader);
   return query_later(now_ms);
 }

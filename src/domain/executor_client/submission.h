@@ -30,7 +30,7 @@ class Submission {
 
   // The outcomes that the executor itself returns for Submit. kExpired means that the request's
   // accept_before_ms has passed.
-  enum class Outcome { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
+  enum class Outcome { kAccepted, kAlreadyAccepted, kNotLeader, kQueueFull, kExpired, kDiskFull };
 
   struct Step {
     enum class Kind {
@@ -40,7 +40,7 @@ class Submission {
       kPause,   // wait `pause_ms`, then paused()
       // Final steps.
       kAccepted,
-      kKnown,
+      kAlreadyAccepted,
       kRejected,  // `rejection` is no_leader, queue_full, expired or disk_full
       // A Submit was sent, and its outcome was still unknown at the deadline.
       kUnknown,
@@ -76,7 +76,7 @@ class Submission {
   // `found` is true if any member has the order. `later_leader` is a member that leads a later term
   // than the last Submit's and does not have the order; that Submit can then never commit and may
   // be resent.
-  Step queried(bool known, std::optional<size_t> later_leader, base::SteadyMs now_ms);
+  Step queried(bool found, std::optional<size_t> later_leader, base::SteadyMs now_ms);
   Step paused(base::SteadyMs now_ms);
   // Returns the final step for a caller that gives up now.
   Step stopped() const;

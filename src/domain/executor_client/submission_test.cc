@@ -123,7 +123,7 @@ TEST(Submission, SubmitWithoutReplyIsKnownOnceFound) {
   ASSERT_EQ(submission.submitted(std::nullopt, {}, kStart).kind, Kind::kQuery);
   ASSERT_EQ(submission.queried(false, {}, kStart).kind, Kind::kPause);
   ASSERT_EQ(submission.paused(kStart + 20).kind, Kind::kQuery);
-  EXPECT_EQ(submission.queried(true, {}, kStart + 25).kind, Kind::kKnown);
+  EXPECT_EQ(submission.queried(true, {}, kStart + 25).kind, Kind::kAlreadyAccepted);
 }
 
 TEST(Submission, ResendsToLaterLeaderThatLacksOrder) {
@@ -150,9 +150,9 @@ TEST(Submission, StopIsUnknownOnlyWhileSubmitIsInFlight) {
 // not be a rejection (except `expired`, which holds for every attempt), and the Submit may be
 // resent only to a later leader that lacks the order. Every submission must terminate.
 TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
-  constexpr Outcome kOutcomes[] = {Outcome::kAccepted,  Outcome::kKnown,     Outcome::kNotLeader,
-                                   Outcome::kNotLeader, Outcome::kNotLeader, Outcome::kQueueFull,
-                                   Outcome::kExpired,   Outcome::kDiskFull};
+  constexpr Outcome kOutcomes[] = {
+      Outcome::kAccepted,  Outcome::kAlreadyAccepted, Outcome::kNotLeader, Outcome::kNotLeader,
+      Outcome::kNotLeader, Outcome::kQueueFull,       Outcome::kExpired,   Outcome::kDiskFull};
   for (uint64_t seed = 0; seed < 20'000; ++seed) {
     base::SeededRandom random(seed);
     const auto chance = [&](uint64_t percent) { return random.below(100) < percent; };

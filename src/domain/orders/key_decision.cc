@@ -33,7 +33,7 @@ KeyDecision decide_rejected(const FoundKey& found) {
   const bool verdict = found.state == State::kFailed || is_business_rejection(found.reason);
   if (!verdict) return {KeyAction::kTryAgain, 0, found.rejections};
   const bool recent = found.ended_ago_ms >= 0 && found.ended_ago_ms < kRejectionReplayMs;
-  if (found.same_request && recent && !found.names_security_code) return {KeyAction::kReplay};
+  if (found.same_request && recent && !found.rejected_security_code) return {KeyAction::kReplay};
   if (found.rejections + 1 >= kRejectionsMax) return {KeyAction::kTooManyTries};
   return {KeyAction::kTryAgain, 0, found.rejections + 1};
 }
@@ -90,11 +90,11 @@ base::DurationMs in_progress_retry_ms(base::DurationMs lease_left_ms) {
 
 SubmittingAction decide_submitting(ExecutorLookup lookup, base::DurationMs lease_left_ms) {
   switch (lookup) {
-    case ExecutorLookup::kKnown:
+    case ExecutorLookup::kFound:
       return SubmittingAction::kReplay;
     case ExecutorLookup::kUnreachable:
       return SubmittingAction::kOutcomeUnknown;
-    case ExecutorLookup::kUnknown:
+    case ExecutorLookup::kNotFound:
       return lease_left_ms > 0 ? SubmittingAction::kInProgress : SubmittingAction::kTakeOver;
   }
   BOOKSTORE_CHECK(false, "executor lookup ", static_cast<int>(lookup));

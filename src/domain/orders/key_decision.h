@@ -27,7 +27,7 @@ struct FoundKey {
   base::DurationMs ended_ago_ms = 0;  // Since the last row update. Negative if the clock went back.
   // The rejection concerns the security code. The code is never stored, so a matching request may
   // contain a corrected one.
-  bool names_security_code = false;
+  bool rejected_security_code = false;
   int32_t rejections = 0;  // Business rejections of earlier orders under this key.
 };
 
@@ -69,7 +69,7 @@ inline constexpr int32_t kRejectionsMax = 10;
 base::DurationMs in_progress_retry_ms(base::DurationMs lease_left_ms);
 
 // The result of looking the order up at the executor, after KeyAction::kQueryExecutor.
-enum class ExecutorLookup { kKnown, kUnknown, kUnreachable };
+enum class ExecutorLookup { kFound, kNotFound, kUnreachable };
 // The action for a `submitting` order: kReplay if the executor has it, kOutcomeUnknown if the
 // executor is unreachable, and otherwise one of the other two, depending on the lease.
 enum class SubmittingAction {

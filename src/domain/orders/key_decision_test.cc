@@ -67,9 +67,9 @@ TEST(KeyDecision, RejectionIsReplayedBrieflyThenRetried) {
     found.ended_ago_ms = -3'600'000;
     EXPECT_EQ(decide_key(found).action, Action::kTryAgain) << "the clock went back by an hour";
     found.ended_ago_ms = 300;
-    found.names_security_code = true;
+    found.rejected_security_code = true;
     EXPECT_EQ(decide_key(found).action, Action::kTryAgain) << "the CVC may have changed";
-    found.names_security_code = false;
+    found.rejected_security_code = false;
     found.same_request = false;
     EXPECT_EQ(decide_key(found).action, Action::kTryAgain) << "a corrected request is not replayed";
   }
@@ -133,10 +133,10 @@ TEST(KeyDecision, SubmittingOrderDependsOnExecutorLookup) {
     Then then;
   };
   for (const Case& c : std::vector<Case>{
-           {Lookup::kKnown, 100, Then::kReplay},
-           {Lookup::kKnown, 0, Then::kReplay},
-           {Lookup::kUnknown, 100, Then::kInProgress},
-           {Lookup::kUnknown, 0, Then::kTakeOver},
+           {Lookup::kFound, 100, Then::kReplay},
+           {Lookup::kFound, 0, Then::kReplay},
+           {Lookup::kNotFound, 100, Then::kInProgress},
+           {Lookup::kNotFound, 0, Then::kTakeOver},
            {Lookup::kUnreachable, 100, Then::kOutcomeUnknown},
            {Lookup::kUnreachable, 0, Then::kOutcomeUnknown},
        }) {

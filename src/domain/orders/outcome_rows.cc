@@ -55,14 +55,16 @@ using Outcomes = std::span<const Outcome* const>;
 
 std::vector<Param> outcome_params(Outcomes outcomes) {
   const auto texts = [&](const std::string Outcome::*text) {
-    return postgres::column(outcomes, [text](const Outcome& of) { return text_or_null(of.*text); });
+    return postgres::column(outcomes,
+                            [text](const Outcome& outcome) { return text_or_null(outcome.*text); });
   };
   const auto lists = [&](const std::vector<std::string> Outcome::*list) {
-    return postgres::column(outcomes,
-                            [list](const Outcome& of) { return postgres::array_text(of.*list); });
+    return postgres::column(
+        outcomes, [list](const Outcome& outcome) { return postgres::array_text(outcome.*list); });
   };
   const auto bytes = [&](const std::string Outcome::*text) {
-    return postgres::column(outcomes, [text](const Outcome& of) { return Bytes{of.*text}; });
+    return postgres::column(outcomes,
+                            [text](const Outcome& outcome) { return Bytes{outcome.*text}; });
   };
   const auto column = [&](auto field) { return postgres::column(outcomes, field); };
   return {column([](const Outcome& outcome) { return outcome.order_id.value; }),

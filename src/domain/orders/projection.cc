@@ -84,7 +84,7 @@ absl::StatusOr<std::map<std::string, std::string>> joined_clocks(
 bool settles(Projection verdict, const Row& row) {
   switch (verdict) {
     case Projection::kApply:
-    case Projection::kKnown:
+    case Projection::kDuplicate:
       return true;
     case Projection::kOlder:
       return terminal(state_of(row));
@@ -142,7 +142,7 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
       }));
   for (const Row& row : rows) {
     if (row.is_null("state")) {
-      ++report.unknown;
+      ++report.missing;
       continue;
     }
     const Transition& transition = by_id.at(row.text("order_id"));
@@ -157,8 +157,8 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
       case Projection::kApply:
         ++report.applied;
         break;
-      case Projection::kKnown:
-        ++report.known;
+      case Projection::kDuplicate:
+        ++report.duplicate;
         break;
       case Projection::kOlder:
         ++report.older;
@@ -172,10 +172,11 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
   return report;
 }
 
-absl::StatusOr<std::vector<Unfinished>> Store::unfinished(const std::string& after, size_t limit,
-                                                          base::Deadline deadline) {
+absl::StatusOr<std::vector<UnfinishedOrder>> Store::unfinished(const std::string& after,
+                                                               size_t limit,
+                                                               base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kUnfinished, {after, limit}, deadline));
-  std::vector<Unfinished> all;
+  std::vector<UnfinishedOrder> all;
   for (const Row& row : rows) {
     all.push_back({{row.text("order_id")},
                    state_of(row),

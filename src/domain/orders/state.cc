@@ -88,10 +88,10 @@ std::optional<State> state_from_text(std::string_view text) {
   return std::nullopt;
 }
 
-Projection classify_projection(const Projected& row, const Projected& transition) {
+Projection classify_projection(const IndexedState& row, const IndexedState& transition) {
   if (transition.executor_index < row.executor_index) return Projection::kOlder;
   if (transition.executor_index == row.executor_index && transition.state == row.state) {
-    return Projection::kKnown;
+    return Projection::kDuplicate;
   }
   // Each log index produces one state, so a different state at the same index is a bug.
   if (transition.executor_index == row.executor_index) return Projection::kIllegal;

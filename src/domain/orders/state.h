@@ -58,17 +58,17 @@ std::optional<State> state_from_text(std::string_view text);
 // overwrites a newer one and a terminal state is never left. Intermediate states may be skipped if
 // the table has a path.
 enum class Projection {
-  kApply,    // The row takes the new state and index.
-  kKnown,    // The row already has this index and state.
-  kOlder,    // The row has a newer index.
-  kIllegal,  // No legal path. The transition is rejected and counted.
+  kApply,      // The row takes the new state and index.
+  kDuplicate,  // The row already has this index and state.
+  kOlder,      // The row has a newer index.
+  kIllegal,    // No legal path. The transition is rejected and counted.
 };
 // A state and the index of the executor's log entry that produced it.
-struct Projected {
+struct IndexedState {
   State state;
   uint64_t executor_index = 0;  // 0: the row was never projected.
 };
-Projection classify_projection(const Projected& row, const Projected& transition);
+Projection classify_projection(const IndexedState& row, const IndexedState& transition);
 
 // Returns "from>to" (e.g. "submitting>accepted") for every pair of states with a path, for use in
 // SQL.

@@ -83,7 +83,7 @@ TEST(OrderStates, EveryStateIsReachableAndCanTerminate) {
 TEST(Projection, AnyDeliveryOrderEndsInNewestState) {
   for (uint64_t seed = 1; seed <= 500; ++seed) {
     base::SeededRandom random(seed);
-    std::vector<Projected> history;
+    std::vector<IndexedState> history;
     State at = State::kSubmitting;
     uint64_t index = 0;
     while (!terminal(at) && history.size() < 12) {
@@ -96,10 +96,10 @@ TEST(Projection, AnyDeliveryOrderEndsInNewestState) {
       history.push_back({at, index});
     }
 
-    Projected row{State::kSubmitting, 0};
+    IndexedState row{State::kSubmitting, 0};
     uint64_t newest = 0;
     for (int delivery = 0; delivery < 40; ++delivery) {
-      const Projected& transition = history[random.below(history.size())];
+      const IndexedState& transition = history[random.below(history.size())];
       const Projection verdict = classify_projection(row, transition);
       if (transition.executor_index > newest) {
         ASSERT_EQ(verdict, Projection::kApply) << "seed " << seed;
@@ -107,7 +107,7 @@ TEST(Projection, AnyDeliveryOrderEndsInNewestState) {
         row = transition;
       } else {
         ASSERT_EQ(verdict,
-                  transition.executor_index == newest ? Projection::kKnown : Projection::kOlder)
+                  transition.executor_index == newest ? Projection::kDuplicate : Projection::kOlder)
             << "seed " << seed;
       }
     }

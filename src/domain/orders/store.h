@@ -185,15 +185,15 @@ struct SettledRow {
 // The number of orders per Projection result (state.h) in one call of Store::project().
 struct ProjectionReport {
   size_t applied = 0;
-  size_t known = 0;
+  size_t duplicate = 0;
   size_t older = 0;
   size_t illegal = 0;               // Rejected: the table has no path.
-  size_t unknown = 0;               // No such row.
+  size_t missing = 0;               // No such row.
   std::vector<SettledRow> settled;  // Excludes illegal and unknown transitions.
 };
 
 // An order that the executor may still change, with the log index of its last projected state.
-struct Unfinished {
+struct UnfinishedOrder {
   base::OrderId order_id;
   State state = State::kSubmitting;
   uint64_t executor_index = 0;
@@ -282,8 +282,8 @@ class Store {
                                            base::Deadline deadline);
   // Lists orders that the executor may still change, in id order, starting after `after` (empty:
   // from the first).
-  absl::StatusOr<std::vector<Unfinished>> unfinished(const std::string& after, size_t limit,
-                                                     base::Deadline deadline);
+  absl::StatusOr<std::vector<UnfinishedOrder>> unfinished(const std::string& after, size_t limit,
+                                                          base::Deadline deadline);
 
   // Returns the number of illegal transitions rejected since startup. It should stay 0.
   uint64_t illegal_transitions() const { return illegal_transitions_.load(); }

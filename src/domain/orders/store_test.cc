@@ -275,7 +275,7 @@ TEST_F(OrdersStore, OrderIsAbandonedOnlyTenMinutesAfterLeaseExpiry) {
 TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
   std::vector<LeasedOrder> orders;
   for (int at = 0; at < 6; ++at) orders.push_back(submitting());
-  std::vector<Projected> model(orders.size(), {State::kSubmitting, 0});
+  std::vector<IndexedState> model(orders.size(), {State::kSubmitting, 0});
   constexpr std::array kTargets = {State::kAccepted,       State::kExecuting, State::kCompleted,
                                    State::kNeedsAttention, State::kFailed,    State::kCanceled};
   for (int round = 0; round < 60; ++round) {
@@ -285,15 +285,15 @@ TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
     for (int pick = 0; pick < 3; ++pick) {
       const size_t at = random_.below(orders.size());
       if (!chosen.insert(at).second) continue;
-      const Projected to{kTargets[random_.below(kTargets.size())], 1 + random_.below(40)};
+      const IndexedState to{kTargets[random_.below(kTargets.size())], 1 + random_.below(40)};
       batch.push_back({orders[at].order_id, to.state, "", to.executor_index});
       switch (classify_projection(model[at], to)) {
         case Projection::kApply:
           model[at] = to;
           ++expected.applied;
           break;
-        case Projection::kKnown:
-          ++expected.known;
+        case Projection::kDuplicate:
+          ++expected.duplicate;
           break;
         case Projection::kOlder:
           ++expected.older;
@@ -306,7 +306,7 @@ TEST_F(OrdersStore, SqlProjectionMatchesClassifyProjection) {
     const auto report = store_->project(batch, deadline());
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_EQ(report->applied, expected.applied);
-    EXPECT_EQ(report->known, expected.known);
+    EXPECT_EQ(report->duplicate, expected.duplicate);
     EXPECT_EQ(report->older, expected.older);
     EXPECT_EQ(report->illegal, expected.illegal);
   }
@@ -325,7 +325,7 @@ TEST_F(OrdersStore, ProjectionUsesNewestTransitionInBatch) {
                       deadline());
   ASSERT_TRUE(report.ok()) << report.status();
   EXPECT_EQ(report->applied, 1u);
-  EXPECT_EQ(report->unknown, 1u);
+  EXPECT_EQ(report->missing, 1u);
   EXPECT_EQ(read(leased.order_id).state, State::kCompleted);
   EXPECT_EQ(read(leased.order_id).revision, 4) << "the skipped accepted state counts as revision 3";
 }
@@ -384,7 +384,7 @@ TEST_F(OrdersStore, UnfinishedOrdersAreListedInPages) {
     const auto page = store_->unfinished(after, 2, deadline());
     ASSERT_TRUE(page.ok()) << page.status();
     if (page->empty()) break;
-    for (const Unfinished& each : *page) seen.insert(each.order_id.value);
+    for (const UnfinishedOrder& each : *page) seen.insert(each.order_id.value);
     after = page->back().order_id.value;
   }
   EXPECT_EQ(seen, expected);

@@ -39,9 +39,9 @@ uint8_t service_of(std::string_view name) {
   return code != kNoService && name.starts_with(kServices[code]) ? code : kNoService;
 }
 
-void put(char* at, uint64_t word) {
+void put(char* position, uint64_t word) {
   word = htobe64(word);
-  std::memcpy(at, &word, sizeof word);
+  std::memcpy(position, &word, sizeof word);
 }
 
 }  // namespace
@@ -66,15 +66,15 @@ bool HostName::read(uint8_t code, std::string_view rest) {
     if (code != kNoService || rest.empty() || rest.size() > kLengthMax) return false;
     if (service_of(rest) != kNoService) return false;
   }
-  size_t at = 0;
+  size_t position = 0;
   for (const char c : rest) {
     const auto byte = static_cast<uint8_t>(c);
     if (!kValidCharacters[byte]) return false;
     word = word << 8 | byte;
-    if (++length % 8 == 0) words_[at++] = std::exchange(word, 0);
+    if (++length % 8 == 0) words_[position++] = std::exchange(word, 0);
   }
-  if (length % 8 != 0) words_[at++] = word << (64 - 8 * (length % 8));
-  while (at < words_.size()) words_[at++] = 0;
+  if (length % 8 != 0) words_[position++] = word << (64 - 8 * (length % 8));
+  while (position < words_.size()) words_[position++] = 0;
   return true;
 }
 
@@ -88,15 +88,16 @@ size_t HostName::length() const {
   return 8 * (last + 1) - static_cast<size_t>(std::countr_zero(words_[last])) / 8;
 }
 
-char* HostName::write(char* at) const {
+char* HostName::write(char* position) const {
   const bool service = is_service();
   // Write whole words. A service's letter lands on the length byte, which is overwritten below.
-  char* const name = at + (service ? 1 : 2);
+  char* const name = position + (service ? 1 : 2);
   for (size_t i = 0; i < words_.size(); ++i) put(name + 8 * i, words_[i]);
   const size_t rest = length() - (service ? 1 : 0);
-  at[0] = static_cast<char>(service ? kCodeOfLetter[words_[0] >> 56 & ~kServiceBit] : kNoService);
-  at[1] = static_cast<char>(rest);
-  return at + 2 + rest;
+  position[0] =
+      static_cast<char>(service ? kCodeOfLetter[words_[0] >> 56 & ~kServiceBit] : kNoService);
+  position[1] = static_cast<char>(rest);
+  return position + 2 + rest;
 }
 
 std::string HostName::text() const {

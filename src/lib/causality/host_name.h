@@ -38,7 +38,7 @@ class HostName {
   // rest. write() returns the end of the encoding. It may overwrite all kWireMax bytes at
   // `position`.
   static constexpr size_t kWireMax = 2 + 24;
-  char* write(char* at) const;
+  char* write(char* position) const;
   // Sets the name from a decoded service code and rest. Returns false unless they are the canonical
   // encoding of a valid name.
   [[nodiscard]] bool read(uint8_t code, std::string_view rest);

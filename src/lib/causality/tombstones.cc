@@ -16,11 +16,11 @@ Tombstones::Key Tombstones::key_of(std::string_view order_id) {
 }
 
 size_t Tombstones::slot_of(const Key& key) const {
-  size_t at = key.low & (slots_.size() - 1);
-  while (slots_[at] != kEmpty && record(slots_[at]).key != key) {
-    at = (at + 1) & (slots_.size() - 1);
+  size_t index = key.low & (slots_.size() - 1);
+  while (slots_[index] != kEmpty && record(slots_[index]).key != key) {
+    index = (index + 1) & (slots_.size() - 1);
   }
-  return at;
+  return index;
 }
 
 void Tombstones::put(std::string_view order_id, Epoch covers, base::SteadyMs expires_at_ms) {
@@ -73,12 +73,12 @@ void Tombstones::erase_slot(size_t slot) {
   const size_t mask = slots_.size() - 1;
   slots_[slot] = kEmpty;
   --count_;
-  for (size_t at = (slot + 1) & mask; slots_[at] != kEmpty; at = (at + 1) & mask) {
-    const size_t home = record(slots_[at]).key.low & mask;
-    if (((at - home) & mask) < ((at - slot) & mask)) continue;
-    slots_[slot] = slots_[at];
-    slots_[at] = kEmpty;
-    slot = at;
+  for (size_t index = (slot + 1) & mask; slots_[index] != kEmpty; index = (index + 1) & mask) {
+    const size_t home = record(slots_[index]).key.low & mask;
+    if (((index - home) & mask) < ((index - slot) & mask)) continue;
+    slots_[slot] = slots_[index];
+    slots_[index] = kEmpty;
+    slot = index;
   }
 }
 

@@ -202,7 +202,7 @@ TEST_F(ServerTest, HandlerTimeoutReturns503AndDiscardsLateResponse) {
   const std::string text = connection.read();
   EXPECT_THAT(text, HasSubstr("hello"));
   EXPECT_THAT(text, Not(HasSubstr("too late")));
-  EXPECT_THAT(log.of("handler_timed_out"), ElementsAre(HasSubstr("route=/later ms=")));
+  EXPECT_THAT(log.lines_of("handler_timed_out"), ElementsAre(HasSubstr("route=/later ms=")));
 }
 
 TEST_F(ServerTest, DroppedExchangeAndHandlerExceptionReturn500) {
@@ -266,7 +266,7 @@ TEST_F(ServerTest, ConnectionAboveLimitGets503) {
   EXPECT_THAT(second.read(), HasSubstr("\"code\":\"overloaded\""));
   busy->respond(text_response(200, "still served"));
   EXPECT_THAT(first.read("still served"), HasSubstr("200 OK"));
-  EXPECT_THAT(log.of("connection_limit_reached"),
+  EXPECT_THAT(log.lines_of("connection_limit_reached"),
               ElementsAre("connection_limit_reached listen=127.0.0.1:0 open=1"));
 }
 
@@ -282,9 +282,10 @@ TEST_F(ServerTest, DescriptorExhaustionIsLoggedAndAcceptResumes) {
   RawConnection connection(port_);
   connection.send("GET /hello HTTP/1.1\r\nHost: x\r\n\r\n");
   const auto deadline = base::Deadline::after(clock_, 20'000);
-  while (log.of("accept_failed").empty() && !deadline.passed(clock_)) std::this_thread::yield();
+  while (log.lines_of("accept_failed").empty() && !deadline.passed(clock_))
+    std::this_thread::yield();
   ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &original_limit), 0);
-  EXPECT_THAT(log.of("accept_failed"), ElementsAre(HasSubstr("error=\"Too many open")));
+  EXPECT_THAT(log.lines_of("accept_failed"), ElementsAre(HasSubstr("error=\"Too many open")));
   EXPECT_THAT(connection.read("hello"), HasSubstr("200 OK"));
 }
 
@@ -389,7 +390,7 @@ TEST_F(ServerTest, ShutdownClosesUnfinishedRequestsAtDeadline) {
   server_->shutdown(base::Deadline::after(clock_, 20));
   EXPECT_EQ(busy.read(), "");
   EXPECT_TRUE(exchange->closed());
-  EXPECT_THAT(log.of("requests_aborted_at_shutdown"),
+  EXPECT_THAT(log.lines_of("requests_aborted_at_shutdown"),
               ElementsAre("requests_aborted_at_shutdown listen=127.0.0.1:0 in_flight=1"));
   exchange->respond(text_response(200, "discarded"));
 }

@@ -117,7 +117,7 @@ TEST_F(StreamTest, DisconnectBeforeResponseIsNotLoggedAsError) {
   client->reset();
   EXPECT_TRUE(wait_until_closed(*exchange));
   exchange.reset();
-  EXPECT_THAT(log.of("exchange_dropped"), testing::IsEmpty());
+  EXPECT_THAT(log.lines_of("exchange_dropped"), testing::IsEmpty());
 }
 
 TEST_F(StreamTest, ClientInputIsDiscardedUpToLimit) {

@@ -85,7 +85,7 @@ TEST(Pool, CachesConnectErrorDuringPause) {
   clock.advance(Pool::kConnectPauseMs);
   EXPECT_FALSE(run_query().ok());
   EXPECT_EQ(down.calls(), 2) << "the pool must reconnect after the pause";
-  EXPECT_THAT(log.of("database_lost"),
+  EXPECT_THAT(log.lines_of("database_lost"),
               ElementsAre(HasSubstr("database_lost error=\"UNAVAILABLE: ")));
 }
 
@@ -104,8 +104,8 @@ TEST(Pool, LogsRecoveryWithDowntime) {
   clock.advance(7'000);
   database.allow_connections(true);
   EXPECT_TRUE(run_query());
-  EXPECT_EQ(log.of("database_lost").size(), 1u);
-  EXPECT_THAT(log.of("database_recovered"), ElementsAre("database_recovered down_ms=7000"));
+  EXPECT_EQ(log.lines_of("database_lost").size(), 1u);
+  EXPECT_THAT(log.lines_of("database_recovered"), ElementsAre("database_recovered down_ms=7000"));
 }
 
 // Waits until the probe's readiness equals `ready`. Returns false after ten seconds.
@@ -156,7 +156,7 @@ TEST(Pool, TimedOutWaiterLeavesQueue) {
   }
   EXPECT_TRUE(pool.acquire(database.deadline()).ok());
   EXPECT_THAT(
-      log.of("pool_exhausted"),
+      log.lines_of("pool_exhausted"),
       ElementsAre(MatchesRegex("pool_exhausted connections=1 waited_ms=[0-9]+ still_waiting=0")));
 }
 

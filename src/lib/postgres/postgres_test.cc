@@ -317,15 +317,16 @@ TEST_F(PostgresTest, ListenerLogsLossAndRecovery) {
       " WHERE datname = current_database() AND pid <> pg_backend_pid()");
   EXPECT_EQ(listener->wait(deadline()).status().code(), absl::StatusCode::kUnavailable);
   listener = listen();
-  EXPECT_THAT(log.of("listener_lost"), ElementsAre(HasSubstr("channel=orders error=")));
-  EXPECT_THAT(log.of("listener_recovered"), ElementsAre(HasSubstr("channel=orders down_ms=")));
+  EXPECT_THAT(log.lines_of("listener_lost"), ElementsAre(HasSubstr("channel=orders error=")));
+  EXPECT_THAT(log.lines_of("listener_recovered"),
+              ElementsAre(HasSubstr("channel=orders down_ms=")));
 }
 
 TEST_F(PostgresTest, SlowStatementIsLoggedWithoutParameters) {
   const telemetry::CapturedLog log;
   ASSERT_TRUE(
       connection_->query({"SELECT pg_sleep($1),\n  $2::text"}, {0.5, "Rosa"}, deadline()).ok());
-  EXPECT_THAT(log.of("statement_slow"),
+  EXPECT_THAT(log.lines_of("statement_slow"),
               ElementsAre(MatchesRegex("statement_slow duration_ms=[0-9]+ statement=\"SELECT "
                                        "pg_sleep\\(\\$1\\), \\$2::text\"")));
 }

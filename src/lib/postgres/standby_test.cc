@@ -105,7 +105,7 @@ TEST_F(StandbyTest, CommitNotConfirmedByStandbyHasUnknownOutcome) {
     EXPECT_TRUE(connection->broken()) << name;
   }
   EXPECT_EQ(sold(), 6) << "the primary has all rows, although they are not replicated";
-  EXPECT_THAT(log.of("commit_not_replicated"), SizeIs(1));
+  EXPECT_THAT(log.lines_of("commit_not_replicated"), SizeIs(1));
   servers_.freeze(kSecond, false);
   for (const auto& [name, commit] : paths) {
     const absl::Status status = commit(*open(), servers_.deadline());

@@ -34,7 +34,7 @@ class PolicyOptionsTest : public ::testing::Test {
   void write(const std::string& name, int64_t small_minor) const {
     resilience::FailurePolicy policy = resilience::built_in_failure_policy();
     policy.name = name;
-    policy.small_minor = small_minor;
+    policy.small_order_max_minor = small_minor;
     std::ofstream(file_) << json::write(resilience::to_json(policy));
   }
   // Simulates a process start with the policy file. Returns the error message, or "" on success.
@@ -70,14 +70,15 @@ TEST_F(PolicyOptionsTest, ReloadsValidChangeAndKeepsPolicyOnInvalidChange) {
   const telemetry::CapturedLog log;
   write("first", 1'000);
   ASSERT_EQ(start(), "");
-  EXPECT_EQ(active_policy_.current()->small_minor, 1'000);
+  EXPECT_EQ(active_policy_.current()->small_order_max_minor, 1'000);
   write("second", 2'000);
   EXPECT_TRUE(eventually([this] { return active_policy_.current()->name == "second"; }));
   write("third", -1);
   EXPECT_TRUE(eventually([this] { return !active_policy_.load_error().empty(); }));
-  EXPECT_EQ(active_policy_.current()->small_minor, 2'000);
-  EXPECT_TRUE(eventually([&log] { return !log.of("failure_policy_rejected").empty(); }));
-  EXPECT_THAT(log.of("failure_policy_rejected"), ElementsAre(HasSubstr("active_policy=second")));
+  EXPECT_EQ(active_policy_.current()->small_order_max_minor, 2'000);
+  EXPECT_TRUE(eventually([&log] { return !log.lines_of("failure_policy_rejected").empty(); }));
+  EXPECT_THAT(log.lines_of("failure_policy_rejected"),
+              ElementsAre(HasSubstr("active_policy=second")));
   write("fourth", 4'000);
   EXPECT_TRUE(eventually([this] { return active_policy_.current()->name == "fourth"; }));
   EXPECT_THAT(active_policy_.load_error(), IsEmpty());

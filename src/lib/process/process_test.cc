@@ -101,15 +101,16 @@ TEST(Process, RaisesOpenFileLimitToHardLimit) {
 TEST(Process, LogsVersionAtStartAndFlushesLogAfterDrain) {
   const telemetry::CapturedLog log;
   const auto process = make_process();
-  EXPECT_THAT(log.of("started"), ElementsAre(MatchesRegex("started version=.*0\\.1\\.0.* "
-                                                          "options=\"--listen=127.0.0.1:0\"")));
+  EXPECT_THAT(log.lines_of("started"),
+              ElementsAre(MatchesRegex("started version=.*0\\.1\\.0.* "
+                                       "options=\"--listen=127.0.0.1:0\"")));
   kill(getpid(), SIGTERM);
   process->run_until_stopped([](base::Deadline) {
     for (int i = 0; i < 3; ++i) telemetry::Throttle("cut", "", 60'000).log(telemetry::Level::kInfo);
   });
-  EXPECT_THAT(log.of("cut"), ElementsAre("cut", "cut suppressed=1"))
+  EXPECT_THAT(log.lines_of("cut"), ElementsAre("cut", "cut suppressed=1"))
       << "throttled lines must be flushed at exit";
-  EXPECT_THAT(log.of("drained"), ElementsAre(MatchesRegex("drained ms=[0-9]+")));
+  EXPECT_THAT(log.lines_of("drained"), ElementsAre(MatchesRegex("drained ms=[0-9]+")));
 }
 
 TEST(Process, SignalDrainsAndExitsWithZero) {

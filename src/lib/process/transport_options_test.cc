@@ -79,9 +79,9 @@ TEST_F(TransportOptionsTest, NonLoopbackAddressRequiresTls) {
 TEST_F(TransportOptionsTest, PlaintextLogsWarningAtStart) {
   const telemetry::CapturedLog log;
   EXPECT_EQ(start({}, "127.0.0.1:7201"), "");
-  EXPECT_THAT(log.of("plaintext_enabled"), IsEmpty());
+  EXPECT_THAT(log.lines_of("plaintext_enabled"), IsEmpty());
   EXPECT_EQ(start({"--plaintext"}, "0.0.0.0:7201"), "");
-  EXPECT_THAT(log.of("plaintext_enabled"), SizeIs(1));
+  EXPECT_THAT(log.lines_of("plaintext_enabled"), SizeIs(1));
 }
 
 TEST_F(TransportOptionsTest, RejectsInvalidTlsConfiguration) {
@@ -103,7 +103,7 @@ TEST_F(TransportOptionsTest, WarnsAboutExpiringCertificate) {
   EXPECT_EQ(
       start({"--tls-ca", authorities.c_str(), "--tls-certificate", soon.c_str()}, "127.0.0.1:1"),
       "");
-  EXPECT_THAT(log.of("certificate_expiring"), ElementsAre(HasSubstr("renew it")));
+  EXPECT_THAT(log.lines_of("certificate_expiring"), ElementsAre(HasSubstr("renew it")));
 }
 
 }  // namespace

@@ -26,8 +26,8 @@ bool read(base::ByteReader& in, std::vector<NodeId>& ids) {
 }
 
 void write(const Snapshot& snapshot, base::ByteWriter& out) {
-  out.varint(snapshot.at.term);
-  out.varint(snapshot.at.index);
+  out.varint(snapshot.last_included.term);
+  out.varint(snapshot.last_included.index);
   write(snapshot.config.voters, out);
   write(snapshot.config.voters_outgoing, out);
   write(snapshot.config.learners, out);
@@ -37,8 +37,8 @@ void write(const Snapshot& snapshot, base::ByteWriter& out) {
 }
 
 bool read(base::ByteReader& in, Snapshot& snapshot) {
-  snapshot.at.term = in.varint();
-  snapshot.at.index = in.varint();
+  snapshot.last_included.term = in.varint();
+  snapshot.last_included.index = in.varint();
   ConfState& config = snapshot.config;
   if (!read(in, config.voters) || !read(in, config.voters_outgoing) || !read(in, config.learners) ||
       !read(in, config.learners_next)) {

@@ -102,7 +102,7 @@ TEST(Codec, SnapshotRoundTrips) {
   const Snapshot snapshot{{3, 17}, {{1, 2}, {1, 3}, {4}, {3}, true}, Payload("state")};
   const auto decoded = decode_snapshot(encode(snapshot));
   ASSERT_TRUE(decoded.has_value());
-  EXPECT_EQ(decoded->at, snapshot.at);
+  EXPECT_EQ(decoded->last_included, snapshot.last_included);
   EXPECT_EQ(decoded->config, snapshot.config);
   EXPECT_EQ(decoded->data, snapshot.data);
   EXPECT_FALSE(decode_snapshot(encode(snapshot).substr(1)).has_value());

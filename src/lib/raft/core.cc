@@ -138,7 +138,7 @@ void Core::handle_lower_term(const Message& message) {
     case MessageType::kStorageAppendResp:
       // The entries may have been overwritten since, so ignore them. A snapshot is committed state
       // and is valid in any term.
-      if (message.snapshot != nullptr) applied_snapshot(message.snapshot->at.index);
+      if (message.snapshot != nullptr) applied_snapshot(message.snapshot->last_included.index);
       break;
     default:
       break;

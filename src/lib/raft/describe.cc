@@ -151,7 +151,7 @@ std::string describe_entries(const std::vector<Entry>& entries) {
 }
 
 std::string describe(const Snapshot& snapshot) {
-  return absl::StrCat("Index:", snapshot.at.index, " Term:", snapshot.at.term,
+  return absl::StrCat("Index:", snapshot.last_included.index, " Term:", snapshot.last_included.term,
                       " ConfState:", snapshot.config.to_string());
 }
 

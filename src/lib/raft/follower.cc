@@ -104,10 +104,10 @@ void Core::handle_snapshot(const Message& message) {
 // log. Rejecting it would make the leader resend it forever.
 bool Core::restore(const SnapshotPtr& snapshot) {
   BOOKSTORE_CHECK(role_ == Role::kFollower, "term ", term_);
-  if (snapshot->at.index <= log_.committed()) return false;
-  if (log_.contains(snapshot->at)) {
+  if (snapshot->last_included.index <= log_.committed()) return false;
+  if (log_.contains(snapshot->last_included)) {
     // The log already has these entries, so only advance the commit index.
-    log_.commit_to(snapshot->at.index);
+    log_.commit_to(snapshot->last_included.index);
     return false;
   }
   log_.restore(snapshot);
@@ -119,7 +119,7 @@ bool Core::restore(const SnapshotPtr& snapshot) {
 
 void Core::handle_storage_append_resp(const Message& message) {
   if (message.index != 0) log_.unstable().stable_to({message.log_term, message.index});
-  if (message.snapshot != nullptr) applied_snapshot(message.snapshot->at.index);
+  if (message.snapshot != nullptr) applied_snapshot(message.snapshot->last_included.index);
   maybe_finish_repair();
 }
 

@@ -31,7 +31,7 @@ bool LogRepair::quorum_lost(NodeId self, const JointVoters& voters) const {
 }
 
 std::string LogRepair::to_string() const {
-  return absl::StrCat("entries after ", after_, " in this node's log may be lost");
+  return absl::StrCat("entries after ", lost_after_, " in this node's log may be lost");
 }
 
 }  // namespace bookstore::raft

@@ -24,7 +24,7 @@ class LogRepair {
  public:
   // `nonce` is echoed in repair responses. It distinguishes them from responses to requests sent
   // before a restart, whose last index may be out of date.
-  LogRepair(Index after, uint64_t nonce) : after_(after), nonce_(nonce) {}
+  LogRepair(Index lost_after, uint64_t nonce) : lost_after_(lost_after), nonce_(nonce) {}
 
   uint64_t nonce() const { return nonce_; }
 
@@ -36,7 +36,7 @@ class LogRepair {
   // Records that the local log matches the leader's up to `index`.
   void record_match(Index index);
   // Returns the last index known to be intact: `lost_after`, or this term's match index if higher.
-  Index last_intact_index() const { return std::max(after_, match_); }
+  Index last_intact_index() const { return std::max(lost_after_, match_); }
   // Returns true if the repair is complete. `durable` is the last durable index of the local log.
   bool is_complete(Index durable) const;
 
@@ -50,7 +50,7 @@ class LogRepair {
   std::string to_string() const;
 
  private:
-  Index after_;
+  Index lost_after_;
   uint64_t nonce_;
   std::optional<Index> leader_last_;
   Index match_ = 0;

@@ -23,11 +23,11 @@ struct HardState {
 
 // Snapshot is the state machine's serialized state and the configuration as of one log entry.
 struct Snapshot {
-  EntryId at;  // Last included entry.
+  EntryId last_included;  // Last included entry.
   ConfState config;
   Payload data;
 
-  bool empty() const { return at.index == 0; }
+  bool empty() const { return last_included.index == 0; }
 };
 using SnapshotPtr = std::shared_ptr<const Snapshot>;
 

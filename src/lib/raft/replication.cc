@@ -43,7 +43,7 @@ bool Core::maybe_send_snapshot(NodeId to, Progress& peer) {
   SnapshotPtr snapshot = log_.snapshot();
   if (snapshot == nullptr) return false;
   BOOKSTORE_CHECK(!snapshot->empty(), "entries are compacted but the snapshot is empty");
-  peer.become_snapshot(snapshot->at.index);
+  peer.become_snapshot(snapshot->last_included.index);
   send({.type = MessageType::kSnapshot, .to = to, .snapshot = std::move(snapshot)});
   return true;
 }

@@ -83,18 +83,18 @@ bool CircuitBreaker::would_admit(base::SteadyMs now_ms) const {
 size_t CircuitBreaker::free_probe_slot_locked(base::SteadyMs now_ms) const {
   const int64_t max_concurrent = successful_probes_ == 0 ? 1 : std::min(config_.probes, kProbesMax);
   const auto end = probes_.begin() + max_concurrent;
-  const auto free = std::find_if(probes_.begin(), end, [now_ms](const ProbeSlot& probe) {
+  const auto slot = std::find_if(probes_.begin(), end, [now_ms](const ProbeSlot& probe) {
     return probe.number == 0 || now_ms >= probe.lease_until_ms;
   });
-  return free == end ? probes_.size() : static_cast<size_t>(free - probes_.begin());
+  return slot == end ? probes_.size() : static_cast<size_t>(slot - probes_.begin());
 }
 
 std::optional<CircuitBreaker::Permit> CircuitBreaker::acquire_probe_locked(
     base::SteadyMs now_ms, base::DurationMs lease_ms) {
-  const size_t free = free_probe_slot_locked(now_ms);
-  if (free == probes_.size()) return {};
+  const size_t slot = free_probe_slot_locked(now_ms);
+  if (slot == probes_.size()) return {};
   if (++last_probe_ == 0) ++last_probe_;
-  probes_[free] = {last_probe_, now_ms + std::max<base::DurationMs>(1, lease_ms)};
+  probes_[slot] = {last_probe_, now_ms + std::max<base::DurationMs>(1, lease_ms)};
   return Permit{generation_, now_ms, last_probe_};
 }
 

@@ -63,7 +63,7 @@ struct FailurePolicy {
   FraudFallback fraud_fallback = FraudFallback::kAcceptSmall;
   // Largest order amount, inclusive, that kAcceptSmall accepts, in minor currency units (cents).
   // The key in the policy file is "small_minor".
-  int64_t small_minor = 5'000;
+  int64_t small_order_max_minor = 5'000;
   // For display only; each entry of `calls` has its own copy.
   CircuitBreaker::Config common_breaker = {};
 

@@ -48,7 +48,7 @@ constexpr Number<CallPolicy> kCallNumbers[] = {
     {"retry_percent", &CallPolicy::retry_percent, 0, 20},
 };
 constexpr Number<CallPolicy> kHedge{"hedge_after_ms", &CallPolicy::hedge_after_ms, 0, 60'000};
-constexpr Number<FailurePolicy> kSmall{"small_minor", &FailurePolicy::small_minor, 0,
+constexpr Number<FailurePolicy> kSmall{"small_minor", &FailurePolicy::small_order_max_minor, 0,
                                        int64_t{1} << 40};
 
 struct Choice {
@@ -304,7 +304,7 @@ json::Object to_json(const FailurePolicy& policy) {
     json::Object object;
     if (spec.fallbacks.data() == kFraudFallbacks) {
       object["without_it"] = name_of(kFraudFallbacks, static_cast<int>(policy.fraud_fallback));
-      object[kSmall.name] = policy.small_minor;
+      object[kSmall.name] = policy.small_order_max_minor;
     } else if (!spec.fallbacks.empty()) {
       object["without_it"] = spec.fallbacks.front().name;
     }

@@ -37,7 +37,7 @@ TEST(PolicyFile, BuiltInPolicyHasExpectedValues) {
   EXPECT_EQ(built_in.for_target({"payment", TrafficClass::kExecution}).breaker.calls_min, 20)
       << "inherited";
   EXPECT_EQ(built_in.fraud_fallback, FailurePolicy().fraud_fallback);
-  EXPECT_EQ(built_in.small_minor, FailurePolicy().small_minor);
+  EXPECT_EQ(built_in.small_order_max_minor, FailurePolicy().small_order_max_minor);
 }
 
 TEST(PolicyFile, JsonRoundTrips) {

@@ -13,7 +13,7 @@ namespace bookstore::resilience {
 class RetryBudget {
  public:
   // Capacity in tokens; the bucket starts full.
-  static constexpr int64_t kReserve = 10;
+  static constexpr int64_t kCapacity = 10;
 
   // Credits `percent` hundredths of a token for one call.
   void on_call(int64_t percent) {
@@ -34,7 +34,7 @@ class RetryBudget {
   }
 
  private:
-  static constexpr int64_t kFull = kReserve * 100;
+  static constexpr int64_t kFull = kCapacity * 100;
 
   std::atomic<int64_t> hundredths_{kFull};
 };

@@ -54,13 +54,13 @@ wire::ClearOutcome outcome_of(const absl::StatusOr<OrderRegistry::Cleared>& clea
   return wire::CLEAR_OUTCOME_UNKNOWN;
 }
 
-absl::StatusOr<wire::SealReply> seal(OrderRegistry& ledger, const wire::SealRequest& request) {
+absl::StatusOr<wire::SealReply> seal(OrderRegistry& registry, const wire::SealRequest& request) {
   if (request.orders().empty() || request.orders_size() > kOrdersMax) return invalid_list_size();
   wire::SealReply reply;
   for (const wire::SealOrder& order : request.orders()) {
     const auto incoming = VectorClock::decode(order.clock());
     if (!incoming || order.order_id().empty() || order.attempt() == 0) return bad_order();
-    auto sealed = ledger.seal(order.order_id(), order.attempt(), *incoming);
+    auto sealed = registry.seal(order.order_id(), order.attempt(), *incoming);
     wire::SealedOrder& result = *reply.add_orders();
     result.set_order_id(order.order_id());
     result.set_outcome(outcome_of(sealed));
@@ -72,13 +72,13 @@ absl::StatusOr<wire::SealReply> seal(OrderRegistry& ledger, const wire::SealRequ
   return reply;
 }
 
-absl::StatusOr<wire::ClearReply> clear(OrderRegistry& ledger, const wire::ClearRequest& request) {
+absl::StatusOr<wire::ClearReply> clear(OrderRegistry& registry, const wire::ClearRequest& request) {
   if (request.orders().empty() || request.orders_size() > kOrdersMax) return invalid_list_size();
   wire::ClearReply reply;
   for (const wire::ClearOrder& order : request.orders()) {
     const auto final = VectorClock::decode(order.final_clock());
     if (!final || order.order_id().empty() || order.attempt() == 0) return bad_order();
-    const auto cleared = ledger.clear(order.order_id(), order.attempt(), *final);
+    const auto cleared = registry.clear(order.order_id(), order.attempt(), *final);
     wire::ClearedOrder& result = *reply.add_orders();
     result.set_order_id(order.order_id());
     result.set_outcome(outcome_of(cleared));
@@ -87,16 +87,16 @@ absl::StatusOr<wire::ClearReply> clear(OrderRegistry& ledger, const wire::ClearR
   return reply;
 }
 
-void export_metrics(const OrderRegistry& ledger, telemetry::Registry& metrics) {
+void export_metrics(const OrderRegistry& registry, telemetry::Registry& metrics) {
   metrics.export_gauge("bookstore_order_registry_orders",
                        "Active or sealed orders in the registry.", {},
-                       [&ledger] { return static_cast<double>(ledger.size()); });
+                       [&registry] { return static_cast<double>(registry.size()); });
   metrics.export_gauge("bookstore_order_registry_tombstones", "Tombstones of cleared orders.", {},
-                       [&ledger] { return static_cast<double>(ledger.tombstones()); });
-  const auto count = [&](const char* what, uint64_t OrderRegistry::Counters::*counter) {
+                       [&registry] { return static_cast<double>(registry.tombstones()); });
+  const auto count = [&](const char* event, uint64_t OrderRegistry::Counters::*counter) {
     metrics.export_counter("bookstore_order_registry_events_total",
-                           "Order registry events, by type.", {{"event", what}},
-                           [&ledger, counter] { return ledger.counters().*counter; });
+                           "Order registry events, by type.", {{"event", event}},
+                           [&registry, counter] { return registry.counters().*counter; });
   };
   count("sealed", &OrderRegistry::Counters::sealed);
   count("cleared", &OrderRegistry::Counters::cleared);
@@ -111,16 +111,17 @@ void export_metrics(const OrderRegistry& ledger, telemetry::Registry& metrics) {
 
 }  // namespace
 
-void add_clean_up(Server& server, causality::OrderRegistry& ledger, telemetry::Registry& metrics,
+void add_clean_up(Server& server, causality::OrderRegistry& registry, telemetry::Registry& metrics,
                   OnDropped on_dropped) {
-  if (on_dropped) ledger.on_dropped(std::move(on_dropped));
+  if (on_dropped) registry.on_dropped(std::move(on_dropped));
   // These handlers never block, so they run directly on gRPC's threads.
-  server.handle_async(wire::kSeal, [&ledger](auto, const wire::SealRequest& request, auto respond) {
-    respond(seal(ledger, request));
-  });
-  server.handle_async(wire::kClear, [&ledger](auto, const wire::ClearRequest& request,
-                                              auto respond) { respond(clear(ledger, request)); });
-  export_metrics(ledger, metrics);
+  server.handle_async(wire::kSeal, [&registry](auto, const wire::SealRequest& request,
+                                               auto respond) { respond(seal(registry, request)); });
+  server.handle_async(wire::kClear,
+                      [&registry](auto, const wire::ClearRequest& request, auto respond) {
+                        respond(clear(registry, request));
+                      });
+  export_metrics(registry, metrics);
 }
 
 }  // namespace bookstore::rpc

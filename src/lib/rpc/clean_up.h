@@ -19,7 +19,7 @@ using OnDropped = std::function<void(const std::string& order_id, causality::Epo
 // orders, or it fails with InvalidArgument. Also exports the registry's gauges and counters.
 //
 // Call it before the server starts. The registry and `metrics` must outlive the server.
-void add_clean_up(Server& server, causality::OrderRegistry& ledger, telemetry::Registry& metrics,
+void add_clean_up(Server& server, causality::OrderRegistry& registry, telemetry::Registry& metrics,
                   OnDropped on_dropped = nullptr);
 
 }  // namespace bookstore::rpc

@@ -29,7 +29,7 @@ class CleanUpTest : public ::testing::Test {
       if (score_) score_();
       return absl::StatusOr<fraud::ScoreOrderReply>(fraud::ScoreOrderReply());
     });
-    add_clean_up(server_, ledger_, metrics_);
+    add_clean_up(server_, registry_, metrics_);
     const auto port = server_.start();
     ASSERT_TRUE(port.ok()) << port.status();
     client_.emplace(
@@ -74,10 +74,10 @@ class CleanUpTest : public ::testing::Test {
   base::SystemRandom random_;
   telemetry::Registry metrics_;
   std::function<void()> score_;
-  causality::OrderRegistry ledger_{{.host = "fraud"}, clock_};
+  causality::OrderRegistry registry_{{.host = "fraud"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
-  Server server_{{.listen = "127.0.0.1:0"}, clock_, &ledger_};
+  Server server_{{.listen = "127.0.0.1:0"}, clock_, &registry_};
   std::optional<Client> client_;
 };
 
@@ -96,7 +96,7 @@ TEST_F(CleanUpTest, SealReturnsEventsAndClearLeavesTombstone) {
   EXPECT_EQ(init().code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_EQ(seal().outcome(), clean_up::SEAL_OUTCOME_CLEARED);
   EXPECT_EQ(clear(final).outcome(), clean_up::CLEAR_OUTCOME_CLEARED);
-  EXPECT_EQ(ledger_.size(), 0u);
+  EXPECT_EQ(registry_.size(), 0u);
 }
 
 TEST_F(CleanUpTest, SealOfUnknownOrderLeavesTombstone) {

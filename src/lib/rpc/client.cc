@@ -349,7 +349,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
                                                .order_id = options_.order.order_id,
                                                .status = status,
                                                .attempts = attempts_,
-                                               .cancelled_by_us = cancelled_locally,
+                                               .cancelled_locally = cancelled_locally,
                                                .deadline_near = deadline_near_,
                                                .long_poll = options_.long_poll});
   }
@@ -420,8 +420,8 @@ const std::string& Client::choose(std::string_view avoid) const {
 
 std::vector<BreakerReport> Client::breakers() const {
   std::vector<BreakerReport> breakers;
-  for (size_t at = 0; at < impl_->instances_.size(); ++at) {
-    Instance& instance = impl_->instances_[at];
+  for (size_t index = 0; index < impl_->instances_.size(); ++index) {
+    Instance& instance = impl_->instances_[index];
     for (BreakerReport& breaker : instance.guards().reports()) {
       breaker.in_flight = static_cast<uint32_t>(instance.counters.in_flight);
       breakers.push_back(std::move(breaker));

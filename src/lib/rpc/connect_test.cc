@@ -89,8 +89,8 @@ class SlowProxy {
 TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
   const base::SystemClock clock;
   base::SystemRandom random;
-  causality::OrderRegistry ledger({.host = "fraud"}, clock);
-  Server server({.listen = "127.0.0.1:0"}, clock, &ledger);
+  causality::OrderRegistry registry({.host = "fraud"}, clock);
+  Server server({.listen = "127.0.0.1:0"}, clock, &registry);
   server.handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
     return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
   });

@@ -18,7 +18,7 @@ constexpr base::DurationMs kFailedLogIntervalMs = 5'000;  // Log throttle, per p
 // Only unavailability, overload, timeouts and internal errors count against a peer. A rejection of
 // the request shows that the peer works, and counts as a success.
 CircuitBreaker::Outcome outcome_of(const Guards::CallResult& result) {
-  if (result.cancelled_by_us) return CircuitBreaker::Outcome::kIgnored;
+  if (result.cancelled_locally) return CircuitBreaker::Outcome::kIgnored;
   switch (result.status.code()) {
     case absl::StatusCode::kDeadlineExceeded:
       return result.deadline_near ? CircuitBreaker::Outcome::kIgnored

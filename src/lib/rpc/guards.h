@@ -41,7 +41,7 @@ class Guards {
     std::string_view order_id;
     const absl::Status& status;
     int attempts = 0;
-    bool cancelled_by_us = false;
+    bool cancelled_locally = false;
     bool deadline_near = false;  // Too little time was left for a timeout to count as a failure.
     bool long_poll = false;
   };

@@ -98,14 +98,14 @@ TEST_F(HedgedCallTest, ClientDestructionEndsBothCalls) {
 }
 
 TEST_F(HedgedCallTest, RetryBudgetLimitsHedgedRequests) {
-  for (int i = 0; i < resilience::RetryBudget::kReserve; ++i) {
+  for (int i = 0; i < resilience::RetryBudget::kCapacity; ++i) {
     auto result = start_call();
     const std::array calls = {arrived_.take(), arrived_.take()};
     send_reply(calls[1], scored(0.5));
     result.wait();
   }
   EXPECT_TRUE(absl::IsDeadlineExceeded(start_call(300).get().status()));
-  EXPECT_EQ(client_->counters().hedges, uint64_t{resilience::RetryBudget::kReserve});
+  EXPECT_EQ(client_->counters().hedges, uint64_t{resilience::RetryBudget::kCapacity});
 }
 
 TEST_F(HedgedCallTest, NonIdempotentCallIsNotHedged) {

@@ -57,9 +57,9 @@ std::vector<Client::Peer> peers_of(const Client::Config& config) {
 // (grpc_cq_internal_unref). The first channel that makes a call is therefore leaked. The pointer is
 // volatile so that it is not optimised away and LeakSanitizer still finds it.
 void keep_callback_threads(const std::shared_ptr<grpc::Channel>& channel) {
-  static std::shared_ptr<grpc::Channel>* volatile kept =
+  static std::shared_ptr<grpc::Channel>* volatile leaked =
       new std::shared_ptr<grpc::Channel>(channel);
-  static_cast<void>(kept);
+  static_cast<void>(leaked);
 }
 
 }  // namespace
@@ -119,10 +119,10 @@ Instance& Instances::choose(resilience::TrafficClass traffic_class, const Instan
   const base::SteadyMs now_ms = clock_.steady_ms();
   std::vector<Candidate> candidates;
   std::optional<size_t> avoided;
-  for (size_t at = 0; at < all_.size(); ++at) {
-    candidates.push_back({.would_admit = all_[at].guards().would_admit(traffic_class, now_ms),
-                          .in_flight = all_[at].counters.in_flight});
-    if (&all_[at] == avoid) avoided = at;
+  for (size_t index = 0; index < all_.size(); ++index) {
+    candidates.push_back({.would_admit = all_[index].guards().would_admit(traffic_class, now_ms),
+                          .in_flight = all_[index].counters.in_flight});
+    if (&all_[index] == avoid) avoided = index;
   }
   return all_[rpc::choose(candidates, avoided, random_)];
 }

@@ -73,7 +73,7 @@ class Instances {
   Instance& choose(resilience::TrafficClass traffic_class, const Instance* avoid);
 
   size_t size() const { return all_.size(); }
-  Instance& operator[](size_t at) { return all_[at]; }
+  Instance& operator[](size_t index) { return all_[index]; }
   const std::vector<Client::Peer>& peers() const { return peers_; }
 
  private:

@@ -8,8 +8,8 @@ size_t choose(std::span<const Candidate> candidates, std::optional<size_t> avoid
               base::Random& random) {
   if (candidates.size() == 1) return 0;
   absl::InlinedVector<size_t, 8> eligible;
-  for (size_t at = 0; at < candidates.size(); ++at) {
-    if (candidates[at].would_admit && at != avoid) eligible.push_back(at);
+  for (size_t index = 0; index < candidates.size(); ++index) {
+    if (candidates[index].would_admit && index != avoid) eligible.push_back(index);
   }
   if (eligible.empty()) {
     if (avoid && candidates[*avoid].would_admit) return *avoid;

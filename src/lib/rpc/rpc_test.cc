@@ -31,7 +31,7 @@ class RpcTest : public ::testing::Test {
   using Score = std::function<absl::StatusOr<fraud::ScoreOrderReply>(ServerCall&)>;
 
   void serve(Score score, Server::Config config = {.listen = "127.0.0.1:0"}) {
-    server_ = std::make_unique<Server>(config, clock_, &ledger_);
+    server_ = std::make_unique<Server>(config, clock_, &registry_);
     server_->handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
       return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
     });
@@ -78,7 +78,7 @@ class RpcTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  causality::OrderRegistry ledger_{{.host = "fraud"}, clock_};
+  causality::OrderRegistry registry_{{.host = "fraud"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   std::unique_ptr<Server> server_;
@@ -204,7 +204,7 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
   causality::OrderRegistry::Sealed sealed;
   const auto deadline = base::Deadline::after(clock_, 5'000);
   while (sealed.events.empty() && !deadline.passed(clock_)) {
-    sealed = *ledger_.seal("ord_1", 1, recorder_->clock());  // Busy until the handlers return.
+    sealed = *registry_.seal("ord_1", 1, recorder_->clock());  // Busy until the handlers return.
   }
   const auto events = causality::decode_events(sealed.host, sealed.events);
   ASSERT_TRUE(events.has_value());
@@ -268,7 +268,7 @@ TEST_F(RpcTest, FullServerShedsCallImmediately) {
   }
   EXPECT_EQ(rejected.code(), absl::StatusCode::kResourceExhausted) << rejected;
   EXPECT_EQ(error_detail_of(rejected)->code, "overloaded");
-  EXPECT_THAT(log.of("server_overloaded"),
+  EXPECT_THAT(log.lines_of("server_overloaded"),
               ElementsAre("server_overloaded method=ScoreOrder queued=1"));
   release.count_down();
   ended.wait();
@@ -292,14 +292,14 @@ TEST_F(RpcTest, UnreachablePeerOpensBreaker) {
   EXPECT_NE(report.changes[0].last_error, "");
   EXPECT_GE(clock_.wall_ms(), report.since_ms);
   // Twenty calls failed, but each event is logged only once.
-  EXPECT_THAT(log.of("peer_unreachable"),
+  EXPECT_THAT(log.lines_of("peer_unreachable"),
               ElementsAre(HasSubstr("peer=fraud address=127.0.0.1:1 error=\"UNAVAILABLE: ")));
-  EXPECT_THAT(log.of("breaker_opened"),
+  EXPECT_THAT(log.lines_of("breaker_opened"),
               ElementsAre(MatchesRegex(
                   "breaker_opened peer=fraud traffic_class=checkout calls=20 failures=20 "
                   "slow=[0-9]+ last_error=\"UNAVAILABLE: .*\" probe_in_ms=[0-9]+")));
-  ASSERT_GE(log.of("call_failed").size(), 1u);
-  EXPECT_THAT(log.of("call_failed")[0], HasSubstr("peer=fraud method=ScoreOrder status="));
+  ASSERT_GE(log.lines_of("call_failed").size(), 1u);
+  EXPECT_THAT(log.lines_of("call_failed")[0], HasSubstr("peer=fraud method=ScoreOrder status="));
 }
 
 TEST_F(RpcTest, CallWithExpiredDeadlineIsNotSent) {
@@ -339,16 +339,16 @@ TEST_F(RpcTest, PeerRecoveryIsLoggedWithDowntime) {
     return client.call_and_wait(fraud::kScoreOrder, {}, within(500)).ok();
   };
   ASSERT_TRUE(call_succeeds());
-  EXPECT_TRUE(log.of("peer_recovered").empty()) << "the peer has not been down yet";
+  EXPECT_TRUE(log.lines_of("peer_recovered").empty()) << "the peer has not been down yet";
   client_.reset();
   server_.reset();
-  while (log.of("breaker_opened").empty()) ASSERT_FALSE(call_succeeds());
+  while (log.lines_of("breaker_opened").empty()) ASSERT_FALSE(call_succeeds());
   serve([](ServerCall&) { return scored(0); }, {.listen = address});
   const auto deadline = base::Deadline::after(clock_, 20'000);
-  while (log.of("breaker_closed").empty() && !deadline.passed(clock_)) call_succeeds();
-  EXPECT_THAT(log.of("peer_recovered"),
+  while (log.lines_of("breaker_closed").empty() && !deadline.passed(clock_)) call_succeeds();
+  EXPECT_THAT(log.lines_of("peer_recovered"),
               ElementsAre(MatchesRegex("peer_recovered peer=fraud address=.* down_ms=[0-9]+")));
-  EXPECT_THAT(log.of("breaker_closed"),
+  EXPECT_THAT(log.lines_of("breaker_closed"),
               ElementsAre(MatchesRegex(
                   "breaker_closed peer=fraud traffic_class=checkout open_ms=.* rejected=[0-9]+")));
 }
@@ -367,7 +367,7 @@ TEST_F(RpcTest, CallsCancelledAtShutdownAreLogged) {
   entered.wait();
   server_->shutdown(base::Deadline::after(clock_, 20));
   ended.wait();
-  EXPECT_THAT(log.of("calls_cancelled_at_shutdown"),
+  EXPECT_THAT(log.lines_of("calls_cancelled_at_shutdown"),
               ElementsAre("calls_cancelled_at_shutdown method=ScoreOrder running=1"));
 }
 

@@ -75,7 +75,7 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
 
   // Decodes the order metadata and, if there is an order registry, records the receive event. Init
   // creates the order's state; every Init request has an issued_at_ms field for that purpose.
-  absl::Status admit(causality::OrderRegistry* ledger,
+  absl::Status admit(causality::OrderRegistry* registry,
                      const google::protobuf::MessageLite& request) {
     const std::string bytes = metadata_of(*context_, kOrderKey);
     if (bytes.empty()) return absl::OkStatus();
@@ -84,10 +84,10 @@ class CallImpl final : public ServerCall, public grpc::ServerUnaryReactor {
     incoming_ = metadata->clock;
     order_.order_id = metadata->order_id;
     order_.epoch = metadata->epoch;
-    if (ledger == nullptr) return absl::OkStatus();
+    if (registry == nullptr) return absl::OkStatus();
     auto begun = name_ == "Init"
-                     ? ledger->init(order_.order_id, order_.epoch, issued_at_ms(request))
-                     : ledger->begin(order_.order_id, order_.epoch);
+                     ? registry->init(order_.order_id, order_.epoch, issued_at_ms(request))
+                     : registry->begin(order_.order_id, order_.epoch);
     if (!begun.ok()) return begun.status();
     activity_ = *std::move(begun);
     order_.recorder = activity_.recorder();
@@ -177,10 +177,10 @@ class ByteService final : public grpc::Service {
 
 class Server::Impl {
  public:
-  Impl(Config config, const base::Clock& clock, causality::OrderRegistry* ledger)
+  Impl(Config config, const base::Clock& clock, causality::OrderRegistry* registry)
       : config_(std::move(config)),
         clock_(clock),
-        ledger_(ledger),
+        registry_(registry),
         limit_(resilience::AdaptiveLimit::for_pool(config_.threads, config_.queue_capacity)),
         pool_("rpc", config_.threads, config_.queue_capacity) {}
 
@@ -300,7 +300,7 @@ class Server::Impl {
       send_reply(call, absl::InvalidArgumentError("cannot parse the request"), nullptr);
       return;
     }
-    if (absl::Status admitted = call->admit(ledger_, *request); !admitted.ok()) {
+    if (absl::Status admitted = call->admit(registry_, *request); !admitted.ok()) {
       send_reply(call, admitted, nullptr);
       return;
     }
@@ -357,7 +357,7 @@ class Server::Impl {
 
   const Config config_;
   const base::Clock& clock_;
-  causality::OrderRegistry* const ledger_;
+  causality::OrderRegistry* const registry_;
   resilience::AdaptiveLimit limit_;
   base::WorkerPool pool_;
   std::map<std::string, std::set<std::string>> handled_;
@@ -366,8 +366,8 @@ class Server::Impl {
   std::atomic<base::SteadyMs> drain_ends_ms_{kNotDraining};
 };
 
-Server::Server(Config config, const base::Clock& clock, causality::OrderRegistry* ledger)
-    : impl_(std::make_unique<Impl>(std::move(config), clock, ledger)) {}
+Server::Server(Config config, const base::Clock& clock, causality::OrderRegistry* registry)
+    : impl_(std::make_unique<Impl>(std::move(config), clock, registry)) {}
 
 Server::~Server() = default;
 

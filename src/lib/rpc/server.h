@@ -67,7 +67,7 @@ class Server {
     uint64_t calls = 0, failures = 0, overloaded = 0, without_order = 0;
   };
   // The order registry may be null. It and `clock` must outlive the server.
-  Server(Config config, const base::Clock& clock, causality::OrderRegistry* ledger = nullptr);
+  Server(Config config, const base::Clock& clock, causality::OrderRegistry* registry = nullptr);
   // Calls shutdown() with an expired deadline.
   ~Server();
   Server(const Server&) = delete;

@@ -66,9 +66,9 @@ TEST(Throttle, LimitsEachKeySeparately) {
   for (const char* peer : {"fraud", "payment", "fraud", "fraud"}) {
     Throttle("gave_up", peer, 60'000).log(Level::kWarning, {{"peer", peer}});
   }
-  EXPECT_THAT(log.of("gave_up"), ElementsAre("gave_up peer=fraud", "gave_up peer=payment"));
+  EXPECT_THAT(log.lines_of("gave_up"), ElementsAre("gave_up peer=fraud", "gave_up peer=payment"));
   flush_throttled(FlushScope::kAll);
-  EXPECT_EQ(log.of("gave_up").back(), "gave_up peer=fraud suppressed=1");
+  EXPECT_EQ(log.lines_of("gave_up").back(), "gave_up peer=fraud suppressed=1");
 }
 
 }  // namespace

@@ -52,7 +52,7 @@ bool Counters::record(const Attempt& attempt) {
   if (attempt.intent != 0) {
     Intent& intent = intents_.get_or_insert(attempt.intent, &is_new);
     if (is_new) intent.attempt = attempt;
-    if (attempt.order != 0) orders_.get_or_insert(attempt.order) = attempt.intent;
+    if (attempt.order_key != 0) orders_.get_or_insert(attempt.order_key) = attempt.intent;
   }
   if (!is_new) return false;
   for (size_t subject = 0; subject < kSubjectCount; ++subject) {
@@ -127,7 +127,7 @@ Counts Counters::get_counts(const Attempt& attempt, base::WallMs now_ms) const {
   return counts;
 }
 
-size_t Counters::subjects() const {
+size_t Counters::subject_count() const {
   size_t sum = 0;
   for (const auto& records : records_) sum += records->size();
   return sum;

@@ -27,8 +27,8 @@ inline constexpr SubjectKey kNoSubject = 0;  // Key of an absent subject, which 
 // Idempotency-Key and stays the same when a retry creates a new order, so retries during an outage
 // do not raise a shopper's counts.
 struct Attempt {
-  uint64_t intent = 0;  // HMAC. Attempts with intent 0 are never deduplicated.
-  uint64_t order = 0;   // HMAC of the order id. Declines are reported by this key.
+  uint64_t intent = 0;     // HMAC. Attempts with intent 0 are never deduplicated.
+  uint64_t order_key = 0;  // HMAC of the order id. Declines are reported by this key.
   base::WallMs at_ms = 0;
   // Indexed by Subject.
   std::array<SubjectKey, kSubjectCount> keys{};
@@ -84,8 +84,8 @@ class Counters {
   // Returns the counts of the attempt's subjects for the sliding windows that end at `now_ms`.
   Counts get_counts(const Attempt& attempt, base::WallMs now_ms) const;
 
-  size_t subjects() const;
-  size_t intents() const { return intents_.size(); }
+  size_t subject_count() const;
+  size_t intent_count() const { return intents_.size(); }
   // Returns the total number of subjects and intents evicted.
   uint64_t evictions() const;
 

@@ -20,7 +20,7 @@ constexpr size_t kDay = static_cast<size_t>(Window::k24h);
 
 Attempt attempt(uint64_t intent, uint64_t card = 10, uint64_t email = 20) {
   return {.intent = intent,
-          .order = 1'000 + intent,
+          .order_key = 1'000 + intent,
           .at_ms = kNow,
           .keys = {card, email, 30, 40, 50},
           .currency = 1,
@@ -45,7 +45,7 @@ TEST(Counters, RetriesOfOneIntentCountOnce) {
   Counters counters({});
   for (uint64_t round = 0; round < 50; ++round) {
     Attempt retry = attempt(1);
-    retry.order = 1'000 + round;
+    retry.order_key = 1'000 + round;
     retry.at_ms += static_cast<base::WallMs>(round);
     EXPECT_EQ(counters.record(retry), round == 0);
   }
@@ -105,8 +105,8 @@ TEST(Counters, AbsentSubjectsAreNotCounted) {
   for (uint64_t intent = 1; intent <= 9; ++intent) {
     counters.record({.intent = intent, .at_ms = kNow});
   }
-  EXPECT_EQ(counters.subjects(), 0u);
-  EXPECT_EQ(counters.intents(), 9u);
+  EXPECT_EQ(counters.subject_count(), 0u);
+  EXPECT_EQ(counters.intent_count(), 9u);
 }
 
 TEST(Counters, EvictsLeastRecentlyUsedSubjectAtLimit) {
@@ -119,7 +119,7 @@ TEST(Counters, EvictsLeastRecentlyUsedSubjectAtLimit) {
   for (uint64_t card = 1; card <= 100; ++card) record_card(card);
   record_card(1);  // Makes card 1 the most recently used.
   for (uint64_t card = 101; card <= 199; ++card) record_card(card);
-  EXPECT_EQ(counters.subjects(), 100u);
+  EXPECT_EQ(counters.subject_count(), 100u);
   EXPECT_EQ(counters.evictions(), 99u);
   EXPECT_EQ(record_card(1).attempts[kHour], 3u);
   EXPECT_EQ(record_card(2).attempts[kHour], 1u) << "card 2 was evicted, so its count restarts";
@@ -157,8 +157,8 @@ TEST(Counters, CountsAreIndependentOfArrivalOrder) {
     for (const Attempt& item : attempts) rebuilt.record(item);
     for (const Attempt& item : attempts) {
       if (item.amount_minor % 3 != 0) continue;
-      live.decline(item.order, item.at_ms + 50);
-      rebuilt.decline(item.order, item.at_ms + 50);
+      live.decline(item.order_key, item.at_ms + 50);
+      rebuilt.decline(item.order_key, item.at_ms + 50);
     }
     for (const Attempt& item : attempts) {
       const Counts a = live.get_counts(item, kNow);

@@ -101,7 +101,7 @@ std::string email_domain(std::string_view email) {
 
 DomainClass classify_domain(std::string_view domain) {
   if (std::find(kFreeMail.begin(), kFreeMail.end(), domain) != kFreeMail.end()) {
-    return DomainClass::kFree;
+    return DomainClass::kFreeWebmail;
   }
   while (true) {
     if (std::binary_search(kDisposable.begin(), kDisposable.end(), domain)) {

@@ -9,8 +9,8 @@ namespace bookstore::fraud_detection {
 // file are thread-safe.
 enum class DomainClass {
   kOrdinary,
-  kFree,        // A free webmail provider. Anonymous, but used by most shoppers.
-  kDisposable,  // A provider of temporary, often public, mailboxes.
+  kFreeWebmail,  // A free webmail provider. Anonymous, but used by most shoppers.
+  kDisposable,   // A provider of temporary, often public, mailboxes.
 };
 
 // Returns the text after the last '@' in ASCII lower case, or an empty string if there is no '@'.

@@ -161,7 +161,7 @@ Features features_of(const Order& order, const Counts& counts) {
   set(Feature::kItems, order.items);
   set(Feature::kExpress, order.express);
   set(Feature::kDisposableEmail, domain_class == DomainClass::kDisposable);
-  set(Feature::kFreeEmail, domain_class == DomainClass::kFree);
+  set(Feature::kFreeEmail, domain_class == DomainClass::kFreeWebmail);
   set(Feature::kEmailCountryDiffers, differs(country_of_domain(domain)));
   set(Feature::kCardCountryDiffers, differs(country_of_card(order.card_bin)));
   set(Feature::kIpCountryDiffers, differs(order.ip_country));

@@ -131,7 +131,7 @@ TEST(EmailDomain, ExtractsAndClassifiesDomains) {
   EXPECT_EQ(classify_domain("mailinator.com"), DomainClass::kDisposable);
   EXPECT_EQ(classify_domain("x.y.mailinator.com"), DomainClass::kDisposable);
   EXPECT_EQ(classify_domain("notmailinator.com"), DomainClass::kOrdinary);
-  EXPECT_EQ(classify_domain("gmail.com"), DomainClass::kFree);
+  EXPECT_EQ(classify_domain("gmail.com"), DomainClass::kFreeWebmail);
   EXPECT_EQ(classify_domain("example.com"), DomainClass::kOrdinary);
   EXPECT_EQ(classify_domain(""), DomainClass::kOrdinary);
   EXPECT_EQ(country_of_domain("example.co.uk"), "GB");

@@ -68,7 +68,7 @@ uint64_t read_key(const postgres::Row& row, std::string_view column) {
 
 Attempt read_attempt(const postgres::Row& row) {
   return {.intent = read_key(row, "intent"),
-          .order = read_key(row, "order_key"),
+          .order_key = read_key(row, "order_key"),
           .at_ms = row.int64("at_ms"),
           .keys = {read_key(row, "card"), read_key(row, "email"), read_key(row, "address"),
                    read_key(row, "network"), read_key(row, "recipient")},
@@ -270,7 +270,8 @@ absl::Status History::load() {
 absl::Status History::read_new_rows() {
   const auto deadline = base::Deadline::after(pool_.clock(), kDatabaseTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto snapshot, pool_.query(kSnapshot, {}, deadline));
-  BOOKSTORE_RETURN_IF_ERROR(read_pages(kNewRows, watermark_.from() - 1, INT64_MAX, &Stats::shared));
+  BOOKSTORE_RETURN_IF_ERROR(
+      read_pages(kNewRows, watermark_.next_read_from() - 1, INT64_MAX, &Stats::polled));
   watermark_.on_read(snapshot[0].int64("oldest"), snapshot[0].int64("next"),
                      pool_.clock().steady_ms());
   return absl::OkStatus();
@@ -288,7 +289,7 @@ absl::Status History::read_pages(const postgres::Statement& next_page, int64_t m
     for (size_t i = 0; i < rows.rows(); ++i) {
       page.attempts.push_back(read_attempt(rows[i]));
       if (const auto declined_at_ms = rows[i].maybe_int64("declined_at_ms")) {
-        page.declined_orders.emplace_back(page.attempts.back().order, *declined_at_ms);
+        page.declined_orders.emplace_back(page.attempts.back().order_key, *declined_at_ms);
       }
     }
     on_page_(page);
@@ -315,7 +316,7 @@ absl::Status History::write(const std::vector<Item>& items) {
     const auto duplicate = std::find(intent.begin(), intent.end(), to_bigint(attempt.intent));
     if (duplicate != intent.end()) continue;
     intent.push_back(to_bigint(attempt.intent));
-    order.push_back(to_bigint(attempt.order));
+    order.push_back(to_bigint(attempt.order_key));
     at.push_back(attempt.at_ms);
     card.push_back(to_bigint(attempt.keys[0]));
     email.push_back(to_bigint(attempt.keys[1]));

@@ -58,7 +58,7 @@ class History {
   // Totals since construction: items written and dropped, failed database operations, and attempts
   // read at startup (`loaded`) and by polling (`polled`). `queued` is the current queue length.
   struct Stats {
-    uint64_t written = 0, dropped = 0, failures = 0, loaded = 0, shared = 0;
+    uint64_t written = 0, dropped = 0, failures = 0, loaded = 0, polled = 0;
     size_t queued = 0;
   };
 

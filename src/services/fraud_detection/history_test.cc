@@ -74,7 +74,7 @@ class HistoryTest : public ::testing::Test {
   }
   Attempt attempt(uint64_t intent, uint64_t card) {
     return {.intent = intent,
-            .order = 1'000 + intent,
+            .order_key = 1'000 + intent,
             .at_ms = now_ms_ - static_cast<base::WallMs>(intent),
             .keys = {card, ~uint64_t{0} - 7, 30, 40, 50},  // The second key exceeds INT64_MAX.
             .currency = 0x455552,
@@ -198,13 +198,13 @@ TEST_F(HistoryTest, LogsOutageOnceAndThenRecovery) {
   const telemetry::CapturedLog log;  // An earlier test may have ended during an outage.
   database_->allow_connections(false);
   process->attempt(attempt(1, 1));
-  while (log.of("attempt_write_failed").empty()) std::this_thread::yield();
+  while (log.lines_of("attempt_write_failed").empty()) std::this_thread::yield();
   database_->allow_connections(true);
   ASSERT_TRUE(process->history.wait_until_idle(database_->deadline()));
   process.reset();
-  EXPECT_THAT(log.of("attempt_write_failed"),
+  EXPECT_THAT(log.lines_of("attempt_write_failed"),
               ElementsAre(HasSubstr("error=\"UNAVAILABLE: writing: ")));
-  EXPECT_THAT(log.of("attempt_write_resumed"), ElementsAre(HasSubstr(" down_ms=")));
+  EXPECT_THAT(log.lines_of("attempt_write_resumed"), ElementsAre(HasSubstr(" down_ms=")));
 }
 
 TEST(History, DropsOldestItemsWithoutBlockingWhenDatabaseIsDown) {
@@ -220,7 +220,8 @@ TEST(History, DropsOldestItemsWithoutBlockingWhenDatabaseIsDown) {
   EXPECT_EQ(counters.queued, 100u);
   EXPECT_EQ(counters.dropped, 900u);
   EXPECT_NE(history.degraded_reason(), "");
-  EXPECT_THAT(log.of("attempts_dropped"), ElementsAre("attempts_dropped queued=100 dropped=1"));
+  EXPECT_THAT(log.lines_of("attempts_dropped"),
+              ElementsAre("attempts_dropped queued=100 dropped=1"));
 }
 
 }  // namespace

@@ -20,7 +20,7 @@ class ReadWatermark {
   static constexpr base::DurationMs kWriteTimeMaxMs = 10'000;
 
   // Returns the transaction id from which the next poll must read, inclusive.
-  int64_t from() const { return from_; }
+  int64_t next_read_from() const { return from_; }
 
   // Records a completed read of all visible rows. `oldest` and `next` are xmin and xmax of the
   // snapshot taken before it: the oldest running transaction and the first that had not started.

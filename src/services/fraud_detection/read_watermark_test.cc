@@ -8,9 +8,10 @@ namespace {
 TEST(ReadWatermark, StaysAtOldestRunningTransaction) {
   ReadWatermark watermark;
   watermark.on_read(/*oldest=*/7, /*next=*/12, 1'000);
-  EXPECT_EQ(watermark.from(), 7) << "the rows of transaction 7 are invisible until it commits";
+  EXPECT_EQ(watermark.next_read_from(), 7)
+      << "the rows of transaction 7 are invisible until it commits";
   watermark.on_read(12, 12, 1'100);
-  EXPECT_EQ(watermark.from(), 12);
+  EXPECT_EQ(watermark.next_read_from(), 12);
 }
 
 TEST(ReadWatermark, AdvancesPastLongRunningTransaction) {
@@ -19,9 +20,9 @@ TEST(ReadWatermark, AdvancesPastLongRunningTransaction) {
   for (base::SteadyMs now_ms = 0; now_ms <= 3'600'000; now_ms += 100) {
     watermark.on_read(/*oldest=*/7, next, now_ms);
     if (now_ms < ReadWatermark::kWriteTimeMaxMs) {
-      EXPECT_EQ(watermark.from(), 7);
+      EXPECT_EQ(watermark.next_read_from(), 7);
     } else {
-      EXPECT_EQ(watermark.from(), next - ReadWatermark::kWriteTimeMaxMs / 100)
+      EXPECT_EQ(watermark.next_read_from(), next - ReadWatermark::kWriteTimeMaxMs / 100)
           << "lags by ten seconds";
     }
     ++next;
@@ -31,10 +32,10 @@ TEST(ReadWatermark, AdvancesPastLongRunningTransaction) {
 TEST(ReadWatermark, AdvancesOnlyAfterReadFollowingLongGap) {
   ReadWatermark watermark;
   watermark.on_read(50, 50, 1'000);
-  EXPECT_EQ(watermark.from(), 50);
+  EXPECT_EQ(watermark.next_read_from(), 50);
   // After an hour without polls, the watermark advances only once the backlog has been read.
   watermark.on_read(90'000, 90'001, 3'601'000);
-  EXPECT_EQ(watermark.from(), 90'000);
+  EXPECT_EQ(watermark.next_read_from(), 90'000);
 }
 
 }  // namespace

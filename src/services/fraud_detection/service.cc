@@ -90,8 +90,8 @@ Service::Service(Config config, Dependencies dependencies)
   metrics.on_collect([this, &orders, &subjects, &intents, &evictions] {
     orders.set(static_cast<double>(orders_.size()));
     const std::lock_guard lock(counters_mutex_);
-    subjects.set(static_cast<double>(counters_.subjects()));
-    intents.set(static_cast<double>(counters_.intents()));
+    subjects.set(static_cast<double>(counters_.subject_count()));
+    intents.set(static_cast<double>(counters_.intent_count()));
     evictions.raise_to(counters_.evictions());
   });
 }
@@ -140,7 +140,7 @@ Attempt Service::attempt_of(const InitRequest& request) const {
   const bool counts_card = !is_public_test_card(request.card_bin());
   const bool counts_network = ip && !ip->is_local();
   return {.intent = SubjectKeys::from_hmac(request.intent()),
-          .order = keys_.order(request.order().order_id()),
+          .order_key = keys_.order(request.order().order_id()),
           .at_ms = counter_time_ms() - age_ms,
           .keys = {counts_card ? SubjectKeys::from_hmac(request.card_fingerprint()) : kNoSubject,
                    keys_.email(request.customer_email()), keys_.address(request.billing_address()),
@@ -275,7 +275,7 @@ void export_metrics(const History& history, telemetry::Registry& metrics) {
         &Stats::dropped);
   total("failures", "Failed database reads and writes.", &Stats::failures);
   total("loaded", "Attempts loaded at startup.", &Stats::loaded);
-  total("shared", "Attempts read by polling for shared counters.", &Stats::shared);
+  total("shared", "Attempts read by polling for shared counters.", &Stats::polled);
   metrics.export_gauge("bookstore_fraud_history_queued",
                        "Attempts and declines in the write queue.", {},
                        [&history] { return static_cast<double>(history.stats().queued); });

@@ -21,9 +21,9 @@ char to_lower(char c) {
 void append_normalised(std::string_view text, std::string& to) {
   for (const char c : text) {
     const char letter = to_lower(c);
-    const bool kept = (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9') ||
-                      static_cast<unsigned char>(letter) >= 0x80;
-    if (kept) to += letter;
+    const bool significant = (letter >= 'a' && letter <= 'z') || (letter >= '0' && letter <= '9') ||
+                             static_cast<unsigned char>(letter) >= 0x80;
+    if (significant) to += letter;
   }
 }
 

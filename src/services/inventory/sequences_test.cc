@@ -200,7 +200,7 @@ TEST_F(InventorySequences, StoreAndFakeMatchModel) {
     });
   }
   for (const std::string& book : books) {
-    EXPECT_EQ(stock(book).free, model.free(book)) << book;
+    EXPECT_EQ(stock(book).available, model.free(book)) << book;
     EXPECT_EQ(stock(book).held, model.held(book)) << book;
     EXPECT_EQ(stock(book).sold, model.sold(book)) << book;
   }

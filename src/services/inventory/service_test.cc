@@ -81,7 +81,7 @@ TEST_F(InventoryServiceTest, ReturnsOneResultPerOrder) {
   const auto aborted = client_->call_and_wait(wire::kAbort, finish, {.deadline = deadline()});
   ASSERT_TRUE(aborted.ok()) << aborted.status();
   EXPECT_EQ(aborted->orders(0).state(), contracts::common::PARTICIPANT_STATE_PROTOCOL_VIOLATION);
-  EXPECT_THAT(log.of("protocol_violation"),
+  EXPECT_THAT(log.lines_of("protocol_violation"),
               ::testing::ElementsAre(::testing::HasSubstr(
                   "order_id=" + finish.orders(0).order_id() + " method=Abort reason=")));
   EXPECT_THAT(metrics_.render(),

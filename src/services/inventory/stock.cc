@@ -4,16 +4,16 @@
 
 namespace bookstore::inventory {
 
-void Stock::add(std::string_view book_id, int64_t free) {
-  free_.emplace(book_id, free);
+void Stock::add(std::string_view book_id, int64_t available) {
+  available_.emplace(book_id, available);
 }
 
 std::string_view Stock::shortage(std::span<const Line> lines) const {
   for (const Line& line : lines) {
-    if (!free_.contains(line.book_id)) return "unknown_book";
+    if (!available_.contains(line.book_id)) return "unknown_book";
   }
   for (const Line& line : merge_lines(lines)) {
-    if (free_.at(line.book_id) < line.quantity) return "out_of_stock";
+    if (available_.at(line.book_id) < line.quantity) return "out_of_stock";
   }
   return {};
 }
@@ -24,9 +24,9 @@ void Stock::apply(Effect effect, std::span<const Line> lines) {
     Delta& delta = deltas_[line.book_id];
     switch (effect) {
       case Effect::kHold: {
-        int64_t& free = free_.at(line.book_id);
-        free -= line.quantity;
-        BOOKSTORE_CHECK(free >= 0, "hold exceeds the free stock of book ", line.book_id);
+        int64_t& available = available_.at(line.book_id);
+        available -= line.quantity;
+        BOOKSTORE_CHECK(available >= 0, "hold exceeds the free stock of book ", line.book_id);
         delta.held += line.quantity;
         break;
       }

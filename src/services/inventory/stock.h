@@ -35,7 +35,7 @@ class Stock {
  public:
   // Adds a book with `available` copies. The number is negative if a physical stock count found
   // fewer copies than orders hold.
-  void add(std::string_view book_id, int64_t free);
+  void add(std::string_view book_id, int64_t available);
 
   // Returns an empty string if each book has at least as many available copies as `lines` request
   // in total, otherwise "unknown_book" (never added) or "out_of_stock".
@@ -48,7 +48,7 @@ class Stock {
   const std::map<std::string, Delta, std::less<>>& deltas() const { return deltas_; }
 
  private:
-  std::map<std::string, int64_t, std::less<>> free_;
+  std::map<std::string, int64_t, std::less<>> available_;
   std::map<std::string, Delta, std::less<>> deltas_;
 };
 

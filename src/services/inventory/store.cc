@@ -122,20 +122,20 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Phase phase, int6
   }
   auto batch = transaction.batch();
   batch.add(kRaiseFence, {fence});
-  const size_t fence_at = batch.add(kLockFence, {});
-  const size_t orders_at = batch.add(kLockOrders, {order_ids});
-  const size_t stock_at =
+  const size_t fence_index = batch.add(kLockFence, {});
+  const size_t orders_index = batch.add(kLockOrders, {order_ids});
+  const size_t stock_index =
       phase == Phase::kPrepare
           ? batch.add(kLockStock, {std::vector<std::string>(book_ids.begin(), book_ids.end())})
           : batch.add(kLockHeldStock, {order_ids});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
   LockedRows locked;
-  locked.highest_fence = static_cast<uint64_t>(results[fence_at][0].int64("highest"));
-  for (const Row row : results[orders_at]) {
+  locked.highest_fence = static_cast<uint64_t>(results[fence_index][0].int64("highest"));
+  for (const Row row : results[orders_index]) {
     BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
   }
-  for (const Row row : results[stock_at]) {
+  for (const Row row : results[stock_index]) {
     locked.stock.add(row.raw("book_id"), row.int64("free"));
   }
   return locked;

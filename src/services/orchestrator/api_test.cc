@@ -63,7 +63,7 @@ TEST_F(HttpApiTest, SameIdempotencyKeyReplaysIdenticalResponse) {
   for (const char* name : {"Location", "ETag", "Retry-After", "Content-Type"}) {
     EXPECT_EQ(first.headers.get(name), again.headers.get(name)) << name;
   }
-  EXPECT_EQ(platform_->services.submits(), 1u);
+  EXPECT_EQ(platform_->services.submit_count(), 1u);
 
   json::Object other = cart();
   other["shipping_class"] = "economy";

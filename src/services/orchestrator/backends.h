@@ -32,7 +32,7 @@ struct Backends {
   void export_metrics(telemetry::Registry& metrics);
 
   // Database connections: general, and for keyword searches.
-  postgres::Pool pool, searches;
+  postgres::Pool pool, search_pool;
   orders::ForcedBreakers forced_breakers;
   orders::Store orders;
   orders::HistoryWriter histories;

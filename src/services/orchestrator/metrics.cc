@@ -111,7 +111,7 @@ void export_executor(telemetry::Registry& metrics, const executor_client::Client
                            [&executor, count] { return executor.counters().*count; });
   };
   outcome("accepted", &Counters::accepted);
-  outcome("known", &Counters::known);
+  outcome("known", &Counters::already_accepted);
   outcome("refused", &Counters::rejected);
   outcome("unknown", &Counters::unknown);
 }

@@ -47,9 +47,9 @@ struct RouteContext {
   orders::Store& orders;
   catalogue::Store& catalogue;
   // Counts the books per filter value.
-  std::shared_ptr<catalogue::FacetCounter> filter_counter;
+  std::shared_ptr<catalogue::FacetCounter> facet_counter;
   postgres::Pool& pool;
-  postgres::Pool& searches;                   // Separate connections for keyword searches.
+  postgres::Pool& search_pool;                // Separate connections for keyword searches.
   resilience::AdaptiveLimit& database_limit;  // Sheds tasks for `database` under overload.
   base::WorkerPool& database;
   executor_client::Client& executor;

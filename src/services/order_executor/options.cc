@@ -43,8 +43,8 @@ absl::StatusOr<GrpcTransport::Config> Options::transport_config(const std::strin
         text.find(':', equals) == std::string::npos) {
       return invalid_member_error(text);
     }
-    config.known[id] = text.substr(equals + 1);
-    const auto allowed = rpc::Transport::of_process()->allows(config.known[id]);
+    config.peer_addresses[id] = text.substr(equals + 1);
+    const auto allowed = rpc::Transport::of_process()->allows(config.peer_addresses[id]);
     if (!allowed.ok()) return base::annotate(allowed, "--members");
   }
   return config;
@@ -55,8 +55,8 @@ void Options::declare(process::Process& process) {
   constexpr auto kYes = Process::Required::kYes;
   process.option("database", &database, "PostgreSQL URL", kYes);
   process.option("data", &data, "Directory of the write-ahead log", kYes);
-  process.addresses("inventory", &peers.inventory, "HOST:PORT of inventory", kYes);
-  process.addresses("payment", &peers.payment, "HOST:PORT of payment", kYes);
+  process.addresses("inventory", &participants.inventory, "HOST:PORT of inventory", kYes);
+  process.addresses("payment", &participants.payment, "HOST:PORT of payment", kYes);
   process.option("member", &member_, "ID of this member in the cluster", 1, 1'000'000);
   process.option("members", &members_,
                  "Known addresses of cluster members: 1=HOST:PORT,2=HOST:PORT,…");

@@ -24,7 +24,7 @@ struct Options {
   // PostgreSQL URL; directory of the write-ahead log
   std::string database, data;
   // Addresses of inventory and payment.
-  RpcParticipants::Config peers;
+  RpcParticipants::Config participants;
 
  private:
   int64_t member_ = 1;

@@ -107,9 +107,9 @@ TEST_F(FaultsTest, LogsTimeoutAndLaterResponseWithOrderId) {
   const telemetry::CapturedLog log;
   const OrderCall call = new_call_with("capture", "lost_before");
   expect_charged_once(call);
-  EXPECT_THAT(log.of("provider_timed_out"),
+  EXPECT_THAT(log.lines_of("provider_timed_out"),
               ElementsAre(HasSubstr("order_id=" + call.order_id + " step=capture duration_ms=")));
-  EXPECT_THAT(log.of("provider_responded"),
+  EXPECT_THAT(log.lines_of("provider_responded"),
               ElementsAre(HasSubstr("order_id=" + call.order_id + " step=capture duration_ms=")));
 }
 
@@ -120,10 +120,10 @@ TEST_F(FaultsTest, LostVoidIsLoggedAndCountedAsUnknown) {
   const telemetry::CapturedLog log;
   const auto of_order = HasSubstr("order_id=" + call.order_id);
   for (int i = 0; i < 2; ++i) EXPECT_EQ(send_one(Phase::kAbort, call).code, ResultCode::kPending);
-  EXPECT_THAT(log.of("provider_timed_out"), ElementsAre(of_order, of_order));
-  EXPECT_THAT(log.of("provider_responded"), ElementsAre());
+  EXPECT_THAT(log.lines_of("provider_timed_out"), ElementsAre(of_order, of_order));
+  EXPECT_THAT(log.lines_of("provider_responded"), ElementsAre());
   EXPECT_EQ(send_one(Phase::kAbort, call).code, ResultCode::kAborted);
-  EXPECT_THAT(log.of("provider_responded"), ElementsAre(of_order));
+  EXPECT_THAT(log.lines_of("provider_responded"), ElementsAre(of_order));
   EXPECT_EQ(payments_->provider_counters().unknown, 2u);
 }
 

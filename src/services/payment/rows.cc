@@ -144,21 +144,21 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, int64_t fence,
                                      std::span<const StepResult> step_results) {
   Batch batch = transaction.batch();
   batch.add(kRaiseFence, {fence});
-  const size_t fence_at = batch.add(kLockFence, {});
-  const size_t orders_at = batch.add(kLockOrders, {order_ids});
+  const size_t fence_index = batch.add(kLockFence, {});
+  const size_t orders_index = batch.add(kLockOrders, {order_ids});
   if (!step_results.empty()) batch.add(kWriteStepResults, step_result_params(step_results));
-  const size_t ledger_at = batch.add(kReadLedger, {order_ids});
-  const size_t vault_at = batch.add(kReadVault, {tokens});
+  const size_t ledger_index = batch.add(kReadLedger, {order_ids});
+  const size_t vault_index = batch.add(kReadVault, {tokens});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
   LockedRows locked;
-  locked.highest_fence = static_cast<uint64_t>(results[fence_at][0].int64("highest"));
-  for (const Row row : results[orders_at]) {
+  locked.highest_fence = static_cast<uint64_t>(results[fence_index][0].int64("highest"));
+  for (const Row row : results[orders_index]) {
     BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
   }
-  for (const Row row : results[ledger_at])
+  for (const Row row : results[ledger_index])
     read_ledger_entry(row, locked.orders[row.text("order_id")]);
-  for (const Row row : results[vault_at]) {
+  for (const Row row : results[vault_index]) {
     locked.vault[row.text("token")] = {row.text("order_id"), row.text("provider_token")};
   }
   return locked;

@@ -147,19 +147,20 @@ absl::StatusOr<std::vector<SandboxResult>> SandboxLedger::capture_or_void(Calls 
 // Appends the queries for armed faults and outcomes to `batch`, and runs it as one transaction.
 absl::StatusOr<std::vector<SandboxResult>> SandboxLedger::commit(Batch& batch, Calls calls,
                                                                  base::Deadline deadline) {
-  const size_t armed_at = batch.add(kArmed, {postgres::column(calls, &SandboxCall::step),
-                                             postgres::column(calls, &SandboxCall::authorisation)});
-  const size_t outcomes_at = batch.add(kRead, {postgres::column(calls, &SandboxCall::key)});
+  const size_t armed_index =
+      batch.add(kArmed, {postgres::column(calls, &SandboxCall::step),
+                         postgres::column(calls, &SandboxCall::authorisation)});
+  const size_t outcomes_index = batch.add(kRead, {postgres::column(calls, &SandboxCall::key)});
   [[maybe_unused]] const auto write = crash_point_of(calls.front()->step);
   if (write) BOOKSTORE_CRASH_BEFORE_ONE(*write);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   // Skips the crash point if every call has a fault armed, since the write may have been skipped.
-  if (write && results[armed_at].rows() < calls.size()) BOOKSTORE_CRASH_AFTER_ONE(*write);
+  if (write && results[armed_index].rows() < calls.size()) BOOKSTORE_CRASH_AFTER_ONE(*write);
 
   std::set<int64_t> armed;
-  for (const Row row : results[armed_at]) armed.insert(row.int64("number"));
+  for (const Row row : results[armed_index]) armed.insert(row.int64("number"));
   std::map<std::string_view, Row> rows;
-  for (const Row row : results[outcomes_at]) rows.emplace(row.raw("key"), row);
+  for (const Row row : results[outcomes_index]) rows.emplace(row.raw("key"), row);
   std::vector<SandboxResult> sandbox_results(calls.size());
   for (size_t i = 0; i < calls.size(); ++i) {
     const auto row = rows.find(calls[i]->key);

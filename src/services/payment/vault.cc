@@ -126,7 +126,7 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
       provider_.tokenise(call.card, call.cvc, deadline.at_most(pool_.clock(), kProviderTimeoutMs));
   if (!response.ok()) {
     // A retry can be served from the stored result without the provider.
-    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, replay(call, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, read_stored_reply(call, deadline));
     return stored ? absl::StatusOr<TokeniseReply>(*std::move(stored)) : response.status();
   }
   const TokeniseResponse& validation = *response;
@@ -142,7 +142,7 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
   if (!inserted) {
     // This is a retry or a concurrent duplicate, and the first result wins. Retries are rare, so
     // the insert detects them instead of a preceding read.
-    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, replay(call, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, read_stored_reply(call, deadline));
     if (!stored)
       return absl::AbortedError("the order's vault row was deleted concurrently; retry the call");
     return *std::move(stored);
@@ -151,8 +151,8 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
   return reply;
 }
 
-absl::StatusOr<std::optional<TokeniseReply>> Vault::replay(const TokeniseCall& call,
-                                                           base::Deadline deadline) {
+absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const TokeniseCall& call,
+                                                                      base::Deadline deadline) {
   std::optional<TokeniseReply> found;
   const std::vector<Param> epoch = {call.order_id, call.epoch.attempt, call.epoch.restart};
   BOOKSTORE_ASSIGN_OR_RETURN(const auto existing, pool_.query(kRowExists, epoch, deadline));

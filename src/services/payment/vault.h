@@ -88,8 +88,8 @@ class Vault {
   };
   // Returns the stored result for the call's order and epoch, and advances its clock. Returns
   // nullopt if there is none.
-  absl::StatusOr<std::optional<TokeniseReply>> replay(const TokeniseCall& call,
-                                                      base::Deadline deadline);
+  absl::StatusOr<std::optional<TokeniseReply>> read_stored_reply(const TokeniseCall& call,
+                                                                 base::Deadline deadline);
   // Returns false if a row for the call's order and epoch already exists.
   absl::StatusOr<bool> insert(const TokeniseCall& call, const TokeniseResponse& validation,
                               const TokeniseReply& reply, base::Deadline deadline);

@@ -33,7 +33,7 @@ absl::StatusOr<std::vector<Suggestion>> Recommender::suggest(const Query& query,
                                                              base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto owned, purchases_.bought_by(query.customer_id, deadline));
   Store::NeighbourQuery neighbour_query{
-      .anchors = {}, .excluded = query.books, .per_book = kCandidatesPerSuggestion * query.limit};
+      .anchors = {}, .excluded = query.books, .per_anchor = kCandidatesPerSuggestion * query.limit};
   neighbour_query.excluded.insert(neighbour_query.excluded.end(), owned.begin(), owned.end());
   append(neighbour_query.anchors, query.books, kBookAnchorsMax);
   if (query.use_history) {

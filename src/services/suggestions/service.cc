@@ -225,7 +225,7 @@ absl::StatusOr<Service::SuggestReply> Service::compute_reply(const Recommender::
 absl::StatusOr<Service::IndexStatusReply> Service::index_status(const rpc::ServerCall& call) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(call.deadline()));
   IndexStatusReply reply;
-  reply.set_books(status.books);
+  reply.set_books(status.book_count);
   reply.set_indexed(status.indexed);
   reply.set_model_revision(store_.model_revision());
   return reply;

@@ -214,7 +214,8 @@ TEST_F(SuggestionsService, LogsSlowSearch) {
   request.set_query("sand");
   request.set_limit(1);
   ASSERT_TRUE(client.call_and_wait(api::kSearch, request, {.deadline = deadline()}).ok());
-  EXPECT_THAT(log.of("search_slow"), ElementsAre("search_slow ms=300 mode=scan model=model.1"));
+  EXPECT_THAT(log.lines_of("search_slow"),
+              ElementsAre("search_slow ms=300 mode=scan model=model.1"));
 }
 
 TEST_F(SuggestionsService, SearchRejectsInvalidQueryOrLimit) {

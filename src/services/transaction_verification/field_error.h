@@ -35,20 +35,20 @@ class FieldErrors {
   void push_back(FieldError&&) = delete;
   size_t size() const { return size_; }
   bool empty() const { return size_ == 0; }
-  const FieldError& operator[](size_t at) const { return *errors_[at]; }
+  const FieldError& operator[](size_t position) const { return *errors_[position]; }
 
   class Iterator {
    public:
-    explicit Iterator(const FieldError* const* at) : at_(at) {}
-    const FieldError& operator*() const { return **at_; }
+    explicit Iterator(const FieldError* const* position) : position_(position) {}
+    const FieldError& operator*() const { return **position_; }
     Iterator& operator++() {
-      ++at_;
+      ++position_;
       return *this;
     }
     friend bool operator==(const Iterator&, const Iterator&) = default;
 
    private:
-    const FieldError* const* at_;
+    const FieldError* const* position_;
   };
   Iterator begin() const { return Iterator(errors_.data()); }
   Iterator end() const { return Iterator(errors_.data() + size_); }

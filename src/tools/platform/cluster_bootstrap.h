@@ -18,7 +18,7 @@ namespace bookstore::platform {
 // and the number is also the Raft ID. Member 1 bootstraps the cluster; the others are added one at
 // a time and replicate all orders.
 inline constexpr int kExecutorsMax = 5;
-inline constexpr int kExecutorsByDefault = 3;
+inline constexpr int kDefaultExecutors = 3;
 
 // Returns the process name of a member: "executor" for 1, then "executor-2" and so on.
 std::string executor_name(int member);

@@ -188,7 +188,7 @@ absl::Status Platform::choose_endpoints() {
   const int before = last.ok() ? last->executors() : 0;
   target_executors_ = options_.executors != 0 ? options_.executors
                       : before != 0           ? before
-                                              : kExecutorsByDefault;
+                                              : kDefaultExecutors;
   // Members that are about to be removed must also run, so they need ports too.
   const std::map<std::string, uint16_t> defaults = default_ports(
       {.executors = std::max(before, target_executors_), .checkers = options_.checkers});
@@ -283,9 +283,10 @@ absl::Status Platform::load_catalogue() {
       catalogue::import_csv(text, pool, clock_, [this](const base::Progress& progress) {
         console_.progress(progress);
       }));
-  if (report.bad.empty()) return absl::OkStatus();
-  return absl::DataLossError("data/catalogue.csv, line " + std::to_string(report.bad[0].line) +
-                             ": " + report.bad[0].reason);
+  if (report.bad_lines.empty()) return absl::OkStatus();
+  return absl::DataLossError("data/catalogue.csv, line " +
+                             std::to_string(report.bad_lines[0].line) + ": " +
+                             report.bad_lines[0].reason);
 }
 
 absl::Status Platform::start_services() {
@@ -294,7 +295,7 @@ absl::Status Platform::start_services() {
     for (const ServiceInstance& service : group) {
       ServiceSpec spec = service_spec(service, endpoints_, state_, options_.model);
       if (service.name == "suggestions") add_model_options(spec.child.argv);
-      if (service.port == 0) add_http_options(spec.child.argv);
+      if (service.default_port == 0) add_http_options(spec.child.argv);
       add_policy_options(service, spec.child.argv);
       if (options_.fault_injection) {
         BOOKSTORE_RETURN_IF_ERROR(enable_fault_injection(service, spec.child));
@@ -309,7 +310,7 @@ absl::Status Platform::start_services() {
     if (group.front().binary == "order_executor") BOOKSTORE_RETURN_IF_ERROR(bootstrap_cluster());
     for (const ServiceInstance& service : group) {
       // removed from the cluster
-      if (service.port != 0 && !endpoints_.grpc.contains(service.name)) continue;
+      if (service.default_port != 0 && !endpoints_.grpc.contains(service.name)) continue;
       BOOKSTORE_RETURN_IF_ERROR(wait_until_ready(service));
     }
   }
@@ -320,7 +321,7 @@ absl::Status Platform::start_services() {
 // injection server.
 absl::Status Platform::enable_fault_injection(const ServiceInstance& service,
                                               SubprocessSpec& child) {
-  if (service.port == 0) {
+  if (service.default_port == 0) {
     if (fault_server_address_.empty()) {
       BOOKSTORE_ASSIGN_OR_RETURN(fault_server_address_,
                                  options_.start_fault_server(*fault_injector_, endpoints_));
@@ -440,7 +441,7 @@ void Platform::print_summary() {
                     {endpoints_.http_url(instance) + "/v1/books", terminal::Colour::kCyan}});
   for (const auto& group : service_groups(endpoints_))
     for (const ServiceInstance& service : group)
-      if (service.port != 0)
+      if (service.default_port != 0)
         rows.push_back({{service.name},
                         {endpoints_.grpc_address(service.name) + "  metrics http://" +
                          endpoints_.metrics_address(service.name) + "/metrics"}});

@@ -90,7 +90,7 @@ std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts) {
   std::map<std::string, uint16_t> ports;
   for (const auto& group : service_groups(counts))
     for (const ServiceInstance& service : group)
-      if (service.port != 0) ports[service.name] = service.port;
+      if (service.default_port != 0) ports[service.name] = service.default_port;
   return ports;
 }
 
@@ -102,7 +102,7 @@ ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoi
                          const StateDir& state, const std::filesystem::path& model) {
   ServiceSpec spec{.name = service.name};
   spec.child.argv = {(binary_folder() / service.binary).string(), "--listen"};
-  if (service.port == 0) {
+  if (service.default_port == 0) {
     // A browser may resolve `localhost` to either loopback address, so listen on both.
     spec.child.argv.insert(spec.child.argv.end(),
                            {"localhost:" + std::to_string(endpoints.http_port_of(service.instance)),
@@ -116,7 +116,7 @@ ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoi
                             "BOOKSTORE_KEY_FILE=" + endpoints.key_file,
                             "BOOKSTORE_MODEL=" + model.string(),
                             "BOOKSTORE_DATA=" + (state.path() / service.name).string()};
-  if (service.port == 0) {
+  if (service.default_port == 0) {
     spec.child.environment.push_back("BOOKSTORE_ADMIN_TOKEN_FILE=" + endpoints.admin_token_file);
     spec.child.environment.push_back("BOOKSTORE_LOGS=" + state.logs().string());
   }
@@ -147,7 +147,7 @@ ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoi
 }
 
 uint16_t readiness_port(const ServiceInstance& service, const Endpoints& endpoints) {
-  if (service.port == 0) return endpoints.http_port_of(service.instance);
+  if (service.default_port == 0) return endpoints.http_port_of(service.instance);
   return static_cast<uint16_t>(endpoints.grpc.at(service.name) + kMetricsPortOffset);
 }
 

@@ -19,7 +19,7 @@ struct ServiceInstance {
   std::string binary;
   // Default gRPC port; 0 for an orchestrator (HTTP API server), which has none. The port in use is
   // in Endpoints.
-  uint16_t port = 0;
+  uint16_t default_port = 0;
   // 1-based index among the instances of the service
   int instance = 1;
 };

@@ -21,7 +21,7 @@ void Cluster::add(size_t count, raft::Options options, const raft::Snapshot& sna
     auto added = std::make_unique<Member>();
     options.id = members_.size() + 1;
     added->storage = std::make_unique<ScriptStorage>();
-    if (snapshot.at.index > 0) {
+    if (snapshot.last_included.index > 0) {
       added->storage->newest = std::make_shared<raft::Snapshot>(snapshot);
       const bool fresh = added->storage->install(added->storage->newest);
       BOOKSTORE_CHECK(fresh, "new storage rejected the initial snapshot");
@@ -71,7 +71,7 @@ void Cluster::write(Member& member, const std::optional<raft::HardState>& hard,
 void Cluster::apply(Member& member, const std::vector<raft::Entry>& entries) {
   for (const raft::Entry& entry : entries) {
     raft::Snapshot next = *member.storage->newest;
-    next.at = entry.id();
+    next.last_included = entry.id();
     std::string_view update = entry.data.bytes();
     std::optional<raft::ConfChange> change;
     if (entry.is_conf_change()) {

@@ -123,17 +123,17 @@ class InteractionSuite final : public Suite {
       }
     }
     const auto numbers = command.numbers();
-    const bool bootstrap = snapshot.at.index > 0 || !snapshot.config.voters.empty() ||
+    const bool bootstrap = snapshot.last_included.index > 0 || !snapshot.config.voters.empty() ||
                            !snapshot.config.learners.empty() || !snapshot.data.empty();
     if (numbers.size() != 1 || cluster_.size() + numbers.front() > kNodesMax) {
       error_ = "add-nodes needs one count; the limit is 64 nodes";
-    } else if (bootstrap && snapshot.at.index <= 1) {
+    } else if (bootstrap && snapshot.last_included.index <= 1) {
       error_ = "index must be specified as > 1 due to bootstrap";
     }
     options.id = 1;  // Placeholder for validation; Cluster::add() assigns the real ids.
     if (error_.empty()) error_ = options.validation_error();
     if (!error_.empty()) return;
-    if (bootstrap) snapshot.at.term = 1;
+    if (bootstrap) snapshot.last_included.term = 1;
     cluster_.add(numbers.front(), options, snapshot);
   }
 
@@ -146,7 +146,7 @@ class InteractionSuite final : public Suite {
     } else if (key == "learners") {
       snapshot->config.learners.push_back(number);
     } else if (key == "index") {
-      snapshot->at.index = options->applied = number;
+      snapshot->last_included.index = options->applied = number;
     } else if (key == "content") {
       snapshot->data = raft::Payload(value);
     } else if (key == "inflight") {

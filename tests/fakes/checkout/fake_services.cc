@@ -80,31 +80,31 @@ FakeServices::Handlers default_handlers(const base::Clock& clock) {
 FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suffix)
     : clock_(clock),
       handlers_(default_handlers(clock)),
-      verification_ledger_({.host = "verification" + host_suffix}, clock),
-      fraud_ledger_({.host = "fraud" + host_suffix}, clock),
-      suggestions_ledger_({.host = "suggestions" + host_suffix}, clock) {
-  verification_server_ = make_server(&verification_ledger_);
+      verification_registry_({.host = "verification" + host_suffix}, clock),
+      fraud_registry_({.host = "fraud" + host_suffix}, clock),
+      suggestions_registry_({.host = "suggestions" + host_suffix}, clock) {
+  verification_server_ = make_server(&verification_registry_);
   handle_with_empty_reply(*verification_server_, contracts::verification::kInit);
   handle(*verification_server_, contracts::verification::kCheckBilling, &Handlers::billing);
   handle(*verification_server_, contracts::verification::kCheckCard, &Handlers::card);
-  add_cleanup(*verification_server_, verification_ledger_);
+  add_cleanup(*verification_server_, verification_registry_);
   verification = start(*verification_server_);
 
-  fraud_server_ = make_server(&fraud_ledger_);
+  fraud_server_ = make_server(&fraud_registry_);
   handle(*fraud_server_, contracts::fraud::kInit, &Handlers::fraud_init);
   handle(*fraud_server_, contracts::fraud::kScoreOrder, &Handlers::score);
   handle(*fraud_server_, contracts::fraud::kReport, &Handlers::report);
-  add_cleanup(*fraud_server_, fraud_ledger_);
+  add_cleanup(*fraud_server_, fraud_registry_);
   fraud = start(*fraud_server_);
 
-  suggestions_server_ = make_server(&suggestions_ledger_);
+  suggestions_server_ = make_server(&suggestions_registry_);
   handle_with_empty_reply(*suggestions_server_, contracts::suggestions::kInit);
   handle(*suggestions_server_, contracts::suggestions::kSuggest, &Handlers::suggest);
   handle(*suggestions_server_, contracts::suggestions::kSimilar, &Handlers::similar);
   handle(*suggestions_server_, contracts::suggestions::kSearch, &Handlers::search);
   handle(*suggestions_server_, contracts::suggestions::kRecommend, &Handlers::recommend);
   handle_with_empty_reply(*suggestions_server_, contracts::suggestions::kIndexStatus);
-  add_cleanup(*suggestions_server_, suggestions_ledger_);
+  add_cleanup(*suggestions_server_, suggestions_registry_);
   suggestions = start(*suggestions_server_);
 
   payment_server_ = make_server(nullptr);
@@ -116,13 +116,13 @@ FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suf
   serve_executor();
 }
 
-std::unique_ptr<rpc::Server> FakeServices::make_server(causality::OrderRegistry* ledger) {
+std::unique_ptr<rpc::Server> FakeServices::make_server(causality::OrderRegistry* registry) {
   return std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0", .threads = 8},
-                                       clock_, ledger);
+                                       clock_, registry);
 }
 
-void FakeServices::add_cleanup(rpc::Server& server, causality::OrderRegistry& ledger) {
-  rpc::add_clean_up(server, ledger, metrics_);
+void FakeServices::add_cleanup(rpc::Server& server, causality::OrderRegistry& registry) {
+  rpc::add_clean_up(server, registry, metrics_);
 }
 
 std::string FakeServices::start(rpc::Server& server) {

@@ -75,8 +75,8 @@ class FakeServices {
     return submitted_;
   }
   // Numbers of Submit and Tokenise calls received, including failed ones.
-  size_t submits() const { return submits_; }
-  size_t tokenised() const { return tokenised_; }
+  size_t submit_count() const { return submits_; }
+  size_t tokenise_count() const { return tokenised_; }
   // Marks the order as accepted, to simulate an executor whose response was lost.
   void mark_accepted(const contracts::executor::SubmitRequest& request);
 
@@ -87,14 +87,14 @@ class FakeServices {
   void handle(rpc::Server& server, const M& method, Handler<M> Handlers::*handler);
   template <class M>
   void handle_with_empty_reply(rpc::Server& server, const M& method);
-  std::unique_ptr<rpc::Server> make_server(causality::OrderRegistry* ledger);
-  void add_cleanup(rpc::Server& server, causality::OrderRegistry& ledger);
+  std::unique_ptr<rpc::Server> make_server(causality::OrderRegistry* registry);
+  void add_cleanup(rpc::Server& server, causality::OrderRegistry& registry);
   std::string start(rpc::Server& server);
   void serve_executor();
   template <class Function>
-  Function current_handler(Function Handlers::*which) const {
+  Function current_handler(Function Handlers::*member) const {
     const std::lock_guard lock(mutex_);
-    return handlers_.*which;
+    return handlers_.*member;
   }
 
   const base::Clock& clock_;
@@ -104,7 +104,7 @@ class FakeServices {
   std::atomic<size_t> submits_{0}, tokenised_{0};
 
   telemetry::Registry metrics_;
-  causality::OrderRegistry verification_ledger_, fraud_ledger_, suggestions_ledger_;
+  causality::OrderRegistry verification_registry_, fraud_registry_, suggestions_registry_;
   std::unique_ptr<rpc::Server> verification_server_, fraud_server_, suggestions_server_,
       payment_server_;
   executor_client::FakeExecutor executor_server_;

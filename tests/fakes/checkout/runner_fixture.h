@@ -38,9 +38,9 @@ inline constexpr base::DurationMs kShortRequestMs = 1'500;
 // A Runner and its dependencies, optionally with second instances of verification and fraud
 // detection.
 struct Platform {
-  Platform(Runner::Config config, size_t checkouts_max, bool two_checkers)
+  Platform(Runner::Config config, size_t checkouts_max, bool two_instances)
       : services(clock),
-        second(two_checkers ? std::make_unique<FakeServices>(clock, "-2") : nullptr),
+        second(two_instances ? std::make_unique<FakeServices>(clock, "-2") : nullptr),
         verification({"verification", addresses_of(&FakeServices::verification)}, clock, random),
         fraud({"fraud", addresses_of(&FakeServices::fraud)}, clock, random),
         suggestions({"suggestions", {services.suggestions}}, clock, random),
@@ -95,13 +95,13 @@ class RunnerTest : public testing::Test {
   }
 
   void start_platform(base::DurationMs request_ms, size_t checkouts_max = kThreads,
-                      bool two_checkers = false) {
+                      bool two_instances = false) {
     Runner::Config config;
     config.request_ms = request_ms;
     config.lease_ms = 20'000;
     config.recovery_interval_ms = 20;
     platform_.reset();
-    platform_.emplace(config, checkouts_max, two_checkers);
+    platform_.emplace(config, checkouts_max, two_instances);
   }
 
   static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
@@ -179,7 +179,7 @@ class RunnerTest : public testing::Test {
   std::optional<Platform> platform_;
 };
 
-inline absl::Status down() {
+inline absl::Status unavailable_error() {
   return absl::UnavailableError("down");
 }
 

@@ -17,7 +17,7 @@ namespace bookstore::inventory {
 // A row of inventory.stock, in copies of one book. `held` copies are reserved by prepared orders,
 // and `available` (the column `free`) copies can still be ordered.
 struct StockRow {
-  int64_t initial, held, sold, free;
+  int64_t initial, held, sold, available;
   friend bool operator==(const StockRow&, const StockRow&) = default;
 };
 

@@ -44,10 +44,11 @@ std::string provider_token_of(const std::string& card_token) {
 std::vector<ClockedResult> FakeParticipants::call(const OutgoingCall& call) {
   if (call.participant == Participant::kInventory) return call_inventory(call);
   const PaymentCall begun = begin_payment(call);
-  for (const payment::ProviderTask& task : begun.begun.tasks) {
+  for (const payment::ProviderTask& task : begun.begin_result.tasks) {
     const auto keys = payment::step_keys(begun.orders[task.index].order_id);
-    const auto facts = payment::run_provider_task(provider_, keys, task, base::Deadline::at(0));
-    if (facts.ok()) record_facts(*facts);
+    const auto step_results =
+        payment::run_provider_task(provider_, keys, task, base::Deadline::at(0));
+    if (step_results.ok()) record_step_results(*step_results);
   }
   return finish_payment(begun);
 }
@@ -74,18 +75,19 @@ FakeParticipants::PaymentCall FakeParticipants::begin_payment(const OutgoingCall
     }
     out.orders.push_back({order.id.value, token, order.amount, clock_of(order)});
   }
-  out.begun = payments_.begin(out.operation, out.fence, out.orders);
+  out.begin_result = payments_.begin(out.operation, out.fence, out.orders);
   return out;
 }
 
 std::vector<ClockedResult> FakeParticipants::finish_payment(const PaymentCall& call) {
-  if (call.begun.tasks.empty()) return to_coordinator(call.begun.results);
-  return to_coordinator(payments_.finish(call.operation, call.fence, call.orders, call.begun));
+  if (call.begin_result.tasks.empty()) return to_coordinator(call.begin_result.results);
+  return to_coordinator(
+      payments_.finish(call.operation, call.fence, call.orders, call.begin_result));
 }
 
 std::string FakeParticipants::audit(const base::OrderId& id) const {
   using payment::State;
-  const State state = paid(id);
+  const State state = payment_state(id);
   const auto [authorised, captured, voided] = effects(id);
   const bool may_be_captured = state == State::kCommitting || state == State::kCommitted;
   const bool ended = state == State::kAborted || state == State::kRefused || state == State::kNone;

@@ -33,19 +33,23 @@ class FakeParticipants {
     payment::Phase operation;
     uint64_t fence;  // Fencing token: the leader's Raft term.
     std::vector<payment::OrderCall> orders;
-    payment::BeginResult begun;
+    payment::BeginResult begin_result;
   };
   PaymentCall begin_payment(const OutgoingCall& call);
-  void record_facts(const std::vector<payment::StepResult>& facts) {
-    payments_.record_step_results(facts);
+  void record_step_results(const std::vector<payment::StepResult>& step_results) {
+    payments_.record_step_results(step_results);
   }
   std::vector<ClockedResult> finish_payment(const PaymentCall& call);
 
   payment::InMemoryProvider& provider() { return provider_; }
   void resolve_pending() { provider_.end_outage(); }
 
-  inventory::State held(const base::OrderId& id) const { return inventory_.state_of(id.value); }
-  payment::State paid(const base::OrderId& id) const { return payments_.state_of(id.value); }
+  inventory::State inventory_state(const base::OrderId& id) const {
+    return inventory_.state_of(id.value);
+  }
+  payment::State payment_state(const base::OrderId& id) const {
+    return payments_.state_of(id.value);
+  }
   payment::InMemoryProvider::Effects effects(const base::OrderId& id) const {
     return provider_.effects_of(id.value);
   }

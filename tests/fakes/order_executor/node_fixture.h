@@ -39,7 +39,7 @@ class InstantParticipants final : public Participants {
       EXPECT_TRUE(clock->tick(payment ? "payment" : "inventory"));
       results.push_back({{order.id, state_of(call, order), "card_declined"}, clock->encode()});
     }
-    highest_fence_ = call.fence;
+    last_fence_ = call.fence;
     done(std::move(results));
   }
   // While enabled, these make every call fail with Unavailable, return kStaleFence (a newer leader
@@ -48,7 +48,7 @@ class InstantParticipants final : public Participants {
   void set_fenced(bool fenced) { fenced_ = fenced; }
   void set_protocol_violation(bool enabled) { protocol_violation_ = enabled; }
   // Returns the fencing token (the leader's Raft term) of the last call that did not fail.
-  uint64_t highest_fence() const { return highest_fence_; }
+  uint64_t last_fence() const { return last_fence_; }
 
  private:
   ParticipantState state_of(const OutgoingCall& call, const OutgoingOrder& order) const {
@@ -70,7 +70,7 @@ class InstantParticipants final : public Participants {
   std::atomic<bool> unavailable_ = false;
   std::atomic<bool> fenced_ = false;
   std::atomic<bool> protocol_violation_ = false;
-  std::atomic<uint64_t> highest_fence_ = 0;
+  std::atomic<uint64_t> last_fence_ = 0;
 };
 
 // Replaces the state in every snapshot on `disk` by a different valid one, to simulate divergence.
@@ -82,7 +82,7 @@ inline void diverge_snapshots(SimulatedDisk& disk) {
     OrderStateMachine wrong;
     wrong.apply(index, {1, Submit{{"never sold"}, {}, {}, "", {}, "", INT64_MAX}});
     snapshot.data = raft::Payload(wrong.encode());
-    ASSERT_TRUE(store.save({index, snapshot.at.term, raft::encode(snapshot)}).ok());
+    ASSERT_TRUE(store.save({index, snapshot.last_included.term, raft::encode(snapshot)}).ok());
   }
 }
 
@@ -192,7 +192,7 @@ class NodeTest : public testing::Test {
     if (!done.empty()) node_->projected(done);
   }
   // Returns the latest transition of each order, by order id.
-  std::map<std::string, Transition> last() {
+  std::map<std::string, Transition> last_transitions() {
     const std::lock_guard lock(mutex_);
     return last_;
   }

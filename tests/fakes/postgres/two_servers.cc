@@ -47,7 +47,7 @@ TwoServers::~TwoServers() {
   if (!folder_.empty()) fs::remove_all(folder_, ignored);
 }
 
-fs::path TwoServers::data(int server) const {
+fs::path TwoServers::data_folder(int server) const {
   return folder_ / (server == kFirst ? "first" : "second");
 }
 
@@ -66,7 +66,7 @@ absl::Status TwoServers::start(const PrepareFolder& prepare) {
   if (mkdtemp(folder.data()) == nullptr) return absl::UnavailableError("no temporary folder");
   folder_ = folder;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto installed, platform::installed_postgres());
-  BOOKSTORE_ASSIGN_OR_RETURN(bin_, platform::choose_postgres(installed, data(kFirst)));
+  BOOKSTORE_ASSIGN_OR_RETURN(bin_, platform::choose_postgres(installed, data_folder(kFirst)));
   if (geteuid() == 0) {
     BOOKSTORE_ASSIGN_OR_RETURN(user_, platform::find_user("postgres"));
     if (chown(folder.c_str(), user_->uid, user_->gid) != 0)
@@ -77,24 +77,24 @@ absl::Status TwoServers::start(const PrepareFolder& prepare) {
   servers_[kFirst].port = ports.at("first");
   servers_[kSecond].port = ports.at("second");
   if (prepare) {
-    BOOKSTORE_RETURN_IF_ERROR(prepare(data(kFirst)));
-    if (user_ && chown(data(kFirst).c_str(), user_->uid, user_->gid) != 0)
-      return absl::PermissionDeniedError(data(kFirst).string());
+    BOOKSTORE_RETURN_IF_ERROR(prepare(data_folder(kFirst)));
+    if (user_ && chown(data_folder(kFirst).c_str(), user_->uid, user_->gid) != 0)
+      return absl::PermissionDeniedError(data_folder(kFirst).string());
   }
-  BOOKSTORE_RETURN_IF_ERROR(make_first());
+  BOOKSTORE_RETURN_IF_ERROR(init_primary());
   BOOKSTORE_RETURN_IF_ERROR(start_server(kFirst));
-  BOOKSTORE_RETURN_IF_ERROR(provide_role());
-  BOOKSTORE_RETURN_IF_ERROR(copy_first());
+  BOOKSTORE_RETURN_IF_ERROR(create_role_and_extension());
+  BOOKSTORE_RETURN_IF_ERROR(copy_primary_to_standby());
   BOOKSTORE_RETURN_IF_ERROR(start_server(kSecond));
   return set_synchronous_replication(kFirst, true);
 }
 
-absl::Status TwoServers::make_first() const {
+absl::Status TwoServers::init_primary() const {
   BOOKSTORE_RETURN_IF_ERROR(
-      run_program("initdb", {"-D", data(kFirst), "-U", "postgres", "--auth=trust", "-E", "UTF8",
-                             "--locale=C.UTF-8", "--data-checksums", "--no-sync"}));
+      run_program("initdb", {"-D", data_folder(kFirst), "-U", "postgres", "--auth=trust", "-E",
+                             "UTF8", "--locale=C.UTF-8", "--data-checksums", "--no-sync"}));
   // Settings go into this file because the standby copies it and pg_rewind reads only this file.
-  std::ofstream settings(data(kFirst) / "postgresql.conf", std::ios::app);
+  std::ofstream settings(data_folder(kFirst) / "postgresql.conf", std::ios::app);
   settings << "listen_addresses = '127.0.0.1'\nunix_socket_directories = ''\nfsync = off\n"
               "shared_buffers = 64MB\nmax_connections = 120\nwal_sender_timeout = 5s\n"
               "wal_keep_size = 64MB\nmin_wal_size = 32MB\nmax_wal_size = 64MB\n"
@@ -103,7 +103,7 @@ absl::Status TwoServers::make_first() const {
 }
 
 // Installs the extension in template1, because only a superuser may create it.
-absl::Status TwoServers::provide_role() const {
+absl::Status TwoServers::create_role_and_extension() const {
   BOOKSTORE_RETURN_IF_ERROR(run(kFirst,
                                 "CREATE ROLE shop LOGIN CREATEDB; "
                                 "GRANT pg_read_all_stats TO shop"));
@@ -112,8 +112,8 @@ absl::Status TwoServers::provide_role() const {
   return connection->run("CREATE EXTENSION vector", deadline());
 }
 
-absl::Status TwoServers::copy_first() const {
-  return run_program("pg_basebackup", {"-D", data(kSecond), "-d", conninfo(kFirst), "-R",
+absl::Status TwoServers::copy_primary_to_standby() const {
+  return run_program("pg_basebackup", {"-D", data_folder(kSecond), "-d", conninfo(kFirst), "-R",
                                        "--checkpoint=fast", "--no-sync"});
 }
 
@@ -127,12 +127,13 @@ absl::Status TwoServers::run_program(const std::string& name,
 }
 
 absl::Status TwoServers::start_server(int server) {
-  platform::SubprocessSpec spec{.argv = {"/bin/sh", "-c", "log=$0; exec \"$@\" >>\"$log\" 2>&1",
-                                         data(server).string() + ".log", bin_ / "postgres", "-D",
-                                         data(server), "-p", std::to_string(servers_[server].port)},
-                                .user = user_,
-                                .directory = "/",
-                                .death_signal = SIGQUIT};
+  platform::SubprocessSpec spec{
+      .argv = {"/bin/sh", "-c", "log=$0; exec \"$@\" >>\"$log\" 2>&1",
+               data_folder(server).string() + ".log", bin_ / "postgres", "-D", data_folder(server),
+               "-p", std::to_string(servers_[server].port)},
+      .user = user_,
+      .directory = "/",
+      .death_signal = SIGQUIT};
   BOOKSTORE_ASSIGN_OR_RETURN(servers_[server].process, platform::spawn(spec));
   const base::Deadline by = deadline();
   for (absl::Status last; !by.passed(clock_); poll(nullptr, 0, kPollIntervalMs)) {
@@ -162,10 +163,10 @@ absl::Status TwoServers::set(int server, const std::string& name, const std::str
 
 absl::Status TwoServers::set_synchronous_replication(int server, bool enabled) const {
   BOOKSTORE_RETURN_IF_ERROR(set(server, "synchronous_standby_names", enabled ? "*" : ""));
-  return enabled ? wait_until_confirmed(server) : absl::OkStatus();
+  return enabled ? wait_for_synchronous_standby(server) : absl::OkStatus();
 }
 
-absl::Status TwoServers::wait_until_confirmed(int server) const {
+absl::Status TwoServers::wait_for_synchronous_standby(int server) const {
   BOOKSTORE_ASSIGN_OR_RETURN(auto connection,
                              Connection::open(conninfo(server), clock_, deadline()));
   for (const base::Deadline by = deadline(); !by.passed(clock_);
@@ -210,7 +211,7 @@ void TwoServers::freeze(int server, bool enabled) const {
 }
 
 absl::Status TwoServers::promote(int server) const {
-  return run_program("pg_ctl", {"promote", "-w", "-t", "30", "-D", data(server)});
+  return run_program("pg_ctl", {"promote", "-w", "-t", "30", "-D", data_folder(server)});
 }
 
 absl::Status TwoServers::restart(int server) {
@@ -221,9 +222,9 @@ absl::Status TwoServers::restart(int server) {
 absl::Status TwoServers::rejoin(int server) {
   const int primary = server == kFirst ? kSecond : kFirst;
   BOOKSTORE_RETURN_IF_ERROR(run(primary, "CHECKPOINT"));
-  BOOKSTORE_RETURN_IF_ERROR(
-      run_program("pg_rewind",
-                  {"-D", data(server), "--source-server=" + conninfo(primary), "-R", "--no-sync"}));
+  BOOKSTORE_RETURN_IF_ERROR(run_program(
+      "pg_rewind",
+      {"-D", data_folder(server), "--source-server=" + conninfo(primary), "-R", "--no-sync"}));
   return start_server(server);
 }
 

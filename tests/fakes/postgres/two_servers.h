@@ -41,7 +41,7 @@ class TwoServers {
   base::Deadline deadline() const { return base::Deadline::after(clock_, 30'000); }
   const base::Clock& clock() const { return clock_; }
   // Returns the server's data folder.
-  std::filesystem::path data(int server) const;
+  std::filesystem::path data_folder(int server) const;
 
   // Runs `sql` as superuser on one server.
   absl::Status run(int server, const std::string& sql) const;
@@ -69,13 +69,13 @@ class TwoServers {
     platform::Subprocess process;
   };
   bool alive(int server) const;
-  absl::Status make_first() const;
-  absl::Status provide_role() const;
-  absl::Status copy_first() const;
+  absl::Status init_primary() const;
+  absl::Status create_role_and_extension() const;
+  absl::Status copy_primary_to_standby() const;
   absl::Status run_program(const std::string& name, std::vector<std::string> arguments) const;
   absl::Status start_server(int server);
   absl::Status wait_for_exit(int server);
-  absl::Status wait_until_confirmed(int server) const;
+  absl::Status wait_for_synchronous_standby(int server) const;
   std::vector<pid_t> processes(int server) const;
 
   base::SystemClock clock_;

@@ -42,10 +42,10 @@ void TestCatalogue::remove(const std::string& book_id) {
   run("DELETE FROM catalogue.book WHERE book_id = $1", {book_id});
 }
 
-void TestCatalogue::set_stock(const std::string& book_id, int64_t free) {
+void TestCatalogue::set_stock(const std::string& book_id, int64_t copies) {
   run("INSERT INTO inventory.stock (book_id, listed, initial) VALUES ($1, $2, $2) "
       "ON CONFLICT (book_id) DO UPDATE SET initial = excluded.initial",
-      {book_id, free});
+      {book_id, copies});
 }
 
 std::vector<float> TestCatalogue::direction(size_t axis, float tilt) {

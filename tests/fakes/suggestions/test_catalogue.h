@@ -22,7 +22,7 @@ class TestCatalogue {
   // text.
   void change_price(const std::string& book_id);
   void remove(const std::string& book_id);
-  void set_stock(const std::string& book_id, int64_t free);
+  void set_stock(const std::string& book_id, int64_t copies);
 
   // Returns a test embedding: the unit vector along `axis`, tilted towards the next axis by the
   // ratio `tilt`.

@@ -25,14 +25,14 @@ class CapturedLog {
 
   // Returns the captured lines of `event`, each starting at the event name, such as "pool_exhausted
   // pool=main".
-  std::vector<std::string> of(std::string_view event) const {
+  std::vector<std::string> lines_of(std::string_view event) const {
     const std::lock_guard lock(mutex_);
     std::vector<std::string> found;
     const std::string wanted = " event=" + std::string(event) + " ";
     for (const std::string& line : lines_) {
-      const size_t at = (line + " ").find(wanted);
-      if (at != std::string::npos)
-        found.push_back(line.substr(at + std::string_view(" event=").size()));
+      const size_t position = (line + " ").find(wanted);
+      if (position != std::string::npos)
+        found.push_back(line.substr(position + std::string_view(" event=").size()));
     }
     return found;
   }

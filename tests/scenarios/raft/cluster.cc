@@ -28,12 +28,12 @@ void Cluster::add(const raft::Options& options, const raft::ConfState& config) {
 void Cluster::start(Member& member) {
   const raft::SnapshotPtr snapshot = member.storage->snapshot();
   install(member, *snapshot);
-  member.options.applied = snapshot->at.index;
+  member.options.applied = snapshot->last_included.index;
   member.node = std::make_unique<raft::Node>(member.options, *member.storage, random_);
 }
 
 void Cluster::install(Member& member, const raft::Snapshot& snapshot) {
-  member.applied_index = snapshot.at.index;
+  member.applied_index = snapshot.last_included.index;
   member.config = snapshot.config;
   const std::string lines(snapshot.data.bytes());
   member.applied.clear();

@@ -77,7 +77,7 @@ class Importer {
   Importer(const catalogue::BookCsvParser& parser, const ImportOptions& options,
            postgres::Pool& pool, const base::Clock& clock)
       : parser_(parser), options_(options), pool_(pool), clock_(clock) {
-    report_.ignored = parser.ignored();
+    report_.ignored_columns = parser.ignored();
   }
 
   absl::Status read_sales() {
@@ -121,7 +121,7 @@ class Importer {
     report_.inserted += result.books.inserted;
     report_.changed += result.books.changed;
     report_.unchanged += result.books.unchanged;
-    report_.covers += result.covers;
+    report_.covers_queued += result.covers_queued;
     if (options_.remove_missing)
       std::move(result.ids.begin(), result.ids.end(), std::back_inserter(imported_ids_));
     std::move(result.recounts.begin(), result.recounts.end(), std::back_inserter(report_.recounts));
@@ -141,7 +141,7 @@ class Importer {
   }
 
   absl::Status remove_missing_books() {
-    if (!options_.remove_missing || imported_ids_.empty() || !report_.bad.empty())
+    if (!options_.remove_missing || imported_ids_.empty() || !report_.bad_lines.empty())
       return absl::OkStatus();
     return run_transaction(options_, pool_, base::Deadline::after(clock_, kBatchTimeoutMs),
                            [this](postgres::Transaction& transaction) -> absl::Status {
@@ -154,15 +154,15 @@ class Importer {
   }
 
   ImportReport take_report() {
-    std::stable_sort(report_.bad.begin(), report_.bad.end(),
+    std::stable_sort(report_.bad_lines.begin(), report_.bad_lines.end(),
                      [](const BadLine& a, const BadLine& b) { return a.line < b.line; });
     return std::move(report_);
   }
-  uint64_t rows() const { return lines_.size() + report_.bad.size() - rejected_in_batch_; }
+  uint64_t rows() const { return lines_.size() + report_.bad_lines.size() - rejected_in_batch_; }
 
  private:
   void reject(size_t line, std::string reason, std::string book = "") {
-    report_.bad.push_back({line, std::move(reason), std::move(book)});
+    report_.bad_lines.push_back({line, std::move(reason), std::move(book)});
   }
 
   const catalogue::BookCsvParser& parser_;
@@ -334,7 +334,7 @@ absl::Status import_batch(postgres::Transaction& transaction,
   BOOKSTORE_ASSIGN_OR_RETURN(result.recounts,
                              import_stock(transaction, accepted, options, sold_before,
                                           result.outdated_counts, result.repeated_counts));
-  BOOKSTORE_ASSIGN_OR_RETURN(result.covers, queue_covers(transaction, accepted));
+  BOOKSTORE_ASSIGN_OR_RETURN(result.covers_queued, queue_covers(transaction, accepted));
   return absl::OkStatus();
 }
 

@@ -33,8 +33,8 @@ struct BadLine {
 // negative if orders have reserved more copies than were counted.
 struct Recount {
   std::string book_id;
-  int64_t free_before = 0;
-  int64_t free_after = 0;
+  int64_t available_before = 0;
+  int64_t available_after = 0;
 };
 
 // The result of import_csv().
@@ -43,14 +43,14 @@ struct ImportReport {
   int64_t inserted = 0;
   int64_t changed = 0;
   int64_t unchanged = 0;
-  size_t covers = 0;                 // Cover images queued for download.
+  size_t covers_queued = 0;          // Cover images queued for download.
   int64_t removed = 0;               // Books deleted by ImportOptions::remove_missing.
   std::vector<Recount> recounts;     // Only books that already had stock.
   size_t outdated_counts = 0;        // Counts ignored because the book has a more recent count.
   size_t repeated_counts = 0;        // Ignored repeats that differ from the available stock.
   std::vector<std::string> changes;  // Changes that a dry run would make.
-  std::vector<BadLine> bad;          // In file order.
-  std::vector<std::string> ignored;  // Names of the ignored columns.
+  std::vector<BadLine> bad_lines;    // In file order.
+  std::vector<std::string> ignored_columns;  // Names of the ignored columns.
 };
 
 // Options of an import. By default, a stock count is ignored if it equals the count of the book's
@@ -78,7 +78,7 @@ struct RejectedBook {
 // The result of import_books(). See ImportReport for the fields of the same name.
 struct ImportBatchResult {
   catalogue::UpsertReport books;
-  size_t covers = 0;
+  size_t covers_queued = 0;
   std::vector<std::string> ids;  // Catalogue ids of the accepted rows.
   std::vector<Recount> recounts;
   size_t outdated_counts = 0;

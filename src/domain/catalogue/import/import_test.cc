@@ -105,8 +105,8 @@ TEST_F(ImportTest, AppliesNewCountsAndIgnoresRepeatedOrOutdatedOnes) {
   const ImportReport counted = load(kHeader + row("a", 940, 12), {.counted_at_ms = after_the_sale});
   EXPECT_EQ(free(), 12) << "a new count replaces the stock";
   ASSERT_EQ(counted.recounts.size(), 1u);
-  EXPECT_EQ(counted.recounts[0].free_before, 5);
-  EXPECT_EQ(counted.recounts[0].free_after, 12);
+  EXPECT_EQ(counted.recounts[0].available_before, 5);
+  EXPECT_EQ(counted.recounts[0].available_after, 12);
   const ImportReport old = load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale});
   EXPECT_EQ(free(), 12) << "the more recent count wins";
   EXPECT_EQ(old.outdated_counts, 1u);
@@ -119,9 +119,9 @@ TEST_F(ImportTest, MatchesBooksByIsbnWithoutIdColumn) {
   load("id,isbn,title,author,price,currency,stock\na,9780306406157,Atlas,Mara Lind,9.45,EUR,7\n");
   const ImportReport counted = load("ISBN;Qty\n0-306-40615-2;3\n9783161484100;2\n");
   EXPECT_EQ(counted.inserted, 0);
-  ASSERT_EQ(counted.bad.size(), 1u) << "a new book needs more than a count";
-  EXPECT_EQ(counted.bad[0].line, 3u);
-  EXPECT_EQ(counted.bad[0].reason, "is a new book and lacks title, price");
+  ASSERT_EQ(counted.bad_lines.size(), 1u) << "a new book needs more than a count";
+  EXPECT_EQ(counted.bad_lines[0].line, 3u);
+  EXPECT_EQ(counted.bad_lines[0].reason, "is a new book and lacks title, price");
   EXPECT_EQ(free(), 3);
   EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books"), 1);
   EXPECT_EQ(audit_violations(), 0);
@@ -132,15 +132,16 @@ TEST_F(ImportTest, RejectsRowWithAmbiguousIsbn) {
       "id,isbn,title,price,currency,stock\na,9780306406157,Atlas,9.45,EUR,7\n"
       "b,9780306406157,Atlas in leather,94.50,EUR,1\n");
   const ImportReport counted = load("ISBN;Qty\n9780306406157;3\n");
-  ASSERT_EQ(counted.bad.size(), 1u);
-  EXPECT_EQ(counted.bad[0].reason, "has an ISBN shared by a and b; add an id column to choose one");
+  ASSERT_EQ(counted.bad_lines.size(), 1u);
+  EXPECT_EQ(counted.bad_lines[0].reason,
+            "has an ISBN shared by a and b; add an id column to choose one");
   EXPECT_EQ(free(), 7);
 }
 
 TEST_F(ImportTest, RejectsNewBookWithoutPrice) {
   const ImportReport report = load("id,title,price,currency\na,Atlas,,EUR\n");
-  ASSERT_EQ(report.bad.size(), 1u);
-  EXPECT_EQ(report.bad[0].reason, "is a new book and lacks price");
+  ASSERT_EQ(report.bad_lines.size(), 1u);
+  EXPECT_EQ(report.bad_lines[0].reason, "is a new book and lacks price");
 }
 
 TEST_F(ImportTest, RemovesMissingBooksOnlyIfNoLineWasRejected) {
@@ -158,8 +159,8 @@ TEST_F(ImportTest, RemovesMissingBooksOnlyIfNoLineWasRejected) {
 
 TEST_F(ImportTest, DoesNotQueuePendingCoverTwice) {
   const std::string file = "id,title,price,cover_url\na,Atlas,9 EUR,https://example.org/a.jpg\n";
-  EXPECT_EQ(load(file).covers, 1u);
-  EXPECT_EQ(load(file).covers, 0u) << "the download is already queued";
+  EXPECT_EQ(load(file).covers_queued, 1u);
+  EXPECT_EQ(load(file).covers_queued, 0u) << "the download is already queued";
 }
 
 TEST_F(ImportTest, DryRunReportsChangesAndEmptyCellKeepsStoredValue) {
@@ -238,9 +239,9 @@ TEST_F(ImportTest, DryRunReportsEverythingAndChangesNothing) {
       load(kHeader + row("a", 950, 9) + row("b", 940, 1) + row("c", -1, 1), {.dry_run = true});
   EXPECT_EQ(dry_run.inserted, 1);
   EXPECT_EQ(dry_run.changed, 1);
-  EXPECT_EQ(dry_run.bad.size(), 1u);
+  EXPECT_EQ(dry_run.bad_lines.size(), 1u);
   ASSERT_EQ(dry_run.recounts.size(), 1u);
-  EXPECT_EQ(dry_run.recounts[0].free_after, 9);
+  EXPECT_EQ(dry_run.recounts[0].available_after, 9);
   EXPECT_EQ(free(), 7);
   EXPECT_EQ(query_int("SELECT sum(price_minor)::bigint AS n FROM catalogue.published_books"), 940);
 }
@@ -249,7 +250,7 @@ TEST_F(ImportTest, AbsentColumnsKeepStoredValues) {
   load(kHeader + row("a", 940, 7));
   const ImportReport report =
       load("SKU;Title;Price;Aisle\na;Dune;9,90 EUR;4\nb;An Atlas;30 EUR;4\n");
-  EXPECT_EQ(report.ignored, (std::vector<std::string>{"Aisle"}));
+  EXPECT_EQ(report.ignored_columns, (std::vector<std::string>{"Aisle"}));
   EXPECT_EQ(report.inserted, 1);
   EXPECT_EQ(report.changed, 1);
   EXPECT_EQ(free(), 7) << "the file has no stock column";
@@ -279,13 +280,13 @@ TEST_F(ImportTest, ReportsBadRowsByLineAndImportsTheRest) {
   const ImportReport report = load(kHeader + row("a", 940, 1) + row("b", -5, 1) + "c,too,short\n" +
                                    row("a", 940, 2) + "d\"e,x\n" + row("f", 940, 1));
   EXPECT_EQ(report.inserted, 2);
-  ASSERT_EQ(report.bad.size(), 4u);
-  EXPECT_EQ(report.bad[0].line, 3u);
-  EXPECT_EQ(report.bad[0].reason.substr(0, 12), "price_minor:");
-  EXPECT_EQ(report.bad[1].line, 4u);
-  EXPECT_EQ(report.bad[2].line, 5u);
-  EXPECT_EQ(report.bad[2].reason, "id: already used in line 2");
-  EXPECT_EQ(report.bad[3].line, 6u);
+  ASSERT_EQ(report.bad_lines.size(), 4u);
+  EXPECT_EQ(report.bad_lines[0].line, 3u);
+  EXPECT_EQ(report.bad_lines[0].reason.substr(0, 12), "price_minor:");
+  EXPECT_EQ(report.bad_lines[1].line, 4u);
+  EXPECT_EQ(report.bad_lines[2].line, 5u);
+  EXPECT_EQ(report.bad_lines[2].reason, "id: already used in line 2");
+  EXPECT_EQ(report.bad_lines[3].line, 6u);
 }
 
 TEST_F(ImportTest, MissingRequiredColumnImportsNothing) {

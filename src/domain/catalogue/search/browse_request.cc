@@ -99,7 +99,7 @@ std::string read_in_stock(const std::string& text, BrowseRequest& request) {
 }
 
 std::string read_limit(const std::string& text, BrowseRequest& request) {
-  const auto limit = read_whole_number(text, 1, kPageMax);
+  const auto limit = read_whole_number(text, 1, kPageSizeMax);
   request.limit = static_cast<size_t>(limit.value_or(0));
   return limit ? "" : "Must be an integer from 1 to 100.";
 }

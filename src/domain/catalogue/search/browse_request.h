@@ -13,8 +13,8 @@
 namespace bookstore::catalogue {
 
 // The maximum and default number of books per page, and the maximum query length in code points.
-inline constexpr size_t kPageMax = 100;
-inline constexpr size_t kPageDefault = 20;
+inline constexpr size_t kPageSizeMax = 100;
+inline constexpr size_t kPageSizeDefault = 20;
 inline constexpr size_t kQueryCharactersMax = 200;
 
 // Retrieval method: full-text search, vector similarity, or a fusion of both.
@@ -38,7 +38,7 @@ struct BrowseRequest {
   Filters filters;
   Sort sort = Sort::kDefault;  // Default: by title, or by relevance if there is a query.
   // Books per page; 1 to kPageSizeMax.
-  size_t limit = kPageDefault;
+  size_t limit = kPageSizeDefault;
   size_t page = 1;     // 1-based; ignored if `cursor` is set.
   std::string cursor;  // Opaque value from the client; empty selects `page`.
 };

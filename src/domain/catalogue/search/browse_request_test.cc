@@ -23,7 +23,7 @@ TEST(BrowseRequest, DefaultsToFirstPageOfAllBooks) {
   const auto read = read_browse_request({});
   const auto& request = std::get<BrowseRequest>(read);
   EXPECT_EQ(request.query, "");
-  EXPECT_EQ(request.limit, kPageDefault);
+  EXPECT_EQ(request.limit, kPageSizeDefault);
   EXPECT_FALSE(request.filters.any());
 }
 
@@ -123,7 +123,7 @@ RC_GTEST_PROP(BrowseRequest, ArbitraryValueYieldsValidRequestOrNamedError,
     return;
   }
   const auto& request = std::get<BrowseRequest>(read);
-  RC_ASSERT(request.limit >= 1u && request.limit <= kPageMax);
+  RC_ASSERT(request.limit >= 1u && request.limit <= kPageSizeMax);
   RC_ASSERT(request.query.size() <= 4 * kQueryCharactersMax);
 }
 

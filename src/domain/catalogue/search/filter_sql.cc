@@ -8,39 +8,40 @@ namespace {
 constexpr size_t kLanguage = 1, kSubject = 2, kPrice = 4, kInStock = 8, kAuthor = 16;
 
 // Returns the " AND …" conditions for the filters in the bit mask `combination`.
-std::string conditions(size_t combination, const std::string& book, int first) {
+std::string conditions(size_t combination, const std::string& book_alias, int first_parameter) {
   std::string text;
-  int next = first;
+  int next = first_parameter;
   const auto parameter = [&] { return "$" + std::to_string(next++); };
-  if (combination & kLanguage) text += " AND " + book + ".language = " + parameter();
+  if (combination & kLanguage) text += " AND " + book_alias + ".language = " + parameter();
   if (combination & kSubject)  // No subquery, so that the planner can estimate selectivity.
-    text += " AND " + book + ".plain_subjects @> ARRAY[catalogue.plain(" + parameter() + ")]";
-  if (combination & kPrice) text += " AND " + book + ".price_minor <= " + parameter();
+    text += " AND " + book_alias + ".plain_subjects @> ARRAY[catalogue.plain(" + parameter() + ")]";
+  if (combination & kPrice) text += " AND " + book_alias + ".price_minor <= " + parameter();
   if (combination & kAuthor)
-    text += " AND " + book + ".search @@ (SELECT catalogue.by_author(" + parameter() + "))";
+    text += " AND " + book_alias + ".search @@ (SELECT catalogue.by_author(" + parameter() + "))";
   if (combination & kInStock)
-    text +=
-        " AND EXISTS (SELECT FROM inventory.published_stock stock WHERE stock.book_id = " + book +
-        ".book_id AND stock.free > 0)";
+    text += " AND EXISTS (SELECT FROM inventory.published_stock stock WHERE stock.book_id = " +
+            book_alias + ".book_id AND stock.free > 0)";
   return text;
 }
 
 }  // namespace
 
 FilteredStatement::FilteredStatement(const std::function<std::string(bool)>& sql,
-                                     std::string_view book, int first) {
+                                     std::string_view book_alias, int first_parameter) {
   constexpr std::string_view kPlaceholder = "FILTERS";
   for (size_t combination = 0; combination < kCombinations; ++combination) {
     std::string& text = texts_[combination];
     text = sql(combination != 0);
     const size_t at = text.find(kPlaceholder);
     BOOKSTORE_CHECK(at != std::string::npos, text);
-    text.replace(at, kPlaceholder.size(), conditions(combination, std::string(book), first));
+    text.replace(at, kPlaceholder.size(),
+                 conditions(combination, std::string(book_alias), first_parameter));
   }
 }
 
-FilteredStatement::FilteredStatement(std::string_view sql, std::string_view book, int first)
-    : FilteredStatement([sql](bool) { return std::string(sql); }, book, first) {}
+FilteredStatement::FilteredStatement(std::string_view sql, std::string_view book_alias,
+                                     int first_parameter)
+    : FilteredStatement([sql](bool) { return std::string(sql); }, book_alias, first_parameter) {}
 
 void FilteredStatement::add_params(const Filters& filters, std::vector<postgres::Param>& params) {
   if (filters.language) params.emplace_back(*filters.language);

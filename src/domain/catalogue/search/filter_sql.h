@@ -21,10 +21,10 @@ class FilteredStatement {
   // conditions. `book_alias` is the statement's alias for catalogue.book or its view
   // catalogue.published_books. The filter values are the SQL parameters numbered from
   // `first_parameter`.
-  FilteredStatement(std::string_view sql, std::string_view book, int first);
+  FilteredStatement(std::string_view sql, std::string_view book_alias, int first_parameter);
   // Like the constructor above, for SQL that depends on whether any filter is set.
-  FilteredStatement(const std::function<std::string(bool filtered)>& sql, std::string_view book,
-                    int first);
+  FilteredStatement(const std::function<std::string(bool filtered)>& sql,
+                    std::string_view book_alias, int first_parameter);
 
   postgres::Statement operator()(const Filters& filters) const { return {texts_[index(filters)]}; }
   // Appends the values of the set filters to `params`, which must hold the parameters before

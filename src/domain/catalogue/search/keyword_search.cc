@@ -121,7 +121,7 @@ absl::Status KeywordSearch::retry_with_substitution(SearchContext& context, Resu
       const auto alternatives,
       find_alternatives(context.connection, context.parsed.terms, context.deadline));
   const TextMatch match =
-      plan_substitution_match(context.parsed.terms, alternatives, context.parsed.books);
+      plan_substitution_match(context.parsed.terms, alternatives, context.parsed.book_count);
   if (match.candidates.empty()) return absl::OkStatus();
   const double before = result.matches.empty() ? 0 : result.matches[0].score;
   BOOKSTORE_RETURN_IF_ERROR(score_candidates(context, match, match.candidates, result).status());
@@ -170,7 +170,7 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
 
   SearchContext context{*lease, query, filters, deadline,
                         read_query_expansion(first, expansion_index)};
-  const TextMatch match = plan_text_match(context.parsed.terms, context.parsed.books,
+  const TextMatch match = plan_text_match(context.parsed.terms, context.parsed.book_count,
                                           static_cast<int64_t>(kCandidatesMax));
   result.has_known_term = context.parsed.has_known_term();
   double coverage = 0;

@@ -15,7 +15,7 @@ constexpr double kCommonTermFraction = 0.2;
 struct WeightedTerm {
   std::string tsquery;
   std::vector<std::string> lexemes;  // The quoted lexemes in `tsquery`.
-  int64_t books = 0;                 // Upper bound on the number of matching books.
+  int64_t matches_max = 0;           // Upper bound on the number of matching books.
   double idf = 0;
   double similarity = 0;
 };
@@ -29,13 +29,13 @@ std::string lexeme(std::string_view word) {
   return text + "'";
 }
 
-double idf(int64_t document_frequency, int64_t books) {
-  const auto count = static_cast<double>(std::max<int64_t>(books, 1));
+double idf(int64_t document_frequency, int64_t book_count) {
+  const auto count = static_cast<double>(std::max<int64_t>(book_count, 1));
   return std::log(1 +
                   count / (static_cast<double>(std::max<int64_t>(document_frequency, 0)) + 0.5));
 }
 
-WeightedTerm weigh_term(const QueryTerm& word, int64_t books,
+WeightedTerm weigh_term(const QueryTerm& word, int64_t book_count,
                         double relative_similarity_min = kRelativeSimilarityMin) {
   WeightedTerm term;
   for (const Expansion& expansion : word.expansions)
@@ -45,10 +45,10 @@ WeightedTerm weigh_term(const QueryTerm& word, int64_t books,
     if (expansion.similarity < relative_similarity_min * term.similarity) continue;
     term.lexemes.push_back(lexeme(expansion.word));
     term.tsquery += (term.tsquery.empty() ? "" : " | ") + term.lexemes.back();
-    term.books += expansion.books;
-    most_common = std::max(most_common, expansion.books);
+    term.matches_max += expansion.document_frequency;
+    most_common = std::max(most_common, expansion.document_frequency);
   }
-  term.idf = idf(most_common, books);
+  term.idf = idf(most_common, book_count);
   return term;
 }
 
@@ -99,11 +99,12 @@ void set_author_query(TextMatch& match, std::span<const WeightedTerm> weighted_t
 
 }  // namespace
 
-TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t books, int64_t candidates_max) {
+TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t book_count,
+                          int64_t candidates_max) {
   std::vector<WeightedTerm> weighted_terms;
   double total_idf = 0;
   for (const QueryTerm* word : significant_terms(terms)) {
-    weighted_terms.push_back(weigh_term(*word, books));
+    weighted_terms.push_back(weigh_term(*word, book_count));
     total_idf += weighted_terms.back().idf;
   }
   TextMatch match;
@@ -115,11 +116,11 @@ TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t books, int64
   }
   std::stable_sort(
       by_frequency.begin(), by_frequency.end(),
-      [](const WeightedTerm* a, const WeightedTerm* b) { return a->books < b->books; });
+      [](const WeightedTerm* a, const WeightedTerm* b) { return a->matches_max < b->matches_max; });
   std::vector<const WeightedTerm*> rare;
   int64_t candidates = 0;
   for (const WeightedTerm* term : by_frequency) {
-    candidates += term->books;
+    candidates += term->matches_max;
     if (candidates > candidates_max) break;
     rare.push_back(term);
   }
@@ -135,8 +136,8 @@ TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t books, int64
     match.candidates = join(rare, " | ") + (weighted_terms.size() == 1 ? " | " + match.author : "");
     return match;
   }
-  while (by_frequency.size() > 1 && static_cast<double>(by_frequency.back()->books) >
-                                        kCommonTermFraction * static_cast<double>(books)) {
+  while (by_frequency.size() > 1 && static_cast<double>(by_frequency.back()->matches_max) >
+                                        kCommonTermFraction * static_cast<double>(book_count)) {
     by_frequency.pop_back();
   }
   match.candidates = join(by_frequency, " & ");
@@ -151,18 +152,18 @@ bool may_be_name(std::span<const QueryTerm> terms) {
 
 TextMatch plan_substitution_match(std::span<const QueryTerm> terms,
                                   std::span<const std::vector<Expansion>> alternatives,
-                                  int64_t books) {
+                                  int64_t book_count) {
   TextMatch match;
   std::vector<WeightedTerm> weighted_terms, substitutes;
   double total_idf = 0;
   if (!may_be_name(terms)) return match;
   for (const QueryTerm* word : significant_terms(terms)) {
-    weighted_terms.push_back(weigh_term(*word, books));
+    weighted_terms.push_back(weigh_term(*word, book_count));
     total_idf += weighted_terms.back().idf;
     const auto& term_alternatives = alternatives[static_cast<size_t>(word - terms.data())];
     // Keeps all alternatives regardless of similarity, because the other terms disambiguate them.
-    substitutes.push_back(
-        weigh_term({word->text, false, term_alternatives}, books, /*relative_similarity_min=*/0));
+    substitutes.push_back(weigh_term({word->text, false, term_alternatives}, book_count,
+                                     /*relative_similarity_min=*/0));
   }
   for (size_t replaced = 0; replaced < weighted_terms.size(); ++replaced) {
     if (substitutes[replaced].lexemes.empty()) continue;

@@ -12,9 +12,9 @@ namespace bookstore::catalogue {
 
 // A vocabulary word that a query term expands to.
 struct Expansion {
-  std::string word;       // The term itself, a stem, a completion or a spelling correction.
-  int64_t books = 0;      // Books that contain `word`, as of the last import.
-  double similarity = 1;  // In [0, 1]; below 1 for a spelling correction.
+  std::string word;  // The term itself, a stem, a completion or a spelling correction.
+  int64_t document_frequency = 0;  // Books that contain `word`, as of the last import.
+  double similarity = 1;           // In [0, 1]; below 1 for a spelling correction.
 };
 
 struct QueryTerm {
@@ -48,7 +48,8 @@ struct TextMatch {
 // a total document frequency of `candidates_max`. Common terms thus affect the score but do not add
 // candidates. If even the rarest term exceeds the limit, candidates must contain it and all other
 // terms that occur in at most 20% of the books.
-TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t books, int64_t candidates_max);
+TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t book_count,
+                          int64_t candidates_max);
 
 // Maximum number of significant terms in a query that is treated as a possible name or title.
 inline constexpr size_t kNameTermsMax = 5;
@@ -61,6 +62,6 @@ bool may_be_name(std::span<const QueryTerm> terms);
 // or all in the authors' names. `candidates` is empty if there is nothing to try.
 TextMatch plan_substitution_match(std::span<const QueryTerm> terms,
                                   std::span<const std::vector<Expansion>> alternatives,
-                                  int64_t books);
+                                  int64_t book_count);
 
 }  // namespace bookstore::catalogue

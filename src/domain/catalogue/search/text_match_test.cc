@@ -118,7 +118,7 @@ RC_GTEST_PROP(TextMatch, RareTermsNeverExceedCandidateLimit, ()) {
   int64_t books = 0;
   for (const QueryTerm& each : terms)
     if (match.candidates.find("'" + each.text + "'") != std::string::npos)
-      books += each.expansions[0].books;
+      books += each.expansions[0].document_frequency;
   RC_ASSERT(books <= kCandidatesMax);
 }
 

@@ -103,7 +103,8 @@ std::vector<Expansion> best_corrections(const std::string& typed, std::vector<Ex
   });
   std::stable_sort(
       candidates.begin(), candidates.end(), [](const Expansion& a, const Expansion& b) {
-        return a.similarity != b.similarity ? a.similarity > b.similarity : a.books > b.books;
+        return a.similarity != b.similarity ? a.similarity > b.similarity
+                                            : a.document_frequency > b.document_frequency;
       });
   candidates.resize(std::min(candidates.size(), limit));
   return candidates;
@@ -132,7 +133,8 @@ absl::StatusOr<std::string> replace_terms(postgres::Connection& connection,
 
 bool ParsedQuery::has_known_term() const {
   return std::any_of(terms.begin(), terms.end(), [](const QueryTerm& word) {
-    return word.stop_word || (word.expansions[0].similarity == 1 && word.expansions[0].books > 0);
+    return word.stop_word ||
+           (word.expansions[0].similarity == 1 && word.expansions[0].document_frequency > 0);
   });
 }
 
@@ -172,7 +174,7 @@ ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, s
   }
   finish_term();
   const postgres::Result& books = results[first_index + 1];
-  if (!books.empty()) parsed.books = books[0].int64("books");
+  if (!books.empty()) parsed.book_count = books[0].int64("books");
   return parsed;
 }
 

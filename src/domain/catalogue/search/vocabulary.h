@@ -19,7 +19,7 @@ namespace bookstore::catalogue {
 // term with none of these expands to itself, with a document frequency of 0.
 struct ParsedQuery {
   std::vector<QueryTerm> terms;  // In query order.
-  int64_t books = 0;             // Size of the catalogue as of the last import.
+  int64_t book_count = 0;        // Size of the catalogue as of the last import.
 
   // Returns true if some term is a stop word or occurs in a book without spelling correction (as
   // typed, stemmed or completed). Returns false for gibberish.

@@ -21,7 +21,7 @@ TEST_F(RunnerTest, SameKeyReplaysIdenticalResponse) {
   EXPECT_EQ(header(second, "Location"), header(first, "Location"));
   EXPECT_EQ(header(second, "Idempotency-Replayed"), "true");
   EXPECT_EQ(header(first, "Idempotency-Replayed"), "");
-  EXPECT_EQ(services().submits(), 1u);
+  EXPECT_EQ(services().submit_count(), 1u);
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
@@ -143,7 +143,7 @@ TEST_F(RunnerTest, ConcurrentCorrectionsCreateOneOrder) {
     }
   }
   EXPECT_EQ(bought, 1);
-  EXPECT_EQ(services().submits(), 1u);
+  EXPECT_EQ(services().submit_count(), 1u);
   EXPECT_EQ(count("orders.orders"), 2);
 }
 
@@ -171,7 +171,7 @@ TEST_F(RunnerTest, StalledCheckoutDoesNotSubmitSupersededOrder) {
   resume.count_down();
   const Response late = stalled.get();
   EXPECT_EQ(code(late), "in_progress") << late.body;
-  EXPECT_EQ(services().submits(), 1u);
+  EXPECT_EQ(services().submit_count(), 1u);
   EXPECT_EQ(count("orders.orders WHERE reason = 'superseded'"), 1);
 }
 
@@ -202,7 +202,7 @@ TEST_F(RunnerTest, StalledCheckoutDoesNotCreateNewOrder) {
   EXPECT_EQ(code(checkout(corrected)), "billing_invalid");
   resume.count_down();
   EXPECT_EQ(code(stalled.get()), "in_progress");
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
   EXPECT_EQ(count("orders.orders"), 2);
 }
 
@@ -221,7 +221,7 @@ TEST_F(RunnerTest, ConcurrentRequestsWithSameKeyCreateOneOrder) {
   }
   EXPECT_EQ(bodies.size(), 1u);
   EXPECT_EQ(count("orders.orders"), 1);
-  EXPECT_EQ(services().submits(), 1u);
+  EXPECT_EQ(services().submit_count(), 1u);
 }
 
 }  // namespace

@@ -12,7 +12,7 @@
 namespace bookstore::checkout {
 namespace {
 
-constexpr size_t kOrphansMax = 32;
+constexpr size_t kOrdersPerRoundMax = 32;
 constexpr int kRoundsPerSweep = 30;
 constexpr size_t kSweepMax = 1'000;
 // How long each sweep pauses after the database clock jumps forward: the timeout of an abandoned
@@ -45,13 +45,13 @@ LeaseRecovery::LeaseRecovery(Context& context) : context_(context) {
 
 void LeaseRecovery::take_over_expired() {
   const auto taken = context_.services.orders.take_over_expired(
-      kOrphansMax, context_.config.lease_ms, context_.accept_before_ms(),
+      kOrdersPerRoundMax, context_.config.lease_ms, context_.accept_before_ms(),
       base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs));
   takeover_outages().record("", taken.status(), context_.services.clock.steady_ms());
   if (!taken.ok()) return;
   // The pool's destructor waits for all submissions, so no more orders are taken over while the
   // executor is unresponsive.
-  base::WorkerPool submissions("takeover", kOrphansMax, 0);
+  base::WorkerPool submissions("takeover", kOrdersPerRoundMax, 0);
   for (const orders::TakenOverOrder& order : *taken) {
     // If no thread is free, the new lease expires and the order is taken over again.
     if (!submissions.try_submit([this, &order] { resubmit_and_record(context_, order); })) return;
@@ -73,7 +73,7 @@ void LeaseRecovery::sweep() {
   if (since_jump_ms < kAbandonedSweepPauseMs) return;
   record_status("abandoned", orders.reject_abandoned(kSweepMax, deadline).status());
   if (since_jump_ms < kReviewSweepPauseMs) return;
-  record_status("overdue", decline_overdue(context_, kOrphansMax, deadline).status());
+  record_status("overdue", decline_overdue(context_, kOrdersPerRoundMax, deadline).status());
 }
 
 }  // namespace bookstore::checkout

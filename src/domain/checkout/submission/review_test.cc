@@ -79,12 +79,12 @@ TEST_F(ReviewTest, CustomerCancellationPreventsApproval) {
   EXPECT_EQ(order.state, State::kCanceled);
   EXPECT_EQ(order.reason, "canceled_by_customer");
   EXPECT_EQ(decide(true), ReviewResult::kNotInReview);
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
   EXPECT_EQ(platform_->runner.counters().reviews_declined, 0u);
 }
 
 TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
   EXPECT_EQ(decide(true, 2), ReviewResult::kDecided);
   const orders::Order order = only_order();
   EXPECT_EQ(order.state, State::kAccepted);
@@ -107,7 +107,7 @@ TEST_F(ReviewTest, DeclinedOrderIsNotSubmittedAndKeepsResponse) {
   EXPECT_EQ(decide(false), ReviewResult::kDecided);
   EXPECT_EQ(only_order().state, State::kRejected);
   EXPECT_EQ(only_order().reason, "review_declined");
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
   expect_first_response_is_replayed();
   const auto row = sql("SELECT reviewed_by, review_note FROM orders.orders");
   EXPECT_EQ(row[0].text("reviewed_by"), "ada");
@@ -118,7 +118,7 @@ TEST_F(ReviewTest, SecondDecisionIsRejected) {
   EXPECT_EQ(decide(true), ReviewResult::kDecided);
   EXPECT_EQ(decide(false), ReviewResult::kNotInReview);
   EXPECT_EQ(decide(true), ReviewResult::kNotInReview);
-  EXPECT_EQ(services().submits(), 1u);
+  EXPECT_EQ(services().submit_count(), 1u);
 }
 
 TEST_F(ReviewTest, RejectsStaleRevisionAndUnknownOrder) {
@@ -169,7 +169,7 @@ TEST_F(ReviewTest, ApprovedOrderIsRetriedUntilAccepted) {
   set_submit_outcome(contracts::executor::SUBMIT_OUTCOME_EXPIRED);
   expire_leases();
   platform_->runner.start_workers();
-  while (services().submits() < 2) std::this_thread::yield();
+  while (services().submit_count() < 2) std::this_thread::yield();
   set([&](FakeServices::Handlers& handlers) { handlers.submit = good; });
   while (only_order().state == State::kSubmitting) expire_leases();
   EXPECT_EQ(only_order().state, State::kAccepted);
@@ -182,7 +182,7 @@ TEST_F(ReviewTest, SweepDeclinesOverdueReview) {
   while (only_order().state == State::kInReview) std::this_thread::yield();
   EXPECT_EQ(only_order().reason, "review_overdue");
   EXPECT_EQ(decide(true), ReviewResult::kNotInReview) << "too late";
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
   expect_first_response_is_replayed();
   EXPECT_EQ(platform_->runner.counters().reviews_overdue, 1u);
 }

@@ -16,7 +16,8 @@ namespace {
 using executor_client::SubmitResult;
 
 bool executor_has_order(const SubmitResult& result) {
-  return result.kind == SubmitResult::Kind::kAccepted || result.kind == SubmitResult::Kind::kKnown;
+  return result.kind == SubmitResult::Kind::kAccepted ||
+         result.kind == SubmitResult::Kind::kAlreadyAccepted;
 }
 
 // Parses the stored Submit and sets accept_before from the row.

@@ -53,7 +53,7 @@ TEST_F(SubmitTest, FullExecutorDiskRejectsBeforeCreatingOrder) {
   EXPECT_EQ(code(rejected), "disk_full");
   EXPECT_EQ(header(rejected, "Retry-After"), "30");
   EXPECT_EQ(count("orders.orders"), 0);
-  EXPECT_EQ(services().tokenised(), 0u);
+  EXPECT_EQ(services().tokenise_count(), 0u);
   set_executor_status(5'000'000, false);
   refresh_executor_status();
   EXPECT_EQ(checkout().status, 202) << "the same key";
@@ -83,7 +83,7 @@ TEST_F(SubmitTest, FullDatabaseDiskReturnsDiskFull) {
   fill_database("UPDATE");
   EXPECT_EQ(code(checkout()), "disk_full") << "the outcome could not be written";
   EXPECT_EQ(only_order().state, State::kReceived);
-  EXPECT_EQ(services().submits(), 0u);
+  EXPECT_EQ(services().submit_count(), 0u);
   free_database_space();
   expire_leases();
   EXPECT_EQ(checkout().status, 202);

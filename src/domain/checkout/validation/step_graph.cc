@@ -121,7 +121,7 @@ void StepGraph::apply_unavailable(Step step, base::DurationMs retry_after_ms) {
       skip_service(Service::kFraud);
       degraded_.push_back("fraud");
       if (config_.without_fraud == resilience::FraudFallback::kAcceptSmall &&
-          config_.amount_minor <= config_.fraud_floor_minor) {
+          config_.amount_minor <= config_.small_order_max_minor) {
         policies_.push_back("fraud_unavailable_accepted_below_floor");
       } else {
         policies_.push_back("fraud_unavailable_in_review");

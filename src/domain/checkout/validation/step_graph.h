@@ -93,7 +93,7 @@ class StepGraph {
     int64_t amount_minor = 0;
     // With kAcceptSmall, if fraud detection is unavailable, orders up to and including this amount
     // are accepted and larger ones go to manual review.
-    int64_t fraud_floor_minor = 0;
+    int64_t small_order_max_minor = 0;
     resilience::FraudFallback without_fraud = resilience::FraudFallback::kAcceptSmall;
   };
   // A kLost result beyond this limit, or from payment, counts as kUnavailable.

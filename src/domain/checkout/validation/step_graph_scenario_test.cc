@@ -146,7 +146,7 @@ class Scenario {
     StepGraph::Config config{2'599, 5'000};
     for (const std::string& word : command) {
       if (word.starts_with("amount=")) config.amount_minor = std::stoll(word.substr(7));
-      if (word.starts_with("floor=")) config.fraud_floor_minor = std::stoll(word.substr(6));
+      if (word.starts_with("floor=")) config.small_order_max_minor = std::stoll(word.substr(6));
     }
     graph_.emplace(config);
     return render(graph_->begin());

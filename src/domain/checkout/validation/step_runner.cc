@@ -57,9 +57,10 @@ class StepRunner {
       : context_(context),
         services_(context.services),
         config_(context.config),
-        order_(order),
+        input_(order),
         policy_(context.config.policies->current()),
-        graph_({order.order.total.minor, policy_->small_minor, policy_->fraud_fallback}) {}
+        graph_({order.order.total.minor, policy_->small_order_max_minor, policy_->fraud_fallback}) {
+  }
 
   ValidationReport run() && {
     StepActions actions = graph_.begin();
@@ -99,12 +100,12 @@ class StepRunner {
   }
 
   StepInput step_input() const {
-    const orders::LeasedOrder& leased = order_.order;
-    return {order_.request, leased.lines, leased.total, leased.order_id.value,
+    const orders::LeasedOrder& leased = input_.order;
+    return {input_.request, leased.lines, leased.total, leased.order_id.value,
             static_cast<uint32_t>(leased.attempt), services_.clock.wall_ms(),
             // Omit the customer id if a different customer created the order.
-            order_.request_context.customer_id == leased.customer.id
-                ? order_.request_context.customer_id
+            input_.request_context.customer_id == leased.customer.id
+                ? input_.request_context.customer_id
                 : ""};
   }
 
@@ -116,18 +117,18 @@ class StepRunner {
       reserved_ms +=
           policy_->for_target({std::string(target_of(later)), resilience::TrafficClass::kCheckout})
               .min_remaining_ms;
-    return base::Deadline::at(order_.deadline.steady_ms() - reserved_ms);
+    return base::Deadline::at(input_.deadline.steady_ms() - reserved_ms);
   }
 
   template <class M>
   rpc::CallHandle call(rpc::Client& client, const M& method, const typename M::Request& request,
                        Step step, StepResult (*read)(const typename M::Reply&, StepOutputs&)) {
-    const orders::LeasedOrder& leased = order_.order;
+    const orders::LeasedOrder& leased = input_.order;
     rpc::CallOptions options{.deadline = deadline_of(step)};
     options.order = {leased.order_id.value,
                      {static_cast<uint32_t>(leased.attempt), graph_.restarts(service_of(step))},
-                     order_.recorder};
-    options.traceparent = order_.request_context.traceparent;
+                     input_.recorder};
+    options.traceparent = input_.request_context.traceparent;
     // Checkers keep the order's state in memory, so their calls are pinned. Payment's vault is in
     // the database.
     if (service_of(step) != Service::kPayment) options.instance = instance_for(step, client);
@@ -162,7 +163,7 @@ class StepRunner {
   Context& context_;
   const Runner::Services& services_;
   const Runner::Config& config_;
-  const ValidationInput& order_;
+  const ValidationInput& input_;
   // Fixed for the whole validation.
   const std::shared_ptr<const resilience::FailurePolicy> policy_;
   StepGraph graph_;
@@ -184,11 +185,11 @@ rpc::CallHandle StepRunner::start(Step step) {
                   step, read_init);
     case Step::kFraudInit: {
       const std::string intent =
-          context_.keys.intent(order_.request_context.idempotency_key, order_.rejections);
+          context_.keys.intent(input_.request_context.idempotency_key, input_.rejections);
       return call(
           services_.fraud, fraud::kInit,
-          fraud_init(input, restart, card_fingerprint(context_.keys, order_.request.card.number),
-                     intent, order_.request_context.client_ip),
+          fraud_init(input, restart, card_fingerprint(context_.keys, input_.request.card.number),
+                     intent, input_.request_context.client_ip),
           step, read_init);
     }
     case Step::kSuggestionsInit:

@@ -58,12 +58,12 @@ bool Log::read(Index from, Index to, uint64_t max_bytes, std::vector<Entry>* out
   BOOKSTORE_CHECK(from <= to && to <= last_index() + 1, "[", from, ", ", to, ")");
   if (from < first_index()) return false;
   if (from == to) return true;
-  const size_t before = out->size();
+  const size_t previous = out->size();
   uint64_t used = 0;
   if (from < unstable_.offset()) {
     const Index stable_end = std::min(to, unstable_.offset());
     if (!storage_.read(from, stable_end, max_bytes, out)) return false;
-    const std::span<const Entry> from_storage(out->data() + before, out->size() - before);
+    const std::span<const Entry> from_storage(out->data() + previous, out->size() - previous);
     used = entries_bytes(from_storage);
     if (from_storage.size() < stable_end - from || used >= max_bytes) return true;
     from = stable_end;
@@ -77,10 +77,10 @@ bool Log::read(Index from, Index to, uint64_t max_bytes, std::vector<Entry>* out
   return true;
 }
 
-std::optional<Index> Log::maybe_append(EntryId before, std::span<const Entry> entries,
+std::optional<Index> Log::maybe_append(EntryId previous, std::span<const Entry> entries,
                                        Index commit) {
-  if (!contains(before)) return std::nullopt;
-  const Index last = before.index + entries.size();
+  if (!contains(previous)) return std::nullopt;
+  const Index last = previous.index + entries.size();
   const auto conflict = std::find_if(entries.begin(), entries.end(),
                                      [this](const Entry& entry) { return !contains(entry.id()); });
   if (conflict != entries.end()) {
@@ -133,7 +133,7 @@ void Log::applied_to(Index index, uint64_t bytes) {
 }
 
 void Log::restore(SnapshotPtr snapshot) {
-  committed_ = snapshot->at.index;
+  committed_ = snapshot->last_included.index;
   unstable_.restore(std::move(snapshot));
   check();
 }

@@ -46,7 +46,7 @@ class Log {
   // Handles AppendEntries. Returns nullopt if the log does not contain `previous`. Otherwise
   // truncates conflicting entries, appends the new ones, advances the commit index and returns the
   // index of the last entry in the request. CHECK-fails on a conflict with a committed entry.
-  std::optional<Index> maybe_append(EntryId before, std::span<const Entry> entries, Index commit);
+  std::optional<Index> maybe_append(EntryId previous, std::span<const Entry> entries, Index commit);
   // Appends `entries`, replacing any uncommitted entries from their first index on.
   void append(std::span<const Entry> entries);
   // Returns the last entry at or before `index` whose term is at most `term`, which is the best

@@ -41,8 +41,8 @@ void MemoryStorage::truncate_to(Index index) {
 }
 
 bool MemoryStorage::install(SnapshotPtr snapshot) {
-  if (snapshot->at.index <= snapshot_->at.index) return false;
-  before_ = snapshot->at;
+  if (snapshot->last_included.index <= snapshot_->last_included.index) return false;
+  before_ = snapshot->last_included;
   entries_.clear();
   snapshot_ = std::move(snapshot);
   return true;

@@ -13,12 +13,13 @@ void Unstable::check() const {
 
 std::optional<Index> Unstable::first_index() const {
   if (snapshot_ == nullptr) return std::nullopt;
-  return snapshot_->at.index + 1;
+  return snapshot_->last_included.index + 1;
 }
 
 std::optional<Term> Unstable::term(Index index) const {
   if (index >= offset_ && index < next()) return entries_[index - offset_].term;
-  if (snapshot_ != nullptr && snapshot_->at.index == index) return snapshot_->at.term;
+  if (snapshot_ != nullptr && snapshot_->last_included.index == index)
+    return snapshot_->last_included.term;
   return std::nullopt;
 }
 
@@ -44,13 +45,13 @@ void Unstable::stable_to(EntryId id) {
 }
 
 void Unstable::stable_snapshot(Index index) {
-  if (snapshot_ == nullptr || snapshot_->at.index != index) return;
+  if (snapshot_ == nullptr || snapshot_->last_included.index != index) return;
   snapshot_ = nullptr;
   snapshot_in_progress_ = false;
 }
 
 void Unstable::restore(SnapshotPtr snapshot) {
-  offset_ = snapshot->at.index + 1;
+  offset_ = snapshot->last_included.index + 1;
   in_progress_ = offset_;
   entries_.clear();
   snapshot_ = std::move(snapshot);

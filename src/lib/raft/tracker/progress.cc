@@ -58,14 +58,14 @@ void Progress::become_snapshot(Index snapshot) {
   check();
 }
 
-void Progress::sent_entries(size_t entries, uint64_t bytes) {
+void Progress::sent_entries(size_t entry_count, uint64_t bytes) {
   BOOKSTORE_CHECK(state_ != ProgressState::kSnapshot, to_string());
   if (state_ == ProgressState::kProbe) {
-    if (entries > 0) append_paused_ = true;
+    if (entry_count > 0) append_paused_ = true;
     return;
   }
-  if (entries > 0) {
-    next_ += entries;
+  if (entry_count > 0) {
+    next_ += entry_count;
     inflights_.add(next_ - 1, bytes);
   }
   // The window is full if this message filled it, or if it was an empty append sent to detect lost

@@ -40,7 +40,7 @@ class Progress {
 
   // Records an append of `entry_count` entries with `bytes` of payload, starting at next().
   // CHECK-fails in kSnapshot.
-  void sent_entries(size_t entries, uint64_t bytes);
+  void sent_entries(size_t entry_count, uint64_t bytes);
   // Returns true if sending `commit` now could advance the follower's commit index.
   bool can_bump_commit(Index commit) const;
   void sent_commit(Index commit) { sent_commit_ = commit; }

@@ -60,14 +60,14 @@ json::Object report_json(const catalogue::ImportReport& report, bool dry_run,
       {"inserted", report.inserted},
       {"changed", report.changed},
       {"unchanged", report.unchanged},
-      {"refused", report.bad.size()},
+      {"refused", report.bad_lines.size()},
       {"recounted", report.recounts.size()},
       {"counted_since", report.outdated_counts},
       {"count_unchanged", report.repeated_counts},
-      {"covers", report.covers},
+      {"covers", report.covers_queued},
       {"problems",
        truncated_json(
-           report.bad,
+           report.bad_lines,
            [](const catalogue::BadLine& bad) -> json::Value {
              return json::Object{{"line", bad.line}, {"reason", bad.reason}, {"book", bad.book}};
            })},
@@ -75,49 +75,49 @@ json::Object report_json(const catalogue::ImportReport& report, bool dry_run,
       {"recounts", truncated_json(report.recounts,
                                   [](const catalogue::Recount& book) -> json::Value {
                                     return json::Object{{"book_id", book.book_id},
-                                                        {"free_before", book.free_before},
-                                                        {"free_after", book.free_after}};
+                                                        {"free_before", book.available_before},
+                                                        {"free_after", book.available_after}};
                                   })},
-      {"ignored_columns", truncated_json(report.ignored, text)},
+      {"ignored_columns", truncated_json(report.ignored_columns, text)},
       {"warning", warning}};
 }
 
 // Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
-std::optional<catalogue::ImportOptions> read_rule(const RouteContext& context,
-                                                  http::Exchange& exchange) {
-  catalogue::ImportOptions rule;
+std::optional<catalogue::ImportOptions> parse_import_options(const RouteContext& context,
+                                                             http::Exchange& exchange) {
+  catalogue::ImportOptions options;
   std::vector<http::ProblemError> errors;
   for (const auto& [name, value] : exchange.request().query) {
     if (name == "dry_run" && (value == "true" || value == "false")) {
-      rule.dry_run = value == "true";
+      options.dry_run = value == "true";
     } else if (name == "recount" && (value == "true" || value == "false")) {
-      rule.recount = value == "true";
+      options.recount = value == "true";
     } else if (name == "counted_at_ms") {
-      rule.counted_at_ms = parse_number(value, 1, context.clock.wall_ms());
-      if (!rule.counted_at_ms)
+      options.counted_at_ms = parse_number(value, 1, context.clock.wall_ms());
+      if (!options.counted_at_ms)
         errors.push_back({"query:" + name, "invalid", "Must be a past time in Unix milliseconds."});
     } else if (name == "currency") {
       const auto currency = catalogue::read_currency(value);
       if (!currency)
         errors.push_back({"query:" + name, "invalid", "Must be a currency code such as EUR."});
-      rule.currency = currency.value_or("");
+      options.currency = currency.value_or("");
     } else {
       errors.push_back({"query", "unknown",
                         "Valid parameters are dry_run, recount, counted_at_ms and currency."});
     }
   }
-  if (errors.empty()) return rule;
+  if (errors.empty()) return options;
   respond_error(exchange, "invalid_parameter", "", std::move(errors));
   return std::nullopt;
 }
 
 void import(const RouteContext& context, const ExchangePtr& exchange,
-            const catalogue::ImportOptions& rule, ImportLock& import_lock) {
+            const catalogue::ImportOptions& options, ImportLock& import_lock) {
   const catalogue::DecodedText decoded = catalogue::decode_text(exchange->take_body());
   const auto report =
       decoded.error.empty()
           ? catalogue::import_csv(
-                decoded.text, context.pool, context.clock, [](const base::Progress&) {}, rule)
+                decoded.text, context.pool, context.clock, [](const base::Progress&) {}, options)
           : absl::StatusOr<catalogue::ImportReport>(absl::InvalidArgumentError(decoded.error));
   // Release first: the client may start the next import as soon as it has the response.
   import_lock.release();
@@ -125,15 +125,16 @@ void import(const RouteContext& context, const ExchangePtr& exchange,
     return respond_error(*exchange, "validation_failed", base::str(report.status().message()));
   }
   if (!report.ok()) return respond_database_error(*exchange, report.status());
-  if (!rule.dry_run) {
+  if (!options.dry_run) {
     telemetry::log(telemetry::Level::kInfo, "operator_action",
                    {{"action", "import"},
                     {"inserted", std::to_string(report->inserted)},
                     {"changed", std::to_string(report->changed)},
                     {"recounted", std::to_string(report->recounts.size())},
-                    {"rejected", std::to_string(report->bad.size())}});
+                    {"rejected", std::to_string(report->bad_lines.size())}});
   }
-  exchange->respond(http::json_response(200, report_json(*report, rule.dry_run, decoded.warning)));
+  exchange->respond(
+      http::json_response(200, report_json(*report, options.dry_run, decoded.warning)));
 }
 
 }  // namespace
@@ -142,8 +143,8 @@ void add_import_route(AdminRouter& router, const RouteContext& context) {
   router.add(
       "POST", kPath,
       [&context, taken = std::make_shared<std::atomic<bool>>(false)](const ExchangePtr& exchange) {
-        const auto rule = read_rule(context, *exchange);
-        if (!rule) return;
+        const auto options = parse_import_options(context, *exchange);
+        if (!options) return;
         auto import_lock = ImportLock::try_acquire(taken);
         if (import_lock == nullptr) {
           return respond_error(*exchange, "overloaded",
@@ -151,8 +152,8 @@ void add_import_route(AdminRouter& router, const RouteContext& context) {
         }
         run_on_database_thread(
             context, exchange,
-            [&context, exchange, rule = *rule, import_lock = std::move(import_lock)] {
-              import(context, exchange, rule, *import_lock);
+            [&context, exchange, options = *options, import_lock = std::move(import_lock)] {
+              import(context, exchange, options, *import_lock);
             });
       });
 }

@@ -51,7 +51,7 @@ std::optional<catalogue::FacetCounts> counts_or_none(
     const RouteContext& context, const catalogue::BrowseRequest& request,
     const std::optional<std::vector<std::string>>& among, base::Deadline deadline) {
   if (request.page > 1 || !request.cursor.empty()) return std::nullopt;
-  catalogue::FacetCounter& counter = *context.filter_counter;
+  catalogue::FacetCounter& counter = *context.facet_counter;
   auto counts = among ? counter.count_among(*among, request.filters, deadline)
                       : counter.count(request.filters, deadline);
   if (counts.ok()) return *std::move(counts);

@@ -65,7 +65,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     if (semantic_requested_) start_semantic_search(request_.filters, &BookSearch::filtered_);
     run_on_database_thread(context_, exchange_, [self = shared_from_this()] {
       const auto search = [&](const catalogue::Filters& filters) {
-        return catalogue::KeywordSearch(self->context_.searches)
+        return catalogue::KeywordSearch(self->context_.search_pool)
             .search(self->request_.query, filters, self->deadline_);
       };
       if (self->unfiltered_requested_)

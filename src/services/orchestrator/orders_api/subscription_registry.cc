@@ -15,7 +15,7 @@ namespace {
 constexpr base::DurationMs kRetryMs = 1'000;
 // How long a plain GET waits for an order in state submitting. The shopper may already have
 // received 202, while the projection from the executor's log has not updated the row yet.
-constexpr base::DurationMs kSubmittingMs = 1'000;
+constexpr base::DurationMs kSubmittingWaitMs = 1'000;
 
 // Returns true if the state is terminal or waits for an operator.
 bool is_settled(orders::State state) {
@@ -30,7 +30,7 @@ class LongPoll final : public OrderSubscription {
   LongPoll(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
            base::OrderId order_id, base::DurationMs wait_ms)
       : OrderSubscription(source, owner, std::move(exchange), std::move(order_id),
-                          source.clock.steady_ms() + (wait_ms > 0 ? wait_ms : kSubmittingMs)),
+                          source.clock.steady_ms() + (wait_ms > 0 ? wait_ms : kSubmittingWaitMs)),
         known_etag_(exchange_->request().header("If-None-Match")),
         wait_ms_(wait_ms) {}
 

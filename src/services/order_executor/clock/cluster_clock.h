@@ -16,7 +16,7 @@ namespace bookstore::order_executor {
 // Not thread-safe; owned by the node thread.
 class ClusterClock {
  public:
-  static constexpr base::DurationMs kSkewMax = 5'000;
+  static constexpr base::DurationMs kSkewMaxMs = 5'000;
 
   // The state that is saved next to the log so that the clock can resume after a restart.
   struct Checkpoint {
@@ -47,7 +47,9 @@ class ClusterClock {
   std::optional<Checkpoint> take_checkpoint();
 
   // Returns true if the local and the database wall clocks differ by more than kSkewMaxMs.
-  bool skewed() const { return offset_ms_ && (*offset_ms_ > kSkewMax || *offset_ms_ < -kSkewMax); }
+  bool skewed() const {
+    return offset_ms_ && (*offset_ms_ > kSkewMaxMs || *offset_ms_ < -kSkewMaxMs);
+  }
   // Returns database time minus local wall time at the last reading, or nullopt before the first.
   std::optional<base::DurationMs> offset_ms() const { return offset_ms_; }
 

@@ -10,7 +10,7 @@ namespace {
 using raft::ConfChange;
 using raft::ConfChangeKind;
 
-constexpr size_t kVotersMax = 7;
+constexpr size_t kMembersMax = 7;
 // A learner within this many entries counts as caught up; the remainder is already in flight.
 constexpr raft::Index kCaughtUpEntries = 64;
 
@@ -56,8 +56,8 @@ ClusterChangePlan plan_change(const raft::Core& leader, const IsActive& is_activ
     }
     if (member)
       return reject("already_member", absl::StrCat("member ", id, " is already in the cluster"));
-    if (config.state().voters.size() + config.learners.size() >= kVotersMax) {
-      return reject("too_many", absl::StrCat("a cluster has at most ", kVotersMax,
+    if (config.state().voters.size() + config.learners.size() >= kMembersMax) {
+      return reject("too_many", absl::StrCat("a cluster has at most ", kMembersMax,
                                              " members: a larger quorum slows down every order"));
     }
     return change_of(ConfChangeKind::kAddLearner, id);

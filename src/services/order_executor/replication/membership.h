@@ -11,7 +11,7 @@
 // functions are pure: the caller proposes the resulting plan, and the Raft core validates it again.
 namespace bookstore::order_executor {
 
-enum class ClusterChange { kAdd, kRemove, kLead };
+enum class ClusterChange { kAdd, kRemove, kTransferLeadership };
 
 // A configuration change to propose, std::monostate for a permitted leader transfer, or a
 // rejection.

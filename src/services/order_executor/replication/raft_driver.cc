@@ -31,7 +31,7 @@ absl::Status RaftDriver::recover(Disk& disk, base::Random& random,
   if (!snapshot->empty()) {
     if (!state_machine_.restore(snapshot->data.bytes())) return restore_error(*snapshot);
     configuration_ = snapshot->config;
-    applied_ = snapshot->at.index;
+    applied_ = snapshot->last_included.index;
     record_snapshot(*snapshot);
   }
   receiver_ = std::make_unique<SnapshotReceiver>(config_.snapshot_bytes_max);
@@ -219,7 +219,7 @@ void RaftDriver::apply(const raft::Entry& entry) {
 }
 
 void RaftDriver::record_snapshot(const raft::Snapshot& snapshot) {
-  snapshot_at_ = snapshot.at.index;
+  snapshot_at_ = snapshot.last_included.index;
   snapshot_bytes_ = snapshot.data.size();
   bytes_since_ = 0;
 }
@@ -304,10 +304,10 @@ void RaftDriver::written(const RaftStorage::Write& write, const absl::Status& st
 }
 
 void RaftDriver::install(const raft::Snapshot& snapshot) {
-  if (snapshot.at.index <= applied_) return;
+  if (snapshot.last_included.index <= applied_) return;
   // The bytes passed the checksum, so a failure here means an incompatible version or a bug.
   if (!state_machine_.restore(snapshot.data.bytes())) return halt(restore_error(snapshot));
-  applied_ = snapshot.at.index;
+  applied_ = snapshot.last_included.index;
   record_snapshot(snapshot);
   configuration_ = snapshot.config;
 }
@@ -315,7 +315,7 @@ void RaftDriver::install(const raft::Snapshot& snapshot) {
 absl::Status RaftDriver::restore_error(const raft::Snapshot& snapshot) const {
   const absl::Status error = state_machine_.apply_error();
   if (!error.ok()) return error;
-  return absl::DataLossError(absl::StrCat("the snapshot of entry ", snapshot.at.index,
+  return absl::DataLossError(absl::StrCat("the snapshot of entry ", snapshot.last_included.index,
                                           " is intact, but this version cannot read it"));
 }
 

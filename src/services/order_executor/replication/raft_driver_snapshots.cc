@@ -8,8 +8,8 @@ namespace bookstore::order_executor {
 
 void RaftDriver::send_snapshot(raft::Message message) {
   const raft::NodeId to = message.to;
-  SnapshotSender sender(message.snapshot->at, message.term, raft::encode(*message.snapshot),
-                        config_.chunk_bytes);
+  SnapshotSender sender(message.snapshot->last_included, message.term,
+                        raft::encode(*message.snapshot), config_.chunk_bytes);
   transfers_.erase(to);
   send_chunk(to, transfers_.emplace(to, Transfer{std::move(sender)}).first->second);
 }
@@ -49,7 +49,7 @@ raft::StepResult RaftDriver::receive_chunk(raft::NodeId from, const SnapshotChun
   const auto bytes = receiver_->take();
   if (!bytes) return raft::StepResult::kOk;
   auto snapshot = raft::decode_snapshot(*bytes);
-  if (!snapshot || snapshot->at != chunk.at) return raft::StepResult::kMalformed;
+  if (!snapshot || snapshot->last_included != chunk.last_entry) return raft::StepResult::kMalformed;
   return node_->step({.type = raft::MessageType::kSnapshot,
                       .from = from,
                       .to = node_->core().id(),

@@ -156,8 +156,8 @@ void Replica::append(base::SteadyMs now_ms) {
 // An entry of a later leader may have replaced the awaited entry, so compare the terms.
 void Replica::complete_proposal(const Committed& committed) {
   fail_lost_proposals(committed.index - 1);
-  if (waiting_.empty() || waiting_.front().at.index != committed.index) return;
-  if (driver_->log().storage().term(committed.index) != waiting_.front().at.term) return;
+  if (waiting_.empty() || waiting_.front().entry_id.index != committed.index) return;
+  if (driver_->log().storage().term(committed.index) != waiting_.front().entry_id.term) return;
   if (const auto write = write_of(committed.entry.command)) BOOKSTORE_CRASH_AFTER_ONE(*write);
   const OnApplied done = std::move(waiting_.front().done);
   waiting_.pop_front();
@@ -165,7 +165,7 @@ void Replica::complete_proposal(const Committed& committed) {
 }
 
 void Replica::fail_lost_proposals(raft::Index until) {
-  while (!waiting_.empty() && waiting_.front().at.index <= until) {
+  while (!waiting_.empty() && waiting_.front().entry_id.index <= until) {
     const OnApplied done = std::move(waiting_.front().done);
     waiting_.pop_front();
     if (!done) continue;
@@ -200,7 +200,7 @@ void Replica::respond_with_known_order(const base::OrderId& id, Done<Submitted> 
         if (!current.ok()) return done(current);
         const auto known = state_machine_.find(id);
         if (!known) return done(absl::UnavailableError(kOrderRemoved));
-        done(Submitted{Outcome::kKnown, *known, ""});
+        done(Submitted{Outcome::kDuplicate, *known, ""});
       },
       now_ms);
 }
@@ -223,7 +223,7 @@ absl::StatusOr<Replica::Submitted> Replica::submit_result(const Committed& commi
       return Submitted{Outcome::kAccepted, *known, std::move(clock)};
     }
     case Verdict::kDuplicate:
-      return Submitted{Outcome::kKnown, *known, ""};
+      return Submitted{Outcome::kDuplicate, *known, ""};
     case Verdict::kExpired:
       return Submitted{Outcome::kExpired, {}, ""};
     case Verdict::kQueueFull:

@@ -61,17 +61,17 @@ class Replica final : private StateMachine {
 
   // The result of submit(). kDuplicate: the order was accepted earlier. kExpired: its deadline,
   // Submit::accept_before_ms, has passed.
-  enum class Outcome { kAccepted, kKnown, kNotLeader, kQueueFull, kExpired, kDiskFull };
+  enum class Outcome { kAccepted, kDuplicate, kNotLeader, kQueueFull, kExpired, kDiskFull };
   struct Submitted {
     Outcome outcome = Outcome::kNotLeader;
-    OrderSummary known;  // kAccepted, kDuplicate
-    std::string clock;   // vector clock after the reply's send event; kAccepted only
+    OrderSummary summary;  // kAccepted, kDuplicate
+    std::string clock;     // vector clock after the reply's send event; kAccepted only
   };
   struct AdminResult {
     enum class Outcome { kDone, kRejected, kUnknownOrder, kNotLeader };
     Outcome outcome = Outcome::kNotLeader;
-    Rejection rejection;  // unless kDone
-    OrderSummary known;   // the order's current state; kDone and kRejected only
+    Rejection rejection;   // unless kDone
+    OrderSummary summary;  // the order's current state; kDone and kRejected only
   };
   // A callback that runs exactly once, possibly before the call returns. An error status means that
   // the outcome is unknown.
@@ -136,7 +136,7 @@ class Replica final : private StateMachine {
   base::SteadyMs wake_at_ms() const;
 
   struct OutgoingBatch {
-    BatchRequest send;
+    BatchRequest request;
     OutgoingCall call;
     uint64_t coordinator = 0;  // id of the coordinator instance that made the call
   };
@@ -212,7 +212,7 @@ class Replica final : private StateMachine {
     OnApplied done;  // null for the replica's own proposals
   };
   struct Waiting {
-    raft::EntryId at;
+    raft::EntryId entry_id;
     OnApplied done;
   };
   // Leader-only state. Recreated for each term, and within a term when the leader accepts entries
@@ -228,7 +228,7 @@ class Replica final : private StateMachine {
 
   struct Read {
     std::function<void(const absl::Status&)> done;
-    base::SteadyMs until_ms = 0;
+    base::SteadyMs deadline_ms = 0;
   };
   struct Formats {
     uint32_t max_readable_format = 0, max_writable_format = 0;

@@ -35,8 +35,8 @@ void Replica::receive_metadata(raft::NodeId from, const PeerMetadata& metadata,
   const absl::Status readable = check_format(metadata.cluster_format, metadata.cluster_version);
   if (!readable.ok()) outdated_ = base::str(readable.message());
   hash_check_.merge(metadata.hash_round);
-  const uint64_t round_info = hash_check_.round().index;
-  const bool reached = round_info != 0 && round_info == state_machine_.applied_index();
+  const uint64_t hash_round = hash_check_.round().index;
+  const bool reached = hash_round != 0 && hash_round == state_machine_.applied_index();
   if (reached && !hash_check_.has_own_hash()) hash_check_.record_hash(state_machine_.state_hash());
   evaluate_hash_round();
 }
@@ -61,12 +61,12 @@ void Replica::start_hash_round(base::SteadyMs now_ms) {
 }
 
 void Replica::evaluate_hash_round() {
-  const StateHashCheck::Round& round_info = hash_check_.round();
+  const StateHashCheck::Round& hash_round = hash_check_.round();
   const auto& members = driver_->node().core().tracker().progress();
   std::erase_if(mismatches_, [&](const auto& known) {
     const auto& [id, mismatch] = known;
     const bool reported_since =
-        round_info.index != mismatch.index && round_info.hashes.contains(id);
+        hash_round.index != mismatch.index && hash_round.hashes.contains(id);
     return reported_since || members.find(id) == members.end();
   });
   for (const auto& mismatch : hash_check_.find_mismatches(driver_->configuration().voters)) {

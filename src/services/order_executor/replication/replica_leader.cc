@@ -25,8 +25,8 @@ std::string_view method_of(Call call) {
 }
 
 // Returns the vector clock event name for a call, in the same form as the rpc layer.
-std::string event(const char* what, Call call, const char* end = "") {
-  return base::str(absl::StrCat(what, base::absl_view(method_of(call)), end));
+std::string event(const char* prefix, Call call, const char* end = "") {
+  return base::str(absl::StrCat(prefix, base::absl_view(method_of(call)), end));
 }
 
 }  // namespace
@@ -58,7 +58,7 @@ void Replica::step_coordinator(base::SteadyMs now_ms) {
   }
   wake_at_ms_ = actions.wake_at_ms.value_or(INT64_MAX);
   // Finished ids expire by replicated time, which advances only with new entries.
-  if (state_machine_.finished_count() == 0) return;
+  if (state_machine_.retired_count() == 0) return;
   const base::SteadyMs time_due_ms = appended_ms_ + kTimeEntryMs;
   if (proposals_.empty() && now_ms >= time_due_ms) proposals_.push_back({AdvanceTime{}, nullptr});
   if (proposals_.empty()) wake_at_ms_ = std::min(wake_at_ms_, time_due_ms);
@@ -136,8 +136,8 @@ void Replica::add_clock(Command& command) {
     finish->clock = clocks.tick(order(finish->id),
                                 orders::to_text(commit ? State::kCompleted : State::kFailed));
   }
-  if (auto* park = std::get_if<MarkNeedsAttention>(&command)) {
-    park->clock = clocks.tick(order(park->id), orders::to_text(State::kNeedsAttention));
+  if (auto* attention = std::get_if<MarkNeedsAttention>(&command)) {
+    attention->clock = clocks.tick(order(attention->id), orders::to_text(State::kNeedsAttention));
   }
 }
 

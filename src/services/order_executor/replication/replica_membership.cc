@@ -24,7 +24,7 @@ void Replica::tick(base::SteadyMs now_ms) {
   if (outdated_.empty()) driver_->tick();
   if (leading()) promote(now_ms);
   if (leading()) start_hash_round(now_ms);
-  for (auto read = reads_.begin(); read != reads_.end() && read->second.until_ms <= now_ms;) {
+  for (auto read = reads_.begin(); read != reads_.end() && read->second.deadline_ms <= now_ms;) {
     const auto done = std::move(read->second.done);
     read = reads_.erase(read);
     done(absl::UnavailableError("the read timed out waiting for a majority of the order executor"));
@@ -112,10 +112,10 @@ bool Replica::change_cluster(ClusterChange change, raft::NodeId id, Done<AdminRe
 
 void Replica::complete_membership_changes() {
   while (!membership_changes_.empty() &&
-         membership_changes_.front().at.index <= driver_->applied()) {
+         membership_changes_.front().entry_id.index <= driver_->applied()) {
     const Waiting change = std::move(membership_changes_.front());
     membership_changes_.pop_front();
-    if (driver_->log().storage().term(change.at.index) == change.at.term) {
+    if (driver_->log().storage().term(change.entry_id.index) == change.entry_id.term) {
       change.done(nullptr);
     } else {
       change.done(absl::UnavailableError("the leader changed; check the cluster status"));

@@ -77,7 +77,7 @@ class ReplicaClusterTest : public testing::Test {
     for (const OutgoingOrder& order : list.call.orders) {
       results.push_back({{order.id, ParticipantState::kPrepared, ""}, order.clock});
     }
-    leader()->on_reply(list.send, list.coordinator, results, now_ms_);
+    leader()->on_reply(list.request, list.coordinator, results, now_ms_);
   }
 
   base::SeededRandom random_{1};
@@ -114,8 +114,8 @@ TEST_F(ReplicaClusterTest, RepliesToCoordinatorBeforeFailedTransferAreIgnored) {
   submit_order("order-2");
   run_until([this] {
     const auto& last = calls_.back();
-    return last.send.participant == Participant::kInventory &&
-           last.send.ids.front().value == "order-2";
+    return last.request.participant == Participant::kInventory &&
+           last.request.ids.front().value == "order-2";
   });
 }
 
@@ -155,7 +155,7 @@ TEST_F(ReplicaClusterTest, SubmitAppliedAfterOrderExpiredReturnsUnavailable) {
   ASSERT_NE(next(), nullptr);
   const Replica::OutgoingBatch& first_call = calls_.front();
   next()->on_reply(
-      first_call.send, first_call.coordinator,
+      first_call.request, first_call.coordinator,
       std::vector<ClockedResult>{{{{"order-1"}, ParticipantState::kRefused, "out_of_stock"}, ""}},
       now_ms_);
   run_until([&] { return next()->state_machine().find({"order-1"})->state == State::kFailed; });

@@ -121,7 +121,8 @@ class World {
       ASSERT_TRUE(orders::terminal(state) || state == State::kNeedsAttention) << id.value;
       const auto [authorised, captured, voided] = participants_.effects(id);
       EXPECT_EQ(captured, state == State::kCompleted ? 1 : 0) << id.value;
-      EXPECT_EQ(participants_.held(id) == inventory::State::kCommitted, captured == 1) << id.value;
+      EXPECT_EQ(participants_.inventory_state(id) == inventory::State::kCommitted, captured == 1)
+          << id.value;
       if (state == State::kFailed) {
         EXPECT_EQ(authorised, voided) << id.value;
       }

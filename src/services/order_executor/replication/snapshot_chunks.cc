@@ -29,8 +29,8 @@ std::optional<std::string_view> strip_checksum(std::string_view bytes) {
 std::string encode(const SnapshotChunk& chunk) {
   base::ByteWriter out;
   out.u8(kChunkVersion);
-  out.varint(chunk.at.term);
-  out.varint(chunk.at.index);
+  out.varint(chunk.last_entry.term);
+  out.varint(chunk.last_entry.index);
   out.varint(chunk.total_size);
   out.u64(chunk.total_checksum);
   out.varint(chunk.offset);
@@ -45,8 +45,8 @@ std::optional<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes) {
   base::ByteReader in(*content);
   if (in.u8() != kChunkVersion) return std::nullopt;
   SnapshotChunk chunk;
-  chunk.at.term = in.varint();
-  chunk.at.index = in.varint();
+  chunk.last_entry.term = in.varint();
+  chunk.last_entry.index = in.varint();
   chunk.total_size = in.varint();
   chunk.total_checksum = in.u64();
   chunk.offset = in.varint();
@@ -59,8 +59,8 @@ std::optional<SnapshotChunk> decode_snapshot_chunk(std::string_view bytes) {
 std::string encode(const SnapshotChunkAck& ack) {
   base::ByteWriter out;
   out.u8(kAckVersion);
-  out.varint(ack.at.term);
-  out.varint(ack.at.index);
+  out.varint(ack.last_entry.term);
+  out.varint(ack.last_entry.index);
   out.u64(ack.total_checksum);
   out.varint(ack.offset);
   return with_checksum(std::move(out));
@@ -72,33 +72,35 @@ std::optional<SnapshotChunkAck> decode_snapshot_chunk_ack(std::string_view bytes
   base::ByteReader in(*content);
   if (in.u8() != kAckVersion) return std::nullopt;
   SnapshotChunkAck ack;
-  ack.at.term = in.varint();
-  ack.at.index = in.varint();
+  ack.last_entry.term = in.varint();
+  ack.last_entry.index = in.varint();
   ack.total_checksum = in.u64();
   ack.offset = in.varint();
   if (!in.finished()) return std::nullopt;
   return ack;
 }
 
-SnapshotSender::SnapshotSender(raft::EntryId at, raft::Term term, std::string bytes,
+SnapshotSender::SnapshotSender(raft::EntryId last_entry, raft::Term term, std::string bytes,
                                uint64_t chunk_size)
-    : at_(at),
+    : last_entry_(last_entry),
       term_(term),
       bytes_(std::move(bytes)),
       checksum_(base::hash64(bytes_)),
       chunk_size_(chunk_size) {
-  BOOKSTORE_CHECK(!bytes_.empty() && chunk_size > 0, at.index);
+  BOOKSTORE_CHECK(!bytes_.empty() && chunk_size > 0, last_entry.index);
 }
 
 std::optional<SnapshotChunk> SnapshotSender::next() {
   if (in_flight_ || finished()) return std::nullopt;
   in_flight_ = true;
-  return SnapshotChunk{at_,  bytes_.size(), checksum_, offset_, bytes_.substr(offset_, chunk_size_),
-                       term_};
+  return SnapshotChunk{
+      last_entry_, bytes_.size(), checksum_, offset_, bytes_.substr(offset_, chunk_size_), term_};
 }
 
 void SnapshotSender::on_ack(const SnapshotChunkAck& ack) {
-  if (ack.at != at_ || ack.total_checksum != checksum_ || ack.offset > bytes_.size()) return;
+  if (ack.last_entry != last_entry_ || ack.total_checksum != checksum_ ||
+      ack.offset > bytes_.size())
+    return;
   // The offset can decrease if the receiver restarted or the snapshot's checksum did not match.
   offset_ = ack.offset;
   in_flight_ = false;
@@ -106,12 +108,13 @@ void SnapshotSender::on_ack(const SnapshotChunkAck& ack) {
 
 std::optional<SnapshotChunkAck> SnapshotReceiver::on_chunk(const SnapshotChunk& chunk) {
   if (chunk.total_size > size_max_ || chunk.offset > chunk.total_size ||
-      chunk.bytes.size() > chunk.total_size - chunk.offset || chunk.at.index < at_.index) {
+      chunk.bytes.size() > chunk.total_size - chunk.offset ||
+      chunk.last_entry.index < last_entry_.index) {
     return std::nullopt;
   }
-  if (chunk.at != at_ || chunk.total_checksum != total_checksum_ ||
+  if (chunk.last_entry != last_entry_ || chunk.total_checksum != total_checksum_ ||
       chunk.total_size != total_size_) {
-    at_ = chunk.at;
+    last_entry_ = chunk.last_entry;
     total_size_ = chunk.total_size;
     total_checksum_ = chunk.total_checksum;
     received_.clear();
@@ -124,7 +127,7 @@ std::optional<SnapshotChunkAck> SnapshotReceiver::on_chunk(const SnapshotChunk& 
       if (!complete_) received_.clear();
     }
   }
-  return SnapshotChunkAck{at_, total_checksum_, complete_ ? total_size_ : received_.size()};
+  return SnapshotChunkAck{last_entry_, total_checksum_, complete_ ? total_size_ : received_.size()};
 }
 
 std::optional<std::string> SnapshotReceiver::take() {

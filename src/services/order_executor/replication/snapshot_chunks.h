@@ -16,7 +16,7 @@ namespace bookstore::order_executor {
 // and the caller sets the pace by calling next().
 
 struct SnapshotChunk {
-  raft::EntryId at;             // last entry covered by the snapshot
+  raft::EntryId last_entry;     // last entry covered by the snapshot
   uint64_t total_size = 0;      // snapshot size in bytes
   uint64_t total_checksum = 0;  // XXH3-64 of the whole snapshot
   uint64_t offset = 0;
@@ -26,7 +26,7 @@ struct SnapshotChunk {
 
 // Acknowledges all bytes before `offset`. The transfer is complete when it equals the total size.
 struct SnapshotChunkAck {
-  raft::EntryId at;
+  raft::EntryId last_entry;
   uint64_t total_checksum = 0;
   uint64_t offset = 0;
 };
@@ -42,7 +42,7 @@ std::optional<SnapshotChunkAck> decode_snapshot_chunk_ack(std::string_view bytes
 class SnapshotSender {
  public:
   // `bytes` must not be empty.
-  SnapshotSender(raft::EntryId at, raft::Term term, std::string bytes, uint64_t chunk_size);
+  SnapshotSender(raft::EntryId last_entry, raft::Term term, std::string bytes, uint64_t chunk_size);
 
   // Returns the next chunk to send, or empty while one is in flight or after the transfer has
   // finished.
@@ -52,10 +52,10 @@ class SnapshotSender {
   void on_ack(const SnapshotChunkAck& ack);
 
   bool finished() const { return offset_ == bytes_.size(); }
-  raft::EntryId at() const { return at_; }
+  raft::EntryId last_entry() const { return last_entry_; }
 
  private:
-  const raft::EntryId at_;
+  const raft::EntryId last_entry_;
   const raft::Term term_;
   const std::string bytes_;
   const uint64_t checksum_;
@@ -77,7 +77,7 @@ class SnapshotReceiver {
 
  private:
   const uint64_t size_max_;
-  raft::EntryId at_;
+  raft::EntryId last_entry_;
   uint64_t total_size_ = 0;
   uint64_t total_checksum_ = 0;
   std::string received_;

@@ -19,14 +19,15 @@ void log_transitions(const std::vector<Transition>& transitions) {
 
 }  // namespace
 
-Node::OnTransitions log_then(Projector& projector) {
+Node::OnTransitions log_and_project(Projector& projector) {
   return [&projector](const std::vector<Transition>& transitions) {
     log_transitions(transitions);
     projector.add(transitions);
   };
 }
 
-std::function<void(std::vector<OrderHistory>)> store_in(orders::HistoryWriter& histories) {
+std::function<void(std::vector<OrderHistory>)> store_histories_in(
+    orders::HistoryWriter& histories) {
   return [&histories](std::vector<OrderHistory> ready) {
     for (OrderHistory& history : ready) {
       histories.add(
@@ -46,7 +47,7 @@ void log_snapshot(const Node::SnapshotReport& report) {
                  {{"entry", std::to_string(report.index)},
                   {"bytes", std::to_string(report.bytes)},
                   {"orders", std::to_string(report.orders)},
-                  {"finished", std::to_string(report.finished_kept)},
+                  {"finished", std::to_string(report.retired_ids)},
                   {"encode_ms", std::to_string(report.encode_ms)},
                   {"write_ms", std::to_string(report.write_ms)}});
 }

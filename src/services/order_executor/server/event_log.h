@@ -14,11 +14,11 @@ namespace bookstore::order_executor {
 // Returns a callback that logs an error for each order that needs attention (is stopped until an
 // operator acts) and then queues all transitions in `projector`, which writes them to PostgreSQL
 // and must outlive the callback.
-Node::OnTransitions log_then(Projector& projector);
+Node::OnTransitions log_and_project(Projector& projector);
 
 // Returns a callback that queues order histories (vector clock events) in `histories`, which must
 // outlive the callback.
-std::function<void(std::vector<OrderHistory>)> store_in(orders::HistoryWriter& histories);
+std::function<void(std::vector<OrderHistory>)> store_histories_in(orders::HistoryWriter& histories);
 
 // Logs a saved or failed snapshot.
 void log_snapshot(const Node::SnapshotReport& report);

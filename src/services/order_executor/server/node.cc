@@ -205,7 +205,7 @@ void Node::dispatch_work(Replica::Work work) {
   if (!work.messages.empty()) {
     config_.transport->send(std::move(work.messages), replica_->peer_metadata(clock_.steady_ms()));
   }
-  for (Replica::OutgoingBatch& list : work.calls) call(std::move(list));
+  for (Replica::OutgoingBatch& batch : work.calls) call(std::move(batch));
   if (!work.unretired.empty()) on_transitions_(work.unretired);
   if (!work.transitions.empty()) on_transitions_(work.transitions);
   if (!work.histories.empty() && config_.on_histories) {
@@ -213,9 +213,9 @@ void Node::dispatch_work(Replica::Work work) {
   }
 }
 
-void Node::call(Replica::OutgoingBatch list) {
-  participants_.call(list.call, [task_queue = task_queue_, this, send = list.send,
-                                 coordinator = list.coordinator](auto reply) {
+void Node::call(Replica::OutgoingBatch batch) {
+  participants_.call(batch.call, [task_queue = task_queue_, this, send = batch.request,
+                                  coordinator = batch.coordinator](auto reply) {
     // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
     task_queue->post([this, send, coordinator, reply = std::move(reply)] {
       if (!reply.ok()) ++calls_failed_;
@@ -231,10 +231,10 @@ void Node::save_snapshot() {
   // The previous save has already posted its result, so this join does not block for long.
   if (snapshot_writer_.joinable()) snapshot_writer_.join();
   SnapshotReport report;
-  report.index = snapshot->at.index;
+  report.index = snapshot->last_included.index;
   report.bytes = snapshot->data.size();
   report.orders = replica_->state_machine().orders().size();
-  report.finished_kept = replica_->state_machine().finished_count();
+  report.retired_ids = replica_->state_machine().retired_count();
   report.encode_ms = apply_ms_;
   snapshot_writer_ = std::thread([this, task_queue = task_queue_, snapshot, report]() mutable {
     const base::SteadyMs started_ms = clock_.steady_ms();

@@ -52,7 +52,7 @@ class Node {
     uint64_t index = 0;
     // `orders` counts unretired orders; `retired_ids` the retired ones still kept to detect
     // duplicates.
-    size_t bytes = 0, orders = 0, finished_kept = 0;
+    size_t bytes = 0, orders = 0, retired_ids = 0;
     base::DurationMs encode_ms = 0;  // blocks the node's thread
     base::DurationMs write_ms = 0;   // on the snapshot thread
     absl::Status status;
@@ -61,7 +61,7 @@ class Node {
   // The result of a linearizable read of one order.
   struct Found {
     // empty if the order is unknown
-    std::optional<OrderSummary> known;
+    std::optional<OrderSummary> summary;
     uint64_t leader_term = 0;  // this member's term if it is the leader, otherwise 0
   };
 
@@ -93,7 +93,7 @@ class Node {
     bool leader = false;
     uint64_t term = 0, last_index = 0, applied_index = 0;
     // Order counts. `retired_ids` are kept to detect duplicate Submits.
-    uint64_t waiting = 0, executing = 0, needs_attention = 0, unretired = 0, finished_kept = 0;
+    uint64_t waiting = 0, executing = 0, needs_attention = 0, unretired = 0, retired_ids = 0;
     // Totals of illegal log entries, orders taken from the queue and lost vector clock events.
     uint64_t illegal = 0, dispatched = 0, clocks_lost = 0;
     base::DurationMs recovery_ms = 0;  // duration of start()
@@ -205,7 +205,7 @@ class Node {
                base::SteadyMs started_ms);
   void fail(const absl::Status& status);
   void dispatch_work(Replica::Work work);
-  void call(Replica::OutgoingBatch list);
+  void call(Replica::OutgoingBatch batch);
   void save_snapshot();
   void on_saved(const SnapshotReport& report);
 

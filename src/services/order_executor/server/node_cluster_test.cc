@@ -243,7 +243,7 @@ class NodeClusterTest : public testing::Test {
   // election first.
   void make_leader(raft::NodeId id) {
     ASSERT_TRUE(eventually([&] {
-      if (leader() != id) change(ClusterChange::kLead, id);
+      if (leader() != id) change(ClusterChange::kTransferLeadership, id);
       return leader() == id;
     }));
   }
@@ -301,13 +301,13 @@ TEST_F(NodeClusterTest, AcceptedOrderSurvivesLeaderCrash) {
   // The order completes under the new leader and is visible on the follower.
   EXPECT_TRUE(eventually([&] {
     const auto found = find(leader() == 2 ? 3 : 2, "a");
-    return found.ok() && found->known && found->known->state == State::kCompleted;
+    return found.ok() && found->summary && found->summary->state == State::kCompleted;
   }));
   ASSERT_EQ(submit(leader(), "c")->outcome, Node::Outcome::kAccepted);
   start(1);
   EXPECT_TRUE(eventually([&] {
     const auto found = find(1, "c");
-    return found.ok() && found->known && found->known->state == State::kCompleted;
+    return found.ok() && found->summary && found->summary->state == State::kCompleted;
   })) << "the restarted member must catch up";
 }
 
@@ -347,8 +347,9 @@ TEST_F(NodeClusterTest, ValidatesAndAppliesClusterChanges) {
   bootstrap_three();
   EXPECT_EQ(change(ClusterChange::kAdd, 2).rejection.code, "already_member");
   EXPECT_EQ(change(ClusterChange::kRemove, 9).rejection.code, "unknown_member");
-  EXPECT_EQ(change(ClusterChange::kLead, 1).rejection.code, "already_leader");
-  EXPECT_EQ(change(ClusterChange::kLead, 3).outcome, Node::AdminResult::Outcome::kDone);
+  EXPECT_EQ(change(ClusterChange::kTransferLeadership, 1).rejection.code, "already_leader");
+  EXPECT_EQ(change(ClusterChange::kTransferLeadership, 3).outcome,
+            Node::AdminResult::Outcome::kDone);
   ASSERT_TRUE(eventually([&] { return leader() == 3 && is_active(3, 2); }));
   kill(2);
   ASSERT_TRUE(eventually([&] { return !is_active(3, 2); }));
@@ -377,7 +378,7 @@ TEST_F(NodeClusterTest, LeaderWithStalledDiskStepsDownAndCatchesUp) {
   client.join();
   EXPECT_TRUE(eventually([&] {
     const auto found = find(1, "b");
-    return found.ok() && found->known.has_value();
+    return found.ok() && found->summary.has_value();
   })) << "the former leader must catch up";
 }
 
@@ -402,7 +403,7 @@ TEST_F(NodeClusterTest, DivergedMemberHaltsAndRecoversFromLeader) {
     return status.mismatches.empty() && status.hash_round.hashes.size() == 3;
   })) << "the state hashes must match after recovery";
   EXPECT_EQ(members_.at(1).node->status().mismatches_found, 1u);
-  EXPECT_TRUE(find(2, "b")->known.has_value());
+  EXPECT_TRUE(find(2, "b")->summary.has_value());
 }
 
 TEST_F(NodeClusterTest, ClusterShrinksToSingleNode) {

@@ -24,7 +24,7 @@ TEST_F(NodeDiskTest, FullDiskRejectsOnlyNewOrdersUntilSpaceIsFreed) {
   disk_->set_no_space(true);
   wait_for_disk_check();
   EXPECT_EQ(submit(order("during"))->outcome, Node::Outcome::kDiskFull);
-  EXPECT_EQ(submit(order("before-0"))->outcome, Node::Outcome::kKnown);
+  EXPECT_EQ(submit(order("before-0"))->outcome, Node::Outcome::kDuplicate);
   EXPECT_TRUE(node_->status().disk_full);
   EXPECT_NE(node_->status().not_ready_reason.find(
                 "disk_full: the order executor has 0 MiB left in the simulated disk"),

@@ -112,7 +112,7 @@ void Node::publish() {
   now.executing = state_machine.executing().size();
   now.needs_attention = replica_->needs_attention();
   now.unretired = state_machine.orders().size();
-  now.finished_kept = state_machine.finished_count();
+  now.retired_ids = state_machine.retired_count();
   now.illegal = state_machine.illegal();
   now.dispatched = state_machine.dispatched();
   now.clocks_lost = replica_->clocks_lost();
@@ -124,7 +124,7 @@ void Node::publish() {
   now.log_write_ms = std::exchange(log_write_ms_, 0);
   now.snapshots = snapshots_;
   now.snapshots_failed = snapshots_failed_;
-  now.snapshot_index = replica_->driver().log().newest_snapshot()->at.index;
+  now.snapshot_index = replica_->driver().log().newest_snapshot()->last_included.index;
   now.snapshot_bytes = snapshot_bytes_;
   now.snapshot_encode_ms = snapshot_encode_ms_;
   now.calls_failed = calls_failed_;

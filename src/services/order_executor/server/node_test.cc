@@ -9,14 +9,14 @@ TEST_F(NodeTest, AcceptedOrderRunsToCompletion) {
   const auto submitted = submit(order("a"));
   ASSERT_TRUE(submitted.ok());
   EXPECT_EQ(submitted->outcome, Node::Outcome::kAccepted);
-  EXPECT_EQ(submitted->known.state, State::kAccepted);
+  EXPECT_EQ(submitted->summary.state, State::kAccepted);
   EXPECT_TRUE(wait_for_state("a", State::kCompleted));
-  EXPECT_EQ(submit(order("a"))->outcome, Node::Outcome::kKnown);
-  EXPECT_EQ(submit(order("a"))->known.state, State::kCompleted);
+  EXPECT_EQ(submit(order("a"))->outcome, Node::Outcome::kDuplicate);
+  EXPECT_EQ(submit(order("a"))->summary.state, State::kCompleted);
   ASSERT_EQ(submit(order("b", "declined"))->outcome, Node::Outcome::kAccepted);
   EXPECT_TRUE(wait_for_state("b", State::kFailed));
   node_->stop();
-  EXPECT_EQ(last()["b"].reason, "card_declined");
+  EXPECT_EQ(last_transitions()["b"].reason, "card_declined");
   EXPECT_EQ(node_->status().illegal, 0u);
   EXPECT_EQ(node_->status().clocks_lost, 0u);
 }
@@ -30,7 +30,7 @@ TEST_F(NodeTest, VectorClocksOfOrderFormOneHistory) {
   EXPECT_EQ(reply->at("executor-1.1"), 3u);  // recv Submit, accepted, send Submit reply
   ASSERT_TRUE(wait_for_state("a", State::kCompleted));
   node_->stop();
-  const auto end = VectorClock::decode(last()["a"].clock);
+  const auto end = VectorClock::decode(last_transitions()["a"].clock);
   ASSERT_TRUE(end.has_value());
   EXPECT_TRUE(reply->covered_by(*end));
   EXPECT_EQ(end->at("inventory"), 2u);
@@ -53,17 +53,17 @@ TEST_F(NodeTest, AbortCancelsWaitingOrderAndRejectsFinishedOrder) {
   ASSERT_TRUE(submit(order("second")).ok());
   const auto canceled = abort("second");
   EXPECT_EQ(canceled.outcome, Outcome::kDone);
-  EXPECT_EQ(canceled.known.state, State::kCanceled);
+  EXPECT_EQ(canceled.summary.state, State::kCanceled);
   const auto aborted = abort("first");
   EXPECT_EQ(aborted.outcome, Outcome::kDone);
-  EXPECT_EQ(aborted.known.state, State::kExecuting)
+  EXPECT_EQ(aborted.summary.state, State::kExecuting)
       << "the abort has not reached the participants yet";
   EXPECT_EQ(abort("first").rejection.code, "decided_abort");
   participants_.set_unavailable(false);
   EXPECT_TRUE(wait_for_state("first", State::kFailed));
   node_->stop();
-  EXPECT_EQ(last()["first"].reason, "aborted_by_operator");
-  EXPECT_EQ(last()["second"].reason, "canceled_by_operator");
+  EXPECT_EQ(last_transitions()["first"].reason, "aborted_by_operator");
+  EXPECT_EQ(last_transitions()["second"].reason, "canceled_by_operator");
   EXPECT_EQ(node_->status().illegal, 0u);
 }
 
@@ -108,8 +108,8 @@ TEST_F(NodeTest, TakesSnapshotsAndRestartsFromThem) {
   EXPECT_EQ(before.snapshots_failed, 0u);
   start();
   EXPECT_GE(node_->status().snapshot_index, before.snapshot_index);
-  EXPECT_EQ(submit(order("a1"))->outcome, Node::Outcome::kKnown);
-  EXPECT_EQ(submit(order(absl::StrCat("a", orders)))->known.state, State::kCompleted);
+  EXPECT_EQ(submit(order("a1"))->outcome, Node::Outcome::kDuplicate);
+  EXPECT_EQ(submit(order(absl::StrCat("a", orders)))->summary.state, State::kCompleted);
   node_->stop();  // stop before `reported` is destroyed
 }
 
@@ -123,11 +123,12 @@ TEST_F(NodeTest, OrdersWaitForParticipantsAndResumeAfterRestart) {
   EXPECT_EQ(node_->status().unretired, 10u);
   participants_.set_unavailable(false);
   start();
-  EXPECT_EQ(last().size(), 10u) << "a new leader projects every order that is not retired";
+  EXPECT_EQ(last_transitions().size(), 10u)
+      << "a new leader projects every order that is not retired";
   for (int i = 0; i < 10; ++i) {
     EXPECT_TRUE(wait_for_state(absl::StrCat("order-", i), State::kCompleted));
   }
-  EXPECT_EQ(participants_.highest_fence(), 2u);
+  EXPECT_EQ(participants_.last_fence(), 2u);
 }
 
 // No requests arrive during the wait, so only an AdvanceTime entry can expire the id.
@@ -140,7 +141,7 @@ TEST_F(NodeTest, TimeEntriesExpireFinishedIds) {
   const auto deadline = std::chrono::steady_clock::now() + kWaitTimeout;
   const auto forgotten = [&] {
     const Node::Status now = node_->status();
-    return now.unretired == 0 && now.finished_kept == 0;
+    return now.unretired == 0 && now.retired_ids == 0;
   };
   while (!forgotten() && std::chrono::steady_clock::now() < deadline) std::this_thread::yield();
   EXPECT_TRUE(forgotten());

@@ -98,10 +98,10 @@ void Projector::write(const std::vector<orders::Transition>& batch) {
     return requeue(batch);
   }
   BOOKSTORE_CRASH_AFTER(kProjection);
-  if (report->illegal + report->unknown > 0) {
+  if (report->illegal + report->missing > 0) {
     telemetry::log(telemetry::Level::kError, "projection_rejected",
                    {{"illegal", std::to_string(report->illegal)},
-                    {"unknown", std::to_string(report->unknown)}});
+                    {"unknown", std::to_string(report->missing)}});
   }
   std::vector<RetiredOrder> durable;
   for (const orders::SettledRow& row : report->settled) {
@@ -112,10 +112,10 @@ void Projector::write(const std::vector<orders::Transition>& batch) {
     failures_in_a_row_ = 0;
     ++counters_.batches;
     counters_.applied += report->applied;
-    counters_.known += report->known;
+    counters_.known += report->duplicate;
     counters_.older += report->older;
     counters_.illegal += report->illegal;
-    counters_.unknown += report->unknown;
+    counters_.unknown += report->missing;
   }
   if (!durable.empty()) on_durable_(std::move(durable));
 }

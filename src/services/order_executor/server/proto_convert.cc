@@ -37,12 +37,12 @@ contracts::common::ShippingClass wire_class(ShippingClass shipping_class) {
   return contracts::common::SHIPPING_CLASS_ECONOMY;
 }
 
-wire::GetOrderReply wire_order(const OrderSummary& known) {
+wire::GetOrderReply wire_order(const OrderSummary& summary) {
   wire::GetOrderReply reply;
-  reply.set_state(wire_state(known.state));
-  reply.set_reason(known.reason);
-  reply.set_index(known.index);
-  reply.set_clock(known.clock);
+  reply.set_state(wire_state(summary.state));
+  reply.set_reason(summary.reason);
+  reply.set_index(summary.index);
+  reply.set_clock(summary.clock);
   return reply;
 }
 

@@ -9,6 +9,6 @@ namespace bookstore::order_executor {
 // state that precedes acceptance by the executor, such as kSubmitting, fails a CHECK.
 contracts::executor::OrderState wire_state(State state);
 contracts::common::ShippingClass wire_class(ShippingClass shipping_class);
-contracts::executor::GetOrderReply wire_order(const OrderSummary& known);
+contracts::executor::GetOrderReply wire_order(const OrderSummary& summary);
 
 }  // namespace bookstore::order_executor

@@ -20,7 +20,7 @@ wire::SubmitOutcome wire_outcome(Node::Outcome outcome) {
   switch (outcome) {
     case Node::Outcome::kAccepted:
       return wire::SUBMIT_OUTCOME_ACCEPTED;
-    case Node::Outcome::kKnown:
+    case Node::Outcome::kDuplicate:
       return wire::SUBMIT_OUTCOME_KNOWN;
     case Node::Outcome::kNotLeader:
       return wire::SUBMIT_OUTCOME_NOT_LEADER;
@@ -69,9 +69,10 @@ absl::StatusOr<std::vector<Line>> read_lines(const wire::SubmitRequest& request)
 wire::SubmitReply write(const Node::Submitted& submitted) {
   wire::SubmitReply reply;
   reply.set_outcome(wire_outcome(submitted.outcome));
-  if (submitted.outcome == Node::Outcome::kAccepted || submitted.outcome == Node::Outcome::kKnown) {
-    reply.set_state(wire_state(submitted.known.state));
-    reply.set_index(submitted.known.index);
+  if (submitted.outcome == Node::Outcome::kAccepted ||
+      submitted.outcome == Node::Outcome::kDuplicate) {
+    reply.set_state(wire_state(submitted.summary.state));
+    reply.set_index(submitted.summary.index);
   }
   reply.set_clock(submitted.clock);
   return reply;
@@ -160,7 +161,7 @@ void add_get_order(rpc::Server& server, Node& node) {
         node.find({request.order_id()}, [&node, respond](absl::StatusOr<Node::Found> found) {
           if (!found.ok()) return respond(found.status());
           wire::GetOrderReply reply =
-              found->known ? wire_order(*found->known) : wire::GetOrderReply();
+              found->summary ? wire_order(*found->summary) : wire::GetOrderReply();
           reply.set_leader_term(found->leader_term);
           respond(with_time(node, std::move(reply)));
         });
@@ -184,7 +185,7 @@ void add_status(rpc::Server& server, Node& node, const RpcParticipants& particip
 }  // namespace
 
 absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
-                                   const causality::VectorClock& carried) {
+                                   const causality::VectorClock& call_clock) {
   Submit submit;
   const auto id = base::parse_order_id(request.order_id());
   if (!id) return invalid_request("the order id is malformed");
@@ -203,7 +204,7 @@ absl::StatusOr<Submit> read_submit(const wire::SubmitRequest& request,
   submit.shipping_class = *shipping_class;
   auto clock = request.clock().empty() ? causality::VectorClock()
                                        : causality::VectorClock::decode(request.clock());
-  if (!clock || !clock->merge(carried)) return invalid_request("the vector clock is malformed");
+  if (!clock || !clock->merge(call_clock)) return invalid_request("the vector clock is malformed");
   submit.clock = clock->encode();
   submit.accept_before_ms = request.accept_before_ms();
   return submit;

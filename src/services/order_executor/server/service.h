@@ -24,6 +24,6 @@ void add_cluster(rpc::Server& server, Node& node);
 // positive amount, and a card token of 1 to 64 bytes. `call_clock` is the call's vector clock,
 // including the caller's send event, and is merged into the command's clock.
 absl::StatusOr<Submit> read_submit(const contracts::executor::SubmitRequest& request,
-                                   const causality::VectorClock& carried);
+                                   const causality::VectorClock& call_clock);
 
 }  // namespace bookstore::order_executor

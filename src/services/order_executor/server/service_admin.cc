@@ -48,10 +48,10 @@ wire::AdminReply write(const Node::AdminResult& result) {
   reply.set_rejection_code(result.rejection.code);
   reply.set_rejection(result.rejection.message);
   if (result.outcome == Outcome::kDone || result.outcome == Outcome::kRejected) {
-    reply.set_state(wire_state(result.known.state));
-    reply.set_reason(result.known.reason);
-    reply.set_index(result.known.index);
-    reply.set_clock(result.known.clock);
+    reply.set_state(wire_state(result.summary.state));
+    reply.set_reason(result.summary.reason);
+    reply.set_index(result.summary.index);
+    reply.set_clock(result.summary.clock);
   }
   return reply;
 }

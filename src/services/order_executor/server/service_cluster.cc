@@ -26,7 +26,7 @@ std::optional<ClusterChange> read_change(wire::ClusterChange change) {
     case wire::CLUSTER_CHANGE_REMOVE:
       return ClusterChange::kRemove;
     case wire::CLUSTER_CHANGE_TRANSFER_LEADERSHIP:
-      return ClusterChange::kLead;
+      return ClusterChange::kTransferLeadership;
     default:
       return std::nullopt;
   }

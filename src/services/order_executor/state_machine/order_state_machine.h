@@ -110,7 +110,7 @@ class OrderStateMachine {
 
   size_t waiting() const { return queue_.size(); }
   // Returns the number of retired ids that are still retained.
-  size_t finished_count() const { return finished_.size(); }
+  size_t retired_count() const { return finished_.size(); }
   uint64_t dispatched() const { return queue_.dispatched(); }
   uint64_t illegal() const { return illegal_; }
   // Returns the cluster time: the highest timestamp of the applied entries.

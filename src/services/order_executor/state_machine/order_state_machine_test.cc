@@ -144,9 +144,9 @@ TEST(OrderStateMachine, DuplicateSubmitIsDetectedUntilAcceptBefore) {
   EXPECT_EQ(log.state("a"), State::kCompleted);
   // accept_before is inclusive. After it, a Submit expires, so the id can be dropped.
   log.add(AdvanceTime{}, 1'000);
-  EXPECT_EQ(log.state_machine.finished_count(), 1u);
+  EXPECT_EQ(log.state_machine.retired_count(), 1u);
   log.add(AdvanceTime{}, 1);
-  EXPECT_EQ(log.state_machine.finished_count(), 0u);
+  EXPECT_EQ(log.state_machine.retired_count(), 0u);
   EXPECT_EQ(log.verdict(submit_of("a", ShippingClass::kExpress, kNow + 1'000)), Verdict::kExpired);
 }
 
@@ -179,7 +179,7 @@ TEST(OrderStateMachine, DuplicateSubmitWithLaterAcceptBeforeExtendsRetention) {
     log.add(AdvanceTime{}, 3'000);
     EXPECT_EQ(log.state("a"), State::kCanceled);
     log.add(AdvanceTime{}, 1);
-    EXPECT_EQ(log.state_machine.finished_count(), 0u);
+    EXPECT_EQ(log.state_machine.retired_count(), 0u);
   }
 }
 

@@ -35,10 +35,11 @@ absl::StatusOr<bool> holds_data(Disk& disk, const RaftDriver::Config& config) {
 absl::Status bootstrap_if_empty(Disk& disk, const RaftDriver::Config& config) {
   BOOKSTORE_ASSIGN_OR_RETURN(const bool bootstrapped, holds_data(disk, config));
   if (bootstrapped) return absl::OkStatus();
-  const raft::Snapshot initial{.at = {1, 1},
+  const raft::Snapshot initial{.last_included = {1, 1},
                                .config = {.voters = {config.raft.id}},
                                .data = raft::Payload(OrderStateMachine().encode())};
-  return SnapshotStore(disk).save({initial.at.index, initial.at.term, raft::encode(initial)});
+  return SnapshotStore(disk).save(
+      {initial.last_included.index, initial.last_included.term, raft::encode(initial)});
 }
 
 absl::Status check_data_directory(Disk& disk, const RaftDriver::Config& config) {

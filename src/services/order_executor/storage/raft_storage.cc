@@ -14,7 +14,7 @@ namespace {
 constexpr raft::EntryId kBootstrapEntry{1, 1};
 
 Snapshot file_of(const raft::Snapshot& snapshot) {
-  return {snapshot.at.index, snapshot.at.term, raft::encode(snapshot)};
+  return {snapshot.last_included.index, snapshot.last_included.term, raft::encode(snapshot)};
 }
 
 std::optional<HardState> hard_state_of(const std::vector<raft::Message>& appends) {
@@ -57,7 +57,7 @@ absl::Status RaftStorage::recover(std::vector<std::string>& notes) {
   BOOKSTORE_ASSIGN_OR_RETURN(hard_state_store_, HardStateStore::open(disk_));
   BOOKSTORE_RETURN_IF_ERROR(load_snapshot(notes));
   chunks_ = partial_.load();
-  if (!chunks_.empty() && chunks_.front().at.index <= memory_.last_index()) {
+  if (!chunks_.empty() && chunks_.front().last_entry.index <= memory_.last_index()) {
     partial_.remove();
     chunks_.clear();
   }
@@ -83,7 +83,7 @@ absl::Status RaftStorage::load_snapshot(std::vector<std::string>& notes) {
   BOOKSTORE_RETURN_IF_ERROR(snapshots_.quarantine(loaded.damaged));
   if (!loaded.newest) return absl::OkStatus();
   auto snapshot = raft::decode_snapshot(loaded.newest->state);
-  if (!snapshot || snapshot->at.index != loaded.newest->index) {
+  if (!snapshot || snapshot->last_included.index != loaded.newest->index) {
     return absl::DataLossError(
         absl::StrCat("the snapshot ", snapshot_name(loaded.newest->index),
                      " has a valid checksum, but this version cannot decode it"));
@@ -136,7 +136,7 @@ absl::Status RaftStorage::open_log(std::vector<std::string>& notes) {
 // After a loss, the entries beyond the snapshot may be stale: the lost records may have overwritten
 // them. Discard them unless the recovered commit index has reached the snapshot.
 absl::Status RaftStorage::connect_to_snapshot(const Wal::Recovered& recovered) {
-  const raft::EntryId snapshot = memory_.snapshot()->at;
+  const raft::EntryId snapshot = memory_.snapshot()->last_included;
   if (!hard_state_store_->stored().lost_after || recovered.hard_state.commit >= snapshot.index) {
     return absl::OkStatus();
   }
@@ -198,7 +198,7 @@ absl::Status RaftStorage::write(const Write& write) {
     // The snapshot must be durable before the WAL refers to it.
     BOOKSTORE_RETURN_IF_ERROR(snapshots_.save(file_of(snapshot)));
     partial_.remove();
-    batch.restart = snapshot.at;
+    batch.restart = snapshot.last_included;
   }
   if (batch.hard_state || batch.restart || !views.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(wal_->append(batch));
@@ -229,11 +229,12 @@ absl::Status RaftStorage::save(const raft::Snapshot& snapshot) {
 }
 
 raft::Index RaftStorage::saved(const raft::SnapshotPtr& snapshot) {
-  const raft::Index before = memory_.snapshot()->at.index;
-  if (snapshot->at.index <= before) return 0;  // A newer snapshot has arrived from the leader.
+  const raft::Index before = memory_.snapshot()->last_included.index;
+  if (snapshot->last_included.index <= before)
+    return 0;  // A newer snapshot has arrived from the leader.
   memory_.set_snapshot(snapshot);
-  if (snapshot->at.index > options_.retained_entries) {
-    (void)memory_.compact(snapshot->at.index - options_.retained_entries);
+  if (snapshot->last_included.index > options_.retained_entries) {
+    (void)memory_.compact(snapshot->last_included.index - options_.retained_entries);
   }
   return before;
 }

@@ -95,7 +95,7 @@ TEST(RaftStorage, LeaderSnapshotReplacesLog) {
   disk.power_loss();
   const auto log = open_log(disk);
   ASSERT_TRUE(log.ok()) << log.status();
-  EXPECT_EQ((*log)->newest_snapshot()->at, (raft::EntryId{4, 50}));
+  EXPECT_EQ((*log)->newest_snapshot()->last_included, (raft::EntryId{4, 50}));
   EXPECT_EQ((*log)->newest_snapshot()->data.bytes(), "state");
   EXPECT_EQ((*log)->storage().first_index(), 51u);
   EXPECT_EQ(last_index(**log), 52u);

@@ -97,7 +97,7 @@ TEST(StateMachineSnapshot, RestoredStateMatchesOriginalAfterFurtherEntries) {
 TEST(StateMachineSnapshot, CorruptInputIsRejectedOrRoundTrips) {
   base::SeededRandom random(1);
   uint64_t seed = 0;
-  while (state_machine_after(seed, 120).finished_count() < 2) ASSERT_LT(++seed, 1'000u);
+  while (state_machine_after(seed, 120).retired_count() < 2) ASSERT_LT(++seed, 1'000u);
   const OrderStateMachine state_machine = state_machine_after(seed, 120);
   ASSERT_GT(state_machine.orders().size(), 5u);
   const std::string bytes = state_machine.encode();

@@ -77,7 +77,7 @@ bool expects_response(const RaftDriver::Content& peer_message) {
 
 GrpcTransport::GrpcTransport(Config config, const base::Clock& clock, base::Random& random)
     : config_(std::move(config)), clock_(clock), random_(random) {
-  for (const auto& [id, address] : config_.known) update_peer(id, address);
+  for (const auto& [id, address] : config_.peer_addresses) update_peer(id, address);
 }
 
 GrpcTransport::~GrpcTransport() {

@@ -38,7 +38,7 @@ class GrpcTransport final : public Transport {
     std::string cluster;  // cluster name; must differ between clusters
     std::string address;  // this member's advertised address
     // HOST:PORT by member id
-    std::map<raft::NodeId, std::string> known;
+    std::map<raft::NodeId, std::string> peer_addresses;
     // Deadline of each call; about one election timeout.
     base::DurationMs timeout_ms = 500;
     size_t call_bytes_max = 768 << 10;  // rpc::Server accepts up to 1 MiB

@@ -63,10 +63,12 @@ class GrpcTransportTest : public testing::Test {
   void start(raft::NodeId id, std::map<raft::NodeId, std::string> known,
              const std::string& cluster = "shop") {
     TestMember& member = members_[id];
-    member.transport = std::make_unique<GrpcTransport>(
-        GrpcTransport::Config{
-            .id = id, .cluster = cluster, .address = address(id), .known = std::move(known)},
-        clock_, random_);
+    member.transport =
+        std::make_unique<GrpcTransport>(GrpcTransport::Config{.id = id,
+                                                              .cluster = cluster,
+                                                              .address = address(id),
+                                                              .peer_addresses = std::move(known)},
+                                        clock_, random_);
     member.transport->start([](raft::NodeId) {});
     member.server =
         std::make_unique<rpc::Server>(rpc::Server::Config{.listen = address(id)}, clock_);

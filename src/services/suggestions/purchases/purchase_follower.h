@@ -20,8 +20,8 @@ namespace bookstore::suggestions {
 class PurchaseFollower {
  public:
   struct Config {
-    std::string conninfo;  // For the LISTEN connection.
-    size_t batch = 256;    // Orders per transaction.
+    std::string conninfo;     // For the LISTEN connection.
+    size_t batch_size = 256;  // Orders per transaction.
     // Orders arrive in bursts. Those that complete within this window are counted together.
     base::DurationMs debounce_ms = 500;
     // After this long without a notification, polls for orders in case one was lost, and refreshes

@@ -33,9 +33,9 @@ class PurchaseStore {
       : pool_(pool), config_(config) {}
 
   struct Progress {
-    size_t orders = 0;       // Orders counted by this call.
-    bool increment = false;  // `limit` orders were counted; more may follow.
-    bool held_back = false;  // The next order must wait until an older transaction ends.
+    size_t orders = 0;        // Orders counted by this call.
+    bool batch_full = false;  // `limit` orders were counted; more may follow.
+    bool held_back = false;   // The next order must wait until an older transaction ends.
   };
   // Counts up to `limit` further completed orders and advances the cursor in the same transaction.
   // Each order is counted exactly once, even after a crash or a cursor reset. Returns CANCELLED if

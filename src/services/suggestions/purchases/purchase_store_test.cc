@@ -61,7 +61,7 @@ class Purchases : public testing::Test {
       const auto progress = purchases_->count_next(batch, deadline());
       ASSERT_TRUE(progress.ok()) << progress.status();
       // Another test's transaction on the same server can briefly hold back an order.
-      if (!progress->increment && !progress->held_back) return;
+      if (!progress->batch_full && !progress->held_back) return;
       std::this_thread::yield();
     }
   }
@@ -259,7 +259,7 @@ TEST_F(Purchases, TrimmingKeepsBestNeighbours) {
   for (auto progress = store.count_next(1, deadline());;
        progress = store.count_next(1, deadline())) {
     ASSERT_TRUE(progress.ok()) << progress.status();
-    if (!progress->increment && !progress->held_back) break;
+    if (!progress->batch_full && !progress->held_back) break;
   }
   std::vector<std::string> kept;
   for (const auto& row :

@@ -109,7 +109,8 @@ class Authors {
       if (found == by_name_.end()) continue;
       const double share = sales(candidate) / found->second.sales;
       for (const Anchor* anchor : found->second.anchors) {
-        const double next = is_next_volume(candidate.book, anchor->book) ? config.next_volume : 0;
+        const double next =
+            is_next_volume(candidate.book, anchor->book) ? config.next_volume_bonus : 0;
         add(signal, *anchor, weight(*anchor, config) * (next + share));
       }
     }
@@ -170,7 +171,7 @@ std::vector<ScoredCandidate> score_candidates(const AnchorById& anchors,
   Authors authors(anchors);
   for (const Candidate& candidate : candidates) {
     const std::string& id = candidate.book.id;
-    if (candidate.free <= 0 || anchors.contains(id) || excluded.contains(id)) continue;
+    if (candidate.available <= 0 || anchors.contains(id) || excluded.contains(id)) continue;
     if (!seen_ids.insert(id).second) continue;
     const Work work = work_of(candidate.book);
     if (std::any_of(anchor_works.begin(), anchor_works.end(),

@@ -31,7 +31,7 @@ struct BoughtWith {
 // A book that may be recommended, with the features that rank() scores.
 struct Candidate {
   Book book;
-  int64_t free = 0;  // Copies available for sale.
+  int64_t available = 0;  // Copies available for sale.
   // Book id and cosine similarity of each anchor that has an embedding.
   std::vector<std::pair<std::string, double>> similarities;
   std::vector<BoughtWith> bought_with = {};
@@ -55,7 +55,7 @@ struct RankingConfig {
   double author_weight = 1.0;
   // Added to the author signal of the volume that follows an anchor. For scale, the sales shares of
   // all of an author's candidates add up to 1.
-  double next_volume = 1.0;
+  double next_volume_bonus = 1.0;
   // Weight of recent sales. Applies only if all anchors are past purchases.
   double demand_weight = 0.8;
   // Cosine similarity c contributes exp(sharpness * (c - 1)), which strongly favours close matches.

@@ -165,7 +165,7 @@ RC_GTEST_PROP(Ranking, ResultIsInStockSortedAndHasValidReasons, ()) {
     RC_ASSERT(suggestion.score >= 0 && suggestion.score <= last);
     last = suggestion.score;
     const auto sellable = [&](const Candidate& c) {
-      return c.free > 0 && c.book == suggestion.book;
+      return c.available > 0 && c.book == suggestion.book;
     };
     RC_ASSERT(std::any_of(candidates.begin(), candidates.end(), sellable));
     for (const Book& book : cart) RC_ASSERT(book.id != suggestion.book.id);

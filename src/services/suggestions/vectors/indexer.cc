@@ -117,12 +117,12 @@ absl::Status Indexer::catch_up() {
 absl::Status Indexer::refresh_status() {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(deadline()));
   last_status_ = status;
-  complete_ = status.covered >= status.books;
+  complete_ = status.covered >= status.book_count;
   covered_.set(static_cast<double>(status.covered));
-  books_.set(static_cast<double>(status.books));
+  books_.set(static_cast<double>(status.book_count));
   if (config_.on_status) config_.on_status(status);
-  if (status.indexed < status.books) {
-    set_lag_reason(absl::StrCat(status.indexed, " of ", status.books, " books are embedded"));
+  if (status.indexed < status.book_count) {
+    set_lag_reason(absl::StrCat(status.indexed, " of ", status.book_count, " books are embedded"));
   }
   return absl::OkStatus();
 }
@@ -131,7 +131,8 @@ absl::Status Indexer::refresh_status() {
 // if there were none.
 absl::StatusOr<std::string> Indexer::index_batch(const std::string& after) {
   const base::SteadyMs started_ms = clock_.steady_ms();
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto pending, store_.pending(after, config_.batch, deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto pending,
+                             store_.pending(after, config_.batch_size, deadline()));
   if (pending.empty()) return "";
   std::vector<std::string> texts;
   std::vector<Store::Embedded> embedded;

@@ -29,8 +29,8 @@ using Encode = std::function<std::vector<std::vector<float>>(std::span<const std
 class Indexer {
  public:
   struct Config {
-    std::string conninfo;  // For the LISTEN connection.
-    size_t batch = 32;     // Books per batch.
+    std::string conninfo;    // For the LISTEN connection.
+    size_t batch_size = 32;  // Books per batch.
     // Starts a pass after this long without a notification, in case one was lost.
     base::DurationMs recheck_ms = 60'000;
     // Interval between progress counts during a pass. A count reads every row.

@@ -64,7 +64,7 @@ class IndexerTest : public testing::Test {
   void make_indexer(Store& store, Indexer::Config config = {}) {
     indexer_.reset();
     config.conninfo = TestDatabase::shared().conninfo();
-    config.batch = 4;
+    config.batch_size = 4;
     indexer_.emplace(std::move(config), store, model_.encode(), TestDatabase::shared().clock(),
                      metrics_);
   }
@@ -123,7 +123,8 @@ TEST_F(IndexerTest, YieldsToImportThatStartsDuringPass) {
   for (int i = 0; i < 11; ++i) catalogue_->put(plain_book("b" + std::to_string(10 + i)));
   const auto deadline = [] { return TestDatabase::shared().deadline(); };
   Indexer indexer(
-      {.conninfo = TestDatabase::shared().conninfo(), .batch = 4, .status_interval_ms = 0}, *store_,
+      {.conninfo = TestDatabase::shared().conninfo(), .batch_size = 4, .status_interval_ms = 0},
+      *store_,
       [&](std::span<const std::string> texts) {
         EXPECT_TRUE(store_->acquire_import_lease(deadline()).ok());
         return model_.encode()(texts);

@@ -67,7 +67,7 @@ class ModelChange : public testing::Test {
   static base::Deadline deadline() { return TestDatabase::shared().deadline(); }
   Indexer& indexer(Store& store, const OffsetModel& model, size_t batch = 2) {
     return *indexers_.emplace_back(std::make_unique<Indexer>(
-        Indexer::Config{.conninfo = TestDatabase::shared().conninfo(), .batch = batch}, store,
+        Indexer::Config{.conninfo = TestDatabase::shared().conninfo(), .batch_size = batch}, store,
         model.encoder(), clock_, metrics_));
   }
   static uint64_t covered(Store& store) {
@@ -83,7 +83,7 @@ class ModelChange : public testing::Test {
     for (const auto& next : *pending)
       rows.push_back(
           {next.book.id, next.book_revision, std::string(16, '0'), new_.encode(next.book.title)});
-    ASSERT_TRUE(new_store_->load(rows, deadline()).ok());
+    ASSERT_TRUE(new_store_->save_bulk(rows, deadline()).ok());
   }
   // Runs a search on a service that has the new model, and also the old one if `with_old` is set.
   api::SearchReply run_search(bool with_old) {
@@ -153,7 +153,7 @@ TEST_F(ModelChange, NeighboursUseOldEmbeddingsUntilReindexed) {
   ASSERT_TRUE(lease.ok()) << lease.status();
   postgres::Batch batch(**lease);
   const auto indices = new_store_->add_neighbour_queries(
-      batch, {.anchors = {"f"}, .excluded = {"f"}, .per_book = 5});
+      batch, {.anchors = {"f"}, .excluded = {"f"}, .per_anchor = 5});
   const auto results = batch.run(deadline());
   ASSERT_TRUE(results.ok()) << results.status();
   EXPECT_EQ(Store::read_neighbours(*results, indices).candidates.size(), 5u);
@@ -186,11 +186,11 @@ TEST_F(ModelChange, IndexerPausesWhileImportHoldsLease) {
 TEST(PreviousModel, DefaultModelKeepsItsPinnedRevision) {
   const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
   if (folder == nullptr) GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
-  const auto pinned = embedding::Model::load(folder);
+  const auto pinned = embedding::Model::save_bulk(folder);
   ASSERT_TRUE(pinned.ok()) << pinned.status();
   const base::SystemClock clock;
   postgres::Pool pool({}, clock);  // Loading opens no connection.
-  const auto models = Models::load({.folder = folder, .own = true}, folder, pool, "");
+  const auto models = Models::save_bulk({.folder = folder, .own = true}, folder, pool, "");
   ASSERT_TRUE(models.ok()) << models.status();
   const auto for_queries = (*models)->for_queries([] { return false; });
   ASSERT_EQ(for_queries.size(), 2u);

@@ -31,7 +31,7 @@ Indexer::Config Models::indexer_config() {
   Indexer::Config config;
   config.conninfo = conninfo_;
   config.on_status = [this](const Store::IndexStatus& status) {
-    const bool needs_previous = previous_ != nullptr && status.covered < status.books;
+    const bool needs_previous = previous_ != nullptr && status.covered < status.book_count;
     if (needs_previous)
       previous_->refresh_coverage(base::Deadline::after(pool_.clock(), kCountTimeoutMs));
   };

@@ -57,7 +57,7 @@ std::string ServedModel::check_error() const {
 void ServedModel::refresh_coverage(base::Deadline deadline) {
   const auto used = store_.use_model(deadline);
   const auto status = store_.index_status(deadline);
-  covers_all_books_ = used.ok() && status.ok() && status->covered >= status->books;
+  covers_all_books_ = used.ok() && status.ok() && status->covered >= status->book_count;
   const auto usable = index_.usable();
   vectors_.set_indexed(usable.ok() && *usable);
 }

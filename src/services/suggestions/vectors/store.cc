@@ -199,7 +199,7 @@ absl::Status Store::save(std::span<const Embedded> books, base::Deadline deadlin
   return pool_.query(kSave, {model_revision_, ids, revisions, hashes, vectors}, deadline).status();
 }
 
-absl::Status Store::load(std::span<const Embedded> books, base::Deadline deadline) {
+absl::Status Store::save_bulk(std::span<const Embedded> books, base::Deadline deadline) {
   std::string data;
   for (const Embedded& book : books) {
     BOOKSTORE_CHECK(book.vector.size() == kDimension, book.vector.size());
@@ -303,7 +303,7 @@ Store::ResultIndices Store::add_neighbour_queries(postgres::Batch& batch,
   indices.anchors = batch.add(kAnchors, {near.revision, all});
   if (near.indexed) batch.add(kHnswSettings, {std::to_string(kEfSearch), kIterativeScanOn});
   indices.near =
-      batch.add(near.statement, {anchors, query.excluded, static_cast<int64_t>(query.per_book)});
+      batch.add(near.statement, {anchors, query.excluded, static_cast<int64_t>(query.per_anchor)});
   if (near.indexed) batch.add(kRestoreSettings, {});
   return indices;
 }

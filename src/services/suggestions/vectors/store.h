@@ -61,7 +61,7 @@ class Store {
   // CHECKs that each has kDimension elements.
   absl::Status save(std::span<const Embedded> books, base::Deadline deadline);
   // Like save(), but uses COPY in its own transaction. For thousands of books.
-  absl::Status load(std::span<const Embedded> books, base::Deadline deadline);
+  absl::Status save_bulk(std::span<const Embedded> books, base::Deadline deadline);
 
   // use_model() marks this model as in use and deletes the embeddings of models that have been
   // unused for kModelRetention. Returns the number of models deleted.
@@ -87,7 +87,7 @@ class Store {
   absl::Status drop_orphans(base::Deadline deadline);
 
   struct IndexStatus {
-    uint64_t books = 0;
+    uint64_t book_count = 0;
     uint64_t indexed = 0;  // Books with this model's embedding for their current revision.
     uint64_t covered = 0;  // Books with this model's embedding for any revision.
   };
@@ -110,7 +110,7 @@ class Store {
   struct NeighbourQuery {
     std::vector<std::string> anchors;
     std::vector<std::string> excluded;
-    size_t per_book = 0;
+    size_t per_anchor = 0;
   };
   // Positions of the results in the batch.
   struct ResultIndices {

@@ -110,7 +110,7 @@ TEST_F(SuggestionsStore, ReturnsNeighboursWithSimilarityToEveryAnchor) {
   for (const Candidate& candidate : found.candidates) {
     ASSERT_EQ(candidate.similarities.size(), 2u) << candidate.book.id;
     EXPECT_EQ(candidate.similarities[0].first, "cats");
-    EXPECT_EQ(candidate.free, 5);
+    EXPECT_EQ(candidate.available, 5);
   }
   EXPECT_EQ(found.anchors.size(), 2u);
 }
@@ -163,7 +163,7 @@ TEST_F(SuggestionsStore, CountsIndexedBooksAndDropsOrphans) {
   catalogue_->put(book("b"));
   auto status = store_->index_status(deadline());
   ASSERT_TRUE(status.ok());
-  EXPECT_EQ(status->books, 2u);
+  EXPECT_EQ(status->book_count, 2u);
   EXPECT_EQ(status->indexed, 1u);
   catalogue_->remove("a");
   ASSERT_TRUE(store_->drop_orphans(deadline()).ok());

@@ -60,14 +60,14 @@ absl::StatusOr<bool> VectorIndex::usable(postgres::Connection& connection,
   return !rows.empty() && rows[0].boolean("usable");
 }
 
-absl::Status VectorIndex::build(uint64_t vectors, int workers) const {
+absl::Status VectorIndex::build(uint64_t vector_count, int workers) const {
   const auto deadline = base::Deadline::after(clock_, kBuildTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(auto session, postgres::Connection::open(conninfo_, clock_, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, session->query(kUsable, {kSchema + name_}, deadline));
   if (!rows.empty() && (rows[0].boolean("usable") || rows[0].boolean("being_made")))
     return absl::OkStatus();
   const uint64_t memory_mb =
-      std::clamp(vectors * kBytesPerVector >> 20, kMemoryMinMb, kMemoryMaxMb);
+      std::clamp(vector_count * kBytesPerVector >> 20, kMemoryMinMb, kMemoryMaxMb);
   BOOKSTORE_RETURN_IF_ERROR(session->run(
       absl::StrCat("SET statement_timeout = 0; SET maintenance_work_mem = '", memory_mb, "MB'"),
       deadline));
@@ -90,7 +90,7 @@ absl::Status VectorIndex::build(uint64_t vectors, int workers) const {
   if (status.ok()) {
     telemetry::log(telemetry::Level::kInfo, "vector_index_built",
                    {{"name", name_},
-                    {"vectors", std::to_string(vectors)},
+                    {"vectors", std::to_string(vector_count)},
                     {"ms", std::to_string(clock_.steady_ms() - started_ms)}});
   }
   return base::annotate(status, "building the HNSW index");

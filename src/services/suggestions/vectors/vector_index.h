@@ -40,7 +40,7 @@ class VectorIndex {
   // `vector_count` is the number of embeddings and determines maintenance_work_mem. `workers` is
   // the number of additional parallel workers. Retries without them if the server runs out of
   // shared memory.
-  absl::Status build(uint64_t vectors, int workers) const;
+  absl::Status build(uint64_t vector_count, int workers) const;
 
   const std::string& name() const { return name_; }
 

@@ -39,11 +39,11 @@ absl::StatusOr<LoadedVectors> VectorLoader::run(
   LoadedVectors loaded;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto status, store_.index_status(deadline()));
   loaded.up_to_date = status.indexed;
-  const absl::Status computed = compute(status.books - status.indexed, loaded, progress);
-  if (computed.ok() && status.books >= suggestions::VectorIndex::kVectorsMin) {
+  const absl::Status computed = compute(status.book_count - status.indexed, loaded, progress);
+  if (computed.ok() && status.book_count >= suggestions::VectorIndex::kVectorsMin) {
     const base::SteadyMs started_ms = clock.steady_ms();
     const suggestions::VectorIndex index(conninfo_, model_.revision(), clock);
-    BOOKSTORE_RETURN_IF_ERROR(index.build(status.books, cores() - 1));
+    BOOKSTORE_RETURN_IF_ERROR(index.build(status.book_count, cores() - 1));
     loaded.indexed = true;
     loaded.index_ms = clock.steady_ms() - started_ms;
   }
@@ -103,7 +103,7 @@ absl::StatusOr<uint64_t> VectorLoader::load_after(std::string& last,
   for (size_t i = 0; i < books.size(); ++i) books[i].vector = std::move(vectors[i]);
   BOOKSTORE_RETURN_IF_ERROR(store_.confirm(unchanged, deadline()));
   if (!books.empty()) {
-    BOOKSTORE_RETURN_IF_ERROR(store_.load(books, deadline()));
+    BOOKSTORE_RETURN_IF_ERROR(store_.save_bulk(books, deadline()));
   }
   return static_cast<uint64_t>(books.size());
 }

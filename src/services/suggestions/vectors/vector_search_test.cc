@@ -69,7 +69,7 @@ class VectorSearchTest : public testing::Test {
     for (int i = 1; i <= kBooks; ++i) {
       batch.push_back({"b" + std::to_string(i), i, std::string(16, '0'), random_unit(engine)});
       if (batch.size() < 1'000 && i < kBooks) continue;
-      const auto loaded = store.load(batch, deadline());
+      const auto loaded = store.save_bulk(batch, deadline());
       ASSERT_TRUE(loaded.ok()) << loaded;
       batch.clear();
     }
@@ -262,7 +262,7 @@ TEST_F(VectorSearchTest, NeighbourQueryUsesIndex) {
     std::set<std::string> ids;
     for (const Candidate& near : Store::read_neighbours(*results, indices).candidates) {
       EXPECT_EQ(near.similarities.size(), 2u) << near.book.id;
-      EXPECT_GT(near.free, 0) << near.book.id;
+      EXPECT_GT(near.available, 0) << near.book.id;
       ids.insert(near.book.id);
     }
     return ids;

@@ -106,7 +106,7 @@ absl::Status collect_findings(Transaction& transaction, const Statement& query,
 std::string AuditReport::to_string() const {
   std::string text = absl::StrCat(violations, violations == 1 ? " violation\n" : " violations\n");
   for (const AuditFinding& finding : findings) {
-    absl::StrAppend(&text, finding.name, " ", finding.subject, ": expected ", finding.expected,
+    absl::StrAppend(&text, finding.invariant, " ", finding.subject, ": expected ", finding.expected,
                     ", found ", finding.found, "\n");
   }
   for (const auto& [name, n] : counts) absl::StrAppend(&text, n, " ", name, "\n");
@@ -116,7 +116,7 @@ std::string AuditReport::to_string() const {
 json::Object AuditReport::to_json() const {
   json::Array findings_json;
   for (const AuditFinding& finding : findings) {
-    findings_json.push_back(json::Object{{"name", finding.name},
+    findings_json.push_back(json::Object{{"name", finding.invariant},
                                          {"subject", finding.subject},
                                          {"expected", finding.expected},
                                          {"found", finding.found}});

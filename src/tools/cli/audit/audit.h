@@ -15,8 +15,8 @@ namespace bookstore::cli {
 
 // One violation of an invariant.
 struct AuditFinding {
-  std::string name;     // short name of the invariant, e.g. `charged` or `held`
-  std::string subject;  // order id, book id or idempotency key at the payment provider
+  std::string invariant;  // short name of the invariant, e.g. `charged` or `held`
+  std::string subject;    // order id, book id or idempotency key at the payment provider
   std::string expected;
   std::string found;
 };

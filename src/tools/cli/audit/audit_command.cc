@@ -39,7 +39,7 @@ void print_report(const AuditReport& report) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> rows;
   for (const AuditFinding& finding : report.findings) {
-    rows.push_back({{finding.name},
+    rows.push_back({{finding.invariant},
                     {finding.subject},
                     {finding.expected},
                     {finding.found, terminal::Colour::kRed}});

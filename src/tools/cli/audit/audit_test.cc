@@ -82,7 +82,7 @@ class AuditTest : public testing::Test {
     if (!report.ok()) return report.status().ToString();
     std::string names;
     for (const AuditFinding& finding : report->findings) {
-      names += (names.empty() ? "" : " ") + finding.name;
+      names += (names.empty() ? "" : " ") + finding.invariant;
     }
     EXPECT_EQ(report->violations, static_cast<int64_t>(report->findings.size()));
     EXPECT_EQ(report->ok(), names.empty()) << report->to_string();

@@ -75,7 +75,7 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
                                                 const base::Clock& clock, base::Deadline deadline) {
   http::Client client(orchestrator.host, orchestrator.port, clock);
   CausalityReport report;
-  report.orders = order_ids.size();
+  report.order_count = order_ids.size();
   std::string exported = causality::shiviz_header();
   std::deque<PendingOrder> waiting;
   for (const std::string& order_id : order_ids) waiting.push_back({order_id});
@@ -104,8 +104,8 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
     if (!problem.empty() && report.problems.size() < kProblemsMax) {
       report.problems.push_back(order.order_id + ": " + problem);
     }
-    ++(complete ? report.complete : report.incomplete);
-    if (!log.executions.empty()) report.events += log.executions[0].events.size();
+    ++(complete ? report.complete_count : report.incomplete_count);
+    if (!log.executions.empty()) report.event_count += log.executions[0].events.size();
     if (!export_to.empty()) exported += without_header(*text);
   }
   if (!export_to.empty()) BOOKSTORE_RETURN_IF_ERROR(base::write_file(export_to, exported));
@@ -113,11 +113,11 @@ absl::StatusOr<CausalityReport> check_causality(const platform::Address& orchest
 }
 
 std::string causality_summary(const CausalityReport& report) {
-  std::string text =
-      std::to_string(report.orders) + " orders, " + std::to_string(report.events) + " events: ";
+  std::string text = std::to_string(report.order_count) + " orders, " +
+                     std::to_string(report.event_count) + " events: ";
   text += report.valid() ? "causality holds" : std::to_string(report.problems.size()) + " problems";
-  if (report.incomplete > 0) {
-    text += "; " + std::to_string(report.incomplete) + " have events missing";
+  if (report.incomplete_count > 0) {
+    text += "; " + std::to_string(report.incomplete_count) + " have events missing";
   }
   return text;
 }

@@ -15,10 +15,10 @@ namespace bookstore::cli {
 // Result of checking the vector clocks in order timelines (`--check-causality`). A timeline holds
 // the events that all services recorded for one order.
 struct CausalityReport {
-  size_t orders = 0;
-  size_t complete = 0;    // timelines without missing events
-  size_t incomplete = 0;  // timelines with events lost or not yet stored
-  size_t events = 0;
+  size_t order_count = 0;
+  size_t complete_count = 0;    // timelines without missing events
+  size_t incomplete_count = 0;  // timelines with events lost or not yet stored
+  size_t event_count = 0;
   std::vector<std::string> problems;  // "ORDER_ID: message"; at most one per order and 50 in total
   bool valid() const { return problems.empty(); }
 };

@@ -39,8 +39,8 @@ absl::Status write_all(int out, std::string_view text) {
 // Splits the input into lines and embeds them in batches.
 class LineEmbedder {
  public:
-  LineEmbedder(int out, const EmbedTexts& embed, const std::function<void(uint64_t)>& done)
-      : out_(out), embed_(embed), done_(done) {}
+  LineEmbedder(int out, const EmbedTexts& embed, const std::function<void(uint64_t)>& on_progress)
+      : out_(out), embed_(embed), on_progress_(on_progress) {}
 
   absl::Status consume(std::string_view bytes) {
     for (;;) {
@@ -72,7 +72,7 @@ class LineEmbedder {
     }
     texts_.clear();
     BOOKSTORE_RETURN_IF_ERROR(write_all(out_, text));
-    done_(lines_);
+    on_progress_(lines_);
     return absl::OkStatus();
   }
 
@@ -95,7 +95,7 @@ class LineEmbedder {
 
   const int out_;
   const EmbedTexts& embed_;
-  const std::function<void(uint64_t)>& done_;
+  const std::function<void(uint64_t)>& on_progress_;
   std::string partial_line_;  // the incomplete last line
   std::vector<std::string> texts_;
   uint64_t lines_ = 0;  // valid lines consumed
@@ -128,8 +128,8 @@ absl::StatusOr<std::string> parse_embed_line(std::string_view line) {
 }
 
 absl::Status embed_lines(int in, int out, const EmbedTexts& embed,
-                         const std::function<void(uint64_t)>& done) {
-  LineEmbedder embedder(out, embed, done);
+                         const std::function<void(uint64_t)>& on_progress) {
+  LineEmbedder embedder(out, embed, on_progress);
   std::string buffer(kReadBytes, '\0');
   for (;;) {
     const ssize_t bytes_read = ::read(in, buffer.data(), buffer.size());

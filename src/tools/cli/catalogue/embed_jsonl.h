@@ -41,6 +41,6 @@ using EmbedTexts =
 // Stops at the first invalid line, after writing the earlier ones, and returns an error with its
 // line number. Also stops if `embed` or I/O fails.
 absl::Status embed_lines(int in, int out, const EmbedTexts& embed,
-                         const std::function<void(uint64_t lines)>& done);
+                         const std::function<void(uint64_t lines)>& on_progress);
 
 }  // namespace bookstore::cli

@@ -52,14 +52,14 @@ void print_list(const std::vector<Item>& items, terminal::Console& console, ToLi
 
 void print_report(const catalogue::ImportReport& report, const ImportOptions& options,
                   base::WallMs counted_at_ms, terminal::Console& console) {
-  if (options.check) {
+  if (options.dry_run) {
     print_list(report.changes, console, [](const std::string& change) { return change; });
     print_list(report.recounts, console, [](const catalogue::Recount& book) {
-      return book.book_id + ": " + std::to_string(book.free_before) + " for sale now, " +
-             std::to_string(book.free_after) + " after this count";
+      return book.book_id + ": " + std::to_string(book.available_before) + " for sale now, " +
+             std::to_string(book.available_after) + " after this count";
     });
   }
-  print_list(report.bad, console, [&](const catalogue::BadLine& bad) {
+  print_list(report.bad_lines, console, [&](const catalogue::BadLine& bad) {
     return options.file.string() + ":" + std::to_string(bad.line) + ": " + bad.reason +
            (bad.book.empty() ? "" : " (" + bad.book + ")");
   });
@@ -82,21 +82,22 @@ void print_report(const catalogue::ImportReport& report, const ImportOptions& op
         "it as a new count)");
   }
   if (report.removed > 0) {
-    console.line(std::to_string(report.removed) + (report.removed == 1 ? " book" : " books") +
-                 " not in the file: " + (options.check ? "would be removed" : "removed from sale"));
-  } else if (options.only && !report.bad.empty()) {
+    console.line(
+        std::to_string(report.removed) + (report.removed == 1 ? " book" : " books") +
+        " not in the file: " + (options.dry_run ? "would be removed" : "removed from sale"));
+  } else if (options.remove_missing && !report.bad_lines.empty()) {
     console.line("--only removed nothing, because rejected lines may contain books to keep");
   }
-  if (report.covers > 0 && !options.check) {
+  if (report.covers_queued > 0 && !options.dry_run) {
     console.line(
-        std::to_string(report.covers) + (report.covers == 1 ? " cover" : " covers") +
+        std::to_string(report.covers_queued) + (report.covers_queued == 1 ? " cover" : " covers") +
         " to fetch: the platform downloads covers in the background; './bookstore logs' shows "
         "cover_download_failed for each unusable one");
   }
   console.line(std::to_string(report.inserted) + " new, " + std::to_string(report.changed) +
                " changed, " + std::to_string(report.unchanged) + " unchanged, " +
-               std::to_string(report.bad.size()) + " rejected" +
-               (options.check ? "; dry run: nothing was changed" : ""));
+               std::to_string(report.bad_lines.size()) + " rejected" +
+               (options.dry_run ? "; dry run: nothing was changed" : ""));
 }
 
 absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const base::Clock& clock) {
@@ -147,7 +148,7 @@ int import_file(const ImportOptions& options) {
   terminal::Console console(stdout);
   const auto show = [&console](const base::Progress& progress) { console.progress(progress); };
   std::unique_ptr<suggestions::VectorLoader> vectors;
-  if (!options.model.empty() && !options.check) {
+  if (!options.model.empty() && !options.dry_run) {
     auto loader = suggestions::VectorLoader::open(
         {.folder = options.model, .own = options.own_model, .precision = platform->precision},
         platform->database, pool);
@@ -157,12 +158,12 @@ int import_file(const ImportOptions& options) {
   const auto report = catalogue::import_csv(decoded.text, pool, clock, show,
                                             {.counted_at_ms = *counted_at_ms,
                                              .recount = options.recount,
-                                             .dry_run = options.check,
-                                             .remove_missing = options.only,
+                                             .dry_run = options.dry_run,
+                                             .remove_missing = options.remove_missing,
                                              .currency = currency.value_or("")});
   if (!report.ok()) return terminal::fail(file + ": " + base::str(report.status().message()));
-  if (!report->ignored.empty())
-    print_warning(file + ": ignored columns: " + absl::StrJoin(report->ignored, ", "));
+  if (!report->ignored_columns.empty())
+    print_warning(file + ": ignored columns: " + absl::StrJoin(report->ignored_columns, ", "));
   absl::Status computed;
   if (vectors != nullptr) {
     const auto loaded = vectors->run(show);
@@ -172,7 +173,7 @@ int import_file(const ImportOptions& options) {
   }
   print_report(*report, options, *counted_at_ms, console);
   if (!computed.ok()) return terminal::fail(computed);
-  return report->bad.empty() ? 0 : 1;
+  return report->bad_lines.empty() ? 0 : 1;
 }
 
 }  // namespace bookstore::cli

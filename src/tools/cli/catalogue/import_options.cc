@@ -49,14 +49,14 @@ void add_import(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   command->add_option("file", options->file, "CSV file to import")
       ->required()
       ->type_name("FILE.csv");
-  command->add_flag("--check", options->check, "dry run: show the changes without applying them");
+  command->add_flag("--check", options->dry_run, "dry run: show the changes without applying them");
   command->add_option("--counted-at", options->counted_at, "time of the stock count")
       ->type_name("TIME");
   command->add_option("--currency", options->currency, "currency of prices without one, e.g. EUR")
       ->type_name("CODE");
   command->add_flag("--recount", options->recount,
                     "apply every quantity as a new count, even if unchanged since the last import");
-  command->add_flag("--only", options->only,
+  command->add_flag("--only", options->remove_missing,
                     "remove books that are not in the file from sale, e.g. the sample books");
   command->add_option("--state", options->state, "state folder of the platform")
       ->capture_default_str()

@@ -27,7 +27,7 @@ class Demo {
 
   // Places an order and describes the result, e.g. "202, completed, stock -2, 1 capture".
   absl::StatusOr<std::string> place(const Shopper& shopper, const CheckoutLine& line) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.free_stock(line.book_id));
+    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.available_stock(line.book_id));
     BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,
                                shop_.checkout(checkout_body(shopper, line), new_key()));
     if (response.status != 202) return describe_error(response);
@@ -46,7 +46,7 @@ class Demo {
 
   absl::StatusOr<std::string> place_twice_with_one_key() {
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.pick_stocked_book());
-    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.free_stock(book_id));
+    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.available_stock(book_id));
     const std::string body = checkout_body(shopper(), {book_id, 1});
     const std::string key = new_key();
     BOOKSTORE_ASSIGN_OR_RETURN(const http::Response first, shop_.checkout(body, key));
@@ -94,8 +94,8 @@ class Demo {
     BOOKSTORE_ASSIGN_OR_RETURN(
         const json::Value order,
         shop_.wait_for_end(order_id, base::Deadline::after(clock_, kOrderTimeoutMs)));
-    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t after, shop_.free_stock(book_id));
-    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t captures, shop_.captures(order_id));
+    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t after, shop_.available_stock(book_id));
+    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t captures, shop_.capture_count(order_id));
     const std::string reason = text_at(order, "/reason");
     return std::to_string(response.status) + ", " + text_at(order, "/status") +
            (reason.empty() ? "" : " " + reason) + ", stock " + signed_number(after - before) +
@@ -120,7 +120,7 @@ int check_timelines(const platform::Endpoints& endpoints, const std::vector<std:
   if (!report.ok()) return terminal::fail(report.status());
   console.line(causality_summary(*report));
   for (const std::string& problem : report->problems) console.line(problem);
-  if (report->valid() && report->incomplete == 0) return 0;
+  if (report->valid() && report->incomplete_count == 0) return 0;
   return terminal::fail("causality check failed: timelines are invalid or incomplete");
 }
 

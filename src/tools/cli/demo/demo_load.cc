@@ -85,7 +85,7 @@ void DemoLoad::run_shopper(size_t first_client) {
                               checkout_body(make_shopper(clock_, random_), {book_id, 1},
                                             kClasses[random_.below(kClasses.size())]));
     const std::lock_guard lock(mutex_);
-    --stats_.waiting;
+    --stats_.in_flight;
     ++(order_id.empty() ? stats_.rejected : stats_.accepted);
     if (order_id.empty()) continue;
     accepted_.push_back(order_id);
@@ -101,11 +101,11 @@ bool DemoLoad::wait_for_turn() {
     const base::SteadyMs now_ms = clock_.steady_ms();
     if (stats_.per_second == 0) {
       changed_.wait(lock);
-    } else if (next_ms_ > now_ms) {
-      changed_.wait_for(lock, std::chrono::milliseconds(next_ms_ - now_ms));
+    } else if (next_purchase_ms_ > now_ms) {
+      changed_.wait_for(lock, std::chrono::milliseconds(next_purchase_ms_ - now_ms));
     } else {
-      next_ms_ = now_ms + 1'000 / stats_.per_second;
-      ++stats_.waiting;
+      next_purchase_ms_ = now_ms + 1'000 / stats_.per_second;
+      ++stats_.in_flight;
       return true;
     }
   }

@@ -39,11 +39,11 @@ class DemoLoad {
   void set_rate(int orders_per_second);
 
   struct Stats {
-    int per_second = 0;     // configured rate
-    uint64_t accepted = 0;  // received 202
-    uint64_t rejected = 0;  // any other final response, none within a minute, or no book to order
-    uint64_t retries = 0;   // requests that were retried
-    uint64_t waiting = 0;   // purchases in flight
+    int per_second = 0;      // configured rate
+    uint64_t accepted = 0;   // received 202
+    uint64_t rejected = 0;   // any other final response, none within a minute, or no book to order
+    uint64_t retries = 0;    // requests that were retried
+    uint64_t in_flight = 0;  // purchases in flight
   };
   Stats stats() const;
   // Returns the ids of the most recent kAcceptedMax accepted orders.
@@ -70,7 +70,7 @@ class DemoLoad {
   mutable std::mutex mutex_;  // guards all fields below except threads_
   std::condition_variable changed_;
   Stats stats_;
-  base::SteadyMs next_ms_ = 0;  // earliest start of the next purchase
+  base::SteadyMs next_purchase_ms_ = 0;  // earliest start of the next purchase
   std::deque<std::string> accepted_;
   std::vector<std::string> books_;
   bool stopping_ = false;

@@ -50,7 +50,7 @@ json::Object orders_json(const DemoLoad::Stats& count) {
           {"accepted", count.accepted},
           {"rejected", count.rejected},
           {"retries", count.retries},
-          {"waiting", count.waiting}};
+          {"waiting", count.in_flight}};
 }
 
 // Maps an audit invariant to the category that the console shows. The default is `other`.
@@ -77,7 +77,7 @@ json::Object audit_json(const AuditReport& report, base::WallMs at_ms) {
       {"lost", 0}, {"charged_wrongly", 0}, {"oversold", 0}, {"other", 0}};
   json::Array findings;
   for (const AuditFinding& finding : report.findings) {
-    ++violations[category_of(finding.name)];
+    ++violations[category_of(finding.invariant)];
     findings.push_back(json::Value(
         absl::StrCat(finding.subject, ": expected ", finding.expected, ", found ", finding.found)));
   }

@@ -147,11 +147,11 @@ absl::StatusOr<int64_t> ShopClient::query_number(const postgres::Statement& stat
   return result[0].int64("n");
 }
 
-absl::StatusOr<int64_t> ShopClient::free_stock(const std::string& book_id) {
+absl::StatusOr<int64_t> ShopClient::available_stock(const std::string& book_id) {
   return query_number(kFreeStock, book_id);
 }
 
-absl::StatusOr<int64_t> ShopClient::captures(const std::string& order_id) {
+absl::StatusOr<int64_t> ShopClient::capture_count(const std::string& order_id) {
   return query_number(kCaptures, order_id);
 }
 

@@ -72,9 +72,9 @@ class ShopClient {
   absl::StatusOr<CheckoutLine> line_exceeding_stock();
   // Returns the number of copies that are neither reserved nor sold, or NotFound for an unknown
   // book.
-  absl::StatusOr<int64_t> free_stock(const std::string& book_id);
+  absl::StatusOr<int64_t> available_stock(const std::string& book_id);
   // Returns the number of approved captures for this order in the payment provider's own ledger.
-  absl::StatusOr<int64_t> captures(const std::string& order_id);
+  absl::StatusOr<int64_t> capture_count(const std::string& order_id);
 
  private:
   absl::StatusOr<int64_t> query_number(const postgres::Statement& statement,

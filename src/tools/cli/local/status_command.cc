@@ -74,9 +74,9 @@ Row inspect_service(const platform::ServiceView& view, const platform::Endpoints
   if (view.pid > 0) row.memory_bytes = platform::proportional_memory(view.pid);
   const std::optional<platform::ServiceInstance> service = service_named(view.name, endpoints);
   const bool database = !service.has_value();
-  row.address = database             ? endpoints.database
-                : service->port == 0 ? endpoints.http_url(service->instance)
-                                     : endpoints.grpc_address(view.name);
+  row.address = database                     ? endpoints.database
+                : service->default_port == 0 ? endpoints.http_url(service->instance)
+                                             : endpoints.grpc_address(view.name);
   if (view.state != platform::ServiceState::kRunning) return row;
   if (database) {
     row.not_ready_reason = database_error(endpoints.database, clock);

@@ -175,7 +175,7 @@ int orders_act(const CtlOptions& options, const std::string& action, const std::
                const std::string& reason) {
   auto client = connect(options.admin);
   if (!client.ok()) return report_error(client.status());
-  json::Object action_request{{"by", options.by}};
+  json::Object action_request{{"by", options.operator_name}};
   if (!reason.empty()) action_request["reason"] = reason;
   return print_action_result(options, action,
                              client->post(order_path(id) + "/" + action, action_request, ""));
@@ -188,7 +188,7 @@ int orders_review(const CtlOptions& options, const std::string& id, bool approve
   const auto order = client->get(order_path(id));
   if (!order.ok()) return report_error(order.status());
   if (!order->ok()) return report_problem(order->body, order->status);
-  json::Object action_request{{"by", options.by}};
+  json::Object action_request{{"by", options.operator_name}};
   if (!reason.empty()) action_request["reason"] = reason;
   const std::string action = approve ? "approve" : "decline";
   return print_action_result(

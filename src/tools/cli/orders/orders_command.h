@@ -19,7 +19,7 @@ enum CtlExit : int {
 struct CtlOptions {
   AdminOptions admin;
   bool as_json = false;
-  std::string by;  // operator name, recorded in the log and on the order
+  std::string operator_name;  // operator name, recorded in the log and on the order
 };
 
 // Lists one page of at most `limit` orders in `state`, continuing after the order `cursor` unless

@@ -92,7 +92,7 @@ absl::Status check_vector_version(const std::string& version) {
   const char* accepted = std::getenv("BOOKSTORE_ACCEPT_PGVECTOR");
   const std::string min_version =
       accepted != nullptr && *accepted != '\0' ? accepted : kVectorMinVersion;
-  if (!older_version(version, min_version)) return absl::OkStatus();
+  if (!is_older_version(version, min_version)) return absl::OkStatus();
   return absl::FailedPreconditionError("pgvector " + version + " is too old, " + kVectorMinVersion +
                                        " or later is required; to continue anyway, pass "
                                        "--accept-pgvector " +
@@ -101,7 +101,7 @@ absl::Status check_vector_version(const std::string& version) {
 
 }  // namespace
 
-bool older_version(std::string_view a, std::string_view b) {
+bool is_older_version(std::string_view a, std::string_view b) {
   const auto numbers = [](std::string_view text) {
     std::vector<int> parts;
     for (const char* at = text.data(); at < text.data() + text.size();) {
@@ -312,7 +312,7 @@ absl::Status ensure_vector_extension(const std::string& conninfo, const base::Cl
   BOOKSTORE_ASSIGN_OR_RETURN(const auto version, server->query(kVectorVersion, {}, deadline));
   std::string installed_version = version[0].text("extversion");
   // If a newer library has been installed, update the extension's SQL objects to match.
-  if (!available.empty() && older_version(installed_version, available[0].text("version"))) {
+  if (!available.empty() && is_older_version(installed_version, available[0].text("version"))) {
     BOOKSTORE_RETURN_IF_ERROR(server->run("ALTER EXTENSION vector UPDATE", deadline));
     installed_version = available[0].text("version");
   }

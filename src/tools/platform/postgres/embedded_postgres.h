@@ -76,6 +76,6 @@ absl::Status check_standby(const std::string& conninfo, const base::Clock& clock
                            base::Deadline deadline);
 
 // Returns true if version `a` is older than `b`, comparing dot-separated numbers.
-bool older_version(std::string_view a, std::string_view b);
+bool is_older_version(std::string_view a, std::string_view b);
 
 }  // namespace bookstore::platform

@@ -14,8 +14,8 @@ class TimelineWatchTest : public ::testing::Test {
  protected:
   void SetUp() override { ASSERT_EQ(servers_.start(), absl::OkStatus()); }
   auto up(const std::string& conninfo) {
-    return TimelineWatch::start(conninfo, servers_.data(kFirst).parent_path(), servers_.clock(),
-                                servers_.deadline());
+    return TimelineWatch::start(conninfo, servers_.data_folder(kFirst).parent_path(),
+                                servers_.clock(), servers_.deadline());
   }
   TwoServers servers_;
 };

@@ -68,7 +68,7 @@ void RotatingFile::append(std::string_view text) {
 LogCollector::LogCollector(std::filesystem::path folder, uint64_t file_bytes_max)
     : folder_(std::move(folder)),
       file_bytes_max_(file_bytes_max),
-      platform_(folder_ / "platform.log", file_bytes_max) {}
+      combined_log_(folder_ / "platform.log", file_bytes_max) {}
 
 LogCollector::Service& LogCollector::service(const std::string& name) {
   auto [entry, added] = services_.try_emplace(name);
@@ -89,9 +89,9 @@ void LogCollector::append(const std::string& name, std::string_view bytes) {
     if (end != std::string::npos) {
       write_line(name, from, std::string_view(from.partial).substr(start, end - start));
       start = end + 1;
-    } else if (from.partial.size() - start >= kLogLineMax) {
-      write_line(name, from, std::string_view(from.partial).substr(start, kLogLineMax));
-      start += kLogLineMax;
+    } else if (from.partial.size() - start >= kLogLineBytesMax) {
+      write_line(name, from, std::string_view(from.partial).substr(start, kLogLineBytesMax));
+      start += kLogLineBytesMax;
     } else {
       break;
     }
@@ -112,7 +112,7 @@ void LogCollector::write_line(const std::string& name, Service& from, std::strin
   if (classify_line(line) == LineKind::kError) from.last_error_line = std::string(line);
   const std::string text = std::string(line) + "\n";
   from.file.append(text);
-  platform_.append(padded(name) + " | " + text);
+  combined_log_.append(padded(name) + " | " + text);
   if (echo_fd_ < 0) return;
   const std::string prefix = padded(name) + " | ";
   if (coloured_)

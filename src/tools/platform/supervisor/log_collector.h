@@ -12,9 +12,9 @@
 namespace bookstore::platform {
 
 // Default size at which a log file is rotated.
-inline constexpr uint64_t kLogFileMax = 8 * 1024 * 1024;
+inline constexpr uint64_t kLogFileBytesMax = 8 * 1024 * 1024;
 // Longer lines are split, which bounds the memory used for a service's output.
-inline constexpr size_t kLogLineMax = 16 * 1024;
+inline constexpr size_t kLogLineBytesMax = 16 * 1024;
 
 // An append-only file that is renamed to NAME.1, replacing the previous one, before it would exceed
 // `bytes_max`. Write errors are ignored, so a full disk loses lines but does not stop the platform.
@@ -38,7 +38,7 @@ class RotatingFile {
 // prefixed with the service name, to FOLDER/platform.log and optionally the terminal. Thread-safe.
 class LogCollector {
  public:
-  explicit LogCollector(std::filesystem::path folder, uint64_t file_bytes_max = kLogFileMax);
+  explicit LogCollector(std::filesystem::path folder, uint64_t file_bytes_max = kLogFileBytesMax);
 
   // Appends raw output of a service. An incomplete line is buffered until its newline arrives.
   void append(const std::string& service, std::string_view bytes);
@@ -67,7 +67,7 @@ class LogCollector {
   const uint64_t file_bytes_max_;
   mutable std::mutex mutex_;  // guards everything below
   std::map<std::string, Service> services_;
-  RotatingFile platform_;
+  RotatingFile combined_log_;
   int echo_fd_ = -1;
   bool coloured_ = false;
 };

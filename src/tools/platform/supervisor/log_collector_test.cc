@@ -76,8 +76,8 @@ TEST_F(LogCollectorTest, RotationBoundsFilesAndKeepsNewestLines) {
 
 TEST_F(LogCollectorTest, SplitsOverlongLine) {
   LogCollector collector(folder_);
-  collector.append("payment", std::string(3 * kLogLineMax, 'x'));
-  EXPECT_EQ(text("payment.log").size(), 3 * (kLogLineMax + 1));
+  collector.append("payment", std::string(3 * kLogLineBytesMax, 'x'));
+  EXPECT_EQ(text("payment.log").size(), 3 * (kLogLineBytesMax + 1));
 }
 
 }  // namespace

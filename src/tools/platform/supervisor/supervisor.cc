@@ -121,7 +121,7 @@ void Supervisor::request_stop(Service& service) {
     set_state(service, ServiceState::kStopped);
   } else if (service.state != ServiceState::kStopping) {
     kill(service.child->pid, service.spec.stop_signal);
-    service.escalate_at = clock_.steady_ms() + service.spec.stop_grace_ms;
+    service.escalate_at_ms = clock_.steady_ms() + service.spec.stop_grace_ms;
     set_state(service, ServiceState::kStopping);
   }
 }
@@ -153,9 +153,9 @@ bool Supervisor::finished() const {
 
 void Supervisor::start_due(base::SteadyMs now_ms) {
   for (auto& [name, service] : services_) {
-    if (service.state != ServiceState::kWaiting || service.start_at > now_ms || quit_) continue;
+    if (service.state != ServiceState::kWaiting || service.start_at_ms > now_ms || quit_) continue;
     if (service.spec.can_start && !service.spec.can_start())
-      service.start_at = now_ms + kCanStartRetryMs;
+      service.start_at_ms = now_ms + kCanStartRetryMs;
     else
       start_now(service);
   }
@@ -168,7 +168,7 @@ void Supervisor::start_now(Service& service) {
     spec.argv.insert(spec.argv.end(), more.begin(), more.end());
   }
   absl::StatusOr<Subprocess> child = spawn(spec);
-  service.started_at = clock_.steady_ms();
+  service.started_at_ms = clock_.steady_ms();
   if (child.ok()) {
     service.child = std::move(*child);
     set_state(service, ServiceState::kRunning);
@@ -182,11 +182,11 @@ void Supervisor::start_now(Service& service) {
 
 void Supervisor::escalate_due(base::SteadyMs now_ms) {
   for (auto& [name, service] : services_) {
-    if (!service.escalate_at.has_value() || *service.escalate_at > now_ms) continue;
+    if (!service.escalate_at_ms.has_value() || *service.escalate_at_ms > now_ms) continue;
     const int signal = service.escalations++ == 0 ? service.spec.escalation_signal : SIGKILL;
     note(service, "did not stop in time, sending signal " + std::to_string(signal));
     kill(service.child->pid, signal);
-    service.escalate_at = now_ms + kKillGraceMs;
+    service.escalate_at_ms = now_ms + kKillGraceMs;
   }
 }
 
@@ -194,9 +194,9 @@ int Supervisor::timeout_ms(base::SteadyMs now_ms) const {
   base::DurationMs soonest_ms = 60'000;
   for (const auto& [name, service] : services_) {
     if (service.state == ServiceState::kWaiting)
-      soonest_ms = std::min(soonest_ms, service.start_at - now_ms);
-    if (service.escalate_at.has_value())
-      soonest_ms = std::min(soonest_ms, *service.escalate_at - now_ms);
+      soonest_ms = std::min(soonest_ms, service.start_at_ms - now_ms);
+    if (service.escalate_at_ms.has_value())
+      soonest_ms = std::min(soonest_ms, *service.escalate_at_ms - now_ms);
   }
   return static_cast<int>(std::max<base::DurationMs>(0, soonest_ms));
 }
@@ -239,7 +239,7 @@ void Supervisor::reap(Service& service) {
   for (int rounds = 0; rounds < 64 && copy_output(service); ++rounds) {
   }
   service.child.reset();
-  service.escalate_at.reset();
+  service.escalate_at_ms.reset();
   service.escalations = 0;
   if (!service.should_run) {
     set_state(service, ServiceState::kStopped);
@@ -247,7 +247,7 @@ void Supervisor::reap(Service& service) {
   }
   ++service.unexpected_exits;
   service.last_exit = describe_exit(wait_status);
-  schedule_restart(service, clock_.steady_ms() - service.started_at);
+  schedule_restart(service, clock_.steady_ms() - service.started_at_ms);
 }
 
 base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_ms,
@@ -260,7 +260,7 @@ base::DurationMs next_restart_delay_ms(int64_t& failures, base::DurationMs ran_m
 void Supervisor::schedule_restart(Service& service, base::DurationMs ran_ms) {
   const base::DurationMs delay_ms =
       next_restart_delay_ms(service.failures, ran_ms, service.spec.restart_delay_max_ms, random_);
-  service.start_at = clock_.steady_ms() + delay_ms;
+  service.start_at_ms = clock_.steady_ms() + delay_ms;
   note(service, service.last_exit + "; restarting in " + terminal::format_duration(delay_ms));
   set_state(service, ServiceState::kWaiting);
 }

@@ -98,9 +98,9 @@ class Supervisor {
     std::optional<Subprocess> child;
     int64_t failures = 0;  // See next_restart_delay_ms().
     bool should_run = true;
-    base::SteadyMs start_at = 0;                // while waiting
-    base::SteadyMs started_at = 0;              // while running
-    std::optional<base::SteadyMs> escalate_at;  // while stopping
+    base::SteadyMs start_at_ms = 0;                // while waiting
+    base::SteadyMs started_at_ms = 0;              // while running
+    std::optional<base::SteadyMs> escalate_at_ms;  // while stopping
     int escalations = 0;
     int unexpected_exits = 0;
     std::string last_exit;

@@ -95,7 +95,7 @@ std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts) {
 }
 
 // Checkers run at lower CPU priority, so that under overload new orders do not delay accepted ones
-// (docs/adr/0048-accepted-orders-go-first.md).
+// (docs/adr/0048-execution-cpu-priority.md).
 constexpr int kCheckerNiceness = 8;
 
 ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoints,

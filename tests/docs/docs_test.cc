@@ -45,10 +45,11 @@ TEST(Docs, StateDiagramMatchesTransitionTable) {
   EXPECT_EQ(page, updated) << "run docs_test with BOOKSTORE_REWRITE_DOCS=1";
 }
 
-// Returns README.md and the top-level pages of docs/. ADRs and measurements are historical records
+// Returns the pages that describe the current tree. ADRs and the changelog are historical records
 // that may name old files, so they are excluded.
 std::vector<std::string> pages() {
-  std::vector<std::string> all = {"README.md"};
+  std::vector<std::string> all = {"README.md", "CONTRIBUTING.md", "THIRD_PARTY.md", "src/README.md",
+                                  "tests/README.md"};
   for (const auto& entry : std::filesystem::directory_iterator(kRoot / "docs")) {
     if (entry.path().extension() == ".md")
       all.push_back("docs/" + entry.path().filename().string());
@@ -83,6 +84,24 @@ TEST(Docs, QuotedCodeExistsInItsFile) {
     }
   }
   EXPECT_GT(quotes, 0u);
+}
+
+TEST(Docs, RelativeLinksResolve) {
+  std::vector<std::filesystem::path> all = {"CHANGELOG.md", "SECURITY.md"};
+  for (const std::string& page : pages()) all.emplace_back(page);
+  for (const char* folder : {"docs/adr", "src", "tests/models", "tests/sim"}) {
+    for (const auto& entry : std::filesystem::recursive_directory_iterator(kRoot / folder)) {
+      if (entry.path().extension() == ".md") all.push_back(entry.path());
+    }
+  }
+  const std::regex link_pattern(R"(\]\(([^:#)]+)[#)])");
+  for (const std::filesystem::path& page : all) {
+    const std::string text = read(page);
+    for (std::sregex_iterator it(text.begin(), text.end(), link_pattern), end; it != end; ++it) {
+      EXPECT_TRUE(std::filesystem::exists((kRoot / page).parent_path() / (*it)[1].str()))
+          << page << " links to " << (*it)[1];
+    }
+  }
 }
 
 // Operators look up log events in the table in docs/failure-model.md, so each event listed there

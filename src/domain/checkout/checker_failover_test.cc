@@ -22,7 +22,7 @@ class CheckerFailoverTest : public RunnerTest {
   void SetUp() override {
     RunnerTest::SetUp();
     if (IsSkipped()) return;
-    start_platform(kRequestMs, kThreads, /*two_checkers=*/true);
+    start_platform(kRequestMs, kThreads, /*two_instances=*/true);
   }
 
   // Applies `change` to the handlers of both instances, passing the instance's index (0 or 1).

@@ -182,7 +182,7 @@ std::optional<Response> Checkout::finish_order(
   // Until then, a retry that finds the row `submitting` queries the executor.
   const SubmitResult result = submit(context_, decision.submit, order.attempt, recorder, deadline_,
                                      request_context_.traceparent);
-  return response_for_submit(result, order.attempt, /*only_try=*/true,
+  return response_for_submit(result, order.attempt, /*only_submit=*/true,
                              std::move(decision.response));
 }
 
@@ -221,7 +221,7 @@ std::optional<Response> Checkout::finish_submitting(const orders::KeyRecord& rec
       stored_response(order.response.status, order.response.body, order.order_id),
       customer_token(order.customer));
   success_response.headers.emplace_back("Idempotency-Replayed", "true");
-  return response_for_submit(submitted.result, order.attempt, /*only_try=*/false,
+  return response_for_submit(submitted.result, order.attempt, /*only_submit=*/false,
                              std::move(success_response));
 }
 

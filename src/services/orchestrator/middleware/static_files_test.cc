@@ -133,7 +133,8 @@ TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
   EXPECT_THAT(error_for("1"), HasSubstr("a route is not an object"));
   http::Router router;
   write("routes.json", R"({"headers":{"X\r":"y"},"routes":[]})");
-  EXPECT_THAT(std::string(add_pages(router, folder_).message()), HasSubstr("headers"));
+  EXPECT_THAT(std::string(add_pages(router, folder_).message()),
+              HasSubstr("a header has an invalid name"));
   write("routes.json", "{");
   EXPECT_FALSE(add_pages(router, folder_).ok());
   EXPECT_FALSE(add_pages(router, folder_ / "none").ok());

@@ -103,7 +103,7 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   projector.add(transition_to("canceled", State::kCanceled, 3));
   ASSERT_TRUE(rows.wait_durable(2));
   projector.stop();
-  EXPECT_EQ(rows.durable(), (std::vector<std::string>{"done", "canceled"}));
+  EXPECT_EQ(rows.durable(), (std::vector<std::string>{"canceled", "done"}));
 }
 
 TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {

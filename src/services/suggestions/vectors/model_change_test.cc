@@ -186,11 +186,11 @@ TEST_F(ModelChange, IndexerPausesWhileImportHoldsLease) {
 TEST(PreviousModel, DefaultModelKeepsItsPinnedRevision) {
   const char* folder = std::getenv("BOOKSTORE_MODEL_DIR");
   if (folder == nullptr) GTEST_SKIP() << "no model: BOOKSTORE_MODEL_DIR is not set";
-  const auto pinned = embedding::Model::save_bulk(folder);
+  const auto pinned = embedding::Model::load(folder);
   ASSERT_TRUE(pinned.ok()) << pinned.status();
   const base::SystemClock clock;
   postgres::Pool pool({}, clock);  // Loading opens no connection.
-  const auto models = Models::save_bulk({.folder = folder, .own = true}, folder, pool, "");
+  const auto models = Models::load({.folder = folder, .own = true}, folder, pool, "");
   ASSERT_TRUE(models.ok()) << models.status();
   const auto for_queries = (*models)->for_queries([] { return false; });
   ASSERT_EQ(for_queries.size(), 2u);

@@ -30,7 +30,7 @@ struct Context {
         decline_reports(services.fraud, services.clock) {}
 
   // Returns the time until which the executor (the Raft cluster that executes orders) may accept an
-  // order submitted now, on the executor's own clock. Falls back to the local clock if no leader
+  // order submitted now, in cluster time. Falls back to the local clock if no leader
   // has reported its time yet, in which case no order can be in flight.
   base::WallMs accept_before_ms() const {
     const auto executor_ms = services.executor.time_ms();

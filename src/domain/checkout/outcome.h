@@ -23,7 +23,7 @@ struct DecisionInput {
   const orders::LeasedOrder& order;
   const ValidationReport& validation;
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
-  // Latest time at which the executor may accept the order, on its clock.
+  // Latest time at which the executor may accept the order, in cluster time.
   base::WallMs accept_before_ms = 0;
   std::string customer_token;  // The shopper's bearer token. Returned, but never stored.
   std::string trace_id;

@@ -45,7 +45,7 @@ struct RequestContext {
   std::string customer_id;  // From the shopper's verified bearer token. Empty if none was sent.
 };
 
-// Entry point of the checkout module, used by the orchestrator, the shop's HTTP server
+// Entry point of the checkout module, used by the orchestrator, the platform's HTTP server
 // (docs/life-of-a-checkout.md). Applies admission control and runs each checkout (checkout.h) on
 // one pool thread. Also owns two background workers: LeaseRecovery resumes interrupted orders, and
 // CleanupWorker frees the per-order state in the checkers (the verification, fraud and suggestions
@@ -83,7 +83,7 @@ class Runner {
     orders::Store& orders;
     orders::HistoryWriter& histories;
     postgres::Pool& pool;  // For key and price lookups and the background workers.
-    // The secret, shared by the shop's processes, from which HMAC and token keys are derived.
+    // The secret, shared by the platform's processes, from which HMAC and token keys are derived.
     const crypto::Secret& platform_key;
     // One thread per checkout in flight. The runner stops this pool, so it must not be shared. It
     // should have no queue, because resilience::Admission does the queueing.

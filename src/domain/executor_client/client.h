@@ -33,7 +33,8 @@ struct SubmitResult {
   std::string reason;     // reason for `state`; may be empty
   uint64_t index = 0;     // log index of the entry that produced `state`
   std::string rejection;  // if kRejected: no_leader, queue_full, expired or disk_full
-  // If kRejected because circuit breakers are open, the time until one admits a call; otherwise 0.
+  // If kRejected because circuit breakers are open, `rejection` is no_leader and this is the time
+  // until one admits a call; otherwise 0.
   base::DurationMs retry_after_ms = 0;
 };
 
@@ -129,7 +130,7 @@ class Client {
   // it periodically to follow DNS and membership changes.
   std::vector<MemberStatus> status(const CallScope& scope);
 
-  // Operator commands. retry_order() resumes an order that is suspended in `needs_attention`, and
+  // Operator commands. retry_order() resumes an order that needs attention, and
   // abort_order() ends an order without a charge. Unavailable means that no leader was found and
   // InvalidArgument that the request is malformed; in both cases nothing was changed. After any
   // other error the outcome is unknown; check the order's state before retrying.
@@ -148,7 +149,7 @@ class Client {
   absl::StatusOr<contracts::executor::DescribeOrderReply> describe_order(
       const std::string& order_id, const CallScope& scope);
 
-  // Returns the executor's own clock, which is replicated through its log: the last value received
+  // Returns the cluster time (the clock of the executor's log): the last value received
   // from a leader, advanced by the local steady clock. A Submit's expiry time (accept_before_ms)
   // must be computed from it. Empty until a leader has reported one.
   std::optional<base::WallMs> time_ms() const { return names_.members()->time_ms(); }

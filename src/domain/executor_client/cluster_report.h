@@ -31,7 +31,7 @@ struct ClusterReport {
   uint64_t term = 0;
   uint64_t quorum = 0;  // voters needed for a majority; 0 if the membership is unknown
   uint32_t format = 0;  // data format version that the cluster writes; 0 without a leader
-  // Orders that are queued, in two-phase commit, and suspended for an operator.
+  // Orders that are queued, in two-phase commit, and in need of attention.
   uint64_t waiting = 0, executing = 0, needs_attention = 0;  // order counts on the leader
   std::vector<Row> members;                                  // sorted by id
   // One message per problem, with the remedy where known. Empty if the cluster is healthy.

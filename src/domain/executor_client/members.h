@@ -19,7 +19,7 @@ namespace bookstore::executor_client {
 
 // Client's connections to the members of the executor's Raft cluster: an RPC client per member (so
 // that a dead member opens only its own circuit breaker), the last known leader and term, and the
-// leader's disk state and replicated time (the cluster's own clock, which decides when a Submit
+// leader's disk state and cluster time (which decides when a Submit
 // expires). Members are identified by their index in `addresses`, which must not be empty.
 // Thread-safe.
 class Members {
@@ -45,11 +45,11 @@ class Members {
   uint64_t term() const;
   void record_term(uint64_t term);
 
-  // Records the replicated time that a leader just reported. Ignores 0.
+  // Records the cluster time that a leader just reported. Ignores 0.
   void record_time(base::WallMs time_ms);
   // Records the reply's term and, if it is from a leader, its time and disk state.
   void record_status(const contracts::executor::StatusReply& status);
-  // Returns the last recorded replicated time, advanced by the local steady clock. Empty if none
+  // Returns the last recorded cluster time, advanced by the local steady clock. Empty if none
   // was recorded.
   std::optional<base::WallMs> time_ms() const;
   // Returns true if the leader reported a full disk within the last 5 s.
@@ -89,7 +89,7 @@ class Members {
   std::optional<size_t> last_leader_;  // kept after forget_leader(), to log leader changes
   base::SteadyMs leader_seen_at_ms_ = 0;
   uint64_t term_ = 0;
-  std::optional<base::DurationMs> time_ahead_ms_;  // replicated time minus the local steady clock
+  std::optional<base::DurationMs> time_ahead_ms_;  // cluster time minus the local steady clock
   std::optional<base::SteadyMs> disk_full_at_ms_;  // when a leader last reported a full disk
 
   // Declared last so that they are destroyed first: their callbacks use the other fields.

@@ -28,7 +28,7 @@ struct FoundKey {
   // The rejection concerns the security code. The code is never stored, so a matching request may
   // contain a corrected one.
   bool rejected_security_code = false;
-  int32_t rejections = 0;  // Business rejections of earlier orders under this key.
+  int32_t rejections = 0;  // Earlier orders under this key that failed or had a business rejection.
 };
 
 enum class KeyAction {

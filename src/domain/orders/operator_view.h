@@ -39,7 +39,7 @@ struct OperatorView {
   std::optional<base::WallMs> reviewed_at_ms;
   std::string reviewed_by;
   std::string review_note;
-  // Latest time at which the executor may accept the order, on its clock.
+  // Latest time at which the executor may accept the order, in cluster time.
   std::optional<base::WallMs> accept_before_ms;
   // Raft log index of the last executor transition in the row. 0: none.
   uint64_t executor_index = 0;
@@ -89,7 +89,7 @@ struct WaitingOrders {
   };
   // Accepted orders whose execution has not started, by shipping class. Every class has an entry.
   std::map<std::string, Group> accepted;
-  // Orders whose execution is suspended for an operator, and orders in manual fraud review.
+  // Orders that need attention, and orders in manual fraud review.
   Group needs_attention, in_review;
   // True if there is any order at all, in any state.
   bool has_orders = false;

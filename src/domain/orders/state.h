@@ -23,7 +23,7 @@ enum class State : uint8_t {
   kExecuting,       // Two-phase commit has started.
   kCompleted,       // Terminal. Payment captured and stock consumed.
   kFailed,          // Terminal. Nothing charged and stock released.
-  kNeedsAttention,  // Execution is suspended for an operator; see the order's reason.
+  kNeedsAttention,  // An operator must retry or abort the order; see its reason.
   kCanceled,        // Terminal. Canceled before execution started.
 };
 inline constexpr size_t kStateCount = 10;
@@ -56,7 +56,7 @@ std::optional<State> state_from_text(std::string_view text);
 
 // The effect on a row of projecting an executor state and its log index. An older index never
 // overwrites a newer one and a terminal state is never left. Intermediate states may be skipped if
-// the table has a path.
+// a sequence of legal transitions leads to the new state.
 enum class Projection {
   kApply,      // The row takes the new state and index.
   kDuplicate,  // The row already has this index and state.

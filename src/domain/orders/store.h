@@ -21,7 +21,10 @@ namespace bookstore::orders {
 // - Lease: one worker's time-limited right to process an order. Taking over an expired lease
 //   increments the order's `attempt`, which invalidates the previous holder's writes.
 // - Submit: the request that hands a validated order to the executor, the Raft cluster that
-//   executes it. The executor rejects it after `accept_before_ms`, on the executor's clock.
+//   executes it. The executor rejects it after `accept_before_ms`, in cluster time.
+// - Claim: inserting a new order together with its Idempotency-Key, in one transaction.
+// - Business rejection: a rejection for the request's content, such as a declined card, and not for
+//   an outage or an interrupted checkout (is_business_rejection() in order.h).
 // - Projection: copying states from the executor's log to the order rows.
 // - Every `clock` is an encoded causality::VectorClock.
 
@@ -29,9 +32,12 @@ namespace bookstore::orders {
 struct Key {
   std::string scope;  // HMAC of the route.
   std::string hash;   // HMAC of the key that the client sent.
-  // HMAC of route and e-mail address: the scope of records from before the 16-character minimum.
+  // HMAC of the route and the e-mail address. Keys stored before the 16-character minimum was
+  // introduced have this scope, because two shoppers could choose the same short key.
   std::string shopper_scope;
-  bool unguessable = true;  // 16 or more characters; matches regardless of the e-mail address.
+  // True if the key has 16 or more characters, in which case a lookup matches on `hash` alone. A
+  // shorter key must also match `shopper_scope`, and cannot create a new order.
+  bool unguessable = true;
 };
 
 // A key to look up, and the request to compare with the key's order.
@@ -62,15 +68,21 @@ struct KeyRecord {
   OrderCustomer customer;
 };
 
-// The order whose key a new order takes over, after decide_key() returned kTryAgain or kSupersede.
+// The order whose key a new order takes over. decide_key() allows this if the old order ended
+// without a purchase (kTryAgain), or if it is still `received`, its lease has expired and the new
+// request differs (kSupersede).
 struct ReplacedOrder {
   base::OrderId order_id;
   int32_t attempt = 0;
-  bool received = false;   // For kSupersede: reject the order if its lease is still expired.
-  int32_t rejections = 0;  // The count to store with the key.
+  // True for kSupersede. claim() then rejects the old order as `superseded`, or returns
+  // AlreadyExists if that order is being processed again or has changed.
+  bool received = false;
+  // Number of earlier orders under this key that failed or had a business rejection. It is stored
+  // with the key and limits retries (kRejectionsMax).
+  int32_t rejections = 0;
 };
 
-// A new, priced order to insert.
+// The input of Store::claim(): a new, priced order and the key to store with it.
 struct Claim {
   base::OrderId order_id;
   Key key;
@@ -117,7 +129,7 @@ struct Outcome {
   std::string suggestions_json = "[]";
   StoredResponse response;
   std::string submit_bytes;           // The serialised Submit. Only if submitting.
-  base::WallMs accept_before_ms = 0;  // Only if submitting. On the executor's clock.
+  base::WallMs accept_before_ms = 0;  // Only if submitting. In cluster time.
   std::string clock;
   // Instances of the checkers (the verification, fraud and suggestions services) that received the
   // order, as "verification=HOST:PORT".
@@ -187,9 +199,11 @@ struct ProjectionReport {
   size_t applied = 0;
   size_t duplicate = 0;
   size_t older = 0;
-  size_t illegal = 0;               // Rejected: the table has no path.
+  // Not applied: no sequence of legal state transitions (state.h) leads from the row's state to the
+  // new one.
+  size_t illegal = 0;
   size_t missing = 0;               // No such row.
-  std::vector<SettledRow> settled;  // Excludes illegal and unknown transitions.
+  std::vector<SettledRow> settled;  // Excludes orders counted in `illegal` or `missing`.
 };
 
 // An order that the executor may still change, with the log index of its last projected state.
@@ -202,9 +216,9 @@ struct UnfinishedOrder {
 // Stores orders and their idempotency keys in PostgreSQL (schema `orders`). Thread-safe; the
 // methods block on the database.
 //
-// State changes are compare-and-set operations. A false or empty result means that the order
-// changed concurrently; the caller should read it again and respond as it would to a retry. A write
-// that fails with UNAVAILABLE or DEADLINE_EXCEEDED may still have committed.
+// State changes are compare-and-set operations. If such a method returns false or nullopt, the
+// order changed concurrently; the caller should read it again and respond as it would to a retry. A
+// write that fails with UNAVAILABLE or DEADLINE_EXCEEDED may still have committed.
 class Store {
  public:
   // Maximum number of transitions per call of project().
@@ -218,12 +232,13 @@ class Store {
   static size_t add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries);
   static std::vector<std::optional<KeyRecord>> read_keys(const postgres::Result& rows,
                                                          size_t queries);
-  // Looks up one key. Returns nullopt if it is unused.
+  // Looks up one key and changes nothing. Returns nullopt if the key is unused.
   absl::StatusOr<std::optional<KeyRecord>> find_key(const KeyQuery& query, base::Deadline deadline);
   // Inserts the order as `received`, attempt 1, and claims its key or takes it over from
   // `claim.replaces`, in one transaction. Returns AlreadyExists if another request won the race.
   absl::StatusOr<LeasedOrder> claim(const Claim& claim, base::Deadline deadline);
-  // Takes a new lease, as attempt + 1, on a `received` order whose lease has expired.
+  // Takes a new lease, as attempt + 1, on a `received` order whose lease has expired, so that the
+  // caller can validate it again. For an order that is already validated, see take_over().
   absl::StatusOr<std::optional<LeasedOrder>> retake(const base::OrderId& order_id, int32_t attempt,
                                                     base::DurationMs lease_ms,
                                                     base::Deadline deadline);
@@ -236,14 +251,15 @@ class Store {
   absl::StatusOr<bool> accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
   // Changes submitting → rejected if `attempt` is still current and the order was never in review.
-  // CHECK-fails if is_business_rejection(reason).
+  // CHECK-fails if `reason` is a business rejection, which only validation or a review may decide.
   absl::StatusOr<bool> reject_submitting(const base::OrderId& order_id, int32_t attempt,
                                          std::string_view reason, const StoredResponse& response,
                                          base::Deadline deadline);
 
   // Take a new lease, as attempt + 1, on `submitting` orders whose lease has expired: one given
-  // order for a client retry, or the oldest ones for lease recovery. An order that was in review
-  // never expires, so it gets the new `accept_before_ms`.
+  // order for a client retry, or the oldest ones for lease recovery. Unlike after retake(), the
+  // caller does not validate again but resends the stored Submit. An order that was in review never
+  // expires, so it gets the new `accept_before_ms`.
   absl::StatusOr<std::optional<TakenOverOrder>> take_over(const base::OrderId& order_id,
                                                           int32_t attempt,
                                                           base::DurationMs lease_ms,

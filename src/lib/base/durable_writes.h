@@ -19,7 +19,7 @@
 // - Vault: the payment service's store of encrypted cards. Provider: the card processor.
 // - Intent: a record, written before a provider call, that the call is about to be made.
 // - Needs attention: the executor cannot finish the order without an operator.
-// - Replicated time: the time as agreed through the Raft log.
+// - Cluster time ("replicated time" in a description below): the time agreed through the Raft log.
 //
 // Each entry is X(enumerator, name, writing process, description of the data written).
 #define BOOKSTORE_DURABLE_WRITES(X)                                                              \

@@ -19,6 +19,9 @@ class IpAddress {
   // Returns the address in network byte order. An IPv4 address occupies the last four bytes.
   const std::array<uint8_t, 16>& bytes() const { return bytes_; }
   // Returns the address with all but the first `bits` bits cleared. For IPv4, `bits` is out of 32.
+  // A larger value than the address has bits clears nothing. `bits` should not be negative: for
+  // IPv6 that acts as 0, but for IPv4 it also clears bits of the prefix that marks the address as
+  // IPv4.
   IpAddress network(int bits) const;
   // Returns true for loopback, private (RFC 1918, RFC 4193), link-local and unspecified addresses.
   bool is_local() const;

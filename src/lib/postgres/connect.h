@@ -22,9 +22,9 @@ bool has_multiple_hosts(const std::string& conninfo);
 //
 // All hosts in `conninfo` are tried in parallel, because a host that is down may not respond at all
 // and would use up the deadline. Once one accepts writes, the others get 100 ms more. If two accept
-// writes, the one with the higher timeline (a number that each promotion increases) wins: the other
-// is a former primary that lacks recent orders and would sell the same stock again. This process
-// rejects it from then on, even while the newer primary is unavailable.
+// writes, the one with the higher WAL timeline (a number that each promotion increases) wins: the
+// other is a former primary that lacks recent orders and would sell the same stock again. This
+// process rejects it from then on, even while the newer primary is unavailable.
 absl::StatusOr<pg_conn*> connect_to_primary(const std::string& conninfo, const base::Clock& clock,
                                             base::Deadline deadline);
 

@@ -15,8 +15,8 @@ class ServerCredentials;
 namespace bookstore::rpc {
 
 // Transport security for gRPC clients and servers: either plaintext, by default restricted to this
-// host, or mutual TLS with certificates from the shop's own certificate authority. Immutable and
-// thread-safe.
+// host, or mutual TLS with certificates from the platform's own certificate authority. Immutable
+// and thread-safe.
 class Transport {
  public:
   enum class Plaintext { kOnThisMachine, kEverywhere };

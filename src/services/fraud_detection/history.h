@@ -17,14 +17,13 @@
 
 namespace bookstore::fraud_detection {
 
-// Persists the purchase attempts and card declines behind the fraud velocity counters (counters.h)
-// in the PostgreSQL table fraud.attempt, so that the counters survive a restart. Loads them once at
-// startup, then writes new ones in batches with synchronous_commit off. If several instances share
-// the table, it also polls for their rows, so that all counters converge.
-// record() and decline() never block on the database. While it is unavailable, items are queued and
-// retried every second; beyond `queue_max` items are dropped, oldest first. Dropped items remain in
-// the in-memory counters until a restart.
-// Owns a background thread. Thread-safe.
+// The attempt history. Persists the purchase attempts and card declines behind the fraud velocity
+// counters (counters.h) in the PostgreSQL table fraud.attempt, so that the counters survive a
+// restart. Loads them once at startup, then writes new ones in batches with synchronous_commit off.
+// If several instances share the table, it also polls for their rows, so that all counters
+// converge. record() and decline() never block on the database. While it is unavailable, items are
+// queued and retried every second; beyond `queue_max` items are dropped, oldest first. Dropped
+// items remain in the in-memory counters until a restart. Owns a background thread. Thread-safe.
 class History {
  public:
   struct Config {
@@ -77,8 +76,8 @@ class History {
   void record(const Attempt& attempt);
   void decline(Declined declined);
 
-  // Returns why the history is degraded. Returns an empty string if the initial load has finished
-  // and the last write and the last poll succeeded.
+  // Returns why the attempt history is degraded. Returns an empty string if the initial load has
+  // finished and the last write and the last poll succeeded.
   std::string degraded_reason() const;
   // Blocks until the initial load has finished and all queued items are written. Returns false if
   // the deadline passes first.

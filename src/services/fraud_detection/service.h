@@ -23,8 +23,13 @@ namespace bookstore::fraud_detection {
 // The FraudDetection gRPC service, which scores the fraud risk of each checkout. Init stores the
 // order's data and counts the purchase attempt, ScoreOrder scores the order, and Report counts card
 // declines. The velocity counters (recent attempts and declines per card, e-mail, address, network
-// and recipient) are in memory and are optionally persisted by a History, so no call blocks on the
-// database. Thread-safe once registered.
+// and recipient) are in memory and are optionally persisted in the attempt history (history.h), so
+// no call blocks on the database. Thread-safe once registered.
+//
+// An Attempt (counters.h) is one purchase attempt by a shopper. It is counted once, even if Init is
+// repeated in several epochs, which are the (order attempt, restart) pairs of a checkout. Shadow
+// rules are an optional second rule set that is evaluated for metrics only and never affects a
+// verdict.
 class Service {
  public:
   struct Config {
@@ -45,7 +50,8 @@ class Service {
   Service(Config config, Dependencies dependencies);
 
   void register_on(rpc::Server& server);
-  // Adds a page from the history to the counters. May be called while the service is serving.
+  // Adds a page from the attempt history to the counters. May be called while the service is
+  // serving.
   void load(const History::Page& page);
   // Writes attempts and declines to `history`, and marks scores as degraded while it is
   // unavailable. Call before register_on(). `history` must outlive the last RPC.

@@ -11,10 +11,10 @@
 
 namespace bookstore::platform {
 
-// Manages the folder of mutual TLS certificates of one shop. It holds `ca.pem`, `ca.key` (needed
-// only to issue certificates) and one file with key and certificate for each role (kind of gRPC
-// caller, see contracts::kRoles), such as `executor.pem`. Used by `up --tls` and the `certificates`
-// command.
+// Manages the folder of mutual TLS certificates of one platform. It holds `ca.pem`, `ca.key`
+// (needed only to issue certificates) and one file with key and certificate for each role (kind of
+// gRPC caller, see contracts::kRoles), such as `executor.pem`. Used by `up --tls` and the
+// `certificates` command.
 
 inline constexpr int kCertificateValidityDays = 365;
 inline constexpr int kCaValidityDays = 3'650;

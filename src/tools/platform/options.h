@@ -18,7 +18,8 @@ class FaultInjector;
 // The --database value that selects the embedded PostgreSQL server.
 inline constexpr char kPrivateDatabase[] = "private";
 
-// The command-line options of `./bookstore up`, which runs the platform: all processes of one shop.
+// The command-line options of `./bookstore up`, which runs the platform: all processes and state of
+// one installation.
 struct PlatformOptions {
   std::filesystem::path state = default_state_folder();
   uint16_t http_port = 8080;

@@ -25,9 +25,9 @@
 
 namespace bookstore::platform {
 
-// Starts and stops the platform, which is everything that `./bookstore up` runs for one shop on one
-// host: the database and all services. Call start() once, then stop(). `console` and `stop` must
-// outlive it. Not thread-safe.
+// Starts and stops the platform, which is the installation that `./bookstore up` runs on one host:
+// the database and all services. Call start() once, then stop(). `console` and `stop` must outlive
+// it. Not thread-safe.
 class Platform {
  public:
   Platform(PlatformOptions options, terminal::Console& console, StopSignal& stop);

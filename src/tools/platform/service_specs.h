@@ -11,7 +11,7 @@
 
 namespace bookstore::platform {
 
-// One service process of a shop. This header defines which processes `./bookstore up` runs, in
+// One service process of a platform. This header defines which processes `./bookstore up` runs, in
 // which order and with which arguments.
 struct ServiceInstance {
   // used in commands and logs

@@ -11,7 +11,7 @@ namespace bookstore::checkout {
 
 // Computes the HMAC-SHA256 values (32 bytes each) that a checkout stores or sends in place of
 // sensitive data. Each purpose has its own key, derived from `platform_key`, the secret that the
-// shop's processes share. Thread-safe.
+// platform's processes share. Thread-safe.
 class HmacKeys {
  public:
   explicit HmacKeys(const crypto::Secret& platform_key);

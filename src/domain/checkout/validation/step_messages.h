@@ -40,16 +40,19 @@ struct StepInput {
   std::string customer_id = {};  // From the shopper's bearer token. Empty if anonymous.
 };
 
-// In this and the following functions, `restart` is StepGraph::restarts() of the called service.
+// In this and the following functions, `restart` counts how often the called service's steps were
+// started again within `input.attempt` (StepGraph::restarts()). The pair (attempt, restart) is the
+// epoch, by which a checker recognises calls from an earlier run.
 contracts::common::OrderKey order_key(const StepInput& input, uint32_t restart);
 
 contracts::verification::InitRequest verification_init(const StepInput& input, uint32_t restart);
 contracts::verification::CheckCardRequest check_card(const StepInput& input, uint32_t restart);
 contracts::suggestions::InitRequest suggestions_init(const StepInput& input, uint32_t restart);
 contracts::payment::TokeniseRequest tokenise(const StepInput& input, uint32_t restart);
-// `card` and `intent` are HMACs of the card number and the idempotency key
-// (idempotency/hmac_keys.h), so fraud detection receives neither, apart from the card's first six
-// digits.
+// `card` is an HMAC of the card number, of which fraud detection receives only the first six
+// digits. `intent` identifies the purchase, so that fraud detection counts it once however often it
+// is retried. It is an HMAC of the idempotency key and the number of earlier rejections under that
+// key (idempotency/hmac_keys.h).
 contracts::fraud::InitRequest fraud_init(const StepInput& input, uint32_t restart, std::string card,
                                          std::string intent, std::string client_ip);
 
@@ -63,7 +66,7 @@ struct SubmitInput {
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
   // The order's encoded vector clock.
   std::string clock;
-  // Latest time at which the executor may accept the order, on its clock.
+  // Latest time at which the executor may accept the order, in cluster time.
   base::WallMs accept_before_ms = 0;
 };
 contracts::executor::SubmitRequest submit_request(const SubmitInput& input);
@@ -78,8 +81,9 @@ StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutput
 StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs);
 StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, StepOutputs& outputs);
 // Interprets a failed call. Returns kLost, which restarts the service's steps, if the service no
-// longer has the order (FAILED_PRECONDITION) or `has_other_instances`. Otherwise returns
-// kUnavailable.
+// longer has the order (FAILED_PRECONDITION) or `has_other_instances`. In the second case another
+// instance may be available, but it lacks the order's data, so the steps must start again from
+// Init. Otherwise returns kUnavailable.
 StepResult read_failure(const absl::Status& status, bool has_other_instances);
 
 // Converts the executor's order state. Returns nullopt if the executor does not have the order.

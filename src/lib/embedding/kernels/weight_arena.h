@@ -11,7 +11,8 @@ class WeightArena {
  public:
   static constexpr size_t kAlignment = 64;
 
-  // Reserves `bytes` of address space. Memory is committed on first write.
+  // Reserves `bytes` of address space, and CHECK-fails if that is not possible. Memory is committed
+  // on first write.
   explicit WeightArena(size_t bytes);
   WeightArena(WeightArena&& other) noexcept;
   WeightArena& operator=(WeightArena&&) = delete;

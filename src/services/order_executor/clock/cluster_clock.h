@@ -7,11 +7,21 @@
 
 namespace bookstore::order_executor {
 
-// Provides cluster time (also called replicated time), the timestamp that the Raft leader puts into
+// Provides cluster time, the timestamp that the Raft leader puts into
 // each log entry so that all members agree on when a Submit expires and in which sequence orders
-// are queued. It resumes from the last entry, adds the time elapsed since then, and afterwards
-// advances only with this process's steady clock. Setting the wall clock, on this host or the
-// database's, therefore neither expires nor delays an order (docs/adr/0031).
+// are queued. Its type is WallMs because it counts milliseconds from the Unix epoch and, unlike a
+// SteadyMs, is comparable between hosts. It may differ from every wall clock.
+//
+// A process synchronises the clock in the first of these ways that applies:
+// - As a follower, it adopts the leader's time in follow().
+// - If it becomes leader first, lead() resumes from the last entry. If the saved checkpoint is from
+//   the same boot of the host, the steady clock supplies the time elapsed since then.
+// - Otherwise, as after a reboot, the first on_database_time() supplies the elapsed time.
+//
+// Once synchronised, a leader's time advances only with its steady clock, so setting a wall clock
+// neither expires nor delays an order (docs/adr/0031). The third case is the exception: a change of
+// the database's clock since the checkpoint counts as elapsed time, although cluster time never
+// falls below that of the last entry.
 //
 // Not thread-safe; owned by the node thread.
 class ClusterClock {

@@ -75,7 +75,7 @@ struct CoordinatorActions {
 //   decided ABORT:  void authorisation → release stock (each if in the AbortScope) → Finish
 //
 // An unavailable participant pauses calls to it and the Begin of new orders. An order is marked as
-// needing attention (stopped until an operator acts) only on a protocol violation or a permanently
+// needing attention from an operator only on a protocol violation or a permanently
 // declined capture, never because of an outage.
 //
 // Not thread-safe; owned by the node thread.

@@ -175,7 +175,7 @@ class Replica final : private StateMachine {
     return leader_state_ && leader_state_->two_phase_commit.paused(participant);
   }
   uint64_t term() const { return driver_->node().core().term(); }
-  // Returns the number of orders that are stopped until an operator acts; 0 unless coordinating.
+  // Returns the number of orders that need attention; 0 unless coordinating.
   uint64_t needs_attention() const { return leader_state_ ? leader_state_->needs_attention : 0; }
   uint64_t clocks_lost() const { return leader_state_ ? leader_state_->clocks.lost() : 0; }
   const OrderStateMachine& state_machine() const { return state_machine_; }

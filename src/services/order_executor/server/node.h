@@ -34,8 +34,8 @@ struct DatabaseReading {
 // multi-member cluster, which uses a writer thread so that a slow disk cannot prevent a leader
 // transfer.
 //
-// The participants are inventory and payment. An order "needs attention" while it is stopped until
-// an operator acts, and is "retired" once its final state is durable in PostgreSQL.
+// The participants are inventory and payment. An order "needs attention" when an operator must
+// retry or abort it, and is "retired" once its final state is durable in PostgreSQL.
 //
 // Thread-safe. Callbacks must not block or call stop(). They run on the node's thread, except
 // during start() or if a request cannot be queued, when they run on the caller's.
@@ -188,7 +188,7 @@ class Node {
                  Replica::Done<std::optional<Configure>> done);
 
   Status status() const;
-  // Returns the current replicated time (the clock stamped on log entries; clock/cluster_clock.h),
+  // Returns the current cluster time (the clock stamped on log entries; clock/cluster_clock.h),
   // or empty unless this node is the leader and its clock is synchronised.
   std::optional<base::WallMs> time_ms() const;
 

@@ -22,7 +22,7 @@ struct Rejection {
 // The command to propose, or the reason for not proposing one.
 using Plan = std::variant<Command, Rejection>;
 
-// Plans to resume an order that needs attention (is stopped until an operator acts) from the step
+// Plans to resume an order that needs attention from the step
 // where it stopped. Rejects any other unfinished order with `not_parked`.
 Plan plan_retry(const OrderStateMachine& state_machine, const base::OrderId& id);
 // Plans an operator's abort: Cancel for a waiting order, Decide ABORT for an undecided one, and

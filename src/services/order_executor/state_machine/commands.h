@@ -64,7 +64,7 @@ struct Finish {
   friend bool operator==(const Finish&, const Finish&) = default;
 };
 
-// Stops executing an order until an operator intervenes; the order then "needs attention".
+// Marks an order as needing attention. Its execution continues only after an operator acts.
 struct MarkNeedsAttention {
   base::OrderId id;
   AttentionKind kind = AttentionKind::kProtocolViolation;

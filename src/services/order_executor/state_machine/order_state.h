@@ -21,7 +21,7 @@ enum class Decision : uint8_t { kNone = 0, kCommit = 1, kAbort = 2 };
 // these receive Abort, so an out-of-stock order never reaches payment.
 enum class AbortScope : uint8_t { kNone = 0, kInventory = 1, kBoth = 2 };
 
-// The reason why an order needs attention, that is, is stopped until an operator acts: a
+// The reason why an order needs attention from an operator: a
 // participant's response conflicted with the protocol, or payment permanently declined the capture.
 // The Fail command, an operator's abort after COMMIT, is legal only for kCaptureRefused.
 enum class AttentionKind : uint8_t { kProtocolViolation = 1, kCaptureRefused = 2 };

@@ -99,7 +99,7 @@ class OrderStateMachine {
   const Order* order(const base::OrderId& id) const;
   // Returns all accepted orders that are not retired.
   const std::map<base::OrderId, Order>& orders() const { return orders_; }
-  // Returns the ids of executing orders. Excludes orders that are stopped and need an operator.
+  // Returns the ids of executing orders. Excludes orders that need attention.
   const std::set<base::OrderId>& executing() const { return executing_; }
   // Returns the next waiting orders, limited by `count`, kBatchMax and the free executing capacity.
   std::vector<base::OrderId> next_to_begin(size_t count) const;

@@ -40,7 +40,7 @@ struct CheckoutLine {
 std::string checkout_body(const Shopper& shopper, const CheckoutLine& line,
                           const std::string& shipping_class = "standard");
 
-// Client for a running shop, used by the demo, the benchmarks and the system tests. It places
+// Client for a running platform, used by the demo, the benchmarks and the system tests. It places
 // orders through the public HTTP API and checks their effects in the `published_*` SQL views,
 // through which each service exposes its data. Calls block; database queries time out after 10 s.
 // Not thread-safe.
@@ -57,7 +57,7 @@ class ShopClient {
   // Sends POST /v1/checkout with `key` as the Idempotency-Key and a 15 s timeout. An HTTP error
   // status is not an error here.
   absl::StatusOr<http::Response> checkout(const std::string& body, const std::string& key);
-  // Waits until the order is final or needs attention (is suspended until an operator acts), and
+  // Waits until the order is final or needs attention from an operator, and
   // returns its JSON. Returns DeadlineExceeded, or the first error of order().
   absl::StatusOr<json::Value> wait_for_end(const std::string& order_id, base::Deadline deadline);
   // Returns the order's JSON; the server may hold the request for up to 5 s. Returns Unavailable

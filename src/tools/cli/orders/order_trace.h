@@ -15,7 +15,8 @@ using telemetry::parse_log_line;
 // This file builds the trace that `logs --why` prints to explain the outcome of one order.
 //
 // Returns true if the line may belong in the order's trace: it names this order, or it names no
-// order and is a warning that can delay orders or a shop-wide event such as a database recovery.
+// order and is a warning that can delay orders or a platform-wide event such as a database
+// recovery.
 bool is_relevant(const LogLine& line, std::string_view order_id);
 
 // An event of an order's timeline, which holds the events that all services recorded for the order
@@ -39,7 +40,9 @@ struct TraceLine {
 std::vector<TraceLine> build_trace(const std::vector<ClockEvent>& events,
                                    std::vector<LogLine> lines);
 
-// Returns the time of day, e.g. "06:36:02", of an RFC 3339 timestamp.
+// Returns the time of day, e.g. "06:36:02", of an RFC 3339 timestamp. Does not validate `time`:
+// returns up to 8 characters from offset 11, and throws std::out_of_range if `time` has fewer than
+// 11.
 std::string time_of_day(const std::string& time);
 
 // Returns one message per service that was unavailable according to `lines`, listing each outage:

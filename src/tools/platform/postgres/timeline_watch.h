@@ -11,16 +11,17 @@
 
 namespace bookstore::platform {
 
-// Prevents a shop from starting on the former primary of an external PostgreSQL database, which
-// lacks the later orders (docs/deployment.md). Each promotion of a standby starts a new WAL
+// Prevents the platform from starting on the former primary of an external PostgreSQL database,
+// which lacks the later orders (docs/deployment.md). Each promotion of a standby starts a new WAL
 // timeline, so this class records the newest one in the state folder and rejects a server on an
 // older one. Polls once per second on its own thread and connection, because a promotion can happen
-// while the shop is running.
+// while the platform is running. A poll only records a newer WAL timeline. If it finds an older
+// one, it closes its connection and reports nothing; only start() rejects a server.
 class TimelineWatch {
  public:
-  // Checks the timeline and starts polling. Returns FailedPrecondition if `conninfo` connects to a
-  // former primary. A server that does not expose its timeline, as with some hosted services, is
-  // accepted without polling. `clock` must outlive the watch.
+  // Checks the WAL timeline and starts polling. Returns FailedPrecondition if `conninfo` connects
+  // to a former primary. A server that does not expose its WAL timeline, as with some hosted
+  // services, is accepted without polling. `clock` must outlive the watch.
   static absl::StatusOr<std::unique_ptr<TimelineWatch>> start(std::string conninfo,
                                                               std::filesystem::path folder,
                                                               const base::Clock& clock,

@@ -22,10 +22,23 @@ base_commit() {
   echo "$base"
 }
 
-# Checks the changed files. A changed header is checked through its source file, if it has one.
+# Prints the lines that changed since the commit $1, in the JSON form of clang-tidy's --line-filter.
+changed_lines() {
+  git diff -U0 --diff-filter=d "$1" -- '*.cc' '*.h' | awk '
+    /^\+\+\+ b\// { file = substr($2, 3) }
+    /^@@ / {
+      count = split(substr($3, 2), range, ",") == 2 ? range[2] : 1
+      if (count > 0) lines[file] = lines[file] sprintf("[%d,%d],", range[1], range[1] + count - 1)
+    }
+    END { printf "[{name: none}"; for (file in lines) printf ",{name: \"%s\", lines: [%s]}", file, lines[file]; print "]" }'
+}
+
+# Analyzes the changed files and fails on findings in their changed lines. A changed header is
+# analyzed through its source file, if it has one.
 lint_tidy() {
-  local file files
-  mapfile -t files < <(git diff --name-only --diff-filter=d "$(base_commit)" -- '*.cc' '*.h' | while read -r file; do
+  local base file files
+  base=$(base_commit)
+  mapfile -t files < <(git diff --name-only --diff-filter=d "$base" -- '*.cc' '*.h' | while read -r file; do
     if [[ -e ${file%.*}.cc ]]; then echo "${file%.*}.cc"; else echo "$file"; fi
   done | sort -u)
   echo "clang-tidy: ${#files[@]} changed files"
@@ -35,7 +48,8 @@ lint_tidy() {
   # Clang rejects this GCC option.
   mkdir -p build/dev/tidy
   sed 's/ -fno-tree-ter//' build/dev/compile_commands.json >build/dev/tidy/compile_commands.json
-  printf '%s\0' "${files[@]}" | xargs -0 -n 1 -P "$(nproc)" clang-tidy-16 --quiet -p build/dev/tidy --extra-arg=-w
+  printf '%s\0' "${files[@]}" | xargs -0 -n 1 -P "$(nproc)" \
+    clang-tidy-16 --quiet -p build/dev/tidy --extra-arg=-w --line-filter="$(changed_lines "$base")"
 }
 
 lint_scripts() {

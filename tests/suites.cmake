@@ -42,7 +42,7 @@ foreach(binary IN ITEMS inventory_store_test payment_test)
     ARGUMENTS BOOKSTORE_SEQUENCES=10000 $<TARGET_FILE:${binary}>
     SLICE BOOKSTORE_SEQUENCES=2000 $<TARGET_FILE:${binary}>)
 endforeach()
-suite_test(NAME clean_up_stress SUITE clean-up LABELS database BUILDS clean_up_stress SERIAL
+suite_test(NAME clean_up_stress SUITE clean-up LABELS database BUILDS clean_up_stress
   COMMAND $<TARGET_FILE:clean_up_stress> --seed {seed} ARGUMENTS --orders 10000 SLICE --orders 1000)
 bookstore_command_test(NAME faults_slice LABELS slice database BUILDS apps faults_test SERIAL TIMEOUT 900
   COMMAND env BOOKSTORE_SLICE={seed} $<TARGET_FILE:faults_test>)
@@ -57,13 +57,13 @@ endif()
 
 # Whole platforms started with ./bookstore up: the pytest scenarios in tests/system.
 set(pytest /usr/bin/python3 -B -m pytest -p no:cacheprovider --verbose --durations=0 --seed={seed})
-suite_test(NAME readme SUITE readme LABELS slice BUILDS apps bookstore_bench PACKAGES python3-pytest SERIAL
+suite_test(NAME readme SUITE readme LABELS slice BUILDS apps bookstore_bench PACKAGES python3-pytest
   COMMAND ${pytest} tests/system/test_readme.py)
 foreach(suite IN ITEMS chaos cluster)
   suite_test(NAME ${suite} SUITE ${suite} BUILDS apps bookstore_bench bookstore_chaos PACKAGES python3-pytest SERIAL
     COMMAND ${pytest} tests/system/test_${suite}.py SLICE --slice)
 endforeach()
-suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv SERIAL
+suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv
   COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL
   COMMAND ${pytest} tests/system/test_pages.py SLICE --slice)

@@ -26,14 +26,14 @@ def pytest_runtest_setup(item):
         pytest.skip("not part of the slice")
 
 
-def run_bookstore(*arguments):
-    """Runs ./bookstore and returns its standard output. Fails the test on a non-zero exit code."""
+def run_bookstore(*arguments, check=True):
+    """Runs ./bookstore and returns its standard output. With `check`, a non-zero exit code fails the test."""
     options = ["--no-install"] if os.environ.get("BOOKSTORE_INSTALL") == "no" else []
     if version := os.environ.get("BOOKSTORE_ACCEPT_PGVECTOR"):
         options += ["--accept-pgvector", version]
     result = subprocess.run([ROOT / "bookstore", *options, *map(str, arguments)], stdout=subprocess.PIPE, text=True)
     print(result.stdout)
-    assert result.returncode == 0, f"./bookstore {arguments} failed"
+    assert not check or result.returncode == 0, f"./bookstore {arguments} failed"
     return result.stdout
 
 
@@ -52,8 +52,8 @@ class Platform:
         with socket.socket() as probe:
             return probe.connect_ex(("127.0.0.1", port)) != 0
 
-    def run(self, *arguments):
-        return run_bookstore(*arguments, "--state", self.state)
+    def run(self, *arguments, check=True):
+        return run_bookstore(*arguments, "--state", self.state, check=check)
 
     def json(self, *arguments):
         return json.loads(self.run(*arguments, "--json"))

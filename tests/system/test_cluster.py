@@ -13,6 +13,7 @@ def test_partitions_restarts_and_membership_changes_are_linearizable(bookstore, 
               "--processes", "leader,leader:minority,leader:mute,executors,executors:guest")
 
 
+@pytest.mark.long
 def test_growing_to_three_members_and_shrinking_keeps_every_order(platform):
     for members in (1, 3, 1):
         platform.up("--executors", members)

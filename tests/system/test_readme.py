@@ -60,6 +60,6 @@ def test_policy_file_and_breaker_override_survive_a_restart(platform):
     # The file is still watched: an invalid edit is reported, and orders continue.
     policy.write_text("{")
     deadline = time.monotonic() + 30
-    while not re.search(r"orchestrator is degraded: .*mine\.json", platform.run("status"), re.DOTALL):
+    while not re.search(r"orchestrator is degraded: .*mine\.json", platform.run("status", check=False)):
         assert time.monotonic() < deadline, "status does not report the invalid policy"
     place_readme_order(platform)

@@ -46,7 +46,7 @@ run_tests() {
   ((${#suites[@]})) || suites=(fast)
   ensure_packages
   for suite in "${suites[@]}"; do
-    ctest_suites | grep -q "^$suite " || die "there is no suite '$suite'; './bookstore test --list' lists the suites"
+    [[ -n $(ctest_suites "$suite") ]] || die "there is no suite '$suite'; './bookstore test --list' lists the suites"
   done
   for suite in "${suites[@]}"; do
     prepare_suite "$suite" "$filter"
@@ -62,7 +62,7 @@ import json, sys
 for suite in json.load(open(sys.argv[1]))["testPresets"]:
     if len(sys.argv) == 2 and not suite.get("hidden"):
         print(f"{suite['name']:<14} {suite['displayName']}")
-    elif sys.argv[2:] == [suite["name"]]:
+    elif sys.argv[2:] == [suite["name"]] and not suite.get("hidden"):
         print(suite.get("configurePreset", "release"))
 PYTHON
 }

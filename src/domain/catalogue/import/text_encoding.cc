@@ -84,7 +84,7 @@ bool looks_like_utf16(std::string_view bytes, ByteOrder order) {
 DecodedText decode_text(std::string bytes) {
   const std::string_view view = bytes;
   if (view.starts_with("PK\x03\x04") || view.starts_with("\xD0\xCF\x11\xE0"))
-    return {"", "", "is a spreadsheet; save it as «CSV UTF-8» and import that file"};
+    return {"", "", "is a spreadsheet; save it as 'CSV UTF-8' and import that file"};
   if (view.starts_with("\xFF\xFE")) return from_utf16(view.substr(2), ByteOrder::kLittle);
   if (view.starts_with("\xFE\xFF")) return from_utf16(view.substr(2), ByteOrder::kBig);
   for (const ByteOrder order : {ByteOrder::kLittle, ByteOrder::kBig})
@@ -95,8 +95,8 @@ DecodedText decode_text(std::string bytes) {
   DecodedText decoded = convert_to_utf8(view, "WINDOWS-1252", 1);
   if (decoded.error.empty()) {
     decoded.warning =
-        "is not UTF-8; it was read as Windows-1252. If letters with accents come out wrong, save "
-        "it as «CSV UTF-8» and import it again";
+        "is not UTF-8; it was read as Windows-1252. If accented letters are incorrect, save the "
+        "file in the format 'CSV UTF-8' and import it again";
   }
   return decoded;
 }

@@ -41,7 +41,7 @@ std::optional<FailurePolicy::Target> target_of(const http::Request& request,
 }
 
 std::string breaker_choices(const ActivePolicy& policies) {
-  std::string text = "Valid breakers: ";
+  std::string text = "Use one of ";
   for (const auto policy = policies.current(); const auto& [target, call] : policy->calls)
     text += target.first + "/" + std::string(resilience::to_text(target.second)) + ", ";
   return text + "each with mode forced_open, observing or automatic.";

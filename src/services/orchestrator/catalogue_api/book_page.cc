@@ -31,7 +31,7 @@ json::Object counts_json(const catalogue::FacetCounts& counts) {
 
 void respond_invalid_cursor(http::Exchange& exchange) {
   respond_error(exchange, "invalid_parameter", "",
-                {{"query:cursor", "invalid", "Take it from next_cursor of a page."}});
+                {{"query:cursor", "invalid", "Must be the next_cursor value of a previous page."}});
 }
 
 std::map<std::string, int64_t> available_or_none(const RouteContext& context,

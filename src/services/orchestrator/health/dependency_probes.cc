@@ -139,7 +139,8 @@ base::HealthIssue forced_open_warning(const resilience::ActivePolicy& policies) 
   if (names.empty()) return {};
   return {kForcedOpen,
           absl::StrCat("an operator has forced open ", absl::StrJoin(names, ", "),
-                       "; see './bookstore breakers' or Breakers in the console to release")};
+                       "; to release an override, run './bookstore breakers release SERVICE/CLASS' "
+                       "or use the console's Breakers page")};
 }
 
 namespace {

@@ -24,7 +24,7 @@ constexpr checkout::ProblemKind kKinds[] = {
     {"not_for_breaking", 403, "Fault injection is disabled on this platform", false, 0},
     {"not_in_review", 409, "The order is not in review", false, 0},
     {"revision_mismatch", 412, "The order has changed since it was read", false, 0},
-    {"action_refused", 409, "The action is not allowed in the current state", false, 0},
+    {"action_refused", 409, "The action is not allowed", false, 0},
 };
 
 const checkout::ProblemKind& kind_of(std::string_view code) {

@@ -14,7 +14,9 @@ void parse_pagination(const http::Request& request, std::string& after, size_t& 
                       std::vector<http::ProblemError>& errors) {
   if (const auto cursor = request.query_value("cursor")) {
     const auto id = base::parse_order_id(*cursor);
-    if (!id) errors.push_back({"query:cursor", "invalid", "Take it from next_cursor of a page."});
+    if (!id)
+      errors.push_back(
+          {"query:cursor", "invalid", "Must be the next_cursor value of a previous page."});
     if (id) after = id->value;
   }
   if (const auto text = request.query_value("limit")) {

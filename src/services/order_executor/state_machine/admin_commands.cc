@@ -15,7 +15,7 @@ Rejection unknown_order() {
 }
 
 Rejection finished(const OrderSummary& summary) {
-  return {"finished", absl::StrCat("the order has already finished: its state is ",
+  return {"finished", absl::StrCat("the order has already finished with state ",
                                    base::absl_view(orders::to_text(summary.state)))};
 }
 

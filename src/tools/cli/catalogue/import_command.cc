@@ -16,17 +16,17 @@
 namespace bookstore::cli {
 namespace {
 
-// Formats e.g. "100000 vectors computed in 9 min 10 s (182/s), 340 up to date; index built in 40
-// s".
+// Formats e.g. "100000 vectors computed by this import in 9 min 10 s (182/s), 340 already computed;
+// index built in 40 s".
 std::string format_summary(const suggestions::LoadedVectors& loaded) {
-  std::string text = std::to_string(loaded.computed) + " vectors computed";
+  std::string text = std::to_string(loaded.computed) + " vectors computed by this import";
   if (loaded.computed > 0) {
     const auto per_s = loaded.computed * 1'000 /
                        static_cast<uint64_t>(std::max<base::DurationMs>(1, loaded.computed_ms));
     text += " in " + terminal::format_duration(loaded.computed_ms) + " (" + std::to_string(per_s) +
             "/s)";
   }
-  text += ", " + std::to_string(loaded.up_to_date) + " up to date";
+  text += ", " + std::to_string(loaded.up_to_date) + " already computed";
   if (loaded.indexed) text += "; index built in " + terminal::format_duration(loaded.index_ms);
   return text;
 }

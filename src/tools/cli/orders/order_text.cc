@@ -232,7 +232,7 @@ std::string problem_message(const json::Value& problem) {
   if (const json::Value* errors = at(problem, "/errors");
       errors != nullptr && errors->is_array() && at(problem, "/detail") == nullptr) {
     for (const json::Value& error : errors->get_array())
-      message += "; " + text_of(at(error, "/pointer")) + " " + text_of(at(error, "/detail"));
+      message += "; " + text_of(at(error, "/pointer")) + ": " + text_of(at(error, "/detail"));
   }
   return message + " (" + text_of(at(problem, "/code")) + ")";
 }

@@ -91,7 +91,7 @@ TEST(OrderText, ProblemMessageIncludesDetailAndCode) {
             "No: It is paid. (x)");
   EXPECT_EQ(problem_message(parse(
                 R"({"title":"No","code":"x","errors":[{"pointer":"/reason","detail":"Why?"}]})")),
-            "No; /reason Why? (x)");
+            "No; /reason: Why? (x)");
 }
 
 }  // namespace

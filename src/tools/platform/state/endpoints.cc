@@ -152,7 +152,8 @@ absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
 absl::StatusOr<Endpoints> running_endpoints(const StateDir& state) {
   if (!running_supervisor(state).has_value())
     return absl::FailedPreconditionError("no platform is running in " + state.path().string() +
-                                         "; './bookstore up' starts one");
+                                         "; start it with './bookstore up --state " +
+                                         state.path().string() + "'");
   return read_endpoints(state.endpoints());
 }
 

@@ -232,7 +232,9 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     int named = 0;
     for (const postgres::Row row : *rows) {
       named += row.boolean("has_key") ? 1 : 0;
-      if (row.boolean("has_key")) EXPECT_EQ(row.text("order_id"), order_id) << row.text("state");
+      if (row.boolean("has_key")) {
+        EXPECT_EQ(row.text("order_id"), order_id) << row.text("state");
+      }
       EXPECT_TRUE(row.boolean("has_key") || row.boolean("bought_nothing")) << row.text("state");
     }
     EXPECT_EQ(named, 1) << "number of orders that the idempotency key refers to";
@@ -247,8 +249,8 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     const auto report = cli::audit(processes().pool(), query_deadline(), accepted_ids);
     ASSERT_TRUE(report.ok()) << report.status();
     EXPECT_TRUE(report->ok()) << report->to_string();
-    const auto needs_attention = report->figures.find("orders needs_attention");
-    EXPECT_TRUE(needs_attention == report->figures.end())
+    const auto needs_attention = report->counts.find("orders needs_attention");
+    EXPECT_TRUE(needs_attention == report->counts.end())
         << "orders that need attention: " << needs_attention->second;
   }
 
@@ -285,7 +287,9 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
                         "crash-" + base::make_ulid(processes().clock(), processes().random()));
   const int exits_before = platform_->exits();
   expected_exits_ = static_cast<int>(test_case.prerequisites.size()) + 1;
-  if (test_case.scenario == Scenario::kNoLeader) ASSERT_NO_FATAL_FAILURE(stop_service("executor"));
+  if (test_case.scenario == Scenario::kNoLeader) {
+    ASSERT_NO_FATAL_FAILURE(stop_service("executor"));
+  }
   if (test_case.scenario == Scenario::kOutOfStock) set_stock(1);
   if (test_case.scenario == Scenario::kAborted || test_case.scenario == Scenario::kOutOfStock) {
     ASSERT_NO_FATAL_FAILURE(stop_service("inventory"));

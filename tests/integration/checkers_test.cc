@@ -219,13 +219,18 @@ TEST_F(TwoCheckers, FraudInstancesShareVelocityCounters) {
   const auto counted = [](const std::string& instance) {
     return metric(instance, "bookstore_fraud_counted_intents");
   };
-  const int64_t initial_1 = counted("fraud-1"), initial_2 = counted("fraud-2");
+  // Attempts of the previous test may still be on their way to the other instance.
+  int64_t initial = 0;
+  ASSERT_TRUE(eventually([&] {
+    initial = sql("SELECT count(*) AS n FROM fraud.attempt")[0].int64("n");
+    return counted("fraud-1") == initial && counted("fraud-2") == initial;
+  })) << initial
+      << " stored, " << counted("fraud-1") << " and " << counted("fraud-2") << " counted";
   constexpr int kAttempts = 15;
   for (int card = 0; card < kAttempts; ++card) checkout_from("203.0.113.66");
   const base::SteadyMs sent_ms = platform().clock().steady_ms();
   EXPECT_TRUE(eventually([&] {
-    return counted("fraud-1") == initial_1 + kAttempts &&
-           counted("fraud-2") == initial_2 + kAttempts;
+    return counted("fraud-1") == initial + kAttempts && counted("fraud-2") == initial + kAttempts;
   })) << "each instance should count all attempts";
   std::printf("both instances counted the last attempts after %lld ms\n",
               static_cast<long long>(platform().clock().steady_ms() - sent_ms));

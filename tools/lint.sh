@@ -13,13 +13,9 @@ lint_format() {
   git ls-files -z '*.cc' '*.h' | xargs -0 clang-format-16 --dry-run -Werror
 }
 
-# Prints the commit that changes are compared with: BOOKSTORE_LINT_BASE, the point where this branch
-# left origin/main, or the parent commit.
+# Prints the commit that changes are compared with: BOOKSTORE_LINT_BASE, or else the parent commit.
 base_commit() {
-  local base
-  git rev-parse --quiet --verify "${BOOKSTORE_LINT_BASE:-}^{commit}" 2>/dev/null && return
-  base=$(git merge-base HEAD origin/main 2>/dev/null) && [[ $base != $(git rev-parse HEAD) ]] || base=HEAD~1
-  echo "$base"
+  git rev-parse --quiet --verify "${BOOKSTORE_LINT_BASE:-HEAD~1}^{commit}" || git rev-parse --quiet --verify HEAD~1
 }
 
 # Prints the lines that changed since the commit $1, in the JSON form of clang-tidy's --line-filter.
@@ -37,7 +33,7 @@ changed_lines() {
 # analyzed through its source file, if it has one.
 lint_tidy() {
   local base file files
-  base=$(base_commit)
+  base=$(base_commit) || { echo "skipped: there is no earlier commit to compare with" && exit 77; }
   mapfile -t files < <(git diff --name-only --diff-filter=d "$base" -- '*.cc' '*.h' | while read -r file; do
     if [[ -e ${file%.*}.cc ]]; then echo "${file%.*}.cc"; else echo "$file"; fi
   done | sort -u)

@@ -28,7 +28,9 @@ class Choices {
   // Returns up to 255 ASCII characters. Protobuf would reject invalid UTF-8 before it reached a
   // handler.
   std::string text() {
-    const size_t size = std::min<size_t>(number(1), bytes_.size());
+    // A separate statement, because number() shortens bytes_.
+    const size_t wanted = number(1);
+    const size_t size = std::min(wanted, bytes_.size());
     std::string value(bytes_.substr(0, size));
     bytes_.remove_prefix(size);
     for (char& c : value) c &= 0x7f;

@@ -232,8 +232,8 @@ absl::StatusOr<Replica::Submitted> Replica::submit_result(const Committed& commi
     case Verdict::kIllegal:
       break;
   }
-  BOOKSTORE_CHECK(false,
-                  "unexpected verdict for a Submit: ", static_cast<int>(committed.applied.verdict));
+  base::check_failed(__FILE__, __LINE__, "a verdict that a Submit can have",
+                     absl::StrCat(static_cast<int>(committed.applied.verdict)));
 }
 
 void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminResult> done) {

@@ -20,7 +20,7 @@ int main(int argc, char** argv) {
   options.declare(process);
   process::CheckerOptions checker(process, "fraud");
   if (const auto exit_code = checker.parse()) return *exit_code;
-  const auto key = crypto::load_platform_key(options.key_file, crypto::IfMissing::kCreate);
+  const auto key = crypto::load_platform_key(options.key_file, crypto::IfMissing::kFail);
   if (!key.ok()) return process.fail(key.status());
   fraud_detection::ActiveRules rules({options.rules, options.shadow_rules});
   if (const auto status = rules.reload(); !status.ok()) return process.fail(status);

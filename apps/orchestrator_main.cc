@@ -1,17 +1,37 @@
 // Entry point of the orchestrator, which serves the HTTP API and calls the other services over
 // gRPC.
+#include <sys/stat.h>
+
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
 #include "crypto/platform_key.h"
 #include "http/server.h"
 #include "orchestrator/admin_api/import_route.h"
 #include "orchestrator/backends.h"
+#include "orchestrator/health/cluster_monitor.h"
 #include "orchestrator/health/platform_key_check.h"
 #include "orchestrator/middleware/static_files.h"
 #include "orchestrator/routes.h"
 #include "postgres/health_probe.h"
 #include "process/process.h"
 #include "telemetry/log.h"
+
+namespace {
+
+// Exports the supervisor's heartbeat, which is the modification time of a file in its log folder
+// (platform/supervisor/status_file.h). Without a supervisor there is no file and no metric.
+void export_supervisor_heartbeat(const std::string& logs, bookstore::telemetry::Registry& metrics) {
+  const auto heartbeat_seconds = [path = logs + "/supervisor.heartbeat"] {
+    struct stat file {};
+    return stat(path.c_str(), &file) == 0 ? static_cast<double>(file.st_mtime) : 0.0;
+  };
+  if (logs.empty() || heartbeat_seconds() == 0) return;
+  metrics.export_gauge("bookstore_supervisor_heartbeat_timestamp_seconds",
+                       "Unix time at which the supervisor last ran; it runs every second.", {},
+                       heartbeat_seconds);
+}
+
+}  // namespace
 
 int main(int argc, char** argv) {
   using namespace bookstore;
@@ -34,6 +54,7 @@ int main(int argc, char** argv) {
     return process.fail(status);
   backends.forced_breakers.start_polling();
   backends.export_metrics(process.metrics());
+  export_supervisor_heartbeat(options.logs, process.metrics());
   postgres::HealthProbe probe(backends.pool);
   process.readiness().add_check("postgresql", [&probe] { return probe.issue(); });
   process.readiness().add_warning("checkouts",
@@ -41,8 +62,13 @@ int main(int argc, char** argv) {
   process.readiness().add_warning("breakers", [&backends] {
     return orchestrator::forced_open_warning(*backends.context.policies);
   });
+  orchestrator::ClusterMonitor monitor(backends.pool, backends.executor, process.clock());
+  monitor.poll(/*with_orders=*/false);  // the cluster id must be known before the first checkout
+  monitor.start();
+  monitor.export_metrics(process.metrics());
   orchestrator::DependencyProbes checks(options.dependencies(backends.context), process.readiness(),
                                         process.clock());
+  checks.export_metrics(process.metrics());
   const covers::Fetcher covers(backends.pool, process.clock(), {.may_connect = covers::is_public});
   http::Router router;
   orchestrator::add_routes(router, backends.context, backends.subscriptions, backends.status_stream,

@@ -1,11 +1,17 @@
 // Entry point of the order executor, which accepts orders into its Raft log and executes each
 // exactly once.
-#include "order_executor/clock/database_clock.h"
+#include <atomic>
+#include <functional>
+#include <set>
+
+#include "base/status.h"
+#include "cluster_record/cluster_store.h"
 #include "order_executor/metrics.h"
 #include "order_executor/options.h"
 #include "order_executor/server/event_log.h"
 #include "order_executor/server/service.h"
 #include "order_executor/server/status_log.h"
+#include "order_executor/storage/bootstrap.h"
 #include "order_executor/storage/posix_disk.h"
 #include "order_executor/transport/grpc_transport.h"
 #include "orders/forced_breakers.h"
@@ -16,6 +22,17 @@ namespace {
 
 using namespace bookstore;
 
+// A benchmark projects nothing. Its other database clients get an address where no server listens.
+constexpr char kNoDatabase[] = "host=/nonexistent";
+
+absl::Status bootstrap_benchmark(order_executor::Disk& disk,
+                                 const order_executor::Node::Config& config,
+                                 const order_executor::GrpcTransport::Config& cluster) {
+  std::set<raft::NodeId> voters = {cluster.id};
+  for (const auto& [id, address] : cluster.peer_addresses) voters.insert(id);
+  return bootstrap_if_empty(disk, config.replica.driver, {voters.begin(), voters.end()});
+}
+
 int run(int argc, char** argv) {
   process::Process process({.name = "order_executor",
                             .description = "Executes the orders of the bookstore exactly once.",
@@ -25,52 +42,73 @@ int run(int argc, char** argv) {
   options.declare(process);
   if (const auto exit_code = process.parse()) return *exit_code;
 
+  const auto cluster = options.transport_config(process.listen());
+  if (!cluster.ok()) return process.fail(cluster.status());
+  auto config = options.node(*cluster);
+  if (!config.ok()) return process.fail(config.status());
   auto disk = order_executor::PosixDisk::open_directory(options.data);
   if (!disk.ok()) return process.fail(disk.status());
-  // One connection each for the projector, the history writer, the database clock, the breaker
+
+  // One connection each for the projector, the history writer, the cluster record, the breaker
   // overrides and the health probe.
-  postgres::Pool pool({options.database, 5}, process.clock());
+  postgres::Pool pool({options.benchmark ? kNoDatabase : options.database, 5}, process.clock());
   postgres::HealthProbe probe(pool);
   orders::Store store(pool);
   orders::HistoryWriter histories({}, pool);
+  std::atomic<uint64_t> known_projected_index = 0;
   order_executor::Projector projector(
-      {}, [&](const auto& batch, auto deadline) { return store.project(batch, deadline); },
+      {},
+      [&](const auto& batch, auto deadline) {
+        return store.project(batch, deadline, known_projected_index.load());
+      },
       process.clock());
   orders::ForcedBreakers breaker_overrides(pool, resilience::ActivePolicy::of_process());
   breaker_overrides.start_polling();
   options.participants.calls_allowed = [&breaker_overrides] { return breaker_overrides.loaded(); };
   order_executor::RpcParticipants participants(options.participants, process.clock(),
                                                process.random());
-  const auto cluster = options.transport_config(process.listen());
-  if (!cluster.ok()) return process.fail(cluster.status());
   order_executor::GrpcTransport peers(*cluster, process.clock(), process.random());
-  order_executor::Node::Config config = options.node();
-  config.transport = &peers;
-  config.on_histories = order_executor::store_histories_in(histories);
   order_executor::StatusLog status_log(process.clock());
-  config.on_status = [&](const auto& status) { status_log.update(status); };
-  order_executor::Node node(config, std::move(*disk), participants, process.clock());
+
+  config->transport = &peers;
+  config->on_histories = order_executor::store_histories_in(histories);
+  config->on_status = [&](const order_executor::Node::Status& status) {
+    status_log.update(status);
+    known_projected_index = status.known_projected_index;
+    if (!status.may_project) projector.clear();
+  };
+  if (options.benchmark) {
+    const absl::Status bootstrapped = bootstrap_benchmark(**disk, *config, *cluster);
+    if (!bootstrapped.ok()) return process.fail(bootstrapped);
+  } else {
+    config->database = [&](const cluster_record::Request& request) {
+      const base::DurationMs timeout_ms = cluster_record::exchange_timeout_ms(request);
+      return cluster_record::exchange(pool, request,
+                                      base::Deadline::after(pool.clock(), timeout_ms));
+    };
+  }
+  order_executor::Node node(*config, std::move(*disk), participants, process.clock());
+
+  rpc::Server server({.listen = process.listen()}, process.clock());
+  order_executor::add_service(server, node, participants);
+  peers.serve(server, {.on_messages = std::bind_front(&order_executor::Node::deliver, &node),
+                       .check_peer = std::bind_front(&order_executor::Node::check_peer, &node),
+                       .on_join = std::bind_front(&order_executor::Node::join, &node)});
   std::vector<std::string> notes;
   const auto started = node.start(
       order_executor::log_and_project(projector), [&](const auto& reason) { process.stop(reason); },
       notes);
-  if (!started.ok()) return process.fail(started);
+  if (!started.ok()) return process.fail(base::annotate(started, options.data));
   order_executor::log_recovery(notes, node.status());
   projector.start([&](auto ids) { node.projected(std::move(ids)); });
-  order_executor::DatabaseClock database_clock(
-      pool, process.clock(), [&](const auto& reading) { node.on_database(reading); });
 
-  rpc::Server server({.listen = process.listen()}, process.clock());
-  order_executor::add_service(server, node, participants);
-  peers.serve(server, [&](auto from, auto messages, auto metadata) {
-    node.deliver(from, std::move(messages), std::move(metadata));
-  });
   server.export_metrics(process.metrics());
   order_executor::add_metrics(process.metrics(), node, projector, participants);
   process.readiness().add_check("executor", [&] { return node.status().not_ready_reason; });
   process.readiness().add_check(
       "clock", [&] { return node.status().warning; }, /*required=*/false);
-  process.readiness().add_check("postgresql", [&] { return probe.issue(); });
+  if (!options.benchmark)
+    process.readiness().add_check("postgresql", [&] { return probe.issue(); });
   if (const auto port = server.start(); !port.ok()) return process.fail(port.status());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   process.set_ready(true);

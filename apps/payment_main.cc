@@ -1,6 +1,7 @@
 // Entry point of the payment service: the card vault, and the two-phase commit participant that
 // authorises, captures and voids payments at the provider.
 #include "crypto/platform_key.h"
+#include "payment/ledger_check.h"
 #include "payment/payments.h"
 #include "payment/sandbox.h"
 #include "payment/service.h"
@@ -36,12 +37,12 @@ int run(int argc, char** argv) {
   process.option("database", &database, "PostgreSQL URL", Process::Required::kYes);
   process.option("sandbox-database", &sandbox_database,
                  "PostgreSQL URL of the sandbox provider (default: --database)");
-  process.option("key-file", &key_file, "Platform key file; created if missing",
+  process.option("key-file", &key_file, "File containing the platform key",
                  Process::Required::kYes);
   process.option("threads", &threads, "Worker threads", 1, 64);
   process.option("provider-threads", &provider_threads, "Maximum concurrent provider calls", 1, 64);
   if (const auto exit_code = process.parse()) return *exit_code;
-  const auto platform_key = crypto::load_platform_key(key_file, crypto::IfMissing::kCreate);
+  const auto platform_key = crypto::load_platform_key(key_file, crypto::IfMissing::kFail);
   if (!platform_key.ok()) return process.fail(platform_key.status());
 
   postgres::Pool pool({database, kConnections}, process.clock());
@@ -56,17 +57,27 @@ int run(int argc, char** argv) {
   const auto startup_deadline = base::Deadline::after(process.clock(), kStartupTimeoutMs);
   if (const auto status = vault.check_key(startup_deadline); !status.ok())
     return process.fail(status);
+  // Only a wrong sandbox schema is fatal. After a mismatch or during a provider outage, the
+  // recovery commands still need this process.
+  payment::LedgerCheck ledger_check(pool, provider);
+  if (const auto status = ledger_check.compare(startup_deadline);
+      absl::IsFailedPrecondition(status))
+    return process.fail(status);
   payment::VaultSweeper sweeper(pool, {});
   payment::Payments payments(pool, provider,
                              {.provider_threads = static_cast<size_t>(provider_threads),
-                              .payment_ended = [&sweeper] { sweeper.payment_ended(); }});
+                              .payment_ended = [&sweeper] { sweeper.payment_ended(); },
+                              .ledger_check = &ledger_check});
   rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
                      process.clock());
   payment::add_service(server, vault, payments, process.metrics());
+  payment::add_recovery_methods(server, provider, payments);
   payment::add_metrics(process.metrics(), payments, sweeper);
   server.export_metrics(process.metrics());
 
   process.readiness().add_check("postgresql", [&probe] { return probe.issue(); });
+  process.readiness().add_check(
+      "provider_ledger", [&ledger_check] { return ledger_check.issue(); }, /*required=*/false);
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());
   telemetry::log(telemetry::Level::kInfo, "listening", {{"port", std::to_string(*port)}});

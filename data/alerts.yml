@@ -9,7 +9,7 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "No orchestrator is ready to accept orders."
-          description: "Run `./bookstore status`, then `./bookstore cluster why`. Accepted orders are not at risk."
+          description: "Run `./bookstore status`, then `./bookstore cluster why`."
       - alert: CheckoutErrorRateHigh
         expr: >-
           sum(rate(bookstore_checkouts_total{outcome="unavailable"}[2m]))
@@ -26,6 +26,7 @@ groups:
         annotations:
           summary: "The executor cluster has no leader."
           description: "No order is accepted or executed until a majority of members is available. Run `./bookstore cluster why`."
+          runbook: docs/runbook/lost-quorum.md
       - alert: OrderExecutionPaused
         expr: max by (participant) (bookstore_executor_paused) > 0
         for: 5m
@@ -38,7 +39,122 @@ groups:
         labels: {severity: page}
         annotations:
           summary: "An executor's state differs from the majority's."
-          description: "If a majority agrees, the differing member has stopped voting. Identify it with `./bookstore cluster status` and rebuild it with `./bookstore cluster replace`."
+          description: "If a majority agrees, the differing member has stopped voting. `./bookstore cluster why` identifies it."
+          runbook: docs/runbook/diverged-member.md
+      # A deposed leader can appear in one scrape, but not for 30 seconds.
+      - alert: ExecutorTwoLeaders
+        expr: sum(bookstore_executor_leader) > 1 or max(bookstore_leader_conflict) > 0
+        for: 30s
+        labels: {severity: page}
+        annotations:
+          summary: "More than one executor is a leader."
+          description: "Two clusters may be running. `./bookstore cluster why` names both leaders."
+          runbook: docs/runbook/two-leaders.md
+      # A member's closure counts only if an orchestrator confirms it; see closure_of().
+      - alert: CheckoutClosedLogOlder
+        expr: >-
+          max by (code) (bookstore_executor_checkout_closed{code=~"log_older"}) > 0
+          and on () max(bookstore_checkout_closed) > 0
+        for: 15s
+        labels: {severity: page}
+        annotations:
+          summary: "Checkout is closed: the Raft log is older than the database."
+          description: "No order is accepted or executed. `./bookstore cluster why` names the command to run."
+          runbook: docs/runbook/log-older-than-database.md
+      - alert: CheckoutClosedDatabaseOlder
+        expr: >-
+          max by (code) (bookstore_executor_checkout_closed{code=~"database_older|provider_ahead|restored|reconciling"}) > 0
+          and on () max(bookstore_checkout_closed) > 0
+        for: 15s
+        labels: {severity: page}
+        annotations:
+          summary: "Checkout is closed: the database may have lost orders ({{ $labels.code }})."
+          description: "No order is accepted or executed until `./bookstore reconcile` has finished."
+          runbook: docs/runbook/database-older-than-log.md
+      - alert: CheckoutClosedLogMissing
+        expr: >-
+          max by (code) (bookstore_executor_checkout_closed{code=~"log_missing|cluster_mismatch"}) > 0
+          and on () max(bookstore_checkout_closed) > 0
+        for: 15s
+        labels: {severity: page}
+        annotations:
+          summary: "Checkout is closed: too few executors have this shop's log ({{ $labels.code }})."
+          description: "No order is accepted or executed. `./bookstore cluster why` names the command to run."
+          runbook: docs/runbook/lost-quorum.md
+      - alert: ExecutorMemberLostEntries
+        expr: bookstore_executor_member_state{state="lost_entries"} > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} has lost log entries and has not recovered for five minutes."
+          description: "The member does not vote, so the cluster tolerates one failure fewer. It catches up automatically if there is a leader."
+          runbook: docs/runbook/member-lost-entries.md
+      - alert: ExecutorMemberRefused
+        expr: bookstore_executor_member_state{state="refused"} > 0
+        for: 1m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} is refused as a member."
+          description: "Its data directory belongs to another cluster, or another process has its member id. `./bookstore cluster why` shows which."
+          runbook: docs/runbook/member-refused.md
+      - alert: OrdersUnknownToExecutor
+        expr: max(bookstore_executor_unknown_orders) > 0
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ $value }} unfinished orders are missing from the Raft log."
+          description: "They are not executed until `./bookstore reconcile` has run. `./bookstore audit` lists them."
+          runbook: docs/runbook/log-older-than-database.md
+      - alert: OrdersStalled
+        expr: max(bookstore_oldest_unfinished_order_age_seconds) > 900
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "An accepted order has made no progress for 15 minutes."
+          description: "Run `./bookstore cluster why`. `./bookstore audit` lists the orders that no executor knows."
+          runbook: docs/runbook/log-older-than-database.md
+      # A scrape of a hanging process times out, whereas one of a stopped process fails at once.
+      - alert: ServiceUnresponsive
+        expr: >-
+          max by (service) (bookstore_dependency_unresponsive) > 0
+          or (up{job=~"bookstore-.*"} < 1 and scrape_duration_seconds > 1)
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "{{ or $labels.service $labels.instance }} has not responded for a minute."
+          description: "The process hangs or its host is unreachable. Run `./bookstore cluster why`."
+          runbook: docs/runbook/hanging-process.md
+      - alert: SupervisorUnresponsive
+        expr: time() - max by (instance) (bookstore_supervisor_heartbeat_timestamp_seconds > 0) > 60
+        for: 1m
+        labels: {severity: page}
+        annotations:
+          summary: "The supervisor of {{ $labels.instance }} has stopped writing its heartbeat."
+          description: "Processes that exit are not restarted. Run `./bookstore status`."
+          runbook: docs/runbook/hanging-process.md
+      - alert: CertificateExpiring
+        expr: (bookstore_certificate_expiry_timestamp_seconds > 0) - time() < 14 * 86400
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires in less than 14 days."
+          description: "Renew it with `./bookstore certificates`. No restart is needed."
+          runbook: docs/runbook/certificate-expiry.md
+      - alert: CertificateExpiryImminent
+        expr: (bookstore_certificate_expiry_timestamp_seconds > 0) - time() < 86400
+        labels: {severity: page}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within a day or has expired."
+          description: "New connections fail after it expires. Renew it with `./bookstore certificates`."
+          runbook: docs/runbook/certificate-expiry.md
+      - alert: FileDescriptorsLow
+        expr: process_open_fds{job=~"bookstore-.*"} / process_max_fds > 0.8
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors."
+          description: "At the limit, the process cannot accept connections or open files."
+          runbook: docs/runbook/file-descriptors.md
       - alert: ProcessDown
         expr: up{job=~"bookstore-.*"} < 1
         for: 5m

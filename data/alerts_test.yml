@@ -47,3 +47,73 @@ tests:
     promql_expr_test:
       - {expr: 'count(ALERTS{alertname="BreakerOverrideActive",alertstate="firing"}) or vector(0)', eval_time: 90m, exp_samples: [{labels: '{}', value: 0}]}
       - {expr: 'count(ALERTS{alertname="BreakerOverrideActive",alertstate="firing"}) or vector(0)', eval_time: 105m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: each recovery and health failure fires its alert
+    interval: 15s
+    input_series:
+      - {series: 'bookstore_ready{job="bookstore-shop"}', values: '1x60'}
+      - {series: 'bookstore_executor_leader{instance="a:8201"}', values: '1x60'}
+      - {series: 'bookstore_executor_leader{instance="a:8202"}', values: '1x60'}
+      - {series: 'bookstore_executor_states_differing', values: '1x60'}
+      - {series: 'bookstore_checkout_closed', values: '1x60'}
+      - {series: 'bookstore_executor_checkout_closed{code="log_older"}', values: '1x60'}
+      - {series: 'bookstore_executor_checkout_closed{code="provider_ahead"}', values: '1x60'}
+      - {series: 'bookstore_executor_checkout_closed{code="log_missing"}', values: '1x60'}
+      - {series: 'bookstore_executor_member_state{state="lost_entries"}', values: '1x60'}
+      - {series: 'bookstore_executor_member_state{state="refused"}', values: '1x60'}
+      - {series: 'bookstore_executor_unknown_orders', values: '3x60'}
+      - {series: 'bookstore_oldest_unfinished_order_age_seconds', values: '900+15x60'}
+      - {series: 'bookstore_dependency_unresponsive{service="payment"}', values: '1x60'}
+      - {series: 'bookstore_supervisor_heartbeat_timestamp_seconds', values: '1x60'}
+      - {series: 'bookstore_certificate_expiry_timestamp_seconds', values: '3600x60'}
+      - {series: 'process_open_fds{job="bookstore-execution",instance="a:8201"}', values: '250x60'}
+      - {series: 'process_max_fds{job="bookstore-execution",instance="a:8201"}', values: '256x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples:
+          - {labels: '{alertname="ExecutorTwoLeaders"}', value: 1}
+          - {labels: '{alertname="ExecutorStateMismatch"}', value: 1}
+          - {labels: '{alertname="CheckoutClosedLogOlder"}', value: 1}
+          - {labels: '{alertname="CheckoutClosedDatabaseOlder"}', value: 1}
+          - {labels: '{alertname="CheckoutClosedLogMissing"}', value: 1}
+          - {labels: '{alertname="ExecutorMemberLostEntries"}', value: 1}
+          - {labels: '{alertname="ExecutorMemberRefused"}', value: 1}
+          - {labels: '{alertname="OrdersUnknownToExecutor"}', value: 1}
+          - {labels: '{alertname="OrdersStalled"}', value: 1}
+          - {labels: '{alertname="ServiceUnresponsive"}', value: 1}
+          - {labels: '{alertname="SupervisorUnresponsive"}', value: 1}
+          - {labels: '{alertname="CertificateExpiring"}', value: 1}
+          - {labels: '{alertname="CertificateExpiryImminent"}', value: 1}
+          - {labels: '{alertname="FileDescriptorsLow"}', value: 1}
+  - name: a deposed leader, one wiped member and normal values fire no alerts
+    interval: 15s
+    input_series:
+      - {series: 'bookstore_ready{job="bookstore-shop"}', values: '1x60'}
+      - {series: 'bookstore_executor_leader{instance="a:8201"}', values: '1x60'}
+      - {series: 'bookstore_executor_leader{instance="a:8202"}', values: '0x55 1 0x4'}
+      - {series: 'bookstore_checkout_closed', values: '0x60'}
+      - {series: 'bookstore_executor_checkout_closed{code="log_missing"}', values: '1x60'}
+      - {series: 'bookstore_oldest_unfinished_order_age_seconds', values: '2x60'}
+      - {series: 'bookstore_supervisor_heartbeat_timestamp_seconds', values: '1+15x60'}
+      - {series: 'bookstore_certificate_expiry_timestamp_seconds', values: '9000000x60'}
+      - {series: 'process_open_fds{job="bookstore-execution",instance="a:8201"}', values: '30x60'}
+      - {series: 'process_max_fds{job="bookstore-execution",instance="a:8201"}', values: '256x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 14m
+        exp_samples: []
+  - name: a scrape timeout and a conflict that only an orchestrator sees fire their alerts
+    interval: 15s
+    input_series:
+      - {series: 'bookstore_ready{job="bookstore-shop"}', values: '1x60'}
+      - {series: 'up{job="bookstore-execution",instance="a:8201"}', values: '0x60'}
+      - {series: 'scrape_duration_seconds{job="bookstore-execution",instance="a:8201"}', values: '10x60'}
+      - {series: 'up{job="bookstore-checks",instance="a:8101"}', values: '0x60'}
+      - {series: 'scrape_duration_seconds{job="bookstore-checks",instance="a:8101"}', values: '0x60'}
+      - {series: 'bookstore_leader_conflict', values: '1x60'}
+    promql_expr_test:
+      - expr: count by (alertname) (ALERTS{alertstate="firing"})
+        eval_time: 3m
+        exp_samples:
+          - {labels: '{alertname="ServiceUnresponsive"}', value: 1}
+          - {labels: '{alertname="ExecutorTwoLeaders"}', value: 1}

@@ -63,6 +63,8 @@ foreach(suite IN ITEMS chaos cluster)
   suite_test(NAME ${suite} SUITE ${suite} BUILDS apps bookstore_bench bookstore_chaos PACKAGES python3-pytest SERIAL
     COMMAND ${pytest} tests/system/test_${suite}.py SLICE --slice)
 endforeach()
+suite_test(NAME recovery SUITE recovery BUILDS apps PACKAGES python3-pytest iproute2 SERIAL
+  COMMAND ${pytest} tests/system/test_recovery.py SLICE --slice)
 suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv
   COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL

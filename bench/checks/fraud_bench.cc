@@ -23,6 +23,7 @@
 #include "platform/postgres/embedded_postgres.h"
 #include "platform/postgres/temporary_database.h"
 #include "platform/state/install_paths.h"
+#include "platform/state/state_dir.h"
 #include "postgres/migrate.h"
 #include "postgres/pool.h"
 #include "rpc/client.h"
@@ -174,6 +175,7 @@ absl::StatusOr<Report> measure(const BenchFraudOptions& options, const std::stri
   BOOKSTORE_RETURN_IF_ERROR(migrate(database, clock));
   if (usable_cores() > 1) BOOKSTORE_RETURN_IF_ERROR(pin_to_core(kLoadCore));
   const std::string key_file = "/tmp/bookstore-bench-fraud-" + std::to_string(getpid()) + ".key";
+  BOOKSTORE_RETURN_IF_ERROR(platform::ensure_key_file(key_file));
   const auto service = ServiceUnderTest::start(
       {.binary = "fraud_detection",
        .arguments = {"--subjects-max", "100000", "--intents-max", "400000"},

@@ -30,8 +30,6 @@ class Connections {
     for (size_t i = 0; i < context.connections; ++i) {
       rpc::Client::Config config{
           .peer = "leader", .addresses = {address}, .policies = &policy_without_breakers()};
-      // gRPC shares one connection among channels with equal settings, so make them differ.
-      config.reconnect_max_ms += static_cast<base::DurationMs>(i);
       all_.push_back(std::make_unique<rpc::Client>(config, context.clock, context.random));
     }
   }

@@ -1,3 +1,5 @@
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/ids.h"
 #include "base/status.h"
 #include "bench/cluster/cluster.h"
@@ -6,7 +8,7 @@
 #include "bench/cluster/submit_request.h"
 #include "contracts/methods.h"
 #include "executor_client/client.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "platform/os/ports.h"
 #include "platform/state/install_paths.h"
 
@@ -20,7 +22,6 @@ constexpr base::DurationMs kBootstrapTimeoutMs = 30'000;
 constexpr base::DurationMs kWriteTimeoutMs = 10'000;
 // Port 9 (discard) is normally closed, so connections to it fail immediately.
 constexpr char kUnreachableAddress[] = "127.0.0.1:9";
-constexpr char kNoDatabase[] = "postgresql://127.0.0.1:9/none";
 
 class ExecutorCluster final : public Cluster {
  public:
@@ -57,18 +58,20 @@ class ExecutorCluster final : public Cluster {
   Connections leader_;
 };
 
-// Returns the supervisor's command line, but with unreachable database and participant addresses.
+// Returns the supervisor's command line, but without a database and with unreachable participants.
 std::vector<std::string> command_line(int member, const platform::Endpoints& endpoints,
                                       const std::filesystem::path& folder) {
   const std::string name = platform::executor_name(member);
   std::vector<std::string> argv = {(platform::binary_folder() / "order_executor").string(),
                                    "--listen", endpoints.grpc_address(name), "--metrics-listen",
                                    endpoints.metrics_address(name)};
-  argv.insert(argv.end(), {"--data", (folder / name).string(), "--database", kNoDatabase,
-                           "--inventory", kUnreachableAddress, "--payment", kUnreachableAddress});
-  argv.insert(argv.end(), {"--cluster", "bench", "--member", std::to_string(member)});
-  const std::string first = endpoints.grpc_address(platform::executor_name(1));
-  if (member != 1) argv.insert(argv.end(), {"--join", "--members", "1=" + first});
+  argv.insert(argv.end(), {"--data", (folder / name).string(), "--benchmark", "--inventory",
+                           kUnreachableAddress, "--payment", kUnreachableAddress});
+  std::vector<std::string> members;
+  for (int id = 1; id <= kMembers; ++id)
+    members.push_back(absl::StrCat(id, "=", endpoints.grpc_address(platform::executor_name(id))));
+  argv.insert(argv.end(), {"--cluster", "bench", "--member", std::to_string(member), "--members",
+                           absl::StrJoin(members, ",")});
   return argv;
 }
 
@@ -96,10 +99,11 @@ absl::StatusOr<std::unique_ptr<Cluster>> start_executors(const ClusterContext& c
     BOOKSTORE_RETURN_IF_ERROR(members->start(platform::executor_name(member),
                                              command_line(member, endpoints, members->folder())));
   }
-  const absl::Status formed = platform::bootstrap_executor_cluster(
-      endpoints, kMembers, context.stop, context.clock, context.random,
+  const auto formed = platform::wait_for_executor_cluster(
+      endpoints, kMembers, /*start_failure=*/{}, context.stop, context.clock, context.random,
       base::Deadline::after(context.clock, kBootstrapTimeoutMs));
-  if (!formed.ok()) return members->startup_error(base::str(formed.message()));
+  if (!formed.ok()) return members->startup_error(base::str(formed.status().message()));
+  if (!formed->problems.empty()) return members->startup_error(formed->problems.back());
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string leader, leader_of(endpoints, context));
   auto cluster = std::make_unique<ExecutorCluster>(std::move(members), leader, context);
   BOOKSTORE_RETURN_IF_ERROR(cluster->open());

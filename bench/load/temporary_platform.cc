@@ -12,7 +12,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "http/client.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "platform/os/ports.h"
 #include "platform/service_specs.h"
 #include "platform/state/install_paths.h"

@@ -6,7 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "executor_client/cluster_report.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 
 namespace bookstore::chaos {
 namespace {

@@ -15,7 +15,7 @@
 #include "base/status.h"
 #include "bench/load/load_generator.h"
 #include "cli/admin_client.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "platform/os/ports.h"
 #include "platform/service_specs.h"
 #include "platform/state/install_paths.h"
@@ -29,6 +29,7 @@ constexpr base::DurationMs kLinkDelayMs = 100;
 constexpr base::DurationMs kDiskFaultMs = 5'000;
 constexpr base::DurationMs kExtraMemberLeadershipMs = 2'000;
 constexpr base::DurationMs kRestartTimeoutMs = 60'000;
+constexpr base::DurationMs kAdmissionPollMs = 200;
 constexpr int kExitTimeoutMs = 15'000;
 constexpr char kExtraMember[] = "executor-guest";
 
@@ -255,9 +256,13 @@ absl::StatusOr<Nemesis::Injection> Nemesis::add_and_remove_member() {
                              platform::choose_free_ports({{kExtraMember, 0}}, random_));
   BOOKSTORE_ASSIGN_OR_RETURN(platform::Subprocess child,
                              start_extra_member(member_id, port.at(kExtraMember)));
-  absl::Status status =
-      run_cluster_command({"add", member_id, absl::StrCat("127.0.0.1:", port.at(kExtraMember))});
-  if (status.ok()) status = run_cluster_command({"transfer", member_id});
+  // The leader admits and promotes the member by itself. Until then, the transfer is rejected.
+  const base::Deadline deadline = base::Deadline::after(clock_, kRestartTimeoutMs);
+  absl::Status status;
+  do {
+    sleep_ms(kAdmissionPollMs);
+    status = run_cluster_command({"transfer", member_id});
+  } while (!status.ok() && !deadline.passed(clock_));
   if (status.ok()) sleep_ms(kExtraMemberLeadershipMs);
   if (status.ok()) status = remove_extra_member(member_id);
   ::kill(child.pid, SIGTERM);

@@ -50,9 +50,11 @@ TEST(Docs, StateDiagramMatchesTransitionTable) {
 std::vector<std::string> pages() {
   std::vector<std::string> all = {"README.md", "CONTRIBUTING.md", "THIRD_PARTY.md", "src/README.md",
                                   "tests/README.md"};
-  for (const auto& entry : std::filesystem::directory_iterator(kRoot / "docs")) {
-    if (entry.path().extension() == ".md")
-      all.push_back("docs/" + entry.path().filename().string());
+  for (const std::string folder : {"docs/", "docs/runbook/"}) {
+    for (const auto& entry : std::filesystem::directory_iterator(kRoot / folder)) {
+      if (entry.path().extension() == ".md")
+        all.push_back(folder + entry.path().filename().string());
+    }
   }
   return all;
 }

@@ -17,7 +17,7 @@ help=$(bookstore --help)
 (($(wc -l <<<"$help") <= 24)) || fail "the help has more than 24 lines"
 (($(wc -L <<<"$help") <= 80)) || fail "the help is wider than 80 columns"
 for option in --no-install --accept-pgvector; do
-  [[ $help == *" $option "* ]] || fail "the help does not list $option"
+  [[ $help == *"[$option"* ]] || fail "the help does not list $option"
 done
 
 listed=$(sed -n '2,$s/^.\{12\}\([a-z][a-z-]*\)  .*/\1/p' <<<"$help" | sort)

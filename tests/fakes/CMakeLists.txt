@@ -21,8 +21,9 @@ bookstore_fakes(participants_in_memory
   SRCS inventory/in_memory_inventory.cc payment/in_memory_payments.cc payment/in_memory_provider.cc
   DEPS inventory_core payment_core)
 bookstore_fakes(order_executor_fakes
-  SRCS order_executor/fake_participants.cc order_executor/simulated_disk.cc
-  DEPS order_executor_core participants_in_memory)
+  SRCS order_executor/fake_participants.cc order_executor/in_memory_cluster_database.cc
+       order_executor/simulated_disk.cc
+  DEPS cluster_record_core order_executor_core participants_in_memory)
 bookstore_fakes(embedding_tiny_model SRCS embedding/tiny_model.cc DEPS base)
 bookstore_fakes(suggestions_fakes SRCS suggestions/test_catalogue.cc suggestions/test_orders.cc
   DEPS postgres_test_database suggestions)

@@ -17,7 +17,7 @@
 #include "cli/audit/audit.h"
 #include "fault_injector.h"
 #include "matrix.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "resilience/built_in_policy.h"
 #include "resilience/policy_file.h"
 #include "running_platform.h"

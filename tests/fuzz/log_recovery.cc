@@ -39,6 +39,8 @@ void recover_wal(std::string_view bytes) {
 void recover_raft_storage(std::string_view bytes) {
   SimulatedDisk disk(1);
   fill(disk, bytes);
+  // With a stored term, damage leads to log repair instead of an error.
+  FUZZ_EXPECT(HardStateStore::open(disk).value()->save({.term = 1}).ok());
   std::vector<std::string> notes;
   const auto log = RaftStorage::open(disk, {.segment_size = 4'096, .retained_entries = 10}, notes);
   if (!log.ok()) return;

@@ -5,7 +5,7 @@
 
 #include "absl/cleanup/cleanup.h"
 #include "cli/admin_client.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {

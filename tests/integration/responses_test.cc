@@ -56,8 +56,14 @@ TEST_F(Responses, MetricsUsedByAlertsAreExported) {
   const std::regex metric_name("bookstore_[a-z_]+");
   int checked = 0;
   for (std::sregex_iterator it(rules.begin(), rules.end(), metric_name), end; it != end;
-       ++it, ++checked)
+       ++it, ++checked) {
+    // These exist only with TLS and only under `up`. The suite `recovery` checks them.
+    if (it->str() == "bookstore_certificate_expiry_timestamp_seconds" ||
+        it->str() == "bookstore_supervisor_heartbeat_timestamp_seconds") {
+      continue;
+    }
     EXPECT_THAT(pages, HasSubstr("# TYPE " + it->str() + " "));
+  }
   EXPECT_GE(checked, 7);
 }
 

@@ -12,10 +12,8 @@
 #include "catalogue/import/import.h"
 #include "http/client.h"
 #include "platform/certificates.h"
-#include "platform/cluster_bootstrap.h"
 #include "platform/fault_injection/proxy_wiring.h"
 #include "platform/os/ports.h"
-#include "platform/supervisor/signals.h"
 
 namespace bookstore::integration {
 namespace {
@@ -83,6 +81,7 @@ void TestPlatform::stop() {
   for (; !started_.empty(); started_.pop_back()) supervisor_->stop(started_.back());
   network_.reset();
   supervisor_.reset();
+  logs_->flush();
 }
 
 absl::Status TestPlatform::start() {
@@ -191,12 +190,6 @@ absl::Status TestPlatform::start_group(const std::vector<platform::ServiceInstan
     supervisor_->start(std::move(spec));
     names.push_back(service.name);
   }
-  if (group.front().binary == "order_executor" && group.size() > 1) {
-    platform::StopSignal never_stop;
-    BOOKSTORE_RETURN_IF_ERROR(platform::bootstrap_executor_cluster(
-        endpoints_, static_cast<int>(group.size()), never_stop, clock_, random_,
-        base::Deadline::after(clock_, kStartMs)));
-  }
   for (const std::string& name : names) BOOKSTORE_RETURN_IF_ERROR(wait_ready(name, kStartMs));
   return absl::OkStatus();
 }
@@ -271,6 +264,7 @@ std::string TestPlatform::unexpected_exits() const {
 }
 
 std::string TestPlatform::combined_output() const {
+  if (logs_) logs_->flush();
   const auto text = base::read_file(state_->logs() / "platform.log");
   return text.ok() ? *text : "";
 }

@@ -1,12 +1,13 @@
 # Explicit-state model of the commit protocol, built on the production cores (docs/adr/0011).
 add_library(checkout_model STATIC
-  canonical.cc checkout_model.cc executor.cc participants.cc provider_replay.cc replicated_log.cc
-  scopes.cc orchestrators.cc orchestrators_submission.cc submissions.cc)
+  canonical.cc checkout_model.cc executor.cc executor_new_cluster.cc participants.cc
+  provider_replay.cc replicated_log.cc scopes.cc orchestrators.cc orchestrators_submission.cc
+  submissions.cc)
 # No unity build: the sources define file-local helpers with the same names.
 set_target_properties(checkout_model PROPERTIES UNITY_BUILD OFF)
 target_include_directories(checkout_model PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(checkout_model PUBLIC executor_client_core inventory_core
-  order_executor_core orders_core payment)
+  order_executor_core order_executor_node orders_core payment)
 
 # Run by the suites `models` and `mutants`.
 add_executable(checkout_models models_main.cc)

@@ -108,6 +108,7 @@ void CanonicalEncoder::put_row(int order) {
   put(leased && row.lease_until > state_.now ? 1 : 0);
   if (time_is_live(row)) put_time(row.accept_before);
   put_index(row.index);
+  put(row.aborting);
   put(row.was_in_review);
   put(static_cast<int>(row.response));
   put(row.key);
@@ -191,6 +192,7 @@ void CanonicalEncoder::put_leader(const Leader& leader) {
     if (!waiting.present) continue;
     put(static_cast<int>(waiting.state));
     put_index(waiting.index);
+    put(waiting.has_reason);
   }
 }
 
@@ -260,7 +262,8 @@ void CanonicalEncoder::put_participants() {
 
 void CanonicalEncoder::put_faults() {
   const std::array limits = {scope_.orchestrator_crashes, scope_.payment_crashes,
-                             scope_.lost_submits, scope_.lost_calls, scope_.provider_timeouts};
+                             scope_.lost_submits,         scope_.lost_calls,
+                             scope_.provider_timeouts,    scope_.lost_logs};
   for (size_t fault = 0; fault < limits.size(); ++fault) {
     if (limits[fault] != 255) put(state_.faults[fault]);
   }
@@ -281,6 +284,7 @@ void CanonicalEncoder::write() {
   for (int leader = 0; leader < scope_.terms; ++leader) {
     put_leader(state_.leaders[static_cast<size_t>(leader)]);
   }
+  put(state_.first_leader);
   put_late();
   put_participants();
   for (const Observed& observed : state_.observed) {

@@ -146,6 +146,9 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
   if (observed.accepted && !orders::terminal(observed.ended) && known == nullptr) {
     return "an accepted order is lost";
   }
+  if (captured && ended(row) && row.state != orders::State::kCompleted) {
+    return "an order whose row is canceled, failed or rejected was charged";
+  }
   return nullptr;
 }
 

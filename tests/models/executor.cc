@@ -58,7 +58,7 @@ void Executor::become_leader(State& state, int number, int16_t time) {
   commit(state, number, log_.number(order_executor::AdvanceTime{}), time);
   for (const auto& [id, order] : state_machine(state.log).orders()) {
     leader.projections[static_cast<size_t>(order_number(id))] = {
-        true, order.state, static_cast<uint16_t>(order.index)};
+        true, order.state, static_cast<uint16_t>(order.index), !order.reason.empty()};
   }
 }
 
@@ -130,7 +130,7 @@ const ReplicatedLog::Node& Executor::commit(State& state, int number, uint16_t c
   std::vector<order_executor::RetiredOrder> ended;
   for (const order_executor::Transition& transition : node.applied.transitions) {
     leader.projections[static_cast<size_t>(order_number(transition.id))] = {
-        true, transition.to, static_cast<uint16_t>(transition.index)};
+        true, transition.to, static_cast<uint16_t>(transition.index), !transition.reason.empty()};
     if (orders::terminal(transition.to)) ended.push_back({transition.id, 0});
   }
   const Command& applied = log_.command(command);
@@ -170,6 +170,10 @@ std::optional<Executor::Submitted> Executor::submit(State& state, int number, in
   if (known && accept_before <= state_machine(leader.log).accept_before_ms(order_id(order))) {
     return Submitted{order_executor::Verdict::kDuplicate, known->state,
                      static_cast<uint16_t>(known->index)};
+  }
+  if (scope_.mutant == Mutant::kOldClusterAccepts && number < state.first_leader) {
+    return Submitted{order_executor::Verdict::kApplied, orders::State::kAccepted,
+                     static_cast<uint16_t>(log_[leader.log].index + 1)};
   }
   if (leader.status != LeaderStatus::kLeading) return std::nullopt;
   const order_executor::Submit entry{
@@ -233,6 +237,7 @@ void Executor::election_transitions(const State& state, TransitionSink& transiti
     become_leader(next, next_term,
                   0);  // A leader proposes no time until the database confirms its clock.
     transitions.add(std::move(next), {"leader", next_term, "replays the log and leads"});
+    begin_new_cluster(state, next_term, transitions);
   }
   if (leading >= 0 && next_term >= 0) {
     State dead = state;
@@ -397,6 +402,7 @@ void Executor::project(State& state, int number, int order) {
     row.state = transition.state;
     row.index = transition.index;
     row.reason = Reason::kNone;
+    row.aborting = row.state == orders::State::kExecuting && transition.has_reason;
   }
   const bool settled = projection != orders::Projection::kIllegal && orders::terminal(row.state);
   if (!orders::terminal(transition.state) || !settled) return;

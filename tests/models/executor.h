@@ -59,6 +59,7 @@ class Executor {
   void stop_leader(State& state, int leader);
 
   void election_transitions(const State& state, TransitionSink& transitions);
+  void begin_new_cluster(const State& state, int first_leader, TransitionSink& transitions);
   void log_transitions(const State& state, int leader, TransitionSink& transitions);
   void call_transitions(const State& state, int leader, TransitionSink& transitions);
   void projection_transitions(const State& state, int leader, TransitionSink& transitions);

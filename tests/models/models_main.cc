@@ -75,7 +75,7 @@ Scope scope_named(std::string_view name) {
 
 bool run_mutants(const Options& options) {
   bool all_caught = true;
-  std::printf("%2s  %-52s %-10s %5s %9s  %s\n", "", "mutant", "scope", "trace", "states",
+  std::printf("%2s  %-52s %-11s %5s %9s  %s\n", "", "mutant", "scope", "trace", "states",
               "violation");
   int number = 0;
   for (const MutantCase& mutant : mutants()) {
@@ -85,7 +85,7 @@ bool run_mutants(const Options& options) {
     scope.mutant = mutant.mutant;
     const Report report = explore(scope, options);
     const bool caught = !report.trace.empty();
-    std::printf("%2d  %-52s %-10s %5zu %9zu  %s\n", number, mutant.name.data(), scope.name.data(),
+    std::printf("%2d  %-52s %-11s %5zu %9zu  %s\n", number, mutant.name.data(), scope.name.data(),
                 report.trace.size(), report.states,
                 caught ? report.violated.c_str() : "NOT CAUGHT");
     if (options.mutant >= 0) print_trace(report);

@@ -204,6 +204,7 @@ void Orchestrators::find(State& state, Worker& worker, bool again) const {
     case orders::KeyAction::kReused:
     case orders::KeyAction::kInProgress:
     case orders::KeyAction::kTooManyTries:
+    case orders::KeyAction::kLost:
       worker = {};
       return;
   }

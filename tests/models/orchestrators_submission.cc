@@ -176,11 +176,12 @@ void Orchestrators::submit_transitions(const State& state, int number,
                       worker.order};
     const bool leader_unavailable =
         leader.status == LeaderStatus::kDead || leader.status == LeaderStatus::kDeposed;
-    if (leader_unavailable) {
-      transitions.add(std::move(updated), label);
-    } else {
-      transitions.add_fault(std::move(updated), Fault::kLostSubmit, label);
+    // Each takeover of a reviewed order sends a new Submit, so only a bounded number may be late.
+    if (!leader_unavailable || scope_.outcome_review) {
+      transitions.add_fault(updated, Fault::kLostSubmit, label);
+      updated.late_submits = state.late_submits;
     }
+    if (leader_unavailable) transitions.add(std::move(updated), label);
   }
 }
 
@@ -231,6 +232,7 @@ void Orchestrators::record(State& state, Worker& worker) const {
     if (projection == orders::Projection::kApply) {
       row.state = worker.known;
       row.index = worker.known_index;
+      row.aborting = false;
     }
   }
   respond(state, worker, row.response);

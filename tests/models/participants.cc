@@ -86,6 +86,7 @@ bool can_take_effect(const ProviderOrder& ledger, ProviderCall call) {
 
 bool Participants::is_stale(const State& state, int leader, const CallSlot& slot) const {
   if (scope_.mutant == Mutant::kNoFence) return false;
+  if (leader < state.first_leader && scope_.mutant != Mutant::kOldClusterNotFenced) return true;
   const uint8_t fence = fence_of(scope_, leader);
   const bool inventory = slot.participant == static_cast<uint8_t>(Participant::kInventory);
   if (fence < (inventory ? state.inventory.fence : state.payment.fence)) return true;

@@ -24,7 +24,8 @@ class RecordedProvider : public payment::Provider {
     return absl::UnimplementedError("tokenise is not modelled");
   }
   absl::StatusOr<ProviderResponse> authorise(const std::string&, const base::Money&,
-                                             const std::string&, base::Deadline) override {
+                                             const std::string&, const std::string&,
+                                             base::Deadline) override {
     return next(ProviderCall::kAuthorise);
   }
   absl::StatusOr<ProviderResponse> capture(const std::string&, const base::Money&,

@@ -2,6 +2,7 @@
 
 #include "base/bytes.h"
 #include "base/check.h"
+#include "order_executor/member/first_state.h"
 #include "tests/models/symbols.h"
 
 namespace bookstore::models {
@@ -44,6 +45,19 @@ uint32_t ReplicatedLog::append(uint32_t log, uint16_t command, int16_t time) {
       children_.try_emplace({log, command, time}, static_cast<uint32_t>(nodes_.size()));
   if (inserted) nodes_.push_back(std::make_unique<Node>(make_child(log, command, time)));
   return child->second;
+}
+
+uint32_t ReplicatedLog::rebuild(const cluster_record::ClusterRow& cluster,
+                                const std::vector<cluster_record::OrderRow>& rows) {
+  Node node{order_executor::first_state(cluster, rows)};
+  const auto [found, inserted] =
+      rebuilt_.try_emplace(node.state_machine.encode(), static_cast<uint32_t>(nodes_.size()));
+  if (inserted) {
+    node.index = static_cast<uint16_t>(cluster.first_index);
+    compute_shape(node);
+    nodes_.push_back(std::make_unique<Node>(std::move(node)));
+  }
+  return found->second;
 }
 
 ReplicatedLog::Node ReplicatedLog::make_child(uint32_t log, uint16_t command, int16_t time) {

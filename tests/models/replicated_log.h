@@ -5,6 +5,7 @@
 #include <tuple>
 #include <vector>
 
+#include "cluster_record/cluster_record.h"
 #include "order_executor/state_machine/order_state_machine.h"
 #include "tests/models/interner.h"
 #include "tests/models/scope.h"
@@ -46,6 +47,9 @@ class ReplicatedLog {
 
   // Returns the number of the log that extends `log` by one entry.
   uint32_t append(uint32_t log, uint16_t command, int16_t time);
+  // Returns the number of the log that consists of a new cluster's first snapshot.
+  uint32_t rebuild(const cluster_record::ClusterRow& cluster,
+                   const std::vector<cluster_record::OrderRow>& rows);
 
  private:
   Node make_child(uint32_t log, uint16_t command, int16_t time);
@@ -61,6 +65,7 @@ class ReplicatedLog {
   Interner<char> shapes_;
   std::vector<std::unique_ptr<Node>> nodes_;
   std::map<std::tuple<uint32_t, uint16_t, int16_t>, uint32_t> children_;
+  std::map<std::string, uint32_t> rebuilt_;  // By serialised state.
   uint32_t root_ = 0;
 };
 

@@ -47,6 +47,13 @@ enum class Mutant : uint8_t {
   kOversell,
   kKeyTransferWithoutCas,
   kSupersedeWithoutCas,
+  kSubmittingNotRebuilt,
+  kBegunRebuiltAsQueued,
+  kOldClusterNotFenced,
+  kOldClusterAccepts,
+  kTimeNotAdvanced,
+  kIndexesRestart,
+  kCommitNotRebuilt,
 };
 
 enum class Card : uint8_t { kGood, kDeclined, kAny };
@@ -81,6 +88,7 @@ struct Scope {
   int lost_submits = 0;  // Submits without a response; each may still arrive repeatedly.
   int lost_calls = 0;    // Participant calls without a response; each may also arrive repeatedly.
   int provider_timeouts = 0;  // Provider calls that time out; each may still take effect.
+  int lost_logs = 0;          // New clusters built from the order rows; each needs an unused term.
   Mutant mutant = Mutant::kNone;
 };
 

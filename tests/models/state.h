@@ -39,6 +39,7 @@ struct Row {
   int16_t lease_until = 0;
   int16_t accept_before = 0;
   uint16_t index = 0;
+  bool aborting = false;  // The row is `executing` and has a reason.
   bool was_in_review = false;
   Response response = Response::kNone;
   int8_t key = 0;
@@ -122,6 +123,7 @@ struct PendingProjection {
   bool present = false;
   orders::State state = orders::State::kAccepted;
   uint16_t index = 0;
+  bool has_reason = false;
 };
 
 enum class LeaderStatus : uint8_t { kNotElected, kLeading, kDeposed, kDead };
@@ -200,12 +202,13 @@ struct State {
   std::array<LateSubmit, kLateMax> late_submits{};
   uint32_t log = 0;  // The committed log.
   std::array<Leader, kLeadersMax> leaders{};
+  uint8_t first_leader = 0;  // Earlier leaders belong to a replaced cluster.
   std::array<LateCall, kLateMax> late_calls{};
   Inventory inventory;
   Payment payment;
   std::array<ProviderOrder, kOrdersMax> provider{};
   std::array<Observed, kOrdersMax> observed{};
-  std::array<uint8_t, 5> faults{};  // The number of faults so far, indexed by Fault.
+  std::array<uint8_t, 6> faults{};  // The number of faults so far, indexed by Fault.
   const char* violated = nullptr;   // Set by the transition that led to this state.
 };
 
@@ -215,7 +218,8 @@ enum class Fault : uint8_t {
   kPaymentCrash,
   kLostSubmit,
   kLostCall,
-  kProviderTimeout
+  kProviderTimeout,
+  kLostLog
 };
 
 }  // namespace bookstore::models

@@ -65,6 +65,8 @@ class TransitionSink {
         return scope_.lost_calls;
       case Fault::kProviderTimeout:
         return scope_.provider_timeouts;
+      case Fault::kLostLog:
+        return scope_.lost_logs;
     }
     return 0;
   }

@@ -179,3 +179,12 @@ test('search keeps its results while offline and then recovers', async (t) => {
   await page.context().setOffline(false);
   await page.getByRole('link', { name: /Moby-Dick/ }).waitFor();
 });
+
+test('a closed checkout is reported after one request, and the button works again later', async (t) => {
+  const page = await toCheckout(t);
+  await page.route('**/v1/checkout', (route) => route.fulfill({ status: 503, json: { code: 'checkout_closed', status: 503, retryable: true, retry_after_ms: 300 } }), { times: 1 });
+  await buy(page).click();
+  await page.getByText('Our checkout is closed for the moment.').waitFor();
+  await buy(page).click();
+  await page.waitForURL('**/orders/*');
+});

@@ -57,13 +57,13 @@ const START = Date.parse('2026-12-19T03:08:00Z');
 // Returns the state after the given snapshots. Each has its time `s` in seconds, the leader, the
 // unreachable members and the missing services.
 function stateAfter(...snapshots) {
-  return snapshots.reduce((state, { s, leader = 1, unreachable = [], missing = [], code = 'failing', problem = 'no response', warnings = [], forced_open = [], refused = 0, accepted = 40, hasOrders = true }) => {
+  return snapshots.reduce((state, { s, leader = 1, unreachable = [], missing = [], code = 'failing', problem = 'no response', warnings = [], forced_open = [], refused = 0, accepted = 40, hasOrders = true, findings = {} }) => {
     const at = new Date(START + 1000 * s).toISOString();
     const members = [1, 2, 3].map((id) => ({ id, address: `m${id}`, term: 1, last: 9, behind: 0, problem: '', role: unreachable.includes(id) ? 'unreachable' : id === leader ? 'leader' : 'follower' }));
     const services = ['payment', 'fraud'].map((name) => ({ name, needed: name === 'payment', code: missing.includes(name) ? code : '', problem: missing.includes(name) ? problem : '' }));
     const none = { orders: 0, oldest_at: null };
     const waiting = { accepted: { express: none }, needs_attention: none, in_review: none, has_orders: hasOrders };
-    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, warnings, forced_open } });
+    const next = reduce(state, { type: 'cluster', data: { at, leader, term: 1, quorum: 2, members, services, warnings, forced_open, ...findings } });
     return reduce(next, { type: 'second', data: { at, window_ms: 1000, accepted, refused, median_ms: 5, p99_ms: 9, waiting } });
   }, INITIAL_STATE);
 }
@@ -115,6 +115,17 @@ test('an election raises an alarm only if it takes too long', () => {
   const leaderless = [{ s: 0 }, ...seconds(9, { leader: null }).slice(1)];
   assert.equal(summary(...leaderless.slice(0, 3)).headline, 'Electing a new leader');
   assert.equal(summary(...leaderless).level, 'bad');
+});
+
+test('a cluster that never had a leader is not reported as an election', () => {
+  assert.equal(summary(...seconds(9, { leader: null })).level, 'bad');
+});
+
+test('the level is ok only if the cluster reports no issue', () => {
+  const closed = { closed: { code: 'log_older', reason: 'run reconcile' } };
+  assert.equal(summary({ s: 0, leader: null, findings: closed }).headline, 'Checkout is closed');
+  assert.equal(summary({ s: 0, findings: { leader_conflict: true } }).level, 'bad');
+  assert.equal(summary({ s: 0, findings: { issues: ['member 2 has diverged'] } }).level, 'wait');
 });
 
 test('the level is unknown without recent data', () => {

@@ -33,7 +33,7 @@ class DispatchChecker {
     auto operator<=>(const SortKey&) const = default;
   };
 
-  const order_executor::Configure queue_;
+  order_executor::Configure queue_;
   std::map<base::OrderId, SortKey> waiting_;
   uint64_t chosen_at_;  // Orders enqueued up to this index are eligible.
   uint64_t begun_ = 0;

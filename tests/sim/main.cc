@@ -19,7 +19,8 @@ constexpr char kHelp[] =
     "  determines a cluster of 1 to 7 nodes, its network, disks, clocks and faults. Invariants\n"
     "  are checked after every step; at the end the faults stop and the cluster must recover.\n"
     "  --shop       simulate executors with shoppers, inventory and payment instead, and check\n"
-    "               that every accepted order is executed exactly once\n"
+    "               that every accepted order is executed exactly once, also after the loss of "
+    "disks\n"
     "  --seeds N    number of seeds (default 100)\n"
     "  --minutes M  simulated minutes with faults per seed (default 2)\n"
     "  --seed S     first seed (default 1); --seeds 1 --seed S replays one seed\n"
@@ -51,10 +52,13 @@ void print_json(const Options& options, const Report& report) {
       ",\"seconds\":", report.seconds, ",\"repeated\":", report.repeated,
       ",\"halted\":", report.halted, ",\"events\":", sum.events, ",\"committed\":", sum.committed,
       ",\"elections\":", sum.elections, ",\"reads\":", sum.reads, ",\"restarts\":", sum.restarts,
-      ",\"repairs\":", sum.repairs, ",\"snapshots\":", sum.snapshots, ",\"faults\":{");
-  for (int i = 0; i < kFaults; ++i) {
-    absl::StrAppend(&text, i == 0 ? "" : ",", json_text(name_of(static_cast<Fault>(i))), ":",
-                    sum.faults[i]);
+      ",\"repairs\":", sum.repairs, ",\"snapshots\":", sum.snapshots,
+      ",\"replaced_logs\":", sum.replaced_logs, ",\"resent\":", sum.resent,
+      ",\"recovered\":", sum.recovered, ",\"recovered_after_one\":", sum.recovered_after_one,
+      ",\"faults\":{");
+  const std::vector<const char*> faults = fault_names(options.plan.workload);
+  for (size_t i = 0; i < faults.size(); ++i) {
+    absl::StrAppend(&text, i == 0 ? "" : ",", json_text(faults[i]), ":", sum.faults[i]);
   }
   absl::StrAppend(&text, "},\"failures\":[");
   for (const Failure& failure : report.failures) {
@@ -68,7 +72,7 @@ void print_json(const Options& options, const Report& report) {
 void print_table(const Options& options, const Report& report) {
   const Outcome& sum = report.sum;
   const auto row = [](const char* name, uint64_t value) {
-    std::printf("  %-26s %12llu\n", name, static_cast<unsigned long long>(value));
+    std::printf("  %-32s %12llu\n", name, static_cast<unsigned long long>(value));
   };
   std::printf("%llu seeds of %g simulated minutes with faults, in %.1f s\n",
               static_cast<unsigned long long>(report.seeds), options.plan.minutes, report.seconds);
@@ -76,13 +80,22 @@ void print_table(const Options& options, const Report& report) {
   row("events", sum.events);
   row("entries committed", sum.committed);
   row("elections won", sum.elections);
-  row("reads confirmed", sum.reads);
   row("restarts", sum.restarts);
-  row("corrupt logs repaired", sum.repairs);
-  row("snapshots installed", sum.snapshots);
-  row("unrecoverable clusters", report.halted);
+  if (options.plan.workload == Workload::kShop) {
+    row("Submits acknowledged", sum.acknowledged);
+    row("lost logs replaced", sum.replaced_logs);
+    row("orders recovered by a takeover", sum.resent);
+    row("seeds closed and recovered", sum.recovered);
+    row("  with one damaged member", sum.recovered_after_one);
+  } else {
+    row("reads confirmed", sum.reads);
+    row("corrupt logs repaired", sum.repairs);
+    row("snapshots installed", sum.snapshots);
+    row("unrecoverable clusters", report.halted);
+  }
   std::printf("faults\n");
-  for (int i = 0; i < kFaults; ++i) row(name_of(static_cast<Fault>(i)), sum.faults[i]);
+  const std::vector<const char*> faults = fault_names(options.plan.workload);
+  for (size_t i = 0; i < faults.size(); ++i) row(faults[i], sum.faults[i]);
   for (const Failure& failure : report.failures) {
     std::printf("seed %llu: %s\n  replay: %s\n", static_cast<unsigned long long>(failure.seed),
                 failure.violation.c_str(), replay_command(options.plan, failure.seed).c_str());

@@ -32,16 +32,17 @@ struct SeedRecord {
   bool begins = false;  // True at the start of the seed, false at its end.
   bool repeated = false;
   bool halted = false;
-  uint64_t counters[8] = {};
+  uint64_t counters[12] = {};
   uint64_t faults[kFaults] = {};
   char violation[600] = {};
 };
 
 void fill(SeedRecord& record, const Outcome& outcome) {
   record.halted = outcome.halted;
-  const uint64_t counters[] = {outcome.events,    outcome.acknowledged, outcome.committed,
-                               outcome.elections, outcome.reads,        outcome.restarts,
-                               outcome.repairs,   outcome.snapshots};
+  const uint64_t counters[] = {
+      outcome.events,        outcome.acknowledged, outcome.committed, outcome.elections,
+      outcome.reads,         outcome.restarts,     outcome.repairs,   outcome.snapshots,
+      outcome.replaced_logs, outcome.resent,       outcome.recovered, outcome.recovered_after_one};
   std::copy(std::begin(counters), std::end(counters), record.counters);
   std::copy(std::begin(outcome.faults), std::end(outcome.faults), record.faults);
 }
@@ -50,9 +51,11 @@ void add(const SeedRecord& record, Report& report) {
   ++report.seeds;
   report.halted += record.halted ? 1 : 0;
   report.repeated += record.repeated ? 1 : 0;
-  uint64_t* sums[] = {&report.sum.events,    &report.sum.acknowledged, &report.sum.committed,
-                      &report.sum.elections, &report.sum.reads,        &report.sum.restarts,
-                      &report.sum.repairs,   &report.sum.snapshots};
+  uint64_t* sums[] = {
+      &report.sum.events,    &report.sum.acknowledged, &report.sum.committed,
+      &report.sum.elections, &report.sum.reads,        &report.sum.restarts,
+      &report.sum.repairs,   &report.sum.snapshots,    &report.sum.replaced_logs,
+      &report.sum.resent,    &report.sum.recovered,    &report.sum.recovered_after_one};
   for (size_t i = 0; i < std::size(sums); ++i) *sums[i] += record.counters[i];
   for (int i = 0; i < kFaults; ++i) report.sum.faults[i] += record.faults[i];
   if (record.violation[0] != '\0') report.failures.push_back({record.seed, record.violation});
@@ -200,6 +203,13 @@ Failure run_one(Workload workload, uint64_t seed, double minutes, std::string* t
   if (workload == Workload::kShop)
     return run_simulator<ShopSimulation>(seed, minutes, text, outcome);
   return run_simulator<Simulation>(seed, minutes, text, outcome);
+}
+
+std::vector<const char*> fault_names(Workload workload) {
+  if (workload == Workload::kShop) return {std::begin(kShopFaultNames), std::end(kShopFaultNames)};
+  std::vector<const char*> names;
+  for (int i = 0; i < kFaults; ++i) names.push_back(name_of(static_cast<Fault>(i)));
+  return names;
 }
 
 std::string replay_command(const Plan& plan, uint64_t seed) {

@@ -40,6 +40,9 @@ struct Report {
   std::vector<Failure> failures;
 };
 
+// Returns the names of the workload's faults, in the order of Outcome::faults.
+std::vector<const char*> fault_names(Workload workload);
+
 // Returns the shell command that replays `seed` and prints its trace.
 std::string replay_command(const Plan& plan, uint64_t seed);
 

@@ -37,8 +37,10 @@ class ShopSimulation::LossyProvider final : public payment::Provider {
   absl::StatusOr<payment::ProviderResponse> authorise(const std::string& token,
                                                       const base::Money& amount,
                                                       const std::string& key,
+                                                      const std::string& key_hash,
                                                       base::Deadline by) override {
-    return call_with_faults([=, &to = provider_] { return to.authorise(token, amount, key, by); });
+    return call_with_faults(
+        [=, &to = provider_] { return to.authorise(token, amount, key, key_hash, by); });
   }
   absl::StatusOr<payment::ProviderResponse> capture(const std::string& of,
                                                     const base::Money& amount,
@@ -84,6 +86,7 @@ class ShopSimulation::LossyProvider final : public payment::Provider {
 
 void ShopSimulation::call(Node& node, Replica::OutgoingBatch batch) {
   check_call(node, batch.call);
+  batch.call.cluster_id = node.member->cluster_id();
   const auto pending =
       std::make_shared<PendingCall>(PendingCall{&node, node.incarnation, std::move(batch)});
   schedule(node, kCallDeadlineUs,
@@ -94,12 +97,29 @@ void ShopSimulation::call(Node& node, Replica::OutgoingBatch batch) {
   schedule(random_up_to(slow ? 4 * kSecond : 4 * kMs), [this, pending] { arrive(pending); });
 }
 
+// Responds as the participants do to a call from another cluster than the database's.
+bool ShopSimulation::rejects_cluster(const PendingCallPtr& pending) {
+  if (database_.accepts(pending->batch.call.cluster_id)) return false;
+  Results results;
+  for (const auto& order : pending->batch.call.orders) {
+    results.push_back({{order.id, order_executor::ParticipantState::kStaleFence, ""}, ""});
+  }
+  reply(pending, std::move(results));
+  return true;
+}
+
 void ShopSimulation::arrive(const PendingCallPtr& pending) {
   const OutgoingCall& call = pending->batch.call;
   if (now_us_ < down_until_us_[number_of(call.participant)]) return;
+  if (rejects_cluster(pending)) return;
+  database_.highest_fence = std::max(database_.highest_fence, call.fence);
   if (call.participant == Participant::kPayment) return pay(pending);
   const uint64_t newest = newest_fence_[number_of(call.participant)];
   Results results = participants_.call_inventory(call);
+  for (const auto& order : call.orders) {
+    row_of(order.id).known_to_inventory =
+        participants_.inventory_state(order.id) != inventory::State::kNone;
+  }
   check_fencing(call, newest, results);
   reply(pending, std::move(results));
 }
@@ -110,6 +130,10 @@ void ShopSimulation::pay(const PendingCallPtr& pending) {
   const uint64_t newest = newest_fence_[number_of(call.participant)];
   const auto begun = std::make_shared<order_executor::FakeParticipants::PaymentCall>(
       participants_.begin_payment(call));
+  for (const auto& order : call.orders) {
+    database_.orders.at(order.id).known_to_payment =
+        participants_.payment_state(order.id) != payment::State::kNone;
+  }
   if (begun->begin_result.tasks.empty()) {
     Results results = participants_.finish_payment(*begun);
     check_fencing(call, newest, results);
@@ -121,7 +145,8 @@ void ShopSimulation::pay(const PendingCallPtr& pending) {
   }
   schedule(std::min(ends_at_us - now_us_, kProviderWaitUs), [this, pending, begun] {
     const OutgoingCall& outgoing = pending->batch.call;
-    if (now_us_ < down_until_us_[number_of(outgoing.participant)]) return;
+    if (now_us_ < down_until_us_[number_of(outgoing.participant)] || rejects_cluster(pending))
+      return;
     const uint64_t newest_now = newest_fence_[number_of(outgoing.participant)];
     Results results = participants_.finish_payment(*begun);
     // Check only the orders with a task; the first transaction produced the other results.
@@ -166,12 +191,12 @@ void ShopSimulation::reply(const PendingCallPtr& pending, Results results) {
 
 void ShopSimulation::end(const PendingCallPtr& pending, const absl::StatusOr<Results>& results) {
   Node& node = *pending->node;
-  if (node.incarnation != pending->incarnation || node.replica == nullptr || pending->ended) return;
+  if (node.incarnation != pending->incarnation || node.member == nullptr || pending->ended) return;
   if (node.paused_until_us > now_us_) {
     return schedule(node, 0, [this, pending, results] { end(pending, results); });
   }
   pending->ended = true;
-  node.replica->on_reply(pending->batch.request, pending->batch.coordinator, results, now_ms());
+  node.replica().on_reply(pending->batch.request, pending->batch.coordinator, results, now_ms());
   run_iteration(node);
 }
 

@@ -10,6 +10,7 @@ namespace {
 using order_executor::Submit;
 
 constexpr base::DurationMs kAcceptMs = 20'000;
+constexpr uint64_t kLeaseUs = 2 * kSecond;
 
 }  // namespace
 
@@ -29,40 +30,60 @@ void ShopSimulation::create_order() {
   const auto quantity = static_cast<uint32_t>(1 + random_.below(2));
   order.lines.push_back({kBooks[random_.below(std::size(kBooks))], quantity});
   order.shipping_class = static_cast<orders::ShippingClass>(random_.below(3));
-  order.accept_before_ms = kShopStartTimeMs + now_ms() + kAcceptMs;
-  purchases_[id] = {std::move(order)};
+  database_.orders[id].row = {.id = id,
+                              .state = orders::State::kSubmitting,
+                              .book_ids = {order.lines[0].book_id},
+                              .quantities = {quantity},
+                              .amount = order.amount,
+                              .card_token = order.card_token,
+                              .shipping_class = order.shipping_class};
+  purchases_[id] = {.submit = std::move(order), .created_us = now_us_};
+  extend_deadline(id);
   submit(id);
   // Most cancellations follow the order immediately.
   if (chance(10))
     schedule(random_up_to(chance(70) ? 100 * kMs : 2 * kSecond), [this, id] { cancel(id); });
   // A late duplicate: another process took the order over, or the network delayed the request.
-  if (chance(25)) schedule(random_up_to(kAcceptMs * kMs), [this, id] { deliver(id); });
+  if (chance(25)) schedule(random_up_to(kAcceptMs * kMs), [this, id] { deliver(id, false); });
 }
 
-// Submits the order, and resends it every 500 ms until it has a result.
+// Stores a new accept_before in the row. It is computed from the cluster time (T1).
+void ShopSimulation::extend_deadline(const base::OrderId& id) {
+  purchases_.at(id).submit.accept_before_ms = database_.orders.at(id).accept_before_ms =
+      wall_ms() + cluster_time_ahead_ms_ + kAcceptMs;
+}
+
+// Submits the order, and resends it every 500 ms until it has a result. After the lease, a takeover
+// resends it for as long as its row is `submitting` (S6).
 void ShopSimulation::submit(const base::OrderId& id) {
-  if (purchases_.at(id).result != ShopperResult::kNone) return;
+  Purchase& purchase = purchases_.at(id);
+  if (row_of(id).state != orders::State::kSubmitting) {
+    if (purchase.result == ShopperResult::kNone) purchase.result = ShopperResult::kAccepted;
+    return;
+  }
   schedule(500 * kMs, [this, id] { submit(id); });
-  if (!chance(5)) deliver(id);
+  const bool taken_over = now_us_ >= purchase.created_us + kLeaseUs;
+  if ((taken_over || purchase.result == ShopperResult::kNone) && !chance(5))
+    deliver(id, taken_over);
 }
 
-void ShopSimulation::deliver(const base::OrderId& id) {
-  Purchase& purchase = purchases_.at(id);
-  const auto row = rows_.find(id);
-  const bool ended = purchase.result == ShopperResult::kRejected ||
-                     (row != rows_.end() && orders::terminal(row->second.state));
+void ShopSimulation::deliver(const base::OrderId& id, bool records_result) {
+  const Purchase& purchase = purchases_.at(id);
+  const bool ended = orders::terminal(row_of(id).state) ||
+                     (purchase.latest && orders::terminal(purchase.latest->state));
   // A takeover first stores a later accept_before, unless the order has ended. Its Submit may also
   // be delayed for a long time.
-  const bool taken_over = !ended && chance(20);
-  if (taken_over) purchase.submit.accept_before_ms = kShopStartTimeMs + now_ms() + kAcceptMs;
-  schedule(random_up_to(taken_over && chance(50) ? kAcceptMs * kMs : 5 * kMs),
-           [this, order = purchase.submit] {
+  const bool extended = !ended && chance(20);
+  if (extended) extend_deadline(id);
+  schedule(random_up_to(extended && chance(50) ? kAcceptMs * kMs : 5 * kMs),
+           [this, order = purchase.submit, records_result] {
              Node& node = pick_node();
-             schedule(node, 0, [this, &node, order] {
-               node.replica->submit(
+             schedule(node, 0, [this, &node, order, records_result] {
+               node.replica().submit(
                    order, false,
-                   [this, &node, order](const auto& result) {
-                     if (result.ok()) on_submit_result(node.replica->term(), order, *result);
+                   [this, &node, order, records_result](const auto& result) {
+                     if (result.ok())
+                       on_submit_result(node.replica().term(), order, *result, records_result);
                    },
                    now_ms());
                run_iteration(node);
@@ -71,9 +92,10 @@ void ShopSimulation::deliver(const base::OrderId& id) {
 }
 
 void ShopSimulation::on_submit_result(uint64_t term, const Submit& order,
-                                      const Replica::Submitted& result) {
+                                      const Replica::Submitted& result, bool records_result) {
   using SubmitOutcome = Replica::Outcome;
   Purchase& purchase = purchases_.at(order.id);
+  const bool submitting = row_of(order.id).state == orders::State::kSubmitting;
   if (result.outcome == SubmitOutcome::kAccepted || result.outcome == SubmitOutcome::kDuplicate) {
     if (purchase.result == ShopperResult::kRejected) {
       report_violation(absl::StrCat(order.id.value, " was accepted after a final rejection"));
@@ -81,25 +103,33 @@ void ShopSimulation::on_submit_result(uint64_t term, const Submit& order,
     if (purchase.result == ShopperResult::kNone) purchase.result = ShopperResult::kAccepted;
     purchase.accepted_in = std::min(purchase.accepted_in, term);
     ++outcome_.acknowledged;
+    const order_executor::OrderSummary& known = result.summary;
+    if (records_result && submitting) write_row(order.id, known.state, known.reason, known.index);
   }
-  if (result.outcome != SubmitOutcome::kExpired || purchase.result != ShopperResult::kNone) return;
-  // The state machine eventually drops finished orders, so only the row shows whether the order was
-  // accepted. A Submit with a later accept_before may also still be accepted.
-  if (rows_.contains(order.id)) {
-    purchase.result = ShopperResult::kAccepted;
-  } else if (order.accept_before_ms == purchase.submit.accept_before_ms) {
-    purchase.result = ShopperResult::kRejected;
+  // A Submit with a later accept_before may still be accepted.
+  if (result.outcome != SubmitOutcome::kExpired || !submitting ||
+      order.accept_before_ms != purchase.submit.accept_before_ms) {
+    return;
   }
+  // A log has lost this order. The real deadline is six times longer than the simulated one.
+  if (purchase.replayed) return extend_deadline(order.id);
+  if (purchase.result != ShopperResult::kNone) {
+    report_violation(absl::StrCat(order.id.value, " expired after it was accepted"));
+  }
+  purchase.result = ShopperResult::kRejected;
+  row_of(order.id).state = orders::State::kRejected;
 }
 
 void ShopSimulation::cancel(const base::OrderId& id) {
   ++admin_requests_;
   Node& node = pick_node();
   schedule(node, random_up_to(5 * kMs), [this, &node, id] {
-    node.replica->administer(order_executor::plan_cancel, id, [this, id](const auto& result) {
-      if (!result.ok() || result->outcome != Replica::AdminResult::Outcome::kDone) return;
-      purchases_.at(id).result = ShopperResult::kCanceled;
-    });
+    node.replica().administer(
+        order_executor::plan_cancel, id, [this, id, &node](const auto& result) {
+          if (!result.ok() || result->outcome != Replica::AdminResult::Outcome::kDone) return;
+          if (purchases_.at(id).replayed && node.replica().term() < newest_leader_term_) return;
+          purchases_.at(id).result = ShopperResult::kCanceled;
+        });
     run_iteration(node);
   });
 }
@@ -108,7 +138,9 @@ void ShopSimulation::cancel(const base::OrderId& id) {
 void ShopSimulation::run_operator() {
   if (healed_) return;
   schedule(random_up_to(2 * kSecond), [this] { run_operator(); });
-  for (const auto& [id, row] : rows_) {
+  for (const auto& [id, purchase] : purchases_) {
+    if (!purchase.latest) continue;
+    const Row& row = *purchase.latest;
     if (row.state == orders::State::kNeedsAttention && chance(30)) {
       administer(chance(50) ? order_executor::plan_retry : order_executor::plan_abort, id);
     }
@@ -122,7 +154,7 @@ void ShopSimulation::administer(Replica::Planner plan, const base::OrderId& id) 
   ++admin_requests_;
   Node& node = pick_node();
   schedule(node, random_up_to(5 * kMs), [this, &node, plan, id] {
-    node.replica->administer(plan, id, [](const auto&) {});
+    node.replica().administer(plan, id, [](const auto&) {});
     run_iteration(node);
   });
 }
@@ -130,10 +162,10 @@ void ShopSimulation::administer(Replica::Planner plan, const base::OrderId& id) 
 ShopSimulation::Node& ShopSimulation::pick_node() {
   if (random_.below(4) != 0) {
     for (auto& [id, node] : nodes_) {
-      if (node.replica != nullptr && node.replica->leading()) return node;
+      if (node.member != nullptr && !node.foreign && node.replica().leading()) return node;
     }
   }
-  return nodes_.at(1 + random_.below(nodes_.size()));
+  return random_member();
 }
 
 }  // namespace bookstore::sim

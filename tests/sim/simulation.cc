@@ -140,7 +140,11 @@ void Simulation::deliver(Node& node, raft::NodeId from, const std::string& bytes
   const auto* message = content ? std::get_if<raft::Message>(&*content) : nullptr;
   if (message != nullptr && trace_.keeps_text()) trace_.note(raft::describe(*message));
   if (!content) return;  // The checksum detected corruption in transit.
-  (void)node.driver->receive(from, std::move(*content));
+  const raft::StepResult result = node.driver->receive(from, std::move(*content));
+  // A node that loses entries in this workload either repairs its log or fails permanently.
+  if (result == raft::StepResult::kLogInconsistent || result == raft::StepResult::kSecondLeader) {
+    checker_.report_violation(absl::StrCat("node ", node.id, ": ", raft::name_of(result)));
+  }
   process_output(node);
 }
 

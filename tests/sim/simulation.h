@@ -32,6 +32,12 @@ struct Outcome {
   uint64_t repairs = 0;    // Completed log repairs.
   uint64_t failed = 0;     // Nodes lost to write faults or unrepairable corruption.
   uint64_t snapshots = 0;  // Snapshots installed from a leader.
+
+  // ShopSimulation only.
+  uint64_t replaced_logs = 0;        // Logs replaced after a loss.
+  uint64_t resent = 0;               // Acknowledged orders that a log lost and a takeover resent.
+  uint64_t recovered = 0;            // 1 if checkout closed and the operator began a new cluster.
+  uint64_t recovered_after_one = 0;  // 1 if that happened with only one damaged member.
 };
 
 // Deterministic simulation of a Raft cluster for one seed. The production core, log and driver run

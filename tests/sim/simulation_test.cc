@@ -39,6 +39,10 @@ TEST(ShopSimulation, ExecutesAcceptedOrdersOnceUnderFaults) {
   EXPECT_GT(report.sum.acknowledged, 5'000u);
   EXPECT_GT(report.sum.elections, 150u);
   EXPECT_GT(report.sum.restarts, 80u);
+  EXPECT_GT(report.sum.replaced_logs, 5u);
+  EXPECT_GT(report.sum.recovered, 0u);
+  const std::vector<const char*> faults = fault_names(Workload::kShop);
+  for (size_t i = 0; i < faults.size(); ++i) EXPECT_GT(report.sum.faults[i], 0u) << faults[i];
 }
 
 TEST(Simulation, SameSeedGivesIdenticalTrace) {

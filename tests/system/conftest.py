@@ -11,6 +11,8 @@ import pytest
 
 ROOT = pathlib.Path(__file__).resolve().parents[2]
 
+pytest.register_assert_rewrite("recovery_shop")
+
 
 def pytest_addoption(parser):
     parser.addoption("--slice", action="store_true", help="run the short version that CI runs")
@@ -26,12 +28,17 @@ def pytest_runtest_setup(item):
         pytest.skip("not part of the slice")
 
 
-def run_bookstore(*arguments, check=True):
-    """Runs ./bookstore and returns its standard output. With `check`, a non-zero exit code fails the test."""
+def bookstore_command():
+    """Returns the command line of ./bookstore with the installation options of this test run."""
     options = ["--no-install"] if os.environ.get("BOOKSTORE_INSTALL") == "no" else []
     if version := os.environ.get("BOOKSTORE_ACCEPT_PGVECTOR"):
         options += ["--accept-pgvector", version]
-    result = subprocess.run([ROOT / "bookstore", *options, *map(str, arguments)], stdout=subprocess.PIPE, text=True)
+    return [str(ROOT / "bookstore"), *options]
+
+
+def run_bookstore(*arguments, check=True):
+    """Runs ./bookstore and returns its standard output. With `check`, a non-zero exit code fails the test."""
+    result = subprocess.run([*bookstore_command(), *map(str, arguments)], stdout=subprocess.PIPE, text=True)
     print(result.stdout)
     assert not check or result.returncode == 0, f"./bookstore {arguments} failed"
     return result.stdout

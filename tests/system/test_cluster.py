@@ -1,4 +1,10 @@
 """Leader failures and membership changes in the executor cluster, under load."""
+import os
+import shutil
+import signal
+import time
+import urllib.request
+
 import pytest
 
 
@@ -20,4 +26,29 @@ def test_growing_to_three_members_and_shrinking_keeps_every_order(platform):
         platform.run("bench", "checkout", "--rate", 20, "--seconds", 3)
         platform.run("audit", "--wait", 20)
         assert len(platform.json("cluster", "status")["members"]) == members
+        assert platform.json("status")["healthy"]
         platform.run("down")
+
+
+@pytest.mark.long
+def test_up_without_quorum_warns_serves_books_and_removes_no_member(platform):
+    platform.up()
+    platform.run("down")
+    for name in ("executor", "executor-2"):
+        shutil.rmtree(platform.state / name)
+    output = platform.up("--executors", 1)
+    assert output.splitlines()[-1].startswith("WARNING: checkout is closed") and "ready in" not in output
+    assert urllib.request.urlopen(f"{platform.url}/v1/books").status == 200
+    assert (platform.state / "executor-3").exists()
+
+
+@pytest.mark.long
+def test_stopped_supervisor_is_reported_and_can_be_shut_down(platform):
+    platform.up()
+    metrics = urllib.request.urlopen(f"{platform.url}/metrics").read()
+    assert b"bookstore_supervisor_heartbeat_timestamp_seconds" in metrics
+    os.kill(platform.json("status")["pid"], signal.SIGSTOP)
+    deadline = time.monotonic() + 30
+    while "the supervisor is hanging" not in platform.run("status", check=False):
+        assert time.monotonic() < deadline, "status does not report the supervisor"
+    platform.run("down")

@@ -47,28 +47,42 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
   const forcedOpen = cluster.forced_open ?? [];
   if (forcedOpen.some((breaker) => breaker.startsWith('executor/'))) return EXECUTORS_DISABLED;
 
+  if (cluster.closed) {
+    return {
+      level: 'bad', headline: 'Checkout is closed', issue: '',
+      detail: 'The stored orders may be incomplete, so no order is accepted or executed. Browsing still works.',
+      advice: 'It stays closed until an operator acts:',
+    };
+  }
+  if (cluster.leader_conflict) {
+    return {
+      level: 'bad', headline: 'There are two leaders', issue: '',
+      detail: 'Two executors claim leadership in the same term or for different clusters.', advice: 'To diagnose: `./bookstore cluster why`',
+    };
+  }
+
   const down = cluster.members.filter(isDown);
   const reachable = cluster.members.length - down.length;
   const quorum = quorumOf(cluster);
   if (reachable < quorum) {
     return {
       level: 'bad', headline: 'Checkout is paused', issue: describeDown(down.map(nameOf)),
-      detail: `No quorum: ${reachable} of ${cluster.members.length} members reachable. Every accepted order is safe on disk. New ones are rejected, not charged.`,
-      advice: 'Restore a member; orders then resume automatically. A crashed process is restarted for you. For a hung one, find its pid with `./bookstore status` and run `kill -9`. To diagnose: `./bookstore cluster why`',
+      detail: `No quorum: ${reachable} of ${cluster.members.length} members reachable. Accepted orders wait. New ones are rejected, not charged.`,
+      advice: 'Restore a member; orders then resume automatically. A crashed process is restarted for you. For a hung one, find its pid with `./bookstore status` and run `kill -9`. If a majority is permanently lost: `./bookstore cluster force-new`. To diagnose: `./bookstore cluster why`',
     };
   }
   const leader = leaderOf(cluster);
-  const leaderless_ms = state.lastLeader ? now - state.lastLeader.at : 0;
+  const leaderless_ms = now - (state.lastLeader?.at ?? state.seconds[0]?.at ?? now);
   if (!leader && leaderless_ms > STALE_MS) {
     return {
       level: 'bad', headline: 'Checkout is paused', issue: 'No leader',
-      detail: `${plural(reachable, 'member')} reachable, but no leader for ${duration(leaderless_ms)}. Every accepted order is safe on disk. New ones are rejected, not charged.`,
+      detail: `${plural(reachable, 'member')} reachable, but no leader for ${duration(leaderless_ms)}. Accepted orders wait. New ones are rejected, not charged.`,
       advice: 'To diagnose: `./bookstore cluster why`',
     };
   }
   if (!leader) {
     return {
-      level: 'ok', headline: 'Electing a new leader', issue: '',
+      level: 'wait', headline: 'Electing a new leader', issue: '',
       detail: 'Accepted orders are safe on the other disks. Checkouts are briefly delayed.', advice: 'None. This takes about a second.',
     };
   }
@@ -102,7 +116,9 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
   const optional = cluster.services.filter(({ problem }) => problem);
   if (optional.length > 0) return { level: 'wait', headline: 'Orders are safe', detail: `${leaderText} Checkout is degraded; see Breakers.`, ...describeServices(optional) };
   if (cluster.warnings?.length) return { level: 'wait', headline: 'Orders are safe', issue: 'There are warnings', detail: leaderText, advice: 'Review the warnings:' };
+  if (cluster.issues?.length) return { level: 'wait', headline: 'Orders are accepted', issue: 'The cluster needs attention', detail: leaderText, advice: 'Review the problems:' };
   const waiting = second?.waiting;
+  if (waiting === null) return { level: 'wait', headline: 'Orders are accepted', issue: 'Unfinished orders could not be counted', detail: leaderText, advice: 'To diagnose: `./bookstore cluster why`' };
   if (waiting?.has_orders === false) {
     return { level: 'ok', headline: 'Ready for the first order', issue: '', detail: leaderText, advice: 'Place a test order: `./bookstore demo`' };
   }

@@ -19,11 +19,16 @@ function HealthBanner({ state, now }: Feed) {
   return (
     <section className={`health ${level}`} aria-label="Health summary">
       <h1><StatusIcon kind={level} /><span>{headline}{issue && <>. <i><RichText>{issue}</RichText></i></>}</span></h1>
-      <p className="detail"><RichText>{detail}</RichText></p>
+      <p className="detail">
+        <RichText>{detail}</RichText>
+        {state.cluster?.cluster_id && <> Cluster id: <code>{state.cluster.cluster_id}</code>.</>}
+        {level === 'ok' && <> Not checked here: the supervisor, idle inventory, the payment provider and the services’ certificates; see <code>./bookstore cluster why</code>.</>}
+      </p>
       <div className="advice">
         <h2>Action required</h2>
         <p><RichText>{advice}</RichText></p>
         {level !== 'unknown' && <ul>
+          {state.cluster?.issues?.map((problem) => <li key={problem}>{problem}</li>)}
           {state.cluster?.warnings?.map((warning) => <li key={warning}>{warning}</li>)}
           {stuck && stuck.orders > 0 && <li><Link href="/console/orders">{plural(stuck.orders, 'order')} needing attention</Link>{stuck.oldest_at && `, oldest from ${time(stuck.oldest_at)}`}</li>}
           {reviews && reviews.orders > 0 && <li><Link href="/console/orders">{plural(reviews.orders, 'order')} to review</Link></li>}

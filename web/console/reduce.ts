@@ -5,7 +5,10 @@ import { HISTORY_MS, leaderOf, nameOf, type Cluster, type LaneKind, type Member,
 const UPDATES_MAX = 50;
 const GAP_MS = 5_000;  // After a longer gap between messages, the state in between is unknown.
 
-const KINDS: Record<Member['role'], LaneKind> = { leader: 'lead', follower: 'up', learner: 'learn', non_member: 'learn', unreachable: 'down' };
+const KINDS: Record<Member['role'], LaneKind> = {
+  leader: 'lead', follower: 'up', learner: 'learn', non_member: 'learn', starting: 'learn', lost_entries: 'learn',
+  refused: 'down', foreign: 'down', unreachable: 'down',
+};
 
 // Returns the new state. Ignores messages that were already applied, because the server replays its
 // history after a reconnect.

@@ -6,7 +6,7 @@ import { count, duration } from './format';
 import { MAX_LAG_ENTRIES } from './health_summary';
 import { StatusIcon } from './components';
 import { Curve, Lane, ceiling, type Line, type TimeRange } from './time_chart';
-import { isDown, nameOf, type Member, type Sample, type Service, type State } from './state';
+import { nameOf, type Member, type Sample, type Service, type State } from './state';
 
 interface RowProps { kind?: string; title: ReactNode; scale?: string[]; details?: ReactNode; children: ReactNode }
 const Row = ({ kind = '', title, scale = [], details, children }: RowProps) => (
@@ -21,12 +21,15 @@ const Row = ({ kind = '', title, scale = [], details, children }: RowProps) => (
 const MEMBER_STATES = {
   lead: ['lead', 'leader'], up: ['ok', 'follower'], late: ['late', 'lagging'],
   learn: ['late', 'learner'], down: ['bad', 'is down'],
+  non_member: ['late', 'not a member'], starting: ['late', 'starting'], lost_entries: ['late', 'lost entries'],
+  refused: ['bad', 'refused'], foreign: ['bad', 'other cluster'],
 } as const;
 
 function memberState(member: Member): keyof typeof MEMBER_STATES {
-  if (isDown(member)) return 'down';
+  if (member.role === 'unreachable') return 'down';
   if (member.role === 'leader') return 'lead';
-  if (member.role !== 'follower') return 'learn';
+  if (member.role === 'learner') return 'learn';
+  if (member.role !== 'follower') return member.role;
   return member.behind > MAX_LAG_ENTRIES ? 'late' : 'up';
 }
 
@@ -43,7 +46,7 @@ function MemberRow({ range, second, member, lanes }: { range: TimeRange; second:
   const behind = member.behind > 2 ? `${count(member.behind)} entries behind` : 'up to date';
   return (
     <Row kind={kind} title={<><StatusIcon kind={icon} /><b>{name}</b> <span className="row-status">{label}</span></>}
-      details={kind === 'down' ? down : kind === 'lead' ? `term ${count(member.term)}` : behind}>
+      details={kind === 'down' ? down : kind === 'lead' ? `term ${count(member.term)}` : kind === member.role ? 'does not vote' : behind}>
       <Lane range={range} intervals={lanes[name] ?? []} />
     </Row>
   );

@@ -1,11 +1,14 @@
 // The console's state and the messages of GET /admin/v1/events from which reduce.ts computes it.
 
 export interface Member {
-  id: number; address: string; role: 'leader' | 'follower' | 'learner' | 'non_member' | 'unreachable';
+  id: number; address: string; role: 'leader' | 'follower' | 'learner' | 'non_member' | 'starting' | 'lost_entries' | 'refused' | 'foreign' | 'unreachable';
   term: number; last: number; behind: number; problem: string;
 }
 export interface Service { name: string; code: string; problem: string; needed: boolean }
-export interface Cluster { at: string; leader: number | null; term: number; quorum: number; members: Member[]; services: Service[]; warnings?: string[]; forced_open?: string[] }
+export interface Cluster {
+  at: string; leader: number | null; term: number; quorum: number; members: Member[]; services: Service[]; warnings?: string[]; forced_open?: string[];
+  cluster_id?: string; closed?: { code: string; reason: string } | null; leader_conflict?: boolean; issues?: string[];
+}
 export interface OrderCount { orders: number; oldest_at: string | null }
 export interface Second {
   at: string; window_ms: number; accepted: number; refused: number; median_ms: number | null; p99_ms: number | null;

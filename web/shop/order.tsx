@@ -16,7 +16,7 @@ const time = (text: string) => new Date(text).toLocaleTimeString(LOCALE, { hour:
 
 // The platform's own failure reasons. Any other reason is one of the payment provider's many
 // decline codes.
-const PLATFORM_REASONS = ['aborted', 'amount_differs', 'capture_refused', 'contradiction', 'given_up', 'operator', 'out_of_stock', 'refused'];
+const PLATFORM_REASONS = ['aborted', 'aborted_by_operator', 'amount_differs', 'canceled_by_customer', 'canceled_by_operator', 'capture_refused', 'contradiction', 'given_up', 'operator', 'order_lost', 'out_of_stock', 'refused', 'superseded'];
 const isDeclined = ({ status, reason = '' }: Order) => status === 'failed' && /^[a-z_]+$/.test(reason) && !PLATFORM_REASONS.includes(reason);
 const DECLINE_HINTS: Record<string, string> = {
   insufficient_funds: 'That card has insufficient funds; another one may work.',
@@ -30,6 +30,7 @@ const LATE_MS = 15_000;
 // order. `late`: the status has not changed for LATE_MS. `inCart`: one of its books is in the cart.
 function statusMessage(order: Order, { mine, late, inCart }: Record<'mine' | 'late' | 'inCart', boolean>): [heading: string, explanation: ReactNode] {
   const cartNote = mine && inCart ? ' Your books are back in the cart.' : '';
+  if (order.reason === 'order_lost') return ['We could not complete this order.', 'Your card was charged, but a fault on our side stopped the order. Please contact us with the order number, and we will send your books or refund you.'];
   switch (order.status) {
     case 'received':
     case 'submitting': return ['Your order is on its way to us.', 'This takes a moment. You can leave; it will be here when you come back.'];

@@ -38,6 +38,7 @@ export function OrderAlerts({ path }: Route) {
   if (isSending(cart?.press)) return <Alert message="Another tab is placing your order." link="See it, or stop it" />;
   if (cart?.press) return <Alert message="Your order has not been confirmed yet. It may still arrive as it was sent." link="See what was sent" />;
   if (!cart?.untold) return null;
+  if (cart.untold.code === 'order_lost') return <Alert message="Your card was charged, but we could not complete your order." link="See what to do" />;
   if (['perhaps', 'key_reused'].includes(cart.untold.code)) return <Alert message="Your order may have reached us." link="Find out" />;
   return <Alert message="Your order was not placed, and nothing was charged." link="See why" />;
 }

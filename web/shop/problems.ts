@@ -72,6 +72,7 @@ const NOTICES: Record<string, Notice> = {
   books: { tone: 'wait', summary: 'We cannot sell this cart as it is. Nothing was ordered.', advice: 'Remove or replace a book and try again.', link: ['Change the cart', '/cart'] },
   in_progress: { tone: '', summary: 'Your order is on its way.', advice: 'It was sent a moment ago, here or in another tab. This page will update automatically.' },
   key_reused: { tone: '', summary: 'You have already bought this cart.', advice: 'Nothing was ordered a second time.' },
+  order_lost: { tone: 'bad', summary: 'Your card was charged for this cart, but a fault on our side lost the order.', advice: 'You have not been charged again. Please contact us, and we will send your books or refund you.' },
   no_answer: { tone: 'wait', summary: 'The connection broke while you were ordering.', advice: 'We are finding out whether your order arrived. You cannot be charged twice.' },
   too_many_tries: { tone: 'bad', summary: 'This order was declined ten times, so we stopped. Nothing was charged.', advice: 'Your bank can explain why. You can then order again with another card.' },
   slow: { tone: 'wait', summary: 'This takes longer than usual.', advice: 'Your order has been sent, and we are waiting for confirmation. You cannot be charged twice.' },
@@ -84,6 +85,8 @@ const NOTICES: Record<string, Notice> = {
   other_form: { tone: 'wait', summary: 'Some details in your last try were not right. Nothing was ordered.', advice: 'Fill in the form and press the button to see what needs correcting.' },
   perhaps: { tone: 'wait', summary: 'This page was closed while your order was on its way.', advice: 'Enter your card once more and press the button: if the order had arrived, you will see it, and you are not charged twice.' },
   offline: { tone: 'wait', summary: 'We cannot reach the shop right now.', advice: 'You can keep typing. The button will work as soon as the connection is back.' },
+  // Does not state that nothing was ordered, because an earlier try may have been charged.
+  checkout_closed: { tone: 'wait', summary: 'Our checkout is closed for the moment.', advice: 'Your cart is saved, so you can order with the button below once we are back. You cannot be charged twice.' },
   disk_full: { ...BUSY, summary: 'We cannot take orders right now. Nothing was ordered yet.' },
 };
 NOTICES.outcome_unknown = { ...NOTICES.no_answer, summary: 'Our checkout was held up in the middle of your order.' };

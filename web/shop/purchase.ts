@@ -24,6 +24,7 @@ function rejectionNotice({ code, errors, orderId }: Rejection, otherErrors: Fiel
     ...fields > 0 && !errors.some(isDecline) ? { ...fieldsNotice(fields), fields } : notice(cartInvalid ? 'books' : code),
     ...code === 'key_reused' && orderId && { link: ['See the order', `/orders/${orderId}`] },
     details: code === 'total_mismatch' ? [] : otherErrors.flatMap(({ detail }) => detail ?? []),
+    ...code === 'order_lost' && orderId && { details: [`Your order number is ${orderId}.`] },
   };
 }
 

@@ -190,7 +190,7 @@ export function recordOrder(order: { id: string; created_at: string; customer_to
 
 export const markSeen = (id: string) => change((state) => ({ ...state, placed: state.placed.map((entry) => (entry.id === id ? { ...entry, unseen: undefined } : entry)) }));
 
-export const isFailedOrRejected = ({ status }: Order) => status === 'failed' || status === 'rejected';
+export const isFailedOrRejected = ({ status, reason }: Order) => (status === 'failed' || status === 'rejected') && reason !== 'order_lost';
 
 // Returns a later order than `id` that contains `book` and has not failed, if there is one.
 export const findReorder = ({ placed: orders }: StoredState, id: string, book: string) => (
@@ -203,7 +203,7 @@ export function settleOrder(order: Order) {
   const { id, status } = order;
   const { items, key } = read().placed.find((entry) => entry.id === id) ?? {};
   const failed = isFailedOrRejected(order);
-  if (!items || !(failed || status === 'completed' || status === 'canceled')) return;
+  if (!items || !(failed || status === 'completed' || status === 'canceled' || order.reason === 'order_lost')) return;
   const returnedItems = items.filter(({ book_id }) => failed && !findReorder(read(), id, book_id));
   change((state) => ({
     ...state,

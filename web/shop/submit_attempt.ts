@@ -48,7 +48,8 @@ async function send(key: string, id: string, requestBody: object, onProblem: (co
   for (let tries = 0; !isDone(); tries++) {
     attempts.update(id, { leaseUntil: newLease(), unanswered: true });
     const result = await customerRequest<Order>('/v1/checkout', { method: 'POST', headers: { 'Idempotency-Key': key }, body: requestBody }).then(({ body }) => body, toProblem);
-    if (!(result instanceof Problem && result.retryable)) return result;
+    // A closed checkout waits for an operator, which takes longer than a shopper stays on the page.
+    if (!(result instanceof Problem && result.retryable) || result.code === 'checkout_closed') return result;
     unanswered ||= result.code === 'no_answer';
     attempts.update(id, { unanswered });
     onProblem(result.code);
@@ -94,7 +95,8 @@ export async function runAttempt(key: string, attempt: SubmitAttempt, requestBod
 
 // Returns the rejection to show for an attempt, given the error response to its status query. The
 // code is `perhaps` if the server does not support the query.
-function rejectionFor({ stop = 'left', unanswered }: SubmitAttempt, { status, code, errors }: Problem): Rejection {
+function rejectionFor({ stop = 'left', unanswered }: SubmitAttempt, { status, code, errors, orderId }: Problem): Rejection {
+  if (code === 'order_lost') return { code, errors, orderId };
   if (status === 405 || code === 'no_such_route') return { code: 'perhaps', errors: [] };
   // If every request got a response, a rejection stored under this key is from an earlier attempt.
   return status === 404 || !unanswered ? { code: stop, errors: [] } : { code, errors };

@@ -99,6 +99,9 @@ std::optional<Response> Checkout::run_round(bool first) {
       order_id_ = record->order_id.value;  // Lets the client show what was bought.
       return error_response("key_reused", "This key was already used for order " + order_id_ +
                                               ". Use a new Idempotency-Key for a new purchase.");
+    case KeyAction::kLost:
+      return lost_order_response(record->lost_order_id,
+                                 telemetry::trace_id(request_context_.traceparent));
     case KeyAction::kTooManyTries:
       return error_response("too_many_tries",
                             "Check the order details and send them with a new Idempotency-Key.");
@@ -107,6 +110,7 @@ std::optional<Response> Checkout::run_round(bool first) {
     case KeyAction::kQueryExecutor:
       return finish_submitting(*record);
     case KeyAction::kRetake:
+      if (checkout_closed()) return error_response("checkout_closed");
       leased =
           services_.orders.retake(record->order_id, record->attempt, config_.lease_ms, deadline_);
       if (leased.ok() && *leased)
@@ -234,8 +238,8 @@ std::optional<Response> Checkout::response_for_submit(const SubmitResult& result
   if (!only_submit && result.rejection != orders::kReasonExpired)
     return error_response("outcome_unknown");
   Response error = error_response(result.rejection, /*detail=*/"", result.retry_after_ms);
-  const std::string_view reason =
-      result.rejection == "disk_full" ? orders::kReasonUnavailable : result.rejection;
+  const bool unavailable = result.rejection == "disk_full" || result.rejection == "checkout_closed";
+  const std::string_view reason = unavailable ? orders::kReasonUnavailable : result.rejection;
   const auto recorded = services_.orders.reject_submitting({order_id_}, attempt, reason,
                                                            {error.status, error.body}, deadline_);
   if (!recorded.ok()) return error_response("outcome_unknown");
@@ -265,6 +269,7 @@ std::variant<orders::Claim, Response> Checkout::price_order(
     return problem_response(error);
   }
   // Fail before creating an order or contacting the card provider if the executor cannot accept it.
+  if (checkout_closed()) return error_response("checkout_closed");
   if (services_.executor.disk_full()) return error_response("disk_full");
   auto& [lines, total] = std::get<PricedOrder>(priced);
   orders::Claim claim;
@@ -287,6 +292,11 @@ std::variant<orders::Claim, Response> Checkout::price_order(
                       key_decision.action == KeyAction::kSupersede, key_decision.rejections};
   }
   return claim;
+}
+
+bool Checkout::checkout_closed() {
+  return services_.executor.checkout_closed(
+      {.deadline = deadline_, .traceparent = request_context_.traceparent});
 }
 
 Response Checkout::replay(const orders::KeyRecord& record) {

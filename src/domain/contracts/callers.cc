@@ -12,6 +12,7 @@ constexpr std::string_view kDomain = ".bookstore.internal";
 
 constexpr std::array<std::string_view, 1> kOrchestrators = {"orchestrator"};
 constexpr std::array<std::string_view, 1> kExecutors = {"executor"};
+constexpr std::array<std::string_view, 1> kOperators = {"operator"};
 constexpr std::array<std::string_view, 2> kOrchestratorsAndOperators = {"orchestrator", "operator"};
 
 struct Rule {
@@ -31,12 +32,15 @@ constexpr Rule kRules[] = {
     // executors may therefore send them.
     {inventory::kService, "", kExecutors},
     {payment::kService, payment::kTokenise.name, kOrchestrators},
+    {payment::kService, payment::kListProviderOperations.name, kOperators},
+    {payment::kService, payment::kVoidAuthorisation.name, kOperators},
     {payment::kService, "", kExecutors},
-    // Operators act on orders through an orchestrator, which checks the admin token. Only status
-    // and cluster administration can be called directly.
+    // Operators act on orders through an orchestrator, which checks the admin token. Only status,
+    // cluster administration and recovery can be called directly.
     {executor::kService, executor::kStatus.name, kOrchestratorsAndOperators},
     {executor::kService, executor::kChangeCluster.name, kOrchestratorsAndOperators},
     {executor::kService, executor::kConfigure.name, kOrchestratorsAndOperators},
+    {executor::kService, executor::kListOrders.name, kOperators},
     {executor::kService, "", kOrchestrators},
     // Raft messages, including votes.
     {executor::kPeersService, "", kExecutors},

@@ -21,6 +21,12 @@ TEST(Callers, OnlyExecutorsMayCallParticipantsAndRaftPeers) {
   EXPECT_THAT(callers(executor::kService, "Submit"), ElementsAre("orchestrator"));
 }
 
+TEST(Callers, OnlyOperatorsMayCallRecoveryMethods) {
+  EXPECT_THAT(callers(payment::kService, "ListProviderOperations"), ElementsAre("operator"));
+  EXPECT_THAT(callers(payment::kService, "VoidAuthorisation"), ElementsAre("operator"));
+  EXPECT_THAT(callers(executor::kService, "ListOrders"), ElementsAre("operator"));
+}
+
 TEST(Callers, CertificateNameMapsToExactlyOneRole) {
   for (const std::string_view role : kRoles) EXPECT_EQ(role_of(certificate_name(role)), role);
   for (const char* other :

@@ -73,6 +73,11 @@ inline constexpr Method<TokeniseRequest, TokeniseReply> kTokenise{kService, "Tok
 inline constexpr Method<PrepareRequest, common::ParticipantReply> kPrepare{kService, "Prepare"};
 inline constexpr Method<FinishRequest, common::ParticipantReply> kCommit{kService, "Commit"};
 inline constexpr Method<FinishRequest, common::ParticipantReply> kAbort{kService, "Abort"};
+// Used by `audit` and `reconcile`.
+inline constexpr Method<ListProviderOperationsRequest, ListProviderOperationsReply>
+    kListProviderOperations{kService, "ListProviderOperations"};
+inline constexpr Method<VoidAuthorisationRequest, VoidAuthorisationReply> kVoidAuthorisation{
+    kService, "VoidAuthorisation"};
 }  // namespace payment
 
 namespace executor {
@@ -86,6 +91,7 @@ inline constexpr Method<AdminRequest, AdminReply> kAbortOrder{kService, "AbortOr
 inline constexpr Method<AdminRequest, AdminReply> kCancelOrder{kService, "CancelOrder"};
 inline constexpr Method<GetOrderRequest, DescribeOrderReply> kDescribeOrder{kService,
                                                                             "DescribeOrder"};
+inline constexpr Method<ListOrdersRequest, ListOrdersReply> kListOrders{kService, "ListOrders"};
 inline constexpr Method<ChangeClusterRequest, ChangeClusterReply> kChangeCluster{kService,
                                                                                  "ChangeCluster"};
 // Changes the replicated queue settings.
@@ -93,6 +99,7 @@ inline constexpr Method<ConfigureRequest, ConfigureReply> kConfigure{kService, "
 inline constexpr char kPeersService[] = "bookstore.order_executor.v1.ExecutorPeers";
 // Carries Raft messages between executor members.
 inline constexpr Method<DeliverRequest, DeliverReply> kDeliver{kPeersService, "Deliver"};
+inline constexpr Method<JoinRequest, JoinReply> kJoin{kPeersService, "Join"};
 }  // namespace executor
 
 }  // namespace bookstore::contracts

@@ -47,6 +47,8 @@ TEST_F(Methods, MatchProtoDescriptors) {
   expect_described(payment::kPrepare);
   expect_described(payment::kCommit);
   expect_described(payment::kAbort);
+  expect_described(payment::kListProviderOperations);
+  expect_described(payment::kVoidAuthorisation);
   expect_described(executor::kSubmit);
   expect_described(executor::kGetOrder);
   expect_described(executor::kStatus);
@@ -56,7 +58,9 @@ TEST_F(Methods, MatchProtoDescriptors) {
   expect_described(executor::kDescribeOrder);
   expect_described(executor::kChangeCluster);
   expect_described(executor::kConfigure);
+  expect_described(executor::kListOrders);
   expect_described(executor::kDeliver);
+  expect_described(executor::kJoin);
   size_t declared = 0;
   for (const char* service :
        {clean_up::kService, verification::kService, fraud::kService, suggestions::kService,

@@ -11,7 +11,7 @@ bookstore_test(NAME executor_client_core_test LABELS fast pure DEPS executor_cli
 bookstore_library(NAME executor_client LAYER 3
   HDRS client.h cluster_report.h member_names.h members.h
   SRCS client.cc client_operators.cc cluster_report.cc member_names.cc members.cc
-  DEPS base contracts executor_client_core json rpc telemetry
+  DEPS base cluster_record_core contracts executor_client_core json rpc telemetry
   EXTERNAL threads)
 
 bookstore_test(NAME executor_client_test DEPS executor_client

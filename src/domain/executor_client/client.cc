@@ -4,8 +4,10 @@
 #include <chrono>
 #include <set>
 #include <thread>
+#include <tuple>
 #include <utility>
 
+#include "executor_client/cluster_report.h"
 #include "rpc/breaker_wire.h"
 #include "rpc/error_detail.h"
 #include "telemetry/throttle.h"
@@ -38,6 +40,8 @@ std::optional<Submission::Outcome> outcome_of(executor::SubmitOutcome outcome) {
       return Outcome::kExpired;
     case executor::SUBMIT_OUTCOME_DISK_FULL:
       return Outcome::kDiskFull;
+    case executor::SUBMIT_OUTCOME_CLOSED:
+      return Outcome::kClosed;
     default:
       return std::nullopt;
   }
@@ -76,10 +80,16 @@ absl::StatusOr<OrderView> view_of(const Members::Replies<GetOrder>& replies) {
 
 }  // namespace
 
+bool MemberStatus::active() const {
+  return status.ok() && !foreign &&
+         (status->state() == executor::MEMBER_STATE_ACTIVE ||
+          status->state() == executor::MEMBER_STATE_UNSPECIFIED);
+}
+
 const executor::StatusReply* leader_of(const std::vector<MemberStatus>& members) {
   const executor::StatusReply* leader = nullptr;
   for (const MemberStatus& member : members) {
-    const bool leads = member.status.ok() && member.status->leader();
+    const bool leads = member.status.ok() && member.status->leader() && !member.foreign;
     if (leads && (leader == nullptr || member.status->term() > leader->term())) {
       leader = &*member.status;
     }
@@ -96,6 +106,17 @@ rpc::CallOptions Client::call_options(const CallScope& scope, base::DurationMs t
   return {.deadline = scope.deadline.at_most(clock_, timeout_ms),
           .order = {},
           .traceparent = scope.traceparent};
+}
+
+void Client::set_cluster_id(std::string cluster_id) {
+  const std::lock_guard lock(mutex_);
+  cluster_id_ = std::move(cluster_id);
+}
+
+// A member without an id has an older version or has not been admitted yet.
+bool Client::is_foreign(const executor::StatusReply& status) const {
+  const std::lock_guard lock(mutex_);
+  return !cluster_id_.empty() && !status.cluster_id().empty() && status.cluster_id() != cluster_id_;
 }
 
 // --- Submitting ----------------------------------------------------------------------------------
@@ -160,8 +181,8 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
                                                             const CallScope& scope,
                                                             SubmitResult& result) {
   // A leader of the highest known term is sufficient; do not wait for unresponsive members.
-  const auto enough = [term = members.term()](const executor::StatusReply& reply) {
-    return reply.leader() && reply.term() >= term;
+  const auto enough = [this, term = members.term()](const executor::StatusReply& reply) {
+    return reply.leader() && reply.term() >= term && !is_foreign(reply);
   };
   const auto replies = members.call_all(executor::kStatus, executor::StatusRequest(),
                                         call_options(scope, config_.probe_timeout_ms), enough);
@@ -170,12 +191,14 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
   };
   result.retry_after_ms = breaker_wait_ms(replies.front());
   std::vector<std::optional<Submission::Probe>> probes;
-  for (const auto& reply : replies) {
+  for (size_t member = 0; member < replies.size(); ++member) {
+    const auto& reply = replies[member];
     result.retry_after_ms = std::min(result.retry_after_ms, breaker_wait_ms(reply));
     probes.emplace_back();
     if (!reply.ok()) continue;
-    members.record_status(*reply);
-    probes.back() = Submission::Probe{reply->leader(), reply->term()};
+    const bool foreign = is_foreign(*reply);
+    members.record_status(member, *reply, foreign);
+    if (!foreign) probes.back() = Submission::Probe{reply->leader(), reply->term()};
   }
   return probes;
 }
@@ -183,6 +206,8 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
 Step Client::send(Members& members, Submission& submission, size_t member,
                   const executor::SubmitRequest& request, const CallScope& scope,
                   SubmitResult& result) {
+  // A leader hint can name an address at which a member of another cluster now listens.
+  if (members.is_foreign(member)) return submission.not_sent(clock_.steady_ms());
   rpc::CallOptions options = call_options(scope, config_.submit_timeout_ms);
   options.order = scope.order;
   options.idempotent = false;  // only the executor's own reply proves the outcome
@@ -218,12 +243,16 @@ Client::QueryResult Client::query_order(Members& members, const std::string& ord
   const auto leads_later = [sent_term](const executor::GetOrderReply& reply) {
     return reply.leader_term() > sent_term;
   };
-  const auto replies =
-      members.call_all(executor::kGetOrder, get_order_request(order_id), options,
-                       [&](const auto& reply) { return has_order(reply) || leads_later(reply); });
+  // A foreign leader's term proves nothing, so its reply must not end the wait for the others.
+  bool any_foreign = false;
+  for (size_t member = 0; member < members.size(); ++member)
+    any_foreign = any_foreign || members.is_foreign(member);
+  const auto replies = members.call_all(
+      executor::kGetOrder, get_order_request(order_id), options,
+      [&](const auto& reply) { return has_order(reply) || (leads_later(reply) && !any_foreign); });
   QueryResult query;
   for (size_t member = 0; member < replies.size(); ++member) {
-    if (!replies[member].ok()) continue;
+    if (!replies[member].ok() || members.is_foreign(member)) continue;
     members.record_time(replies[member]->time_ms());
     members.record_term(replies[member]->leader_term());
     if (leads_later(*replies[member])) query.later_leader = member;
@@ -256,7 +285,7 @@ std::string unlisted_leader(const std::vector<MemberStatus>& statuses) {
   std::string address;
   uint64_t term = 0;
   for (const MemberStatus& member : statuses) {
-    if (!member.status.ok()) continue;
+    if (!member.active()) continue;
     if (member.status->leader()) return "";
     if (member.status->leader_id() == 0 || member.status->term() < term) continue;
     term = member.status->term();
@@ -265,12 +294,15 @@ std::string unlisted_leader(const std::vector<MemberStatus>& statuses) {
   return address;
 }
 
-// Removes duplicates of a member that is reachable at several addresses.
+// Removes duplicates of a member that is reachable at several addresses. Two processes with one
+// member id differ in their cluster, state or role, and are both kept.
 void remove_duplicate_members(std::vector<MemberStatus>& statuses) {
-  std::set<uint64_t> seen;
+  std::set<std::tuple<uint64_t, std::string, int, bool>> seen;
   std::erase_if(statuses, [&seen](const MemberStatus& member) {
-    return member.status.ok() && member.status->member() != 0 &&
-           !seen.insert(member.status->member()).second;
+    if (!member.status.ok() || member.status->member() == 0) return false;
+    const executor::StatusReply& status = *member.status;
+    return !seen.emplace(status.member(), status.cluster_id(), status.state(), status.leader())
+                .second;
   });
 }
 
@@ -285,24 +317,42 @@ std::vector<MemberStatus> Client::status(const CallScope& scope) {
       members->call_all(executor::kStatus, request, call_options(scope, config_.probe_timeout_ms));
   std::vector<MemberStatus> statuses;
   for (size_t member = 0; member < replies.size(); ++member) {
-    if (replies[member].ok()) {
-      members->record_status(*replies[member]);
-      if (replies[member]->leader()) members->record_leader(member);
-    }
-    statuses.push_back({members->address(member), std::move(replies[member])});
+    const bool foreign = replies[member].ok() && is_foreign(*replies[member]);
+    if (replies[member].ok()) members->record_status(member, *replies[member], foreign);
+    statuses.push_back({members->address(member), std::move(replies[member]), foreign});
+  }
+  const executor::StatusReply* const leading = leader_of(statuses);
+  for (size_t member = 0; member < statuses.size(); ++member) {
+    if (statuses[member].status.ok() && &*statuses[member].status == leading)
+      members->record_leader(member);
   }
   const auto responded = [](const MemberStatus& member) { return member.status.ok(); };
-  const auto leads = [](const MemberStatus& member) {
-    return member.status.ok() && member.status->leader();
-  };
-  needs_refresh_ = !std::all_of(statuses.begin(), statuses.end(), responded) ||
-                   std::none_of(statuses.begin(), statuses.end(), leads);
+  needs_refresh_ = !std::ranges::all_of(statuses, responded) || leading == nullptr;
   if (const std::string leader = unlisted_leader(statuses);
       !leader.empty() && !members->find(leader))
     names_.learn(leader);
   remove_duplicate_members(statuses);
+  if (std::ranges::any_of(statuses, responded)) cache_findings(statuses);
   cache_breakers(statuses);
   return statuses;
+}
+
+void Client::cache_findings(const std::vector<MemberStatus>& statuses) {
+  Findings findings{closure_of(statuses), !leader_conflict(statuses).empty()};
+  const std::lock_guard lock(mutex_);
+  findings_ = std::move(findings);
+  findings_at_ms_ = clock_.steady_ms();
+}
+
+Client::Findings Client::findings() const {
+  const std::lock_guard lock(mutex_);
+  return clock_.steady_ms() - findings_at_ms_ < kStatusFreshMs ? findings_ : Findings();
+}
+
+bool Client::checkout_closed(const CallScope& scope) {
+  if (findings().closure.code.empty()) return false;
+  status(scope);
+  return !findings().closure.code.empty();
 }
 
 void Client::cache_breakers(const std::vector<MemberStatus>& statuses) {

@@ -11,6 +11,7 @@
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "base/random.h"
+#include "cluster_record/closure.h"
 #include "contracts/methods.h"
 #include "executor_client/member_names.h"
 #include "executor_client/members.h"
@@ -30,9 +31,10 @@ struct SubmitResult {
   };
   Kind kind = Kind::kUnknown;
   contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
-  std::string reason;     // reason for `state`; may be empty
-  uint64_t index = 0;     // log index of the entry that produced `state`
-  std::string rejection;  // if kRejected: no_leader, queue_full, expired or disk_full
+  std::string reason;  // reason for `state`; may be empty
+  uint64_t index = 0;  // log index of the entry that produced `state`
+  // If kRejected: no_leader, queue_full, expired, disk_full or checkout_closed.
+  std::string rejection;
   // If kRejected because circuit breakers are open, `rejection` is no_leader and this is the time
   // until one admits a call; otherwise 0.
   base::DurationMs retry_after_ms = 0;
@@ -71,9 +73,13 @@ struct AdminResult {
 struct MemberStatus {
   std::string address;
   absl::StatusOr<contracts::executor::StatusReply> status;
+  bool foreign = false;  // its cluster id differs from the one passed to Client::set_cluster_id()
+
+  // Returns true if the member responded, is not foreign and is in the state ACTIVE.
+  bool active() const;
 };
 // Returns the status of the member that claims leadership in the highest term, or null if none
-// claims it. The pointer refers into `members`.
+// claims it. Ignores foreign members. The pointer refers into `members`.
 const contracts::executor::StatusReply* leader_of(const std::vector<MemberStatus>& members);
 
 // Client for the order executor, the Raft cluster that queues orders and runs their two-phase
@@ -130,10 +136,26 @@ class Client {
   // it periodically to follow DNS and membership changes.
   std::vector<MemberStatus> status(const CallScope& scope);
 
-  // Operator commands. retry_order() resumes an order that needs attention, and
-  // abort_order() ends an order without a charge. Unavailable means that no leader was found and
-  // InvalidArgument that the request is malformed; in both cases nothing was changed. After any
-  // other error the outcome is unknown; check the order's state before retrying.
+  // Sets the cluster id that the database records. A member that reports another id receives no
+  // orders and no commands. While the id is empty, every member is accepted.
+  void set_cluster_id(std::string cluster_id);
+
+  // What the last status() call with a response found; see closure_of() and leader_conflict().
+  struct Findings {
+    cluster_record::Closure closure;
+    bool leader_conflict = false;
+  };
+  // Returns no findings if that call is more than 5 s old.
+  Findings findings() const;
+  // Returns true if checkout is closed. Makes no call while findings() has no closure. Otherwise it
+  // calls status(), so that the first checkout after a recovery succeeds.
+  bool checkout_closed(const CallScope& scope);
+
+  // Operator commands. retry_order() resumes an order that needs attention, and abort_order() ends
+  // an order without a charge. Unavailable means that no leader was found, FailedPrecondition that
+  // checkout is closed and InvalidArgument that the request is malformed; in these cases nothing
+  // was changed. After any other error the outcome is unknown; check the order's state before
+  // retrying.
   absl::StatusOr<AdminResult> retry_order(const std::string& order_id, const CallScope& scope);
   absl::StatusOr<AdminResult> abort_order(const std::string& order_id, const CallScope& scope);
   // Cancels a waiting order for its customer. Rejected with `begun` once execution has started.
@@ -193,6 +215,8 @@ class Client {
                                                 const CallScope& scope);
   absl::StatusOr<AdminResult> administer(const AdminMethod& method, const std::string& order_id,
                                          const CallScope& scope);
+  bool is_foreign(const contracts::executor::StatusReply& status) const;
+  void cache_findings(const std::vector<MemberStatus>& statuses);
   void cache_breakers(const std::vector<MemberStatus>& statuses);
   rpc::CallOptions call_options(const CallScope& scope, base::DurationMs timeout_ms) const;
 
@@ -200,7 +224,10 @@ class Client {
   const base::Clock& clock_;
   std::atomic<uint64_t> submits_{0}, accepted_{0}, already_accepted_{0}, rejected_{0}, unknown_{0};
   std::atomic<bool> needs_refresh_{false};  // as of the last status() call
-  mutable std::mutex mutex_;                // guards execution_breakers_
+  mutable std::mutex mutex_;                // guards the fields below, except names_
+  std::string cluster_id_;
+  Findings findings_;
+  base::SteadyMs findings_at_ms_ = 0;
   std::vector<rpc::BreakerReport> execution_breakers_;
   MemberNames names_;  // declared last, so that it is destroyed first
 };

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "executor_client/client.h"
+#include "executor_client/cluster_report.h"
 #include "rpc/error_detail.h"
 
 namespace bookstore::executor_client {
@@ -80,6 +81,11 @@ absl::StatusOr<typename M::Reply> Client::call_leader(const M& method,
       }
     }
     if (search_deadline.passed(clock_)) {
+      // While checkout is closed, the leader also returns NOT_LEADER.
+      if (const auto closure = closure_of(status(scope)); !closure.code.empty()) {
+        return absl::FailedPreconditionError("nothing was changed, because checkout is closed: " +
+                                             closure.reason);
+      }
       return absl::UnavailableError("the executor has no leader; nothing was changed");
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(config_.pause_max_ms / 2));

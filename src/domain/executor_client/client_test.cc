@@ -146,6 +146,8 @@ TEST_F(ClientTest, PropagatesExecutorRejections) {
   EXPECT_EQ(submit().rejection, "expired");
   outcome = executor::SUBMIT_OUTCOME_DISK_FULL;
   EXPECT_EQ(submit().rejection, "disk_full");
+  outcome = executor::SUBMIT_OUTCOME_CLOSED;
+  EXPECT_EQ(submit().rejection, "checkout_closed");
 }
 
 TEST_F(ClientTest, FailedSubmitIsPolledInsteadOfResent) {
@@ -390,6 +392,59 @@ TEST_F(ClientTest, ConcurrentSubmitsEachCompleteOnce) {
   EXPECT_EQ(
       client_->counters().accepted + client_->counters().unknown + client_->counters().rejected,
       200u);
+}
+
+executor::StatusReply leader_of_cluster(const std::string& cluster_id, uint64_t term) {
+  executor::StatusReply reply;
+  reply.set_member(1);
+  reply.set_leader(true);
+  reply.set_term(term);
+  reply.set_cluster_id(cluster_id);
+  return reply;
+}
+
+TEST_F(ClientTest, ForeignLeaderWithHigherTermReceivesNoOrder) {
+  a_.status = [] { return leader_of_cluster("ours", 2); };
+  b_.status = [] { return leader_of_cluster("theirs", 9); };
+  b_.submit = [](const auto&) { return submit_reply(executor::SUBMIT_OUTCOME_QUEUE_FULL); };
+  const std::string ours = a_.start(clock_);
+  connect({ours, b_.start(clock_)});
+  client_->set_cluster_id("ours");
+  EXPECT_EQ(submit().kind, Kind::kAccepted);
+  EXPECT_EQ(client_->status(within(5'000)).size(), 2u) << "both have member id 1";
+  EXPECT_TRUE(client_->findings().leader_conflict);
+  EXPECT_EQ(client_->leader(), ours);
+}
+
+TEST_F(ClientTest, HintToForeignLeaderIsNotFollowed) {
+  b_.status = [] { return leader_of_cluster("theirs", 9); };
+  const std::string theirs = b_.start(clock_);
+  a_.status = [] { return leader_of_cluster("ours", 2); };
+  a_.submit = [theirs](const auto&) {
+    return submit_reply(executor::SUBMIT_OUTCOME_NOT_LEADER, theirs);
+  };
+  connect({a_.start(clock_), theirs});
+  client_->set_cluster_id("ours");
+  client_->status(within(5'000));
+  EXPECT_EQ(submit().rejection, "no_leader");
+}
+
+TEST_F(ClientTest, OperatorCommandWhileClosedReturnsReason) {
+  a_.status = [] {
+    auto reply = leader_of_cluster("ours", 2);
+    reply.set_closed_code("restored");
+    reply.set_closed_reason("the database was restored");
+    return reply;
+  };
+  a_.abort_order = [](const auto&) {
+    executor::AdminReply reply;
+    reply.set_outcome(executor::ADMIN_OUTCOME_NOT_LEADER);
+    return reply;
+  };
+  connect({a_.start(clock_)});
+  EXPECT_EQ(client_->abort_order("ord_1", within(5'000)).status(),
+            absl::FailedPreconditionError(
+                "nothing was changed, because checkout is closed: the database was restored"));
 }
 
 }  // namespace

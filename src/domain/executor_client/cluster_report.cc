@@ -24,26 +24,81 @@ const executor::Member* find_member(const executor::StatusReply* leader, uint64_
   return nullptr;
 }
 
-// Returns the membership as reported by the leader, or else by the first responding member.
-std::map<uint64_t, executor::Member> membership_of(const std::vector<MemberStatus>& members) {
-  std::map<uint64_t, executor::Member> membership;
-  const executor::StatusReply* newest = leader_of(members);
+using Membership = std::map<uint64_t, executor::Member>;
+
+// Returns the reply that describes the cluster best: the leader's, or else that of the first member
+// with a membership, preferably an active one. Returns null if there is none.
+const executor::StatusReply* best_informed(const std::vector<MemberStatus>& members) {
+  if (const executor::StatusReply* const leader = leader_of(members)) return leader;
+  const executor::StatusReply* inactive = nullptr;
   for (const MemberStatus& member : members) {
-    if (newest == nullptr && member.status.ok() && !member.status->non_member()) {
-      newest = &*member.status;
-    }
+    if (!member.status.ok() || member.foreign || member.status->non_member() ||
+        member.status->members().empty() ||
+        member.status->state() == executor::MEMBER_STATE_REFUSED)
+      continue;
+    if (member.active()) return &*member.status;
+    if (inactive == nullptr) inactive = &*member.status;
   }
-  if (newest == nullptr) return membership;
-  for (const executor::Member& member : newest->members()) membership[member.id()] = member;
-  return membership;
+  return inactive;
 }
 
-Row row_of(const executor::StatusReply& status, const std::string& address,
-           const executor::StatusReply* leader) {
+struct Voters {
+  size_t total = 0;            // 0 if no member reports a membership
+  size_t available = 0;        // those that respond and are active, and can therefore vote
+  bool has_candidate = false;  // one of them has a log that matches the database
+
+  size_t quorum() const { return total == 0 ? 0 : total / 2 + 1; }
+};
+
+Voters count_voters(const std::vector<MemberStatus>& members) {
+  Voters voters;
+  const executor::StatusReply* const view = best_informed(members);
+  if (view == nullptr) return voters;
+  for (const executor::Member& voter : view->members()) {
+    if (voter.role() != executor::MEMBER_ROLE_VOTER) continue;
+    ++voters.total;
+    const auto found = std::ranges::find_if(members, [&](const MemberStatus& member) {
+      return member.active() && member.status->member() == voter.id() &&
+             !member.status->non_member();
+    });
+    if (found == members.end()) continue;
+    ++voters.available;
+    if (found->status->closed_code().empty()) voters.has_candidate = true;
+  }
+  return voters;
+}
+
+bool have_different_ids(const executor::StatusReply& a, const executor::StatusReply& b) {
+  return !a.cluster_id().empty() && !b.cluster_id().empty() && a.cluster_id() != b.cluster_id();
+}
+
+// The last condition recognises separate clusters of a version without cluster ids.
+bool are_rival_leaders(const executor::StatusReply& a, const executor::StatusReply& b) {
+  return a.leader() && b.leader() &&
+         (a.term() == b.term() || have_different_ids(a, b) ||
+          (find_member(&a, b.member()) == nullptr && find_member(&b, a.member()) == nullptr));
+}
+
+std::string role_of(const MemberStatus& member, const executor::StatusReply* leader) {
+  const executor::StatusReply& status = *member.status;
+  if (status.state() == executor::MEMBER_STATE_STARTING) return "starting";
+  if (status.state() == executor::MEMBER_STATE_LOST_ENTRIES) return "lost_entries";
+  if (status.state() == executor::MEMBER_STATE_REFUSED) return "refused";
+  if (member.foreign) return "foreign";
+  if (leader == nullptr) return status.non_member() ? "non_member" : "follower";
+  if (&status == leader || are_rival_leaders(status, *leader)) return "leader";
+  if (have_different_ids(status, *leader)) return "foreign";
+  const executor::Member* const listed = find_member(leader, status.member());
+  if (status.non_member() || listed == nullptr) return "non_member";
+  return listed->role() == executor::MEMBER_ROLE_LEARNER ? "learner" : "follower";
+}
+
+Row row_of(const MemberStatus& member, const executor::StatusReply* leader) {
+  const executor::StatusReply& status = *member.status;
   Row row{
       .id = status.member(),
-      .address = address,
-      .role = "follower",
+      .address = member.address,
+      .role = role_of(member, leader),
       .term = status.term(),
       .last = status.last_index(),
       .committed = status.committed_index(),
@@ -54,14 +109,52 @@ Row row_of(const executor::StatusReply& status, const std::string& address,
       .state_index = status.state_index(),
       .state_hash = status.state_hash(),
       .problem = status.not_ready_reason().empty() ? status.warning() : status.not_ready_reason()};
-  const executor::Member* const member = find_member(leader, row.id);
-  if (member != nullptr && member->role() == executor::MEMBER_ROLE_LEARNER) row.role = "learner";
-  if (leader != nullptr && leader->member() == row.id) row.role = "leader";
-  if (status.non_member() || (leader != nullptr && member == nullptr)) row.role = "non_member";
+  if (row.role == "foreign") row.problem = "its cluster id is " + status.cluster_id();
   if (leader != nullptr && leader->last_index() > row.last) {
     row.lag_entries = leader->last_index() - row.last;
   }
   return row;
+}
+
+// Returns one row per address, and one for each further member that the leader cannot reach.
+std::vector<Row> rows_of(const std::vector<MemberStatus>& members) {
+  const executor::StatusReply* const leader = leader_of(members);
+  Membership unseen;
+  if (const executor::StatusReply* const view = best_informed(members)) {
+    for (const executor::Member& member : view->members()) unseen[member.id()] = member;
+  }
+  std::vector<Row> rows;
+  for (const MemberStatus& member : members) {
+    if (!member.status.ok()) continue;
+    rows.push_back(row_of(member, leader));
+    if (rows.back().role != "refused" && rows.back().role != "foreign")
+      unseen.erase(rows.back().id);
+  }
+  // The id of an unreachable member comes from the membership, where it lists the address.
+  for (const MemberStatus& member : members) {
+    if (member.status.ok()) continue;
+    Row row{.address = member.address,
+            .role = "unreachable",
+            .problem = base::str(member.status.status().message())};
+    for (const auto& [id, known] : unseen) {
+      if (known.address() == member.address) row.id = id;
+    }
+    unseen.erase(row.id);
+    rows.push_back(std::move(row));
+  }
+  // A row without an id may stand for one of the remaining members.
+  const bool all_identified = std::ranges::find(rows, uint64_t{0}, &Row::id) == rows.end();
+  for (const auto& [id, known] : unseen) {
+    if (leader == nullptr || !all_identified || known.active() ||
+        std::ranges::find(rows, known.address(), &Row::address) != rows.end())
+      continue;
+    rows.push_back({.id = id,
+                    .address = known.address(),
+                    .role = "unreachable",
+                    .problem = "the leader receives no messages from it"});
+  }
+  std::ranges::stable_sort(rows, {}, &Row::id);
+  return rows;
 }
 
 void explain_participant(ClusterReport& report, const executor::StatusReply& leader,
@@ -81,7 +174,6 @@ void explain_participant(ClusterReport& report, const executor::StatusReply& lea
                      " is paused but has not failed: accepted orders resume within "
                      "seconds, once the executor can reach the database"));
   } else if (paused) {
-    // The supervisor restarts a process that has exited, but not one that hangs.
     report.issues.push_back(absl::StrCat(
         participant,
         " is not responding: accepted orders wait until it recovers. ./bookstore status shows "
@@ -90,78 +182,161 @@ void explain_participant(ClusterReport& report, const executor::StatusReply& lea
   }
 }
 
-void explain(ClusterReport& report, size_t voters, size_t responding,
-             const std::string& format_version) {
-  if (report.leader == 0) {
-    report.issues.push_back(
-        voters == 0
-            ? "no order executor member responds: new orders are rejected, accepted orders wait"
-            : absl::StrCat("no leader: ", responding, " of ", voters, " members respond and ",
-                           voters / 2 + 1,
-                           " are needed; new orders are rejected, accepted orders "
-                           "wait. Restart the unreachable members"));
+std::string no_leader_issue(const ClusterReport& report, const Voters& voters) {
+  const auto is_unreachable = [](const Row& row) { return row.role == "unreachable"; };
+  constexpr char kEffect[] = "new orders are rejected, accepted orders wait";
+  if (std::ranges::all_of(report.members, is_unreachable))
+    return absl::StrCat("no order executor member responds: ", kEffect);
+  if (voters.available > 0 && !voters.has_candidate) {
+    return absl::StrCat("no leader: ", voters.available, " of ", voters.total,
+                        " members respond, but none has a log that matches the database");
   }
-  for (const Row& row : report.members) {
-    const std::string subject = row.id == 0
-                                    ? "the member at " + row.address
-                                    : absl::StrCat("member ", row.id, " (", row.address, ")");
-    if (row.role == "unreachable") {
-      report.issues.push_back(absl::StrCat(subject, " is not responding: ", row.problem));
-    } else if (row.max_readable_format != 0 && row.max_readable_format < report.format) {
-      report.issues.push_back(absl::StrCat(
-          subject, " is too old for this cluster: it reads formats up to ", row.max_readable_format,
-          " and the cluster writes ", report.format, "; install version ",
-          format_version.empty() ? "that the others run" : format_version, " or a newer one"));
-    } else if (!row.problem.empty() && !row.problem.starts_with("no_leader")) {
-      report.issues.push_back(absl::StrCat(subject, ": ", row.problem));
-    } else if (row.lag_entries > kLagWarningEntries) {
-      report.issues.push_back(absl::StrCat(subject, " is ", row.lag_entries, " entries behind"));
-    }
+  const std::string issue =
+      voters.total == 0
+          ? absl::StrCat("no leader: no responding member belongs to the cluster; ", kEffect)
+          : absl::StrCat("no leader: ", voters.available, " of ", voters.total,
+                         " members respond and can vote, and ", voters.quorum(), " are needed; ",
+                         kEffect);
+  // A closure names its own remedy, and a cluster that has not been formed cannot be forced.
+  if (!report.closure.code.empty() || voters.total == 0) return issue;
+  if (voters.available >= voters.quorum())
+    return issue + ". If the election does not end, check the network between the members";
+  return issue +
+         ". Start the missing members; if a majority is permanently lost, run './bookstore "
+         "cluster force-new'";
+}
+
+// Returns the member's most important problem, or an empty string.
+std::string member_issue(const ClusterReport& report, const Row& row,
+                         const std::string& format_version) {
+  const std::string subject = row.id == 0 ? "the member at " + row.address
+                                          : absl::StrCat("member ", row.id, " (", row.address, ")");
+  // These reasons have their own line.
+  const bool repeated = row.problem == report.closure.reason ||
+                        (report.leader == 0 && row.problem.starts_with("no_leader"));
+  const std::string cause = row.problem.empty() || repeated ? "" : ": " + row.problem;
+  if (row.role == "unreachable") return absl::StrCat(subject, " is not responding", cause);
+  if (row.role == "starting") return absl::StrCat(subject, " is starting and does not vote", cause);
+  if (row.role == "lost_entries")
+    return absl::StrCat(subject, " has lost log entries and does not vote", cause);
+  if (row.role == "refused") return absl::StrCat(subject, " is refused", cause);
+  if (row.role == "foreign") return absl::StrCat(subject, " belongs to another cluster", cause);
+  if (row.max_readable_format != 0 && row.max_readable_format < report.format) {
+    return absl::StrCat(
+        subject, " is too old for this cluster: it reads formats up to ", row.max_readable_format,
+        " and the cluster writes ", report.format, "; install version ",
+        format_version.empty() ? "that the others run" : format_version, " or a newer one");
   }
+  if (!cause.empty()) return subject + cause;
+  if (row.role == "non_member")
+    return subject + " is not in the cluster: stop it, or add it with './bookstore cluster add'";
+  if (row.lag_entries > kLagWarningEntries)
+    return absl::StrCat(subject, " is ", row.lag_entries, " entries behind");
+  return "";
+}
+
+void explain_shared_ids(ClusterReport& report) {
+  for (size_t i = 1; i < report.members.size(); ++i) {
+    const Row &first = report.members[i - 1], &second = report.members[i];
+    if (first.id == 0 || first.id != second.id || second.role == "unreachable") continue;
+    report.issues.push_back(absl::StrCat("two processes use member id ", first.id, " (",
+                                         first.address, " and ", second.address,
+                                         "): stop one, or give it its own id and an empty "
+                                         "data directory"));
+  }
+}
+
+void explain_divergence(ClusterReport& report, const std::vector<MemberStatus>& members) {
+  std::set<uint64_t> diverged;
+  for (const MemberStatus& member : members) {
+    if (!member.status.ok() || member.foreign) continue;
+    for (const uint64_t id : member.status->diverged_members()) diverged.insert(id);
+  }
+  for (const uint64_t id : diverged) {
+    report.issues.push_back(absl::StrCat("member ", id,
+                                         " has diverged: its state differs from the majority's; "
+                                         "see docs/runbook/diverged-member.md"));
+  }
+}
+
+void add_leader(ClusterReport& report, const executor::StatusReply& leader, const Voters& voters) {
+  report.name = leader.cluster();
+  report.leader = leader.member();
+  report.term = leader.term();
+  report.waiting = leader.waiting();
+  report.executing = leader.executing();
+  report.needs_attention = leader.needs_attention();
+  report.format = leader.format();
+  explain_participant(report, leader, "inventory", leader.inventory_paused());
+  explain_participant(report, leader, "payment", leader.payment_paused());
+  if (voters.total >= leader.expected_voters()) return;
+  report.issues.push_back(absl::StrCat(
+      "the cluster has only ", voters.total, " of ", leader.expected_voters(),
+      " expected voters: start the missing members, which are admitted automatically, or lower "
+      "--bootstrap-expect"));
 }
 
 }  // namespace
 
-ClusterReport report_cluster(const std::vector<MemberStatus>& members) {
-  ClusterReport report;
-  const executor::StatusReply* const leader = leader_of(members);
-  if (leader != nullptr) {
-    report.name = leader->cluster();
-    report.leader = leader->member();
-    report.term = leader->term();
-    report.waiting = leader->waiting();
-    report.executing = leader->executing();
-    report.needs_attention = leader->needs_attention();
-    report.format = leader->format();
-    explain_participant(report, *leader, "inventory", leader->inventory_paused());
-    explain_participant(report, *leader, "payment", leader->payment_paused());
-  }
-  std::map<uint64_t, executor::Member> membership = membership_of(members);
-  size_t voters = 0, responding = 0;
-  for (const auto& [id, member] : membership)
-    voters += member.role() == executor::MEMBER_ROLE_VOTER;
-  report.quorum = voters == 0 ? 0 : voters / 2 + 1;
+cluster_record::Closure closure_of(const std::vector<MemberStatus>& members) {
+  if (const executor::StatusReply* const leader = leader_of(members))
+    return {leader->closed_code(), leader->closed_reason()};
+  const Voters voters = count_voters(members);
+  if (voters.has_candidate && voters.available >= voters.quorum()) return {};
+  const executor::StatusReply* closed = nullptr;
   for (const MemberStatus& member : members) {
-    if (!member.status.ok()) continue;
-    report.members.push_back(row_of(*member.status, member.address, leader));
-    const auto known = membership.extract(member.status->member());
-    responding += !known.empty() && known.mapped().role() == executor::MEMBER_ROLE_VOTER;
+    if (!member.status.ok() || member.status->closed_code().empty()) continue;
+    // Only a member that has a log can report which side is older.
+    if (closed == nullptr || (member.status->has_log() && !closed->has_log()))
+      closed = &*member.status;
   }
-  // Add the unreachable members. Their ids come from the membership, where it lists their address.
-  for (const MemberStatus& member : members) {
-    if (member.status.ok()) continue;
-    Row row{.address = member.address,
-            .role = "unreachable",
-            .problem = base::str(member.status.status().message())};
-    for (const auto& [id, known] : membership) {
-      if (known.address() == member.address) row.id = id;
+  if (closed == nullptr) return {};
+  return {closed->closed_code(), closed->closed_reason()};
+}
+
+std::string leader_conflict(const std::vector<MemberStatus>& members) {
+  const auto describe = [](const MemberStatus& member) {
+    const std::string& id = member.status->cluster_id();
+    return absl::StrCat("member ", member.status->member(), " (", member.address, ", term ",
+                        member.status->term(), id.empty() ? "" : ", cluster ", id, ")");
+  };
+  for (auto a = members.begin(); a != members.end(); ++a) {
+    for (auto b = a + 1; b != members.end(); ++b) {
+      if (!a->status.ok() || !b->status.ok() || !are_rival_leaders(*a->status, *b->status))
+        continue;
+      return absl::StrCat("two leaders: ", describe(*a), " and ", describe(*b),
+                          "; stop the one that does not belong to this shop, see "
+                          "docs/runbook/two-leaders.md");
     }
-    membership.erase(row.id);
-    report.members.push_back(std::move(row));
   }
-  std::stable_sort(report.members.begin(), report.members.end(),
-                   [](const Row& a, const Row& b) { return a.id < b.id; });
-  explain(report, voters, responding, leader == nullptr ? "" : leader->format_version());
+  return "";
+}
+
+ClusterReport report_cluster(const std::vector<MemberStatus>& members) {
+  const executor::StatusReply* const leader = leader_of(members);
+  const Voters voters = count_voters(members);
+  ClusterReport report{
+      .closure = closure_of(members), .quorum = voters.quorum(), .members = rows_of(members)};
+  if (const executor::StatusReply* const view = best_informed(members))
+    report.cluster_id = view->cluster_id();
+  if (!report.closure.code.empty())
+    report.issues.push_back("checkout is closed: " + report.closure.reason);
+  if (std::string conflict = leader_conflict(members); !conflict.empty()) {
+    report.leader_conflict = true;
+    report.issues.push_back(std::move(conflict));
+  }
+  if (leader != nullptr) {
+    add_leader(report, *leader, voters);
+  } else {
+    report.issues.push_back(no_leader_issue(report, voters));
+  }
+  for (const Row& row : report.members) {
+    std::string issue =
+        member_issue(report, row, leader == nullptr ? "" : leader->format_version());
+    if (!issue.empty()) report.issues.push_back(std::move(issue));
+  }
+  explain_shared_ids(report);
+  explain_divergence(report, members);
   return report;
 }
 
@@ -189,7 +364,11 @@ json::Object to_json(const ClusterReport& report) {
   const json::Object orders{{"waiting", report.waiting},
                             {"executing", report.executing},
                             {"needs_attention", report.needs_attention}};
+  const json::Object closure{{"code", report.closure.code}, {"reason", report.closure.reason}};
   return {{"name", report.name},
+          {"cluster_id", report.cluster_id},
+          {"closed", report.closure.code.empty() ? json::Value(nullptr) : json::Value(closure)},
+          {"leader_conflict", report.leader_conflict},
           {"leader", report.leader == 0 ? json::Value(nullptr) : json::Value(report.leader)},
           {"term", report.term},
           {"quorum", report.quorum},
@@ -203,7 +382,7 @@ std::vector<std::string> undiscovered_addresses(const std::vector<MemberStatus>&
   std::set<std::string> known, undiscovered;
   for (const MemberStatus& member : members) known.insert(member.address);
   for (const MemberStatus& member : members) {
-    if (!member.status.ok()) continue;
+    if (!member.active()) continue;
     for (const executor::Member& other : member.status->members()) {
       if (!other.address().empty() && !known.contains(other.address())) {
         undiscovered.insert(other.address());

@@ -6,7 +6,9 @@
 namespace bookstore::executor_client {
 namespace {
 
+using ::testing::AllOf;
 using ::testing::ElementsAre;
+using ::testing::HasSubstr;
 using ::testing::IsEmpty;
 using ::testing::StartsWith;
 
@@ -50,6 +52,115 @@ TEST(ClusterReport, OrderCountsAreNullWithoutLeader) {
   EXPECT_TRUE(to_json(report).at("orders").is_null());
   EXPECT_THAT(report.issues,
               ::testing::Contains(StartsWith("the member at a:1 is not responding")));
+}
+
+// Three active voters at a:1, a:2 and a:3. Member 1 is the leader in term 5.
+class ThreeMemberReport : public ::testing::Test {
+ protected:
+  ThreeMemberReport() {
+    for (uint64_t id = 1; id <= 3; ++id) {
+      contracts::executor::StatusReply status;
+      status.set_member(id);
+      status.set_leader(id == 1);
+      status.set_term(5);
+      status.set_cluster_id("ours");
+      status.set_state(contracts::executor::MEMBER_STATE_ACTIVE);
+      status.set_expected_voters(3);
+      for (uint64_t voter = 1; voter <= 3; ++voter) {
+        auto& listed = *status.add_members();
+        listed.set_id(voter);
+        listed.set_address("a:" + std::to_string(voter));
+        listed.set_role(contracts::executor::MEMBER_ROLE_VOTER);
+      }
+      members_.push_back({"a:" + std::to_string(id), status});
+    }
+  }
+  contracts::executor::StatusReply& member(size_t id) { return *members_[id - 1].status; }
+  void wipe(size_t id) {
+    member(id).set_leader(false);
+    member(id).clear_members();
+    member(id).set_state(contracts::executor::MEMBER_STATE_LOST_ENTRIES);
+    member(id).set_closed_code(cluster_record::kLogMissing);
+    member(id).set_closed_reason(cluster_record::make_closure(cluster_record::kLogMissing).reason);
+  }
+  std::vector<std::string> issues() const { return report_cluster(members_).issues; }
+
+  std::vector<MemberStatus> members_;
+};
+
+TEST_F(ThreeMemberReport, DeposedLeaderIsNoConflict) {
+  member(2).set_leader(true);
+  member(2).set_term(4);
+  EXPECT_THAT(issues(), IsEmpty());
+}
+
+TEST_F(ThreeMemberReport, LeadersInOneTermOrOfDifferentClustersConflict) {
+  member(2).set_leader(true);
+  EXPECT_THAT(issues(), ElementsAre(StartsWith("two leaders: member 1 (a:1, term 5")));
+  member(2).set_term(4);
+  member(2).set_cluster_id("theirs");
+  EXPECT_THAT(issues(), ElementsAre(AllOf(StartsWith("two leaders"), HasSubstr("theirs"))));
+}
+
+TEST_F(ThreeMemberReport, ClosureOfLeaderIsReportedOnce) {
+  member(1).set_closed_code("restored");
+  member(1).set_closed_reason("run reconcile");
+  member(1).set_not_ready_reason("run reconcile");
+  EXPECT_THAT(issues(), ElementsAre("checkout is closed: run reconcile"));
+  EXPECT_EQ(to_json(report_cluster(members_)).at("closed").at("code"), "restored");
+}
+
+TEST_F(ThreeMemberReport, OneWipedMemberDoesNotCloseCheckoutEvenDuringElection) {
+  wipe(3);
+  EXPECT_THAT(issues(), ElementsAre(StartsWith("member 3 (a:3) has lost log entries")));
+  member(1).set_leader(false);
+  EXPECT_EQ(closure_of(members_).code, "");
+}
+
+TEST_F(ThreeMemberReport, TwoWipedMembersCloseCheckoutAndAreNotCounted) {
+  wipe(1);
+  wipe(2);
+  EXPECT_THAT(issues(),
+              ElementsAre(AllOf(StartsWith("checkout is closed"), HasSubstr("cluster force-new")),
+                          StartsWith("no leader: 1 of 3 members respond"), StartsWith("member 1"),
+                          StartsWith("member 2")));
+}
+
+TEST_F(ThreeMemberReport, UnreachableMajorityAdvisesForceNew) {
+  members_[0].status = members_[1].status = absl::UnavailableError("connection refused");
+  EXPECT_THAT(issues().at(0), AllOf(HasSubstr("1 of 3"), HasSubstr("cluster force-new")));
+}
+
+TEST_F(ThreeMemberReport, SecondProcessWithSameIdIsReported) {
+  members_.push_back({"b:2", member(2)});
+  member(4).set_state(contracts::executor::MEMBER_STATE_REFUSED);
+  EXPECT_THAT(issues(), ElementsAre("member 2 (b:2) is refused",
+                                    StartsWith("two processes use member id 2 (a:2 and b:2)")));
+}
+
+TEST_F(ThreeMemberReport, MissingVoterAndDivergedMemberAreReported) {
+  member(1).mutable_members(2)->set_role(contracts::executor::MEMBER_ROLE_LEARNER);
+  member(1).add_diverged_members(2);
+  EXPECT_THAT(issues(), ElementsAre(StartsWith("the cluster has only 2 of 3 expected voters"),
+                                    StartsWith("member 2 has diverged")));
+}
+
+TEST_F(ThreeMemberReport, SilentMemberAtUnqueriedAddressIsReported) {
+  members_.pop_back();
+  EXPECT_THAT(issues(), ElementsAre(StartsWith("member 3 (a:3) is not responding")));
+}
+
+TEST_F(ThreeMemberReport, FollowerThatCannotReachLeaderIsReported) {
+  member(3).set_not_ready_reason("no_leader: 1 of 3 members are reachable");
+  EXPECT_THAT(issues(), ElementsAre(StartsWith("member 3 (a:3): no_leader")));
+}
+
+TEST_F(ThreeMemberReport, OlderLogClosesCheckoutOnlyIfNoOtherMemberCanBeElected) {
+  members_[0].status = absl::UnavailableError("connection refused");
+  member(2).set_closed_code(cluster_record::kLogOlder);
+  EXPECT_EQ(closure_of(members_).code, "");
+  member(3).set_closed_code(cluster_record::kLogOlder);
+  EXPECT_EQ(closure_of(members_).code, cluster_record::kLogOlder);
 }
 
 }  // namespace

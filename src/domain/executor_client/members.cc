@@ -6,16 +6,10 @@
 #include "telemetry/log.h"
 
 namespace bookstore::executor_client {
-namespace {
-
-// The orchestrator polls Status every second. An older disk-full report must not cause rejections.
-constexpr base::DurationMs kStatusFreshMs = 5'000;
-
-}  // namespace
 
 Members::Members(const std::vector<std::string>& addresses, const base::Clock& clock,
                  base::Random& random)
-    : addresses_(addresses), clock_(clock) {
+    : addresses_(addresses), clock_(clock), foreign_(addresses.size()) {
   BOOKSTORE_CHECK(!addresses_.empty(), "at least one executor address is required");
   for (const std::string& address : addresses_) {
     clients_.push_back(std::make_unique<rpc::Client>(
@@ -69,7 +63,18 @@ void Members::record_time(base::WallMs time_ms) {
   time_ahead_ms_ = time_ms - clock_.steady_ms();
 }
 
-void Members::record_status(const contracts::executor::StatusReply& status) {
+bool Members::is_foreign(size_t member) const {
+  const std::lock_guard lock(mutex_);
+  return foreign_[member];
+}
+
+void Members::record_status(size_t member, const contracts::executor::StatusReply& status,
+                            bool foreign) {
+  {
+    const std::lock_guard lock(mutex_);
+    foreign_[member] = foreign;
+  }
+  if (foreign) return forget_leader(member);
   record_term(status.term());
   if (!status.leader()) return;
   record_time(status.time_ms());

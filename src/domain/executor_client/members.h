@@ -17,6 +17,9 @@
 
 namespace bookstore::executor_client {
 
+// The orchestrator polls Status every second. An older report must not cause rejections.
+inline constexpr base::DurationMs kStatusFreshMs = 5'000;
+
 // Client's connections to the members of the executor's Raft cluster: an RPC client per member (so
 // that a dead member opens only its own circuit breaker), the last known leader and term, and the
 // leader's disk state and cluster time (which decides when a Submit
@@ -47,8 +50,11 @@ class Members {
 
   // Records the cluster time that a leader just reported. Ignores 0.
   void record_time(base::WallMs time_ms);
-  // Records the reply's term and, if it is from a leader, its time and disk state.
-  void record_status(const contracts::executor::StatusReply& status);
+  // Records the reply's term and, if it is from a leader, its time and disk state. Of a member of
+  // another cluster, it records only that it is `foreign`.
+  void record_status(size_t member, const contracts::executor::StatusReply& status, bool foreign);
+  // Returns true if the member belonged to another cluster in its last Status reply.
+  bool is_foreign(size_t member) const;
   // Returns the last recorded cluster time, advanced by the local steady clock. Empty if none
   // was recorded.
   std::optional<base::WallMs> time_ms() const;
@@ -89,6 +95,7 @@ class Members {
   std::optional<size_t> last_leader_;  // kept after forget_leader(), to log leader changes
   base::SteadyMs leader_seen_at_ms_ = 0;
   uint64_t term_ = 0;
+  std::vector<bool> foreign_;
   std::optional<base::DurationMs> time_ahead_ms_;  // cluster time minus the local steady clock
   std::optional<base::SteadyMs> disk_full_at_ms_;  // when a leader last reported a full disk
 

@@ -56,6 +56,9 @@ Submission::Step Submission::submitted(std::optional<Outcome> outcome,
     case Outcome::kQueueFull:
       if (unknown_) return query_later(now_ms);
       return {.kind = Kind::kRejected, .rejection = "queue_full"};
+    case Outcome::kClosed:
+      if (unknown_) return query_later(now_ms);
+      return {.kind = Kind::kRejected, .rejection = "checkout_closed"};
     case Outcome::kDiskFull:
       if (unknown_) return query_later(now_ms);
       rejection_ = "disk_full";

@@ -30,7 +30,15 @@ class Submission {
 
   // The outcomes that the executor itself returns for Submit. kExpired means that the request's
   // accept_before_ms has passed.
-  enum class Outcome { kAccepted, kAlreadyAccepted, kNotLeader, kQueueFull, kExpired, kDiskFull };
+  enum class Outcome {
+    kAccepted,
+    kAlreadyAccepted,
+    kNotLeader,
+    kQueueFull,
+    kExpired,
+    kDiskFull,
+    kClosed
+  };
 
   struct Step {
     enum class Kind {
@@ -41,7 +49,7 @@ class Submission {
       // Final steps.
       kAccepted,
       kAlreadyAccepted,
-      kRejected,  // `rejection` is no_leader, queue_full, expired or disk_full
+      kRejected,  // `rejection` is no_leader, queue_full, expired, disk_full or checkout_closed
       // A Submit was sent, and its outcome was still unknown at the deadline.
       kUnknown,
     };

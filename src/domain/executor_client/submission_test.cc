@@ -151,8 +151,9 @@ TEST(Submission, StopIsUnknownOnlyWhileSubmitIsInFlight) {
 // resent only to a later leader that lacks the order. Every submission must terminate.
 TEST(Submission, NeverRejectsOrderThatMayBeInLog) {
   constexpr Outcome kOutcomes[] = {
-      Outcome::kAccepted,  Outcome::kAlreadyAccepted, Outcome::kNotLeader, Outcome::kNotLeader,
-      Outcome::kNotLeader, Outcome::kQueueFull,       Outcome::kExpired,   Outcome::kDiskFull};
+      Outcome::kAccepted,  Outcome::kAlreadyAccepted, Outcome::kNotLeader,
+      Outcome::kNotLeader, Outcome::kNotLeader,       Outcome::kQueueFull,
+      Outcome::kExpired,   Outcome::kDiskFull,        Outcome::kClosed};
   for (uint64_t seed = 0; seed < 20'000; ++seed) {
     base::SeededRandom random(seed);
     const auto chance = [&](uint64_t percent) { return random.below(100) < percent; };

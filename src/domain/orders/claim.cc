@@ -18,8 +18,9 @@ using postgres::Statement;
 // A key of 16 or more characters matches regardless of the e-mail address. Shorter keys match only
 // legacy records, which are scoped to a shopper.
 constexpr Statement kFindKeys{
-    "SELECT wanted.number, found.* FROM unnest($1::bytea[], $2::bytea[], $3::bytea[], $4::int[]) "
-    "WITH ORDINALITY AS wanted(hash, scope, fingerprint, unguessable, number) CROSS JOIN LATERAL "
+    "SELECT wanted.number, found.*, lost.order_id AS lost_order_id "
+    "FROM unnest($1::bytea[], $2::bytea[], $3::bytea[], $4::int[]) "
+    "WITH ORDINALITY AS wanted(hash, scope, fingerprint, unguessable, number) LEFT JOIN LATERAL "
     "(SELECT k.order_id, k.refusals, o.fingerprint = wanted.fingerprint AS same_request, o.state, "
     "o.reason, o.was_in_review, o.attempt, o.answer_status, o.answer_body, "
     "o.created_at < now() - interval '24 hours' AS response_is_old, " LEASE_LEFT_MS
@@ -28,7 +29,10 @@ constexpr Statement kFindKeys{
     "ended_ago_ms, " ORDER_CUSTOMER
     " FROM orders.idempotency_key k JOIN orders.orders o USING (order_id) "
     "WHERE k.key_hash = wanted.hash AND (wanted.unguessable = 1 OR k.key_scope = wanted.scope) "
-    "ORDER BY k.key_scope = wanted.scope DESC, k.order_id DESC LIMIT 1) AS found"};
+    "ORDER BY k.key_scope = wanted.scope DESC, k.order_id DESC LIMIT 1) AS found ON true "
+    "LEFT JOIN LATERAL (SELECT l.order_id FROM orders.lost_order l WHERE l.key_hash = wanted.hash "
+    "AND l.charged AND wanted.unguessable = 1 ORDER BY l.order_id LIMIT 1) AS lost ON true "
+    "WHERE found.order_id IS NOT NULL OR lost.order_id IS NOT NULL"};
 
 // Concurrent claims are batched into one statement each for orders, lines and keys.
 constexpr Statement kInsertOrders{
@@ -139,6 +143,9 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
   std::vector<std::optional<KeyRecord>> records(queries);
   for (const Row& row : rows) {
     KeyRecord& record = records.at(static_cast<size_t>(row.int64("number")) - 1).emplace();
+    record.lost_order_id = {row.maybe_text("lost_order_id").value_or("")};
+    record.found.lost_charge = !row.is_null("lost_order_id");
+    if (row.is_null("order_id")) continue;
     record.found = {row.boolean("same_request"),
                     state_of(row),
                     row.maybe_text("reason").value_or(""),
@@ -146,7 +153,8 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
                     row.int64("lease_left_ms"),
                     row.int64("ended_ago_ms"),
                     response_of(row).body.find("/card/cvc") != std::string::npos,
-                    static_cast<int32_t>(row.int64("refusals"))};
+                    static_cast<int32_t>(row.int64("refusals")),
+                    record.found.lost_charge};
     record.order_id = {row.text("order_id")};
     record.attempt = static_cast<int32_t>(row.int64("attempt"));
     record.response = response_of(row);

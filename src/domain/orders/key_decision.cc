@@ -38,10 +38,18 @@ KeyDecision decide_rejected(const FoundKey& found) {
   return {KeyAction::kTryAgain, 0, found.rejections + 1};
 }
 
+// A lost charge takes precedence over the key's current order, unless that order is a purchase.
+bool is_lost(const FoundKey& found) {
+  const bool purchase = found.state == State::kCompleted ||
+                        (found.state != State::kReceived && !terminal(found.state));
+  return found.lost_charge && !purchase;
+}
+
 }  // namespace
 
 KeyDecision decide_key(const std::optional<FoundKey>& found) {
   if (!found.has_value()) return {KeyAction::kNew};
+  if (is_lost(*found)) return {KeyAction::kLost};
   switch (found->state) {
     case State::kReceived:
       return decide_received(*found);
@@ -64,6 +72,7 @@ KeyDecision decide_key(const std::optional<FoundKey>& found) {
 
 KeyStatus key_status(const std::optional<FoundKey>& found) {
   if (!found.has_value()) return KeyStatus::kNoPurchase;
+  if (is_lost(*found)) return KeyStatus::kLost;
   switch (found->state) {
     case State::kReceived:
       return found->lease_left_ms > 0 ? KeyStatus::kInProgress : KeyStatus::kNoPurchase;

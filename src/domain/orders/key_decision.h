@@ -29,6 +29,8 @@ struct FoundKey {
   // contain a corrected one.
   bool rejected_security_code = false;
   int32_t rejections = 0;  // Earlier orders under this key that failed or had a business rejection.
+  // A lost order was charged under this key. If the key has no order, the other fields are unset.
+  bool lost_charge = false;
 };
 
 enum class KeyAction {
@@ -41,6 +43,7 @@ enum class KeyAction {
   kReplay,         // Return the stored response, byte for byte.
   kQueryExecutor,  // The outcome is durable. Check whether the executor has the order.
   kTooManyTries,   // 429: kRejectionsMax business rejections or failed orders under this key.
+  kLost,           // 409 order_lost
 };
 struct KeyDecision {
   KeyAction action;
@@ -56,6 +59,7 @@ enum class KeyStatus {
   kInProgress,  // Retry shortly.
   kRejected,    // Business rejection. The stored response has the details.
   kOrder,       // An order exists. See its state.
+  kLost,        // The shopper was charged for an order that the shop cannot complete.
 };
 KeyStatus key_status(const std::optional<FoundKey>& found);
 

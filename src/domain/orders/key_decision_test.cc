@@ -15,6 +15,16 @@ TEST(KeyDecision, UnusedKeyIsNew) {
   EXPECT_EQ(decide_key(std::nullopt).action, Action::kNew);
 }
 
+TEST(KeyDecision, LostChargeBlocksKeyUnlessItsOrderIsAPurchase) {
+  for (const State state : kStates) {
+    const bool lost = state == State::kReceived || state == State::kRejected ||
+                      state == State::kFailed || state == State::kCanceled;
+    const FoundKey found{.state = state, .lost_charge = true};
+    EXPECT_EQ(decide_key(found).action == Action::kLost, lost) << to_text(state);
+    EXPECT_EQ(key_status(found) == KeyStatus::kLost, lost) << to_text(state);
+  }
+}
+
 // Compares every combination of record fields with a hand-written table.
 TEST(KeyDecision, MatchesDecisionTable) {
   struct Expected {

@@ -57,6 +57,10 @@ constexpr Statement kWaiting{
     "FROM orders.orders WHERE state = 'in_review' "
     "UNION ALL SELECT 'any', '', count(*), NULL FROM (SELECT FROM orders.orders LIMIT 1) AS one"};
 
+constexpr Statement kOldestUnfinished{
+    "SELECT coalesce(extract(epoch FROM now() - min(updated_at)) * 1000, 0)::bigint AS age_ms "
+    "FROM orders.orders WHERE state IN ('accepted', 'executing')"};
+
 // Sorts after every order id ("ord_…").
 constexpr char kLast[] = "p";
 
@@ -148,6 +152,12 @@ absl::StatusOr<WaitingOrders> count_waiting_orders(postgres::Pool& pool, base::D
     all.oldest_ms = std::min(all.oldest_ms.value_or(*group.oldest_ms), *group.oldest_ms);
   }
   return waiting;
+}
+
+absl::StatusOr<base::DurationMs> oldest_unfinished_age_ms(postgres::Pool& pool,
+                                                          base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kOldestUnfinished, {}, deadline));
+  return rows[0].int64("age_ms");
 }
 
 }  // namespace bookstore::orders

@@ -97,4 +97,9 @@ struct WaitingOrders {
 
 absl::StatusOr<WaitingOrders> count_waiting_orders(postgres::Pool& pool, base::Deadline deadline);
 
+// Returns the longest time since an accepted or executing order last changed, or 0 if there is
+// none.
+absl::StatusOr<base::DurationMs> oldest_unfinished_age_ms(postgres::Pool& pool,
+                                                          base::Deadline deadline);
+
 }  // namespace bookstore::orders

@@ -91,4 +91,7 @@ inline constexpr std::string_view kReasonReviewDeclined = "review_declined";
 inline constexpr std::string_view kReasonCanceled = "canceled_by_customer";
 inline constexpr std::string_view kReasonReviewOverdue = "review_overdue";  // After seven days.
 
+// The order was charged, but the database lost data that it needs to complete (orders.lost_order).
+inline constexpr std::string_view kReasonLost = "order_lost";
+
 }  // namespace bookstore::orders

@@ -36,10 +36,7 @@ constexpr Statement kProject{
     "FROM t LEFT JOIN updated ON updated.order_id = t.order_id LEFT JOIN orders.orders o "
     "ON o.order_id = t.order_id AND o.order_id = ANY($1::text[])"};
 
-constexpr Statement kUnfinished{
-    "SELECT order_id, state, executor_index FROM orders.orders "
-    "WHERE state IN ('submitting', 'accepted', 'executing', 'needs_attention') "
-    "AND order_id > $1 ORDER BY order_id LIMIT $2"};
+constexpr Statement kRecordProjection{"SELECT executor.record_projection($1, $2)"};
 
 // Locks the rows in order id order, so that concurrent projectors cannot deadlock.
 constexpr Statement kClocks{
@@ -113,7 +110,8 @@ std::vector<Param> projection_params(const std::map<std::string, Transition>& by
 }  // namespace
 
 absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> transitions,
-                                                base::Deadline deadline) {
+                                                base::Deadline deadline,
+                                                std::optional<uint64_t> known_projected_index) {
   BOOKSTORE_CHECK(transitions.size() <= kBatchMax, "batch of ", transitions.size());
   ProjectionReport report;
   if (transitions.empty()) return report;
@@ -124,6 +122,11 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
         BOOKSTORE_ASSIGN_OR_RETURN(auto clocks, joined_clocks(transaction, by_id));
         postgres::Batch last = transaction.batch();
         last.add(kProject, projection_params(by_id, std::move(clocks)));
+        if (known_projected_index) {
+          last.add(kRecordProjection,
+                   {*known_projected_index,
+                    std::ranges::max(transitions, {}, &Transition::index).index});
+        }
         BOOKSTORE_ASSIGN_OR_RETURN(auto results, transaction.commit(std::move(last)));
         rows = std::move(results.front());
         // The result has the rows' values from before the update. If a transition was legal but not
@@ -170,19 +173,6 @@ absl::StatusOr<ProjectionReport> Store::project(std::span<const Transition> tran
   }
   illegal_transitions_ += report.illegal;
   return report;
-}
-
-absl::StatusOr<std::vector<UnfinishedOrder>> Store::unfinished(const std::string& after,
-                                                               size_t limit,
-                                                               base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kUnfinished, {after, limit}, deadline));
-  std::vector<UnfinishedOrder> all;
-  for (const Row& row : rows) {
-    all.push_back({{row.text("order_id")},
-                   state_of(row),
-                   static_cast<uint64_t>(row.int64("executor_index"))});
-  }
-  return all;
 }
 
 }  // namespace bookstore::orders

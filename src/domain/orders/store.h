@@ -66,6 +66,7 @@ struct KeyRecord {
   StoredResponse response;
   bool response_is_old = false;  // The order is more than 24 hours old.
   OrderCustomer customer;
+  base::OrderId lost_order_id = {};  // Set if found.lost_charge.
 };
 
 // The order whose key a new order takes over. decide_key() allows this if the old order ended
@@ -206,13 +207,6 @@ struct ProjectionReport {
   std::vector<SettledRow> settled;  // Excludes orders counted in `illegal` or `missing`.
 };
 
-// An order that the executor may still change, with the log index of its last projected state.
-struct UnfinishedOrder {
-  base::OrderId order_id;
-  State state = State::kSubmitting;
-  uint64_t executor_index = 0;
-};
-
 // Stores orders and their idempotency keys in PostgreSQL (schema `orders`). Thread-safe; the
 // methods block on the database.
 //
@@ -294,12 +288,13 @@ class Store {
   // Applies the transitions that classify_projection() allows, in one transaction. Only the newest
   // transition of each order is used. CHECK-fails for more than kBatchMax transitions. Returns
   // Aborted if a row changed concurrently. Idempotent, so it can be retried after any error.
+  //
+  // The executor passes `known_projected_index`. The transaction then also advances
+  // executor.cluster.projected_index, or fails if that is below the known value, which means that
+  // the database has been rolled back.
   absl::StatusOr<ProjectionReport> project(std::span<const Transition> transitions,
-                                           base::Deadline deadline);
-  // Lists orders that the executor may still change, in id order, starting after `after` (empty:
-  // from the first).
-  absl::StatusOr<std::vector<UnfinishedOrder>> unfinished(const std::string& after, size_t limit,
-                                                          base::Deadline deadline);
+                                           base::Deadline deadline,
+                                           std::optional<uint64_t> known_projected_index = {});
 
   // Returns the number of illegal transitions rejected since startup. It should stay 0.
   uint64_t illegal_transitions() const { return illegal_transitions_.load(); }

@@ -369,25 +369,17 @@ TEST_F(OrdersStore, ProjectionMergesVectorClocks) {
   EXPECT_EQ(read(leased.order_id).clock, clock->encode());
 }
 
-TEST_F(OrdersStore, UnfinishedOrdersAreListedInPages) {
-  std::set<std::string> expected;
-  for (int at = 0; at < 5; ++at) expected.insert(submitting().order_id.value);
-  const LeasedOrder done = submitting();
-  const std::vector<Transition> end = {{done.order_id, State::kFailed, "out_of_stock", 3}};
-  ASSERT_TRUE(store_->project(end, deadline()).ok());
-  EXPECT_EQ(read(done.order_id).reason, "out_of_stock");
-  claim(new_claim("received"));
+TEST_F(OrdersStore, ProjectionIntoRolledBackDatabaseFailsAndChangesNothing) {
+  const LeasedOrder order = submitting();
+  const std::vector<Transition> accepted = {{order.order_id, State::kAccepted, "", 7}};
+  const std::vector<Transition> failed = {{order.order_id, State::kFailed, "out_of_stock", 20}};
+  ASSERT_TRUE(store_->project(accepted, deadline(), 0).ok());
 
-  std::set<std::string> seen;
-  std::string after;
-  while (true) {
-    const auto page = store_->unfinished(after, 2, deadline());
-    ASSERT_TRUE(page.ok()) << page.status();
-    if (page->empty()) break;
-    for (const UnfinishedOrder& each : *page) seen.insert(each.order_id.value);
-    after = page->back().order_id.value;
-  }
-  EXPECT_EQ(seen, expected);
+  EXPECT_FALSE(store_->project(failed, deadline(), 8).ok());
+  EXPECT_EQ(read(order.order_id).state, State::kAccepted);
+
+  EXPECT_TRUE(store_->project(failed, deadline(), 7).ok());
+  EXPECT_EQ(read(order.order_id).reason, "out_of_stock");
 }
 
 }  // namespace

@@ -25,7 +25,7 @@ enum class ResultCode {
   kRefused,   // Votes to abort.
   kCommitted,
   kAborted,
-  kStaleFence,         // The fencing token is outdated; the call had no effect.
+  kStaleFence,         // Outdated fencing token or foreign cluster; the call had no effect.
   kProtocolViolation,  // The request cannot be carried out in the order's state.
   kPending             // The payment provider has not responded yet; retry the call.
 };

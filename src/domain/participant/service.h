@@ -34,7 +34,7 @@ class ReplyWriter {
 //
 // The handler decodes each order into an OrderCall, which must have the fields `order_id` and
 // `clock`, and calls `fill(from, to)` to copy the remaining fields from the protobuf message.
-// `call(phase, fence, orders, deadline)` then executes the batch and returns
+// `call(phase, fence, orders, deadline, cluster_id)` then executes the batch and returns
 // StatusOr<vector<OrderResult>>; `fence` is the coordinator's Raft term. An error from `call` fails
 // the whole RPC, as does a malformed vector clock (INVALID_ARGUMENT). `fill` and `call` run
 // concurrently on the server's threads, and everything that they refer to must outlive the server's
@@ -57,7 +57,8 @@ void add_method(rpc::Server& server, ReplyWriter writer, const M& method, Phase 
                     fill(from, order);
                   }
                   BOOKSTORE_ASSIGN_OR_RETURN(
-                      const auto results, call(phase, request.fence(), orders, context.deadline()));
+                      const auto results, call(phase, request.fence(), orders, context.deadline(),
+                                               request.cluster_id()));
                   return writer.write(results);
                 });
 }

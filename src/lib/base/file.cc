@@ -37,6 +37,8 @@ bool write_fully(int fd, std::string_view bytes) {
   return true;
 }
 
+}  // namespace
+
 absl::Status sync_parent_directory(const std::filesystem::path& path) {
   const std::filesystem::path directory = path.has_parent_path() ? path.parent_path() : ".";
   const int fd = ::open(directory.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
@@ -47,7 +49,11 @@ absl::Status sync_parent_directory(const std::filesystem::path& path) {
   return absl::OkStatus();
 }
 
-}  // namespace
+absl::Status rename_durably(const std::filesystem::path& from, const std::filesystem::path& to) {
+  if (::rename(from.c_str(), to.c_str()) != 0)
+    return file_error("cannot rename " + from.string() + " to", to);
+  return sync_parent_directory(to);
+}
 
 absl::Status file_error(std::string_view action, const std::filesystem::path& path) {
   const int error = errno;

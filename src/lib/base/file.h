@@ -38,6 +38,12 @@ struct WriteFileOptions {
 absl::Status write_file(const std::filesystem::path& path, std::string_view contents,
                         const WriteFileOptions& options = {});
 
+// Makes the creation, renaming or removal of `path` durable. Returns an error of file_error().
+absl::Status sync_parent_directory(const std::filesystem::path& path);
+
+// Calls rename(2) and syncs the directory of `to`. A directory replaces only an empty directory.
+absl::Status rename_durably(const std::filesystem::path& from, const std::filesystem::path& to);
+
 // Converts the current errno to a status with the message "<action> <path>: <strerror>". The code
 // is NOT_FOUND, ALREADY_EXISTS, PERMISSION_DENIED (also for a read-only file system),
 // RESOURCE_EXHAUSTED (disk full or quota exceeded), or UNAVAILABLE for any other errno.

@@ -8,10 +8,12 @@
 #include <openssl/x509v3.h>
 #include <sys/stat.h>
 
+#include <algorithm>
 #include <cerrno>
 #include <cstring>
 #include <ctime>
 #include <memory>
+#include <vector>
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
@@ -190,6 +192,16 @@ absl::StatusOr<CertificateInfo> read_certificate(const std::filesystem::path& fi
                                 static_cast<size_t>(ASN1_STRING_length(text)));
   }
   return info;
+}
+
+absl::StatusOr<base::WallMs> earliest_expiry(const std::filesystem::path& file) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const Bio text, open(file));
+  std::vector<base::WallMs> expiries;
+  while (const Certificate next{PEM_read_bio_X509(text.get(), nullptr, nullptr, nullptr)})
+    expiries.push_back(to_wall_ms(X509_get0_notAfter(next.get())));
+  ERR_clear_error();  // OpenSSL records the end of the file as an error.
+  if (expiries.empty()) return certificate_file_error(file, "contains no PEM certificate");
+  return std::ranges::min(expiries);
 }
 
 absl::Status check_identity(const std::filesystem::path& authorities,

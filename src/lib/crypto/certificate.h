@@ -33,6 +33,9 @@ struct CertificateInfo {
 };
 // Reads the first certificate in a PEM file. Returns FAILED_PRECONDITION if there is none.
 absl::StatusOr<CertificateInfo> read_certificate(const std::filesystem::path& file);
+// Returns the earliest expiry of all certificates in a PEM file, or FAILED_PRECONDITION if there is
+// none.
+absl::StatusOr<base::WallMs> earliest_expiry(const std::filesystem::path& file);
 
 // Verifies that a process can use these PEM files for TLS: the key matches the certificate and is
 // accessible only to its owner, and the certificate is currently valid and chains to a CA in

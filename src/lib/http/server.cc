@@ -14,6 +14,7 @@
 #include "base/status.h"
 #include "http/address.h"
 #include "http/session.h"
+#include "telemetry/descriptors.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::http {
@@ -67,7 +68,9 @@ bool is_address_unavailable(const ErrorCode& error) {
 class Server::Impl : public std::enable_shared_from_this<Impl> {
  public:
   explicit Impl(std::shared_ptr<ServerCore> core)
-      : core_(std::move(core)), work_(core_->io.get_executor()) {}
+      : core_(std::move(core)),
+        work_(core_->io.get_executor()),
+        accept_log_(core_->config.listen) {}
 
   absl::StatusOr<int> start();
   void shutdown(base::Deadline deadline);
@@ -79,11 +82,12 @@ class Server::Impl : public std::enable_shared_from_this<Impl> {
   void run();
   void close_longest_idle();
   void close_all_sessions();
-  void log_connection_limit(std::string_view event, const std::string& reason);
+  void log_connection_limit();
 
   const std::shared_ptr<ServerCore> core_;
   asio::executor_work_guard<Executor> work_;
   std::list<Listener> listeners_;  // All use the same port.
+  telemetry::AcceptLog accept_log_;
   std::thread thread_;
 
   std::mutex mutex_;  // Guards finished_.
@@ -155,16 +159,17 @@ void Server::Impl::accept(Listener& listener) {
 void Server::Impl::on_accept(Listener& listener, const ErrorCode& error, Socket socket) {
   if (core_->draining || error == asio::error::operation_aborted) return;
   if (error) {
-    log_connection_limit("accept_failed", error.message());
+    accept_log_.failed(error.message(), core_->clock.steady_ms());
     listener.retry_timer.expires_after(std::chrono::milliseconds(kAcceptRetryMs));
     listener.retry_timer.async_wait([this, &listener](const ErrorCode& canceled) {
       if (!canceled) accept(listener);
     });
     return;
   }
+  accept_log_.accepted(core_->clock.steady_ms());
   if (core_->sessions.size() >= core_->config.max_connections) close_longest_idle();
   const size_t open = core_->sessions.size();
-  if (open >= core_->config.max_connections) log_connection_limit("connection_limit_reached", "");
+  if (open >= core_->config.max_connections) log_connection_limit();
   if (open < core_->config.max_connections) {
     std::make_shared<Session>(core_, std::move(socket))->start();
   } else if (open < core_->config.max_connections + kMaxShedConnections) {
@@ -173,12 +178,11 @@ void Server::Impl::on_accept(Listener& listener, const ErrorCode& error, Socket 
   accept(listener);
 }
 
-// Logs a throttled warning for a connection that was rejected or could not be accepted.
-void Server::Impl::log_connection_limit(std::string_view event, const std::string& reason) {
-  telemetry::Throttle(event, core_->config.listen, kLimitLogWindowMs)
-      .log(telemetry::Level::kWarning, {{"listen", core_->config.listen},
-                                        {"open", std::to_string(core_->sessions.size())},
-                                        {"error", reason}});
+// Logs a throttled warning for a connection that was rejected.
+void Server::Impl::log_connection_limit() {
+  telemetry::Throttle("connection_limit_reached", core_->config.listen, kLimitLogWindowMs)
+      .log(telemetry::Level::kWarning,
+           {{"listen", core_->config.listen}, {"open", std::to_string(core_->sessions.size())}});
 }
 
 void Server::Impl::close_longest_idle() {

@@ -13,6 +13,7 @@
 #include <vector>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "base/check.h"
 
@@ -237,6 +238,23 @@ std::string connection_message(const pg_conn* connection) {
 
 bool has_multiple_hosts(const std::string& conninfo) {
   return servers_of(conninfo).size() > 1;
+}
+
+SplitConninfo split_password(const std::string& conninfo) {
+  const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> options(
+      PQconninfoParse(conninfo.c_str(), nullptr), PQconninfoFree);
+  if (options == nullptr) return {conninfo, ""};
+  SplitConninfo split;
+  for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option) {
+    if (option->val == nullptr) continue;
+    if (std::string_view(option->keyword) == "password") {
+      split.password = option->val;
+    } else {
+      absl::StrAppend(&split.conninfo, split.conninfo.empty() ? "" : " ", option->keyword, "='",
+                      absl::StrReplaceAll(option->val, {{"\\", "\\\\"}, {"'", "\\'"}}), "'");
+    }
+  }
+  return split;
 }
 
 absl::StatusOr<pg_conn*> connect_to_primary(const std::string& conninfo, const base::Clock& clock,

@@ -16,6 +16,14 @@ namespace bookstore::postgres {
 // primary and its standbys.
 bool has_multiple_hosts(const std::string& conninfo);
 
+// A connection string without its password, for the command line of another program, which every
+// user can read.
+struct SplitConninfo {
+  std::string conninfo;
+  std::string password;  // empty if there is none
+};
+SplitConninfo split_password(const std::string& conninfo);
+
 // Connects to the current primary. The caller owns the returned connection and frees it with
 // PQfinish(). Returns UNAVAILABLE, with each server's error, if no primary is reachable before
 // `deadline`. Thread-safe.

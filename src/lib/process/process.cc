@@ -10,6 +10,7 @@
 #include <cstdio>
 #include <mutex>
 
+#include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "http/address.h"
 #include "http/router.h"
@@ -19,6 +20,7 @@
 #include "process/policy_options.h"
 #include "process/transport_options.h"
 #include "process/version.h"
+#include "telemetry/descriptors.h"
 #include "telemetry/throttle.h"
 
 // Options for jemalloc, which every service links; it reads them before main(). libc's malloc
@@ -64,6 +66,20 @@ void raise_open_file_limit() {
   if (getrlimit(RLIMIT_NOFILE, &files) != 0) return;
   files.rlim_cur = files.rlim_max;
   setrlimit(RLIMIT_NOFILE, &files);
+}
+
+void monitor_descriptors(Readiness& readiness, telemetry::Registry& metrics) {
+  metrics.export_gauge("process_open_fds", "Number of open file descriptors.", {},
+                       [] { return static_cast<double>(telemetry::open_descriptors()); });
+  metrics.export_gauge("process_max_fds", "Maximum number of open file descriptors.", {},
+                       [] { return static_cast<double>(telemetry::descriptor_limit()); });
+  readiness.add_required_warning("file descriptors", []() -> base::HealthIssue {
+    if (!telemetry::descriptors_exhausted()) return {};
+    return {"descriptors_exhausted",
+            absl::StrCat(telemetry::open_descriptors(), " of ", telemetry::descriptor_limit(),
+                         " file descriptors are in use, so new connections may be rejected: find "
+                         "the clients with 'ss -tnp', or raise the limit ('ulimit -Hn')")};
+  });
 }
 
 // Uses the host of `listen`, so that metrics are not exposed more widely than the service.
@@ -172,11 +188,8 @@ std::optional<int> Process::parse() {
   if (impl_->config.metrics_listener) addresses.push_back({"listen", impl_->listen});
   if (const auto status = impl_->transport.apply(addresses, impl_->clock); !status.ok())
     return fail(status);
-  if (impl_->transport.encrypted()) {
-    impl_->readiness.add_check(
-        "certificate", [this] { return impl_->transport.certificate_warning(impl_->clock); },
-        /*required=*/false);
-  }
+  impl_->transport.add_monitoring(impl_->readiness, metrics(), impl_->clock);
+  monitor_descriptors(impl_->readiness, metrics());
   if (const auto status = impl_->policy.apply(); !status.ok()) return fail(status);
   PolicyOptions::add_monitoring(impl_->readiness, metrics());
   return std::nullopt;

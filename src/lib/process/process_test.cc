@@ -98,6 +98,25 @@ TEST(Process, RaisesOpenFileLimitToHardLimit) {
   EXPECT_EQ(now.rlim_cur, files.rlim_max);
 }
 
+TEST(Process, IsNotReadyWhileDescriptorsAreExhausted) {
+  const auto process = make_process();
+  process->set_ready(true);
+  rlimit original{};
+  ASSERT_EQ(getrlimit(RLIMIT_NOFILE, &original), 0);
+  const int lowest_free = dup(STDERR_FILENO);
+  close(lowest_free);
+  const rlimit exhausted{static_cast<rlim_t>(lowest_free), original.rlim_max};
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &exhausted), 0);
+  const Readiness::Report report = process->readiness().report();
+  const std::string metrics = process->metrics().render();
+  ASSERT_EQ(setrlimit(RLIMIT_NOFILE, &original), 0);
+  EXPECT_FALSE(report.ready);
+  EXPECT_EQ(report.checks.back().issue.code, "descriptors_exhausted");
+  EXPECT_THAT(metrics, HasSubstr("process_open_fds " + std::to_string(lowest_free)));
+  EXPECT_THAT(metrics, HasSubstr("process_max_fds " + std::to_string(lowest_free)));
+  EXPECT_TRUE(process->readiness().report().ready);
+}
+
 TEST(Process, LogsVersionAtStartAndFlushesLogAfterDrain) {
   const telemetry::CapturedLog log;
   const auto process = make_process();

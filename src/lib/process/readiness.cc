@@ -19,7 +19,13 @@ void Readiness::add_check(std::string name, std::function<base::HealthIssue()> i
 }
 
 void Readiness::add_warning(std::string name, std::function<base::HealthIssue()> issue) {
-  add_check(std::move(name), std::move(issue), std::function<bool()>());
+  const std::lock_guard lock(mutex_);
+  callbacks_.push_back({std::move(name), std::move(issue), [] { return false; }, true});
+}
+
+void Readiness::add_required_warning(std::string name, std::function<base::HealthIssue()> issue) {
+  const std::lock_guard lock(mutex_);
+  callbacks_.push_back({std::move(name), std::move(issue), [] { return true; }, true});
 }
 
 void Readiness::add_check(std::string name, std::function<base::HealthIssue()> issue,
@@ -39,10 +45,8 @@ Readiness::Report Readiness::report() const {
   // Runs the callbacks without the lock, because they may take their own locks.
   for (const CallbackCheck& check : callbacks) {
     base::HealthIssue issue = check.callback();
-    const bool is_warning = check.required == nullptr;
-    if (is_warning && issue.empty()) continue;
-    report.checks.push_back(
-        {check.name, std::move(issue), !is_warning && check.required(), is_warning});
+    if (check.is_warning && issue.empty()) continue;
+    report.checks.push_back({check.name, std::move(issue), check.required(), check.is_warning});
   }
   for (const Check& check : report.checks) {
     if (check.required && !check.issue.empty()) report.ready = false;

@@ -31,6 +31,8 @@ class Readiness {
                  std::function<bool()> required_now);
   // Adds a warning. It never affects readiness and is reported only while there is an issue.
   void add_warning(std::string name, std::function<base::HealthIssue()> issue);
+  // Like add_warning(), but the process is not ready while there is an issue.
+  void add_required_warning(std::string name, std::function<base::HealthIssue()> issue);
 
   struct Report {
     bool ready = true;
@@ -43,7 +45,8 @@ class Readiness {
   struct CallbackCheck {
     std::string name;
     std::function<base::HealthIssue()> callback;
-    std::function<bool()> required;  // null for a warning
+    std::function<bool()> required;
+    bool is_warning = false;
   };
   mutable std::mutex mutex_;  // guards both vectors
   std::vector<std::pair<std::string, std::string>> states_;

@@ -79,17 +79,43 @@ absl::Status TransportOptions::use_files(const base::Clock& clock) {
       rpc::Transport::Files{authorities_, certificate_, key_}));
   telemetry::log(telemetry::Level::kInfo, "certificate_loaded",
                  {{"name", *role}, {"valid_until", base::format_rfc3339(info.valid_until_ms)}});
-  if (const std::string reason = certificate_warning(clock); !reason.empty())
-    telemetry::log(telemetry::Level::kWarning, "certificate_expiring", {{"reason", reason}});
+  if (const base::HealthIssue issue = certificate_issue(clock); !issue.empty())
+    telemetry::log(telemetry::Level::kWarning, "certificate_expiring", {{"reason", issue.reason}});
   return absl::OkStatus();
 }
 
-std::string TransportOptions::certificate_warning(const base::Clock& clock) const {
-  const auto info = crypto::read_certificate(certificate_);
-  if (!info.ok()) return base::str(info.status().message());
-  if (info->valid_until_ms - clock.wall_ms() > kRenewBeforeMs) return "";
-  return absl::StrCat(certificate_, " is valid until ", base::format_rfc3339(info->valid_until_ms),
-                      ": renew it (no restart is needed)");
+void TransportOptions::add_monitoring(Readiness& readiness, telemetry::Registry& metrics,
+                                      const base::Clock& clock) const {
+  if (!encrypted()) return;
+  readiness.add_check(
+      "certificate", [this, &clock] { return certificate_issue(clock); }, /*required=*/false);
+  telemetry::Gauge& gauge =
+      metrics.gauge("bookstore_certificate_expiry_timestamp_seconds",
+                    "Earliest expiry of this process's certificate and its trusted CAs.");
+  // While a file is unreadable, the last value stays, as does the certificate that gRPC uses.
+  const auto update = [this, &gauge] {
+    if (const auto expiry = earliest_expiry(); expiry.ok())
+      gauge.set(static_cast<double>(expiry->at_ms) / 1'000);
+  };
+  update();
+  metrics.on_collect(update);
+}
+
+absl::StatusOr<TransportOptions::Expiry> TransportOptions::earliest_expiry() const {
+  BOOKSTORE_ASSIGN_OR_RETURN(const base::WallMs own_ms, crypto::earliest_expiry(certificate_));
+  BOOKSTORE_ASSIGN_OR_RETURN(const base::WallMs ca_ms, crypto::earliest_expiry(authorities_));
+  // A certificate that expires with its CA cannot be renewed without a new CA.
+  return own_ms < ca_ms ? Expiry{own_ms, certificate_} : Expiry{ca_ms, authorities_};
+}
+
+base::HealthIssue TransportOptions::certificate_issue(const base::Clock& clock) const {
+  const auto expiry = earliest_expiry();
+  if (!expiry.ok()) return {"certificate_unreadable", base::str(expiry.status().message())};
+  const base::DurationMs left_ms = expiry->at_ms - clock.wall_ms();
+  if (left_ms > kRenewBeforeMs) return {};
+  return {"certificate_expiring",
+          absl::StrCat(expiry->file, left_ms > 0 ? " is valid until " : " expired at ",
+                       base::format_rfc3339(expiry->at_ms), ": renew it (no restart is needed)")};
 }
 
 }  // namespace bookstore::process

@@ -3,9 +3,12 @@
 #include <string>
 #include <vector>
 
-#include "absl/status/status.h"
+#include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/health_issue.h"
 #include "process/options.h"
+#include "process/readiness.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::process {
 
@@ -21,11 +24,21 @@ class TransportOptions {
   // leave this host unencrypted without --plaintext.
   absl::Status apply(const std::vector<Options::Address>& addresses, const base::Clock& clock);
 
-  bool encrypted() const { return !certificate_.empty(); }
-  // Returns a warning if the certificate is unreadable or expires within 14 days, otherwise "".
-  std::string certificate_warning(const base::Clock& clock) const;
+  // With mutual TLS, adds the optional readiness check "certificate" and the expiry metric, which
+  // read the files each time. This object and `clock` must outlive their last use.
+  void add_monitoring(Readiness& readiness, telemetry::Registry& metrics,
+                      const base::Clock& clock) const;
 
  private:
+  struct Expiry {
+    base::WallMs at_ms;
+    std::string file;
+  };
+  bool encrypted() const { return !certificate_.empty(); }
+  // Returns the earliest expiry among the certificates of this process and the trusted CAs.
+  absl::StatusOr<Expiry> earliest_expiry() const;
+  // Returns an issue if a certificate is unreadable or expires within 14 days.
+  base::HealthIssue certificate_issue(const base::Clock& clock) const;
   absl::Status use_files(const base::Clock& clock);
 
   std::string authorities_, certificate_, key_;

@@ -6,6 +6,7 @@
 
 #include <filesystem>
 #include <fstream>
+#include <optional>
 
 #include "base/status.h"
 #include "contracts/callers.h"
@@ -36,7 +37,7 @@ class TransportOptionsTest : public ::testing::Test {
     Options options("order_executor", "Executes orders.");
     std::vector<std::string> payment;
     options.addresses("payment", &payment, "Payment", /*required=*/false);
-    TransportOptions transport;
+    TransportOptions& transport = transport_.emplace();
     transport.declare(options);
     arguments.insert(arguments.begin(), "order_executor");
     EXPECT_EQ(options.parse(static_cast<int>(arguments.size()), arguments.data()), std::nullopt);
@@ -55,6 +56,7 @@ class TransportOptionsTest : public ::testing::Test {
     return write(dns_name, std::string(issued.key.reveal()) + issued.certificate);
   }
 
+  std::optional<TransportOptions> transport_;  // Of the last start().
   const base::SystemClock clock_;
   const std::filesystem::path folder_ =
       std::filesystem::temp_directory_path() / ("transport_options." + std::to_string(getpid()));
@@ -104,6 +106,38 @@ TEST_F(TransportOptionsTest, WarnsAboutExpiringCertificate) {
       start({"--tls-ca", authorities.c_str(), "--tls-certificate", soon.c_str()}, "127.0.0.1:1"),
       "");
   EXPECT_THAT(log.lines_of("certificate_expiring"), ElementsAre(HasSubstr("renew it")));
+}
+
+TEST_F(TransportOptionsTest, MonitoringReportsEarliestExpiryOfCertificateAndAuthorities) {
+  const std::string authorities = write("ca.pem", authority_.certificate);
+  const std::string name = contracts::certificate_name("fraud");
+  const std::string own = issue(name, 90);
+  ASSERT_EQ(start({"--tls-ca", authorities.c_str(), "--tls-certificate", own.c_str()}, "[::1]:1"),
+            "");
+  Readiness readiness;
+  telemetry::Registry metrics;
+  transport_->add_monitoring(readiness, metrics, clock_);
+  const auto days_left = [&] {
+    const std::string text = metrics.render();
+    const double at_seconds = std::stod(text.substr(text.rfind("_timestamp_seconds ") + 19));
+    return (at_seconds - static_cast<double>(clock_.wall_ms()) / 1'000) / 86'400;
+  };
+  const auto reported = [&] { return readiness.report().checks.at(0).issue; };
+  EXPECT_NEAR(days_left(), 90, 0.1);
+  EXPECT_TRUE(reported().empty());
+
+  issue(name, 10);
+  EXPECT_NEAR(days_left(), 10, 0.1);
+  EXPECT_EQ(reported().code, "certificate_expiring");
+  EXPECT_TRUE(readiness.report().ready);
+
+  write("ca.pem", authority_.certificate + crypto::make_authority("Old", 2)->certificate);
+  EXPECT_NEAR(days_left(), 2, 0.1);
+  EXPECT_THAT(reported().reason, HasSubstr("ca.pem is valid until"));
+
+  std::filesystem::remove(own);
+  EXPECT_NEAR(days_left(), 2, 0.1);
+  EXPECT_EQ(reported().code, "certificate_unreadable");
 }
 
 }  // namespace

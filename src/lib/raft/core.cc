@@ -56,15 +56,11 @@ void Core::send(Message&& message) {
         message.type == MessageType::kRepair || message.type == MessageType::kRepairResp;
     if (!any_term) message.term = term_;
   }
-  switch (message.type) {
-    case MessageType::kAppendResp:
-    case MessageType::kVoteResp:
-    case MessageType::kPreVoteResp:
-      after_append.push_back(std::move(message));
-      break;
-    default:
-      BOOKSTORE_CHECK(message.to != id(), "only votes and append responses may be self-addressed");
-      messages.push_back(std::move(message));
+  if (waits_for_append(message.type)) {
+    after_append.push_back(std::move(message));
+  } else {
+    BOOKSTORE_CHECK(message.to != id(), "only votes and append responses may be self-addressed");
+    messages.push_back(std::move(message));
   }
 }
 
@@ -113,10 +109,7 @@ bool Core::handle_higher_term(const Message& message) {
   if (message.type == MessageType::kPreVote) return true;  // A PreVote never changes the term.
   // A granted PreVote carries the proposed term, which has not started yet.
   if (message.type == MessageType::kPreVoteResp && !message.reject) return true;
-  const bool from_leader = message.type == MessageType::kAppend ||
-                           message.type == MessageType::kHeartbeat ||
-                           message.type == MessageType::kSnapshot;
-  become_follower(message.term, from_leader ? message.from : kNoNode);
+  become_follower(message.term, is_from_leader(message.type) ? message.from : kNoNode);
   return true;
 }
 

@@ -29,6 +29,12 @@ enum class StepResult : uint8_t {
   kLocalMessage,  // A storage message whose sender is not kAppendThread or kApplyThread.
   kUnknownPeer,   // A response from a node outside the configuration.
   kMalformed,     // No correct peer can have sent it; see is_malformed() in raft/message.h.
+  // The leader's message proves that this node lost entries that it acknowledged, or committed
+  // different ones. The log is unchanged. The node must be replaced by an empty one.
+  kLogInconsistent,
+  // The sender acts as the leader of a term that has another leader, so some member has lost its
+  // vote. The message was dropped, and a leader has stepped down.
+  kSecondLeader,
 };
 
 // Core is the Raft state machine: it consumes messages and ticks and produces messages and state
@@ -120,6 +126,8 @@ class Core {
   // follower.cc
   StepResult step_follower(Message& message);
   StepResult forward_to_leader(Message& message, StepResult result_if_no_leader);
+  StepResult handle_leader_message(const Message& message);
+  bool proves_log_inconsistent(const Message& message) const;
   void forget_leader();
   void handle_append(const Message& message);
   void handle_heartbeat(const Message& message);

@@ -101,6 +101,10 @@ const char* name_of(StepResult result) {
       return "raft: cannot step raft local message";
     case StepResult::kMalformed:
       return "raft: malformed message";
+    case StepResult::kLogInconsistent:
+      return "raft: log is inconsistent with the leader";
+    case StepResult::kSecondLeader:
+      return "raft: second leader in this term";
     case StepResult::kUnknownPeer:
       return "raft: cannot step as peer not found";
   }

@@ -88,6 +88,13 @@ bool Core::in_lease() const {
 // committed (etcd#12359).
 void Core::commit_from_vote_message(const Message& message) {
   if (role_ == Role::kLeader || !log_.contains(message.known_commit)) return;
+  // An entry that was committed in a later term may conflict with the log of this term's leader,
+  // which would look like an inconsistent log. So enter the sender's term first. A PreVote carries
+  // that term plus one, and a granted PreVote does not reveal it.
+  if (message.type == MessageType::kPreVoteResp && !message.reject) return;
+  if (message.known_commit.index > log_.committed() && message.term > term_ + 1) {
+    become_follower(message.term - 1, kNoNode);
+  }
   log_.commit_to(message.known_commit.index);
   // Abandon the election, because its votes belong to a superseded configuration.
   if (role_ != Role::kFollower && log_.has_unapplied_conf_change()) {

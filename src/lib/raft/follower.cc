@@ -11,12 +11,7 @@ StepResult Core::step_follower(Message& message) {
     case MessageType::kAppend:
     case MessageType::kHeartbeat:
     case MessageType::kSnapshot:
-      election_elapsed_ = 0;
-      lead_ = message.from;
-      if (message.type == MessageType::kAppend) handle_append(message);
-      if (message.type == MessageType::kHeartbeat) handle_heartbeat(message);
-      if (message.type == MessageType::kSnapshot) handle_snapshot(message);
-      return StepResult::kOk;
+      return handle_leader_message(message);
     case MessageType::kPropose:
       if (options_.disable_proposal_forwarding) return StepResult::kProposalDropped;
       return forward_to_leader(message, StepResult::kProposalDropped);
@@ -40,6 +35,31 @@ StepResult Core::step_follower(Message& message) {
     default:
       return StepResult::kOk;
   }
+}
+
+StepResult Core::handle_leader_message(const Message& message) {
+  if (lead_ != kNoNode && lead_ != message.from) return StepResult::kSecondLeader;
+  election_elapsed_ = 0;
+  lead_ = message.from;
+  if (proves_log_inconsistent(message)) return StepResult::kLogInconsistent;
+  if (message.type == MessageType::kAppend) handle_append(message);
+  if (message.type == MessageType::kHeartbeat) handle_heartbeat(message);
+  if (message.type == MessageType::kSnapshot) handle_snapshot(message);
+  return StepResult::kOk;
+}
+
+// The leader has every entry that this node has committed (paper §5.4), and the commit index of a
+// heartbeat never exceeds what this node has acknowledged.
+bool Core::proves_log_inconsistent(const Message& message) const {
+  if (message.type == MessageType::kHeartbeat) {
+    return !is_repairing() && message.commit > log_.last_index();
+  }
+  if (message.type == MessageType::kSnapshot) {
+    return log_.contradicts_committed(message.snapshot->last_included);
+  }
+  return log_.contradicts_committed({message.log_term, message.index}) ||
+         std::any_of(message.entries.begin(), message.entries.end(),
+                     [this](const Entry& entry) { return log_.contradicts_committed(entry.id()); });
 }
 
 StepResult Core::forward_to_leader(Message& message, StepResult result_if_no_leader) {
@@ -93,7 +113,7 @@ void Core::handle_heartbeat(const Message& message) {
 }
 
 void Core::handle_snapshot(const Message& message) {
-  const bool restored = message.snapshot != nullptr && restore(message.snapshot);
+  const bool restored = restore(message.snapshot);
   const Index match_index = restored ? log_.last_index() : log_.committed();
   if (is_repairing()) log_repair_->record_match(match_index);
   send({.type = MessageType::kAppendResp, .to = message.from, .index = match_index});

@@ -7,14 +7,17 @@ namespace bookstore::raft {
 StepResult Core::step_leader(Message& message) {
   if (message.type == MessageType::kPropose) return propose(message.entries);
   if (message.type == MessageType::kReadIndex) return handle_read_request(message);
-  const bool from_other_leader =
-      message.type == MessageType::kAppend || message.type == MessageType::kHeartbeat;
-  BOOKSTORE_CHECK(!from_other_leader, message.from, " is a second leader in term ", term_,
-                  ": a member has lost persistent state");
+  if (is_from_leader(message.type)) {
+    // The two logs may hold different entries with the same term and index, so this node must not
+    // follow the sender. The next term deposes both leaders.
+    become_follower(term_ + 1, kNoNode);
+    return StepResult::kSecondLeader;
+  }
   Progress* peer = tracker_.find(message.from);
   if (peer == nullptr) return StepResult::kOk;
   switch (message.type) {
     case MessageType::kAppendResp:
+      if (message.index > log_.last_index()) return StepResult::kMalformed;
       handle_append_resp(message, *peer);
       break;
     case MessageType::kHeartbeatResp:

@@ -28,6 +28,8 @@ struct Snapshot {
   Payload data;
 
   bool empty() const { return last_included.index == 0; }
+  // Returns false if it is empty, exceeds kCounterMax or has an invalid configuration.
+  bool valid() const;
 };
 using SnapshotPtr = std::shared_ptr<const Snapshot>;
 
@@ -82,11 +84,18 @@ struct Message {
   std::vector<Message> responses;  // Storage requests: sent, in order, once the work is done.
 };
 
-// Returns true if no correct peer can have sent `message`: a required term is missing, a proposal
-// is empty, entries are not consecutive, or a snapshot is missing or has an invalid configuration.
-// Node::step drops such messages.
+// Returns true if no correct peer can have sent `message`: the sender or a required term is
+// missing, a number exceeds kCounterMax, a proposal is empty, the entries cannot be part of the
+// sender's log, or a snapshot is missing or invalid. Node::step drops such messages.
 bool is_malformed(const Message& message);
 
+// Returns true for appends, heartbeats and snapshots.
+bool is_from_leader(MessageType type);
+// Returns true for requests that a follower forwards to the leader without changing `from`.
+bool is_forwarded(MessageType type);
+// Returns true for votes and append responses, which are sent only after a durable write. They are
+// the only messages that a node sends to itself.
+bool waits_for_append(MessageType type);
 // Returns true for messages to and from the storage threads, which never cross the network.
 bool is_local(MessageType type);
 // Returns true for responses from peers, which Node::step accepts only from members.

@@ -39,6 +39,9 @@ StepResult Node::step(Message message) {
     if (!is_local_thread(message.from)) return StepResult::kLocalMessage;
   } else if (is_malformed(message)) {
     return StepResult::kMalformed;
+  } else if (message.from == core_.id() && !waits_for_append(message.type) &&
+             !is_forwarded(message.type)) {
+    return StepResult::kMalformed;
   } else if (is_response(message.type) && core_.tracker().find(message.from) == nullptr) {
     return StepResult::kUnknownPeer;
   }
@@ -51,6 +54,11 @@ void Node::transfer_leadership(NodeId to) {
 
 void Node::forget_leader() {
   core_.step({.type = MessageType::kForgetLeader});
+}
+
+bool Node::can_apply(const ConfChange& change) const {
+  return std::holds_alternative<ChangedConfiguration>(
+      Changer(core_.tracker(), core_.log().last_index()).apply(change));
 }
 
 bool Node::has_ready() const {

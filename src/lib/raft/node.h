@@ -49,8 +49,11 @@ class Node {
   void report_snapshot(NodeId peer, bool delivered) { core_.report_snapshot(peer, delivered); }
   // Applies a committed configuration change. Call it once for each such entry, and store the
   // result in the next snapshot. To reject a change, pass it with its node ids set to 0.
-  // CHECK-fails if the change is invalid.
+  // CHECK-fails unless can_apply(change).
   ConfState apply_conf_change(const ConfChange& change) { return core_.apply_conf_change(change); }
+  // Returns false if `change` is invalid in the current configuration. A correct leader never
+  // commits such a change.
+  bool can_apply(const ConfChange& change) const;
 
   // Returns true if ready() would return any work.
   bool has_ready() const;

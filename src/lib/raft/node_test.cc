@@ -258,15 +258,72 @@ TEST(Node, DropsReadsBeyondPendingLimit) {
   EXPECT_EQ(node.read_index("c"), StepResult::kReadDropped);
 }
 
-TEST(NodeDeathTest, AbortsOnSecondLeaderInSameTerm) {
+TEST(Node, LeaderEntersNextTermOnSecondLeaderInSameTerm) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1}));
   Node node({.id = 1}, storage, random);
   node.campaign();
   process_until_idle(node, storage);
   ASSERT_EQ(node.core().role(), Role::kLeader);
-  EXPECT_DEATH((void)node.step({.type = MessageType::kHeartbeat, .from = 2, .to = 1, .term = 1}),
-               "is a second leader in term");
+  EXPECT_EQ(node.step({.type = MessageType::kHeartbeat, .from = 2, .to = 1, .term = 1}),
+            StepResult::kSecondLeader);
+  EXPECT_EQ(node.core().role(), Role::kFollower);
+  EXPECT_EQ(node.core().term(), 2u);
+}
+
+// A follower in term 3 with entries 1 to 4 of term 2, of which 3 are committed.
+class NodeWithCommittedEntries : public ::testing::Test {
+ protected:
+  NodeWithCommittedEntries() {
+    Message append = from_leader({.type = MessageType::kAppend, .commit = 3});
+    for (Index index = 1; index <= 4; ++index) append.entries.push_back({2, index});
+    EXPECT_EQ(node_.step(append), StepResult::kOk);
+    process_until_idle(node_, storage_);
+  }
+  static Message from_leader(Message message) {
+    message.from = 2;
+    message.term = 3;
+    return message;
+  }
+
+  base::SeededRandom random_{1};
+  MemoryStorage storage_{voters({1, 2, 3})};
+  Node node_{{.id = 1, .check_quorum = false}, storage_, random_};
+};
+
+TEST_F(NodeWithCommittedEntries, ProofOfLostOrDifferentEntriesIsReportedAndChangesNothing) {
+  const auto snapshot = [](EntryId id) {
+    return std::make_shared<Snapshot>(Snapshot{id, voters({1, 2, 3})});
+  };
+  for (const Message& message : std::vector<Message>{
+           {.type = MessageType::kHeartbeat, .commit = 5},
+           {.type = MessageType::kAppend, .log_term = 3, .index = 3},
+           {.type = MessageType::kAppend, .log_term = 1, .index = 2},
+           {.type = MessageType::kAppend, .log_term = 1, .index = 9},
+           {.type = MessageType::kAppend, .log_term = 2, .index = 1, .entries = {{3, 2}}},
+           {.type = MessageType::kSnapshot, .snapshot = snapshot({3, 2})},
+           {.type = MessageType::kSnapshot, .snapshot = snapshot({1, 9})}}) {
+    EXPECT_EQ(node_.step(from_leader(message)), StepResult::kLogInconsistent) << describe(message);
+    EXPECT_FALSE(node_.has_ready()) << describe(message);
+  }
+}
+
+TEST_F(NodeWithCommittedEntries, ConflictWithAnUncommittedEntryIsNotInconsistent) {
+  const Message append{
+      .type = MessageType::kAppend, .log_term = 2, .index = 3, .entries = {{3, 4}}};
+  EXPECT_EQ(node_.step(from_leader(append)), StepResult::kOk);
+  EXPECT_EQ(node_.core().log().term(4), 3u);
+}
+
+// The leader of term 3 lacks entry 4, which the leader of term 4 has committed (paper fig. 8).
+TEST_F(NodeWithCommittedEntries, CommitFromALaterTermDoesNotMakeAStaleAppendInconsistent) {
+  ASSERT_EQ(
+      node_.step({.type = MessageType::kPreVote, .from = 3, .term = 5, .known_commit = {2, 4}}),
+      StepResult::kOk);
+  const Message append{
+      .type = MessageType::kAppend, .log_term = 2, .index = 3, .entries = {{3, 4}}};
+  EXPECT_EQ(node_.step(from_leader(append)), StepResult::kOk);
+  EXPECT_EQ(node_.core().log().committed_id(), (EntryId{2, 4}));
 }
 
 TEST(Options, ValidationNamesInvalidField) {

@@ -16,6 +16,9 @@ inline constexpr NodeId kAppendThread = std::numeric_limits<NodeId>::max();
 inline constexpr NodeId kApplyThread = std::numeric_limits<NodeId>::max() - 1;
 
 inline constexpr Index kMaxIndex = std::numeric_limits<Index>::max();
+// The largest term or index that is accepted from a peer or a disk, so that arithmetic on them
+// cannot overflow.
+inline constexpr uint64_t kCounterMax = uint64_t{1} << 62;
 inline constexpr uint64_t kNoLimit = std::numeric_limits<uint64_t>::max();
 
 inline bool is_local_thread(NodeId id) {

@@ -1,6 +1,7 @@
 #include "rpc/client.h"
 
 #include <grpcpp/alarm.h>
+#include <grpcpp/channel.h>
 #include <grpcpp/generic/generic_stub.h>
 
 #include <chrono>
@@ -195,6 +196,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
           absl::StrCat("too little time was left to call ", instance_->name()));
     }
     ++instance_->counters.rejected;
+    // Reconnect meanwhile, so that the breaker's next probe can succeed.
+    if (instance_->allowed().ok()) instance_->channel().maintain();
     return circuit_open_error(now_ms);
   }
   absl::Status circuit_open_error(base::SteadyMs now_ms) {
@@ -234,12 +237,14 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
                                                context](const grpc::Status& ended_with) {
       const GrpcCallbackScope callback_scope;
       absl::Status status = from_grpc(ended_with);
+      self->instance_->channel().record(ended_with);
       self->instance_->update_reachability(status);
       self->attempt_ended(*context, std::move(status));
     };
+    grpc::GenericStub stub(instance_->channel().get());
     tsan_release_to_grpc();
-    instance_->stub().UnaryCall(context.get(), method_, grpc::StubOptions(), &request_, &response_,
-                                std::move(ended));
+    stub.UnaryCall(context.get(), method_, grpc::StubOptions(), &request_, &response_,
+                   std::move(ended));
   }
 
   void attempt_ended(const grpc::ClientContext& context, absl::Status status) {

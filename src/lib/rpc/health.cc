@@ -1,15 +1,12 @@
 #include "rpc/health.h"
 
-#include <grpcpp/create_channel.h>
+#include <grpcpp/channel.h>
 #include <grpcpp/generic/generic_stub.h>
-#include <grpcpp/security/credentials.h>
 
 #include <chrono>
 #include <future>
 
-#include "rpc/caller.h"
-#include "rpc/grpc_logging.h"
-#include "rpc/transport.h"
+#include "rpc/connection/channel.h"
 #include "rpc/tsan_annotations.h"
 
 namespace bookstore::rpc {
@@ -30,15 +27,9 @@ bool is_serving(const grpc::ByteBuffer& reply) {
 class HealthCheck::Impl {
  public:
   Impl(const std::string& role, std::string address, const base::Clock& clock)
-      : address_(std::move(address)), clock_(clock) {
-    silence_grpc_log();
-    grpc::ChannelArguments arguments;
-    arguments.SetInt(GRPC_ARG_MAX_RECONNECT_BACKOFF_MS, 1'000);
-    const auto transport = Transport::of_process();
-    if (transport->encrypted()) expect_role(role, arguments);
-    stub_ = std::make_unique<grpc::GenericStub>(
-        grpc::CreateCustomChannel(address_, transport->for_channel(), arguments));
-  }
+      : address_(std::move(address)),
+        clock_(clock),
+        channel_({.address = address_, .role = role}, clock) {}
 
   absl::Status check(base::Deadline deadline) {
     grpc::ClientContext context;
@@ -48,12 +39,14 @@ class HealthCheck::Impl {
     const grpc::ByteBuffer request(&empty, 1);
     grpc::ByteBuffer reply;
     std::promise<grpc::Status> ended;
+    grpc::GenericStub stub(channel_.get());
     tsan_release_to_grpc();
-    stub_->UnaryCall(&context, kCheck, {}, &request, &reply, [&](grpc::Status status) {
+    stub.UnaryCall(&context, kCheck, {}, &request, &reply, [&](grpc::Status status) {
       const GrpcCallbackScope callback_scope;
       ended.set_value(std::move(status));
     });
     const grpc::Status status = ended.get_future().get();
+    channel_.record(status);
     if (status.error_code() == grpc::StatusCode::DEADLINE_EXCEEDED)
       return absl::DeadlineExceededError(address_ + " does not respond");
     if (!status.ok()) return absl::UnavailableError(address_ + " cannot be reached");
@@ -64,7 +57,7 @@ class HealthCheck::Impl {
  private:
   const std::string address_;
   const base::Clock& clock_;
-  std::unique_ptr<grpc::GenericStub> stub_;
+  Channel channel_;
 };
 
 HealthCheck::HealthCheck(const std::string& role, std::string address, const base::Clock& clock)

@@ -1,7 +1,5 @@
 #pragma once
 
-#include <grpcpp/generic/generic_stub.h>
-
 #include <atomic>
 #include <deque>
 #include <memory>
@@ -13,11 +11,8 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "rpc/client.h"
+#include "rpc/connection/channel.h"
 #include "rpc/guards.h"
-
-namespace grpc {
-class Channel;
-}
 
 namespace bookstore::rpc {
 
@@ -43,7 +38,7 @@ class Instance {
   // Returns FailedPrecondition if a call to this address would send plaintext off this host without
   // permission (Transport::allows).
   const absl::Status& allowed() const { return allowed_; }
-  grpc::GenericStub& stub();
+  Channel& channel() { return channel_; }
   // Updates reachability from the status of an attempt, and logs each transition. An error returned
   // over a working connection counts as reachable.
   void update_reachability(const absl::Status& status);
@@ -55,8 +50,7 @@ class Instance {
   const absl::Status allowed_;
   const base::Clock& clock_;
   Guards guards_;
-  const std::shared_ptr<grpc::Channel> channel_;
-  grpc::GenericStub stub_;
+  Channel channel_;
   std::atomic<base::SteadyMs> lost_at_ms_{0};  // 0 while the instance is considered reachable.
 };
 

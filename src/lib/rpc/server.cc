@@ -23,6 +23,8 @@
 #include "contracts/callers.h"
 #include "resilience/adaptive_limit.h"
 #include "rpc/caller.h"
+#include "rpc/connection/keepalive.h"
+#include "rpc/connection/listener.h"
 #include "rpc/error_detail.h"
 #include "rpc/grpc_logging.h"
 #include "rpc/order_metadata.h"
@@ -52,6 +54,15 @@ std::string metadata_of(const grpc::CallbackServerContext& context, const char* 
   const auto found = context.client_metadata().find(key);
   if (found == context.client_metadata().end()) return {};
   return {found->second.data(), found->second.size()};
+}
+
+void set_connection_timeouts(grpc::ServerBuilder& builder) {
+  builder.AddChannelArgument(GRPC_ARG_SERVER_HANDSHAKE_TIMEOUT_MS, kServerHandshakeMs);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIME_MS, kServerKeepaliveIntervalMs);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_TIMEOUT_MS, kServerKeepaliveTimeoutMs);
+  builder.AddChannelArgument(GRPC_ARG_KEEPALIVE_PERMIT_WITHOUT_CALLS, 1);
+  // Accept any rate of pings instead of closing the connection with `too_many_pings`.
+  builder.AddChannelArgument(GRPC_ARG_HTTP2_MAX_PING_STRIKES, 0);
 }
 
 // Implements both gRPC's reactor and the handler's ServerCall. Owns itself until gRPC calls
@@ -213,27 +224,32 @@ class Server::Impl {
   absl::StatusOr<int> start() {
     check_complete();
     BOOKSTORE_RETURN_IF_ERROR(config_.transport->allows(config_.listen));
+    auto listener = std::make_unique<Listener>(config_.listen, clock_);
+    BOOKSTORE_ASSIGN_OR_RETURN(const int port, listener->bind(config_.listen));
+    if (const std::string socket = config_.transport->unix_socket(config_.listen); !socket.empty())
+      BOOKSTORE_RETURN_IF_ERROR(listener->bind(socket).status());
     silence_grpc_log();
     grpc::EnableDefaultHealthCheckService(true);
     grpc::reflection::InitProtoReflectionServerBuilderPlugin();
     grpc::ServerBuilder builder;
-    int port = 0;
-    builder.AddListeningPort(config_.listen, config_.transport->for_server(), &port);
-    if (const std::string socket = config_.transport->unix_socket(config_.listen); !socket.empty())
-      builder.AddListeningPort(socket, config_.transport->for_server());
-    // Without this, two processes could bind the same port and each receive half of the calls.
-    builder.AddChannelArgument(GRPC_ARG_ALLOW_REUSEPORT, 0);
+    acceptor_ = builder.experimental().AddExternalConnectionAcceptor(
+        grpc::ServerBuilder::experimental_type::ExternalConnectionType::FROM_FD,
+        config_.transport->for_server());
+    set_connection_timeouts(builder);
     builder.AddChannelArgument(GRPC_ARG_ENABLE_CHANNELZ, 0);  // Its statistics are never read.
     builder.SetMaxReceiveMessageSize(static_cast<int>(config_.message_bytes_max));
     for (auto& [name, service] : services_) builder.RegisterService(&service);
     tsan_release_to_grpc();
     server_ = builder.BuildAndStart();
-    if (server_ == nullptr || port == 0) {
-      server_.reset();
-      return absl::AlreadyExistsError(absl::StrCat(
-          "cannot listen on ", config_.listen, ": the port is in use or the address is not local"));
-    }
+    if (server_ == nullptr) return absl::InternalError("cannot start the gRPC server");
     set_serving(true);
+    listener_ = std::move(listener);
+    listener_->start([this](int listening_socket, int connection) {
+      grpc::experimental::ExternalConnectionAcceptor::NewConnectionParameters parameters;
+      parameters.listener_fd = listening_socket;
+      parameters.fd = connection;
+      acceptor_->HandleNewConnection(&parameters);
+    });
     return port;
   }
 
@@ -247,6 +263,7 @@ class Server::Impl {
   void shutdown(base::Deadline deadline) {
     if (server_ == nullptr) return;
     set_serving(false);
+    listener_.reset();
     drain_ends_ms_ = clock_.steady_ms() + deadline.remaining_ms(clock_);
     server_->Shutdown(std::chrono::system_clock::now() +
                       std::chrono::milliseconds(deadline.remaining_ms(clock_)));
@@ -363,6 +380,8 @@ class Server::Impl {
   std::map<std::string, std::set<std::string>> handled_;
   std::map<std::string, ByteService> services_;
   std::unique_ptr<grpc::Server> server_;
+  std::unique_ptr<grpc::experimental::ExternalConnectionAcceptor> acceptor_;
+  std::unique_ptr<Listener> listener_;
   std::atomic<base::SteadyMs> drain_ends_ms_{kNotDraining};
 };
 

@@ -68,6 +68,9 @@ class TransportTest : public ::testing::Test {
       ++votes_;
       return absl::StatusOr<executor::DeliverReply>(executor::DeliverReply());
     });
+    server_->handle(executor::kJoin, [](ServerCall&, const executor::JoinRequest&) {
+      return absl::StatusOr<executor::JoinReply>(executor::JoinReply());
+    });
     const auto raise_fence = [this](ServerCall&, const auto& request) {
       fence_ = std::max<uint64_t>(fence_, request.fence());
       return absl::StatusOr<contracts::common::ParticipantReply>(

@@ -31,7 +31,7 @@ void log(Level level, std::string_view event, std::initializer_list<Field> field
 
 // Redirects lines to `sink`, or back to stderr if it is null, and resets rate limiting
 // (telemetry/throttle.h). `sink` runs on the logging thread under the logger's lock, so it must not
-// log. For tests.
+// log.
 void set_log_sink(std::function<void(const std::string& line)> sink);
 
 }  // namespace bookstore::telemetry

@@ -17,7 +17,7 @@ constexpr base::DurationMs kPollIntervalMs = 100;
 void Options::declare(process::Process& process) {
   using process::Process;
   process.option("database", &database, "PostgreSQL URL", Process::Required::kYes);
-  process.option("key-file", &key_file, "Platform key file; created if missing",
+  process.option("key-file", &key_file, "File containing the platform key",
                  Process::Required::kYes);
   process.option("fraud-rules", &rules,
                  "Rules file in the format of data/fraud_rules.json; reloaded when it changes");

@@ -19,7 +19,7 @@ void record_events(OrderResult& result, const std::string& host, Phase phase,
 std::vector<OrderResult> execute_call(const std::string& host, Phase phase, uint64_t fence,
                                       const std::vector<OrderCall>& orders, LockedRows& locked,
                                       std::vector<RowWrite>& writes) {
-  const bool stale = fence < locked.highest_fence;
+  const bool stale = locked.foreign_cluster || fence < locked.highest_fence;
   std::vector<OrderResult> results;
   for (const OrderCall& order : orders) {
     OrderResult& result = results.emplace_back();

@@ -38,7 +38,8 @@ struct OrderRow {
 
 // The rows that a call reads. They stay locked until its transaction ends.
 struct LockedRows {
-  uint64_t highest_fence = 0;  // Highest fencing token received, including this call's.
+  uint64_t highest_fence = 0;    // Highest fencing token received, including this call's.
+  bool foreign_cluster = false;  // The caller is not in the database's cluster.
   // By order id.
   std::map<std::string, OrderRow> orders;
   Stock stock;
@@ -55,8 +56,8 @@ struct RowWrite {
 // sees the stock that the preceding ones left. `host` is this service's name in vector clocks.
 //
 // Appends the rows to write to `writes` and accumulates the stock changes in `locked.stock`. If
-// `fence` is below `locked.highest_fence`, returns kStaleFence for every order and changes nothing
-// (docs/protocol.md P3).
+// `fence` is below `locked.highest_fence` or the cluster is foreign, returns kStaleFence for every
+// order and changes nothing (docs/protocol.md P3).
 std::vector<OrderResult> execute_call(const std::string& host, Phase phase, uint64_t fence,
                                       const std::vector<OrderCall>& orders, LockedRows& locked,
                                       std::vector<RowWrite>& writes);

@@ -9,6 +9,7 @@
 #include "base/crash_point.h"
 #include "base/ids.h"
 #include "base/status.h"
+#include "participant/cluster_check.h"
 
 namespace bookstore::inventory {
 namespace {
@@ -23,11 +24,12 @@ using postgres::Transaction;
 constexpr int64_t kQuantityMax = 1'000'000;
 constexpr size_t kLinesMax = 100;
 
-// Raises the highest fencing token if the term is new. Otherwise it matches no row and takes no
-// lock.
+// Raises the highest fencing token if the term is new and the caller's cluster is accepted.
+// Otherwise it matches no row and takes no lock.
 constexpr Statement kRaiseFence{
-    "UPDATE inventory.fence SET highest = $1::bigint WHERE highest < $1::bigint"};
-constexpr Statement kLockFence{"SELECT highest FROM inventory.fence FOR SHARE"};
+    "UPDATE inventory.fence SET highest = $1::bigint WHERE highest < $1::bigint "
+    "AND cluster_id IN ('', $2::text)"};
+constexpr Statement kLockFence{"SELECT highest, cluster_id FROM inventory.fence FOR SHARE"};
 constexpr Statement kLockOrders{
     "SELECT order_id, state, reason, book_ids, quantities, clock FROM inventory.participant "
     "WHERE order_id = ANY ($1::text[]) ORDER BY order_id FOR UPDATE"};
@@ -113,6 +115,7 @@ absl::StatusOr<OrderRow> read_order(const Row& row) {
 }
 
 absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Phase phase, int64_t fence,
+                                     std::string_view cluster_id,
                                      const std::vector<OrderCall>& orders) {
   std::vector<std::string> order_ids;
   std::set<std::string> book_ids;
@@ -121,7 +124,7 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Phase phase, int6
     for (const Line& line : order.lines) book_ids.insert(line.book_id);
   }
   auto batch = transaction.batch();
-  batch.add(kRaiseFence, {fence});
+  batch.add(kRaiseFence, {fence, cluster_id});
   const size_t fence_index = batch.add(kLockFence, {});
   const size_t orders_index = batch.add(kLockOrders, {order_ids});
   const size_t stock_index =
@@ -132,6 +135,8 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, Phase phase, int6
 
   LockedRows locked;
   locked.highest_fence = static_cast<uint64_t>(results[fence_index][0].int64("highest"));
+  locked.foreign_cluster =
+      participant::is_foreign_cluster(results[fence_index][0].raw("cluster_id"), cluster_id);
   for (const Row row : results[orders_index]) {
     BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
   }
@@ -228,7 +233,8 @@ Store::Store(postgres::Pool& pool, std::string host) : pool_(pool), host_(std::m
 
 absl::StatusOr<std::vector<OrderResult>> Store::call(Phase phase, uint64_t fence,
                                                      const std::vector<OrderCall>& orders,
-                                                     base::Deadline deadline) {
+                                                     base::Deadline deadline,
+                                                     std::string_view cluster_id) {
   BOOKSTORE_RETURN_IF_ERROR(validate_request(phase, fence, orders));
   const auto term = static_cast<int64_t>(fence);
   std::vector<OrderResult> results;
@@ -236,7 +242,8 @@ absl::StatusOr<std::vector<OrderResult>> Store::call(Phase phase, uint64_t fence
   BOOKSTORE_CRASH_BEFORE_ONE(crash_point_of(phase));
   const absl::Status status =
       postgres::in_transaction(pool_, deadline, [&](Transaction& transaction) -> absl::Status {
-        BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked, lock_rows(transaction, phase, term, orders));
+        BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked,
+                                   lock_rows(transaction, phase, term, cluster_id, orders));
         std::vector<RowWrite> rows;
         results = execute_call(host_, phase, fence, orders, locked, rows);
         OrderWrites writes;

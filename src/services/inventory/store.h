@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/status.h"
@@ -28,15 +29,17 @@ class Store {
   Store(postgres::Pool& pool, std::string host);
 
   // Executes `phase` for `orders` and returns one result per order, in the same order. `fence` is
-  // the calling leader's Raft term; if a higher one has been received, every result is kStaleFence.
-  // Blocks on the database. An empty batch changes nothing, not even the highest fencing token.
+  // the calling leader's Raft term; if a higher one has been received, or if the database belongs
+  // to another cluster than `cluster_id`, every result is kStaleFence. Blocks on the database. An
+  // empty batch changes nothing, not even the highest fencing token.
   //
   // Returns INVALID_ARGUMENT for the whole call if it is too large, an id is malformed, an order id
   // is repeated, or a Prepare does not have 1 to 100 lines of 1 to 1,000,000 copies. After any
   // other error the outcome is unknown; calls are idempotent, so the caller retries.
   absl::StatusOr<std::vector<OrderResult>> call(Phase phase, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
-                                                base::Deadline deadline);
+                                                base::Deadline deadline,
+                                                std::string_view cluster_id = "");
 
  private:
   postgres::Pool& pool_;

@@ -25,6 +25,19 @@ TEST_F(InventoryTest, PrepareHoldsAndCommitSellsStock) {
   EXPECT_EQ(stock("ulysses"), (StockRow{2, 0, 2, 0}));
 }
 
+TEST_F(InventoryTest, CallFromForeignClusterHoldsNothingAndKeepsFence) {
+  import({"emma"}, {5});
+  sql({"UPDATE inventory.fence SET cluster_id = 'ours'"});
+  const std::vector<OrderCall> orders = {{new_order(), {{"emma", 1}}, {}}};
+  const auto prepare = [&](uint64_t fence, const char* cluster_id) {
+    return store_->call(Phase::kPrepare, fence, orders, deadline(), cluster_id).value()[0].code;
+  };
+  EXPECT_EQ(prepare(9, "theirs"), ResultCode::kStaleFence);
+  EXPECT_EQ(prepare(9, ""), ResultCode::kStaleFence);
+  EXPECT_EQ(stock("emma").held, 0);
+  EXPECT_EQ(prepare(1, "ours"), ResultCode::kPrepared);
+}
+
 TEST_F(InventoryTest, AbortReleasesHeldStock) {
   import({"emma"}, {5});
   const std::string order = new_order();

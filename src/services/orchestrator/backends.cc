@@ -70,7 +70,8 @@ Backends::Backends(const Options& options, const crypto::Secret& platform_key,
               .logs = options.logs,
               .fault_server = options.fault_server},
       status_stream(context, readiness),
-      subscriptions({.orders = orders, .database = database, .clock = clock}),
+      subscriptions(
+          {.orders = orders, .limit = database_limit, .database = database, .clock = clock}),
       order_changes(options.database, subscriptions, runner, clock) {}
 
 void Backends::stop_subscriptions() {

@@ -114,6 +114,12 @@ void export_executor(telemetry::Registry& metrics, const executor_client::Client
   outcome("known", &Counters::already_accepted);
   outcome("refused", &Counters::rejected);
   outcome("unknown", &Counters::unknown);
+  metrics.export_gauge(
+      "bookstore_checkout_closed", "1 if checkout is closed until an operator acts, else 0.", {},
+      [&executor] { return executor.findings().closure.code.empty() ? 0.0 : 1.0; });
+  metrics.export_gauge("bookstore_leader_conflict",
+                       "1 if two executors lead in the same term or in different clusters, else 0.",
+                       {}, [&executor] { return executor.findings().leader_conflict ? 1.0 : 0.0; });
 }
 
 }  // namespace

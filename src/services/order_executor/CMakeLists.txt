@@ -17,27 +17,30 @@ bookstore_library(NAME order_executor_core LAYER 2
 bookstore_library(NAME order_executor_disk LAYER 3
   HDRS storage/posix_disk.h SRCS storage/posix_disk.cc DEPS order_executor_core)
 
-# The node thread and its task queue. Independent of gRPC and PostgreSQL, so that it can run under
+# Member, the node thread and its task queue. Independent of gRPC and PostgreSQL, so that it can run under
 # TSan.
 bookstore_library(NAME order_executor_node LAYER 3
-  HDRS server/task_queue.h server/node.h transport/transport.h SRCS server/node.cc server/node_cluster.cc server/node_status.cc
-  DEPS base causality order_executor_core EXTERNAL absl threads)
+  HDRS server/task_queue.h server/node.h transport/transport.h
+       member/first_state.h member/identity.h member/join.h member/log_comparison.h member/member.h member/peer_filter.h
+  SRCS member/first_state.cc member/identity.cc member/log_comparison.cc member/member.cc member/member_database.cc member/peer_filter.cc
+       server/node.cc server/node_cluster.cc server/node_database.cc server/node_status.cc
+  DEPS base causality cluster_record_core order_executor_core EXTERNAL absl threads)
 
 bookstore_library(NAME order_executor LAYER 4
-  HDRS clock/database_clock.h server/event_log.h metrics.h options.h server/projector.h coordinator/rpc_participants.h transport/grpc_transport.h server/service.h server/status_log.h
+  HDRS server/event_log.h metrics.h options.h server/projector.h coordinator/rpc_participants.h transport/grpc_transport.h server/service.h server/status_log.h
        server/proto_convert.h
-  SRCS clock/database_clock.cc server/event_log.cc metrics.cc options.cc server/projector.cc coordinator/rpc_participants.cc
-       transport/grpc_transport.cc server/service.cc server/service_admin.cc server/service_cluster.cc server/status_log.cc server/proto_convert.cc
-  DEPS base causality contracts forced_breakers order_executor_disk order_executor_node orders postgres process rpc
+  SRCS server/event_log.cc metrics.cc options.cc server/projector.cc coordinator/rpc_participants.cc
+       transport/grpc_transport.cc server/service.cc server/service_admin.cc server/service_cluster.cc server/service_list_orders.cc server/status_log.cc server/proto_convert.cc
+  DEPS base causality cluster_record contracts forced_breakers order_executor_disk order_executor_node orders postgres process rpc
        telemetry
   EXTERNAL absl threads)
 
 bookstore_test(NAME order_executor_core_test LABELS fast pure DEPS order_executor_core order_executor_fakes
   SRCS state_machine/admin_commands_test.cc storage/bootstrap_test.cc state_machine/commands_test.cc storage/raft_storage_test.cc clocks_test.cc replication/single_node_test.cc replication/raft_driver_test.cc state_machine/order_state_machine_test.cc replication/replica_test.cc scenario_test.cc
-       replication/snapshot_chunks_test.cc storage/snapshot_test.cc replication/state_hash_check_test.cc storage/wal_test.cc replication/replica_membership_test.cc)
+       replication/snapshot_chunks_test.cc storage/snapshot_test.cc replication/state_hash_check_test.cc storage/wal_test.cc storage/lost_files_test.cc replication/replica_membership_test.cc)
 bookstore_test(NAME order_executor_disk_test DEPS order_executor_disk SRCS storage/posix_disk_test.cc)
 bookstore_test(NAME order_executor_node_test LABELS fast pure DEPS order_executor_fakes order_executor_node
-  SRCS server/node_disk_test.cc server/node_cluster_test.cc server/node_test.cc server/node_time_test.cc)
+  SRCS member/identity_test.cc member/log_comparison_test.cc member/member_test.cc server/node_disk_test.cc server/node_cluster_test.cc server/node_test.cc server/node_time_test.cc)
 bookstore_test(NAME order_executor_test DEPS order_executor order_executor_fakes
   SRCS server/projector_test.cc transport/grpc_transport_test.cc server/service_test.cc server/status_log_test.cc)
 bookstore_test(NAME order_executor_execution_test LABELS fast database

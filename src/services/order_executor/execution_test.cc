@@ -14,6 +14,7 @@
 #include "order_executor/server/service.h"
 #include "order_executor/storage/posix_disk.h"
 #include "payment/service.h"
+#include "tests/fakes/order_executor/bootstrapped_disk.h"
 #include "tests/fakes/payment/test_fixture.h"
 
 namespace bookstore::order_executor {
@@ -31,7 +32,7 @@ class Executor {
             [&store](const auto& batch, auto deadline) { return store.project(batch, deadline); },
             clock),
         participants_(peers, clock, random),
-        node_(config(), *PosixDisk::open_directory(folder), participants_, clock) {
+        node_(config(), bootstrapped(*PosixDisk::open_directory(folder)), participants_, clock) {
     std::vector<std::string> notes;
     const auto started =
         node_.start([this](const auto& transitions) { projector_.add(transitions); },
@@ -117,6 +118,7 @@ class ExecutionTest : public payment::PaymentFixture {
   std::string serve_payment(const std::string& listen) {
     payment_server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = listen}, clock_);
     payment::add_service(*payment_server_, *vault_, *payments_, metrics_);
+    payment::add_recovery_methods(*payment_server_, *sandbox_, *payments_);
     return "127.0.0.1:" + std::to_string(payment_server_->start().value());
   }
   void stop(std::unique_ptr<rpc::Server>& server) {

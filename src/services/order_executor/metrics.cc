@@ -67,6 +67,30 @@ void add_node(telemetry::Registry& registry, const Node& node) {
                         [&node] { return static_cast<double>(node.status().mismatches.size()); });
 }
 
+void add_standing(telemetry::Registry& registry, const Node& node) {
+  using namespace cluster_record;
+  using State = Member::State;
+  for (const State state :
+       {State::kActive, State::kStarting, State::kLostEntries, State::kRefused}) {
+    registry.export_gauge("bookstore_executor_member_state",
+                          "1 for the member's current state. Only an active member votes.",
+                          {{"state", name_of(state)}}, [&node, state] {
+                            return node.status().standing.state == state ? 1.0 : 0.0;
+                          });
+  }
+  for (const char* code : {kLogOlder, kDatabaseOlder, kLogMissing, kClusterMismatch, kProviderAhead,
+                           kRestored, kReconciling}) {
+    registry.export_gauge(
+        "bookstore_executor_checkout_closed",
+        "1 if this member closes checkout; decisive if it is the leader or there is no leader.",
+        {{"code", code}},
+        [&node, code] { return node.status().standing.closure.code == code ? 1.0 : 0.0; });
+  }
+  registry.export_gauge(
+      "bookstore_executor_unknown_orders", "Unfinished order rows that the leader's log lacks.", {},
+      [&node] { return static_cast<double>(node.status().standing.unknown_orders); });
+}
+
 void add_projection(telemetry::Registry& registry, const Projector& projector) {
   using Counters = Projector::Counters;
   const auto projected = [&](const std::string& result, uint64_t Counters::*count) {
@@ -102,6 +126,7 @@ void add_client(telemetry::Registry& registry, const rpc::Client& client) {
 void add_metrics(telemetry::Registry& registry, const Node& node, const Projector& projector,
                  const RpcParticipants& participants) {
   add_node(registry, node);
+  add_standing(registry, node);
   add_projection(registry, projector);
   add_client(registry, participants.inventory());
   add_client(registry, participants.payment());

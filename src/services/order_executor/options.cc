@@ -1,6 +1,7 @@
 #include "order_executor/options.h"
 
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
 #include "base/status.h"
 #include "order_executor/server/event_log.h"
@@ -53,16 +54,20 @@ absl::StatusOr<GrpcTransport::Config> Options::transport_config(const std::strin
 void Options::declare(process::Process& process) {
   using process::Process;
   constexpr auto kYes = Process::Required::kYes;
-  process.option("database", &database, "PostgreSQL URL", kYes);
+  process.option("database", &database, "PostgreSQL URL (required, except with --benchmark)");
   process.option("data", &data, "Directory of the write-ahead log", kYes);
   process.addresses("inventory", &participants.inventory, "HOST:PORT of inventory", kYes);
   process.addresses("payment", &participants.payment, "HOST:PORT of payment", kYes);
   process.option("member", &member_, "ID of this member in the cluster", 1, 1'000'000);
   process.option("members", &members_,
                  "Known addresses of cluster members: 1=HOST:PORT,2=HOST:PORT,…");
-  process.flag(
-      "join", &joins_,
-      "With an empty directory, wait to be added to a cluster instead of bootstrapping one");
+  process.option("bootstrap-expect", &bootstrap_expect_,
+                 "Members that must respond before a new shop's cluster is bootstrapped (0: all in "
+                 "--members)",
+                 0, 7);
+  process.flag("join", &joins_, "Never bootstrap a new shop's cluster; only join an existing one");
+  process.flag("benchmark", &benchmark,
+               "Run the Raft cluster alone, without a database, and bootstrap all of --members");
   process.option("cluster", &cluster_, "Name of the cluster; must be the same on all members");
   process.address("address", &address_, "HOST:PORT advertised to the other members");
   process.option("queue-capacity", &queue_,
@@ -85,15 +90,27 @@ void Options::declare(process::Process& process) {
       0, 1'000'000);
 }
 
-Node::Config Options::node() const {
+absl::StatusOr<Node::Config> Options::node(const GrpcTransport::Config& cluster) const {
+  if (database.empty() && !benchmark) {
+    return absl::InvalidArgumentError("--database (or BOOKSTORE_DATABASE) is required");
+  }
+  const auto members = static_cast<int64_t>(cluster.peer_addresses.size() +
+                                            (cluster.peer_addresses.contains(cluster.id) ? 0 : 1));
+  if (bootstrap_expect_ > members) {
+    return absl::InvalidArgumentError(
+        absl::StrCat("--bootstrap-expect is ", bootstrap_expect_, ", but only ", members,
+                     " members are known: list all of them in --members"));
+  }
   Node::Config config;
+  config.expected_voters =
+      static_cast<uint32_t>(bootstrap_expect_ != 0 ? bootstrap_expect_ : members);
   if (queue_ != 0 || executing_ != 0) {
     Configure queue;
     if (queue_ != 0) queue.queue_capacity = static_cast<uint64_t>(queue_);
     if (executing_ != 0) queue.executing_capacity = static_cast<uint32_t>(executing_);
     config.replica.queue = queue;
   }
-  config.joins = joins_;
+  config.may_bootstrap = !joins_;
   config.replica.driver.raft = raft_options(static_cast<raft::NodeId>(member_));
   config.replica.driver.snapshot_every = static_cast<uint64_t>(snapshot_every_);
   config.disk_reserve_bytes = static_cast<uint64_t>(disk_reserve_mib_) << 20;

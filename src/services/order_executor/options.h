@@ -14,8 +14,9 @@ namespace bookstore::order_executor {
 struct Options {
   // Registers the options with `process`, which parses them into this object.
   void declare(process::Process& process);
-  // Returns the node configuration. Call it after the command line has been parsed.
-  Node::Config node() const;
+  // Returns the node configuration, without a database. Call it after the command line has been
+  // parsed. Returns an error if the options contradict each other.
+  absl::StatusOr<Node::Config> node(const GrpcTransport::Config& cluster) const;
 
   // Returns the transport configuration. `listen` is the advertised address unless --address is
   // set. Returns an error if a --members item is malformed or its address is not allowed.
@@ -23,11 +24,13 @@ struct Options {
 
   // PostgreSQL URL; directory of the write-ahead log
   std::string database, data;
+  bool benchmark = false;  // run without a database
+
   // Addresses of inventory and payment.
   RpcParticipants::Config participants;
 
  private:
-  int64_t member_ = 1;
+  int64_t member_ = 1, bootstrap_expect_ = 0;
   std::string cluster_ = "bookstore", address_, members_;
   bool joins_ = false;
   int64_t queue_ = 0, executing_ = 0, snapshot_every_ = 10'000, disk_reserve_mib_ = 64;

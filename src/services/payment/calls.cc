@@ -39,9 +39,10 @@ Decision advance_order(Phase phase, const OrderCall& order, const LockedRows& lo
   return decision;
 }
 
-// Returns true if a newer leader has already called this service.
+// Returns true if a newer leader has already called this service, or the caller is in another
+// cluster.
 bool is_stale(uint64_t fence, const LockedRows& locked) {
-  return fence < locked.highest_fence;
+  return locked.foreign_cluster || fence < locked.highest_fence;
 }
 
 // Appends an intent for each provider step of `action`.
@@ -99,8 +100,9 @@ BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
     if (decision.action == ProviderAction::kNone) continue;
     add_intents(order.order_id, decision.action, row.amount, writes);
     const bool is_retry = decision.next == before;
-    begin_result.tasks.push_back(
-        {i, decision.action, is_retry, locked.vault[row.token].provider_token, row.amount});
+    begin_result.tasks.push_back({i, decision.action, is_retry,
+                                  locked.vault[row.token].provider_token, row.amount,
+                                  locked.key_hashes[order.order_id]});
   }
   return begin_result;
 }

@@ -57,10 +57,14 @@ struct VaultRow {
 // The rows that a call reads. The fencing token and the orders stay locked until its transaction
 // ends.
 struct LockedRows {
-  uint64_t highest_fence = 0;  // Highest fencing token received, including this call's.
+  uint64_t highest_fence = 0;    // Highest fencing token received, including this call's.
+  bool foreign_cluster = false;  // The caller is not in the database's cluster.
   // By order id.
   std::map<std::string, OrderRow> orders;
   std::map<std::string, VaultRow> vault;  // By card token.
+  // The keyed hash of each order's Idempotency-Key, by order id. Read for Prepare only.
+  std::map<std::string, std::string> key_hashes = {};
+  std::string database_instance = {};  // See ledger_check.h.
 };
 
 // A row to write: an insert if `from` is kNone, otherwise an update from that state.
@@ -91,6 +95,7 @@ struct ProviderTask {
   bool is_retry;  // True if an earlier call may have reached the provider.
   std::string provider_token;
   base::Money amount;
+  std::string key_hash = {};  // Sent with an authorisation.
 };
 struct BeginResult {
   // One per order; kPending for orders that have a task.
@@ -100,8 +105,8 @@ struct BeginResult {
 
 // Executes the part of a call that precedes the provider calls, and appends the rows and intents to
 // `writes`. If it returns no tasks, the results are final. `host` is this service's name in vector
-// clocks. If `fence` is below `locked.highest_fence`, returns kStaleFence for every order and
-// writes nothing (docs/protocol.md P3).
+// clocks. If `fence` is below `locked.highest_fence` or the cluster is foreign, returns kStaleFence
+// for every order and writes nothing (docs/protocol.md P3).
 BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
                        const std::vector<OrderCall>& orders, LockedRows& locked, Writes& writes);
 // Executes the part that follows the provider calls. `locked` must be reloaded and include the new

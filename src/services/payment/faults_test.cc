@@ -31,7 +31,8 @@ class FaultsTest : public PaymentFixture {
     if (payments_ == nullptr) return;
     payments_.reset();  // Waits for in-flight calls, so that their late results are written.
     const auto violations =
-        sql({"SELECT name, subject, expected, found FROM payment.published_audit"});
+        sql({"SELECT name, subject, expected, found FROM payment.published_audit "
+             "UNION ALL SELECT * FROM payment.audit_provider('sandbox.published_ledger')"});
     for (const auto row : violations) {
       ADD_FAILURE() << row.text("name") << " " << row.text("subject") << ": expected "
                     << row.text("expected") << ", found " << row.text("found");

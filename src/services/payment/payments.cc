@@ -87,6 +87,13 @@ void log_provider_status(const std::string& order_id, ProviderAction action,
             {"error", result.ok() ? "" : base::describe(result)}});
 }
 
+absl::Status require_uncaptured(Provider& provider, const StepKeys& keys, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse capture,
+                             provider.lookup(keys.capture, deadline));
+  if (capture.outcome != Outcome::kApproved) return absl::OkStatus();
+  return absl::FailedPreconditionError(keys.authorise + " was captured and cannot be voided");
+}
+
 }  // namespace
 
 Payments::Payments(postgres::Pool& pool, Provider& provider, Config config)
@@ -106,76 +113,101 @@ Payments::Payments(postgres::Pool& pool, Provider& provider, Config config)
 
 absl::StatusOr<std::vector<OrderResult>> Payments::call(Phase phase, uint64_t fence,
                                                         const std::vector<OrderCall>& orders,
-                                                        base::Deadline deadline) {
-  auto results = execute(phase, fence, orders, deadline);
+                                                        base::Deadline deadline,
+                                                        std::string_view cluster_id) {
+  auto results = execute(phase, {fence, cluster_id}, orders, deadline);
   if (results.ok() && std::any_of(results->begin(), results->end(), has_ended)) {
     config_.payment_ended();
   }
   return results;
 }
 
-absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, uint64_t fence,
+absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller caller,
                                                            const std::vector<OrderCall>& orders,
                                                            base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(validate_request(phase, fence, orders));
-  const auto term = static_cast<int64_t>(fence);
+  BOOKSTORE_RETURN_IF_ERROR(validate_request(phase, caller.fence, orders));
   const base::Clock& clock = pool_.clock();
   const auto pending_at = base::Deadline::at(
       std::min(base::Deadline::after(clock, config_.pending_after_ms).steady_ms(),
                deadline.steady_ms() - kFinishReserveMs));
   BeginResult begin_result;
   if (orders.empty()) return begin_result.results;
+  RowSelection all;
+  for (const OrderCall& order : orders) {
+    all.order_ids.push_back(order.order_id);
+    if (phase == Phase::kPrepare) all.tokens.push_back(order.token);
+  }
   BOOKSTORE_CRASH_BEFORE_ONE(intent_crash_point(phase));
   BOOKSTORE_RETURN_IF_ERROR(
-      postgres::in_transaction(pool_, deadline, [&](Transaction& transaction) {
-        begin_result = {};
-        return begin(transaction, phase, term, orders, begin_result);
+      transact(caller, all, deadline, [&](LockedRows& locked, Writes& writes) {
+        begin_result = begin_call(config_.host, phase, caller.fence, orders, locked, writes);
       }));
   BOOKSTORE_CRASH_AFTER_ONE(intent_crash_point(phase));
-  if (begin_result.tasks.empty()) return begin_result.results;
+  const std::vector<ProviderTask>& tasks = begin_result.tasks;
+  if (tasks.empty()) return begin_result.results;
 
-  const std::vector<StepResult> step_results =
-      call_provider(orders, begin_result.tasks, pending_at);
+  const std::vector<StepResult> step_results = call_provider(orders, tasks, pending_at);
+  RowSelection called{.step_results = step_results};
+  for (const ProviderTask& task : tasks) called.order_ids.push_back(orders[task.index].order_id);
   std::vector<OrderResult> results;
   BOOKSTORE_CRASH_BEFORE_ONE(outcome_crash_point(phase));
   BOOKSTORE_RETURN_IF_ERROR(
-      postgres::in_transaction(pool_, deadline, [&](Transaction& transaction) {
+      transact(caller, called, deadline, [&](LockedRows& locked, Writes& writes) {
         results = begin_result.results;
-        return finish(transaction, phase, term, orders, begin_result.tasks, step_results, results);
+        finish_call(config_.host, phase, caller.fence, orders, tasks, locked, writes, results);
       }));
   BOOKSTORE_CRASH_AFTER_ONE(outcome_crash_point(phase));
   return results;
 }
 
-absl::Status Payments::begin(Transaction& transaction, Phase phase, int64_t fence,
-                             const std::vector<OrderCall>& orders, BeginResult& begin_result) {
-  std::vector<std::string> order_ids;
-  std::vector<std::string> tokens;
-  for (const OrderCall& order : orders) {
-    order_ids.push_back(order.order_id);
-    if (phase == Phase::kPrepare) tokens.push_back(order.token);
+// Locks the rows, calls `decide_writes` and commits. On a database that has not been compared with
+// the provider, rolls back, compares without holding locks, and tries once more.
+absl::Status Payments::transact(Caller caller, const RowSelection& rows, base::Deadline deadline,
+                                const std::function<void(LockedRows&, Writes&)>& decide_writes) {
+  const auto fence = static_cast<int64_t>(caller.fence);
+  LedgerCheck* const check = config_.ledger_check;
+  bool unchecked = false;
+  const auto work = [&](Transaction& transaction) -> absl::Status {
+    BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked,
+                               lock_rows(transaction, fence, caller.cluster_id, rows.order_ids,
+                                         rows.tokens, rows.step_results));
+    unchecked =
+        check != nullptr && !locked.foreign_cluster && !check->passed_on(locked.database_instance);
+    if (unchecked)
+      return absl::UnavailableError("the database has not been compared with the provider");
+    Writes writes;
+    decide_writes(locked, writes);
+    return write_and_commit(transaction, fence, writes);
+  };
+  const absl::Status status = postgres::in_transaction(pool_, deadline, work);
+  if (!unchecked) return status;
+  if (const absl::Status compared = check->compare(deadline); !compared.ok()) {
+    return absl::UnavailableError(compared.message());
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked,
-                             lock_rows(transaction, fence, order_ids, tokens, {}));
-  Writes writes;
-  begin_result =
-      begin_call(config_.host, phase, static_cast<uint64_t>(fence), orders, locked, writes);
-  return write_and_commit(transaction, fence, writes);
+  return postgres::in_transaction(pool_, deadline, work);
 }
 
-absl::Status Payments::finish(Transaction& transaction, Phase phase, int64_t fence,
-                              const std::vector<OrderCall>& orders,
-                              const std::vector<ProviderTask>& tasks,
-                              std::span<const StepResult> step_results,
-                              std::vector<OrderResult>& results) {
-  std::vector<std::string> order_ids;
-  for (const ProviderTask& task : tasks) order_ids.push_back(orders[task.index].order_id);
-  BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked,
-                             lock_rows(transaction, fence, order_ids, {}, step_results));
-  Writes writes;
-  finish_call(config_.host, phase, static_cast<uint64_t>(fence), orders, tasks, locked, writes,
-              results);
-  return write_and_commit(transaction, fence, writes);
+absl::Status Payments::void_authorisation(const std::string& order_id, base::Deadline deadline) {
+  BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(1, {order_id}));
+  const StepKeys keys = step_keys(order_id);
+  BOOKSTORE_RETURN_IF_ERROR(require_uncaptured(provider_, keys, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse authorised,
+                             provider_.lookup(keys.authorise, deadline));
+  // The authorisation needs an intent too, because the cancel creates its key at the provider.
+  std::vector<Intent> intents;
+  for (const std::string_view step : {kAuthoriseStep, kCancelStep, kVoidStep}) {
+    intents.push_back({step_key(order_id, step), order_id, step, authorised.amount});
+  }
+  BOOKSTORE_RETURN_IF_ERROR(write_recovery_intents(pool_, intents, deadline));
+  absl::Status void_error;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto step_results,
+                             run_cancel_and_void(provider_, keys, deadline, &void_error));
+  BOOKSTORE_RETURN_IF_ERROR(write_step_results(pool_, step_results, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(void_error);
+  // A capture may have been in flight until the key was closed. A void that was declined for
+  // another reason is not an error: nothing can be captured any more, and `audit` reports the
+  // authorisation.
+  return require_uncaptured(provider_, keys, deadline);
 }
 
 std::vector<StepResult> Payments::call_provider(const std::vector<OrderCall>& orders,

@@ -3,12 +3,14 @@
 #include <cstdint>
 #include <functional>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "base/money.h"
 #include "payment/calls.h"
+#include "payment/ledger_check.h"
 #include "payment/provider.h"
 #include "payment/provider_calls.h"
 #include "payment/rows.h"
@@ -45,33 +47,50 @@ class Payments {
     // Invoked on the calling thread, without locks, at the end of each call() that returns a
     // committed, aborted or refused order. Must not block.
     std::function<void()> payment_ended = [] {};
+    // If set, calls are executed only on a database on which this check has passed. It must outlive
+    // this object.
+    LedgerCheck* ledger_check = nullptr;
   };
   // `pool` and `provider` must outlive this object.
   Payments(postgres::Pool& pool, Provider& provider, Config config);
 
   // Executes `phase` for `orders` and returns one result per order, in the same order. `fence` is
-  // the calling leader's Raft term; if a higher one has been received, the results are kStaleFence.
-  // Blocks on the database and the provider. An empty batch changes nothing, not even the highest
-  // fencing token.
+  // the calling leader's Raft term; if a higher one has been received, or if the database belongs
+  // to another cluster than `cluster_id`, the results are kStaleFence. Blocks on the database and
+  // the provider. An empty batch changes nothing, not even the highest fencing token.
   //
   // Returns INVALID_ARGUMENT for the whole call if it is too large, an order id is malformed or
-  // repeated, or a required card token or positive amount is missing. After any other error the
-  // outcome is unknown; calls are idempotent, so the caller retries.
+  // repeated, or a required card token or positive amount is missing, and UNAVAILABLE while the
+  // ledger check does not pass. After any other error the outcome is unknown; calls are idempotent,
+  // so the caller retries.
   absl::StatusOr<std::vector<OrderResult>> call(Phase phase, uint64_t fence,
                                                 const std::vector<OrderCall>& orders,
-                                                base::Deadline deadline);
+                                                base::Deadline deadline,
+                                                std::string_view cluster_id = "");
+
+  // Closes the order's authorisation key and voids the authorisation, for `reconcile`. Uses the
+  // keys of Abort and writes the ledger, but needs no order row. Idempotent. Returns
+  // FAILED_PRECONDITION if no reconciliation is running or the payment was captured.
+  absl::Status void_authorisation(const std::string& order_id, base::Deadline deadline);
 
   ProviderCalls::Counters provider_counters() const { return provider_calls_.counters(); }
 
  private:
-  absl::StatusOr<std::vector<OrderResult>> execute(Phase phase, uint64_t fence,
+  struct Caller {
+    uint64_t fence;
+    std::string_view cluster_id;
+  };
+  // The arguments of lock_rows() that select rows.
+  struct RowSelection {
+    std::vector<std::string> order_ids = {}, tokens = {};
+    std::span<const StepResult> step_results = {};
+  };
+
+  absl::StatusOr<std::vector<OrderResult>> execute(Phase phase, Caller caller,
                                                    const std::vector<OrderCall>& orders,
                                                    base::Deadline deadline);
-  absl::Status begin(postgres::Transaction& transaction, Phase phase, int64_t fence,
-                     const std::vector<OrderCall>& orders, BeginResult& begin_result);
-  absl::Status finish(postgres::Transaction& transaction, Phase phase, int64_t fence,
-                      const std::vector<OrderCall>& orders, const std::vector<ProviderTask>& tasks,
-                      std::span<const StepResult> step_results, std::vector<OrderResult>& results);
+  absl::Status transact(Caller caller, const RowSelection& rows, base::Deadline deadline,
+                        const std::function<void(LockedRows&, Writes&)>& decide_writes);
   std::vector<StepResult> call_provider(const std::vector<OrderCall>& orders,
                                         const std::vector<ProviderTask>& tasks,
                                         base::Deadline until);

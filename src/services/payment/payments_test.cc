@@ -87,6 +87,41 @@ TEST_F(PaymentsTest, AuthorisesThenCapturesOnce) {
   EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kProtocolViolation);
 }
 
+TEST_F(PaymentsTest, CallFromForeignClusterAuthorisesNothingAndKeepsFence) {
+  sql({"UPDATE payment.fence SET cluster_id = 'ours'"});
+  const OrderCall order = new_call();
+  const auto prepare = [&](uint64_t fence, const char* cluster_id) {
+    return payments_->call(Phase::kPrepare, fence, {order}, deadline(), cluster_id).value()[0].code;
+  };
+  EXPECT_EQ(prepare(9, "theirs"), ResultCode::kStaleFence);
+  EXPECT_EQ(provider_ledger(order), "");
+  EXPECT_EQ(prepare(1, "ours"), ResultCode::kPrepared);
+}
+
+TEST_F(PaymentsTest, VoidAuthorisationOfLostOrderNeedsReconciliationAndIsIdempotent) {
+  const OrderCall order = new_call();
+  send_one(Phase::kPrepare, 1, order);
+  sql({"TRUNCATE payment.participant, payment.ledger"});
+  EXPECT_TRUE(
+      absl::IsFailedPrecondition(payments_->void_authorisation(order.order_id, deadline())));
+  sql({"SELECT executor.close_checkout('reconciling')"});
+  for (int i = 0; i < 2; ++i) {
+    EXPECT_EQ(payments_->void_authorisation(order.order_id, deadline()), absl::OkStatus());
+  }
+  EXPECT_EQ(provider_ledger(order), "authorise approved; void approved");
+  EXPECT_EQ(ledger(order), "authorise approved; cancel closed; void approved");
+}
+
+TEST_F(PaymentsTest, VoidAuthorisationOfCapturedPaymentChangesNothing) {
+  const OrderCall order = new_call();
+  send_one(Phase::kPrepare, 1, order);
+  send_one(Phase::kCommit, 1, order);
+  sql({"SELECT executor.close_checkout('reconciling')"});
+  EXPECT_TRUE(
+      absl::IsFailedPrecondition(payments_->void_authorisation(order.order_id, deadline())));
+  EXPECT_EQ(ledger(order), "authorise approved; capture approved");
+}
+
 TEST_F(PaymentsTest, DeclinedCardIsRefusedPermanently) {
   const OrderCall order = new_call("4000000000000002");
   const auto refused = send_one(Phase::kPrepare, 1, order);

@@ -3,8 +3,10 @@
 #include <cstdint>
 #include <string>
 #include <string_view>
+#include <vector>
 
 #include "absl/status/statusor.h"
+#include "base/clock.h"
 #include "base/deadline.h"
 #include "base/money.h"
 #include "payment/participant.h"
@@ -56,10 +58,13 @@ class Provider {
   // Validates the card and its security code and returns a token for it. Charges nothing.
   virtual absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
                                                     base::Deadline deadline) = 0;
-  // Reserves `amount` on the card of `provider_token`.
+  // Reserves `amount` on the card of `provider_token`. The provider stores `key`, which contains
+  // the order id, and `key_hash`, the keyed hash of the checkout's Idempotency-Key. They identify
+  // the order even if the shop's database loses it.
   virtual absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
                                                      const base::Money& amount,
                                                      const std::string& key,
+                                                     const std::string& key_hash,
                                                      base::Deadline deadline) = 0;
   // Captures `amount`. `authorisation` is the key that was passed to authorise(). An authorisation
   // is either captured or voided, at most once.
@@ -78,6 +83,32 @@ class Provider {
   // Returns the key's earlier outcome, or kClosed if it had none.
   virtual absl::StatusOr<ProviderResponse> cancel(const std::string& key,
                                                   base::Deadline deadline) = 0;
+};
+
+// One entry of the provider's own ledger.
+struct ProviderOperation {
+  std::string key;
+  std::string kind;     // authorise, capture or void
+  std::string outcome;  // approved, declined or closed
+  std::string reason;
+  base::Money amount;
+  bool closed = false;   // The key was canceled.
+  std::string key_hash;  // As passed to authorise().
+  base::WallMs created_ms = 0;
+};
+
+// Read access to the provider's own ledger, which is not restored with the shop's database. Both
+// methods block and return at most `limit` operations. Implementations must be thread-safe.
+class ProviderLedger {
+ public:
+  virtual ~ProviderLedger() = default;
+
+  // Returns the most recent operations, newest first.
+  virtual absl::StatusOr<std::vector<ProviderOperation>> newest_operations(
+      size_t limit, base::Deadline deadline) = 0;
+  // Returns the operations whose keys follow `after_key`, sorted by key.
+  virtual absl::StatusOr<std::vector<ProviderOperation>> list_operations(
+      const std::string& after_key, size_t limit, base::Deadline deadline) = 0;
 };
 
 }  // namespace bookstore::payment

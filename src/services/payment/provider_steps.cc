@@ -47,12 +47,13 @@ StepKeys step_keys(const std::string& order_id) {
 absl::StatusOr<std::vector<StepResult>> run_authorise(Provider& provider, const StepKeys& keys,
                                                       const std::string& provider_token,
                                                       const base::Money& amount, bool is_retry,
-                                                      base::Deadline deadline) {
+                                                      base::Deadline deadline,
+                                                      const std::string& key_hash) {
   BOOKSTORE_ASSIGN_OR_RETURN(ProviderResponse response,
                              lookup_if_retry(provider, keys.authorise, is_retry, deadline));
   if (response.outcome == Outcome::kUnknown) {
     BOOKSTORE_ASSIGN_OR_RETURN(
-        response, provider.authorise(provider_token, amount, keys.authorise, deadline));
+        response, provider.authorise(provider_token, amount, keys.authorise, key_hash, deadline));
   }
   return to_step_results(keys.authorise, amount, response);
 }
@@ -102,7 +103,7 @@ absl::StatusOr<std::vector<StepResult>> run_provider_task(Provider& provider, co
   switch (task.action) {
     case ProviderAction::kAuthorise:
       return run_authorise(provider, keys, task.provider_token, task.amount, task.is_retry,
-                           deadline);
+                           deadline, task.key_hash);
     case ProviderAction::kCapture:
       return run_capture(provider, keys, task.amount, task.is_retry, deadline);
     case ProviderAction::kCancelAndVoid:

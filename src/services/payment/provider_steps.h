@@ -38,7 +38,8 @@ StepKeys step_keys(const std::string& order_id);
 absl::StatusOr<std::vector<StepResult>> run_authorise(Provider& provider, const StepKeys& keys,
                                                       const std::string& provider_token,
                                                       const base::Money& amount, bool is_retry,
-                                                      base::Deadline deadline);
+                                                      base::Deadline deadline,
+                                                      const std::string& key_hash = "");
 // Captures `amount`. Retries and amount mismatches are handled as in run_authorise().
 absl::StatusOr<std::vector<StepResult>> run_capture(Provider& provider, const StepKeys& keys,
                                                     const base::Money& amount, bool is_retry,

@@ -3,6 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
+#include "participant/cluster_check.h"
 
 namespace bookstore::payment {
 namespace {
@@ -15,8 +16,11 @@ using postgres::Statement;
 using postgres::Transaction;
 
 constexpr Statement kRaiseFence{
-    "UPDATE payment.fence SET highest = $1::bigint WHERE highest < $1::bigint"};
-constexpr Statement kLockFence{"SELECT highest FROM payment.fence FOR SHARE"};
+    "UPDATE payment.fence SET highest = $1::bigint WHERE highest < $1::bigint "
+    "AND cluster_id IN ('', $2::text)"};
+constexpr Statement kLockFence{
+    "SELECT highest, cluster_id, payment.database_instance() AS instance "
+    "FROM payment.fence FOR SHARE"};
 constexpr Statement kLockOrders{
     "SELECT order_id, state, reason, token, currency, amount_minor, clock "
     "FROM payment.participant WHERE order_id = ANY ($1::text[]) ORDER BY order_id FOR UPDATE"};
@@ -26,6 +30,11 @@ constexpr Statement kReadLedger{
 constexpr Statement kReadVault{
     "SELECT token, order_id, provider_token FROM payment.vault "
     "WHERE token = ANY ($1::text[]) AND refusal IS NULL"};
+constexpr Statement kReadKeyHashes{
+    "SELECT order_id, key_hash FROM orders.published_order_states "
+    "WHERE order_id = ANY ($1::text[])"};
+constexpr Statement kIsReconciling{
+    "SELECT FROM executor.cluster WHERE closed_code = 'reconciling'"};
 // kInsertOrders and kUpdateOrders fail unless the number of rows written equals their last
 // parameter.
 constexpr Statement kInsertOrders{
@@ -139,20 +148,25 @@ void read_ledger_entry(const Row& row, OrderRow& order) {
 }  // namespace
 
 absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, int64_t fence,
+                                     std::string_view cluster_id,
                                      const std::vector<std::string>& order_ids,
                                      const std::vector<std::string>& tokens,
                                      std::span<const StepResult> step_results) {
   Batch batch = transaction.batch();
-  batch.add(kRaiseFence, {fence});
+  batch.add(kRaiseFence, {fence, cluster_id});
   const size_t fence_index = batch.add(kLockFence, {});
   const size_t orders_index = batch.add(kLockOrders, {order_ids});
   if (!step_results.empty()) batch.add(kWriteStepResults, step_result_params(step_results));
   const size_t ledger_index = batch.add(kReadLedger, {order_ids});
   const size_t vault_index = batch.add(kReadVault, {tokens});
+  if (!tokens.empty()) batch.add(kReadKeyHashes, {order_ids});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
   LockedRows locked;
   locked.highest_fence = static_cast<uint64_t>(results[fence_index][0].int64("highest"));
+  locked.foreign_cluster =
+      participant::is_foreign_cluster(results[fence_index][0].raw("cluster_id"), cluster_id);
+  locked.database_instance = results[fence_index][0].text("instance");
   for (const Row row : results[orders_index]) {
     BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
   }
@@ -160,6 +174,10 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, int64_t fence,
     read_ledger_entry(row, locked.orders[row.text("order_id")]);
   for (const Row row : results[vault_index]) {
     locked.vault[row.text("token")] = {row.text("order_id"), row.text("provider_token")};
+  }
+  if (tokens.empty()) return locked;
+  for (const Row row : results[vault_index + 1]) {
+    locked.key_hashes[row.text("order_id")] = row.bytes("key_hash");
   }
   return locked;
 }
@@ -185,6 +203,16 @@ absl::Status write_and_commit(Transaction& transaction, int64_t fence, const Wri
 absl::Status write_step_results(postgres::Pool& pool, std::span<const StepResult> step_results,
                                 base::Deadline deadline) {
   return pool.query(kWriteStepResults, step_result_params(step_results), deadline).status();
+}
+
+absl::Status write_recovery_intents(postgres::Pool& pool, const std::vector<Intent>& intents,
+                                    base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const Result reconciling, pool.query(kIsReconciling, {}, deadline));
+  if (reconciling.empty()) {
+    return absl::FailedPreconditionError(
+        "an authorisation can be voided directly only while 'reconcile' is running");
+  }
+  return pool.query(kInsertIntents, intent_params(intents), deadline).status();
 }
 
 }  // namespace bookstore::payment

@@ -5,9 +5,11 @@
 #include <thread>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "base/ids.h"
 #include "base/status.h"
 #include "payment/sandbox_rules.h"
+#include "postgres/error.h"
 
 namespace bookstore::payment {
 namespace {
@@ -37,6 +39,38 @@ std::string authorisation_of(const std::string& key) {
 
 absl::Status timeout_error() {
   return absl::DeadlineExceededError("sandbox: request timed out");
+}
+
+#define SANDBOX_OPERATIONS                                                        \
+  "SELECT key, kind, outcome, reason, currency, amount_minor, closed, key_hash, " \
+  "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms FROM sandbox.operation "
+constexpr postgres::Statement kNewestOperations{SANDBOX_OPERATIONS
+                                                "ORDER BY sequence DESC LIMIT $1"};
+constexpr postgres::Statement kOperationsAfter{SANDBOX_OPERATIONS
+                                               "WHERE key > $1 ORDER BY key LIMIT $2"};
+
+absl::StatusOr<std::vector<ProviderOperation>> to_operations(
+    const absl::StatusOr<postgres::Result>& rows) {
+  const std::string state = postgres::sqlstate(rows.status());
+  if (state == "42P01" || state == "42703") {  // undefined table or column
+    return absl::FailedPreconditionError(absl::StrCat(
+        "the sandbox provider's database (--sandbox-database) has a missing or outdated schema; "
+        "apply the files in db/migrations that it lacks: ",
+        rows.status().message()));
+  }
+  if (!rows.ok()) return rows.status();
+  std::vector<ProviderOperation> operations;
+  for (const postgres::Row row : *rows) {
+    operations.push_back({.key = row.text("key"),
+                          .kind = row.text("kind"),
+                          .outcome = row.text("outcome"),
+                          .reason = row.text("reason"),
+                          .amount = {row.text("currency"), row.int64("amount_minor")},
+                          .closed = row.boolean("closed"),
+                          .key_hash = row.bytes("key_hash"),
+                          .created_ms = row.int64("created_ms")});
+  }
+  return operations;
 }
 
 }  // namespace
@@ -88,6 +122,7 @@ absl::StatusOr<TokeniseResponse> SandboxProvider::tokenise(const Card& card, std
 absl::StatusOr<ProviderResponse> SandboxProvider::authorise(const std::string& provider_token,
                                                             const base::Money& amount,
                                                             const std::string& key,
+                                                            const std::string& key_hash,
                                                             base::Deadline deadline) {
   if (const auto faults = faults_of(provider_token); !faults.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(faults_.arm(key, faults, deadline));
@@ -96,7 +131,8 @@ absl::StatusOr<ProviderResponse> SandboxProvider::authorise(const std::string& p
                   .key = key,
                   .authorisation = key,
                   .amount = amount,
-                  .decline_code = authorisation_decline_code(provider_token)},
+                  .decline_code = authorisation_decline_code(provider_token),
+                  .key_hash = key_hash},
                  deadline);
 }
 
@@ -121,6 +157,16 @@ absl::StatusOr<ProviderResponse> SandboxProvider::lookup(const std::string& key,
 absl::StatusOr<ProviderResponse> SandboxProvider::cancel(const std::string& key,
                                                          base::Deadline deadline) {
   return perform({.step = "cancel", .key = key, .authorisation = key}, deadline);
+}
+
+absl::StatusOr<std::vector<ProviderOperation>> SandboxProvider::newest_operations(
+    size_t limit, base::Deadline deadline) {
+  return to_operations(pool_.query(kNewestOperations, {limit}, deadline));
+}
+
+absl::StatusOr<std::vector<ProviderOperation>> SandboxProvider::list_operations(
+    const std::string& after_key, size_t limit, base::Deadline deadline) {
+  return to_operations(pool_.query(kOperationsAfter, {after_key, limit}, deadline));
 }
 
 }  // namespace bookstore::payment

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <string>
+#include <vector>
 
 #include "base/random.h"
 #include "payment/provider.h"
@@ -16,7 +17,7 @@ namespace bookstore::payment {
 //
 // Injects the faults listed in the table sandbox.fault (see README.md in this folder). A fault with
 // a delay blocks the calling thread. Thread-safe.
-class SandboxProvider final : public Provider {
+class SandboxProvider final : public Provider, public ProviderLedger {
  public:
   // `pool` must not be the pool that Payments uses. `pool` and `random` must outlive the provider.
   SandboxProvider(postgres::Pool& pool, base::Random& random)
@@ -26,6 +27,7 @@ class SandboxProvider final : public Provider {
                                             base::Deadline deadline) override;
   absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
                                              const base::Money& amount, const std::string& key,
+                                             const std::string& key_hash,
                                              base::Deadline deadline) override;
   absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
                                            const base::Money& amount, const std::string& key,
@@ -35,6 +37,13 @@ class SandboxProvider final : public Provider {
                                                       base::Deadline deadline) override;
   absl::StatusOr<ProviderResponse> lookup(const std::string& key, base::Deadline deadline) override;
   absl::StatusOr<ProviderResponse> cancel(const std::string& key, base::Deadline deadline) override;
+
+  // These return FAILED_PRECONDITION if the sandbox's database lacks the current schema.
+  absl::StatusOr<std::vector<ProviderOperation>> newest_operations(
+      size_t limit, base::Deadline deadline) override;
+  absl::StatusOr<std::vector<ProviderOperation>> list_operations(const std::string& after_key,
+                                                                 size_t limit,
+                                                                 base::Deadline deadline) override;
 
  private:
   absl::StatusOr<ProviderResponse> perform(SandboxCall call, base::Deadline deadline);

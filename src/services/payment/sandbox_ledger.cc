@@ -23,13 +23,14 @@ using postgres::Statement;
 // SQL FROM clause that expands the parameters of params_of() into rows named `call`.
 #define SANDBOX_CALLS                                                                      \
   "FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::text[], " \
-  "$7::int[]) AS call(step, key, authorisation, currency, amount_minor, verdict, forced) "
+  "$7::int[], $8::bytea[]) "                                                               \
+  "AS call(step, key, authorisation, currency, amount_minor, verdict, forced, key_hash) "
 
 constexpr Statement kAuthorise{
     "INSERT INTO sandbox.operation "
-    "(key, kind, authorisation, currency, amount_minor, outcome, reason) "
+    "(key, kind, authorisation, currency, amount_minor, outcome, reason, key_hash) "
     "SELECT key, 'authorise', key, currency, amount_minor, "
-    " CASE WHEN verdict = '' THEN 'approved' ELSE 'declined' END, verdict " SANDBOX_CALLS
+    " CASE WHEN verdict = '' THEN 'approved' ELSE 'declined' END, verdict, key_hash " SANDBOX_CALLS
     "WHERE forced = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO NOTHING"};
 constexpr Statement kLock{
     "SELECT 1 FROM sandbox.operation WHERE key = ANY($1::text[]) ORDER BY key FOR UPDATE"};
@@ -78,7 +79,8 @@ std::vector<Param> params_of(SandboxLedger::Calls calls) {
           column(calls, [](const SandboxCall& call) { return call.amount.currency; }),
           column(calls, [](const SandboxCall& call) { return call.amount.minor; }),
           column(calls, &SandboxCall::decline_code),
-          column(calls, [](const SandboxCall& call) { return call.ignore_faults ? 1 : 0; })};
+          column(calls, [](const SandboxCall& call) { return call.ignore_faults ? 1 : 0; }),
+          column(calls, [](const SandboxCall& call) { return postgres::Bytes{call.key_hash}; })};
 }
 
 // Converts a ledger row to a response. An authorisation under a closed key gets kClosed; lookup and

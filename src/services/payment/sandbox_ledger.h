@@ -31,6 +31,7 @@ struct SandboxCall {
   // authorisation. If it is unset, a capture or void is validated against its authorisation.
   std::optional<std::string> decline_code = {};
   bool ignore_faults = false;
+  std::string key_hash = {};  // Stored with an authorisation.
 };
 
 // The result of a SandboxCall.

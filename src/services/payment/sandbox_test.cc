@@ -15,7 +15,7 @@ const std::string kGood = "sbx_approved.1";
 class SandboxTest : public PaymentFixture {
  protected:
   Outcome authorise(const std::string& key, const std::string& token = kGood) {
-    return value(sandbox_->authorise(token, kSandboxPrice, key, deadline())).outcome;
+    return value(sandbox_->authorise(token, kSandboxPrice, key, "", deadline())).outcome;
   }
   ProviderResponse capture(const std::string& authorisation, const std::string& key,
                            const base::Money& amount = kSandboxPrice) {
@@ -115,7 +115,7 @@ TEST_F(SandboxTest, CaptureDoesNotScanLargeLedger) {
   postgres::Pool single_connection({postgres::TestDatabase::shared().conninfo(), 1}, clock_);
   SandboxProvider provider(single_connection, random_);
   const auto buy = [&](const std::string& key) {
-    EXPECT_TRUE(provider.authorise(kGood, kSandboxPrice, key, deadline()).ok());
+    EXPECT_TRUE(provider.authorise(kGood, kSandboxPrice, key, "", deadline()).ok());
     EXPECT_TRUE(provider.capture(key, kSandboxPrice, key + ":capture", deadline()).ok());
   };
   buy("first");

@@ -42,10 +42,11 @@ class LossyProvider final : public Provider {
     return provider_.tokenise(card, cvc, deadline);
   }
   absl::StatusOr<ProviderResponse> authorise(const std::string& token, const base::Money& amount,
-                                             const std::string& key,
+                                             const std::string& key, const std::string& key_hash,
                                              base::Deadline call_deadline) override {
-    return maybe_drop("authorise", key,
-                      [&] { return provider_.authorise(token, amount, key, call_deadline); });
+    return maybe_drop("authorise", key, [&] {
+      return provider_.authorise(token, amount, key, key_hash, call_deadline);
+    });
   }
   absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
                                            const base::Money& amount, const std::string& key,
@@ -335,7 +336,9 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
   expect_same_operations(model_provider);
   // The audit view checks that only committed orders were captured, that no aborted order has an
   // open authorisation, and that the payment ledger matches the provider's.
-  for (const auto row : sql({"SELECT name, subject, found FROM payment.published_audit"})) {
+  for (const auto row : sql({"SELECT name, subject, found FROM payment.published_audit "
+                             "UNION ALL SELECT name, subject, found FROM "
+                             "payment.audit_provider('sandbox.published_ledger')"})) {
     ADD_FAILURE() << row.text("name") << " " << row.text("subject") << " " << row.text("found");
   }
   // Checks coverage: sequences ended in every state except kCaptureRefused, and every result code

@@ -11,6 +11,8 @@ namespace {
 
 namespace wire = contracts::payment;
 
+constexpr size_t kOperationsPerPage = 2'000;
+
 // Zeroes the request's card number and security code on scope exit.
 class CardZeroGuard {
  public:
@@ -77,6 +79,24 @@ void fill(const wire::FinishOrder& from, OrderCall& to) {
   fill_amount(from.amount(), to);
 }
 
+wire::ListProviderOperationsReply to_reply(const std::vector<ProviderOperation>& operations) {
+  wire::ListProviderOperationsReply reply;
+  for (const ProviderOperation& operation : operations) {
+    auto& out = *reply.add_operations();
+    out.set_key(operation.key);
+    out.set_order_id(operation.key.substr(0, operation.key.find(':')));
+    out.set_kind(operation.kind);
+    out.set_outcome(operation.outcome);
+    out.set_reason(operation.reason);
+    out.mutable_amount()->set_currency(operation.amount.currency);
+    out.mutable_amount()->set_minor(operation.amount.minor);
+    out.set_closed(operation.closed);
+    out.set_key_hash(operation.key_hash);
+    out.set_created_ms(operation.created_ms);
+  }
+  return reply;
+}
+
 }  // namespace
 
 void add_service(rpc::Server& server, Vault& vault, Payments& payments,
@@ -94,6 +114,25 @@ void add_service(rpc::Server& server, Vault& vault, Payments& payments,
   add(wire::kPrepare, Phase::kPrepare);
   add(wire::kCommit, Phase::kCommit);
   add(wire::kAbort, Phase::kAbort);
+}
+
+void add_recovery_methods(rpc::Server& server, ProviderLedger& ledger, Payments& payments) {
+  server.handle(
+      wire::kListProviderOperations,
+      [&ledger](rpc::ServerCall& call, const wire::ListProviderOperationsRequest& request)
+          -> absl::StatusOr<wire::ListProviderOperationsReply> {
+        BOOKSTORE_ASSIGN_OR_RETURN(
+            const auto operations,
+            ledger.list_operations(request.after_key(), kOperationsPerPage, call.deadline()));
+        return to_reply(operations);
+      });
+  server.handle(
+      wire::kVoidAuthorisation,
+      [&payments](rpc::ServerCall& call, const wire::VoidAuthorisationRequest& request)
+          -> absl::StatusOr<wire::VoidAuthorisationReply> {
+        BOOKSTORE_RETURN_IF_ERROR(payments.void_authorisation(request.order_id(), call.deadline()));
+        return wire::VoidAuthorisationReply();
+      });
 }
 
 void add_metrics(telemetry::Registry& metrics, const Payments& payments,

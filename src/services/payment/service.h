@@ -16,6 +16,10 @@ namespace bookstore::payment {
 void add_service(rpc::Server& server, Vault& vault, Payments& payments,
                  telemetry::Registry& metrics);
 
+// Registers ListProviderOperations and VoidAuthorisation, which `audit` and `reconcile` call. They
+// work while the database and the provider disagree. The conditions of add_service() apply.
+void add_recovery_methods(rpc::Server& server, ProviderLedger& ledger, Payments& payments);
+
 // Registers the counters for payment provider calls and for deleted cards. `payments` and `sweeper`
 // must outlive the last metrics.render().
 void add_metrics(telemetry::Registry& metrics, const Payments& payments,

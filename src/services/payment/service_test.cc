@@ -23,6 +23,7 @@ class PaymentServiceTest : public PaymentFixture {
     payments_ = std::make_unique<Payments>(*pool_, *sandbox_, Payments::Config{});
     server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_);
     add_service(*server_, *vault_, *payments_, metrics_);
+    add_recovery_methods(*server_, *sandbox_, *payments_);
     const auto port = server_->start();
     ASSERT_TRUE(port.ok()) << port.status();
     client_ = std::make_unique<rpc::Client>(
@@ -83,6 +84,34 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   EXPECT_EQ(aborted->orders(0).reason(), "was_committed");
 }
 
+TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
+  const std::string order = new_order();
+  const std::string key_hash(32, '\xfe');
+  sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope,"
+       " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
+       " shipping_class, currency, total_minor) "
+       "VALUES ($1, 'received', 1, 1, now(), $2, $2, $2, 'Ada', 'ada@example.org', '',"
+       " '{a,b,c,d,e,f}', 'standard', 'EUR', 940)"},
+      {order, postgres::Bytes{key_hash}});
+  const auto prepared = payments_->call(Phase::kPrepare, 1,
+                                        {{order, vault_card(order), {"EUR", 940}, {}}}, deadline());
+  sql({"DELETE FROM orders.orders WHERE order_id = $1"}, {order});
+  ASSERT_TRUE(prepared.ok()) << prepared.status();
+
+  wire::ListProviderOperationsRequest request;
+  auto page =
+      client_->call_and_wait(wire::kListProviderOperations, request, {.deadline = deadline()});
+  ASSERT_TRUE(page.ok()) << page.status();
+  ASSERT_EQ(page->operations_size(), 1);
+  EXPECT_EQ(page->operations(0).order_id(), order);
+  EXPECT_EQ(page->operations(0).key_hash(), key_hash);
+  EXPECT_EQ(page->operations(0).amount().minor(), 940);
+  request.set_after_key(page->operations(0).key());
+  page = client_->call_and_wait(wire::kListProviderOperations, request, {.deadline = deadline()});
+  ASSERT_TRUE(page.ok()) << page.status();
+  EXPECT_EQ(page->operations_size(), 0);
+}
+
 // Runs the contract against PostgreSQL. tests/fakes/checkout/fake_services_test.cc runs it against
 // the fakes.
 TEST_F(PaymentServiceTest, SatisfiesTokeniseContract) {
@@ -103,6 +132,7 @@ TEST_F(PaymentServiceTest, ReturnsRetryableErrorWhenDatabaseIsDown) {
   Vault vault(pool, *sandbox_, random_, crypto::Secret(std::string(32, 'p')), "payment");
   rpc::Server server({.listen = "127.0.0.1:0"}, clock_);
   add_service(server, vault, *payments_, metrics_);
+  add_recovery_methods(server, *sandbox_, *payments_);
   const auto port = server.start();
   ASSERT_TRUE(port.ok()) << port.status();
   rpc::Client client({.peer = "payment", .addresses = {"127.0.0.1:" + std::to_string(*port)}},

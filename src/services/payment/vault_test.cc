@@ -24,7 +24,8 @@ class UnavailableProvider final : public Provider {
     return absl::UnavailableError("provider is down");
   }
   absl::StatusOr<ProviderResponse> authorise(const std::string&, const base::Money&,
-                                             const std::string&, base::Deadline) override {
+                                             const std::string&, const std::string&,
+                                             base::Deadline) override {
     return absl::UnavailableError("provider is down");
   }
   absl::StatusOr<ProviderResponse> capture(const std::string&, const base::Money&,

@@ -13,7 +13,10 @@
 #include "cli/demo/demo.h"
 #include "cli/local/certificates_command.h"
 #include "cli/local/up_options.h"
+#include "cli/recovery/backup_options.h"
+#include "cli/recovery/reconcile_command.h"
 #include "platform/postgres/temporary_database.h"
+#include "platform/state/address.h"
 #include "platform/state/install_paths.h"
 #include "resilience/policy_file.h"
 #include "telemetry/log.h"
@@ -65,7 +68,8 @@ void add_status(CLI::App& app, const ExitCode& exit_code) {
   add_state(*command, *state);
   command->add_flag("--json", *as_json, "print JSON");
   command->callback([=] { *exit_code = status(*state, *as_json); });
-  command->footer("Exit codes: 0 all services are ready, 1 otherwise.");
+  command->footer(
+      "Exit codes: 0 every check of the supervisor and the services ran and passed, 1 otherwise.");
 }
 
 void add_logs(CLI::App& app, const ExitCode& exit_code) {
@@ -115,6 +119,23 @@ void add_audit(CLI::App& app, const ExitCode& exit_code) {
   add_state(*command, options->state);
   command->add_option("--database", options->database, "audit this PostgreSQL database (libpq URL)")
       ->type_name("URL");
+  const CLI::Validator address(
+      [](const std::string& text) {
+        return std::string(platform::parse_address(text).status().message());
+      },
+      "");
+  command->add_option("--members", options->members, "executor members (one is sufficient)")
+      ->delimiter(',')
+      ->type_name("HOST:PORT,…");
+  command->add_option("--payment", options->payment, "payment service, to read the provider")
+      ->check(address)
+      ->type_name("HOST:PORT");
+  command
+      ->add_option("--certificates", options->certificates,
+                   "folder with ca.pem and operator.pem, for remote services")
+      ->check(CLI::ExistingDirectory)
+      ->type_name("DIR");
+  command->add_flag("--plaintext", options->plaintext, "connect without TLS");
   command->add_option("--wait", options->wait_s, "wait up to this long for in-flight orders")
       ->capture_default_str()
       ->check(CLI::Range(0, 3'600))
@@ -129,7 +150,10 @@ void add_audit(CLI::App& app, const ExitCode& exit_code) {
       "  - no authorisation remains for an order that ended without completing\n"
       "  - the payment ledger matches the provider's ledger\n"
       "  - no fencing token has decreased\n"
-      "Exit codes: 0 all invariants hold, 1 the audit could not run, 2 an invariant is violated.");
+      "  - the executor's leader has every unfinished order, and checkout is open\n"
+      "  - every lost order that 'reconcile' has recorded is resolved\n"
+      "Without a local platform, specify --database, --members and --payment.\n"
+      "Exit codes: 0 all invariants hold, 1 a check could not run, 2 an invariant is violated.");
 }
 
 void add_check_shiviz(CLI::App& check, const ExitCode& exit_code) {
@@ -232,6 +256,9 @@ int run(int argc, const char* const* argv) {
   add_import(app, exit_code);
   add_demo(app, exit_code);
   add_audit(app, exit_code);
+  add_backup(app, exit_code);
+  add_restore(app, exit_code);
+  add_reconcile(app, *exit_code);
   add_check(app, exit_code);
   add_embed(app, exit_code);
   add_certificates(app, exit_code);

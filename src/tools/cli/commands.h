@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <filesystem>
 #include <string>
+#include <vector>
 
 #include "platform/platform.h"
 
@@ -53,10 +54,15 @@ int import_file(const ImportOptions& options);
 struct AuditOptions {
   std::filesystem::path state;
   std::string database;  // if empty, the database of the running platform
-  int wait_s = 0;        // maximum wait for in-flight orders; if 0, they are not violations
+  // HOST:PORT of executor members and of payment; if empty, those of the running platform.
+  std::vector<std::string> members;
+  std::string payment;
+  std::filesystem::path certificates;  // folder with ca.pem and operator.pem, for remote services
+  bool plaintext = false;              // connect to remote services without TLS
+  int wait_s = 0;  // maximum wait for in-flight orders; if 0, they are not violations
   bool as_json = false;
 };
-// Returns 0 if every invariant holds, 2 if one is violated and 1 if the audit could not run.
+// Returns 0 if every invariant holds, 2 if one is violated and 1 if a check could not run.
 int audit_command(const AuditOptions& options);
 
 }  // namespace bookstore::cli

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <set>
 
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/strip.h"
 #include "base/file.h"
@@ -16,15 +17,18 @@
 #include "http/client.h"
 #include "json/json.h"
 #include "platform/certificates.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "platform/fault_injection/proxy_wiring.h"
 #include "platform/os/ports.h"
+#include "platform/postgres/database_checks.h"
 #include "platform/state/install_paths.h"
+#include "platform/state/original_folder.h"
 #include "platform/supervisor/status_file.h"
 #include "platform/wait_ready.h"
 #include "postgres/migrate.h"
 #include "resilience/policy_file.h"
 #include "rpc/client.h"
+#include "telemetry/log.h"
 
 namespace bookstore::platform {
 namespace {
@@ -76,15 +80,20 @@ std::map<std::string, base::HealthIssue> parse_health_issues(
   return issues;
 }
 
-// Returns true if /readyz returns 200, or if it fails because of a breaker override and every check
-// has been run. A shop that an operator has closed must still start, or it could never be reopened.
-bool has_started(uint16_t port, const base::Clock& clock) {
+// Returns true if /readyz returns 200, or if every check has been run and checkout is closed: by a
+// breaker override, by the executors, or as `known_closed` states. A closed shop must still start,
+// or it could never be reopened.
+bool has_started(uint16_t port, bool known_closed, const base::Clock& clock) {
   const auto readyz = fetch_readyz(port, clock);
-  if (readyz.ok() && readyz->status == 200) return true;
+  if (!readyz.ok()) return false;
+  if (readyz->status == 200) return true;
   const auto issues = parse_health_issues(readyz);
-  return issues.contains("breakers") && std::ranges::none_of(issues, [](const auto& check) {
-           return check.second.code == base::HealthIssue::kNotChecked;
-         });
+  const auto any_has = [&](std::string_view code) {
+    return std::ranges::any_of(issues,
+                               [&](const auto& check) { return check.second.code == code; });
+  };
+  return (known_closed || issues.contains("breakers") || any_has("checkout_closed")) &&
+         !any_has(base::HealthIssue::kNotChecked);
 }
 
 }  // namespace
@@ -109,6 +118,8 @@ absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(choose_endpoints());
   BOOKSTORE_RETURN_IF_ERROR(configure_tls());
   BOOKSTORE_RETURN_IF_ERROR(start_database());
+  BOOKSTORE_RETURN_IF_ERROR(
+      ensure_platform_key(state_, endpoints_.database, options_.reset_key, console_, stop_));
   BOOKSTORE_RETURN_IF_ERROR(migrate());
   BOOKSTORE_RETURN_IF_ERROR(load_catalogue());
   BOOKSTORE_RETURN_IF_ERROR(start_services());
@@ -142,11 +153,11 @@ absl::Status Platform::check_policy() const {
 absl::Status Platform::lock_state_folder() {
   BOOKSTORE_RETURN_IF_ERROR(state_.create());
   BOOKSTORE_ASSIGN_OR_RETURN(lock_, StateLock::take(state_));
-  BOOKSTORE_RETURN_IF_ERROR(ensure_key_file(state_.key_file()));
+  BOOKSTORE_RETURN_IF_ERROR(check_original_folder(state_, endpoints_.database, options_.moved));
   BOOKSTORE_RETURN_IF_ERROR(ensure_key_file(state_.admin_token_file()));
   logs_ = std::make_unique<LogCollector>(state_.logs());
   supervisor_ = std::make_unique<Supervisor>(*logs_, clock_, random_);
-  supervisor_->on_change([this](const std::vector<ServiceView>& views) { write_status(views); });
+  start_status_writer();
   if (options_.fault_injection) {
     fault_proxy_ = std::make_unique<FaultProxy>(make_caller_resolver(*supervisor_));
     fault_injector_ = std::make_unique<FaultInjector>(*supervisor_, *fault_proxy_, clock_);
@@ -192,7 +203,7 @@ absl::Status Platform::choose_endpoints() {
   // Members that are about to be removed must also run, so they need ports too.
   const std::map<std::string, uint16_t> defaults = default_ports(
       {.executors = std::max(before, target_executors_), .checkers = options_.checkers});
-  if (last.ok()) {
+  if (last.ok() && !last->grpc.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(reuse_previous_ports(last->grpc, defaults, reserved));
   } else if (options_.default_state) {
     BOOKSTORE_ASSIGN_OR_RETURN(endpoints_.grpc, choose_ports(defaults, random_, reserved));
@@ -256,7 +267,7 @@ absl::Status Platform::start_database() {
   BOOKSTORE_RETURN_IF_ERROR(
       wait_for_postgres(*postgres_, *supervisor_, *logs_, stop_, clock_, deadline));
   BOOKSTORE_RETURN_IF_ERROR(postgres_->provision(clock_, deadline));
-  endpoints_.database = postgres_->url("bookstore", "bookstore");
+  endpoints_.database = postgres_->shop_url();
   return write_endpoints(state_.endpoints(), endpoints_);
 }
 
@@ -295,6 +306,9 @@ absl::Status Platform::start_services() {
     for (const ServiceInstance& service : group) {
       ServiceSpec spec = service_spec(service, endpoints_, state_, options_.model);
       if (service.name == "suggestions") add_model_options(spec.child.argv);
+      if (service.binary == "order_executor")
+        spec.child.argv.insert(spec.child.argv.end(),
+                               {"--bootstrap-expect", std::to_string(target_executors_)});
       if (service.default_port == 0) add_http_options(spec.child.argv);
       add_policy_options(service, spec.child.argv);
       if (options_.fault_injection) {
@@ -307,12 +321,12 @@ absl::Status Platform::start_services() {
       supervisor_->start(std::move(spec));
       names.push_back(service.name);
     }
-    if (group.front().binary == "order_executor") BOOKSTORE_RETURN_IF_ERROR(bootstrap_cluster());
-    for (const ServiceInstance& service : group) {
-      // removed from the cluster
-      if (service.default_port != 0 && !endpoints_.grpc.contains(service.name)) continue;
-      BOOKSTORE_RETURN_IF_ERROR(wait_until_ready(service));
+    if (group.front().binary == "order_executor") {
+      BOOKSTORE_RETURN_IF_ERROR(wait_for_cluster());
+      continue;
     }
+    for (const ServiceInstance& service : group)
+      BOOKSTORE_RETURN_IF_ERROR(wait_until_ready(service));
   }
   return absl::OkStatus();
 }
@@ -332,14 +346,24 @@ absl::Status Platform::enable_fault_injection(const ServiceInstance& service,
   return route_through_proxy(*fault_proxy_, service, endpoints_, random_, child);
 }
 
-// Forms the executor cluster and stops the removed members. Updates the endpoints, so that services
-// started later get only the remaining members.
-absl::Status Platform::bootstrap_cluster() {
+// Waits for the executor cluster and stops the removed members. Updates the endpoints, so that
+// services started later get only the remaining members.
+absl::Status Platform::wait_for_cluster() {
   const int members = endpoints_.executors();
-  const absl::Status formed =
-      bootstrap_executor_cluster(endpoints_, target_executors_, stop_, clock_, random_,
-                                 base::Deadline::after(clock_, kServiceStartTimeoutMs));
-  if (!formed.ok()) return formed;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      cluster_,
+      wait_for_executor_cluster(
+          endpoints_, target_executors_,
+          [this](const std::string& name) { return start_failure(supervisor_->service(name)); },
+          stop_, clock_, random_, base::Deadline::after(clock_, kServiceStartTimeoutMs)));
+  if (cluster_.state != ClusterAssessment::State::kFormed) {
+    if (members > target_executors_)
+      cluster_.problems.insert(
+          cluster_.problems.begin(),
+          absl::StrCat("all ", members, " executors keep running; pass '--executors ",
+                       target_executors_, "' again when the cluster is healthy"));
+    return absl::OkStatus();
+  }
   for (int member = members; member > target_executors_; --member) {
     const std::string name = executor_name(member);
     supervisor_->stop({name});
@@ -379,9 +403,10 @@ void Platform::add_http_options(std::vector<std::string>& argv) const {
 
 absl::Status Platform::wait_until_ready(const ServiceInstance& service) {
   const uint16_t port = readiness_port(service, endpoints_);
+  const bool closed = cluster_.state == ClusterAssessment::State::kClosed;
   return wait_for_service(
-      service.name, [&] { return has_started(port, clock_); }, *supervisor_, *logs_, stop_, clock_,
-      base::Deadline::after(clock_, kServiceStartTimeoutMs));
+      service.name, [&] { return has_started(port, closed, clock_); }, *supervisor_, *logs_, stop_,
+      clock_, base::Deadline::after(clock_, kServiceStartTimeoutMs));
 }
 
 // Waits while the suggestions service embeds new books. A timeout is not an error: the platform is
@@ -413,13 +438,35 @@ absl::Status Platform::wait_for_vectors() {
   return absl::OkStatus();
 }
 
-void Platform::write_status(const std::vector<ServiceView>& services) const {
-  // Best effort: on a full disk, `status` shows stale states and the platform keeps running.
-  write_status_file(state_.status(), {.supervisor = getpid(),
-                                      .services = services,
-                                      .allowed_origins = options_.allowed_origins,
-                                      .trusted_proxies = options_.trusted_proxies})
-      .IgnoreError();
+// The files are written on a separate thread, so that a stalled disk does not delay restarts.
+// Errors are ignored: on a full disk, `status` shows stale states and the platform keeps running.
+void Platform::start_status_writer() {
+  status_writer_.start({.thread_name = "status"}, [this](std::stop_token) {
+    write_heartbeat(state_, supervisor_->heartbeat_ms()).IgnoreError();
+    if (status_changed_.exchange(false) &&
+        !write_status_file(state_.status(), {.supervisor = getpid(),
+                                             .services = supervisor_->services(),
+                                             .allowed_origins = options_.allowed_origins,
+                                             .trusted_proxies = options_.trusted_proxies})
+             .ok())
+      status_changed_ = true;
+    return kHeartbeatIntervalMs;
+  });
+  supervisor_->on_change([this](const std::vector<ServiceView>&) {
+    status_changed_ = true;
+    status_writer_.wake();
+  });
+}
+
+// Returns the problems that start() has tolerated, the most important one last.
+std::vector<std::string> Platform::startup_problems() const {
+  std::vector<std::string> problems = cluster_.problems;
+  auto issues = parse_health_issues(fetch_readyz(endpoints_.http_port, clock_));
+  if (issues.contains("breakers")) problems.insert(problems.begin(), issues["breakers"].reason);
+  if (cluster_.state != ClusterAssessment::State::kClosed &&
+      issues["executor"].code == "checkout_closed")
+    problems.push_back("checkout is closed: " + issues["executor"].reason);
+  return problems;
 }
 
 void Platform::print_summary() {
@@ -451,14 +498,24 @@ void Platform::print_summary() {
   if (!omitted_options_.empty())
     console_.line("options of the previous run that are not set now: " +
                   absl::StrJoin(omitted_options_, " "));
-  const std::string breaker_warning =
-      parse_health_issues(fetch_readyz(endpoints_.http_port, clock_))["breakers"].reason;
-  if (!breaker_warning.empty()) console_.line(breaker_warning);
-  console_.line("ready in " + terminal::format_duration(clock_.steady_ms() - started_ms_));
+  const std::vector<std::string> problems = startup_problems();
+  const std::string elapsed = terminal::format_duration(clock_.steady_ms() - started_ms_);
+  console_.line(problems.empty() ? "ready in " + elapsed
+                                 : "started in " + elapsed + ", but an operator must act:");
+  for (const std::string& problem : problems)
+    console_.line(
+        terminal::colourise(terminal::Colour::kRed, "WARNING: " + problem, console_.coloured()));
 }
 
 void Platform::show_logs() {
   logs_->echo_to(STDOUT_FILENO, console_.coloured());
+  // This process's own log lines would otherwise block on the same terminal.
+  telemetry::set_log_sink(
+      [this](const std::string& line) { note(line.substr(0, line.find('\n'))); });
+}
+
+void Platform::note(std::string_view message) {
+  logs_->note("supervisor", message);
 }
 
 void Platform::stop() {
@@ -466,11 +523,15 @@ void Platform::stop() {
   fault_injector_.reset();  // resumes frozen processes, so that they can handle the stop signal
   for (; !started_.empty(); started_.pop_back()) supervisor_->stop(started_.back());
   fault_proxy_.reset();
+  status_writer_.stop();
   supervisor_.reset();
   timeline_watch_.reset();
+  telemetry::set_log_sink(nullptr);
+  logs_.reset();
   if (postgres_.has_value()) postgres_->remove_socket_folder();
   std::error_code ignored;
   std::filesystem::remove(state_.status(), ignored);
+  std::filesystem::remove(heartbeat_file(state_), ignored);
   lock_.reset();
 }
 

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <atomic>
 #include <map>
 #include <memory>
 #include <optional>
@@ -8,7 +9,9 @@
 
 #include "absl/status/status.h"
 #include "base/clock.h"
+#include "base/concurrency/periodic_task.h"
 #include "base/random.h"
+#include "platform/cluster_startup.h"
 #include "platform/fault_injection/fault_injector.h"
 #include "platform/fault_injection/fault_proxy.h"
 #include "platform/options.h"
@@ -35,14 +38,18 @@ class Platform {
 
   // Locks the state folder, chooses ports, starts and migrates the database, loads the sample books
   // if there are none, starts the services, and waits up to 5 minutes for new books to be embedded.
-  // Blocks until all processes are ready, printing progress. Returns Cancelled on a stop signal, or
-  // another error with a message for the user. After an error, stop() stops the processes that have
-  // already started.
+  // Blocks until all processes are ready, printing progress. Also succeeds if checkout is closed or
+  // an executor needs an operator, so that the console and the recovery commands work. Returns
+  // Cancelled on a stop signal, or another error with a message for the user. After an error,
+  // stop() stops the processes that have already started.
   absl::Status start();
-  // Prints the platform's URLs and addresses, and any start-up warnings.
+  // Prints the platform's URLs and addresses, and then either "ready" or the problems.
   void print_summary();
-  // Copies the services' log output to stdout from now on.
+  // Copies the services' log output to stdout from now on. The caller must then print only with
+  // note(), because a write to a paused terminal blocks.
   void show_logs();
+  // Adds a message of the supervisor to the log output.
+  void note(std::string_view message);
   // Stops all processes in reverse start order and blocks until they have exited; one that exceeds
   // its grace period is killed. Idempotent; also called by the destructor.
   void stop();
@@ -62,14 +69,15 @@ class Platform {
   absl::Status reuse_previous_ports(const std::map<std::string, uint16_t>& last,
                                     const std::map<std::string, uint16_t>& defaults,
                                     std::set<uint16_t> reserved);
-  absl::Status bootstrap_cluster();
+  absl::Status wait_for_cluster();
   void add_model_options(std::vector<std::string>& argv) const;
   void add_policy_options(const ServiceInstance& service, std::vector<std::string>& argv) const;
   void add_http_options(std::vector<std::string>& argv) const;
   absl::Status enable_fault_injection(const ServiceInstance& service, SubprocessSpec& child);
   absl::Status wait_until_ready(const ServiceInstance& service);
   absl::Status wait_for_vectors();
-  void write_status(const std::vector<ServiceView>& services) const;
+  void start_status_writer();
+  std::vector<std::string> startup_problems() const;
 
   const PlatformOptions options_;
   const StateDir state_;
@@ -82,6 +90,7 @@ class Platform {
   Endpoints endpoints_;
   std::vector<std::string> omitted_options_;  // given in the previous run but not in this one
   int target_executors_ = 1;
+  ClusterAssessment cluster_;  // as of start-up
   std::optional<EmbeddedPostgres> postgres_;
   // detects a former primary; external database only
   std::unique_ptr<TimelineWatch> timeline_watch_;
@@ -92,6 +101,8 @@ class Platform {
   std::unique_ptr<FaultInjector> fault_injector_;
   std::string fault_server_address_;
   std::vector<std::vector<std::string>> started_;  // service groups, in start order
+  std::atomic<bool> status_changed_ = false;
+  base::PeriodicTask status_writer_;
 };
 
 }  // namespace bookstore::platform

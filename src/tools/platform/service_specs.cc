@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "platform/certificates.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "platform/os/ports.h"
 #include "platform/state/install_paths.h"
 
@@ -41,7 +41,9 @@ void add_checker_instance_flags(const ServiceInstance& service, std::vector<std:
   if (service.binary == "fraud_detection") argv.push_back("--shared-counters");
 }
 
-// Adds the Raft member ID, member list and cluster name of an order executor.
+// Adds the Raft member ID, member list and cluster name of an order executor. The name is not
+// stored anywhere, so the state folder can be moved. It separates a copy of the folder, which has
+// the same cluster id, from the original.
 void add_member_flags(const ServiceInstance& service, const Endpoints& endpoints,
                       const StateDir& state, std::vector<std::string>& argv) {
   std::vector<std::string> members;
@@ -121,15 +123,8 @@ ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoi
     spec.child.environment.push_back("BOOKSTORE_LOGS=" + state.logs().string());
   }
   if (!endpoints.certificates.empty()) add_certificate(service, endpoints, spec.child.environment);
-  if (service.binary == "order_executor") {
+  if (service.binary == "order_executor")
     add_member_flags(service, endpoints, state, spec.child.argv);
-    // Evaluated on every start. If member 1 loses its folder and restarts, it must join the
-    // existing cluster; otherwise it would bootstrap a second one and accept orders on its own.
-    spec.extra_arguments = [folder = state.path(), member = service.instance] {
-      return executor_must_join(StateDir(folder), member) ? std::vector<std::string>{"--join"}
-                                                          : std::vector<std::string>{};
-    };
-  }
   spec.child.batch_scheduling = true;
   const bool validates_orders =
       service.binary == "transaction_verification" || service.binary == "fraud_detection";

@@ -2,29 +2,22 @@
 
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
-#include <unistd.h>
-
-#include <filesystem>
-#include <fstream>
 
 namespace bookstore::platform {
 namespace {
 
-TEST(Services, FirstExecutorJoinsExistingClusterAfterLosingItsFolder) {
-  const std::filesystem::path folder =
-      std::filesystem::temp_directory_path() / ("services_test." + std::to_string(getpid()));
-  const StateDir state(folder);
-  std::filesystem::create_directories(folder);
+TEST(Services, ExecutorArgumentsDifferOnlyInIdentity) {
   Endpoints endpoints;
-  for (const auto& [name, port] : default_ports({.executors = 3})) endpoints.grpc[name] = port;
-  const ServiceSpec first =
-      service_spec({"executor", "order_executor", 7201, 1}, endpoints, state, "");
-  EXPECT_THAT(first.extra_arguments(), testing::IsEmpty()) << "no member has data yet";
-
-  std::filesystem::create_directories(folder / "executor-2");
-  std::ofstream(folder / "executor-2" / "promises") << "something";
-  EXPECT_THAT(first.extra_arguments(), testing::ElementsAre("--join"));
-  std::filesystem::remove_all(folder);
+  endpoints.grpc = default_ports({.executors = 2});
+  const StateDir state(::testing::TempDir());
+  const auto groups = service_groups(endpoints);
+  for (const ServiceInstance& member : groups[1]) {
+    EXPECT_THAT(
+        service_spec(member, endpoints, state, "").child.argv,
+        testing::ElementsAre(testing::_, "--listen", testing::_, "--metrics-listen", testing::_,
+                             "--member", std::to_string(member.instance), "--members",
+                             "1=127.0.0.1:7201,2=127.0.0.1:7202", "--cluster", state.short_name()));
+  }
 }
 
 class TwoCheckers : public ::testing::Test {

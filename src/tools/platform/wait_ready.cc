@@ -30,15 +30,17 @@ absl::Status wait_for_previous_server(const EmbeddedPostgres& database,
 
 }  // namespace
 
+std::string start_failure(const ServiceView& view) {
+  return view.unexpected_exits == 0 ? "" : view.name + " did not start " + exit_summary(view);
+}
+
 absl::Status wait_for_service(const std::string& service, const std::function<bool()>& ready,
                               const Supervisor& supervisor, const LogCollector& logs,
                               StopSignal& stop, const base::Clock& clock, base::Deadline deadline) {
   for (;;) {
     if (ready()) return absl::OkStatus();
     const ServiceView view = supervisor.service(service);
-    if (view.unexpected_exits > 0)
-      return absl::FailedPreconditionError(service + " did not start (" + view.last_exit +
-                                           "): " + logs.failure_line(service));
+    if (view.unexpected_exits > 0) return absl::FailedPreconditionError(start_failure(view));
     if (deadline.passed(clock))
       return absl::DeadlineExceededError(
           service + " did not become ready in time; last log line: " + logs.last_line(service));

@@ -13,6 +13,9 @@
 
 namespace bookstore::platform {
 
+// Returns a message with the exit status and the error line, or "" if the service has not exited.
+std::string start_failure(const ServiceView& view);
+
 // Calls `ready` every 25 ms on the calling thread until it returns true; used at start-up to wait
 // for a supervised service. Returns Cancelled on a stop signal, FailedPrecondition with the
 // service's error line if it exits, or DeadlineExceeded.

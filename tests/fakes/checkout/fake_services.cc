@@ -112,6 +112,8 @@ FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suf
   handle_with_empty_reply(*payment_server_, contracts::payment::kPrepare);
   handle_with_empty_reply(*payment_server_, contracts::payment::kCommit);
   handle_with_empty_reply(*payment_server_, contracts::payment::kAbort);
+  handle_with_empty_reply(*payment_server_, contracts::payment::kListProviderOperations);
+  handle_with_empty_reply(*payment_server_, contracts::payment::kVoidAuthorisation);
   payment = start(*payment_server_);
   serve_executor();
 }

@@ -81,6 +81,11 @@ struct FakeExecutor {
         [this](rpc::ServerCall&, const contracts::executor::ChangeClusterRequest& request) {
           return change_cluster(request);
         });
+    server->handle(contracts::executor::kListOrders,
+                   [](rpc::ServerCall&, const contracts::executor::ListOrdersRequest&) {
+                     return absl::StatusOr<contracts::executor::ListOrdersReply>(
+                         contracts::executor::ListOrdersReply());
+                   });
     server->handle(contracts::executor::kConfigure,
                    [](rpc::ServerCall&, const contracts::executor::ConfigureRequest&) {
                      return absl::StatusOr<contracts::executor::ConfigureReply>(

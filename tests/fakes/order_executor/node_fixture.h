@@ -11,6 +11,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "order_executor/server/node.h"
+#include "order_executor/storage/bootstrap.h"
 #include "order_executor/storage/snapshot_store.h"
 #include "raft/codec.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
@@ -129,6 +130,7 @@ class NodeTest : public testing::Test {
   // Starts the node and waits, without a timeout, until it has a cluster time.
   void start() {
     config_.replica.driver.log.segment_size = 1 << 16;
+    ASSERT_TRUE(bootstrap_if_empty(*disk_, config_.replica.driver).ok());
     node_ =
         std::make_unique<Node>(config_, std::make_unique<SharedDisk>(disk_), participants_, clock_);
     std::vector<std::string> notes;

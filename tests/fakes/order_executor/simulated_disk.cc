@@ -124,6 +124,16 @@ std::string SimulatedDisk::contents(const std::string& name) const {
   return cached_names_.at(name)->cache;
 }
 
+std::unique_ptr<SimulatedDisk> SimulatedDisk::copy(uint64_t seed) const {
+  const std::lock_guard lock(mutex_);
+  auto image = std::make_unique<SimulatedDisk>(seed);
+  for (const auto& [name, inode] : cached_names_) {
+    image->cached_names_[name] = std::make_shared<Inode>(Inode{inode->cache, inode->cache, {}});
+  }
+  image->name_history_ = {image->cached_names_};
+  return image;
+}
+
 absl::Status SimulatedDisk::begin_operation() {
   if (crashed_) return absl::UnavailableError("the simulated process has crashed");
   crashed_ = crash_at_ && operations_ == *crash_at_;

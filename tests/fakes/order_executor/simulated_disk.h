@@ -86,6 +86,10 @@ class SimulatedDisk final : public Disk {
   // Returns the cached image of the file, which must exist.
   std::string contents(const std::string& name) const;
 
+  // Returns a disk on which the cached images of all files are durable, like a file system
+  // snapshot.
+  std::unique_ptr<SimulatedDisk> copy(uint64_t seed) const;
+
  private:
   friend class SimulatedFile;
   struct Change {

@@ -42,9 +42,10 @@ class FlakyProvider final : public Provider {
     return provider_.tokenise(card, cvc, deadline);
   }
   absl::StatusOr<ProviderResponse> authorise(const std::string& token, const base::Money& amount,
-                                             const std::string& key,
+                                             const std::string& key, const std::string& key_hash,
                                              base::Deadline deadline) override {
-    return forward_call([&] { return provider_.authorise(token, amount, key, deadline); });
+    return forward_call(
+        [&] { return provider_.authorise(token, amount, key, key_hash, deadline); });
   }
   absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
                                            const base::Money& amount, const std::string& key,

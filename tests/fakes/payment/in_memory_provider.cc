@@ -28,7 +28,7 @@ absl::StatusOr<TokeniseResponse> InMemoryProvider::tokenise(const Card&, std::st
 absl::StatusOr<ProviderResponse> InMemoryProvider::authorise(const std::string& provider_token,
                                                              const base::Money& amount,
                                                              const std::string& key,
-                                                             base::Deadline) {
+                                                             const std::string&, base::Deadline) {
   if (!outage_ended_ && has_fault(provider_token, "any", "silent")) {
     return absl::DeadlineExceededError("the provider timed out");
   }

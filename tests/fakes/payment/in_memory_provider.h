@@ -31,6 +31,7 @@ class InMemoryProvider final : public Provider {
                                             base::Deadline deadline) override;
   absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
                                              const base::Money& amount, const std::string& key,
+                                             const std::string& key_hash,
                                              base::Deadline deadline) override;
   absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
                                            const base::Money& amount, const std::string& key,

@@ -31,7 +31,8 @@ class PaymentFixture : public ::testing::Test {
     sql(
         {"TRUNCATE payment.vault, payment.participant, payment.ledger, payment.key_check,"
          " sandbox.operation"});
-    sql({"UPDATE payment.fence SET highest = 0"});
+    sql({"UPDATE payment.fence SET highest = 0, cluster_id = ''"});
+    sql({"UPDATE executor.cluster SET closed_code = ''"});
   }
 
   base::Deadline deadline() const { return base::Deadline::after(clock_, 20'000); }

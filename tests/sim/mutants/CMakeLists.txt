@@ -1,7 +1,7 @@
 # Builds the simulator again from copies of the production sources that contain the mutants.
 set(copies "${CMAKE_CURRENT_BINARY_DIR}/mutated")
 set(tables "${CMAKE_CURRENT_SOURCE_DIR}/core.toml" "${CMAKE_CURRENT_SOURCE_DIR}/log.toml"
-    "${CMAKE_CURRENT_SOURCE_DIR}/shop.toml")
+    "${CMAKE_CURRENT_SOURCE_DIR}/shop.toml" "${CMAKE_CURRENT_SOURCE_DIR}/recovery.toml")
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${tables})
 set(changed "")
 foreach(table IN LISTS tables)
@@ -22,10 +22,11 @@ set(sources "")
 foreach(source IN LISTS sim_sources)
   list(APPEND sources "${CMAKE_SOURCE_DIR}/tests/sim/${source}")
 endforeach()
-foreach(library IN ITEMS raft order_executor_core inventory_core payment_core order_executor_fakes
-        participants_in_memory)
+foreach(library IN ITEMS raft order_executor_core order_executor_node inventory_core payment_core
+        order_executor_fakes participants_in_memory)
   get_target_property(files ${library} SOURCES)
   get_target_property(folder ${library} SOURCE_DIR)
+  list(FILTER files EXCLUDE REGEX "^server/")  # The simulator replaces Node.
   foreach(file IN LISTS files)
     string(REPLACE "${CMAKE_SOURCE_DIR}/" "${copies}/" copy "${folder}/${file}")
     if(NOT copy IN_LIST copied)
@@ -39,7 +40,7 @@ add_executable(raft_sim_mutants EXCLUDE_FROM_ALL "${copies}/cases.cc" main.cc ${
 list(TRANSFORM BOOKSTORE_SOURCE_GROUPS PREPEND "${copies}/src/" OUTPUT_VARIABLE copied_roots)
 target_include_directories(raft_sim_mutants PRIVATE ${copied_roots} "${CMAKE_SOURCE_DIR}"
   ${BOOKSTORE_INCLUDE_ROOTS})
-target_link_libraries(raft_sim_mutants PRIVATE base causality orders_core participant_core
+target_link_libraries(raft_sim_mutants PRIVATE base causality cluster_record_core orders_core participant_core
   transaction_verification_core)
 set_target_properties(raft_sim_mutants PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin"
                       EXPORT_COMPILE_COMMANDS OFF)

@@ -60,7 +60,8 @@ constexpr uint64_t kRareMutantSeeds = 16;
 bool run_mutant(Options options, size_t number, const MutantCase& mutant) {
   active = number;
   if (!mutant.rare.empty()) options.seeds_max = std::min(options.seeds_max, kRareMutantSeeds);
-  const Workload workload = mutant.table == "shop.toml" ? Workload::kShop : Workload::kRaft;
+  const bool needs_shop = mutant.table == "shop.toml" || mutant.table == "recovery.toml";
+  const Workload workload = needs_shop ? Workload::kShop : Workload::kRaft;
   std::vector<uint64_t> seeds;
   std::string violation;
   bool caught = true;

@@ -10,7 +10,7 @@ import re
 import sys
 import tomllib
 
-TABLES = ("core.toml", "log.toml", "shop.toml")
+TABLES = ("core.toml", "log.toml", "shop.toml", "recovery.toml")
 
 
 def read_bugs():

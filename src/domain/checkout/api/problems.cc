@@ -11,6 +11,7 @@ constexpr ProblemKind kKinds[] = {
     {"idempotency_key_invalid", 400, "The Idempotency-Key is not valid", false, 0},
     {"key_reused", 422, "The Idempotency-Key was already used for a different request", false, 0},
     {"in_progress", 409, "The request with this key is still in progress", true, 1'000},
+    {"order_lost", 409, "This purchase was charged, but the shop has lost the order", false, 0},
     {"no_such_purchase", 404, "Nothing was ordered with this Idempotency-Key", false, 0},
     {"too_many_tries", 429, "This purchase has been rejected too many times", false, 0},
     {"validation_failed", 422, "The request is not valid", false, 0},
@@ -28,6 +29,8 @@ constexpr ProblemKind kKinds[] = {
     {"expired", 503, "The order could not be accepted in time", true, 1'000},
     {"disk_full", 503, "The shop cannot take new orders right now; nothing was charged", true,
      30'000},
+    // Does not state that nothing was charged: the database may have lost this key's earlier order.
+    {"checkout_closed", 503, "The shop cannot take or change orders right now", true, 30'000},
     {"outcome_unknown", 503, "It is not yet known whether the order was accepted", true, 1'000},
     {"database_unavailable", 503, "The shop is temporarily unavailable", true, 1'000},
     {"overloaded", 503, "The shop is too busy", true, 1'000},

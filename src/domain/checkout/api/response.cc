@@ -57,7 +57,7 @@ std::string_view fulfillment_status(orders::State state) {
 
 json::Object payment(const orders::Order& order) {
   json::Object object;
-  object["status"] = payment_status(order.state);
+  object["status"] = order.reason == orders::kReasonLost ? "captured" : payment_status(order.state);
   if (!order.card_brand.empty()) object["brand"] = order.card_brand;
   if (!order.card_last4.empty()) object["last4"] = order.card_last4;
   return object;
@@ -128,6 +128,16 @@ Response problem_response(const Problem& problem) {
     response.headers.emplace_back("Retry-After", json::retry_after_seconds(problem.retry_after_ms));
   }
   return response;
+}
+
+Response lost_order_response(const base::OrderId& order_id, std::string trace_id) {
+  Problem problem = make_problem(orders::kReasonLost, order_id.value, std::move(trace_id));
+  problem.instance.clear();  // The order may have no row to link to.
+  problem.detail =
+      "Your card was charged once and has not been charged again. Please contact the "
+      "shop and quote order " +
+      order_id.value + " to receive your books or a refund.";
+  return problem_response(problem);
 }
 
 std::string order_etag(int64_t revision) {

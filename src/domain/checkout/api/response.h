@@ -21,6 +21,8 @@ using json::Problem;
 Problem make_problem(std::string_view code, const std::string& order_id, std::string trace_id);
 // Renders `problem`, with Location and Retry-After headers where they apply.
 Response problem_response(const Problem& problem);
+// Returns 409 `order_lost` for a key under which the lost order `order_id` was charged.
+Response lost_order_response(const base::OrderId& order_id, std::string trace_id);
 
 // Returns the order's JSON, as used by GET /v1/orders/{id} and the 202 response.
 std::string order_body(const orders::Order& order);

@@ -47,6 +47,8 @@ Response status_by_key(postgres::Pool& pool, const HmacKeys& keys,
     case orders::KeyStatus::kRejected:
       return stored_response((*record)->response.status, (*record)->response.body,
                              (*record)->order_id);
+    case orders::KeyStatus::kLost:
+      return lost_order_response((*record)->lost_order_id, trace_id);
     case orders::KeyStatus::kOrder:
       break;
   }

@@ -14,9 +14,9 @@ namespace bookstore::checkout {
 
 // Returns the status of the purchase made with an Idempotency-Key, for a client that missed the
 // checkout's response. The result is 200 with the current order, the stored rejection, 409
-// `in_progress`, or 404 `no_such_purchase` if nothing was ordered and the request may be sent
-// again. A missing or malformed key, or one under 16 characters, yields 400, and a database error
-// 503. Read-only; blocks on the database.
+// `in_progress` or `order_lost`, or 404 `no_such_purchase` if nothing was ordered and the request
+// may be sent again. A missing or malformed key, or one under 16 characters, yields 400, and a
+// database error 503. Read-only; blocks on the database.
 //
 // For one day after the order was created, the response includes the customer token (the shopper's
 // bearer token), as the missed response did. The client needs it to find or cancel the order, and

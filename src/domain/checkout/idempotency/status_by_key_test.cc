@@ -72,6 +72,26 @@ TEST_F(StatusByKeyTest, ReportsInProgressUntilLeaseExpires) {
   response.get();
 }
 
+TEST_F(StatusByKeyTest, KeyOfChargedLostOrderCreatesNoOrder) {
+  const std::string lost_id = "ord_00000000000000000000000001";
+  postgres::Pool& pool = TestDatabase::shared().pool();
+  ASSERT_TRUE(
+      pool.query({"INSERT INTO orders.lost_order VALUES ($1, true, $2, 'EUR', 940, '', "
+                  "'provider', '')"},
+                 {lost_id, postgres::Bytes{HmacKeys(platform_->key).idempotency(kKey, "").hash}},
+                 deadline())
+          .ok());
+  for (const Response& response : {checkout(), report()}) {
+    EXPECT_EQ(response.status, 409);
+    EXPECT_EQ(code(response), "order_lost");
+    EXPECT_THAT(response.body, testing::HasSubstr(lost_id));
+  }
+  EXPECT_EQ(count("orders.orders"), 0);
+  sql("UPDATE orders.lost_order SET charged = false");
+  EXPECT_EQ(checkout().status, 202) << "an uncharged lost order leaves its key usable";
+  sql("DELETE FROM orders.lost_order");
+}
+
 TEST_F(StatusByKeyTest, RejectsUnknownMissingAndInvalidKeys) {
   EXPECT_EQ(report("an-unused-key-000000").status, 404);
   EXPECT_EQ(code(report("")), "idempotency_key_missing");

@@ -1,4 +1,5 @@
-// Tests how a checkout uses the executor's reported time and handles full disks.
+// Tests how a checkout uses the executor's reported time and handles full disks and a closed
+// checkout.
 #include "tests/fakes/checkout/runner_fixture.h"
 
 namespace bookstore::checkout {
@@ -16,6 +17,28 @@ class SubmitTest : public RunnerTest {
         reply.set_term(1);
         reply.set_time_ms(time_ms);
         reply.set_disk_full(disk_full);
+        return reply;
+      };
+    });
+  }
+  void report_closure() {
+    set([](FakeServices::Handlers& handlers) {
+      handlers.status = [] {
+        executor::StatusReply reply;
+        reply.set_leader(true);
+        reply.set_term(1);
+        reply.set_closed_code("restored");
+        reply.set_closed_reason("the database was restored");
+        return reply;
+      };
+    });
+    refresh_executor_status();
+  }
+  void set_submit_outcome(executor::SubmitOutcome outcome) {
+    set([=](FakeServices::Handlers& handlers) {
+      handlers.submit = [=](const auto&) {
+        executor::SubmitReply reply;
+        reply.set_outcome(outcome);
         return reply;
       };
     });
@@ -87,6 +110,42 @@ TEST_F(SubmitTest, FullDatabaseDiskReturnsDiskFull) {
   free_database_space();
   expire_leases();
   EXPECT_EQ(checkout().status, 202);
+}
+
+TEST_F(SubmitTest, ClosedCheckoutRejectsBeforeCreatingOrderUntilReopened) {
+  report_closure();
+  const Response rejected = checkout();
+  EXPECT_EQ(rejected.status, 503);
+  EXPECT_EQ(code(rejected), "checkout_closed");
+  EXPECT_EQ(rejected.body.find("database"), std::string::npos);
+  EXPECT_EQ(count("orders.orders"), 0);
+  EXPECT_EQ(services().tokenise_count(), 0u);
+  set_executor_status(5'000'000, false);
+  EXPECT_EQ(checkout().status, 202) << "without a status refresh";
+}
+
+TEST_F(SubmitTest, ClosedOnSubmitIsNotBusinessRejection) {
+  set_submit_outcome(executor::SUBMIT_OUTCOME_CLOSED);
+  EXPECT_EQ(code(checkout()), "checkout_closed");
+  EXPECT_EQ(only_order().reason, orders::kReasonUnavailable);
+}
+
+TEST_F(SubmitTest, ClosedCheckoutStillReplaysAcceptedOrder) {
+  ASSERT_EQ(checkout().status, 202);
+  report_closure();
+  EXPECT_EQ(checkout().status, 202);
+}
+
+TEST_F(SubmitTest, TakeoverWhileClosedKeepsOrderSubmitting) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.submit = [](const auto&) { return absl::UnavailableError("the reply was lost"); };
+  });
+  ASSERT_EQ(code(checkout()), "outcome_unknown");
+  set_submit_outcome(executor::SUBMIT_OUTCOME_CLOSED);
+  report_closure();
+  expire_leases();
+  EXPECT_EQ(code(checkout()), "outcome_unknown");
+  EXPECT_EQ(only_order().state, State::kSubmitting);
 }
 
 }  // namespace

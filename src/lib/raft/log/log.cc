@@ -44,6 +44,13 @@ EntryId Log::committed_id() const {
   return {term(committed_).value_or(0), committed_};
 }
 
+// Terms never decrease along a log, which bounds the terms of later and of compacted entries.
+bool Log::contradicts_committed(EntryId id) const {
+  if (id.index > committed_) return id.term < committed_id().term;
+  const Index oldest_known = first_index() - 1;
+  return id.index < oldest_known ? id.term > term(oldest_known) : !contains(id);
+}
+
 bool Log::is_up_to_date(EntryId candidate_last) const {
   const EntryId local = last_id();
   return candidate_last.term > local.term ||

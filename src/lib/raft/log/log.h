@@ -27,6 +27,8 @@ class Log {
   // Returns the term at `index`, or nullopt outside [first_index() - 1, last_index()].
   std::optional<Term> term(Index index) const;
   bool contains(EntryId id) const { return term(id.index) == id.term; }
+  // Returns true if no log can contain both `id` and this log's committed entries.
+  bool contradicts_committed(EntryId id) const;
   // Returns true if a log that ends at `candidate_last` is at least as up to date as this one (Raft
   // paper §5.4.1).
   bool is_up_to_date(EntryId candidate_last) const;

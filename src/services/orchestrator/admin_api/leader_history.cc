@@ -4,13 +4,9 @@ namespace bookstore::orchestrator {
 
 void LeaderHistory::record(const std::vector<executor_client::MemberStatus>& members) {
   const base::WallMs now_ms = clock_.wall_ms();
-  uint64_t leader = 0, term = 0;
-  for (const auto& member : members) {
-    // A partitioned member may still report itself as leader of an older term.
-    if (!member.status.ok() || !member.status->leader() || member.status->term() <= term) continue;
-    leader = member.status->member();
-    term = member.status->term();
-  }
+  const contracts::executor::StatusReply* const status = executor_client::leader_of(members);
+  if (status == nullptr) return;
+  const uint64_t leader = status->member(), term = status->term();
   const std::lock_guard lock(mutex_);
   if (leader == 0 || term < term_) return;
   if (term > term_) {

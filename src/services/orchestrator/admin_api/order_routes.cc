@@ -142,6 +142,8 @@ void respond_to_command(const RouteContext& context, const ExchangePtr& exchange
   if (absl::IsUnavailable(result.status()))
     return respond_error(*exchange, "no_leader",
                          "The executor cluster has no leader. Retry after one is elected.");
+  if (absl::IsFailedPrecondition(result.status()))
+    return respond_error(*exchange, "checkout_closed", std::string(result.status().message()));
   if (!result.ok())
     return respond_error(*exchange, "outcome_unknown", "Check the order's state before retrying.");
   switch (result->kind) {

@@ -34,12 +34,9 @@ json::Object group_json(const orders::WaitingOrders::Group& group) {
 
 // Returns an issue if the executor leader has paused dispatch because inventory is unavailable.
 base::HealthIssue inventory_issue(const std::vector<executor_client::MemberStatus>& members) {
-  for (const auto& member : members) {
-    if (member.status.ok() && member.status->leader() && member.status->inventory_paused()) {
-      return {kUnresponsive, "it did not respond to the last stock request"};
-    }
-  }
-  return {};
+  const contracts::executor::StatusReply* const leader = executor_client::leader_of(members);
+  if (leader == nullptr || !leader->inventory_paused()) return {};
+  return {kUnresponsive, "it did not respond to the last stock request"};
 }
 
 // Returns the readiness issues that do not make a service unavailable.

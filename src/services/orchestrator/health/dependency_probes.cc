@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
+#include "executor_client/cluster_report.h"
 #include "rpc/error_detail.h"
 
 namespace bookstore::orchestrator {
@@ -28,6 +29,7 @@ void merge_issue(const base::HealthIssue& one, base::HealthIssue& all) {
 }  // namespace
 
 struct DependencyProbes::Probe {
+  std::string name;
   std::vector<std::unique_ptr<rpc::HealthCheck>> checks;
   std::function<base::HealthIssue(base::Deadline)> extra_check;
   bool report_each = false;
@@ -57,6 +59,11 @@ struct DependencyProbes::Probe {
     const std::lock_guard lock(mutex);
     return issue;
   }
+  bool any_unresponsive() const {
+    const std::lock_guard lock(mutex);
+    return issue.code == kUnresponsive ||
+           std::ranges::any_of(issues, [](const auto& one) { return one.code == kUnresponsive; });
+  }
   base::HealthIssue current(size_t check) const {
     const std::lock_guard lock(mutex);
     return issues.empty() ? base::HealthIssue::not_checked() : issues[check];
@@ -68,6 +75,7 @@ DependencyProbes::DependencyProbes(std::vector<Service> services, process::Readi
     : clock_(clock) {
   for (const Service& service : services) {
     auto probe = std::make_shared<Probe>();
+    probe->name = service.name;
     probe->extra_check = service.extra_check;
     for (const std::string& address : service.addresses) {
       probe->checks.push_back(std::make_unique<rpc::HealthCheck>(service.name, address, clock));
@@ -95,6 +103,15 @@ DependencyProbes::DependencyProbes(std::vector<Service> services, process::Readi
     for (const auto& service : services_) service->run(clock_);
     return kIntervalMs;
   });
+}
+
+void DependencyProbes::export_metrics(telemetry::Registry& metrics) const {
+  for (const auto& probe : services_) {
+    metrics.export_gauge("bookstore_dependency_unresponsive",
+                         "1 if the health check of an instance of the service timed out, else 0.",
+                         {{"service", probe->name}},
+                         [probe] { return probe->any_unresponsive() ? 1.0 : 0.0; });
+  }
 }
 
 base::HealthIssue breaker_issue(const rpc::BreakerReport& breaker) {
@@ -161,7 +178,11 @@ base::HealthIssue missing_leader_issue(const executor_client::Client& executor,
   }
   if (leaderless_ms < kElectionMs) return {};
   for (const executor_client::MemberStatus& member : members) {
-    if (member.status.ok() && !member.status->leader_address().empty())
+    if (member.foreign && member.status->leader())
+      return {base::HealthIssue::kFailing,
+              absl::StrCat("the leader at ", member.address, " belongs to cluster ",
+                           member.status->cluster_id(), ", which is not the database's cluster")};
+    if (member.active() && !member.status->leader_address().empty())
       return {kUnresponsive, absl::StrCat("member ", member.status->leader_id(),
                                           " is the leader but does not respond to this process (",
                                           member.status->leader_address(), ")")};
@@ -175,9 +196,14 @@ base::HealthIssue executor_issue(executor_client::Client& executor, LeaderHistor
                                  base::Deadline deadline) {
   const auto members = executor.status({.deadline = deadline});
   leaders.record(members);
-  const auto leader = std::find_if(members.begin(), members.end(), [](const auto& member) {
-    return member.status.ok() && member.status->leader();
-  });
+  if (auto closure = executor_client::closure_of(members); !closure.code.empty())
+    return {kCheckoutClosed, std::move(closure.reason)};
+  if (std::string conflict = executor_client::leader_conflict(members); !conflict.empty())
+    return {kTwoLeaders, std::move(conflict)};
+  const auto leader = std::ranges::find_if(
+      members, [status = executor_client::leader_of(members)](const auto& member) {
+        return member.status.ok() && &*member.status == status;
+      });
   if (leader == members.end())
     return missing_leader_issue(executor, members, leaders.since_last_seen_ms());
   if (!leader->status->not_ready_reason().empty()) return leader->status->not_ready_reason();

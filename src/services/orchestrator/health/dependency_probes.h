@@ -15,6 +15,7 @@
 #include "process/readiness.h"
 #include "rpc/client.h"
 #include "rpc/health.h"
+#include "telemetry/metrics.h"
 
 namespace bookstore::orchestrator {
 
@@ -23,6 +24,8 @@ inline constexpr std::string_view kUnreachable = "unreachable";    // The connec
 inline constexpr std::string_view kUnresponsive = "unresponsive";  // The call timed out.
 inline constexpr std::string_view kBreakerOpen = "breaker_open";   // Recovers automatically.
 inline constexpr std::string_view kForcedOpen = "forced_open";  // Lasts until an operator ends it.
+inline constexpr std::string_view kCheckoutClosed = "checkout_closed";
+inline constexpr std::string_view kTwoLeaders = "two_leaders";
 
 // Checks the health of the services that a checkout depends on, once per second on its own thread,
 // so that /readyz can report without blocking which one is unavailable and why. Thread-safe.
@@ -52,6 +55,9 @@ class DependencyProbes {
   DependencyProbes(const DependencyProbes&) = delete;
   DependencyProbes& operator=(const DependencyProbes&) = delete;
 
+  // Registers the gauge bookstore_dependency_unresponsive for each service.
+  void export_metrics(telemetry::Registry& metrics) const;
+
  private:
   struct Probe;
 
@@ -73,9 +79,10 @@ std::vector<std::string> forced_open_breakers(const resilience::ActivePolicy& po
 // none.
 base::HealthIssue forced_open_warning(const resilience::ActivePolicy& policies);
 
-// Returns why the executor cluster cannot accept an order now: no leader has been reachable for 3
-// s, the leader is not ready, or its breaker is open. Otherwise returns no issue. Records the
-// current leader in `leaders`. Blocks until `deadline` at most.
+// Returns why the executor cluster cannot accept an order now: checkout is closed, there are two
+// leaders, no leader has been reachable for 3 s, the leader is not ready, or its breaker is open.
+// Otherwise returns no issue. Records the current leader in `leaders`. Blocks until `deadline` at
+// most.
 base::HealthIssue executor_issue(executor_client::Client& executor, LeaderHistory& leaders,
                                  base::Deadline deadline);
 

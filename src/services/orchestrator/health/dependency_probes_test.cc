@@ -161,5 +161,32 @@ TEST(DependencyProbes, FraudIsRequiredIfPolicyRejectsOrdersWithoutIt) {
   policies.use(*before);
 }
 
+TEST(DependencyProbes, ClosedCheckoutWithoutLeaderIsReportedWithoutGracePeriod) {
+  base::FakeClock clock;
+  base::SystemRandom random;
+  executor_client::FakeExecutor member;
+  member.status = [] {
+    contracts::executor::StatusReply reply;
+    reply.set_closed_code("log_older");
+    reply.set_closed_reason("the Raft log is older");
+    return reply;
+  };
+  executor_client::Client executor({.members = {member.start(clock)}}, clock, random);
+  LeaderHistory leaders(clock);
+  const auto issue = executor_issue(executor, leaders, base::Deadline::after(clock, 10'000));
+  EXPECT_EQ(issue.code, kCheckoutClosed);
+  EXPECT_EQ(issue.reason, "the Raft log is older");
+}
+
+TEST(DependencyProbes, TwoLeadersInOneTermAreAnIssue) {
+  base::FakeClock clock;
+  base::SystemRandom random;
+  executor_client::FakeExecutor a, b;
+  executor_client::Client executor({.members = {a.start(clock), b.start(clock)}}, clock, random);
+  LeaderHistory leaders(clock);
+  EXPECT_EQ(executor_issue(executor, leaders, base::Deadline::after(clock, 10'000)).code,
+            kTwoLeaders);
+}
+
 }  // namespace
 }  // namespace bookstore::orchestrator

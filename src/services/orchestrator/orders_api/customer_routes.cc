@@ -81,6 +81,8 @@ void respond_with_canceled_order(const RouteContext& context, const ExchangePtr&
                                  const base::OrderId& order_id, base::Deadline deadline) {
   const auto order = context.orders.read(order_id, deadline);
   if (!order.ok()) return respond_database_error(*exchange, order.status());
+  // A new cluster may have taken the order over before the cancellation reached its row.
+  if (order->state != orders::State::kCanceled) return respond_error(*exchange, "outcome_unknown");
   http::Response response{
       200, {{"Content-Type", "application/json"}}, checkout::order_body(*order)};
   response.headers.set("ETag", checkout::order_etag(order->revision));
@@ -115,6 +117,8 @@ void cancel_at_executor(const RouteContext& context, const ExchangePtr& exchange
   const auto result = context.executor.cancel_order(
       order_id.value, {.deadline = deadline, .traceparent = exchange->request().traceparent});
   if (absl::IsUnavailable(result.status())) return respond_error(*exchange, "no_leader");
+  if (absl::IsFailedPrecondition(result.status()))
+    return respond_error(*exchange, "checkout_closed");
   if (!result.ok()) return respond_error(*exchange, "outcome_unknown");
   const auto state = checkout::state_of(result->state);
   // The submission is still in flight, so the executor does not have the order yet.

@@ -43,7 +43,9 @@ void OrderSubscription::refresh() {
     if (reading_) return;
     reading_ = true;
   }
-  if (!source_.database.try_submit([self = shared_from_this()] { self->read(); })) {
+  if (!resilience::submit_within(source_.limit, source_.database,
+                                 resilience::TrafficClass::kCheckout, source_.clock,
+                                 [self = shared_from_this()] { self->read(); })) {
     fail("overloaded");
   }
 }

@@ -8,6 +8,7 @@
 #include "base/concurrency/worker_pool.h"
 #include "http/router.h"
 #include "orders/store.h"
+#include "resilience/adaptive_limit.h"
 
 namespace bookstore::orchestrator {
 
@@ -19,9 +20,10 @@ class OrderSubscription : public std::enable_shared_from_this<OrderSubscription>
  public:
   static constexpr base::SteadyMs kNever = std::numeric_limits<base::SteadyMs>::max();
 
-  // Dependencies for reading orders. Reads run on the `database` threads.
+  // Dependencies for reading orders. Reads run on the `database` threads, within `limit`.
   struct Source {
     orders::Store& orders;
+    resilience::AdaptiveLimit& limit;
     base::WorkerPool& database;
     const base::Clock& clock;
   };

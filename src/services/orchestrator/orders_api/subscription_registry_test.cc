@@ -95,7 +95,8 @@ TEST_F(SubscriptionTest, DestructorWaitsForAllResponses) {
   std::vector<std::shared_ptr<FakeExchange>> exchanges;
   {
     Backends& backends = platform_->backends;
-    SubscriptionRegistry registry({backends.orders, backends.database, clock_});
+    SubscriptionRegistry registry(
+        {backends.orders, backends.database_limit, backends.database, clock_});
     for (int i = 0; i < 5; ++i) {
       http::Request request{.method = "GET", .headers = {{"Prefer", "wait=30"}}};
       exchanges.push_back(std::make_shared<FakeExchange>(std::move(request)));
@@ -124,6 +125,18 @@ TEST_F(SubscriptionTest, DatabaseOutageReturns503AndLongPollResumes) {
   wait_for_listener();
   project(order_id_, State::kExecuting);
   EXPECT_THAT(waiting->response().body, HasSubstr("\"status\":\"executing\""));
+}
+
+TEST_F(SubscriptionTest, OrderReadsBeyondDatabaseLimitAreShed) {
+  constexpr auto kClass = resilience::TrafficClass::kCheckout;
+  resilience::AdaptiveLimit& limit = platform_->backends.database_limit;
+  int taken = 0;
+  for (const std::string suffix : {"", "/events", "/timeline"}) {
+    while (limit.try_acquire(kClass)) ++taken;
+    EXPECT_EQ(get_order({}, order_id_ + suffix)->response().status, 503) << suffix;
+  }
+  while (taken-- > 0) limit.abandon(kClass);
+  EXPECT_EQ(get_order()->response().status, 200);
 }
 
 }  // namespace

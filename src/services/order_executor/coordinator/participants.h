@@ -28,6 +28,7 @@ struct OutgoingCall {
   // The leader's Raft term; participants reject a stale one.
   uint64_t fence = 0;
   std::vector<OutgoingOrder> orders;  // At most kBatchMax (32).
+  std::string cluster_id = {};        // Participants reject another cluster than the database's.
 };
 
 // A participant's result for one order, with its encoded vector clock and events.

@@ -86,6 +86,7 @@ void call_with(rpc::Client& client, const M& method, const OutgoingCall& call,
                rpc::CallOptions options, Participants::Done done) {
   typename M::Request request;
   request.set_fence(call.fence);
+  request.set_cluster_id(call.cluster_id);
   for (const OutgoingOrder& order : call.orders) {
     auto& out = *request.add_orders();
     out.set_order_id(order.id.value);

@@ -266,6 +266,7 @@ void TwoPhaseCommit::on_prepare(const Order& order, Execution& execution,
                                 const ParticipantResult& result, base::SteadyMs now_ms) {
   const bool payment = execution.stage == Stage::kAuthorise;
   switch (result.state) {
+    case ParticipantState::kCommitted:  // A replaced cluster decided COMMIT (docs/protocol.md D3).
     case ParticipantState::kPrepared:
       if (payment) return propose(execution, Decide{order.id, Decision::kCommit, {}, "", ""});
       return advance(execution, Stage::kAuthorise);

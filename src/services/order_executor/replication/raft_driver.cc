@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "absl/strings/str_cat.h"
-#include "base/check.h"
 #include "base/status.h"
 
 namespace bookstore::order_executor {
@@ -12,6 +11,14 @@ namespace {
 
 constexpr raft::Index kSecondSnapshot = 100;  // entries before the second snapshot
 constexpr size_t kSmallSnapshot = 1 << 20;  // bytes; smaller snapshots are cheap and never deferred
+
+// Returns false for what no correct member sends over the network, beyond raft::is_malformed().
+bool is_valid_from_peer(const raft::Message& message, raft::NodeId from, raft::NodeId to) {
+  const auto too_large = [](const raft::Entry& entry) { return entry.data.size() > kPayloadMax; };
+  return (message.from == from || raft::is_forwarded(message.type)) && message.to == to &&
+         !raft::is_local(message.type) && message.type != raft::MessageType::kForgetLeader &&
+         std::none_of(message.entries.begin(), message.entries.end(), too_large);
+}
 
 }  // namespace
 
@@ -42,6 +49,7 @@ absl::Status RaftDriver::recover(Disk& disk, base::Random& random,
   options.asynchronous_writes = true;
   options.applied = applied_;
   options.lost_after = log_->lost_after();
+  disk_is_full_ = log_->wal().on_reserve();
   node_ = std::make_unique<raft::Node>(options, log_->storage(), random);
   process_ready();
   return health_;
@@ -79,8 +87,15 @@ void RaftDriver::step_down() {
 
 raft::StepResult RaftDriver::receive(raft::NodeId from, Content content) {
   if (!health_.ok()) return raft::StepResult::kProposalDropped;
+  if (from == config_.raft.id) return raft::StepResult::kMalformed;
   raft::StepResult result = raft::StepResult::kOk;
   if (auto* message = std::get_if<raft::Message>(&content)) {
+    if (!is_valid_from_peer(*message, from, config_.raft.id)) return raft::StepResult::kMalformed;
+    // A read index that is never reached must not stay queued forever.
+    if (message->type == raft::MessageType::kReadIndexResp && !reads_.empty() &&
+        reads_.size() >= config_.raft.max_pending_reads) {
+      reads_.erase(reads_.begin());
+    }
     // A member without a configuration may have lost its data directory. Its vote could elect a
     // leader that lacks entries which this member had acknowledged.
     const bool is_vote_request =
@@ -88,6 +103,7 @@ raft::StepResult RaftDriver::receive(raft::NodeId from, Content content) {
     if (is_vote_request && configuration_ == raft::ConfState()) {
       return raft::StepResult::kProposalDropped;
     }
+    if (is_below_election_floor(*message)) return raft::StepResult::kProposalDropped;
     // A member with a full disk drops appends without responding. A rejection would make the leader
     // resend immediately, whereas no response makes it wait for the next heartbeat.
     const bool carries_entries =
@@ -178,7 +194,7 @@ void RaftDriver::dispatch(raft::Message message) {
     apply(message);
   } else if (message.type == raft::MessageType::kSnapshot) {
     send_snapshot(std::move(message));
-  } else {
+  } else if (!is_below_election_floor(message)) {
     const raft::NodeId to = message.to;
     messages_.push_back({to, std::move(message)});
   }
@@ -204,18 +220,21 @@ void RaftDriver::apply(const raft::Message& message) {
 }
 
 void RaftDriver::apply(const raft::Entry& entry) {
-  if (!entry.is_conf_change() && !entry.data.empty()) {
+  if (entry.is_conf_change()) {
+    const auto change = raft::ConfChange::decode(entry.data.bytes());
+    if (!change || !node_->can_apply(*change)) {
+      return halt(absl::DataLossError(absl::StrCat(
+          "entry ", entry.index, " of the order log is not a valid configuration change; ",
+          RaftStorage::kRejoinAdvice)));
+    }
+    configuration_ = node_->apply_conf_change(*change);
+  } else if (!entry.data.empty()) {
     state_machine_.apply(entry.index, entry.data.bytes());
     if (const absl::Status error = state_machine_.apply_error(); !error.ok()) return halt(error);
   }
   applied_ = entry.index;
   applied_term_ = entry.term;
   bytes_since_ += entry.data.size();
-  if (!entry.is_conf_change()) return;
-  const auto change = raft::ConfChange::decode(entry.data.bytes());
-  BOOKSTORE_CHECK(change.has_value(), "entry ", entry.index,
-                  " is not a valid configuration change");
-  configuration_ = node_->apply_conf_change(*change);
 }
 
 void RaftDriver::record_snapshot(const raft::Snapshot& snapshot) {
@@ -335,6 +354,13 @@ bool RaftDriver::accepts_entries() const {
   return health_.ok() && has_room && node_->core().transferee() == raft::kNoNode;
 }
 
+bool RaftDriver::is_below_election_floor(const raft::Message& message) const {
+  const bool is_candidacy =
+      message.type == raft::MessageType::kVote || message.type == raft::MessageType::kPreVote;
+  return is_candidacy &&
+         (message.log_term < election_floor_.term || message.index < election_floor_.index);
+}
+
 bool RaftDriver::is_single_node() const {
   return configuration_ == raft::ConfState{{node_->core().id()}, {}, {}, {}, false};
 }
@@ -348,7 +374,7 @@ std::string RaftDriver::abstention_reason() const {
   if (repair->quorum_lost(node_->core().id(), config.voters)) {
     return absl::StrCat(reason,
                         ", and so many other copies are damaged that no leader can be elected: ",
-                        "restore the data directories of a majority from a backup");
+                        "run './bookstore cluster force-new'");
   }
   return absl::StrCat(reason,
                       "; it neither votes nor campaigns until a leader has repaired its log");

@@ -88,6 +88,11 @@ class RaftDriver {
   [[nodiscard]] raft::StepResult propose_conf_change(const raft::ConfChange& change);
   [[nodiscard]] raft::StepResult read_index(std::string_view context);
   void campaign();
+
+  // Drops vote requests, received or sent, of a candidate whose last entry has a lower term or
+  // index than `committed`. A majority that has lost entries unnoticed then elects no leader
+  // without them.
+  void set_election_floor(raft::EntryId committed) { election_floor_ = committed; }
   void transfer_leadership(raft::NodeId to);
   // Transfers leadership to the active voter with the longest log, if there is one.
   void step_down();
@@ -143,6 +148,7 @@ class RaftDriver {
       : config_(config), state_machine_(state_machine) {}
   absl::Status recover(Disk& disk, base::Random& random, std::vector<std::string>& notes);
   bool accepts_entries() const;
+  bool is_below_election_floor(const raft::Message& message) const;
   // Processes Ready structs until the core has none left.
   void process_ready();
   void dispatch(raft::Message message);
@@ -167,6 +173,7 @@ class RaftDriver {
   std::unique_ptr<RaftStorage> log_;
   std::unique_ptr<raft::Node> node_;
   absl::Status health_;
+  raft::EntryId election_floor_;
   bool disk_is_full_ = false;
   int ticks_full_ = 0;
 

@@ -43,11 +43,8 @@ absl::StatusOr<std::unique_ptr<Replica>> Replica::start(Disk& disk, const Config
   replica->checkpoint_ = load_clock_checkpoint(disk);
   BOOKSTORE_ASSIGN_OR_RETURN(replica->driver_,
                              RaftDriver::start(disk, config.driver, *replica, random, notes));
-  if (replica->driver_->is_single_node()) {
-    replica->driver_->campaign();
-    while (const auto write = replica->next_write()) {
-      replica->written(*write, replica->write(*write), now_ms);
-    }
+  if (replica->driver_->is_single_node() && !replica->suspended_) {
+    replica->elect_single_node(now_ms);
     BOOKSTORE_RETURN_IF_ERROR(replica->health());
     // The cluster shrank to a single member whose log was already corrupt.
     if (!replica->leading()) return absl::DataLossError(replica->driver_->abstention_reason());
@@ -55,11 +52,54 @@ absl::StatusOr<std::unique_ptr<Replica>> Replica::start(Disk& disk, const Config
   return replica;
 }
 
+void Replica::elect_single_node(base::SteadyMs now_ms) {
+  BOOKSTORE_CRASH_BEFORE(kLeadEntry);
+  driver_->campaign();
+  while (const auto batch = next_write()) written(*batch, write(*batch), now_ms);
+  BOOKSTORE_CRASH_AFTER(kLeadEntry);
+}
+
+void Replica::suspend(base::SteadyMs now_ms) {
+  suspended_ = true;
+  permit_orders(false, now_ms);
+}
+
+void Replica::resume(raft::EntryId election_floor, base::SteadyMs now_ms) {
+  driver_->set_election_floor(election_floor);
+  if (std::exchange(suspended_, false) && driver_->is_single_node()) elect_single_node(now_ms);
+}
+
+void Replica::permit_orders(bool permitted, base::SteadyMs now_ms) {
+  permitted_term_ = permitted ? term() : 0;
+  process_applied(now_ms);
+}
+
+OrderStateMachine Replica::state_at_end_of_log() const {
+  OrderStateMachine state = state_machine_;
+  const raft::Log& log = driver_->node().core().log();
+  std::vector<raft::Entry> rest;
+  (void)log.read(driver_->applied() + 1, log.last_index() + 1, raft::kNoLimit, &rest);
+  for (const raft::Entry& unapplied : rest) {
+    const auto entry =
+        unapplied.is_conf_change() ? std::nullopt : decode_entry(unapplied.data.bytes());
+    if (entry && !std::holds_alternative<RaiseFormat>(entry->command)) {
+      state.apply(unapplied.index, *entry);
+    }
+  }
+  return state;
+}
+
 void Replica::apply(raft::Index index, std::string_view bytes) {
   auto entry = decode_entry(bytes);
   if (!entry) {
     unreadable_ = absl::DataLossError(
         absl::StrCat("entry ", index, " of the order log cannot be read by this version"));
+    return;
+  }
+  if (index <= state_machine_.applied_index()) {
+    unreadable_ = absl::DataLossError(absl::StrCat(
+        "the snapshot before entry ", index, " of the order log has the state after entry ",
+        state_machine_.applied_index(), "; ", RaftStorage::kRejoinAdvice));
     return;
   }
   if (const auto* raise = std::get_if<RaiseFormat>(&entry->command)) {
@@ -87,7 +127,7 @@ void Replica::written(const RaftStorage::Write& write, const absl::Status& statu
 }
 
 void Replica::process_applied(base::SteadyMs now_ms) {
-  const std::optional<raft::Term> term = driver_->leader_term();
+  const raft::Term term = orders_permitted() ? driver_->leader_term().value_or(0) : 0;
   if (leader_state_ && term != leader_state_->term) leader_state_.reset();
   for (Committed& committed : std::exchange(applied_, {})) {
     if (leader_state_) on_leader_applied(committed);
@@ -100,7 +140,7 @@ void Replica::process_applied(base::SteadyMs now_ms) {
   complete_reads();
   // Wait until the entries of an earlier coordinator in the same term have been applied.
   const bool all_applied = driver_->applied() == driver_->node().core().log().last_index();
-  if (term && !leader_state_ && all_applied && health().ok()) become_coordinator(*term, now_ms);
+  if (term != 0 && !leader_state_ && all_applied && health().ok()) become_coordinator(term, now_ms);
 }
 
 void Replica::step(base::SteadyMs now_ms) {
@@ -241,6 +281,11 @@ void Replica::administer(Planner plan, const base::OrderId& id, Done<AdminResult
   Plan planned = plan(state_machine_, id);
   if (const auto* rejection = std::get_if<Rejection>(&planned)) return done(reject(id, *rejection));
   Command& command = std::get<Command>(planned);
+  if (std::holds_alternative<Decide>(command) && state_machine_.order(id)->index < first_index_) {
+    return done(reject(id, {"may_be_charged",
+                            "a recovery has resubmitted the order, which may already have been "
+                            "charged: wait until it finishes or needs attention"}));
+  }
   add_clock(command);  // an operator's decision is also a causal event
   proposals_.push_back(
       {std::move(command), [this, plan, id, done](absl::StatusOr<const Committed*> entry) {

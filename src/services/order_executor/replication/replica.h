@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <vector>
 
@@ -57,11 +58,22 @@ class Replica final : private StateMachine {
     // kFormat keeps a rollback to an older version possible.
     uint32_t max_writable_format = kFormat;
     std::string version;  // this executor's version, reported to members that are too old
+
+    // If true, the replica starts suspended, and as the leader waits for permit_orders().
+    bool needs_permission = false;
   };
 
   // The result of submit(). kDuplicate: the order was accepted earlier. kExpired: its deadline,
-  // Submit::accept_before_ms, has passed.
-  enum class Outcome { kAccepted, kDuplicate, kNotLeader, kQueueFull, kExpired, kDiskFull };
+  // Submit::accept_before_ms, has passed. Only Node returns kClosed.
+  enum class Outcome {
+    kAccepted,
+    kDuplicate,
+    kNotLeader,
+    kQueueFull,
+    kExpired,
+    kDiskFull,
+    kClosed
+  };
   struct Submitted {
     Outcome outcome = Outcome::kNotLeader;
     OrderSummary summary;  // kAccepted, kDuplicate
@@ -79,11 +91,25 @@ class Replica final : private StateMachine {
   using Done = std::function<void(absl::StatusOr<Result>)>;
 
   // Recovers a replica from `disk`, which must be bootstrapped (storage/bootstrap.h) or belong to a
-  // member that will join a cluster. A single node is the leader when this returns. Appends
-  // recovery warnings for the operator to `notes`.
+  // member that will join a cluster. A single node is the leader when this returns, unless it
+  // starts suspended. Appends recovery warnings for the operator to `notes`.
   static absl::StatusOr<std::unique_ptr<Replica>> start(Disk& disk, const Config& config,
                                                         base::Random& random, base::SteadyMs now_ms,
                                                         std::vector<std::string>& notes);
+
+  // A suspended replica sends and receives no messages, serves no reads and is never the leader.
+  void suspend(base::SteadyMs now_ms);
+
+  // Ends a suspension, if any, and calls RaftDriver::set_election_floor().
+  void resume(raft::EntryId election_floor, base::SteadyMs now_ms);
+
+  // Permits or forbids accepting and executing orders in the current term.
+  void permit_orders(bool permitted, base::SteadyMs now_ms);
+
+  // Sets the index of the cluster's first snapshot. An order that was begun before it comes from a
+  // replaced cluster, which may have decided COMMIT, so an operator cannot abort it.
+  void set_first_index(raft::Index index) { first_index_ = index; }
+  void halt(const absl::Status& reason) { driver_->halt(reason); }
 
   // Proposes an order. If `disk_full` is true, orders that are not already known are rejected.
   void submit(Submit submit, bool disk_full, Done<Submitted> done, base::SteadyMs now_ms);
@@ -105,7 +131,7 @@ class Replica final : private StateMachine {
   // peer, call receive_metadata() first and then receive() per message.
   void tick(base::SteadyMs now_ms);
   void receive_metadata(raft::NodeId from, const PeerMetadata& metadata, base::SteadyMs now_ms);
-  void receive(raft::NodeId from, RaftDriver::Content content, base::SteadyMs now_ms);
+  raft::StepResult receive(raft::NodeId from, RaftDriver::Content content, base::SteadyMs now_ms);
   // Returns the metadata to send with every message. It includes the time only on a leader whose
   // clock is synchronised.
   PeerMetadata peer_metadata(base::SteadyMs now_ms) const;
@@ -168,6 +194,11 @@ class Replica final : private StateMachine {
   bool leading() const {
     return health().ok() && leader_state_ && !leader_state_->two_phase_commit.fenced_off();
   }
+  // Returns true if this member is the Raft leader, whether or not it is coordinating.
+  bool is_leader() const { return !suspended_ && driver_->leader_term().has_value(); }
+  bool orders_permitted() const { return !config_.needs_permission || permitted_term_ == term(); }
+  bool suspended() const { return suspended_; }
+
   // Returns true if this member has a coordinator, even if it has been fenced off.
   bool coordinates() const { return leader_state_.has_value(); }
   bool fenced_off() const { return leader_state_ && leader_state_->two_phase_commit.fenced_off(); }
@@ -179,6 +210,9 @@ class Replica final : private StateMachine {
   uint64_t needs_attention() const { return leader_state_ ? leader_state_->needs_attention : 0; }
   uint64_t clocks_lost() const { return leader_state_ ? leader_state_->clocks.lost() : 0; }
   const OrderStateMachine& state_machine() const { return state_machine_; }
+
+  // Returns a copy of the state with the rest of the log applied, although it may be uncommitted.
+  OrderStateMachine state_at_end_of_log() const;
   // Returns an error message if this version cannot read the cluster's format, in which case the
   // member does not participate. Empty otherwise.
   const std::string& outdated() const { return outdated_; }
@@ -235,7 +269,11 @@ class Replica final : private StateMachine {
   };
 
   Replica(const Config& config, base::Random& random)
-      : config_(config), incarnation_(random.next()), hash_check_(config.driver.raft.id) {}
+      : config_(config),
+        suspended_(config.needs_permission),
+        incarnation_(random.next()),
+        coordinators_(incarnation_),
+        hash_check_(config.driver.raft.id) {}
 
   // StateMachine
   void apply(raft::Index index, std::string_view bytes) override;
@@ -243,6 +281,7 @@ class Replica final : private StateMachine {
   bool restore(std::string_view bytes) override;
   absl::Status apply_error() const override { return unreadable_; }
 
+  void elect_single_node(base::SteadyMs now_ms);
   base::SteadyMs append_due_ms() const;
   void append(base::SteadyMs now_ms);
   // Runs callbacks and updates the leader state. Call after anything that may have applied entries
@@ -274,24 +313,28 @@ class Replica final : private StateMachine {
   void on_leader_applied(Committed& committed);
 
   const Config config_;
+  bool suspended_;
+  uint64_t permitted_term_ = 0;
   std::unique_ptr<RaftDriver> driver_;
   OrderStateMachine state_machine_;
   absl::Status unreadable_;          // set by an entry or snapshot from a newer version
   std::vector<Committed> applied_;   // since the last process_applied(); only if needed
   std::vector<Proposal> proposals_;  // for the next append
   std::deque<Waiting> waiting_;      // this member's unapplied entries, by index
+  raft::Index first_index_ = 0;
   std::optional<LeaderState> leader_state_;
-  uint64_t coordinators_ = 0;  // coordinator instances since startup
-  uint64_t led_term_ = 0;      // last term led, and the number of coordinators started in it
+  uint64_t led_term_ = 0;  // last term led, and the number of coordinators started in it
   uint64_t coordinators_in_term_ = 0;
 
   const uint64_t incarnation_;  // distinguishes this process's reads from those before a restart
+  uint64_t coordinators_;  // id of the last coordinator; differs from those of a replaced Replica
   uint64_t reads_started_ = 0;
   std::map<uint64_t, Read> reads_;
   std::deque<Waiting> membership_changes_;
   raft::Index last_conf_change_index_ = 0;  // index of the last change that this leader proposed
   std::map<raft::NodeId, base::SteadyMs> last_received_ms_;
   std::map<raft::NodeId, Formats> formats_;
+  std::set<raft::NodeId> repairing_peers_;
   std::string outdated_;
   StateHashCheck hash_check_;
   base::SteadyMs hash_round_due_ms_ = 0;

@@ -19,7 +19,8 @@ PeerMetadata Replica::peer_metadata(base::SteadyMs now_ms) const {
                         .max_writable_format = config_.max_writable_format,
                         .cluster_format = format(),
                         .cluster_version = state_machine_.format_version(),
-                        .hash_round = hash_check_.round()};
+                        .hash_round = hash_check_.round(),
+                        .repairing = driver_->log().lost_after().has_value()};
   if (leading() && time_.synchronised()) metadata.time_ms = time_.now_ms(now_ms);
   if (!leader_state_) {
     std::erase_if(metadata.hash_round.hashes,
@@ -32,6 +33,8 @@ void Replica::receive_metadata(raft::NodeId from, const PeerMetadata& metadata,
                                base::SteadyMs now_ms) {
   if (metadata.time_ms != 0 && !leader_state_) time_.follow(metadata.time_ms, config_.boot, now_ms);
   formats_[from] = {metadata.max_readable_format, metadata.max_writable_format};
+  repairing_peers_.erase(from);
+  if (metadata.repairing) repairing_peers_.insert(from);
   const absl::Status readable = check_format(metadata.cluster_format, metadata.cluster_version);
   if (!readable.ok()) outdated_ = base::str(readable.message());
   hash_check_.merge(metadata.hash_round);

@@ -168,7 +168,7 @@ Replica::Work Replica::take_work() {
   // Send nothing to members that cannot read the cluster's format, because they would halt on it.
   std::erase_if(work.messages, [this](const RaftDriver::PeerMessage& peer_message) {
     const uint32_t newest = max_readable_format(peer_message.to);
-    return newest != 0 && newest < format();
+    return suspended_ || (newest != 0 && newest < format());
   });
   if (leader_state_) work.histories = leader_state_->clocks.take_ready();
   return work;

@@ -21,8 +21,8 @@ const Rejection kChangeInProgress{"change_in_progress",
 }  // namespace
 
 void Replica::tick(base::SteadyMs now_ms) {
-  if (outdated_.empty()) driver_->tick();
-  if (leading()) promote(now_ms);
+  if (outdated_.empty() && !suspended_) driver_->tick();
+  if (is_leader()) promote(now_ms);
   if (leading()) start_hash_round(now_ms);
   for (auto read = reads_.begin(); read != reads_.end() && read->second.deadline_ms <= now_ms;) {
     const auto done = std::move(read->second.done);
@@ -32,11 +32,13 @@ void Replica::tick(base::SteadyMs now_ms) {
   process_applied(now_ms);
 }
 
-void Replica::receive(raft::NodeId from, RaftDriver::Content content, base::SteadyMs now_ms) {
+raft::StepResult Replica::receive(raft::NodeId from, RaftDriver::Content content,
+                                  base::SteadyMs now_ms) {
   last_received_ms_[from] = now_ms;
-  if (!outdated_.empty()) return;
-  (void)driver_->receive(from, std::move(content));
+  if (!outdated_.empty() || suspended_) return raft::StepResult::kProposalDropped;
+  const raft::StepResult result = driver_->receive(from, std::move(content));
   process_applied(now_ms);
+  return result;
 }
 
 bool Replica::is_active(raft::NodeId peer, base::SteadyMs now_ms) const {
@@ -53,7 +55,9 @@ void Replica::read(std::function<void(const absl::Status&)> done, base::SteadyMs
   context.u64(incarnation_);
   context.u64(number);
   reads_.emplace(number, Read{std::move(done), now_ms + kReadTimeoutMs});
-  if (driver_->read_index(context.bytes()) == raft::StepResult::kOk) return process_applied(now_ms);
+  if (!suspended_ && driver_->read_index(context.bytes()) == raft::StepResult::kOk) {
+    return process_applied(now_ms);
+  }
   const auto dropped = reads_.extract(number);
   dropped.mapped().done(absl::UnavailableError("the order executor has no leader"));
 }
@@ -80,7 +84,7 @@ bool Replica::propose(const raft::ConfChange& change) {
 
 bool Replica::change_cluster(ClusterChange change, raft::NodeId id, Done<AdminResult> done,
                              base::SteadyMs now_ms) {
-  if (!leading()) {
+  if (!is_leader() || fenced_off()) {
     done(AdminResult());
     return false;
   }
@@ -124,8 +128,10 @@ void Replica::complete_membership_changes() {
 }
 
 void Replica::promote(base::SteadyMs now_ms) {
-  const auto change = plan_promotion(driver_->node().core(),
-                                     [&](raft::NodeId peer) { return is_active(peer, now_ms); });
+  // A voter under repair would count towards the quorum without being able to vote.
+  const auto change = plan_promotion(driver_->node().core(), [&](raft::NodeId peer) {
+    return is_active(peer, now_ms) && !repairing_peers_.contains(peer);
+  });
   if (change) propose(*change);
 }
 

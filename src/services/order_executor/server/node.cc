@@ -3,9 +3,7 @@
 #include <algorithm>
 
 #include "base/check.h"
-#include "base/crash_point.h"
 #include "base/status.h"
-#include "order_executor/storage/bootstrap.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -28,29 +26,28 @@ Node::~Node() {
 
 absl::Status Node::start(OnTransitions on_transitions, OnFatal on_fatal,
                          std::vector<std::string>& notes) {
-  BOOKSTORE_CHECK(replica_ == nullptr, "Node::start() called twice");
+  BOOKSTORE_CHECK(member_ == nullptr, "Node::start() called twice");
   const base::SteadyMs started_ms = clock_.steady_ms();
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string divergence, discard_diverged_state(*disk_));
-  if (!divergence.empty()) notes.push_back(divergence);
-  BOOKSTORE_RETURN_IF_ERROR(config_.joins ? check_data_directory(*disk_, config_.replica.driver)
-                                          : bootstrap_if_empty(*disk_, config_.replica.driver));
-  BOOKSTORE_CRASH_BEFORE(kLeadEntry);
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      replica_, Replica::start(*disk_, config_.replica, random_, clock_.steady_ms(), notes));
-  BOOKSTORE_CRASH_AFTER(kLeadEntry);
+  const raft::NodeId id = config_.replica.driver.raft.id;
+  const Member::Config member{.replica = config_.replica,
+                              .address = config_.transport ? config_.transport->address(id) : "",
+                              .expected_voters = config_.expected_voters,
+                              .may_bootstrap = config_.may_bootstrap,
+                              .uses_database = config_.database != nullptr};
+  BOOKSTORE_ASSIGN_OR_RETURN(member_, Member::start(*disk_, member, random_, started_ms, notes));
   BOOKSTORE_CHECK(is_single_node() || config_.transport != nullptr,
                   "a member of a multi-node cluster needs a transport");
   if (config_.transport != nullptr) {
     // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
     config_.transport->start([this, task_queue = task_queue_](raft::NodeId peer) {
-      task_queue->post([this, peer] { replica_->unreachable(peer); });
+      task_queue->post([this, peer] { replica().unreachable(peer); });
     });
   }
   leader_seen_ms_ = clock_.steady_ms();
   recovery_ms_ = leader_seen_ms_ - started_ms;
   on_transitions_ = std::move(on_transitions);
   on_fatal_ = std::move(on_fatal);
-  dispatch_work(replica_->take_work());
+  dispatch_work(replica().take_work());
   check_disk_space();
   publish();
   thread_ = std::thread([this] { run(); });
@@ -62,6 +59,7 @@ void Node::stop() {
   task_queue_->close();
   if (thread_.joinable()) thread_.join();
   log_writer_.stop();
+  database_caller_.stop();
   if (snapshot_writer_.joinable()) snapshot_writer_.join();
 }
 
@@ -72,7 +70,9 @@ void Node::post_request(const Replica::Done<Result>& done, TaskQueue::Task task)
   }
 }
 
-// Explicit instantiations for node_cluster.cc.
+// Explicit instantiations for the other files of Node.
+template void Node::post_request(const Replica::Done<JoinResponse>&, TaskQueue::Task);
+template void Node::post_request(const Replica::Done<OrderStateMachine>&, TaskQueue::Task);
 template void Node::post_request(const Replica::Done<AdminResult>&, TaskQueue::Task);
 template void Node::post_request(const Replica::Done<std::optional<Configure>>&, TaskQueue::Task);
 
@@ -81,7 +81,11 @@ void Node::submit(Submit submit, Replica::Done<Submitted> done) {
   // NOT_LEADER guarantee.
   const bool taken = task_queue_->try_post(
       [this, submit = std::move(submit), done]() mutable {
-        replica_->submit(std::move(submit), !disk_full_.empty(), std::move(done),
+        if (replica().is_leader() && !replica().leading() &&
+            !member_->status(clock_.steady_ms()).closure.code.empty()) {
+          return done(Submitted{Outcome::kClosed, {}, ""});
+        }
+        replica().submit(std::move(submit), !disk_full_.empty(), std::move(done),
                          clock_.steady_ms());
       },
       config_.queued_tasks_max);
@@ -91,11 +95,11 @@ void Node::submit(Submit submit, Replica::Done<Submitted> done) {
 
 void Node::find(base::OrderId id, Replica::Done<Found> done) {
   post_request(done, [this, id = std::move(id), done] {
-    replica_->read(
+    replica().read(
         [this, id, done](const absl::Status& read) {
           if (!read.ok()) return done(read);
-          done(Found{replica_->state_machine().find(id),
-                     replica_->leading() ? replica_->term() : 0});
+          done(Found{replica().state_machine().find(id),
+                     replica().leading() ? replica().term() : 0});
         },
         clock_.steady_ms());
   });
@@ -103,35 +107,26 @@ void Node::find(base::OrderId id, Replica::Done<Found> done) {
 
 void Node::retry(base::OrderId id, AdminDone done) {
   post_request(done,
-               [this, id = std::move(id), done] { replica_->administer(plan_retry, id, done); });
+               [this, id = std::move(id), done] { replica().administer(plan_retry, id, done); });
 }
 
 void Node::abort(base::OrderId id, AdminDone done) {
   post_request(done,
-               [this, id = std::move(id), done] { replica_->administer(plan_abort, id, done); });
+               [this, id = std::move(id), done] { replica().administer(plan_abort, id, done); });
 }
 
 void Node::cancel(base::OrderId id, AdminDone done) {
   post_request(done,
-               [this, id = std::move(id), done] { replica_->administer(plan_cancel, id, done); });
+               [this, id = std::move(id), done] { replica().administer(plan_cancel, id, done); });
 }
 
 void Node::describe(base::OrderId id, Replica::Done<std::optional<OrderDetail>> done) {
   post_request(
-      done, [this, id = std::move(id), done] { done(replica_->describe(id, clock_.steady_ms())); });
+      done, [this, id = std::move(id), done] { done(replica().describe(id, clock_.steady_ms())); });
 }
 
 void Node::projected(std::vector<RetiredOrder> orders) {
-  task_queue_->post([this, orders = std::move(orders)] { replica_->on_projected(orders); });
-}
-
-void Node::on_database(DatabaseReading reading) {
-  task_queue_->post([this, reading = std::move(reading)] {
-    replica_->on_database_time(reading.database_ms, reading.wall_ms, clock_.steady_ms());
-    save_checkpoint();
-    database_space_ = reading.space;
-    disk_due_ms_ = 0;  // check the new value immediately
-  });
+  task_queue_->post([this, orders = std::move(orders)] { replica().on_projected(orders); });
 }
 
 Node::Status Node::status() const {
@@ -147,10 +142,10 @@ void Node::run() {
     for (TaskQueue::Task& task : task_queue_->take(wait_ms())) task();
     run_iteration();
     if (closed) {
-      replica_->flush_histories();
-      replica_->abandon();
+      replica().flush_histories();
+      replica().abandon();
     }
-    dispatch_work(replica_->take_work());
+    dispatch_work(replica().take_work());
     publish();
   } while (!closed);
 }
@@ -160,36 +155,38 @@ void Node::run_iteration() {
   check_disk_space();
   tick();
   do {
-    replica_->step(clock_.steady_ms());
+    replica().step(clock_.steady_ms());
     // Send calls before writing, so that the participants work in parallel with the disk.
-    dispatch_work(replica_->take_work());
+    dispatch_work(replica().take_work());
     write_log();
-    dispatch_work(replica_->take_work());
-  } while (replica_->wake_at_ms() <= clock_.steady_ms());
+    dispatch_work(replica().take_work());
+  } while (replica().wake_at_ms() <= clock_.steady_ms());
+  step_member();
 }
 
 base::DurationMs Node::wait_ms() const {
-  base::SteadyMs until_ms = std::min(clock_.steady_ms() + kIdleMs, replica_->wake_at_ms());
+  base::SteadyMs until_ms =
+      std::min({clock_.steady_ms() + kIdleMs, replica().wake_at_ms(), member_->wake_at_ms()});
   if (needs_ticks()) until_ms = std::min(until_ms, tick_due_ms_);
   return std::max<base::DurationMs>(0, until_ms - clock_.steady_ms());
 }
 
 void Node::write_log() {
-  if (!is_single_node() && replica_->driver().node().core().role() == raft::Role::kLeader) {
+  if (!is_single_node() && replica().driver().node().core().role() == raft::Role::kLeader) {
     return write_in_background();
   }
-  while (const auto write = replica_->next_write()) {
+  while (const auto write = replica().next_write()) {
     const base::SteadyMs started_ms = clock_.steady_ms();
-    written(*write, replica_->write(*write), started_ms);
+    written(*write, replica().write(*write), started_ms);
   }
-  if (!replica_->health().ok()) fail(replica_->health());
+  if (!replica().health().ok()) fail(replica().health());
 }
 
 void Node::written(const RaftStorage::Write& write, const absl::Status& status,
                    base::SteadyMs started_ms) {
   const base::SteadyMs written_ms = clock_.steady_ms();
   log_write_ms_ = std::max(log_write_ms_, written_ms - started_ms);
-  replica_->written(write, status, written_ms);
+  replica().written(write, status, written_ms);
   apply_ms_ = clock_.steady_ms() - written_ms;
   save_snapshot();
 }
@@ -197,15 +194,18 @@ void Node::written(const RaftStorage::Write& write, const absl::Status& status,
 void Node::fail(const absl::Status& status) {
   if (std::exchange(failed_, true)) return;
   // If the marker cannot be written, the next start keeps the diverged state and detects it again.
-  if (replica_->state_diverged()) (void)mark_state_diverged(*disk_, base::describe(status));
+  if (replica().state_diverged()) (void)mark_state_diverged(*disk_, base::describe(status));
   on_fatal_(base::describe(status));
 }
 
 void Node::dispatch_work(Replica::Work work) {
   if (!work.messages.empty()) {
-    config_.transport->send(std::move(work.messages), replica_->peer_metadata(clock_.steady_ms()));
+    config_.transport->send(std::move(work.messages), member_->peer_metadata(clock_.steady_ms()));
   }
-  for (Replica::OutgoingBatch& batch : work.calls) call(std::move(batch));
+  for (Replica::OutgoingBatch& batch : work.calls) {
+    batch.call.cluster_id = member_->cluster_id();
+    call(std::move(batch));
+  }
   if (!work.unretired.empty()) on_transitions_(work.unretired);
   if (!work.transitions.empty()) on_transitions_(work.transitions);
   if (!work.histories.empty() && config_.on_histories) {
@@ -219,35 +219,37 @@ void Node::call(Replica::OutgoingBatch batch) {
     // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
     task_queue->post([this, send, coordinator, reply = std::move(reply)] {
       if (!reply.ok()) ++calls_failed_;
-      replica_->on_reply(send, coordinator, reply, clock_.steady_ms());
+      replica().on_reply(send, coordinator, reply, clock_.steady_ms());
     });
   });
 }
 
 // The snapshot was encoded between two log writes. A separate thread saves it.
 void Node::save_snapshot() {
-  const raft::SnapshotPtr snapshot = replica_->next_save();
+  const raft::SnapshotPtr snapshot = replica().next_save();
   if (snapshot == nullptr) return;
   // The previous save has already posted its result, so this join does not block for long.
   if (snapshot_writer_.joinable()) snapshot_writer_.join();
+  saving_snapshot_ = true;
   SnapshotReport report;
   report.index = snapshot->last_included.index;
   report.bytes = snapshot->data.size();
-  report.orders = replica_->state_machine().orders().size();
-  report.retired_ids = replica_->state_machine().retired_count();
+  report.orders = replica().state_machine().orders().size();
+  report.retired_ids = replica().state_machine().retired_count();
   report.encode_ms = apply_ms_;
   snapshot_writer_ = std::thread([this, task_queue = task_queue_, snapshot, report]() mutable {
     const base::SteadyMs started_ms = clock_.steady_ms();
-    report.status = replica_->save(*snapshot);
+    report.status = replica().save(*snapshot);
     report.write_ms = clock_.steady_ms() - started_ms;
     task_queue->post([this, snapshot, report] {
-      replica_->saved(snapshot, report.status);
+      replica().saved(snapshot, report.status);
       on_saved(report);
     });
   });
 }
 
 void Node::on_saved(const SnapshotReport& report) {
+  saving_snapshot_ = false;
   if (report.status.ok()) {
     ++snapshots_;
     snapshot_bytes_ = report.bytes;

@@ -15,7 +15,7 @@
 #include "base/clock.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/random.h"
-#include "order_executor/replication/replica.h"
+#include "order_executor/member/member.h"
 #include "order_executor/server/task_queue.h"
 #include "order_executor/transport/transport.h"
 
@@ -28,7 +28,7 @@ struct DatabaseReading {
   Disk::Space space = {};        // its data folder, if it is on this host
 };
 
-// One member of the order executor's Raft cluster, as used by the gRPC handlers. Runs a Replica and
+// One member of the order executor's Raft cluster, as used by the gRPC handlers. Runs a Member and
 // provides its event loop, task queue and timers. One thread owns the replica and turns all queued
 // tasks into one write with one sync. It writes synchronously, except on the leader of a
 // multi-member cluster, which uses a writer thread so that a slow disk cannot prevent a leader
@@ -87,6 +87,10 @@ class Node {
   // The node's status, published after each iteration of the event loop.
   struct Status {
     raft::NodeId member = raft::kNoNode;
+    Member::Status standing;
+    uint32_t expected_voters = 0;
+    bool may_project = true;  // false while the log is suspended or does not match the database
+    uint64_t known_projected_index = 0;  // see Member::known_projected_index()
     std::shared_ptr<const ClusterView> cluster;
     uint64_t committed_index = 0;
     base::DurationMs leaderless_ms = 0;  // time since this member last saw a leader
@@ -122,9 +126,13 @@ class Node {
     Replica::Config replica;
     // Must outlive the node. Null for a single node that cannot add members.
     Transport* transport = nullptr;
-    // If true, a node with an empty data folder waits to be added to a cluster instead of
-    // bootstrapping one.
-    bool joins = false;
+    // See Member::Config.
+    uint32_t expected_voters = 1;
+    bool may_bootstrap = true;
+
+    // Runs cluster_record::exchange(), with a deadline, on a thread of its own. If null, the node
+    // uses no database, and its directory must be bootstrapped or the node be added by a leader.
+    std::function<absl::StatusOr<cluster_record::Record>(const cluster_record::Request&)> database;
     base::DurationMs tick_ms = 50;
     // The callbacks run on the node's thread and may be null.
     std::function<void(const SnapshotReport&)> on_snapshot;
@@ -151,10 +159,10 @@ class Node {
   Node(const Node&) = delete;
   Node& operator=(const Node&) = delete;
 
-  // Recovers the log and starts the node's thread; call once. A single node is the leader when this
-  // returns. On becoming leader, a node first passes the current state of every unretired order to
-  // `on_transitions`. Appends recovery warnings to `notes`. Returns an error if the data directory
-  // is unreadable, corrupt or in an unsupported format.
+  // Recovers the log and starts the node's thread; call once. A single node without a database is
+  // the leader when this returns. On becoming leader, a node first passes the current state of
+  // every unretired order to `on_transitions`. Appends recovery warnings to `notes`. Returns an
+  // error if the data directory is unreadable, corrupt or in an unsupported format.
   absl::Status start(OnTransitions on_transitions, OnFatal on_fatal,
                      std::vector<std::string>& notes);
   // Transfers leadership, waits up to 2 s for pending entries, fails the remaining requests and
@@ -176,7 +184,18 @@ class Node {
   void describe(base::OrderId id, Replica::Done<std::optional<OrderDetail>> done);
   // Reports that the terminal rows of these orders are durable in the database.
   void projected(std::vector<RetiredOrder> orders);
+
+  // Supplies the clock and free space of a database to a node that has no Config::database.
   void on_database(DatabaseReading reading);
+
+  // Returns the error of Member::check_peer(). Call after start().
+  absl::Status check_peer(raft::NodeId from, const PeerMetadata& metadata) {
+    return member_->check_peer(from, metadata);
+  }
+  void join(JoinRequest request, Replica::Done<JoinResponse> done);
+
+  // Returns Replica::state_at_end_of_log().
+  void read_log(Replica::Done<OrderStateMachine> done);
 
   // Delivers messages and metadata from a peer. Drops them if 16,384 tasks are queued.
   void deliver(raft::NodeId from, std::vector<RaftDriver::Content> messages, PeerMetadata metadata);
@@ -197,6 +216,8 @@ class Node {
   // closed.
   template <class Result>
   void post_request(const Replica::Done<Result>& done, TaskQueue::Task task);
+  Replica& replica() const { return member_->replica(); }
+
   void run();
   void run_iteration();
   base::DurationMs wait_ms() const;
@@ -210,21 +231,27 @@ class Node {
   void on_saved(const SnapshotReport& report);
 
   // node_cluster.cc
-  bool is_single_node() const { return replica_->driver().is_single_node(); }
+  bool is_single_node() const { return replica().driver().is_single_node(); }
   // A single node needs no ticks once it is the leader. The last member of a shrunken cluster needs
   // them to get elected.
-  bool needs_ticks() const { return !is_single_node() || !replica_->leading(); }
+  bool needs_ticks() const { return !is_single_node() || !replica().leading(); }
   void tick();
   void write_in_background();
   void drain();
   void refresh_cluster_view();
+
+  // node_database.cc
+  void step_member();
+  void call_database(cluster_record::Request request);
+  void apply_reading(const DatabaseReading& reading);
+  void learn_addresses(const std::vector<cluster_record::MemberRow>& members);
 
   // node_status.cc
   void check_disk_space();
   std::string disk_full(const char* owner, const Disk::Space& space) const;
   void save_checkpoint();
   void publish();
-  std::string not_ready_reason() const;
+  std::string not_ready_reason(const Member::Status& standing) const;
   std::string no_leader_reason() const;
   std::string warning() const;
 
@@ -238,10 +265,12 @@ class Node {
   OnFatal on_fatal_;
   std::thread thread_;
   base::WorkerPool log_writer_{"log", 1, 1};  // starts its thread on first use
+  base::WorkerPool database_caller_{"database", 1, 1};
   std::thread snapshot_writer_;  // started and joined by the node's thread; last joined by stop()
 
   // Owned by the node's thread once it runs.
-  std::unique_ptr<Replica> replica_;
+  std::unique_ptr<Member> member_;
+  bool saving_snapshot_ = false;
   base::SteadyMs disk_due_ms_ = 0;  // time of the next disk space check
   Disk::Space database_space_;      // last reported value
   std::string disk_full_;           // reason for rejecting new orders; empty if there is space

@@ -23,11 +23,7 @@ void Node::deliver(raft::NodeId from, std::vector<RaftDriver::Content> messages,
                    PeerMetadata metadata) {
   task_queue_->try_post(
       [this, from, messages = std::move(messages), metadata = std::move(metadata)]() mutable {
-        const base::SteadyMs now_ms = clock_.steady_ms();
-        replica_->receive_metadata(from, metadata, now_ms);
-        for (RaftDriver::Content& peer_message : messages) {
-          replica_->receive(from, std::move(peer_message), now_ms);
-        }
+        member_->receive(from, metadata, std::move(messages), clock_.steady_ms());
       },
       kPeerTasksMax);
 }
@@ -44,7 +40,7 @@ void Node::change_cluster(ClusterChange change, raft::NodeId id, std::string add
       cluster_view_due_ms_ = 0;  // refresh the view so that the next Status shows the change
       done(result);
     };
-    const bool proposed = replica_->change_cluster(change, id, on_done, clock_.steady_ms());
+    const bool proposed = replica().change_cluster(change, id, on_done, clock_.steady_ms());
     // A rejected request must not change the address of an existing member.
     if (proposed && change == ClusterChange::kAdd) config_.transport->update_peer(id, address);
   });
@@ -52,7 +48,7 @@ void Node::change_cluster(ClusterChange change, raft::NodeId id, std::string add
 
 void Node::configure(std::function<void(Configure&)> edit,
                      Replica::Done<std::optional<Configure>> done) {
-  post_request(done, [this, edit = std::move(edit), done] { replica_->configure(edit, done); });
+  post_request(done, [this, edit = std::move(edit), done] { replica().configure(edit, done); });
 }
 
 void Node::tick() {
@@ -62,26 +58,26 @@ void Node::tick() {
   // Missed ticks are skipped. Otherwise a process that was paused would start an election before
   // reading the leader's queued heartbeats.
   tick_due_ms_ = std::max(tick_due_ms_ + config_.tick_ms, now_ms + config_.tick_ms / 2);
-  replica_->tick(now_ms);
+  replica().tick(now_ms);
   const bool stalled = writing_since_ms_ && now_ms - *writing_since_ms_ > kStalledMs;
-  if (drained_ || stalled) replica_->step_down(now_ms);
+  if (drained_ || stalled) replica().step_down(now_ms);
   if (!drained_) return;
-  if (!replica_->coordinates() && !replica_->has_pending_entries()) {
+  if (!replica().is_leader() && !replica().has_pending_entries()) {
     std::exchange(drained_, std::nullopt)->set_value();
   }
 }
 
 // One write is in flight at a time. Entries that arrive meanwhile share the next one.
 void Node::write_in_background() {
-  const std::shared_ptr<const RaftStorage::Write> write = replica_->next_write();
+  const std::shared_ptr<const RaftStorage::Write> write = replica().next_write();
   if (write == nullptr) {
-    if (!replica_->health().ok()) fail(replica_->health());
+    if (!replica().health().ok()) fail(replica().health());
     return;
   }
   writing_since_ms_ = clock_.steady_ms();
   const bool taken = log_writer_.try_submit([this, task_queue = task_queue_, write] {
     const base::SteadyMs started_ms = clock_.steady_ms();
-    const absl::Status status = replica_->write(*write);
+    const absl::Status status = replica().write(*write);
     // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
     task_queue->post([this, write, status, started_ms] {
       writing_since_ms_.reset();
@@ -107,9 +103,10 @@ void Node::drain() {
 
 void Node::refresh_cluster_view() {
   const base::SteadyMs now_ms = clock_.steady_ms();
-  const raft::Core& core = replica_->driver().node().core();
-  const bool new_leader = cluster_ && cluster_->leader_id != core.lead();
-  if (core.lead() != raft::kNoNode) leader_seen_ms_ = now_ms;
+  const raft::Core& core = replica().driver().node().core();
+  const raft::NodeId leader = replica().suspended() ? raft::kNoNode : core.lead();
+  const bool new_leader = cluster_ && cluster_->leader_id != leader;
+  if (leader != raft::kNoNode) leader_seen_ms_ = now_ms;
   if (cluster_ && !new_leader && now_ms < cluster_view_due_ms_) return;
   cluster_view_due_ms_ = now_ms + kClusterViewIntervalMs;
   const auto address = [this](raft::NodeId id) {
@@ -118,17 +115,17 @@ void Node::refresh_cluster_view() {
   };
   const auto view = std::make_shared<ClusterView>();
   if (config_.transport != nullptr) view->name = config_.transport->cluster();
-  view->leader_id = core.lead();
-  view->leader_address = address(core.lead());
+  view->leader_id = leader;
+  view->leader_address = address(leader);
   for (const auto& [id, peer] : core.tracker().progress()) {
     const bool self = id == core.id();
     view->members.push_back({.id = id,
                              .address = address(id),
                              .learner = peer.is_learner,
                              .match_index = peer.match(),
-                             .active = self || replica_->is_active(id, now_ms),
+                             .active = self || replica().is_active(id, now_ms),
                              .snapshot = peer.state() == raft::ProgressState::kSnapshot,
-                             .max_readable_format = replica_->max_readable_format(id)});
+                             .max_readable_format = replica().max_readable_format(id)});
   }
   view->non_member = view->members.empty();
   cluster_ = view;

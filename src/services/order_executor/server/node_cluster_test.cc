@@ -61,6 +61,7 @@ class InMemoryTransport final : public Transport {
       if (!network_.deliver(id_, peer_message, metadata)) on_unreachable_(peer_message.to);
     }
   }
+  void join(const JoinRequest&, OnJoinResponse) override {}
   std::string address(raft::NodeId id) const override { return absl::StrCat("member-", id); }
   void update_peer(raft::NodeId id, const std::string&) override {
     network_.count_address_update(id);
@@ -149,11 +150,13 @@ class NodeClusterTest : public testing::Test {
     member.transport = std::make_unique<InMemoryTransport>(id, network_);
     Node::Config config;
     config.transport = member.transport.get();
-    config.joins = id != 1;
     config.tick_ms = 10;
     config.replica.driver.raft.id = id;
     config.replica.driver.raft.disable_proposal_forwarding = true;
     config.replica.driver.log.segment_size = 1 << 16;
+    if (id == 1) {
+      ASSERT_TRUE(bootstrap_if_empty(*member.disk, config.replica.driver).ok());
+    }
     member.node = std::make_unique<Node>(
         config, std::make_unique<StallingDisk>(member.disk, member.gate), participants_, clock_);
     std::vector<std::string> notes;

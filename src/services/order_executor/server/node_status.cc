@@ -25,13 +25,13 @@ void Node::check_disk_space() {
   const auto scarce = [this](const Disk::Space& space) {
     return space.free_bytes < config_.disk_reserve_bytes;
   };
-  const bool on_reserve = replica_->driver().disk_is_full();
+  const bool on_reserve = replica().driver().disk_is_full();
   if (!scarce(log) && on_reserve) {
-    replica_->try_reserve();
+    replica().try_reserve();
     write_log();
   }
   disk_full_.clear();
-  if (scarce(log) || replica_->driver().disk_is_full()) {
+  if (scarce(log) || replica().driver().disk_is_full()) {
     disk_full_ = disk_full("the order executor", log);
   } else if (scarce(database_space_)) {
     disk_full_ = disk_full("PostgreSQL", database_space_);
@@ -47,19 +47,22 @@ std::string Node::disk_full(const char* owner, const Disk::Space& space) const {
 
 // Best effort: without a checkpoint, a restart derives the elapsed time from the database's clock.
 void Node::save_checkpoint() {
-  const auto checkpoint = replica_->take_checkpoint();
+  const auto checkpoint = replica().take_checkpoint();
   if (checkpoint) (void)save_clock_checkpoint(*disk_, *checkpoint);
 }
 
-std::string Node::not_ready_reason() const {
-  if (!replica_->health().ok()) return base::describe(replica_->health());
-  if (!replica_->outdated().empty()) return replica_->outdated();
-  if (replica_->fenced_off()) {
+std::string Node::not_ready_reason(const Member::Status& standing) const {
+  if (!replica().health().ok()) return base::describe(replica().health());
+  if (!replica().outdated().empty()) return replica().outdated();
+  const bool is_active = standing.state == Member::State::kActive;
+  if (is_active && !standing.closure.code.empty()) return standing.closure.reason;
+  if (!standing.reason.empty()) return standing.reason;
+  if (replica().fenced_off()) {
     return "a participant has seen a newer leader: another executor uses this database, or this "
            "log is out of date";
   }
   if (cluster_ && cluster_->non_member) {
-    return "this member is not in a cluster yet: add it with `bookstorectl cluster add`";
+    return "this member is not in a cluster yet";
   }
   if (!is_single_node() && cluster_ && cluster_->leader_id == raft::kNoNode)
     return no_leader_reason();
@@ -67,7 +70,7 @@ std::string Node::not_ready_reason() const {
 }
 
 std::string Node::no_leader_reason() const {
-  const std::string reason = replica_->driver().abstention_reason();
+  const std::string reason = replica().driver().abstention_reason();
   if (!reason.empty()) return reason;
   size_t voters = 0, reachable = 0;
   for (const ClusterView::MemberView& member : cluster_->members) {
@@ -81,11 +84,11 @@ std::string Node::no_leader_reason() const {
 
 // Clock skew is only a warning, because replicated time does not follow the wall clock.
 std::string Node::warning() const {
-  if (!replica_->mismatches().empty()) {
-    return order_executor::describe(replica_->mismatches().begin()->second);
+  if (!replica().mismatches().empty()) {
+    return order_executor::describe(replica().mismatches().begin()->second);
   }
-  if (!replica_->time().skewed()) return "";
-  const base::DurationMs ahead_ms = -replica_->time().offset_ms().value_or(0);
+  if (!replica().time().skewed()) return "";
+  const base::DurationMs ahead_ms = -replica().time().offset_ms().value_or(0);
   return absl::StrCat("this host's clock is ", std::abs(ahead_ms) / 1'000, " s ",
                       ahead_ms > 0 ? "ahead of" : "behind", " the database's");
 }
@@ -97,25 +100,30 @@ std::optional<base::WallMs> Node::time_ms() const {
 }
 
 void Node::publish() {
-  const OrderStateMachine& state_machine = replica_->state_machine();
-  const Wal::Counters& wal = replica_->driver().wal_counters();
+  const OrderStateMachine& state_machine = replica().state_machine();
+  const Wal::Counters& wal = replica().driver().wal_counters();
   Status now;
   now.member = config_.replica.driver.raft.id;
+  now.standing = member_->status(clock_.steady_ms());
+  now.may_project =
+      replica().leading() || (!replica().suspended() && now.standing.closure.code.empty());
+  now.expected_voters = config_.expected_voters;
+  now.known_projected_index = member_->known_projected_index();
   now.cluster = cluster_;
-  now.committed_index = replica_->driver().node().core().log().committed();
+  now.committed_index = replica().driver().node().core().log().committed();
   now.leaderless_ms = clock_.steady_ms() - leader_seen_ms_;
-  now.leader = replica_->leading();
-  now.term = replica_->term();
-  now.last_index = replica_->driver().log().storage().last_index();
-  now.applied_index = replica_->driver().applied();
+  now.leader = replica().leading() || (replica().is_leader() && !replica().orders_permitted());
+  now.term = replica().term();
+  now.last_index = replica().driver().log().storage().last_index();
+  now.applied_index = replica().driver().applied();
   now.waiting = state_machine.waiting();
   now.executing = state_machine.executing().size();
-  now.needs_attention = replica_->needs_attention();
+  now.needs_attention = replica().needs_attention();
   now.unretired = state_machine.orders().size();
   now.retired_ids = state_machine.retired_count();
   now.illegal = state_machine.illegal();
   now.dispatched = state_machine.dispatched();
-  now.clocks_lost = replica_->clocks_lost();
+  now.clocks_lost = replica().clocks_lost();
   now.recovery_ms = recovery_ms_;
   now.log_batches = wal.batches;
   now.log_entries = wal.entries;
@@ -124,29 +132,30 @@ void Node::publish() {
   now.log_write_ms = std::exchange(log_write_ms_, 0);
   now.snapshots = snapshots_;
   now.snapshots_failed = snapshots_failed_;
-  now.snapshot_index = replica_->driver().log().newest_snapshot()->last_included.index;
+  now.snapshot_index = replica().driver().log().newest_snapshot()->last_included.index;
   now.snapshot_bytes = snapshot_bytes_;
   now.snapshot_encode_ms = snapshot_encode_ms_;
   now.calls_failed = calls_failed_;
-  now.inventory_paused = replica_->paused(Participant::kInventory);
-  now.payment_paused = replica_->paused(Participant::kPayment);
-  now.database_offset_ms = replica_->time().offset_ms().value_or(0);
+  now.inventory_paused = replica().paused(Participant::kInventory);
+  now.payment_paused = replica().paused(Participant::kPayment);
+  now.database_offset_ms = replica().time().offset_ms().value_or(0);
   now.disk_full = !disk_full_.empty();
-  now.clock_skewed = replica_->time().skewed();
-  now.fenced_off = replica_->fenced_off();
-  now.format = replica_->format();
+  now.clock_skewed = replica().time().skewed();
+  now.fenced_off = replica().fenced_off();
+  now.format = replica().format();
   now.format_version = state_machine.format_version();
-  now.outdated = replica_->outdated();
-  now.hash_round = replica_->hash_check().round();
-  for (const auto& [id, mismatch] : replica_->mismatches()) {
+  now.outdated = replica().outdated();
+  now.hash_round = replica().hash_check().round();
+  for (const auto& [id, mismatch] : replica().mismatches()) {
     now.mismatches.push_back(mismatch);
   }
-  now.mismatches_found = replica_->mismatches_found();
-  now.not_ready_reason = not_ready_reason();
+  now.mismatches_found = replica().mismatches_found();
+  now.not_ready_reason = not_ready_reason(now.standing);
   now.warning = warning();
   if (config_.on_status) config_.on_status(now);
   std::optional<base::DurationMs> time_ahead_ms;
-  if (now.leader && replica_->time().synchronised()) time_ahead_ms = replica_->time().now_ms(0);
+  if (replica().leading() && replica().time().synchronised())
+    time_ahead_ms = replica().time().now_ms(0);
   const std::lock_guard lock(status_mutex_);
   published_ = std::move(now);
   time_ahead_ms_ = time_ahead_ms;

@@ -49,6 +49,11 @@ void Projector::add(const std::vector<Transition>& transitions) {
   changed_.notify_all();
 }
 
+void Projector::clear() {
+  const std::lock_guard lock(mutex_);
+  waiting_.clear();
+}
+
 Projector::Counters Projector::counters() const {
   const std::lock_guard lock(mutex_);
   Counters now = counters_;
@@ -58,14 +63,14 @@ Projector::Counters Projector::counters() const {
 
 void Projector::run() {
   for (;;) {
-    const std::vector<orders::Transition> batch = next_batch();
-    if (batch.empty()) return;
-    write(batch);
+    const auto batch = next_batch();
+    if (!batch) return;
+    if (!batch->empty()) write(*batch);
   }
 }
 
-// Returns an empty batch when stopping. The next leader projects the remaining transitions again.
-std::vector<orders::Transition> Projector::next_batch() {
+// Returns nullopt when stopping. The next leader projects the remaining transitions again.
+std::optional<std::vector<orders::Transition>> Projector::next_batch() {
   std::unique_lock lock(mutex_);
   if (failures_in_a_row_ > 0) {
     const base::DurationMs pause_ms =
@@ -79,7 +84,7 @@ std::vector<orders::Transition> Projector::next_batch() {
   changed_.wait_for(lock, milliseconds(linger_ms),
                     [this] { return stopping_ || waiting_.size() >= config_.batch_max; });
   std::vector<orders::Transition> batch;
-  if (stopping_) return batch;
+  if (stopping_) return std::nullopt;
   while (!waiting_.empty() && batch.size() < config_.batch_max) {
     batch.push_back(std::move(waiting_.begin()->second));
     waiting_.erase(waiting_.begin());

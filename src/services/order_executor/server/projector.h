@@ -19,8 +19,8 @@ namespace bookstore::order_executor {
 // batches, using the log index as the row version. Reports durable terminal states to the node,
 // which then retires those orders, that is, drops their details from the state machine. Only the
 // newest pending transition per order is kept, so during a database outage the backlog is bounded
-// by the number of unretired orders. Owns one thread, which blocks on the database. add() and
-// counters() are thread-safe.
+// by the number of unretired orders. Owns one thread, which blocks on the database. add(), clear()
+// and counters() are thread-safe.
 class Projector {
  public:
   struct Config {
@@ -62,11 +62,14 @@ class Projector {
   // Queues transitions without waiting for the database. May be called before start().
   void add(const std::vector<Transition>& transitions);
 
+  // Drops the pending transitions. A leader that resumes projects its orders again.
+  void clear();
+
   Counters counters() const;
 
  private:
   void run();
-  std::vector<orders::Transition> next_batch();
+  std::optional<std::vector<orders::Transition>> next_batch();
   void write(const std::vector<orders::Transition>& batch);
   void requeue(const std::vector<orders::Transition>& batch);
   void put_locked(orders::Transition transition);

@@ -30,6 +30,8 @@ wire::SubmitOutcome wire_outcome(Node::Outcome outcome) {
       return wire::SUBMIT_OUTCOME_EXPIRED;
     case Node::Outcome::kDiskFull:
       return wire::SUBMIT_OUTCOME_DISK_FULL;
+    case Node::Outcome::kClosed:
+      return wire::SUBMIT_OUTCOME_CLOSED;
   }
   BOOKSTORE_CHECK(false, "invalid submit outcome");
 }
@@ -78,8 +80,23 @@ wire::SubmitReply write(const Node::Submitted& submitted) {
   return reply;
 }
 
+void write_standing(const Node::Status& snapshot, wire::StatusReply& reply) {
+  constexpr wire::MemberState kStates[] = {wire::MEMBER_STATE_ACTIVE, wire::MEMBER_STATE_STARTING,
+                                           wire::MEMBER_STATE_LOST_ENTRIES,
+                                           wire::MEMBER_STATE_REFUSED};
+  const Member::Status& standing = snapshot.standing;
+  reply.set_cluster_id(standing.cluster_id);
+  reply.set_state(kStates[static_cast<int>(standing.state)]);
+  reply.set_has_log(standing.has_log);
+  reply.set_closed_code(standing.closure.code);
+  reply.set_closed_reason(standing.closure.reason);
+  reply.set_expected_voters(snapshot.expected_voters);
+  for (const auto& mismatch : snapshot.mismatches) reply.add_diverged_members(mismatch.member);
+}
+
 wire::StatusReply write(const Node::Status& snapshot) {
   wire::StatusReply reply;
+  write_standing(snapshot, reply);
   reply.set_leader(snapshot.leader);
   reply.set_term(snapshot.term);
   reply.set_last_index(snapshot.last_index);
@@ -214,6 +231,7 @@ void add_service(rpc::Server& server, Node& node, const RpcParticipants& partici
   add_submit(server, node);
   add_get_order(server, node);
   add_status(server, node, participants);
+  add_list_orders(server, node);
   add_admin(server, node);
   add_cluster(server, node);
 }

@@ -8,6 +8,7 @@
 #include "rpc/breaker_wire.h"
 #include "rpc/client.h"
 #include "rpc/error_detail.h"
+#include "tests/fakes/order_executor/bootstrapped_disk.h"
 #include "tests/fakes/order_executor/simulated_disk.h"
 
 namespace bookstore::order_executor {
@@ -66,7 +67,7 @@ class ServiceTest : public testing::Test {
       {.inventory = {"127.0.0.1:1"}, .payment = {"127.0.0.1:1"}, .policies = &policies_},
       clock_,
       random_};
-  Node node_{{}, std::make_unique<SimulatedDisk>(1), participants_, clock_};
+  Node node_{{}, bootstrapped(std::make_unique<SimulatedDisk>(1)), participants_, clock_};
   rpc::Server server_{{.listen = "127.0.0.1:0"}, clock_};
   std::unique_ptr<rpc::Client> client_;
 };

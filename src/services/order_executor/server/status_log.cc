@@ -31,6 +31,7 @@ StatusLog::Change StatusLog::track(Episode& episode, bool condition, base::Stead
 
 void StatusLog::update(const Node::Status& now) {
   const base::SteadyMs now_ms = clock_.steady_ms();
+  log_standing(now);
   log_leader(now, now_ms);
   if (now.cluster != nullptr) log_membership(*now.cluster);
   if (track(fenced_off_, now.fenced_off, now_ms).began) {
@@ -84,6 +85,31 @@ void StatusLog::log_leader(const Node::Status& now, base::SteadyMs now_ms) {
   telemetry::log(
       Level::kInfo, "leader_changed",
       {{"leader", to_string(followed_)}, {"peer", now.cluster->leader_address}, {"term", term}});
+}
+
+void StatusLog::log_standing(const Node::Status& now) {
+  const Member::Status& standing = now.standing;
+  const bool is_failure =
+      standing.state == Member::State::kRefused || standing.state == Member::State::kLostEntries;
+  const bool waits_for_something_else =
+      standing.state == Member::State::kStarting && standing.reason != standing_.reason;
+  if (standing.state != standing_.state || waits_for_something_else) {
+    telemetry::log(is_failure ? Level::kError : Level::kInfo, "member_state_changed",
+                   {{"state", name_of(standing.state)},
+                    {"cluster_id", standing.cluster_id},
+                    {"reason", standing.reason}});
+  }
+  // Only the leader knows whether the cluster accepts orders.
+  if (now.leader && standing.reason.empty() && standing.closure.code != closed_code_) {
+    closed_code_ = standing.closure.code;
+    if (closed_code_.empty()) {
+      telemetry::log(Level::kInfo, "checkout_reopened", {});
+    } else {
+      telemetry::log(Level::kError, "checkout_closed",
+                     {{"code", closed_code_}, {"reason", standing.closure.reason}});
+    }
+  }
+  standing_ = standing;
 }
 
 void StatusLog::log_membership(const Node::ClusterView& cluster) {

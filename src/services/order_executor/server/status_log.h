@@ -28,6 +28,7 @@ class StatusLog {
   static Change track(Episode& episode, bool condition, base::SteadyMs now_ms);
   void log_leader(const Node::Status& now, base::SteadyMs now_ms);
   void log_membership(const Node::ClusterView& cluster);
+  void log_standing(const Node::Status& now);
   void log_consistency(const Node::Status& now);
   void log_participant(Episode& episode, std::string_view name, bool paused, base::SteadyMs now_ms);
   void log_queue(const Node::Status& now, base::SteadyMs now_ms);
@@ -37,6 +38,8 @@ class StatusLog {
   Episode leading_, disk_full_, inventory_paused_, payment_paused_, skewed_, fenced_off_;
   Episode leaderless_;
   raft::NodeId followed_ = raft::kNoNode;
+  Member::Status standing_;  // as last logged
+  std::string closed_code_;  // as last logged
   uint32_t format_ = 0;
   uint64_t mismatch_count_ = 0;
   bool outdated_ = false;

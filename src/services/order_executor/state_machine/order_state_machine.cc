@@ -145,6 +145,9 @@ Verdict OrderStateMachine::on(const Retire& c, ApplyResult&) {
     const Finished finished{order.state, order.reason, order.index, keep_until_ms};
     hash_sum_ += hash_of(id, finished) - order.hash;
     finished_.emplace(id, finished);
+    if (format_ >= kFirstFormatWithRetiredIndex) {
+      retired_index_ = std::max(retired_index_, order.index);
+    }
     orders_.erase(found);
     ++retired;
   }
@@ -177,6 +180,14 @@ std::optional<OrderSummary> OrderStateMachine::find(const base::OrderId& id) con
   const auto finished = finished_.find(id);
   if (finished == finished_.end()) return std::nullopt;
   return OrderSummary{finished->second.state, finished->second.reason, finished->second.index};
+}
+
+std::vector<base::OrderId> OrderStateMachine::known_ids() const {
+  std::vector<base::OrderId> ids;
+  for (const auto& [id, order] : orders_) ids.push_back(id);
+  for (const auto& [accept_before_ms, id] : by_expiry_) ids.push_back(id);
+  std::sort(ids.begin(), ids.end());
+  return ids;
 }
 
 const Order* OrderStateMachine::order(const base::OrderId& id) const {

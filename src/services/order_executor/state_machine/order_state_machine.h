@@ -99,6 +99,9 @@ class OrderStateMachine {
   const Order* order(const base::OrderId& id) const;
   // Returns all accepted orders that are not retired.
   const std::map<base::OrderId, Order>& orders() const { return orders_; }
+  // Returns the ids of all unretired and retired orders, in ascending order. Takes O(n log n).
+  std::vector<base::OrderId> known_ids() const;
+
   // Returns the ids of executing orders. Excludes orders that need attention.
   const std::set<base::OrderId>& executing() const { return executing_; }
   // Returns the next waiting orders, limited by `count`, kBatchMax and the free executing capacity.
@@ -111,6 +114,10 @@ class OrderStateMachine {
   size_t waiting() const { return queue_.size(); }
   // Returns the number of retired ids that are still retained.
   size_t retired_count() const { return finished_.size(); }
+
+  // Returns the highest index of a retired order's terminal transition. The database has been
+  // projected at least that far (docs/protocol.md F3).
+  uint64_t retired_index() const { return retired_index_; }
   uint64_t dispatched() const { return queue_.dispatched(); }
   uint64_t illegal() const { return illegal_; }
   // Returns the cluster time: the highest timestamp of the applied entries.
@@ -181,6 +188,7 @@ class OrderStateMachine {
   Configure configuration_;
   base::WallMs time_ms_ = 0;
   uint64_t applied_index_ = 0;
+  uint64_t retired_index_ = 0;
   uint64_t illegal_ = 0;
   uint32_t format_;
   std::string format_version_;

@@ -171,6 +171,7 @@ void OrderStateMachine::write_header(Writer& out) const {
   out.u64(illegal_);
   out.u64(queue_.dispatched());
   write_configuration(configuration_, out);
+  if (format_ >= kFirstFormatWithRetiredIndex) out.u64(retired_index_);
 }
 
 template <class Writer>
@@ -213,6 +214,8 @@ std::optional<OrderStateMachine> OrderStateMachine::decode(std::string_view byte
   state_machine.illegal_ = reader.in().u64();
   state_machine.queue_ = DispatchQueue(reader.in().u64());
   state_machine.configuration_ = reader.configuration();
+  if (state_machine.format_ >= kFirstFormatWithRetiredIndex)
+    state_machine.retired_index_ = reader.in().u64();
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
     Order order = reader.order();
     if (!reader.ok() || !state_machine.restore(std::move(order))) return std::nullopt;

@@ -1,12 +1,12 @@
 #include "order_executor/storage/hard_state_store.h"
 
 #include <algorithm>
+#include <utility>
 
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/status.h"
-#include "order_executor/storage/wal_format.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -19,6 +19,8 @@ constexpr size_t kSlotRecordSize = 8 + 4 + 6 * 8;
 static_assert(kSlotRecordSize <= kTearUnit);
 
 constexpr uint64_t kLostFlag = 1, kSingleMemberFlag = 2;
+constexpr int kSegmentSizeShift = 2, kSegmentNumberShift = 32;
+constexpr uint64_t kSegmentSizeMax = (uint64_t{1} << (kSegmentNumberShift - kSegmentSizeShift)) - 1;
 
 std::string name_of(int slot) {
   return absl::StrCat("promise-", slot, ".bin");
@@ -36,8 +38,11 @@ std::string encode(const SlotRecord& record) {
   out.u64(record.sequence);
   out.u64(record.stored.term);
   out.u64(record.stored.vote);
+  const SegmentExtent& segment = record.stored.newest_segment;
   out.u64((record.stored.lost_after ? kLostFlag : 0) |
-          (record.stored.single_member ? kSingleMemberFlag : 0));
+          (record.stored.single_member ? kSingleMemberFlag : 0) |
+          std::min(segment.size, kSegmentSizeMax) << kSegmentSizeShift |
+          segment.number << kSegmentNumberShift);
   out.u64(record.stored.lost_after.value_or(0));
   const uint64_t checksum = base::hash64(out.bytes());
   out.u64(checksum);
@@ -56,6 +61,8 @@ std::optional<SlotRecord> decode(std::string_view bytes) {
   const uint64_t flags = in.u64();
   const uint64_t lost_after = in.u64();
   record.stored.single_member = (flags & kSingleMemberFlag) != 0;
+  record.stored.newest_segment = {flags >> kSegmentNumberShift,
+                                  flags >> kSegmentSizeShift & kSegmentSizeMax};
   if (in.u64() != base::hash64(bytes.substr(0, kSlotRecordSize - 8)) || !in.finished())
     return std::nullopt;
   if ((flags & kLostFlag) != 0) record.stored.lost_after = lost_after;
@@ -95,20 +102,10 @@ absl::StatusOr<std::unique_ptr<HardStateStore>> HardStateStore::open(Disk& disk)
     }
   }
   if (damaged == 2) {
-    return absl::DataLossError(
-        absl::StrCat("both ", name_of(0), " and ", name_of(1),
-                     " are damaged, so the term and vote are unknown: restore the directory from a "
-                     "backup, or remove this member from the cluster and let it join again with an "
-                     "empty directory"));
+    return absl::DataLossError(absl::StrCat("both ", name_of(0), " and ", name_of(1),
+                                            " are damaged, so the term and vote are unknown"));
   }
   store->may_be_outdated_ = damaged + missing > 0;
-  for (int slot = 0; slot < 2; ++slot) {
-    if (store->files_[slot] == nullptr) BOOKSTORE_RETURN_IF_ERROR(store->create_slot(slot));
-  }
-  if (missing > 0) BOOKSTORE_RETURN_IF_ERROR(disk.sync_directory());
-  // Write the state to both files, so that either one can be lost later.
-  BOOKSTORE_RETURN_IF_ERROR(store->save(store->stored_));
-  BOOKSTORE_RETURN_IF_ERROR(store->save(store->stored_));
   return store;
 }
 
@@ -119,6 +116,21 @@ absl::Status HardStateStore::create_slot(int slot) {
 }
 
 absl::Status HardStateStore::save(const StoredState& stored) {
+  return saved_ ? write_next_slot(stored) : save_to_both(stored);
+}
+
+absl::Status HardStateStore::save_to_both(const StoredState& stored) {
+  if (!std::exchange(saved_, true) && may_be_outdated_) {
+    for (int slot = 0; slot < 2; ++slot) {
+      if (files_[slot] == nullptr) BOOKSTORE_RETURN_IF_ERROR(create_slot(slot));
+    }
+    BOOKSTORE_RETURN_IF_ERROR(disk_.sync_directory());
+  }
+  BOOKSTORE_RETURN_IF_ERROR(write_next_slot(stored));
+  return write_next_slot(stored);
+}
+
+absl::Status HardStateStore::write_next_slot(const StoredState& stored) {
   stored_ = stored;
   ++sequence_;
   DiskFile& file = *files_[sequence_ % 2];

@@ -7,6 +7,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "order_executor/storage/disk.h"
+#include "order_executor/storage/wal_format.h"
 
 namespace bookstore::order_executor {
 
@@ -17,7 +18,9 @@ namespace bookstore::order_executor {
 //
 // Two files hold one record each. They are written alternately and synced, so one is always intact:
 //   magic[8], version u32, sequence u64, term u64, vote u64,
-//   flags u64 (1: entries lost, 2: single member), lost after u64, checksum u64
+//   flags u64, lost after u64, checksum u64
+// The flags are: bit 0, entries lost; bit 1, single member; bits 2-31 and 32-63, size and number of
+// the newest WAL segment. Earlier versions ignore the last two and write them as 0.
 // Both are preallocated, so a full disk cannot prevent a member from voting or stepping down.
 //
 // Not thread-safe.
@@ -30,30 +33,39 @@ class HardStateStore {
     std::optional<uint64_t> lost_after;
     // True if this has always been the cluster's only member, so no peer can repair its log.
     bool single_member = false;
+    // Wal::newest(), which reveals a missing or shortened last segment.
+    SegmentExtent newest_segment = {};
     friend bool operator==(const StoredState&, const StoredState&) = default;
   };
 
   // Returns true if either file exists, which means that a member has used this directory.
   static absl::StatusOr<bool> exists(Disk& disk);
-  // Loads the newest intact record and creates missing files. Returns DataLoss if both files are
-  // corrupt. `disk` must outlive the store.
+  // Loads the newest intact record. Writes nothing, so that a start that fails because of a missing
+  // or corrupt file fails again. Returns DataLoss if both files are corrupt. `disk` must outlive
+  // the store.
   static absl::StatusOr<std::unique_ptr<HardStateStore>> open(Disk& disk);
 
   const StoredState& stored() const { return stored_; }
   // Returns true if a file was missing or corrupt at open(). It may have held the newer record.
   bool may_be_outdated() const { return may_be_outdated_; }
-  // Writes and syncs `stored`. After an error, the process must restart.
+  // Writes and syncs `stored`. The first call acts like save_to_both(). After an error, the process
+  // must restart.
   absl::Status save(const StoredState& stored);
+  // Writes `stored` to both files, so that losing one cannot restore an older value. Creates
+  // missing files.
+  absl::Status save_to_both(const StoredState& stored);
 
  private:
   explicit HardStateStore(Disk& disk) : disk_(disk) {}
   absl::Status create_slot(int slot);
+  absl::Status write_next_slot(const StoredState& stored);
 
   Disk& disk_;
   std::unique_ptr<DiskFile> files_[2];
   uint64_t sequence_ = 0;  // Sequence number of the newest record, in files_[sequence_ % 2].
   StoredState stored_;
   bool may_be_outdated_ = false;
+  bool saved_ = false;
 };
 
 }  // namespace bookstore::order_executor

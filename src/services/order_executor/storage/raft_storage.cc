@@ -13,6 +13,10 @@ namespace {
 // Term and index of the bootstrap snapshot that all initial members share.
 constexpr raft::EntryId kBootstrapEntry{1, 1};
 
+constexpr char kUnknownTerm[] =
+    "the order log is damaged and a hard state file is damaged or missing, so this member's term "
+    "and vote are unknown";
+
 Snapshot file_of(const raft::Snapshot& snapshot) {
   return {snapshot.last_included.index, snapshot.last_included.term, raft::encode(snapshot)};
 }
@@ -49,8 +53,14 @@ absl::Status RaftStorage::bootstrap(Disk& disk, const raft::ConfState& config,
 absl::StatusOr<std::unique_ptr<RaftStorage>> RaftStorage::open(Disk& disk, const Options& options,
                                                                std::vector<std::string>& notes) {
   std::unique_ptr<RaftStorage> log(new RaftStorage(disk, options));
-  BOOKSTORE_RETURN_IF_ERROR(log->recover(notes));
-  return log;
+  const absl::Status recovered = log->recover(notes);
+  if (recovered.ok()) return log;
+  if (!absl::IsDataLoss(recovered)) return recovered;
+  const bool alone = log->hard_state_store_ != nullptr && log->single_member();
+  return absl::DataLossError(absl::StrCat(
+      recovered.message(), "; ",
+      alone ? "move the directory away, start again and run './bookstore cluster force-new'"
+            : kRejoinAdvice));
 }
 
 absl::Status RaftStorage::recover(std::vector<std::string>& notes) {
@@ -61,12 +71,6 @@ absl::Status RaftStorage::recover(std::vector<std::string>& notes) {
     partial_.remove();
     chunks_.clear();
   }
-  if (hard_state_store_->stored().term == 0) {  // First start in this directory.
-    const raft::ConfState& config = memory_.snapshot()->config;
-    const raft::ConfState voters_only{config.voters, {}, {}, {}, false};
-    BOOKSTORE_RETURN_IF_ERROR(
-        set_single_member(config.voters.size() == 1 && config == voters_only));
-  }
   return open_log(notes);
 }
 
@@ -74,8 +78,7 @@ absl::Status RaftStorage::load_snapshot(std::vector<std::string>& notes) {
   BOOKSTORE_ASSIGN_OR_RETURN(const SnapshotStore::Loaded loaded, snapshots_.load());
   if (!loaded.newest && !loaded.damaged.empty() && single_member()) {
     return absl::DataLossError(
-        "the order log has no readable snapshot, so accepted orders are missing; restore the "
-        "directory from a backup");
+        "the order log has no readable snapshot, so accepted orders are missing");
   }
   for (const std::string& name : loaded.damaged) {
     notes.push_back(absl::StrCat("the snapshot ", name, " is damaged and was quarantined"));
@@ -83,7 +86,7 @@ absl::Status RaftStorage::load_snapshot(std::vector<std::string>& notes) {
   BOOKSTORE_RETURN_IF_ERROR(snapshots_.quarantine(loaded.damaged));
   if (!loaded.newest) return absl::OkStatus();
   auto snapshot = raft::decode_snapshot(loaded.newest->state);
-  if (!snapshot || snapshot->last_included.index != loaded.newest->index) {
+  if (!snapshot || !snapshot->valid() || snapshot->last_included.index != loaded.newest->index) {
     return absl::DataLossError(
         absl::StrCat("the snapshot ", snapshot_name(loaded.newest->index),
                      " has a valid checksum, but this version cannot decode it"));
@@ -93,35 +96,36 @@ absl::Status RaftStorage::load_snapshot(std::vector<std::string>& notes) {
   return absl::OkStatus();
 }
 
-absl::Status RaftStorage::set_single_member(bool single_member) {
+absl::Status RaftStorage::clear_single_member() {
   HardStateStore::StoredState stored = hard_state_store_->stored();
-  if (stored.single_member == single_member) return absl::OkStatus();
-  stored.single_member = single_member;
-  BOOKSTORE_RETURN_IF_ERROR(hard_state_store_->save(stored));
+  if (!std::exchange(stored.single_member, false)) return absl::OkStatus();
+  return hard_state_store_->save_to_both(stored);
+}
+
+absl::Status RaftStorage::record_loss(raft::Index after) {
+  if (hard_state_store_->may_be_outdated()) return absl::DataLossError(kUnknownTerm);
+  HardStateStore::StoredState stored = hard_state_store_->stored();
+  // If an earlier loss has not been repaired yet, keep the lower index.
+  stored.lost_after = std::min(stored.lost_after.value_or(after), after);
   return hard_state_store_->save(stored);
 }
 
 absl::Status RaftStorage::open_log(std::vector<std::string>& notes) {
+  const HardStateStore::StoredState stored = hard_state_store_->stored();
   Wal::Options options;
   options.segment_size = options_.segment_size;
   options.snapshot_index = memory_.last_index();
   options.snapshot_term = *memory_.term(memory_.last_index());
   options.keep_reserve = true;
-  options.is_new =
-      memory_.last_index() == kBootstrapEntry.index && hard_state_store_->stored().term == 0;
-  const auto on_loss = [this](raft::Index after) -> absl::Status {
-    if (hard_state_store_->may_be_outdated()) {
-      return absl::DataLossError(
-          "the order log and one of its hard state files are damaged, so this member's term and "
-          "vote are unknown; remove it from the cluster and let it join again with an empty "
-          "directory");
-    }
-    HardStateStore::StoredState stored = hard_state_store_->stored();
-    // If an earlier loss has not been repaired yet, keep the lower index.
-    stored.lost_after = std::min(stored.lost_after.value_or(after), after);
-    return hard_state_store_->save(stored);
-  };
-  if (!single_member()) options.on_loss = on_loss;
+  // A new member starts from the bootstrap snapshot, or from nothing with its whole log to repair.
+  options.is_new = stored.term == 0 ? options.snapshot_index <= kBootstrapEntry.index
+                                    : options.snapshot_index == 0 && stored.lost_after == 0u;
+  options.newest = stored.newest_segment;
+  if (options.newest.number == 0 && !options.is_new) options.newest.number = 1;
+  options.hard_state_missing = stored.term == 0 && hard_state_store_->may_be_outdated();
+  if (!single_member() && !options.hard_state_missing) {
+    options.on_loss = [this](raft::Index after) { return record_loss(after); };
+  }
   const auto replay = [this](const LogEntry& record) {
     raft::Entry entry{record.term, record.index, record.kind, raft::Payload(record.payload)};
     memory_.append({&entry, 1});
@@ -129,8 +133,37 @@ absl::Status RaftStorage::open_log(std::vector<std::string>& notes) {
   Wal::Recovered recovered;
   BOOKSTORE_ASSIGN_OR_RETURN(wal_, Wal::open(disk_, options, replay, recovered));
   notes.insert(notes.end(), recovered.notes.begin(), recovered.notes.end());
+  if (options.hard_state_missing && recovered.suspect_copies > 0) {
+    return absl::DataLossError(kUnknownTerm);
+  }
   BOOKSTORE_RETURN_IF_ERROR(connect_to_snapshot(recovered));
-  return reconcile(recovered);
+  if (memory_.last_index() > wal_->last_index()) memory_.truncate_to(wal_->last_index());
+  return reconcile(recovered, stored.term == 0 ? infer_stored_state(recovered, notes)
+                                               : hard_state_store_->stored());
+}
+
+// Derives the contents of HardStateStore from the log, on the first start in this directory or
+// after the loss of its files.
+HardStateStore::StoredState RaftStorage::infer_stored_state(const Wal::Recovered& recovered,
+                                                            std::vector<std::string>& notes) const {
+  HardStateStore::StoredState stored = hard_state_store_->stored();
+  const raft::Snapshot& snapshot = *memory_.snapshot();
+  std::vector<raft::Entry> entries;
+  if (memory_.last_index() >= memory_.first_index()) {
+    (void)memory_.read(memory_.first_index(), memory_.last_index() + 1, raft::kNoLimit, &entries);
+  }
+  stored.single_member = snapshot.config.voters.size() == 1 &&
+                         snapshot.config == raft::ConfState{.voters = snapshot.config.voters} &&
+                         std::ranges::none_of(entries, &raft::Entry::is_conf_change);
+  // The term is stored before any entry, so the files were lost, and with them any record of an
+  // unfinished repair or of later segments.
+  if (!stored.single_member && !entries.empty() && !stored.lost_after) {
+    stored.lost_after =
+        std::clamp(recovered.hard_state.commit, snapshot.last_included.index, memory_.last_index());
+    notes.push_back(absl::StrCat("the hard state files are missing; entries after ",
+                                 *stored.lost_after, " must be confirmed by the other members"));
+  }
+  return stored;
 }
 
 // After a loss, the entries beyond the snapshot may be stale: the lost records may have overwritten
@@ -144,13 +177,21 @@ absl::Status RaftStorage::connect_to_snapshot(const Wal::Recovered& recovered) {
 }
 
 // Merges the hard state from the WAL with the copy in HardStateStore.
-absl::Status RaftStorage::reconcile(const Wal::Recovered& recovered) {
-  if (memory_.last_index() > wal_->last_index()) memory_.truncate_to(wal_->last_index());
+absl::Status RaftStorage::reconcile(const Wal::Recovered& recovered,
+                                    HardStateStore::StoredState stored) {
   HardState state = recovered.hard_state;
-  HardStateStore::StoredState stored = hard_state_store_->stored();
   if (stored.term > state.term || (stored.term == state.term && state.vote == raft::kNoNode)) {
     state.term = stored.term;
     state.vote = stored.vote;
+  }
+  // The term is never below that of an entry. Only the bootstrap snapshot precedes its term.
+  const raft::Term last_term = *memory_.term(memory_.last_index());
+  if (last_term > std::max(state.term, kBootstrapEntry.term)) {
+    state.term = last_term;
+    state.vote = raft::kNoNode;
+  }
+  if (std::max(state.term, stored.lost_after.value_or(0)) > raft::kCounterMax) {
+    return absl::DataLossError("the hard state of the order log is out of range");
   }
   // A truncated batch may have started a term that participants have received as a fence.
   // HardStateStore has that term unless a file was missing or corrupt; in that case, skip one term
@@ -165,12 +206,20 @@ absl::Status RaftStorage::reconcile(const Wal::Recovered& recovered) {
   memory_.set_hard_state({state.term, state.vote, state.commit});
   stored.term = state.term;
   stored.vote = state.vote;
-  return stored == hard_state_store_->stored() ? absl::OkStatus() : hard_state_store_->save(stored);
+  stored.newest_segment = wal_->newest();
+  return hard_state_store_->save_to_both(stored);
+}
+
+absl::Status RaftStorage::record_newest_segment() {
+  HardStateStore::StoredState stored = hard_state_store_->stored();
+  if (stored.newest_segment == wal_->newest()) return absl::OkStatus();
+  stored.newest_segment = wal_->newest();
+  return hard_state_store_->save_to_both(stored);
 }
 
 absl::Status RaftStorage::save_hard_state(const Write& write,
                                           const std::optional<HardState>& hard_state) {
-  if (may_add_peers(write)) BOOKSTORE_RETURN_IF_ERROR(set_single_member(false));
+  if (may_add_peers(write)) BOOKSTORE_RETURN_IF_ERROR(clear_single_member());
   HardStateStore::StoredState stored = hard_state_store_->stored();
   if (hard_state) {
     stored.term = hard_state->term;
@@ -202,6 +251,7 @@ absl::Status RaftStorage::write(const Write& write) {
   }
   if (batch.hard_state || batch.restart || !views.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(wal_->append(batch));
+    BOOKSTORE_RETURN_IF_ERROR(record_newest_segment());
   }
   if (write.try_reserve) wal_->restore_reserve();
   return write.prune_to == 0 ? absl::OkStatus() : prune(write.prune_to);

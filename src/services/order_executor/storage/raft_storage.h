@@ -27,6 +27,11 @@ class RaftStorage {
     uint64_t retained_entries = 5'000;
   };
 
+  // The end of an error message about a directory that cannot be used.
+  static constexpr char kRejoinAdvice[] =
+      "move the directory away and restart the member, which then rejoins its cluster; if no "
+      "majority of the members has a log, also run './bookstore cluster force-new'";
+
   // Initialises an empty directory for an initial member of a new cluster. All initial members must
   // use the same `config` and `state`, the encoded state machine before any entry. Returns
   // FailedPrecondition if the directory is not empty.
@@ -83,9 +88,12 @@ class RaftStorage {
   absl::Status open_log(std::vector<std::string>& notes);
   bool single_member() const { return hard_state_store_->stored().single_member; }
   absl::Status connect_to_snapshot(const Wal::Recovered& recovered);
-  absl::Status reconcile(const Wal::Recovered& recovered);
-  // Writes the flag to both hard state files, so that losing one cannot restore the old value.
-  absl::Status set_single_member(bool single_member);
+  absl::Status record_loss(raft::Index after);
+  HardStateStore::StoredState infer_stored_state(const Wal::Recovered& recovered,
+                                                 std::vector<std::string>& notes) const;
+  absl::Status reconcile(const Wal::Recovered& recovered, HardStateStore::StoredState stored);
+  absl::Status clear_single_member();
+  absl::Status record_newest_segment();
   absl::Status save_hard_state(const Write& write, const std::optional<HardState>& hard_state);
   absl::Status prune(raft::Index to);
 

@@ -216,7 +216,8 @@ TEST(RaftStorage, CorruptLogAndHardStateFileReturnDataLoss) {
   disk.flip_bit("promise-0.bin", 20);
   const auto log = open_log(disk);
   EXPECT_EQ(log.status().code(), absl::StatusCode::kDataLoss);
-  EXPECT_NE(log.status().ToString().find("join again"), std::string::npos) << log.status();
+  EXPECT_NE(log.status().ToString().find("rejoins"), std::string::npos) << log.status();
+  EXPECT_EQ(open_log(disk).status(), log.status()) << "a second start must fail too";
 }
 
 TEST(RaftStorage, RecoversFromOneCorruptHardStateFile) {

@@ -70,11 +70,11 @@ absl::Status Wal::append(const Batch& batch) {
   // write to preallocated space.
   const uint64_t size = kBatchHeaderSize + body_size(batch) + kTrailerSize;
   const bool has_batches = offset_ > kSegmentHeaderSize + kBatchHeaderSize + kHardStateSize + 100;
-  if (options_.keep_reserve && has_batches && offset_ + size > options_.segment_size) {
+  if (options_.keep_reserve && has_batches && offset_ + size > capacity_) {
     health_ = roll();
     if (!health_.ok()) return health_;
   }
-  const absl::Status written = write_batch(encode_batch(batch));
+  const absl::Status written = write_batch(encode_batch(batch, offset_));
   if (!written.ok()) {
     health_ = base::annotate(written, "the order log stopped at its first disk error");
     return health_;
@@ -84,7 +84,7 @@ absl::Status Wal::append(const Batch& batch) {
   return absl::OkStatus();
 }
 
-std::string Wal::encode_batch(const Batch& batch) {
+std::string Wal::encode_batch(const Batch& batch, uint64_t offset) {
   const size_t size = body_size(batch);
   const uint64_t chain = chain_;
   const uint64_t term_before = last_term_;
@@ -104,11 +104,11 @@ std::string Wal::encode_batch(const Batch& batch) {
         append_record({RecordType::kBatchHeader, term_before, index_before, header}, chain, out);
     append_body(batch, out);
     chain_ = append_record({RecordType::kTrailer, last_term_, last_index_, {}}, chain_, out);
-    const uint32_t counted = zero_units(offset_, out);
+    const uint32_t counted = zero_units(offset, out);
     if (counted == zeros) return out;
     zeros = counted;
   }
-  BOOKSTORE_CHECK(false, "no consistent encoding for a batch of ", size, " bytes at ", offset_);
+  BOOKSTORE_CHECK(false, "no consistent encoding for a batch of ", size, " bytes at ", offset);
 }
 
 void Wal::append_body(const Batch& batch, std::string& out) {
@@ -139,7 +139,7 @@ absl::Status Wal::write_batch(const std::string& batch) {
   counters_.bytes += batch.size();
   // Roll after a batch, so that the existence of a segment proves that all earlier segments are
   // durable.
-  if (offset_ < options_.segment_size) return absl::OkStatus();
+  if (offset_ < capacity_) return absl::OkStatus();
   const absl::Status rolled = roll();
   // This batch is durable and may be acknowledged. Only later appends fail.
   if (!rolled.ok()) health_ = base::annotate(rolled, "the order log cannot start a new segment");
@@ -166,8 +166,7 @@ absl::Status Wal::roll() {
   std::string start = encode_segment_header({number, last_index_, last_term_, chain_});
   // Every segment starts with the hard state, because earlier segments may be removed.
   if (!(hard_state_ == HardState())) {
-    offset_ = start.size();
-    start += encode_batch({hard_state_, std::nullopt, {}});
+    start += encode_batch({hard_state_, std::nullopt, {}}, start.size());
   }
   BOOKSTORE_RETURN_IF_ERROR(file->write(0, start));
   BOOKSTORE_RETURN_IF_ERROR(file->sync());
@@ -175,6 +174,7 @@ absl::Status Wal::roll() {
   BOOKSTORE_RETURN_IF_ERROR(disk_.sync_directory());
   file_ = std::move(file);
   segment_ = number;
+  capacity_ = options_.segment_size;
   segments_[number] = last_index_;
   offset_ = start.size();
   ++counters_.segments;

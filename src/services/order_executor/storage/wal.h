@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <functional>
 #include <map>
@@ -33,11 +34,12 @@ using raft::HardState;
 // syncs once per batch. See wal_format.h for the encoding.
 //
 // Recovery depends on whether unreadable data can have been acknowledged. A torn last batch cannot,
-// and is truncated. A batch is torn if its trailer is all zeros or beyond the end of the file, or
-// if it has more all-zero 64-byte blocks than its header states. Any other unreadable data may have
-// been acknowledged:
-//   - A single member has no peer to repair from. If valid data follows the corruption, open()
-//     fails. Otherwise it truncates the last batch, keeps a copy next to the log and adds a note.
+// and is truncated. A batch is torn if its trailer is all zeros or beyond the preallocated space,
+// or if it has more all-zero 64-byte blocks than its header states. Any other unreadable data may
+// have been acknowledged, and so may the contents of a missing or shortened segment. The header of
+// the next segment proves that a segment is complete; for the newest one, Options::newest does.
+//   - A single member has no peer to repair from, so open() fails. If only the last batch is
+//     corrupt, it truncates that batch, keeps a copy next to the log and adds a note.
 //   - A member with peers first records the possible loss (Options::on_loss), then truncates the
 //     log at the corruption and keeps a copy of the remainder. The corrupt records may have
 //     overwritten earlier entries, so only entries up to the recovered commit index or the snapshot
@@ -61,6 +63,10 @@ class Wal {
     // Preallocates one spare segment (kReserveName), so that a full disk leaves time to transfer
     // leadership and free space.
     bool keep_reserve = false;
+    // The last value of newest() that the caller stored outside the WAL.
+    SegmentExtent newest = {};
+    // True if the caller has no stored state at all, not even that of an earlier version.
+    bool hard_state_missing = false;
   };
   struct Recovered {
     HardState hard_state;
@@ -109,6 +115,9 @@ class Wal {
   std::vector<std::string> segments_up_to(uint64_t index) const;
   void forget_segments(const std::vector<std::string>& segments);
 
+  // Returns the segment that is being written. No crash makes it shorter. If it has changed, the
+  // caller must store it durably before it acknowledges anything.
+  SegmentExtent newest() const { return {segment_, std::max(capacity_, offset_)}; }
   uint64_t last_index() const { return last_index_; }
   // Returns OK, or the error that stopped the log.
   const absl::Status& health() const { return health_; }
@@ -126,8 +135,8 @@ class Wal {
   friend class WalRecovery;
   Wal(Disk& disk, Options options) : disk_(disk), options_(std::move(options)) {}
 
-  // Encodes `batch` for writing at offset_, and advances the checksum chain and the last entry.
-  std::string encode_batch(const Batch& batch);
+  // Encodes `batch` for writing at `offset`, and advances the checksum chain and the last entry.
+  std::string encode_batch(const Batch& batch, uint64_t offset);
   absl::Status write_batch(const std::string& batch);
   // Starts the next segment. All earlier segments are durable at that point.
   absl::Status roll();
@@ -140,8 +149,9 @@ class Wal {
   uint64_t segment_ = 0;  // Segment number of file_.
   // Maps each segment number to the last entry index before that segment. The last one is file_.
   std::map<uint64_t, uint64_t> segments_;
-  uint64_t offset_ = 0;  // Offset of the next batch in file_.
-  uint64_t chain_ = 0;   // Checksum of the last record.
+  uint64_t capacity_ = 0;  // Preallocated size of file_, which may predate options_.
+  uint64_t offset_ = 0;    // Offset of the next batch in file_.
+  uint64_t chain_ = 0;     // Checksum of the last record.
   uint64_t last_index_ = 0;
   uint64_t last_term_ = 0;
   uint64_t synced_index_ = 0;  // last_index_ at the last sync.

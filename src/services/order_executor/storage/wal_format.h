@@ -49,6 +49,13 @@ struct SegmentHeader {
   uint64_t chain = 0;  // Checksum of the preceding record.
 };
 
+// The number and file size of a segment. Both are 0 if they are unknown.
+struct SegmentExtent {
+  uint64_t number = 0;
+  uint64_t size = 0;
+  friend bool operator==(const SegmentExtent&, const SegmentExtent&) = default;
+};
+
 // Describes a batch and the durable log before it.
 struct BatchHeader {
   uint64_t last_synced_index = 0;

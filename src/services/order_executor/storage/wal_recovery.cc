@@ -5,14 +5,13 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
-#include "base/check.h"
 #include "base/status.h"
 
 namespace bookstore::order_executor {
 namespace {
 
-bool ends_with(std::string_view name, std::string_view end) {
-  return name.size() >= end.size() && name.substr(name.size() - end.size()) == end;
+std::string lacks_segment(uint64_t number) {
+  return absl::StrCat("is missing its segment ", segment_name(number));
 }
 
 raft::EntryKind kind_of(RecordType type) {
@@ -25,14 +24,21 @@ raft::EntryKind kind_of(RecordType type) {
 
 absl::Status WalRecovery::run() {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<uint64_t> numbers, segments());
-  if (numbers.empty()) {
-    if (snapshot_index() > 0 && !may_be_behind_snapshot()) return behind_snapshot_error();
-    wal_.last_index_ = wal_.synced_index_ = snapshot_index();
-    wal_.last_term_ = wal_.options_.snapshot_term;
-    BOOKSTORE_RETURN_IF_ERROR(wal_.roll());
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::optional<WalBreak> damage, read_segments(numbers));
+  if (damage && single_member()) {
+    return absl::DataLossError(
+        absl::StrCat("the order log ", damage->problem, ", so acknowledged entries may be lost"));
+  }
+  if (damage) BOOKSTORE_RETURN_IF_ERROR(quarantine_damage(*damage, numbers));
+  if (wal_.segments_.empty()) {
+    const uint64_t highest = numbers.empty() ? 0 : numbers.back();
+    BOOKSTORE_RETURN_IF_ERROR(
+        restart_after_snapshot(std::max(highest, wal_.options_.newest.number)));
   } else {
-    BOOKSTORE_RETURN_IF_ERROR(read_segments(numbers));
     BOOKSTORE_RETURN_IF_ERROR(make_tail_durable());
+    // The previous process may have crashed between renaming a segment and syncing the directory.
+    BOOKSTORE_RETURN_IF_ERROR(disk_.sync_directory());
+    wal_.capacity_ = bytes_.size();
     wal_.synced_index_ = wal_.last_index_;
     BOOKSTORE_RETURN_IF_ERROR(catch_up_with_snapshot());
   }
@@ -47,11 +53,13 @@ absl::StatusOr<std::vector<uint64_t>> WalRecovery::segments() {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<std::string> names, disk_.list());
   std::vector<uint64_t> numbers;
   for (const std::string& name : names) {
+    // The member's identity and its replaced logs are in the same directory.
+    if (name.starts_with("identity") || name.starts_with("replaced-")) continue;
     if (const auto number = segment_number(name)) {
       numbers.push_back(*number);
     } else if (name.find(kWalCopyInfix) != std::string::npos) {
       ++recovered_.suspect_copies;
-    } else if (ends_with(name, ".tmp") || name == Wal::kReserveName) {
+    } else if (name.ends_with(".tmp") || name == Wal::kReserveName) {
       // A temporary file is left by a crash before its rename and holds no acknowledged data. The
       // spare segment may be incomplete and is allocated again.
       BOOKSTORE_RETURN_IF_ERROR(disk_.remove(name));
@@ -61,26 +69,27 @@ absl::StatusOr<std::vector<uint64_t>> WalRecovery::segments() {
   return numbers;
 }
 
-absl::Status WalRecovery::read_segments(const std::vector<uint64_t>& numbers) {
-  for (size_t i = 0; i < numbers.size(); ++i) {
-    std::optional<WalBreak> damage;
-    if (numbers[i] != numbers[0] + i) {
-      if (single_member()) {
-        return absl::DataLossError(
-            absl::StrCat("the order log is missing its segment ", segment_name(numbers[0] + i),
-                         ", so accepted orders are lost; restore the directory from a backup"));
-      }
-      damage = WalBreak{numbers[i - 1], wal_.offset_};
-    } else {
-      // Prefetch the next segment while this one is replayed.
-      if (i + 1 < numbers.size()) disk_.prefetch(segment_name(numbers[i + 1]));
-      BOOKSTORE_ASSIGN_OR_RETURN(damage, read_segment(numbers[i], i == 0, i + 1 == numbers.size()));
-    }
-    if (!damage) continue;
-    if (single_member()) return corruption_error(*damage);
-    return quarantine_damage(*damage, numbers);
+absl::StatusOr<std::optional<WalBreak>> WalRecovery::read_segments(
+    const std::vector<uint64_t>& numbers) {
+  const uint64_t newest = wal_.options_.newest.number;
+  if (numbers.empty()) {
+    const bool existed = newest > 0 || (snapshot_index() > 0 && !wal_.options_.is_new);
+    return existed ? std::optional(break_here("is missing all its segments")) : std::nullopt;
   }
-  return absl::OkStatus();
+  for (size_t i = 0; i < numbers.size(); ++i) {
+    if (numbers[i] != numbers[0] + i) return break_here(lacks_segment(numbers[0] + i));
+    // Prefetch the next segment while this one is replayed.
+    if (i + 1 < numbers.size()) disk_.prefetch(segment_name(numbers[i + 1]));
+    const bool last = i + 1 == numbers.size() && numbers[i] >= newest;
+    BOOKSTORE_ASSIGN_OR_RETURN(auto damage, read_segment(numbers[i], i == 0, last));
+    if (damage) return damage;
+  }
+  if (numbers.back() < newest) return break_here(lacks_segment(numbers.back() + 1));
+  return std::nullopt;
+}
+
+WalBreak WalRecovery::break_here(std::string problem) const {
+  return {wal_.segment_, wal_.offset_, std::move(problem)};
 }
 
 absl::Status WalRecovery::open_segment(uint64_t number) {
@@ -92,52 +101,74 @@ absl::Status WalRecovery::open_segment(uint64_t number) {
   return absl::OkStatus();
 }
 
-// Initialises the log position from the oldest segment. Returns false if there is a gap between the
-// snapshot and that segment.
-bool WalRecovery::start_from(const SegmentHeader& header) {
-  if (header.last_index > snapshot_index()) return false;
-  wal_.chain_ = header.chain;
-  wal_.last_index_ = header.last_index;
-  wal_.last_term_ = header.last_term;
-  return true;
+// Checks that the open segment continues the previous one or, if it is the first, the snapshot. The
+// first segment initialises the log position.
+std::optional<WalBreak> WalRecovery::read_header(uint64_t number, bool first) {
+  const auto header = decode_segment_header(bytes_);
+  // The header is synced before the segment is renamed into place, so an invalid one is corruption
+  // and not a torn write.
+  if (!header || header->number != number) {
+    return break_here(absl::StrCat("has a missing or damaged header in ", name_));
+  }
+  if (first && header->last_index > snapshot_index()) {
+    return break_here(absl::StrCat("begins after entry ", header->last_index, " in ", name_,
+                                   ", and no readable snapshot covers the earlier entries"));
+  }
+  if (first) {
+    wal_.chain_ = header->chain;
+    wal_.last_index_ = header->last_index;
+    wal_.last_term_ = header->last_term;
+  } else if (header->chain != wal_.chain_ || header->last_index != wal_.last_index_) {
+    return break_here(absl::StrCat("ends at entry ", wal_.last_index_, " in ",
+                                   segment_name(wal_.segment_), ", which ", name_,
+                                   " does not continue"));
+  }
+  wal_.segment_ = number;
+  wal_.segments_[number] = header->last_index;
+  return std::nullopt;
 }
 
 absl::StatusOr<std::optional<WalBreak>> WalRecovery::read_segment(uint64_t number, bool first,
                                                                   bool last) {
-  const uint64_t before = wal_.segment_;
-  const uint64_t before_end = wal_.offset_;
   BOOKSTORE_RETURN_IF_ERROR(open_segment(number));
-  const auto header = decode_segment_header(bytes_);
-  // The header is synced before the segment is renamed into place, so an invalid one is corruption
-  // and not a torn write.
-  const bool readable = header && header->number == number;
-  if (first) {
-    if (readable && !start_from(*header)) {
-      if (single_member()) return missing_prefix_error(header->last_index);
-      return WalBreak{number, 0};
-    }
-    if (!readable) return WalBreak{number, 0};
-  } else if (!readable || header->chain != wal_.chain_ || header->last_index != wal_.last_index_) {
-    if (!single_member() || !readable)
-      return WalBreak{single_member() ? number : before, single_member() ? 0 : before_end};
-    return absl::DataLossError(
-        absl::StrCat("the order log ends at entry ", wal_.last_index_, " before segment ", name_,
-                     ", which begins after entry ", header->last_index,
-                     ", so accepted orders are lost; restore the directory from a backup"));
-  }
-  wal_.segment_ = number;
-  wal_.segments_[number] = header->last_index;
+  if (auto damage = read_header(number, first)) return damage;
   size_t position = kSegmentHeaderSize;
   while (const size_t batch_size = read_batch(position)) {
     last_batch_ = {position, batch_size};
     position += batch_size;
   }
   wal_.offset_ = position;
+  if (last && is_shortened(position)) {
+    return break_here(absl::StrCat("has only ", bytes_.size(), " bytes in ", name_,
+                                   ", which was preallocated with more"));
+  }
   if (all_zeros(remaining_bytes(position))) return std::nullopt;
-  if (!last || has_later_batch(position)) return WalBreak{number, position};
-  if (!never_acknowledged(position) && !single_member()) return WalBreak{number, position};
+  if (!last || has_later_batch(position) || (!never_acknowledged(position) && !single_member())) {
+    return break_here(absl::StrCat("is damaged in ", name_, " at byte ", position));
+  }
   BOOKSTORE_RETURN_IF_ERROR(truncate_tail(position));
   return std::nullopt;
+}
+
+// Returns true if the last segment, whose valid batches end at `position`, has lost its end.
+bool WalRecovery::is_shortened(size_t position) const {
+  const Wal::Options& options = wal_.options_;
+  if (wal_.segment_ == options.newest.number && options.newest.size > 0) {
+    return bytes_.size() < options.newest.size;
+  }
+  // The size was not recorded, and segment_size may have changed. A crash during recovery by an
+  // earlier version can leave a segment that ends exactly after a batch.
+  if (bytes_.size() >= options.segment_size) return false;
+  if (position == bytes_.size()) return options.hard_state_missing;
+  return !all_zeros(remaining_bytes(position)) && ends_inside_batch(position);
+}
+
+bool WalRecovery::ends_inside_batch(size_t position) const {
+  const std::string_view bytes = remaining_bytes(position);
+  if (bytes.size() < kBatchHeaderSize) return true;
+  const auto header = read_batch_header(bytes);
+  return header && header->header.chain == wal_.chain_ &&
+         header->size + header->header.body_size + kTrailerSize > bytes.size();
 }
 
 std::string_view WalRecovery::remaining_bytes(size_t position) const {
@@ -220,14 +251,13 @@ bool WalRecovery::has_later_batch(size_t position) const {
 // Returns true if the batch at `position` is provably torn: its trailer is missing, or it has more
 // all-zero units than were written.
 bool WalRecovery::never_acknowledged(size_t position) const {
+  if (ends_inside_batch(position)) return true;
   const std::string_view bytes = remaining_bytes(position);
-  if (bytes.size() < kBatchHeaderSize) return true;
   const auto header = read_batch_header(bytes);
   // A header that spans two units may have lost one. An intact header has no all-zero unit.
   if (!header) return zero_units(position, bytes.substr(0, kBatchHeaderSize)) > 0;
   if (header->header.chain != wal_.chain_) return false;
   const uint64_t trailer = header->size + header->header.body_size;
-  if (bytes.size() < kTrailerSize || trailer > bytes.size() - kTrailerSize) return true;
   return all_zeros(bytes.substr(trailer, kTrailerSize)) ||
          zero_units(position, bytes.substr(0, trailer + kTrailerSize)) > header->header.zero_units;
 }
@@ -249,7 +279,11 @@ absl::Status WalRecovery::make_tail_durable() {
 // snapshot and writing the restart record, which is then written here.
 absl::Status WalRecovery::catch_up_with_snapshot() {
   if (wal_.last_index_ >= snapshot_index()) return absl::OkStatus();
-  if (!may_be_behind_snapshot()) return behind_snapshot_error();
+  if (!may_be_behind_snapshot()) {
+    return absl::DataLossError(absl::StrCat("the order log ends at entry ", wal_.last_index_,
+                                            ", but its snapshot ends at entry ", snapshot_index(),
+                                            ", so entries are lost"));
+  }
   return wal_.append(
       {std::nullopt, raft::EntryId{wal_.options_.snapshot_term, snapshot_index()}, {}});
 }

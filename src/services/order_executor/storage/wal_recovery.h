@@ -10,10 +10,11 @@ namespace bookstore::order_executor {
 // Part of the file name of a copy of truncated data.
 inline constexpr char kWalCopyInfix[] = ".cut-";
 
-// The location of corruption in a log.
+// The location of corruption in a log. Segment and position are 0 if no segment is readable.
 struct WalBreak {
   uint64_t segment = 0;
   uint64_t position = 0;  // Offset of the first unreadable byte in the segment.
+  std::string problem;    // Completes the sentence "the order log ...".
 };
 
 // Reads the write-ahead log at startup: replays its entries, truncates a torn last batch, and
@@ -39,29 +40,30 @@ class WalRecovery {
   uint64_t snapshot_index() const { return wal_.options_.snapshot_index; }
 
   absl::StatusOr<std::vector<uint64_t>> segments();
-  absl::Status read_segments(const std::vector<uint64_t>& numbers);
+  // Replays the segments up to the first corruption, and returns its location if there is one.
+  absl::StatusOr<std::optional<WalBreak>> read_segments(const std::vector<uint64_t>& numbers);
   // Replays one segment. Returns the location of corruption, or nullopt if there is none left.
   absl::StatusOr<std::optional<WalBreak>> read_segment(uint64_t number, bool first, bool last);
   absl::Status open_segment(uint64_t number);
-  bool start_from(const SegmentHeader& header);
+  std::optional<WalBreak> read_header(uint64_t number, bool first);
+  // Returns a break at the end of the batches that have been replayed.
+  WalBreak break_here(std::string problem) const;
   size_t read_batch(size_t position);
   bool replay_records(const std::vector<Record>& records);
 
   std::string_view remaining_bytes(size_t position) const;
   bool has_later_batch(size_t position) const;
+  bool is_shortened(size_t position) const;
+  bool ends_inside_batch(size_t position) const;
   bool never_acknowledged(size_t position) const;
 
   absl::Status truncate_tail(size_t position);
   absl::StatusOr<std::string> copy_tail(size_t position);
   absl::Status zero_fill_from(size_t position);
   absl::Status quarantine_damage(const WalBreak& damage, const std::vector<uint64_t>& numbers);
-  absl::Status restart_after_snapshot(const std::vector<uint64_t>& numbers);
+  absl::Status restart_after_snapshot(uint64_t after_segment);
   absl::Status make_tail_durable();
   absl::Status catch_up_with_snapshot();
-
-  absl::Status corruption_error(const WalBreak& damage) const;
-  absl::Status missing_prefix_error(uint64_t last_index) const;
-  absl::Status behind_snapshot_error() const;
 
   Disk& disk_;
   Wal& wal_;

@@ -37,11 +37,11 @@ absl::StatusOr<std::string> WalRecovery::copy_tail(size_t position) {
   return name;
 }
 
-// Zero-fills the segment from `position`, so that the next recovery finds a clean end.
+// Zero-fills the segment from `position`, so that the next recovery finds a clean end. The file
+// keeps its size, because a shortened segment counts as a loss.
 absl::Status WalRecovery::zero_fill_from(size_t position) {
-  BOOKSTORE_RETURN_IF_ERROR(wal_.file_->truncate(position));
-  BOOKSTORE_RETURN_IF_ERROR(wal_.file_->sync());
-  BOOKSTORE_RETURN_IF_ERROR(wal_.file_->preallocate(wal_.options_.segment_size));
+  const size_t size = remaining_bytes(position).find_last_not_of('\0') + 1;
+  BOOKSTORE_RETURN_IF_ERROR(wal_.file_->write(position, std::string(size, '\0')));
   return wal_.file_->sync();
 }
 
@@ -53,58 +53,29 @@ absl::Status WalRecovery::quarantine_damage(const WalBreak& damage,
   const uint64_t committed = std::min(wal_.hard_state_.commit, wal_.last_index_);
   const uint64_t last_intact_index = std::max(committed, snapshot_index());
   BOOKSTORE_RETURN_IF_ERROR(wal_.options_.on_loss(last_intact_index));
-  recovered_.notes.push_back(absl::StrCat(
-      "the order log is damaged in ", segment_name(damage.segment), " at byte ", damage.position,
-      "; entries after ", last_intact_index, " must be fetched from the other members"));
+  recovered_.notes.push_back(
+      absl::StrCat("the order log ", damage.problem, "; acknowledged entries after ",
+                   last_intact_index, " may be lost and must be fetched from the other members"));
   for (const uint64_t number : numbers) {
-    if (number < damage.segment || (number == damage.segment && damage.position > 0)) continue;
+    if (wal_.segments_.contains(number)) continue;
     const std::string name = segment_name(number);
     BOOKSTORE_RETURN_IF_ERROR(disk_.rename(name, name + kDamagedSuffix));
-    wal_.segments_.erase(number);
   }
-  if (damage.position == 0) return restart_after_snapshot(numbers);
+  if (damage.position == 0) return absl::OkStatus();
   BOOKSTORE_RETURN_IF_ERROR(open_segment(damage.segment));
+  if (all_zeros(remaining_bytes(damage.position))) return absl::OkStatus();
   BOOKSTORE_RETURN_IF_ERROR(copy_tail(damage.position).status());
-  wal_.segment_ = damage.segment;
-  wal_.offset_ = damage.position;
   return zero_fill_from(damage.position);
 }
 
 // Starts an empty log after the snapshot, with a new segment number. Used if no segment is
 // readable.
-absl::Status WalRecovery::restart_after_snapshot(const std::vector<uint64_t>& numbers) {
+absl::Status WalRecovery::restart_after_snapshot(uint64_t after_segment) {
   BOOKSTORE_RETURN_IF_ERROR(disk_.sync_directory());
-  wal_.segment_ = numbers.back();
-  wal_.segments_.clear();
-  wal_.chain_ = 0;
+  wal_.segment_ = after_segment;
   wal_.last_index_ = wal_.synced_index_ = snapshot_index();
   wal_.last_term_ = wal_.options_.snapshot_term;
-  last_batch_ = {};
   return wal_.roll();
-}
-
-absl::Status WalRecovery::corruption_error(const WalBreak& damage) const {
-  return absl::DataLossError(
-      absl::StrCat("the order log is damaged in ", segment_name(damage.segment), " at byte ",
-                   damage.position, ", after entry ", wal_.last_index_,
-                   ", and acknowledged entries are affected; the log was not modified: ",
-                   "restore the directory from a backup"));
-}
-
-absl::Status WalRecovery::missing_prefix_error(uint64_t last_index) const {
-  return absl::DataLossError(absl::StrCat(
-      "the order log begins after entry ", last_index,
-      snapshot_index() == 0
-          ? std::string(", and no readable snapshot covers the earlier entries")
-          : absl::StrCat(", but the newest readable snapshot ends at entry ", snapshot_index()),
-      ", so accepted orders are lost; restore the directory from a backup"));
-}
-
-// A snapshot covers only entries that were synced to the log, so the log has lost its tail.
-absl::Status WalRecovery::behind_snapshot_error() const {
-  return absl::DataLossError(absl::StrCat(
-      "the order log ends at entry ", wal_.last_index_, ", but its snapshot ends at entry ",
-      snapshot_index(), ", so entries are lost; restore the directory from a backup"));
 }
 
 }  // namespace bookstore::order_executor

@@ -16,6 +16,7 @@ namespace wire = contracts::executor;
 
 constexpr base::DurationMs kAddressGossipMs = 1'000;
 constexpr base::DurationMs kReconnectMs = 200;
+constexpr base::DurationMs kRefusalLogIntervalMs = 10'000;
 constexpr int kCallsMax = 2;  // concurrent calls per peer
 
 absl::Status reject_messages(std::string_view reason) {
@@ -35,6 +36,9 @@ void write(const PeerMetadata& metadata, wire::DeliverRequest& request) {
   request.set_max_writable_format(metadata.max_writable_format);
   request.set_cluster_format(metadata.cluster_format);
   request.set_cluster_version(metadata.cluster_version);
+  request.set_repairing(metadata.repairing);
+  request.set_cluster_id(metadata.cluster_id);
+  request.set_incarnation(metadata.incarnation);
   if (metadata.hash_round.index == 0) return;
   wire::StateHashRound& hash_round = *request.mutable_hash_round();
   hash_round.set_term(metadata.hash_round.term);
@@ -49,7 +53,10 @@ PeerMetadata read_metadata(const wire::DeliverRequest& request) {
                         .max_readable_format = request.max_readable_format(),
                         .max_writable_format = request.max_writable_format(),
                         .cluster_format = request.cluster_format(),
-                        .cluster_version = request.cluster_version()};
+                        .cluster_version = request.cluster_version(),
+                        .repairing = request.repairing(),
+                        .cluster_id = request.cluster_id(),
+                        .incarnation = request.incarnation()};
   metadata.hash_round.term = request.hash_round().term();
   metadata.hash_round.index = request.hash_round().index();
   for (const auto& [member, hash] : request.hash_round().hashes()) {
@@ -142,6 +149,10 @@ void GrpcTransport::send(std::vector<RaftDriver::PeerMessage> messages, PeerMeta
   std::vector<std::pair<Reply, wire::DeliverReply>> replies;
   {
     const std::lock_guard lock(mutex_);
+    // Messages that were queued for a replaced cluster must not be sent under the new id.
+    if (metadata.cluster_id != metadata_.cluster_id) {
+      for (auto& [id, peer] : peers_) peer.drop_waiting();
+    }
     metadata_ = std::move(metadata);
     for (const RaftDriver::PeerMessage& peer_message : messages) {
       const auto found = peers_.find(peer_message.to);
@@ -222,29 +233,84 @@ void GrpcTransport::call_ended(raft::NodeId id, const absl::StatusOr<wire::Deliv
     const std::lock_guard lock(mutex_);
     Peer& peer = peers_.at(id);
     --peer.calls;
-    if (!reply.ok()) {
-      peer.waiting.clear();
-      peer.waiting_bytes = 0;
-      peer.urgent = false;
-    }
+    if (!reply.ok()) peer.drop_waiting();
     if (stopping_) return;
   }
   if (!reply.ok()) return on_unreachable_(id);
   if (reply->has_piggyback()) {
     auto messages = read(reply->piggyback());
-    if (messages.ok()) on_messages_(id, *std::move(messages), read_metadata(reply->piggyback()));
+    if (messages.ok())
+      handlers_.on_messages(id, *std::move(messages), read_metadata(reply->piggyback()));
   }
   call(id);
 }
 
-absl::StatusOr<std::vector<RaftDriver::Content>> GrpcTransport::read(
-    const wire::DeliverRequest& request) {
-  if (request.cluster() != config_.cluster) {
+void GrpcTransport::join(const JoinRequest& request, OnJoinResponse on_response) {
+  std::vector<std::pair<raft::NodeId, Connection*>> idle;
+  {
+    const std::lock_guard lock(mutex_);
+    for (auto& [id, peer] : peers_) {
+      if (stopping_ || std::exchange(peer.joining, true)) continue;
+      peer.connection->users += 2;  // as in call()
+      idle.emplace_back(id, peer.connection.get());
+    }
+  }
+  wire::JoinRequest sent;
+  sent.set_cluster(config_.cluster);
+  sent.set_cluster_id(request.cluster_id);
+  sent.set_from(config_.id);
+  sent.set_address(request.address);
+  sent.set_incarnation(request.incarnation);
+  sent.set_nonce(request.nonce);
+  for (const auto& [id, connection] : idle) {
+    sent.set_to(id);
+    connection->client->call(
+        wire::kJoin, sent, {.deadline = base::Deadline::after(clock_, config_.timeout_ms)},
+        [this, on_response, id = id,
+         connection = connection](absl::StatusOr<wire::JoinReply> reply) {
+          if (reply.ok()) {
+            on_response(id, {reply->knows_cluster(), reply->admitted_term(), reply->rejection()});
+          }
+          const std::lock_guard lock(mutex_);
+          peers_.at(id).joining = false;
+          --connection->users;
+        });
+    release(*connection);
+  }
+}
+
+absl::Status GrpcTransport::check_addressee(const std::string& cluster, raft::NodeId from,
+                                            raft::NodeId to) const {
+  if (cluster != config_.cluster) {
     return reject_messages("the messages are for another executor cluster");
   }
-  if (request.to() != config_.id || request.from() == config_.id) {
+  if (to != config_.id || from == config_.id) {
     return reject_messages("the messages are for another member");
   }
+  return absl::OkStatus();
+}
+
+void GrpcTransport::log_refusal(const wire::DeliverRequest& request, const absl::Status& reason) {
+  const base::SteadyMs now_ms = clock_.steady_ms();
+  {
+    const std::lock_guard lock(mutex_);
+    if (refusal_logged_ms_ && now_ms - *refusal_logged_ms_ < kRefusalLogIntervalMs) return;
+    refusal_logged_ms_ = now_ms;
+  }
+  telemetry::log(telemetry::Level::kWarning, "peer_refused",
+                 {{"member", std::to_string(request.from())},
+                  {"address", request.address()},
+                  {"reason", base::str(reason.message())}});
+}
+
+absl::StatusOr<std::vector<RaftDriver::Content>> GrpcTransport::read(
+    const wire::DeliverRequest& request) {
+  absl::Status accepted = check_addressee(request.cluster(), request.from(), request.to());
+  if (accepted.ok() && handlers_.check_peer) {
+    accepted = handlers_.check_peer(request.from(), read_metadata(request));
+  }
+  if (absl::IsFailedPrecondition(accepted)) log_refusal(request, accepted);
+  if (!accepted.ok()) return accepted;
   update_peer(request.from(), request.address());
   for (const wire::Peer& known : request.known_peers()) {
     if (address(known.id()).empty()) update_peer(known.id(), known.address());
@@ -279,8 +345,30 @@ void GrpcTransport::release_held_replies() {
   }
 }
 
-void GrpcTransport::serve(rpc::Server& server, OnMessages on_messages) {
-  on_messages_ = std::move(on_messages);
+void GrpcTransport::serve_join(rpc::Server& server) {
+  server.handle_async(
+      wire::kJoin, [this](const std::shared_ptr<rpc::ServerCall>&, const wire::JoinRequest& request,
+                          const std::function<void(absl::StatusOr<wire::JoinReply>)>& respond) {
+        const absl::Status addressed =
+            check_addressee(request.cluster(), request.from(), request.to());
+        if (!addressed.ok()) return respond(addressed);
+        if (!handlers_.on_join) return respond(absl::UnimplementedError("no members are admitted"));
+        handlers_.on_join({request.cluster_id(), request.from(), request.address(),
+                           request.incarnation(), request.nonce()},
+                          [respond](absl::StatusOr<JoinResponse> response) {
+                            if (!response.ok()) return respond(response.status());
+                            wire::JoinReply reply;
+                            reply.set_knows_cluster(response->knows_cluster);
+                            reply.set_admitted_term(response->admitted_term);
+                            reply.set_rejection(response->rejection);
+                            respond(reply);
+                          });
+      });
+}
+
+void GrpcTransport::serve(rpc::Server& server, Handlers handlers) {
+  handlers_ = std::move(handlers);
+  serve_join(server);
   server.handle_async(
       wire::kDeliver, [this](const std::shared_ptr<rpc::ServerCall>&,
                              const wire::DeliverRequest& request, const Reply& reply) {
@@ -288,9 +376,9 @@ void GrpcTransport::serve(rpc::Server& server, OnMessages on_messages) {
         if (!messages.ok()) return reply(messages.status());
         const bool waits = request.allow_piggyback() &&
                            std::any_of(messages->begin(), messages->end(), expects_response);
-        // Hold the reply first, because responses may be sent before on_messages_ returns.
+        // Hold the reply first, because responses may be sent before on_messages returns.
         if (waits) hold_reply(request.from(), reply);
-        on_messages_(request.from(), *std::move(messages), read_metadata(request));
+        handlers_.on_messages(request.from(), *std::move(messages), read_metadata(request));
         if (!waits) reply(wire::DeliverReply());
       });
 }

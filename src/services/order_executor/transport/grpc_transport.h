@@ -53,9 +53,19 @@ class GrpcTransport final : public Transport {
   // Waits for the callbacks of calls in flight.
   ~GrpcTransport() override;
 
-  // Registers the Deliver handler. Call before server.start(). `on_messages` must stay valid until
-  // the server's last call has ended.
-  void serve(rpc::Server& server, OnMessages on_messages);
+  struct Handlers {
+    OnMessages on_messages;
+
+    // If this returns an error, the call is rejected before any address is learned from it.
+    std::function<absl::Status(raft::NodeId, const PeerMetadata&)> check_peer = {};
+    std::function<void(JoinRequest, std::function<void(absl::StatusOr<JoinResponse>)>)> on_join =
+        {};
+  };
+
+  // Registers the ExecutorPeers service. Call before server.start() and before the first send().
+  // The handlers must stay valid until the server's last call has ended.
+  void serve(rpc::Server& server, Handlers handlers);
+
   // Sends all held replies and stops holding new ones. Call before the server shuts down.
   void release_held_replies();
 
@@ -63,6 +73,7 @@ class GrpcTransport final : public Transport {
     on_unreachable_ = std::move(on_unreachable);
   }
   void send(std::vector<RaftDriver::PeerMessage> messages, PeerMetadata metadata) override;
+  void join(const JoinRequest& request, OnJoinResponse on_response) override;
   std::string address(raft::NodeId id) const override;
   void update_peer(raft::NodeId id, const std::string& address) override;
   std::string cluster() const override { return config_.cluster; }
@@ -85,10 +96,17 @@ class GrpcTransport final : public Transport {
     size_t waiting_bytes = 0;
     bool urgent = false;                   // a queued message must be sent without delay
     int calls = 0;                         // calls in flight
+    bool joining = false;                  // a Join call is in flight
     Reply held_reply;                      // the peer's last call, if held for piggybacking
     base::SteadyMs addresses_sent_ms = 0;  // when the address list was last sent to it
     // Null only in the destructor.
     std::unique_ptr<Connection> connection;
+
+    void drop_waiting() {
+      waiting.clear();
+      waiting_bytes = 0;
+      urgent = false;
+    }
   };
 
   void call(raft::NodeId id);
@@ -96,6 +114,11 @@ class GrpcTransport final : public Transport {
   // Destroys the retired connections that have no users. The caller must not hold `mutex_`.
   void destroy_idle_connections();
   void call_ended(raft::NodeId id, const absl::StatusOr<contracts::executor::DeliverReply>& reply);
+  void serve_join(rpc::Server& server);
+  absl::Status check_addressee(const std::string& cluster, raft::NodeId from,
+                               raft::NodeId to) const;
+  void log_refusal(const contracts::executor::DeliverRequest& request, const absl::Status& reason);
+
   // Validates and decodes a request, and learns the addresses in it.
   absl::StatusOr<std::vector<RaftDriver::Content>> read(
       const contracts::executor::DeliverRequest& request);
@@ -107,7 +130,7 @@ class GrpcTransport final : public Transport {
   const base::Clock& clock_;
   base::Random& random_;
   std::function<void(raft::NodeId)> on_unreachable_;
-  OnMessages on_messages_;
+  Handlers handlers_;
 
   mutable std::mutex mutex_;  // guards the fields below
   std::map<raft::NodeId, Peer> peers_;
@@ -115,6 +138,7 @@ class GrpcTransport final : public Transport {
   // Connections to former addresses, kept until their calls end. Bounded by the limit on calls in
   // flight per peer, which counts calls to all of the peer's addresses.
   std::vector<std::unique_ptr<Connection>> retired_;
+  std::optional<base::SteadyMs> refusal_logged_ms_;
   bool stopping_ = false;
   bool hold_replies_ = true;
 };

@@ -72,11 +72,11 @@ class GrpcTransportTest : public testing::Test {
     member.transport->start([](raft::NodeId) {});
     member.server =
         std::make_unique<rpc::Server>(rpc::Server::Config{.listen = address(id)}, clock_);
-    member.transport->serve(*member.server, [&member](raft::NodeId, const auto& messages,
-                                                      const PeerMetadata& metadata) {
+    member.transport->serve(*member.server, {[&member](raft::NodeId, const auto& messages,
+                                                       const PeerMetadata& metadata) {
       member.metadata = metadata;
       member.received.add(messages);
-    });
+    }});
     const auto started = member.server->start();
     ASSERT_TRUE(started.ok()) << started.status();
   }

@@ -20,6 +20,12 @@ struct PeerMetadata {
   std::string cluster_version;       // an executor version that can read that format
   // The current hash round with the sender's own hash; a leader includes all members' hashes.
   StateHashCheck::Round hash_round;
+
+  bool repairing = false;  // the sender does not vote until its log has been repaired
+
+  // The sender's identity; see PeerFilter.
+  std::string cluster_id = {};
+  uint64_t incarnation = 0;
 };
 
 }  // namespace bookstore::order_executor

@@ -4,6 +4,7 @@
 #include <string>
 #include <vector>
 
+#include "order_executor/member/join.h"
 #include "order_executor/replication/raft_driver.h"
 #include "order_executor/transport/peer_metadata.h"
 
@@ -18,6 +19,11 @@ class Transport {
   // of a peer whose messages may have been lost.
   virtual void start(std::function<void(raft::NodeId)> on_unreachable) = 0;
   virtual void send(std::vector<RaftDriver::PeerMessage> messages, PeerMetadata metadata) = 0;
+  // Sends `request` to every known peer that has none in flight. `on_response` is called, on any
+  // thread, for each peer that responds.
+  using OnJoinResponse = std::function<void(raft::NodeId, const JoinResponse&)>;
+  virtual void join(const JoinRequest& request, OnJoinResponse on_response) = 0;
+
   // Returns a member's address, or an empty string if it is not known yet.
   virtual std::string address(raft::NodeId id) const = 0;
   // Adds a peer or updates its address.

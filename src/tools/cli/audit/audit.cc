@@ -10,6 +10,7 @@
 namespace bookstore::cli {
 namespace {
 
+using postgres::Connection;
 using postgres::Statement;
 using postgres::Transaction;
 
@@ -23,14 +24,67 @@ constexpr Statement kPayments{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
     "FROM payment.published_audit ORDER BY name, subject LIMIT $1"};
 
+// The copy of the provider's ledger, and the orders that are not compared with it.
+constexpr char kCreateTemporaryTables[] =
+    "DISCARD TEMP;"
+    "CREATE TEMP TABLE provider_ledger (key text PRIMARY KEY, order_id text, kind text,"
+    "  outcome text, currency text, amount_minor bigint);"
+    "CREATE TEMP TABLE exempt (order_id text PRIMARY KEY)";
+constexpr Statement kDatabaseTime{"SELECT now()::text AS now"};
+constexpr Statement kCopyPage{
+    "INSERT INTO pg_temp.provider_ledger SELECT * FROM "
+    "unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::bigint[])"};
+constexpr Statement kCopySandbox{
+    "INSERT INTO pg_temp.provider_ledger "
+    "SELECT key, split_part(key, ':', 1), kind, outcome, currency, amount_minor "
+    "FROM sandbox.published_ledger"};
+// The copy precedes the snapshot, so every operation in it has its intent (docs/protocol.md M1).
+// However, it may lack operations whose outcome arrived after it began, at time $1; the next audit
+// checks those orders. Lost orders are reported by kLost only.
+constexpr Statement kExempt{
+    "INSERT INTO pg_temp.exempt SELECT order_id FROM payment.published_outcomes o "
+    "WHERE answered_at BETWEEN $1::timestamptz AND clock_timestamp()"
+    "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger p WHERE p.key = o.key) "
+    "UNION SELECT order_id FROM orders.published_lost_orders"};
+
+constexpr Statement kProvider{
+    "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
+    "FROM payment.audit_provider('pg_temp.provider_ledger') "
+    "WHERE NOT EXISTS (SELECT FROM pg_temp.exempt WHERE order_id = split_part(subject, ':', 1)) "
+    "ORDER BY name, subject LIMIT $1"};
+constexpr Statement kCapturesWithoutOrder{
+    "SELECT 'orphaned' AS name, order_id AS subject, 'an order for every capture' AS expected,"
+    "       format('a capture of %s %s and no order', amount_minor, currency) AS found,"
+    "       count(*) OVER () AS wrong "
+    "FROM pg_temp.provider_ledger p WHERE kind = 'capture' AND outcome = 'approved'"
+    "  AND NOT EXISTS (SELECT FROM orders.published_order_states o WHERE o.order_id = p.order_id)"
+    "  AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = p.order_id) "
+    "ORDER BY order_id LIMIT $1"};
+constexpr Statement kLost{
+    "SELECT 'lost' AS name, order_id AS subject, 'a resolved lost order' AS expected,"
+    "       CASE WHEN charged THEN format('unresolved; charged %s %s', amount_minor, currency)"
+    "            ELSE 'unresolved; not charged' END AS found, count(*) OVER () AS wrong "
+    "FROM orders.published_lost_orders WHERE resolved_at IS NULL ORDER BY order_id LIMIT $1"};
+
+constexpr Statement kUnfinished{
+    "SELECT order_id FROM orders.published_order_states "
+    "WHERE state IN ('accepted', 'executing', 'needs_attention')"};
+// $2 holds orders that were unfinished before the log was read and are not in it. An order leaves
+// the log only after its row is final (docs/protocol.md F3), so those still unfinished are lost.
+constexpr Statement kUnlogged{
+    "SELECT 'logged' AS name, order_id AS subject, 'an order in the executor''s log' AS expected,"
+    "       format('%s, but unknown to the leader', state) AS found, count(*) OVER () AS wrong "
+    "FROM orders.published_order_states WHERE order_id = ANY ($2::text[])"
+    "  AND state IN ('accepted', 'executing', 'needs_attention') ORDER BY order_id LIMIT $1"};
+
 // Cross-service invariants: an order's state must agree with its stock hold and its payment. An
 // order that is in flight or needs attention may be in any intermediate state. If $2 is true, an
-// in-flight order is itself a violation.
+// in-flight order is itself a violation. Captures are compared only if $3 is true.
 constexpr Statement kOrders{
     "WITH captures AS ("
-    "  SELECT split_part(authorisation, ':', 1) AS order_id, count(*) AS n,"
+    "  SELECT order_id, count(*) AS n,"
     "         sum(amount_minor) AS minor, min(currency) AS currency"
-    "  FROM sandbox.published_ledger WHERE kind = 'capture' AND outcome = 'approved' GROUP BY 1), "
+    "  FROM pg_temp.provider_ledger WHERE kind = 'capture' AND outcome = 'approved' GROUP BY 1), "
     "counted AS ("
     "  SELECT order_id, coalesce(o.state, 'no order') AS state, o.reason, o.total_minor,"
     "         o.currency, coalesce(h.state, 'none') AS hold, coalesce(p.state, 'none') AS payment,"
@@ -50,10 +104,12 @@ constexpr Statement kOrders{
     "         CASE WHEN state = 'completed' THEN format('1 capture of %s', total_minor)"
     "              ELSE '0 captures' END,"
     "         format('%s of %s; order %s', captures, coalesce(minor, 0), state) FROM counted"
-    "  WHERE captures > 1"
+    "  WHERE $3 AND state <> 'no order'"
+    "    AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = counted.order_id)"
+    "    AND (captures > 1"
     "     OR (captures = 1 AND (minor, captured_currency) IS DISTINCT FROM (total_minor, currency))"
     "     OR (captures <> (state = 'completed')::int"
-    "         AND state NOT IN ('submitting', 'accepted', 'executing', 'needs_attention'))"
+    "         AND state NOT IN ('submitting', 'accepted', 'executing', 'needs_attention')))"
     "  UNION ALL"
     "  SELECT 'executed', order_id,"
     "         CASE WHEN state = 'completed' THEN 'books and payment committed'"
@@ -82,7 +138,7 @@ constexpr Statement kCounts{
     "GROUP BY state "
     "UNION ALL SELECT 'holds ' || state, count(*) FROM inventory.published_holds GROUP BY state "
     "UNION ALL SELECT 'provider ' || kind || ' ' || outcome, count(*) "
-    "FROM sandbox.published_ledger GROUP BY kind, outcome "
+    "FROM pg_temp.provider_ledger GROUP BY kind, outcome "
     "UNION ALL SELECT 'copies free', coalesce(sum(greatest(free, 0)), 0) "
     "FROM inventory.published_stock"};
 
@@ -101,6 +157,100 @@ absl::Status collect_findings(Transaction& transaction, const Statement& query,
   return absl::OkStatus();
 }
 
+// What the audit reads before it takes its snapshot.
+struct ExternalInputs {
+  AuditReport report;            // findings and skipped checks so far
+  std::string provider_read_at;  // database time; empty if the provider could not be read
+  std::vector<std::string> unlogged_orders;
+};
+
+absl::Status copy_page(Connection& connection,
+                       const contracts::payment::ListProviderOperationsReply& page,
+                       base::Deadline deadline) {
+  std::vector<std::string_view> keys, order_ids, kinds, outcomes, currencies;
+  std::vector<int64_t> minors;
+  for (const auto& operation : page.operations()) {
+    keys.push_back(operation.key());
+    order_ids.push_back(operation.order_id());
+    kinds.push_back(operation.kind());
+    outcomes.push_back(operation.outcome());
+    currencies.push_back(operation.amount().currency());
+    minors.push_back(operation.amount().minor());
+  }
+  return connection
+      .query(kCopyPage, {keys, order_ids, kinds, outcomes, currencies, minors}, deadline)
+      .status();
+}
+
+absl::Status copy_provider_ledger(Connection& connection, const AuditSources& sources,
+                                  base::Deadline deadline, ExternalInputs& inputs) {
+  BOOKSTORE_RETURN_IF_ERROR(connection.run(kCreateTemporaryTables, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto started, connection.query(kDatabaseTime, {}, deadline));
+  if (!sources.read_provider) {
+    BOOKSTORE_RETURN_IF_ERROR(connection.query(kCopySandbox, {}, deadline).status());
+  } else if (const absl::Status read = sources.read_provider(
+                 [&](const auto& page) { return copy_page(connection, page, deadline); });
+             !read.ok()) {
+    inputs.report.not_checked.push_back(
+        "captures, authorisations and the payment ledger against the provider: " +
+        base::describe(read));
+    return connection.run("TRUNCATE pg_temp.provider_ledger", deadline);
+  }
+  inputs.provider_read_at = started[0].text("now");
+  return connection.run("ANALYZE pg_temp.provider_ledger", deadline);
+}
+
+absl::Status compare_with_executor(Connection& connection, const AuditSources& sources,
+                                   base::Deadline deadline, ExternalInputs& inputs) {
+  if (!sources.read_executor) return absl::OkStatus();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kUnfinished, {}, deadline));
+  std::set<std::string> unfinished;
+  for (const auto row : rows) unfinished.insert(row.text("order_id"));
+  const ExecutorFindings found = sources.read_executor(std::move(unfinished));
+  if (!found.closed_reason.empty()) {
+    ++inputs.report.violations;
+    inputs.report.findings.push_back(
+        {"open", "checkout", "open", "closed: " + found.closed_reason});
+  }
+  if (found.missing_orders.ok()) {
+    inputs.unlogged_orders.assign(found.missing_orders->begin(), found.missing_orders->end());
+  } else {
+    inputs.report.not_checked.push_back("unfinished orders against the executor's log: " +
+                                        base::describe(found.missing_orders.status()));
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadline deadline,
+                                           const std::vector<std::string>& accepted, AuditMode mode,
+                                           const ExternalInputs& inputs) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      Transaction transaction,
+      Transaction::begin(connection, deadline,
+                         {.isolation = postgres::Isolation::kRepeatableRead}));
+  AuditReport report = inputs.report;
+  const auto collect = [&](const Statement& query, std::vector<postgres::Param> params) {
+    return collect_findings(transaction, query, std::move(params), report);
+  };
+  const int64_t limit = AuditReport::kFindingsMax;
+  const int64_t lost_limit = AuditReport::kLostOrdersMax;
+  const bool has_provider = !inputs.provider_read_at.empty();
+  BOOKSTORE_RETURN_IF_ERROR(collect(kLost, {lost_limit}));
+  BOOKSTORE_RETURN_IF_ERROR(collect(kUnlogged, {lost_limit, inputs.unlogged_orders}));
+  BOOKSTORE_RETURN_IF_ERROR(collect(kStock, {limit}));
+  if (has_provider) {
+    BOOKSTORE_RETURN_IF_ERROR(transaction.query(kExempt, {inputs.provider_read_at}).status());
+    BOOKSTORE_RETURN_IF_ERROR(collect(kCapturesWithoutOrder, {lost_limit}));
+    BOOKSTORE_RETURN_IF_ERROR(collect(kProvider, {limit}));
+  }
+  BOOKSTORE_RETURN_IF_ERROR(collect(kPayments, {limit}));
+  BOOKSTORE_RETURN_IF_ERROR(collect(kOrders, {limit, mode == AuditMode::kIdle, has_provider}));
+  BOOKSTORE_RETURN_IF_ERROR(collect(kAccepted, {limit, accepted}));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto count_rows, transaction.query(kCounts));
+  for (const auto row : count_rows) report.counts[row.text("name")] = row.int64("n");
+  return report;
+}
+
 }  // namespace
 
 std::string AuditReport::to_string() const {
@@ -109,6 +259,7 @@ std::string AuditReport::to_string() const {
     absl::StrAppend(&text, finding.invariant, " ", finding.subject, ": expected ", finding.expected,
                     ", found ", finding.found, "\n");
   }
+  for (const std::string& check : not_checked) absl::StrAppend(&text, "not checked: ", check, "\n");
   for (const auto& [name, n] : counts) absl::StrAppend(&text, n, " ", name, "\n");
   return text;
 }
@@ -123,29 +274,25 @@ json::Object AuditReport::to_json() const {
   }
   json::Object counts_json;
   for (const auto& [name, n] : counts) counts_json[name] = n;
+  json::Array not_checked_json;
+  for (const std::string& check : not_checked) not_checked_json.emplace_back(check);
   return {{"ok", ok()},
           {"violations", violations},
           {"findings", findings_json},
+          {"not_checked", not_checked_json},
           {"counts", counts_json}};
 }
 
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
-                                  const std::vector<std::string>& accepted, AuditMode mode) {
-  AuditReport report;
-  const auto run_queries = [&](Transaction& transaction) -> absl::Status {
-    report = {};
-    const int64_t limit = AuditReport::kFindingsMax;
-    BOOKSTORE_RETURN_IF_ERROR(collect_findings(transaction, kStock, {limit}, report));
-    BOOKSTORE_RETURN_IF_ERROR(collect_findings(transaction, kPayments, {limit}, report));
-    BOOKSTORE_RETURN_IF_ERROR(
-        collect_findings(transaction, kOrders, {limit, mode == AuditMode::kIdle}, report));
-    BOOKSTORE_RETURN_IF_ERROR(collect_findings(transaction, kAccepted, {limit, accepted}, report));
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto count_rows, transaction.query(kCounts));
-    for (const auto row : count_rows) report.counts[row.text("name")] = row.int64("n");
-    return absl::OkStatus();
-  };
-  BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
-      pool, deadline, run_queries, {.isolation = postgres::Isolation::kRepeatableRead}));
+                                  const std::vector<std::string>& accepted, AuditMode mode,
+                                  const AuditSources& sources) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool.acquire(deadline));
+  ExternalInputs inputs;
+  BOOKSTORE_RETURN_IF_ERROR(compare_with_executor(*connection, sources, deadline, inputs));
+  BOOKSTORE_RETURN_IF_ERROR(copy_provider_ledger(*connection, sources, deadline, inputs));
+  auto report = audit_snapshot(*connection, deadline, accepted, mode, inputs);
+  // The connection returns to the pool. If this fails, the next audit drops the tables.
+  connection->run("DISCARD TEMP", deadline).IgnoreError();
   return report;
 }
 

@@ -35,6 +35,10 @@ constexpr postgres::Statement kIntent{
 constexpr postgres::Statement kOperation{
     "INSERT INTO sandbox.operation (key, kind, authorisation, currency, amount_minor, outcome) "
     "VALUES ($1::text || ':' || $2::text, $2::text, $1::text || ':authorise', 'EUR', $4, $3)"};
+constexpr postgres::Statement kLostOrder{
+    "INSERT INTO orders.lost_order (order_id, charged, currency, amount_minor, items, source, "
+    "cause)"
+    " VALUES ($1, $2, 'EUR', 940, '', 'provider', '')"};
 
 class AuditTest : public testing::Test {
  protected:
@@ -77,8 +81,10 @@ class AuditTest : public testing::Test {
     return id;
   }
   // Returns the names of the violated invariants in query order, e.g. "charged captured".
-  std::string violated_invariants(const std::vector<std::string>& accepted = {}) {
-    const auto report = audit(database_->pool(), database_->deadline(), accepted);
+  std::string violated_invariants(const std::vector<std::string>& accepted = {},
+                                  const AuditSources& sources = {}) {
+    const auto report =
+        audit(database_->pool(), database_->deadline(), accepted, AuditMode::kIdle, sources);
     if (!report.ok()) return report.status().ToString();
     std::string names;
     for (const AuditFinding& finding : report->findings) {
@@ -208,6 +214,77 @@ TEST_F(AuditTest, DetectsFenceAboveHighestAndDisabledGuard) {
   EXPECT_EQ(violated_invariants(), "fence");
   sql({"ALTER TABLE inventory.participant DISABLE TRIGGER guard"});
   EXPECT_EQ(violated_invariants(), "fence fence");
+}
+
+TEST_F(AuditTest, NamesCaptureWithoutOrderUntilLostOrderIsResolved) {
+  const std::string id = base::make_order_id(database_->clock(), random_).value;
+  at_provider(id, "authorise", "approved");
+  at_provider(id, "capture", "approved");
+  EXPECT_EQ(violated_invariants(), "orphaned authorised captured");
+  sql(kLostOrder, {id, true});
+  EXPECT_EQ(violated_invariants(), "lost");
+  sql({"UPDATE orders.lost_order SET resolved_at = now(), note = 'refunded'"});
+  EXPECT_EQ(violated_invariants(), "");
+  sql(kLostOrder, {base::make_order_id(database_->clock(), random_).value, false});
+  EXPECT_EQ(violated_invariants(), "lost");
+}
+
+TEST_F(AuditTest, ReadsProviderFromSourceInsteadOfLocalSandbox) {
+  const std::string id = failed_order();  // its open authorisation is in the local sandbox only
+  sql({"DELETE FROM payment.ledger"});
+  contracts::payment::ListProviderOperationsReply page;
+  const AuditSources sources{.read_provider = [&](const auto& on_page) { return on_page(page); }};
+  EXPECT_EQ(violated_invariants({}, sources), "");
+  auto& capture = *page.add_operations();
+  capture.set_key(id + ":capture");
+  capture.set_order_id(id);
+  capture.set_kind("capture");
+  capture.set_outcome("approved");
+  EXPECT_EQ(violated_invariants({}, sources), "captured ledger charged");
+}
+
+TEST_F(AuditTest, OrderThatCompletesAfterProviderWasReadIsNoViolation) {
+  const auto read_then_sell = [&](const auto&) {
+    completed_order();
+    sql({"UPDATE payment.ledger SET answered_at = now()"});
+    return absl::OkStatus();
+  };
+  EXPECT_EQ(violated_invariants({}, {.read_provider = read_then_sell}), "");
+  const auto read_nothing = [](const auto&) { return absl::OkStatus(); };
+  EXPECT_EQ(violated_invariants({}, {.read_provider = read_nothing}),
+            "captured ledger ledger charged");
+}
+
+TEST_F(AuditTest, UnreachableSourcesFailTheAuditWithoutFindings) {
+  completed_order();
+  const absl::Status down = absl::UnavailableError("down");
+  const auto report = audit(database_->pool(), database_->deadline(), {}, AuditMode::kIdle,
+                            {.read_provider = [&](const auto&) { return down; },
+                             .read_executor =
+                                 [&](auto) {
+                                   return ExecutorFindings{"", down};
+                                 }});
+  ASSERT_TRUE(report.ok()) << report.status();
+  EXPECT_FALSE(report->ok());
+  EXPECT_EQ(report->violations, 0);
+  EXPECT_EQ(report->not_checked.size(), 2u);
+}
+
+TEST_F(AuditTest, NamesClosedCheckoutAndOnlyOrdersThatStayUnfinishedOutsideTheLog) {
+  const std::string lost = new_order("accepted");
+  const std::string finishing = new_order("executing");
+  const auto read_empty_log = [&](std::set<std::string> unfinished) {
+    sql({"UPDATE orders.orders SET state = 'failed', reason = 'out_of_stock' WHERE order_id = $1"},
+        {finishing});
+    new_order("accepted");
+    return ExecutorFindings{"the log is older", std::move(unfinished)};
+  };
+  const auto report = audit(database_->pool(), database_->deadline(), {}, AuditMode::kUnderLoad,
+                            {.read_executor = read_empty_log});
+  ASSERT_TRUE(report.ok()) << report.status();
+  ASSERT_EQ(report->findings.size(), 2u) << report->to_string();
+  EXPECT_EQ(report->findings[0].found, "closed: the log is older");
+  EXPECT_EQ(report->findings[1].subject, lost);
 }
 
 }  // namespace

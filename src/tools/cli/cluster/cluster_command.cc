@@ -16,9 +16,9 @@
 #include "executor_client/client.h"
 #include "executor_client/cluster_report.h"
 #include "platform/certificates.h"
-#include "platform/cluster_bootstrap.h"
+#include "platform/cluster_startup.h"
 #include "platform/state/endpoints.h"
-#include "rpc/health.h"
+#include "platform/supervisor/status_file.h"
 #include "rpc/transport.h"
 #include "terminal/console.h"
 
@@ -34,29 +34,20 @@ constexpr base::DurationMs kChangeTimeoutMs = 10'000;
 constexpr base::DurationMs kCatchUpTimeoutMs = 300'000;  // a new member must receive every order
 constexpr base::DurationMs kStatusPollIntervalMs = 200;
 
-absl::Status choose_transport(const ClusterOptions& options) {
-  using rpc::Transport;
-  if (!options.certificates.empty()) {
-    const auto files = platform::certificate_files(options.certificates, "operator");
-    BOOKSTORE_RETURN_IF_ERROR(
-        crypto::check_identity(files.authorities, files.certificate, files.key));
-    Transport::use(std::make_shared<const Transport>(files));
-  } else if (options.plaintext) {
-    Transport::use(std::make_shared<const Transport>(Transport::Plaintext::kEverywhere));
-  }
-  for (const std::string& member : options.members) {
-    if (Transport::of_process()->allows(member).ok()) continue;
-    return absl::FailedPreconditionError(
-        member +
-        " is a remote host: specify --certificates DIR with ca.pem and operator.pem (see "
-        "'./bookstore certificates'), or use --plaintext");
-  }
-  return absl::OkStatus();
-}
+// The cluster's report, whose issues include those of the other processes.
+struct Diagnosis {
+  ClusterReport report;
+  std::vector<std::string> not_checked;  // checks that could not run
+};
 
-bool inventory_responds(const platform::Endpoints& endpoints, const base::Clock& clock) {
-  rpc::HealthCheck check("inventory", endpoints.grpc_address("inventory"), clock);
-  return check.check(base::Deadline::after(clock, kStatusTimeoutMs)).ok();
+// Returns true if `issue` only repeats a reason that the report already gives.
+bool repeats_report(const std::string& issue, const ClusterReport& report) {
+  const auto repeats = [&](const std::string& reason) {
+    return !reason.empty() && issue.ends_with(reason);
+  };
+  const auto repeats_member = [&](const ClusterReport::Row& row) { return repeats(row.problem); };
+  return repeats(report.closure.reason) || std::ranges::any_of(report.issues, repeats) ||
+         (issue.starts_with("executor") && std::ranges::any_of(report.members, repeats_member));
 }
 
 // A client for the members given in the options and any further members that they report.
@@ -91,19 +82,24 @@ class ClusterConnection {
     }
     return executor_client::report_cluster(status);
   }
-  // As report(), but for a local platform also checks whether the orchestrators accept orders.
-  ClusterReport fetch_full_report() {
+  // As fetch_report(), but also checks the supervisor and every process of a local platform.
+  Diagnosis diagnose(const ClusterOptions& options) {
     ClusterReport report = fetch_report();
-    if (!platform_) return report;
-    // Lists these first, because a database outage also explains inventory and payment failures.
-    const std::vector<std::string> messages = readiness_issues(*platform_, clock_);
-    report.issues.insert(report.issues.begin(), messages.begin(), messages.end());
-    // Probes inventory directly: no orchestrator calls it, and the leader detects an outage only
-    // when it executes an order.
-    if (report.issues.empty() && !inventory_responds(*platform_, clock_))
-      report.issues.push_back("inventory is not responding, so the next order will wait; " +
-                              std::string(kHungProcessHint));
-    return report;
+    if (!platform_) {
+      return {std::move(report),
+              {"the database's cluster id, the other services, the certificates and the payment "
+               "provider: --members reaches only the executors; query /readyz of each process"}};
+    }
+    ReadinessSummary summary = summarize_readiness(query_readiness(*platform_, clock_));
+    std::erase_if(summary.issues, [&](const auto& issue) { return repeats_report(issue, report); });
+    const std::string supervisor =
+        platform::supervisor_issue(platform::StateDir(options.state), clock_);
+    if (!supervisor.empty()) summary.issues.push_back(supervisor);
+    // A database outage also explains inventory and payment failures, so only a closure precedes
+    // these issues.
+    report.issues.insert(report.issues.begin() + (report.closure.code.empty() ? 0 : 1),
+                         summary.issues.begin(), summary.issues.end());
+    return {std::move(report), std::move(summary.not_checked)};
   }
   // Returns the status of the process at `address`, which need not be a cluster member.
   absl::StatusOr<executor::StatusReply> member_status(const std::string& address) {
@@ -174,16 +170,32 @@ void print_cluster(const ClusterReport& report) {
                  "address", "version", "max format"},
                 rows);
   if (!report.name.empty()) console.line(absl::StrCat("cluster: ", report.name));
+  if (!report.cluster_id.empty()) console.line("cluster id: " + report.cluster_id);
   console.line(report.leader == 0
-                   ? "orders: unknown while there is no leader; accepted orders are retained"
+                   ? "orders: unknown while there is no leader"
                    : absl::StrCat("orders: ", report.waiting, " waiting, ", report.executing,
                                   " executing, ", report.needs_attention, " need attention"));
   if (report.format != 0) console.line(format_line(report));
   for (const std::string& message : report.issues) console.line(message);
 }
 
-int exit_code_of(const ClusterReport& report) {
-  return report.leader == 0 ? kCtlUnreachable : kCtlSuccess;
+void print_diagnosis(const Diagnosis& diagnosis) {
+  const ClusterReport& report = diagnosis.report;
+  terminal::Console console(stdout);
+  if (report.issues.empty()) {
+    console.line(absl::StrCat(
+        diagnosis.not_checked.empty() ? "cluster is healthy" : "the checks that ran have passed",
+        ": member ", report.leader, " is the leader in term ", report.term));
+  }
+  for (const std::string& issue : report.issues) console.line(issue);
+  for (const std::string& check : diagnosis.not_checked) console.line("not checked: " + check);
+  if (!report.cluster_id.empty()) console.line("cluster id: " + report.cluster_id);
+}
+
+void print_diagnosis_json(const Diagnosis& diagnosis) {
+  json::Object object = executor_client::to_json(diagnosis.report);
+  object["not_checked"] = json::Array(diagnosis.not_checked.begin(), diagnosis.not_checked.end());
+  std::puts(json::write(object).c_str());
 }
 
 // Requests a membership or leadership change. Returns nullopt on success, else the exit code.
@@ -238,13 +250,15 @@ std::string join_error(ClusterConnection& cluster, uint64_t id, const std::strin
   const auto candidate = cluster.member_status(address);
   if (!candidate.ok()) {
     return absl::StrCat("no response from ", address, ": start member ", id, " there first with ",
-                        "'order_executor --member ", id, " --join --cluster ",
-                        report.name.empty() ? "NAME" : report.name, "'");
+                        "'order_executor --member ", id, " --cluster ",
+                        report.name.empty() ? "NAME" : report.name, " --members ...'");
   }
   if (candidate->member() != id) {
     return absl::StrCat("the process at ", address, " is member ", candidate->member(), ", not ",
                         id);
   }
+  if (candidate->state() == executor::MEMBER_STATE_REFUSED)
+    return absl::StrCat("member ", id, " is refused: ", candidate->not_ready_reason());
   if (!candidate->cluster().empty() && !report.name.empty() &&
       candidate->cluster() != report.name) {
     return absl::StrCat("member ", id, " was started for cluster '", candidate->cluster(),
@@ -257,8 +271,17 @@ int add(ClusterConnection& cluster, uint64_t id, const std::string& address) {
   if (const std::string error = join_error(cluster, id, address); !error.empty()) {
     return report_error(error, kCtlRejected);
   }
-  if (const auto exit_code = change(cluster, executor::CLUSTER_CHANGE_ADD, id, address)) {
-    return *exit_code;
+  // The leader admits a member with an empty data directory by itself. The request is needed only
+  // for a removed member that still has its log.
+  const ClusterReport before = cluster.fetch_report();
+  const bool admitted =
+      before.leader != 0 && std::ranges::any_of(before.members, [&](const auto& row) {
+        return row.id == id && row.address == address &&
+               (row.role == "learner" || row.role == "follower" || row.role == "leader");
+      });
+  if (!admitted) {
+    if (const auto exit_code = change(cluster, executor::CLUSTER_CHANGE_ADD, id, address))
+      return *exit_code;
   }
   const bool is_voter =
       wait_until(cluster, id, kCatchUpTimeoutMs, [id](const ClusterReport& report) {
@@ -275,31 +298,50 @@ int add(ClusterConnection& cluster, uint64_t id, const std::string& address) {
 
 }  // namespace
 
+absl::Status choose_transport(const ClusterOptions& options) {
+  using rpc::Transport;
+  if (!options.certificates.empty()) {
+    const auto files = platform::certificate_files(options.certificates, "operator");
+    BOOKSTORE_RETURN_IF_ERROR(
+        crypto::check_identity(files.authorities, files.certificate, files.key));
+    Transport::use(std::make_shared<const Transport>(files));
+  } else if (options.plaintext) {
+    Transport::use(std::make_shared<const Transport>(Transport::Plaintext::kEverywhere));
+  }
+  for (const std::string& member : options.members) {
+    if (Transport::of_process()->allows(member).ok()) continue;
+    return absl::FailedPreconditionError(
+        member +
+        " is a remote host: specify --certificates DIR with ca.pem and operator.pem (see "
+        "'./bookstore certificates'), or use --plaintext");
+  }
+  return absl::OkStatus();
+}
+
 int cluster_status(const ClusterOptions& options) {
   const auto cluster = ClusterConnection::find(options);
   if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
-  const ClusterReport report = (*cluster)->fetch_full_report();
+  const Diagnosis diagnosis = (*cluster)->diagnose(options);
   if (options.as_json) {
-    std::puts(json::write(executor_client::to_json(report)).c_str());
+    print_diagnosis_json(diagnosis);
   } else {
-    print_cluster(report);
+    print_cluster(diagnosis.report);
   }
-  return exit_code_of(report);
+  return diagnosis.report.leader == 0 ? kCtlUnreachable : kCtlSuccess;
 }
 
 int cluster_diagnose(const ClusterOptions& options) {
   const auto cluster = ClusterConnection::find(options);
   if (!cluster.ok()) return report_error(base::str(cluster.status().message()), kCtlUnreachable);
-  const ClusterReport report = (*cluster)->fetch_full_report();
-  if (report.issues.empty()) {
-    std::printf("cluster is healthy: member %llu is the leader in term %llu\n",
-                static_cast<unsigned long long>(report.leader),
-                static_cast<unsigned long long>(report.term));
+  const Diagnosis diagnosis = (*cluster)->diagnose(options);
+  if (options.as_json) {
+    print_diagnosis_json(diagnosis);
+  } else {
+    print_diagnosis(diagnosis);
   }
-  for (const std::string& message : report.issues) std::puts(message.c_str());
-  return report.issues.empty()                 ? kCtlSuccess
-         : exit_code_of(report) == kCtlSuccess ? kCtlRejected
-                                               : exit_code_of(report);
+  if (diagnosis.report.leader == 0) return kCtlUnreachable;
+  if (!diagnosis.report.issues.empty()) return kCtlRejected;
+  return diagnosis.not_checked.empty() ? kCtlSuccess : kCtlIncomplete;
 }
 
 int cluster_add(const ClusterOptions& options, uint64_t id, const std::string& address) {

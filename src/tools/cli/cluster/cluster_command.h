@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/status.h"
 #include "platform/state/install_paths.h"
 
 namespace bookstore::cli {
@@ -23,9 +24,14 @@ struct ClusterOptions {
   bool as_json = false;
 };
 
+// Selects TLS or plaintext for this process's gRPC calls. Returns an error if the certificates are
+// invalid, or if `options.members` has a remote host and neither was specified.
+absl::Status choose_transport(const ClusterOptions& options);
+
 // Prints each member's role and log position, the order counts and any problems.
 int cluster_status(const ClusterOptions& options);
-// Prints only the current problems and their remedies. Returns kCtlSuccess only if there are none.
+// Prints only the current problems and their remedies. Returns kCtlSuccess only if every check ran
+// and passed, and kCtlIncomplete if those that ran have passed.
 int cluster_diagnose(const ClusterOptions& options);
 // Adds member `id`, which must already be running at `address` (HOST:PORT), and waits up to 5
 // minutes until it is a voter. After a timeout it remains a member and continues to catch up.

@@ -6,6 +6,7 @@
 #include "absl/strings/numbers.h"
 #include "cli/cluster/cluster_command.h"
 #include "cli/command_summary.h"
+#include "cli/recovery/reconcile_command.h"
 #include "platform/state/address.h"
 
 namespace bookstore::cli {
@@ -72,23 +73,28 @@ void add_status_commands(CLI::App& cluster, const ClusterArgumentsPtr& arguments
   status->footer("'lag' is the number of log entries by which a member trails the leader.");
   CLI::App* const why_command = add_command(
       cluster, arguments, "why", "Diagnose problems, such as why orders are not accepted");
+  why_command->add_flag("--json", arguments->options.as_json, "print JSON");
+  why_command->footer(
+      "Checks the executors, every other service, the supervisor and the certificates. With\n"
+      "--members, only the executors can be checked.\n"
+      "Exit codes: 0 healthy, 1 problem, 3 no leader, 5 some checks could not run.");
   why_command->callback(
       [arguments, &exit_code] { exit_code = cluster_diagnose(arguments->options); });
 }
 
 void add_membership_commands(CLI::App& cluster, const ClusterArgumentsPtr& arguments,
                              int& exit_code) {
-  CLI::App* const add = add_command(cluster, arguments, "add", "Add a member to the cluster");
-  add_member(*add, arguments->id, "member", "id of the new member; must never have been used");
+  CLI::App* const add =
+      add_command(cluster, arguments, "add", "Add a running member and wait until it is a voter");
+  add_member(*add, arguments->id, "member", "id of the member");
   add_address(*add, arguments);
   add->callback([arguments, &exit_code] {
     exit_code = cluster_add(arguments->options, arguments->id, arguments->address);
   });
   add->footer(
-      "First start the new member with an empty data folder:\n"
-      "  order_executor --member ID --join --cluster NAME\n"
-      "'cluster status' shows the cluster's NAME. The member becomes a voter once it has caught "
-      "up.");
+      "A member with a new id and an empty data folder is admitted automatically when it starts:\n"
+      "  order_executor --member ID --cluster NAME --members ID=HOST:PORT,...\n"
+      "This command is needed only for a removed member that still has its log.");
   CLI::App* const remove =
       add_command(cluster, arguments, "remove", "Remove a member from the cluster");
   add_member(*remove, arguments->id, "member", "id of the member to remove");
@@ -140,6 +146,7 @@ void add_cluster(CLI::App& app, int& exit_code) {
   add_status_commands(*cluster, arguments, exit_code);
   add_membership_commands(*cluster, arguments, exit_code);
   add_settings(*cluster, arguments, exit_code);
+  add_force_new(*cluster, exit_code);
 }
 
 }  // namespace bookstore::cli

@@ -1,16 +1,42 @@
 #include "cli/local/readiness_text.h"
 
+#include <future>
+#include <map>
+#include <utility>
+
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/deadline.h"
+#include "base/health_issue.h"
+#include "base/status.h"
 #include "cli/demo/shop_client.h"
 #include "http/client.h"
-#include "json/json.h"
+#include "platform/os/ports.h"
 #include "postgres/health_probe.h"
+#include "rpc/health.h"
 
 namespace bookstore::cli {
 namespace {
 
 constexpr base::DurationMs kReadyzMs = 1'000;
+
+absl::StatusOr<json::Value> get_readyz(uint16_t port, const base::Clock& clock) {
+  http::Client client("127.0.0.1", port, clock);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto response,
+      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kReadyzMs)));
+  return json::parse(response.body).value_or(json::Value());
+}
+
+// The gRPC server can hang or stop accepting connections while /readyz still responds.
+absl::StatusOr<json::Value> query_service(const platform::Endpoints& endpoints,
+                                          const std::string& service, const base::Clock& clock) {
+  rpc::HealthCheck check(service.substr(0, service.find('-')), endpoints.grpc_address(service),
+                         clock);
+  BOOKSTORE_RETURN_IF_ERROR(check.check(base::Deadline::after(clock, kReadyzMs)));
+  return get_readyz(
+      static_cast<uint16_t>(endpoints.grpc.at(service) + platform::kMetricsPortOffset), clock);
+}
 
 bool is_false(const json::Value& check, const char* name) {
   const json::Object* const fields = check.if_object();
@@ -18,48 +44,78 @@ bool is_false(const json::Value& check, const char* name) {
   return value != nullptr && value->is_bool() && !value->get_bool();
 }
 
-}  // namespace
-
-std::vector<std::string> readiness_issues(const std::string& orchestrator,
-                                          const json::Value& readyz) {
-  std::vector<std::string> messages;
-  const json::Object* const report = readyz.if_object();
+const json::Array* checks_of(const ProcessReadiness& process) {
+  const json::Object* const report = process.readyz.ok() ? process.readyz->if_object() : nullptr;
   const json::Value* const checks = report == nullptr ? nullptr : report->if_contains("checks");
-  if (checks == nullptr || !checks->is_array())
-    return {orchestrator + " returned an invalid /readyz response"};
-  for (const json::Value& check : checks->get_array()) {
-    if (!is_false(check, "ready")) continue;
-    const std::string reason = text_at(check, "/reason");
-    const bool accepts_orders =
-        is_false(check, "required") || text_at(check, "/code") == postgres::kOneServer;
-    messages.push_back(
-        absl::StrCat(orchestrator, accepts_orders ? " is degraded: " : " is not accepting orders: ",
-                     text_at(check, "/name"), ": ", reason));
-    if (text_at(check, "/code") == "unresponsive")
-      absl::StrAppend(&messages.back(), "; ", kHungProcessHint);
-  }
-  return messages;
+  return checks == nullptr ? nullptr : checks->if_array();
 }
 
-std::vector<std::string> readiness_issues(const platform::Endpoints& endpoints,
-                                          const base::Clock& clock) {
-  std::vector<std::string> messages;
+std::string no_readyz_issue(const ProcessReadiness& process) {
+  if (process.readyz.ok()) return process.name + " returned an invalid /readyz response";
+  if (absl::IsDeadlineExceeded(process.readyz.status()))
+    return absl::StrCat(process.name, " is not responding; ", kHungProcessHint);
+  return absl::StrCat(process.name, " is not responding: ", process.readyz.status().message());
+}
+
+// Returns the message for a failed check, without the name of the process.
+std::string describe_failed_check(const std::string& process, const json::Value& check) {
+  const std::string code = text_at(check, "/code");
+  const char* effect = "not ready";
+  if (is_false(check, "required") || code == postgres::kOneServer) {
+    effect = "degraded";
+  } else if (process.starts_with("orchestrator") && code != "two_leaders") {
+    effect = "not accepting orders";
+  }
+  return absl::StrCat(effect, ": ", text_at(check, "/name"), ": ", text_at(check, "/reason"),
+                      code == "unresponsive" ? absl::StrCat("; ", kHungProcessHint) : "");
+}
+
+}  // namespace
+
+std::vector<ProcessReadiness> query_readiness(const platform::Endpoints& endpoints,
+                                              const base::Clock& clock) {
+  std::vector<std::future<ProcessReadiness>> pending;
   for (int instance = 1; instance <= endpoints.orchestrators; ++instance) {
-    const std::string name = absl::StrCat("orchestrator ", endpoints.http_address(instance));
-    http::Client client("127.0.0.1", endpoints.http_port_of(instance), clock);
-    const auto response =
-        client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kReadyzMs));
-    if (!response.ok()) {
-      const bool hangs = absl::IsDeadlineExceeded(response.status());
-      messages.push_back(absl::StrCat(name, " is not responding", hangs ? "; " : "",
-                                      hangs ? kHungProcessHint : ""));
+    pending.push_back(std::async(std::launch::async, [&, instance] {
+      return ProcessReadiness{"orchestrator " + endpoints.http_address(instance),
+                              get_readyz(endpoints.http_port_of(instance), clock)};
+    }));
+  }
+  for (const auto& entry : endpoints.grpc) {
+    pending.push_back(std::async(std::launch::async, [&, service = entry.first] {
+      return ProcessReadiness{service, query_service(endpoints, service, clock)};
+    }));
+  }
+  std::vector<ProcessReadiness> processes;
+  for (auto& process : pending) processes.push_back(process.get());
+  return processes;
+}
+
+ReadinessSummary summarize_readiness(const std::vector<ProcessReadiness>& processes) {
+  ReadinessSummary summary;
+  std::map<std::string, std::vector<std::string>> processes_by_failure;
+  for (const ProcessReadiness& process : processes) {
+    const json::Array* const checks = checks_of(process);
+    if (checks == nullptr) {
+      summary.issues.push_back(no_readyz_issue(process));
+      summary.not_checked.push_back("the readiness checks of " + process.name);
       continue;
     }
-    const auto readyz = json::parse(response->body);
-    for (std::string& message : readiness_issues(name, readyz.value_or(json::Value())))
-      messages.push_back(std::move(message));
+    for (const json::Value& check : *checks) {
+      if (!is_false(check, "ready")) continue;
+      if (text_at(check, "/code") == base::HealthIssue::kNotChecked) {
+        summary.not_checked.push_back(absl::StrCat(text_at(check, "/name"), " of ", process.name,
+                                                   ": ", text_at(check, "/reason")));
+      } else {
+        processes_by_failure[describe_failed_check(process.name, check)].push_back(process.name);
+      }
+    }
   }
-  return messages;
+  for (const auto& [failure, names] : processes_by_failure) {
+    summary.issues.push_back(
+        absl::StrCat(absl::StrJoin(names, ", "), names.size() == 1 ? " is " : " are ", failure));
+  }
+  return summary;
 }
 
 }  // namespace bookstore::cli

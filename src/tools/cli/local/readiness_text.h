@@ -3,26 +3,36 @@
 #include <string>
 #include <vector>
 
+#include "absl/status/statusor.h"
 #include "base/clock.h"
-#include "json/fwd.h"
+#include "json/json.h"
 #include "platform/state/endpoints.h"
 
 namespace bookstore::cli {
 
 // Hint appended to a message about an unresponsive process.
 inline constexpr char kHungProcessHint[] =
-    "hung processes are not restarted automatically: find the pid with './bookstore status' and "
-    "kill -9 it to force a restart";
+    "find the pid with './bookstore status' and kill -9 it to force a restart";
 
-// Queries /readyz of each orchestrator (HTTP API server), blocking up to 1 s for each, and returns
-// one message per reason why it rejects orders or is degraded. An empty result means that all are
-// healthy. Used by `cluster status` and `cluster why`, because orders can be rejected while the
-// executor cluster is healthy.
-std::vector<std::string> readiness_issues(const platform::Endpoints& endpoints,
-                                          const base::Clock& clock);
+// The health of one process: its /readyz body, or the error of the request or of its gRPC health
+// check. DEADLINE_EXCEEDED means that it hangs.
+struct ProcessReadiness {
+  std::string name;  // such as "fraud-2" or "orchestrator 127.0.0.1:8080"
+  absl::StatusOr<json::Value> readyz;
+};
 
-// As above, for the /readyz body of one orchestrator. `orchestrator` is its name in the messages.
-std::vector<std::string> readiness_issues(const std::string& orchestrator,
-                                          const json::Value& readyz);
+// Queries every orchestrator and service of a local platform in parallel. Blocks for up to 2 s.
+std::vector<ProcessReadiness> query_readiness(const platform::Endpoints& endpoints,
+                                              const base::Clock& clock);
+
+// The platform is healthy only if both lists are empty.
+struct ReadinessSummary {
+  std::vector<std::string> issues;       // one message per failed check
+  std::vector<std::string> not_checked;  // checks that could not run, each with the cause
+};
+
+// Describes the results for `cluster status` and `cluster why`. Services that fail a check for the
+// same reason share one message. Performs no I/O.
+ReadinessSummary summarize_readiness(const std::vector<ProcessReadiness>& processes);
 
 }  // namespace bookstore::cli

@@ -10,38 +10,64 @@ namespace {
 
 using ::testing::ElementsAre;
 using ::testing::IsEmpty;
+using ::testing::StartsWith;
 
-TEST(ReadinessIssues, DistinguishesRequiredFromOptionalChecks) {
-  const auto readyz = json::parse(R"({"ready": false, "checks": [
+ProcessReadiness with_checks(const std::string& name, const std::string& checks) {
+  return {name, json::parse(R"({"checks": [)" + checks + "]}")};
+}
+
+TEST(ReadinessSummary, DistinguishesRequiredFromOptionalChecks) {
+  const auto orchestrator = with_checks("orchestrator a:1", R"(
       {"name": "process", "ready": true, "required": true},
-      {"name": "executor", "ready": false, "required": true, "reason": "no order is sent there"},
-      {"name": "fraud", "ready": false, "required": false, "reason": "it cannot be reached"}]})");
-  ASSERT_TRUE(readyz.ok()) << readyz.status();
-  EXPECT_THAT(
-      readiness_issues("orchestrator 127.0.0.1:8080", *readyz),
-      ElementsAre("orchestrator 127.0.0.1:8080 is not accepting orders: executor: no order is "
-                  "sent there",
-                  "orchestrator 127.0.0.1:8080 is degraded: fraud: it cannot be reached"));
+      {"name": "executor", "ready": false, "required": true, "reason": "no leader"},
+      {"name": "fraud", "ready": false, "required": false, "reason": "unreachable"})");
+  EXPECT_THAT(summarize_readiness({orchestrator}).issues,
+              ElementsAre("orchestrator a:1 is degraded: fraud: unreachable",
+                          "orchestrator a:1 is not accepting orders: executor: no leader"));
 }
 
-TEST(ReadinessIssues, DatabaseWithOneServerIsOnlyDegraded) {
-  const auto readyz = json::parse(R"({"checks": [{"name": "postgresql", "ready": false,
-      "required": true, "code": "one_server", "reason": "in whatever words"}]})");
-  EXPECT_THAT(readiness_issues("it", *readyz),
-              ElementsAre(::testing::StartsWith("it is degraded")));
+TEST(ReadinessSummary, DatabaseWithOneServerIsOnlyDegraded) {
+  const auto payment = with_checks("payment", R"({"name": "postgresql", "ready": false,
+      "required": true, "code": "one_server", "reason": "no standby"})");
+  EXPECT_THAT(summarize_readiness({payment}).issues,
+              ElementsAre(StartsWith("payment is degraded")));
 }
 
-TEST(ReadinessIssues, EmptyWhenReadyAndReportsInvalidResponse) {
-  EXPECT_THAT(readiness_issues("it", *json::parse(R"({"ready": true, "checks": []})")), IsEmpty());
-  EXPECT_THAT(readiness_issues("it", json::Value()),
-              ElementsAre("it returned an invalid /readyz response"));
+TEST(ReadinessSummary, EmptyWhenReadyAndReportsInvalidResponse) {
+  const ReadinessSummary ready = summarize_readiness({with_checks("fraud", "")});
+  EXPECT_THAT(ready.issues, IsEmpty());
+  EXPECT_THAT(ready.not_checked, IsEmpty());
+  EXPECT_THAT(summarize_readiness({{"fraud", json::Value()}}).issues,
+              ElementsAre("fraud returned an invalid /readyz response"));
+}
+
+TEST(ReadinessSummary, HangingServiceIsReportedBesideOtherFindings) {
+  const std::string expiring = R"({"name": "certificate", "ready": false, "required": false,
+      "code": "certificate_expiring", "reason": "renew it"})";
+  const ReadinessSummary summary =
+      summarize_readiness({with_checks("executor", expiring),
+                           with_checks("executor-2", expiring),
+                           {"inventory", absl::DeadlineExceededError("timed out")}});
+  EXPECT_THAT(summary.issues,
+              ElementsAre(StartsWith("inventory is not responding; find the pid"),
+                          "executor, executor-2 are degraded: certificate: renew it"));
+  EXPECT_THAT(summary.not_checked, ElementsAre("the readiness checks of inventory"));
+}
+
+TEST(ReadinessSummary, CheckWithoutResultIsListedAsNotChecked) {
+  const auto payment = with_checks("payment", R"({"name": "provider_ledger", "ready": false,
+      "required": false, "code": "not_checked", "reason": "not checked yet"})");
+  EXPECT_THAT(summarize_readiness({payment}).not_checked,
+              ElementsAre("provider_ledger of payment: not checked yet"));
 }
 
 // No process listens on port 1.
-TEST(ReadinessIssues, ReportsUnreachableOrchestrator) {
+TEST(ReadinessSummary, ReportsUnreachableOrchestratorAndService) {
   const base::SystemClock clock;
-  EXPECT_THAT(readiness_issues(platform::Endpoints{.http_port = 1}, clock),
-              ElementsAre("orchestrator 127.0.0.1:1 is not responding"));
+  const platform::Endpoints endpoints{.http_port = 1, .grpc = {{"inventory", 1}}};
+  EXPECT_THAT(summarize_readiness(query_readiness(endpoints, clock)).issues,
+              ElementsAre(StartsWith("orchestrator 127.0.0.1:1 is not responding"),
+                          StartsWith("inventory is not responding")));
 }
 
 }  // namespace

@@ -1,7 +1,11 @@
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "cli/commands.h"
 #include "cli/demo/shop_client.h"
+#include "cli/local/readiness_text.h"
 #include "http/client.h"
 #include "json/json.h"
 #include "platform/os/procfs.h"
@@ -18,14 +22,17 @@ constexpr base::DurationMs kProbeTimeoutMs = 1'000;
 struct Row {
   platform::ServiceView view;
   bool ready = false;
+  bool hanging = false;          // the process exists, but the probe timed out
   std::string not_ready_reason;  // set if the process is running but not ready
   std::string degraded;          // failing checks of a ready process
+  std::string closure;           // why checkout is closed, if this process reports that
   uint64_t memory_bytes = 0;
   std::string address;
 };
 
 // Summarises the failing checks in a /readyz body: "postgresql: connection refused; executor: …".
-std::string failed_checks(const std::string& body) {
+// Sets `closure` if one of them reports that checkout is closed.
+std::string failed_checks(const std::string& body, std::string& closure) {
   const auto document = json::parse(body);
   const json::Object* object = document.ok() ? document->if_object() : nullptr;
   const json::Value* checks = object != nullptr ? object->if_contains("checks") : nullptr;
@@ -34,6 +41,7 @@ std::string failed_checks(const std::string& body) {
   for (const json::Value& check : checks->get_array()) {
     const json::Object* entry = check.if_object();
     if (entry == nullptr || !entry->contains("reason")) continue;
+    if (text_at(check, "/code") == "checkout_closed") closure = text_at(check, "/reason");
     failed +=
         (failed.empty() ? "" : "; ") + text_at(check, "/name") + ": " + text_at(check, "/reason");
   }
@@ -45,19 +53,24 @@ void check_readiness(uint16_t port, const base::Clock& clock, Row& row) {
   const auto response =
       client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs));
   if (!response.ok()) {
+    row.hanging = absl::IsDeadlineExceeded(response.status());
     row.not_ready_reason = "/readyz: " + base::str(response.status().message());
-  } else {
-    (response->status == 200 ? row.degraded : row.not_ready_reason) = failed_checks(response->body);
+    return;
   }
+  const std::string failed = failed_checks(response->body, row.closure);
+  if (response->status == 200)
+    row.degraded = failed;
+  else
+    row.not_ready_reason =
+        failed.empty() ? absl::StrCat("/readyz returned ", response->status) : failed;
 }
 
-// Runs a test query, because a running server may still be recovering or hung. Returns the error
-// message, or "" on success.
-std::string database_error(const std::string& url, const base::Clock& clock) {
+// Runs a test query, because a running server may still be recovering or hung.
+absl::Status query_database(const std::string& url, const base::Clock& clock) {
   const base::Deadline deadline = base::Deadline::after(clock, kProbeTimeoutMs);
-  const auto connection = postgres::Connection::open(url, clock, deadline);
-  if (!connection.ok()) return base::str(connection.status().message());
-  return base::str((*connection)->query({"SELECT 1"}, {}, deadline).status().message());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
+                             postgres::Connection::open(url, clock, deadline));
+  return connection->query({"SELECT 1"}, {}, deadline).status();
 }
 
 std::optional<platform::ServiceInstance> service_named(const std::string& name,
@@ -79,7 +92,9 @@ Row inspect_service(const platform::ServiceView& view, const platform::Endpoints
                                              : endpoints.grpc_address(view.name);
   if (view.state != platform::ServiceState::kRunning) return row;
   if (database) {
-    row.not_ready_reason = database_error(endpoints.database, clock);
+    const absl::Status queried = query_database(endpoints.database, clock);
+    row.hanging = absl::IsDeadlineExceeded(queried);
+    row.not_ready_reason = base::str(queried.message());
   } else {
     check_readiness(platform::readiness_port(*service, endpoints), clock, row);
   }
@@ -87,15 +102,57 @@ Row inspect_service(const platform::ServiceView& view, const platform::Endpoints
   return row;
 }
 
+// Returns a row for every process of the platform, including those that have not been started yet.
+std::vector<Row> inspect_services(std::vector<platform::ServiceView> views,
+                                  const platform::Endpoints& endpoints, const base::Clock& clock) {
+  // The supervisor still lists the executors that `up` has removed from the cluster.
+  std::erase_if(views, [&](const platform::ServiceView& view) {
+    return view.name != "postgres" && !service_named(view.name, endpoints);
+  });
+  for (const auto& group : platform::service_groups(endpoints))
+    for (const platform::ServiceInstance& service : group)
+      if (std::ranges::count(views, service.name, &platform::ServiceView::name) == 0)
+        views.push_back({.name = service.name, .since_ms = clock.wall_ms()});
+  std::vector<Row> rows;
+  for (const platform::ServiceView& view : views)
+    rows.push_back(inspect_service(view, endpoints, clock));
+  return rows;
+}
+
+// Returns one message for each check that failed or could not be run.
+std::vector<std::string> status_problems(const std::vector<Row>& rows,
+                                         const std::string& supervisor_issue) {
+  std::vector<std::string> problems;
+  if (!supervisor_issue.empty()) problems.push_back(supervisor_issue);
+  for (const Row& row : rows) {
+    const std::string& name = row.view.name;
+    if (row.view.state != platform::ServiceState::kRunning)
+      problems.push_back(name + " is not running");
+    else if (row.hanging)
+      problems.push_back(absl::StrCat(name, " is hanging: process ", row.view.pid,
+                                      " does not respond; ", kHungProcessHint));
+    else if (!row.ready)
+      problems.push_back(name + " is not ready: " + row.not_ready_reason);
+    else if (!row.degraded.empty())
+      problems.push_back(name + " is degraded: " + row.degraded);
+  }
+  const auto closed =
+      std::ranges::find_if(rows, [](const Row& row) { return !row.closure.empty(); });
+  if (closed != rows.end()) problems.push_back("checkout is closed: " + closed->closure);
+  return problems;
+}
+
 json::Object to_json(const Row& row) {
   return {{"name", row.view.name},
           {"state", platform::name_of(row.view.state)},
           {"ready", row.ready},
+          {"hanging", row.hanging},
           {"not_ready_reason", row.not_ready_reason},
           {"degraded", row.degraded},
           {"pid", row.view.pid},
           {"restarts", row.view.unexpected_exits},
           {"last_exit", row.view.last_exit},
+          {"last_error", row.view.last_error},
           {"since", base::format_rfc3339(row.view.since_ms)},
           {"memory_bytes", row.memory_bytes},
           {"address", row.address}};
@@ -113,9 +170,10 @@ std::string access_summary(const platform::PlatformStatus& platform) {
 
 std::vector<terminal::Cell> to_cells(const Row& row, base::WallMs now_ms) {
   const bool running = row.view.state == platform::ServiceState::kRunning;
-  const std::string state = running && !row.ready ? "not ready"
-                            : row.ready           ? "ready"
-                                                  : std::string(platform::name_of(row.view.state));
+  const std::string state = row.hanging             ? "hanging"
+                            : running && !row.ready ? "not ready"
+                            : row.ready             ? "ready"
+                                        : std::string(platform::name_of(row.view.state));
   return {{row.view.name},
           {state, row.ready ? terminal::Colour::kGreen : terminal::Colour::kRed},
           {row.view.pid > 0 ? std::to_string(row.view.pid) : "-"},
@@ -124,6 +182,28 @@ std::vector<terminal::Cell> to_cells(const Row& row, base::WallMs now_ms) {
            row.view.unexpected_exits > 0 ? terminal::Colour::kYellow : terminal::Colour::kPlain},
           {terminal::format_bytes(row.memory_bytes)},
           {row.address}};
+}
+
+void print_status(const std::vector<Row>& rows, const std::vector<std::string>& problems,
+                  const platform::PlatformStatus& platform, const platform::Endpoints& endpoints,
+                  uint64_t memory_bytes, base::WallMs now_ms) {
+  terminal::Console console(stdout);
+  std::vector<std::vector<terminal::Cell>> cells;
+  for (const Row& row : rows) cells.push_back(to_cells(row, now_ms));
+  console.table({"service", "state", "pid", "age", "restarts", "memory", "address"}, cells);
+  for (const Row& row : rows) {
+    if (row.view.unexpected_exits > 0)
+      console.line(row.view.name + " last exited unexpectedly " + platform::exit_summary(row.view));
+  }
+  console.line("failure policy: " + endpoints.failure_policy_file());
+  console.line(access_summary(platform));
+  console.line("admin console: " + endpoints.http_url() +
+               "/console, token file: " + endpoints.admin_token_file);
+  console.line("supervisor " + std::to_string(platform.supervisor) + ", " +
+               terminal::format_bytes(memory_bytes) + " total memory (PSS)");
+  for (const std::string& problem : problems)
+    console.line(terminal::colourise(terminal::Colour::kRed, problem, console.coloured()));
+  if (problems.empty()) console.line("healthy");
 }
 
 }  // namespace
@@ -140,44 +220,28 @@ int status(const std::filesystem::path& path, bool as_json) {
   if (!platform.ok()) return terminal::fail(platform.status());
 
   const base::SystemClock clock;
-  std::vector<Row> rows;
-  for (const platform::ServiceView& view : platform->services)
-    rows.push_back(inspect_service(view, *endpoints, clock));
+  const std::vector<Row> rows = inspect_services(platform->services, *endpoints, clock);
+  const std::string supervisor_issue = platform::supervisor_issue(state, clock);
+  const std::vector<std::string> problems = status_problems(rows, supervisor_issue);
   // Includes the supervisor and all its descendants.
   const uint64_t memory_bytes = platform::proportional_memory(platform->supervisor);
-  bool ready = true;
-  for (const Row& row : rows) ready = ready && row.ready;
-
   if (as_json) {
     json::Array services;
     for (const Row& row : rows) services.push_back(to_json(row));
     std::puts(json::write(json::Object{{"running", true},
-                                       {"ready", ready},
+                                       {"ready", std::ranges::all_of(rows, &Row::ready)},
+                                       {"healthy", problems.empty()},
+                                       {"problems", json::Array(problems.begin(), problems.end())},
+                                       {"supervisor_hanging", !supervisor_issue.empty()},
                                        {"pid", platform->supervisor},
                                        {"http", endpoints->http_url()},
                                        {"memory_bytes", memory_bytes},
                                        {"services", services}})
                   .c_str());
-    return ready ? 0 : 1;
+  } else {
+    print_status(rows, problems, *platform, *endpoints, memory_bytes, clock.wall_ms());
   }
-  terminal::Console console(stdout);
-  std::vector<std::vector<terminal::Cell>> cells;
-  for (const Row& row : rows) cells.push_back(to_cells(row, clock.wall_ms()));
-  console.table({"service", "state", "pid", "age", "restarts", "memory", "address"}, cells);
-  for (const Row& row : rows) {
-    if (!row.not_ready_reason.empty())
-      console.line(row.view.name + " is not ready: " + row.not_ready_reason);
-    if (!row.degraded.empty()) console.line(row.view.name + " is degraded: " + row.degraded);
-    if (row.view.unexpected_exits > 0)
-      console.line(row.view.name + " last exited unexpectedly: " + row.view.last_exit);
-  }
-  console.line("failure policy: " + endpoints->failure_policy_file());
-  console.line(access_summary(*platform));
-  console.line("admin console: " + endpoints->http_url() +
-               "/console, token file: " + endpoints->admin_token_file);
-  console.line("supervisor " + std::to_string(platform->supervisor) + ", " +
-               terminal::format_bytes(memory_bytes) + " total memory (PSS)");
-  return ready ? 0 : 1;
+  return problems.empty() ? 0 : 1;
 }
 
 }  // namespace bookstore::cli

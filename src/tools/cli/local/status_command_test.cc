@@ -1,3 +1,4 @@
+#include <gmock/gmock.h>
 #include <gtest/gtest.h>
 #include <stdlib.h>
 #include <unistd.h>
@@ -9,76 +10,142 @@
 #include "cli/commands.h"
 #include "cli/demo/shop_client.h"
 #include "json/json.h"
+#include "platform/os/ports.h"
 #include "platform/service_specs.h"
 #include "platform/state/endpoints.h"
 #include "platform/supervisor/status_file.h"
+#include "tests/fakes/http/server_fixture.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::cli {
 namespace {
 
-// Creates a locked state folder like that of a running supervisor, without any processes.
-class Status : public ::testing::Test {
+using ::testing::HasSubstr;
+
+// Creates a locked state folder like that of a running supervisor. One HTTP server serves
+// /readyz for all services.
+class Status : public http::ServerTest {
  protected:
   Status() {
     std::string folder = ::testing::TempDir() + "/bookstore-status-XXXXXX";
     EXPECT_NE(mkdtemp(folder.data()), nullptr);
     state_ = std::make_unique<platform::StateDir>(folder);
+    std::filesystem::create_directories(state_->logs());
     auto lock = platform::StateLock::take(*state_);
     EXPECT_TRUE(lock.ok()) << lock.status();
     lock_.emplace(*std::move(lock));
+    EXPECT_TRUE(platform::write_heartbeat(*state_, clock_.wall_ms()).ok());
+    for (const auto& group : platform::service_groups())
+      for (const platform::ServiceInstance& service : group) add_running(service.name);
   }
   ~Status() override { std::filesystem::remove_all(state_->path()); }
 
-  void platform(const std::string& database, const platform::ServiceView& view) {
-    const platform::Endpoints endpoints{
-        .http_port = 1, .database = database, .grpc = {{"payment", 1}}};
-    ASSERT_TRUE(platform::write_endpoints(state_->endpoints(), endpoints).ok());
-    ASSERT_TRUE(
-        platform::write_status_file(state_->status(), {.supervisor = getpid(), .services = {view}})
-            .ok());
+  void add_running(const std::string& name) {
+    services_.push_back({.name = name, .state = platform::ServiceState::kRunning, .pid = getpid()});
   }
-  // Runs `status --json` and returns the exit code and the only service.
-  std::pair<int, json::Value> run_status() {
+  // Makes /readyz respond with one failing check, or with none if `code` is empty.
+  void serve_readyz(int http_status = 200, const std::string& code = "") {
+    json::Array checks;
+    if (!code.empty())
+      checks.push_back(json::Object{{"name", "check"}, {"code", code}, {"reason", "advice"}});
+    router_.add("GET", "/readyz", [=](const std::shared_ptr<http::Exchange>& exchange) {
+      exchange->respond(http::json_response(http_status, json::Object{{"checks", checks}}));
+    });
+    start();
+  }
+  // Runs `status`, sets output_ and returns the exit code.
+  int run_status(bool as_json = false) {
+    platform::Endpoints endpoints{.http_port = static_cast<uint16_t>(port_),
+                                  .database = database_,
+                                  .grpc = platform::default_ports()};
+    for (auto& [name, port] : endpoints.grpc)
+      port = static_cast<uint16_t>(port_ - platform::kMetricsPortOffset);
+    EXPECT_TRUE(platform::write_endpoints(state_->endpoints(), endpoints).ok());
+    EXPECT_TRUE(platform::write_status_file(state_->status(),
+                                            {.supervisor = getpid(), .services = services_})
+                    .ok());
     ::testing::internal::CaptureStdout();
-    const int exit_code = status(state_->path(), /*as_json=*/true);
-    const auto output = json::parse(::testing::internal::GetCapturedStdout());
-    EXPECT_TRUE(output.ok()) << output.status();
-    return {exit_code, output.ok() ? output->at("services").at(0) : json::Value()};
+    const int exit_code = status(state_->path(), as_json);
+    output_ = ::testing::internal::GetCapturedStdout();
+    return exit_code;
   }
 
   std::unique_ptr<platform::StateDir> state_;
   std::optional<platform::StateLock> lock_;
+  std::vector<platform::ServiceView> services_;
+  std::string database_ = "host=/nowhere", output_;
 };
 
-TEST_F(Status, JsonModeExitsWithOneWhenServiceIsDown) {
-  platform("host=/nowhere", {.name = "payment",
-                             .state = platform::ServiceState::kWaiting,
-                             .unexpected_exits = 1,
-                             .last_exit = "killed"});
-  const auto [exit_code, payment] = run_status();
-  EXPECT_EQ(exit_code, 1);
-  EXPECT_FALSE(payment.at("ready").as_bool());
-  EXPECT_EQ(text_at(payment, "/last_exit"), "killed");
+TEST_F(Status, PassingChecksAreHealthyDespiteRemovedExecutor) {
+  serve_readyz();
+  services_.push_back({.name = "executor-2", .state = platform::ServiceState::kStopped});
+  EXPECT_EQ(run_status(), 0);
+  EXPECT_THAT(output_, ::testing::EndsWith("\nhealthy\n"));
+}
+
+TEST_F(Status, ExitedServiceIsShownWithItsErrorLine) {
+  serve_readyz();
+  services_[0] = {.name = "verification",
+                  .unexpected_exits = 1,
+                  .last_exit = "exit code 1",
+                  .last_error = "wrong key"};
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, HasSubstr("verification last exited unexpectedly (exit code 1): wrong key"));
+  EXPECT_EQ(run_status(/*as_json=*/true), 1);
+  EXPECT_THAT(output_, HasSubstr(R"("healthy":false,"problems":["verification is not running"])"));
+}
+
+TEST_F(Status, ServiceThatHasNotBeenStartedIsNotHealthy) {
+  serve_readyz();
+  services_.pop_back();
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, HasSubstr("orchestrator is not running"));
+}
+
+TEST_F(Status, StaleHeartbeatIsReportedAsHangingSupervisor) {
+  serve_readyz();
+  ASSERT_TRUE(platform::write_heartbeat(*state_, clock_.wall_ms() - 60'000).ok());
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, HasSubstr("the supervisor is hanging"));
+}
+
+TEST_F(Status, ServiceThatDoesNotRespondIsHanging) {
+  router_.add("GET", "/readyz", [this](std::shared_ptr<http::Exchange> exchange) {
+    pending_exchanges_.put(std::move(exchange));
+  });
+  start();
+  services_.resize(1);
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, HasSubstr("verification is hanging"));
+  EXPECT_NE(pending_exchanges_.take(), nullptr);
+}
+
+TEST_F(Status, ExpiringCertificateIsNotHealthy) {
+  serve_readyz(200, "certificate_expiring");
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, HasSubstr("payment is degraded: check: advice"));
+}
+
+TEST_F(Status, ClosedCheckoutIsLastLine) {
+  serve_readyz(503, "checkout_closed");
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, ::testing::EndsWith("\ncheckout is closed: advice\n"));
 }
 
 TEST_F(Status, DatabaseThatRefusesConnectionsIsNotReady) {
-  platform("host=/nowhere",
-           {.name = "postgres", .state = platform::ServiceState::kRunning, .pid = getpid()});
-  const auto [exit_code, postgres] = run_status();
-  EXPECT_EQ(exit_code, 1);
-  EXPECT_FALSE(postgres.at("ready").as_bool());
-  EXPECT_NE(text_at(postgres, "/not_ready_reason").find("/nowhere"), std::string::npos);
+  serve_readyz();
+  add_running("postgres");
+  EXPECT_EQ(run_status(), 1);
+  EXPECT_THAT(output_, ::testing::ContainsRegex("postgres is not ready: .*/nowhere"));
 }
 
 TEST_F(Status, ReachableDatabaseExitsWithZero) {
   if (!postgres::TestDatabase::available()) GTEST_SKIP() << postgres::TestDatabase::kSkipReason;
-  platform(postgres::TestDatabase::shared().conninfo(),
-           {.name = "postgres", .state = platform::ServiceState::kRunning, .pid = getpid()});
-  const auto [exit_code, postgres] = run_status();
-  EXPECT_EQ(exit_code, 0);
-  EXPECT_TRUE(postgres.at("ready").as_bool());
-  EXPECT_EQ(text_at(postgres, "/not_ready_reason"), "");
+  serve_readyz();
+  database_ = postgres::TestDatabase::shared().conninfo();
+  add_running("postgres");
+  ASSERT_TRUE(platform::write_heartbeat(*state_, clock_.wall_ms()).ok());
+  EXPECT_EQ(run_status(), 0) << output_;
 }
 
 }  // namespace

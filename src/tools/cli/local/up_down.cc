@@ -65,7 +65,7 @@ int up(platform::PlatformOptions options, bool detach) {
     platform.show_logs();
   }
   wait_for_stop(options.owner, stop);
-  if (!detached->has_value()) console.line("stopping");
+  if (!detached->has_value()) platform.note("stopping");
   fault_server.reset();
   platform.stop();
   return 0;
@@ -88,6 +88,7 @@ int down(const std::filesystem::path& path) {
   if (kill(*pid, SIGTERM) != 0 && errno == EPERM)
     return terminal::fail("the platform belongs to another user (process " + std::to_string(*pid) +
                           ")");
+  kill(*pid, SIGCONT);  // A stopped process would not handle the signal.
   pollfd event{process.get(), POLLIN, 0};
   if (process.open() && poll(&event, 1, kStopTimeoutMs) == 0)
     return terminal::fail("process " + std::to_string(*pid) +

@@ -107,6 +107,12 @@ void add_up_options(CLI::App& command, platform::PlatformOptions& options) {
       "--fault-injection", options.fault_injection,
       "enable fault injection (kill, freeze, partition, slow down) at /console/faults; "
       "do not use in production");
+  command.add_flag("--moved", options.moved,
+                   "confirm that this state folder was moved or replaces the original, so that it "
+                   "may use the original's database");
+  command.add_flag("--reset-key", options.reset_key,
+                   "continue with a new platform key after the key was lost; earlier idempotency "
+                   "keys and customer tokens stop working");
   add_access_options(command, options);
 }
 

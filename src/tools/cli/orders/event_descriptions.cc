@@ -46,6 +46,8 @@ constexpr auto kPlatformDescriptions = std::to_array<Description>({
     {"leadership_acquired", "is the leader and ready to execute orders"},
     {"leadership_ended", "is no longer the leader, after {led_ms} ms"},
     {"executor_leader_changed", "switched to a new executor leader: {to}"},
+    {"checkout_closed", "closed checkout: {reason}"},
+    {"checkout_reopened", "reopened checkout"},
     {"disk_space_low", "stopped accepting orders: disk is nearly full"},
     {"disk_space_recovered", "resumed accepting orders: disk space is available"},
     {"started", "started"},

@@ -13,6 +13,7 @@ enum CtlExit : int {
   kCtlUsage = 2,        // invalid command line
   kCtlUnreachable = 3,  // unreachable or temporarily unavailable; retry later
   kCtlNoSuchOrder = 4,
+  kCtlIncomplete = 5,  // `cluster why` found no problem, but could not run every check
 };
 
 // Options shared by the commands that use the admin API.

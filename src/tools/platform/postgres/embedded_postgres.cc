@@ -39,6 +39,11 @@ std::string socket_root() {
   return geteuid() == 0 ? "/run" : "/tmp";
 }
 
+// Returns where the database is stored if the user postgres cannot access the state folder.
+fs::path system_folder(const StateDir& state) {
+  return fs::path("/var/lib/bookstore") / state.short_name();
+}
+
 // Returns a predicate that is true once no process of a previous server remains. It then removes
 // the stale lock files.
 std::function<bool()> make_start_condition(const StaleLocks& stale_locks,
@@ -135,7 +140,7 @@ absl::StatusOr<EmbeddedPostgres> EmbeddedPostgres::prepare(const StateDir& state
 }
 
 absl::Status EmbeddedPostgres::choose_data_folder(const StateDir& state) {
-  const fs::path link = state.path() / "postgres";
+  const fs::path link = state.database();
   std::error_code error;
   fs::path home = link;
   if (fs::is_symlink(link, error)) {
@@ -145,16 +150,17 @@ absl::Status EmbeddedPostgres::choose_data_folder(const StateDir& state) {
     if (error)
       return absl::FailedPreconditionError(
           "the database folder " + fs::read_symlink(link, error).string() + " (the target of " +
-          link.string() + ") is missing; restore it, or remove " + link.string() +
-          " to start with an empty database");
+          link.string() + ") is missing; mount it, run './bookstore restore', or remove " +
+          link.string() + " to start with an empty database");
   } else if (user_.has_value() && !reachable_by(*user_, state.path())) {
-    home = fs::path("/var/lib/bookstore") / state.short_name();
+    home = system_folder(state);
     if (fs::exists(home / "data", error))
       return absl::FailedPreconditionError(
           home.string() +
-          " holds the database of a state folder that was removed together with its key; " +
-          "restore both folders from a backup, or run 'rm -r " + home.string() +
-          "' to start with an empty database");
+          " holds the database of an earlier state folder at this path. If that folder was moved, "
+          "it still uses the database: choose another --state. If it was deleted, run "
+          "'./bookstore restore', or move " +
+          home.string() + " away to start with an empty database");
     fs::create_directories(home.parent_path(), error);
     BOOKSTORE_RETURN_IF_ERROR(ensure_private_folder(home, user_));
     fs::create_directory_symlink(home, link, error);
@@ -296,6 +302,30 @@ absl::Status EmbeddedPostgres::provision(const base::Clock& clock, base::Deadlin
     BOOKSTORE_RETURN_IF_ERROR(server->run("CREATE DATABASE bookstore OWNER bookstore", deadline));
   }
   return ensure_vector_extension(url("postgres", kDatabase), clock, deadline);
+}
+
+bool has_embedded_database(const StateDir& state) {
+  std::error_code ignored;
+  return fs::exists(state.database() / "data", ignored);
+}
+
+absl::Status move_embedded_database(const StateDir& from, const StateDir& to,
+                                    const std::string& suffix) {
+  std::error_code error;
+  if (!fs::is_symlink(from.database(), error))
+    return base::rename_durably(from.database(), to.database());
+  const fs::path home = system_folder(to).string() + suffix;
+  BOOKSTORE_RETURN_IF_ERROR(base::rename_durably(system_folder(from), home));
+  if (symlink(home.c_str(), to.database().c_str()) != 0)
+    return base::file_error("cannot create", to.database());
+  return base::sync_parent_directory(to.database());
+}
+
+void remove_scratch_folder(const StateDir& scratch) {
+  std::error_code ignored;
+  // Derived from the path and not from the link, which may have been copied from another folder.
+  fs::remove_all(system_folder(scratch), ignored);
+  fs::remove_all(scratch.path(), ignored);
 }
 
 absl::Status ensure_vector_extension(const std::string& conninfo, const base::Clock& clock,

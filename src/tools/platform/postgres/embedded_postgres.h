@@ -38,6 +38,8 @@ class EmbeddedPostgres {
   absl::Status check_no_other_server() const;
   // Returns a libpq URL. The roles are `postgres` (superuser) and `bookstore` (owns its database).
   std::string url(const std::string& role, const std::string& database) const;
+  // Returns the URL that the services use.
+  std::string shop_url() const { return url("bookstore", "bookstore"); }
   // Creates the role and the database `bookstore` and the pgvector extension if they are missing.
   // The server must be running.
   absl::Status provision(const base::Clock& clock, base::Deadline deadline) const;
@@ -62,6 +64,18 @@ class EmbeddedPostgres {
   std::filesystem::path socket_;  // folder of the Unix socket
   std::string warning_;
 };
+
+// Returns true if the folder has an embedded database, or a link to one.
+bool has_embedded_database(const StateDir& state);
+
+// Moves the stopped database that prepare() created for `from` to `to`, which must have none. Under
+// /var/lib/bookstore its name ends in `suffix`, because an earlier database of `to` may exist
+// there.
+absl::Status move_embedded_database(const StateDir& from, const StateDir& to,
+                                    const std::string& suffix);
+
+// Deletes a temporary state folder and the database that prepare() created for it.
+void remove_scratch_folder(const StateDir& scratch);
 
 // Creates the pgvector extension in this database, or updates it to the installed library version.
 // Returns FailedPrecondition if that version is older than 0.8.6, or than the version in the

@@ -76,4 +76,14 @@ absl::StatusOr<fs::path> choose_postgres(const PostgresVersions& installed, cons
       "To move the data to a newer version, see docs/operations.md");
 }
 
+absl::StatusOr<int> choose_client_version(const PostgresVersions& installed, int major) {
+  if (const auto found = installed.lower_bound(major); found != installed.end())
+    return found->first;
+  const std::string version = std::to_string(major);
+  return absl::FailedPreconditionError("the programs of PostgreSQL " + version +
+                                       " or later are required; install them with 'apt-get "
+                                       "install postgresql-" +
+                                       version + "'");
+}
+
 }  // namespace bookstore::platform

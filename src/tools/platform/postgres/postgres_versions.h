@@ -25,4 +25,9 @@ int version_of_database(const std::filesystem::path& data);
 absl::StatusOr<std::filesystem::path> choose_postgres(const PostgresVersions& installed,
                                                       const std::filesystem::path& data);
 
+// Returns the oldest installed version that is at least `major`. pg_dump cannot read a newer
+// server, and the archive of a newer pg_dump may not load into the version that it came from.
+// Returns FailedPrecondition, naming the package to install, if there is none.
+absl::StatusOr<int> choose_client_version(const PostgresVersions& installed, int major);
+
 }  // namespace bookstore::platform

@@ -48,5 +48,12 @@ TEST_F(PostgresVersionsTest, MissingVersionErrorNamesPackageToInstall) {
   }
 }
 
+TEST(ChooseClientVersion, ReturnsOldestVersionThatCanReadTheServer) {
+  const PostgresVersions installed = {{15, "a"}, {17, "b"}};
+  EXPECT_EQ(*choose_client_version(installed, 15), 15);
+  EXPECT_EQ(*choose_client_version(installed, 16), 17);
+  EXPECT_TRUE(absl::IsFailedPrecondition(choose_client_version(installed, 18).status()));
+}
+
 }  // namespace
 }  // namespace bookstore::platform

@@ -10,15 +10,13 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "base/status.h"
-#include "platform/postgres/embedded_postgres.h"
-#include "platform/supervisor/signals.h"
 #include "platform/supervisor/supervisor.h"
 #include "platform/wait_ready.h"
 
 namespace bookstore::platform {
 namespace {
 
-constexpr base::DurationMs kTemporaryDatabaseStartTimeoutMs = 30'000;
+constexpr base::DurationMs kTemporaryDatabaseStartTimeoutMs = 60'000;
 
 // A temporary folder that is removed recursively on destruction.
 class TemporaryFolder {
@@ -53,26 +51,41 @@ absl::StatusOr<int> run_program(const std::vector<std::string>& command, const s
 
 }  // namespace
 
-absl::StatusOr<int> with_temporary_database(
-    const std::function<absl::StatusOr<int>(const std::string& url)>& work) {
-  StopSignal stop;
-  BOOKSTORE_ASSIGN_OR_RETURN(const TemporaryFolder folder, TemporaryFolder::make());
-  const StateDir state(folder.path());
-  BOOKSTORE_RETURN_IF_ERROR(state.create());
+absl::Status with_embedded_postgres(const StateDir& state, const EmbeddedPostgresOptions& options,
+                                    StopSignal& stop, const ServerWork& work) {
   BOOKSTORE_ASSIGN_OR_RETURN(const EmbeddedPostgres database,
-                             EmbeddedPostgres::prepare(state, {.durable = false}));
+                             EmbeddedPostgres::prepare(state, options));
   const base::SystemClock clock;
   base::SystemRandom random;
   LogCollector logs(state.logs());
   Supervisor supervisor(logs, clock, random);
   supervisor.start(database.service(clock));
-  const absl::Status ready =
+  absl::Status status =
       wait_for_postgres(database, supervisor, logs, stop, clock,
                         base::Deadline::after(clock, kTemporaryDatabaseStartTimeoutMs));
-  const absl::StatusOr<int> result =
-      ready.ok() ? work(database.url("postgres", "postgres")) : absl::StatusOr<int>(ready);
+  const bool started = status.ok();
+  if (started) status = work(database);
   supervisor.stop({"postgres"});
-  database.remove_socket_folder();
+  // After a failed start, the socket may belong to another server on the same data.
+  if (started || !options.durable) database.remove_socket_folder();
+  return status;
+}
+
+absl::Status with_temporary_postgres(StopSignal& stop, const ServerWork& work) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const TemporaryFolder folder, TemporaryFolder::make());
+  const StateDir state(folder.path());
+  BOOKSTORE_RETURN_IF_ERROR(state.create());
+  return with_embedded_postgres(state, {.durable = false}, stop, work);
+}
+
+absl::StatusOr<int> with_temporary_database(
+    const std::function<absl::StatusOr<int>(const std::string& url)>& work) {
+  StopSignal stop;
+  absl::StatusOr<int> result;
+  BOOKSTORE_RETURN_IF_ERROR(with_temporary_postgres(stop, [&](const EmbeddedPostgres& database) {
+    result = work(database.url("postgres", "postgres"));
+    return absl::OkStatus();
+  }));
   return result;
 }
 

@@ -1,5 +1,6 @@
 #include "platform/postgres/timeline_watch.h"
 
+#include <cstdio>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -46,6 +47,15 @@ absl::StatusOr<std::unique_ptr<TimelineWatch>> TimelineWatch::start(std::string 
   return watch;
 }
 
+absl::Status TimelineWatch::reset(const std::filesystem::path& folder) {
+  std::error_code ignored;
+  for (const auto& entry : std::filesystem::directory_iterator(folder, ignored)) {
+    if (entry.path().extension() == ".timeline" && std::remove(entry.path().c_str()) != 0)
+      return base::file_error("cannot remove", entry.path());
+  }
+  return absl::OkStatus();
+}
+
 TimelineWatch::~TimelineWatch() {
   task_.stop();
   if (started_) poll();
@@ -65,8 +75,9 @@ absl::Status TimelineWatch::check_timeline(base::Deadline deadline) {
         connection->server(),
         " is a former primary: another server has been promoted and holds the later orders. Start "
         "that server and pass it in --database (docs/deployment.md). Only if it is "
-        "permanently lost, together with those orders, remove ",
-        file.string()));
+        "permanently lost, or if this server was restored to a point in time, run './bookstore "
+        "restore --database URL --state ",
+        folder_.string(), "'"));
   }
   if (now > newest) BOOKSTORE_RETURN_IF_ERROR(base::write_file(file, now));
   connection_ = std::move(connection);

@@ -29,6 +29,9 @@ class TimelineWatch {
   // Stops the thread and polls one last time, with a 1 s timeout.
   ~TimelineWatch();
 
+  // Deletes the timelines recorded in `folder`, so that start() accepts a restored server.
+  static absl::Status reset(const std::filesystem::path& folder);
+
  private:
   TimelineWatch(std::string conninfo, std::filesystem::path folder, const base::Clock& clock);
   absl::Status check_timeline(base::Deadline deadline);

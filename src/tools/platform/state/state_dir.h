@@ -29,6 +29,12 @@ class StateDir {
   std::filesystem::path admin_token_file() const { return path_ / "admin.token"; }
   std::filesystem::path certificates() const { return path_ / "certificates"; }
   std::filesystem::path lock() const { return path_ / "lock"; }
+  // The embedded database, or a symbolic link to it (docs/adr/0003).
+  std::filesystem::path database() const { return path_ / "postgres"; }
+  // Identifies the original of this folder; see state/original_folder.h.
+  std::filesystem::path location_file() const { return path_ / "location"; }
+  // Exists from the first change that `restore` makes until it has succeeded.
+  std::filesystem::path restore_marker() const { return path_ / "restore.incomplete"; }
   // Returns a stable hash of the path (12 hex digits), used to name the Raft cluster and resources
   // outside the folder.
   std::string short_name() const;

@@ -6,6 +6,8 @@
 #include <algorithm>
 #include <array>
 #include <cerrno>
+#include <memory>
+#include <utility>
 
 #include "telemetry/log_parser.h"
 
@@ -24,21 +26,41 @@ void write_or_drop(int fd, std::string_view text) {
   }
 }
 
-enum class LineKind { kError, kRoutine, kUnknown };
-
-// Classifies a line in the services' log format or in PostgreSQL's.
-LineKind classify_line(std::string_view line) {
-  if (const auto parsed = telemetry::parse_log_line("", line))
-    return parsed->level == "error" ? LineKind::kError : LineKind::kRoutine;
+// Returns false for an error in the services' log format or in PostgreSQL's, and for output in an
+// unknown format, which is usually a crash message.
+bool is_routine(std::string_view line) {
+  if (const auto parsed = telemetry::parse_log_line("", line)) return parsed->level != "error";
   const auto has = [&](std::string_view tag) { return line.find(tag) != std::string_view::npos; };
-  if (has("FATAL:  ") || has("PANIC:  ")) return LineKind::kError;
-  if (has("LOG:  ") || has("DETAIL:  ") || has("HINT:  ")) return LineKind::kRoutine;
-  return LineKind::kUnknown;
+  return line.empty() || has("LOG:  ") || has("DETAIL:  ") || has("HINT:  ") || has("CONTEXT:  ") ||
+         has("STATEMENT:  ");
 }
 
 std::string padded(std::string name) {
   name.resize(std::max(name.size(), kNameWidth), ' ');
   return name;
+}
+
+BackgroundWriter::Sink file_sink(std::filesystem::path folder, uint64_t bytes_max) {
+  return [folder = std::move(folder), bytes_max,
+          files = std::make_shared<std::map<std::string, RotatingFile>>()](
+             const std::string& service, const std::string& line) {
+    const auto file = [&](const std::string& name) -> RotatingFile& {
+      return files->try_emplace(name, folder / (name + ".log"), bytes_max).first->second;
+    };
+    file(service).append(line + "\n");
+    file("platform").append(padded(service) + " | " + line + "\n");
+  };
+}
+
+BackgroundWriter::Sink terminal_sink(int fd, bool coloured) {
+  return [fd, coloured, colours = std::map<std::string, std::string>()](
+             const std::string& service, const std::string& line) mutable {
+    const std::string& colour =
+        colours.try_emplace(service, kColours[colours.size() % kColours.size()]).first->second;
+    const std::string prefix = padded(service) + " | ";
+    write_or_drop(fd,
+                  (coloured ? "\x1b[" + colour + "m" + prefix + "\x1b[0m" : prefix) + line + "\n");
+  };
 }
 
 }  // namespace
@@ -66,31 +88,20 @@ void RotatingFile::append(std::string_view text) {
 }
 
 LogCollector::LogCollector(std::filesystem::path folder, uint64_t file_bytes_max)
-    : folder_(std::move(folder)),
-      file_bytes_max_(file_bytes_max),
-      combined_log_(folder_ / "platform.log", file_bytes_max) {}
-
-LogCollector::Service& LogCollector::service(const std::string& name) {
-  auto [entry, added] = services_.try_emplace(name);
-  if (added) {
-    entry->second.file = RotatingFile(folder_ / (name + ".log"), file_bytes_max_);
-    entry->second.colour = static_cast<int>((services_.size() - 1) % kColours.size());
-  }
-  return entry->second;
-}
+    : files_(file_sink(std::move(folder), file_bytes_max)) {}
 
 void LogCollector::append(const std::string& name, std::string_view bytes) {
   const std::lock_guard lock(mutex_);
-  Service& from = service(name);
+  Service& from = services_[name];
   from.partial += bytes;
   size_t start = 0;
   for (;;) {
     const size_t end = from.partial.find('\n', start);
     if (end != std::string::npos) {
-      write_line(name, from, std::string_view(from.partial).substr(start, end - start));
+      record_line(name, from, std::string_view(from.partial).substr(start, end - start));
       start = end + 1;
     } else if (from.partial.size() - start >= kLogLineBytesMax) {
-      write_line(name, from, std::string_view(from.partial).substr(start, kLogLineBytesMax));
+      record_line(name, from, std::string_view(from.partial).substr(start, kLogLineBytesMax));
       start += kLogLineBytesMax;
     } else {
       break;
@@ -101,31 +112,23 @@ void LogCollector::append(const std::string& name, std::string_view bytes) {
 
 void LogCollector::note(const std::string& name, std::string_view line) {
   const std::lock_guard lock(mutex_);
-  Service& about = service(name);
-  const std::string last = about.last_line;
-  write_line(name, about, "-- " + std::string(line));
-  about.last_line = last;  // last_line() reports only the service's own output
+  write_line(name, "-- " + std::string(line));
 }
 
-void LogCollector::write_line(const std::string& name, Service& from, std::string_view line) {
-  if (!line.empty()) from.last_line = std::string(line);
-  if (classify_line(line) == LineKind::kError) from.last_error_line = std::string(line);
-  const std::string text = std::string(line) + "\n";
-  from.file.append(text);
-  combined_log_.append(padded(name) + " | " + text);
-  if (echo_fd_ < 0) return;
-  const std::string prefix = padded(name) + " | ";
-  if (coloured_)
-    write_or_drop(echo_fd_, "\x1b[" + std::string(kColours[static_cast<size_t>(from.colour)]) +
-                                "m" + prefix + "\x1b[0m" + text);
-  else
-    write_or_drop(echo_fd_, prefix + text);
+void LogCollector::record_line(const std::string& name, Service& from, std::string_view line) {
+  if (!line.empty()) from.last_line = line;
+  if (!is_routine(line)) from.last_error_line = line;
+  write_line(name, std::string(line));
+}
+
+void LogCollector::write_line(const std::string& name, const std::string& line) {
+  files_.add(name, line);
+  if (terminal_.has_value()) terminal_->add(name, line);
 }
 
 void LogCollector::echo_to(int fd, bool coloured) {
   const std::lock_guard lock(mutex_);
-  echo_fd_ = fd;
-  coloured_ = coloured;
+  terminal_.emplace(terminal_sink(fd, coloured));
 }
 
 std::string LogCollector::last_line(const std::string& name) const {
@@ -135,13 +138,11 @@ std::string LogCollector::last_line(const std::string& name) const {
   return entry->second.partial.empty() ? entry->second.last_line : entry->second.partial;
 }
 
-std::string LogCollector::failure_line(const std::string& name) const {
-  std::string last = last_line(name);
-  // Output in an unknown format is usually a crash message.
-  if (classify_line(last) != LineKind::kRoutine) return last;
+std::string LogCollector::take_failure_line(const std::string& name) {
   const std::lock_guard lock(mutex_);
-  const std::string& error = services_.at(name).last_error_line;
-  return error.empty() ? last : error;
+  Service& from = services_[name];
+  if (!from.partial.empty()) record_line(name, from, std::exchange(from.partial, {}));
+  return std::exchange(from.last_error_line, {});
 }
 
 }  // namespace bookstore::platform

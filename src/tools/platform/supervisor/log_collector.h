@@ -4,10 +4,12 @@
 #include <filesystem>
 #include <map>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <string_view>
 
 #include "platform/os/fd.h"
+#include "platform/supervisor/background_writer.h"
 
 namespace bookstore::platform {
 
@@ -21,7 +23,6 @@ inline constexpr size_t kLogLineBytesMax = 16 * 1024;
 // Not thread-safe.
 class RotatingFile {
  public:
-  RotatingFile() = default;
   RotatingFile(std::filesystem::path path, uint64_t bytes_max);
   void append(std::string_view text);
 
@@ -35,7 +36,9 @@ class RotatingFile {
 };
 
 // Collects the output of supervised services. Writes each line to FOLDER/<service>.log and,
-// prefixed with the service name, to FOLDER/platform.log and optionally the terminal. Thread-safe.
+// prefixed with the service name, to FOLDER/platform.log and optionally the terminal. Only flush()
+// and the destructor wait for the writes, and only briefly, so a blocked destination loses lines
+// but does not stop supervision. Thread-safe.
 class LogCollector {
  public:
   explicit LogCollector(std::filesystem::path folder, uint64_t file_bytes_max = kLogFileBytesMax);
@@ -44,32 +47,30 @@ class LogCollector {
   void append(const std::string& service, std::string_view bytes);
   // Writes a supervisor message to the service's log. It does not affect last_line().
   void note(const std::string& service, std::string_view line);
-  // Also writes subsequent lines to `fd`, which is not owned. Pass -1 to stop.
+  // Also writes subsequent lines to `fd`, which must stay open. Call it at most once.
   void echo_to(int fd, bool coloured);
+  // Waits until the lines so far are in the files, for at most kLogFlushTimeoutMs.
+  void flush() { files_.flush(); }
   // Returns the service's latest non-empty line, even if incomplete, or "" if there is none.
   std::string last_line(const std::string& service) const;
-  // Returns the line that best explains why `service` exited: its latest error line if routine
-  // messages (such as those of a shutdown) came last, and otherwise last_line().
-  std::string failure_line(const std::string& service) const;
+  // Returns the line that best explains why `service` exited: the latest one that is not routine
+  // (as the messages of a shutdown are), or "" if there is none. Call it after each exit; it
+  // forgets the line, so that it is not attributed to the next run.
+  std::string take_failure_line(const std::string& service);
 
  private:
   struct Service {
-    RotatingFile file;
     std::string partial;  // incomplete last line
     std::string last_line;
     std::string last_error_line;
-    int colour = 0;
   };
-  Service& service(const std::string& name);
-  void write_line(const std::string& name, Service& service, std::string_view line);
+  void record_line(const std::string& name, Service& service, std::string_view line);
+  void write_line(const std::string& name, const std::string& line);
 
-  const std::filesystem::path folder_;
-  const uint64_t file_bytes_max_;
+  BackgroundWriter files_;
   mutable std::mutex mutex_;  // guards everything below
   std::map<std::string, Service> services_;
-  RotatingFile combined_log_;
-  int echo_fd_ = -1;
-  bool coloured_ = false;
+  std::optional<BackgroundWriter> terminal_;
 };
 
 }  // namespace bookstore::platform

@@ -29,6 +29,7 @@ TEST_F(LogCollectorTest, ReassemblesLinesSplitAcrossWrites) {
   collector.append("payment", "first li");
   collector.append("fraud", "other\n");
   collector.append("payment", "ne\nsecond\nthi");
+  collector.flush();
   EXPECT_EQ(text("payment.log"), "first line\nsecond\n");
   EXPECT_EQ(text("platform.log"),
             "fraud                    | other\n"
@@ -48,20 +49,28 @@ TEST_F(LogCollectorTest, FailureLineSkipsPostgresShutdownMessages) {
   LogCollector collector(folder_);
   collector.append("postgres",
                    "[7] FATAL:  bad setting\n[7] HINT:  Fix it.\n[7] LOG:  shut down\n");
-  EXPECT_EQ(collector.failure_line("postgres"), "[7] FATAL:  bad setting");
+  EXPECT_EQ(collector.take_failure_line("postgres"), "[7] FATAL:  bad setting");
 }
 
 TEST_F(LogCollectorTest, FailureLinePrefersCrashMessageToEarlierError) {
   LogCollector collector(folder_);
   collector.append("payment",
                    "ts=T level=error event=failure_policy_rejected\ncheck failed: x > 0\n");
-  EXPECT_EQ(collector.failure_line("payment"), "check failed: x > 0");
+  EXPECT_EQ(collector.take_failure_line("payment"), "check failed: x > 0");
 }
 
-TEST_F(LogCollectorTest, FailureLineWithoutErrorIsLastLine) {
+TEST_F(LogCollectorTest, FailureLineIsPlainMessageBeforeRoutineLines) {
   LogCollector collector(folder_);
+  collector.append("payment", "payment: the key is wrong\nts=T level=info event=drained\n");
+  EXPECT_EQ(collector.take_failure_line("payment"), "payment: the key is wrong");
+}
+
+TEST_F(LogCollectorTest, FailureLineIgnoresErrorOfEarlierRun) {
+  LogCollector collector(folder_);
+  collector.append("payment", "ts=T level=error event=stopping\n");
+  EXPECT_NE(collector.take_failure_line("payment"), "");
   collector.append("payment", "ts=T level=info event=started\n");
-  EXPECT_EQ(collector.failure_line("payment"), "ts=T level=info event=started");
+  EXPECT_EQ(collector.take_failure_line("payment"), "");
 }
 
 TEST_F(LogCollectorTest, RotationBoundsFilesAndKeepsNewestLines) {
@@ -69,6 +78,7 @@ TEST_F(LogCollectorTest, RotationBoundsFilesAndKeepsNewestLines) {
   LogCollector collector(folder_, kMax);
   for (int line = 0; line < 500; ++line)
     collector.append("payment", "line " + std::to_string(line) + "\n");
+  collector.flush();
   EXPECT_LE(fs::file_size(folder_ / "payment.log"), kMax);
   EXPECT_LE(fs::file_size(folder_ / "payment.log.1"), kMax);
   EXPECT_NE(text("payment.log").find("line 499\n"), std::string::npos);
@@ -77,6 +87,7 @@ TEST_F(LogCollectorTest, RotationBoundsFilesAndKeepsNewestLines) {
 TEST_F(LogCollectorTest, SplitsOverlongLine) {
   LogCollector collector(folder_);
   collector.append("payment", std::string(3 * kLogLineBytesMax, 'x'));
+  collector.flush();
   EXPECT_EQ(text("payment.log").size(), 3 * (kLogLineBytesMax + 1));
 }
 

@@ -1,8 +1,13 @@
 #include "platform/supervisor/status_file.h"
 
+#include <fcntl.h>
+#include <sys/stat.h>
+
+#include "absl/strings/str_cat.h"
 #include "base/file.h"
 #include "base/status.h"
 #include "json/json.h"
+#include "terminal/text.h"
 
 namespace bookstore::platform {
 namespace {
@@ -49,9 +54,9 @@ absl::Status write_status_file(const std::filesystem::path& path, const Platform
                                     {"pid", service.pid},
                                     {"restarts", service.unexpected_exits},
                                     {"last_exit", service.last_exit},
+                                    {"last_error", service.last_error},
                                     {"since_ms", service.since_ms}});
-  // Not durable: the supervisor thread rewrites this file on every state change and must not block
-  // on fsync.
+  // Not durable: the file describes running processes, so it is useless after a power failure.
   return base::write_file(
       path,
       json::write(json::Object{{"pid", status.supervisor},
@@ -80,6 +85,7 @@ absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& pat
                                .pid = static_cast<pid_t>(number(*service, "pid")),
                                .unexpected_exits = static_cast<int>(number(*service, "restarts")),
                                .last_exit = text(*service, "last_exit"),
+                               .last_error = text(*service, "last_error"),
                                .since_ms = number(*service, "since_ms")});
   }
   return status;
@@ -91,6 +97,35 @@ pid_t pid_in_status_file(const std::filesystem::path& path, std::string_view ser
   for (const ServiceView& view : status->services)
     if (view.name == service) return view.pid;
   return -1;
+}
+
+std::filesystem::path heartbeat_file(const StateDir& state) {
+  return state.logs() / "supervisor.heartbeat";
+}
+
+absl::Status write_heartbeat(const StateDir& state, base::WallMs time_ms) {
+  const std::filesystem::path path = heartbeat_file(state);
+  const Fd file(open(path.c_str(), O_WRONLY | O_CREAT | O_CLOEXEC, 0644));
+  const timespec time{.tv_sec = time_ms / 1'000, .tv_nsec = time_ms % 1'000 * 1'000'000};
+  const timespec times[] = {time, time};
+  if (file.open() && futimens(file.get(), times) == 0) return absl::OkStatus();
+  return base::file_error("cannot update", path);
+}
+
+std::string supervisor_issue(const StateDir& state, const base::Clock& clock) {
+  const std::optional<pid_t> pid = running_supervisor(state);
+  if (!pid.has_value()) return "";
+  struct stat file {};
+  if (stat(heartbeat_file(state).c_str(), &file) != 0)
+    return absl::StrCat("the supervisor (process ", *pid, ") has not written its heartbeat to ",
+                        heartbeat_file(state).string());
+  const base::DurationMs age_ms =
+      clock.wall_ms() - (file.st_mtim.tv_sec * 1'000 + file.st_mtim.tv_nsec / 1'000'000);
+  if (age_ms <= kHeartbeatStaleMs) return "";
+  return absl::StrCat(
+      "the supervisor is hanging: its last heartbeat was ", terminal::format_duration(age_ms),
+      " ago, and it does not restart services or collect their logs; run 'kill -CONT ", *pid,
+      "', and if that does not help, 'kill -9 ", *pid, "' and './bookstore up'");
 }
 
 }  // namespace bookstore::platform

@@ -8,6 +8,8 @@
 #include <vector>
 
 #include "absl/status/statusor.h"
+#include "base/clock.h"
+#include "platform/state/state_dir.h"
 #include "platform/supervisor/supervisor.h"
 
 namespace bookstore::platform {
@@ -28,5 +30,17 @@ absl::StatusOr<PlatformStatus> read_status_file(const std::filesystem::path& pat
 // Returns the service's process ID from the file, or -1 if it is not running or the file is
 // unreadable.
 pid_t pid_in_status_file(const std::filesystem::path& path, std::string_view service);
+
+// The supervisor's heartbeat is the modification time of this empty file, which can be updated even
+// on a full disk. It is in the log folder, where the orchestrator reads it for a metric.
+std::filesystem::path heartbeat_file(const StateDir& state);
+// Sets the heartbeat to `time_ms`, creating the file if necessary.
+absl::Status write_heartbeat(const StateDir& state, base::WallMs time_ms);
+
+inline constexpr base::DurationMs kHeartbeatStaleMs = 5'000;
+
+// Returns a message for the operator if the folder's supervisor is running but its heartbeat is
+// missing or older than kHeartbeatStaleMs. Returns "" otherwise, also if no supervisor is running.
+std::string supervisor_issue(const StateDir& state, const base::Clock& clock);
 
 }  // namespace bookstore::platform

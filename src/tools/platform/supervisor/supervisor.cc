@@ -38,6 +38,10 @@ std::string_view name_of(ServiceState state) {
   return "";
 }
 
+std::string exit_summary(const ServiceView& view) {
+  return "(" + view.last_exit + ")" + (view.last_error.empty() ? "" : ": " + view.last_error);
+}
+
 Supervisor::Supervisor(LogCollector& logs, const base::Clock& clock, base::Random& random)
     : logs_(logs), clock_(clock), random_(random), wake_(eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) {
   BOOKSTORE_CHECK(wake_.open());
@@ -86,6 +90,11 @@ ServiceView Supervisor::service(const std::string& name) const {
   return view(services_.at(name));
 }
 
+base::WallMs Supervisor::heartbeat_ms() const {
+  const std::lock_guard lock(mutex_);
+  return heartbeat_ms_;
+}
+
 bool Supervisor::wait(const std::string& name, const std::function<bool(const ServiceView&)>& done,
                       base::Deadline deadline) const {
   std::unique_lock lock(mutex_);
@@ -130,6 +139,7 @@ void Supervisor::run() {
   std::unique_lock lock(mutex_);
   for (;;) {
     const base::SteadyMs now_ms = clock_.steady_ms();
+    heartbeat_ms_ = clock_.wall_ms();
     start_due(now_ms);
     escalate_due(now_ms);
     if (std::exchange(dirty_, false) && listener_) listener_(views());
@@ -162,12 +172,7 @@ void Supervisor::start_due(base::SteadyMs now_ms) {
 }
 
 void Supervisor::start_now(Service& service) {
-  SubprocessSpec spec = service.spec.child;
-  if (service.spec.extra_arguments) {
-    const std::vector<std::string> more = service.spec.extra_arguments();
-    spec.argv.insert(spec.argv.end(), more.begin(), more.end());
-  }
-  absl::StatusOr<Subprocess> child = spawn(spec);
+  absl::StatusOr<Subprocess> child = spawn(service.spec.child);
   service.started_at_ms = clock_.steady_ms();
   if (child.ok()) {
     service.child = std::move(*child);
@@ -177,6 +182,7 @@ void Supervisor::start_now(Service& service) {
   logs_.append(service.spec.name, base::str(child.status().message()) + "\n");
   ++service.unexpected_exits;
   service.last_exit = base::str(child.status().message());
+  service.last_error.clear();
   schedule_restart(service, 0);
 }
 
@@ -191,7 +197,7 @@ void Supervisor::escalate_due(base::SteadyMs now_ms) {
 }
 
 int Supervisor::timeout_ms(base::SteadyMs now_ms) const {
-  base::DurationMs soonest_ms = 60'000;
+  base::DurationMs soonest_ms = kHeartbeatIntervalMs;
   for (const auto& [name, service] : services_) {
     if (service.state == ServiceState::kWaiting)
       soonest_ms = std::min(soonest_ms, service.start_at_ms - now_ms);
@@ -241,12 +247,15 @@ void Supervisor::reap(Service& service) {
   service.child.reset();
   service.escalate_at_ms.reset();
   service.escalations = 0;
+  const std::string error = logs_.take_failure_line(service.spec.name);
   if (!service.should_run) {
     set_state(service, ServiceState::kStopped);
     return;
   }
   ++service.unexpected_exits;
   service.last_exit = describe_exit(wait_status);
+  // SIGKILL comes from outside, so no log line explains it.
+  service.last_error = WIFSIGNALED(wait_status) && WTERMSIG(wait_status) == SIGKILL ? "" : error;
   schedule_restart(service, clock_.steady_ms() - service.started_at_ms);
 }
 
@@ -283,6 +292,7 @@ ServiceView Supervisor::view(const Service& service) const {
           .pid = service.child.has_value() ? service.child->pid : -1,
           .unexpected_exits = service.unexpected_exits,
           .last_exit = service.last_exit,
+          .last_error = service.last_error,
           .since_ms = service.since_ms};
 }
 

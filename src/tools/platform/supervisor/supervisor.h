@@ -21,6 +21,7 @@ namespace bookstore::platform {
 inline constexpr base::DurationMs kRestartDelayMinMs = 100;
 inline constexpr base::DurationMs kRestartDelayMaxMs = 10'000;
 inline constexpr base::DurationMs kStableAfterMs = 30'000;
+inline constexpr base::DurationMs kHeartbeatIntervalMs = 1'000;
 
 // Returns the delay before restarting a service that exited after `ran_ms`, and updates `failures`,
 // its count of consecutive exits. A run of at least kStableAfterMs resets the count. The delay
@@ -37,12 +38,9 @@ struct ServiceSpec {
   base::DurationMs stop_grace_ms = 12'000;  // time until escalation_signal is sent
   int escalation_signal = SIGKILL;
   // Called before every start, and polled every 20 ms until it returns true; used to wait for
-  // processes of a previous run. If unset, the service starts immediately. This and the next
-  // callback run on the supervisor's thread with its lock held, so they must not block or call the
-  // Supervisor.
+  // processes of a previous run. If unset, the service starts immediately. It runs on the
+  // supervisor's thread with its lock held, so it must not block or call the Supervisor.
   std::function<bool()> can_start;
-  // Returns arguments to append. Called before every start. May be unset.
-  std::function<std::vector<std::string>()> extra_arguments;
   base::DurationMs restart_delay_max_ms = kRestartDelayMaxMs;
 };
 
@@ -58,8 +56,12 @@ struct ServiceView {
   pid_t pid = -1;             // -1 if there is no process
   int unexpected_exits = 0;   // exits and failed starts, excluding requested stops
   std::string last_exit;      // description of the latest unexpected exit
+  std::string last_error;     // the log line that explains that exit; may be empty
   base::WallMs since_ms = 0;  // time of the last state change
 };
+
+// Returns the view's latest unexpected exit and its log line, as in "(exit code 1): wrong key".
+std::string exit_summary(const ServiceView& view);
 
 // Starts and stops processes, restarts them with backoff when they exit, and passes their output to
 // the LogCollector. A single internal thread forks all children, so their parent-death signal fires
@@ -73,7 +75,7 @@ class Supervisor {
   Supervisor& operator=(const Supervisor&) = delete;
 
   // Sets a listener, which is called after state changes on the supervisor's thread with the lock
-  // held, so it must not call the Supervisor. Call on_change() before start().
+  // held, so it must not block or call the Supervisor. Call on_change() before start().
   void on_change(std::function<void(const std::vector<ServiceView>&)> listener);
 
   // Adds a service and starts it asynchronously. CHECK-fails on a duplicate name. The methods below
@@ -81,6 +83,8 @@ class Supervisor {
   void start(ServiceSpec spec);
   std::vector<ServiceView> services() const;
   ServiceView service(const std::string& name) const;
+  // Returns when the supervisor's thread last ran. It runs at least every kHeartbeatIntervalMs.
+  base::WallMs heartbeat_ms() const;
   // Blocks until `done` returns true for the service. Returns false if `deadline` passes first.
   // `done` runs with the lock held and must not call the Supervisor.
   bool wait(const std::string& name, const std::function<bool(const ServiceView&)>& done,
@@ -103,7 +107,7 @@ class Supervisor {
     std::optional<base::SteadyMs> escalate_at_ms;  // while stopping
     int escalations = 0;
     int unexpected_exits = 0;
-    std::string last_exit;
+    std::string last_exit, last_error;
     base::WallMs since_ms = 0;
   };
 
@@ -132,6 +136,7 @@ class Supervisor {
   mutable std::condition_variable changed_;
   std::function<void(const std::vector<ServiceView>&)> listener_;
   std::map<std::string, Service> services_;  // entries are never removed
+  base::WallMs heartbeat_ms_ = clock_.wall_ms();
   bool quit_ = false;
   bool dirty_ = false;  // a state has changed since the listener was last called
   std::thread thread_;

@@ -1,7 +1,9 @@
 #include "platform/supervisor/supervisor.h"
 
+#include <fcntl.h>
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
+#include <sys/stat.h>
 
 #include <atomic>
 #include <csignal>
@@ -56,6 +58,7 @@ TEST_F(SupervisorTest, RestartsKilledServiceAndLeavesOthersRunning) {
   EXPECT_EQ(supervisor.service("victim").unexpected_exits, 1);
   EXPECT_EQ(supervisor.service("victim").last_exit, "killed by signal 9 (Killed)");
   EXPECT_EQ(supervisor.service("other").pid, other);
+  logs_.flush();
   std::ifstream log(folder_ / "victim.log");
   std::string line;
   std::getline(log, line);
@@ -128,19 +131,43 @@ TEST_F(SupervisorTest, DefersStartUntilCanStartReturnsTrue) {
   EXPECT_EQ(calls, 3);
 }
 
-TEST_F(SupervisorTest, EvaluatesExtraArgumentsOnEachStart) {
+// Supervises a service that writes more than a pipe holds, and then exits.
+class BlockedOutputTest : public SupervisorTest {
+ protected:
+  void expect_restarts_and_shutdown(LogCollector& logs) {
+    Supervisor supervisor(logs, clock_, random_);
+    supervisor.start(service("noisy", "seq 20000; exit 1"));
+    EXPECT_TRUE(supervisor.wait(
+        "noisy", [](const ServiceView& view) { return view.unexpected_exits >= 2; },
+        test_deadline()));
+    supervisor.stop({"noisy"});
+  }
+};
+
+TEST_F(BlockedOutputTest, BlockedTerminalDelaysNeitherRestartsNorShutdown) {
+  int ends[2];  // never closed, because the abandoned thread remains blocked on the pipe
+  ASSERT_EQ(pipe2(ends, O_CLOEXEC), 0);
+  LogCollector logs(folder_);
+  logs.echo_to(ends[1], /*coloured=*/false);
+  expect_restarts_and_shutdown(logs);
+}
+
+TEST_F(BlockedOutputTest, BlockedLogFileDelaysNeitherRestartsNorShutdown) {
+  ASSERT_EQ(mkfifo((folder_ / "noisy.log").c_str(), 0600), 0);  // open() blocks without a reader
+  LogCollector logs(folder_);
+  expect_restarts_and_shutdown(logs);
+}
+
+TEST_F(SupervisorTest, HeartbeatAdvancesWithoutEvents) {
   Supervisor supervisor(logs_, clock_, random_);
-  std::atomic<int> calls = 0;
-  ServiceSpec spec = service("patient", "exit");
-  spec.child.argv = {"/bin/sh"};
-  spec.extra_arguments = [&calls]() -> std::vector<std::string> {
-    return {"-c", ++calls == 1 ? "exit 7" : "exec tail -f /dev/null"};
-  };
-  supervisor.start(spec);
-  ASSERT_TRUE(supervisor.wait(
-      "patient", [](const ServiceView& view) { return view.pid > 0 && view.unexpected_exits == 1; },
-      test_deadline()));
-  EXPECT_EQ(supervisor.service("patient").last_exit, "exit code 7");
+  supervisor.start(service("idle", kRunForever));
+  const base::WallMs later_ms = clock_.wall_ms() + kHeartbeatIntervalMs / 2;
+  const base::Deadline deadline = test_deadline();
+  while (supervisor.heartbeat_ms() < later_ms) {
+    ASSERT_FALSE(deadline.passed(clock_));
+    supervisor.wait(
+        "idle", [](const ServiceView&) { return false; }, deadline.at_most(clock_, 50));
+  }
 }
 
 TEST_F(SupervisorTest, NotifiesListenerOfStateChanges) {

@@ -1,0 +1,10 @@
+bookstore_library(NAME cluster_record_core LAYER 2
+  HDRS closure.h cluster_id.h cluster_record.h SRCS closure.cc cluster_id.cc
+  DEPS base orders_core EXTERNAL absl)
+
+bookstore_library(NAME cluster_record LAYER 3
+  HDRS cluster_store.h SRCS cluster_store.cc
+  DEPS base cluster_record_core orders_core postgres EXTERNAL absl)
+
+bookstore_test(NAME cluster_record_test LABELS fast database
+  DEPS cluster_record order_executor_fakes orders postgres_test_database SRCS cluster_store_test.cc)

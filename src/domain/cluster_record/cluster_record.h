@@ -1,0 +1,110 @@
+#pragma once
+
+#include <cstdint>
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/clock.h"
+#include "orders/order.h"
+#include "orders/state.h"
+
+// What the database records about the order executor's Raft cluster, and the request with which a
+// member reads and updates it (docs/adr/0058). ClusterStore implements the request in SQL.
+
+namespace bookstore::cluster_record {
+
+enum class Phase : uint8_t {
+  kNone,     // No cluster has an id yet.
+  kPending,  // An operator has requested a new cluster, and no member has started it yet.
+  kForming,  // The founder has the log and waits for the expected voters.
+  kActive,
+};
+
+// The single row of executor.cluster.
+struct ClusterRow {
+  int64_t version = 1;  // for compare-and-set; unaffected by `projected_index`
+  std::string id;       // a ClusterId; empty in kNone
+  Phase phase = Phase::kNone;
+  uint64_t founder = 0;          // the member that writes the first snapshot
+  uint32_t expected_voters = 0;  // needed to leave kForming; 0 until a founder has set it
+
+  // True while members of a version without cluster ids may exist. Their directories are adopted
+  // and their calls are accepted.
+  bool upgrading = false;
+
+  // The term, index and cluster time of the first snapshot. They exceed those of every earlier
+  // cluster, so that fencing tokens and row versions keep increasing.
+  uint64_t first_term = 1, first_index = 1;
+  base::WallMs first_time_ms = 0;
+
+  uint64_t projected_index = 0;  // highest log index that was written to an order row
+  std::string closed_code;       // see closure.h; empty if open
+
+  friend bool operator==(const ClusterRow&, const ClusterRow&) = default;
+};
+
+// A row of executor.member: the process that holds a member id, and its durable progress.
+struct MemberRow {
+  uint64_t id = 0;
+  uint64_t incarnation = 0;  // increases with each start; also stored in the data directory
+  std::string address;
+  uint64_t heartbeats = 0;  // number of writes; increases while the process runs
+  uint64_t term = 0;
+  uint64_t applied_term = 0, applied_index = 0;
+
+  friend bool operator==(const MemberRow&, const MemberRow&) = default;
+};
+
+struct OrderRow {
+  base::OrderId id;
+  orders::State state = orders::State::kAccepted;
+  uint64_t executor_index = 0;
+  bool known_to_inventory = false;
+
+  // The remaining fields are filled only for OrderSelection::kForNewCluster. A reason in the state
+  // `executing` means that ABORT was decided.
+  std::string reason = {};
+  std::vector<std::string> book_ids = {};
+  std::vector<int64_t> quantities = {};
+  base::Money amount = {};
+  std::string card_token = {};
+  orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
+  std::string clock = {};
+  bool decided_commit = false;  // The stock is held and payment has received Commit.
+};
+
+enum class OrderSelection : uint8_t {
+  kNone,
+  kForComparison,  // rows that are accepted, executing or need attention, and those of `order_ids`
+  kForNewCluster,  // rows that are accepted or executing, sorted by executor_index
+};
+
+// The writes are compare-and-sets and are applied before the read, whose result shows whether they
+// succeeded.
+struct Request {
+  // Writes id, phase, founder, expected_voters and upgrading if the row still has this version.
+  std::optional<ClusterRow> cluster = {};
+
+  // Writes this row, and increments its heartbeats, if the cluster still has the id `cluster_id`
+  // and the row is absent or has the incarnation `expected_incarnation`.
+  std::optional<MemberRow> member = {};
+  std::string cluster_id = {};
+  uint64_t expected_incarnation = 0;
+
+  OrderSelection orders = OrderSelection::kNone;
+  std::vector<std::string> order_ids = {};
+};
+
+struct Record {
+  ClusterRow cluster;
+  std::vector<MemberRow> members;
+  std::vector<OrderRow> orders;
+  base::WallMs now_ms = 0;  // the database's clock
+
+  // The server's data directory and its free space, if the server is on this host.
+  std::string data_directory;
+  uint64_t free_bytes = UINT64_MAX;
+};
+
+}  // namespace bookstore::cluster_record

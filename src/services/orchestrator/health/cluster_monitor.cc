@@ -1,0 +1,40 @@
+#include "orchestrator/health/cluster_monitor.h"
+
+#include "cluster_record/cluster_store.h"
+#include "orders/operator_view.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+// Shorter than a Submit's search for a leader, so that a new cluster's id fails no checkout.
+constexpr base::DurationMs kClusterIdIntervalMs = 500;
+constexpr base::DurationMs kMonitorTimeoutMs = 1'000;
+// The age query reads every unfinished order, so it runs less often.
+constexpr int64_t kPollsPerOrderQuery = 30;
+
+}  // namespace
+
+void ClusterMonitor::start() {
+  task_.start({.thread_name = "cluster-monitor"},
+              [this, polls = int64_t{0}](std::stop_token) mutable {
+                poll(polls++ % kPollsPerOrderQuery == 0);
+                return kClusterIdIntervalMs;
+              });
+}
+
+void ClusterMonitor::poll(bool with_orders) {
+  const auto deadline = base::Deadline::after(clock_, kMonitorTimeoutMs);
+  if (const auto record = cluster_record::exchange(pool_, {}, deadline); record.ok())
+    executor_.set_cluster_id(record->cluster.id);
+  if (!with_orders) return;
+  if (const auto age_ms = orders::oldest_unfinished_age_ms(pool_, deadline); age_ms.ok())
+    oldest_order_age_ms_ = *age_ms;
+}
+
+void ClusterMonitor::export_metrics(telemetry::Registry& metrics) const {
+  metrics.export_gauge("bookstore_oldest_unfinished_order_age_seconds",
+                       "Longest time that an accepted or executing order has not changed.", {},
+                       [this] { return static_cast<double>(oldest_order_age_ms_) / 1'000; });
+}
+
+}  // namespace bookstore::orchestrator

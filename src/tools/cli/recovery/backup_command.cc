@@ -1,0 +1,149 @@
+#include "cli/recovery/backup_command.h"
+
+#include <cerrno>
+#include <cstdlib>
+
+#include "absl/cleanup/cleanup.h"
+#include "base/file.h"
+#include "base/status.h"
+#include "crypto/platform_key.h"
+#include "platform/postgres/temporary_database.h"
+#include "platform/state/endpoints.h"
+#include "platform/state/original_folder.h"
+
+namespace bookstore::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+// now() is the start of the transaction, which precedes its snapshot.
+constexpr postgres::Statement kExportSnapshot{
+    "SELECT pg_export_snapshot() AS snapshot, "
+    " floor(extract(epoch FROM now()) * 1000)::bigint AS time_ms, "
+    " current_setting('server_version_num')::int / 10000 AS major_version"};
+
+// Writes the archive and the manifest of one snapshot to `folder`.
+absl::Status write_snapshot(const std::string& url, const fs::path& folder,
+                            const BackupContext& context) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, context.connect(url));
+  BOOKSTORE_RETURN_IF_ERROR(
+      connection->run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", context.deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto exported,
+                             connection->query(kExportSnapshot, {}, context.deadline()));
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto programs, platform::DumpPrograms::find(
+                               static_cast<int>(exported[0].int64("major_version")), context.stop));
+  BackupManifest manifest{.snapshot_time = base::format_rfc3339(exported[0].int64("time_ms")),
+                          .postgres_version = programs.major_version()};
+  BOOKSTORE_ASSIGN_OR_RETURN(manifest.contents, read_contents(*connection, context.deadline()));
+  if (manifest.contents.schema_version == 0)
+    return absl::FailedPreconditionError("the database contains no shop; check --database");
+  const fs::path archive = folder / kBackupArchive;
+  BOOKSTORE_RETURN_IF_ERROR(
+      base::write_file(archive, "", {.mode = 0600}));  // pg_dump keeps the mode
+  BOOKSTORE_RETURN_IF_ERROR(
+      context.with_progress("dump", manifest.contents.tables, [&](const auto& on_table) {
+        return programs.dump(url, exported[0].text("snapshot"), archive, on_table);
+      }));
+  BOOKSTORE_ASSIGN_OR_RETURN(manifest.sha256, archive_checksum(folder, context.stop));
+  return base::write_file(folder / kBackupManifest, json::write(manifest_json(manifest)) + "\n",
+                          {.mode = 0600});
+}
+
+// Calls write_snapshot() on the database of a platform, and starts it if the platform is stopped.
+absl::Status write_platform_snapshot(const platform::StateDir& state, const fs::path& folder,
+                                     const BackupContext& context) {
+  const auto endpoints = platform::read_endpoints(state.endpoints());
+  if (platform::running_supervisor(state).has_value()) {
+    BOOKSTORE_RETURN_IF_ERROR(endpoints.status());
+    return write_snapshot(endpoints->database, folder, context);
+  }
+  const std::string external =
+      endpoints.ok() && endpoints->database_is_external ? endpoints->database : "";
+  if (external.empty() && !platform::has_embedded_database(state))
+    return absl::NotFoundError(state.path().string() +
+                               " has no database; pass --state DIR or --database URL");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lock, platform::StateLock::take(state));
+  BOOKSTORE_RETURN_IF_ERROR(platform::check_original_folder(state, external, /*moved=*/false));
+  if (!external.empty()) return write_snapshot(external, folder, context);
+  return platform::with_embedded_postgres(state, {}, context.stop, [&](const auto& server) {
+    return write_snapshot(server.shop_url(), folder, context);
+  });
+}
+
+absl::StatusOr<BackupManifest> verify_backup(const fs::path& folder, bool quick,
+                                             const BackupContext& context) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const BackupManifest manifest, open_backup(folder, context.stop));
+  if (quick) {
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto programs,
+        platform::DumpPrograms::find(static_cast<int>(manifest.postgres_version), context.stop));
+    BOOKSTORE_RETURN_IF_ERROR(context.with_progress(
+        "read", manifest.contents.tables,
+        [&](const auto& on_table) { return programs.read(folder / kBackupArchive, on_table); }));
+    return manifest;
+  }
+  const absl::Status loaded =
+      platform::with_temporary_postgres(context.stop, [&](const auto& server) {
+        BOOKSTORE_RETURN_IF_ERROR(server.provision(context.clock, context.deadline()));
+        return load_backup(folder, manifest, server.shop_url(), context);
+      });
+  if (loaded.ok()) return manifest;
+  if (absl::IsCancelled(loaded) || absl::IsDataLoss(loaded)) return loaded;
+  return base::annotate(loaded, "the trial restore under /tmp failed (--quick omits it)");
+}
+
+absl::StatusOr<BackupManifest> create_backup(const BackupOptions& options, const fs::path& folder,
+                                             const BackupContext& context) {
+  std::error_code error;
+  if (fs::exists(folder, error) &&
+      !(fs::is_directory(folder, error) && fs::is_empty(folder, error)))
+    return absl::AlreadyExistsError(folder.string() + " already exists; choose a new folder");
+  fs::create_directories(folder.parent_path(), error);
+  errno = error.value();
+  std::string partial = folder.string() + ".partial-XXXXXX";
+  if (error || mkdtemp(partial.data()) == nullptr) return base::file_error("cannot create", folder);
+  const absl::Cleanup remove_partial = [&] { fs::remove_all(partial, error); };
+  BOOKSTORE_RETURN_IF_ERROR(
+      options.database.empty()
+          ? write_platform_snapshot(platform::StateDir(options.state), partial, context)
+          : write_snapshot(options.database, partial, context));
+  BOOKSTORE_ASSIGN_OR_RETURN(const BackupManifest manifest,
+                             verify_backup(partial, options.quick, context));
+  BOOKSTORE_RETURN_IF_ERROR(base::rename_durably(partial, folder));
+  return manifest;
+}
+
+std::string key_backup_advice(const BackupOptions& options, const BackupManifest& manifest) {
+  const std::string advice = "The platform key is not in the backup, and 'restore' needs it. ";
+  const fs::path file = platform::StateDir(options.state).key_file();
+  const auto key = crypto::load_key_file(file);
+  const std::string& expected = manifest.contents.key_check;
+  if (key.ok() && (expected.empty() || crypto::key_check_value(*key) == expected))
+    return advice + "Back up " + file.string() + " separately.";
+  return advice + "It is not in " + file.string() +
+         "; back up the services' --key-file or BOOKSTORE_PLATFORM_KEY separately.";
+}
+
+}  // namespace
+
+absl::StatusOr<BackupManifest> run_backup(const BackupOptions& options,
+                                          const BackupContext& context) {
+  // StateDir resolves links and relative paths; parent_path() then removes a trailing slash.
+  const fs::path folder = (platform::StateDir(options.folder).path() / "").parent_path();
+  const auto manifest = options.verify_only ? verify_backup(folder, options.quick, context)
+                                            : create_backup(options, folder, context);
+  if (!manifest.ok())
+    return base::annotate(manifest.status(),
+                          options.verify_only ? "verification failed" : "no backup was written");
+  std::error_code ignored;
+  context.console.line(
+      (options.verify_only ? "Verified " : "Wrote and verified ") + folder.string() + " (" +
+      terminal::format_bytes(fs::file_size(folder / kBackupArchive, ignored)) +
+      (options.quick ? ", read back without a trial restore)." : ", with a trial restore)."));
+  context.console.line(describe_backup(*manifest));
+  if (!options.verify_only) context.console.line(key_backup_advice(options, *manifest));
+  return manifest;
+}
+
+}  // namespace bookstore::cli

@@ -1,0 +1,194 @@
+#include "cli/recovery/backup_folder.h"
+
+#include <fcntl.h>
+
+#include <algorithm>
+
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+#include "base/file.h"
+#include "base/status.h"
+#include "crypto/hash.h"
+#include "platform/postgres/database_checks.h"
+
+namespace bookstore::cli {
+namespace {
+
+constexpr int64_t kManifestFormat = 1;
+constexpr base::DurationMs kBackupConnectTimeoutMs = 30'000;
+constexpr base::DurationMs kBackupStatementTimeoutMs = 6 * 3'600'000;
+
+// Excludes the tables of PostgreSQL and of extensions, which an empty database may have.
+constexpr postgres::Statement kCountTables{
+    "SELECT count(*) AS tables, to_regclass('orders.orders') IS NOT NULL "
+    " AND to_regclass('public.schema_migration') IS NOT NULL AS is_shop "
+    "FROM pg_class c JOIN pg_namespace n ON n.oid = c.relnamespace "
+    "WHERE c.relkind = 'r' AND n.nspname !~ '^(pg_|information_schema$)' "
+    "AND NOT EXISTS (SELECT FROM pg_depend WHERE objid = c.oid AND deptype = 'e')"};
+constexpr postgres::Statement kNewestMigration{
+    "SELECT coalesce(max(version), 0) AS version FROM public.schema_migration"};
+constexpr postgres::Statement kStoredClusterId{"SELECT id AS value FROM executor.cluster"};
+constexpr postgres::Statement kCountOrdersByState{
+    "SELECT state, count(*) AS orders FROM orders.orders GROUP BY state"};
+
+// Reads the fields of a manifest. `complete` becomes false if one is missing or has another type.
+struct ManifestReader {
+  const json::Object& object;
+  bool complete = true;
+
+  int64_t number(std::string_view name) {
+    const json::Value* const value = object.if_contains(name);
+    complete = complete && value != nullptr && value->is_int64();
+    return complete ? value->get_int64() : 0;
+  }
+  std::string text(std::string_view name) {
+    const json::Value* const value = object.if_contains(name);
+    complete = complete && value != nullptr && value->is_string();
+    return complete ? std::string(value->get_string()) : "";
+  }
+};
+
+}  // namespace
+
+int64_t DatabaseContents::order_count() const {
+  int64_t total = 0;
+  for (const auto& [state, count] : orders) total += count;
+  return total;
+}
+
+json::Object manifest_json(const BackupManifest& manifest) {
+  json::Object orders;
+  for (const auto& [state, count] : manifest.contents.orders) orders[state] = count;
+  return {{"format", kManifestFormat},
+          {"snapshot_time", manifest.snapshot_time},
+          {"postgres_version", manifest.postgres_version},
+          {"sha256", manifest.sha256},
+          {"tables", manifest.contents.tables},
+          {"schema_version", manifest.contents.schema_version},
+          {"cluster_id", manifest.contents.cluster_id},
+          {"key_check", manifest.contents.key_check},
+          {"orders", orders}};
+}
+
+absl::StatusOr<BackupManifest> parse_manifest(std::string_view text) {
+  const absl::Status damaged = absl::DataLossError("the manifest is damaged; use another backup");
+  const auto document = json::parse(text);
+  if (!document.ok() || !document->is_object()) return damaged;
+  ManifestReader fields{document->get_object()};
+  if (fields.number("format") > kManifestFormat)
+    return absl::FailedPreconditionError("a newer version wrote this backup; use that version");
+  BackupManifest manifest{.snapshot_time = fields.text("snapshot_time"),
+                          .postgres_version = fields.number("postgres_version"),
+                          .sha256 = fields.text("sha256"),
+                          .contents = {.tables = fields.number("tables"),
+                                       .schema_version = fields.number("schema_version"),
+                                       .cluster_id = fields.text("cluster_id"),
+                                       .key_check = fields.text("key_check")}};
+  const json::Value* const orders = fields.object.if_contains("orders");
+  if (!fields.complete || orders == nullptr || !orders->is_object()) return damaged;
+  for (const auto& entry : orders->get_object()) {
+    if (!entry.value().is_int64()) return damaged;
+    manifest.contents.orders[std::string(entry.key())] = entry.value().get_int64();
+  }
+  return manifest;
+}
+
+base::Deadline BackupContext::deadline() const {
+  return base::Deadline::after(clock, kBackupStatementTimeoutMs);
+}
+
+absl::StatusOr<std::unique_ptr<postgres::Connection>> BackupContext::connect(
+    const std::string& url) const {
+  const auto soon = base::Deadline::after(clock, kBackupConnectTimeoutMs);
+  BOOKSTORE_ASSIGN_OR_RETURN(auto connection, postgres::Connection::open(url, clock, soon));
+  BOOKSTORE_RETURN_IF_ERROR(
+      connection->run("SET statement_timeout = 0; SET idle_in_transaction_session_timeout = 0; "
+                      "SET lock_timeout = '60s'; SET enable_seqscan = on",
+                      soon));
+  return connection;
+}
+
+absl::Status BackupContext::with_progress(
+    const std::string& description, int64_t tables,
+    const std::function<absl::Status(const platform::DumpPrograms::OnTable&)>& step) const {
+  const auto total = static_cast<uint64_t>(std::max<int64_t>(tables, 1));
+  const absl::Status status = step([&](int started) {
+    // The bar is complete only after the indexes have been built.
+    console.progress({description, std::min(static_cast<uint64_t>(started), total - 1), total});
+  });
+  if (status.ok()) console.progress({description, total, total});
+  console.end_progress();
+  return status;
+}
+
+absl::StatusOr<DatabaseContents> read_contents(postgres::Connection& connection,
+                                               base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto tables, connection.query(kCountTables, {}, deadline));
+  DatabaseContents contents{.tables = tables[0].int64("tables")};
+  if (!tables[0].boolean("is_shop")) return contents;
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto newest, connection.query(kNewestMigration, {}, deadline));
+  contents.schema_version = newest[0].int64("version");
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      contents.cluster_id,
+      platform::read_if_exists(connection, "executor.cluster", kStoredClusterId, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(contents.key_check, platform::stored_key_check(connection, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kCountOrdersByState, {}, deadline));
+  for (const postgres::Row row : rows) contents.orders[row.text("state")] = row.int64("orders");
+  return contents;
+}
+
+absl::StatusOr<std::string> archive_checksum(const std::filesystem::path& folder,
+                                             platform::StopSignal& stop) {
+  const std::filesystem::path archive = folder / kBackupArchive;
+  const platform::Fd file(open(archive.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!file.open()) return base::file_error("cannot read", archive);
+  // Drops the cached pages, so that the check reads what the disk has stored.
+  posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
+  crypto::Sha256 hash;
+  std::string buffer(1 << 20, '\0');
+  while (!stop.requested()) {
+    const ssize_t size = read(file.get(), buffer.data(), buffer.size());
+    if (size < 0) return base::file_error("cannot read", archive);
+    if (size == 0) return base::to_hex(hash.finish());
+    hash.update({buffer.data(), static_cast<size_t>(size)});
+  }
+  return absl::CancelledError("interrupted");
+}
+
+absl::StatusOr<BackupManifest> open_backup(const std::filesystem::path& folder,
+                                           platform::StopSignal& stop) {
+  const auto text = base::read_file(folder / kBackupManifest);
+  if (!text.ok())
+    return base::annotate(text.status(), "expected a folder that './bookstore backup' wrote");
+  const auto manifest = parse_manifest(*text);
+  if (!manifest.ok()) return base::annotate(manifest.status(), folder.string());
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string checksum, archive_checksum(folder, stop));
+  if (checksum == manifest->sha256) return manifest;
+  return absl::DataLossError((folder / kBackupArchive).string() +
+                             " is damaged: its checksum differs from the manifest; use another "
+                             "backup");
+}
+
+absl::Status load_backup(const std::filesystem::path& folder, const BackupManifest& manifest,
+                         const std::string& url, const BackupContext& context) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto programs,
+      platform::DumpPrograms::find(static_cast<int>(manifest.postgres_version), context.stop));
+  BOOKSTORE_RETURN_IF_ERROR(context.with_progress(
+      "load", manifest.contents.tables,
+      [&](const auto& on_table) { return programs.load(folder / kBackupArchive, url, on_table); }));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, context.connect(url));
+  BOOKSTORE_ASSIGN_OR_RETURN(const DatabaseContents loaded,
+                             read_contents(*connection, context.deadline()));
+  if (loaded == manifest.contents) return absl::OkStatus();
+  return absl::DataLossError(absl::StrCat(
+      "the loaded database differs from the manifest (", loaded.order_count(), " orders loaded, ",
+      manifest.contents.order_count(), " expected); use another backup"));
+}
+
+std::string describe_backup(const BackupManifest& manifest) {
+  return absl::StrCat("The backup holds the orders accepted before ", manifest.snapshot_time, " (",
+                      manifest.contents.order_count(), " in all states) and no later ones.");
+}
+
+}  // namespace bookstore::cli

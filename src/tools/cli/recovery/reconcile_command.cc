@@ -1,0 +1,229 @@
+#include "cli/recovery/reconcile_command.h"
+
+#include <unistd.h>
+
+#include <cstdio>
+#include <iostream>
+
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "cli/orders/orders_command.h"
+#include "cli/recovery/lost_orders.h"
+#include "cli/recovery/reconcile_procedure.h"
+#include "cli/recovery/reconcile_store.h"
+#include "json/json.h"
+#include "platform/certificates.h"
+#include "platform/cluster_startup.h"
+#include "platform/state/endpoints.h"
+#include "terminal/console.h"
+
+namespace bookstore::cli::reconcile {
+namespace {
+
+constexpr base::DurationMs kQueryTimeoutMs = 10'000;
+
+constexpr const char* kMayBeLost[] = {
+    "cancellations and operator aborts that only the lost logs had; those orders will execute",
+    "the queue settings ('cluster settings')",
+    "orders that are newer than the database, unless the provider or a surviving log has them"};
+
+struct Report {
+  Procedure::Assessment assessment;
+  std::vector<UnresolvedOrder> unresolved = {};
+  std::string cluster_id = {};  // of the new cluster; empty unless the plan was applied
+  bool checkout_open = false;
+};
+
+// Fills in the addresses of the local platform, unless a database is given, and selects TLS.
+absl::StatusOr<ReconcileOptions> with_addresses(ReconcileOptions options) {
+  std::vector<std::string>& members = options.cluster.members;
+  ClusterOptions remote = options.cluster;
+  if (!options.payment.empty()) remote.members.push_back(options.payment);
+  BOOKSTORE_RETURN_IF_ERROR(choose_transport(remote));
+  if (!options.database.empty()) {
+    if (!options.resolve.empty() ||
+        (!options.payment.empty() && (options.force_new || !members.empty())))
+      return options;
+    return absl::InvalidArgumentError("--database also needs --payment and --members");
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const platform::Endpoints endpoints,
+      platform::running_endpoints(platform::StateDir(options.cluster.state)));
+  if (options.cluster.certificates.empty() && !options.cluster.plaintext)
+    platform::use_certificate(endpoints, "operator");
+  options.database = endpoints.database;
+  if (options.payment.empty()) options.payment = endpoints.grpc_address("payment");
+  if (!members.empty()) return options;
+  for (int member = 1; member <= endpoints.executors(); ++member)
+    members.push_back(endpoints.grpc_address(platform::executor_name(member)));
+  return options;
+}
+
+std::string explanation_of(const OrderPlan& order) {
+  std::string text = order.explanation;
+  if (order.lost && order.lost->charged)
+    text += " (" + base::format_money(order.lost->amount) + ")";
+  return order.void_first ? text + "; its authorisation will be voided" : text;
+}
+
+std::string plan_table(const Plan& plan) {
+  std::vector<std::vector<terminal::Cell>> rows;
+  for (const OrderPlan& order : plan.orders)
+    rows.push_back(
+        {{order.order_id}, {std::string(name_of(order.action))}, {explanation_of(order)}});
+  return rows.empty() ? "" : terminal::format_table({"order", "action", "reason"}, rows, false);
+}
+
+void print_plan(const Procedure::Assessment& assessment, bool force_new) {
+  const auto& [survey, plan] = assessment;
+  terminal::Console console(stdout);
+  if (!survey.closed_reason.empty()) console.line("checkout is closed: " + survey.closed_reason);
+  for (const std::string& warning : survey.warnings) console.line("warning: " + warning);
+  console.line(absl::StrCat("read the payment provider, the database and ", survey.logs.size(),
+                            survey.logs.size() == 1 ? " Raft log" : " Raft logs"));
+  std::fputs(plan_table(plan).c_str(), stdout);
+  console.line(plan.needs_new_cluster
+                   ? "plan: fence the Raft cluster and start a new one from the database"
+                   : "nothing to change: checkout is open");
+  if (!force_new) return;
+  console.line("what may be lost:");
+  for (const char* loss : kMayBeLost) console.line(std::string("  - ") + loss);
+}
+
+void print_unresolved(const std::vector<UnresolvedOrder>& unresolved) {
+  if (unresolved.empty()) return;
+  std::vector<std::vector<terminal::Cell>> rows;
+  for (const auto& [order_id, lost] : unresolved) {
+    rows.push_back({{order_id},
+                    {lost.charged ? "yes" : "no"},
+                    {lost.amount.currency.empty() ? "unknown" : base::format_money(lost.amount)},
+                    {lost.items.empty() ? "unknown" : lost.items},
+                    {remedy_for(lost)}});
+  }
+  terminal::Console console(stdout);
+  console.line("");
+  console.table({"lost order", "charged", "amount", "items", "what to do"}, rows);
+  console.line("then mark each one with './bookstore reconcile --resolve ORDER --note TEXT'");
+}
+
+json::Object report_json(const Report& report, bool force_new) {
+  const auto& [survey, plan] = report.assessment;
+  json::Array planned, lost_orders, may_be_lost;
+  for (const OrderPlan& order : plan.orders) {
+    planned.push_back(json::Object{{"order_id", order.order_id},
+                                   {"action", name_of(order.action)},
+                                   {"reason", explanation_of(order)}});
+  }
+  for (const auto& [order_id, lost] : report.unresolved) {
+    lost_orders.push_back(json::Object{{"order_id", order_id},
+                                       {"charged", lost.charged},
+                                       {"currency", lost.amount.currency},
+                                       {"amount_minor", lost.amount.minor},
+                                       {"items", lost.items},
+                                       {"source", lost.source},
+                                       {"cause", lost.cause},
+                                       {"remedy", remedy_for(lost)}});
+  }
+  if (force_new) may_be_lost = json::Array(std::begin(kMayBeLost), std::end(kMayBeLost));
+  return {{"needed", plan.needs_new_cluster},
+          {"applied", !report.cluster_id.empty()},
+          {"cluster_id", report.cluster_id},
+          {"checkout_open", report.checkout_open},
+          {"warnings", json::Array(survey.warnings.begin(), survey.warnings.end())},
+          {"orders", planned},
+          {"lost_orders", lost_orders},
+          {"may_be_lost", may_be_lost}};
+}
+
+absl::Status confirm_plan(const ReconcileOptions& options) {
+  if (options.yes) return absl::OkStatus();
+  if (!options.cluster.as_json && ::isatty(STDIN_FILENO) != 0 && ::isatty(STDOUT_FILENO) != 0) {
+    std::string input;
+    std::cout << "Apply this plan? [y/N] " << std::flush;
+    if (std::getline(std::cin, input) && (input == "y" || input == "yes")) return absl::OkStatus();
+  }
+  return absl::FailedPreconditionError(absl::StrCat(
+      "nothing was changed; to apply the plan, run './bookstore ",
+      options.force_new ? "cluster force-new" : "reconcile", " --yes' with the same options"));
+}
+
+absl::Status confirm_and_apply(const ReconcileOptions& options, Procedure& procedure,
+                               Report& report) {
+  const auto print = [&](const std::string& text) {
+    if (!options.cluster.as_json) std::cout << text << std::endl;
+  };
+  BOOKSTORE_RETURN_IF_ERROR(confirm_plan(options));
+  const std::string confirmed = plan_table(report.assessment.plan);
+  const auto id = procedure.apply(report.assessment);
+  if (!id.ok()) {
+    return absl::Status(id.status().code(),
+                        absl::StrCat(id.status().message(),
+                                     "; checkout may stay closed until the command is repeated"));
+  }
+  report.cluster_id = *id;
+  const std::string applied = plan_table(report.assessment.plan);
+  if (applied != confirmed && !applied.empty())
+    print("final plan, made after fencing:\n" + applied);
+  print("applied the plan; the new cluster is " + *id);
+  if (report.assessment.survey.known.expected_voters == 0) {
+    print("no member is running; checkout opens when the members start");
+    return absl::OkStatus();
+  }
+  BOOKSTORE_RETURN_IF_ERROR(procedure.wait_until_open(*id));
+  report.checkout_open = true;
+  print("checkout is open");
+  return absl::OkStatus();
+}
+
+absl::Status run_reconciliation(const ReconcileOptions& given) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const ReconcileOptions options, with_addresses(given));
+  const bool as_json = options.cluster.as_json;
+  const base::SystemClock clock;
+  const auto deadline = [&] { return base::Deadline::after(clock, kQueryTimeoutMs); };
+  postgres::Pool pool({.conninfo = options.database, .connections_max = 2}, clock);
+  if (!options.resolve.empty()) {
+    BOOKSTORE_RETURN_IF_ERROR(resolve_lost_order(pool, options.resolve, options.note, deadline()));
+    std::puts(as_json ? json::write(json::Object{{"resolved", options.resolve}}).c_str()
+                      : (options.resolve + " is resolved").c_str());
+    return absl::OkStatus();
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease session, pool.acquire(deadline()));
+  if (!options.dry_run) BOOKSTORE_RETURN_IF_ERROR(lock_reconciliation(*session, deadline()));
+  Procedure procedure(pool, {options.cluster.members, options.payment, options.force_new});
+  auto assessment = procedure.assess();
+  if (!assessment.ok()) {
+    return absl::Status(assessment.status().code(),
+                        absl::StrCat(assessment.status().message(), "; nothing was changed"));
+  }
+  Report report{*std::move(assessment)};
+  if (!as_json) print_plan(report.assessment, options.force_new);
+  absl::Status result;
+  if (report.assessment.plan.needs_new_cluster && !options.dry_run) {
+    result = confirm_and_apply(options, procedure, report);
+  } else {
+    report.checkout_open = report.assessment.survey.checkout_open();
+  }
+  auto unresolved = unresolved_lost_orders(pool, deadline());
+  if (!unresolved.ok()) return result.ok() ? unresolved.status() : result;
+  report.unresolved = *std::move(unresolved);
+  if (as_json) std::puts(json::write(report_json(report, options.force_new)).c_str());
+  if (!as_json) print_unresolved(report.unresolved);
+  return result;
+}
+
+}  // namespace
+}  // namespace bookstore::cli::reconcile
+
+namespace bookstore::cli {
+
+int reconcile_command(const ReconcileOptions& options) {
+  const absl::Status status = reconcile::run_reconciliation(options);
+  if (status.ok()) return kCtlSuccess;
+  std::fflush(stdout);
+  terminal::fail(status);
+  if (absl::IsInvalidArgument(status)) return kCtlUsage;
+  if (absl::IsNotFound(status)) return kCtlNoSuchOrder;
+  return absl::IsFailedPrecondition(status) ? kCtlRejected : kCtlUnreachable;
+}
+
+}  // namespace bookstore::cli

@@ -1,0 +1,289 @@
+#include "cli/recovery/reconcile_plan.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+namespace bookstore::cli::reconcile {
+namespace {
+
+using orders::State;
+using ::testing::HasSubstr;
+
+const base::Money kPrice{"EUR", 940};
+const Operation kApproved{.outcome = Outcome::kApproved, .amount = kPrice, .key_hash = "key"};
+const Operations kAuthorised = {{"authorise", kApproved}};
+const Operations kCaptured = {{"authorise", kApproved}, {"capture", kApproved}};
+const Operations kVoided = {{"authorise", kApproved}, {"void", kApproved}};
+const Operations kDeclined = {{"authorise", {Outcome::kDeclined, "lost_card", kPrice}}};
+const Operations kCaptureDeclined = {{"authorise", kApproved}, {"capture", {Outcome::kDeclined}}};
+const Operations kClosed = {{"authorise", {Outcome::kClosed}}};
+
+StoredOrder row_in(State state, std::string key = "key") {
+  return {.state = state, .key_hash = std::move(key), .amount = kPrice, .lines = {{"emma", 1}}};
+}
+
+Records shop_with(OrderRecords order, int64_t copies = 1) {
+  return {.orders = {{"a", std::move(order)}}, .free_stock = {{"emma", copies}}};
+}
+
+OrderPlan plan_for(const Records& records, const std::string& id = "a") {
+  for (const OrderPlan& plan : make_plan(records).orders) {
+    if (plan.order_id == id) return plan;
+  }
+  return {id};
+}
+
+// Returns the action and its writes, such as "abort executing lost_card void".
+std::string summary(const OrderPlan& plan) {
+  std::string text(name_of(plan.action));
+  if (plan.row) text.append(" ").append(orders::to_text(plan.row->state));
+  if (plan.row && !plan.row->reason.empty()) text += " " + plan.row->reason;
+  if (plan.void_first) text += " void";
+  if (plan.hold) text.append(" hold=").append(name_of(*plan.hold));
+  if (plan.payment) text.append(" payment=").append(name_of(*plan.payment));
+  if (plan.lost) text += plan.lost->charged ? " charged" : " uncharged";
+  return text;
+}
+
+TEST(ReconcilePlan, SingleOrderMatchesDecisionTable) {
+  const LoggedOrder queued{State::kAccepted}, begun{State::kExecuting};
+  const LoggedOrder canceled{State::kCanceled, "canceled_by_customer"};
+  const LoggedOrder aborting{State::kExecuting, "aborted_by_operator", 0, true};
+  const StoredOrder accepted = row_in(State::kAccepted), executing = row_in(State::kExecuting);
+  StoredOrder newer = accepted, without_card = accepted;
+  newer.executor_index = 9;
+  without_card.has_card = false;
+  const std::pair<OrderRecords, std::string> cases[] = {
+      {{.row = accepted}, "resubmit"},
+      {{.row = row_in(State::kSubmitting)}, "resubmit"},
+      {{.row = row_in(State::kInReview)}, "none"},
+      {{.row = row_in(State::kReceived)}, "none"},
+      {{.row = row_in(State::kInReview), .log = queued}, "resubmit accepted"},
+      {{.row = row_in(State::kNeedsAttention)}, "continue executing"},
+      {{.row = accepted, .log = begun}, "continue executing"},
+      {{.row = accepted, .log = canceled}, "cancel canceled canceled_by_customer"},
+      {{.row = newer, .log = canceled}, "resubmit"},
+      {{.row = accepted, .provider = kAuthorised}, "continue executing"},
+      {{.row = accepted, .log = canceled, .provider = kCaptured},
+       "complete executing hold=prepared payment=committed"},
+      {{.row = accepted, .log = aborting, .provider = kAuthorised},
+       "abort executing aborted_by_operator void"},
+      {{executing, aborting, HoldState::kPrepared, PaymentState::kPrepared, "", kAuthorised},
+       "abort executing aborted_by_operator hold=aborted"},
+      {{executing, aborting, HoldState::kPrepared, PaymentState::kCommitting, "", kAuthorised},
+       "abort executing aborted_by_operator void hold=aborted payment=aborting"},
+      {{.row = accepted, .provider = kDeclined}, "abort executing lost_card"},
+      {{.row = accepted, .provider = kVoided}, "abort executing aborted"},
+      {{.row = accepted, .provider = kClosed}, "abort executing aborted"},
+      {{.row = accepted, .provider = kCaptureDeclined}, "abort executing capture_refused void"},
+      {{.row = without_card, .provider = kCaptured}, "record_lost failed order_lost charged"},
+      {{.row = executing, .hold = HoldState::kRefused, .provider = kCaptured},
+       "record_lost failed order_lost charged"},
+      {{.row = row_in(State::kReceived), .provider = kCaptured},
+       "record_lost rejected order_lost charged"},
+      {{.row = row_in(State::kCanceled), .provider = kCaptured},
+       "record_lost canceled order_lost charged"},
+      {{.row = row_in(State::kReceived), .log = queued},
+       "record_lost rejected abandoned uncharged"},
+      {{.row = row_in(State::kFailed), .provider = kAuthorised}, "repair void"},
+      {{.row = row_in(State::kCompleted), .hold = HoldState::kPrepared, .provider = kCaptured},
+       "repair hold=committed payment=committed"},
+      {{.provider = kCaptured}, "record_lost charged"},
+      {{.provider = kAuthorised}, "record_lost void uncharged"},
+      {{.provider = kVoided}, "record_lost uncharged"},
+      {{.provider = kDeclined}, "repair"},
+      {{.log = begun, .hold = HoldState::kPrepared}, "record_lost hold=aborted uncharged"},
+      {{.log = canceled}, "none"},
+  };
+  for (const auto& entry : cases)
+    EXPECT_EQ(summary(plan_for(shop_with(entry.first))), entry.second) << "case " << &entry - cases;
+}
+
+TEST(ReconcilePlan, LastCopyGoesToOneCapturedOrder) {
+  Records records = shop_with({.row = row_in(State::kAccepted), .provider = kCaptured});
+  records.orders["b"] = {.row = row_in(State::kAccepted, "other"), .provider = kCaptured};
+  EXPECT_EQ(plan_for(records, "a").action, Action::kComplete);
+  EXPECT_EQ(summary(plan_for(records, "b")), "record_lost failed order_lost charged");
+}
+
+TEST(ReconcilePlan, CapturedOrderGetsStockOfAbortedOrder) {
+  Records records = shop_with({.row = row_in(State::kAccepted), .provider = kCaptured}, 0);
+  records.orders["b"] = {.row = row_in(State::kExecuting, "other"),
+                         .hold = HoldState::kPrepared,
+                         .provider = kDeclined};
+  EXPECT_EQ(plan_for(records).action, Action::kComplete);
+}
+
+TEST(ReconcilePlan, TwoCapturesUnderOneKeyAreNamedForRefund) {
+  Records records = shop_with({.row = row_in(State::kAccepted), .provider = kCaptured});
+  records.orders["b"] = {.provider = kCaptured};
+  EXPECT_THAT(plan_for(records).explanation, HasSubstr("also charged as b"));
+}
+
+TEST(ReconcilePlan, LostOrderHasKeyAmountAndLoggedItems) {
+  const LoggedOrder logged{.lines = {{"emma", 2}, {"dune", 1}}};
+  const auto lost = plan_for(shop_with({.log = logged, .provider = kCaptured})).lost;
+  ASSERT_TRUE(lost);
+  EXPECT_EQ(lost->key_hash, "key");
+  EXPECT_EQ(lost->amount, kPrice);
+  EXPECT_EQ(lost->items, "2 x emma, 1 x dune");
+}
+
+TEST(ReconcilePlan, OtherAmountIsNotWrittenAsApproval) {
+  OrderRecords order{.row = row_in(State::kAccepted), .provider = kAuthorised};
+  order.provider["authorise"].amount.minor = 1;
+  const Operation written = plan_for(shop_with(order)).ledger.at("authorise");
+  EXPECT_EQ(written.outcome, Outcome::kAmountMismatch);
+  EXPECT_EQ(written.amount, kPrice);
+}
+
+TEST(ReconcilePlan, OpenCheckoutWithLaggingRowsNeedsNothing) {
+  Records records = shop_with({.row = row_in(State::kAccepted),
+                               .log = LoggedOrder{State::kExecuting},
+                               .hold = HoldState::kPrepared,
+                               .payment = PaymentState::kCommitting,
+                               .provider = kCaptured,
+                               .ledger = {{"authorise", kApproved}, {"capture", {}}}});
+  records.orders["known"] = {.provider = kCaptured, .ledger = kCaptured, .lost = LostOrder{true}};
+  records.checkout_open = true;
+  EXPECT_FALSE(make_plan(records).needs_new_cluster);
+  EXPECT_TRUE(make_plan(records).orders.empty());
+  records.orders["a"].ledger.erase("capture");
+  EXPECT_TRUE(make_plan(records).needs_new_cluster);
+}
+
+// --- Properties of every combination -------------------------------------------------------------
+
+std::vector<OrderRecords> all_combinations() {
+  std::vector<std::optional<StoredOrder>> rows = {std::nullopt};
+  for (const State state : orders::kStates) rows.push_back(row_in(state));
+  std::vector<std::optional<LoggedOrder>> logs = {std::nullopt,
+                                                  LoggedOrder{State::kExecuting, "why", 0, true}};
+  for (const State state : {State::kAccepted, State::kExecuting, State::kCompleted, State::kFailed,
+                            State::kNeedsAttention, State::kCanceled}) {
+    logs.push_back(LoggedOrder{state});
+  }
+  std::vector<OrderRecords> all;
+  for (const Operations& provider :
+       {Operations{}, kAuthorised, kCaptured, kVoided, kDeclined, kCaptureDeclined, kClosed}) {
+    for (int hold = 0; hold <= static_cast<int>(HoldState::kAborted); ++hold) {
+      for (int paid = 0; paid <= static_cast<int>(PaymentState::kAborted); ++paid) {
+        for (const auto& row : rows) {
+          for (const auto& log : logs)
+            all.push_back({row, log, HoldState(hold), PaymentState(paid), "", provider});
+        }
+      }
+    }
+  }
+  return all;
+}
+
+Outcome outcome_of(const Operations& operations, const char* step) {
+  const auto found = operations.find(step);
+  return found == operations.end() ? Outcome::kUnknown : found->second.outcome;
+}
+
+bool is_captured(const OrderRecords& order) {
+  return outcome_of(order.provider, "capture") == Outcome::kApproved ||
+         order.payment == PaymentState::kCommitted;
+}
+
+// Voids and applies as the command does, and returns the records of order "a" afterwards.
+OrderRecords after_reconcile(Records records) {
+  OrderRecords& order = records.orders["a"];
+  if (plan_for(records).void_first) {
+    EXPECT_FALSE(is_captured(order));
+    order.provider.insert(*kClosed.begin());
+    if (outcome_of(order.provider, "authorise") == Outcome::kApproved)
+      order.provider["void"] = kApproved;
+  }
+  const OrderPlan plan = plan_for(records);
+  EXPECT_FALSE(plan.void_first);
+  if (plan.row) {
+    EXPECT_TRUE(plan.row->state == order.row->state ||
+                orders::legal_path(order.row->state, plan.row->state));
+    order.row->state = plan.row->state;
+    order.row->reason = plan.row->reason;
+  }
+  order.hold = plan.hold.value_or(order.hold);
+  order.payment = plan.payment.value_or(order.payment);
+  order.ledger = plan.ledger;
+  order.lost = plan.lost;
+  order.log.reset();
+  return order;
+}
+
+// True if the new cluster, or an approval of the review, would execute the order.
+bool proceeds(const OrderRecords& order) {
+  return order.row && !orders::terminal(order.row->state) && order.row->reason.empty();
+}
+
+// True if the production participants commit the order, given the ledger.
+bool participants_commit(const OrderRecords& order) {
+  using participant::Phase;
+  const payment::DecisionContext context{
+      .outcomes = {outcome_of(order.ledger, "authorise"), outcome_of(order.ledger, "capture")}};
+  PaymentState paid = order.payment;
+  HoldState hold = order.hold;
+  for (const Phase phase : {Phase::kPrepare, Phase::kPrepare, Phase::kCommit, Phase::kCommit}) {
+    paid = payment::decide(paid, phase, context).next;
+    hold = inventory::decide(hold, phase, "out_of_stock").next;
+  }
+  return paid == PaymentState::kCommitted && hold == HoldState::kCommitted;
+}
+
+TEST(ReconcilePlan, CapturedOrderCompletesOrIsRecordedAsCharged) {
+  for (const OrderRecords& before : all_combinations()) {
+    if (!is_captured(before) || (before.row && before.row->state == State::kCompleted)) continue;
+    const OrderRecords after = after_reconcile(shop_with(before));
+    if (after.lost) {
+      ASSERT_TRUE(after.lost->charged && after.hold != HoldState::kPrepared);
+      ASSERT_TRUE(!after.row || orders::terminal(after.row->state));
+    } else {
+      ASSERT_TRUE(proceeds(after) && after.row->state == State::kExecuting);
+      ASSERT_TRUE(participants_commit(after));
+    }
+  }
+}
+
+TEST(ReconcilePlan, OrderWithKeyOfCapturedOrderIsNeverCharged) {
+  for (const OrderRecords& before : all_combinations()) {
+    if (is_captured(before)) continue;
+    Records records = shop_with(before);
+    records.orders["b"] = {.provider = kCaptured};
+    ASSERT_FALSE(proceeds(after_reconcile(records)));
+  }
+}
+
+TEST(ReconcilePlan, OpenAuthorisationIsVoidedOrLeftToPayment) {
+  for (const OrderRecords& before : all_combinations()) {
+    const OrderRecords after = after_reconcile(shop_with(before));
+    if (outcome_of(after.provider, "authorise") != Outcome::kApproved || is_captured(after) ||
+        after.provider.contains("void") || (after.row && after.row->state == State::kCompleted)) {
+      continue;
+    }
+    ASSERT_TRUE(after.row && after.row->state == State::kExecuting);
+    ASSERT_TRUE(proceeds(after) ||
+                payment::decide(after.payment, participant::Phase::kAbort).action ==
+                    payment::ProviderAction::kCancelAndVoid);
+  }
+}
+
+TEST(ReconcilePlan, OrderWithoutRowIsAlwaysNamed) {
+  for (const OrderRecords& order : all_combinations()) {
+    if (order.row || (!order.log && order.provider.empty())) continue;
+    ASSERT_NE(plan_for(shop_with(order)).explanation, "");
+  }
+}
+
+TEST(ReconcilePlan, SecondRunChangesNothing) {
+  for (const OrderRecords& before : all_combinations()) {
+    Records records = shop_with(after_reconcile(shop_with(before)));
+    records.checkout_open = true;
+    ASSERT_EQ(records.orders["a"].ledger.size(), records.orders["a"].provider.size());
+    ASSERT_FALSE(make_plan(records).needs_new_cluster) << summary(plan_for(records));
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::cli::reconcile

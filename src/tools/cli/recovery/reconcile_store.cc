@@ -1,0 +1,305 @@
+#include "cli/recovery/reconcile_store.h"
+
+#include <set>
+
+#include "base/status.h"
+#include "causality/vector_clock.h"
+
+namespace bookstore::cli::reconcile {
+namespace {
+
+using postgres::Batch;
+using postgres::Bytes;
+using postgres::column;
+using postgres::Statement;
+
+constexpr Statement kTryLock{"SELECT pg_try_advisory_lock(1919247215) AS locked"};
+
+constexpr Statement kSettledOperations{
+    "SELECT l.key FROM payment.ledger l JOIN orders.orders o USING (order_id) "
+    "WHERE l.key = ANY($1::text[]) AND l.outcome NOT IN ('unknown', 'not_needed') "
+    "AND (o.state = 'completed' OR (o.state IN ('failed', 'canceled') "
+    " AND (l.step <> 'capture' OR l.outcome = 'declined')))"};
+
+constexpr Statement kOrderRecords{
+    "WITH wanted AS (SELECT unnest($1::text[]) AS order_id "
+    " UNION SELECT order_id FROM orders.lost_order WHERE charged "
+    " UNION SELECT order_id COLLATE \"default\" FROM orders.orders o "
+    "  FULL JOIN inventory.participant h USING (order_id) "
+    "  FULL JOIN payment.participant p USING (order_id) "
+    "  WHERE CASE WHEN o.state = 'completed' "
+    "   THEN (h.state, p.state) IS DISTINCT FROM ('committed', 'committed') "
+    "   ELSE o.state NOT IN ('rejected', 'failed', 'canceled') "
+    "    OR h.state NOT IN ('refused', 'aborted') OR p.state NOT IN ('refused', 'aborted') END) "
+    "SELECT w.order_id, o.state, o.reason, o.revision, o.executor_index, o.key_hash, o.currency, "
+    " o.total_minor, lines.*, ledger.*, h.state AS hold, p.state AS payment, "
+    " coalesce(nullif(h.reason, ''), p.reason) AS refusal, "
+    " lost.charged, lost.key_hash AS lost_key_hash, "
+    " EXISTS (SELECT FROM payment.vault v WHERE v.token = o.card_token "
+    "  AND v.order_id = o.order_id AND v.refusal IS NULL) AS has_card "
+    "FROM wanted w LEFT JOIN orders.orders o ON o.order_id = w.order_id "
+    "LEFT JOIN inventory.participant h ON h.order_id = w.order_id "
+    "LEFT JOIN payment.participant p ON p.order_id = w.order_id "
+    "LEFT JOIN orders.lost_order lost ON lost.order_id = w.order_id "
+    "CROSS JOIN LATERAL (SELECT coalesce(array_agg(l.book_id), '{}') AS book_ids, "
+    "  coalesce(array_agg(l.quantity), '{}') AS quantities, "
+    "  coalesce(array_agg(coalesce(s.free, 0)), '{}') AS free "
+    " FROM orders.order_line l LEFT JOIN inventory.stock s ON s.book_id = l.book_id "
+    " WHERE l.order_id = w.order_id) lines "
+    "CROSS JOIN LATERAL (SELECT coalesce(array_agg(step), '{}') AS steps, "
+    "  coalesce(array_agg(outcome), '{}') AS outcomes, coalesce(array_agg(reason), '{}') AS "
+    "reasons "
+    " FROM payment.ledger WHERE order_id = w.order_id) ledger"};
+
+constexpr Statement kLockFencedCluster{
+    "SELECT 1 FROM executor.cluster WHERE closed_code = 'reconciling' FOR UPDATE"};
+constexpr Statement kLockUnchangedOrders{
+    "SELECT 1 FROM orders.orders o JOIN unnest($1::text[], $2::bigint[]) AS t(order_id, revision) "
+    "USING (order_id, revision) ORDER BY order_id FOR UPDATE OF o"};
+
+// As in the projection, skipping `accepted` adds two revisions. The checkers still have the data of
+// a `received` order.
+constexpr Statement kChangeRows{
+    "WITH t AS (SELECT * FROM unnest($1::text[], $2::text[], $3::text[]) AS t(order_id, state, "
+    "reason)), "
+    "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
+    " SELECT order_id, attempt, '{}', clock FROM orders.orders "
+    " WHERE order_id = ANY($1::text[]) AND state = 'received' ON CONFLICT DO NOTHING) "
+    "UPDATE orders.orders o SET state = t.state, reason = nullif(t.reason, ''), updated_at = "
+    "now(), "
+    " revision = revision + 1 + (o.state = 'submitting')::int FROM t WHERE o.order_id = t.order_id "
+    "RETURNING pg_notify('order_moved', concat_ws(' ', o.order_id, o.reason))"};
+
+// $3 is the clock of a new row.
+constexpr Statement kChangeHolds{
+    "WITH t AS (SELECT t.*, h.state IS NOT NULL AS was_held, "
+    "  coalesce(h.book_ids, l.book_ids) AS book_ids, coalesce(h.quantities, l.quantities) AS "
+    "quantities "
+    " FROM unnest($1::text[], $2::text[]) AS t(order_id, state) "
+    " LEFT JOIN inventory.participant h ON h.order_id = t.order_id "
+    " CROSS JOIN LATERAL (SELECT array_agg(book_id) AS book_ids, array_agg(quantity::bigint) AS "
+    "quantities "
+    "  FROM orders.order_line WHERE order_id = t.order_id) l), "
+    "changed AS (INSERT INTO inventory.participant (order_id, state, fence, book_ids, quantities, "
+    "clock) "
+    " SELECT order_id, state, highest, book_ids, quantities, $3 FROM t, inventory.fence "
+    " ON CONFLICT (order_id) DO UPDATE SET state = excluded.state, changed_at = now()) "
+    "UPDATE inventory.stock s SET held = s.held + d.held, sold = s.sold + d.sold "
+    "FROM (SELECT book_id, sum(quantity * ((state = 'prepared')::int - was_held::int)) AS held, "
+    "  sum(quantity * (state = 'committed')::int) AS sold "
+    " FROM t, unnest(book_ids, quantities) AS line(book_id, quantity) GROUP BY book_id) d "
+    "WHERE s.book_id = d.book_id"};
+
+// The table's trigger allows a final state only after `committing` or `aborting`.
+constexpr Statement kBeginPaymentChanges{
+    "UPDATE payment.participant p SET changed_at = now(), "
+    " state = CASE WHEN t.state = 'committed' THEN 'committing' ELSE 'aborting' END "
+    "FROM unnest($1::text[], $2::text[]) AS t(order_id, state) WHERE p.order_id = t.order_id"};
+// Also ends the intents that payment will no longer carry out. $3 is the clock of a new row.
+constexpr Statement kFinishPaymentChanges{
+    "WITH t AS (SELECT * FROM unnest($1::text[], $2::text[]) AS t(order_id, state)), "
+    "changed AS (UPDATE payment.participant p SET state = t.state FROM t WHERE p.order_id = "
+    "t.order_id), "
+    "added AS (INSERT INTO payment.participant (order_id, state, fence, token, currency, "
+    "amount_minor, clock) "
+    " SELECT order_id, t.state, highest, coalesce(card_token, ''), currency, total_minor, $3 "
+    " FROM t JOIN orders.orders USING (order_id), payment.fence "
+    " WHERE NOT EXISTS (SELECT FROM payment.participant p WHERE p.order_id = t.order_id)) "
+    "UPDATE payment.ledger l SET outcome = 'not_needed', answered_at = now() FROM t "
+    "WHERE l.order_id = t.order_id AND l.outcome = 'unknown' "
+    "AND (t.state <> 'aborting' OR l.step = 'capture')"};
+
+constexpr Statement kWriteLedger{
+    "INSERT INTO payment.ledger AS l (key, order_id, step, currency, amount_minor, outcome, "
+    "reason, answered_at) "
+    "SELECT t.order_id || ':' || t.step, t.*, now() FROM unnest($1::text[], $2::text[], "
+    "$3::text[], "
+    " $4::bigint[], $5::text[], $6::text[]) AS t(order_id, step, currency, amount_minor, outcome, "
+    "reason) "
+    "ON CONFLICT (key) DO UPDATE SET outcome = excluded.outcome, reason = excluded.reason, "
+    " answered_at = now() WHERE l.outcome IN ('unknown', 'not_needed')"};
+
+// An existing row is replaced only when its order turns out to be charged, which reopens it.
+constexpr Statement kRecordLostOrders{
+    "INSERT INTO orders.lost_order (order_id, charged, key_hash, currency, amount_minor, items, "
+    "source, cause) "
+    "SELECT order_id, charged = 1, nullif(key_hash, ''), currency, amount_minor, items, source, "
+    "cause "
+    "FROM unnest($1::text[], $2::int[], $3::bytea[], $4::text[], $5::bigint[], $6::text[], "
+    "$7::text[], "
+    " $8::text[]) AS t(order_id, charged, key_hash, currency, amount_minor, items, source, cause) "
+    "ON CONFLICT (order_id) DO UPDATE SET charged = excluded.charged, key_hash = "
+    "excluded.key_hash, "
+    " currency = excluded.currency, amount_minor = excluded.amount_minor, source = "
+    "excluded.source, "
+    " cause = excluded.cause, resolved_at = NULL, note = NULL"};
+
+// Finds a checkout that began after the plan was made and repeats a charged lost order.
+constexpr Statement kUnplannedRepeats{
+    "SELECT 1 FROM orders.orders JOIN orders.lost_order USING (key_hash) "
+    "WHERE charged AND state IN ('received', 'in_review', 'submitting', 'accepted') LIMIT 1"};
+
+void read_order_records(const postgres::Row& row, Records& records) {
+  OrderRecords& order = records.orders[row.text("order_id")];
+  order.hold = ::bookstore::inventory::parse_state(row.raw("hold")).value_or(HoldState::kNone);
+  order.payment =
+      ::bookstore::payment::parse_state(row.raw("payment")).value_or(PaymentState::kNone);
+  order.refusal = row.raw("refusal");
+  const auto steps = row.texts("steps"), outcomes = row.texts("outcomes"),
+             reasons = row.texts("reasons");
+  for (size_t i = 0; i < steps.size(); ++i) {
+    order.ledger[steps[i]] = {
+        ::bookstore::payment::parse_outcome(outcomes[i]).value_or(Outcome::kUnknown), reasons[i]};
+  }
+  if (!row.is_null("charged"))
+    order.lost = LostOrder{row.boolean("charged"), row.maybe_bytes("lost_key_hash").value_or("")};
+  const auto state = orders::state_from_text(row.raw("state"));
+  if (!state) return;
+  order.row = StoredOrder{.state = *state,
+                          .reason = std::string(row.raw("reason")),
+                          .revision = row.int64("revision"),
+                          .executor_index = static_cast<uint64_t>(row.int64("executor_index")),
+                          .key_hash = row.bytes("key_hash"),
+                          .amount = {row.text("currency"), row.int64("total_minor")},
+                          .has_card = row.boolean("has_card")};
+  const auto book_ids = row.texts("book_ids");
+  const auto quantities = row.int64s("quantities"), free = row.int64s("free");
+  for (size_t i = 0; i < book_ids.size(); ++i) {
+    order.row->lines.push_back({book_ids[i], quantities[i]});
+    records.free_stock[book_ids[i]] = free[i];
+  }
+}
+
+template <class Predicate>
+std::vector<const OrderPlan*> plans_where(const Plan& plan, Predicate predicate) {
+  std::vector<const OrderPlan*> selected;
+  for (const OrderPlan& order : plan.orders) {
+    if (predicate(order)) selected.push_back(&order);
+  }
+  return selected;
+}
+
+void add_ledger_writes(const Plan& plan, Batch& batch) {
+  std::vector<std::string_view> order_ids, steps, currencies, outcomes, reasons;
+  std::vector<int64_t> amounts;
+  for (const OrderPlan& order : plan.orders) {
+    for (const auto& [step, operation] : order.ledger) {
+      order_ids.push_back(order.order_id);
+      steps.push_back(step);
+      currencies.push_back(operation.amount.currency);
+      amounts.push_back(operation.amount.minor);
+      outcomes.push_back(::bookstore::payment::name_of(operation.outcome));
+      reasons.push_back(operation.reason);
+    }
+  }
+  batch.add(kWriteLedger, {order_ids, steps, currencies, amounts, outcomes, reasons});
+}
+
+void add_state_changes(const Plan& plan, Batch& batch) {
+  const Bytes clock{causality::VectorClock().encode()};
+  const auto rows = plans_where(plan, [](const OrderPlan& o) { return o.row.has_value(); });
+  batch.add(kChangeRows, {column(rows, &OrderPlan::order_id),
+                          column(rows, [](const OrderPlan& o) { return to_text(o.row->state); }),
+                          column(rows, [](const OrderPlan& o) { return o.row->reason; })});
+  const auto holds = plans_where(plan, [](const OrderPlan& o) { return o.hold.has_value(); });
+  batch.add(kChangeHolds,
+            {column(holds, &OrderPlan::order_id),
+             column(holds, [](const OrderPlan& o) { return name_of(*o.hold); }), clock});
+  const auto payments = plans_where(plan, [](const OrderPlan& o) { return o.payment.has_value(); });
+  const postgres::Param ids = column(payments, &OrderPlan::order_id);
+  const postgres::Param states =
+      column(payments, [](const OrderPlan& o) { return name_of(*o.payment); });
+  batch.add(kBeginPaymentChanges, {ids, states});
+  batch.add(kFinishPaymentChanges, {ids, states, clock});
+}
+
+void add_lost_orders(const Plan& plan, Batch& batch) {
+  const auto lost = plans_where(plan, [](const OrderPlan& o) { return o.lost.has_value(); });
+  batch.add(kRecordLostOrders,
+            {column(lost, &OrderPlan::order_id),
+             column(lost, [](const OrderPlan& o) { return o.lost->charged ? 1 : 0; }),
+             column(lost, [](const OrderPlan& o) { return Bytes{o.lost->key_hash}; }),
+             column(lost, [](const OrderPlan& o) { return o.lost->amount.currency; }),
+             column(lost, [](const OrderPlan& o) { return o.lost->amount.minor; }),
+             column(lost, [](const OrderPlan& o) { return o.lost->items; }),
+             column(lost, [](const OrderPlan& o) { return o.lost->source; }),
+             column(lost, [](const OrderPlan& o) { return o.lost->cause; })});
+}
+
+absl::Status write_plan(postgres::Transaction& transaction, const Plan& plan) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto fenced, transaction.query(kLockFencedCluster));
+  if (fenced.empty())
+    return absl::FailedPreconditionError("another command replaced the cluster during this run");
+  const auto changed = plans_where(plan, [](const OrderPlan& o) {
+    return o.revision > 0 && (o.changes_anything() || o.action == Action::kAbort);
+  });
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto unchanged,
+      transaction.query(kLockUnchangedOrders, {column(changed, &OrderPlan::order_id),
+                                               column(changed, &OrderPlan::revision)}));
+  if (unchanged.rows() != changed.size()) return absl::AbortedError("an order has changed");
+  Batch batch = transaction.batch();
+  add_ledger_writes(plan, batch);
+  add_state_changes(plan, batch);
+  add_lost_orders(plan, batch);
+  const size_t repeats = batch.add(kUnplannedRepeats, {});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
+  if (!results[repeats].empty()) return absl::AbortedError("a lost order is being repeated");
+  return absl::OkStatus();
+}
+
+}  // namespace
+
+absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, Records& records,
+                               base::Deadline deadline) {
+  std::vector<std::string_view> keys;
+  for (const auto& operation : page.operations()) keys.push_back(operation.key());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kSettledOperations, {keys}, deadline));
+  std::set<std::string_view> settled;
+  for (const postgres::Row row : rows) settled.insert(row.raw("key"));
+  for (const auto& operation : page.operations()) {
+    if (settled.contains(operation.key())) continue;
+    const auto outcome = ::bookstore::payment::parse_outcome(operation.outcome());
+    if (!outcome) {
+      return absl::UnknownError("the operation " + operation.key() + " has the unknown outcome '" +
+                                operation.outcome() + "'");
+    }
+    records.orders[operation.order_id()].provider[operation.kind()] = {
+        *outcome,
+        operation.reason(),
+        {operation.amount().currency(), operation.amount().minor()},
+        operation.closed(),
+        operation.key_hash()};
+  }
+  return absl::OkStatus();
+}
+
+absl::Status add_database_records(postgres::Pool& pool, Records& records, base::Deadline deadline) {
+  std::vector<std::string_view> ids;
+  for (const auto& [id, order] : records.orders) ids.push_back(id);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kOrderRecords, {ids}, deadline));
+  for (const postgres::Row row : rows) read_order_records(row, records);
+  return absl::OkStatus();
+}
+
+absl::StatusOr<cluster_record::ClusterId> apply_plan(postgres::Pool& pool, const Plan& plan,
+                                                     const cluster_record::NewCluster& known,
+                                                     base::Random& random,
+                                                     base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool.acquire(deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto transaction, postgres::Transaction::begin(*connection, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(write_plan(transaction, plan));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto id,
+                             cluster_record::begin_new_cluster(transaction, known, random));
+  BOOKSTORE_RETURN_IF_ERROR(transaction.commit());
+  return id;
+}
+
+absl::Status lock_reconciliation(postgres::Connection& connection, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, connection.query(kTryLock, {}, deadline));
+  if (rows[0].boolean("locked")) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "another 'reconcile' or 'cluster force-new' is running on this database; wait for it to end");
+}
+
+}  // namespace bookstore::cli::reconcile

@@ -1,0 +1,35 @@
+#pragma once
+
+#include "absl/status/statusor.h"
+#include "base/random.h"
+#include "cli/audit/provider_ledger.h"
+#include "cli/recovery/reconcile_plan.h"
+#include "cluster_record/cluster_store.h"
+#include "postgres/pool.h"
+
+// The SQL of `reconcile`. All functions block until their deadline and return the database's error.
+
+namespace bookstore::cli::reconcile {
+
+// Adds the operations of `page` to `records`, except those that payment.ledger already has for a
+// finished order. Memory therefore grows with the damage and not with the shop's history.
+absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, Records& records,
+                               base::Deadline deadline);
+
+// Adds the database's records, from one snapshot, of the orders in `records` and of every order
+// that is unfinished, charged and lost, or at odds with a participant. Call it after reading the
+// provider and the logs: rows are written first, so only a rollback can then explain a missing one.
+absl::Status add_database_records(postgres::Pool& pool, Records& records, base::Deadline deadline);
+
+// Writes `plan` and begins a new cluster in one transaction, and returns the cluster's id. The plan
+// must have been made after fence_cluster() and must have no voids. Returns Aborted if an order has
+// changed since, and FailedPrecondition if the cluster is not fenced.
+absl::StatusOr<cluster_record::ClusterId> apply_plan(postgres::Pool& pool, const Plan& plan,
+                                                     const cluster_record::NewCluster& known,
+                                                     base::Random& random, base::Deadline deadline);
+
+// Excludes other reconciliations until `connection` is closed.
+// Returns FailedPrecondition if another one is running.
+absl::Status lock_reconciliation(postgres::Connection& connection, base::Deadline deadline);
+
+}  // namespace bookstore::cli::reconcile

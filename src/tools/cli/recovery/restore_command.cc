@@ -1,0 +1,357 @@
+#include "cli/recovery/restore_command.h"
+
+#include <algorithm>
+#include <cstdlib>
+#include <optional>
+#include <vector>
+
+#include "absl/cleanup/cleanup.h"
+#include "absl/strings/str_cat.h"
+#include "base/bytes.h"
+#include "base/file.h"
+#include "base/status.h"
+#include "cluster_record/cluster_store.h"
+#include "crypto/hash.h"
+#include "crypto/platform_key.h"
+#include "platform/options.h"
+#include "platform/postgres/database_checks.h"
+#include "platform/postgres/temporary_database.h"
+#include "platform/postgres/timeline_watch.h"
+#include "platform/state/original_folder.h"
+#include "postgres/migrate.h"
+
+namespace bookstore::cli {
+namespace {
+
+namespace fs = std::filesystem;
+
+constexpr postgres::Statement kNewestOrderTime{
+    "SELECT floor(extract(epoch FROM max(created_at)) * 1000)::bigint AS time_ms "
+    "FROM orders.orders"};
+constexpr postgres::Statement kStoredClosure{"SELECT closed_code AS value FROM executor.cluster"};
+constexpr postgres::Statement kRestoredOverrides{
+    "SELECT string_agg(target || '/' || work || ' (' || mode || ')', ', ' ORDER BY target, work) "
+    "AS value FROM orders.forced_breakers"};
+
+// Suggestions counts completed orders in the order of their transaction ids, and would never reach
+// new ones on a server whose ids are lower. Counted orders get the id 0 and the others 1.
+constexpr char kRenumberTransactions[] = R"sql(
+DO $$ BEGIN
+  IF (SELECT max(completed_transaction) FROM orders.orders WHERE state = 'completed')
+     >= pg_current_xact_id()::text::bigint THEN
+    UPDATE orders.orders o SET completed_transaction =
+      ((o.completed_transaction, o.order_id) > (c.transaction, c.order_id))::int
+    FROM suggestions.purchase_cursor c WHERE o.state = 'completed';
+    UPDATE suggestions.purchase_cursor SET transaction = 1, order_id = '';
+  END IF;
+END $$)sql";
+
+fs::path migrations_folder() {
+  return platform::project_root() / "db" / "migrations";
+}
+
+absl::Status check_schema_is_known(int64_t version) {
+  int64_t newest = 0;
+  std::error_code ignored;
+  for (const auto& file : fs::directory_iterator(migrations_folder(), ignored))
+    newest = std::max<int64_t>(newest, std::atoi(file.path().filename().c_str()));
+  if (version <= newest) return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat("a newer version wrote this database (schema ",
+                                                    version, "; this version supports up to ",
+                                                    newest, "); restore it with that version"));
+}
+
+// The executors' data directories in a state folder that contain a log.
+struct ExecutorLogs {
+  std::vector<fs::path> own;
+  std::vector<fs::path> foreign;  // of another shop, such as one that a first `up` created
+};
+
+ExecutorLogs find_executor_logs(const platform::StateDir& state, const std::string& cluster_id) {
+  const auto ours = cluster_record::ClusterId::parse(cluster_id);
+  const auto is_log_file = [](const fs::path& file) {
+    const std::string name = file.filename();
+    return name.starts_with("wal-") || name.starts_with("snapshot");
+  };
+  ExecutorLogs logs;
+  std::error_code ignored;
+  for (const auto& entry : fs::directory_iterator(state.path(), ignored)) {
+    const fs::path& member = entry.path();
+    // The name of a directory that was moved aside has an extension.
+    if (!member.filename().string().starts_with("executor") || member.has_extension()) continue;
+    if (std::none_of(fs::directory_iterator(member, ignored), {}, is_log_file)) continue;
+    // The file starts with "cluster=ID "; see order_executor/member/identity.cc.
+    const std::string identity = base::read_file(member / "identity").value_or("");
+    const std::string field = identity.substr(0, identity.find(' '));
+    const auto theirs = cluster_record::ClusterId::parse(field.substr(field.find('=') + 1));
+    (ours && theirs && ours->lineage != theirs->lineage ? logs.foreign : logs.own)
+        .push_back(member);
+  }
+  return logs;
+}
+
+class Restore {
+ public:
+  Restore(const RestoreOptions& options, const BackupContext& context)
+      : options_(options),
+        context_(context),
+        state_(options.state),
+        scratch_(state_.path() / "restore.part"),
+        timestamp_(absl::StrCat(context.clock.wall_ms())) {}
+
+  absl::StatusOr<RestoreResult> run() {
+    if (const absl::Status checked = check(); !checked.ok())
+      return base::annotate(checked, "nothing was restored");
+    BOOKSTORE_RETURN_IF_ERROR(state_.create());
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto lock, platform::StateLock::take(state_));
+    BOOKSTORE_RETURN_IF_ERROR(base::write_file(state_.restore_marker(), marker()));
+    platform::remove_scratch_folder(scratch_);
+    const absl::Cleanup remove_scratch = [this] { platform::remove_scratch_folder(scratch_); };
+    absl::Status status = external() ? restore_external() : restore_embedded();
+    if (status.ok()) status = install();
+    if (!status.ok())
+      return base::annotate(status, "the restore did not finish and can be repeated");
+    print_next_steps();
+    return result_;
+  }
+
+ private:
+  bool external() const { return !options_.database.empty(); }
+
+  // Identifies the backup and its target, so that a repeated restore recognises its own work.
+  std::string marker() const {
+    const std::string checksum = manifest_ ? manifest_->sha256 : "";
+    return base::to_hex(crypto::sha256(checksum + options_.database)) + "\n";
+  }
+
+  absl::Status check() {
+    if (!external() && options_.backup.empty())
+      return absl::InvalidArgumentError("pass the backup's folder, or --database URL");
+    if (platform::running_supervisor(state_).has_value())
+      return absl::FailedPreconditionError(
+          "a platform is running in " + state_.path().string() +
+          "; stop it with './bookstore down', or choose another --state");
+    if (!options_.backup.empty()) {
+      BOOKSTORE_ASSIGN_OR_RETURN(manifest_, open_backup(options_.backup, context_.stop));
+      contents_ = manifest_->contents;
+      const auto version = static_cast<int>(manifest_->postgres_version);
+      BOOKSTORE_RETURN_IF_ERROR(platform::DumpPrograms::find(version, context_.stop).status());
+    }
+    if (external()) BOOKSTORE_RETURN_IF_ERROR(check_external());
+    BOOKSTORE_RETURN_IF_ERROR(check_schema_is_known(contents_.schema_version));
+    if (!options_.without_key) BOOKSTORE_RETURN_IF_ERROR(check_key());
+    return check_state_folder();
+  }
+
+  absl::Status check_external() {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, context_.connect(options_.database));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto found, read_contents(*connection, context_.deadline()));
+    if (manifest_.has_value()) {
+      if (found.tables == 0) return absl::OkStatus();
+      // The load is one transaction, so an interrupted restore has loaded everything or nothing.
+      if (base::read_file(state_.restore_marker()).value_or("") != marker() ||
+          found.key_check != contents_.key_check || found.order_count() != contents_.order_count())
+        return absl::FailedPreconditionError(
+            "the database in --database is not empty; create an empty one for the backup");
+    } else if (found.schema_version == 0) {
+      return absl::FailedPreconditionError(
+          "the database in --database contains no shop; to load a backup into it, pass its folder");
+    }
+    contents_ = found;
+    loaded_ = true;
+    // Executors of a closed shop only wait for `reconcile`, so they may keep running.
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string closure,
+                               platform::read_if_exists(*connection, "executor.cluster",
+                                                        kStoredClosure, context_.deadline()));
+    if (!closure.empty() && !options_.new_cluster) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(const bool running,
+                               platform::has_running_executors(*connection, context_.stop));
+    if (!running) return absl::OkStatus();
+    return absl::FailedPreconditionError(
+        "the database in --database is live: order executors are running on it. Check the URL; if "
+        "it is the restored database, stop the executors and repeat this command");
+  }
+
+  absl::Status check_key() {
+    const fs::path file = options_.key.empty() ? state_.key_file() : options_.key;
+    auto key = options_.key.empty() ? crypto::load_platform_key(file, crypto::IfMissing::kFail)
+                                    : crypto::load_key_file(file);
+    const std::string advice =
+        "; pass the shop's platform key with --key FILE, or --without-key "
+        "if it is lost";
+    if (!key.ok()) return absl::FailedPreconditionError(base::str(key.status().message()) + advice);
+    const std::string check_value = crypto::key_check_value(*key);
+    if (!contents_.key_check.empty() && contents_.key_check != check_value)
+      return absl::FailedPreconditionError("the key in " + file.string() +
+                                           " is not the key of this database" + advice);
+    const auto present = crypto::load_key_file(state_.key_file());
+    if (!options_.key.empty() &&
+        !(present.ok() && crypto::key_check_value(*present) == check_value))
+      new_key_.emplace(*std::move(key));
+    return absl::OkStatus();
+  }
+
+  absl::Status check_state_folder() {
+    logs_ = find_executor_logs(state_, contents_.cluster_id);
+    const bool has_logs = !logs_.own.empty();
+    if (has_logs && options_.new_cluster)
+      return absl::FailedPreconditionError(
+          state_.path().string() +
+          " has executor logs, which may hold later orders; omit --new-cluster");
+    // The executors of an external database may have their logs on other machines.
+    result_.checkout_closed = has_logs || (external() && !options_.new_cluster);
+    const auto last = platform::read_endpoints(state_.endpoints());
+    if (absl::IsFailedPrecondition(last.status())) return last.status();
+    std::error_code ignored;
+    const char* const conflict =
+        platform::has_embedded_database(state_)                  ? "has a database"
+        : !external() && last.ok() && last->database_is_external ? "uses an external database"
+        : !logs_.foreign.empty()                             ? "has another shop's executor logs"
+        : new_key_ && fs::exists(state_.key_file(), ignored) ? "has another platform key"
+                                                             : nullptr;
+    if (conflict == nullptr || options_.replace) return absl::OkStatus();
+    return absl::AlreadyExistsError(
+        absl::StrCat(state_.path().string(), " already ", conflict,
+                     "; choose an empty --state, or pass --replace, which deletes nothing"));
+  }
+
+  // Builds the database beside the current one, which a failure therefore leaves unchanged.
+  absl::Status restore_embedded() {
+    BOOKSTORE_RETURN_IF_ERROR(scratch_.create());
+    std::error_code ignored;
+    fs::permissions(scratch_.path(), fs::perms(0755), ignored);  // for the user postgres
+    return platform::with_embedded_postgres(scratch_, {}, context_.stop, [&](const auto& server) {
+      BOOKSTORE_RETURN_IF_ERROR(server.provision(context_.clock, context_.deadline()));
+      BOOKSTORE_RETURN_IF_ERROR(
+          load_backup(options_.backup, *manifest_, server.shop_url(), context_));
+      return prepare_database(server.shop_url());
+    });
+  }
+
+  absl::Status restore_external() {
+    const std::string& url = options_.database;
+    BOOKSTORE_RETURN_IF_ERROR(
+        platform::ensure_vector_extension(url, context_.clock, context_.deadline()));
+    if (!loaded_)
+      BOOKSTORE_RETURN_IF_ERROR(load_backup(options_.backup, *manifest_, url, context_));
+    return prepare_database(url);
+  }
+
+  // Makes a loaded database usable by this version. Idempotent.
+  absl::Status prepare_database(const std::string& url) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, context_.connect(url));
+    const base::Deadline deadline = context_.deadline();
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto report,
+                               postgres::migrate(*connection, migrations_folder(), deadline));
+    for (const std::string& file : report.applied) context_.console.line("migrated    " + file);
+    BOOKSTORE_RETURN_IF_ERROR(
+        connection->run("SELECT executor.close_checkout('restored')", deadline));
+    BOOKSTORE_RETURN_IF_ERROR(connection->run(kRenumberTransactions, deadline));
+    BOOKSTORE_RETURN_IF_ERROR(
+        connection->run("SET client_min_messages = error; ANALYZE", deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(overrides_,
+                               platform::read_if_exists(*connection, "orders.forced_breakers",
+                                                        kRestoredOverrides, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto newest,
+                               connection->query(kNewestOrderTime, {}, deadline));
+    const std::optional<int64_t> newest_ms = newest[0].maybe_int64("time_ms");
+    result_.orders = contents_.order_count();
+    result_.orders_until = manifest_   ? manifest_->snapshot_time
+                           : newest_ms ? base::format_rfc3339(*newest_ms)
+                                       : "";
+    if (context_.stop.requested()) return absl::CancelledError("interrupted");
+    if (result_.checkout_closed) return absl::OkStatus();
+    base::SystemRandom random;
+    BOOKSTORE_ASSIGN_OR_RETURN(auto transaction,
+                               postgres::Transaction::begin(*connection, deadline));
+    BOOKSTORE_RETURN_IF_ERROR(cluster_record::begin_new_cluster(transaction, {}, random).status());
+    return transaction.commit();
+  }
+
+  // Renames a link and not its target, which another state folder may use.
+  absl::Status move_aside(const fs::path& path, const std::string& description) const {
+    std::error_code error;
+    if (!fs::exists(fs::symlink_status(path, error))) return absl::OkStatus();
+    const fs::path aside = path.string() + ".replaced-" + timestamp_;
+    BOOKSTORE_RETURN_IF_ERROR(base::rename_durably(path, aside));
+    const fs::path target = fs::read_symlink(aside, error);
+    context_.console.line("The previous " + description + " is kept as " + aside.string() +
+                          (error ? "." : ", a link to " + target.string() + "."));
+    return absl::OkStatus();
+  }
+
+  // Switches the state folder to the restored database.
+  absl::Status install() const {
+    BOOKSTORE_RETURN_IF_ERROR(move_aside(state_.database(), "database"));
+    for (const fs::path& member : logs_.foreign)
+      BOOKSTORE_RETURN_IF_ERROR(move_aside(member, "shop's executor log"));
+    if (new_key_.has_value()) {
+      BOOKSTORE_RETURN_IF_ERROR(move_aside(state_.key_file(), "platform key"));
+      const crypto::Secret text(base::to_hex(new_key_->reveal()) + "\n");
+      BOOKSTORE_RETURN_IF_ERROR(base::write_file(state_.key_file(), text.reveal(), {.mode = 0600}));
+    }
+    platform::Endpoints endpoints =
+        platform::read_endpoints(state_.endpoints())
+            .value_or(platform::Endpoints{.http_port = platform::PlatformOptions().http_port});
+    endpoints.database = options_.database;
+    endpoints.database_is_external = external();
+    BOOKSTORE_RETURN_IF_ERROR(platform::write_endpoints(state_.endpoints(), endpoints));
+    BOOKSTORE_RETURN_IF_ERROR(platform::TimelineWatch::reset(state_.path()));
+    BOOKSTORE_RETURN_IF_ERROR(platform::mark_as_original(state_));
+    if (!external())
+      BOOKSTORE_RETURN_IF_ERROR(
+          platform::move_embedded_database(scratch_, state_, "-" + timestamp_));
+    if (unlink(state_.restore_marker().c_str()) != 0)
+      return base::file_error("cannot remove", state_.restore_marker());
+    return base::sync_parent_directory(state_.restore_marker());
+  }
+
+  void print_next_steps() const {
+    terminal::Console& console = context_.console;
+    console.line("Restored the shop in " + state_.path().string() + ".");
+    console.line(manifest_ ? describe_backup(*manifest_)
+                 : result_.orders == 0
+                     ? "The database has no orders."
+                     : absl::StrCat("The database's newest order is from ", result_.orders_until,
+                                    " (", result_.orders, " in all states)."));
+    if (!overrides_.empty())
+      console.line("These breaker overrides were restored and still apply: " + overrides_ +
+                   ". './bookstore breakers release' removes one.");
+    console.line(result_.checkout_closed
+                     ? "Checkout stays closed until 'reconcile' has looked for later orders in the "
+                       "executors' logs and at the payment provider. Next:"
+                     : "If the payment provider has later charges, checkout closes until "
+                       "'./bookstore reconcile' has run. Next:");
+    const std::string state = " --state " + state_.path().string();
+    console.line("  ./bookstore up --detach" + state +
+                 (options_.without_key ? " --reset-key" : ""));
+    if (result_.checkout_closed) console.line("  ./bookstore reconcile" + state);
+    console.line("  ./bookstore audit --wait 60" + state);
+    if (result_.checkout_closed && logs_.own.empty())
+      console.line(
+          "If you start the services yourself, start them instead of 'up'. If no executor has its "
+          "log, run './bookstore cluster force-new' instead of 'reconcile'.");
+  }
+
+  const RestoreOptions& options_;
+  const BackupContext& context_;
+  const platform::StateDir state_;
+  const platform::StateDir scratch_;  // holds the new embedded database until it is complete
+  const std::string timestamp_;
+  std::optional<BackupManifest> manifest_;
+  DatabaseContents contents_;
+  bool loaded_ = false;                    // the external database already has the data
+  std::optional<crypto::Secret> new_key_;  // set if the state folder does not have the key yet
+  ExecutorLogs logs_;
+  std::string overrides_;
+  RestoreResult result_;
+};
+
+}  // namespace
+
+absl::StatusOr<RestoreResult> run_restore(const RestoreOptions& options,
+                                          const BackupContext& context) {
+  return Restore(options, context).run();
+}
+
+}  // namespace bookstore::cli

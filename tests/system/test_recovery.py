@@ -11,7 +11,7 @@ import subprocess
 import time
 
 import pytest
-from recovery_shop import (CATALOGUE, PROBLEM_EXITS, DatabaseServer, ManualShop, SupervisedShop, copy, http,
+from recovery_shop import (CATALOGUE, CATALOGUE, PROBLEM_EXITS, DatabaseServer, ManualShop, SupervisedShop, copy, http,
                            runbook_blocks, sql, wait_for)
 
 long = pytest.mark.long
@@ -347,24 +347,23 @@ def test_empty_members_with_identical_arguments_bootstrap_one_cluster_after_all_
 
 
 @long
-def test_deployment_replaces_the_cluster_of_its_setup_platform_and_survives_its_next_start(shop, manual, server):
-    """Follows docs/deployment.md, in which `up` creates the schema and later applies migrations."""
-    manual.database, shop.provider = move_to_external_database(shop, server), manual.provider
-    shop.up("--executors", 1)
-    shop.down()
+def test_deployment_bootstraps_without_the_supervisor_and_survives_a_later_migration(shop, manual, server):
+    """Follows docs/deployment.md."""
+    manual.database = server.create()
+    shutil.rmtree(shop.state)
+    shop.up("--prepare-only", "--database", manual.database)
+    (shop.folder / "books.csv").write_text(CATALOGUE)
+    shop.run("import", shop.folder / "books.csv", "--database", manual.database)
     shutil.copy(shop.state / "platform.key", manual.folder)
-    manual.up(members=())
-    manual.start(1, 2, 3)
-    manual.wait_until_closed("log_missing")
-    manual.run("cluster", "force-new", "--yes")
-    manual.wait_until_formed()
+    manual.up()
     manual.pause_payments()
     manual.buy("a")
+    cluster_id = manual.cluster()["cluster_id"]
     manual.kill(*manual.processes)
 
-    assert "WARNING: checkout is closed" in shop.up()
-    shop.down()
+    shop.up("--prepare-only")
     manual.up()
+    assert manual.cluster()["cluster_id"] == cluster_id
     manual.resume_payments()
     manual.verify()
 

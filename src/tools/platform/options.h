@@ -38,8 +38,9 @@ struct PlatformOptions {
   // File with the deadlines, circuit breaker settings and fallbacks of calls between services.
   std::filesystem::path failure_policy;  // empty: same as the previous run
   pid_t owner = 0;                       // the platform stops when this process exits; 0: no owner
-  bool moved = false;      // a moved or copied state folder may use the original's database
-  bool reset_key = false;  // bind the database to a new platform key
+  bool moved = false;         // a moved or copied state folder may use the original's database
+  bool reset_key = false;     // bind the database to a new platform key
+  bool prepare_only = false;  // create the keys and migrate the database, but start no service
   bool fault_injection = false;
   // Required if `fault_injection` is set. Called once before the orchestrators start; starts the
   // fault injection server and returns the value for their --fault-server option. The caller must

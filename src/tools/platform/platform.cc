@@ -122,6 +122,7 @@ absl::Status Platform::start() {
       ensure_platform_key(state_, endpoints_.database, options_.reset_key, console_, stop_));
   BOOKSTORE_RETURN_IF_ERROR(migrate());
   BOOKSTORE_RETURN_IF_ERROR(load_catalogue());
+  if (options_.prepare_only) return absl::OkStatus();
   BOOKSTORE_RETURN_IF_ERROR(start_services());
   return wait_for_vectors();
 }

@@ -47,7 +47,7 @@ int up(platform::PlatformOptions options, bool detach) {
     BOOKSTORE_ASSIGN_OR_RETURN(fault_server, FaultServer::open(injector, endpoints));
     return fault_server->address();
   };
-  auto detached = detach_if_requested(detach, stop);
+  auto detached = detach_if_requested(detach && !options.prepare_only, stop);
   if (!detached.ok()) return terminal::fail(detached.status());
   terminal::Console console(stdout);
   platform::Platform platform(options, console, stop);
@@ -56,6 +56,10 @@ int up(platform::PlatformOptions options, bool detach) {
     platform.stop();
     console.end_progress();
     return terminal::fail(started);
+  }
+  if (options.prepare_only) {
+    console.line("the database is up to date, and the keys are in " + options.state.string());
+    return 0;
   }
   platform.print_summary();
   if (detached->has_value()) {

@@ -11,7 +11,7 @@ import subprocess
 import time
 
 import pytest
-from recovery_shop import (CATALOGUE, CATALOGUE, PROBLEM_EXITS, DatabaseServer, ManualShop, SupervisedShop, copy, http,
+from recovery_shop import (CATALOGUE, PROBLEM_EXITS, DatabaseServer, ManualShop, SupervisedShop, copy, http,
                            runbook_blocks, sql, wait_for)
 
 long = pytest.mark.long

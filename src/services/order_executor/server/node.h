@@ -17,6 +17,7 @@
 #include "base/random.h"
 #include "order_executor/member/member.h"
 #include "order_executor/server/task_queue.h"
+#include "order_executor/storage/log_file_watch.h"
 #include "order_executor/transport/transport.h"
 
 namespace bookstore::order_executor {
@@ -271,6 +272,7 @@ class Node {
   // Owned by the node's thread once it runs.
   std::unique_ptr<Member> member_;
   bool saving_snapshot_ = false;
+  LogFileWatch log_file_watch_;
   base::SteadyMs disk_due_ms_ = 0;  // time of the next disk space check
   Disk::Space database_space_;      // last reported value
   std::string disk_full_;           // reason for rejecting new orders; empty if there is space

@@ -13,6 +13,7 @@ void Node::step_member() {
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (member_->replacement_due() && !writing_since_ms_ && !saving_snapshot_) {
     member_->replace_log(now_ms);
+    log_file_watch_ = {};
     cluster_view_due_ms_ = 0;
   }
   if (auto request = member_->next_database_request(now_ms)) call_database(*std::move(request));

@@ -21,6 +21,7 @@ void Node::check_disk_space() {
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (now_ms < disk_due_ms_) return;
   disk_due_ms_ = now_ms + kDiskCheckIntervalMs;
+  if (const absl::Status files = log_file_watch_.check(*disk_); !files.ok()) replica().halt(files);
   const Disk::Space log = disk_->space();
   const auto scarce = [this](const Disk::Space& space) {
     return space.free_bytes < config_.disk_reserve_bytes;

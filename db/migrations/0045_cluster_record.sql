@@ -8,7 +8,7 @@ CREATE TABLE executor.cluster (
   id              text    NOT NULL DEFAULT '',
   phase           text    NOT NULL DEFAULT 'none'
                           CHECK (phase IN ('none', 'pending', 'forming', 'active')),
-  founder         bigint  NOT NULL DEFAULT 0,
+  first_member    bigint  NOT NULL DEFAULT 0,
   expected_voters integer NOT NULL DEFAULT 0,
   upgrading       boolean NOT NULL,
   first_term      bigint  NOT NULL DEFAULT 1,

@@ -42,7 +42,7 @@ int16_t first_time(const State& state) {
   return static_cast<int16_t>(latest + 1);
 }
 
-// Updates the row and returns it as the founder of the new cluster reads it.
+// Updates the row and returns it as the first member of the new cluster reads it.
 cluster_record::OrderRow resubmit(State& state, size_t order, uint16_t index, Mutant mutant) {
   Row& row = state.rows[order];
   row.state =

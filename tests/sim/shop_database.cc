@@ -13,7 +13,7 @@ using cluster_record::Phase;
 constexpr uint64_t kProjectionDelayUs = 150 * kMs;
 
 // The operator waits this long for a leader, because a missing member may be restarting.
-constexpr uint64_t kOperatorPatienceUs = 6 * kSecond;
+constexpr uint64_t kOperatorDelayUs = 6 * kSecond;
 
 // A member id moves to another address only after the new process has waited this long.
 constexpr uint64_t kTakeoverWaitUs = 2'499 * kMs;
@@ -57,10 +57,10 @@ cluster_record::Record ShopSimulation::execute(const cluster_record::Request& re
     report_violation(absl::StrCat("member id ", row->first, " was taken over without waiting"));
   }
   if (after == before) return record;
-  trace_.event(now_us_, "cluster", static_cast<uint64_t>(after.phase), after.founder,
+  trace_.event(now_us_, "cluster", static_cast<uint64_t>(after.phase), after.first_member,
                after.upgrading);
   if (after.phase < before.phase || (!before.id.empty() && after.id != before.id) ||
-      (before.founder != 0 && after.founder != before.founder)) {
+      (before.first_member != 0 && after.first_member != before.first_member)) {
     report_violation("a second cluster was bootstrapped");
   }
   for (raft::NodeId id = 1; id <= size_; ++id) {
@@ -166,8 +166,8 @@ void ShopSimulation::watch_checkout() {
     return fence_cluster(closure.reason);
   }
   closed_since_us_ = closed && !has_leader ? std::min(closed_since_us_, now_us_) : UINT64_MAX;
-  if (closed_since_us_ == UINT64_MAX || now_us_ < closed_since_us_ + kOperatorPatienceUs) return;
-  if (needs_operator_ || (may_fork_ && now_us_ > fault_us_ + 2 * kOperatorPatienceUs))
+  if (closed_since_us_ == UINT64_MAX || now_us_ < closed_since_us_ + kOperatorDelayUs) return;
+  if (needs_operator_ || (may_fork_ && now_us_ > fault_us_ + 2 * kOperatorDelayUs))
     fence_cluster("no leader");
 }
 

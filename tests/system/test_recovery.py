@@ -298,6 +298,44 @@ def test_restore_beside_surviving_logs_names_the_later_orders(shop):
     shop.verify(lost="bc")
 
 
+@long
+def test_missing_database_and_wrong_provider_are_refused_and_restored_orders_can_be_reviewed(shop, server):
+    shop.up()
+    shop.sell("a")
+    shop.pause_payments()
+    shop.buy("b", "c")
+    shop.run("backup", shop.folder / "backup", "--quick")
+    key = (shop.state / "platform.key").rename(shop.folder / "key")
+    assert "platform.key is missing" in shop.run("status", exits=(1,))
+    shop.down()
+    (shop.state / "postgres").rename(shop.folder / "postgres")
+    assert "postgres is missing" in shop.up(exits=(1,))
+    assert not (shop.state / "postgres").exists() and not (shop.state / "platform.key").exists()
+
+    shutil.rmtree(shop.state)
+    output = shop.run("restore", shop.folder / "backup", "--key", key, "--keep-closed")
+    assert "unfinished orders: 2." in output and "stop the original" in output
+    provider, shop.provider = shop.provider, None
+    shop.up()
+    assert "provider lacks the approved" in shop.run("status", exits=(1,))
+    assert "provider lacks 2 operations" in shop.run("reconcile", "--yes", exits=(1,))
+    shop.run("reconcile", "--dry-run", "--accept-provider-loss")
+    shop.down()
+
+    shop.provider = provider
+    shop.up()
+    shop.run("breakers", "release", "payment/execution", exits=(0, 3))
+    output = shop.runbook("restore-from-backup", "Review the unfinished orders", exits=(0, 3))
+    assert "unfinished orders: 2." in output
+    assert "voters" not in shop.run("status", exits=(0, 1))
+    order, = shop.orders.pop("c")
+    assert order in output.partition("checkout is open")[2]
+    shop.run("orders", "abort", order, "--reason", "canceled later")
+    shop.resume_payments()
+    shop.verify()
+    assert order not in shop.captures()
+
+
 def move_to_external_database(shop, server):
     url = server.create()
     shop.run("backup", shop.folder / "backup", "--quick")

@@ -17,7 +17,7 @@ namespace bookstore::cluster_record {
 enum class Phase : uint8_t {
   kNone,     // No cluster has an id yet.
   kPending,  // An operator has requested a new cluster, and no member has started it yet.
-  kForming,  // The founder has the log and waits for the expected voters.
+  kForming,  // The first member has the log and waits for the expected voters.
   kActive,
 };
 
@@ -26,8 +26,8 @@ struct ClusterRow {
   int64_t version = 1;  // for compare-and-set; unaffected by `projected_index`
   std::string id;       // a ClusterId; empty in kNone
   Phase phase = Phase::kNone;
-  uint64_t founder = 0;          // the member that writes the first snapshot
-  uint32_t expected_voters = 0;  // needed to leave kForming; 0 until a founder has set it
+  uint64_t first_member = 0;     // the member that writes the first snapshot
+  uint32_t expected_voters = 0;  // needed to leave kForming; 0 until a first member has set it
 
   // True while members of a version without cluster ids may exist. Their directories are adopted
   // and their calls are accepted.
@@ -83,7 +83,8 @@ enum class OrderSelection : uint8_t {
 // The writes are compare-and-sets and are applied before the read, whose result shows whether they
 // succeeded.
 struct Request {
-  // Writes id, phase, founder, expected_voters and upgrading if the row still has this version.
+  // Writes id, phase, first_member, expected_voters and upgrading if the row still has this
+  // version.
   std::optional<ClusterRow> cluster = {};
 
   // Writes this row, and increments its heartbeats, if the cluster still has the id `cluster_id`

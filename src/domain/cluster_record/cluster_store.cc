@@ -25,7 +25,7 @@ constexpr int64_t kIndexesPerOrder = 3;
 // The participants accept only this cluster from then on, or every caller while it is upgrading.
 constexpr Statement kWriteCluster{
     "WITH written AS (UPDATE executor.cluster SET version = version + 1, id = $2, phase = $3, "
-    " founder = $4, expected_voters = $5, upgrading = $6 "
+    " first_member = $4, expected_voters = $5, upgrading = $6 "
     " WHERE version = $1 AND closed_code <> 'reconciling' "
     " RETURNING CASE WHEN upgrading THEN '' ELSE id END AS accepted), "
     "stock AS (UPDATE inventory.fence SET cluster_id = accepted FROM written "
@@ -42,7 +42,7 @@ constexpr Statement kWriteMember{
 // The data directory is empty unless the connection uses a Unix socket (so the server is on this
 // host) and the role may read the setting.
 constexpr Statement kReadCluster{
-    "SELECT version, id, phase, founder, expected_voters, upgrading, first_term, first_index, "
+    "SELECT version, id, phase, first_member, expected_voters, upgrading, first_term, first_index, "
     " first_time_ms, projected_index, closed_code, "
     " (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, "
     " CASE WHEN inet_server_addr() IS NULL THEN "
@@ -115,7 +115,8 @@ constexpr Statement kResubmitOrders{
 
 constexpr Statement kReplaceCluster{
     "WITH members AS (DELETE FROM executor.member) "
-    "UPDATE executor.cluster SET version = version + 1, id = $1, phase = 'pending', founder = 0, "
+    "UPDATE executor.cluster SET version = version + 1, id = $1, phase = 'pending', first_member = "
+    "0, "
     " expected_voters = $2, upgrading = false, first_term = $3, first_index = $4, "
     " projected_index = $4, first_time_ms = $5, closed_code = ''"};
 
@@ -128,7 +129,7 @@ ClusterRow cluster_of(const Row& row) {
   return {.version = row.int64("version"),
           .id = row.text("id"),
           .phase = static_cast<Phase>(phase - std::begin(kPhaseNames)),
-          .founder = unsigned_of(row, "founder"),
+          .first_member = unsigned_of(row, "first_member"),
           .expected_voters = static_cast<uint32_t>(row.int64("expected_voters")),
           .upgrading = row.boolean("upgrading"),
           .first_term = unsigned_of(row, "first_term"),
@@ -171,7 +172,7 @@ OrderRow order_of(const Row& row, OrderSelection selection) {
 void add_writes(const Request& request, postgres::Batch& batch) {
   if (const auto& row = request.cluster) {
     batch.add(kWriteCluster, {row->version, row->id, kPhaseNames[static_cast<int>(row->phase)],
-                              row->founder, row->expected_voters, row->upgrading});
+                              row->first_member, row->expected_voters, row->upgrading});
   }
   if (const auto& row = request.member) {
     batch.add(kWriteMember, {row->id, row->incarnation, row->address, row->term, row->applied_term,

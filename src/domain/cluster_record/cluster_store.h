@@ -29,7 +29,7 @@ absl::Status fence_cluster(postgres::Pool& pool, base::Deadline deadline);
 struct NewCluster {
   std::optional<ClusterId> newest_id = {};  // ignored if the database has another lineage
   uint64_t highest_term = 0, highest_index = 0;
-  uint32_t expected_voters = 0;  // 0: the founder's --bootstrap-expect
+  uint32_t expected_voters = 0;  // 0: the first member's --bootstrap-expect
 };
 
 // Replaces the cluster with a new one whose log is built from the order rows, clears `closed_code`

@@ -66,7 +66,7 @@ TEST_F(ClusterStoreTest, RandomRequestsHaveTheSameEffectAsInMemory) {
       request.cluster = {.version = model.cluster.version - static_cast<int64_t>(pick(2)),
                          .id = ids[pick(2)],
                          .phase = static_cast<Phase>(1 + pick(3)),
-                         .founder = pick(3),
+                         .first_member = pick(3),
                          .expected_voters = 3,
                          .upgrading = pick(2) == 0};
     }

@@ -11,8 +11,13 @@ namespace bookstore::payment {
 namespace {
 
 constexpr std::string_view kProviderAhead = "provider_ahead";
+constexpr std::string_view kProviderBehind = "provider_behind";
 
-constexpr postgres::Statement kReadInstance{"SELECT payment.database_instance() AS instance"};
+// Order ids begin with their time, so this reads the end of the primary key's index.
+constexpr postgres::Statement kReadInstance{
+    "SELECT payment.database_instance() AS instance, (SELECT order_id FROM ("
+    "  SELECT order_id, step, outcome FROM payment.ledger ORDER BY key DESC LIMIT 1000) newest"
+    " WHERE step = 'authorise' AND outcome = 'approved' LIMIT 1) AS authorised"};
 // One statement, and therefore one snapshot. `reconcile` adds the missing rows and clears the code
 // in one transaction, so a snapshot that lacks those rows still has a code and closes nothing.
 constexpr postgres::Statement kCompareKeys{
@@ -53,11 +58,18 @@ absl::StatusOr<LedgerCheck::Comparison> LedgerCheck::run_comparison(base::Deadli
                              provider_.newest_operations(kComparedOperations, deadline));
   std::vector<std::string> keys;
   for (const ProviderOperation& operation : operations) keys.push_back(operation.key);
+  // A missing order is looked up again, because the wrong provider does have the later ones.
+  std::string order =
+      unknown_order_.empty() ? std::string(before[0].raw("authorised")) : unknown_order_;
+  if (!order.empty()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto next, provider_.list_operations(order, 1, deadline));
+    if (!next.empty() && next[0].key.starts_with(order)) order.clear();
+  }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto after, pool_.query(kCompareKeys, {keys}, deadline));
   if (before[0].raw("instance") != after[0].raw("instance")) {
     return absl::UnavailableError("the database restarted during the comparison");
   }
-  return Comparison{after[0].text("instance"), after[0].texts("keys")};
+  return Comparison{after[0].text("instance"), after[0].texts("keys"), std::move(order)};
 }
 
 absl::Status LedgerCheck::record(const absl::StatusOr<Comparison>& comparison) {
@@ -67,12 +79,19 @@ absl::Status LedgerCheck::record(const absl::StatusOr<Comparison>& comparison) {
         "cannot compare the database with the provider: " + base::describe(comparison.status());
     return comparison.status();
   }
+  unknown_order_ = comparison->unknown_order;
   const std::vector<std::string>& missing = comparison->missing_keys;
   if (missing.empty()) {
     if (issue_.code == kProviderAhead)
       telemetry::log(telemetry::Level::kInfo, "provider_ahead_resolved", {});
     passed_instance_ = comparison->instance;
     issue_ = {};
+    if (!unknown_order_.empty())
+      issue_ = {
+          kProviderBehind,
+          absl::StrCat("the payment provider lacks the approved authorisation of ", unknown_order_,
+                       "; restart payment with the right provider (--sandbox-database or "
+                       "BOOKSTORE_SANDBOX_DATABASE)")};
     return absl::OkStatus();
   }
   const std::string reason =

@@ -20,6 +20,9 @@ namespace bookstore::payment {
 // operation at the provider without a row in payment.ledger proves that the database has lost
 // commits. The check then closes checkout with the code `provider_ahead`.
 //
+// It also looks up the newest approved authorisation at the provider. If that is missing, the
+// provider is probably the wrong one. This is only reported, until the provider has that key.
+//
 // A result applies to one database instance, the value of the SQL function
 // payment.database_instance(), which changes with every restart, failover and restore. Thread-safe.
 class LedgerCheck {
@@ -45,6 +48,7 @@ class LedgerCheck {
   struct Comparison {
     std::string instance;
     std::vector<std::string> missing_keys;
+    std::string unknown_order;  // authorised according to payment.ledger, but not at the provider
   };
   absl::StatusOr<Comparison> run_comparison(base::Deadline deadline);
   absl::Status record(const absl::StatusOr<Comparison>& comparison);
@@ -52,6 +56,7 @@ class LedgerCheck {
   postgres::Pool& pool_;
   ProviderLedger& provider_;
   std::timed_mutex comparing_;  // Keeps an older result from overwriting a newer one.
+  std::string unknown_order_;   // Of the last comparison. Guarded by `comparing_`.
   mutable std::mutex mutex_;    // Guards the two members below.
   std::string passed_instance_;
   base::HealthIssue issue_ = base::HealthIssue::not_checked();

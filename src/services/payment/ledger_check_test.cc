@@ -76,6 +76,18 @@ TEST_F(LedgerCheckTest, MismatchDuringReconciliationDoesNotCloseCheckoutAgain) {
   EXPECT_EQ(closed_code(), "");
 }
 
+TEST_F(LedgerCheckTest, ApprovalThatProviderLacksStaysReportedAfterLaterPayments) {
+  ASSERT_EQ(prepare_new_order(), absl::OkStatus());
+  EXPECT_EQ(check_->compare(deadline()), absl::OkStatus());
+  EXPECT_TRUE(check_->issue().empty());
+  sql({"DELETE FROM sandbox.operation"});
+  for (int round = 0; round < 2; ++round) {
+    EXPECT_EQ(check_->compare(deadline()), absl::OkStatus());
+    EXPECT_EQ(check_->issue().code, "provider_behind");
+    EXPECT_EQ(prepare_new_order(), absl::OkStatus());
+  }
+}
+
 TEST_F(LedgerCheckTest, SandboxDatabaseWithoutSchemaNamesTheOption) {
   postgres::TestDatabase empty(/*migrated=*/false);
   SandboxProvider provider(empty.pool(), random_);

@@ -4,12 +4,12 @@ bookstore_library(NAME platform LAYER 4
   HDRS state/address.h fault_injection/proxy_wiring.h certificates.h supervisor/subprocess.h supervisor/background_writer.h supervisor/daemonize.h state/endpoints.h cluster_startup.h os/fd.h state/install_paths.h supervisor/log_collector.h platform.h os/ports.h
        postgres/stale_locks.h postgres/postgres_versions.h postgres/embedded_postgres.h os/procfs.h service_specs.h supervisor/signals.h
        state/state_dir.h supervisor/status_file.h supervisor/supervisor.h postgres/timeline_watch.h wait_ready.h postgres/temporary_database.h
-       postgres/database_checks.h postgres/dump.h state/original_folder.h
+       postgres/database_checks.h postgres/dump.h state/original_folder.h state/executor_folders.h
        options.h fault_injection/fault_proxy.h fault_injection/fault_injector.h
   SRCS state/address.cc fault_injection/proxy_wiring.cc certificates.cc supervisor/subprocess.cc supervisor/background_writer.cc supervisor/daemonize.cc state/endpoints.cc cluster_startup.cc state/install_paths.cc supervisor/log_collector.cc platform.cc
        options.cc fault_injection/fault_proxy.cc fault_injection/fault_injector.cc os/ports.cc postgres/stale_locks.cc postgres/postgres_versions.cc postgres/embedded_postgres.cc os/procfs.cc
        service_specs.cc supervisor/signals.cc state/state_dir.cc supervisor/status_file.cc supervisor/supervisor.cc postgres/timeline_watch.cc wait_ready.cc postgres/temporary_database.cc
-       postgres/database_checks.cc postgres/dump.cc state/original_folder.cc
+       postgres/database_checks.cc postgres/dump.cc state/original_folder.cc state/executor_folders.cc
   DEPS base catalogue contracts crypto executor_client failure_policy_file http json postgres rpc telemetry terminal
   EXTERNAL absl threads)
 

@@ -36,6 +36,9 @@ std::string closure_text(const executor::StatusReply& status) {
 
 // Returns why the member cannot take part without an operator, or "".
 std::string member_obstacle(const ObservedMember& member, int id) {
+  if (member.start_failure.find("the data directory belongs to member") != std::string::npos)
+    return absl::StrCat(member.start_failure, "\nIf the folder '", executor_name(id),
+                        "' was swapped with another one, stop the platform and swap them back");
   if (!member.status) return member.start_failure;
   if (member.status->state() != executor::MEMBER_STATE_REFUSED) return "";
   return absl::StrCat(executor_name(id), " is refused: ", member.status->not_ready_reason());

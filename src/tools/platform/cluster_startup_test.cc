@@ -96,6 +96,11 @@ TEST_F(AssessCluster, ExitingMembersFailStartOnlyWithoutQuorum) {
   EXPECT_EQ(assess().state, State::kFailed);
 }
 
+TEST_F(AssessCluster, FolderOfAnotherMemberIsReportedAsSwapped) {
+  members_[2] = {.start_failure = "the data directory belongs to member 2"};
+  EXPECT_THAT(assess().problems, ElementsAre(testing::HasSubstr("'executor-3' was swapped")));
+}
+
 TEST_F(AssessCluster, ShrinkingRemovesMembersOnlyIfRemainingOneHasLog) {
   EXPECT_EQ(assess(1).remove, 3U);
   wipe(1);

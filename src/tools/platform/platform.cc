@@ -21,6 +21,7 @@
 #include "platform/fault_injection/proxy_wiring.h"
 #include "platform/os/ports.h"
 #include "platform/postgres/database_checks.h"
+#include "platform/state/executor_folders.h"
 #include "platform/state/install_paths.h"
 #include "platform/state/original_folder.h"
 #include "platform/supervisor/status_file.h"
@@ -252,6 +253,7 @@ absl::Status Platform::check_external_database() {
   BOOKSTORE_ASSIGN_OR_RETURN(
       timeline_watch_, TimelineWatch::start(endpoints_.database, state_.path(), clock_, deadline));
   BOOKSTORE_RETURN_IF_ERROR(check_standby(endpoints_.database, clock_, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(check_external_shop(state_, endpoints_.database, clock_, deadline));
   return ensure_vector_extension(endpoints_.database, clock_, deadline);
 }
 
@@ -260,6 +262,10 @@ absl::Status Platform::start_database() {
     BOOKSTORE_RETURN_IF_ERROR(check_external_database());
     return write_endpoints(state_.endpoints(), endpoints_);
   }
+  std::error_code ignored;
+  if (!std::filesystem::exists(state_.database() / "data" / "PG_VERSION", ignored))
+    BOOKSTORE_RETURN_IF_ERROR(check_no_executor_logs(
+        state_, "the database in " + state_.database().string() + " is missing"));
   BOOKSTORE_ASSIGN_OR_RETURN(postgres_, EmbeddedPostgres::prepare(state_, {}));
   if (!postgres_->warning().empty()) console_.line(postgres_->warning());
   supervisor_->start(postgres_->service(clock_));

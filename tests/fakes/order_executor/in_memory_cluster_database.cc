@@ -24,7 +24,7 @@ void write_cluster_row(const cluster_record::ClusterRow& row, InMemoryClusterDat
   ++cluster.version;
   cluster.id = row.id;
   cluster.phase = row.phase;
-  cluster.founder = row.founder;
+  cluster.first_member = row.first_member;
   cluster.expected_voters = row.expected_voters;
   cluster.upgrading = row.upgrading;
   database.fence_cluster_id = row.upgrading ? "" : row.id;

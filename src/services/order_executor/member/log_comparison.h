@@ -10,7 +10,7 @@
 
 // Pure functions with which a leader compares its log with the database (docs/protocol.md D1).
 // Orders change while the database is read, so the log is summarised first, and rows that are newer
-// than the summary are not judged.
+// than the summary are skipped.
 
 namespace bookstore::order_executor {
 

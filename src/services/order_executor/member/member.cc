@@ -209,11 +209,11 @@ absl::Status Member::write_new_log(const Replacement& replacement, base::SteadyM
   if (has_entries) BOOKSTORE_RETURN_IF_ERROR(remove_archived_log(disk_));
   BOOKSTORE_RETURN_IF_ERROR(save_identity(disk_, identity));
   BOOKSTORE_RETURN_IF_ERROR(archive_log(disk_, has_entries));
-  BOOKSTORE_RETURN_IF_ERROR(replacement.first_state
-                                ? bootstrap_founder(disk_, config_.replica.driver,
-                                                    {cluster_.first_term, cluster_.first_index},
-                                                    *replacement.first_state)
-                                : bootstrap_learner(disk_, replacement.term));
+  BOOKSTORE_RETURN_IF_ERROR(
+      replacement.first_state ? bootstrap_first_member(disk_, config_.replica.driver,
+                                                       {cluster_.first_term, cluster_.first_index},
+                                                       *replacement.first_state)
+                              : bootstrap_learner(disk_, replacement.term));
   identity.log = Identity::Log::kIntact;
   BOOKSTORE_RETURN_IF_ERROR(save_identity(disk_, identity));
   std::vector<std::string> notes;

@@ -88,8 +88,8 @@ class Member {
   // learner. Each call advances by at most one step and returns without waiting.
   JoinResponse join(const JoinRequest& request, base::SteadyMs now_ms);
 
-  // Archives the log and starts a new Replica, as the founder or as an admitted learner. After an
-  // error the replica halts, so the process must restart.
+  // Archives the log and starts a new Replica, as the first member or as an admitted learner. After
+  // an error the replica halts, so the process must restart.
   bool replacement_due() const { return replacement_.has_value(); }
   void replace_log(base::SteadyMs now_ms);
 
@@ -135,7 +135,7 @@ class Member {
     bool reads_first_state = false;
   };
 
-  // The founder's first state, or the term in which a leader admitted this member.
+  // The first member's first state, or the term in which a leader admitted this member.
   struct Replacement {
     std::optional<OrderStateMachine> first_state = {};
     raft::Term term = 0;

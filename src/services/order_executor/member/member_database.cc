@@ -280,7 +280,7 @@ std::string Member::evidence_of_loss(const MemberRow* row) const {
   return "";
 }
 
-// A founder that has recorded no term has not acted yet, so it may start again after a crash.
+// A first member that has recorded no term has not acted yet, so it may start again after a crash.
 void Member::obtain_log(const cluster_record::Record& record, const InFlight& request,
                         base::SteadyMs now_ms) {
   set_standing(Standing::kJoining, "", now_ms);
@@ -288,9 +288,9 @@ void Member::obtain_log(const cluster_record::Record& record, const InFlight& re
   if (cluster_.phase == Phase::kPending) {
     cluster_record::ClusterRow& forming = next_request_.cluster.emplace(cluster_);
     forming.phase = Phase::kForming;
-    forming.founder = id();
+    forming.first_member = id();
     if (forming.expected_voters == 0) forming.expected_voters = config_.expected_voters;
-  } else if (cluster_.phase == Phase::kForming && cluster_.founder == id() && row_.term == 0) {
+  } else if (cluster_.phase == Phase::kForming && cluster_.first_member == id() && row_.term == 0) {
     if (!request.reads_first_state) {
       next_request_.orders = OrderSelection::kForNewCluster;
       return;

@@ -250,7 +250,7 @@ TEST(Member, WaitsToBootstrapWhileAPeerOrTheDatabaseDoesNotRespond) {
   EXPECT_TRUE(cluster.becomes_healthy());
 }
 
-TEST(Member, FounderRecoversFromACrashAtEveryDiskOperation) {
+TEST(Member, FirstMemberRecoversFromACrashAtEveryDiskOperation) {
   for (uint64_t operations = 0;; ++operations) {
     MemberCluster cluster(1);
     cluster.hosts[1].disk = std::make_unique<SimulatedDisk>(operations);

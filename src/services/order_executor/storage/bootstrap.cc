@@ -45,8 +45,8 @@ absl::Status save_first_hard_state(Disk& disk, const HardStateStore::StoredState
 
 }  // namespace
 
-absl::Status bootstrap_founder(Disk& disk, const RaftDriver::Config& config, raft::EntryId first,
-                               const OrderStateMachine& state) {
+absl::Status bootstrap_first_member(Disk& disk, const RaftDriver::Config& config,
+                                    raft::EntryId first, const OrderStateMachine& state) {
   BOOKSTORE_RETURN_IF_ERROR(save_first_snapshot(disk, first, {config.raft.id}, state));
   const Wal::Options options{.segment_size = config.log.segment_size,
                              .snapshot_index = first.index,

@@ -10,8 +10,8 @@ namespace bookstore::order_executor {
 
 // Writes the first snapshot, at `first`, of a cluster whose only voter is `config.raft.id`. The
 // directory must hold no log, and must be emptied again after a crash.
-absl::Status bootstrap_founder(Disk& disk, const RaftDriver::Config& config, raft::EntryId first,
-                               const OrderStateMachine& state);
+absl::Status bootstrap_first_member(Disk& disk, const RaftDriver::Config& config,
+                                    raft::EntryId first, const OrderStateMachine& state);
 
 // Prepares a directory without a log for a member that a leader has admitted in `term`. The member
 // then rejects earlier leaders, and does not vote until it has the leader's whole log.

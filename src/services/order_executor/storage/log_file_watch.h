@@ -11,8 +11,8 @@ namespace bookstore::order_executor {
 // the open file would still succeed, although a restart would not find them. Not thread-safe.
 class LogFileWatch {
  public:
-  // Returns DataLoss if the segment seen by the previous call is gone without a successor, or has
-  // become shorter. Other errors, such as a lack of file descriptors, prove nothing and are
+  // Returns DataLoss if the segment seen by the previous call was removed without a successor, or
+  // has become shorter. Other errors, such as a lack of file descriptors, prove nothing and are
   // ignored.
   absl::Status check(Disk& disk);
 

@@ -63,7 +63,7 @@ constexpr Statement kCapturesWithoutOrder{
 constexpr Statement kLost{
     "SELECT 'lost' AS name, order_id AS subject, 'a resolved lost order' AS expected,"
     "       CASE WHEN charged THEN format('unresolved; charged %s %s', amount_minor, currency)"
-    "            ELSE 'unresolved; not charged' END AS found, count(*) OVER () AS wrong "
+    "            ELSE 'unresolved; no capture' END AS found, count(*) OVER () AS wrong "
     "FROM orders.published_lost_orders WHERE resolved_at IS NULL ORDER BY order_id LIMIT $1"};
 
 constexpr Statement kUnfinished{

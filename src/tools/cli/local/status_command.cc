@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <fstream>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
@@ -6,6 +7,7 @@
 #include "cli/commands.h"
 #include "cli/demo/shop_client.h"
 #include "cli/local/readiness_text.h"
+#include "crypto/platform_key.h"
 #include "http/client.h"
 #include "json/json.h"
 #include "platform/os/procfs.h"
@@ -119,6 +121,19 @@ std::vector<Row> inspect_services(std::vector<platform::ServiceView> views,
   return rows;
 }
 
+// The services read the key only when they start, so none of them reports its loss.
+std::string key_issue(const platform::Endpoints& endpoints, pid_t supervisor) {
+  std::error_code ignored;
+  if (endpoints.key_file.empty() || std::filesystem::exists(endpoints.key_file, ignored)) return "";
+  const std::string assignment = absl::StrCat(crypto::kPlatformKeyVariable, "=");
+  std::ifstream environment(absl::StrCat("/proc/", supervisor, "/environ"));
+  for (std::string entry; std::getline(environment, entry, '\0');)
+    if (entry.starts_with(assignment) && entry != assignment) return "";
+  return "the platform key " + endpoints.key_file +
+         " is missing, so services cannot restart; copy it there from your key backup, with mode "
+         "600";
+}
+
 // Returns one message for each check that failed or could not be run.
 std::vector<std::string> status_problems(const std::vector<Row>& rows,
                                          const std::string& supervisor_issue) {
@@ -222,7 +237,9 @@ int status(const std::filesystem::path& path, bool as_json) {
   const base::SystemClock clock;
   const std::vector<Row> rows = inspect_services(platform->services, *endpoints, clock);
   const std::string supervisor_issue = platform::supervisor_issue(state, clock);
-  const std::vector<std::string> problems = status_problems(rows, supervisor_issue);
+  std::vector<std::string> problems = status_problems(rows, supervisor_issue);
+  if (std::string issue = key_issue(*endpoints, platform->supervisor); !issue.empty())
+    problems.insert(problems.begin(), std::move(issue));
   // Includes the supervisor and all its descendants.
   const uint64_t memory_bytes = platform::proportional_memory(platform->supervisor);
   if (as_json) {

@@ -31,6 +31,7 @@ constexpr char kRestoreFooter[] =
     "Checks the backup and the key, then creates a new database. The platform must be stopped.\n"
     "If the state folder has no executor logs, the shop sells after 'up'. If it has, or with\n"
     "--database, checkout stays closed until 'reconcile' has looked for later orders.\n"
+    "Stop the original shop first; a copy for a drill needs its own provider ledger.\n"
     "An interrupted restore can be repeated; until then, 'up' refuses the state folder.\n"
     "Exit codes: 0 restored, 1 otherwise.\n\n"
     "Examples:\n"
@@ -114,6 +115,10 @@ void add_restore(CLI::App& app, const std::shared_ptr<int>& exit_code) {
       ->add_flag("--new-cluster", options->new_cluster,
                  "no executor has its log any more: sell without 'reconcile'")
       ->needs("--database");
+  command
+      ->add_flag("--keep-closed", options->keep_closed,
+                 "execute no order until 'reconcile' has run, even without executor logs")
+      ->excludes("--new-cluster");
   add_state_and_json(*command, options->state, *as_json);
   command->callback([=] { *exit_code = restore_main(*options, *as_json); });
   command->footer(kRestoreFooter);

@@ -14,6 +14,7 @@
 #include "platform/postgres/database_checks.h"
 #include "platform/postgres/temporary_database.h"
 #include "platform/state/endpoints.h"
+#include "platform/state/executor_folders.h"
 #include "platform/state/original_folder.h"
 #include "postgres/connect.h"
 #include "tests/fakes/postgres/test_database.h"
@@ -62,6 +63,12 @@ class BackupTest : public testing::Test {
                   return absl::OkStatus();
                 }).ok());
     return result;
+  }
+
+  void add_member(const std::string& name, const std::string& identity) const {
+    fs::create_directories(state_.path() / name);
+    std::ofstream(state_.path() / name / "wal-0000000000000001.log") << "header";
+    std::ofstream(state_.path() / name / "identity") << "cluster=" << identity;
   }
 
   // These return the error message, or "".
@@ -125,6 +132,39 @@ TEST_F(BackupTest, ReplaceMovesLogsOfAnotherShopAsideAndStartsNewCluster) {
   EXPECT_FALSE(fs::exists(member));
   EXPECT_EQ(restored_value("SELECT closed_code || left(id, 16) AS value FROM executor.cluster"),
             "00000000000000aa");
+}
+
+TEST_F(BackupTest, ReplacedLogsOfThisShopAreMovedBackAndCloseCheckout) {
+  value(url(), "UPDATE executor.cluster SET id = '00000000000000aa-1', phase = 'active'");
+  add_member("executor", "00000000000000bb-1 log=intact");
+  add_member("executor.replaced-1", "00000000000000aa-1 log=intact");
+  ASSERT_EQ(restore({.database = url(), .replace = true}), "");
+  EXPECT_EQ(platform::find_executor_folders(state_).at(0).cluster_id, "00000000000000aa-1");
+  EXPECT_FALSE(fs::exists(state_.path() / "executor.replaced-1"));
+  EXPECT_EQ(value(url(), kClosure), "restored");
+}
+
+TEST_F(BackupTest, NewClusterIgnoresOnlyMembersThatNeverHadALog) {
+  add_member("executor", "00000000000000aa-1 log=lost");
+  const fs::path snapshot = state_.path() / "executor" / "snapshot-1";
+  ASSERT_TRUE(base::write_file(snapshot, "").ok());
+  EXPECT_THAT(restore({.database = url(), .new_cluster = true}), HasSubstr("has executor logs"));
+  fs::remove(snapshot);
+  EXPECT_EQ(restore({.database = url(), .new_cluster = true}), "");
+}
+
+TEST_F(BackupTest, ExecutorLogsPreventUseOfEmptyDatabaseAndCreationOfKey) {
+  const postgres::TestDatabase empty(/*migrated=*/false);
+  const auto check = [&](const std::string& database) {
+    return platform::check_external_shop(state_, database, context_.clock, context_.deadline());
+  };
+  EXPECT_TRUE(check(empty.conninfo()).ok());
+  add_member("executor-2", "00000000000000aa-1 log=intact");
+  EXPECT_TRUE(check(url()).ok());
+  EXPECT_TRUE(absl::IsFailedPrecondition(check(empty.conninfo())));
+  EXPECT_FALSE(
+      platform::ensure_platform_key(state_, empty.conninfo(), false, console_, stop_).ok());
+  EXPECT_FALSE(fs::exists(state_.key_file()));
 }
 
 TEST_F(BackupTest, RestoreChangesNothingWithWrongKeyNewerSchemaOrDamagedArchive) {

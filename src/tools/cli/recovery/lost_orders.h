@@ -18,8 +18,8 @@ struct UnresolvedOrder {
 absl::StatusOr<std::vector<UnresolvedOrder>> unresolved_lost_orders(postgres::Pool& pool,
                                                                     base::Deadline deadline);
 
-// Marks a lost order as handled, or replaces its note. Its Idempotency-Key stays protected. Returns
-// NotFound if there is no such lost order.
+// Marks a lost order as handled. Its Idempotency-Key stays protected. Returns NotFound if there is
+// no such lost order, and FailedPrecondition if it is already resolved.
 absl::Status resolve_lost_order(postgres::Pool& pool, const std::string& order_id,
                                 const std::string& note, base::Deadline deadline);
 

@@ -2,11 +2,15 @@
 
 #include <unistd.h>
 
+#include <algorithm>
+#include <chrono>
 #include <cstdio>
 #include <iostream>
+#include <thread>
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "cli/local/readiness_text.h"
 #include "cli/orders/orders_command.h"
 #include "cli/recovery/lost_orders.h"
 #include "cli/recovery/reconcile_procedure.h"
@@ -21,6 +25,8 @@ namespace bookstore::cli::reconcile {
 namespace {
 
 constexpr base::DurationMs kQueryTimeoutMs = 10'000;
+constexpr base::DurationMs kReadinessLagMs = 3'000;
+constexpr auto kReadinessPollInterval = std::chrono::milliseconds(100);
 
 constexpr const char* kMayBeLost[] = {
     "cancellations and operator aborts that only the lost logs had; those orders will execute",
@@ -29,6 +35,7 @@ constexpr const char* kMayBeLost[] = {
 
 struct Report {
   Procedure::Assessment assessment;
+  std::string review_warning = {};  // empty unless canceled orders may be resubmitted
   std::vector<UnresolvedOrder> unresolved = {};
   std::string cluster_id = {};  // of the new cluster; empty unless the plan was applied
   bool checkout_open = false;
@@ -74,14 +81,36 @@ std::string plan_table(const Plan& plan) {
   return rows.empty() ? "" : terminal::format_table({"order", "action", "reason"}, rows, false);
 }
 
-void print_plan(const Procedure::Assessment& assessment, bool force_new) {
-  const auto& [survey, plan] = assessment;
+std::string review_warning(const Procedure::Assessment& assessment) {
+  const auto count = std::ranges::count_if(assessment.plan.orders, [](const OrderPlan& order) {
+    return order.action == Action::kResubmit || order.action == Action::kContinue;
+  });
+  if (count == 0 || !assessment.survey.database_older) return "";
+  return absl::StrCat(
+      "unfinished orders: ", count,
+      ". They will be executed even if they were canceled after the time of the database, because "
+      "logs keep finished orders only briefly. To review them first, follow 'Review the unfinished "
+      "orders' in docs/runbook/restore-from-backup.md");
+}
+
+// The services repeat their readiness checks periodically, so `status` lags behind the cluster.
+void wait_for_local_readiness(const platform::StateDir& state, const base::Clock& clock) {
+  const auto endpoints = platform::running_endpoints(state);
+  const base::Deadline deadline = base::Deadline::after(clock, kReadinessLagMs);
+  while (endpoints.ok() && !deadline.passed(clock) &&
+         !summarize_readiness(query_readiness(*endpoints, clock)).issues.empty())
+    std::this_thread::sleep_for(kReadinessPollInterval);
+}
+
+void print_plan(const Report& report, bool force_new) {
+  const auto& [survey, plan] = report.assessment;
   terminal::Console console(stdout);
   if (!survey.closed_reason.empty()) console.line("checkout is closed: " + survey.closed_reason);
   for (const std::string& warning : survey.warnings) console.line("warning: " + warning);
   console.line(absl::StrCat("read the payment provider, the database and ", survey.logs.size(),
                             survey.logs.size() == 1 ? " Raft log" : " Raft logs"));
   std::fputs(plan_table(plan).c_str(), stdout);
+  if (!report.review_warning.empty()) console.line("warning: " + report.review_warning);
   console.line(plan.needs_new_cluster
                    ? "plan: fence the Raft cluster and start a new one from the database"
                    : "nothing to change: checkout is open");
@@ -95,7 +124,9 @@ void print_unresolved(const std::vector<UnresolvedOrder>& unresolved) {
   std::vector<std::vector<terminal::Cell>> rows;
   for (const auto& [order_id, lost] : unresolved) {
     rows.push_back({{order_id},
-                    {lost.charged ? "yes" : "no"},
+                    {lost.charged            ? "yes"
+                     : lost.charge_unknown() ? "unknown"
+                                             : "no"},
                     {lost.amount.currency.empty() ? "unknown" : base::format_money(lost.amount)},
                     {lost.items.empty() ? "unknown" : lost.items},
                     {remedy_for(lost)}});
@@ -117,6 +148,7 @@ json::Object report_json(const Report& report, bool force_new) {
   for (const auto& [order_id, lost] : report.unresolved) {
     lost_orders.push_back(json::Object{{"order_id", order_id},
                                        {"charged", lost.charged},
+                                       {"charge_unknown", lost.charge_unknown()},
                                        {"currency", lost.amount.currency},
                                        {"amount_minor", lost.amount.minor},
                                        {"items", lost.items},
@@ -124,12 +156,14 @@ json::Object report_json(const Report& report, bool force_new) {
                                        {"cause", lost.cause},
                                        {"remedy", remedy_for(lost)}});
   }
+  json::Array warnings(survey.warnings.begin(), survey.warnings.end());
+  if (!report.review_warning.empty()) warnings.emplace_back(report.review_warning);
   if (force_new) may_be_lost = json::Array(std::begin(kMayBeLost), std::end(kMayBeLost));
   return {{"needed", plan.needs_new_cluster},
           {"applied", !report.cluster_id.empty()},
           {"cluster_id", report.cluster_id},
           {"checkout_open", report.checkout_open},
-          {"warnings", json::Array(survey.warnings.begin(), survey.warnings.end())},
+          {"warnings", warnings},
           {"orders", planned},
           {"lost_orders", lost_orders},
           {"may_be_lost", may_be_lost}};
@@ -189,17 +223,21 @@ absl::Status run_reconciliation(const ReconcileOptions& given) {
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease session, pool.acquire(deadline()));
   if (!options.dry_run) BOOKSTORE_RETURN_IF_ERROR(lock_reconciliation(*session, deadline()));
-  Procedure procedure(pool, {options.cluster.members, options.payment, options.force_new});
+  Procedure procedure(pool, {options.cluster.members, options.payment, options.force_new,
+                             options.accept_provider_loss});
   auto assessment = procedure.assess();
   if (!assessment.ok()) {
     return absl::Status(assessment.status().code(),
                         absl::StrCat(assessment.status().message(), "; nothing was changed"));
   }
   Report report{*std::move(assessment)};
-  if (!as_json) print_plan(report.assessment, options.force_new);
+  report.review_warning = review_warning(report.assessment);
+  if (!as_json) print_plan(report, options.force_new);
   absl::Status result;
   if (report.assessment.plan.needs_new_cluster && !options.dry_run) {
     result = confirm_and_apply(options, procedure, report);
+    if (report.checkout_open && given.database.empty())
+      wait_for_local_readiness(platform::StateDir(options.cluster.state), clock);
   } else {
     report.checkout_open = report.assessment.survey.checkout_open();
   }

@@ -15,6 +15,7 @@ struct ReconcileOptions {
   std::string database;  // libpq URL; if empty, that of the platform in `cluster.state`
   std::string payment;   // HOST:PORT; likewise
   bool force_new = false;
+  bool accept_provider_loss = false;
   bool dry_run = false;
   bool yes = false;
   std::string resolve, note;  // if `resolve` is set, only marks that lost order as handled

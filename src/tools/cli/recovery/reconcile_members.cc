@@ -83,7 +83,8 @@ absl::Status add_logged_order(const contracts::executor::LoggedOrder& order, Rec
 Survey survey_members(const cluster_record::ClusterRow& cluster,
                       const std::vector<MemberStatus>& members) {
   Survey survey;
-  survey.log_expected = cluster.phase == cluster_record::Phase::kActive || cluster.upgrading;
+  survey.log_expected = (cluster.phase == cluster_record::Phase::kActive || cluster.upgrading) &&
+                        cluster.closed_code != cluster_record::kRestored;
   const std::string lineage = lineage_of(cluster, members);
   std::vector<MemberStatus> own;
   std::set<uint64_t> ids;
@@ -105,7 +106,7 @@ Survey survey_members(const cluster_record::ClusterRow& cluster,
     add_progress(*member.status, survey.known);
   }
   survey.known.expected_voters = static_cast<uint32_t>(ids.size());
-  // The founder of a forming cluster leads, but may wait for members that never start.
+  // The first member of a forming cluster leads, but may wait for members that never start.
   const auto* const leader = executor_client::leader_of(own);
   for (const MemberStatus& member : own) {
     if (&*member.status != leader || cluster.phase == cluster_record::Phase::kForming) continue;
@@ -115,6 +116,8 @@ Survey survey_members(const cluster_record::ClusterRow& cluster,
   survey.closed_reason = cluster.closed_code.empty()
                              ? executor_client::closure_of(own).reason
                              : cluster_record::make_closure(cluster.closed_code).reason;
+  survey.database_older = !cluster.closed_code.empty() ||
+                          executor_client::closure_of(own).code == cluster_record::kDatabaseOlder;
   // A leader that has not yet noticed a replaced or restored database reports no closure.
   if (survey.closed_reason.empty() && leader != nullptr && !cluster.upgrading &&
       leader->cluster_id() != cluster.id)

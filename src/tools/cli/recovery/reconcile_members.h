@@ -18,7 +18,8 @@ struct Survey {
   std::string closed_reason;      // empty if neither the database nor a member reports a closure
   bool leader_closed = false;     // the leader itself has stopped executing
   bool all_responded = true;
-  bool log_expected = true;           // false until the database's cluster has been formed
+  bool log_expected = true;     // false after a restore, and until the cluster has been formed
+  bool database_older = false;  // the closure may be caused by a rollback of the database
   std::vector<std::string> warnings;  // one for each member that is unreachable or foreign
   cluster_record::NewCluster known;
 

@@ -60,6 +60,13 @@ TEST(ReconcileSurvey, EachSituationPermitsTheRightCommand) {
   EXPECT_EQ(permitted({}), "force-new");
 }
 
+TEST(ReconcileSurvey, RestoredDatabaseIsReconciledWithoutALogIfAllMembersRespond) {
+  cluster_record::ClusterRow restored = kRecorded;
+  restored.closed_code = cluster_record::kRestored;
+  EXPECT_TRUE(check_survey(survey_members(restored, {member_with(1, "")}), false).ok());
+  EXPECT_FALSE(check_survey(survey_members(restored, {kStoppedMember}), false).ok());
+}
+
 TEST(ReconcileSurvey, ClusterThatHasNotStartedIsReconciledWithoutALog) {
   cluster_record::ClusterRow restored = kRecorded;
   restored.phase = cluster_record::Phase::kPending;

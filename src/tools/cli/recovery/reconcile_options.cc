@@ -34,6 +34,8 @@ CLI::App* add_recovery_command(CLI::App& parent, const std::string& name,
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
   command->add_flag("--plaintext", cluster.plaintext, "connect without TLS");
+  command->add_flag("--accept-provider-loss", options->accept_provider_loss,
+                    "continue although the provider lacks operations that it has approved");
   command->add_flag("--dry-run", options->dry_run, "print the plan and change nothing");
   command->add_flag("-y,--yes", options->yes, "apply the plan without confirmation")
       ->excludes("--dry-run");
@@ -58,7 +60,9 @@ void add_reconcile(CLI::App& app, int& exit_code) {
           ->type_name("ORDER");
   resolve->needs(
       command->add_option("--note", options->note, "how it was handled, such as 'refunded'")
-          ->check(not_empty)
+          ->check([](const std::string& text) -> std::string {
+            return text.empty() ? "must state how the order was handled, such as 'refunded'" : "";
+          })
           ->needs(resolve)
           ->type_name("TEXT"));
   command->footer(

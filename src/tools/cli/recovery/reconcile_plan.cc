@@ -69,6 +69,7 @@ struct Facts : OrderRecords {
            among(payment, {PaymentState::kRefused, PaymentState::kCaptureRefused,
                            PaymentState::kAborting, PaymentState::kAborted});
   }
+  bool completed_in_log() const { return log && log->state == State::kCompleted; }
   bool ended_in_log() const {
     return log && (log->abort_decided || among(log->state, {State::kFailed, State::kCanceled}));
   }
@@ -123,8 +124,13 @@ void record_lost(const Facts& order, std::string cause, OrderPlan& plan) {
   }
   lost.source = lost.charged || approved(order.authorisation) ? "provider" : "log";
   lost.cause = std::move(cause);
+  if (!lost.charged && order.completed_in_log())
+    lost.cause.append("; ").append(kCompletedWithoutCapture);
   plan.action = Action::kRecordLost;
-  plan.explanation = (lost.charged ? "charged, but " : "not charged; ") + lost.cause;
+  plan.explanation = (lost.charged            ? "charged, but "
+                      : lost.charge_unknown() ? "charge unknown; "
+                                              : "not charged; ") +
+                     lost.cause;
   plan.lost = std::move(lost);
 }
 
@@ -253,7 +259,8 @@ class Planner {
       plan_abort(order, {"aborted", "the provider has closed its authorisation"}, plan);
     } else if (begun || (order.log && order.log->state != State::kAccepted)) {
       plan.action = Action::kContinue;
-      plan.explanation = "its execution had begun";
+      plan.explanation =
+          order.completed_in_log() ? kCompletedWithoutCapture : "its execution had begun";
       plan.row = {State::kExecuting};
     } else if (state != State::kInReview || order.log) {
       plan.action = Action::kResubmit;

@@ -120,6 +120,13 @@ TEST(ReconcilePlan, TwoCapturesUnderOneKeyAreNamedForRefund) {
   EXPECT_THAT(plan_for(records).explanation, HasSubstr("also charged as b"));
 }
 
+TEST(ReconcilePlan, CompletedOrderWithoutCaptureHasUnknownCharge) {
+  const OrderPlan plan = plan_for(shop_with({.log = LoggedOrder{State::kCompleted}}));
+  EXPECT_THAT(plan.explanation, testing::StartsWith("charge unknown"));
+  EXPECT_TRUE(plan.lost->charge_unknown());
+  EXPECT_FALSE(plan_for(shop_with({.log = LoggedOrder{}})).lost->charge_unknown());
+}
+
 TEST(ReconcilePlan, LostOrderHasKeyAmountAndLoggedItems) {
   const LoggedOrder logged{.lines = {{"emma", 2}, {"dune", 1}}};
   const auto lost = plan_for(shop_with({.log = logged, .provider = kCaptured})).lost;

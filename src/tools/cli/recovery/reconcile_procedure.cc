@@ -1,8 +1,10 @@
 #include "cli/recovery/reconcile_procedure.h"
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 
+#include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "cli/recovery/reconcile_store.h"
 #include "executor_client/cluster_report.h"
@@ -15,8 +17,15 @@ constexpr base::DurationMs kCallTimeoutMs = 10'000;
 constexpr base::DurationMs kScanTimeoutMs = 60'000;   // for statements that read every order
 constexpr base::DurationMs kSettleTimeoutMs = 3'000;  // an election, or a member's next comparison
 constexpr base::DurationMs kOpenTimeoutMs = 60'000;
+constexpr base::DurationMs kVotersTimeoutMs = 10'000;
 constexpr auto kSurveyInterval = std::chrono::milliseconds(100);
 constexpr int kPlansMax = 10;
+
+bool has_expected_voters(const contracts::executor::StatusReply& leader) {
+  const auto voters = std::ranges::count(leader.members(), contracts::executor::MEMBER_ROLE_VOTER,
+                                         &contracts::executor::Member::role);
+  return voters >= static_cast<int64_t>(leader.expected_voters());
+}
 
 }  // namespace
 
@@ -40,7 +49,9 @@ absl::StatusOr<std::string> Procedure::apply(Assessment& assessment) {
   BOOKSTORE_RETURN_IF_ERROR(cluster_record::fence_cluster(pool_, after(kCallTimeoutMs)));
   // Until the leader notices the fence, it can still accept a cancellation.
   const auto stopped = [](const Survey& now) { return now.leader.empty() || now.leader_closed; };
+  const bool log_expected = survey.log_expected;  // The fence has replaced the code `restored`.
   BOOKSTORE_ASSIGN_OR_RETURN(survey, survey_until(stopped, kSettleTimeoutMs));
+  survey.log_expected = log_expected;
   // A leader that is elected after the start of `force-new` is fenced like the other members.
   if (!config_.force_new) BOOKSTORE_RETURN_IF_ERROR(check_survey(survey, /*force_new=*/false));
   for (int plans = 0; plans < kPlansMax; ++plans) {
@@ -55,16 +66,20 @@ absl::StatusOr<std::string> Procedure::apply(Assessment& assessment) {
 }
 
 absl::Status Procedure::wait_until_open(const std::string& cluster_id) {
-  for (const base::Deadline deadline = after(kOpenTimeoutMs); !deadline.passed(pool_.clock());) {
+  bool open = false;
+  for (base::Deadline deadline = after(kOpenTimeoutMs); !deadline.passed(pool_.clock());) {
     for (const auto& member : member_statuses()) {
       const auto& status = member.status;
       if (status.ok() && status->leader() && status->cluster_id() == cluster_id &&
           status->not_ready_reason().empty()) {
-        return absl::OkStatus();
+        if (has_expected_voters(*status)) return absl::OkStatus();
+        if (!open) deadline = after(kVotersTimeoutMs);
+        open = true;
       }
     }
     std::this_thread::sleep_for(kSurveyInterval);
   }
+  if (open) return absl::OkStatus();
   return absl::DeadlineExceededError(
       "the plan is applied, but the new cluster does not accept orders yet; run './bookstore "
       "cluster why'");
@@ -95,10 +110,12 @@ absl::StatusOr<Survey> Procedure::survey_until(bool (*done)(const Survey&),
   }
 }
 
-absl::StatusOr<Plan> Procedure::read_and_plan(Survey& survey) {
-  Records records{.checkout_open = survey.checkout_open()};
+absl::Status Procedure::read_provider(Records& records) {
+  BOOKSTORE_ASSIGN_OR_RETURN(UnmatchedApprovals unmatched,
+                             count_approvals(pool_, after(kScanTimeoutMs)));
   const absl::Status provider =
-      read_provider_ledger(payment_, pool_.clock(), [&](const ProviderPage& page) {
+      read_provider_ledger(payment_, pool_.clock(), [&](const ProviderPage& page) -> absl::Status {
+        BOOKSTORE_RETURN_IF_ERROR(match_approvals(pool_, page, unmatched, after(kCallTimeoutMs)));
         return add_provider_page(pool_, page, records, after(kCallTimeoutMs));
       });
   if (!provider.ok()) {
@@ -106,6 +123,18 @@ absl::StatusOr<Plan> Procedure::read_and_plan(Survey& survey) {
         "cannot read the payment provider through the payment service at " + config_.payment +
         ": " + base::describe(provider));
   }
+  if (unmatched.count <= 0 || config_.accept_provider_loss) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      absl::StrCat("the payment provider lacks ", unmatched.count,
+                   " operations that the database records as approved, so payment probably uses "
+                   "the wrong provider or ledger. Restart it with the right one "
+                   "(--sandbox-database or BOOKSTORE_SANDBOX_DATABASE). If the provider has really "
+                   "lost them, add --accept-provider-loss"));
+}
+
+absl::StatusOr<Plan> Procedure::read_and_plan(Survey& survey) {
+  Records records{.checkout_open = survey.checkout_open()};
+  BOOKSTORE_RETURN_IF_ERROR(read_provider(records));
   std::vector<std::string> readable;
   for (const std::string& address : survey.logs) {
     const absl::Status read = add_logged_orders(address, pool_.clock(), random_, records);

@@ -15,6 +15,14 @@ using postgres::Statement;
 
 constexpr Statement kTryLock{"SELECT pg_try_advisory_lock(1919247215) AS locked"};
 
+constexpr Statement kCountApprovals{
+    "SELECT count(*) AS approvals, coalesce(max(answered_at), now())::text AS until "
+    "FROM payment.ledger WHERE step <> 'cancel' AND outcome IN ('approved', 'differs') "
+    "AND answered_at IS NOT NULL"};
+constexpr Statement kMatchApprovals{
+    "SELECT count(*) AS approvals FROM payment.ledger WHERE key = ANY($1::text[]) "
+    "AND outcome IN ('approved', 'differs') AND answered_at <= $2::text::timestamptz"};
+
 constexpr Statement kSettledOperations{
     "SELECT l.key FROM payment.ledger l JOIN orders.orders o USING (order_id) "
     "WHERE l.key = ANY($1::text[]) AND l.outcome NOT IN ('unknown', 'not_needed') "
@@ -249,6 +257,21 @@ absl::Status write_plan(postgres::Transaction& transaction, const Plan& plan) {
 }
 
 }  // namespace
+
+absl::StatusOr<UnmatchedApprovals> count_approvals(postgres::Pool& pool, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kCountApprovals, {}, deadline));
+  return UnmatchedApprovals{rows[0].int64("approvals"), rows[0].text("until")};
+}
+
+absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
+                             UnmatchedApprovals& unmatched, base::Deadline deadline) {
+  std::vector<std::string_view> keys;
+  for (const auto& operation : page.operations()) keys.push_back(operation.key());
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool.query(kMatchApprovals, {keys, unmatched.until}, deadline));
+  unmatched.count -= rows[0].int64("approvals");
+  return absl::OkStatus();
+}
 
 absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, Records& records,
                                base::Deadline deadline) {

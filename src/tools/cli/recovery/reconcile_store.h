@@ -11,6 +11,19 @@
 
 namespace bookstore::cli::reconcile {
 
+// The approved operations in payment.ledger that have not been found at the provider.
+struct UnmatchedApprovals {
+  int64_t count = 0;
+  std::string until;  // time of the newest one, so that later approvals cannot hide a missing one
+};
+
+// Counts all approved operations. Call it before reading the provider.
+absl::StatusOr<UnmatchedApprovals> count_approvals(postgres::Pool& pool, base::Deadline deadline);
+
+// Subtracts the operations of `page` from `unmatched`.
+absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
+                             UnmatchedApprovals& unmatched, base::Deadline deadline);
+
 // Adds the operations of `page` to `records`, except those that payment.ledger already has for a
 // finished order. Memory therefore grows with the damage and not with the shop's history.
 absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, Records& records,

@@ -167,8 +167,24 @@ TEST_F(ReconcileStore, ResolvedLostOrderIsNoLongerListedOrPlanned) {
   EXPECT_EQ(unresolved_lost_orders(pool(), deadline())->at(0).lost.key_hash, std::string(32, 'l'));
   EXPECT_TRUE(absl::IsNotFound(resolve_lost_order(pool(), id('X'), "refunded", deadline())));
   EXPECT_EQ(resolve_lost_order(pool(), id('L'), "refunded", deadline()), absl::OkStatus());
+  EXPECT_TRUE(absl::IsFailedPrecondition(resolve_lost_order(pool(), id('L'), "other", deadline())));
+  EXPECT_EQ(values("SELECT note AS v FROM orders.lost_order"), "refunded");
   EXPECT_TRUE(unresolved_lost_orders(pool(), deadline())->empty());
   EXPECT_TRUE(make_plan(read()).orders.empty());
+}
+
+TEST_F(ReconcileStore, LaterApprovalsDoNotHideThoseThatTheProviderLacks) {
+  at_provider('A', "capture", 'a');
+  at_provider('B', "capture", 'b');
+  ASSERT_EQ(apply(make_plan(read())), absl::OkStatus());
+  UnmatchedApprovals unmatched = *count_approvals(pool(), deadline());
+  page_.Clear();
+  at_provider('B', "capture", 'b');
+  at_provider('C', "capture", 'c');
+  ASSERT_TRUE(cluster_record::fence_cluster(pool(), deadline()).ok());
+  ASSERT_EQ(apply(make_plan(read())), absl::OkStatus());
+  ASSERT_EQ(match_approvals(pool(), page_, unmatched, deadline()), absl::OkStatus());
+  EXPECT_EQ(unmatched.count, 2);
 }
 
 }  // namespace

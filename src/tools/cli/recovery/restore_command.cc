@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <cstdlib>
+#include <map>
 #include <optional>
 #include <vector>
 
@@ -17,6 +18,7 @@
 #include "platform/postgres/database_checks.h"
 #include "platform/postgres/temporary_database.h"
 #include "platform/postgres/timeline_watch.h"
+#include "platform/state/executor_folders.h"
 #include "platform/state/original_folder.h"
 #include "postgres/migrate.h"
 
@@ -65,28 +67,25 @@ absl::Status check_schema_is_known(int64_t version) {
 struct ExecutorLogs {
   std::vector<fs::path> own;
   std::vector<fs::path> foreign;  // of another shop, such as one that a first `up` created
+  // This shop's logs that a restore of another shop moved aside, by their original path.
+  std::map<fs::path, fs::path> replaced;
 };
 
 ExecutorLogs find_executor_logs(const platform::StateDir& state, const std::string& cluster_id) {
   const auto ours = cluster_record::ClusterId::parse(cluster_id);
-  const auto is_log_file = [](const fs::path& file) {
-    const std::string name = file.filename();
-    return name.starts_with("wal-") || name.starts_with("snapshot");
-  };
   ExecutorLogs logs;
-  std::error_code ignored;
-  for (const auto& entry : fs::directory_iterator(state.path(), ignored)) {
-    const fs::path& member = entry.path();
-    // The name of a directory that was moved aside has an extension.
-    if (!member.filename().string().starts_with("executor") || member.has_extension()) continue;
-    if (std::none_of(fs::directory_iterator(member, ignored), {}, is_log_file)) continue;
-    // The file starts with "cluster=ID "; see order_executor/member/identity.cc.
-    const std::string identity = base::read_file(member / "identity").value_or("");
-    const std::string field = identity.substr(0, identity.find(' '));
-    const auto theirs = cluster_record::ClusterId::parse(field.substr(field.find('=') + 1));
-    (ours && theirs && ours->lineage != theirs->lineage ? logs.foreign : logs.own)
-        .push_back(member);
+  for (const platform::ExecutorFolder& folder : platform::find_executor_folders(state)) {
+    const auto theirs = cluster_record::ClusterId::parse(folder.cluster_id);
+    if (folder.replaced) {
+      if (folder.has_log && ours && theirs && ours->lineage == theirs->lineage)
+        logs.replaced[fs::path(folder.path).replace_extension()] = folder.path;  // newest is last
+    } else if (ours && theirs && ours->lineage != theirs->lineage) {
+      logs.foreign.push_back(folder.path);
+    } else if (folder.has_log) {
+      logs.own.push_back(folder.path);
+    }
   }
+  for (const fs::path& member : logs.own) logs.replaced.erase(member);
   return logs;
 }
 
@@ -193,22 +192,25 @@ class Restore {
 
   absl::Status check_state_folder() {
     logs_ = find_executor_logs(state_, contents_.cluster_id);
-    const bool has_logs = !logs_.own.empty();
+    const bool has_logs = !logs_.own.empty() || !logs_.replaced.empty();
     if (has_logs && options_.new_cluster)
       return absl::FailedPreconditionError(
           state_.path().string() +
           " has executor logs, which may hold later orders; omit --new-cluster");
     // The executors of an external database may have their logs on other machines.
-    result_.checkout_closed = has_logs || (external() && !options_.new_cluster);
+    result_.checkout_closed =
+        has_logs || options_.keep_closed || (external() && !options_.new_cluster);
     const auto last = platform::read_endpoints(state_.endpoints());
     if (absl::IsFailedPrecondition(last.status())) return last.status();
     std::error_code ignored;
-    const char* const conflict =
-        platform::has_embedded_database(state_)                  ? "has a database"
-        : !external() && last.ok() && last->database_is_external ? "uses an external database"
-        : !logs_.foreign.empty()                             ? "has another shop's executor logs"
-        : new_key_ && fs::exists(state_.key_file(), ignored) ? "has another platform key"
-                                                             : nullptr;
+    leaves_external_ = !external() && last.ok() && last->database_is_external;
+    had_database_ = platform::has_embedded_database(state_);
+    const char* const conflict = had_database_            ? "has a database"
+                                 : leaves_external_       ? "uses an external database"
+                                 : !logs_.foreign.empty() ? "has another shop's executor logs"
+                                 : new_key_ && fs::exists(state_.key_file(), ignored)
+                                     ? "has another platform key"
+                                     : nullptr;
     if (conflict == nullptr || options_.replace) return absl::OkStatus();
     return absl::AlreadyExistsError(
         absl::StrCat(state_.path().string(), " already ", conflict,
@@ -285,6 +287,12 @@ class Restore {
     BOOKSTORE_RETURN_IF_ERROR(move_aside(state_.database(), "database"));
     for (const fs::path& member : logs_.foreign)
       BOOKSTORE_RETURN_IF_ERROR(move_aside(member, "shop's executor log"));
+    for (const auto& [member, aside] : logs_.replaced) {
+      BOOKSTORE_RETURN_IF_ERROR(move_aside(member, "executor folder"));
+      BOOKSTORE_RETURN_IF_ERROR(base::rename_durably(aside, member));
+      context_.console.line("Moved this shop's executor log " + aside.string() + " back to " +
+                            member.string() + ".");
+    }
     if (new_key_.has_value()) {
       BOOKSTORE_RETURN_IF_ERROR(move_aside(state_.key_file(), "platform key"));
       const crypto::Secret text(base::to_hex(new_key_->reveal()) + "\n");
@@ -306,6 +314,32 @@ class Restore {
     return base::sync_parent_directory(state_.restore_marker());
   }
 
+  void print_warnings() const {
+    terminal::Console& console = context_.console;
+    if (leaves_external_)
+      console.line(
+          "The state folder now uses the embedded database instead of the external one, which is "
+          "unchanged.");
+    if (had_database_ || leaves_external_)
+      console.line(
+          "Cancellations and lost orders that were recorded since the backup are only in the "
+          "previous database, which was kept.");
+    int64_t unfinished = 0;
+    for (const char* state : {"submitting", "accepted", "executing", "needs_attention"})
+      if (contents_.orders.contains(state)) unfinished += contents_.orders.at(state);
+    if (unfinished > 0)
+      console.line(absl::StrCat(
+          "WARNING: unfinished orders: ", unfinished,
+          ". They will be executed even if they were canceled later, unless a log still has the "
+          "cancellation. To review them first, ",
+          result_.checkout_closed ? "" : "repeat the restore with --keep-closed and ",
+          "follow 'Review the unfinished orders' in docs/runbook/restore-from-backup.md."));
+    console.line(
+        "WARNING: stop the original shop before you start this one: two shops with one payment "
+        "provider charge orders twice. Give a copy for a drill its own provider ledger "
+        "(BOOKSTORE_SANDBOX_DATABASE).");
+  }
+
   void print_next_steps() const {
     terminal::Console& console = context_.console;
     console.line("Restored the shop in " + state_.path().string() + ".");
@@ -317,6 +351,7 @@ class Restore {
     if (!overrides_.empty())
       console.line("These breaker overrides were restored and still apply: " + overrides_ +
                    ". './bookstore breakers release' removes one.");
+    print_warnings();
     console.line(result_.checkout_closed
                      ? "Checkout stays closed until 'reconcile' has looked for later orders in the "
                        "executors' logs and at the payment provider. Next:"
@@ -327,10 +362,7 @@ class Restore {
                  (options_.without_key ? " --reset-key" : ""));
     if (result_.checkout_closed) console.line("  ./bookstore reconcile" + state);
     console.line("  ./bookstore audit --wait 60" + state);
-    if (result_.checkout_closed && logs_.own.empty())
-      console.line(
-          "If you start the services yourself, start them instead of 'up'. If no executor has its "
-          "log, run './bookstore cluster force-new' instead of 'reconcile'.");
+    if (external()) console.line("If you start the services yourself, start them instead of 'up'.");
   }
 
   const RestoreOptions& options_;
@@ -342,6 +374,8 @@ class Restore {
   DatabaseContents contents_;
   bool loaded_ = false;                    // the external database already has the data
   std::optional<crypto::Secret> new_key_;  // set if the state folder does not have the key yet
+  bool had_database_ = false;              // the state folder had an embedded database
+  bool leaves_external_ = false;           // the embedded database replaces an external one
   ExecutorLogs logs_;
   std::string overrides_;
   RestoreResult result_;

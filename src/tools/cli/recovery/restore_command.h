@@ -15,6 +15,7 @@ struct RestoreOptions {
   bool replace = false;       // the state folder's database and key may be moved aside
   bool without_key = false;   // the key is lost; `up --reset-key` must follow
   bool new_cluster = false;   // no executor of the external database still has its log
+  bool keep_closed = false;   // wait for `reconcile` even if no log has survived
 };
 
 struct RestoreResult {

@@ -5,6 +5,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "crypto/platform_key.h"
+#include "platform/state/executor_folders.h"
 
 namespace bookstore::platform {
 namespace {
@@ -84,6 +85,16 @@ absl::StatusOr<bool> has_running_executors(postgres::Connection& connection, Sto
   return before != after;
 }
 
+absl::Status check_external_shop(const StateDir& state, const std::string& url,
+                                 const base::Clock& clock, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
+                             postgres::Connection::open(url, clock, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto exists,
+                             connection->query(kTableExists, {"orders.orders"}, deadline));
+  if (exists[0].boolean("found")) return absl::OkStatus();
+  return check_no_executor_logs(state, "the external database is empty");
+}
+
 absl::Status ensure_platform_key(const StateDir& state, const std::string& url, bool reset,
                                  terminal::Console& console, StopSignal& stop) {
   const base::SystemClock clock;
@@ -96,7 +107,11 @@ absl::Status ensure_platform_key(const StateDir& state, const std::string& url, 
   const std::string source =
       from_variable ? crypto::kPlatformKeyVariable : state.key_file().string();
   std::error_code ignored;
-  if (!stored.empty() && !from_variable && !std::filesystem::exists(state.key_file(), ignored)) {
+  const bool missing = !from_variable && !std::filesystem::exists(state.key_file(), ignored);
+  if (missing && stored.empty() && !reset)
+    BOOKSTORE_RETURN_IF_ERROR(check_no_executor_logs(
+        state, "the platform key " + source + " is missing and no shop has used the database"));
+  if (missing && !stored.empty()) {
     if (reset) return reset_platform_key(*connection, state, console, stop);
     return absl::FailedPreconditionError("the platform key " + source +
                                          " is missing, and the database needs it; copy it there "

@@ -26,10 +26,14 @@ absl::StatusOr<std::string> stored_key_check(postgres::Connection& connection,
 // Cancelled on a stop signal.
 absl::StatusOr<bool> has_running_executors(postgres::Connection& connection, StopSignal& stop);
 
-// Creates the folder's platform key if the database at `url` has none yet. Otherwise returns
-// FailedPrecondition if the key is missing or is not the database's. With `reset`, such a database
-// is instead bound to the folder's key, which is created if missing, and the consequences are
-// printed.
+// Returns FailedPrecondition if the database at `url` is empty and the folder has executor logs.
+absl::Status check_external_shop(const StateDir& state, const std::string& url,
+                                 const base::Clock& clock, base::Deadline deadline);
+
+// Creates the folder's platform key if the database at `url` has none yet and the folder has no
+// executor logs. Otherwise returns FailedPrecondition if the key is missing or is not the
+// database's. With `reset`, such a database is instead bound to the folder's key, which is created
+// if missing, and the consequences are printed.
 absl::Status ensure_platform_key(const StateDir& state, const std::string& url, bool reset,
                                  terminal::Console& console, StopSignal& stop);
 

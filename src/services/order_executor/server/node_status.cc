@@ -67,6 +67,10 @@ std::string Node::not_ready_reason(const Member::Status& standing) const {
   }
   if (!is_single_node() && cluster_ && cluster_->leader_id == raft::kNoNode)
     return no_leader_reason();
+  const raft::Core& core = replica().driver().node().core();
+  if (core.tracker().config().learners.contains(core.id())) {
+    return "this member is a learner and does not vote yet";
+  }
   return disk_full_;
 }
 

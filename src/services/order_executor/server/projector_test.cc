@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include <algorithm>
 #include <chrono>
 #include <deque>
 
@@ -103,7 +104,9 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   projector.add(transition_to("canceled", State::kCanceled, 3));
   ASSERT_TRUE(rows.wait_durable(2));
   projector.stop();
-  EXPECT_EQ(rows.durable(), (std::vector<std::string>{"canceled", "done"}));
+  std::vector<std::string> durable = rows.durable();
+  std::ranges::sort(durable);  // The order depends on the batches.
+  EXPECT_EQ(durable, (std::vector<std::string>{"canceled", "done"}));
 }
 
 TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {

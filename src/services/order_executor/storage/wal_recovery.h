@@ -14,7 +14,7 @@ inline constexpr char kWalCopyInfix[] = ".cut-";
 struct WalBreak {
   uint64_t segment = 0;
   uint64_t position = 0;  // Offset of the first unreadable byte in the segment.
-  std::string problem;    // Completes the sentence "the order log ...".
+  std::string problem;    // The error text that follows "the order log".
 };
 
 // Reads the write-ahead log at startup: replays its entries, truncates a torn last batch, and

@@ -77,7 +77,7 @@ absl::StatusOr<BackupManifest> open_backup(const std::filesystem::path& folder,
 absl::Status load_backup(const std::filesystem::path& folder, const BackupManifest& manifest,
                          const std::string& url, const BackupContext& context);
 
-// Returns a sentence that states how many orders the backup holds, and up to which time.
+// Returns a message that states how many orders the backup holds, and up to which time.
 std::string describe_backup(const BackupManifest& manifest);
 
 }  // namespace bookstore::cli

@@ -14,6 +14,7 @@ foreach(folder IN ITEMS
     lib/base
     # layer 1
     lib/json lib/causality lib/resilience lib/raft lib/crypto lib/telemetry lib/terminal lib/learning
+    lib/markup lib/spreadsheet
     domain/contracts
     # layer 2
     lib/embedding lib/rpc lib/otlp lib/http lib/postgres

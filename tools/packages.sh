@@ -18,6 +18,9 @@ libsentencepiece-dev                    tokenizer of the multilingual model
 liblbfgs-dev                            fits the ranking weights and the fraud model
 libboost1.81-dev|libboost1.83-dev       HTTP (Beast) and JSON
 zlib1g-dev                              compresses HTTP responses
+libexpat1-dev                           parses the XML of ONIX feeds and workbooks
+libgumbo-dev                            converts HTML descriptions to text
+libzip-dev                              unpacks .xlsx workbooks
 libcurl4-openssl-dev                    downloads cover images and exports traces
 libpq-dev                               PostgreSQL client library
 postgresql-15|postgresql-17             the database
@@ -39,7 +42,7 @@ curl                                    fetches the embedding model
 esbuild                                 bundles the web pages
 node-react                              UI library of the web pages (does not install Node)
 node-react-dom                          React's DOM renderer
-python3-brotli                          compresses the web fonts
+python3-brotli                          compresses the web fonts and scripts
 fonts-inter-variable                    font for labels, prices and buttons
 fonts-vollkorn                          font for book titles
 fonts-arapey|fonts-vollkorn             serif display font for covers

@@ -1,0 +1,15 @@
+# Reads .xlsx workbooks.
+bookstore_library(NAME spreadsheet LAYER 2
+  HDRS archive.h cell_text.h xlsx.h
+  SRCS archive.cc cell_text.cc xlsx.cc
+  DEPS base markup
+  EXTERNAL absl zip)
+
+bookstore_library(NAME spreadsheet_test_workbook LAYER 2
+  HDRS test_workbook.h
+  SRCS test_workbook.cc
+  DEPS base
+  EXTERNAL zip)
+
+bookstore_test(NAME spreadsheet_test LABELS fast pure DEPS spreadsheet spreadsheet_test_workbook
+  SRCS xlsx_test.cc)

@@ -324,9 +324,7 @@ absl::Status Connection::send_pipeline(std::span<const Item* const> items,
   for (const Item* item : items) {
     const std::string sql(item->sql);
     const std::string* name = name_in_batch(sql);
-    if (name == nullptr) {
-      BOOKSTORE_CHECK(prepared_.size() + prepared.size() < kStatementsMax,
-                      "too many distinct statements; pass values as parameters: ", sql);
+    if (name == nullptr && prepared_.size() + prepared.size() < kStatementsMax) {
       prepared.emplace_back(sql, absl::StrCat("s", prepared_.size() + prepared.size()));
       name = &prepared.back().second;
       if (PQsendPrepare(connection_, name->c_str(), sql.c_str(), 0, nullptr) == 0) break;
@@ -339,10 +337,14 @@ absl::Status Connection::send_pipeline(std::span<const Item* const> items,
       lengths.push_back(param.is_null() ? 0 : static_cast<int>(param.wire().size()));
       formats.push_back(param.is_binary() ? 1 : 0);
     }
-    if (PQsendQueryPrepared(connection_, name->c_str(), static_cast<int>(values.size()),
-                            values.data(), lengths.data(), formats.data(), 0) == 0) {
-      break;
-    }
+    const int count = static_cast<int>(values.size());
+    // Beyond kStatementsMax, a statement is parsed and planned on every use.
+    const int sent = name == nullptr
+                         ? PQsendQueryParams(connection_, sql.c_str(), count, nullptr,
+                                             values.data(), lengths.data(), formats.data(), 0)
+                         : PQsendQueryPrepared(connection_, name->c_str(), count, values.data(),
+                                               lengths.data(), formats.data(), 0);
+    if (sent == 0) break;
   }
   if (PQstatus(connection_) != CONNECTION_OK || PQpipelineSync(connection_) == 0) {
     return make_status("", connection_message(connection_), "");

@@ -26,8 +26,8 @@ namespace bookstore::postgres {
 
 // An SQL statement with parameters $1, $2, …, which each connection prepares on first use:
 //   constexpr Statement kFree{"SELECT free FROM inventory.published_stock WHERE book_id = $1"};
-// The text must outlive the call, or run() in the case of a Batch. A connection CHECKs that it sees
-// at most kStatementsMax distinct texts, so pass lists as array parameters and never in the text.
+// The text must outlive the call, or run() in the case of a Batch. A connection prepares at most
+// kStatementsMax distinct texts and plans the others on every use, so pass lists as arrays.
 struct Statement {
   std::string_view sql;
 };

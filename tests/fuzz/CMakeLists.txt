@@ -35,6 +35,8 @@ bookstore_fuzz_target(NAME card_rules SOURCES card_rules.cc DEPS transaction_ver
 bookstore_fuzz_target(NAME address_rules SOURCES address_rules.cc DEPS transaction_verification_core)
 bookstore_fuzz_target(NAME fraud_rules SOURCES fraud_rules.cc DEPS fraud_detection_learning)
 bookstore_fuzz_target(NAME forwarded_for SOURCES forwarded_for.cc DEPS http)
+bookstore_fuzz_target(NAME xml SOURCES xml.cc DEPS markup)
+bookstore_fuzz_target(NAME xlsx SOURCES xlsx.cc DEPS spreadsheet spreadsheet_test_workbook)
 bookstore_fuzz_target(NAME model_config SOURCES model_config.cc DEPS embedding)
 bookstore_fuzz_target(NAME safetensors SOURCES safetensors.cc DEPS embedding)
 bookstore_fuzz_target(NAME tokenizer SOURCES tokenizer.cc DEPS embedding_core)
@@ -43,3 +45,4 @@ target_compile_definitions(fuzz_sentence_piece PRIVATE
   BOOKSTORE_TINY_SENTENCEPIECE="${CMAKE_SOURCE_DIR}/src/lib/embedding/testdata/tiny_sentencepiece.model")
 bookstore_fuzz_target(NAME verification_calls SOURCES verification_calls.cc message_builder.cc
                       DEPS transaction_verification)
+bookstore_fuzz_target(NAME onix SOURCES onix.cc DEPS catalogue_onix)

@@ -1,0 +1,314 @@
+#include "catalogue/tables/table_source.h"
+
+#include <algorithm>
+#include <map>
+#include <set>
+
+#include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
+#include "base/ids.h"
+#include "base/status.h"
+#include "base/text/clean_text.h"
+#include "catalogue/tables/cells.h"
+#include "catalogue/tables/row.h"
+#include "catalogue/tables/table.h"
+
+namespace bookstore::catalogue {
+namespace tables {
+namespace {
+
+constexpr size_t kSurveyRows = 2'000;  // Examples and conventions come from the first rows.
+constexpr size_t kExamplesMax = 3;
+
+bool is_price_column(Column column) {
+  return column >= Column::kPrice && column <= Column::kSalePrice;
+}
+
+// Returns true if a row without this column could sell a wrong price, count or product.
+bool is_essential(Column column) {
+  return (is_price_column(column) && column != Column::kSalePrice) || column == Column::kId ||
+         column == Column::kCurrency || column == Column::kStock || column == Column::kStatus ||
+         column == Column::kHidden;
+}
+
+size_t decimals_of(std::string_view price) {
+  const size_t point = price.find_last_of(".,");
+  return point == price.npos ? 0 : price.size() - point - 1;
+}
+
+// Turns pairs of attribute columns into cells with the meaning of the attribute's name. The
+// variants of a product may leave the names to the row of their `product`.
+void resolve_attributes(Cells& cells, const Cells& product) {
+  std::map<int, std::string> names;
+  for (const Cells* source : {static_cast<const Cells*>(&cells), &product}) {
+    for (const Cell& cell : source->list)
+      if (cell.column == Column::kAttributeName) names.emplace(cell.number, cell.text);
+  }
+  std::vector<Cell> resolved;
+  for (const Cell& cell : cells.list) {
+    if (cell.column != Column::kAttributeValue && cell.column != Column::kOptionValue) continue;
+    const auto meaning = generic_layout().meaning_of(names[cell.number]);
+    if (meaning && describes_edition(meaning->column)) {
+      resolved.push_back({meaning->column, cell.text});
+    } else if (cell.column == Column::kOptionValue && !cells.has(Column::kVariant)) {
+      resolved.push_back({Column::kVariant, cell.text});
+    }
+  }
+  // The attributes of a variant are more specific than the columns of its product.
+  cells.list.insert(cells.list.begin(), resolved.begin(), resolved.end());
+}
+
+void inherit(Cells& cells, Cells product) {
+  resolve_attributes(product, {});
+  std::erase_if(product.list, [&](const Cell& cell) {
+    return !is_inherited(cell.column) || (cell.column != Column::kStatus && cells.has(cell.column));
+  });
+  cells.list.insert(cells.list.end(), product.list.begin(), product.list.end());
+}
+
+class TableSource final : public BookSource {
+ public:
+  TableSource(Table table, const SourceOptions& options)
+      : table_(std::move(table)),
+        columns_(read_columns(table_.header.fields, options)),
+        layout_(*columns_.layout),
+        now_ms_(options.now_ms),
+        cursor_(table_) {
+    for (size_t i = 0; i < columns_.list.size(); ++i) {
+      const TableColumn& column = columns_.list[i];
+      const bool ignored = column.meaning.column == Column::kIgnore;
+      summary_.columns.push_back({column.name, ignored ? "" : column_name(column.meaning.column)});
+      if (!ignored) order_.push_back(i);
+      if (is_essential(column.meaning.column)) fields_min_ = i + 1;
+    }
+    std::ranges::stable_sort(order_, {}, [&](size_t i) { return columns_.list[i].meaning.rank; });
+    summary_.format = layout_.is_generic() ? table_.container : layout_.name;
+    summary_.warnings = table_.warnings;
+    for (const std::string& warning : columns_.warnings) summary_.warnings.push_back(warning);
+    survey();
+  }
+
+  absl::Status header_status() const {
+    if (columns_.error.empty()) return absl::OkStatus();
+    return absl::InvalidArgumentError(columns_.error);
+  }
+
+  absl::StatusOr<std::optional<SourceRecord>> next() override {
+    for (base::CsvRecord row; cursor_.next(row);) {
+      if (is_cut(row)) return cut_at(row.line);
+      std::optional<SourceRecord> record = read(row);
+      if (!record) continue;
+      record->line = row.line;
+      if (may_end_in_price(row) && decimals_of(row.fields.back()) < 2)
+        record->warnings.push_back(
+            {"price", "ends the file without a line break; check that it is complete"});
+      return record;
+    }
+    if (table_.unfinished_line > 0) return cut_at(table_.unfinished_line);
+    return std::optional<SourceRecord>();
+  }
+
+  double fraction_read() const override { return cursor_.fraction_read(); }
+  SourceSummary summary() const override { return summary_; }
+
+ private:
+  // How the complete rows so far have ended.
+  struct RowEndings {
+    std::set<size_t> field_counts;
+    std::set<size_t> decimals;  // Of the values in the last column.
+    bool any_empty = false;
+  };
+
+  static absl::Status cut_at(size_t line) {
+    return absl::InvalidArgumentError(absl::StrCat(
+        "line ", line,
+        ": the file seems to be truncated within this record; export or download it again, or "
+        "add a line break at its end if it is complete"));
+  }
+
+  Cells cells_of(const base::CsvRecord& row) const {
+    Cells cells;
+    for (const size_t i : order_) {
+      if (i >= row.fields.size() || is_blank(row.fields[i])) continue;
+      const Column column = columns_.list[i].meaning.column;
+      std::string text(unguard(row.fields[i]));
+      const bool exact = layout_.literal || column == Column::kTitle || column == Column::kId;
+      if (!exact && is_placeholder(text)) continue;
+      if (layout_.escaped && (column == Column::kSubjects || column == Column::kAttributeValue))
+        text = absl::StrReplaceAll(text, {{"\\,", ","}, {",", ";"}});
+      cells.list.push_back({column, std::move(text), columns_.list[i].number});
+    }
+    return cells;
+  }
+
+  void add_examples(const base::CsvRecord& row) {
+    for (size_t i = 0; i < std::min(row.fields.size(), summary_.columns.size()); ++i) {
+      std::vector<std::string>& examples = summary_.columns[i].examples;
+      if (examples.size() == kExamplesMax) continue;
+      std::string example = excerpt(row.fields[i]);
+      if (!example.empty() && std::ranges::count(examples, example) == 0)
+        examples.push_back(std::move(example));
+    }
+  }
+
+  // Keeps the row if variants may refer to it, by its handle, its SKU or "id:" and its number.
+  void add_product(const Cells& cells) {
+    if (cells.has(Column::kHandle) && cells.has(Column::kTitle))
+      products_.emplace(cells.first(Column::kHandle), cells);
+    if (!cells.has_type(layout_, "parent")) return;
+    if (cells.has(Column::kId)) products_.emplace(cells.first(Column::kId), cells);
+    products_.emplace("id:" + std::string(cells.first(Column::kRecordId)), cells);
+  }
+
+  // Reads the rows once in advance, because a row's meaning may depend on later rows.
+  void survey() {
+    const bool whole_file = columns_.has(Column::kHandle) || columns_.has(Column::kParent) ||
+                            columns_.has(Column::kOnline);
+    conventions_.sells_online = layout_.is_generic();
+    NameSurvey names;
+    RowCursor cursor(table_);
+    base::CsvRecord row;
+    for (size_t count = 0; (whole_file || count < kSurveyRows) && cursor.next(row); ++count) {
+      if (!row.error.empty()) continue;
+      Cells cells = cells_of(row);
+      add_product(cells);
+      if (layout_.word("status", cells.first(Column::kOnline)) == "on_sale")
+        conventions_.sells_online = true;
+      if (count >= kSurveyRows) continue;
+      add_examples(row);
+      resolve_attributes(cells, {});
+      names.add(cells.first(Column::kAuthors));
+      names.add(cells.first(Column::kCoAuthors));
+      const bool semicolons = cells.first(Column::kSubjects).find(';') != std::string_view::npos;
+      if (layout_.escaped || (semicolons && layout_.is_generic()))
+        conventions_.commas_separate_subjects = false;
+    }
+    conventions_.names = names.style();
+  }
+
+  bool may_end_in_price(const base::CsvRecord& row) const {
+    return cursor_.is_unterminated() && !table_.text.ends_with('"') &&
+           row.fields.size() == columns_.list.size() && !row.fields.back().empty() &&
+           is_price_column(columns_.list.back().meaning.column);
+  }
+
+  // Returns true if the text ends within `row`. Many complete files also lack the last line break,
+  // so the row must end differently from all rows before it.
+  bool is_cut(const base::CsvRecord& row) {
+    if (!row.error.empty()) return false;
+    const size_t count = row.fields.size(), width = columns_.list.size();
+    if (!cursor_.is_unterminated()) {
+      endings_.field_counts.insert(count);
+      if (count < width || is_blank(row.fields[width - 1])) {
+        endings_.any_empty = true;
+      } else {
+        endings_.decimals.insert(decimals_of(row.fields[width - 1]));
+      }
+      return false;
+    }
+    if (count < width) {
+      return !endings_.field_counts.contains(count) ||
+             is_price_column(columns_.list[count - 1].meaning.column);
+    }
+    const Column last = columns_.list.back().meaning.column;
+    if (count > width || endings_.field_counts.empty()) return false;
+    if (row.fields.back().empty())
+      return !endings_.any_empty && (is_price_column(last) || last == Column::kCurrency ||
+                                     last == Column::kStatus || last == Column::kHidden);
+    return may_end_in_price(row) && !endings_.decimals.empty() &&
+           decimals_of(row.fields.back()) < *endings_.decimals.begin();
+  }
+
+  // Returns an error if the fields of `row` may have shifted to other columns.
+  std::string shape_error(const base::CsvRecord& row) {
+    if (!row.error.empty()) {
+      after_malformed_row_ = true;
+      return row.error;
+    }
+    if (table_.delimiter == '\0') return "";
+    const size_t count = row.fields.size(), width = columns_.list.size();
+    // The lines after a malformed row may be the rest of one of its fields.
+    const bool fits = count < width
+                          ? count >= fields_min_ && !after_malformed_row_
+                          : std::ranges::all_of(std::span(row.fields).subspan(width), is_blank);
+    return fits ? "" : absl::StrCat("has ", count, " fields, but the first line has ", width);
+  }
+
+  // Returns true for a repeated header, a sum, or a heading between groups of books.
+  bool is_decoration(const base::CsvRecord& row, const Cells& cells) const {
+    if (row.fields == table_.header.fields) return true;
+    if (layout_.literal || !row.error.empty() || after_malformed_row_) return false;
+    const auto first = std::ranges::find_if_not(row.fields, is_blank);
+    if (!layout_.word("sum", *first).empty()) {
+      const auto is_other = [&](Column column) {
+        return cells.has(column) && cells.first(column) != *first;
+      };
+      return !is_other(Column::kId) && !is_other(Column::kTitle) && !is_other(Column::kIsbn13) &&
+             !is_other(Column::kBarcodes) && !is_other(Column::kAuthors);
+    }
+    const bool complete = table_.delimiter == '\0' || row.fields.size() >= fields_min_;
+    return complete && columns_.list.size() > 2 &&
+           std::all_of(first + 1, row.fields.end(), is_blank) &&
+           std::ranges::none_of(*first, base::is_digit) && !cells.has(Column::kHandle) &&
+           !base::valid_book_id(code_of(cells.first(Column::kId)));
+  }
+
+  // Returns nullopt for a row that only continues another one.
+  std::optional<SourceRecord> read(const base::CsvRecord& row) {
+    Cells cells = cells_of(row);
+    if (is_decoration(row, cells)) return SourceRecord{.content = SkippedRecord{"heading or sum"}};
+    if (std::string error = shape_error(row); !error.empty()) {
+      const auto label = cells.first(cells.has(Column::kTitle) ? Column::kTitle : Column::kId);
+      return SourceRecord{.label = row.error.empty() ? excerpt(label) : "",
+                          .content = RowProblem{"", std::move(error)}};
+    }
+    const bool continues = cells.has(Column::kHandle) && !cells.has(Column::kTitle);
+    const auto is_variant_data = [](const Cell& cell) {
+      return cell.column < Column::kSubtitle ||
+             (cell.column >= Column::kId && cell.column != Column::kHandle);
+    };
+    if (continues && std::ranges::none_of(cells.list, is_variant_data))
+      return std::nullopt;  // A further image of the product.
+    const auto product = products_.find(cells.first(continues ? Column::kHandle : Column::kParent));
+    resolve_attributes(cells, product == products_.end() ? Cells() : product->second);
+    if (product != products_.end()) inherit(cells, product->second);
+    return read_row({columns_, layout_, conventions_, now_ms_, std::move(cells)});
+  }
+
+  const Table table_;
+  const Columns columns_;
+  const Layout& layout_;
+  const base::WallMs now_ms_;
+  RowCursor cursor_;
+  std::vector<size_t> order_;  // The indices of the columns that are read, by precedence.
+  size_t fields_min_ = 1;      // A shorter row lacks an essential column.
+  SourceSummary summary_;
+  Conventions conventions_;
+  std::map<std::string, Cells, std::less<>> products_;
+  RowEndings endings_;
+  bool after_malformed_row_ = false;
+};
+
+}  // namespace
+}  // namespace tables
+
+absl::StatusOr<std::unique_ptr<BookSource>> open_table(std::string bytes,
+                                                       const SourceOptions& options) {
+  BOOKSTORE_ASSIGN_OR_RETURN(tables::Table table, tables::load_table(std::move(bytes), options));
+  auto source = std::make_unique<tables::TableSource>(std::move(table), options);
+  BOOKSTORE_RETURN_IF_ERROR(source->header_status());
+  return std::unique_ptr<BookSource>(std::move(source));
+}
+
+absl::StatusOr<SourceSummary> describe_table(std::string bytes, const SourceOptions& options) {
+  BOOKSTORE_ASSIGN_OR_RETURN(tables::Table table, tables::load_table(std::move(bytes), options));
+  return tables::TableSource(std::move(table), options).summary();
+}
+
+std::vector<std::string> table_field_names() {
+  std::vector<std::string> names(tables::kColumnNames.begin(), tables::kColumnNames.end() - 1);
+  std::ranges::sort(names);
+  return names;
+}
+
+}  // namespace bookstore::catalogue

@@ -4,10 +4,9 @@
 #include <variant>
 
 #include "absl/strings/str_cat.h"
-#include "base/csv.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "catalogue/import/book_csv.h"
+#include "catalogue/tables/table_source.h"
 #include "suggestions/vectors/book_text.h"
 
 namespace bookstore::bench {
@@ -26,17 +25,14 @@ std::vector<std::string> words_of(const std::vector<std::string>& texts) {
 
 absl::StatusOr<std::vector<std::string>> catalogue_texts(const std::filesystem::path& file) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string bytes, base::read_file(file));
-  base::CsvReader reader(bytes, base::find_delimiter(bytes));
-  base::CsvRecord record;
-  reader.next(record);
-  const auto table = catalogue::BookCsvParser::read_header(record.fields);
-  if (const auto* error = std::get_if<std::string>(&table))
-    return absl::InvalidArgumentError(absl::StrCat(file.string(), ": ", *error));
+  const auto table = catalogue::open_table(bytes, {});
+  if (!table.ok())
+    return absl::InvalidArgumentError(absl::StrCat(file.string(), ": ", table.status().message()));
   std::vector<std::string> texts;
-  while (reader.next(record)) {
-    if (!record.error.empty()) continue;
-    const auto read = std::get<catalogue::BookCsvParser>(table).read(record.fields);
-    if (const auto* row = std::get_if<catalogue::BookRow>(&read)) {
+  for (;;) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto record, (*table)->next());
+    if (!record) break;
+    if (const auto* row = std::get_if<catalogue::BookRow>(&record->content)) {
       const catalogue::Book& book = row->book;
       texts.push_back(suggestions::book_text({.id = book.id,
                                               .title = book.title,

@@ -5,8 +5,7 @@
 #include <map>
 #include <set>
 
-#include "base/csv.h"
-#include "catalogue/import/book_csv.h"
+#include "catalogue/tables/table_source.h"
 
 namespace bookstore::bench {
 namespace {
@@ -19,18 +18,14 @@ TEST(GeneratedCatalogue, EveryLineRoundTripsThroughCsvParser) {
     books.push_back(generated.next());
     text += csv_line(books.back());
   }
-  base::CsvReader reader(text);
-  base::CsvRecord record;
-  ASSERT_TRUE(reader.next(record));
-  const auto parser = catalogue::BookCsvParser::read_header(record.fields);
-  ASSERT_TRUE(std::holds_alternative<catalogue::BookCsvParser>(parser))
-      << std::get<std::string>(parser);
+  const auto table = catalogue::open_table(text, {});
+  ASSERT_TRUE(table.ok()) << table.status();
   for (const catalogue::Book& book : books) {
-    ASSERT_TRUE(reader.next(record));
-    const auto read = std::get<catalogue::BookCsvParser>(parser).read(record.fields);
-    const auto* bad = std::get_if<catalogue::BadRow>(&read);
-    ASSERT_EQ(bad, nullptr) << bad->column << ' ' << bad->reason << ": " << csv_line(book);
-    EXPECT_EQ(std::get<catalogue::BookRow>(read).book, book);
+    const auto record = (*table)->next();
+    ASSERT_TRUE(record.ok() && record->has_value());
+    const auto* row = std::get_if<catalogue::BookRow>(&(*record)->content);
+    ASSERT_NE(row, nullptr) << csv_line(book);
+    EXPECT_EQ(row->book, book) << csv_line(book);
   }
 }
 

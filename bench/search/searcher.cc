@@ -2,8 +2,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "catalogue/isbn.h"
 #include "catalogue/search/keyword_search.h"
+#include "catalogue/search/trade_numbers.h"
 
 namespace bookstore::bench {
 namespace {
@@ -69,7 +69,7 @@ absl::StatusOr<catalogue::ModelHits> Searcher::semantic_hits(suggestions::Served
 std::vector<std::string> hybrid_results(const std::string& query, catalogue::SearchLists lists,
                                         catalogue::ModelHits default_model,
                                         std::optional<catalogue::ModelHits> multilingual_model) {
-  if (!catalogue::read_isbn(query))
+  if (!catalogue::read_trade_numbers(query).certain)
     catalogue::set_semantic_hits(lists, std::move(default_model), std::move(multilingual_model));
   return catalogue::rank_results(catalogue::SearchMode::kHybrid, std::move(lists));
 }

@@ -19,7 +19,50 @@ struct CoverImage {
   friend bool operator==(const CoverImage&, const CoverImage&) = default;
 };
 
-// A catalogue entry (table catalogue.book), shared by import, search and the HTTP API.
+// The enumerations below are stored and served under the names in book_names.h.
+enum class Role {
+  kEditor,
+  kTranslator,
+  kIllustrator,
+  kPhotographer,
+  kIntroduction,
+  kNarrator,
+  kOther
+};
+
+enum class Binding {
+  kUnknown,
+  kHardcover,
+  kPaperback,
+  kBoardBook,
+  kSpiral,
+  kLeather,
+  kAudio,
+  kOther
+};
+
+// Whether the supplier can deliver the book. It never affects the shop's own stock.
+enum class Availability {
+  kUnknown,
+  kAvailable,
+  kForthcoming,
+  kTemporarilyUnavailable,
+  kOutOfPrint
+};
+
+// The grade of the copies. kUsed is a used copy without a grade.
+enum class Condition { kNew, kLikeNew, kVeryGood, kGood, kAcceptable, kPoor, kUsed };
+
+// A person or organisation who worked on a book and is not one of its authors.
+struct Contributor {
+  std::string name;
+  Role role = Role::kOther;
+  friend bool operator==(const Contributor&, const Contributor&) = default;
+};
+
+// A catalogue entry (table catalogue.book), shared by import, search and the HTTP API. It is one
+// offer with its own price and stock, so new and used copies of an ISBN are separate entries. An
+// empty string means that the value is unknown.
 struct Book {
   std::string id;
   std::optional<std::string> isbn13;
@@ -32,10 +75,24 @@ struct Book {
   base::Money price;
   int64_t initial_stock = 0;        // Copies at the first import, not the current level.
   std::optional<CoverImage> cover;  // If absent, the web pages draw a placeholder.
+  std::string subtitle = {};
+  std::vector<Contributor> contributors = {};
+  std::string publisher = {};
+  Binding binding = Binding::kUnknown;
+  std::string series = {};
+  std::string volume = {};  // Position in the series: "3", "3.5", or "1-3" for a set.
+  std::vector<std::string> other_titles = {};  // Original, former and alternative titles.
+  std::string publication_date = {};           // Of this edition: YYYY, YYYY-MM or YYYY-MM-DD.
+  Availability availability = Availability::kUnknown;
+  Condition condition = Condition::kNew;
+  std::string condition_note = {};
+  // Numbers on the book other than its ISBN, such as a UPC, an ISSN, an ASIN or the shop's label.
+  std::vector<std::string> barcodes = {};
   friend bool operator==(const Book&, const Book&) = default;
 };
 
-// Columns of the project's own CSV format, in order. import/book_csv.h also accepts other layouts.
+// Columns of the project's own CSV format, in order. tables/table_source.h also reads other
+// layouts.
 inline constexpr std::string_view kColumns[] = {
     "id",       "isbn13",      "title",       "authors",  "year", "language",
     "subjects", "description", "price_minor", "currency", "stock"};

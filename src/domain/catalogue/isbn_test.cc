@@ -4,6 +4,8 @@
 #include <rapidcheck.h>
 #include <rapidcheck/gtest.h>
 
+#include "base/random.h"
+
 namespace bookstore::catalogue {
 namespace {
 
@@ -94,6 +96,36 @@ TEST(Isbn, RejectsNonIsbnText) {
         "ISBN:", "ISBN 13", "978 0306406157 Dune", "Dune 9780306406157", "2001", "9.78E+12",
         "9.78030640615E+12", "0", ".0", "()", "三体"})
     EXPECT_FALSE(read_isbn(text).has_value()) << text;
+}
+
+// The ISO 2108 check digit detects every single-digit error, and every transposition of adjacent
+// digits unless they differ by five.
+TEST(Isbn13, CheckDigitDetectsAllSubstitutionsAndMostTranspositions) {
+  base::SeededRandom random(7);
+  for (int round = 0; round < 200; ++round) {
+    std::string isbn = random.below(2) == 0 ? "978" : "979";
+    while (isbn.size() < 12) isbn.push_back(static_cast<char>('0' + random.below(10)));
+    int valid = 0;
+    for (char last = '0'; last <= '9'; ++last) valid += valid_isbn13(isbn + last) ? 1 : 0;
+    ASSERT_EQ(valid, 1) << isbn;
+
+    char check = '0';
+    while (!valid_isbn13(isbn + check)) ++check;
+    const std::string good = isbn + check;
+    for (size_t at = 3; at < good.size(); ++at) {
+      for (char digit = '0'; digit <= '9'; ++digit) {
+        std::string changed = good;
+        changed[at] = digit;
+        EXPECT_EQ(valid_isbn13(changed), changed == good) << good << " -> " << changed;
+      }
+    }
+    for (size_t at = 3; at + 1 < good.size(); ++at) {
+      if (std::abs(good[at] - good[at + 1]) % 5 == 0) continue;
+      std::string swapped = good;
+      std::swap(swapped[at], swapped[at + 1]);
+      EXPECT_FALSE(valid_isbn13(swapped)) << good << " -> " << swapped;
+    }
+  }
 }
 
 }  // namespace

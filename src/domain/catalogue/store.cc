@@ -5,8 +5,10 @@
 #include <sstream>
 #include <tuple>
 
+#include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
+#include "catalogue/book_names.h"
 #include "catalogue/search/filter_sql.h"
 
 namespace bookstore::catalogue {
@@ -15,6 +17,9 @@ namespace {
 #define BOOK_COLUMNS                                                            \
   "b.book_id, b.isbn13, b.title, b.authors, b.year, b.language, b.subjects, "   \
   "b.description, b.price_minor, b.currency, b.initial_stock, b.revision, "     \
+  "b.subtitle, b.contributor_names, b.contributor_roles, b.publisher, "         \
+  "b.binding, b.series, b.volume, b.other_titles, b.publication_date, "         \
+  "b.availability, b.condition, b.condition_note, b.barcodes, "                 \
   "(SELECT c.name || ' ' || c.width || ' ' || c.height FROM catalogue.cover c " \
   " WHERE c.book_id = b.book_id) AS cover "
 
@@ -42,6 +47,7 @@ struct PageStatements {
  private:
   // Returns the sort expression for `table`. Books without a year sort last in both directions.
   static std::string value(const std::string& table, const std::string& column, bool descending) {
+    if (column == "volume") return "catalogue.volume_order(" + table + ".volume)";
     if (column != "year") return table + "." + column;
     return "coalesce(" + table + ".year, " + (descending ? "-9999)" : "9999)");
   }
@@ -60,11 +66,11 @@ struct PageStatements {
   }
 };
 
-const PageStatements& page_statements(Sort sort) {
+const PageStatements& page_statements(const BrowseRequest& request) {
   static const PageStatements title("", false), title_descending("", true),
       price("price_minor", false), price_descending("price_minor", true), year("year", false),
-      year_descending("year", true);
-  switch (sort) {
+      year_descending("year", true), volume("volume", false);
+  switch (request.sort) {
     case Sort::kTitleDescending:
       return title_descending;
     case Sort::kPrice:
@@ -76,6 +82,7 @@ const PageStatements& page_statements(Sort sort) {
     case Sort::kYearDescending:
       return year_descending;
     case Sort::kDefault:
+      return request.filters.series ? volume : title;
     case Sort::kTitle:
       break;
   }
@@ -90,40 +97,118 @@ constexpr postgres::Statement kFindForImport{
     "FROM catalogue.book b WHERE b.book_id = ANY($1::text[]) OR b.isbn13 = ANY($2::text[]) "
     "ORDER BY b.book_id COLLATE \"C\""};
 
+constexpr postgres::Statement kOtherOffers{
+    "SELECT " BOOK_COLUMNS
+    "FROM catalogue.book b LEFT JOIN inventory.published_stock s USING (book_id) "
+    "WHERE b.isbn13 = $1 AND b.book_id <> $2 "
+    "ORDER BY coalesce(s.free, 0) <= 0, b.price_minor, b.book_id COLLATE \"C\" LIMIT $3"};
+
 constexpr postgres::Statement kPrices{
-    "SELECT b.book_id, b.title, b.price_minor, b.currency, s.free FROM catalogue.book b "
+    "SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, s.free "
+    "FROM catalogue.book b "
     "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = ANY($1::text[])"};
 
 // Serializes catalogue writers. The lock key is "book" in ASCII.
 constexpr postgres::Statement kTakeImportLock{"SELECT pg_advisory_xact_lock(1651470187)"};
 
-constexpr postgres::Statement kUpsert{
-    "INSERT INTO catalogue.book AS b "
-    "(book_id, isbn13, title, authors, year, language, subjects, description, price_minor, "
-    " currency, initial_stock, revision) "
-    "SELECT made.*, nextval('catalogue.book_revision') FROM ("
-    " SELECT book_id, nullif(isbn13, '') AS isbn13, title, string_to_array(authors, ';') AS "
-    "authors,"
-    "  nullif(year, 0) AS year, language, string_to_array(subjects, ';') AS subjects,"
-    "  description, price_minor, currency, stock "
-    " FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[], $6::text[], "
-    "  $7::text[], $8::text[], $9::bigint[], $10::text[], $11::bigint[]) "
-    "  AS row(book_id, isbn13, title, authors, year, language, subjects, description, "
-    "   price_minor, currency, stock)) made "
-    // Filters out unchanged books before the insert, because the search vector is expensive to
-    // compute.
-    "WHERE NOT EXISTS (SELECT FROM catalogue.book same "
-    " WHERE same.book_id = made.book_id AND same.book_id = ANY($1::text[]) "
-    " AND (same.isbn13, same.title, same.authors, same.year, same.language, same.subjects,"
-    "  same.description, same.price_minor, same.currency) IS NOT DISTINCT FROM "
-    " (made.isbn13, made.title, made.authors, made.year, made.language, made.subjects,"
-    "  made.description, made.price_minor, made.currency)) "
-    "ON CONFLICT (book_id) DO UPDATE SET "
-    " isbn13 = excluded.isbn13, title = excluded.title, authors = excluded.authors, "
-    " year = excluded.year, language = excluded.language, subjects = excluded.subjects, "
-    " description = excluded.description, price_minor = excluded.price_minor, "
-    " currency = excluded.currency, revision = excluded.revision, updated_at = now() "
-    "RETURNING (b.xmax = 0) AS inserted, b.revision"};
+std::string contributor_names(const Book& book) {
+  std::vector<std::string> names;
+  for (const Contributor& each : book.contributors) names.push_back(each.name);
+  return postgres::array_text(names);
+}
+
+std::string contributor_roles(const Book& book) {
+  std::vector<std::string> roles;
+  for (const Contributor& each : book.contributors) roles.emplace_back(name_of(each.role));
+  return postgres::array_text(roles);
+}
+
+// A column that an upsert replaces, with its value for a book in PostgreSQL's text form.
+using Cell = std::optional<std::string>;
+struct WrittenColumn {
+  const char *name, *type;
+  Cell (*value)(const Book&);
+};
+// clang-format off
+constexpr WrittenColumn kWrittenColumns[] = {
+    {"isbn13", "text", [](const Book& book) -> Cell { return book.isbn13; }},
+    {"title", "text", [](const Book& book) -> Cell { return book.title; }},
+    {"authors", "text[]",
+     [](const Book& book) -> Cell { return postgres::array_text(book.authors); }},
+    {"year", "integer",
+     [](const Book& book) -> Cell { return book.year ? absl::StrCat(*book.year) : Cell(); }},
+    {"language", "text", [](const Book& book) -> Cell { return book.language; }},
+    {"subjects", "text[]",
+     [](const Book& book) -> Cell { return postgres::array_text(book.subjects); }},
+    {"description", "text", [](const Book& book) -> Cell { return book.description; }},
+    {"price_minor", "bigint",
+     [](const Book& book) -> Cell { return std::to_string(book.price.minor); }},
+    {"currency", "text", [](const Book& book) -> Cell { return book.price.currency; }},
+    {"subtitle", "text", [](const Book& book) -> Cell { return book.subtitle; }},
+    {"contributor_names", "text[]",
+     [](const Book& book) -> Cell { return contributor_names(book); }},
+    {"contributor_roles", "text[]",
+     [](const Book& book) -> Cell { return contributor_roles(book); }},
+    {"publisher", "text", [](const Book& book) -> Cell { return book.publisher; }},
+    {"binding", "text",
+     [](const Book& book) -> Cell { return std::string(name_of(book.binding)); }},
+    {"series", "text", [](const Book& book) -> Cell { return book.series; }},
+    {"volume", "text", [](const Book& book) -> Cell { return book.volume; }},
+    {"other_titles", "text[]",
+     [](const Book& book) -> Cell { return postgres::array_text(book.other_titles); }},
+    {"publication_date", "text", [](const Book& book) -> Cell { return book.publication_date; }},
+    {"availability", "text",
+     [](const Book& book) -> Cell { return std::string(name_of(book.availability)); }},
+    {"condition", "text",
+     [](const Book& book) -> Cell { return std::string(name_of(book.condition)); }},
+    {"condition_note", "text", [](const Book& book) -> Cell { return book.condition_note; }},
+    {"barcodes", "text[]",
+     [](const Book& book) -> Cell { return postgres::array_text(book.barcodes); }},
+};
+// clang-format on
+
+// The parameters are arrays: the ids, the initial stock, and then kWrittenColumns.
+std::string upsert_sql() {
+  std::string names, arrays, typed, stored, made, excluded;
+  int parameter = 2;
+  for (const WrittenColumn& column : kWrittenColumns) {
+    absl::StrAppend(&names, ", ", column.name);
+    absl::StrAppend(&arrays, ", $", ++parameter, "::text[]");
+    absl::StrAppend(&typed, ", ", column.name, "::", column.type);
+    absl::StrAppend(&stored, ", same.", column.name);
+    absl::StrAppend(&made, ", made.", column.name);
+    absl::StrAppend(&excluded, column.name, " = excluded.", column.name, ", ");
+  }
+  return "INSERT INTO catalogue.book AS b (book_id, initial_stock" + names + ", revision) " +
+         "SELECT made.*, nextval('catalogue.book_revision') FROM (SELECT book_id, stock" + typed +
+         " FROM unnest($1::text[], $2::bigint[]" + arrays + ") AS row(book_id, stock" + names +
+         // Filters out unchanged books before the insert, because the search vector is expensive
+         // to compute.
+         ")) made WHERE NOT EXISTS (SELECT FROM catalogue.book same "
+         "WHERE same.book_id = made.book_id AND same.book_id = ANY($1::text[]) AND (" +
+         stored.substr(2) + ") IS NOT DISTINCT FROM (" + made.substr(2) +
+         ")) ON CONFLICT (book_id) DO UPDATE SET " + excluded +
+         "revision = excluded.revision, updated_at = now() "
+         "RETURNING (b.xmax = 0) AS inserted, b.revision";
+}
+
+std::vector<postgres::Param> upsert_params(std::span<const Book> books) {
+  std::set<std::string_view> seen;
+  std::vector<std::string_view> ids;
+  std::vector<int64_t> stocks;
+  for (const Book& book : books) {
+    BOOKSTORE_CHECK(seen.insert(book.id).second, "duplicate book id in upsert: ", book.id);
+    ids.push_back(book.id);
+    stocks.push_back(book.initial_stock);
+  }
+  std::vector<postgres::Param> params = {ids, stocks};
+  for (const WrittenColumn& column : kWrittenColumns) {
+    std::vector<Cell> cells;
+    for (const Book& book : books) cells.push_back(column.value(book));
+    params.emplace_back(cells);
+  }
+  return params;
+}
 
 constexpr postgres::Statement kRefreshVocabulary{"SELECT catalogue.refresh_vocabulary()"};
 
@@ -142,7 +227,28 @@ std::optional<CoverImage> read_cover(const std::optional<std::string>& text) {
   return cover;
 }
 
-ListedBook read_book(const postgres::Row& row) {
+// A name that only a later version knows is read as the most general value.
+Condition read_condition(const postgres::Row& row) {
+  return from_name<Condition>(row.text("condition")).value_or(Condition::kUsed);
+}
+
+std::vector<Contributor> read_contributors(const postgres::Row& row) {
+  std::vector<std::string> names = row.texts("contributor_names");
+  std::vector<std::string> roles = row.texts("contributor_roles");
+  roles.resize(names.size());
+  std::vector<Contributor> contributors;
+  for (size_t i = 0; i < names.size(); ++i)
+    contributors.push_back({std::move(names[i]), from_name<Role>(roles[i]).value_or(Role::kOther)});
+  return contributors;
+}
+
+}  // namespace
+
+std::string_view Store::read_columns() {
+  return BOOK_COLUMNS;
+}
+
+ListedBook Store::read_book(const postgres::Row& row) {
   ListedBook listed;
   Book& book = listed.book;
   book.id = row.text("book_id");
@@ -156,49 +262,22 @@ ListedBook read_book(const postgres::Row& row) {
   book.price = {row.text("currency"), row.int64("price_minor")};
   book.initial_stock = row.int64("initial_stock");
   book.cover = read_cover(row.maybe_text("cover"));
+  book.subtitle = row.text("subtitle");
+  book.contributors = read_contributors(row);
+  book.publisher = row.text("publisher");
+  book.binding = from_name<Binding>(row.text("binding")).value_or(Binding::kOther);
+  book.series = row.text("series");
+  book.volume = row.text("volume");
+  book.other_titles = row.texts("other_titles");
+  book.publication_date = row.text("publication_date");
+  book.availability =
+      from_name<Availability>(row.text("availability")).value_or(Availability::kUnknown);
+  book.condition = read_condition(row);
+  book.condition_note = row.text("condition_note");
+  book.barcodes = row.texts("barcodes");
   listed.revision = row.int64("revision");
   return listed;
 }
-
-std::string join(const std::vector<std::string>& items) {
-  std::string text;
-  for (const std::string& item : items) {
-    if (!text.empty()) text += ';';
-    text += item;
-  }
-  return text;
-}
-
-// Books transposed into the array parameters of kUpsert.
-struct UpsertColumns {
-  std::vector<std::string> ids, isbns, titles, authors, languages, subjects, descriptions,
-      currencies;
-  std::vector<int64_t> years, prices, stocks;
-
-  explicit UpsertColumns(std::span<const Book> books) {
-    std::set<std::string_view> seen;
-    for (const Book& book : books) {
-      BOOKSTORE_CHECK(seen.insert(book.id).second, "duplicate book id in upsert: ", book.id);
-      ids.push_back(book.id);
-      isbns.push_back(book.isbn13.value_or(""));
-      titles.push_back(book.title);
-      authors.push_back(join(book.authors));
-      years.push_back(book.year.value_or(0));  // There is no year 0, so 0 encodes NULL.
-      languages.push_back(book.language);
-      subjects.push_back(join(book.subjects));
-      descriptions.push_back(book.description);
-      prices.push_back(book.price.minor);
-      currencies.push_back(book.price.currency);
-      stocks.push_back(book.initial_stock);
-    }
-  }
-  std::vector<postgres::Param> params() const {
-    return {ids,      isbns,        titles, authors,    years, languages,
-            subjects, descriptions, prices, currencies, stocks};
-  }
-};
-
-}  // namespace
 
 void sort_books(std::vector<ListedBook>& books, Sort sort) {
   if (sort == Sort::kDefault) return;
@@ -230,7 +309,7 @@ absl::StatusOr<Page> Store::list(const BrowseRequest& request, base::Deadline de
     params.emplace_back(cursor);
   }
   FilteredStatement::add_params(request.filters, params);
-  const PageStatements& statements = page_statements(request.sort);
+  const PageStatements& statements = page_statements(request);
   const FilteredStatement& statement = cursor.empty() ? statements.by_offset : statements.by_cursor;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool_.query(statement(request.filters), std::move(params), deadline));
@@ -265,6 +344,16 @@ absl::StatusOr<std::vector<ListedBook>> Store::get_all(const std::vector<std::st
   return books;
 }
 
+absl::StatusOr<std::vector<Book>> Store::other_offers(const Book& book, base::Deadline deadline) {
+  std::vector<Book> offers;
+  if (!book.isbn13) return offers;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool_.query(kOtherOffers, {*book.isbn13, book.id, kOtherOffersMax}, deadline));
+  for (const postgres::Row& row : rows) offers.push_back(read_book(row).book);
+  return offers;
+}
+
 size_t Store::add_prices(postgres::Batch& batch, const std::vector<std::string>& book_ids) {
   return batch.add(kPrices, {book_ids});
 }
@@ -274,7 +363,8 @@ std::map<std::string, Price> Store::read_prices(const postgres::Result& rows) {
   for (const postgres::Row& row : rows) {
     prices[row.text("book_id")] = {row.text("title"),
                                    {row.text("currency"), row.int64("price_minor")},
-                                   row.maybe_int64("free")};
+                                   row.maybe_int64("free"),
+                                   read_condition(row)};
   }
   return prices;
 }
@@ -291,9 +381,9 @@ absl::StatusOr<std::vector<Book>> Store::find_for_import(postgres::Transaction& 
 
 absl::StatusOr<UpsertReport> Store::upsert(postgres::Transaction& transaction,
                                            std::span<const Book> books) {
-  const UpsertColumns columns(books);
+  static const std::string sql = upsert_sql();
   BOOKSTORE_RETURN_IF_ERROR(transaction.query(kTakeImportLock).status());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query(kUpsert, columns.params()));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction.query({sql}, upsert_params(books)));
   UpsertReport report;
   int64_t revision_max = 0;
   for (const postgres::Row& row : rows) {

@@ -5,6 +5,7 @@
 #include <optional>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
@@ -33,7 +34,10 @@ struct Price {
   std::string title;
   base::Money price;
   std::optional<int64_t> available;  // Unreserved copies; nullopt without a stock row.
+  Condition condition = Condition::kNew;
 };
+
+inline constexpr size_t kOtherOffersMax = 20;
 
 // Numbers of books by the outcome of Store::upsert().
 struct UpsertReport {
@@ -51,14 +55,21 @@ class Store {
   explicit Store(postgres::Pool& pool) : pool_(pool) {}
 
   // Returns one page of the books that match `request.filters`, sorted by `request.sort`. Ignores
-  // `request.query`. A page past the end is empty. Returns InvalidArgument if the cursor is not the
-  // id of an existing book. CHECKs that the limit is 1 to kPageSizeMax and the page at least 1.
+  // `request.query`. With a series filter, the default order is by volume. A page past the end is
+  // empty. Returns InvalidArgument if the cursor is not the id of an existing book. CHECKs that the
+  // limit is 1 to kPageSizeMax and the page at least 1.
   absl::StatusOr<Page> list(const BrowseRequest& request, base::Deadline deadline);
   // Returns the book, or NotFound.
   absl::StatusOr<ListedBook> get(const std::string& book_id, base::Deadline deadline);
   // Returns the books in unspecified order, omitting unknown ids.
   absl::StatusOr<std::vector<ListedBook>> get_all(const std::vector<std::string>& book_ids,
                                                   base::Deadline deadline);
+  // Returns up to kOtherOffersMax other books with the ISBN of `book`: those in stock first, then
+  // by price.
+  absl::StatusOr<std::vector<Book>> other_offers(const Book& book, base::Deadline deadline);
+  // Returns the SELECT list that read_book() parses. The alias of catalogue.book must be `b`.
+  static std::string_view read_columns();
+  static ListedBook read_book(const postgres::Row& row);
   // Adds a price lookup to `batch` and returns the index of its result.
   static size_t add_prices(postgres::Batch& batch, const std::vector<std::string>& book_ids);
   // Parses the result of add_prices() into a map by book id. Unknown books are absent.

@@ -4,6 +4,7 @@
 #include <utility>
 
 #include "base/status.h"
+#include "catalogue/book_names.h"
 #include "checkout/api/problems.h"
 #include "checkout/idempotency/recovery_secret.h"
 #include "checkout/pricing.h"
@@ -41,7 +42,8 @@ std::map<std::string, CataloguePrice> to_catalogue_prices(
     std::map<std::string, catalogue::Price> prices) {
   std::map<std::string, CataloguePrice> converted;
   for (auto& [book_id, listed] : prices) {
-    converted[book_id] = {std::move(listed.title), std::move(listed.price), listed.available};
+    converted[book_id] = {std::move(listed.title), std::move(listed.price), listed.available,
+                          std::string(catalogue::name_of(listed.condition))};
   }
   return converted;
 }

@@ -27,7 +27,8 @@ std::optional<FieldError> add_item(const Item& item, size_t position,
   auto line = std::find_if(priced.lines.begin(), priced.lines.end(),
                            [&](const orders::Line& each) { return each.book_id == item.book_id; });
   if (line == priced.lines.end()) {
-    priced.lines.push_back({item.book_id, entry->second.title, 0, entry->second.price.minor});
+    priced.lines.push_back(
+        {item.book_id, entry->second.title, 0, entry->second.price.minor, entry->second.condition});
     line = std::prev(priced.lines.end());
   }
   if (item.quantity > kQuantityMax - line->quantity) {

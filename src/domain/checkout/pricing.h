@@ -19,6 +19,7 @@ struct CataloguePrice {
   // Copies available for sale. Negative if a stock count found fewer copies than are reserved.
   // Empty if inventory has no record of the book.
   std::optional<int64_t> available;
+  std::string condition = "new";  // See orders::Line.
 };
 
 struct PricedOrder {

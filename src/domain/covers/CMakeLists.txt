@@ -13,5 +13,5 @@ bookstore_library(NAME covers LAYER 4
 
 bookstore_test(NAME covers_core_test LABELS fast pure DEPS covers_core
   SRCS image_info_test.cc public_address_test.cc)
-bookstore_test(NAME covers_test LABELS fast database DEPS covers http postgres_test_database
+bookstore_test(NAME covers_test LABELS fast database DEPS catalogue_files covers http postgres_test_database
   SRCS download_test.cc fetcher_test.cc)

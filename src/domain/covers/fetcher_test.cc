@@ -5,7 +5,7 @@
 #include <thread>
 
 #include "base/random.h"
-#include "catalogue/import/import.h"
+#include "catalogue/files/import_file.h"
 #include "http/server.h"
 #include "tests/fakes/postgres/test_database.h"
 
@@ -35,11 +35,10 @@ class FetcherTest : public testing::Test {
     base_url_ = "http://127.0.0.1:" + std::to_string(*server_->start());
   }
   void import(const std::string& lines) {
-    const auto report =
-        catalogue::import_csv("id,title,price,currency,cover_url\n" + lines, database_->pool(),
-                              clock_, [](const base::Progress&) {});
+    const auto report = catalogue::import_text("id,title,price,currency,cover_url\n" + lines,
+                                               database_->pool(), clock_);
     ASSERT_TRUE(report.ok()) << report.status();
-    ASSERT_TRUE(report->bad_lines.empty()) << report->bad_lines[0].reason;
+    ASSERT_TRUE(report->complete()) << report->bad_lines.items[0].reason;
   }
   catalogue::ListedBook book(const std::string& id) {
     return *catalogue::Store(database_->pool()).get(id, database_->deadline());

@@ -54,8 +54,8 @@ constexpr Statement kInsertOrders{
 
 constexpr Statement kInsertLines{
     "INSERT INTO orders.order_line (order_id, position, book_id, title, quantity, "
-    "unit_price_minor) SELECT * FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], "
-    "$5::int[], $6::bigint[])"};
+    "unit_price_minor, condition) SELECT * FROM unnest($1::text[], $2::int[], $3::text[], "
+    "$4::text[], $5::int[], $6::bigint[], $7::text[])"};
 
 constexpr Statement kInsertKeys{
     "INSERT INTO orders.idempotency_key (key_scope, key_hash, order_id) "
@@ -105,7 +105,7 @@ std::vector<Param> order_params(Claims claims) {
 }
 
 std::vector<Param> line_params(Claims claims) {
-  std::vector<std::string_view> order_ids, book_ids, titles;
+  std::vector<std::string_view> order_ids, book_ids, titles, conditions;
   std::vector<int64_t> positions, quantities, prices;
   for (const Claim* claim : claims) {
     for (const Line& line : claim->lines) {
@@ -115,9 +115,10 @@ std::vector<Param> line_params(Claims claims) {
       titles.push_back(line.title);
       quantities.push_back(line.quantity);
       prices.push_back(line.unit_price_minor);
+      conditions.push_back(line.condition);
     }
   }
-  return {order_ids, positions, book_ids, titles, quantities, prices};
+  return {order_ids, positions, book_ids, titles, quantities, prices, conditions};
 }
 
 std::vector<Param> key_params(Claims claims) {

@@ -16,7 +16,7 @@ constexpr postgres::Statement kOfCustomer{
     "AND answer_status = 202 ORDER BY order_id DESC LIMIT $3"};
 
 constexpr postgres::Statement kLinesOfMany{
-    "SELECT order_id, book_id, title, quantity, unit_price_minor FROM orders.order_line "
+    "SELECT order_id, book_id, title, quantity, unit_price_minor, condition FROM orders.order_line "
     "WHERE order_id = ANY($1::text[]) ORDER BY order_id, position"};
 
 ShippingAddress destination_of(const postgres::Row& row) {
@@ -54,9 +54,9 @@ absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& 
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lines, pool.query(kLinesOfMany, {ids}, deadline));
   std::map<std::string, std::vector<Line>> by_order;
   for (const postgres::Row& row : lines) {
-    by_order[row.text("order_id")].push_back({row.text("book_id"), row.text("title"),
-                                              static_cast<uint32_t>(row.int64("quantity")),
-                                              row.int64("unit_price_minor")});
+    by_order[row.text("order_id")].push_back(
+        {row.text("book_id"), row.text("title"), static_cast<uint32_t>(row.int64("quantity")),
+         row.int64("unit_price_minor"), row.text("condition")});
   }
   for (CustomerOrder& order : found) order.lines = std::move(by_order[order.id.value]);
   return found;

@@ -21,6 +21,7 @@ struct Line {
   uint32_t quantity = 0;  // 1..99
   // In minor units (such as cents) of the currency of the order's total.
   int64_t unit_price_minor = 0;
+  std::string condition = "new";  // Of the copies, as named in catalogue/book_names.h.
   friend bool operator==(const Line&, const Line&) = default;
 };
 

@@ -34,7 +34,8 @@ const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "forced_breakers.mode forced_breakers.reason forced_breakers.said_by forced_breakers.target "
     "forced_breakers.work idempotency_key.key_hash idempotency_key.order_id key_check.value "
     "lost_order.cause lost_order.currency lost_order.items lost_order.key_hash "
-    "lost_order.order_id lost_order.source order_line.book_id order_line.order_id "
+    "lost_order.order_id lost_order.source order_line.book_id order_line.condition "
+    "order_line.order_id "
     "order_line.title orders.card_brand orders.clock orders.currency orders.degraded "
     "orders.instances orders.key_hash orders.order_id orders.policies orders.policy_reason "
     "orders.reason orders.reviewed_by orders.shipping_class orders.state retention_period.rule",

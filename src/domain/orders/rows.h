@@ -31,7 +31,7 @@ inline StoredResponse response_of(const postgres::Row& row) {
 }
 
 inline constexpr postgres::Statement kOrderLines{
-    "SELECT book_id, title, quantity, unit_price_minor FROM orders.order_line "
+    "SELECT book_id, title, quantity, unit_price_minor, condition FROM orders.order_line "
     "WHERE order_id = $1 ORDER BY position"};
 
 // Column list for a SELECT or RETURNING clause, read by customer_of().
@@ -63,7 +63,8 @@ inline std::vector<Line> read_lines(const postgres::Result& rows) {
   std::vector<Line> lines;
   for (const postgres::Row& row : rows) {
     lines.push_back({row.text("book_id"), row.text("title"),
-                     static_cast<uint32_t>(row.int64("quantity")), row.int64("unit_price_minor")});
+                     static_cast<uint32_t>(row.int64("quantity")), row.int64("unit_price_minor"),
+                     row.text("condition")});
   }
   return lines;
 }

@@ -17,6 +17,8 @@ struct Book {
   std::string description;  // Loaded only when the book is to be embedded.
   // True if the embedding is based on a description. Not set by every query.
   bool described = false;
+  // As in catalogue::Book. Empty if unknown.
+  std::string isbn13 = {}, subtitle = {}, series = {}, volume = {};
 
   friend bool operator==(const Book&, const Book&) = default;
 };

@@ -5,6 +5,7 @@
 
 #include "base/check.h"
 #include "base/status.h"
+#include "catalogue/book_names.h"
 #include "rpc/error_detail.h"
 #include "telemetry/throttle.h"
 
@@ -35,6 +36,13 @@ catalogue::Filters filters_of(const api::SearchRequest& request) {
   if (request.has_subject()) filters.subject = request.subject();
   if (request.has_price_minor_max()) filters.price_minor_max = request.price_minor_max();
   if (request.has_author()) filters.author = request.author();
+  if (request.has_publisher()) filters.publisher = request.publisher();
+  if (request.has_series()) filters.series = request.series();
+  if (!request.binding().empty())
+    filters.binding = catalogue::from_name<catalogue::Binding>(request.binding());
+  filters.condition = catalogue::from_name<catalogue::Condition>(request.condition());
+  if (!request.availability().empty())
+    filters.availability = catalogue::from_name<catalogue::Availability>(request.availability());
   filters.in_stock = request.in_stock();
   return filters;
 }

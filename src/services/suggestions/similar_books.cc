@@ -15,10 +15,12 @@ constexpr size_t kBySubjectsMax = 30;       // Those with the most shared subjec
 // for a rare subject. It is still executed only as far as the limit. The inner SELECT normalises
 // the subjects once rather than for each row.
 constexpr postgres::Statement kBySubjects{
-    "WITH matching AS MATERIALIZED (SELECT book_id, title, authors, subjects "
+    "WITH matching AS MATERIALIZED (SELECT book_id, title, authors, subjects, "
+    " isbn13, subtitle, series, volume "
     " FROM catalogue.published_books WHERE"
     " plain_subjects && (SELECT catalogue.plain_each($1::text[]))) "
-    "SELECT b.book_id, b.title, b.authors, b.subjects, s.free "
+    "SELECT b.book_id, b.title, b.authors, b.subjects, "
+    " b.isbn13, b.subtitle, b.series, b.volume, s.free "
     "FROM (SELECT * FROM matching WHERE book_id <> ALL($2::text[]) LIMIT $3) b "
     "JOIN suggestions.suggestible_stock s USING (book_id) WHERE s.free > 0 "
     "ORDER BY (SELECT count(*) FROM unnest(b.subjects) subject WHERE subject = ANY($1::text[])) "

@@ -7,6 +7,7 @@
 #include "base/status.h"
 #include "crypto/platform_key.h"
 #include "http/client.h"
+#include "http/public_url.h"
 #include "http/trusted_proxies.h"
 #include "platform/state/endpoints.h"
 
@@ -27,7 +28,11 @@ absl::StatusOr<AdminTarget> target_from_url(const AdminOptions& options) {
   if (options.url.find('@') != std::string::npos)  // The errors below would quote the password.
     return absl::InvalidArgumentError("--url must not contain credentials; use --token-file");
   const bool https = options.url.starts_with("https://");
-  const std::string authority = https ? options.url.substr(8) : options.url;
+  const auto public_url = http::parse_public_url(options.url);
+  const std::string base_path = public_url.ok() ? public_url->base_path : "";
+  const std::string origin =
+      base_path.empty() ? options.url : options.url.substr(0, options.url.rfind(base_path));
+  const std::string authority = https ? origin.substr(8) : origin;
   auto address = platform::parse_address(authority);
   if (!address.ok())
     return absl::InvalidArgumentError(
@@ -45,7 +50,7 @@ absl::StatusOr<AdminTarget> target_from_url(const AdminOptions& options) {
                                       " would receive the token unencrypted; use https://, or pass "
                                       "--allow-plain-http on a network that you trust");
   }
-  return AdminTarget{*address, options.token_file, https, options.ca_file};
+  return AdminTarget{*address, options.token_file, https, options.ca_file, base_path};
 }
 
 size_t append_response_bytes(char* bytes, size_t, size_t count, void* data) {
@@ -159,7 +164,8 @@ absl::StatusOr<http::Response> AdminClient::send(const std::string& method, cons
   };
   http::Response response;
   char detail[CURL_ERROR_SIZE] = "";
-  const std::string url = (target_.https ? "https://" : "http://") + address_ + "/admin/v1" + path;
+  const std::string url =
+      (target_.https ? "https://" : "http://") + address_ + target_.base_path + "/admin/v1" + path;
   set(CURLOPT_URL, url.c_str());
   set(CURLOPT_HTTPHEADER, list);
   set(CURLOPT_PROXY, "");  // A proxy variable would send a loopback request over the network.

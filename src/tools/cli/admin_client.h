@@ -21,12 +21,13 @@ struct AdminTarget {
   std::filesystem::path token_file;
   bool https = false;
   std::filesystem::path ca_file = {};  // if empty, the system's CAs are trusted
+  std::string base_path = {};          // the shop's sub-path, such as /shop
 };
 // Selects the platform (the set of processes that `./bookstore up` runs) that a command operates
 // on: --state, --url and --token-file.
 struct AdminOptions {
   std::filesystem::path state = platform::default_state_folder();
-  std::string url;                   // http[s]://HOST[:PORT]; if empty, read from `state`
+  std::string url;                   // http[s]://HOST[:PORT][/PATH]; if empty, read from `state`
   std::filesystem::path token_file;  // if empty, read from `state`
   std::filesystem::path ca_file = {};
   bool allow_plain_http = false;  // for a `url` that is not on the loopback interface

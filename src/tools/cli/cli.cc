@@ -285,6 +285,7 @@ int run(int argc, const char* const* argv) {
   add_status(app, exit_code);
   add_logs(app, exit_code);
   add_import(app, exit_code);
+  add_export(app, exit_code);
   add_demo(app, exit_code);
   add_audit(app, exit_code);
   add_backup(app, exit_code);

@@ -47,7 +47,7 @@ int explain_order(const AdminOptions& shop, const std::string& order_id, bool as
 struct ImportOptions {
   std::filesystem::path state;
   std::string database;        // if empty, the database of the running platform
-  std::filesystem::path file;  // CSV
+  std::filesystem::path file;  // a table or an ONIX message
   // embedding model; if empty, the suggestions service computes the vectors later
   std::filesystem::path model;
   std::filesystem::path multilingual_model;  // if empty, the platform's, if it has one
@@ -58,10 +58,21 @@ struct ImportOptions {
   bool remove_missing = false;  // remove books that are not in the file from sale
   bool dry_run = false;         // report the changes without applying them
   std::string currency;         // ISO 4217 code for prices without a currency
+  std::string country;          // ISO 3166-1 code for prices that differ by country
+  std::vector<std::string> mapping;  // COLUMN=FIELD
+  bool as_json = false;
 };
-// Imports books and stock counts. Returns 1 if any line is rejected; the valid lines are still
-// imported.
+// Imports books and stock counts. Returns 1 if any record is rejected or the file cannot be read to
+// its end; the valid records are still imported.
 int import_file(const ImportOptions& options);
+
+struct ExportOptions {
+  std::filesystem::path state;
+  std::string database;        // if empty, the database of the running platform
+  std::filesystem::path file;  // if empty or "-", standard output
+};
+// Writes all books and their stock as CSV.
+int export_file(const ExportOptions& options);
 
 struct AuditOptions {
   std::filesystem::path state;

@@ -2,6 +2,8 @@
 
 #include <vector>
 
+#include "catalogue/book_names.h"
+
 namespace bookstore::catalogue {
 namespace {
 
@@ -11,19 +13,42 @@ std::string list_of(const std::vector<std::string>& items) {
   return text;
 }
 
+std::string list_of(const std::vector<Contributor>& contributors) {
+  std::vector<std::string> items;
+  for (const auto& [name, role] : contributors)
+    items.push_back(name + " (" + std::string(name_of(role)) + ")");
+  return list_of(items);
+}
+
 }  // namespace
 
 void merge_existing(BookRow& row, const Book& existing) {
   Book& book = row.book;
+  const auto keep = [&]<class Value>(Field field, Value Book::*member) {
+    if (book.*member == Value() && !row.replaced.contains(field)) book.*member = existing.*member;
+  };
   book.id = existing.id;
-  if (!book.isbn13) book.isbn13 = existing.isbn13;
-  if (book.title.empty()) book.title = existing.title;
-  if (book.authors.empty()) book.authors = existing.authors;
-  if (!book.year) book.year = existing.year;
-  if (book.language == "und") book.language = existing.language;
-  if (book.subjects.empty()) book.subjects = existing.subjects;
-  if (book.description.empty()) book.description = existing.description;
-  if (book.price.minor == 0) book.price = existing.price;
+  keep(Field::kIsbn13, &Book::isbn13);
+  keep(Field::kTitle, &Book::title);
+  keep(Field::kSubtitle, &Book::subtitle);
+  keep(Field::kAuthors, &Book::authors);
+  keep(Field::kContributors, &Book::contributors);
+  keep(Field::kPublisher, &Book::publisher);
+  keep(Field::kBinding, &Book::binding);
+  keep(Field::kSeries, &Book::series);
+  if (book.series == existing.series) keep(Field::kVolume, &Book::volume);
+  keep(Field::kOtherTitles, &Book::other_titles);
+  keep(Field::kYear, &Book::year);
+  keep(Field::kPublicationDate, &Book::publication_date);
+  keep(Field::kSubjects, &Book::subjects);
+  keep(Field::kDescription, &Book::description);
+  keep(Field::kAvailability, &Book::availability);
+  keep(Field::kCondition, &Book::condition);
+  if (book.condition == existing.condition) keep(Field::kConditionNote, &Book::condition_note);
+  keep(Field::kBarcodes, &Book::barcodes);
+  if (book.language == "und" && !row.replaced.contains(Field::kLanguage))
+    book.language = existing.language;
+  if (book.price.minor == 0 && !row.replaced.contains(Field::kPrice)) book.price = existing.price;
 }
 
 std::string missing_required_fields(const BookRow& row) {
@@ -33,12 +58,12 @@ std::string missing_required_fields(const BookRow& row) {
 
 std::string describe_changes(const Book& before, const Book& after) {
   std::string text;
-  const auto add_change = [&](const char* field, const std::string& old_value,
-                              const std::string& new_value) {
+  const auto add_change = [&](const char* field, std::string_view old_value,
+                              std::string_view new_value) {
     if (old_value == new_value) return;
-    text += std::string(text.empty() ? "" : ", ") + field + " " +
-            (old_value.empty() ? "none" : old_value) + " → " +
-            (new_value.empty() ? "none" : new_value);
+    text.append(text.empty() ? "" : ", ").append(field).append(" ");
+    text.append(old_value.empty() ? "none" : old_value).append(" → ");
+    text.append(new_value.empty() ? "none" : new_value);
   };
   const auto year = [](const Book& book) { return book.year ? std::to_string(*book.year) : ""; };
   add_change("price", base::format_money(before.price), base::format_money(after.price));
@@ -48,6 +73,19 @@ std::string describe_changes(const Book& before, const Book& after) {
   add_change("year", year(before), year(after));
   add_change("language", before.language, after.language);
   add_change("subjects", list_of(before.subjects), list_of(after.subjects));
+  add_change("subtitle", before.subtitle, after.subtitle);
+  add_change("contributors", list_of(before.contributors), list_of(after.contributors));
+  add_change("publisher", before.publisher, after.publisher);
+  add_change("binding", name_of(before.binding), name_of(after.binding));
+  add_change("series", before.series, after.series);
+  add_change("volume", before.volume, after.volume);
+  add_change("other_titles", list_of(before.other_titles), list_of(after.other_titles));
+  add_change("publication_date", before.publication_date, after.publication_date);
+  add_change("supplier_availability", name_of(before.availability), name_of(after.availability));
+  add_change("condition", name_of(before.condition), name_of(after.condition));
+  add_change("barcodes", list_of(before.barcodes), list_of(after.barcodes));
+  if (before.condition_note != after.condition_note)
+    text += std::string(text.empty() ? "" : ", ") + "condition_note changed";
   if (before.description != after.description)
     text += std::string(text.empty() ? "" : ", ") + "description changed";
   return text;

@@ -2,13 +2,15 @@
 
 #include <string>
 
-#include "catalogue/import/book_csv.h"
+#include "catalogue/import/book_row.h"
 
-// Merges an imported CSV row with the stored version of the same book. Pure functions, used by the
+// Merges an imported row with the stored version of the same book. Pure functions, used by the
 // importer.
 namespace bookstore::catalogue {
 
 // Fills the fields that `row` does not provide from `existing`, and gives the row the existing id.
+// A field in `row.replaced` counts as provided even if it is empty. A volume is not kept for
+// another series, nor a condition note for another condition.
 void merge_existing(BookRow& row, const Book& existing);
 
 // Returns the fields that a new book requires but `row` lacks, e.g. "title, price", or an empty

@@ -33,5 +33,29 @@ TEST(BookMerge, NewBookRequiresTitleAndPrice) {
   EXPECT_EQ(missing_required_fields({.book = {.title = "A"}}), "price");
 }
 
+Book used_atlas() {
+  Book book = atlas();
+  book.series = "Charts";
+  book.volume = "2";
+  book.publisher = "Kestrel";
+  book.condition = Condition::kGood;
+  book.condition_note = "Faded.";
+  return book;
+}
+
+TEST(BookMerge, OnlyReplacedFieldsAreCleared) {
+  BookRow row{.book = {.language = "und"}, .replaced = {Field::kPublisher}};
+  merge_existing(row, used_atlas());
+  EXPECT_EQ(describe_changes(used_atlas(), row.book), "publisher Kestrel → none");
+}
+
+TEST(BookMerge, VolumeAndNoteAreNotKeptForAnotherSeriesOrCondition) {
+  BookRow row{.book = {.language = "und", .series = "Globes"}, .replaced = {Field::kCondition}};
+  merge_existing(row, used_atlas());
+  EXPECT_EQ(
+      describe_changes(used_atlas(), row.book),
+      "series Charts → Globes, volume 2 → none, condition good → new, condition_note changed");
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue

@@ -7,6 +7,8 @@
 #include <set>
 
 #include "base/text/clean_text.h"
+#include "catalogue/book_names.h"
+#include "catalogue/import/book_validation.h"
 #include "catalogue/import/printable.h"
 #include "catalogue/language.h"
 #include "catalogue/price.h"
@@ -15,8 +17,6 @@ namespace bookstore::catalogue {
 namespace {
 
 constexpr int64_t kPageNumberMax = 1'000'000;  // Exceeds the page count of any catalogue.
-constexpr size_t kSubjectMax = 50;             // In characters.
-constexpr size_t kAuthorMax = 200;             // In characters.
 constexpr size_t kCursorBytesMax = 64;
 
 constexpr std::pair<std::string_view, SearchMode> kModes[] = {{"keyword", SearchMode::kKeyword},
@@ -45,7 +45,9 @@ std::optional<int64_t> read_whole_number(std::string_view text, int64_t min, int
 // Each read_* function below sets one field of `request` and returns an error message, or an empty
 // string on success.
 std::string read_query(const std::string& text, BrowseRequest& request) {
-  request.query = base::clean_text(text);
+  std::string spaced = text;
+  std::ranges::replace(spaced, '\x1d', ' ');  // Separates the elements of a GS1 barcode.
+  request.query = base::clean_text(spaced);
   const auto count = count_characters(request.query);
   if (!count || *count < 1 || *count > kQueryCharactersMax)
     return "Must be 1 to 200 characters of text.";
@@ -75,15 +77,28 @@ std::optional<std::string> read_text(const std::string& text, size_t characters_
 }
 
 std::string read_subject(const std::string& text, BrowseRequest& request) {
-  request.filters.subject = read_text(text, kSubjectMax);
-  return request.filters.subject ? "" : "Must be one subject of 1 to 50 characters.";
+  request.filters.subject = read_text(text, kNameBytesMax);
+  return request.filters.subject ? "" : "Must be one subject of 1 to 200 characters.";
 }
 
 std::string read_author(const std::string& text, BrowseRequest& request) {
-  request.filters.author = read_text(text, kAuthorMax);
+  request.filters.author = read_text(text, kNameBytesMax);
   return request.filters.author
              ? ""
              : "Must be an author's full or partial name of 1 to 200 characters.";
+}
+
+template <std::optional<std::string> Filters::*kFilter>
+std::string read_name_filter(const std::string& text, BrowseRequest& request) {
+  request.filters.*kFilter = read_text(text, kNameBytesMax);
+  return request.filters.*kFilter ? "" : "Must be a name of 1 to 200 characters.";
+}
+
+template <class Enum, std::optional<Enum> Filters::*kFilter>
+std::string read_enum_filter(const std::string& text, BrowseRequest& request) {
+  request.filters.*kFilter = from_name<Enum>(text);
+  return request.filters.*kFilter && !text.empty() ? ""
+                                                   : "Must be one of " + list_names<Enum>() + ".";
 }
 
 std::string read_max_price(const std::string& text, BrowseRequest& request) {
@@ -131,10 +146,22 @@ struct Parameter {
   std::string (*read)(const std::string&, BrowseRequest&);
 };
 constexpr Parameter kParameters[] = {
-    {"q", read_query},           {"mode", read_mode},     {"language", read_language},
-    {"subject", read_subject},   {"author", read_author}, {"max_price", read_max_price},
-    {"in_stock", read_in_stock}, {"sort", read_sort},     {"limit", read_limit},
-    {"page", read_page},         {"cursor", read_cursor}};
+    {"q", read_query},
+    {"mode", read_mode},
+    {"language", read_language},
+    {"subject", read_subject},
+    {"author", read_author},
+    {"max_price", read_max_price},
+    {"in_stock", read_in_stock},
+    {"sort", read_sort},
+    {"limit", read_limit},
+    {"page", read_page},
+    {"cursor", read_cursor},
+    {"publisher", read_name_filter<&Filters::publisher>},
+    {"series", read_name_filter<&Filters::series>},
+    {"binding", read_enum_filter<Binding, &Filters::binding>},
+    {"condition", read_enum_filter<Condition, &Filters::condition>},
+    {"supplier_availability", read_enum_filter<Availability, &Filters::availability>}};
 
 }  // namespace
 
@@ -184,6 +211,11 @@ std::string browse_parameters(const BrowseRequest& request,
   if (filters.language) add("language", *filters.language);
   if (filters.subject) add("subject", *filters.subject);
   if (filters.author) add("author", *filters.author);
+  if (filters.publisher) add("publisher", *filters.publisher);
+  if (filters.series) add("series", *filters.series);
+  if (filters.binding) add("binding", name_of(*filters.binding));
+  if (filters.condition) add("condition", name_of(*filters.condition));
+  if (filters.availability) add("supplier_availability", name_of(*filters.availability));
   if (filters.price_minor_max) add("max_price", std::to_string(*filters.price_minor_max));
   if (filters.in_stock) add("in_stock", "true");
   if (request.sort != Sort::kDefault) add("sort", to_string(request.sort));

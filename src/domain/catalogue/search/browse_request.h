@@ -48,9 +48,9 @@ struct BadParameter {
   std::string reason;  // Error message for the API client.
 };
 
-// Parses the URL parameters q, mode, language, subject, author, max_price, in_stock, sort, limit,
-// page and cursor, and ignores all others. Returns the first parameter that is invalid or repeated,
-// if any. `page` and `cursor` are mutually exclusive.
+// Parses the URL parameters q, mode, sort, limit, page, cursor and those of the filters, and
+// ignores all others. Returns the first parameter that is invalid or repeated, if any. `page` and
+// `cursor` are mutually exclusive.
 std::variant<BrowseRequest, BadParameter> read_browse_request(
     std::span<const std::pair<std::string, std::string>> parameters);
 

@@ -127,5 +127,17 @@ RC_GTEST_PROP(BrowseRequest, ArbitraryValueYieldsValidRequestOrNamedError,
   RC_ASSERT(request.query.size() <= 4 * kQueryCharactersMax);
 }
 
+TEST(BrowseRequest, TradeFiltersAreParsedAndFormatted) {
+  const auto read = read_browse_request(Parameters{{"publisher", "Kestrel"},
+                                                   {"series", "Charts"},
+                                                   {"binding", "board_book"},
+                                                   {"condition", "used"},
+                                                   {"supplier_availability", "forthcoming"}});
+  EXPECT_EQ(browse_parameters(std::get<BrowseRequest>(read), as_is),
+            "publisher=Kestrel&series=Charts&binding=board_book&condition=used"
+            "&supplier_availability=forthcoming&limit=20");
+  for (const char* value : {"", "scroll"}) EXPECT_EQ(bad_name({{"binding", value}}), "binding");
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue

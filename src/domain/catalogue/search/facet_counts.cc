@@ -1,11 +1,14 @@
 #include "catalogue/search/facet_counts.h"
 
+#include <algorithm>
 #include <array>
 #include <functional>
+#include <map>
 
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
 #include "base/status.h"
+#include "catalogue/book_names.h"
 #include "catalogue/search/filter_sql.h"
 
 namespace bookstore::catalogue {
@@ -34,9 +37,12 @@ struct CountStatements {
             "b", first),
         prices(
             "SELECT " + price_columns() + " FROM catalogue.book b WHERE " + condition + " FILTERS",
-            "b", first) {}
+            "b", first),
+        forms("SELECT b.binding, b.condition, count(*) AS books FROM catalogue.book b WHERE " +
+                  condition + " FILTERS GROUP BY b.binding, b.condition",
+              "b", first) {}
 
-  FilteredStatement total, languages, subjects, prices;
+  FilteredStatement total, languages, subjects, prices, forms;
 
  private:
   static std::string order_by_count() {
@@ -58,6 +64,33 @@ Filters modified(Filters filters, const std::function<void(Filters&)>& modify) {
   return filters;
 }
 
+FacetCounts::CountsByValue<std::string> by_descending_count(
+    const std::map<std::string, int64_t>& counts) {
+  FacetCounts::CountsByValue<std::string> sorted(counts.begin(), counts.end());
+  std::stable_sort(sorted.begin(), sorted.end(),
+                   [](const auto& a, const auto& b) { return a.second > b.second; });
+  return sorted;
+}
+
+// Derives the total and two facets from one scan. `rows` are the counts by binding and condition,
+// without the filters on those two.
+void count_forms(const postgres::Result& rows, const Filters& filters, FacetCounts& counts) {
+  std::map<std::string, int64_t> bindings, conditions;
+  for (const postgres::Row& row : rows) {
+    const std::string binding = row.text("binding"), grade = row.text("condition");
+    const std::string condition = grade == "new" ? "new" : "used";
+    const bool has_binding = !filters.binding || name_of(*filters.binding) == binding;
+    const bool has_condition = !filters.condition || name_of(*filters.condition) == grade ||
+                               name_of(*filters.condition) == condition;
+    const int64_t books = row.int64("books");
+    if (has_condition && !binding.empty()) bindings[binding] += books;
+    if (has_binding) conditions[condition] += books;
+    if (has_binding && has_condition) counts.total += books;
+  }
+  counts.bindings = by_descending_count(bindings);
+  counts.conditions = by_descending_count(conditions);
+}
+
 absl::StatusOr<FacetCounts> count_with(postgres::Pool& pool, const CountStatements& statements,
                                        const std::vector<postgres::Param>& leading_params,
                                        const Filters& filters, base::Deadline deadline) {
@@ -68,7 +101,10 @@ absl::StatusOr<FacetCounts> count_with(postgres::Pool& pool, const CountStatemen
     FilteredStatement::add_params(set, params);
     return batch.add(statement(set), std::move(params));
   };
-  const size_t total = add(statements.total, filters);
+  const size_t forms = add(statements.forms, modified(filters, [](Filters& set) {
+                             set.binding.reset();
+                             set.condition.reset();
+                           }));
   const size_t languages =
       add(statements.languages, modified(filters, [](Filters& set) { set.language.reset(); }));
   const size_t subjects =
@@ -79,7 +115,7 @@ absl::StatusOr<FacetCounts> count_with(postgres::Pool& pool, const CountStatemen
       add(statements.total, modified(filters, [](Filters& set) { set.in_stock = true; }));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   FacetCounts counts;
-  counts.total = results[total][0].int64("books");
+  count_forms(results[forms], filters, counts);
   counts.in_stock = results[in_stock][0].int64("books");
   for (const postgres::Row& row : results[languages])
     counts.languages.emplace_back(row.text("value"), row.int64("books"));
@@ -92,12 +128,16 @@ absl::StatusOr<FacetCounts> count_with(postgres::Pool& pool, const CountStatemen
 
 std::string cache_key(const Filters& filters) {
   base::ByteWriter key;
-  for (const auto* text : {&filters.language, &filters.subject, &filters.author}) {
+  for (const auto* text : {&filters.language, &filters.subject, &filters.author, &filters.publisher,
+                           &filters.series}) {
     key.u8(text->has_value());
     key.string(text->value_or(""));
   }
   key.u64(static_cast<uint64_t>(filters.price_minor_max.value_or(-1)));
   key.u8(filters.in_stock);
+  key.string(filters.binding ? name_of(*filters.binding) : "");
+  key.string(filters.condition ? name_of(*filters.condition) : "");
+  key.string(filters.availability ? name_of(*filters.availability) : "");
   return key.take();
 }
 

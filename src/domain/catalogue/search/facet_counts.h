@@ -26,6 +26,8 @@ struct FacetCounts {
   CountsByValue<std::string> languages, subjects;  // By descending count; at most kValuesMax each.
   CountsByValue<int64_t> prices;  // Books at or below 1000, 1500 and 2500 minor units.
   int64_t in_stock = 0;
+  // By descending count, without unknown bindings. The conditions are "new" and "used".
+  CountsByValue<std::string> bindings, conditions;
 };
 
 // Computes and caches facet counts in PostgreSQL for the catalogue API. Must be owned by a

@@ -1,7 +1,9 @@
 #pragma once
 
-#include <array>
 #include <functional>
+#include <map>
+#include <memory>
+#include <mutex>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -12,9 +14,10 @@
 
 namespace bookstore::catalogue {
 
-// An SQL statement over books, expanded for every combination of Filters so that each combination
-// has its own query plan and unset filters cost nothing. Immutable. Create it as a static constant,
-// because the returned statements refer to its strings.
+// An SQL statement over books, expanded on first use for each combination of Filters, so that each
+// has its own query plan and unset filters cost nothing. There are fewer than 400 combinations.
+// Thread-safe. Create it as a static constant, because the returned statements refer to its
+// strings.
 class FilteredStatement {
  public:
   // `sql` must contain the placeholder FILTERS (CHECKed), which is replaced by the " AND …"
@@ -26,16 +29,20 @@ class FilteredStatement {
   FilteredStatement(const std::function<std::string(bool filtered)>& sql,
                     std::string_view book_alias, int first_parameter);
 
-  postgres::Statement operator()(const Filters& filters) const { return {texts_[index(filters)]}; }
+  postgres::Statement operator()(const Filters& filters) const;
   // Appends the values of the set filters to `params`, which must hold the parameters before
   // `first_parameter`.
   static void add_params(const Filters& filters, std::vector<postgres::Param>& params);
 
  private:
-  static constexpr size_t kCombinations = 32;
-  static size_t index(const Filters& filters);
+  struct Expansions {
+    std::mutex mutex;
+    std::map<std::string, std::string> by_conditions;
+  };
 
-  std::array<std::string, kCombinations> texts_;
+  std::string unfiltered_sql_, filtered_sql_, book_alias_;
+  int first_parameter_;
+  std::unique_ptr<Expansions> expansions_ = std::make_unique<Expansions>();
 };
 
 }  // namespace bookstore::catalogue

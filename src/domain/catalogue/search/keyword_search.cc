@@ -3,12 +3,11 @@
 #include <algorithm>
 #include <numeric>
 
-#include "base/ids.h"
 #include "base/status.h"
-#include "catalogue/isbn.h"
 #include "catalogue/search/filter_sql.h"
 #include "catalogue/search/number_words.h"
 #include "catalogue/search/rank_fusion.h"
+#include "catalogue/search/trade_numbers.h"
 #include "catalogue/search/vocabulary.h"
 
 namespace bookstore::catalogue {
@@ -16,6 +15,11 @@ namespace {
 
 // Coverage that counts as complete. Below 1 to allow for floating-point rounding.
 constexpr double kFullCoverage = 0.99;
+// The number of best keyword matches that rank_series() compares with the series.
+constexpr size_t kSeriesRivalsMax = 10;
+constexpr size_t kSeriesCandidatesMax = 150;  // Per lookup.
+
+constexpr postgres::Statement kFoldQuery{"SELECT catalogue.fold($1) AS folded"};
 
 // Returns an SQL expression for a book's coverage of the query: the sum of the weights ($4) of the
 // terms ($3) that it matches.
@@ -53,11 +57,34 @@ const FilteredStatement& scoring_statement() {
   return statement;
 }
 
+// Finds books by id ($1) or by code ($2). A match of the id comes first, then the most specific
+// code, so that the add-on of a magazine selects its issue, and then new before used copies.
 const FilteredStatement& exact_match_statement() {
   static const FilteredStatement statement(
-      "SELECT b.book_id FROM catalogue.book b "
-      "WHERE (b.book_id = $1 OR b.isbn13 = $2) FILTERS ORDER BY b.book_id LIMIT 10",
-      "b", 3);
+      "SELECT b.book_id FROM ("
+      " SELECT unnest($1::text[]) AS book_id, 0 AS place UNION ALL "
+      " SELECT found.book_id, code.place FROM unnest($2::text[]) WITH ORDINALITY AS code(value, "
+      "place), "
+      "  LATERAL (SELECT book_id FROM catalogue.book WHERE isbn13 = code.value "
+      "   OR (barcodes <> '{}' AND catalogue.barcode_keys(barcodes) @> "
+      "ARRAY[catalogue.barcode_key(code.value)]) "
+      "   OFFSET 0) found) hit "
+      "JOIN catalogue.book b ON b.book_id = hit.book_id WHERE true FILTERS GROUP BY b.book_id "
+      "ORDER BY min(hit.place), b.condition <> 'new', b.book_id LIMIT $3",
+      "b", 4);
+  return statement;
+}
+
+// Returns the books $2, and up to $3 books for each tsquery in $1.
+const FilteredStatement& series_statement() {
+  static const FilteredStatement statement(
+      "SELECT book_id, catalogue.fold(title) AS title, catalogue.fold(series) AS series, volume, "
+      " catalogue.fold(array_to_string(authors, ' ')) AS authors, subtitle <> '' AS has_subtitle "
+      "FROM catalogue.book WHERE book_id = ANY($2::text[] || ARRAY("
+      " SELECT found.book_id FROM unnest($1::tsquery[]) AS lookup, LATERAL ("
+      "  SELECT b.book_id FROM catalogue.book b WHERE b.search @@ lookup FILTERS LIMIT $3) found)) "
+      "ORDER BY condition <> 'new', array_position($2::text[], book_id), book_id",
+      "b", 4);
   return statement;
 }
 
@@ -75,6 +102,7 @@ struct KeywordSearch::SearchContext {
   const Filters& filters;
   const base::Deadline deadline;
   const ParsedQuery parsed;
+  const std::string folded_query;
 };
 
 // Scores the books that match the tsquery `candidates` and merges them into `result`, keeping the
@@ -83,10 +111,16 @@ absl::StatusOr<double> KeywordSearch::score_candidates(SearchContext& context,
                                                        const TextMatch& match,
                                                        const std::string& candidates,
                                                        Result& result) {
+  std::vector<std::string> term_queries = match.term_queries;
+  std::vector<double> weights = match.weights;
+  if (!match.full_name.empty()) {
+    term_queries.push_back(match.full_name);
+    weights.push_back(1);
+  }
   std::vector<postgres::Param> params = {candidates,
                                          static_cast<int64_t>(kCandidatesMax),
-                                         match.term_queries,
-                                         match.weights,
+                                         term_queries,
+                                         weights,
                                          static_cast<int64_t>(kListDepth),
                                          context.query,
                                          match.any_term,
@@ -133,6 +167,45 @@ absl::Status KeywordSearch::retry_with_substitution(SearchContext& context, Resu
   return absl::OkStatus();
 }
 
+// Returns the books that may belong to the series that `terms` name, and the best of `matches`.
+absl::StatusOr<std::vector<SeriesCandidate>> KeywordSearch::find_series_candidates(
+    SearchContext& context, std::span<const QueryTerm> terms, std::span<const ScoredBook> matches) {
+  std::vector<SeriesCandidate> candidates;
+  const std::vector<std::string> lookups = plan_series_lookups(terms);
+  if (lookups.empty()) return candidates;
+  std::vector<std::string> rivals;
+  for (const ScoredBook& book : matches)
+    if (rivals.size() < kSeriesRivalsMax) rivals.push_back(book.id);
+  std::vector<postgres::Param> params = {lookups, rivals,
+                                         static_cast<int64_t>(kSeriesCandidatesMax)};
+  FilteredStatement::add_params(context.filters, params);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             context.connection.query(series_statement()(context.filters),
+                                                      std::move(params), context.deadline));
+  for (const postgres::Row& row : rows) {
+    candidates.push_back({row.text("book_id"), row.text("title"), row.text("authors"),
+                          row.text("series"), row.text("volume"), row.boolean("has_subtitle")});
+  }
+  return candidates;
+}
+
+absl::Status KeywordSearch::add_series_matches(SearchContext& context, Result& result) {
+  const std::vector<QueryTerm>& terms = context.parsed.terms;
+  BOOKSTORE_ASSIGN_OR_RETURN(auto candidates,
+                             find_series_candidates(context, terms, result.matches));
+  std::vector<std::string> found = rank_series(context.folded_query, terms, candidates);
+  if (found.empty()) {
+    const auto renamed = rename_by_first_volume(context.folded_query, terms, candidates);
+    BOOKSTORE_ASSIGN_OR_RETURN(candidates, find_series_candidates(context, renamed, {}));
+    std::string query;
+    for (const QueryTerm& term : renamed) query += term.text + " ";
+    found = rank_series(query, renamed, candidates);
+  }
+  result.exact_matches = put_first(std::move(result.exact_matches), found);
+  result.exact_matches.resize(std::min(result.exact_matches.size(), kListDepth));
+  return absl::OkStatus();
+}
+
 absl::StatusOr<KeywordSearch::Result> KeywordSearch::search(const std::string& query,
                                                             const Filters& filters,
                                                             base::Deadline deadline) {
@@ -153,29 +226,37 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
                                                                  base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool_.acquire(deadline));
   postgres::Batch batch(*lease);
-  const auto isbn = read_isbn(query);
-  const bool may_be_identifier = isbn || base::valid_book_id(query);
+  const TradeNumbers numbers = read_trade_numbers(query);
+  const bool may_be_identifier = !numbers.codes.empty();
   if (may_be_identifier) {
-    std::vector<postgres::Param> exact_params = {query, isbn.value_or("")};
+    std::vector<postgres::Param> exact_params = {numbers.ids, numbers.codes,
+                                                 static_cast<int64_t>(kListDepth)};
     FilteredStatement::add_params(filters, exact_params);
     batch.add(exact_match_statement()(filters), std::move(exact_params));
   }
   size_t expansion_index = 0;
-  if (!isbn)
+  if (!numbers.certain) {
     expansion_index = add_query_expansion(batch, query, filters.language.value_or(""), kTermsMax);
+    batch.add(kFoldQuery, {query});
+  }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto first, batch.run(deadline));
   Result result;
   if (may_be_identifier) result.exact_matches = ids(first[0]);
-  if (isbn) return result;
+  if (numbers.certain) return result;
 
-  SearchContext context{*lease, query, filters, deadline,
-                        read_query_expansion(first, expansion_index)};
+  SearchContext context{*lease,
+                        query,
+                        filters,
+                        deadline,
+                        read_query_expansion(first, expansion_index),
+                        first.back()[0].text("folded")};
   const TextMatch match = plan_text_match(context.parsed.terms, context.parsed.book_count,
                                           static_cast<int64_t>(kCandidatesMax));
   result.has_known_term = context.parsed.has_known_term();
   result.known_term_share = context.parsed.known_term_share();
   double coverage = 0;
-  for (const std::string* candidates : {&match.surname, &match.candidates, &match.rarest_term}) {
+  for (const std::string* candidates :
+       {&match.full_name, &match.surname, &match.candidates, &match.rarest_term}) {
     if (candidates->empty() || result.matches.size() == kListDepth) continue;
     if (candidates == &match.rarest_term && !result.matches.empty()) continue;
     BOOKSTORE_ASSIGN_OR_RETURN(const double lookup_coverage,
@@ -190,6 +271,7 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search_once(const std::stri
   } else {
     BOOKSTORE_RETURN_IF_ERROR(retry_with_substitution(context, result));
   }
+  BOOKSTORE_RETURN_IF_ERROR(add_series_matches(context, result));
   return result;
 }
 

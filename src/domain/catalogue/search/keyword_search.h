@@ -1,5 +1,6 @@
 #pragma once
 
+#include <span>
 #include <string>
 #include <vector>
 
@@ -7,6 +8,7 @@
 #include "base/deadline.h"
 #include "catalogue/search/filters.h"
 #include "catalogue/search/rank_fusion.h"
+#include "catalogue/search/series_match.h"
 #include "catalogue/search/text_match.h"
 #include "postgres/pool.h"
 
@@ -30,8 +32,10 @@ class KeywordSearch {
   explicit KeywordSearch(postgres::Pool& pool) : pool_(pool) {}
 
   struct Result {
-    std::vector<std::string> exact_matches;  // Books whose ISBN or id equals the query.
-    std::vector<ScoredBook> matches;         // Best first; at most kListDepth (rank_fusion.h).
+    // The books that the query identifies by id or number (trade_numbers.h), or by series and
+    // volume (series_match.h). Best first; at most kListDepth.
+    std::vector<std::string> exact_matches;
+    std::vector<ScoredBook> matches;  // Best first; at most kListDepth (rank_fusion.h).
     // Some query term is a stop word or occurs in a book without spelling correction.
     bool has_known_term = false;
     double known_term_share = 1;  // ParsedQuery::known_term_share() in vocabulary.h.
@@ -39,9 +43,10 @@ class KeywordSearch {
     // query was not corrected.
     std::string corrected_query;
   };
-  // Returns the books that match `query` and `filters`. An ISBN matches only the books with that
-  // ISBN. Other queries take two database round trips, plus one for a surname that is also a common
-  // term, one if no book contains all terms, and three for a name or title with one wrong term. If
+  // Returns the books that match `query` and `filters`. A standard number such as an ISBN matches
+  // only the books with that number. Other queries take three database round trips, plus one for a
+  // surname that is also a common term, one for initials, one for a series named by its first
+  // title, one if no book contains all terms, and three for a name or title with one wrong term. If
   // no term is known, retries with numbers spelled out, so that "1984" finds "Nineteen
   // Eighty-Four".
   absl::StatusOr<Result> search(const std::string& query, const Filters& filters,
@@ -54,6 +59,10 @@ class KeywordSearch {
   static absl::StatusOr<double> score_candidates(SearchContext& context, const TextMatch& match,
                                                  const std::string& candidates, Result& result);
   static absl::Status retry_with_substitution(SearchContext& context, Result& result);
+  static absl::StatusOr<std::vector<SeriesCandidate>> find_series_candidates(
+      SearchContext& context, std::span<const QueryTerm> terms,
+      std::span<const ScoredBook> matches);
+  static absl::Status add_series_matches(SearchContext& context, Result& result);
 
   postgres::Pool& pool_;
 };

@@ -260,6 +260,105 @@ TEST_F(KeywordSearchTest, FindsNewBookBeforeVocabularyRefresh) {
   EXPECT_THAT(search_ids("quux"), ElementsAre("new"));
 }
 
+TEST_F(KeywordSearchTest, FindsVolumeOfLongSeriesByFieldOrTitle) {
+  std::vector<Book> books;
+  for (int volume = 1; volume <= 170; ++volume) {
+    const std::string number = std::to_string(volume);
+    books.push_back(book("orbit-" + number, "Episode", "Lev Orn", "en", "space", ""));
+    books.back().series = "Orbit Café";
+    books.back().volume = number;
+  }
+  books.push_back(book("titled", "Eclipse (Orbit Café, #171)", "Lev Orn", "de", "space", ""));
+  books[0].title = "Lift-Off";
+  books.push_back(book("manga", "銀河食堂 03", "Uma Roy", "ja", "space", ""));
+  put(books);
+  for (const auto& [query, id] :
+       std::map<std::string, std::string>{{"orbit cafe", "orbit-1"},
+                                          {"lift off 2", "orbit-2"},
+                                          {"Orbit Café #169", "orbit-169"},
+                                          {"orbitt cafe vol. IX", "orbit-9"},
+                                          {"orn orbit cafe 171", "titled"},
+                                          {"銀河食堂 ３巻", "manga"}}) {
+    const auto ids = search(query).exact_matches;
+    ASSERT_FALSE(ids.empty()) << query;
+    EXPECT_EQ(ids[0], id) << query;
+    EXPECT_LE(ids.size(), kListDepth);
+  }
+  EXPECT_THAT(search("orbit cafe", {.language = "de"}).exact_matches, ElementsAre("titled"));
+  EXPECT_THAT(search_ids("171"), ElementsAre("titled"));
+}
+
+TEST_F(KeywordSearchTest, SharpSignBelongsOnlyToSingleLetter) {
+  put({book("sharp", "C# in Brief", "Uma Roy", "en", "computing", ""),
+       book("tag", "#Harvest", "Uma Roy", "en", "farming", "")});
+  EXPECT_THAT(search_ids("c#"), ElementsAre("sharp"));
+  EXPECT_THAT(search_ids("harvest"), ElementsAre("tag"));
+  EXPECT_EQ(search("harvest").corrected_query, "");
+}
+
+TEST_F(KeywordSearchTest, FindsBookByEachTradeField) {
+  Book full = book("full", "Tides", "Ida Falk", "en", "nature", "");
+  full.subtitle = "A Lunar Almanac";
+  full.other_titles = {"Gezeiten"};
+  full.series = "Shorelines";
+  full.contributors = {{"Noor Haddad", Role::kTranslator}};
+  full.publisher = "Pelorus Press";
+  full.binding = Binding::kHardcover;
+  full.condition = Condition::kGood;
+  full.condition_note = "Signed";
+  put({full});
+  for (const char* query :
+       {"almanac", "gezeiten", "shorelines", "haddad", "pelorus", "hardcover", "used", "signed"})
+    EXPECT_THAT(search_ids(query), ElementsAre("full")) << query;
+}
+
+TEST_F(KeywordSearchTest, ScannedCodeFindsMostSpecificBookFirstAndNewBeforeUsed) {
+  std::vector<Book> books;
+  for (const char* id : {"a-used", "issue-1", "issue-2", "journal"})
+    books.push_back(book(id, "Scanned", "Uma Roy", "en", "comics", ""));
+  books[0].isbn13 = "9780441013593";
+  books[0].condition = Condition::kGood;
+  books[0].barcodes = {"Shelf-0042"};
+  books[1].barcodes = {"03600029145200111"};
+  books[2].barcodes = {"036000291452 00211"};
+  books[3].barcodes = {"0317-8471"};
+  put(books);
+  EXPECT_THAT(search("]E3978044101359350999").exact_matches, ElementsAre("dune", "a-used"));
+  EXPECT_THAT(search("SHELF0042").exact_matches, ElementsAre("a-used"));
+  EXPECT_THAT(search("03600029145200211").exact_matches, ElementsAre("issue-2", "issue-1"));
+  EXPECT_THAT(search("0036000291452").exact_matches, ElementsAre("issue-1", "issue-2"));
+  EXPECT_THAT(search("977031784700105").exact_matches, ElementsAre("journal"));
+  EXPECT_THAT(search("ISSUE-1").exact_matches, ElementsAre("issue-1"));
+}
+
+TEST_F(KeywordSearchTest, InitialsThatSpellStopWordIdentifyAuthor) {
+  put({book("initials", "A Long Winter in the Hills", "A. S. Marlow", "en", "novel", ""),
+       book("joined", "A Long Summer in the Hills", "TJ Marlow", "en", "novel", ""),
+       book("other", "Marlow", "Ida Marlow", "en", "novel", "")});
+  EXPECT_EQ(search_ids("as marlow").at(0), "initials");
+  EXPECT_EQ(search_ids("t. j. marlow").at(0), "joined");
+}
+
+TEST_F(KeywordSearchTest, FindsSurnameInOtherTransliterations) {
+  const std::map<std::string, std::vector<std::string>> spellings = {
+      {"Pushkin", {"Puschkin", "Pouchkine", "Puszkin", "Пушкин"}},
+      {"Solzhenitsyn", {"Solschenizyn", "Soljenitsyne", "Solženicyn"}},
+      {"Tsvetaeva", {"Zwetajewa", "Цветаева"}},
+      {"Turgenjew", {"Turgenev", "Tourgueniev"}},
+      {"Шолохов", {"Sholokhov", "Scholochow", "Cholokhov", "Sjolochov"}}};
+  std::vector<Book> books;
+  for (const auto& [name, others] : spellings)
+    books.push_back(book("name-" + std::to_string(books.size()), "Works", name, "en", "x", ""));
+  put(books);
+  for (const Book& wanted : books) {
+    for (const std::string& query : spellings.at(wanted.authors[0]))
+      EXPECT_THAT(search_ids(query), ElementsAre(wanted.id)) << query;
+  }
+  EXPECT_EQ(search("Pouchkine").corrected_query, "pushkin");
+  put({book("english", "Works", "Turgenev", "en", "x", "")});
+  EXPECT_THAT(search_ids("turgenev"), testing::UnorderedElementsAre("english", "name-3"));
+}
+
 TEST_F(KeywordSearchTest, SpecialCharactersAndLongQueriesDoNotFail) {
   for (const char* query : {"'", "\\", "!!! ???", "a & b | !c", "(", "'' OR 1=1", ":*", "\"", "the",
                             "%_", "<->", "a:b:c", "\xF0\x9F\x98\x80", "0", "--"}) {

@@ -15,12 +15,12 @@ namespace bookstore::catalogue {
 
 // Number of top results taken from each retrieval method. Pagination ends after them.
 inline constexpr size_t kListDepth = 50;
-// Maximum length of a fused ranking: both lists plus an exact id or ISBN match.
-inline constexpr size_t kResultsMax = 2 * kListDepth + 1;
+// Maximum length of a fused ranking: both lists plus the exact matches.
+inline constexpr size_t kResultsMax = 3 * kListDepth;
 
 // A search hit. For semantic search, the score is the cosine similarity. For keyword search, it is
 // the weighted fraction of the query terms that the book contains (0 to 1), plus up to 0.2 for a
-// similar title, plus 1 for an exact title or author match.
+// similar title, plus 1 for an exact title or author match, plus 1 for a name with initials.
 struct ScoredBook {
   std::string id;
   double score = 0;
@@ -57,7 +57,7 @@ struct SimilarityThresholds {
 
 // The results of each retrieval method for one query, best first.
 struct SearchLists {
-  std::vector<std::string> exact_matches;  // By id or ISBN.
+  std::vector<std::string> exact_matches;  // By id, number or series; at most kListDepth.
   std::vector<ScoredBook> keyword;
   std::optional<std::vector<ScoredBook>> semantic;  // nullopt if vector search was unavailable.
   bool semantic_complete = true;                    // False while some books have no vector.

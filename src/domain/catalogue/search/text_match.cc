@@ -10,6 +10,7 @@ namespace {
 constexpr double kRelativeSimilarityMin = 0.88;
 // A term in more than this fraction of all books is not selective and is slow to look up.
 constexpr double kCommonTermFraction = 0.2;
+constexpr size_t kInitialsMax = 3;  // Letters of a stop word that may be part of a name.
 
 // A query term with its selected expansions and statistics.
 struct WeightedTerm {
@@ -19,15 +20,6 @@ struct WeightedTerm {
   double idf = 0;
   double similarity = 0;
 };
-
-std::string lexeme(std::string_view word) {
-  std::string text = "'";
-  for (const char c : word) {
-    if (c == '\'' || c == '\\') text += c;
-    text += c;
-  }
-  return text + "'";
-}
 
 double idf(int64_t document_frequency, int64_t book_count) {
   const auto count = static_cast<double>(std::max<int64_t>(book_count, 1));
@@ -43,7 +35,7 @@ WeightedTerm weigh_term(const QueryTerm& word, int64_t book_count,
   int64_t most_common = 0;
   for (const Expansion& expansion : word.expansions) {
     if (expansion.similarity < relative_similarity_min * term.similarity) continue;
-    term.lexemes.push_back(lexeme(expansion.word));
+    term.lexemes.push_back(quote_lexeme(expansion.word));
     term.tsquery += (term.tsquery.empty() ? "" : " | ") + term.lexemes.back();
     term.matches_max += expansion.document_frequency;
     most_common = std::max(most_common, expansion.document_frequency);
@@ -97,7 +89,28 @@ void set_author_query(TextMatch& match, std::span<const WeightedTerm> weighted_t
     match.author += (match.author.empty() ? "" : " & ") + restrict_to_field(term, ":B");
 }
 
+std::string full_name_query(std::span<const QueryTerm> terms) {
+  if (terms.size() > kNameTermsMax || significant_terms(terms).size() == terms.size()) return "";
+  std::string tsquery;
+  for (const QueryTerm& term : terms) {
+    if (term.expansions.empty() ||
+        (term.stop_word && (term.text.size() > kInitialsMax || term.text == "the")))
+      return "";
+    tsquery += (tsquery.empty() ? "" : " & ") + restrict_to_field(weigh_term(term, 1), ":B");
+  }
+  return tsquery;
+}
+
 }  // namespace
+
+std::string quote_lexeme(std::string_view word) {
+  std::string text = "'";
+  for (const char c : word) {
+    if (c == '\'' || c == '\\') text += c;
+    text += c;
+  }
+  return text + "'";
+}
 
 TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t book_count,
                           int64_t candidates_max) {
@@ -127,6 +140,7 @@ TextMatch plan_text_match(std::span<const QueryTerm> terms, int64_t book_count,
   if (by_frequency.empty()) return match;
   match.any_term = join(by_frequency, " | ");
   set_author_query(match, weighted_terms);
+  match.full_name = full_name_query(terms);
   if (weighted_terms.size() == 1) {
     // Also matches as a surname, because a stem such as "shakespear" may be indexed only as one.
     match.term_queries[0] += " | " + match.author;

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <span>
 #include <string>
+#include <string_view>
 #include <vector>
 
 namespace bookstore::catalogue {
@@ -36,7 +37,13 @@ struct TextMatch {
   // Set if the query is a surname that is also a common term. It is looked up first, because the
   // limit on `candidates` could exclude that author's books.
   std::string surname;
+  // Set if the query has short stop words, which may be initials ("el james") or particles ("de
+  // witt"). Matches if the authors' names contain them and all other terms.
+  std::string full_name;
 };
+
+// Returns `word` as a quoted tsquery lexeme.
+std::string quote_lexeme(std::string_view word);
 
 // Plans the search for `terms` in a catalogue of `book_count` books.
 //

@@ -25,7 +25,8 @@ namespace {
 // equal it or one of its stems. A term without such a match expands to words with similar spelling;
 // if it is the last term, which may be incomplete, it also expands to words that start with it. The
 // query's language is detected as the one with the most stop words among its short terms, with
-// English winning ties.
+// English winning ties. Other transliterations of a surname (catalogue.name_key()) are added for an
+// unknown term, and for a known one with a Slavic ending. In them, "j" may also be a fricative.
 constexpr postgres::Statement kExpandQuery{
     "WITH term AS MATERIALIZED ("
     " SELECT lexeme AS word, positions[1] AS place "
@@ -69,7 +70,18 @@ constexpr postgres::Statement kExpandQuery{
     "FROM stemmed a LEFT JOIN LATERAL (" NEAR_WORDS("a.word") " AND cardinality(a.detected) > 0 "
     " ORDER BY similarity DESC, w.books DESC, w.word LIMIT 8) near ON true "
     "WHERE NOT EXISTS (SELECT FROM known k WHERE k.term = a.word) "
-    "ORDER BY place, similarity DESC, word"};
+    "UNION ALL "
+    "SELECT a.word, a.place, false, name.word, name.books, false, false, 0.9, "
+    " (SELECT stems <> 'english'::regconfig FROM detected) "
+    "FROM stemmed a CROSS JOIN LATERAL ("
+    " SELECT w.word, w.books FROM catalogue.word s "
+    " JOIN catalogue.word w ON w.word COLLATE \"C\" = substr(s.word, 2) "
+    " WHERE s.word ~ '^@[^@]' AND w.word <> a.word AND catalogue.name_key(s.word) = ANY(ARRAY["
+    "  catalogue.name_key(a.word), catalogue.name_key(replace(a.word, 'j', 'zh'))]) "
+    " ORDER BY w.books DESC, w.word LIMIT 4) name "
+    "WHERE length(a.word) > 4 AND cardinality(a.detected) > 0 AND (a.word ~ '([eo](v|w|ff)a?|sk[iy][ijy]?|sto[ijy])$' "
+    " OR NOT EXISTS (SELECT FROM known k WHERE k.term = a.word)) "
+    "ORDER BY place, guess, similarity DESC, word"};
 
 constexpr postgres::Statement kBookCount{
     "SELECT books FROM catalogue.word WHERE word COLLATE \"C\" = ''"};
@@ -184,7 +196,13 @@ ParsedQuery read_query_expansion(const std::vector<postgres::Result>& results, s
     if (row.is_null("word")) continue;
     QueryTerm& word = parsed.terms.back();
     if (row.boolean("guess")) {
-      candidates.push_back(read_correction(word.text, row));
+      Expansion correction = read_correction(word.text, row);
+      if (std::ranges::find(candidates, correction.word, &Expansion::word) == candidates.end())
+        candidates.push_back(std::move(correction));
+    } else if (const double similarity = row.real("similarity"); similarity < 1) {
+      // A transliteration competes with the spelling corrections of an unknown term.
+      (word.expansions.empty() ? candidates : word.expansions)
+          .push_back({row.text("word"), row.int64("books"), similarity});
     } else {
       word.expansions.push_back({row.text("word"), row.int64("books"), 1});
     }

@@ -71,6 +71,7 @@ json::Array lines(const orders::Order& order) {
     json::Object object;
     object["book_id"] = line.book_id;
     object["title"] = line.title;
+    if (line.condition != "new") object["condition"] = line.condition;
     object["quantity"] = line.quantity;
     object["unit_price"] = money(unit);
     object["total"] = money(base::multiply(unit, line.quantity).value_or(unit));

@@ -300,6 +300,8 @@ Work work_of(const Book& book) {
   Work work;
   work.title = split_words(std::u32string_view(text).substr(0, end));
   work.subtitle = split_words(std::u32string_view(text).substr(end + mark));
+  if (work.subtitle.empty()) work.subtitle = folded_words(book.subtitle);
+  work.isbn13 = book.isbn13;
   const Words whole = work.title;
   drop_edition(work.title);
   if (work.title.empty()) work.title = whole;
@@ -314,12 +316,13 @@ Work work_of(const Book& book) {
       if (name.size() > 2) work.author_words.push_back(name);
   }
   std::ranges::sort(work.first_author);
-  work.position = parse_series(book.title);
+  work.position = series_position(book);
   work.contents = contents_of(work, split_words(folded));
   return work;
 }
 
 bool same_work(const Work& a, const Work& b) {
+  if (!a.isbn13.empty() && a.isbn13 == b.isbn13) return true;
   if (a.title.empty() || b.title.empty()) return false;
   const bool has_set = std::max(a.contents, b.contents) >= Work::Contents::kNamed;
   if (std::max(a.contents, b.contents) == Work::Contents::kOneWork && a.key != b.key) return false;

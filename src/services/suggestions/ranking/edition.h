@@ -13,6 +13,7 @@ namespace bookstore::suggestions {
 // The catalogue has no such field and lists a paperback and a hardback as separate books. Used to
 // avoid recommending another edition of the same work, or a set that contains it.
 struct Work {
+  std::string isbn13;  // Empty if unknown.
   // Words of the title, without leading article, edition or series.
   std::vector<std::string> title;
   // `title` in a form that is equal for more editions, such as "1984" and "Nineteen Eighty-Four".
@@ -35,6 +36,7 @@ struct Work {
 Work work_of(const Book& book);
 
 // Returns true if an owner of one book already has some or all of the other. Symmetric.
+// - Offers of one ISBN match, whatever their titles.
 // - Editions match: "The Hobbit", "The Annotated Hobbit" and "Der Hobbit". Volumes of a
 //   series do not, nor do editions with different titles.
 // - A set or omnibus matches the books in it: "Animal Farm / 1984" and "1984", or "#1-3" and "#2".

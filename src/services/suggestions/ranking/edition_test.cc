@@ -113,5 +113,21 @@ TEST(Edition, HandlesMalformedAndNonLatinTitles) {
   EXPECT_TRUE(same("三体", "三体 (Deluxe Edition)"));
 }
 
+TEST(Edition, OffersOfOneIsbnAreSameWorkWhateverTheirTitles) {
+  const Work fresh = work_of({.title = "Tides", .isbn13 = "9780306406157"});
+  EXPECT_TRUE(same_work(fresh, work_of({.title = "Signed copy", .isbn13 = "9780306406157"})));
+  EXPECT_FALSE(same_work(fresh, work_of({.title = "Signed copy"})));
+}
+
+TEST(Edition, SeriesFieldsDistinguishAndOrderVolumes) {
+  const Book first{
+      .title = "Charts", .authors = {"Mara Lind"}, .series = "The Charts", .volume = "1"};
+  Book second = first;
+  second.volume = "2";
+  EXPECT_FALSE(same_work(work_of(first), work_of(second)));
+  EXPECT_TRUE(is_next_volume(second, first));
+  EXPECT_TRUE(is_next_volume({.title = "Reefs (Charts, #3)", .authors = {"Mara Lind"}}, second));
+}
+
 }  // namespace
 }  // namespace bookstore::suggestions

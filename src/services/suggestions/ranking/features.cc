@@ -32,7 +32,7 @@ class AnchorIndex {
       // A past purchase that is also in the cart counts as a cart book.
       Entry& entry = by_id_[anchor.book.id];
       if (entry.anchor == nullptr || !anchor.owned)
-        entry = {&anchor, recency_of(anchor), parse_series(anchor.book.title)};
+        entry = {&anchor, recency_of(anchor), series_position(anchor.book)};
     }
     for (const auto& [id, entry] : by_id_) {
       for (const std::string& author : entry.anchor->book.authors)
@@ -96,7 +96,7 @@ void add_purchase_features(const AnchorIndex& anchors, Evidence& evidence) {
 void add_author_features(const AnchorIndex& anchors, Evidence& evidence) {
   const auto entries = anchors.by_authors_of(evidence.candidate->book);
   if (entries.empty()) return;
-  const SeriesPosition position = parse_series(evidence.candidate->book.title);
+  const SeriesPosition position = series_position(evidence.candidate->book);
   Features& features = evidence.features;
   features[kSameAuthor] = 1;
   for (const AnchorIndex::Entry* entry : entries) {

@@ -5,31 +5,26 @@
 #include <string_view>
 #include <vector>
 
+#include "catalogue/series.h"
 #include "suggestions/book.h"
 
-// Reads series from titles, because the catalogue has no such field. All functions are pure.
+// Reads the series of a book from its series field or its title. All functions are pure.
 namespace bookstore::suggestions {
 
-// The volume numbers of a book. They differ for a set ("#1-3") and may be fractional ("#3.5").
-struct Volumes {
-  double first = 0, last = 0;
-};
-
-struct SeriesEntry {
-  std::string name;                // Lowercase, without a leading "the" or a trailing "series".
-  std::optional<Volumes> volumes;  // Nullopt if the number may not be a volume, as in "Henry IV".
-  // The series is given in brackets, so it is certain. "Apollo 13" only resembles a volume.
-  bool bracketed = false;
-};
+using catalogue::SeriesEntry;
+using catalogue::Volumes;
 
 struct SeriesPosition {
   std::vector<SeriesEntry> entries;  // "Mort (Death, #1; Discworld, #4)" has two.
   std::string title_prefix;  // The first two words in lowercase, or "" if there are fewer than 3.
 };
 
-// Recognises numbered titles, such as "Caliban's War (The Expanse, #2)", "Caliban's War (Book Two
-// of the Expanse)", "Berserk 3", "Berserk, Vol. 3: Subtitle" and "Earthsea, Books 1-3".
+// Returns the series_in_title() and the prefix of a title.
 SeriesPosition parse_series(const std::string& title);
+
+// Like parse_series(), but the book's series field comes first. It replaces what the title states
+// about the same series, and any entry that only resembles a volume.
+SeriesPosition series_position(const Book& book);
 
 // Returns the name of the first series in a title, or "" if there is none.
 std::string series_of(const std::string& title);

@@ -35,7 +35,7 @@ constexpr double kLaterVolumeFactor = 0.7;  // A reader starts another series wi
 
 struct Profile {
   explicit Profile(const Book& of)
-      : book(of), position(parse_series(of.title)), subjects(classify(of.subjects)) {}
+      : book(of), position(series_position(of)), subjects(classify(of.subjects)) {}
 
   const Book& book;
   SeriesPosition position;

@@ -13,7 +13,7 @@ namespace bookstore::suggestions {
 //
 // The parts are title and authors, subjects, and description. Lists are joined by ", " and parts by
 // ". "; empty parts are omitted. The description comes last, so that truncation to the model's 256
-// tokens affects it first.
+// tokens affects it first. A subtitle and a series extend the title: "Title: Subtitle (Series)".
 std::string book_text(const Book& book);
 
 // Returns the XXH3-64 of `text` as 16 hex digits. It is stored with each embedding to detect

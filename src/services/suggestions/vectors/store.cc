@@ -25,7 +25,8 @@ constexpr postgres::Statement kPgvector{
     "SELECT extversion FROM pg_extension WHERE extname = 'vector'"};
 
 constexpr postgres::Statement kPending{
-    "SELECT b.book_id, b.title, b.authors, b.subjects, b.description, b.revision, "
+    "SELECT b.book_id, b.title, b.authors, b.subjects, "
+    " b.isbn13, b.subtitle, b.series, b.volume, b.description, b.revision, "
     " coalesce(e.text_hash, '') AS stored_hash "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
@@ -107,7 +108,8 @@ constexpr postgres::Statement kMostVectors{
     "ORDER BY count(*) DESC, model_revision = $1 DESC, model_revision LIMIT 1"};
 
 constexpr postgres::Statement kAnchors{
-    "SELECT b.book_id, b.title, b.authors, b.subjects, e.book_id IS NOT NULL AS indexed, "
+    "SELECT b.book_id, b.title, b.authors, b.subjects, "
+    " b.isbn13, b.subtitle, b.series, b.volume, e.book_id IS NOT NULL AS indexed, "
     " octet_length(b.description) AS description_bytes "
     "FROM catalogue.published_books b "
     "LEFT JOIN suggestions.book_embedding e ON e.book_id = b.book_id AND e.model_revision = $1 "
@@ -132,7 +134,8 @@ std::string neighbour_sql(const std::string& model_revision, const char* distanc
       "  WHERE e.model_revision = ",
       revision, " AND s.free > 0 AND e.book_id <> ALL($2::text[]) ORDER BY ", distance,
       " LIMIT $3) n) "
-      "SELECT b.book_id, b.title, b.authors, b.subjects, s.free, "
+      "SELECT b.book_id, b.title, b.authors, b.subjects, "
+      " b.isbn13, b.subtitle, b.series, b.volume, s.free, "
       " octet_length(b.description) AS description_bytes, "
       // Both arrays are in the order of the materialised rows.
       " ARRAY(SELECT book_id FROM anchor) AS anchor_ids, "
@@ -168,7 +171,15 @@ std::optional<Version> parse_version(const std::string& text) {
 }  // namespace
 
 Book read_book(const postgres::Row& row) {
-  return {row.text("book_id"), row.text("title"), row.texts("authors"), row.texts("subjects"), ""};
+  return {.id = row.text("book_id"),
+          .title = row.text("title"),
+          .authors = row.texts("authors"),
+          .subjects = row.texts("subjects"),
+          .description = "",
+          .isbn13 = row.maybe_text("isbn13").value_or(""),
+          .subtitle = row.text("subtitle"),
+          .series = row.text("series"),
+          .volume = row.text("volume")};
 }
 
 absl::Status Store::check_pgvector(const std::string& accepted, base::Deadline deadline) {

@@ -19,7 +19,8 @@
 
 namespace bookstore::suggestions {
 
-// Reads the columns book_id, title, authors and subjects. The description stays empty.
+// Reads the columns book_id, title, authors, subjects, isbn13, subtitle, series and volume. The
+// description stays empty.
 Book read_book(const postgres::Row& row);
 
 // Stores the book embeddings of one model revision in PostgreSQL (schema `suggestions`, pgvector).

@@ -1,13 +1,15 @@
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
+#include <fstream>
 
-#include "absl/strings/str_join.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "catalogue/import/import.h"
-#include "catalogue/import/text_encoding.h"
+#include "catalogue/files/import_file.h"
+#include "catalogue/files/report_json.h"
 #include "catalogue/price.h"
+#include "cli/catalogue/import_report_text.h"
 #include "cli/commands.h"
 #include "cli/operators/record_command.h"
 #include "suggestions/vectors/vector_loader.h"
@@ -32,8 +34,6 @@ std::string format_summary(const suggestions::LoadedVectors& loaded) {
   return text;
 }
 
-// Maximum lines printed per list; the rest are only counted.
-constexpr size_t kShownMax = 50;
 // File times are rounded down to the last kernel tick. Adding one tick keeps a sale made just
 // before the file was written from appearing to be later.
 constexpr base::DurationMs kTickMs = 10;
@@ -43,62 +43,22 @@ void print_warning(const std::string& message) {
   std::fprintf(stderr, "%s\n", message.c_str());
 }
 
-// Prints the first kShownMax items and the number of remaining ones.
-template <class Item, class ToLine>
-void print_list(const std::vector<Item>& items, terminal::Console& console, ToLine to_line) {
-  const size_t shown = std::min(items.size(), kShownMax);
-  for (size_t i = 0; i < shown; ++i) console.line(to_line(items[i]));
-  if (items.size() > shown) console.line("and " + std::to_string(items.size() - shown) + " more");
-}
-
-void print_report(const catalogue::ImportReport& report, const ImportOptions& options,
-                  base::WallMs counted_at_ms, terminal::Console& console) {
-  if (options.dry_run) {
-    print_list(report.changes, console, [](const std::string& change) { return change; });
-    print_list(report.recounts, console, [](const catalogue::Recount& book) {
-      return book.book_id + ": " + std::to_string(book.available_before) + " for sale now, " +
-             std::to_string(book.available_after) + " after this count";
-    });
+absl::StatusOr<catalogue::SourceOptions> import_source_options(const ImportOptions& options,
+                                                               const base::Clock& clock) {
+  const auto currency = catalogue::read_currency(options.currency);
+  if (!options.currency.empty() && !currency)
+    return absl::InvalidArgumentError("--currency must be an ISO 4217 code such as EUR");
+  const auto country = catalogue::read_country(options.country);
+  if (!options.country.empty() && !country)
+    return absl::InvalidArgumentError("--country must be a two-letter code such as DE");
+  catalogue::SourceOptions source{currency.value_or(""), country.value_or(""), clock.wall_ms()};
+  for (const std::string& text : options.mapping) {
+    const auto mapping = catalogue::read_mapping(text);
+    if (!mapping)
+      return absl::InvalidArgumentError("--map " + text + ": must have the form COLUMN=FIELD");
+    source.mapping.push_back(*mapping);
   }
-  print_list(report.bad_lines, console, [&](const catalogue::BadLine& bad) {
-    return options.file.string() + ":" + std::to_string(bad.line) + ": " + bad.reason +
-           (bad.book.empty() ? "" : " (" + bad.book + ")");
-  });
-  if (!report.recounts.empty()) {
-    const size_t books = report.recounts.size();
-    console.line(std::to_string(books) + (books == 1 ? " book" : " books") +
-                 " recounted, minus sales since " + terminal::format_local_time(counted_at_ms) +
-                 (options.counted_at.empty() ? ", when the file was written (--counted-at)" : ""));
-  }
-  if (report.outdated_counts > 0) {
-    console.line(std::to_string(report.outdated_counts) +
-                 (report.outdated_counts == 1 ? " book keeps its" : " books keep their") +
-                 " newer stock count (use --recount to override)");
-  }
-  if (report.repeated_counts > 0) {
-    console.line(
-        std::to_string(report.repeated_counts) +
-        (report.repeated_counts == 1 ? " book has" : " books have") +
-        " the same quantity as in the last import; stock left unchanged (use --recount to apply "
-        "it as a new count)");
-  }
-  if (report.removed > 0) {
-    console.line(
-        std::to_string(report.removed) + (report.removed == 1 ? " book" : " books") +
-        " not in the file: " + (options.dry_run ? "would be removed" : "removed from sale"));
-  } else if (options.remove_missing && !report.bad_lines.empty()) {
-    console.line("--only removed nothing, because rejected lines may contain books to keep");
-  }
-  if (report.covers_queued > 0 && !options.dry_run) {
-    console.line(
-        std::to_string(report.covers_queued) + (report.covers_queued == 1 ? " cover" : " covers") +
-        " to fetch: the platform downloads covers in the background; './bookstore logs' shows "
-        "cover_download_failed for each unusable one");
-  }
-  console.line(std::to_string(report.inserted) + " new, " + std::to_string(report.changed) +
-               " changed, " + std::to_string(report.unchanged) + " unchanged, " +
-               std::to_string(report.bad_lines.size()) + " rejected" +
-               (options.dry_run ? "; dry run: nothing was changed" : ""));
+  return source;
 }
 
 absl::StatusOr<base::WallMs> time_of_count(const ImportOptions& options, const base::Clock& clock) {
@@ -160,49 +120,76 @@ absl::StatusOr<std::vector<LabelledLoader>> open_loaders(const ImportOptions& op
   return loaders;
 }
 
+absl::Status compute_import_vectors(const std::vector<LabelledLoader>& loaders,
+                                    terminal::Console& console) {
+  for (const LabelledLoader& model : loaders) {
+    const auto loaded =
+        model.loader->run([&](const base::Progress& progress) { console.progress(progress); });
+    console.end_progress();
+    if (!loaded.ok()) return loaded.status();
+    console.line(model.label + format_summary(*loaded));
+  }
+  return absl::OkStatus();
+}
+
+// Imports the file and records that in the audit log. An error names the file.
+absl::StatusOr<catalogue::ImportReport> run_import(const ImportOptions& options,
+                                                   const catalogue::SourceOptions& source,
+                                                   base::WallMs counted_at_ms, postgres::Pool& pool,
+                                                   terminal::Console& console) {
+  std::ifstream input(options.file, std::ios::binary);
+  if (!input) return base::file_error("open", options.file);
+  if (input.peek(); input.bad()) return base::file_error("read", options.file);
+  std::error_code no_size;
+  const uint64_t size_bytes = std::filesystem::file_size(options.file, no_size);
+  auto report =
+      catalogue::import_file(input, no_size ? 0 : size_bytes, source, pool, pool.clock(),
+                             {.counted_at_ms = counted_at_ms,
+                              .recount = options.recount,
+                              .dry_run = options.dry_run,
+                              .remove_missing = options.remove_missing},
+                             [&](const base::Progress& progress) { console.progress(progress); });
+  console.end_progress();
+  if (!options.dry_run) {
+    record_command(pool.conninfo(), "catalogue.import", "",
+                   report.ok() && report->read_error.empty());
+  }
+  if (report.ok()) return report;
+  return absl::Status(
+      report.status().code(),
+      options.file.string() + ": " + catalogue::displayable(base::str(report.status().message())));
+}
+
 }  // namespace
 
 int import_file(const ImportOptions& options) {
   const base::SystemClock clock;
-  const std::string file = options.file.string();
-  auto bytes = base::read_file(options.file, /*max_bytes=*/size_t{4} << 30);
-  if (!bytes.ok()) return terminal::fail(bytes.status());
-  const catalogue::DecodedText decoded = catalogue::decode_text(*std::move(bytes));
-  if (!decoded.error.empty()) return terminal::fail(file + ": " + decoded.error);
-  if (!decoded.warning.empty()) print_warning(file + ": " + decoded.warning);
+  if (access(options.file.c_str(), R_OK) != 0)
+    return terminal::fail(base::file_error("open", options.file));
   const auto counted_at_ms = time_of_count(options, clock);
   if (!counted_at_ms.ok()) return terminal::fail(counted_at_ms.status());
-  const auto currency = catalogue::read_currency(options.currency);
-  if (!options.currency.empty() && !currency)
-    return terminal::fail("--currency must be an ISO 4217 code such as EUR");
+  const auto source = import_source_options(options, clock);
+  if (!source.ok()) return terminal::fail(source.status());
   const auto platform = target(options);
   if (!platform.ok()) return terminal::fail(platform.status());
   postgres::Pool pool({.conninfo = platform->database, .connections_max = 2}, clock);
-  terminal::Console console(stdout);
-  const auto show = [&console](const base::Progress& progress) { console.progress(progress); };
+  terminal::Console console(options.as_json ? stderr : stdout);
   const auto loaders = open_loaders(options, *platform, pool);
   if (!loaders.ok()) return terminal::fail(loaders.status());
-  const auto report = catalogue::import_csv(decoded.text, pool, clock, show,
-                                            {.counted_at_ms = *counted_at_ms,
-                                             .recount = options.recount,
-                                             .dry_run = options.dry_run,
-                                             .remove_missing = options.remove_missing,
-                                             .currency = currency.value_or("")});
-  if (!options.dry_run) record_command(platform->database, "catalogue.import", "", report.ok());
-  if (!report.ok()) return terminal::fail(file + ": " + base::str(report.status().message()));
-  if (!report->ignored_columns.empty())
-    print_warning(file + ": ignored columns: " + absl::StrJoin(report->ignored_columns, ", "));
-  absl::Status computed;
-  for (const LabelledLoader& model : *loaders) {
-    const auto loaded = model.loader->run(show);
-    console.end_progress();
-    if (loaded.ok()) console.line(model.label + format_summary(*loaded));
-    computed = loaded.status();
-    if (!computed.ok()) break;
+  const auto report = run_import(options, *source, *counted_at_ms, pool, console);
+  if (!report.ok()) return terminal::fail(base::str(report.status().message()));
+  if (options.as_json) {
+    terminal::Console(stdout).line(
+        json::write(catalogue::import_report_json(*report, options.dry_run, SIZE_MAX)));
+  } else {
+    print_import_report(*report, options, *counted_at_ms, console);
   }
-  print_report(*report, options, *counted_at_ms, console);
+  print_import_warnings(*report, options);
+  if (!report->read_error.empty()) return 1;
+  // After the report, because this takes far longer and the books are already on sale.
+  const absl::Status computed = compute_import_vectors(*loaders, console);
   if (!computed.ok()) return terminal::fail(computed);
-  return report->bad_lines.empty() ? 0 : 1;
+  return report->complete() ? 0 : 1;
 }
 
 }  // namespace bookstore::cli

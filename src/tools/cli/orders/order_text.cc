@@ -256,8 +256,11 @@ std::vector<std::vector<terminal::Cell>> order_lines(const json::Value& order) {
   const json::Value* lines = at(order, "/lines");
   if (lines == nullptr || !lines->is_array()) return rows;
   for (const json::Value& line : lines->get_array()) {
+    std::string title = text_of(at(line, "/title"));
+    if (const json::Value* condition = at(line, "/condition"))
+      title += " (condition: " + text_of(condition) + ")";
     rows.push_back({{text_of(at(line, "/book_id"))},
-                    {text_of(at(line, "/title"))},
+                    {title},
                     {text_of(at(line, "/quantity"))},
                     {money_of(at(line, "/unit_price"))},
                     {money_of(at(line, "/total"))}});

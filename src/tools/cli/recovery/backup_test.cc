@@ -7,7 +7,7 @@
 
 #include "base/file.h"
 #include "base/status.h"
-#include "catalogue/import/import.h"
+#include "catalogue/files/import_file.h"
 #include "cli/recovery/backup_command.h"
 #include "cli/recovery/restore_command.h"
 #include "crypto/platform_key.h"
@@ -46,7 +46,7 @@ class BackupTest : public testing::Test {
     value(url(), "SELECT orders.remember_key_check('" + check_value + "') AS value");
     value(url(), kCompletedOrder);
     const std::string books = *base::read_file(BOOKSTORE_SOURCE_DIR "/data/catalogue.csv");
-    ASSERT_TRUE(catalogue::import_csv(books, live_->pool(), context_.clock, [](auto&) {}).ok());
+    ASSERT_TRUE(catalogue::import_text(books, live_->pool(), context_.clock).ok());
   }
   ~BackupTest() override { fs::remove_all(root_); }
 

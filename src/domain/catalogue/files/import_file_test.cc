@@ -1,7 +1,8 @@
-#include "catalogue/import/import.h"
+#include "catalogue/files/import_file.h"
 
 #include <gtest/gtest.h>
 
+#include <sstream>
 #include <thread>
 
 #include "base/clock.h"
@@ -30,8 +31,7 @@ class ImportTest : public testing::Test {
     database_ = std::make_unique<TestDatabase>();
   }
   ImportReport load(const std::string& text, const ImportOptions& rule = {}) {
-    auto report = import_csv(
-        text, database_->pool(), database_->clock(), [](const base::Progress&) {}, rule);
+    auto report = import_text(text, database_->pool(), database_->clock(), rule);
     EXPECT_TRUE(report.ok()) << report.status();
     return report.value_or(ImportReport{});
   }
@@ -81,13 +81,13 @@ TEST_F(ImportTest, ImportsBooksWithStockAndIsIdempotent) {
   const std::string file = kHeader + row("a", 940, 7) + row("b", 1100, 0);
   const ImportReport first = load(file);
   EXPECT_EQ(first.inserted, 2);
-  EXPECT_TRUE(first.recounts.empty()) << "new books are not recounts";
+  EXPECT_TRUE(first.recounts.items.empty()) << "new books are not recounts";
   EXPECT_EQ(query_int("SELECT free AS n FROM inventory.published_stock WHERE book_id = 'a'"), 7);
   const int64_t revision = query_int("SELECT max(revision) AS n FROM catalogue.published_books");
 
   const ImportReport second = load(file);
   EXPECT_EQ(second.inserted + second.changed, 0);
-  EXPECT_TRUE(second.recounts.empty());
+  EXPECT_TRUE(second.recounts.items.empty());
   EXPECT_EQ(second.unchanged, 2);
   EXPECT_EQ(query_int("SELECT max(revision) AS n FROM catalogue.published_books"), revision);
 }
@@ -104,9 +104,9 @@ TEST_F(ImportTest, AppliesNewCountsAndIgnoresRepeatedOrOutdatedOnes) {
   EXPECT_EQ(same.repeated_counts, 1u) << "the repeated count is reported";
   const ImportReport counted = load(kHeader + row("a", 940, 12), {.counted_at_ms = after_the_sale});
   EXPECT_EQ(free(), 12) << "a new count replaces the stock";
-  ASSERT_EQ(counted.recounts.size(), 1u);
-  EXPECT_EQ(counted.recounts[0].available_before, 5);
-  EXPECT_EQ(counted.recounts[0].available_after, 12);
+  ASSERT_EQ(counted.recounts.count, 1u);
+  EXPECT_EQ(counted.recounts.items[0].available_before, 5);
+  EXPECT_EQ(counted.recounts.items[0].available_after, 12);
   const ImportReport old = load(kHeader + row("a", 940, 9), {.counted_at_ms = before_the_sale});
   EXPECT_EQ(free(), 12) << "the more recent count wins";
   EXPECT_EQ(old.outdated_counts, 1u);
@@ -119,9 +119,9 @@ TEST_F(ImportTest, MatchesBooksByIsbnWithoutIdColumn) {
   load("id,isbn,title,author,price,currency,stock\na,9780306406157,Atlas,Mara Lind,9.45,EUR,7\n");
   const ImportReport counted = load("ISBN;Qty\n0-306-40615-2;3\n9783161484100;2\n");
   EXPECT_EQ(counted.inserted, 0);
-  ASSERT_EQ(counted.bad_lines.size(), 1u) << "a new book needs more than a count";
-  EXPECT_EQ(counted.bad_lines[0].line, 3u);
-  EXPECT_EQ(counted.bad_lines[0].reason, "is a new book and lacks title, price");
+  ASSERT_EQ(counted.bad_lines.count, 1u) << "a new book needs more than a count";
+  EXPECT_EQ(counted.bad_lines.items[0].line, 3u);
+  EXPECT_EQ(counted.bad_lines.items[0].reason, "is a new book and lacks title, price");
   EXPECT_EQ(free(), 3);
   EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books"), 1);
   EXPECT_EQ(audit_violations(), 0);
@@ -132,16 +132,16 @@ TEST_F(ImportTest, RejectsRowWithAmbiguousIsbn) {
       "id,isbn,title,price,currency,stock\na,9780306406157,Atlas,9.45,EUR,7\n"
       "b,9780306406157,Atlas in leather,94.50,EUR,1\n");
   const ImportReport counted = load("ISBN;Qty\n9780306406157;3\n");
-  ASSERT_EQ(counted.bad_lines.size(), 1u);
-  EXPECT_EQ(counted.bad_lines[0].reason,
+  ASSERT_EQ(counted.bad_lines.count, 1u);
+  EXPECT_EQ(counted.bad_lines.items[0].reason,
             "has an ISBN shared by a and b; add an id column to choose one");
   EXPECT_EQ(free(), 7);
 }
 
 TEST_F(ImportTest, RejectsNewBookWithoutPrice) {
   const ImportReport report = load("id,title,price,currency\na,Atlas,,EUR\n");
-  ASSERT_EQ(report.bad_lines.size(), 1u);
-  EXPECT_EQ(report.bad_lines[0].reason, "is a new book and lacks price");
+  ASSERT_EQ(report.bad_lines.count, 1u);
+  EXPECT_EQ(report.bad_lines.items[0].reason, "is a new book and lacks price");
 }
 
 TEST_F(ImportTest, RemovesMissingBooksOnlyIfNoLineWasRejected) {
@@ -167,7 +167,7 @@ TEST_F(ImportTest, DryRunReportsChangesAndEmptyCellKeepsStoredValue) {
   load("id,title,author,price,currency\na,Atlas,Mara Lind,9.45,EUR\n");
   const std::string mistyped = "id,title,author,price,currency\na,Atlas,,945,EUR\n";
   const ImportReport dry_run = load(mistyped, {.dry_run = true});
-  EXPECT_EQ(dry_run.changes, (std::vector<std::string>{"a: price EUR 9.45 → EUR 945.00"}));
+  EXPECT_EQ(dry_run.changes.items, (std::vector<std::string>{"a: price EUR 9.45 → EUR 945.00"}));
   EXPECT_EQ(query_int("SELECT price_minor AS n FROM catalogue.published_books"), 945);
   load(mistyped);
   EXPECT_EQ(query_int("SELECT cardinality(authors) AS n FROM catalogue.published_books"), 1);
@@ -188,7 +188,7 @@ TEST_F(ImportTest, RecountOptionAppliesRepeatedCount) {
   load(kHeader + row("a", 940, 7));
   sell(reserve(3));
   EXPECT_EQ(
-      load(kHeader + row("a", 940, 7), {.counted_at_ms = now(), .recount = true}).recounts.size(),
+      load(kHeader + row("a", 940, 7), {.counted_at_ms = now(), .recount = true}).recounts.count,
       1u);
   EXPECT_EQ(free(), 7);
   EXPECT_EQ(audit_violations(), 0);
@@ -224,7 +224,7 @@ TEST_F(ImportTest, CountsConcurrentWithOrdersKeepStockConsistent) {
     const int64_t on_the_shelf = 1'000 + i;
     counts += static_cast<int64_t>(
         load(kHeader + row("a", 940, static_cast<int>(on_the_shelf)), {.counted_at_ms = counted_at})
-            .recounts.size());
+            .recounts.count);
   }
   buyers.join();
   EXPECT_EQ(counts, 39) << "the first count repeats the initial import";
@@ -239,9 +239,9 @@ TEST_F(ImportTest, DryRunReportsEverythingAndChangesNothing) {
       load(kHeader + row("a", 950, 9) + row("b", 940, 1) + row("c", -1, 1), {.dry_run = true});
   EXPECT_EQ(dry_run.inserted, 1);
   EXPECT_EQ(dry_run.changed, 1);
-  EXPECT_EQ(dry_run.bad_lines.size(), 1u);
-  ASSERT_EQ(dry_run.recounts.size(), 1u);
-  EXPECT_EQ(dry_run.recounts[0].available_after, 9);
+  EXPECT_EQ(dry_run.bad_lines.count, 1u);
+  ASSERT_EQ(dry_run.recounts.count, 1u);
+  EXPECT_EQ(dry_run.recounts.items[0].available_after, 9);
   EXPECT_EQ(free(), 7);
   EXPECT_EQ(query_int("SELECT sum(price_minor)::bigint AS n FROM catalogue.published_books"), 940);
 }
@@ -250,7 +250,8 @@ TEST_F(ImportTest, AbsentColumnsKeepStoredValues) {
   load(kHeader + row("a", 940, 7));
   const ImportReport report =
       load("SKU;Title;Price;Aisle\na;Dune;9,90 EUR;4\nb;An Atlas;30 EUR;4\n");
-  EXPECT_EQ(report.ignored_columns, (std::vector<std::string>{"Aisle"}));
+  EXPECT_EQ(report.source.columns.back().name, "Aisle");
+  EXPECT_EQ(report.source.columns.back().field, "");
   EXPECT_EQ(report.inserted, 1);
   EXPECT_EQ(report.changed, 1);
   EXPECT_EQ(free(), 7) << "the file has no stock column";
@@ -280,18 +281,18 @@ TEST_F(ImportTest, ReportsBadRowsByLineAndImportsTheRest) {
   const ImportReport report = load(kHeader + row("a", 940, 1) + row("b", -5, 1) + "c,too,short\n" +
                                    row("a", 940, 2) + "d\"e,x\n" + row("f", 940, 1));
   EXPECT_EQ(report.inserted, 2);
-  ASSERT_EQ(report.bad_lines.size(), 4u);
-  EXPECT_EQ(report.bad_lines[0].line, 3u);
-  EXPECT_EQ(report.bad_lines[0].reason.substr(0, 12), "price_minor:");
-  EXPECT_EQ(report.bad_lines[1].line, 4u);
-  EXPECT_EQ(report.bad_lines[2].line, 5u);
-  EXPECT_EQ(report.bad_lines[2].reason, "id: already used in line 2");
-  EXPECT_EQ(report.bad_lines[3].line, 6u);
+  ASSERT_EQ(report.bad_lines.count, 4u);
+  EXPECT_EQ(report.bad_lines.items[0].line, 3u);
+  EXPECT_EQ(report.bad_lines.items[0].reason.substr(0, 12), "price_minor:");
+  EXPECT_EQ(report.bad_lines.items[1].line, 4u);
+  EXPECT_EQ(report.bad_lines.items[2].line, 5u);
+  EXPECT_EQ(report.bad_lines.items[2].reason, "id: already used in line 2");
+  EXPECT_EQ(report.bad_lines.items[3].line, 6u);
 }
 
 TEST_F(ImportTest, MissingRequiredColumnImportsNothing) {
-  const auto report = import_csv("title,price,currency\nDune,9.40,EUR\n", database_->pool(),
-                                 database_->clock(), [](const base::Progress&) {});
+  const auto report =
+      import_text("title,price,currency\nDune,9.40,EUR\n", database_->pool(), database_->clock());
   ASSERT_FALSE(report.ok());
   EXPECT_NE(report.status().message().find("id (or isbn13)"), absl::string_view::npos);
   EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books"), 0);
@@ -301,10 +302,10 @@ TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
   std::string file = kHeader;
   for (int i = 0; i < 350; ++i) file += row("b" + std::to_string(i), 940, 1);
   std::vector<base::Progress> updates;
-  ASSERT_TRUE(
-      import_csv(file, database_->pool(), database_->clock(), [&](const base::Progress& progress) {
-        updates.push_back(progress);
-      }).ok());
+  std::istringstream input(file);
+  ASSERT_TRUE(import_file(input, file.size(), {}, database_->pool(), database_->clock(), {},
+                          [&](const base::Progress& progress) { updates.push_back(progress); })
+                  .ok());
   ASSERT_GE(updates.size(), 3u);
   for (size_t i = 1; i < updates.size(); ++i) EXPECT_GT(updates[i].done, updates[i - 1].done);
   EXPECT_EQ(updates.back().done, 350u);

@@ -1,0 +1,37 @@
+#pragma once
+
+#include <cstdint>
+#include <istream>
+#include <string>
+
+#include "catalogue/import/import.h"
+
+// Imports a file of any supported format. Used by `bookstore import` and the admin API. All
+// functions are thread-safe and block on the database.
+namespace bookstore::catalogue {
+
+// Detects the format of `input` and calls import_source(). An ONIX message is streamed; a table is
+// read into memory and may have up to 2 GiB. `input` may be a pipe. `size_bytes` serves only
+// `progress` and is 0 if unknown.
+//
+// Returns InvalidArgument if the file cannot be opened in any format. If only the columns of a
+// table are the problem, the report has them and a `read_error`, so that they can be mapped.
+absl::StatusOr<ImportReport> import_file(std::istream& input, uint64_t size_bytes,
+                                         const SourceOptions& source_options, postgres::Pool& pool,
+                                         const base::Clock& clock,
+                                         const ImportOptions& options = {},
+                                         const ImportProgress& progress = {});
+
+// Calls import_file() for a file in memory. Returns a `read_error` as InvalidArgument.
+absl::StatusOr<ImportReport> import_text(std::string bytes, postgres::Pool& pool,
+                                         const base::Clock& clock,
+                                         const ImportOptions& options = {});
+
+// The values of SourceOptions as an operator types them.
+
+// Returns a two-letter country code in upper case, or nullopt. "UK" becomes "GB".
+std::optional<std::string> read_country(std::string text);
+// Splits "COLUMN=FIELD" at the last '='. Returns nullopt if a part is empty.
+std::optional<std::pair<std::string, std::string>> read_mapping(const std::string& text);
+
+}  // namespace bookstore::catalogue

@@ -1,0 +1,228 @@
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+#include <rapidcheck.h>
+
+#include <sstream>
+
+#include "catalogue/book_names.h"
+#include "catalogue/files/export.h"
+#include "catalogue/files/import_file.h"
+#include "catalogue/import/book_validation.h"
+#include "tests/fakes/postgres/test_database.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+using postgres::TestDatabase;
+using testing::ElementsAre;
+
+const std::string kAtlas = "9780306406157", kAlmanac = "9783161484100";
+
+std::string onix_product(const std::string& isbn, const std::string& type,
+                         const std::string& rest) {
+  return "<Product><RecordReference>r" + isbn + "</RecordReference><NotificationType>" + type +
+         "</NotificationType><ProductIdentifier><ProductIDType>15</ProductIDType><IDValue>" + isbn +
+         "</IDValue></ProductIdentifier>" + rest + "</Product>\n";
+}
+
+std::string onix_supply(const std::string& price) {
+  return "<ProductSupply><SupplyDetail><ProductAvailability>21</ProductAvailability>"
+         "<Stock><OnHand>500</OnHand></Stock><Price><PriceType>02</PriceType><PriceAmount>" +
+         price +
+         "</PriceAmount><CurrencyCode>EUR</CurrencyCode></Price></SupplyDetail></ProductSupply>";
+}
+
+std::string onix_book(const std::string& isbn, const std::string& form = "BC") {
+  return onix_product(isbn, "03",
+                      "<DescriptiveDetail><ProductForm>" + form +
+                          "</ProductForm><TitleDetail><TitleType>01</TitleType><TitleElement>"
+                          "<TitleElementLevel>01</TitleElementLevel><TitleText>Kites</TitleText>"
+                          "</TitleElement></TitleDetail></DescriptiveDetail>" +
+                          onix_supply("20.00"));
+}
+
+std::string onix_feed(const std::string& products) {
+  return "<ONIXMessage release=\"3.0\"><Header/>\n" + products + "</ONIXMessage>";
+}
+
+class CatalogueFiles : public testing::Test {
+ protected:
+  void SetUp() override {
+    if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+    clear();
+  }
+  static TestDatabase& database() { return TestDatabase::shared(); }
+  static postgres::Result query(const char* sql) {
+    return database().pool().query({sql}, {}, database().deadline()).value();
+  }
+  static void clear() {
+    query(
+        "WITH b AS (DELETE FROM catalogue.book), c AS (DELETE FROM catalogue.cover) "
+        "DELETE FROM inventory.stock");
+  }
+  static ImportReport load(const std::string& text, const ImportOptions& options = {}) {
+    std::istringstream input(text);
+    return import_file(input, text.size(),
+                       {.currency = "EUR", .now_ms = database().clock().wall_ms()},
+                       database().pool(), database().clock(), options)
+        .value();
+  }
+  // Returns "ID PRICE STOCK" for each book.
+  static std::vector<std::string> offers() {
+    std::vector<std::string> lines;
+    const auto rows = query(
+        "SELECT concat_ws(' ', book_id, price_minor, free) AS line FROM catalogue.book "
+        "JOIN inventory.stock USING (book_id) ORDER BY book_id");
+    for (const postgres::Row row : rows) lines.push_back(row.text("line"));
+    return lines;
+  }
+  static std::string exported() {
+    std::string file;
+    const auto books =
+        export_catalogue(database().pool(), database().deadline(), [&](std::string_view text) {
+          file += text;
+          return absl::OkStatus();
+        });
+    EXPECT_TRUE(books.ok()) << books.status();
+    return file;
+  }
+};
+
+TEST_F(CatalogueFiles, UsedCopiesWithoutIdAreSeparateOffersAndRepeatIsRejected) {
+  const std::string file = "isbn,title,condition,price,stock\n" + kAtlas + ",Kites,new,20,4\n" +
+                           kAtlas + ",Kites,good,8,1\n" + kAtlas + ",Kites,good,7,1\n";
+  const ImportReport report = load(file);
+  ASSERT_EQ(report.bad_lines.count, 1u);
+  EXPECT_EQ(report.bad_lines.items[0].line, 4u);
+  EXPECT_EQ(load(file).unchanged, 2);
+  EXPECT_THAT(offers(), ElementsAre(kAtlas + " 2000 4", kAtlas + "-good 800 1"));
+}
+
+TEST_F(CatalogueFiles, FeedAppliesRepeatsInOrderAndKeepsStockAndUsedCopies) {
+  load("id,isbn,title,condition,price,stock\nn," + kAtlas + ",Kites,new,10,3\nu," + kAtlas +
+       ",Kites,good,4,1\n");
+  const std::string feed = onix_feed(onix_book(kAtlas) + onix_book(kAlmanac) +
+                                     onix_product(kAlmanac, "04", onix_supply("22.00")));
+  EXPECT_TRUE(load(feed, {.remove_missing = true}).complete());
+  EXPECT_THAT(offers(), ElementsAre(kAlmanac + " 2200 0", "n 2000 3", "u 400 1"));
+
+  const ImportReport deleted =
+      load(onix_feed(onix_product(kAtlas, "05", "") + onix_product(kAlmanac, "05", "")));
+  EXPECT_EQ(deleted.withdrawn, 1);
+  EXPECT_THAT(offers(), ElementsAre("n 2000 3", "u 400 1")) << "the shop has copies";
+}
+
+TEST_F(CatalogueFiles, TruncatedFeedAndSkippedRecordRemoveNothing) {
+  load("id,isbn,title,price\nkept," + kAlmanac + ",Kites,10\n");
+  const std::string feed = onix_feed(onix_book(kAtlas) + onix_book(kAlmanac, "ED"));
+  const ImportReport cut = load(feed.substr(0, feed.size() - 60), {.remove_missing = true});
+  EXPECT_NE(cut.read_error, "");
+  EXPECT_EQ(cut.inserted, 1);
+  EXPECT_EQ(load(feed, {.remove_missing = true}).skipped.count, 1u);
+  EXPECT_THAT(offers(), ElementsAre(kAtlas + " 2000 0", "kept 1000 0"));
+}
+
+TEST_F(CatalogueFiles, DraftWithdrawsBookUnlessTheFileAlsoOffersIt) {
+  load("id,title,price\na,Kites,10\nb,Knots,10\n");
+  EXPECT_TRUE(load("id,title,price,status\na,Kites,10,draft\nb,Knots,11,active\nb,Knots,12,draft\n")
+                  .complete());
+  EXPECT_THAT(offers(), ElementsAre("b 1100 0"));
+}
+
+TEST_F(CatalogueFiles, ReportListsAreBoundedAndCountsAreExact) {
+  std::string file = "id,title,price\n";
+  for (int i = 0; i < 1'050; ++i) file += "a,Kites,unpriced\n";
+  const ImportReport report = load(file);
+  EXPECT_EQ(report.bad_lines.count, 1'050u);
+  EXPECT_EQ(report.bad_lines.items.size(), report.bad_lines.kItemsMax);
+}
+
+TEST_F(CatalogueFiles, ImportOfOldExportRestoresNoSoldCopiesButAppliesEditedStock) {
+  const auto sell_one = [] { query("UPDATE inventory.stock SET sold = sold + 1"); };
+  load("id,title,price,stock\na,Kites,10,778\n");
+  sell_one();
+  std::string file = exported();
+  sell_one();
+  EXPECT_EQ(load(file).unchanged, 1);
+  EXPECT_THAT(offers(), ElementsAre("a 1000 776"));
+  load(file.replace(file.find("777"), 3, "12"));
+  EXPECT_THAT(offers(), ElementsAre("a 1000 12"));
+}
+
+// Text from the pieces that CSV, spreadsheets and the importer's heuristics treat specially.
+std::string awkward_text() {
+  static const std::vector<std::string> pieces = {
+      "=",  "+",   "-",     "@",        "007", ";",        ",",          "\"",    "'",
+      "\\", "\\n", "|",     " ",        "\n",  "\n\n",     "<b>",        "&amp;", "Ünal",
+      "書", "N/A", " and ", "(editor)", "1E5", "Lee, Ada", "(Kites, #2)"};
+  std::string text;
+  for (int left = *rc::gen::inRange(0, 5); left > 0; --left) text += *rc::gen::elementOf(pieces);
+  return text;
+}
+
+template <class Enum>
+Enum any_value() {
+  return static_cast<Enum>(*rc::gen::inRange<size_t>(0, kNames<Enum>.size()));
+}
+
+BookRow any_row(const std::string& id) {
+  const auto texts = [] { return std::vector{awkward_text(), awkward_text()}; };
+  const auto one_of = [](std::vector<std::string> values) { return *rc::gen::elementOf(values); };
+  Book book{.id = id,
+            .title = awkward_text() + "x" + awkward_text(),
+            .authors = texts(),
+            .language = one_of({"und", "de"}),
+            .subjects = texts(),
+            .description = awkward_text(),
+            .price = {one_of({"EUR", "JPY", "KWD"}), *rc::gen::inRange<int64_t>(1, 2'000'000)},
+            .subtitle = awkward_text(),
+            .contributors = {{awkward_text(), any_value<Role>()}},
+            .publisher = awkward_text(),
+            .binding = any_value<Binding>(),
+            .series = awkward_text(),
+            .volume = one_of({"", "3", "3.5", "1-3"}),
+            .other_titles = texts(),
+            .publication_date = one_of({"", "1999", "1999-02", "1999-02-28"}),
+            .availability = any_value<Availability>(),
+            .condition = any_value<Condition>(),
+            .condition_note = awkward_text(),
+            .barcodes = {one_of({"", "036000291452", "B00KITES00"})}};
+  if (*rc::gen::arbitrary<bool>()) book.isbn13 = kAtlas;
+  if (*rc::gen::arbitrary<bool>()) book.year = *rc::gen::element(-400, 8, 2011);
+  book.initial_stock = *rc::gen::inRange(0, 50);
+  return {book, book.initial_stock, one_of({"", "https://covers.example/a,b;c.jpg?w=1&h=2"})};
+}
+
+TEST_F(CatalogueFiles, ExportImportedIntoEmptyCatalogueGivesEqualBooks) {
+  // One case has many books, because a case costs several transactions.
+  rc::detail::TestParams params = rc::detail::configuration().testParams;
+  params.maxSuccess = 3;
+  params.disableShrinking = true;
+  const auto result = rc::detail::checkTestable(
+      [] {
+        clear();
+        std::vector<BookRow> rows;
+        for (int i = 100; i < 180; ++i) {
+          BookRow row = *rc::gen::resize(
+              100, rc::gen::exec([i] { return any_row("00" + std::to_string(i)); }));
+          if (!validate(row).refusal) rows.push_back(std::move(row));
+        }
+        RC_ASSERT(rows.size() > 20u);
+        RC_ASSERT(import_books(rows, {}, database().pool(), database().deadline())->complete());
+        const std::string file = exported();
+        clear();
+        RC_ASSERT(load(file).complete());
+        for (const BookRow& row : rows) {
+          RC_ASSERT(Store(database().pool()).get(row.book.id, database().deadline())->book ==
+                    row.book);
+        }
+        RC_ASSERT(exported() == file);
+      },
+      rc::detail::TestMetadata{}, params);
+  std::ostringstream message;
+  rc::detail::printResultMessage(result, message);
+  EXPECT_TRUE(result.is<rc::detail::SuccessResult>()) << message.str();
+}
+
+}  // namespace
+}  // namespace bookstore::catalogue

@@ -1,0 +1,242 @@
+#include "catalogue/import/import_batch.h"
+
+#include <map>
+#include <set>
+#include <vector>
+
+#include "base/status.h"
+#include "catalogue/import/book_merge.h"
+#include "catalogue/import/offer_match.h"
+
+namespace bookstore::catalogue {
+namespace {
+
+// Queues a download if the URL changed, or if it is unchanged and downloading was abandoned without
+// an image.
+constexpr postgres::Statement kQueueCovers{
+    "INSERT INTO catalogue.cover AS c (book_id, url) "
+    "SELECT * FROM unnest($1::text[], $2::text[]) "
+    "ON CONFLICT (book_id) DO UPDATE SET url = excluded.url, next_try_at = now(), tries = 0 "
+    "WHERE c.url <> excluded.url OR (c.name IS NULL AND c.next_try_at IS NULL) "
+    "RETURNING book_id"};
+
+constexpr postgres::Statement kStoredCounts{
+    "SELECT book_id, free, listed, "
+    " coalesce(counted_at > to_timestamp($2::bigint / 1000.0), false) AS newer "
+    "FROM inventory.published_counts WHERE book_id = ANY($1::text[])"};
+
+constexpr postgres::Statement kImportStock{
+    "SELECT book_id, free_before, free_after FROM inventory.import_stock("
+    " $1::text[], $2::bigint[], $3::bigint[], to_timestamp($4::bigint / 1000.0), $5::boolean)"};
+constexpr int64_t kNoCount = -1;
+
+struct StoredCount {
+  int64_t free = 0;
+  int64_t listed = 0;  // The count of the previous import.
+  bool newer = false;  // It is more recent than the count in this file.
+};
+
+// Applies the records to a copy of the stored books, and then writes the difference.
+class ImportBatch {
+ public:
+  ImportBatch(postgres::Transaction& transaction, const ImportState& state)
+      : transaction_(transaction), state_(state), options_(state.options) {}
+
+  absl::StatusOr<BatchResult> run(std::span<const SourceRecord> records) {
+    BOOKSTORE_RETURN_IF_ERROR(read_stored(records));
+    for (const SourceRecord& record : records) apply(record);
+    if (!withdrawn_.empty()) {
+      const std::vector<std::string> ids(withdrawn_.begin(), withdrawn_.end());
+      BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, transaction_.query(kRemoveBooks, {ids}));
+      report_.withdrawn = rows[0].int64("removed");
+    }
+    if (!accepted_.empty()) {
+      BOOKSTORE_RETURN_IF_ERROR(write_books());
+      BOOKSTORE_RETURN_IF_ERROR(queue_covers());
+      // Last, because it locks stock rows, which checkouts need, until the commit.
+      BOOKSTORE_RETURN_IF_ERROR(write_stock());
+    }
+    return BatchResult{std::move(report_), std::move(imported_)};
+  }
+
+ private:
+  absl::Status read_stored(std::span<const SourceRecord> records) {
+    std::vector<std::string> ids, isbns;
+    for (const SourceRecord& record : records) {
+      const auto* const row = std::get_if<BookRow>(&record.content);
+      if (row == nullptr) continue;
+      ids.push_back(offer_id(*row));
+      if (row->by_isbn) isbns.push_back(row->book.id);
+    }
+    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, Store::find_for_import(transaction_, ids, isbns));
+    for (Book& book : stored) {
+      ids.push_back(book.id);
+      books_[ids.back()] = std::move(book);
+    }
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                               transaction_.query(kStoredCounts, {ids, options_.counted_at_ms}));
+    for (const postgres::Row row : rows)
+      counts_[row.text("book_id")] = {row.int64("free"), row.int64("listed"), row.boolean("newer")};
+    return absl::OkStatus();
+  }
+
+  static LineMessage message(const SourceRecord& record, const RowProblem& problem) {
+    return {record.line, (problem.field.empty() ? "" : problem.field + ": ") + problem.reason,
+            record.label};
+  }
+  void reject(const SourceRecord& record, const RowProblem& problem) {
+    report_.bad_lines.add(message(record, problem));
+  }
+
+  std::optional<size_t> earlier_line(const std::string& id) const {
+    for (const LinesById* const lines : {&state_.imported, &imported_}) {
+      if (const auto found = lines->find(id); found != lines->end()) return found->second;
+    }
+    return std::nullopt;
+  }
+
+  void apply(const SourceRecord& record) {
+    if (const auto* problem = std::get_if<RowProblem>(&record.content))
+      return reject(record, *problem);
+    if (const auto* skipped = std::get_if<SkippedRecord>(&record.content))
+      return report_.skip({record.line, skipped->reason, record.label});
+    const BookRow& row = std::get<BookRow>(record.content);
+    const auto match = match_offer(row, books_);
+    if (const auto* problem = std::get_if<RowProblem>(&match)) return reject(record, *problem);
+    if (row.action == RowAction::kUpsert) return accept(record, row, std::get<OfferMatch>(match));
+    withdraw(record, row.action, std::get<OfferMatch>(match));
+  }
+
+  void accept(const SourceRecord& record, BookRow row, const OfferMatch& match) {
+    if (const auto line = earlier_line(match.id)) {
+      if (!options_.supplier_feed) {
+        return reject(record,
+                      row.by_isbn
+                          ? RowProblem{"isbn13", "already used in line " + std::to_string(*line) +
+                                                     "; add an id column to list separate copies"}
+                          : RowProblem{"id", "already used in line " + std::to_string(*line)});
+      }
+      // A dry run has rolled back the batch that added the book.
+      if (options_.dry_run && match.stored == nullptr && state_.imported.contains(match.id)) return;
+    }
+    if (match.stored != nullptr) merge_existing(row, *match.stored);
+    row.book.id = match.id;
+    if (const std::string missing = missing_required_fields(row); !missing.empty()) {
+      return reject(record, {"", (match.stored ? "lacks " : "is a new book and lacks ") + missing});
+    }
+    if (options_.dry_run) describe(row, match.stored);
+    for (const RowProblem& warning : record.warnings)
+      report_.warnings.add(message(record, warning));
+    imported_.emplace(match.id, record.line);
+    withdrawn_.erase(match.id);
+    books_[match.id] = row.book;
+    accepted_[match.id] = std::move(row);
+  }
+
+  void describe(const BookRow& row, const Book* stored) {
+    if (report_.preview.size() < ImportReport::kPreviewMax) report_.preview.push_back(row);
+    const std::string changes = stored == nullptr ? "" : describe_changes(*stored, row.book);
+    if (!changes.empty()) report_.changes.add(row.book.id + ": " + changes);
+  }
+
+  void withdraw(const SourceRecord& record, RowAction action, const OfferMatch& match) {
+    const auto skip = [&](const char* reason) {
+      report_.skip({record.line, reason, record.label});
+    };
+    // A shop system gives the draft copy of a product the identifiers of the original.
+    const bool offered_by_file = !options_.supplier_feed && earlier_line(match.id).has_value();
+    if (match.stored == nullptr || offered_by_file) {
+      return skip(action == RowAction::kDelist ? "deletion of a book that is not in the catalogue"
+                                               : "not for sale, such as a draft or a sold copy");
+    }
+    const auto count = counts_.find(match.id);
+    if (action == RowAction::kDelist && count != counts_.end() && count->second.free > 0) {
+      imported_.emplace(match.id, record.line);
+      return skip("deleted by the supplier, but kept because the shop has copies");
+    }
+    if (options_.dry_run) report_.changes.add(match.id + ": removed from sale");
+    withdrawn_.insert(match.id);
+    accepted_.erase(match.id);
+    books_.erase(match.id);
+  }
+
+  absl::Status write_books() {
+    std::vector<Book> books;
+    for (const auto& [id, row] : accepted_) books.push_back(row.book);
+    BOOKSTORE_ASSIGN_OR_RETURN(const UpsertReport written, Store::upsert(transaction_, books));
+    report_.inserted = written.inserted;
+    report_.changed = written.changed;
+    report_.unchanged = written.unchanged;
+    return absl::OkStatus();
+  }
+
+  // Returns true if the row's count replaces `stored`, and otherwise reports why not.
+  bool is_new_count(const BookRow& row, const StoredCount& stored) {
+    if (!row.stock || options_.recount) return row.stock.has_value();
+    if (row.stock == row.exported_stock || *row.stock == stored.listed) {
+      if (*row.stock != stored.free) ++report_.repeated_counts;
+      return false;
+    }
+    if (stored.newer) ++report_.outdated_counts;
+    return !stored.newer;
+  }
+
+  absl::Status write_stock() {
+    std::vector<std::string> ids;
+    std::vector<int64_t> counts, sold;
+    for (const auto& [id, row] : accepted_) {
+      const auto stored = counts_.find(id);
+      if (stored != counts_.end() && !is_new_count(row, stored->second)) continue;
+      ids.push_back(id);
+      counts.push_back(row.stock.value_or(kNoCount));
+      const bool has_sales = state_.sold_before && state_.sold_before->contains(id);
+      sold.push_back(has_sales ? state_.sold_before->at(id) : 0);
+    }
+    if (ids.empty()) return absl::OkStatus();
+    postgres::Param before = std::nullopt;
+    if (state_.sold_before) before = sold;
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto counted,
+        transaction_.query(kImportStock,
+                           {ids, counts, before, options_.counted_at_ms, options_.recount}));
+    for (const postgres::Row row : counted) {
+      if (const auto free_before = row.maybe_int64("free_before"))
+        report_.recounts.add({row.text("book_id"), *free_before, row.int64("free_after")});
+    }
+    return absl::OkStatus();
+  }
+
+  // Queues cover URLs for the background fetcher (src/domain/covers).
+  absl::Status queue_covers() {
+    std::vector<std::string> ids, urls;
+    for (const auto& [id, row] : accepted_) {
+      if (row.cover_url.empty()) continue;
+      ids.push_back(id);
+      urls.push_back(row.cover_url);
+    }
+    if (ids.empty()) return absl::OkStatus();
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto queued, transaction_.query(kQueueCovers, {ids, urls}));
+    report_.covers_queued = queued.rows();
+    return absl::OkStatus();
+  }
+
+  postgres::Transaction& transaction_;
+  const ImportState& state_;
+  const ImportOptions& options_;
+  BooksById books_;  // With the records so far applied.
+  std::map<std::string, StoredCount> counts_;
+  std::map<std::string, BookRow> accepted_;
+  std::set<std::string> withdrawn_;
+  LinesById imported_;
+  ImportReport report_;
+};
+
+}  // namespace
+
+absl::StatusOr<BatchResult> import_batch(postgres::Transaction& transaction,
+                                         std::span<const SourceRecord> records,
+                                         const ImportState& state) {
+  return ImportBatch(transaction, state).run(records);
+}
+
+}  // namespace bookstore::catalogue

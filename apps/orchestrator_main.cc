@@ -13,6 +13,9 @@
 #include "orchestrator/limits/request_limits.h"
 #include "orchestrator/middleware/static_files.h"
 #include "orchestrator/routes.h"
+#include "orchestrator/storefront/base_path.h"
+#include "orchestrator/storefront/page_routes.h"
+#include "orchestrator/storefront/sitemap_routes.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
 #include "process/key_watch.h"
@@ -106,11 +109,17 @@ int main(int argc, char** argv) {
   http::Router router;
   orchestrator::add_routes(router, backends.context, backends.subscriptions, backends.status_stream,
                            process.readiness());
-  orchestrator::add_request_limits(router, backends.context, process.metrics());
+  const auto pages = std::make_shared<orchestrator::WebPages>();
   if (!options.pages.empty()) {
-    if (const auto status = orchestrator::add_pages(router, options.pages); !status.ok())
-      return process.fail(status);
+    auto loaded = orchestrator::add_static_files(router, options.pages);
+    if (!loaded.ok()) return process.fail(loaded.status());
+    *pages = *std::move(loaded);
+    orchestrator::add_page_routes(router, backends.context, pages);
+    orchestrator::add_sitemap_routes(router, backends.context);
   }
+  orchestrator::add_request_limits(router, backends.context, process.metrics());
+  orchestrator::add_error_pages(router, backends.context, pages);
+  orchestrator::add_base_path(router, options.site.url.base_path);
   http::Server::Config server_config = options.server_config(process.listen());
   server_config.reuse_port = process.reuse_port();
   server_config.body_limit_override = orchestrator::import_body_rule(backends.context);

@@ -99,6 +99,8 @@ services:
       <<: [*tls, *password]
       BOOKSTORE_LISTEN: 0.0.0.0:8080
       BOOKSTORE_METRICS_LISTEN: 0.0.0.0:9080
+      BOOKSTORE_SHOP_NAME: ${BOOKSTORE_SHOP_NAME:-Bookstore}
+      BOOKSTORE_PUBLIC_URL: ${BOOKSTORE_PUBLIC_URL:-}
       BOOKSTORE_TRUSTED_PROXIES: ${BOOKSTORE_TRUSTED_PROXIES:-none}
       BOOKSTORE_TLS_CERTIFICATE: /run/secrets/bookstore/orchestrator.pem
       BOOKSTORE_KEY_FILE: /run/secrets/bookstore/platform.key

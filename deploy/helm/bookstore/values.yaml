@@ -104,6 +104,10 @@ service:
   type: ClusterIP
   annotations: {}
 
+shopName: ""  # Shown in the pages. The default is "Bookstore".
+# The shop's address for browsers, such as https://example.com/shop. The default is the root of ingress.host.
+publicUrl: ""
+
 ingress:
   enabled: false
   host: ""

@@ -1,6 +1,6 @@
 bookstore_library(NAME http LAYER 2
-  HDRS accept.h address.h body_limit_override.h chunk_decoder.h client.h compression.h cross_origin.h forwarding_exchange.h message.h net.h pending_exchange.h problem.h request_reader.h router.h server.h session.h trusted_proxies.h
-  SRCS accept.cc address.cc chunk_decoder.cc client.cc compression.cc cross_origin.cc message.cc problem.cc render_response.cc request_reader.cc router.cc server.cc session.cc session_stream.cc trusted_proxies.cc
+  HDRS accept.h address.h body_limit_override.h chunk_decoder.h client.h compression.h cross_origin.h forwarding_exchange.h message.h net.h pending_exchange.h problem.h public_url.h request_reader.h router.h server.h session.h trusted_proxies.h
+  SRCS accept.cc address.cc chunk_decoder.cc client.cc compression.cc cross_origin.cc message.cc problem.cc public_url.cc render_response.cc request_reader.cc router.cc server.cc session.cc session_stream.cc trusted_proxies.cc
   DEPS base json telemetry
   EXTERNAL absl boost threads zlib)
 
@@ -10,4 +10,4 @@ if(BOOKSTORE_SANITIZE STREQUAL "thread")
 endif()
 
 bookstore_test(NAME http_test LABELS fast pure DEPS http
-  SRCS accept_test.cc address_test.cc browsers_test.cc compression_test.cc cross_origin_test.cc message_test.cc problem_test.cc request_reader_test.cc router_test.cc server_test.cc session_stream_test.cc trusted_proxies_test.cc)
+  SRCS accept_test.cc address_test.cc browsers_test.cc compression_test.cc cross_origin_test.cc message_test.cc problem_test.cc public_url_test.cc request_reader_test.cc router_test.cc server_test.cc session_stream_test.cc trusted_proxies_test.cc)

@@ -77,22 +77,41 @@ bool acceptable(const Headers& headers, const std::vector<std::string>& media_ty
   });
 }
 
-bool accepts_gzip(const Headers& headers) {
-  std::optional<double> gzip, identity, wildcard;
+bool accepts_encoding(const Headers& headers, std::string_view wanted) {
+  std::optional<double> named, identity, wildcard;
   for (const auto& [name, value] : headers) {
     if (!equals_ignore_case(name, "Accept-Encoding")) continue;
     std::string_view list = value;
     while (!list.empty()) {
       std::string_view element = next_part(list, ',');
       const std::string_view coding = next_part(element, ';');
-      if (equals_ignore_case(coding, "gzip") || equals_ignore_case(coding, "x-gzip"))
-        gzip = parse_quality(element);
+      if (equals_ignore_case(equals_ignore_case(coding, "x-gzip") ? "gzip" : coding, wanted))
+        named = parse_quality(element);
       if (equals_ignore_case(coding, "identity")) identity = parse_quality(element);
       if (coding == "*") wildcard = parse_quality(element);
     }
   }
-  const double weight = gzip.value_or(wildcard.value_or(0));
+  const double weight = named.value_or(wildcard.value_or(0));
   return weight > 0 && weight >= identity.value_or(0);
+}
+
+std::optional<std::string> preferred_language(const Headers& headers,
+                                              const std::vector<std::string>& languages) {
+  std::optional<std::string> best;
+  double best_quality = 0;
+  for (std::string_view rest = headers.get("Accept-Language"); !rest.empty();) {
+    std::string_view parameters = next_part(rest, ',');
+    const std::string_view range = next_part(parameters, ';');
+    const double quality = parse_quality(parameters);
+    for (const std::string& language : languages) {
+      const bool matches = equals_ignore_case(range, language) ||
+                           equals_ignore_case(range.substr(0, range.find('-')), language);
+      if (!matches || !(quality > best_quality)) continue;
+      best = language;
+      best_quality = quality;
+    }
+  }
+  return best;
 }
 
 }  // namespace bookstore::http

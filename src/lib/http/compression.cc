@@ -67,7 +67,8 @@ void add_vary(Headers& response_headers, std::string_view name) {
   response_headers.set("Vary", names + std::string(name));
 }
 
-Compression::Compression(Request& request) : accepts_gzip_(accepts_gzip(request.headers)) {
+Compression::Compression(Request& request)
+    : accepts_gzip_(accepts_encoding(request.headers, "gzip")) {
   strip_etag_suffixes(request.headers, "If-Match");
   client_has_gzip_etag_ = strip_etag_suffixes(request.headers, "If-None-Match");
 }
@@ -89,7 +90,7 @@ void Compression::apply(Response& response) const {
     response.body = gzip(response.body);
     headers.set("Content-Encoding", "gzip");
   }
-  add_etag_suffix(headers);
+  if (headers.get("Content-Encoding") == "gzip") add_etag_suffix(headers);
 }
 
 }  // namespace bookstore::http

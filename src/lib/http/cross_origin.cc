@@ -36,8 +36,8 @@ bool is_port(std::string_view text) {
   return error == std::errc() && end == text.data() + text.size() && port > 0 && port <= 65'535;
 }
 
-// Returns an origin as browsers serialise it: lowercase, without default port or trailing slash.
-// Returns an empty string if it is not a valid origin.
+}  // namespace
+
 std::string normalise_origin(std::string origin) {
   for (char& c : origin) c = c >= 'A' && c <= 'Z' ? static_cast<char>(c - 'A' + 'a') : c;
   if (origin.ends_with('/')) origin.pop_back();
@@ -51,8 +51,6 @@ std::string normalise_origin(std::string origin) {
   if (!is_port(port)) return "";
   return port == (secure ? "443" : "80") ? origin.substr(0, colon) : origin;
 }
-
-}  // namespace
 
 absl::StatusOr<CorsPolicy> CorsPolicy::parse(std::string_view list,
                                              std::vector<std::string> excluded_prefixes) {

@@ -9,6 +9,10 @@
 
 namespace bookstore::http {
 
+// Returns an origin as browsers serialise it: lowercase, without default port or trailing slash.
+// Returns an empty string if it is not a valid origin.
+std::string normalise_origin(std::string origin);
+
 // The server's CORS policy (Fetch Standard, "CORS protocol"), which lists the origins whose pages
 // may call the API from a browser. Credentials are never allowed, so a page can do no more than any
 // other HTTP client. Immutable and thread-safe.

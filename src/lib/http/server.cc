@@ -13,6 +13,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "http/address.h"
+#include "http/public_url.h"
 #include "http/session.h"
 #include "telemetry/descriptors.h"
 #include "telemetry/throttle.h"
@@ -259,10 +260,21 @@ void Server::Impl::shutdown(base::Deadline deadline) {
   thread_.join();
 }
 
+// The override is called before the request is routed, so it needs its own local_path().
+static Server::Config with_local_paths(Server::Config config, const Router& router) {
+  if (!config.body_limit_override) return config;
+  config.body_limit_override = [rule = config.body_limit_override, base_path = config.base_path,
+                                &router](Request request) {
+    request.path = local_path(router, base_path, request.path);
+    return rule(request);
+  };
+  return config;
+}
+
 Server::Server(Config config, const Router& router, const base::Clock& clock, base::Random& random,
                telemetry::Registry* metrics)
-    : impl_(std::make_shared<Impl>(
-          std::make_shared<ServerCore>(std::move(config), router, clock, random, metrics))) {}
+    : impl_(std::make_shared<Impl>(std::make_shared<ServerCore>(
+          with_local_paths(std::move(config), router), router, clock, random, metrics))) {}
 
 Server::~Server() {
   shutdown(base::Deadline::at(0));

@@ -53,7 +53,7 @@ class Server {
     bool reuse_port = false;  // Sets SO_REUSEPORT, which shares the port with the same user only.
     size_t max_body_bytes = 64 * 1024;
     BodyLimitOverride body_limit_override = nullptr;  // Optional. Called on the HTTP thread.
-    size_t max_header_bytes = 8 * 1024;
+    size_t max_header_bytes = 32 * 1024;  // Leaves room for the cookies of a parent domain.
     size_t max_connections = 1'024;
     // Applies to each client_network() that is not among `trusted_proxies`. 0 disables the limit.
     size_t max_connections_per_peer = 0;
@@ -73,7 +73,8 @@ class Server {
     // Maximum interval between writes on a stream. Heartbeats keep proxies from closing the
     // connection and detect dead clients.
     base::DurationMs heartbeat_ms = 15'000;
-    CorsPolicy cross_origin;  // By default, no origin is allowed.
+    CorsPolicy cross_origin;     // By default, no origin is allowed.
+    std::string base_path = {};  // Removed from the path of each request by local_path().
   };
 
   // `router`, `clock`, `random` and `metrics` must outlive the server. `metrics` may be null.

@@ -136,8 +136,15 @@ TEST_F(ServerTest, BodyLimitAppliesToPlainAndChunkedBodies) {
 TEST_F(ServerTest, OversizedHeaderReturns431) {
   start();
   const std::string text =
-      exchange_raw("GET /hello HTTP/1.1\r\nHost: x\r\nX: " + std::string(9'000, 'a') + "\r\n\r\n");
+      exchange_raw("GET /hello HTTP/1.1\r\nHost: x\r\nX: " + std::string(33'000, 'a') + "\r\n\r\n");
   EXPECT_THAT(text, StartsWith("HTTP/1.1 431"));
+}
+
+TEST_F(ServerTest, LargeCookiesAreAccepted) {
+  start();
+  Client client("127.0.0.1", port_, clock_);
+  const Headers cookies = {{"Cookie", "a=" + std::string(30'000, 'x')}};
+  EXPECT_EQ(client.request("GET", "/hello", cookies, "", test_deadline())->status, 200);
 }
 
 TEST_F(ServerTest, SlowHeaderReturns408) {

@@ -6,6 +6,7 @@
 
 #include "http/accept.h"
 #include "http/pending_exchange.h"
+#include "http/public_url.h"
 #include "json/json.h"
 #include "telemetry/throttle.h"
 #include "telemetry/trace.h"
@@ -301,6 +302,7 @@ void Session::start_span(Request& request) {
 
 void Session::dispatch(Request request) {
   const telemetry::TraceScope trace(traceparent_);
+  request.path = local_path(core_->router, core_->config.base_path, request.path);
   Router::Match match = core_->router.match(request.method, request.path);
   pattern_ = match.pattern;
   enter(Phase::kHandling, core_->config.handler_timeout_ms);

@@ -89,4 +89,9 @@ std::string TrustedProxies::client_address(const Request& request) const {
   return client;
 }
 
+bool TrustedProxies::is_https(const Request& request) const {
+  const auto peer = base::IpAddress::parse(request.remote_address);
+  return peer && trusts(*peer) && request.header("X-Forwarded-Proto").starts_with("https");
+}
+
 }  // namespace bookstore::http

@@ -30,6 +30,8 @@ class TrustedProxies {
   // are ignored, because they may be forged. A hop may have a port ("192.0.2.1:80",
   // "[2001:db8::1]:80").
   std::string client_address(const Request& request) const;
+  // Returns true if a trusted proxy reports in X-Forwarded-Proto that the client used HTTPS.
+  bool is_https(const Request& request) const;
   bool trusts(const base::IpAddress& address) const;
 
  private:

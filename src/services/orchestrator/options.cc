@@ -24,6 +24,10 @@ void Options::declare(process::Process& process) {
                  "File containing the admin token (64 hex digits); enables /admin");
   pages = base::installed_data("web").string();
   process.option("pages", &pages, "Folder of built web pages, including routes.json");
+  process.option("shop-name", &site.name, "Name of the shop in its pages and link previews");
+  process.option("public-url", &public_url_,
+                 "URL of the shop for browsers, such as https://example.com/shop; by default the "
+                 "root of the requested host");
   process.option("logs", &logs, "Folder of the platform's logs, shown in the operator console");
   process.option("fault-server", &fault_server, "Fault injection server, as SECRET@127.0.0.1:PORT");
   process.addresses("verification", &verification, "transaction_verification", kYes);
@@ -64,6 +68,13 @@ absl::Status Options::finalize() {
         "--trusted-proxies must be a list of networks such as 127.0.0.0/8,::1,10.1.0.0/16");
   }
   trusted_proxies = *proxies;
+  if (site.name.empty()) site.name = Site().name;
+  if (!public_url_.empty()) {
+    const auto url = http::parse_public_url(public_url_);
+    if (!url.ok())
+      return absl::InvalidArgumentError("--public-url " + base::str(url.status().message()));
+    site.url = *url;
+  }
   // Admin and monitoring routes never allow cross-origin requests.
   BOOKSTORE_ASSIGN_OR_RETURN(
       cross_origin_, http::CorsPolicy::parse(allowed_origins_, {"/admin", "/healthz", "/readyz"}));
@@ -79,7 +90,8 @@ http::Server::Config Options::server_config(const std::string& listen) const {
           .trusted_proxies = trusted_proxies,
           // Above the budget of the public streams, so that operators can always open one.
           .max_streams = static_cast<size_t>(limits.public_connections()),
-          .cross_origin = cross_origin_};
+          .cross_origin = cross_origin_,
+          .base_path = site.url.base_path};
 }
 
 absl::StatusOr<std::optional<crypto::Secret>> Options::load_admin_token() const {

@@ -37,6 +37,7 @@ struct Options {
   int64_t queue = 1'024;                 // Maximum queued database tasks.
   int64_t checkouts = 256;               // Maximum running or queued checkouts.
   http::TrustedProxies trusted_proxies;  // Set by finalize().
+  Site site;                             // Its URL is set by finalize().
   LimitOptions limits;
   checkout::Runner::Config runner;
   RetentionOptions retention;
@@ -63,6 +64,7 @@ struct Options {
   std::string trusted_proxies_text_ = "127.0.0.0/8,::1";
   std::string allowed_origins_ = "none";  // CORS origins (docs/adr/0068).
   http::CorsPolicy cross_origin_;
+  std::string public_url_;
 };
 
 }  // namespace bookstore::orchestrator

@@ -19,6 +19,7 @@
 #include "orchestrator/admin_api/checkout_stats.h"
 #include "orchestrator/admin_api/leader_history.h"
 #include "orchestrator/limits/limit_options.h"
+#include "orchestrator/storefront/site.h"
 #include "orders/forced_breakers.h"
 #include "orders/store.h"
 #include "postgres/pool.h"
@@ -77,6 +78,7 @@ struct RouteContext {
   http::TrustedProxies trusted_proxies;  // Peers whose X-Forwarded-For is trusted.
   std::filesystem::path logs;            // Folder with SERVICE.log and SERVICE.log.1; may be empty.
   std::string fault_server;              // SECRET@127.0.0.1:PORT; empty disables fault injection.
+  Site site;
 };
 
 }  // namespace bookstore::orchestrator

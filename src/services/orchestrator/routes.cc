@@ -2,8 +2,8 @@
 
 #include "orchestrator/admin_api/admin_router.h"
 #include "orchestrator/admin_api/audit_log_route.h"
+#include "orchestrator/admin_api/books/edit_routes.h"
 #include "orchestrator/admin_api/breaker_routes.h"
-#include "orchestrator/admin_api/delete_book_route.h"
 #include "orchestrator/admin_api/diagnostics_routes.h"
 #include "orchestrator/admin_api/exclusion_routes.h"
 #include "orchestrator/admin_api/fault_route.h"
@@ -47,14 +47,14 @@ void add_routes(http::Router& router, const RouteContext& context,
   add_fraud_model_routes(admin, context);
   add_breaker_routes(admin, context);
   add_import_route(admin, context);
-  add_delete_book_route(admin, context);
+  add_book_edit_routes(admin, context);
   add_exclusion_routes(admin, context);
   add_diagnostics_routes(admin, context);
   add_fault_route(admin, context);
   add_timeline_routes(admin, context);
   add_audit_log_route(admin, context);
 
-  add_openapi_route(router);
+  add_openapi_route(router, context.site.url.base_path);
   process::add_public_health_routes(router, readiness);
   add_stale_cache(router, context.clock);
   reject_unknown_parameters(router);

@@ -38,6 +38,8 @@ struct PlatformOptions {
   std::filesystem::path multilingual_model = project_root() / ".cache/model-multilingual";
   bool default_state = true;  // --state was not given, so try the default gRPC ports first
   bool tls = false;           // mutual TLS between processes, with the state folder's certificates
+  std::string shop_name;      // empty: the orchestrator's default
+  std::string public_url;     // without a trailing slash; may be empty
   std::vector<std::string> allowed_origins;  // CORS origins besides the shop's own
   std::vector<std::string> trusted_proxies;  // whose X-Forwarded-For is trusted, besides loopback
   bool trust_loopback = true;                // as a proxy

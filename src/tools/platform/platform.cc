@@ -419,6 +419,8 @@ void Platform::add_http_options(std::vector<std::string>& argv) const {
   };
   argv.insert(argv.end(), {"--allow-origin", list(options_.allowed_origins), "--trusted-proxies",
                            list(proxies)});
+  if (!options_.shop_name.empty()) argv.push_back("--shop-name=" + options_.shop_name);
+  if (!options_.public_url.empty()) argv.push_back("--public-url=" + options_.public_url);
   if (has_pages()) argv.insert(argv.end(), {"--pages", pages_folder().string()});
 }
 
@@ -508,6 +510,7 @@ void Platform::print_summary() {
     rows.insert(rows.begin(),
                 {{{"shop", terminal::Colour::kBold}, {url + "/", terminal::Colour::kCyan}},
                  {{"console"}, {url + "/console  token in " + endpoints_.admin_token_file}}});
+  if (!options_.public_url.empty()) rows.push_back({{"public URL"}, {options_.public_url + "/"}});
   for (int instance = 2; instance <= endpoints_.orchestrators; ++instance)
     rows.push_back({{"HTTP API " + std::to_string(instance)},
                     {endpoints_.http_url(instance) + "/v1/books  metrics http://" +

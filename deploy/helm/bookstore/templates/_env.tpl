@@ -65,6 +65,12 @@ BOOKSTORE_SUGGESTIONS: dns:///{{ $release }}-suggestions:7103
 BOOKSTORE_EXECUTOR: {{ join "," $executors }}
 BOOKSTORE_KEY_FILE: {{ $secrets }}/platform.key
 BOOKSTORE_ADMIN_TOKEN_FILE: {{ $secrets }}/admin.token
+{{- with $values.shopName }}
+BOOKSTORE_SHOP_NAME: {{ quote . }}
+{{- end }}
+{{- with include "bookstore.publicUrl" $values }}
+BOOKSTORE_PUBLIC_URL: {{ quote . }}
+{{- end }}
 {{- with $values.trustedProxies }}
 BOOKSTORE_TRUSTED_PROXIES: {{ join "," . | quote }}
 {{- end }}

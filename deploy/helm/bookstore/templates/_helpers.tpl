@@ -52,3 +52,8 @@ volumeClaimTemplates:
 {{- else -}} {{ add (first .).Values.dnsCacheSeconds 5 }}
 {{- end }}
 {{- end }}
+
+{{/* The shop's public URL without a trailing slash, or nothing if it is unknown. Takes .Values. */}}
+{{- define "bookstore.publicUrl" -}}
+{{- .publicUrl | default (ternary (print "https://" .ingress.host) "" .ingress.enabled) | trimSuffix "/" -}}
+{{- end }}

@@ -16,7 +16,7 @@ spec:
     - host: {{ quote $ingress.host }}
       http:
         paths:
-          - path: /
+          - path: {{ (urlParse (include "bookstore.publicUrl" .Values)).path | default "/" | quote }}
             pathType: Prefix
             backend: {service: {name: {{ .Release.Name }}-orchestrator, port: {name: http}}}
 {{- end }}

@@ -17,25 +17,30 @@ namespace {
 constexpr size_t kReasonMax = 500;
 constexpr size_t kNameMax = 100;
 
-// Returns the revision in an If-Match value. Returns 0, which matches no order, if it is malformed.
-int64_t parse_revision(std::string_view if_match) {
+}  // namespace
+
+std::optional<int64_t> required_revision(const http::Request& request) {
+  const std::string_view if_match = request.header("If-Match");
+  if (if_match.empty() || if_match == "*") return std::nullopt;
   if (if_match.size() < 3 || if_match.front() != '"' || if_match.back() != '"') return 0;
   return parse_number(if_match.substr(1, if_match.size() - 2), 1, INT64_MAX).value_or(0);
 }
 
-}  // namespace
-
-bool read_body_fields(http::Exchange& exchange, const ReadFields& read) {
+std::optional<json::Value> read_json_body(http::Exchange& exchange) {
   const std::string body = exchange.take_body();
   if (!body.empty() && !is_json_body(exchange.request())) {
     respond_error(exchange, "unsupported_media_type");
-    return false;
+    return std::nullopt;
   }
-  const auto document = json::parse(body.empty() ? "{}" : body);
-  if (!document.ok()) {
-    respond_error(exchange, "malformed_json", base::str(document.status().message()));
-    return false;
-  }
+  auto document = json::parse(body.empty() ? "{}" : body);
+  if (document.ok()) return *std::move(document);
+  respond_error(exchange, "malformed_json", base::str(document.status().message()));
+  return std::nullopt;
+}
+
+bool read_body_fields(http::Exchange& exchange, const ReadFields& read) {
+  const auto document = read_json_body(exchange);
+  if (!document) return false;
   std::vector<checkout::FieldError> errors;
   if (document->is_object()) {
     checkout::FieldReader reader(document->get_object(), "", errors);
@@ -57,10 +62,7 @@ std::string read_operator_name(http::Exchange& exchange, checkout::FieldReader& 
 std::optional<ActionRequest> parse_action_request(http::Exchange& exchange,
                                                   const ReadFields& read_more) {
   ActionRequest action_request;
-  if (const auto if_match = exchange.request().header("If-Match");
-      !if_match.empty() && if_match != "*") {
-    action_request.revision = parse_revision(if_match);
-  }
+  action_request.revision = required_revision(exchange.request());
   const bool valid = read_body_fields(exchange, [&](checkout::FieldReader& reader) {
     action_request.reason = reader.optional_text("reason", kReasonMax);
     action_request.by = read_operator_name(exchange, reader);

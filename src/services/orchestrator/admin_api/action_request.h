@@ -13,6 +13,14 @@
 
 namespace bookstore::orchestrator {
 
+// Returns the revision in If-Match, or nullopt if any revision is acceptable. Returns 0, which
+// matches nothing, if the header is malformed.
+std::optional<int64_t> required_revision(const http::Request& request);
+
+// Parses the request's body; an empty one is an empty object. Responds with an error and returns
+// nullopt if it is not JSON.
+std::optional<json::Value> read_json_body(http::Exchange& exchange);
+
 // Parameters of an operator action, such as approving an order or overriding a breaker.
 struct ActionRequest {
   // Free text of up to 500 characters; may be empty.

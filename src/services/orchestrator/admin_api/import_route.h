@@ -6,9 +6,10 @@
 
 namespace bookstore::orchestrator {
 
-// Registers POST /admin/v1/catalogue/import, which imports books and stock from a CSV file like
-// `./bookstore import`, and responds with a report. With dry_run=true it changes nothing. A process
-// runs one import at a time; a second gets 503.
+// Registers POST /admin/v1/catalogue/import, which imports books and stock from a file like
+// `./bookstore import` and responds with a report, and GET /admin/v1/catalogue/export. With
+// dry_run=true an import changes nothing. A process runs one of the two at a time; a second request
+// gets 503.
 void add_import_route(AdminRouter& router, const RouteContext& context);
 
 // Maximum size of an imported file, in bytes.

@@ -49,13 +49,35 @@ TEST_F(ImportRoute, RejectsInvalidFileOrParametersAndReportsDatabaseFailure) {
   const auto response = import("a,b\n1,2\n");
   EXPECT_EQ(response.status, 422);
   EXPECT_THAT(response.body, HasSubstr("title"));
-  for (const char* query :
-       {"?dry_run=yes", "?counted_at_ms=99999999999999", "?currency=%3F", "?dryrun=true"})
+  for (const char* query : {"?dry_run=yes", "?counted_at_ms=99999999999999", "?currency=%3F",
+                            "?dryrun=true", "?country=Germany", "?map=title"})
     EXPECT_EQ(import(kCsv, query).status, 400) << query;
   TestDatabase::shared().allow_connections(false);
   const int unavailable_status = import(kCsv, "?currency=EUR").status;
   TestDatabase::shared().allow_connections(true);
   EXPECT_EQ(unavailable_status, 503);
+}
+
+TEST_F(ImportRoute, DryRunReturnsUnknownColumnsAndPreviewsTheirMapping) {
+  const std::string file = "Alpha,Beta,Gamma\nk-1,Kites,4.50\n";
+  const json::Value unmapped = *json::parse(import(file, "?dry_run=true&currency=EUR").body);
+  EXPECT_NE(unmapped.at("read_error"), "");
+  EXPECT_EQ(unmapped.at("columns").at(1).at("examples").at(0), "Kites");
+  const json::Value mapped = *json::parse(
+      import(file, "?dry_run=true&currency=EUR&map=Alpha%3Did&map=Beta%3Dtitle&map=Gamma%3Dprice")
+          .body);
+  EXPECT_EQ(mapped.at("read_error"), "");
+  EXPECT_EQ(mapped.at("preview").at(0).at("price").at("minor"), 450);
+}
+
+TEST_F(ImportRoute, ExportReturnsCsvThatImportsWithoutChanges) {
+  const auto exported = send("GET", "/admin/v1/catalogue/export",
+                             {{"Authorization", operator_bearer()}, {"Accept", "text/csv"}}, "");
+  ASSERT_EQ(exported.status, 200) << exported.body;
+  const json::Value report = *json::parse(import(exported.body).body);
+  EXPECT_NE(report.at("unchanged"), 0);
+  for (const char* count : {"inserted", "changed", "recounted", "refused"})
+    EXPECT_EQ(report.at(count), 0) << count;
 }
 
 TEST_F(ImportRoute, LargeBodyLimitAppliesOnlyToOperatorImports) {

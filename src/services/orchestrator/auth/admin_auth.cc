@@ -61,9 +61,7 @@ bool is_safe_method(const http::Request& request) {
 // discards the cookie when it is closed.
 std::string session_cookie(const RouteContext& context, const http::Request& request,
                            const std::string& value) {
-  const auto peer = base::IpAddress::parse(request.remote_address);
-  const bool secure = peer && context.trusted_proxies.trusts(*peer) &&
-                      request.header("X-Forwarded-Proto").starts_with("https");
+  const bool secure = context.trusted_proxies.is_https(request);
   return context.operator_access->authenticator().cookie_name() + "=" + value + "; Path=/admin" +
          (value.empty() ? "; Max-Age=0" : "") + "; HttpOnly; SameSite=Strict" +
          (secure ? "; Secure" : "");

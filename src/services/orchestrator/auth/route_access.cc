@@ -27,6 +27,8 @@ constexpr RouteAccess kRouteAccess[] = {
     {"GET", "/admin/v1/policy", operators::kRead, "policy.read"},
     {"GET", "/admin/v1/faults", operators::kRead, "fault.list"},
     {"GET", "/admin/v1/audit-log", operators::kRead, "audit_log.read"},
+    {"GET", "/admin/v1/catalogue/export", operators::kRead, "catalogue.export"},
+    {"GET", "/admin/v1/books/{id}", operators::kRead, "book.read"},
     {"GET", "/admin/v1/suggestions/exclusions", operators::kRead, "suggestions.list_excluded"},
     {"GET", "/admin/v1/orders/{id}/fraud", operators::kRead, "order.read"},
     {"GET", "/admin/v1/fraud/labels", operators::kRead, "fraud_label.list"},
@@ -46,6 +48,8 @@ constexpr RouteAccess kRouteAccess[] = {
     {"DELETE", "/admin/v1/fraud/lists/{entry}", operators::kOrders, "fraud_list.remove"},
 
     {"POST", "/admin/v1/catalogue/import", operators::kCatalogue, "catalogue.import"},
+    {"POST", "/admin/v1/books", operators::kCatalogue, "book.add"},
+    {"PUT", "/admin/v1/books/{id}", operators::kCatalogue, "book.replace"},
     {"DELETE", "/admin/v1/books/{id}", operators::kCatalogue, "book.delete"},
     {"POST", "/admin/v1/suggestions/exclusions/{id}", operators::kCatalogue, "suggestions.exclude"},
     {"DELETE", "/admin/v1/suggestions/exclusions/{id}", operators::kCatalogue,

@@ -87,7 +87,11 @@ std::map<std::string, Callers> expected_callers() {
           {"POST /admin/v1/customers/erase", orders},
           {"POST /admin/v1/customers/export", orders},
           {"POST /admin/v1/catalogue/import", catalogue},
+          {"POST /admin/v1/books", catalogue},
+          {"GET /admin/v1/books/{id}", read},
+          {"PUT /admin/v1/books/{id}", catalogue},
           {"DELETE /admin/v1/books/{id}", catalogue},
+          {"GET /admin/v1/catalogue/export", read},
           {"GET /admin/v1/suggestions/exclusions", read},
           {"POST /admin/v1/suggestions/exclusions/{id}", catalogue},
           {"DELETE /admin/v1/suggestions/exclusions/{id}", catalogue},
@@ -176,9 +180,14 @@ TEST_F(RouteAccessTest, EveryRoutePermitsExactlyTheExpectedCallers) {
 }
 
 TEST_F(RouteAccessTest, EveryAdminRequestExceptPermittedGetIsAudited) {
+  int64_t token_id = 0;
   for (const http::Route& route : platform_.router.routes()) {
     if (!route.pattern.starts_with("/admin")) continue;
     for (const std::string scope : kScopeNames) {
+      // Each request has its own token, because a token's audited denials are rate-limited.
+      operators::Token caller = token(scope, {scope});
+      caller.id = ++token_id;
+      access_.authenticator().set_tokens({caller});
       const size_t before = access_.pending_entries();
       const bool permitted = is_permitted(route, credentials().at(scope + " bearer"));
       EXPECT_EQ(access_.pending_entries() - before, permitted && route.method == "GET" ? 0U : 1U)

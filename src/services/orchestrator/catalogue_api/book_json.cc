@@ -1,5 +1,6 @@
 #include "orchestrator/catalogue_api/book_json.h"
 
+#include "catalogue/book_names.h"
 #include "checkout/api/suggestion_json.h"
 #include "http/message.h"
 #include "json/json.h"
@@ -14,6 +15,25 @@ json::Array texts(const Range& range) {
   return array;
 }
 
+void set_unless_empty(json::Object& object, const char* name, std::string_view text) {
+  if (!text.empty()) object[name] = std::string(text);
+}
+
+// Sets the members in which the offers of one ISBN differ.
+void set_offer_members(json::Object& object, const catalogue::Book& book) {
+  set_unless_empty(object, "binding", name_of(book.binding));
+  set_unless_empty(object, "condition", name_of(book.condition));
+  set_unless_empty(object, "condition_note", book.condition_note);
+  object["price"] = {{"currency", book.price.currency}, {"minor", book.price.minor}};
+}
+
+json::Array contributors_json(const std::vector<catalogue::Contributor>& contributors) {
+  json::Array array;
+  for (const auto& [name, role] : contributors)
+    array.push_back(json::Object{{"name", name}, {"role", std::string(name_of(role))}});
+  return array;
+}
+
 }  // namespace
 
 std::string book_path(const std::string& book_id) {
@@ -24,7 +44,7 @@ std::string cover_path(const std::string& name) {
   return "/v1/covers/" + name;
 }
 
-json::Object book_json(const catalogue::Book& book, std::optional<int64_t> available) {
+json::Object book_fields_json(const catalogue::Book& book) {
   json::Object object;
   object["id"] = book.id;
   if (book.isbn13) object["isbn13"] = *book.isbn13;
@@ -34,7 +54,32 @@ json::Object book_json(const catalogue::Book& book, std::optional<int64_t> avail
   object["language"] = book.language;
   object["subjects"] = texts(book.subjects);
   object["description"] = book.description;
-  object["price"] = {{"currency", book.price.currency}, {"minor", book.price.minor}};
+  set_unless_empty(object, "subtitle", book.subtitle);
+  if (!book.contributors.empty()) object["contributors"] = contributors_json(book.contributors);
+  set_unless_empty(object, "publisher", book.publisher);
+  if (!book.series.empty()) {
+    json::Object& series = object["series"].emplace_object();
+    series["name"] = book.series;
+    set_unless_empty(series, "volume", book.volume);
+  }
+  if (!book.other_titles.empty()) object["other_titles"] = texts(book.other_titles);
+  set_unless_empty(object, "publication_date", book.publication_date);
+  set_unless_empty(object, "supplier_availability", name_of(book.availability));
+  if (!book.barcodes.empty()) object["barcodes"] = texts(book.barcodes);
+  set_offer_members(object, book);
+  return object;
+}
+
+json::Object offer_json(const catalogue::Book& book, std::optional<int64_t> available) {
+  json::Object object;
+  object["id"] = book.id;
+  set_offer_members(object, book);
+  if (available) object["available"] = *available;
+  return object;
+}
+
+json::Object book_json(const catalogue::Book& book, std::optional<int64_t> available) {
+  json::Object object = book_fields_json(book);
   if (available) object["available"] = *available;
   if (book.cover) {
     object["cover"] = {{"url", cover_path(book.cover->name)},

@@ -13,6 +13,11 @@ namespace bookstore::orchestrator {
 // Returns the URL path of the cover image `name`.
 std::string cover_path(const std::string& name);
 
+// Returns the members that the public API and the admin API have in common: those of `book` itself,
+// without its cover. Empty optional members are omitted.
+json::Object book_fields_json(const catalogue::Book& book);
+// Returns the short form of a book in the `other_offers` of another one.
+json::Object offer_json(const catalogue::Book& book, std::optional<int64_t> available);
 // Returns the API representation of a book. `available` is the number of copies that can be sold
 // now; the field is omitted if it is unknown.
 json::Object book_json(const catalogue::Book& book, std::optional<int64_t> available);

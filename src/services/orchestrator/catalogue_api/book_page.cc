@@ -23,6 +23,8 @@ json::Array pairs(const catalogue::FacetCounts::CountsByValue<Value>& counts) {
 json::Object counts_json(const catalogue::FacetCounts& counts) {
   return {{"language", pairs(counts.languages)},
           {"subject", pairs(counts.subjects)},
+          {"binding", pairs(counts.bindings)},
+          {"condition", pairs(counts.conditions)},
           {"max_price", pairs(counts.prices)},
           {"in_stock", json::Array{json::Array{"true", counts.in_stock}}}};
 }

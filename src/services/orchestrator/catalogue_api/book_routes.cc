@@ -1,5 +1,6 @@
 #include "orchestrator/catalogue_api/book_routes.h"
 
+#include "base/bytes.h"
 #include "base/ids.h"
 #include "json/json.h"
 #include "orchestrator/catalogue_api/book_json.h"
@@ -34,11 +35,24 @@ void get_book(const RouteContext& context, const ExchangePtr& exchange) {
   const auto listed = context.catalogue.get(book_id, deadline);
   if (absl::IsNotFound(listed.status())) return respond_error(*exchange, "no_such_book");
   if (!listed.ok()) return respond_database_error(*exchange, listed.status());
-  const auto available = find_available(available_or_none(context, {book_id}, deadline), book_id);
-  const std::string etag = "\"" + std::to_string(listed->revision) +
-                           (available ? "-" + std::to_string(*available) : "") + "\"";
-  exchange->respond(conditional_response(
-      exchange->request(), etag, http::json_response(200, book_json(listed->book, available))));
+  // Like the stock, the other offers are optional: the book is served without them on an error.
+  const auto offers = context.catalogue.other_offers(listed->book, deadline)
+                          .value_or(std::vector<catalogue::Book>());
+  std::vector<std::string> book_ids = {book_id};
+  for (const catalogue::Book& offer : offers) book_ids.push_back(offer.id);
+  const auto stock = available_or_none(context, book_ids, deadline);
+  const auto available = find_available(stock, book_id);
+  json::Object body = book_json(listed->book, available);
+  std::string etag =
+      std::to_string(listed->revision) + (available ? "-" + std::to_string(*available) : "");
+  if (!offers.empty()) {
+    json::Value& items = body["other_offers"] = json::Array();
+    for (const catalogue::Book& offer : offers)
+      items.as_array().push_back(offer_json(offer, find_available(stock, offer.id)));
+    etag += "-" + std::to_string(base::hash64(json::write(items)));
+  }
+  exchange->respond(conditional_response(exchange->request(), "\"" + etag + "\"",
+                                         http::json_response(200, body)));
 }
 
 }  // namespace

@@ -76,7 +76,7 @@ TEST_F(BookRoutesTest, EtagChangesWithStock) {
   EXPECT_EQ(response.body,
             R"({"id":"noli","title":"Noli me tangere","authors":["José Rizal"],"year":1887,)"
             R"("language":"es","subjects":["classic"],"description":"A young man.",)"
-            R"("price":{"currency":"EUR","minor":940},"available":3,)"
+            R"("condition":"new","price":{"currency":"EUR","minor":940},"available":3,)"
             R"("links":{"self":"/v1/books/noli","similar":"/v1/books/noli/similar"}})");
   const std::string tag(response.headers.get("ETag"));
   EXPECT_EQ(get("/v1/books/noli", {{"If-None-Match", tag}}).status, 304);
@@ -115,6 +115,22 @@ TEST_F(BookRoutesTest, CatalogueIsReadWithoutTheConnectionsOfOrders) {
     EXPECT_EQ(begin("GET", path)->response().status, 200) << path;
   http::Request search{.method = "GET", .path = "/v1/books", .query = {{"q", "book"}}};
   EXPECT_EQ(serve(platform_->router, std::move(search))->response().status, 200);
+}
+
+TEST_F(BookRoutesTest, OtherOffersShareIsbnAndChangeEtag) {
+  std::vector<catalogue::Book> offers = {book("fresh", "Tides", "Mara Lind", 2'000),
+                                         book("worn", "Tides", "Mara Lind", 500),
+                                         book("fine", "Tides", "Mara Lind", 900)};
+  for (catalogue::Book& offer : offers) offer.isbn13 = "9780306406157";
+  offers[1].condition = catalogue::Condition::kPoor;
+  put(offers);
+  const http::Response before = get("/v1/books/fresh");
+  EXPECT_THAT(before.body, HasSubstr(R"("other_offers":[{"id":"worn","condition":"poor",)"));
+  sql("UPDATE inventory.stock SET sold = 10 WHERE book_id = 'worn'");
+  const http::Response after =
+      get("/v1/books/fresh", {{"If-None-Match", std::string(before.headers.get("ETag"))}});
+  EXPECT_THAT(after.body, HasSubstr(R"("other_offers":[{"id":"fine",)"));
+  EXPECT_THAT(get("/v1/books/noli").body, Not(HasSubstr("other_offers")));
 }
 
 }  // namespace

@@ -5,10 +5,11 @@
 #include <set>
 #include <unordered_map>
 
-#include "catalogue/isbn.h"
+#include "catalogue/book_names.h"
 #include "catalogue/search/keyword_search.h"
 #include "catalogue/search/rank_fusion.h"
 #include "catalogue/search/search_cursor.h"
+#include "catalogue/search/trade_numbers.h"
 #include "contracts/methods.h"
 #include "orchestrator/catalogue_api/book_page.h"
 #include "telemetry/throttle.h"
@@ -66,7 +67,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
         position_(position),
         deadline_(context.deadline_after(RouteContext::kReadTimeoutMs)),
         semantic_wanted_(request_.mode != catalogue::SearchMode::kKeyword &&
-                         !catalogue::read_isbn(request_.query)),
+                         !catalogue::read_trade_numbers(request_.query).certain),
         semantic_requested_(semantic_wanted_ && position_.semantic),
         unfiltered_requested_(request_.filters.any() && request_.page == 1 &&
                               request_.cursor.empty()) {}
@@ -98,6 +99,11 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
     if (filters.subject) request.set_subject(*filters.subject);
     if (filters.price_minor_max) request.set_price_minor_max(*filters.price_minor_max);
     if (filters.author) request.set_author(*filters.author);
+    if (filters.publisher) request.set_publisher(*filters.publisher);
+    if (filters.series) request.set_series(*filters.series);
+    if (filters.binding) request.set_binding(std::string(name_of(*filters.binding)));
+    if (filters.condition) request.set_condition(std::string(name_of(*filters.condition)));
+    if (filters.availability) request.set_availability(std::string(name_of(*filters.availability)));
     request.set_in_stock(filters.in_stock);
     context_.suggestions.call(
         contracts::suggestions::kSearch, request,
@@ -220,7 +226,7 @@ class BookSearch : public std::enable_shared_from_this<BookSearch> {
   const catalogue::BrowseRequest request_;
   catalogue::SearchPosition position_;
   const base::Deadline deadline_;
-  const bool semantic_wanted_;       // The mode includes it and the query is not an ISBN.
+  const bool semantic_wanted_;       // The mode includes it and the query is not a number.
   const bool semantic_requested_;    // Wanted, and the previous page used it too.
   const bool unfiltered_requested_;  // Also search without the filters.
   std::mutex mutex_;                 // Guards the results until all have arrived.

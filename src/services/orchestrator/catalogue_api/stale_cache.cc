@@ -28,7 +28,7 @@ std::string key_of(const http::Request& request) {
   std::string key = request.path;
   for (const auto& [name, value] : request.query) {
     if (name == "q" || name == "in_stock") return "";
-    key += "&" + name + "=" + value;
+    key += "&" + name + "=" + http::percent_encode(value);
   }
   return key;
 }
@@ -41,8 +41,9 @@ std::string without_stock(const std::string& body) {
   json::Object& page = read->as_object();
   page.erase("available");
   page.erase("counts");
-  if (json::Value* items = page.if_contains("items")) {
-    for (json::Value& book : items->as_array()) book.as_object().erase("available");
+  for (const char* list : {"items", "other_offers"}) {
+    if (json::Value* books = page.if_contains(list))
+      for (json::Value& book : books->as_array()) book.as_object().erase("available");
   }
   return json::write(*read);
 }

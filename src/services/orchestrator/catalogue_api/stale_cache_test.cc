@@ -60,5 +60,12 @@ TEST_F(StaleCacheTest, CachesBooksButNotSearchesStockFiltersOrOrders) {
   EXPECT_EQ(get("/v1/books/dune").body, R"({"id":"dune"})");
 }
 
+TEST_F(StaleCacheTest, CachedBookOmitsStockOfOtherOffers) {
+  response_.body = R"({"id":"a","available":1,"other_offers":[{"id":"b","available":2}]})";
+  get("/v1/books/a");
+  response_ = {503, {}, "{}"};
+  EXPECT_EQ(get("/v1/books/a").body, R"({"id":"a","other_offers":[{"id":"b"}]})");
+}
+
 }  // namespace
 }  // namespace bookstore::orchestrator

@@ -61,7 +61,7 @@ struct LimitOptions {
 
   int64_t streams_max() const { return streams > 0 ? streams : connections / 2; }
   // Returns how many connections the public API may occupy. The rest is reserved for operators,
-  // probes and pages.
+  // probes and static files.
   int64_t public_connections() const { return connections - connections / 8; }
 };
 

@@ -25,6 +25,7 @@ constexpr base::DurationMs kConcurrencyRetryMs = 1'000;
 constexpr base::DurationMs kStreamRetryMs = 5'000;
 // The time to embed a query grows with its length, so each this many bytes cost another token.
 constexpr size_t kQueryBytesPerToken = 24;
+constexpr int64_t kSitemapTokens = 10;  // A sitemap lists thousands of books.
 
 // A route with its own handler and the limits that apply to it.
 struct LimitedRoute {
@@ -39,8 +40,8 @@ RequestKind request_kind_of(const http::Route& route) {
   const std::string& pattern = route.pattern;
   if (pattern == "/v1/checkout")
     return route.method == "POST" ? kCheckoutRequest : kKeyLookupRequest;
-  if (pattern == "/v1/books" || pattern.ends_with("/similar") ||
-      pattern.ends_with("/recommendations"))
+  if (pattern == "/v1/books" || pattern == "/" || pattern == "/sitemap.xml" ||
+      pattern.ends_with("/similar") || pattern.ends_with("/recommendations"))
     return kSearchRequest;
   if (pattern.starts_with("/v1/orders/") || pattern.starts_with("/v1/customers/"))
     return kOrderRequest;
@@ -49,6 +50,7 @@ RequestKind request_kind_of(const http::Route& route) {
 
 int64_t token_cost(RequestKind kind, const http::Request& request) {
   if (kind != kSearchRequest) return 1;
+  if (http::percent_decode(request.path) == "/sitemap.xml") return kSitemapTokens;
   const size_t query_bytes = request.query_value("q").value_or("").size();
   return 1 + static_cast<int64_t>(query_bytes / kQueryBytesPerToken);
 }
@@ -257,7 +259,8 @@ void add_request_limits(http::Router& router, const RouteContext& context,
                        "Event streams and long polls that count against --streams.", {},
                        [limiter] { return static_cast<double>(limiter->streams()); });
   router.wrap_handlers([&](const http::Route& route, http::Handler handler) -> http::Handler {
-    const bool is_public = route.pattern.starts_with("/v1/");
+    const bool is_public = route.pattern.starts_with("/v1/") || route.pattern == "/" ||
+                           route.pattern == "/books/{id}" || route.pattern == "/sitemap.xml";
     if (!is_public && !route.pattern.starts_with("/admin/v1/")) return handler;
     const auto limited = std::make_shared<const LimitedRoute>(
         LimitedRoute{.handler = std::move(handler),

@@ -6,7 +6,8 @@
 
 namespace bookstore::orchestrator {
 
-// Middleware that applies `context.limits` to every route under /v1 and /admin (docs/adr/0060). It
+// Middleware that applies `context.limits` to every route under /v1 and /admin, and to the pages
+// and sitemaps that read the catalogue (docs/adr/0060). It
 // runs on the HTTP thread. Call it after add_routes(), so that a rejected request causes no other
 // work.
 //

@@ -65,9 +65,11 @@ const json::Value& openapi() {
   return document;
 }
 
-void add_openapi_route(http::Router& router) {
+void add_openapi_route(http::Router& router, const std::string& base_path) {
+  json::Value document = openapi();
+  if (!base_path.empty()) document.at("servers").at(0).at("url") = base_path;
   const auto response = std::make_shared<const StaticResponse>(
-      "application/json", json::write(openapi()), "public, max-age=300");
+      "application/json", json::write(document), "public, max-age=300");
   router.add("GET", "/openapi.json", [response](const std::shared_ptr<http::Exchange>& exchange) {
     response->respond(*exchange);
   });

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <string>
 #include <string_view>
 
 #include "http/router.h"
@@ -14,7 +15,7 @@ std::string_view openapi_document();
 // Thread-safe.
 const json::Value& openapi();
 
-// Registers GET /openapi.json.
-void add_openapi_route(http::Router& router);
+// Registers GET /openapi.json, which names `base_path` as the server unless it is empty.
+void add_openapi_route(http::Router& router, const std::string& base_path);
 
 }  // namespace bookstore::orchestrator

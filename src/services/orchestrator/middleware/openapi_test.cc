@@ -5,6 +5,7 @@
 
 #include <set>
 
+#include "catalogue/book_names.h"
 #include "checkout/api/response.h"
 #include "executor_client/cluster_report.h"
 #include "orchestrator/admin_api/order_json.h"
@@ -112,6 +113,17 @@ TEST_F(RoutesTest, DocumentWithMatchingEtagReturns304) {
   EXPECT_EQ(serve(router_, std::move(again))->response().status, 304);
 }
 
+// Client generators do not resolve a reference into the middle of a schema.
+TEST(OpenApi, ReferencesOnlyNamedComponents) {
+  visit_all(document(), [](const json::Value& value) {
+    const json::Value* reference =
+        value.is_object() ? value.get_object().if_contains("$ref") : nullptr;
+    if (reference == nullptr) return;
+    EXPECT_THAT(std::string(reference->as_string()),
+                ::testing::MatchesRegex("#/components/[^/]+/[^/]+"));
+  });
+}
+
 TEST(OpenApi, EveryOperationListsCommonServerResponses) {
   EXPECT_FALSE(document().as_object().contains("x-every-route"));
   visit_operations([&](const std::string& where, const json::Value& operation) {
@@ -189,7 +201,7 @@ TEST(OpenApi, EveryProblemCodeIsDocumentedWithItsStatus) {
 TEST(OpenApi, OrderStatesMatchCode) {
   std::set<std::string> states;
   for (const orders::State state : orders::kStates) states.emplace(orders::to_text(state));
-  EXPECT_THAT(texts(schema("Order").at("properties").at("status").at("enum")), ContainerEq(states));
+  EXPECT_THAT(texts(schema("OrderStatus").at("enum")), ContainerEq(states));
   EXPECT_THAT(texts(schema("OrderState").at("enum")), ContainerEq(states));
 }
 
@@ -198,18 +210,16 @@ TEST(OpenApi, OrderMatchesSchema) {
   order.id = {"ord_01J0000000000000000000000A"};
   order.reason = "x";
   order.total = {"EUR", 1};
-  order.lines = {{"b1", "T", 1, 1}};
+  order.lines = {{"b1", "T", 1, 1, "good"}};
   order.card_brand = "visa";
   order.card_last4 = "4242";
   const json::Value body =
       *json::parse(checkout::with_customer_token(checkout::order_response(order), "v1.x.1.0").body);
   EXPECT_THAT(keys(body), ContainerEq(keys(schema("Order").at("properties"))));
   EXPECT_THAT(keys(body), IsSupersetOf(texts(schema("Order").at("required"))));
-  const json::Value& properties = schema("Order").at("properties");
-  EXPECT_THAT(keys(body.at("payment")),
-              ContainerEq(keys(properties.at("payment").at("properties"))));
+  EXPECT_THAT(keys(body.at("payment")), ContainerEq(keys(schema("OrderPayment").at("properties"))));
   EXPECT_THAT(keys(body.at("lines").at(0)),
-              ContainerEq(keys(properties.at("lines").at("items").at("properties"))));
+              ContainerEq(keys(schema("OrderLine").at("properties"))));
 }
 
 TEST(OpenApi, AdminOrderMatchesSchema) {
@@ -238,12 +248,32 @@ TEST(OpenApi, EveryDocumentedBookListParameterIsParsed) {
   }
 }
 
+TEST(OpenApi, BookEnumerationsMatchSchemas) {
+  const auto expect = [](const char* name, const auto& values) {
+    std::set<std::string> names(values.begin(), values.end());
+    names.erase("");
+    EXPECT_THAT(texts(schema(name).at("enum")), ContainerEq(names));
+  };
+  expect("ContributorRole", catalogue::kNames<catalogue::Role>);
+  expect("Binding", catalogue::kNames<catalogue::Binding>);
+  expect("Condition", catalogue::kNames<catalogue::Condition>);
+  expect("SupplierAvailability", catalogue::kNames<catalogue::Availability>);
+}
+
 TEST(OpenApi, BookAndSuggestionMatchSchemas) {
   catalogue::Book book;
   book.isbn13 = "9780000000002";
   book.year = 1965;
   book.cover = {"0123456789abcdef0123456789abcdef", 300, 450};
-  EXPECT_THAT(keys(book_json(book, 1)), ContainerEq(keys(schema("Book").at("properties"))));
+  book.subtitle = book.publisher = book.series = book.publication_date = book.condition_note = "x";
+  book.other_titles = book.barcodes = {"x"};
+  book.contributors = {{"x"}};
+  book.binding = catalogue::Binding::kOther;
+  book.availability = catalogue::Availability::kAvailable;
+  json::Object whole = book_json(book, 1);
+  whole["other_offers"] = json::Array();  // Added by the route.
+  EXPECT_THAT(keys(whole), ContainerEq(keys(schema("Book").at("properties"))));
+  EXPECT_THAT(keys(offer_json(book, 1)), ContainerEq(keys(schema("Offer").at("properties"))));
   EXPECT_THAT(keys(suggestion_json({})), ContainerEq(keys(schema("Suggestion").at("properties"))));
 }
 

@@ -29,7 +29,7 @@ constexpr checkout::ProblemKind kKinds[] = {
     {"not_for_breaking", 403, "Fault injection is disabled on this platform", false, 0},
     {"not_in_review", 409, "The order is not in review", false, 0},
     {"orders_unfinished", 409, "The customer has unfinished orders", false, 0},
-    {"revision_mismatch", 412, "The order has changed since it was read", false, 0},
+    {"revision_mismatch", 412, "The record has changed since it was read", false, 0},
     {"rate_limited", 429, "Too many requests", true, 1'000},
     {"action_refused", 409, "The action is not allowed", false, 0},
 };

@@ -2,7 +2,6 @@
 
 #include <algorithm>
 #include <memory>
-#include <optional>
 #include <string>
 #include <vector>
 
@@ -31,7 +30,7 @@ struct PageRoute {
 };
 
 struct PageList {
-  http::Headers headers;  // Sent with every page.
+  WebPages pages;  // Without the templates.
   std::vector<PageRoute> routes;
 };
 
@@ -100,6 +99,19 @@ absl::StatusOr<http::Headers> read_headers(const std::filesystem::path& folder,
   return headers;
 }
 
+void read_messages(const json::Object& list, WebPages& pages) {
+  pages.messages[kDefaultPageLanguage] = {};
+  const json::Value* given = list.if_contains("messages");
+  if (given == nullptr || !given->is_object()) return;
+  for (const auto& language : given->get_object()) {
+    const json::Object* texts = language.value().if_object();
+    if (texts == nullptr) continue;
+    for (const auto& text : *texts)
+      pages.messages[std::string(language.key())][std::string(text.key())] =
+          text_of(*texts, text.key());
+  }
+}
+
 absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
                              base::read_file(folder / kRoutesFile, kFileBytesMax));
@@ -112,60 +124,44 @@ absl::StatusOr<PageList> read_page_list(const std::filesystem::path& folder) {
   if (routes->get_array().size() > kRoutesMax)
     return routes_file_error(folder, absl::StrCat("more than ", kRoutesMax, " routes"));
   PageList list;
-  BOOKSTORE_ASSIGN_OR_RETURN(list.headers, read_headers(folder, parsed->get_object()));
+  BOOKSTORE_ASSIGN_OR_RETURN(list.pages.headers, read_headers(folder, parsed->get_object()));
+  read_messages(parsed->get_object(), list.pages);
   for (const json::Value& value : routes->get_array()) {
     BOOKSTORE_ASSIGN_OR_RETURN(list.routes.emplace_back(), read_route(folder, value));
   }
   return list;
 }
 
-// Returns true for a browser navigation outside the API and asset paths. For an unknown path, it
-// gets the shop or console page, which shows "not found"; API clients get a JSON problem.
-bool is_browser_navigation(const http::Request& request) {
-  const bool page = request.method == "GET" || request.method == "HEAD";
-  return page && request.header("Accept").find("text/html") != std::string_view::npos &&
-         !request.path.starts_with("/v1") && !request.path.starts_with("/admin") &&
-         !request.path.starts_with("/assets");
-}
-
 }  // namespace
 
-absl::Status add_pages(http::Router& router, const std::filesystem::path& folder) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const PageList list, read_page_list(folder));
+absl::StatusOr<WebPages> add_static_files(http::Router& router,
+                                          const std::filesystem::path& folder) {
+  BOOKSTORE_ASSIGN_OR_RETURN(PageList list, read_page_list(folder));
+  WebPages& pages = list.pages;
   size_t bytes_left = kAllBytesMax;
-  http::Response shop_page{.status = 404}, console{.status = 404};
   for (const PageRoute& route : list.routes) {
-    for (const http::Route& other : router.routes()) {
-      if (other.method == "GET" && other.pattern == route.path)
-        return routes_file_error(folder, route.path + " is already registered");
-    }
+    if (pages.templates.contains(route.path) ||
+        router.match("GET", route.path).pattern == route.path)
+      return routes_file_error(folder, route.path + " is already registered");
     BOOKSTORE_ASSIGN_OR_RETURN(std::string bytes,
                                base::read_file(folder / route.file, kFileBytesMax));
     if (bytes.size() > bytes_left)
       return routes_file_error(folder,
                                absl::StrCat("the files exceed ", kAllBytesMax >> 20, " MiB"));
     bytes_left -= bytes.size();
-    if (route.path == "/") shop_page.body = bytes;
-    if (route.path == "/console") console.body = bytes;
-    const auto page = std::make_shared<const StaticResponse>(route.content_type, std::move(bytes),
-                                                             route.cache_control, list.headers);
+    if (route.content_type.starts_with("text/html")) {
+      pages.templates[route.path] = std::move(bytes);
+      continue;
+    }
+    const auto file = std::make_shared<const StaticResponse>(
+        route.content_type, std::move(bytes), route.cache_control, pages.headers,
+        base::read_file(folder / (route.file + ".br"), kFileBytesMax).value_or(""));
     router.add(
         "GET", route.path,
-        [page](const std::shared_ptr<http::Exchange>& exchange) { page->respond(*exchange); },
+        [file](const std::shared_ptr<http::Exchange>& exchange) { file->respond(*exchange); },
         {route.content_type.substr(0, route.content_type.find(';'))});
   }
-  for (http::Response* page : {&shop_page, &console}) {
-    page->headers = list.headers;
-    page->headers.set("Content-Type", "text/html; charset=utf-8");
-    page->headers.set("Cache-Control", "no-cache");
-  }
-  router.set_not_found_handler([shop_page = std::move(shop_page), console = std::move(console)](
-                                   const http::Request& request) -> std::optional<http::Response> {
-    const http::Response& page = request.path.starts_with("/console") ? console : shop_page;
-    if (page.body.empty() || !is_browser_navigation(request)) return std::nullopt;
-    return page;
-  });
-  return absl::OkStatus();
+  return std::move(pages);
 }
 
 }  // namespace bookstore::orchestrator

@@ -24,8 +24,9 @@ class StaticFilesTest : public ::testing::Test {
     std::ofstream(folder_ / name, std::ios::binary) << bytes;
   }
   void write_routes(const std::string& routes) {
-    write("routes.json",
-          R"({"headers":{"Referrer-Policy":"same-origin"},"routes":[)" + routes + "]}");
+    write("routes.json", R"({"headers":{"Referrer-Policy":"same-origin"},)"
+                         R"("messages":{"de":{"static.more":"Mehr"}},"routes":[)" +
+                             routes + "]}");
   }
   // Writes a site with one page, one script and one font.
   void build() {
@@ -47,21 +48,20 @@ class StaticFilesTest : public ::testing::Test {
   http::Router router_;
 };
 
-TEST_F(StaticFilesTest, PageIsRevalidatedAndHasSameOriginPolicy) {
+TEST_F(StaticFilesTest, PagesAreReturnedWithMessagesAndSameOriginPolicy) {
   build();
-  ASSERT_TRUE(add_pages(router_, folder_).ok());
-  const http::Response page = get("/orders/ord_1");
-  EXPECT_EQ(page.status, 200);
-  EXPECT_EQ(page.body, "<!doctype html>");
-  EXPECT_EQ(page.headers.get("Content-Type"), "text/html; charset=utf-8");
-  EXPECT_EQ(page.headers.get("Cache-Control"), "no-cache");
-  EXPECT_EQ(page.headers.get("Referrer-Policy"), "same-origin");
-  const std::string policy(page.headers.get("Content-Security-Policy"));
+  const auto pages = add_static_files(router_, folder_);
+  ASSERT_TRUE(pages.ok());
+  EXPECT_EQ(pages->templates.at("/orders/{id}"), "<!doctype html>");
+  EXPECT_EQ(pages->messages.at("de").at("static.more"), "Mehr");
+  EXPECT_TRUE(pages->messages.contains(kDefaultPageLanguage));
+  EXPECT_EQ(pages->headers.get("Referrer-Policy"), "same-origin");
+  const std::string policy(pages->headers.get("Content-Security-Policy"));
   EXPECT_THAT(policy, HasSubstr("default-src 'none'; script-src 'self';"));
   EXPECT_THAT(policy, HasSubstr("frame-ancestors 'none'"));
 
-  const http::Response again =
-      get("/orders/ord_2", {{"If-None-Match", std::string(page.headers.get("ETag"))}});
+  const std::string etag(get("/app-3f9a.js").headers.get("ETag"));
+  const http::Response again = get("/app-3f9a.js", {{"If-None-Match", etag}});
   EXPECT_EQ(again.status, 304);
   EXPECT_EQ(again.body, "");
   EXPECT_EQ(again.headers.get("Content-Security-Policy"), policy)
@@ -70,7 +70,7 @@ TEST_F(StaticFilesTest, PageIsRevalidatedAndHasSameOriginPolicy) {
 
 TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
   build();
-  ASSERT_TRUE(add_pages(router_, folder_).ok());
+  ASSERT_TRUE(add_static_files(router_, folder_).ok());
   const http::Response gzipped = get("/app-3f9a.js", {{"Accept-Encoding", "br, gzip"}});
   EXPECT_EQ(gzipped.headers.get("Content-Encoding"), "gzip");
   EXPECT_LT(gzipped.body.size(), 200u);
@@ -79,32 +79,24 @@ TEST_F(StaticFilesTest, ScriptIsGzippedOnRequestAndImmutable) {
   EXPECT_FALSE(get("/serif.woff2", {{"Accept-Encoding", "gzip"}}).headers.has("Content-Encoding"));
 }
 
+TEST_F(StaticFilesTest, ServesBrotliFileOnlyToClientsThatAcceptIt) {
+  build();
+  write("app-3f9a.js.br", "compressed");
+  ASSERT_TRUE(add_static_files(router_, folder_).ok());
+  const http::Response brotli = get("/app-3f9a.js", {{"Accept-Encoding", "gzip, br"}});
+  const http::Response gzipped = get("/app-3f9a.js", {{"Accept-Encoding", "gzip, br;q=0"}});
+  EXPECT_EQ(brotli.body, "compressed");
+  EXPECT_EQ(brotli.headers.get("Content-Encoding"), "br");
+  EXPECT_EQ(gzipped.headers.get("Content-Encoding"), "gzip");
+  EXPECT_NE(brotli.headers.get("ETag"), gzipped.headers.get("ETag"));
+}
+
 TEST_F(StaticFilesTest, ServesOnlyListedFiles) {
   build();
   write("secret.txt", "s");
-  ASSERT_TRUE(add_pages(router_, folder_).ok());
+  ASSERT_TRUE(add_static_files(router_, folder_).ok());
   for (const char* path : {"/secret.txt", "/routes.json", "/../routes.json", "/order.html"})
     EXPECT_EQ(router_.match("GET", path).kind, http::Router::Match::Kind::kNotFound) << path;
-}
-
-TEST_F(StaticFilesTest, UnknownPathReturnsHtmlOnlyToBrowsers) {
-  write("shop.html", "the shop");
-  write("console.html", "the console");
-  const std::string rest = R"("content_type":"text/html","cache_control":"no-cache"})";
-  write_routes(R"({"path":"/","file":"shop.html",)" + rest +
-               R"(,{"path":"/console","file":"console.html",)" + rest);
-  ASSERT_TRUE(add_pages(router_, folder_).ok());
-  const auto opened = [&](const char* path, const char* accept) {
-    return router_.not_found_response(
-        {.method = "GET", .path = path, .headers = {{"Accept", accept}}});
-  };
-  const auto page = opened("/bokks/dune", "text/html,*/*;q=0.8");
-  ASSERT_TRUE(page.has_value());
-  EXPECT_EQ(page->status, 404);
-  EXPECT_EQ(page->body, "the shop");
-  EXPECT_EQ(opened("/console/oders", "text/html")->body, "the console");
-  EXPECT_FALSE(opened("/bokks/dune", "*/*").has_value());
-  EXPECT_FALSE(opened("/v1/nothing", "text/html").has_value());
 }
 
 TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
@@ -112,7 +104,7 @@ TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
     write_routes(routes);
     http::Router router;
     router.add("GET", "/v1/books", [](const std::shared_ptr<http::Exchange>&) {});
-    return std::string(add_pages(router, folder_).message());
+    return std::string(add_static_files(router, folder_).status().message());
   };
   const auto route = [](const std::string& path, const std::string& file,
                         const std::string& cache_control = "no-cache") {
@@ -133,11 +125,11 @@ TEST_F(StaticFilesTest, RejectsInvalidRoutesFile) {
   EXPECT_THAT(error_for("1"), HasSubstr("a route is not an object"));
   http::Router router;
   write("routes.json", R"({"headers":{"X\r":"y"},"routes":[]})");
-  EXPECT_THAT(std::string(add_pages(router, folder_).message()),
+  EXPECT_THAT(std::string(add_static_files(router, folder_).status().message()),
               HasSubstr("a header has an invalid name"));
   write("routes.json", "{");
-  EXPECT_FALSE(add_pages(router, folder_).ok());
-  EXPECT_FALSE(add_pages(router, folder_ / "none").ok());
+  EXPECT_FALSE(add_static_files(router, folder_).ok());
+  EXPECT_FALSE(add_static_files(router, folder_ / "none").ok());
 }
 
 }  // namespace

@@ -12,18 +12,20 @@ namespace bookstore::orchestrator {
 // other requests. Immutable and thread-safe.
 class StaticResponse {
  public:
-  // Compresses `body` only if `content_type` is compressible.
+  // Compresses `body` only if `content_type` is compressible. `brotli_body` is the same body
+  // compressed with Brotli, or empty.
   StaticResponse(std::string content_type, std::string body, std::string cache_control,
-                 http::Headers headers = {});
+                 http::Headers headers = {}, std::string brotli_body = "");
 
-  // Sends the response, gzipped if the client accepts that, or 304 if its ETag matches. Both
+  // Sends the response, compressed if the client accepts that, or 304 if its ETag matches. Both
   // include the constructor's `headers`.
   void respond(http::Exchange& exchange) const;
 
  private:
   http::Response plain_;
   std::optional<http::Response> gzipped_;  // Set only if smaller than plain_.
-  std::string etag_;
+  std::optional<http::Response> brotli_;
+  std::string etag_, brotli_etag_;
   const std::string cache_control_;
   const http::Headers headers_;
 };

@@ -42,6 +42,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
   for (const orders::Line& line : order.lines) {
     lines.push_back(json::Object{
         {"book_id", line.book_id}, {"title", line.title}, {"quantity", line.quantity}});
+    if (line.condition != "new") lines.back().as_object()["condition"] = line.condition;
   }
   json::Object object{{"id", order.id.value}, {"status", orders::to_text(order.state)}};
   if (!order.reason.empty()) object["reason"] = orders::reason_for_buyer(order.state, order.reason);

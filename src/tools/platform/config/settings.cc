@@ -11,6 +11,7 @@
 #include "base/ip_address.h"
 #include "base/status.h"
 #include "http/cross_origin.h"
+#include "http/public_url.h"
 #include "platform/options.h"
 #include "platform/service_specs.h"
 
@@ -50,6 +51,20 @@ constexpr LastingOption kLastingOptions[] = {
        options.listen_host = value;
        if (value == "localhost" || base::IpAddress::parse(value)) return "";
        return "'" + value + "' is neither localhost nor an IP address; the port is set with --http";
+     }},
+    {"shop-name", Kind::kText, "NAME",
+     "name of the shop in its pages and link previews (default: Bookstore)",
+     [](const auto& value, auto& options) {
+       options.shop_name = value;
+       return std::string();
+     }},
+    {"public-url", Kind::kText, "URL",
+     "address of the shop for browsers and search engines, with its sub-path if it has one, e.g. "
+     "https://example.com/shop (default: the root of the requested host)",
+     [](const auto& value, auto& options) {
+       const auto url = http::parse_public_url(value);
+       if (url.ok()) options.public_url = url->text();
+       return base::str(url.status().message());
      }},
     {"orchestrators", Kind::kInteger, "N", "number of HTTP API instances (default: 1)",
      [](const auto& value, auto& options) {
@@ -132,8 +147,9 @@ constexpr std::string_view kReservedServiceOptions =
     "fraud help inventory "
     "key-file "
     "listen logs member members metrics-listen model multilingual-model own-model pages payment "
-    "precision previous-model "
-    "reuse-port shared-counters sockets suggestions tls-ca tls-certificate trusted-proxies "
+    "precision previous-model public-url "
+    "reuse-port shared-counters shop-name sockets suggestions tls-ca tls-certificate "
+    "trusted-proxies "
     "verification version ";
 
 // Returns the binary of each service by the name of its table.

@@ -3,6 +3,7 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "catalogue/import/import.h"
+#include "catalogue/tables/table_source.h"
 #include "platform/state/install_paths.h"
 #include "postgres/pool.h"
 
@@ -36,15 +37,18 @@ absl::Status load_sample_catalogue(const std::string& url, terminal::Console& co
   if (any[0].boolean("any")) return absl::OkStatus();
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
                              base::read_file(project_root() / "data" / "catalogue.csv"));
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const catalogue::ImportReport report,
-      catalogue::import_csv(text, pool, clock, [&console](const base::Progress& progress) {
-        console.progress(progress);
-      }));
-  if (report.bad_lines.empty()) return absl::OkStatus();
-  return absl::DataLossError("data/catalogue.csv, line " +
-                             std::to_string(report.bad_lines[0].line) + ": " +
-                             report.bad_lines[0].reason);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto source, catalogue::open_table(text, {}));
+  BOOKSTORE_ASSIGN_OR_RETURN(const catalogue::ImportReport report,
+                             catalogue::import_source(*source, pool, clock, {},
+                                                      [&console](const base::Progress& progress) {
+                                                        console.progress(progress);
+                                                      }));
+  if (report.complete()) return absl::OkStatus();
+  if (!report.read_error.empty())
+    return absl::DataLossError("data/catalogue.csv: " + report.read_error);
+  const catalogue::LineMessage& first = report.bad_lines.items.front();
+  return absl::DataLossError("data/catalogue.csv, line " + std::to_string(first.line) + ": " +
+                             first.reason);
 }
 
 }  // namespace bookstore::platform

@@ -1,0 +1,126 @@
+#include "orchestrator/admin_api/books/edit_routes.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include "tests/fakes/orchestrator/api_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+class BookEditRoutesTest : public ApiTest {
+ protected:
+  http::Response admin(const std::string& method, const std::string& path,
+                       const json::Object& body = {}, const std::string& if_match = "") {
+    http::Headers headers = {{"Authorization", operator_bearer()}};
+    if (!if_match.empty()) headers.set("If-Match", if_match);
+    return send(method, "/admin/v1/books" + path, headers, body.empty() ? "" : json::write(body));
+  }
+  static json::Object record_of(const http::Response& response) {
+    return json::parse(response.body).value().as_object();
+  }
+  static json::Object minimal() {
+    return {{"title", "Tides"}, {"price", {{"currency", "EUR"}, {"minor", 700}}}};
+  }
+};
+
+TEST_F(BookEditRoutesTest, EveryFieldIsStoredAndCleared) {
+  json::Object full = json::parse(R"({
+    "id": "tides", "isbn13": "9780306406157", "title": "Tides", "subtitle": "A Log",
+    "authors": ["Mara Lind"], "contributors": [{"name": "Ivo Brandt", "role": "editor"}],
+    "publisher": "Kestrel", "binding": "spiral", "series": {"name": "Charts", "volume": "2"},
+    "other_titles": ["Gezeiten"], "year": -20, "publication_date": "2020-02-29", "language": "de",
+    "subjects": ["sea"], "description": "One.\n\nTwo.", "supplier_availability": "forthcoming",
+    "condition": "good", "condition_note": "Faded.", "barcodes": ["0042"], "stock": 4,
+    "price": {"currency": "EUR", "minor": 700}, "cover_url": "http://127.0.0.1:1/a.png"})")
+                          ->as_object();
+  const http::Response added = admin("POST", "", full);
+  ASSERT_EQ(added.status, 201) << added.body;
+  EXPECT_EQ(added.headers.get("Location"), "/admin/v1/books/tides");
+  json::Object stored = record_of(admin("GET", "/tides"));
+  EXPECT_EQ(record_of(admin("PUT", "/tides", stored)), stored) << "even the revision is unchanged";
+  stored.erase("revision");
+  full.erase("stock");
+  full["available"] = 4;
+  EXPECT_EQ(stored, full);
+  EXPECT_THAT(get("/v1/books?q=gezeiten&mode=keyword").body, testing::HasSubstr("Tides"));
+
+  json::Object cleared = record_of(admin("PUT", "/tides", minimal()));
+  cleared.erase("revision");
+  EXPECT_EQ(json::Value(cleared),
+            *json::parse(R"({"id": "tides", "title": "Tides", "authors": [], "language": "und",
+    "subjects": [], "description": "", "condition": "new", "available": 4,
+    "price": {"currency": "EUR", "minor": 700}})"));
+}
+
+TEST_F(BookEditRoutesTest, StockChangesOnlyWithCount) {
+  sql("UPDATE inventory.stock SET sold = 3");
+  json::Object record = minimal();
+  EXPECT_EQ(record_of(admin("PUT", "/dune", record)).at("available"), 7);
+  record["stock"] = 10;
+  EXPECT_EQ(record_of(admin("PUT", "/dune", record)).at("available"), 10);
+}
+
+TEST_F(BookEditRoutesTest, OutdatedRevisionReturns412) {
+  const http::Response read = admin("GET", "/dune");
+  const std::string etag(read.headers.get("ETag"));
+  json::Object record = record_of(read);
+  record["cover_url"] = "http://127.0.0.1:1/b.png";
+  EXPECT_EQ(admin("PUT", "/dune", record, etag).status, 200);
+  EXPECT_EQ(admin("PUT", "/dune", minimal(), etag).status, 412);
+  EXPECT_EQ(record_of(admin("GET", "/dune")).at("title"), "Dune");
+  EXPECT_EQ(admin("PUT", "/unknown", minimal()).status, 404);
+}
+
+TEST_F(BookEditRoutesTest, InvalidFieldsAreAllReportedAndNothingIsSaved) {
+  const json::Object record =
+      json::parse(R"({"id": "other", "title": " ", "isbn13": "9780306406158",
+    "authors": [7], "binding": "scroll", "year": 1e12, "series": {"volume": "2"}, "stock": -1,
+    "price": {"currency": "EU", "minor": 5}, "cover_url": "cover.png", "titel": "x"})")
+          ->as_object();
+  const http::Response response = admin("PUT", "/dune", record);
+  ASSERT_EQ(response.status, 422) << response.body;
+  const json::Object problem = record_of(response);
+  std::vector<std::string> pointers;
+  for (const json::Value& error : problem.at("errors").as_array())
+    pointers.emplace_back(error.at("pointer").as_string());
+  EXPECT_THAT(pointers, testing::UnorderedElementsAre("/id", "/title", "/isbn13", "/authors/0",
+                                                      "/binding", "/year", "/series/name", "/stock",
+                                                      "/price/currency", "/cover_url", "/titel"));
+  EXPECT_EQ(record_of(admin("GET", "/dune")).at("title"), "Dune");
+}
+
+TEST_F(BookEditRoutesTest, AddingNeverOverwritesAnotherOffer) {
+  json::Object record = minimal();
+  record["isbn13"] = "0-306-40615-2";
+  EXPECT_EQ(id_of(admin("POST", "", record)), "9780306406157");
+  EXPECT_EQ(admin("POST", "", record).status, 409);
+  record["condition"] = "good";
+  const std::string first = id_of(admin("POST", "", record));
+  EXPECT_THAT(first, testing::StartsWith("9780306406157-"));
+  EXPECT_NE(id_of(admin("POST", "", record)), first);
+  record["id"] = "dune";
+  EXPECT_EQ(admin("POST", "", record).status, 409);
+}
+
+TEST_F(BookEditRoutesTest, OrderKeepsConditionAfterBookChanges) {
+  json::Object record = minimal();
+  record["condition"] = "very_good";
+  ASSERT_EQ(admin("PUT", "/dune", record).status, 200);
+  const std::string order_id = id_of(checkout(cart()));
+  ASSERT_EQ(admin("PUT", "/dune", minimal()).status, 200);
+  EXPECT_THAT(get("/admin/v1/orders/" + order_id, {{"Authorization", operator_bearer()}}).body,
+              testing::HasSubstr(R"("condition":"very_good")"));
+}
+
+TEST_F(BookEditRoutesTest, DeletedBookReturns404Immediately) {
+  EXPECT_EQ(get("/v1/books/dune").status, 200);
+  EXPECT_EQ(send("DELETE", "/admin/v1/books/dune", {{"Authorization", "Bearer wrong"}}).status,
+            403);
+  EXPECT_EQ(admin("DELETE", "/dune").status, 204);
+  EXPECT_EQ(get("/v1/books/dune").status, 404);
+  EXPECT_EQ(admin("DELETE", "/dune").status, 404);
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,56 @@
+#pragma once
+
+#include <cstdint>
+#include <map>
+#include <optional>
+#include <span>
+#include <string>
+
+#include "catalogue/store.h"
+#include "orchestrator/storefront/site.h"
+
+// Renders the HTML that crawlers, link previews and browsers without JavaScript read. The shop's
+// script replaces the content. All functions are pure, and escape every value that they insert.
+namespace bookstore::orchestrator {
+
+// The shop's interface texts in one language, by key (web/shop/messages).
+using Messages = std::map<std::string, std::string>;
+
+// What a page depends on besides its content.
+struct PageSettings {
+  Site site;             // With an origin.
+  std::string language;  // Of `messages`.
+  const Messages& messages;
+
+  // Returns the message, or an empty string if there is none.
+  std::string message(const std::string& key) const;
+};
+
+struct HtmlPage {
+  std::string title = {};        // Without the shop's name. Empty for the home page.
+  std::string description = {};  // Empty selects the shop's description.
+  // The canonical path and query, without the base path. Empty keeps the page out of search
+  // indexes.
+  std::string canonical = {};
+  std::optional<catalogue::CoverImage> image = {};
+  std::string open_graph_type = "website";
+  std::string head_html = {};
+  std::string content_html = {};
+};
+
+// Returns the page of a book, with schema.org data. `available` is the number of copies, if known.
+HtmlPage book_html(const PageSettings& settings, const catalogue::Book& book,
+                   std::optional<int64_t> available);
+
+// Returns a page that links to `books` and, unless it is empty, to `next_path`.
+HtmlPage book_list_html(const PageSettings& settings, const std::string& title,
+                        std::span<const catalogue::ListedBook> books, const std::string& next_path);
+
+// Returns a page that shows only the message `key` and is not indexed.
+HtmlPage notice_html(const PageSettings& settings, const std::string& key);
+
+// Replaces {{language}}, {{name}}, {{base}}, {{head}} and {{content}} in `html_template`.
+std::string render_html(const std::string& html_template, const PageSettings& settings,
+                        const HtmlPage& page);
+
+}  // namespace bookstore::orchestrator

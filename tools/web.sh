@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Builds the web pages (TypeScript and React) into build/web with the distribution's esbuild.
 
-# Rebuilds the pages if an input has changed, which takes about a second. build/web/routes.json maps
+# Rebuilds the pages if an input has changed, which takes a few seconds. build/web/routes.json maps
 # URL paths to the built files.
 build_web() {
   local pages=$ROOT/build/web work=$ROOT/build/web-work
@@ -50,7 +50,7 @@ bundle_pages() {
   NODE_PATH=/usr/share/nodejs:$2 esbuild "shop=$ROOT/web/shop/main.tsx" "shop=$ROOT/web/shop/shop.css" "icon=$ROOT/web/shop/icon.svg" \
     "console=$ROOT/web/console/main.tsx" "console=$ROOT/web/console/console.css" \
     --bundle --splitting --format=esm --minify --jsx=automatic --target=es2020 --charset=utf8 \
-    --define:process.env.NODE_ENV='"production"' --loader:.woff2=file --loader:.svg=copy --public-path=/assets \
+    --define:process.env.NODE_ENV='"production"' --loader:.woff2=file --loader:.svg=copy \
     --entry-names='[name].[hash]' --chunk-names='[name].[hash]' --asset-names='[name].[hash]' \
     --outdir="$1" --log-level=warning
 }

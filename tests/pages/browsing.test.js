@@ -46,7 +46,7 @@ test('the total and filter counts come from a single request', async (t) => {
     await route.fulfill({ json: { ...response, total: 98765, counts: { language: [['en', 60000], ['fr', 5]], subject: [], max_price: [[1000, 12]], in_stock: [] } } });
   });
   await page.goto('/');
-  await page.getByText('98765 books').waitFor();
+  await page.getByText('98,765 books').waitFor();
   await page.getByRole('link', { name: 'Up to €10 12' }).waitFor();
   assert.equal(requests.length, 1);
 });

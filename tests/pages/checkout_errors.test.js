@@ -93,7 +93,7 @@ test('a book that sells out during checkout is removed from the total', async (t
   });
   const before = await buy(page).textContent();
   await buy(page).click();
-  await page.getByText('“Dune” is sold out.').waitFor();
+  await page.getByText('Dune: Sold out, so it is not part of this order.').waitFor();
   // The total now covers the remaining book.
   await page.waitForFunction((old) => document.querySelector('form button').textContent !== old, before);
   await page.getByRole('link', { name: 'Change the cart' }).click();

@@ -269,9 +269,9 @@ const CSV_FILE = { name: 'spring.csv', mimeType: 'text/csv', buffer: Buffer.from
 test('a CSV file is validated line by line and imported after confirmation', async (t) => {
   const page = await signIn(t);
   await page.getByRole('link', { name: 'Catalogue' }).click();
-  const choose = page.getByLabel('Choose a CSV file');
+  const choose = page.getByLabel('Choose a file');
   await choose.setInputFiles({ ...CSV_FILE, name: 'books.xlsx', buffer: Buffer.from('PK\x03\x04 no text at all') });
-  await page.getByText(/^books.xlsx: .*spreadsheet/).waitFor();
+  await page.getByText(/^books.xlsx: .*ZIP archive/).waitFor();
   await choose.setInputFiles(CSV_FILE);
   await page.getByRole('heading', { name: 'spring.csv: 1 line of 2 failed validation. Nothing has changed yet.' }).waitFor();
   await page.getByRole('region', { name: 'Errors' }).getByRole('row', { name: /^3 .*price/ }).waitFor();

@@ -1,31 +1,13 @@
 // Describes why an order needs an operator and what each action will do, given the order from GET
 // /admin/v1/orders/{id}. The texts must match the executor's plan_retry and plan_abort
 // (admin_commands.cc). Has no side effects.
-import { money, type Money } from '../shared/money';
+import { money } from '../shared/money';
+import type { Schema } from '../shared/schema';
 import { plural } from './format';
 
-export interface ListedOrder {
-  id: string; status: string; reason: string | null; version: number; updated_at: string; total: Money;
-  customer_name: string; fraud_score: number | null; decide_until: string | null;
-}
-export interface Address { line1: string; line2?: string; city?: string; region?: string; postal_code?: string; country: string }
-export interface Order {
-  id: string; version: number; status: string; reason?: string; created_at: string;
-  warning?: string;  // Only in the response to a review.
-  totals: { grand: Money };
-  lines: { title: string; quantity: number }[];
-  operator: {
-    customer: { name: string; email: string };
-    billing_address: Address;
-    anonymised_at: string | null;
-    // Null if the same as the billing address.
-    shipping_address: (Address & { name: string }) | null;
-    fraud: { score: number | null; reasons: string[] };
-    review: { decide_until: string | null } | null;
-    executor: { decision?: string; abort_rejection?: string | null; retry_rejection?: string | null; error?: string } | null;
-    actions: string[];
-  };
-}
+export type ListedOrder = Schema<'ListedOrder'>;
+export type Address = Schema<'OperatorView'>['billing_address'];
+export type Order = Schema<'OperatorOrder'>;
 export interface OrderAction {
   action: 'approve' | 'decline' | 'retry' | 'abort'; name: string; needsReason?: boolean;
   unavailable?: string;  // Set if the action is unavailable: the reason.
@@ -75,7 +57,7 @@ const review = (amount: string, reserved: string): OrderAction[] => [{
 
 function attentionActions(amount: string, reserved: string, { executor, actions }: Order['operator']): OrderAction[] {
   const aborting = executor?.decision === 'abort';
-  const unavailableReason = (action: string, rejection?: string | null) =>
+  const unavailableReason = (action: OrderAction['action'], rejection?: string | null) =>
     (actions.includes(action) ? undefined : rejection ?? 'the executor is unavailable. Try again in a moment');
   return [{
     action: 'retry', name: 'Retry with the provider', unavailable: unavailableReason('retry', executor?.retry_rejection),

@@ -1,22 +1,30 @@
 // Client for the admin API. The session is an HttpOnly cookie. Every request also carries the
 // Bookstore-Console header, which the server requires on changes as protection against cross-site
 // request forgery.
-// An error response. `code` is its problem code.
+import { withBase } from '../shared/site';
+import type { Schema } from '../shared/schema';
+
+// An error response. `code` is its problem code, and `errors` are the invalid fields.
 export class ApiError extends Error {
-  constructor(readonly status: number, readonly code: string, detail: string) { super(detail); }
+  constructor(readonly status: number, readonly code: string, detail: string, readonly errors: { pointer: string; detail?: string }[] = []) { super(detail); }
 }
 
 const TIMEOUT_MS = 15_000;
 
-// Sends a request and returns the status and the parsed body (null if it has none). Throws ApiError
-// on an error response, and fetch's own error on a network failure or timeout. A 401 also calls the
-// onSignedOut() handler.
-export async function fetchWithStatus<T>(path: string, { headers, ...rest }: RequestInit = {}, timeoutMs = TIMEOUT_MS): Promise<{ status: number; body: T }> {
-  const response = await fetch(path, { ...rest, headers: { 'Bookstore-Console': '1', ...headers }, signal: AbortSignal.timeout(timeoutMs) });
-  const body = response.status === 204 ? null : await response.json().catch(() => null);
-  if (response.ok) return { status: response.status, body };
+// Sends a request and returns the successful response. Throws ApiError on an error response, and
+// fetch's own error on a network failure or timeout. A 401 also calls the onSignedOut() handler.
+export async function fetchResponse(path: string, { headers, ...rest }: RequestInit = {}, timeoutMs = TIMEOUT_MS): Promise<Response> {
+  const response = await fetch(withBase(path), { ...rest, headers: { 'Bookstore-Console': '1', ...headers }, signal: AbortSignal.timeout(timeoutMs) });
+  if (response.ok) return response;
+  const body = await response.json().catch(() => null);
   if (response.status === 401) signedOutHandler();
-  throw new ApiError(response.status, body?.code ?? 'unknown', body?.errors?.[0]?.detail || body?.detail || body?.title || `The server returned HTTP ${response.status}.`);
+  throw new ApiError(response.status, body?.code ?? 'unknown', body?.errors?.[0]?.detail || body?.detail || body?.title || `The server returned HTTP ${response.status}.`, body?.errors);
+}
+
+// Like fetchResponse(), but returns the status and the parsed body (null if it has none).
+export async function fetchWithStatus<T>(path: string, request?: RequestInit, timeoutMs?: number): Promise<{ status: number; body: T }> {
+  const response = await fetchResponse(path, request, timeoutMs);
+  return { status: response.status, body: await response.json().catch(() => null) };
 }
 
 // Like fetchWithStatus(), but returns only the body.
@@ -29,8 +37,8 @@ export const errorMessage = (error: unknown) => (error instanceof ApiError ? err
 // ---- Session ----
 
 const SESSION = '/admin/v1/session';
-export type Scope = 'read' | 'orders' | 'catalogue' | 'cluster';
-export interface Token { name: string; scopes: Scope[] }
+export type Scope = Token['scopes'][number];
+export type Token = Schema<'OperatorToken'>;
 // Returns the session's token and restarts its idle timeout.
 export const renewSession = () => fetchJson<Token>(SESSION);
 // Leads to the sign-in page if the session has ended. Does not restart the idle timeout.

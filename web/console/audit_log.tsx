@@ -1,12 +1,13 @@
 // Audit log page: lists operators' actions, newest first.
 import { Link } from '../shared/router';
+import type { Schema } from '../shared/schema';
 import { StatusIcon } from './components';
 import { date } from './format';
 import { usePages, type Page } from './requests';
 
 const RESULTS = { ok: null, denied: 'bad', failed: 'wait', unknown: 'unknown' } as const;
 
-interface Entry { id: number; at: string; actor: string; client_address: string; action: string; target: string; result: keyof typeof RESULTS }
+type Entry = Schema<'AuditLog'>['items'][number];
 
 function Row({ entry: { at, actor, client_address, action, target, result } }: { entry: Entry }) {
   const icon = RESULTS[result];

@@ -1,98 +1,99 @@
-// Editor for a single book: changes its price or stock count, excludes it from suggestions, or takes it off sale.
-import { useEffect, useState, type FormEvent } from 'react';
-import { money, plain, type Money } from '../shared/money';
-import { ApiError, fetchJson, errorMessage } from './api';
+// Finds a book to edit, exclude from suggestions or take off sale, and adds a book or a used copy.
+import { useEffect, useRef, useState, type FormEvent } from 'react';
+import { money } from '../shared/money';
+import type { Schema } from '../shared/schema';
+import { fetchJson, errorMessage } from './api';
+import { conditionSuffix, usedCopyOf, type BookRecord } from './book_fields';
+import { BOOKS, BookForm } from './book_form';
 import { plural } from './format';
 
-interface Book { id: string; title: string; authors: string[]; price: Money; available?: number }
-
 const NO_CACHE = { cache: 'no-store' } as const;
-const read = (id: string) => fetchJson<Book>(`/v1/books/${encodeURIComponent(id)}`, NO_CACHE);
 const EXCLUSIONS = '/admin/v1/suggestions/exclusions';
-const cell = (text: string) => `"${text.replaceAll('"', '""')}"`;
-const forSale = ({ available = 0 }: Book) => (available > 0 ? `${plural(available, 'copy', 'copies')} for sale` : 'sold out');
+const read = (id: string) => fetchJson<BookRecord>(`${BOOKS}/${encodeURIComponent(id)}`);
+const list = (query: string) => fetchJson<Schema<'BookPage'>>(`/v1/books?${query}`, NO_CACHE).then(({ items }) => items);
+const nameOf = (book: BookRecord) => book.title + conditionSuffix(book.condition);
+const offerOf = ({ price, available = 0 }: BookRecord) => `${money(price)}, ${available > 0 ? `${plural(available, 'copy', 'copies')} for sale` : 'sold out'}`;
+const savedMessage = (book: BookRecord) => `${nameOf(book)}: ${offerOf(book)}.`;
 
-// Updates the book by importing a one-row CSV file. An empty cell leaves that value unchanged.
-async function updateBook(book: Book, price: string, stock: string): Promise<Book> {
-  const body = `id,price,currency,stock\n${[book.id, price, book.price.currency, stock].map(cell).join(',')}\n`;
-  const { problems } = await fetchJson<{ problems: { reason: string }[] }>('/admin/v1/catalogue/import?recount=true', { method: 'POST', body, headers: { 'Content-Type': 'text/csv' } }, 45_000);
-  if (problems.length > 0) throw new ApiError(422, 'validation_failed', problems[0].reason);
-  return read(book.id);
-}
+interface StoredBookProps { id: string; onDone: (message: string, book?: BookRecord) => void; onCopy: (book: BookRecord) => void }
 
-function BookForm({ book, onChanged }: { book: Book; onChanged: (message: string, book?: Book) => void }) {
-  const [failure, setFailure] = useState('');
-  const [confirming, setConfirming] = useState(false);
+// The editor of an existing book. Calls onDone() without a book if it was removed.
+function StoredBook({ id, onDone, onCopy }: StoredBookProps) {
+  const [book, setBook] = useState<BookRecord>();
   const [excluded, setExcluded] = useState<boolean>();
-  useEffect(() => {
-    fetchJson<{ items: { book_id: string }[] }>(EXCLUSIONS).then(({ items }) => setExcluded(items.some((item) => item.book_id === book.id)), (error) => setFailure(errorMessage(error)));
-  }, [book.id]);
+  const [confirming, setConfirming] = useState(false);
+  const [failure, setFailure] = useState('');
   const attempt = async (work: () => Promise<void>) => {
     setFailure('');
     try { await work(); } catch (error) { setFailure(errorMessage(error)); }
   };
-  const save = (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const form = new FormData(event.currentTarget);
-    attempt(async () => {
-      // An unedited price is not sent, so that it cannot overwrite a concurrent change.
-      const price = `${form.get('price')}`.trim();
-      const updated = await updateBook(book, price === plain(book.price) ? '' : price, `${form.get('shelf')}`.trim());
-      onChanged(`${updated.title}: ${money(updated.price)}, ${forSale(updated)}.`, updated);
-    });
-  };
+  const load = () => attempt(async () => setBook(await read(id)));
+  useEffect(() => {
+    load();
+    attempt(async () => setExcluded((await fetchJson<{ items: { book_id: string }[] }>(EXCLUSIONS)).items.some((item) => item.book_id === id)));
+  }, [id]);
+  const alert = failure && <p role="alert">{failure}</p>;
+  if (!book) return alert;
   const remove = () => attempt(async () => {
-    await fetchJson(`/admin/v1/books/${encodeURIComponent(book.id)}`, { method: 'DELETE' });
-    onChanged(`${book.title} is off sale.`);
+    await fetchJson(`${BOOKS}/${id}`, { method: 'DELETE' });
+    onDone(`${nameOf(book)} is off sale.`);
   });
   const toggleExclusion = () => attempt(async () => {
-    await fetchJson(`${EXCLUSIONS}/${encodeURIComponent(book.id)}`, { method: excluded ? 'DELETE' : 'POST' });
-    onChanged(excluded ? `${book.title} can be suggested again.` : `${book.title} is excluded from all suggestions. Shoppers can still find and buy it.`, book);
+    await fetchJson(`${EXCLUSIONS}/${id}`, { method: excluded ? 'DELETE' : 'POST' });
+    onDone(excluded ? `${book.title} can be suggested again.` : `${book.title} is excluded from all suggestions. Shoppers can still find and buy it.`, book);
   });
-  return (
-    <form className="tools change" onSubmit={save}>
-      <div className="field"><label htmlFor="price">Price in {book.price.currency}</label>
-        <input id="price" name="price" defaultValue={plain(book.price)} inputMode="decimal" required autoComplete="off" /></div>
-      <div className="field"><label htmlFor="shelf">Current stock count</label>
-        <input id="shelf" name="shelf" inputMode="numeric" pattern="[0-9]*" title="A whole number. Leave empty to keep the stock unchanged" maxLength={7} autoComplete="off" placeholder="unchanged" /></div>
-      <button className="button">Save</button>
+  return <>
+    <BookForm key={book.revision} book={book} onSaved={(saved) => onDone(savedMessage(saved), saved)} onReload={load}>
+      <button type="button" className="button second" onClick={() => onDone('', book)}>Close</button>
+      <button type="button" className="button second" onClick={() => onCopy(usedCopyOf(book))}>Add a used copy</button>
       {excluded !== undefined && <button type="button" className="button second" onClick={toggleExclusion}>{excluded ? 'Include in suggestions' : 'Exclude from suggestions'}</button>}
       {!confirming && <button type="button" className="button second" onClick={() => setConfirming(true)}>Take off sale</button>}
-      {confirming && <div className="notice">
-        <p>The shop will no longer show or sell {book.title}. Existing orders are still executed. Import it again to restore it.</p>
-        <p className="actions"><button type="button" className="button" onClick={remove}>Take it off sale</button> <button type="button" className="button second" onClick={() => setConfirming(false)}>Cancel</button></p>
-      </div>}
-      {failure && <p role="alert">{failure}</p>}
-    </form>
-  );
+    </BookForm>
+    {confirming && <div className="notice">
+      <p>The shop will no longer show or sell {nameOf(book)}. Existing orders are still executed. Import or add it again to restore it.</p>
+      <p className="actions"><button type="button" className="button" onClick={remove}>Take it off sale</button> <button type="button" className="button second" onClick={() => setConfirming(false)}>Cancel</button></p>
+    </div>}
+    {alert}
+  </>;
 }
 
 // Searches by keywords or ISBN, then falls back to a lookup by book id.
-async function find(text: string): Promise<Book[]> {
-  const { items } = await fetchJson<{ items: Book[] }>(`/v1/books?mode=keyword&limit=10&q=${encodeURIComponent(text)}`, NO_CACHE);
+async function find(text: string): Promise<BookRecord[]> {
+  const items = await list(`mode=keyword&limit=20&q=${encodeURIComponent(text)}`);
   return items.length > 0 ? items : read(text).then((book) => [book], () => []);
 }
 
+// Returns an empty book in the currency of the catalogue's first book.
+async function emptyBook(): Promise<BookRecord> {
+  const [first] = await list('limit=1').catch(() => []);
+  return { title: '', price: { currency: first?.price.currency ?? '', minor: 0 } };
+}
+
 export function BookEditor() {
-  const [found, setFound] = useState<Book[] | null>(null);
-  const [selected, setSelected] = useState('');
+  const [found, setFound] = useState<BookRecord[]>([]);
+  // The id of the book that is being edited, or the initial values of a book that is being added.
+  const [open, setOpen] = useState<string | BookRecord>();
   const [message, setMessage] = useState('');
+  const status = useRef<HTMLParagraphElement>(null);
+  const searches = useRef(0);
+  const show = (next: typeof open) => { searches.current++; setOpen(next); setMessage(''); };
   const onSearch = async (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     const text = `${new FormData(event.currentTarget).get('book')}`.trim();
-    try {
-      const books = await find(text);
-      setFound(books);
-      setSelected(books.length === 1 ? books[0].id : '');
-      setMessage(books.length === 0 ? `No book matches “${text}”.` : '');
-    } catch (error) {
-      setMessage(errorMessage(error));
-    }
+    const search = ++searches.current;
+    const books = await find(text).catch(errorMessage);
+    if (search !== searches.current) return;
+    if (typeof books === 'string') return setMessage(books);
+    setFound(books);
+    show(books.find(({ id }) => books.length === 1 || id === text)?.id);
+    if (books.length === 0) setMessage(`No book matches “${text}”.`);
   };
-  const onChanged = (text: string, updated?: Book) => {
-    setFound((books) => books?.flatMap((other) => (other.id !== selected ? [other] : updated ? [updated] : [])) ?? null);
-    setSelected('');
+  // Closes the form of the book `id`, unless another form has been opened while its request ran.
+  const onDone = (form: typeof open, id: string | undefined, text: string, updated?: BookRecord) => {
+    setFound((books) => (updated && !books.some((book) => book.id === id) ? [updated, ...books] : books.flatMap((book) => (book.id === id ? updated ?? [] : book))));
+    setOpen((current) => (current === form ? undefined : current));
     setMessage(text);
+    status.current?.focus();
   };
   return (
     <section className="one" aria-labelledby="one">
@@ -101,12 +102,21 @@ export function BookEditor() {
         <div className="field"><label htmlFor="book">Find a book</label>
           <input id="book" name="book" placeholder="title, author or ISBN" required maxLength={200} autoComplete="off" spellCheck={false} /></div>
         <button className="button second">Find</button>
+        {typeof open !== 'object' && <button type="button" className="button second" onClick={async () => show(await emptyBook())}>Add a book</button>}
       </form></search>
-      <p role="status">{message}</p>
-      {found && found.length > 0 && <ul className="found">{found.map((book) => (
+      <p role="status" ref={status} tabIndex={-1}>{message}</p>
+      {typeof open === 'object' && <>
+        <h3>{open.title ? <>Add a used copy of <bdi>{open.title}</bdi></> : 'Add a book'}</h3>
+        <BookForm book={open} onSaved={(saved) => onDone(open, saved.id, `Added as ${saved.id}. ${savedMessage(saved)}`, saved)}>
+          <button type="button" className="button second" onClick={() => onDone(open, undefined, '')}>Cancel</button>
+        </BookForm>
+      </>}
+      {found.length > 0 && <ul className="found">{found.map((book) => (
         <li key={book.id}>
-          <bdi>{book.title}</bdi>{book.authors.length > 0 && <>, <bdi>{book.authors.join(', ')}</bdi></>}: {money(book.price)}, {forSale(book)}{' '}
-          {book.id === selected ? <BookForm book={book} onChanged={onChanged} /> : <button className="button text" aria-label={`Change ${book.title}`} onClick={() => { setSelected(book.id); setMessage(''); }}>Change</button>}
+          <bdi>{nameOf(book)}</bdi>{!!book.authors?.length && <>, <bdi>{book.authors.join(', ')}</bdi></>}: {offerOf(book)} <span className="soft small">{book.id}</span>{' '}
+          {book.id !== undefined && book.id === open
+            ? <StoredBook id={book.id} onDone={(text, updated) => onDone(open, book.id, text, updated)} onCopy={show} />
+            : <button className="button text" aria-label={`Change ${nameOf(book)}`} onClick={() => show(book.id)}>Change</button>}
         </li>
       ))}</ul>}
     </section>

@@ -1,6 +1,7 @@
 // Circuit breakers page: the state and history of each breaker, its effect on orders, and manual
 // overrides.
 import { useEffect, useState, type FormEvent } from 'react';
+import type { Schema } from '../shared/schema';
 import { fetchWithStatus, fetchJson, errorMessage } from './api';
 import { useFeed } from './feed';
 import { count, duration, plural, time } from './format';
@@ -9,11 +10,8 @@ import { Axis, HatchPattern, Lane, type TimeRange } from './time_chart';
 import { nameOf, type Cluster, type Interval } from './state';
 import { NeedsScope, useToken } from './session';
 
-interface Change { at: string; state: 'closed' | 'open'; calls: number; failures: number; slow: number; last_error: string }
-export interface Breaker {
-  target: string; traffic_class: string; name: string; address: string; state: 'closed' | 'open' | 'half_open' | 'forced_open' | 'observing'; by_operator?: boolean; override?: { by: string; reason: string } | null; since: string | null;
-  calls: number; failures: number; slow: number; rejected: number; probe_in_ms: number | null; changes: Change[];
-}
+type Change = Breaker['changes'][number];
+export type Breaker = Schema<'Breaker'>;
 
 const HOUR_MS = 3_600_000;
 const POLL_MS = 2000;

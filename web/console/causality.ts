@@ -3,9 +3,10 @@
 //
 // For each host, an event's clock counts the events of that host in its causal past, the event
 // itself included. Wall-clock time is not used, because hosts' clocks can disagree.
+import type { Schema } from '../shared/schema';
 
 // An event as returned by GET /v1/orders/{id}/timeline.
-export interface Event { host: string; event: string; clock: Record<string, number> }
+export type Event = Schema<'TimelineEvent'>;
 export type Relation = 'same' | 'before' | 'after' | 'concurrent';
 
 export interface PlacedEvent extends Event {

@@ -1,8 +1,9 @@
 // Finds the context of a selected timeline event: the same step in another attempt, and the related
 // log lines. Has no side effects.
+import type { Schema } from '../shared/schema';
 import type { PlacedEvent } from './causality';
 
-export interface LogLine { at: string; service: string; level: string; event: string; text: string }
+export type LogLine = Schema<'LogLine'>;
 
 // Maps a vector clock host to its service name in the logs. "executor-1.3" is the third incarnation
 // of member 1, whose process is "executor". A single orchestrator is "orchestrator-1" in clocks and

@@ -1,6 +1,7 @@
 // Fault injection page: injects process faults, generates demo load and shows the audit. Available
 // only on a platform started with `up --fault-injection`.
 import { useEffect, useRef, useState, type ReactNode } from 'react';
+import type { Schema } from '../shared/schema';
 import { ApiError, fetchJson } from './api';
 import { FAULTS, expected, type Fault } from './faults';
 import { useFeed } from './feed';
@@ -12,13 +13,9 @@ import { Rows } from './rows';
 import type { Cluster } from './state';
 import { NeedsScope } from './session';
 
-interface Process { name: string; running: boolean; exits: number; possible: Fault[]; fault: Fault | null; remaining_ms: number }
-interface Audit { at: string; completed: number; in_flight: number; lost: number; charged_wrongly: number; oversold: number; other: number; findings: string[] }
-export interface FaultState {
-  processes: Process[]; audit: Audit | null;
-  orders: { per_second: number; accepted: number; rejected: number; retries: number; waiting: number };
-}
-type Action = { action: Fault | 'heal'; process: string } | { action: 'orders'; per_second: number };
+type Audit = NonNullable<FaultState['audit']>;
+export type FaultState = Schema<'FaultInjection'>;
+type Action = Schema<'FaultAction'>;
 
 const PATH = '/admin/v1/faults';
 const SPAN_MS = 60_000;

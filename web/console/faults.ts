@@ -1,8 +1,9 @@
 // The faults that can be injected and their expected effects, as shown on the fault injection page.
 // Has no side effects.
+import type { Schema } from '../shared/schema';
 import { leaderOf, nameOf, quorumOf, isDown, type Cluster } from './state';
 
-export type Fault = 'kill' | 'freeze' | 'cut_off' | 'slow';
+export type Fault = Schema<'FaultInjection'>['processes'][number]['possible'][number];
 
 export const FAULTS: Record<Fault, { name: string; done: string; description: string }> = {
   kill: { name: 'Kill', done: 'killed', description: 'Terminates the process immediately (SIGKILL). The supervisor restarts it.' },

@@ -4,6 +4,7 @@ import { useSyncExternalStore } from 'react';
 import { checkSession, ApiError } from './api';
 import { reduce } from './reduce';
 import { INITIAL_STATE, type Message, type State } from './state';
+import { withBase } from '../shared/site';
 
 export interface Feed { state: State; now: number }
 
@@ -30,7 +31,7 @@ function onMessage(message: Message) {
 }
 
 function open() {
-  source = new EventSource('/admin/v1/events');
+  source = new EventSource(withBase('/admin/v1/events'));
   for (const type of ['cluster', 'second'] as const) {
     source.addEventListener(type, ({ data }) => onMessage({ type, data: JSON.parse(data) }));
   }

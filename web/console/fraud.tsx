@@ -1,6 +1,7 @@
 // Fraud page: the scorer in use, the labels, and the block and allow lists.
 import { useState, type ReactNode } from 'react';
 import { Link } from '../shared/router';
+import type { Schema } from '../shared/schema';
 import { ApiError, fetchJson } from './api';
 import { count, day, plural } from './format';
 import { ListForm } from './fraud_forms';
@@ -8,8 +9,8 @@ import { SUBJECTS, type Label, type ListEntry } from './fraud_text';
 import { useChange, usePages, useResource, type Page } from './requests';
 import { NeedsScope, useToken } from './session';
 
-interface Model { version: string; state: 'shadow' | 'active' | 'retired'; created_by: string; created_at: string; error: string | null }
-interface ImportReport { added: number; replaced: number; unchanged: number; without_assessment: number }
+type Model = Schema<'FraudModelList'>['items'][number];
+type ImportReport = Schema<'FraudLabelReport'>;
 
 const FILE_BYTES_MAX = 4 << 20;  // Must match the server's kImportBytesMax.
 const PROMOTION_MS = 30_000;

@@ -1,8 +1,10 @@
 // Types of the admin API's fraud routes, and descriptions of their codes. Has no side effects.
-export interface Scoring { scorer: 'rules' | 'model' | 'list'; version: string; score: number; verdict: string; contributions: { code: string; weight: number }[] }
-export interface Label { order_id: string; label: 'fraud' | 'genuine'; source: string; known_at: string; recorded_by: string }
-export interface OrderFraud { assessment: { active: Scoring; shadow: Scoring | null; subjects: string[] } | null; label: Label | null }
-export interface ListEntry { id: number; list: 'block' | 'allow'; subject: string; order_id: string | null; note: string; created_by: string; expires_at: string; key_replaced: boolean }
+import type { Schema } from '../shared/schema';
+
+export type Scoring = Schema<'FraudScoring'>;
+export type Label = Schema<'FraudLabel'>;
+export type OrderFraud = Schema<'OrderFraud'>;
+export type ListEntry = Schema<'FraudListEntry'>;
 
 export const SUBJECTS: Record<string, string> = { card: 'card', email: 'e-mail address', address: 'billing address', recipient: 'gift recipient', network: 'network' };
 

@@ -1,11 +1,12 @@
 // Table of the last hour's leader changes, as observed by the orchestrator that serves this page.
 import { useEffect, useState } from 'react';
+import type { Schema } from '../shared/schema';
 import { fetchJson } from './api';
 import { count, duration, time } from './format';
 import { RichText } from './components';
 import { nameOf } from './state';
 
-interface Leader { at: string; leader: number; term: number; previous_leader: number | null; leaderless_ms: number }
+type Leader = Schema<'LeaderChange'>;
 
 const SHOWN = 12;
 const name = (id: number) => nameOf({ id, address: '' });

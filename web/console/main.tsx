@@ -16,10 +16,12 @@ import { Overview } from './overview';
 import { StatusIcon } from './components';
 import { NeedsScope, TokenProvider, useSessionRenewal, useToken } from './session';
 import { SignIn } from './sign_in';
+import { tolerateTranslation } from '../shared/translation';
+import { SHOP_NAME } from '../shared/site';
 
 const PAGES = [['/console', 'Overview'], ['/console/orders', 'Orders'], ['/console/fraud', 'Fraud'], ['/console/breakers', 'Breakers'], ['/console/catalogue', 'Catalogue'], ['/console/audit-log', 'Audit log']];
 const FAULTS_PAGE = ['/console/faults', 'Faults'];  // Listed only if fault injection is enabled.
-const TITLE = 'Bookstore console';
+const TITLE = `${SHOP_NAME} console`;
 
 function pageAt(path: string): ReactNode {
   const [, , first, id] = path.split('/');
@@ -54,7 +56,7 @@ function Header({ path }: { path: string }) {
   return (
     <header id="top">
       <a className="skip" href="#main" onClick={(event) => { event.preventDefault(); document.getElementById('main')?.focus(); }}>Skip to content</a>
-      <Link className="home" href="/console">Bookstore</Link>
+      <Link className="home" href="/console">{SHOP_NAME}</Link>
       <nav aria-label="Console"><ul>{pages.map(([href, name]) => (
         <li key={href}><Link href={href} aria-current={href === activeHref ? 'page' : undefined}>{name}{name === 'Orders' && waiting > 0 && <span className="count"> {waiting}</span>}</Link></li>
       ))}</ul></nav>
@@ -90,4 +92,5 @@ function Console() {
   );
 }
 
+tolerateTranslation();
 createRoot(document.getElementById('console')!).render(<Console />);

@@ -3,7 +3,7 @@ import { useEffect, useMemo, useState } from 'react';
 import { Link } from '../shared/router';
 import { fetchJson, errorMessage } from './api';
 import { OrderSummary } from './order_summary';
-import { layout, type Event, type Layout, type PlacedEvent } from './causality';
+import { layout, type Layout, type PlacedEvent } from './causality';
 import type { Order } from './action_effects';
 import { OrderActions } from './order_actions';
 import { OrderFraudSection } from './order_fraud';
@@ -11,10 +11,12 @@ import { Diagram, relationClass } from './diagram';
 import { count, plural, time } from './format';
 import { isRelated, serviceOf, counterpartOf, type LogLine } from './event_context';
 import { RadioGroup } from './components';
+import { withBase } from '../shared/site';
+import type { Schema } from '../shared/schema';
 
-interface History { events: Event[]; missing: { host: string; events: number }[] }
-interface Timeline extends History { order_id: string; checked_attempt: number; complete: boolean; cleaned_up: boolean; expired: boolean }
-interface Abandoned extends History { attempt: number }
+type History = Pick<Timeline, 'events' | 'missing'>;
+type Timeline = Schema<'Timeline'>;
+type Abandoned = Schema<'Attempt'>;
 interface Attempt extends History { number: number; placed: Layout; outcome: string; pending: boolean }
 // Null if the orchestrator cannot read the services' logs.
 type Log = LogLine[] | null;
@@ -153,7 +155,7 @@ export function OrderPage({ id }: { id: string }) {
       <h1>Order details and timeline</h1>
       {error && <p role="alert">{error} <Link href="/console/orders">Back to orders</Link></p>}
       {timeline && <p>
-        <code>{timeline.order_id}</code> · <a href={`/admin/v1/orders/${timeline.order_id}/timeline?format=shiviz`}>export for ShiViz</a> · as text: <code>./bookstore logs --why {timeline.order_id}</code>
+        <code>{timeline.order_id}</code> · <a href={withBase(`/admin/v1/orders/${timeline.order_id}/timeline?format=shiviz`)}>export for ShiViz</a> · as text: <code>./bookstore logs --why {timeline.order_id}</code>
       </p>}
       {order && <OrderSummary order={order} />}
       {order && <OrderFraudSection order={order} />}

@@ -38,7 +38,7 @@ export function OrderFraudSection({ order }: { order: Order }) {
   const { run, status } = useChange(reload);
   const withdraw = () => run(() => fetchJson(`/admin/v1/orders/${order.id}/label`, { method: 'DELETE' }).then(() => 'The label is withdrawn.'));
   const label = fraud?.label;
-  const subjects = Object.entries(SUBJECTS).filter(([subject]) => fraud?.assessment?.subjects.includes(subject));
+  const subjects = Object.entries(SUBJECTS).filter(([subject]) => fraud?.assessment?.subjects.some((known) => known === subject));
   return (
     <section className="order-fraud" aria-labelledby="fraud-title" aria-busy={!fraud && !error}>
       <h2 id="fraud-title">Fraud</h2>

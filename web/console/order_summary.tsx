@@ -1,6 +1,7 @@
 // Summary of an order: state, total, lines, customer and addresses.
 import { money } from '../shared/money';
 import type { Address, Order } from './action_effects';
+import { conditionSuffix } from './book_fields';
 import { date } from './format';
 
 const formatAddress = ({ line1, line2, postal_code, city, region, country }: Address) => [line1, line2, postal_code, city, region, country].filter(Boolean).join(', ');
@@ -9,7 +10,7 @@ export function OrderSummary({ order: { status, created_at, totals, lines, opera
   return (
     <section className="order-summary" aria-label="Order summary">
       <p><b>{status.replace('_', ' ')}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
-      <ul>{lines.map(({ quantity, title }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi></li>)}</ul>
+      <ul>{lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
       {anonymised_at
         ? <p>Personal data removed on {date(anonymised_at)}. Country: {billing_address.country}</p>
         : <p><bdi>{customer.name}</bdi>, <a href={`mailto:${customer.email}`}>{customer.email}</a>, <bdi>{formatAddress(billing_address)}</bdi></p>}

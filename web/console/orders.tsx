@@ -2,11 +2,13 @@
 import { useEffect, useState } from 'react';
 import { money } from '../shared/money';
 import { Link } from '../shared/router';
+import type { Schema } from '../shared/schema';
 import { fetchJson, errorMessage } from './api';
 import { reviewTitle, attentionDetails, attentionTitle, type ListedOrder, type Order } from './action_effects';
 import { OrderActions } from './order_actions';
 import { ReviewReasons } from './order_fraud';
 import { OrderSearch } from './order_search';
+import { conditionSuffix } from './book_fields';
 import { date, duration } from './format';
 import { useToken } from './session';
 
@@ -16,7 +18,7 @@ function OrderDetails({ order }: { order: Order }) {
     <div>
       {order.status === 'needs_attention' && <p>{attentionDetails(order)}</p>}
       {order.status === 'in_review' && <ReviewReasons order={order} />}
-      <ul>{order.lines.map(({ quantity, title }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi></li>)}</ul>
+      <ul>{order.lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
       <p><bdi>{customer.name}</bdi>, <bdi>{billing_address.city}</bdi>, {billing_address.country}</p>
       {order.status === 'in_review' && review?.decide_until && <p>Declined automatically on {date(review.decide_until)} unless reviewed.</p>}
       <Link href={`/console/orders/${order.id}`}>View timeline</Link>
@@ -49,7 +51,7 @@ function OrderItem({ listed, by, open: first }: { listed: ListedOrder; by: strin
   );
 }
 
-interface Page { items: ListedOrder[]; next_cursor: string | null }
+type Page = Schema<'OrderList'>;
 
 // The list is not refreshed, so that rows do not move while the operator acts on one.
 function OrderList({ state, by, openFirst = false }: { state: string; by: string; openFirst?: boolean }) {

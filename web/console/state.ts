@@ -1,19 +1,11 @@
 // The console's state and the messages of GET /admin/v1/events from which reduce.ts computes it.
+import type { Schema } from '../shared/schema';
 
-export interface Member {
-  id: number; address: string; role: 'leader' | 'follower' | 'learner' | 'non_member' | 'starting' | 'lost_entries' | 'refused' | 'foreign' | 'unreachable';
-  term: number; last: number; behind: number; problem: string;
-}
-export interface Service { name: string; code: string; problem: string; needed: boolean }
-export interface Cluster {
-  at: string; leader: number | null; term: number; quorum: number; members: Member[]; services: Service[]; warnings?: string[]; forced_open?: string[];
-  cluster_id?: string; closed?: { code: string; reason: string } | null; leader_conflict?: boolean; issues?: string[];
-}
-export interface OrderCount { orders: number; oldest_at: string | null }
-export interface Second {
-  at: string; window_ms: number; accepted: number; refused: number; median_ms: number | null; p99_ms: number | null;
-  waiting: { accepted: Record<string, OrderCount>; needs_attention: OrderCount; in_review: OrderCount; has_orders: boolean } | null;
-}
+export type Member = Schema<'ClusterMember'>;
+export type Service = Cluster['services'][number];
+export type Cluster = Schema<'Cluster'> & Schema<'ClusterEvent'>;
+export type OrderCount = Schema<'WaitingOrders'>;
+export type Second = Schema<'SecondEvent'>;
 export type Message = { type: 'cluster'; data: Cluster } | { type: 'second'; data: Second };
 
 export type LaneKind = 'lead' | 'up' | 'learn' | 'down';

@@ -1,3 +1,24 @@
-// The pages are in English, but format dates, times and amounts for the browser's region.
-export const region = navigator.languages.map((language) => new Intl.Locale(language).region).find(Boolean);
-export const LOCALE = region ? `en-${region}` : 'en';
+// The locale in which dates, times and amounts are formatted: the page's language in the browser's region.
+
+// The browser's preferred locales, without malformed tags such as "en-US@posix".
+export const browserLocales = navigator.languages.flatMap((tag) => {
+  try {
+    return [new Intl.Locale(tag)];
+  } catch {
+    return [];
+  }
+});
+
+export const region = browserLocales.find((locale) => locale.region)?.region;
+
+function localeFor(language: string): string {
+  const ownRegion = browserLocales.find((locale) => locale.language === language && locale.region)?.region ?? region;
+  return ownRegion ? `${language}-${ownRegion}` : language;
+}
+
+// Changes when the shopper switches the language, so read it on use and not when a module loads.
+export let LOCALE = localeFor('en');
+
+export function setLocaleLanguage(language: string) {
+  LOCALE = localeFor(language);
+}

@@ -1,11 +1,13 @@
 // Client-side router on the History API, with scroll restoration. Used by the shop and the console.
 import { createContext, forwardRef, useContext, useEffect, useLayoutEffect, useState, type AnchorHTMLAttributes } from 'react';
 import { flushSync } from 'react-dom';
+import { SHOP_NAME, withBase, withoutBase } from './site';
 
-// The current URL. `visit` increases with every navigation that does not stay on the same page.
+// The current URL, without the shop's sub-path, like every URL that this file takes.
+// `visit` increases with every navigation that does not stay on the same page.
 export interface Route { path: string; query: URLSearchParams; visit: number }
 
-const currentRoute = (visit: number): Route => ({ path: location.pathname, query: new URLSearchParams(location.search), visit });
+const currentRoute = (visit: number): Route => ({ path: withoutBase(location.pathname), query: new URLSearchParams(location.search), visit });
 
 const Context = createContext<Route>(currentRoute(0));
 export const useRoute = () => useContext(Context);
@@ -21,7 +23,7 @@ const entryId = () => history.state?.spot ?? 'first';
 // position and focus. `replace` replaces the current history entry.
 export function navigate(url: string, { same = false, replace = false } = {}) {
   scrollOffsets.set(entryId(), scrollY);
-  history[replace ? 'replaceState' : 'pushState']({ spot: replace ? entryId() : crypto.getRandomValues(new Uint32Array(1))[0] }, '', url);
+  history[replace ? 'replaceState' : 'pushState']({ spot: replace ? entryId() : crypto.getRandomValues(new Uint32Array(1))[0] }, '', withBase(url));
   notify(same ? 'same' : 'new');
 }
 
@@ -43,6 +45,8 @@ export function useRouter(): Route {
     history.scrollRestoration = 'manual';
     let previousEntry = entryId();
     notify = (kind) => {
+      // The server's metadata describes the first page. A browser would share its canonical URL.
+      for (const element of document.head.querySelectorAll('[data-page]')) element.remove();
       previousEntry = entryId();
       setNavigationKind(kind);
       setRoute((before) => currentRoute(before.visit + (kind === 'same' ? 0 : 1)));
@@ -70,7 +74,7 @@ type LinkProps = AnchorHTMLAttributes<HTMLAnchorElement> & {
 // An anchor that navigates without a page load. Clicks with a modifier key keep their default
 // behaviour.
 export const Link = forwardRef<HTMLAnchorElement, LinkProps>(function Link({ href, same, navigate: customNavigate, onClick, ...rest }, ref) {
-  return <a ref={ref} href={href} {...rest} onClick={(event) => {
+  return <a ref={ref} href={withBase(href)} {...rest} onClick={(event) => {
     onClick?.(event);
     if (event.defaultPrevented || event.button || event.metaKey || event.ctrlKey || event.shiftKey || event.altKey) return;
     event.preventDefault();
@@ -80,5 +84,5 @@ export const Link = forwardRef<HTMLAnchorElement, LinkProps>(function Link({ hre
 });
 
 export function useTitle(title?: string) {
-  useEffect(() => { document.title = title ? `${title} · Bookstore` : 'Bookstore'; }, [title]);
+  useEffect(() => { document.title = title ? `${title} · ${SHOP_NAME}` : SHOP_NAME; }, [title]);
 }

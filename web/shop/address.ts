@@ -1,12 +1,14 @@
 // Per-country address forms for the checkout: field order, labels, and the fields that the server
 // requires. tables/make_tables.py generates the table.
 import table from 'tables/addresses.json';
-import { LOCALE, region } from '../shared/locale';
+import { LOCALE, browserLocales } from '../shared/locale';
+import { t, type MessageKey } from './messages';
+import { countryName } from './recipient';
 
 type FieldName = 'line1' | 'line2' | 'city' | 'region' | 'postal_code';
 // One table entry. In `form`, "/" ends a row and "?" marks an optional field. `example` is a sample
-// postal code and `regions` a "|"-separated list. Labels are in lower case, except for proper
-// names, because error messages embed them.
+// postal code and `regions` a "|"-separated list. A field's entry names its label in the message
+// files, where English labels are in lower case, because error messages embed them.
 type Country = { form: string; example?: string; regions?: string } & Partial<Record<FieldName, string>>;
 
 // One input of an address form. `digits` is true if a numeric keyboard is sufficient.
@@ -15,29 +17,33 @@ export interface AddressField {
 }
 
 const countries = table as unknown as Record<string, Country>;
-const LABELS: Record<FieldName, string> = { line1: 'street and number', line2: 'flat, floor or company', city: 'city', region: 'region', postal_code: 'postal code' };
+const GENERIC: Country = { form: 'line1 / postal_code? city' };
 const AUTOCOMPLETE: Record<FieldName, string> = {
   line1: 'address-line1', line2: 'address-line2', city: 'address-level2', region: 'address-level1', postal_code: 'postal-code',
 };
 
-const regionNames = new Intl.DisplayNames(LOCALE, { type: 'region' });
-export const countryName = (code: string) => regionNames.of(code) ?? code;
-export const allCountries = Object.keys(countries).map((code) => ({ code, name: countryName(code) }))
+export const allCountries = () => Object.keys(countries).map((code) => ({ code, name: countryName(code) }))
   .sort((a, b) => a.name.localeCompare(b.name, LOCALE));
 
-// The country to preselect: the region of the browser's preferred languages, or Ireland.
-export const defaultCountry = region && countries[region] ? region : 'IE';
+// Returns the country to preselect: the browser's region for its first language, or else the most
+// likely country of that language. Returns '' if that is no country, as for "es-419". The regions of
+// other languages are ignored, because many browsers append "en-US" to their list.
+export function defaultCountry(): string {
+  const [first] = browserLocales;
+  const locale = browserLocales.find(({ language, region }) => language === first.language && region) ?? first?.maximize();
+  return locale?.region && countries[locale.region] ? locale.region : '';
+}
 
-// Returns the rows of the address form for an ISO 3166-1 alpha-2 code. An unknown code gets the
-// Irish form.
+// Returns the rows of the address form for an ISO 3166-1 alpha-2 code, or a generic form for an
+// unknown code.
 export function addressForm(code: string): AddressField[][] {
-  const country = countries[code] ?? countries.IE;
+  const country = countries[code] ?? GENERIC;
   const field = (text: string): AddressField => {
     const name = text.replace('?', '') as FieldName;
     const example = name === 'postal_code' ? country.example : undefined;
     return {
       name, example,
-      label: country[name] ?? LABELS[name],
+      label: t(`address.${country[name] ?? name}` as MessageKey),
       optional: text.endsWith('?'),
       autocomplete: AUTOCOMPLETE[name],
       regions: name === 'region' ? country.regions?.split('|') : undefined,

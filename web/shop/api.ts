@@ -1,49 +1,33 @@
 // Types and HTTP client for the /v1 API, limited to what the shop uses. /openapi.json has the full
 // specification.
-import type { Money } from '../shared/money';
+import { setNewest } from './cache';
+import { withBase } from '../shared/site';
+import type { Schema } from '../shared/schema';
 
 export type { Money } from '../shared/money';
 
-export interface Book {
-  id: string; isbn13?: string; title: string; authors: string[]; year?: number; language: string;
-  subjects: string[]; description: string; price: Money; available?: number;
-  cover?: CoverImage;
-}
-export interface CoverImage { url: string; width: number; height: number }
+export type Book = Schema<'Book'>;
+export type CoverImage = NonNullable<Book['cover']>;
 
 // For each filter, the number of books that each value would match, with the other filters
 // unchanged.
-export type FilterCounts = Record<string, [value: string | number, books: number][]>;
+export type FilterCounts = NonNullable<BookPage['counts']>;
 
-export interface BookPage {
-  items: Book[]; next_cursor: string | null; total?: number; counts?: FilterCounts;
-  did_you_mean?: string; suggestions?: { reason: string; book: Book }[];
-}
+export type BookPage = Schema<'BookPage'>;
 
-export interface SuggestionReason {
-  kind: 'bought_together' | 'similar' | 'because_you_bought' | 'popular';
-  title?: string; customers?: number; subjects?: string[]; author?: string; next_volume?: boolean;
-}
-export interface Suggestion { book_id: string; title: string; authors: string[]; because: SuggestionReason }
+export type SuggestionReason = Suggestion['because'];
+export type Suggestion = Schema<'Suggestion'>;
 
-export type Status = 'received' | 'submitting' | 'in_review' | 'accepted' | 'executing' | 'completed'
-  | 'failed' | 'needs_attention' | 'rejected' | 'canceled';
+export type Status = Order['status'];
 
 // An order as it is returned without the customer's token.
-export interface Order {
-  id: string; version: number; status: Status; reason?: string; created_at: string; updated_at: string;
-  customer_token?: string;
-}
+export type Order = Schema<'Order'>;
 // An order as its customer sees it.
-export interface OwnOrder extends Order {
-  payment: { brand?: string; last4?: string };
-  totals: { grand: Money };
-  lines: { book_id: string; title: string; quantity: number; total: Money }[];
-}
+export type OwnOrder = Order & Required<Pick<Order, 'totals' | 'lines'>>;
 export const isOwn = (order: Order): order is OwnOrder => 'lines' in order;
 
 // A validation error. `pointer` is the JSON pointer of the field in the request.
-export interface FieldError { pointer: string; code: string; detail?: string }
+export type FieldError = Schema<'FieldError'>;
 
 // An error response: the API's problem details (RFC 9457), or an error from a proxy. A response
 // without a problem code gets the code `no_answer`.
@@ -73,13 +57,17 @@ export async function apiRequest<T>(path: string, { method = 'GET', headers = {}
   signal?.addEventListener('abort', abort);
   if (signal?.aborted) abort();
   try {
-    const response = await fetch(path, {
+    const response = await fetch(withBase(path), {
       method,
       headers: { ...headers, ...body !== undefined && { 'Content-Type': 'application/json' }, ...waitSeconds > 0 && { Prefer: `wait=${waitSeconds}` } },
       body: body === undefined ? undefined : JSON.stringify(body),
       signal: controller.signal,
     });
-    const payload = response.status === 304 ? undefined : await response.json().catch(() => ({}));
+    const payload = response.status === 304 ? undefined : await response.json().catch((error) => {
+      // A success whose body is cut off, or is the page of a captive portal, is a network failure.
+      if (response.ok && response.status !== 204) throw error;
+      return {};
+    });
     if (response.ok || response.status === 304) return { status: response.status, body: payload, etag: response.headers.get('ETag') };
     throw new Problem(response.status, payload.code ?? 'no_answer', payload.errors, payload.retryable ?? response.status >= 500,
       payload.retry_after_ms ?? 1000, payload.order_id);
@@ -91,19 +79,34 @@ export async function apiRequest<T>(path: string, { method = 'GET', headers = {}
 
 // ---- Books ----
 
-// Every book fetched so far. Pages render the cached copy first and then refresh it.
-const bookCache = new Map<string, Book>();
+const CACHED_BOOKS = 2000;
 
-export const cachedBook = (id: string) => bookCache.get(id);
+// The most recently fetched books. Pages render the cached copy first and then refresh it. `request`
+// numbers the requests, so that a late response does not replace a newer one.
+const bookCache = new Map<string, { book?: Book; request: number }>();
+let bookRequests = 0;
+
+export const cachedBook = (id: string) => bookCache.get(id)?.book;
+
+function cacheBook(id: string, book: Book | undefined, request: number) {
+  if ((bookCache.get(id)?.request ?? 0) <= request) setNewest(bookCache, id, { book, request }, CACHED_BOOKS);
+}
 
 export async function readBook(id: string): Promise<Book> {
-  const { body } = await apiRequest<Book>(`/v1/books/${encodeURIComponent(id)}`);
-  bookCache.set(id, body);
-  return body;
+  const request = ++bookRequests;
+  try {
+    const { body } = await apiRequest<Book>(`/v1/books/${encodeURIComponent(id)}`);
+    cacheBook(id, body, request);
+    return body;
+  } catch (error) {
+    if (error instanceof Problem && error.status === 404) cacheBook(id, undefined, request);
+    throw error;
+  }
 }
 
 export async function readBooks(query: URLSearchParams, signal?: AbortSignal): Promise<BookPage> {
+  const request = ++bookRequests;
   const { body } = await apiRequest<BookPage>(`/v1/books?${query}`, { signal });
-  for (const book of body.items) bookCache.set(book.id, book);
+  for (const book of body.items) cacheBook(book.id, book, request);
   return body;
 }

@@ -1,10 +1,13 @@
 // The book page: details, price, "Add to cart" and similar books.
-import { useEffect, useState, type CSSProperties, type ReactNode } from 'react';
+import { useEffect, useState, type CSSProperties } from 'react';
 import { isPermanent, readBook, cachedBook, type Book, type Suggestion } from './api';
+import { BookFacts, People } from './book_facts';
+import { useReturnCount } from './cache';
+import { t } from './messages';
 import { customerRequest } from './customer';
 import { cover } from './covers';
 import { cart, useStore } from './storage';
-import { BookItem, Cover, BookGrid, Stock, Title, languageName, money, formatSuggestionReason } from './components';
+import { BookItem, Cover, BookGrid, Stock, Title, bookUrl, conditionText, money, offerText, formatSuggestionReason } from './components';
 import { Link, useTitle } from '../shared/router';
 
 const RETRY_MS = 3000;
@@ -14,53 +17,72 @@ const RETRY_MS = 3000;
 function useBook(id: string) {
   const [book, setBook] = useState<Book | 'not_found' | 'offline' | undefined>(cachedBook(id));
   useEffect(() => {
+    let current = true;
     let retryTimer = 0;
-    const read = () => readBook(id).then(setBook, (error) => {
+    const read = () => readBook(id).then((fresh) => { if (current) setBook(fresh); }, (error) => {
+      if (!current) return;
       if (isPermanent(error)) return setBook('not_found');
       setBook((previous) => previous ?? 'offline');
       retryTimer = window.setTimeout(read, RETRY_MS);
     });
     read();
-    return () => clearTimeout(retryTimer);
-  }, [id]);
+    return () => {
+      current = false;
+      clearTimeout(retryTimer);
+    };
+  }, [id, useReturnCount()]);
   return book;
 }
-
-const commaSeparated = (links: ReactNode[]) => links.map((link, i) => [i > 0 && ', ', link]);
-const searchUrl = (name: string, value: string) => `/?${new URLSearchParams({ [name]: value })}`;
 
 function AddToCart({ book }: { book: Book }) {
   const quantity = useStore().cart?.items.find((item) => item.book_id === book.id)?.quantity ?? 0;
   const atLimit = quantity >= Math.min(cart.max, book.available ?? cart.max);
+  const limitText = quantity >= (book.available ?? Infinity) ? t('book.stock_limit') : t('book.cart_limit', { count: cart.max });
+  const offer = offerText(book);
   return (
     <>
+      {(offer || book.condition_note) && <div className="offer"><p><strong>{offer}</strong></p>{book.condition_note && <p dir="auto">{book.condition_note}</p>}</div>}
       <div className="buy">
         <p className="price number">{money(book.price)}</p>
-        {book.available !== 0 && <button className="button" aria-disabled={atLimit} onClick={() => { if (!atLimit) cart.add(book.id, book.price); }}>Add to cart</button>}
+        {book.available !== 0 && <button className="button" aria-disabled={atLimit} onClick={() => { if (!atLimit) cart.add(book); }}>{t('book.add_to_cart')}</button>}
         <Stock available={book.available} />
       </div>
       <p role="status">{quantity > 0 && <>
-        {quantity === 1 ? 'In your cart. ' : `${quantity} copies in your cart. `}{atLimit && book.available !== undefined && 'That is all we have in stock. '}
-        <Link href="/cart">Go to the cart</Link>
+        {t('book.in_cart', { count: quantity })} {atLimit && book.available !== 0 && `${limitText} `}
+        <Link href="/cart">{t('book.go_to_cart')}</Link>
       </>}</p>
     </>
   );
 }
 
+// Lists the other new and used copies of the same ISBN.
+const OtherOffers = ({ offers }: { offers: NonNullable<Book['other_offers']> }) => (
+  <section className="offers" aria-labelledby="offers-title">
+    <h2 id="offers-title">{t('book.other_offers')}</h2>
+    <ul>{offers.map((offer) => (
+      <li key={offer.id}>
+        <Link href={bookUrl(offer.id)}>
+          <span>{[offerText({ binding: offer.binding }), conditionText(offer.condition) || t('condition.new')].filter(Boolean).join(' · ')}</span>
+          {' '}<span className="number">{money(offer.price)}</span>
+        </Link>
+        <p className="small soft"><bdi>{offer.condition_note}</bdi> <Stock available={offer.available} /></p>
+      </li>
+    ))}</ul>
+  </section>
+);
+
 function BookDetails({ book }: { book: Book }) {
-  const { title, language, authors, subjects, year, isbn13, description } = book;
+  const { title, subtitle, language, authors, description, other_offers: offers = [] } = book;
+  const paragraphs = description.split('\n').filter((line) => line.trim());
   return (
     <article className="about">
       <h1><Title title={title} language={language} /></h1>
-      {authors.length > 0 && <p className="by">{commaSeparated(authors.map((author) => <Link key={author} href={searchUrl('q', author)}><bdi>{author}</bdi></Link>))}</p>}
-      <p className="description">{description}</p>
+      {subtitle && <p className="subtitle"><Title title={subtitle} language={language} /></p>}
+      {authors.length > 0 && <p className="by"><People names={authors} /></p>}
       <AddToCart book={book} />
-      <dl className="facts">
-        <dt>Language</dt><dd>{languageName(language)}</dd>
-        {year !== undefined && <><dt>First published</dt><dd>{year < 0 ? `${-year} BC` : year}</dd></>}
-        {isbn13 && <><dt>ISBN</dt><dd className="number">{isbn13}</dd></>}
-        {subjects.length > 0 && <><dt>Subjects</dt><dd>{commaSeparated(subjects.map((subject) => <Link key={subject} href={searchUrl('subject', subject)}>{subject}</Link>))}</dd></>}
-      </dl>
+      {offers.length > 0 && <OtherOffers offers={offers} />}
+      {paragraphs.length > 0 && <div className="description">{paragraphs.map((paragraph, index) => <p key={index} dir="auto">{paragraph}</p>)}</div>}
+      <BookFacts book={book} />
     </article>
   );
 }
@@ -80,7 +102,7 @@ function SimilarBooks({ id, hasCoverImages }: { id: string; hasCoverImages: bool
   if (!books.length) return null;
   return (
     <section className="like" aria-labelledby="like-title">
-      <h2 id="like-title">Similar books</h2>
+      <h2 id="like-title">{t('book.similar')}</h2>
       <BookGrid>{books.map((book) => <BookItem key={book.book_id} book={{ ...book, id: book.book_id }} reason={formatSuggestionReason(book.because)} />)}</BookGrid>
     </section>
   );
@@ -88,16 +110,16 @@ function SimilarBooks({ id, hasCoverImages }: { id: string; hasCoverImages: bool
 
 export function BookPage({ id }: { id: string }) {
   const book = useBook(id);
-  useTitle(typeof book === 'object' ? book.title : 'Book');
+  useTitle(typeof book === 'object' ? book.title : t('book.title'));
   if (book === undefined) return <main id="main" className="one-book" tabIndex={-1} aria-busy />;
   if (typeof book === 'string') {
     const notFound = book === 'not_found';
     return (
       <main id="main" className="one-book" tabIndex={-1}>
         <div className="about" role="status">
-          <h1>{notFound ? 'We cannot find this book.' : 'We cannot reach the shop right now.'}</h1>
-          <p className="description">{notFound ? 'The link may be old, or we no longer sell it.' : 'This page will load as soon as the connection is back.'}</p>
-          {notFound && <p><Link className="button" href="/">Find another book</Link></p>}
+          <h1>{t(notFound ? 'book.not_found' : 'shop.offline')}</h1>
+          <p className="description">{t(notFound ? 'book.not_found_advice' : 'book.offline_advice')}</p>
+          {notFound && <p><Link className="button" href="/">{t('book.find_another')}</Link></p>}
         </div>
       </main>
     );

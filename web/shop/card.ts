@@ -1,5 +1,6 @@
 // Formats and validates card input. The brand ranges are generated from the server's IIN table.
 import ranges from 'tables/cards.json';
+import { digitsOf, withAsciiDigits } from './digits';
 
 // Display name, digit grouping and security code length by brand.
 const BRANDS: Record<string, [name: string, groups?: number[], cvc?: number]> = {
@@ -10,9 +11,8 @@ const BRANDS: Record<string, [name: string, groups?: number[], cvc?: number]> = 
   verve: ['Verve'], visa: ['Visa'],
 };
 const DEFAULT_GROUPS = [4, 4, 4, 4, 3];
-const DIGITS_MAX = 19;
 
-export const brandName = (code?: string) => (code && BRANDS[code]?.[0]) || 'card';
+export const brandName = (code = ''): string | undefined => BRANDS[code]?.[0];
 
 // Returns the name, digit grouping and security code length for a possibly incomplete number. The
 // name is empty until the leading digits identify the brand.
@@ -22,8 +22,6 @@ export function brandOf(digits: string) {
   const [name = '', groups = DEFAULT_GROUPS, cvc = 3] = BRANDS[amexByPrefix ?? range?.[3] ?? ''] ?? [];
   return { name, groups, cvc };
 }
-
-export const digitsOf = (text: string) => text.normalize('NFKC').replace(/\D/g, '').slice(0, DIGITS_MAX);
 
 // Groups the digits as they are printed on the card: "4242 4242 4242 4242".
 export function formatCardNumber(text: string): string {
@@ -39,12 +37,13 @@ function yearOf(digits: string) {
   return digits.length < 4 ? digits : digits.slice(2, 4);
 }
 
-// Normalises an expiry date: "4/29", "0429", "04 / 2029" and "2029-04" become "04 / 29".
+// Normalises an expiry date: "4/29", "0429", "04 / 2029" and "2029-04" become "04 / 29". Any
+// character separates month and year, because input methods replace "/" and "-" with others.
 export function formatExpiry(text: string): string {
-  const normalised = text.normalize('NFKC').trim();
-  const [, isoYear, isoMonth] = /^(20\d\d)-(\d\d)$/.exec(normalised) ?? [];
+  const normalised = withAsciiDigits(text).trim();
+  const [, isoYear, isoMonth] = /^(20\d\d)\D(\d\d)\D?$/.exec(normalised) ?? [];
   if (isoYear) return `${isoMonth} / ${isoYear.slice(2)}`;
-  const [, typed, separator, rest] = /^(\d{1,2})\s*([/.-]?)(.*)$/.exec(normalised) ?? [];
+  const [, typed, separator, rest] = /^(\d{1,2})\s*(\D?)(.*)$/.exec(normalised) ?? [];
   if (!typed) return '';
   const month = typed.length === 1 && (separator || typed > '1') ? `0${typed}` : typed;
   if (month.length < 2) return month;
@@ -63,12 +62,12 @@ export function validateCard({ number, expiry, cvc }: { number: string; expiry: 
     ...digits && sum % 10 && brand.name !== 'UnionPay' && { '/card/number': 'luhn_failed' },
     ...expiry && !parsedExpiry && { '/card/expiry': 'out_of_range' },
     ...parsedExpiry && new Date(parsedExpiry.expiry_year, parsedExpiry.expiry_month, 2) < new Date() && { '/card/expiry': 'expired' },
-    ...cvc && digits && cvc.trim().length !== brand.cvc && { '/card/cvc': 'wrong_length' },
+    ...cvc && digits && digitsOf(cvc).length !== brand.cvc && { '/card/cvc': 'wrong_length' },
   };
 }
 
-// Parses the output of formatExpiry(). Returns undefined if it is incomplete or invalid.
+// Parses an expiry date in any form that formatExpiry() accepts. Returns undefined if it is incomplete or invalid.
 export function parseExpiry(text: string): { expiry_month: number; expiry_year: number } | undefined {
-  const [, month, year] = /^(0[1-9]|1[0-2]) \/ (\d\d)$/.exec(text) ?? [];
+  const [, month, year] = /^(0[1-9]|1[0-2]) \/ (\d\d)$/.exec(formatExpiry(text)) ?? [];
   return month ? { expiry_month: +month, expiry_year: 2000 + +year } : undefined;
 }

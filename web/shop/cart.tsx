@@ -1,42 +1,90 @@
 // The cart page. Removing a line can be undone.
 import { useEffect, useRef, useState } from 'react';
-import { total, useLines } from './cart_lines';
-import { cart, type Item, type Line as CartLine } from './storage';
-import { Cover, Title, bookUrl, money, formatSum } from './components';
+import { noteOf, titleOf, total, useLines } from './cart_lines';
+import { cart, isPersistent, type Item, type Line as CartLine } from './storage';
+import { Cover, Title, bookUrl, money, formatSum, offerText } from './components';
+import { withAsciiDigits } from './digits';
+import { rich, t } from './messages';
 import { Link, useTitle } from '../shared/router';
 
-const setQuantity = (id: string, quantity: number) => cart.set(cart.items().map((item) => (item.book_id === id ? { ...item, quantity } : item)));
+const LINES_MAX = 100;  // The limit of POST /v1/checkout.
 
-function Line({ line, onRemove, focus }: { line: CartLine; onRemove: () => void; focus: boolean }) {
-  const { item, book, quantity, most, note } = line;
+// A quantity above the limit is stored with the item, so that the checkout also reports the reduction.
+function setQuantity({ item: { book_id }, most }: CartLine, wanted: number) {
+  const changes = { quantity: Math.min(most, wanted), wanted: wanted > most ? wanted : undefined, reducedTo: undefined };
+  cart.set(cart.items().map((item) => (item.book_id === book_id ? { ...item, ...changes } : item)));
+}
+
+// Safari ends a composition before it sends the Enter that commits it, with the key code 229.
+const isEnter = ({ key, keyCode, isComposing }: KeyboardEvent) => key === 'Enter' && !isComposing && keyCode !== 229;
+
+interface QuantityProps { line: CartLine; focus: boolean; onRemove: () => void; setInvalid: (invalid: boolean) => void }
+
+function Quantity({ line, focus, onRemove, setInvalid }: QuantityProps) {
+  const { quantity, most } = line;
+  const title = titleOf(line);
   const [typed, setTyped] = useState<string>();
-  const quantityInput = useRef<HTMLInputElement>(null);
-  useEffect(() => { if (focus) quantityInput.current?.focus(); }, [focus]);
-  const title = book?.title ?? 'this book';
-  const set = (wanted: number) => {
-    setTyped(undefined);
-    if (Number.isInteger(wanted)) setQuantity(item.book_id, Math.max(1, Math.min(most, wanted)));
+  const input = useRef<HTMLInputElement>(null);
+  useEffect(() => { if (focus) input.current?.focus(); }, [focus]);
+  const step = (change: number) => {
+    setInvalid(false);
+    setQuantity(line, Math.max(1, Math.min(most, quantity + change)));
   };
+  const commit = () => {
+    if (typed === undefined) return;
+    const wanted = Number(/^\d{1,9}$/.exec(withAsciiDigits(typed).trim())?.[0]);
+    setTyped(undefined);
+    setInvalid(Number.isNaN(wanted));
+    if (wanted === 0) onRemove();
+    else if (wanted > 0) setQuantity(line, wanted);
+  };
+  return (
+    <div className="count-of-line">
+      <button aria-label={t('cart.one_less', { title })} aria-disabled={quantity === 1} onClick={() => step(-1)}>−</button>
+      <input ref={input} inputMode="numeric" autoComplete="off" aria-label={t('cart.copies_of', { title })} value={typed ?? quantity}
+        onChange={({ target }) => setTyped(target.value)} onBlur={commit} onKeyDown={({ nativeEvent }) => {
+          if (!isEnter(nativeEvent)) return;
+          nativeEvent.preventDefault();  // After a 0, the key would also press the undo button.
+          commit();
+        }} />
+      <button aria-label={t('cart.one_more', { title })} aria-disabled={quantity === most} onClick={() => step(1)}>+</button>
+    </div>
+  );
+}
+
+function Line({ line, onRemove, focus }: Omit<QuantityProps, 'setInvalid'>) {
+  const { book, quantity, most } = line;
+  const [invalid, setInvalid] = useState(false);
+  const note = [invalid && t('cart.invalid_quantity', { most }), noteOf(line)].filter(Boolean).join(' ');
+  const offer = book && offerText(book);
   return (
     <li className="line">
       {book ? <Cover {...book} /> : <span />}
       <div className="what">
-        <h2>{book ? <Link href={bookUrl(book.id)}><Title {...book} /></Link> : 'A book'}</h2>
-        {book && <p className="soft small"><bdi>{book.authors.join(', ')}</bdi></p>}
-        {note && <p className="state wait small">{note}</p>}
+        <h2>{book ? <Link href={bookUrl(book.id)}><Title {...book} /></Link> : <Title title={titleOf(line)} />}</h2>
+        {book && <p className="soft small"><bdi translate="no">{book.authors.join(', ')}</bdi></p>}
+        {offer && <p className="small">{offer}</p>}
+        {book?.condition_note && <p className="soft small"><bdi>{book.condition_note}</bdi></p>}
+        <div aria-live="polite">{note && <p className="state wait small">{note}</p>}</div>
       </div>
-      {most > 0 ? (
-        <div className="count-of-line">
-          <button aria-label={`One copy less of ${title}`} aria-disabled={quantity === 1} onClick={() => set(quantity - 1)}>−</button>
-          <input ref={quantityInput} inputMode="numeric" maxLength={2} aria-label={`Copies of ${title}`} value={typed ?? quantity}
-            onChange={({ target }) => setTyped(target.value)} onBlur={() => typed !== undefined && set(parseInt(typed, 10))}
-            onKeyDown={({ key }) => key === 'Enter' && typed !== undefined && set(parseInt(typed, 10))} />
-          <button aria-label={`One copy more of ${title}`} aria-disabled={quantity === most} onClick={() => set(quantity + 1)}>+</button>
-        </div>
-      ) : <span />}
+      {most > 0 ? <Quantity {...{ line, focus, onRemove, setInvalid }} /> : <span />}
       <p className="number price-of-line">{book && quantity > 0 && money({ ...book.price, minor: book.price.minor * quantity })}</p>
-      <button className="button text small" aria-label={`Remove ${title}`} onClick={onRemove}>Remove</button>
+      <button className="button text small" aria-label={t('cart.remove_book', { title: titleOf(line) })} onClick={onRemove}>{t('cart.remove')}</button>
     </li>
+  );
+}
+
+// The total, and the link to the checkout unless the server would reject the cart.
+function Sum({ lines }: { lines: CartLine[] }) {
+  const price = total(lines);
+  if (!price.length) return null;
+  const obstacle = new Set(price.map(({ currency }) => currency)).size > 1 ? t('cart.mixed_currencies') : price.length > LINES_MAX && t('cart.too_many', { count: LINES_MAX });
+  return (
+    <div className="sum">
+      <p className="total"><span>{t('cart.total')}</span> <output className="number">{formatSum(price)}</output></p>
+      {obstacle ? <p className="state wait" role="status">{obstacle}</p> : <Link className="button" href="/cart/checkout">{t('cart.check_out')}</Link>}
+      <p className="small soft">{t(isPersistent() ? 'cart.saved' : 'cart.not_saved')}</p>
+    </div>
   );
 }
 
@@ -45,17 +93,18 @@ export function CartPage() {
   // `before` is the id of the book on the following line.
   const [removed, setRemoved] = useState<{ line: CartLine; before?: string }[]>([]);
   const [restoredId, setRestoredId] = useState<string>();
-  useTitle('Cart');
+  useTitle(t('cart.title'));
   useEffect(() => { import('./checkout').catch(() => {}); }, []);  // Preload the next page.
 
   const shown: { line: CartLine; isRemoved: boolean }[] = lines.map((line) => ({ line, isRemoved: false }));
   for (const { line, before } of removed) {
+    if (lines.some(({ item }) => item.book_id === line.item.book_id)) continue;  // Another tab added it again.
     const index = shown.findIndex((other) => other.line.item.book_id === before);
     shown.splice(index < 0 ? shown.length : index, 0, { line, isRemoved: true });
   }
   const remove = (line: CartLine) => {
     const index = shown.findIndex((other) => other.line === line);
-    setRemoved([{ line, before: shown[index + 1]?.line.item.book_id }, ...removed]);
+    setRemoved([{ line, before: shown[index + 1]?.line.item.book_id }, ...removed.filter((other) => other.line.item.book_id !== line.item.book_id)]);
     cart.set(cart.items().filter((item) => item.book_id !== line.item.book_id));
   };
   const restore = (item: Item, before?: string) => {
@@ -66,32 +115,23 @@ export function CartPage() {
     setRestoredId(item.book_id);
   };
 
-  const price = total(lines);
   return (
     <main id="main" className="cart" tabIndex={-1}>
-      <h1>Cart</h1>
+      <h1>{t('cart.title')}</h1>
       <div>
-        {offline && <p className="notice wait" role="status"><span>We cannot reach the shop right now.</span> Prices and stock may be out of date.</p>}
+        {offline && <p className="notice wait" role="status"><span>{t('notice.offline.summary')}</span> {t('cart.offline')}</p>}
         <ul className="lines">{shown.map(({ line, isRemoved }) => (isRemoved ? (
           <li key={line.item.book_id} className="line gone">
-            <p>{line.book ? <Title {...line.book} /> : 'The book'} was removed from your cart.{' '}
-              <button className="button text" autoFocus onClick={() => restore(line.item, removed.find((other) => other.line === line)?.before)}>Put it back</button></p>
+            <p>{rich('cart.removed', { title: <Title title={titleOf(line)} language={line.book?.language} /> })}{' '}
+              <button className="button text" autoFocus onClick={() => restore(line.item, removed.find((other) => other.line === line)?.before)}>{t('cart.undo')}</button></p>
           </li>
         ) : <Line key={line.item.book_id} line={line} focus={restoredId === line.item.book_id} onRemove={() => remove(line)} />))}</ul>
       </div>
-      {price.length > 0 && (
-        <div className="sum">
-          <p className="total"><span>Total</span> <output className="number">{formatSum(price)}</output></p>
-          {new Set(price.map(({ currency }) => currency)).size > 1
-            ? <p className="state wait" role="status">An order is paid in one currency. Remove the books in the other currency and order them separately.</p>
-            : <Link className="button" href="/cart/checkout">Check out</Link>}
-          <p className="small soft">No account needed. Your cart is saved in this browser.</p>
-        </div>
-      )}
+      <Sum lines={lines} />
       {lines.length === 0 && (
         <div className="empty">
-          <p>Nothing in it yet.</p>
-          <Link className="button" href="/">Find a book</Link>
+          <p>{t('cart.empty')}</p>
+          <Link className="button" href="/">{t('cart.find_book')}</Link>
         </div>
       )}
     </main>

@@ -1,63 +1,95 @@
 // Combines the cart's items with current prices and stock, for the cart and checkout pages.
 import { useEffect, useState } from 'react';
-import { isPermanent, readBook, cachedBook, type Book, type Money } from './api';
+import { Problem, readBook, cachedBook, type Book, type Money } from './api';
+import { useReturnCount } from './cache';
 import { cart, useStore, type Item, type Line } from './storage';
-import { money } from './components';
+import { conditionText, money } from './components';
+import { t } from './messages';
+
+const RETRY_MS = 3000;
 
 // Returns the total of each line that can be ordered.
 export const total = (lines: Line[]): Money[] => lines.flatMap(({ book, quantity }) => (
   book && quantity > 0 ? [{ currency: book.price.currency, minor: book.price.minor * quantity }] : []));
 
-// Returns a note for the shopper if the stock is too low or the price has changed.
-function noteOf({ quantity, price }: Item, book: Book): string | undefined {
-  const { available } = book;
-  if (available === 0) return 'Sold out since you added it. You can still buy the other books.';
-  if (available !== undefined && available < quantity) return `Only ${available} left, so we changed ${quantity} to ${available}.`;
-  const difference = price?.currency === book.price.currency ? book.price.minor - price.minor : 0;
+// Carts from earlier versions have no titles.
+export const titleOf = ({ item, book }: Line) => book?.title ?? item.title ?? t('cart.unknown_book');
+
+// ---- Changes that the shopper did not make ----
+
+function quantityNote({ item, quantity, most }: Line): string | undefined {
+  const wanted = quantity === most ? item.wanted ?? item.quantity : item.quantity;
+  if (quantity < wanted) return t(most < cart.max ? 'cart.reduced_to_stock' : 'cart.reduced_to_limit', { wanted, count: quantity });
+  if (item.reducedTo === undefined || item.reducedTo >= quantity) return undefined;
+  return t('cart.back_in_stock', { count: quantity });
+}
+
+function priceNote({ price }: Item, book: Book): string | undefined {
+  if (!price) return undefined;
+  if (price.currency !== book.price.currency) return t('cart.other_currency', { before: money(price), now: money(book.price) });
+  const difference = book.price.minor - price.minor;
   if (!difference) return undefined;
-  return `Costs ${money({ ...book.price, minor: Math.abs(difference) })} ${difference > 0 ? 'more' : 'less'} than when you added it.`;
+  return t(difference > 0 ? 'cart.costs_more' : 'cart.costs_less', { amount: money({ ...price, minor: Math.abs(difference) }) });
 }
 
-// 'removed' if the book is no longer in the catalogue, undefined while it is loading.
-export type MissingBook = 'removed' | undefined;
-
-export function lineOf(item: Item, book: Book | MissingBook): Line {
-  if (book === 'removed') return { item, quantity: 0, most: 0, note: 'We no longer sell it.' };
-  if (!book) return { item, quantity: item.quantity, most: cart.max };
-  const most = Math.min(cart.max, book.available ?? cart.max);
-  return { item, book, quantity: Math.min(item.quantity, most), most, note: noteOf(item, book) };
+function conditionNote({ condition }: Item, book: Book): string | undefined {
+  if (!condition || condition === book.condition) return undefined;
+  return t('cart.other_condition', { condition: conditionText(book.condition) || t('cart.condition_new') });
 }
+
+// Describes every difference between the line and what the shopper chose; '' if there is none.
+export function noteOf(line: Line): string {
+  const { item, book, most } = line;
+  if (most === 0) return t(book ? 'cart.sold_out' : 'cart.not_sold');
+  return [quantityNote(line), book && priceNote(item, book), book && conditionNote(item, book)].filter(Boolean).join(' ');
+}
+
+// ---- Lines ----
+
+// 'removed' if the book is no longer in the catalogue.
+type Lookup = Book | 'removed';
+
+function lineOf(item: Item, book?: Lookup): Line {
+  if (book === 'removed') return { item, quantity: 0, most: 0 };
+  const most = Math.max(0, Math.min(cart.max, book?.available ?? cart.max));
+  return { item, book, quantity: Math.min(item.quantity, most), most };
+}
+
+// Returns undefined if the request failed. Only a 404 shows that the book is gone: other statuses can
+// come from a proxy.
+const lookUp = (id: string): Promise<Lookup | undefined> => readBook(id).catch((error) => (error instanceof Problem && error.status === 404 ? 'removed' : undefined));
 
 // Returns the cart's lines and retries failed lookups. `ready` is true once every book has been
-// fetched, `offline` is true while fetching fails, and `refresh` fetches the books again.
+// fetched, `offline` is true while fetching fails, and `refresh` fetches the books again, as does a
+// return to the tab.
 export function useLines() {
   const items = useStore().cart?.items ?? [];
-  const [books, setBooks] = useState<Record<string, Book | MissingBook>>({});
+  const [books, setBooks] = useState(new Map<string, Lookup>());
   const [refreshCount, setRefreshCount] = useState(0);
   const [offline, setOffline] = useState(false);
-  const ids = items.map((item) => item.book_id).join();
+  const returnCount = useReturnCount();
+  const refresh = () => setRefreshCount((count) => count + 1);
+  const ids = items.map((item) => item.book_id);
   useEffect(() => {
-    let mounted = true;
+    let current = true;
     let retryTimer = 0;
-    const onError = (error: unknown): MissingBook => {
-      if (isPermanent(error)) return 'removed';
-      throw error;
+    const read = async (missing: string[]) => {
+      const results = await Promise.all(missing.map(async (id) => [id, await lookUp(id)] as const));
+      if (!current) return;
+      const failed = results.filter(([, book]) => !book).map(([id]) => id);
+      setBooks((previous) => new Map([...previous, ...results.flatMap(([id, book]) => (book ? [[id, book] as const] : []))]));
+      setOffline(failed.length > 0);
+      if (failed.length) retryTimer = window.setTimeout(() => read(failed), RETRY_MS);
     };
-    const read = () => Promise.all(items.map(async ({ book_id }) => [book_id, await readBook(book_id).catch(onError)] as const)).then((all) => {
-      if (!mounted) return;
-      setBooks((previous) => ({ ...previous, ...Object.fromEntries(all) }));
-      setOffline(false);
-    }, () => {
-      if (!mounted) return;
-      setOffline(true);
-      retryTimer = window.setTimeout(read, 3000);
-    });
-    read();
+    read(ids);
     return () => {
-      mounted = false;
+      current = false;
       clearTimeout(retryTimer);
     };
-  }, [ids, refreshCount]);
-  const lines = items.map((item) => lineOf(item, books[item.book_id] ?? cachedBook(item.book_id)));
-  return { lines, offline, ready: items.every((item) => books[item.book_id]), refresh: () => setRefreshCount(refreshCount + 1) };
+  }, [ids.join(), refreshCount, returnCount]);
+  const lines = items.map((item) => lineOf(item, books.get(item.book_id) ?? cachedBook(item.book_id)));
+  useEffect(() => {
+    for (const { item, quantity } of lines) if (books.has(item.book_id) && quantity < (item.reducedTo ?? item.quantity)) cart.noteReduction(item.book_id, quantity);
+  });
+  return { lines, offline, refresh, ready: ids.every((id) => books.has(id)) };
 }

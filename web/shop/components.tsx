@@ -2,6 +2,7 @@
 import { memo, useState, type ReactNode } from 'react';
 import { cachedBook, type SuggestionReason, type Book, type CoverImage } from './api';
 import { cover, type Shape } from './covers';
+import { hasMessage, t } from './messages';
 import { LOCALE } from '../shared/locale';
 import { money, type Money } from '../shared/money';
 import { Link, navigateWithTransition } from '../shared/router';
@@ -18,12 +19,12 @@ type CoverProps = { id: string; title: string; authors: string[]; cover?: CoverI
 // Shows the catalogue's cover image, or a generated cover if there is none or it fails to load.
 // Hidden from screen readers, because the title is always next to it.
 export const Cover = memo(function Cover({ id, title, authors, cover: image }: CoverProps) {
-  const [imageFailed, setImageFailed] = useState(false);
+  const [failedUrl, setFailedUrl] = useState<string>();
   const picture = image ?? cachedBook(id)?.cover;
-  if (picture && !imageFailed) return <img src={picture.url} width={picture.width} height={picture.height} className="cover" alt="" loading="lazy" decoding="async" onError={() => setImageFailed(true)} />;
+  if (picture && picture.url !== failedUrl) return <img src={picture.url} width={picture.width} height={picture.height} className="cover" alt="" loading="lazy" decoding="async" onError={() => setFailedUrl(picture.url)} />;
   const { width, height, shapes } = cover({ id, title, authors });
   return <svg viewBox={`0 0 ${width} ${height}`} className="cover" aria-hidden>{shapes.map(draw)}</svg>;
-}, (previous, next) => previous.id === next.id && previous.title === next.title && previous.cover?.url === next.cover?.url);
+}, (previous, next) => previous.id === next.id && previous.title === next.title && `${previous.authors}` === `${next.authors}` && previous.cover?.url === next.cover?.url);
 
 export const Covers = ({ books }: { books: CoverProps[] }) => (
   <div className="standing">{books.slice(0, 4).map((book) => <Cover key={book.id} {...book} />)}</div>
@@ -41,10 +42,9 @@ export function formatSum(parts: Money[]): string {
   return [...sums].map(([currency, minor]) => money({ currency, minor })).join(' + ');
 }
 
-const languages = new Intl.DisplayNames(LOCALE, { type: 'language', fallback: 'code' });
 export function languageName(code: string): string {
   try {
-    return code === 'und' ? 'Not known' : languages.of(code) ?? code;
+    return code === 'und' ? t('book.language_unknown') : new Intl.DisplayNames(LOCALE, { type: 'language', fallback: 'code' }).of(code) ?? code;
   } catch {
     return code;  // Not a well-formed language tag, for example from an edited URL.
   }
@@ -60,32 +60,52 @@ export const Title = ({ title, language }: { title: string; language?: string })
   <bdi lang={language === 'und' ? undefined : language}>{title}</bdi>
 );
 
+// Returns the name of a value of one of the API's enumerations, or '' if the page does not know it.
+export function valueName(enumeration: 'binding' | 'condition' | 'supplier_availability', value?: string): string {
+  const key = `${enumeration}.${value}`;
+  return hasMessage(key) ? t(key) : '';
+}
+
+// Returns '' for a new copy. A grade that the page does not know is shown as used.
+export const conditionText = (condition = 'new') => (condition === 'new' ? '' : valueName('condition', condition) || t('condition.used'));
+
+// Returns what distinguishes the offers of one title: "Paperback · Used, good". May be empty.
+export const offerText = ({ binding, condition }: { binding?: string; condition?: string }) =>
+  [binding === 'other' ? '' : valueName('binding', binding), conditionText(condition)].filter(Boolean).join(' · ');
+
+// The condition of a used copy, below its title in a summary of an order.
+export const UsedCopy = ({ condition }: { condition?: string }) => (conditionText(condition) ? <span className="used-copy small soft"> {conditionText(condition)}</span> : null);
+
 // Shows the stock level if it is known and at most three copies.
 export function Stock({ available }: { available?: number }) {
-  if (available === 0) return <span className="state over">Sold out</span>;
+  if (available === 0) return <span className="state over">{t('book.sold_out')}</span>;
   if (available === undefined || available > 3) return null;
-  return <span className="state wait">{available === 1 ? 'The last copy' : `Only ${available} left`}</span>;
+  return <span className="state wait">{t('book.copies_left', { count: available })}</span>;
 }
 
 // Formats the reason for a suggestion. Returns '' if there is nothing to show.
 export function formatSuggestionReason({ kind, title, customers, subjects = [], author, next_volume }: SuggestionReason): string {
-  if (next_volume) return 'The next volume';
-  if (kind === 'because_you_bought') return `Because you bought ${title}`;
-  if (kind === 'bought_together') return `${customers} readers bought both`;
-  if (kind === 'popular') return `${customers} readers bought it`;
-  if (author) return 'By the same author';
-  return subjects.length ? `Also ${formatList(subjects.slice(0, 2))}` : '';
+  if (next_volume) return t('suggestion.next_volume');
+  if (kind === 'because_you_bought') return t('suggestion.because_you_bought', { title });
+  if (kind === 'bought_together') return t('suggestion.bought_together', { count: customers });
+  if (kind === 'popular') return t('suggestion.popular', { count: customers });
+  if (author) return t('suggestion.same_author');
+  return subjects.length ? t('suggestion.subjects', { subjects: formatList(subjects.slice(0, 2)) }) : '';
 }
 
-type ListedBook = CoverProps & Partial<Pick<Book, 'language' | 'price' | 'available'>>;
+type ListedBook = CoverProps & Partial<Pick<Book, 'language' | 'price' | 'available' | 'binding' | 'condition' | 'series'>>;
 
 export const BookItem = memo(function BookItem({ book, reason }: { book: ListedBook; reason?: string }) {
+  const { series } = book;
+  const offer = offerText(book);
   return (
     <li className="book">
       <Cover {...book} />
       <div>
         <h3><Link href={bookUrl(book.id)} navigate={(link, url) => navigateWithTransition(link.closest('.book')?.querySelector('.cover'), url)}><Title {...book} /></Link></h3>
-        {book.authors.length > 0 && <p className="soft"><bdi>{book.authors.join(', ')}</bdi></p>}
+        {book.authors.length > 0 && <p className="soft"><bdi translate="no">{book.authors.join(', ')}</bdi></p>}
+        {series?.volume && <p className="edition">{t('book.series_volume', { series: series.name, volume: series.volume })}</p>}
+        {offer && <p className="edition">{offer}</p>}
         {reason ? <p>{reason}</p> : book.price && <p><span className="number">{money(book.price)}</span> <Stock available={book.available} /></p>}
       </div>
     </li>

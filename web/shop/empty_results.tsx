@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'react';
 import { readBooks, type BookPage } from './api';
 import { BookItem, BookGrid } from './components';
+import { rich, t } from './messages';
 import { Link } from '../shared/router';
 import { FILTERS, searchUrl, buildQuery, activeFilters, type QueryProps } from './search_query';
 
@@ -12,17 +13,19 @@ async function countWithout(name: string, query: URLSearchParams) {
   const widerQuery = buildQuery(query, { [name]: '' });
   const { items, total, next_cursor } = await readBooks(new URLSearchParams([...widerQuery, ['limit', '100']]));
   const books = next_cursor ? total ?? items.length : items.length;
-  const countText = books === 1 ? 'is 1' : `are ${books}${next_cursor && total === undefined ? ' or more' : ''}`;
-  return { name, value: query.get(name)!, widerQuery, books, countText };
+  return { name, value: query.get(name)!, widerQuery, books, exact: !next_cursor || total !== undefined };
 }
 
 function FilterHints({ query, currency, hints }: QueryProps & { hints: Awaited<ReturnType<typeof countWithout>>[] }) {
   const q = query.get('q');
   return (
     <>
-      <h2>{q ? `Nothing for “${q}” with these filters.` : 'No books match these filters.'}</h2>
-      <ul>{hints.map(({ name, value, widerQuery, countText }) => (
-        <li key={name}><Link same href={searchUrl(widerQuery)}>Without “{FILTERS[name].format(value, currency)}”</Link> there {countText}.</li>
+      <h2>{q ? t('empty.nothing_with_filters', { query: q }) : t('empty.no_match')}</h2>
+      <ul>{hints.map(({ name, value, widerQuery, books, exact }) => (
+        <li key={name}>{rich(exact ? 'empty.hint' : 'empty.hint_at_least', {
+          count: books,
+          without: <Link same href={searchUrl(widerQuery)}>{t('empty.without', { filter: FILTERS[name].format(value, currency) })}</Link>,
+        })}</li>
       ))}</ul>
     </>
   );
@@ -59,10 +62,10 @@ export function EmptyResults({ page, ...queryProps }: QueryProps & { page: BookP
   const q = query.get('q');
   return (
     <>
-      <h2>{q ? `We have nothing for “${q}”.` : 'No books match these filters.'}</h2>
+      <h2>{q ? t('empty.nothing', { query: q }) : t('empty.no_match')}</h2>
       {nearMatches.length > 0
-        ? <><p>Did you mean one of these?</p><BookGrid>{nearMatches.map(({ book }) => <BookItem key={book.id} book={book} />)}</BookGrid></>
-        : <><p>A surname or one word of the title is often enough. Or look around:</p><Subjects /></>}
+        ? <><p>{t('empty.near_matches')}</p><BookGrid>{nearMatches.map(({ book }) => <BookItem key={book.id} book={book} />)}</BookGrid></>
+        : <><p>{t('empty.advice')}</p><Subjects /></>}
     </>
   );
 }

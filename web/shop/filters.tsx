@@ -1,6 +1,8 @@
 // The search filters, with the number of matching books for each value.
 import { useEffect, useRef, useState } from 'react';
 import type { BookPage } from './api';
+import { t } from './messages';
+import { LOCALE } from '../shared/locale';
 import { Link } from '../shared/router';
 import { FILTERS, searchUrl, buildQuery, activeFilters, type QueryProps } from './search_query';
 
@@ -9,7 +11,8 @@ function Filter({ name, page, query, currency }: QueryProps & { name: string; pa
   const clickedValue = useRef<string>();
   const current = query.get(name);
   const books = page.total ?? page.items.length;
-  const shown = (page.counts?.[name] ?? []).map(([value, count]) => [`${value}`, count] as const)
+  const counts: Record<string, (string | number)[][]> = page.counts ?? {};
+  const shown = (counts[name] ?? []).map(([value, count]) => [`${value}`, +count] as const)
     // Hide values that match all books or none.
     .filter(([value, count]) => value === current || (count > 0 && count < books));
   if (!shown.length) return null;
@@ -20,15 +23,15 @@ function Filter({ name, page, query, currency }: QueryProps & { name: string; pa
       <Link same href={searchUrl(buildQuery(query, { [name]: value === current ? '' : value }))} aria-current={value === current || undefined}
         ref={(link) => { if (clickedValue.current === value && document.activeElement === document.body) link?.focus(); }}
         onClick={() => { clickedValue.current = value; }}>
-        {FILTERS[name].format(value, currency)} <span className="number soft">{count}</span>
+        {FILTERS[name].format(value, currency)} <span className="number soft">{count.toLocaleString(LOCALE)}</span>
       </Link>
     </li>
   );
   return (
     <div>
-      <h2>{FILTERS[name].title}</h2>
+      <h2>{t(FILTERS[name].title)}</h2>
       <ul>{first.map(entry)}</ul>
-      {rest.length > 0 && <details><summary>{rest.length} more</summary><ul>{rest.map(entry)}</ul></details>}
+      {rest.length > 0 && <details><summary>{t('filters.more', { count: rest.length })}</summary><ul>{rest.map(entry)}</ul></details>}
     </div>
   );
 }
@@ -49,8 +52,8 @@ export function Filters({ page, ...queryProps }: QueryProps & { page?: BookPage 
   const wide = useWide();
   return (
     <details className="filters" open={wide}>
-      <summary>Filters</summary>
-      <nav aria-label="Filters">{page && Object.keys(FILTERS).map((name) => <Filter key={name} name={name} page={page} {...queryProps} />)}</nav>
+      <summary>{t('filters.title')}</summary>
+      <nav aria-label={t('filters.title')}>{page && Object.keys(FILTERS).map((name) => <Filter key={name} name={name} page={page} {...queryProps} />)}</nav>
     </details>
   );
 }
@@ -59,7 +62,7 @@ export function Filters({ page, ...queryProps }: QueryProps & { page?: BookPage 
 export const ActiveFilters = ({ query, currency }: QueryProps) => (
   <span>{activeFilters(query).map((name) => (
     <Link key={name} same className="chosen" href={searchUrl(buildQuery(query, { [name]: '' }))}>
-      {FILTERS[name].format(query.get(name)!, currency)}<span className="visually-hidden">: remove</span>
+      {FILTERS[name].format(query.get(name)!, currency)}<span className="visually-hidden">{t('filters.remove')}</span>
     </Link>
   ))}</span>
 );

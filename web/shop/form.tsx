@@ -1,23 +1,15 @@
 // State and input components of the checkout form. A field's name is its JSON pointer in the
 // request, so API errors map to fields by name.
-import { useEffect, useId, useRef, useState, type InputHTMLAttributes, type ReactNode } from 'react';
+import { useEffect, useId, useMemo, useRef, useState, type InputHTMLAttributes, type ReactNode } from 'react';
 import { addressForm, allCountries, type AddressField } from './address';
 import { capitalise } from './components';
+import { digitsOf } from './digits';
+import { t } from './messages';
+import { loadFromTab, saveInTab } from './tab_storage';
 
 export type Values = Record<string, string>;
 
-const STORAGE_KEY = 'typed';
 const isCard = (name: string) => name.startsWith('/card/');
-
-// Returns the values saved in sessionStorage, which survive a reload of this tab. Card fields are
-// never saved.
-function loadSavedValues(): Values {
-  try {
-    return JSON.parse(sessionStorage.getItem(STORAGE_KEY) ?? '{}');
-  } catch {
-    return {};
-  }
-}
 
 export interface Form {
   values: Values;
@@ -26,19 +18,23 @@ export interface Form {
   setFieldErrors: (fieldErrors: Values) => void;
 }
 
+// The values survive a reload of this tab, except for the card's, which are never saved.
 export function useForm(defaults: Values): Form {
-  const [values, setValues] = useState<Values>(() => ({ ...defaults, ...loadSavedValues() }));
+  const [values, setValues] = useState<Values>(() => ({ ...defaults, ...loadFromTab<Values>('typed') }));
   const [fieldErrors, setFieldErrors] = useState<Values>({});
-  useEffect(() => {
-    try {
-      sessionStorage.setItem(STORAGE_KEY, JSON.stringify(Object.fromEntries(Object.entries(values).filter(([name]) => !isCard(name)))));
-    } catch { /* storage is blocked, so the values do not survive a reload */ }
-  }, [values]);
+  useEffect(() => saveInTab('typed', Object.fromEntries(Object.entries(values).filter(([name]) => !isCard(name)))), [values]);
   const set = (name: string, value: string) => {
     setValues((previous) => ({ ...previous, [name]: value }));
     setFieldErrors(({ [name]: _, ...others }) => others);  // Editing a field clears its error.
   };
   return { values, fieldErrors, set, setFieldErrors };
+}
+
+// Returns the values, after adopting those that autofill put into the fields without an event.
+export function currentValues(form: Form, element: HTMLFormElement): Values {
+  const filled = [...new FormData(element)].map(([name, value]) => [name, `${value}`]).filter(([name, value]) => value && value !== form.values[name]);
+  for (const [name, value] of filled) form.set(name, value);
+  return { ...form.values, ...Object.fromEntries(filled) };
 }
 
 type Input = Omit<InputHTMLAttributes<HTMLInputElement>, 'form' | 'name' | 'value' | 'onChange'>;
@@ -48,7 +44,8 @@ type FieldProps = Input & {
 };
 
 // A labelled input, or a select if `choices` is given, with its hint and error message. `format`
-// reformats the text during typing; the caret stays after the same digit.
+// reformats the text during typing; the caret stays after the same digit. Text that an input method
+// is still composing is left alone, because a changed value makes the input method insert it again.
 export function Field({ form, name, label, optional, kind = '', hint, beside, choices, format, ...input }: FieldProps) {
   const id = useId();
   const caret = useRef<number>();
@@ -58,12 +55,12 @@ export function Field({ form, name, label, optional, kind = '', hint, beside, ch
     if (caret.current !== undefined) element.current?.setSelectionRange(caret.current, caret.current);
     caret.current = undefined;
   });
-  const change = (target: HTMLInputElement, deleting: boolean) => {
+  const change = (target: HTMLInputElement, keepText: boolean) => {
     const { value, selectionStart } = target;
-    if (!format || deleting) return form.set(name, value);
+    if (!format || keepText) return form.set(name, value);
     const text = format(value);
     if (selectionStart !== null && selectionStart < value.length) {
-      const digits = value.slice(0, selectionStart).replace(/\D/g, '').length;
+      const digits = digitsOf(value.slice(0, selectionStart)).length;
       caret.current = new RegExp(`^(\\D*\\d){${digits}}`).exec(text)?.[0].length ?? text.length;
     }
     form.set(name, text);
@@ -75,7 +72,7 @@ export function Field({ form, name, label, optional, kind = '', hint, beside, ch
   };
   return (
     <div className={`field ${kind}`}>
-      <label htmlFor={id}>{label}{optional && <span className="optional"> (optional)</span>}</label>
+      <label htmlFor={id}>{label}{optional && <span className="optional"> {t('checkout.optional')}</span>}</label>
       {beside}
       {choices ? (
         <select {...commonProps} onChange={({ target }) => form.set(name, target.value)}>
@@ -83,7 +80,11 @@ export function Field({ form, name, label, optional, kind = '', hint, beside, ch
         </select>
       ) : (
         <input ref={element} {...input} {...commonProps}
-          onChange={({ target, nativeEvent }) => change(target, ((nativeEvent as InputEvent).inputType ?? '').startsWith('delete'))} />
+          onCompositionEnd={format && (({ currentTarget }) => change(currentTarget, false))}
+          onChange={({ target, nativeEvent }) => {
+            const { isComposing, inputType } = nativeEvent as Partial<InputEvent>;
+            change(target, Boolean(isComposing || inputType?.startsWith('delete')));
+          }} />
       )}
       {hint && <p className="hint" id={`${id}-hint`}>{hint}</p>}
       <p className="error" id={`${id}-error`}>{error}</p>
@@ -91,15 +92,16 @@ export function Field({ form, name, label, optional, kind = '', hint, beside, ch
   );
 }
 
-const countries = allCountries.map(({ code, name }) => ({ value: code, text: name }));
-const regionChoices = ({ regions }: AddressField) => regions && [{ value: '', text: 'Choose' }, ...regions.map((region) => ({ value: region, text: region }))];
+const noChoice = () => ({ value: '', text: t('checkout.choose') });
+const regionChoices = ({ regions }: AddressField) => regions && [noChoice(), ...regions.map((region) => ({ value: region, text: region }))];
 
 // The address fields of the selected country. Fields that two countries share keep their values
 // when the country changes.
 export function Address({ form, prefix, purpose }: { form: Form; prefix: string; purpose: 'shipping' | 'billing' }) {
+  const countries = useMemo(() => [noChoice(), ...allCountries().map(({ code, name }) => ({ value: code, text: name }))], []);
   return (
     <div className="address">
-      <Field form={form} name={`${prefix}/country`} label="Country" autoComplete={`${purpose} country`} choices={countries} />
+      <Field form={form} name={`${prefix}/country`} label={t('checkout.country')} autoComplete={`${purpose} country`} choices={countries} />
       {addressForm(form.values[`${prefix}/country`]).map((row) => (
         <div className="pair" key={row.map(({ name }) => name).join()}>
           {row.map((field) => (

@@ -1,6 +1,6 @@
 // Entry point of the shop, a single-page application. routeToPage() must list the same paths as
 // routes.json, which the server uses.
-import { Component, Suspense, lazy, type ComponentType, type ReactNode } from 'react';
+import { Component, Suspense, lazy, useState, type ComponentType, type ReactNode } from 'react';
 import { createRoot } from 'react-dom/client';
 import { BookPage } from './book';
 import { CartPage } from './cart';
@@ -8,7 +8,10 @@ import { Help } from './help';
 import { deleteExpiredOrders, useStore } from './storage';
 import { RouteProvider, Link, navigate, useRouter, type Route } from '../shared/router';
 import { Search } from './search';
+import { LANGUAGES, language, loadLanguage, preferredLanguage, rememberLanguage, rich, t, type Language } from './messages';
+import { tolerateTranslation } from '../shared/translation';
 import { OrderAlerts } from './order_alerts';
+import { SHOP_NAME, withBase } from '../shared/site';
 
 // Loads a page's script on demand. Loading fails when the browser is offline or the server has a
 // newer build; in both cases the page is reloaded as soon as the server responds.
@@ -23,7 +26,7 @@ const Orders = lazyPage(() => import('./orders').then((page) => page.Orders));
 
 const NotFoundPage = () => (
   <main id="main" className="order" tabIndex={-1}>
-    <div><h1>There is no such page.</h1><p className="lead">You can <Link href="/">browse our books</Link> instead.</p></div>
+    <div><h1>{t('shop.no_page')}</h1><p className="lead">{rich('shop.no_page_advice', { link: <Link href="/">{t('shop.no_page_link')}</Link> })}</p></div>
   </main>
 );
 
@@ -35,7 +38,7 @@ class ErrorBoundary extends Component<{ children: ReactNode }, { failed: boolean
     if (!this.state.failed) return this.props.children;
     return (
       <main id="main" className="order" tabIndex={-1}>
-        <div role="alert"><h1>This page does not work.</h1><p className="lead">That is our fault. Your cart and your orders are safe. <a href={location.href}>Reload the page</a></p></div>
+        <div role="alert"><h1>{t('shop.broken')}</h1><p className="lead">{t('shop.broken_advice')} <a href={location.href}>{t('shop.reload')}</a></p></div>
       </main>
     );
   }
@@ -65,39 +68,64 @@ function Header({ path }: Route) {
   const atCheckout = path === '/cart/checkout';
   return (
     <header className="head">
-      <Link className="shop-name" href="/">Bookstore</Link>
+      <Link className="shop-name" href="/" translate="no">{SHOP_NAME}</Link>
       {path !== '/' && !atCheckout && (
-        <form role="search" action="/" onSubmit={(event) => {
+        <form role="search" action={withBase('/')} onSubmit={(event) => {
           event.preventDefault();
           const q = new FormData(event.currentTarget).get('q')?.toString().trim();
           navigate(q ? `/?${new URLSearchParams({ q })}` : '/');
-        }}><input type="search" name="q" aria-label="Find a book" placeholder="Find a book" maxLength={200} enterKeyHint="search" /></form>
+        }}><input type="search" name="q" aria-label={t('search.label')} placeholder={t('search.label')} maxLength={200} enterKeyHint="search" /></form>
       )}
-      {atCheckout ? <nav aria-label="Back"><Link href="/cart">Back to the cart</Link></nav> : (
-        <nav aria-label="Orders and cart">
-          <Link href="/orders">Orders</Link>
-          <Link href="/cart">Cart {count > 0 && <span className="count">{count}</span>}</Link>
+      {atCheckout ? <nav aria-label={t('shop.back')}><Link href="/cart">{t('shop.back_to_cart')}</Link></nav> : (
+        <nav aria-label={t('shop.navigation')}>
+          <Link href="/orders">{t('shop.orders')}</Link>
+          <Link href="/cart">{t('shop.cart')} {count > 0 && <span className="count">{count}</span>}</Link>
         </nav>
       )}
     </header>
   );
 }
 
+function LanguageSwitch({ onChange }: { onChange: () => void }) {
+  const [failed, setFailed] = useState(false);
+  const choose = (next: Language) => {
+    rememberLanguage(next);
+    setFailed(false);
+    loadLanguage(next).then(onChange, () => setFailed(true));
+  };
+  return (
+    <div className="languages" role="group" aria-label={t('shop.language')}>
+      {(Object.keys(LANGUAGES) as Language[]).map((code) => (
+        <button key={code} className="button text" lang={code} translate="no" aria-pressed={code === language} onClick={() => choose(code)}>{LANGUAGES[code].name}</button>
+      ))}
+      {failed && <p role="alert">{t('shop.language_failed')}</p>}
+    </div>
+  );
+}
+
 function Shop() {
   const route = useRouter();
+  // A change of language mounts the page again. That would clear the checkout form, so the checkout
+  // has no switch.
+  const [shownLanguage, setShownLanguage] = useState(language);
   return (
     <RouteProvider value={route}>
       <a className="skip" href={route.path === '/' ? '#books' : '#main'} onClick={(event) => {
         event.preventDefault();
         document.querySelector<HTMLElement>('#books, main')?.focus();
-      }}>Skip to the {route.path === '/' ? 'books' : 'page'}</a>
+      }}>{t(route.path === '/' ? 'shop.skip_to_books' : 'shop.skip_to_page')}</a>
       <Header {...route} />
       <OrderAlerts {...route} />
-      <ErrorBoundary key={route.path}><Suspense fallback={<main id="main" aria-busy tabIndex={-1} />}>{routeToPage(route)}</Suspense></ErrorBoundary>
-      <footer className="foot small soft"><Link href="/help">How buying works</Link></footer>
+      <ErrorBoundary key={`${shownLanguage} ${route.path}`}><Suspense fallback={<main id="main" aria-busy tabIndex={-1} />}>{routeToPage(route)}</Suspense></ErrorBoundary>
+      <footer className="foot small soft">
+        <Link href="/help">{t('help.title')}</Link>
+        {route.path !== '/cart/checkout' && <LanguageSwitch onChange={() => setShownLanguage(language)} />}
+      </footer>
     </RouteProvider>
   );
 }
 
 deleteExpiredOrders();
-createRoot(document.getElementById('shop')!).render(<Shop />);
+tolerateTranslation();
+loadLanguage(preferredLanguage()).catch(() => { /* The shop starts in English. */ })
+  .then(() => createRoot(document.getElementById('shop')!).render(<Shop />));

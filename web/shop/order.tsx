@@ -1,15 +1,17 @@
 // The order page: live status, progress, cancellation and the ordered books.
 import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
-import { Problem, isOwn, readBook, type Order, type OwnOrder, type Status } from './api';
+import { Problem, isOwn, readBook, type Order, type OwnOrder } from './api';
 import { customerRequest } from './customer';
 import { brandName } from './card';
 import { isTerminal, useOrder } from './order_updates';
-import { isFailedOrRejected, cart, findReorder, settleOrder, useStore } from './storage';
+import { isFailedOrRejected, cart, findReorder, isPersistent, settleOrder, useStore } from './storage';
 import { LOCALE } from '../shared/locale';
-import { Covers, money } from './components';
+import { Covers, Title, UsedCopy, money } from './components';
+import { hasMessage, rich, t } from './messages';
+import { RecipientFacts } from './recipient';
 import { Link, navigate, useTitle } from '../shared/router';
 
-const STEPS: [Status, string][] = [['accepted', 'Ordered'], ['executing', 'Set aside and paid'], ['completed', 'Ready to go out']];
+const STEPS = ['accepted', 'executing', 'completed'] as const;
 const time = (text: string) => new Date(text).toLocaleTimeString(LOCALE, { hour: 'numeric', minute: '2-digit' });
 
 // ---- Status messages ----
@@ -18,54 +20,54 @@ const time = (text: string) => new Date(text).toLocaleTimeString(LOCALE, { hour:
 // decline codes.
 const PLATFORM_REASONS = ['aborted', 'aborted_by_operator', 'amount_differs', 'canceled_by_customer', 'canceled_by_operator', 'capture_refused', 'contradiction', 'given_up', 'operator', 'order_lost', 'out_of_stock', 'refused', 'superseded'];
 const isDeclined = ({ status, reason = '' }: Order) => status === 'failed' && /^[a-z_]+$/.test(reason) && !PLATFORM_REASONS.includes(reason);
-const DECLINE_HINTS: Record<string, string> = {
-  insufficient_funds: 'That card has insufficient funds; another one may work.',
-  expired_card: 'That card has expired; please use another one.',
-  incorrect_cvc: 'The security code was not right.',
-};
+
+function declineHint({ reason }: Order): string {
+  const key = `order.decline.${reason}`;
+  return t(hasMessage(key) ? key : 'order.decline.other');
+}
+
+function chargedText({ totals, payment: { brand, last4 } }: OwnOrder): ReactNode {
+  const amount = <span className="number">{money(totals.grand)}</span>;
+  const name = brandName(brand);
+  return rich(name && last4 ? 'order.charged_to_card' : 'order.charged', { amount, brand: name, last4 });
+}
 
 const LATE_MS = 15_000;
 
 // Returns the heading and explanation for the order's status. `late`: the status has not changed
 // for LATE_MS. `inCart`: one of its books is in the cart.
 function statusMessage(order: Order, { late, inCart }: Record<'late' | 'inCart', boolean>): [heading: string, explanation: ReactNode] {
-  const cartNote = inCart ? ' Your books are back in the cart.' : '';
-  if (order.reason === 'order_lost') return ['We could not complete this order.', 'Your card was charged, but a fault on our side stopped the order. Please contact us with the order number, and we will send your books or refund you.'];
+  const notCharged = t(inCart ? 'order.not_charged_in_cart' : 'order.not_charged');
+  if (order.reason === 'order_lost') return [t('order.failed'), t('order.lost_text')];
   switch (order.status) {
     case 'received':
-    case 'submitting': return ['Your order is on its way to us.', 'This takes a moment. You can leave; it will be here when you come back.'];
-    case 'accepted': return ['Thank you. Your order is safe with us.', 'We will process it even if you close this page.'];
-    case 'executing': return ['We are setting your books aside.', late
-      ? 'This takes longer than usual. You do not have to wait: we will complete your order and charge your card only once.'
-      : 'Then we charge your card. This takes a few seconds.'];
-    case 'in_review': return ['We are reviewing your order.',
-      'We check a few orders by hand. Most are cleared by the next working day, all within seven. Until then nothing is charged.'];
-    case 'needs_attention': return ['Our team needs to check your order.',
-      'Something on our side did not go as planned. You do not need to do anything, and you will not be charged twice.'];
-    case 'completed': return ['Paid, and ready to go out.', isOwn(order)
-      ? <><span className="number">{money(order.totals.grand)}</span> was charged to your {brandName(order.payment.brand)}{order.payment.last4 && ` ending in ${order.payment.last4}`}.</>
-      : 'There is nothing more you need to do.'];
+    case 'submitting': return [t('order.received'), t('order.received_text')];
+    case 'accepted': return [t('order.accepted'), t('order.accepted_text')];
+    case 'executing': return [t('order.executing'), t(late ? 'order.late_text' : 'order.executing_text')];
+    case 'in_review': return [t('order.in_review'), t('order.in_review_text')];
+    case 'needs_attention': return [t('order.needs_attention'), t('order.needs_attention_text')];
+    case 'completed': return [t('order.completed'), isOwn(order) ? chargedText(order) : t('order.completed_text')];
     case 'failed': {
-      if (isDeclined(order)) return ['Your bank declined the payment.', `Nothing was charged.${cartNote && `${cartNote} ${DECLINE_HINTS[order.reason ?? ''] ?? 'Another card may work.'}`}`];
-      if (order.reason === 'out_of_stock') return ['Sorry, a book has just sold out.', `The last copy was sold while your order was being processed. Nothing was charged.${cartNote}`];
-      return ['We could not complete this order.', `Nothing was charged.${cartNote}`];
+      if (isDeclined(order)) return [t('order.declined'), inCart ? `${notCharged} ${declineHint(order)}` : notCharged];
+      if (order.reason === 'out_of_stock') return [t('order.sold_out'), `${t('order.sold_out_text')} ${notCharged}`];
+      return [t('order.failed'), notCharged];
     }
-    case 'canceled': return ['Cancelled.', 'Nothing was charged.'];
-    case 'rejected': return ['We could not take this order.', `Nothing was charged.${cartNote}`];
+    case 'canceled': return [t('order.canceled'), t('order.not_charged')];
+    case 'rejected': return [t('order.rejected'), notCharged];
   }
 }
 
 // ---- Progress ----
 
 function Steps({ order }: { order: Order }) {
-  const currentStep = Math.max(0, STEPS.findIndex(([status]) => status === order.status));
+  const currentStep = Math.max(0, STEPS.findIndex((status) => status === order.status));
   const done = order.status === 'completed';
   return (
-    <ol className="steps">{STEPS.map(([status, name], i) => {
+    <ol className="steps">{STEPS.map((status, i) => {
       const since = i === 0 ? order.created_at : i === currentStep ? order.updated_at : undefined;
       return (
         <li key={status} className={i < currentStep || done ? 'done' : i === currentStep ? 'now' : undefined} aria-current={i === currentStep ? 'step' : undefined}>
-          {i === currentStep && status === 'executing' ? 'Being set aside and paid' : name} {since && <time dateTime={since}>{time(since)}</time>}
+          {t(i === currentStep && status === 'executing' ? 'order.step.executing_now' : `order.step.${status}`)} {since && <time dateTime={since}>{time(since)}</time>}
         </li>
       );
     })}</ol>
@@ -78,17 +80,12 @@ const CANCEL_TRIES = 30;
 const CANCEL_RETRY_MS = 2000;
 // Without a response the outcome is unknown: the executors may have committed the cancellation
 // before they became unreachable.
-const CANCEL_MESSAGES = {
-  trying: 'We do not know yet whether it is cancelled. We are still trying, so please stay on this page.',
-  unknown: 'We could not find out whether it is cancelled. Unless this page shows it as cancelled, your order is still active. Please try again.',
-  rejected: 'We could not cancel it. Your order is still active.',
-  late: 'Too late to cancel: your books are already being set aside.',
-};
+type CancelOutcome = 'trying' | 'unknown' | 'rejected' | 'late';
 
 // The cancel button with an inline confirmation. Retries while the outcome is unknown.
 function Cancel({ order, applyOrder }: { order: Order; applyOrder: (order: Order) => void }) {
   const [step, setStep] = useState<'idle' | 'confirming' | 'cancelling' | 'dismissed'>('idle');
-  const [outcome, setOutcome] = useState<keyof typeof CANCEL_MESSAGES>();
+  const [outcome, setOutcome] = useState<CancelOutcome>();
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => { if (step === 'dismissed') button.current?.focus(); }, [step]);
   const cancellable = order.status === 'accepted' || order.status === 'in_review';
@@ -119,18 +116,18 @@ function Cancel({ order, applyOrder }: { order: Order; applyOrder: (order: Order
 
   // The order's current status takes precedence over the response to the cancel request.
   const executionStarted = order.status === 'executing' || order.status === 'needs_attention';
-  const message = !outcome ? '' : cancellable ? CANCEL_MESSAGES[outcome] : executionStarted ? CANCEL_MESSAGES.late
-    : order.status === 'completed' ? 'It was too late to cancel.' : '';
+  const message = !outcome ? '' : cancellable ? t(`order.cancel.${outcome}`) : executionStarted ? t('order.cancel.late')
+    : order.status === 'completed' ? t('order.cancel.was_late') : '';
   if (!cancellable && !message) return null;
   return (
     <p className="actions">
-      {cancellable && (step === 'idle' || step === 'dismissed') && <button ref={button} className="button text" onClick={() => setStep('confirming')}>Cancel this order</button>}
+      {cancellable && (step === 'idle' || step === 'dismissed') && <button ref={button} className="button text" onClick={() => setStep('confirming')}>{t('order.cancel.start')}</button>}
       {cancellable && (step === 'confirming' || step === 'cancelling') && (
-        <span id="sure" role="group" aria-label="Cancel this order?">
+        <span id="sure" role="group" aria-label={t('order.cancel.question')}>
           <button className="button" aria-disabled={step === 'cancelling'} onClick={() => step === 'confirming' && cancel()}>
-            {step === 'cancelling' ? 'Cancelling …' : 'Yes, cancel it'}
+            {t(step === 'cancelling' ? 'order.cancel.running' : 'order.cancel.confirm')}
           </button>
-          {step === 'confirming' && <button className="button text" autoFocus onClick={() => setStep('dismissed')}>Keep it</button>}
+          {step === 'confirming' && <button className="button text" autoFocus onClick={() => setStep('dismissed')}>{t('order.cancel.keep')}</button>}
         </span>
       )}
       <span role="status" className={message ? 'notice wait' : undefined}>{message}</span>
@@ -148,13 +145,13 @@ function Books({ order }: { order: OwnOrder }) {
       .then((all) => setAuthors(Object.fromEntries(shown.map(({ book_id }, i) => [book_id, all[i]]))));
   }, [order.id]);
   return (
-    <section aria-label="What you ordered">
+    <section aria-label={t('order.books')}>
       {authors && <Covers books={order.lines.slice(0, 4).map(({ book_id, title }) => ({ id: book_id, title, authors: authors[book_id] ?? [] }))} />}
       <div className="summary">
-        <ul>{order.lines.map(({ book_id, title, quantity, total }) => (
-          <li key={book_id}><p><bdi>{title}</bdi>{quantity > 1 && <span className="soft"> × {quantity}</span>}</p><p className="number">{money(total)}</p></li>
+        <ul>{order.lines.map(({ book_id, title, quantity, total, condition }) => (
+          <li key={book_id}><p><Title title={title} />{quantity > 1 && <span className="soft"> × {quantity}</span>}<UsedCopy condition={condition} /></p><p className="number">{money(total)}</p></li>
         ))}</ul>
-        <p className="total"><span>Total</span> <span className="number">{money(order.totals.grand)}</span></p>
+        <p className="total"><span>{t('cart.total')}</span> <span className="number">{money(order.totals.grand)}</span></p>
       </div>
     </section>
   );
@@ -164,23 +161,23 @@ function Books({ order }: { order: OwnOrder }) {
 
 const OfflineNotice = ({ order }: { order?: Order }) => (
   <p className="notice wait" role="status">
-    <span>We cannot reach the shop right now.</span> {order && <>This is how things stood at <time dateTime={order.updated_at}>{time(order.updated_at)}</time>. </>}
-    The order itself is not affected.
+    <span>{t('notice.offline.summary')}</span> {order && rich('order.offline_since', { time: <time dateTime={order.updated_at}>{time(order.updated_at)}</time> })}
+    {' '}{t('order.offline')}
   </p>
 );
 
 // The next action after a failed, rejected or cancelled order. `reorderId` is the id of a later
 // order for the same books.
 function NextAction({ order, reorderId, inCart }: { order: OwnOrder; reorderId?: string; inCart: boolean }) {
-  if (reorderId) return <Link className="button" href={`/orders/${reorderId}`}>See that order</Link>;
-  if (inCart && isDeclined(order)) return <Link className="button" href="/cart/checkout">Pay with another card</Link>;
-  if (inCart && isFailedOrRejected(order)) return <Link className="button" href="/cart">Back to the cart</Link>;
+  if (reorderId) return <Link className="button" href={`/orders/${reorderId}`}>{t('order.see_reorder')}</Link>;
+  if (inCart && isDeclined(order)) return <Link className="button" href="/cart/checkout">{t('order.other_card')}</Link>;
+  if (inCart && isFailedOrRejected(order)) return <Link className="button" href="/cart">{t('order.to_cart')}</Link>;
   const putBack = () => {
     const missing = order.lines.filter((line) => !cart.items().some(({ book_id }) => book_id === line.book_id));
-    cart.putBack(missing.map(({ book_id, quantity }) => ({ book_id, quantity })));
+    cart.putBack(missing.map(({ book_id, quantity, title, unit_price: price, condition = 'new' }) => ({ book_id, quantity, title, price, condition })));
     navigate('/cart');
   };
-  return <button className="button second" onClick={putBack}>Put the books back in the cart</button>;
+  return <button className="button second" onClick={putBack}>{t('order.put_back')}</button>;
 }
 
 export function OrderPage({ id }: { id: string }) {
@@ -188,7 +185,7 @@ export function OrderPage({ id }: { id: string }) {
   const state = useStore();
   const storedOrder = state.placed.find((entry) => entry.id === id);
   const status = typeof order === 'object' ? order.status : undefined;
-  useTitle('Your order');
+  useTitle(t('order.title'));
 
   const [late, setLate] = useState(false);
   useEffect(() => {
@@ -203,11 +200,11 @@ export function OrderPage({ id }: { id: string }) {
   if (order === 'not_found') {
     return (
       <main id="main" className="order" tabIndex={-1}>
-        <div role="status"><h1>There is no such order.</h1><p className="lead">Is the link complete? It ends in 26 letters and digits.</p></div>
+        <div role="status"><h1>{t('order.not_found')}</h1><p className="lead">{t('order.not_found_text')}</p></div>
       </main>
     );
   }
-  if (!order) return <main id="main" className="order" tabIndex={-1} aria-busy={!offline}>{offline && <><OfflineNotice /><h1>{storedOrder ? 'Your order has reached us.' : 'Your order'}</h1></>}</main>;
+  if (!order) return <main id="main" className="order" tabIndex={-1} aria-busy={!offline}>{offline && <><OfflineNotice /><h1>{t(storedOrder ? 'order.arrived' : 'order.title')}</h1></>}</main>;
   const own = isOwn(order) ? order : undefined;
   const lines = own?.lines ?? [];
   const reorders = lines.map(({ book_id }) => findReorder(state, id, book_id));
@@ -219,17 +216,16 @@ export function OrderPage({ id }: { id: string }) {
   return (
     <main id="main" className="order" tabIndex={-1}>
       {offline && !isTerminal(order) && <OfflineNotice order={order} />}
-      <div role="status"><h1>{heading}</h1><p className="lead">{explanation}{reorderId && ' You have ordered these books again since.'}</p></div>
+      <div role="status"><h1>{heading}</h1><p className="lead">{explanation}{reorderId && ` ${t('order.reordered')}`}</p></div>
+      {storedOrder && !unsuccessful && !isPersistent() && <p className="notice wait">{t('order.not_saved')}</p>}
       {showSteps && <Steps order={order} />}
       {own && unsuccessful && <p className="actions"><NextAction order={own} {...{ reorderId, inCart }} /></p>}
       {own && <Cancel key={order.id} order={order} applyOrder={applyOrder} />}
       {own && <Books order={own} />}
       <dl className="facts">
-        {storedOrder?.to && !unsuccessful && <><dt>Goes to</dt><dd>{storedOrder.to.map((part, i) => [i > 0 && ', ', <bdi key={i}>{part}</bdi>])}</dd></>}
-        <dt>Order</dt><dd><code>{order.id}</code></dd>
-        {!own && <><dt>Books</dt><dd>{storedOrder
-          ? 'This browser can no longer show the books or cancel the order. Please contact us with the order number.'
-          : 'To see the books and the address, or to cancel, use the browser that placed the order.'}</dd></>}
+        {storedOrder && !unsuccessful && <RecipientFacts {...storedOrder} />}
+        <dt>{t('order.number')}</dt><dd><code>{order.id}</code></dd>
+        {!own && <><dt>{t('order.books_label')}</dt><dd>{t(storedOrder ? 'order.token_lost' : 'order.other_browser')}</dd></>}
       </dl>
     </main>
   );

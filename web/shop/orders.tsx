@@ -1,27 +1,17 @@
 // The order history of this browser's customer, newest first.
-import { useEffect, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { isPermanent, apiRequest, isOwn, readBook, type Order, type Status } from './api';
 import { customerRequest } from './customer';
 import { store, useStore } from './storage';
 import { LOCALE } from '../shared/locale';
-import { Covers, money } from './components';
+import { Covers, Title, conditionText, money } from './components';
+import { t } from './messages';
 import { Link, useTitle } from '../shared/router';
 
 const PAGE_SIZE = 10;
 
-// Label and CSS tone class by order status.
-const STATUS_LABELS: Record<Status, [string, string]> = {
-  received: ['On its way to us', ''],
-  submitting: ['On its way to us', ''],
-  accepted: ['Ordered', ''],
-  executing: ['Being set aside', ''],
-  completed: ['Ready to go out', 'good'],
-  in_review: ['In review', 'wait'],
-  needs_attention: ['Being checked', 'wait'],
-  failed: ['Failed', 'bad'],
-  rejected: ['Not accepted', 'bad'],
-  canceled: ['Cancelled', 'over'],
-};
+// CSS class by order status.
+const TONES: Partial<Record<Status, string>> = { completed: 'good', in_review: 'wait', needs_attention: 'wait', failed: 'bad', rejected: 'bad', canceled: 'over' };
 
 interface Page { items: Order[]; next_cursor: string | null }
 
@@ -56,15 +46,14 @@ function Entry({ order }: { order: Order }) {
   useEffect(() => {
     Promise.all(lines.slice(0, 4).map(({ book_id }) => readBook(book_id).then((book) => book.authors, () => []))).then(setAuthors);
   }, [id]);
-  const [label, tone] = STATUS_LABELS[status];
   return (
     <li>
       {authors ? <Covers books={lines.slice(0, 4).map(({ book_id, title }, i) => ({ id: book_id, title, authors: authors[i] }))} /> : <div className="standing" />}
       <div>
         <h2><Link href={`/orders/${id}`}>{formatDate(created_at)}</Link></h2>
-        <p className="small">{lines.map(({ title }, i) => [i > 0 && ', ', <bdi key={title}>{title}</bdi>])}</p>
+        <p className="small">{lines.map(({ title, condition }, i) => [i > 0 && ', ', <Title key={i} title={title} />, conditionText(condition) && ` (${conditionText(condition)})`])}</p>
       </div>
-      <p className={`state ${tone}`}>{label}</p>
+      <p className={`state ${TONES[status] ?? ''}`}>{t(`orders.status.${status === 'submitting' ? 'received' : status}`)}</p>
       <p className="number">{isOwn(order) && money(order.totals.grand)}</p>
     </li>
   );
@@ -74,30 +63,37 @@ export function Orders() {
   const [page, setPage] = useState<Page>();
   const [offline, setOffline] = useState(false);
   const { cart, placed } = useStore();
-  useTitle('Orders');
-  const loadMore = (previous: Page) => readOrders(previous.next_cursor).then((next) => {
-    setPage({ ...next, items: [...previous.items, ...next.items] });
-    setOffline(false);
-  });
+  useTitle(t('orders.title'));
+  const lastRequest = useRef(0);  // Responses to earlier requests are discarded.
+  const loadMore = async (previous: Page) => {
+    const request = ++lastRequest.current;
+    const next = await readOrders(previous.next_cursor).catch(() => undefined);
+    if (request !== lastRequest.current) return 'superseded';
+    setOffline(!next);
+    if (next) setPage({ ...next, items: [...previous.items, ...next.items] });
+    return next ? 'loaded' : 'failed';
+  };
   useEffect(() => {
     let retryTimer = 0;
-    const loadFirstPage = () => loadMore({ items: [], next_cursor: null }).catch(() => {
-      setOffline(true);
-      retryTimer = window.setTimeout(loadFirstPage, 3000);
-    });
+    const loadFirstPage = async () => {
+      if (await loadMore({ items: [], next_cursor: null }) === 'failed') retryTimer = window.setTimeout(loadFirstPage, 3000);
+    };
     loadFirstPage();
-    return () => clearTimeout(retryTimer);
+    return () => {
+      lastRequest.current++;
+      clearTimeout(retryTimer);
+    };
   }, [placed[0]?.id, placed.filter(({ items }) => items).length]);
   return (
     <main id="main" className="orders" tabIndex={-1} aria-busy={!page}>
-      <h1>Orders</h1>
-      {offline && <p className="notice wait" role="status"><span>We cannot reach the shop right now.</span> This does not affect your orders.</p>}
+      <h1>{t('orders.title')}</h1>
+      {offline && <p className="notice wait" role="status"><span>{t('notice.offline.summary')}</span> {t('orders.offline')}</p>}
       {page && page.items.length > 0 && <ul>{page.items.map((order) => <Entry key={order.id} order={order} />)}</ul>}
-      {page?.next_cursor && <button className="button second" onClick={() => loadMore(page).catch(() => setOffline(true))}>Show older ones</button>}
+      {page?.next_cursor && <button className="button second" onClick={() => loadMore(page)}>{t('orders.older')}</button>}
       {page && !page.items.length && !cart?.press && (
         <div className="empty">
-          <p>You have not ordered from this browser in the last 30 days. The link to an older order still shows its status.</p>
-          <Link className="button" href="/">Find a book</Link>
+          <p>{t('orders.empty')}</p>
+          <Link className="button" href="/">{t('cart.find_book')}</Link>
         </div>
       )}
     </main>

@@ -2,15 +2,16 @@
 import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react';
 import type { FieldError } from './api';
 import { runAttempt, isSending, newLease } from './submit_attempt';
-import type { Form } from './form';
-import { cart, store, attempts, useStore, type SubmitAttempt, type Rejection } from './storage';
-import type { useLines } from './cart_lines';
+import { currentValues, type Form, type Values } from './form';
+import { cart, store, attempts, useStore, type Item, type Line, type SubmitAttempt, type Rejection } from './storage';
+import { titleOf, type useLines } from './cart_lines';
+import { t } from './messages';
 import { navigate } from '../shared/router';
-import { fieldsNotice, notice, type Notice } from './problems';
-import { fieldOf, validateLocally, buildRequest, fieldMessages, recipientLines, withCardErrors } from './request';
+import { fieldsNotice, itemMessage, notice, type Notice } from './problems';
+import { fieldOf, validateLocally, buildRequest, fieldMessages, recipientOf, withCardErrors } from './request';
 
 export interface FormNotice extends Notice {
-  details?: string[];  // The server's messages for errors that belong to no form field.
+  details?: { text: string; bookId?: string }[];  // Errors that belong to no form field.
   fields?: number;  // Number of invalid fields at the time of the rejection.
 }
 
@@ -18,15 +19,24 @@ const SLOW_MS = 3000;  // Time without a response before the "slow" notice appea
 
 const isDecline = ({ code }: FieldError) => code === 'card_declined' || code === 'processing_error';
 
-function rejectionNotice({ code, errors, orderId }: Rejection, otherErrors: FieldError[], fields: number): FormNotice {
+// `sent` holds the lines of the rejected request, to which the pointers refer by position.
+const itemDetails = (errors: FieldError[], sent: Line[]) => errors.flatMap(({ pointer, code }) => {
+  const line: Line | undefined = sent.filter(({ quantity }) => quantity > 0)[Number(pointer.split('/')[2])];
+  const text = pointer.startsWith('/items') && itemMessage(code, line && titleOf(line));
+  return text ? { text, bookId: line?.item.book_id } : [];
+});
+
+function rejectionNotice({ code, errors, orderId }: Rejection, otherErrors: FieldError[], fields: number, sent: Line[]): FormNotice {
   const cartInvalid = code === 'validation_failed' && otherErrors.some(({ pointer }) => pointer.startsWith('/items'));
   return {
     ...fields > 0 && !errors.some(isDecline) ? { ...fieldsNotice(fields), fields } : notice(cartInvalid ? 'books' : code),
-    ...code === 'key_reused' && orderId && { link: ['See the order', `/orders/${orderId}`] },
-    details: code === 'total_mismatch' ? [] : otherErrors.flatMap(({ detail }) => detail ?? []),
-    ...code === 'order_lost' && orderId && { details: [`Your order number is ${orderId}.`] },
+    ...code === 'key_reused' && orderId && { link: [t('checkout.see_order'), `/orders/${orderId}`] },
+    details: itemDetails(otherErrors, sent),
+    ...code === 'order_lost' && orderId && { details: [{ text: t('checkout.order_number', { id: orderId }) }] },
   };
 }
+
+export const contentsOf = (items: Item[]) => items.map(({ book_id, quantity }) => `${book_id} ${quantity}`).join();
 
 type FormElement = RefObject<HTMLFormElement>;
 
@@ -34,20 +44,20 @@ type FormElement = RefObject<HTMLFormElement>;
 function useRejection(element: FormElement, form: Form, refresh: () => void) {
   const [currentNotice, setCurrentNotice] = useState<FormNotice>();
 
-  function showRejection({ errors, ...rest }: Rejection) {
-    const rejection: Rejection = { ...rest, errors: withCardErrors(errors, form.values) };
-    const hasField = ({ pointer }: FieldError) => Boolean(element.current?.elements.namedItem(fieldOf(pointer, form.values)));
+  function showRejection({ errors, ...rest }: Rejection, sent: Line[] = [], values = form.values) {
+    const rejection: Rejection = { ...rest, errors: withCardErrors(errors, values) };
+    const hasField = ({ pointer }: FieldError) => Boolean(element.current?.elements.namedItem(fieldOf(pointer, values)));
     const otherErrors = rejection.errors.filter((error) => error.pointer && !hasField(error));
-    const fieldErrors = fieldMessages(rejection.errors.filter(hasField), form.values);
+    const fieldErrors = fieldMessages(rejection.errors.filter(hasField), values);
     if (otherErrors.length) refresh();  // Prices or stock may have changed.
     if (rejection.code === 'too_many_tries') cart.renewKey();
     form.setFieldErrors(fieldErrors);
-    setCurrentNotice(rejectionNotice(rejection, otherErrors, Object.keys(fieldErrors).length));
+    setCurrentNotice(rejectionNotice(rejection, otherErrors, Object.keys(fieldErrors).length, sent));
   }
 
   // Focus the first invalid field, or the notice if there is none.
   useEffect(() => {
-    if (currentNotice) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice')?.focus();
+    if (currentNotice) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice[tabindex]')?.focus();
   }, [currentNotice]);
 
   return { currentNotice, showRejection, clearNotice: () => setCurrentNotice(undefined) };
@@ -56,7 +66,7 @@ function useRejection(element: FormElement, form: Form, refresh: () => void) {
 // Tracks the last attempt started from this page and its latest problem code. Unmounting stops the
 // attempt.
 function useOwnAttempt() {
-  const [own, setOwn] = useState<{ id: string; lastCode?: string }>();
+  const [own, setOwn] = useState<{ id: string; lines: Line[]; lastCode?: string }>();
   useEffect(() => {
     if (!own) return undefined;
     const slowTimer = setTimeout(() => setOwn((current) => current && { lastCode: 'slow', ...current }), SLOW_MS);
@@ -66,11 +76,11 @@ function useOwnAttempt() {
     };
   }, [own?.id]);
 
-  function begin(key: string, { values }: Form, lines: SubmitAttempt['lines']) {
-    const attempt = attempts.begin({ lines, to: recipientLines(values), leaseUntil: newLease() });
+  function begin(key: string, values: Values, lines: Line[]) {
+    const attempt = attempts.begin({ lines, ...recipientOf(values), leaseUntil: newLease() });
     const { id } = attempt;
-    setOwn({ id });
-    runAttempt(key, attempt, buildRequest(values, lines), (lastCode) => setOwn((current) => (current?.id === id ? { id, lastCode } : current)));
+    setOwn({ id, lines });
+    runAttempt(key, attempt, buildRequest(values, lines), (lastCode) => setOwn((current) => (current?.id === id ? { ...current, lastCode } : current)));
   }
   return { ...own, begin };
 }
@@ -106,17 +116,20 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
 
   useLayoutEffect(() => { if (shouldRedirect) navigate(`/orders/${bought.id}`, { replace: true }); }, [shouldRedirect]);
   useEffect(() => { if (attempt) clearNotice(); }, [attempt?.id]);
-  useLayoutEffect(() => { if (untold) showRejection(untold.press === own.id ? untold : withoutFields(untold)); }, [untold?.press]);
+  useLayoutEffect(() => { if (untold) showRejection(untold.press === own.id ? untold : withoutFields(untold), own.lines); }, [untold?.press]);
   useEffect(() => cart.clearRejection, []);
 
   function submit() {
     const current = store.read().cart;
-    // Also ignores the second click of a double click.
-    if (!current || current.press || !ready || !element.current) return;
-    const errors = validateLocally(element.current.elements, form.values);
-    if (errors.length) return showRejection({ code: 'validation_failed', errors });
+    // Ignores the second click of a double click, and a cart that another tab has changed since this
+    // page was rendered.
+    if (!current || current.press || contentsOf(current.items) !== contentsOf(lines.map(({ item }) => item))) return;
+    if (!ready || !element.current) return;
+    const values = currentValues(form, element.current);
+    const errors = validateLocally(element.current.elements, values);
+    if (errors.length) return showRejection({ code: 'validation_failed', errors }, [], values);
     element.current.querySelector('button')?.focus();  // A disabled field would lose the focus.
-    own.begin(current.key, form, lines);
+    own.begin(current.key, values, lines);
   }
 
   const waitNotice = attempt && pendingNotice(attempt, own);

@@ -1,9 +1,10 @@
 // Builds the POST /v1/checkout body from the form values and maps errors back to form fields.
-import { addressForm, countryName } from './address';
+import { addressForm } from './address';
 import type { FieldError } from './api';
-import { brandOf, digitsOf, parseExpiry, validateCard } from './card';
+import { brandOf, parseExpiry, validateCard } from './card';
+import { digitsOf, withAsciiDigits } from './digits';
 import type { Values } from './form';
-import type { Line } from './storage';
+import type { Line, Recipient } from './storage';
 import { total } from './cart_lines';
 import { fieldMessage } from './problems';
 
@@ -14,6 +15,9 @@ export const BILLING = '/billing_address';
 export const billingSameAsShipping = (values: Values) => values.same !== 'no';
 
 // ---- Form to request ----
+
+// Converts the characters of an input method as the server does (base::clean_code).
+const emailOf = (values: Values) => withAsciiDigits(values['/customer/email'] ?? '').replaceAll('。', '.').trim();
 
 function addressAt(values: Values, prefix: string): Values {
   const country = values[`${prefix}/country`];
@@ -32,19 +36,18 @@ export function buildRequest(values: Values, lines: Line[]) {
   const price = total(lines);
   return {
     items: lines.filter(({ quantity }) => quantity > 0).map(({ item, quantity }) => ({ book_id: item.book_id, quantity })),
-    customer: { name: same ? name : values['/customer/name']?.trim(), email: values['/customer/email']?.trim() },
+    customer: { name: same ? name : values['/customer/name']?.trim(), email: emailOf(values) },
     billing_address: same ? shipping : addressAt(values, BILLING),
     ...!same && { shipping_address: { ...shipping, name } },
-    card: { number: digitsOf(values['/card/number']), cvc: values['/card/cvc'].trim(), ...parseExpiry(values['/card/expiry']) },
+    card: { number: digitsOf(values['/card/number']), cvc: digitsOf(values['/card/cvc']), ...parseExpiry(values['/card/expiry']) },
     shipping_class: 'standard',
     expected_total: { currency: price[0]?.currency, minor: price.reduce((sum, { minor }) => sum + minor, 0) },
   };
 }
 
-// Returns the recipient and the parts of the shipping address, for display.
-export function recipientLines(values: Values): string[] {
+export function recipientOf(values: Values): Recipient {
   const { country, ...rest } = addressAt(values, SHIPPING);
-  return [values[`${SHIPPING}/name`], ...Object.values(rest), countryName(country)].filter(Boolean);
+  return { to: [values[`${SHIPPING}/name`], ...Object.values(rest)].filter(Boolean), country, email: emailOf(values) };
 }
 
 // ---- Errors to form fields ----
@@ -64,7 +67,7 @@ export function fieldMessages(errors: FieldError[], values: Values): Values {
     const name = fieldOf(error.pointer, values);
     const [, prefix, part] = name.split('/');
     const field = prefix.endsWith('_address') ? addressForm(values[`/${prefix}/country`]).flat().find((candidate) => candidate.name === part) : undefined;
-    messages[name] ??= fieldMessage(name, error, { label: field?.label, example: field?.example, cvc });
+    messages[name] ??= fieldMessage(name, error.code, { label: field?.label, example: field?.example, cvc });
   }
   return messages;
 }
@@ -86,7 +89,7 @@ export function withCardErrors(errors: FieldError[], values: Values): FieldError
 export function validateLocally(fields: HTMLFormControlsCollection, values: Values): FieldError[] {
   const empty = [...fields].filter((field) => field instanceof HTMLInputElement || field instanceof HTMLSelectElement)
     .filter(({ required, value }) => required && !value.trim()).map(({ name }) => ({ pointer: name, code: 'required' }));
-  const email = values['/customer/email']?.trim() ?? '';
+  const email = emailOf(values);
   if (!empty.length && parseExpiry(values['/card/expiry'] ?? '')) return [];
   const codes = {
     ...email && !/.@[^@]+\.[^@]+$/.test(email) && { '/customer/email': 'invalid' },

@@ -5,6 +5,7 @@ import { readBooks, type BookPage, type Suggestion } from './api';
 import { customerRequest } from './customer';
 import { ActiveFilters, Filters } from './filters';
 import { formatResultCount, useBooks } from './search_results';
+import { t } from './messages';
 import { useStore } from './storage';
 import { EmptyResults } from './empty_results';
 import { BookItem, BookGrid, formatSuggestionReason } from './components';
@@ -20,13 +21,18 @@ function ForYou() {
   const { token } = useStore();
   useEffect(() => {
     if (!token) return;
-    customerRequest<{ items: Suggestion[] }>('/v1/customers/me/recommendations?limit=6').then(({ body }) => setBooks(body.items), () => {});
+    const controller = new AbortController();
+    customerRequest<{ items: Suggestion[] }>('/v1/customers/me/recommendations?limit=6', { signal: controller.signal }).then(({ body }) => setBooks(body.items), () => {});
+    return () => {
+      controller.abort();
+      setBooks([]);
+    };
   }, [token]);
   // Hide the section unless it is based on the customer's purchases.
   if (!books.some(({ because }) => because.kind === 'because_you_bought')) return null;
   return (
     <section id="for-you" aria-labelledby="for-you-title">
-      <h2 id="for-you-title">For you</h2>
+      <h2 id="for-you-title">{t('search.for_you')}</h2>
       <BookGrid>{books.map((book) => <BookItem key={book.book_id} book={{ ...book, id: book.book_id }} reason={formatSuggestionReason(book.because)} />)}</BookGrid>
     </section>
   );
@@ -35,18 +41,18 @@ function ForYou() {
 // ---- Search box ----
 
 // Keeps the search box and the URL's `q` in sync. Typing updates the URL after a debounce delay; a
-// link or Back updates the search box.
-function useSearchText(q: string) {
+// link or Back updates the search box. The URL is not updated while `paused` is set.
+function useSearchText(q: string, paused: boolean) {
   const [typed, setTyped] = useState(q);
   const urlText = useRef(q);
   useEffect(() => {
-    if (typed.trim() === urlText.current) return;
+    if (paused || typed.trim() === urlText.current) return;
     const timer = setTimeout(() => {
       urlText.current = typed.trim();
       navigate(searchUrl(buildQuery(new URLSearchParams(location.search), { q: typed })), { same: true, replace: true });
     }, DEBOUNCE_MS);
     return () => clearTimeout(timer);
-  }, [typed]);
+  }, [typed, paused]);
   useEffect(() => {
     if (q === urlText.current) return;
     urlText.current = q;
@@ -56,19 +62,23 @@ function useSearchText(q: string) {
 }
 
 function SearchBox({ page, offline, onEnter, ...queryProps }: QueryProps & { page?: BookPage; offline: boolean; onEnter: () => void }) {
-  const [typed, setTyped] = useSearchText(queryProps.query.get('q') ?? '');
+  // Text that an input method is still composing is not a query yet. On-screen keyboards are exempt,
+  // because they compose every word in every script.
+  const [composing, setComposing] = useState(false);
+  const [typed, setTyped] = useSearchText(queryProps.query.get('q') ?? '', composing && !matchMedia('(pointer: coarse)').matches);
   const id = useId();
-  const count = page && `${formatResultCount(page)}${page.did_you_mean ? ` for “${page.did_you_mean}”` : ''}`;
+  const count = page && (page.did_you_mean ? t('search.count_for', { books: formatResultCount(page), query: page.did_you_mean }) : formatResultCount(page));
   return (
     <form className="search" role="search" onSubmit={(event) => {
       event.preventDefault();
       onEnter();
     }}>
-      <h1><label htmlFor={id}>Find a book</label></h1>
-      <input type="search" id={id} name="q" placeholder="Title, author, ISBN" maxLength={200} autoComplete="off" autoCapitalize="off"
-        spellCheck={false} enterKeyHint="search" value={typed} onChange={({ target }) => setTyped(target.value)} />
+      <h1><label htmlFor={id}>{t('search.label')}</label></h1>
+      <input type="search" id={id} name="q" placeholder={t('search.placeholder')} maxLength={200} autoComplete="off" autoCapitalize="off"
+        spellCheck={false} enterKeyHint="search" value={typed} onChange={({ target }) => setTyped(target.value)}
+        onCompositionStart={() => setComposing(true)} onCompositionEnd={() => setComposing(false)} />
       <p className="small">
-        <span role="status">{offline ? `We cannot reach the shop right now.${page ? ' These are the previous results.' : ''}` : count}</span>
+        <span role="status">{offline ? t(page ? 'search.offline_previous' : 'shop.offline') : count}</span>
         <ActiveFilters {...queryProps} />
       </p>
     </form>
@@ -77,9 +87,11 @@ function SearchBox({ page, offline, onEnter, ...queryProps }: QueryProps & { pag
 
 // ---- Results ----
 
-function Results({ page, loadMore }: { page: BookPage; loadMore: () => Promise<void> }) {
+function Results({ page, queryText, loadMore }: { page: BookPage; queryText: string; loadMore: () => Promise<void> }) {
+  const [failedPage, setFailedPage] = useState<BookPage>();
   const container = useRef<HTMLDivElement>(null);
   const focusIndex = useRef<number>();
+  useEffect(() => { focusIndex.current = undefined; }, [queryText]);  // The shopper is typing again.
   useEffect(() => {  // After "Show more", focus the first new book.
     if (focusIndex.current !== undefined) container.current?.querySelectorAll<HTMLElement>('.book a')[focusIndex.current]?.focus();
     focusIndex.current = undefined;
@@ -89,8 +101,13 @@ function Results({ page, loadMore }: { page: BookPage; loadMore: () => Promise<v
       <BookGrid>{page.items.map((book) => <BookItem key={book.id} book={book} />)}</BookGrid>
       {page.next_cursor && <button className="button second" onClick={() => {
         focusIndex.current = page.items.length;
-        loadMore().catch(() => { focusIndex.current = undefined; });
-      }}>Show more</button>}
+        setFailedPage(undefined);
+        loadMore().catch(() => {
+          focusIndex.current = undefined;
+          setFailedPage(page);
+        });
+      }}>{t('search.show_more')}</button>}
+      {failedPage === page && <p className="more-failed" role="alert">{t('search.more_failed')}</p>}
     </div>
   );
 }
@@ -108,10 +125,10 @@ function useCurrency(query: URLSearchParams, page?: BookPage): string | undefine
 
 export function Search() {
   const query = buildQuery(useRoute().query);
-  const { page, offline, loadMore } = useBooks(query);
+  const { page, pageQuery, offline, loadMore } = useBooks(query);
   const books = useRef<HTMLElement>(null);
   const q = query.get('q');
-  useTitle(q ? `“${q}”` : undefined);
+  useTitle(q ? t('search.title', { query: q }) : query.get('author') ?? query.get('series') ?? query.get('publisher') ?? undefined);
   const queryProps = { query, currency: useCurrency(query, page) };
   return (
     <main id="main" className="home" tabIndex={-1}>
@@ -119,9 +136,9 @@ export function Search() {
       {!`${query}` && <ForYou />}
       <Filters page={page} {...queryProps} />
       <section id="books" ref={books} aria-labelledby="books-title" tabIndex={-1}>
-        <h2 id="books-title" className="visually-hidden">Books</h2>
-        {page && !page.items.length && <div id="none"><EmptyResults page={page} {...queryProps} /></div>}
-        {page && <Results page={page} loadMore={loadMore} />}
+        <h2 id="books-title" className="visually-hidden">{t('search.books')}</h2>
+        {page && !page.items.length && <div id="none"><EmptyResults key={pageQuery} page={page} {...queryProps} query={new URLSearchParams(pageQuery)} /></div>}
+        {page && <Results page={page} queryText={`${query}`} loadMore={loadMore} />}
       </section>
     </main>
   );

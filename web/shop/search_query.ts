@@ -1,14 +1,21 @@
 // The search query (text and filters) as it is represented in the URL.
 import { shortMoney } from '../shared/money';
-import { capitalise, languageName } from './components';
+import { capitalise, languageName, valueName } from './components';
+import { t, type MessageKey } from './messages';
 
 // Filters by URL parameter. `pattern` matches the valid values and `format` returns a value's
-// label.
-export const FILTERS: Record<string, { title: string; pattern?: RegExp; format: (value: string, currency?: string) => string }> = {
-  language: { title: 'Language', format: languageName },
-  subject: { title: 'Subject', format: capitalise },
-  max_price: { title: 'Price', pattern: /^\d{1,9}$/, format: (minor, currency) => (currency ? `Up to ${shortMoney({ currency, minor: +minor })}` : 'Price limit') },
-  in_stock: { title: 'Stock', pattern: /^true$/, format: () => 'In stock' },
+// label. The filter list shows those for which the API returns counts; links set the others.
+export const FILTERS: Record<string, { title: MessageKey; pattern?: RegExp; format: (value: string, currency?: string) => string }> = {
+  author: { title: 'book.author', format: (name) => t('filters.author', { name }) },
+  series: { title: 'book.series', format: (name) => t('filters.series', { name }) },
+  publisher: { title: 'book.publisher', format: (name) => t('filters.publisher', { name }) },
+  language: { title: 'book.language', format: languageName },
+  subject: { title: 'filters.subject', format: capitalise },
+  binding: { title: 'book.binding', format: (value) => valueName('binding', value) || value },
+  condition: { title: 'book.condition', format: (value) => valueName('condition', value) || value },
+  supplier_availability: { title: 'book.supplier', format: (value) => valueName('supplier_availability', value) || value },
+  max_price: { title: 'filters.price', pattern: /^\d{1,9}$/, format: (minor, currency) => (currency ? t('filters.up_to', { price: shortMoney({ currency, minor: +minor }) }) : t('filters.price_limit')) },
+  in_stock: { title: 'filters.stock', pattern: /^true$/, format: () => t('filters.in_stock') },
 };
 
 // Returns the valid search parameters of `params` with `changes` applied. An empty value removes a

@@ -1,67 +1,111 @@
 // Fetches, paginates and caches search results.
-import { useEffect, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { isPermanent, readBooks, type BookPage } from './api';
+import { setNewest, useReturnCount } from './cache';
+import { t } from './messages';
 
 const PAGE_SIZE = 24;
+const MAX_PAGE_SIZE = 100;  // The limit of the API.
 const RETRY_MS = 3000;
+const CACHED_QUERIES = 50;
 
-// Returns the request parameters for one page. Without search text, the newest books come first.
-const pageParams = (query: URLSearchParams, cursor = '') => new URLSearchParams([
-  ...query, ['limit', `${PAGE_SIZE}`], ...query.has('q') ? [] : [['sort', 'newest']], ...cursor ? [['cursor', cursor]] : [],
-]);
-
-const EMPTY_PAGE: BookPage = { items: [], next_cursor: null, total: 0, counts: {} };
+const EMPTY_PAGE: BookPage = { items: [], next_cursor: null, total: 0 };
 
 const resultCache = new Map<string, BookPage>();  // By query string, for back navigation.
 
-const fetchFirstPage = (query: URLSearchParams, signal: AbortSignal) =>
-  readBooks(pageParams(query), signal).catch((error) => {
+// Returns the request parameters for one page. Search results and the volumes of a series keep the
+// API's order; in other lists the newest books come first.
+const pageParams = (query: URLSearchParams, books: number, cursor?: string) => new URLSearchParams([
+  ...query, ['limit', `${Math.min(Math.max(books, PAGE_SIZE), MAX_PAGE_SIZE)}`],
+  ...query.has('q') || query.has('series') ? [] : [['sort', 'newest']], ...cursor ? [['cursor', cursor]] : [],
+]);
+
+// Appends pages to `page` until it has `books` books or all that match.
+async function extend(page: BookPage, query: URLSearchParams, books: number, signal: AbortSignal): Promise<BookPage> {
+  let { items, next_cursor } = page;
+  for (let missing = books - items.length; missing > 0 && next_cursor; missing -= MAX_PAGE_SIZE) {
+    const next = await readBooks(pageParams(query, missing, next_cursor), signal);
+    // A book that was edited between two requests can be on both pages.
+    items = [...new Map([...items, ...next.items].map((book) => [book.id, book])).values()];
+    next_cursor = next.next_cursor;
+  }
+  return { ...page, items, next_cursor };
+}
+
+async function readFromStart(query: URLSearchParams, books: number, signal: AbortSignal): Promise<BookPage> {
+  const first = await readBooks(pageParams(query, books), signal).catch((error) => {
     // An invalid query has no results.
     if (isPermanent(error)) return EMPTY_PAGE;
     throw error;
   });
+  return extend(first, query, books, signal);
+}
 
-// Returns the results loaded so far and retries failed requests. `offline` is true while they fail,
-// and `loadMore` appends the next page.
-export function useBooks(query: URLSearchParams) {
-  const cacheKey = `${query}`;
-  const [page, setPage] = useState<BookPage | undefined>(resultCache.get(cacheKey));
-  const [offline, setOffline] = useState(false);
+// Shows the cached results of `query` at once, reads as many again, and retries until that succeeds.
+// After stop(), neither callback is called.
+function loadResults(query: URLSearchParams, onPage: (page: BookPage) => void, onOffline: () => void) {
+  const controller = new AbortController();
+  const { signal } = controller;
+  let page = resultCache.get(`${query}`);
+  let retryTimer = 0;
+  let refreshing: Promise<void>;
+  let extending: Promise<void> | undefined;
+
   const show = (next: BookPage) => {
-    resultCache.set(cacheKey, next);
-    // Keep the old filter counts until new ones arrive.
-    setPage((previous) => ({ ...next, counts: next.counts ?? previous?.counts }));
-    setOffline(false);
+    if (signal.aborted) return;
+    page = next;
+    setNewest(resultCache, `${query}`, next, CACHED_QUERIES);
+    onPage(next);
+  };
+  // Refreshing and extending take turns, so that neither overwrites the other's result.
+  const refresh = () => {
+    refreshing = Promise.allSettled([extending]).then(() => readFromStart(query, page?.items.length ?? 0, signal)).then(show, () => {
+      if (signal.aborted) return;
+      onOffline();
+      retryTimer = window.setTimeout(refresh, RETRY_MS);
+    });
+  };
+  const appendPage = async () => {
+    if (!page) return;
+    const books = page.items.length + PAGE_SIZE;
+    try {
+      show(await extend(page, query, books, signal));
+    } catch (error) {
+      if (isPermanent(error)) show(await readFromStart(query, books, signal));  // The cursor is no longer valid.
+      else if (!signal.aborted) throw error;
+    }
   };
 
-  useEffect(() => {
-    const controller = new AbortController();
-    let retryTimer = 0;
-    const read = () => fetchFirstPage(query, controller.signal).then(show).catch(() => {
-      if (controller.signal.aborted) return;  // Superseded by a newer query.
-      setOffline(true);
-      retryTimer = window.setTimeout(read, RETRY_MS);
-    });
-    const cached = resultCache.get(cacheKey);
-    if (cached) setPage(cached);
-    // For a large catalogue, the first response may not include the counts yet.
-    if (!cached?.counts) read();
-    return () => {
+  if (page) onPage(page);
+  refresh();
+  return {
+    loadMore: () => (extending ??= refreshing.then(appendPage).finally(() => { extending = undefined; })),
+    stop() {
       controller.abort();
       clearTimeout(retryTimer);
-    };
-  }, [cacheKey]);
-
-  const loadMore = async () => {
-    if (!page?.next_cursor) return;
-    const next = await readBooks(pageParams(query, page.next_cursor));
-    show({ ...page, items: [...page.items, ...next.items], next_cursor: next.next_cursor });
+    },
   };
-  return { page, offline, loadMore };
+}
+
+// Returns the results loaded so far. They are those of `pageQuery`, which is the previous query until
+// the first response arrives. `offline` is true while requests fail. `loadMore` appends the next
+// page, and rejects if that fails.
+export function useBooks(query: URLSearchParams) {
+  const key = `${query}`;
+  const [results, setResults] = useState({ page: resultCache.get(key), pageQuery: key, offline: false });
+  const loader = useRef<ReturnType<typeof loadResults>>();
+  useEffect(() => {
+    loader.current = loadResults(query,
+      // For a large catalogue, the first response may not include the filter counts yet.
+      (page) => setResults((previous) => ({ page: { ...page, counts: page.counts ?? previous.page?.counts }, pageQuery: key, offline: false })),
+      () => setResults((previous) => ({ ...previous, offline: true })));
+    return loader.current.stop;
+  }, [key, useReturnCount()]);
+  return { ...results, loadMore: async () => loader.current?.loadMore() };
 }
 
 export function formatResultCount({ items, next_cursor, total }: BookPage): string {
-  const books = next_cursor ? Math.max(total ?? 0, items.length) : items.length;
-  if (total === undefined && next_cursor) return `More than ${books} books`;
-  return books === 1 ? '1 book' : `${books || 'No'} books`;
+  const count = next_cursor ? Math.max(total ?? 0, items.length) : items.length;
+  if (total === undefined && next_cursor) return t('search.count_more_than', { count });
+  return count ? t('search.count', { count }) : t('search.count_none');
 }

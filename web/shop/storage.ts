@@ -5,23 +5,32 @@
 // the data that browsers already hold.
 import { useSyncExternalStore } from 'react';
 import type { Book, Money, Order, Problem } from './api';
+import { loadFromTab, parseObject, saveInTab, storageKey } from './tab_storage';
 
-// `price` is the price when the book was added.
-export interface Item { book_id: string; quantity: number; price?: Money }
+export interface Item {
+  book_id: string;
+  quantity: number;
+  // The book as it was when it was added.
+  title?: string; price?: Money; condition?: Book['condition'];
+  wanted?: number;  // The quantity that the shopper typed, if it exceeded the limit.
+  reducedTo?: number;  // The lowest quantity that a page showed for lack of stock.
+}
 
 // A cart item with the book's current data. `quantity` is limited to `most`, the copies that can be ordered.
-export interface Line { item: Item; book?: Book; quantity: number; most: number; note?: string }
+export interface Line { item: Item; book?: Book; quantity: number; most: number }
+
+// `to` holds the name and the parts of the address. `country` is an ISO 3166-1 code.
+export interface Recipient { to?: string[]; country?: string; email?: string }
 
 export type Rejection = Pick<Problem, 'code' | 'errors' | 'orderId'>;
 export type StopReason = 'stopped' | 'left' | 'cart_changed' | 'gave_up';
 
 // One click on the order button, stored until its outcome is known (ADR 53). Only the tab that has
 // the card details sends requests. Every tab shows the attempt and can stop it.
-export interface SubmitAttempt {
+export interface SubmitAttempt extends Recipient {
   id: string;
   items: Item[];  // Snapshot of the cart, which can change during the attempt.
   lines: Line[];  // The quantities and prices that were ordered.
-  to: string[];  // The recipient and the parts of the address.
   // Until this time (epoch ms) the sending tab may send, and no other tab may conclude that the
   // attempt failed.
   leaseUntil: number;
@@ -42,9 +51,8 @@ export interface StoredCart {
 }
 
 // An order that was placed from this browser.
-export interface PlacedOrder {
+export interface PlacedOrder extends Recipient {
   id: string; at: string;
-  to?: string[];  // The recipient and the parts of the address.
   key?: string;  // Idempotency key. Cleared when the order fails or is rejected.
   items?: Item[];  // Items to return to the cart on failure. Cleared in a terminal state.
   books?: string[];  // Ids of the ordered books. Never cleared.
@@ -54,46 +62,57 @@ export interface PlacedOrder {
 // `secret` is the Recovery-Secret of this browser's checkouts (ADR 62).
 interface StoredState { cart?: StoredCart; placed: PlacedOrder[]; token?: string; secret?: string }
 
-const STORAGE_KEY = 'bookstore';
+const STORAGE_KEY = storageKey('bookstore');
 const PLACED_MAX = 50;
 const PLACED_MAX_AGE_MS = 30 * 24 * 3600_000;  // The lifetime of a customer token.
 const QUANTITY_MAX = 99;
 
-let cachedJson: string | null | undefined;  // The JSON that was last read or written.
-let cachedState: StoredState = { placed: [] };
-const listeners = new Set<() => void>();
-
-// Returns the stored JSON. If the browser blocks storage, the state lives in memory until the page
-// is closed.
-function readStorage(): string | null {
-  try {
-    return localStorage.getItem(STORAGE_KEY);
-  } catch {
-    return cachedJson ?? null;
-  }
+// Ignores damaged data.
+function stateOf(stored?: Partial<StoredState>): StoredState {
+  const placed = Array.isArray(stored?.placed) ? stored.placed : [];
+  return { ...stored, placed, cart: Array.isArray(stored?.cart?.items) ? stored.cart : undefined };
 }
 
-// Returns the state. The object's identity changes only with the stored JSON, as
-// useSyncExternalStore requires.
+// If localStorage is blocked or full, this tab continues with its own copy of the state, so that the
+// idempotency key and the customer token are not lost in the middle of a purchase.
+const unsaved = loadFromTab<{ storedJson: string | null; state: StoredState }>('unsaved');
+let isUnsaved = unsaved !== undefined;
+let storedJson = unsaved?.storedJson ?? null;  // The JSON that was last read from or written to localStorage.
+let cachedState = stateOf(unsaved?.state);
+const listeners = new Set<() => void>();
+
+// Returns false if the state will be lost when this tab is closed.
+export const isPersistent = () => !isUnsaved;
+
+// Returns the state. The object's identity changes only with its contents, as useSyncExternalStore
+// requires.
 function read(): StoredState {
-  const json = readStorage();
-  if (json !== cachedJson) {
-    cachedJson = json;
-    try {
-      cachedState = { placed: [], ...JSON.parse(json ?? '{}') };
-    } catch {
-      cachedState = { placed: [] };  // Not valid JSON: start with an empty state.
-    }
-  }
+  try {
+    const json = isUnsaved ? storedJson : localStorage.getItem(STORAGE_KEY);
+    if (json !== storedJson) cachedState = stateOf(parseObject(json));
+    storedJson = json;
+  } catch { /* Storage is blocked. */ }
   return cachedState;
+}
+
+// Returns false if the state was not written. An unsaved copy never replaces what another tab has
+// written since, which may hold an order.
+function write(state: StoredState): boolean {
+  try {
+    if (isUnsaved && localStorage.getItem(STORAGE_KEY) !== storedJson) return false;
+    const json = JSON.stringify(state);
+    localStorage.setItem(STORAGE_KEY, json);
+    storedJson = json;
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function change(transform: (state: StoredState) => StoredState): void {
   cachedState = transform(read());
-  cachedJson = JSON.stringify(cachedState);
-  try {
-    localStorage.setItem(STORAGE_KEY, cachedJson);
-  } catch { /* see readStorage() */ }
+  isUnsaved = !write(cachedState);
+  saveInTab('unsaved', isUnsaved ? { storedJson, state: cachedState } : undefined);
   for (const listener of listeners) listener();
 }
 
@@ -101,9 +120,11 @@ function change(transform: (state: StoredState) => StoredState): void {
 function subscribe(listener: () => void) {
   listeners.add(listener);
   addEventListener('storage', listener);
+  addEventListener('pageshow', listener);  // A page in the back/forward cache gets no storage events.
   return () => {
     listeners.delete(listener);
     removeEventListener('storage', listener);
+    removeEventListener('pageshow', listener);
   };
 }
 
@@ -112,10 +133,12 @@ export const store = { read, change, subscribe };
 // Deletes the stored state and the saved checkout form. Returns the previous state, for undo.
 export function clearStore(): StoredState {
   const previous = read();
-  change(() => ({ placed: [] }));
   try {
-    sessionStorage.clear();
-  } catch { /* storage is blocked, so there is nothing to clear */ }
+    localStorage.removeItem(STORAGE_KEY);  // Works even if writing fails.
+    storedJson = null;
+  } catch { /* Storage is blocked, so there is nothing to remove. */ }
+  change(() => ({ placed: [] }));
+  saveInTab('typed');
   // Expire the lease, so that an undo resolves the attempt instead of waiting for a sender.
   const { cart } = previous;
   return cart?.press ? { ...previous, cart: { ...cart, press: { ...cart.press, leaseUntil: 0 } } } : previous;
@@ -151,10 +174,11 @@ function withItems(cart: StoredCart | undefined, items: Item[]): StoredCart | un
   return { ...cart, key: cart?.key ?? newKey(), items: remaining, press: cart?.press && { stop: 'cart_changed', ...cart.press } };
 }
 
+// The sum may exceed QUANTITY_MAX. The cart page then reduces it, with a note.
 const withItem = (items: Item[], addition: Item) => {
   const existing = items.find((item) => item.book_id === addition.book_id);
   if (!existing) return [...items, addition];
-  return items.map((item) => (item === existing ? { ...addition, quantity: Math.min(QUANTITY_MAX, item.quantity + addition.quantity) } : item));
+  return items.map((item) => (item === existing ? { ...addition, quantity: item.quantity + addition.quantity } : item));
 };
 
 const changeCart = (transform: (cart: StoredCart) => StoredCart) => change((state) => ({ ...state, cart: state.cart && transform(state.cart) }));
@@ -164,8 +188,11 @@ export const cart = {
   items: () => read().cart?.items ?? [],
   key: () => read().cart?.key,
   set: (items: Item[]) => change((state) => ({ ...state, cart: withItems(state.cart, items) })),
-  add: (book_id: string, price: Money) => cart.set(withItem(cart.items(), { book_id, quantity: 1, price })),
+  add: ({ id, title, price, condition }: Book) => cart.set(withItem(cart.items(), { book_id: id, quantity: 1, title, price, condition })),
   putBack: (items: Item[]) => cart.set(items.reduce(withItem, cart.items())),
+  // Does not stop an attempt, because the shopper's choice is unchanged.
+  noteReduction: (id: string, reducedTo: number) => changeCart((current) => (
+    { ...current, items: current.items.map((item) => (item.book_id === id ? { ...item, reducedTo } : item)) })),
   // Replaces a key that created no order and has reached the server's limit of tries.
   renewKey: () => changeCart(({ items }) => ({ key: newKey(), items })),
   clearRejection: () => changeCart((current) => ({ ...current, untold: undefined })),
@@ -174,7 +201,7 @@ export const cart = {
 // Operations on the current submit attempt. Calls with the id of a finished attempt do nothing, so
 // a tab that was suspended cannot end a later one.
 export const attempts = {
-  begin(details: Pick<SubmitAttempt, 'lines' | 'to' | 'leaseUntil'>): SubmitAttempt {
+  begin(details: Recipient & Pick<SubmitAttempt, 'lines' | 'leaseUntil'>): SubmitAttempt {
     const attempt = { ...details, id: newKey(), items: cart.items(), unanswered: false };
     changeCart(({ key, items }) => ({ key, items, press: attempt }));
     return attempt;
@@ -192,12 +219,13 @@ const subtractItems = (items: Item[], ordered: Item[]) => items.map((item) => (
 
 // Stores an accepted order and moves its items and the key out of the cart. Another tab may already
 // have done so, in which case the cart is unchanged.
-export function recordOrder(order: { id: string; created_at: string; customer_token?: string }, key: string, sent: Pick<PlacedOrder, 'items' | 'to'>) {
+export function recordOrder(order: { id: string; created_at: string; customer_token?: string }, key: string, sent: Recipient & Pick<PlacedOrder, 'items'>) {
   change((state) => {
     const items = state.cart?.key === key ? sent.items : undefined;
     const existing = state.placed.find(({ id }) => id === order.id);
     const books = sent.items?.map(({ book_id }) => book_id);
-    const entry = { id: order.id, at: order.created_at, to: existing?.to ?? sent.to, key, items: items ?? existing?.items, books, unseen: existing ? existing.unseen : true };
+    const { to, country, email } = existing?.to ? existing : sent;
+    const entry = { id: order.id, at: order.created_at, to, country, email, key, items: items ?? existing?.items, books, unseen: existing ? existing.unseen : true };
     return {
       ...state,
       cart: items ? withItems(undefined, subtractItems(state.cart?.items ?? [], items)) : state.cart,

@@ -11,6 +11,7 @@ RULES = WEB.parent / "src" / "services" / "transaction_verification"
 CURRENCIES = WEB.parent / "src" / "lib" / "base" / "currency.cc"
 MAX_OPTIONAL_REGIONS = 10
 DEFAULT_FORM = "line1 / postal_code city"
+FIELDS = ("line1", "line2", "city", "region", "postal_code")
 
 
 def rows(file):
@@ -53,6 +54,8 @@ def addresses():
         entry = forms[country]
         form = mark_optional(entry.get("form", DEFAULT_FORM), required, bool(pattern))
         entry = entry | {"form": form} | ({"example": example} if pattern else {})
+        # A label becomes the name of its message: "ZIP code" → "zip_code".
+        entry |= {field: re.sub(r"\W+", "_", entry[field].lower()) for field in FIELDS if field in entry}
         # To keep the table small, an optional region with a long list becomes a text field.
         if "region?" in form and entry.get("regions", "").count("|") >= MAX_OPTIONAL_REGIONS:
             del entry["regions"]

@@ -1,0 +1,23 @@
+// Browser tests of the console's column mapping and export. They change no book.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import test from 'node:test';
+import { signIn } from './operator.js';
+import { accessible } from './shopper.js';
+
+test('unknown columns of a UTF-16 file are mapped and previewed, and the export is downloaded', async (t) => {
+  const page = await signIn(t);
+  await page.getByRole('link', { name: 'Catalogue' }).click();
+  const table = `\ufeffAlpha\tBeta\tGamma\r\nmapped-${Date.now()}\tŽabí král\t4,50 EUR\r\n`;
+  await page.getByLabel('Choose a file').setInputFiles({ name: 'till.txt', mimeType: 'text/plain', buffer: Buffer.from(table, 'utf16le') });
+  await page.getByRole('heading', { name: /^till.txt: cannot be imported/ }).waitFor();
+  for (const [column, field] of [['Alpha', 'id'], ['Beta', 'title'], ['Gamma', 'price']]) {
+    await page.getByLabel(`Field of the column ${column}`).selectOption(field);
+  }
+  await page.getByRole('region', { name: 'Preview' }).getByRole('row', { name: /Žabí král.*4\.50/ }).waitFor();
+  await page.getByRole('button', { name: 'Import 1 line', disabled: false }).waitFor();
+  assert.deepEqual(await accessible(page), []);
+
+  const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Export as CSV' }).click()]);
+  assert.match(readFileSync(await download.path(), 'utf8'), /exported_stock[^]*Dune/);
+});

@@ -1,0 +1,21 @@
+// Helpers for data that a page shows from memory and then refreshes.
+import { useEffect, useState } from 'react';
+
+// Sets an entry, and deletes the least recently set one if there are more than `capacity`.
+export function setNewest<Value>(cache: Map<string, Value>, key: string, value: Value, capacity: number) {
+  cache.delete(key);
+  cache.set(key, value);
+  if (cache.size > capacity) cache.delete(cache.keys().next().value!);
+}
+
+// Counts how often the shopper has returned to the page: from another tab or application, or through
+// the browser's back/forward cache. Prices and stock may have changed by then.
+export function useReturnCount(): number {
+  const [count, setCount] = useState(0);
+  useEffect(() => {
+    const onVisibilityChange = () => { if (!document.hidden) setCount((previous) => previous + 1); };
+    document.addEventListener('visibilitychange', onVisibilityChange);
+    return () => document.removeEventListener('visibilitychange', onVisibilityChange);
+  }, []);
+  return count;
+}

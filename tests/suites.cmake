@@ -73,6 +73,9 @@ suite_test(NAME security SUITE security BUILDS apps PACKAGES python3-pytest ngin
   COMMAND ${pytest} tests/system/security SLICE --slice)
 suite_test(NAME ranking SUITE ranking BUILDS apps bookstore_bench PACKAGES python3-pytest SERIAL
   COMMAND ${pytest} tests/system/ranking)
+suite_test(NAME catalogue_system SUITE catalogue BUILDS apps SERIAL
+  PACKAGES python3-pytest python3-venv nginx-light chromium default-jre-headless
+  COMMAND ${pytest} tests/system/catalogue)
 suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv
   COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL

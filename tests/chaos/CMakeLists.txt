@@ -4,7 +4,7 @@ target_include_directories(chaos_stats PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(chaos_stats PUBLIC base json terminal)
 
 add_library(chaos STATIC chaos.cc nemesis.cc executor_cluster.cc retrying_client.cc small_disk.cc)
-target_link_libraries(chaos PUBLIC bench_load chaos_stats history_recorder)
+target_link_libraries(chaos PUBLIC bench_load catalogue_files chaos_stats history_recorder)
 bookstore_optimize_for_build_time(chaos)
 
 add_executable(bookstore_chaos main.cc)

@@ -15,7 +15,7 @@
 #include "bench/load/load_generator.h"
 #include "bench/load/outcome_poller.h"
 #include "bench/load/temporary_platform.h"
-#include "catalogue/import/import.h"
+#include "catalogue/files/import_file.h"
 #include "cli/audit/audit.h"
 #include "cli/audit/causality_check.h"
 #include "json/json.h"
@@ -144,7 +144,7 @@ class ChaosRun {
 
   absl::Status import_catalogue() {
     postgres::Pool pool({.conninfo = endpoints_.database, .connections_max = 1}, clock_);
-    return catalogue::import_csv(catalogue(), pool, clock_, [](const base::Progress&) {}).status();
+    return catalogue::import_text(catalogue(), pool, clock_).status();
   }
 
   absl::Status inject_under_load() {

@@ -9,7 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/file.h"
 #include "base/status.h"
-#include "catalogue/import/import.h"
+#include "catalogue/files/import_file.h"
 #include "http/client.h"
 #include "platform/certificates.h"
 #include "platform/fault_injection/proxy_wiring.h"
@@ -139,9 +139,8 @@ void TestPlatform::check_response(const std::string& method, const std::string& 
 }
 
 absl::Status TestPlatform::load_catalogue() {
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const catalogue::ImportReport report,
-      catalogue::import_csv(catalogue(), database_.pool(), clock_, [](const base::Progress&) {}));
+  BOOKSTORE_ASSIGN_OR_RETURN(const catalogue::ImportReport report,
+                             catalogue::import_text(catalogue(), database_.pool(), clock_));
   if (report.inserted != 5) return absl::InternalError("the test catalogue was not loaded");
   return absl::OkStatus();
 }

@@ -114,6 +114,15 @@ def test_chart_passes_strict_lint(helm, options):
     assert result.returncode == 0, result.stdout + result.stderr
 
 
+@pytest.mark.parametrize("value, url, path", [("", "https://shop.example", "/"),
+                                              ("https://shop.example/books/", "https://shop.example/books", "/books")])
+def test_public_url_reaches_the_orchestrator_and_the_ingress(helm, value, url, path):
+    objects = helm.objects(*ALL_OPTIONS, f"--set=publicUrl={value},shopName=Quill & Co: books")
+    settings = variables(pods_of(objects)["orchestrator"])
+    assert (settings["BOOKSTORE_PUBLIC_URL"], settings["BOOKSTORE_SHOP_NAME"]) == (url, "Quill & Co: books")
+    assert of_kind(objects, "Ingress")[0]["spec"]["rules"][0]["http"]["paths"][0]["path"] == path
+
+
 def test_app_version_is_the_version_of_the_programs():
     version = re.search(r"project\(bookstore VERSION (\S+)", (programs.ROOT / "CMakeLists.txt").read_text())[1]
     assert yaml.safe_load((CHART / "Chart.yaml").read_text())["appVersion"] == version

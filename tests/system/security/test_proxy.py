@@ -1,88 +1,23 @@
-"""Runs the nginx configuration of docs/security.md in front of a shop."""
-import contextlib
+"""Tests the nginx configuration of docs/security.md."""
 import http.client
 import json
-import os
-import pathlib
-import re
-import shutil
 import socket
 import ssl
 import subprocess
-import tempfile
-import uuid
 
 import pytest
 
-from conftest import ROOT, bookstore_command
-from shop_client import admin_token, checkout, checkout_body, sql, wait_for
+from conftest import bookstore_command
+from nginx_proxy import running_proxy
+from shop_client import admin_token, checkout, sql
 
 pytestmark = pytest.mark.long
 
 
-def free_ports(count):
-    with contextlib.ExitStack() as stack:
-        return [stack.enter_context(socket.create_server(("127.0.0.1", 0))).getsockname()[1] for _ in range(count)]
-
-
-def documented_configuration(replacements):
-    (text,) = re.findall(r"^```nginx\n(.*?)^```", (ROOT / "docs" / "security.md").read_text(), re.DOTALL | re.MULTILINE)
-    for old, new in replacements.items():
-        assert old in text
-        text = text.replace(old, str(new))
-    return text
-
-
-class Proxy:
-    def __init__(self, folder, shop):
-        self.folder = folder
-        self.certificate = folder / "shop.pem"
-        self.http_port, self.port = free_ports(2)
-        subprocess.run(["openssl", "req", "-x509", "-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-nodes",
-                        "-days", "1", "-subj", "/CN=localhost", "-addext", "subjectAltName=DNS:localhost",
-                        "-keyout", folder / "shop.key", "-out", self.certificate], check=True, capture_output=True)
-        # Both listeners move to IPv4 loopback addresses, because a test machine may have no IPv6.
-        site = documented_configuration({
-            "127.0.0.1:8080": f"127.0.0.1:{shop.port}",
-            "listen 80": f"listen 127.0.0.1:{self.http_port}", "[::]:80": f"127.0.0.2:{self.http_port}",
-            "listen 443": f"listen 127.0.0.1:{self.port}", "[::]:443": f"127.0.0.2:{self.port}",
-            "/etc/ssl/shop.example.pem": self.certificate, "/etc/ssl/private/shop.example.key": folder / "shop.key",
-            "shop.example": "localhost"})
-        paths = "".join(f"{kind}_temp_path {folder}/{kind};" for kind in ("client_body", "proxy", "fastcgi", "uwsgi", "scgi"))
-        (folder / "nginx.conf").write_text(
-            f"daemon off; pid {folder}/nginx.pid; events {{}}\nhttp {{ access_log off; {paths}\n{site}}}\n")
-
-    def connect(self):
-        context = ssl.create_default_context(cafile=self.certificate)
-        return http.client.HTTPSConnection("localhost", self.port, context=context, timeout=10)
-
-    def send(self, method, path, body=None, headers=None):
-        """Returns the response as soon as its headers have arrived."""
-        connection = self.connect()
-        connection.request(method, path, body, headers or {})
-        return connection.getresponse()
-
-    def checkout(self, headers=None):
-        response = self.send("POST", "/v1/checkout", json.dumps(checkout_body()),
-                             {"Content-Type": "application/json", "Idempotency-Key": str(uuid.uuid4()), **(headers or {})})
-        order = json.load(response)
-        assert response.status == 202, order
-        return order
-
-
 @pytest.fixture(scope="module")
 def proxy(shop):
-    with tempfile.TemporaryDirectory(prefix="bookstore-nginx-") as folder:
-        os.chmod(folder, 0o755)  # for nginx's worker user
-        proxy = Proxy(pathlib.Path(folder), shop)
-        nginx = subprocess.Popen([shutil.which("nginx") or "/usr/sbin/nginx", "-e", "stderr", "-c", f"{folder}/nginx.conf"])
-        try:
-            wait_for(lambda: nginx.poll() is not None or (proxy.folder / "nginx.pid").exists(), "nginx")
-            assert nginx.poll() is None, "nginx rejected the configuration"
-            yield proxy
-        finally:
-            nginx.terminate()
-            nginx.wait()
+    with running_proxy(shop) as proxy:
+        yield proxy
 
 
 def bearer(token):
@@ -96,6 +31,12 @@ def test_plain_http_is_redirected_and_https_has_hsts(proxy):
     for path, status in (("/", 200), ("/admin/v1/orders", 401), ("/metrics", 404)):
         response = proxy.send("GET", path)
         assert response.status == status and "max-age=" in response.headers["Strict-Transport-Security"]
+
+
+def test_large_cookies_pass_the_proxy_and_the_shop(proxy):
+    response = proxy.send("GET", "/", headers={"Cookie": "a=" + "x" * 20_000})
+    assert response.status == 200
+    assert f'href="https://localhost:{proxy.port}/"' in response.read().decode(), "the canonical link uses HTTPS"
 
 
 @pytest.mark.filterwarnings("ignore::DeprecationWarning")

@@ -1,0 +1,78 @@
+"""Tests a named shop below a sub-path behind nginx, and the sitemap of a large catalogue."""
+import json
+import os
+import re
+import shutil
+import subprocess
+import sys
+from xml.etree import ElementTree
+
+import pytest
+from conftest import ROOT, bookstore_command, temporary_platform
+
+sys.path.append(str(ROOT / "tests" / "system" / "security"))
+from nginx_proxy import running_proxy  # noqa: E402
+from shop_client import admin_token, request, sql  # noqa: E402
+
+PAGES = ROOT / "tests" / "pages"
+NAME = 'Quill & "Söhne"'
+PUBLIC_URL = "https://example.com/shop"
+
+
+@pytest.fixture(scope="module")
+def shop():
+    for platform in temporary_platform():
+        platform.up("--executors", 1, "--shop-name", NAME, "--public-url", PUBLIC_URL + "/")
+        yield platform
+
+
+@pytest.fixture(scope="module")
+def proxy(shop):
+    """nginx with the lines that docs/deployment.md gives for a sub-path."""
+    rows = re.findall(r"^\| `(location .*)` \| `(.*)` \|$", (ROOT / "docs" / "deployment.md").read_text().replace("\\|", "|"), re.M)
+    assert len(rows) == 2
+    with running_proxy(shop, dict(rows)) as proxy:
+        yield proxy
+
+
+def test_redirects_and_api_document_include_the_sub_path(proxy):
+    assert proxy.send("GET", "/shop").headers["Location"].endswith("/shop/")
+    assert proxy.send("GET", "/shop/books/bk_0003/").headers["Location"] == "/shop/books/bk_0003"
+    assert json.load(proxy.send("GET", "/shop/openapi.json"))["servers"] == [{"url": "/shop"}]
+    assert proxy.send("GET", "/v1/books").status == 404
+
+
+def test_commands_and_large_imports_reach_the_admin_api_below_the_sub_path(shop, proxy):
+    subprocess.run([*bookstore_command(), "orders", "list", "all", "--url", f"https://localhost:{proxy.port}/shop",
+                    "--token-file", shop.state / "admin.token", "--ca-file", proxy.certificate], check=True)
+    rows = "".join(f"big_{n},{'Long title ' * 10},5.00,EUR\n" for n in range(1000))
+    response = proxy.send("POST", "/shop/admin/v1/catalogue/import?dry_run=true", "id,title,price,currency\n" + rows,
+                          {"Authorization": f"Bearer {admin_token(shop)}", "Content-Type": "text/csv"})
+    assert response.status == 200, response.read()
+
+
+@pytest.mark.skipif(not shutil.which("npm"), reason="the browser tests need Node.js")
+def test_shop_and_console_work_in_a_browser_below_the_sub_path(shop, proxy):
+    if not (PAGES / "node_modules").exists():
+        subprocess.run(["npm", "ci", "--no-audit", "--no-fund"], cwd=PAGES, check=True)
+    environment = {"BOOKSTORE_URL": f"https://localhost:{proxy.port}/shop", "BOOKSTORE_SHOP_NAME": NAME,
+                   "BOOKSTORE_TOKEN_FILE": str(shop.state / "admin.token")}
+    subprocess.run(["npm", "test", "--silent", "--", "site.test.js"], cwd=PAGES, env=os.environ | environment, check=True)
+
+
+def locations(shop, url):
+    assert url.startswith(PUBLIC_URL)
+    response = request(shop, "GET", url.removeprefix("https://example.com"))
+    assert response.status == 200
+    return [each.text for each in ElementTree.fromstring(response.text).iter("{http://www.sitemaps.org/schemas/sitemap/0.9}loc")]
+
+
+def test_robots_file_leads_to_every_book_of_a_large_catalogue(shop, tmp_path):
+    books = tmp_path / "books.csv"
+    books.write_text("id,title,price,currency\n" + "".join(f"many_{n},Title {n},5.00,EUR\n" for n in range(11_000)))
+    shop.run("import", books)
+    (index,) = re.findall(r"^Sitemap: (.*)$", request(shop, "GET", "/shop/robots.txt").text, re.M)
+    sitemaps = [locations(shop, url) for url in locations(shop, index)]
+    assert max(map(len, sitemaps)) == 5000
+    expected = [f"{PUBLIC_URL}/books/{book_id}" for book_id in sql(shop, "SELECT book_id FROM catalogue.book").split()]
+    assert sorted(sum(sitemaps, [])) == sorted([f"{PUBLIC_URL}/", *expected])

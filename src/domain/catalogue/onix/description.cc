@@ -60,25 +60,17 @@ const XmlElement& title_element(const XmlElement& title, std::string_view levels
   return first_of_type(title, "TitleElement", "TitleElementLevel", levels);
 }
 
-std::string part_number(const XmlElement& title) {
-  const XmlElement& product_level = title_element(title, "01");
-  if (has(product_level, "PartNumber")) return text(product_level, "PartNumber");
-  for (const XmlElement* element : all(title, "TitleElement"))
-    if (has(*element, "PartNumber")) return text(*element, "PartNumber");
-  return "";
+// Returns the element of the subcollection if it has a name, and otherwise that of the collection.
+const XmlElement& collection_element(const XmlElement& title) {
+  const XmlElement& narrow = title_element(title, "03");
+  return title_text(narrow).empty() ? title_element(title, "02") : narrow;
 }
 
-// Converts "Band 3", "Vol. III" and "003" to "3". Other text, such as "Spring 2024", is unchanged.
-std::string plain_volume(const std::string& part) {
-  std::vector<std::string> words = split(absl::AsciiStrToLower(part), " #");
-  if (words.size() == 2 && is_volume_word(words[0].substr(0, words[0].find('.'))))
-    words.erase(words.begin());
-  const std::optional<Volumes> volumes = words.size() == 1 ? read_volumes(words[0]) : std::nullopt;
-  if (!volumes) return part;
-  // A single letter, as in "Volume C", is more often a label than a Roman numeral.
-  if (one_of(words[0], "c d l m")) return part;
-  return volumes->first == volumes->last ? absl::StrCat(volumes->first)
-                                         : absl::StrCat(volumes->first, "-", volumes->last);
+std::string part_number(const XmlElement& title) {
+  for (const XmlElement* element :
+       {&title_element(title, "01"), &collection_element(title), &title_element(title, "03")})
+    if (has(*element, "PartNumber")) return text(*element, "PartNumber");
+  return "";
 }
 
 std::string volume_in(const XmlElement& collection) {
@@ -97,7 +89,9 @@ void read_series(const XmlElement& detail, Book& book) {
   int best_rank = -1;
   for (const std::string_view name : {"Collection", "Series", "Set"}) {
     for (const XmlElement* collection : all(detail, name)) {
-      std::string series = title_text(title_element(main_title(*collection), "02 03 01"));
+      const XmlElement& title = main_title(*collection);
+      std::string series = title_text(collection_element(title));
+      if (series.empty()) series = title_text(title_element(title, "01"));
       std::string volume = volume_in(*collection);
       const int rank =
           (one_of(code(*collection, "CollectionType"), "11 20") ? 0 : 2) + (volume.empty() ? 0 : 1);
@@ -164,7 +158,7 @@ void read_titles(const XmlElement& detail, Book& book) {
   read_series(detail, book);
 
   // The title itself may name the collection. A volume without a title of its own takes that name.
-  const XmlElement& shared = title_element(title, "02 03");
+  const XmlElement& shared = collection_element(title);
   const std::string collection = &shared == &own ? "" : title_text(shared);
   const std::string part = part_number(title);
   if (book.series.empty() && (!book.title.empty() || !part.empty())) book.series = collection;

@@ -2,9 +2,12 @@
 
 #include <algorithm>
 #include <chrono>
+#include <cstdio>
 #include <utility>
 
 #include "absl/strings/ascii.h"
+#include "absl/strings/str_replace.h"
+#include "base/clock.h"
 #include "base/text/clean_text.h"
 #include "markup/html_text.h"
 
@@ -28,23 +31,27 @@ constexpr ShortTag kShortTags[] = {
     {"b202", "TitleType"}, {"b203", "TitleText"}, {"b211", "EpubType"}, {"b221", "ProductIDType"},
     {"b244", "IDValue"}, {"b247", "PrefixToKey"}, {"b248", "SuffixToKey"}, {"b251", "CountryCode"},
     {"b252", "LanguageCode"}, {"b253", "LanguageRole"}, {"b291", "PublishingRole"},
-    {"b306", "Date"}, {"b381", "SalesRestrictionType"}, {"b388", "RightsTerritory"},
+    {"b306", "Date"}, {"b324", "StartDate"}, {"b325", "EndDate"},
+    {"b381", "SalesRestrictionType"}, {"b388", "RightsTerritory"},
     {"b394", "PublishingStatus"}, {"d100", "Annotation"}, {"d101", "MainDescription"},
     {"d102", "TextTypeCode"}, {"d104", "Text"}, {"f113", "CoverImageLink"},
     {"f114", "MediaFileTypeCode"}, {"f117", "MediaFileLink"}, {"j138", "SupplyToCountry"},
-    {"j140", "SupplyToCountryExcluded"}, {"j141", "AvailabilityCode"}, {"j148", "PriceTypeCode"},
+    {"j140", "SupplyToCountryExcluded"}, {"j141", "AvailabilityCode"}, {"j143", "OnSaleDate"},
+    {"j148", "PriceTypeCode"}, {"j149", "ClassOfTrade"},
     {"j151", "PriceAmount"}, {"j152", "CurrencyCode"}, {"j161", "PriceEffectiveFrom"},
     {"j162", "PriceEffectiveUntil"}, {"j239", "PricePer"}, {"j260", "DateFormat"},
     {"j261", "PriceQualifier"}, {"j263", "MinimumOrderQuantity"}, {"j266", "PriceStatus"},
     {"j303", "Territory"}, {"j304", "CountryExcluded"}, {"j308", "TerritoryExcluded"},
-    {"j396", "ProductAvailability"}, {"j397", "SupplyToTerritory"},
+    {"j396", "ProductAvailability"}, {"j397", "SupplyToTerritory"}, {"j408", "MarketDateRole"},
     {"m184", "DefaultLanguageOfText"}, {"m185", "DefaultPriceTypeCode"},
     {"m186", "DefaultCurrencyCode"}, {"x310", "DefaultPriceType"}, {"x314", "ProductComposition"},
     {"x329", "CollectionType"}, {"x409", "TitleElementLevel"}, {"x410", "PartNumber"},
-    {"x426", "TextType"}, {"x427", "ContentAudience"}, {"x435", "ResourceLink"},
+    {"x426", "TextType"}, {"x427", "ContentAudience"}, {"x429", "ContentDateRole"},
+    {"x435", "ResourceLink"},
     {"x436", "ResourceContentType"}, {"x437", "ResourceMode"}, {"x443", "CorporateNameInverted"},
     {"x448", "PublishingDateRole"}, {"x449", "CountriesIncluded"}, {"x450", "RegionsIncluded"},
     {"x451", "CountriesExcluded"}, {"x452", "RegionsExcluded"}, {"x456", "ROWSalesRightsType"},
+    {"x461", "SupplyDateRole"},
     {"x462", "PriceType"}, {"x463", "PriceConditionType"}, {"x476", "PriceDateRole"},
     {"x479", "CollectionSequenceType"}, {"x481", "CollectionSequenceNumber"},
 };
@@ -131,7 +138,16 @@ std::string paragraphs(const XmlElement& element) {
 }
 
 std::string text(const XmlElement& parent, std::string_view name) {
-  return base::clean_text(paragraphs(first(parent, name)));
+  const XmlElement& element = first(parent, name);
+  if (!element.children.empty() || !markup::looks_like_html(element.text))
+    return base::clean_text(paragraphs(element));
+  const std::string decoded =
+      markup::html_to_text(absl::StrReplaceAll(element.text, {{"<", "&lt;"}}));
+  const std::string lower = absl::AsciiStrToLower(decoded);
+  const bool tagged =
+      lower.find("</") != std::string::npos || lower.find("<br") != std::string::npos;
+  return base::clean_text(tagged && markup::looks_like_html(decoded) ? markup::html_to_text(decoded)
+                                                                     : decoded);
 }
 
 std::string code(const XmlElement& parent, std::string_view name) {
@@ -179,6 +195,24 @@ std::string iso_date(std::string_view date) {
   if (size == 8) digits.insert(6, "-");
   if (size >= 6) digits.insert(4, "-");
   return digits;
+}
+
+std::string iso_time(const std::string& date) {
+  const std::string day = iso_date(date);
+  const size_t at = date.find('T');
+  if (at == std::string::npos || day.size() != 10 || day < "1971" || day > "9999") return day;
+  const std::string time = absl::StrReplaceAll(date.substr(at + 1), {{":", ""}});
+  const auto minutes = [&](size_t start) {
+    int hour = 0, minute = 0;
+    std::sscanf(time.c_str() + start, "%2d%2d", &hour, &minute);
+    return int64_t{hour} * 60 + minute;
+  };
+  const size_t zone = time.find_first_of("+-");
+  const int64_t offset =
+      zone == std::string::npos ? 0 : (time[zone] == '+' ? 1 : -1) * minutes(zone + 1);
+  const base::WallMs midnight_ms = base::wall_from_civil(
+      {std::stoi(day), std::stoi(day.substr(5)), std::stoi(day.substr(8)), 0, 0, 0});
+  return base::format_rfc3339(midnight_ms + (minutes(0) - offset) * 60'000).substr(0, 16);
 }
 
 std::string date_of(const XmlElement& composite) {

@@ -31,7 +31,8 @@ const XmlElement& block(const XmlElement& product, std::string_view name);
 
 // Returns the element's content as text with paragraphs. It may be XHTML, escaped HTML or text.
 std::string paragraphs(const XmlElement& element);
-// Returns the content of the first child with that name as one line, or an empty string.
+// Returns the content of the first child with that name as one line, or an empty string. A word in
+// angle brackets is text, unless there is also an end tag or a line break.
 std::string text(const XmlElement& parent, std::string_view name);
 // Like text(), for a value of a code list: in upper case, and "03" for "3".
 std::string code(const XmlElement& parent, std::string_view name);
@@ -45,5 +46,7 @@ std::vector<std::string> split(std::string_view list, std::string_view separator
 std::string iso_date(std::string_view date);
 // Like iso_date(), for a composite with a <Date> and a format from code list 55.
 std::string date_of(const XmlElement& composite);
+// Like iso_date(), but returns YYYY-MM-DDTHH:MM in UTC if `date` has a time of day.
+std::string iso_time(const std::string& date);
 
 }  // namespace bookstore::catalogue::onix

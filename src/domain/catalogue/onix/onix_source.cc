@@ -58,6 +58,30 @@ std::variant<XmlElement, std::string> parse(const Fragment& fragment, const std:
   return std::move(element);
 }
 
+// Puts the content of the elements that may hold XHTML into CDATA sections, so that an HTML parser
+// reads it. Senders paste HTML into them, such as <br>, which is not well-formed XML.
+std::string with_quoted_texts(std::string xml) {
+  for (const std::string name : {"Text", "d104", "MainDescription", "d101", "Annotation", "d100",
+                                 "BiographicalNote", "b044", "ReviewQuote", "e110"}) {
+    const std::string end_tag = "</" + name + ">";
+    std::string quoted;
+    std::string_view rest = xml;
+    for (size_t end; (end = rest.find(end_tag)) != std::string_view::npos;) {
+      const std::string_view part = rest.substr(0, end);
+      const size_t plain = part.rfind("<" + name + ">");
+      const size_t attributed = part.find('>', part.rfind("<" + name + " "));
+      // The content starts after the last start tag, or at 0 (npos + 1) if there is none.
+      const size_t start = std::max(part.find('>', plain) + 1, attributed + 1);
+      const bool quote = start > 0 && part.find("]]>", start) == std::string_view::npos;
+      quoted.append(part.substr(0, start)).append(quote ? "<![CDATA[" : "");
+      quoted.append(part.substr(start)).append(quote ? "]]>" : "").append(end_tag);
+      rest.remove_prefix(end + end_tag.size());
+    }
+    xml = quoted.append(rest);
+  }
+  return xml;
+}
+
 class OnixSource final : public BookSource {
  public:
   OnixSource(std::istream& input, uint64_t size_bytes, std::string start, Decoder decoder,
@@ -114,7 +138,7 @@ class OnixSource final : public BookSource {
   }
 
   void start_message(std::string_view root_tag) {
-    context_ = {context_.currency, context_.country, context_.today};
+    context_ = {context_.currency, context_.country, context_.now};
     summary_.format = "ONIX 2.1";  // Only later releases require the attribute.
     const size_t quote = root_tag.find_first_of("\"'", root_tag.find("release"));
     if (quote != std::string_view::npos) {
@@ -147,8 +171,12 @@ class OnixSource final : public BookSource {
   }
 
   SourceRecord convert_product(const Fragment& fragment) {
-    const Decoder::Record decoded = decoder_.decode_record(fragment.bytes);
-    const auto parsed = parse(fragment, decoded.xml);
+    Decoder::Record decoded = decoder_.decode_record(fragment.bytes);
+    auto parsed = parse(fragment, decoded.xml);
+    if (std::holds_alternative<std::string>(parsed)) {
+      parsed = parse(fragment, with_quoted_texts(decoded.xml));
+      decoded.repair = "has a text that is not valid XML, which was read as HTML";
+    }
     SourceRecord record;
     if (const auto* product = std::get_if<XmlElement>(&parsed)) {
       record = read_product(*product, context_);
@@ -190,7 +218,7 @@ absl::StatusOr<std::unique_ptr<BookSource>> open_onix(std::istream& input, uint6
   if (!decoder.ok()) return decoder.status();
   onix::Context context{absl::AsciiStrToUpper(options.currency),
                         absl::AsciiStrToUpper(options.country),
-                        base::format_rfc3339(options.now_ms).substr(0, 10)};
+                        base::format_rfc3339(options.now_ms).substr(0, 16)};
   auto source = std::make_unique<onix::OnixSource>(input, size_bytes, std::move(start),
                                                    *std::move(decoder), std::move(context));
   if (absl::Status status = source->open(); !status.ok()) return status;

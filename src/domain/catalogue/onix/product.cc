@@ -67,7 +67,7 @@ std::optional<RowProblem> identify(const XmlElement& product, BookRow& row,
 }
 
 // The forms are from code lists 7 and 150, and the composition from list 2.
-std::optional<SkippedRecord> reason_to_skip(const XmlElement& product, const Context& context) {
+std::optional<SkippedRecord> reason_to_skip(const XmlElement& product, Rights rights) {
   if (one_of(code(product, "NotificationType"), "88 89")) return SkippedRecord{"test record"};
   const XmlElement& detail = block(product, "DescriptiveDetail");
   const std::string form = code(detail, "ProductForm");
@@ -76,8 +76,9 @@ std::optional<SkippedRecord> reason_to_skip(const XmlElement& product, const Con
     return SkippedRecord{"digital product, such as an e-book"};
   if (form.starts_with('X') || one_of(code(detail, "ProductComposition"), "11 20 30"))
     return SkippedRecord{"trade pack or other product that is not sold to consumers"};
-  if (!for_sale_in(product, context.country))
-    return SkippedRecord{"no sales rights in the shop's country"};
+  if (rights == Rights::kRestricted)
+    return SkippedRecord{"sales restriction, such as for libraries or another retailer only"};
+  if (rights == Rights::kNotForSale) return SkippedRecord{"no sales rights in the shop's country"};
   return std::nullopt;
 }
 
@@ -137,14 +138,15 @@ int audience_rank(const XmlElement& content) {
 }
 
 // Prefers a public text, then the longer kind (code lists 153 and 33), then the book's language.
-std::string read_description(const XmlElement& collateral, const std::string& language) {
+std::string read_description(const XmlElement& collateral, const std::string& language,
+                             const std::string& now) {
   std::vector<std::pair<std::tuple<int, size_t, bool>, const XmlElement*>> texts;
   const auto collect = [&](std::string_view name, std::string_view type_name,
                            std::string_view types) {
     for (const XmlElement* content : all(collateral, name)) {
       const std::string type = code(*content, type_name);
       const int audience = audience_rank(*content);
-      if (!one_of(type, types) || audience == 0) continue;
+      if (!one_of(type, types) || audience == 0 || !is_current(*content, now)) continue;
       for (const XmlElement* element : all(*content, "Text")) {
         const std::string_view stated = element->attribute("language");
         const bool foreign = !stated.empty() && language_code(stated) != language;
@@ -165,7 +167,7 @@ std::string read_description(const XmlElement& collateral, const std::string& la
 }
 
 // The types are from code lists 158, 159 and 38. File names and FTP addresses are of no use.
-std::string read_cover_url(const XmlElement& collateral) {
+std::string read_cover_url(const XmlElement& collateral, const std::string& now) {
   std::vector<std::string> links;
   const auto add = [&](const XmlElement& link) { links.push_back(base::clean_text(link.text)); };
   for (const XmlElement* resource : all(collateral, "SupportingResource")) {
@@ -173,7 +175,8 @@ std::string read_cover_url(const XmlElement& collateral) {
         (has(*resource, "ResourceMode") && code(*resource, "ResourceMode") != "03"))
       continue;
     for (const XmlElement* version : all(*resource, "ResourceVersion"))
-      for (const XmlElement* link : all(*version, "ResourceLink")) add(*link);
+      for (const XmlElement* link : all(*version, "ResourceLink"))
+        if (is_current(*version, now)) add(*link);
   }
   for (const std::string_view type : {"04", "06", "07"})
     for (const XmlElement* file : all(collateral, "MediaFile"))
@@ -204,15 +207,15 @@ std::set<Field> replaced_fields(const XmlElement& product, const Book& book) {
 // Returns a problem if the product has prices, but not one that the shop can use.
 std::optional<RowProblem> read_supply(const XmlElement& product, const Context& context, Book& book,
                                       std::vector<RowProblem>& warnings) {
-  book.availability = read_availability(product, context.country);
+  book.availability = read_availability(product, context);
   const auto price = choose_price(product, context);
   if (const auto* problem = std::get_if<RowProblem>(&price)) return *problem;
   const ChosenPrice& chosen = std::get<ChosenPrice>(price);
   book.price = chosen.money;
   if (chosen.lacks_tax)
-    warnings.push_back({"price", "excludes tax, because the feed has no price that includes it"});
+    warnings.push_back({"price", "the price that applies to the shop excludes tax"});
   if (book.price.minor == 0 && (has(product, "ProductSupply") || has(product, "SupplyDetail")))
-    warnings.push_back({"price", "the feed states no price"});
+    warnings.push_back({"price", "the feed states no price, or a price of 0"});
   return std::nullopt;
 }
 
@@ -227,7 +230,8 @@ SourceRecord read_product(const XmlElement& product, const Context& context) {
   const XmlElement& detail = block(product, "DescriptiveDetail");
   read_titles(detail, book);
   record.label = book.id + (book.id.empty() || book.title.empty() ? "" : " ") + book.title;
-  if (auto skipped = reason_to_skip(product, context))
+  const Rights rights = read_rights(product, context);
+  if (auto skipped = reason_to_skip(product, rights))
     return {0, record.label, SkippedRecord{skipped->reason, book.id}};
 
   const bool deleted = code(product, "NotificationType") == "05";
@@ -236,15 +240,19 @@ SourceRecord read_product(const XmlElement& product, const Context& context) {
   if (deleted) {
     row.action = RowAction::kDelist;
   } else {
+    if (rights == Rights::kUnstated)
+      record.warnings.push_back({"", "the feed states sales rights for other countries only"});
     read_contributors(detail, book);
     read_language(detail, context, book, record.warnings);
     book.binding = binding_of(code(detail, "ProductForm"));
     book.subjects = read_subjects(detail);
     read_publishing(block(product, "PublishingDetail"), book, record.warnings);
     const XmlElement& collateral = block(product, "CollateralDetail");
-    book.description = read_description(collateral, book.language);
-    row.cover_url = read_cover_url(collateral);
+    book.description = read_description(collateral, book.language, context.now);
+    row.cover_url = read_cover_url(collateral, context.now);
     row.replaced = replaced_fields(product, book);
+    // Only a price in the currency that the shop has chosen may replace one in another currency.
+    if (book.price.minor != 0 && !context.currency.empty()) row.replaced.insert(Field::kPrice);
   }
   record.content = std::move(row);
   return record;

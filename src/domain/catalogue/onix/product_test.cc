@@ -159,5 +159,73 @@ TEST(OnixProduct, WeekIsNotReadAsAMonthAndABadDateIsAWarning) {
   EXPECT_EQ(feed.records[1].warnings.at(0).field, "publication_date");
 }
 
+TEST(OnixProduct, ExclusionOrRestrictionSkipsAndUnstatedRightsWarn) {
+  const auto result = [](const std::string& publishing) -> std::string {
+    const SourceRecord record =
+        read_feed(message(product(tag("PublishingDetail", publishing))), shop("FR")).records.at(0);
+    if (std::holds_alternative<SkippedRecord>(record.content)) return "skipped";
+    return record.warnings.empty() ? "imported" : "warning";
+  };
+  const auto rights = [](const std::string& places, const std::string& more = "") {
+    return tag("SalesRights", tag("SalesRightsType", "01") + tag("Territory", places) + more);
+  };
+  const std::string france = tag("CountriesIncluded", "FR"),
+                    canada = tag("CountriesIncluded", "CA");
+  const std::string others =
+      rights(tag("RegionsIncluded", "WORLD") + tag("CountriesExcluded", "FR"));
+  const std::string internal = tag("SalesRestrictionType", "03");
+  EXPECT_EQ(result(others), "skipped");
+  EXPECT_EQ(result(others + rights(france)), "imported");
+  EXPECT_EQ(result(rights(canada)), "warning");
+  EXPECT_EQ(result(rights(canada) + tag("ROWSalesRightsType", "02")), "imported");
+  EXPECT_EQ(result(tag("SalesRestriction", internal)), "skipped");
+  EXPECT_EQ(result(tag("SalesRestriction", internal + tag("EndDate", "20310101"))), "imported");
+  EXPECT_EQ(result(rights(france, tag("SalesRestriction", internal))), "skipped");
+  EXPECT_EQ(result(rights(france) + rights(canada, tag("SalesRestriction", internal))), "imported");
+}
+
+TEST(OnixProduct, TitleKeepsWordsInAngleBracketsAndLosesPairedTags) {
+  const auto read = [](const char* text) { return described(title(tag("TitleText", text))).title; };
+  EXPECT_EQ(read("Using &lt;video&gt;"), "Using <video>");
+  EXPECT_EQ(read("List&lt;T&gt; &amp;amp; more"), "List<T> & more");
+  EXPECT_EQ(read("On &lt;i&gt;Emma&lt;/i&gt;"), "On Emma");
+}
+
+TEST(OnixProduct, TextAndCoverOutsideTheirDatesAreWithheld) {
+  for (const std::string role : {"14", "15"}) {
+    const std::string date =
+        tag("ContentDate", tag("ContentDateRole", role) + tag("Date", "20310701"));
+    const BookRow row =
+        row_of(tag("CollateralDetail",
+                   tag("TextContent", tag("TextType", "03") + tag("Text", "Plot") + date) +
+                       tag("SupportingResource",
+                           tag("ResourceContentType", "01") +
+                               tag("ResourceVersion",
+                                   tag("ResourceLink", "https://covers.example/a.jpg") + date))));
+    EXPECT_EQ(row.book.description.empty(), role == "14");
+    EXPECT_EQ(row.cover_url.empty(), role == "14");
+  }
+}
+
+TEST(OnixProduct, SubcollectionIsTheSeriesAndKeepsItsOwnNumber) {
+  const Book book = described(
+      tag("Collection",
+          tag("TitleDetail",
+              collection_level(tag("PartNumber", "812") + tag("TitleText", "Pocket Library")) +
+                  tag("TitleElement", tag("TitleElementLevel", "03") + tag("PartNumber", "2") +
+                                          tag("TitleText", "Marsh Tales")))));
+  EXPECT_EQ(book.series + " " + book.volume, "Marsh Tales 2");
+}
+
+TEST(OnixProduct, DescriptionThatIsNotWellFormedIsReadAsHtmlWithAWarning) {
+  const Feed feed = read_feed(message(product(tag(
+      "CollateralDetail",
+      text_content("06", "00", "<![CDATA[Praise]]>") +
+          tag("TextContent", tag("TextType", "03") +
+                                 "<Text textformat='05'><p>Salt<br>&amp; <b>sea</p></Text>")))));
+  EXPECT_EQ(feed.row().book.description, "Salt\n& sea");
+  EXPECT_EQ(feed.records[0].warnings.size(), 1u);
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue::onix_test

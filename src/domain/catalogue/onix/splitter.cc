@@ -151,6 +151,7 @@ absl::StatusOr<std::optional<Fragment>> Splitter::handle_outside(Tag tag) {
     return error("the file is XML, but not ONIX for Books: it does not start with <ONIXMessage>");
   if (tag.element == Element::kHeader && !tag.is_end) {
     begin(Fragment::Kind::kHeader);
+    if (current_.bytes.ends_with("/>")) return finish("");
     return std::nullopt;
   }
   if (tag.element == Element::kNone || tag.element == Element::kOther) {

@@ -85,7 +85,8 @@ TEST(OnixPrice, PriceWithoutTaxIsUsualInDollarsAndAWarningElsewhere) {
       supply(price("02", "21.60", "", "USD") + price("01", "20.00", "", "USD"));
   EXPECT_EQ(outcome(dollars, shop("US", "USD")), "USD 20.00");
   const Feed feed = read_feed(message(product(supply(price("01", "20.00")))));
-  EXPECT_THAT(feed.records.at(0).warnings.at(0).reason, HasSubstr("excludes tax"));
+  EXPECT_THAT(feed.records.at(0).warnings.at(0).reason,
+              HasSubstr("applies to the shop excludes tax"));
 }
 
 TEST(OnixPrice, AmountsAreExactOrRefused) {
@@ -106,6 +107,54 @@ TEST(OnixPrice, UnpricedProductStillUpdatesAvailability) {
   EXPECT_EQ(feed.row().book.price.minor, 0);
   EXPECT_EQ(feed.row().book.availability, Availability::kOutOfPrint);
   EXPECT_EQ(feed.records[0].warnings.at(0).field, "price");
+}
+
+TEST(OnixPrice, RepeatedOrMarkedUpValueIsRefused) {
+  for (const std::string& bad :
+       {price("02", "2<i>4</i>.50"), price("02", "<i>24</i>"),
+        price("02", "3", tag("PriceAmount", "30")), price("02", "3", tag("CurrencyCode", "GBP"))})
+    EXPECT_THAT(outcome(supply(bad)), HasSubstr("markup or a second value")) << bad;
+}
+
+TEST(OnixPrice, TimeOfDayAndZoneDecideWhetherAPriceApplies) {
+  const auto with = [](const std::string& role, const std::string& time) {
+    return outcome(supply(price("02", "20.00") + price("02", "7.00", dated(role, time))));
+  };
+  for (const char* past : {"20310615T1159Z", "20310615T133000+0200", "2031-06-16T00:30:00+13:00"}) {
+    EXPECT_EQ(with("14", past), "EUR 7.00") << past;
+    EXPECT_EQ(with("15", past), "EUR 20.00") << past;
+  }
+  for (const char* future : {"20310615T1201", "20310615T0800-0500"}) {
+    EXPECT_EQ(with("14", future), "EUR 20.00") << future;
+    EXPECT_EQ(with("15", future), "EUR 7.00") << future;
+  }
+}
+
+TEST(OnixPrice, FormerSupplierAndClassOfTradeRankLast) {
+  const std::string former = supply(tag("ProductAvailability", "43") + price("04", "8.00"));
+  const std::string classed = supply(price("02", "8.00", tag("j149", "B")));
+  for (const std::string& other : {former, classed}) {
+    EXPECT_EQ(outcome(other + supply(price("02", "20.00"))), "EUR 20.00");
+    EXPECT_EQ(outcome(other), "EUR 8.00");
+  }
+  EXPECT_THAT(outcome(supply(price("02", "8.00", tag("ClassOfTrade", "Libraries")))),
+              HasSubstr("retail price"));
+}
+
+TEST(OnixAvailability, BookIsForthcomingUntilItsEmbargoEnds) {
+  for (const auto& [day, expected] : {std::pair("20310616", Availability::kForthcoming),
+                                      std::pair("20310615", Availability::kAvailable)}) {
+    const std::string stocked = tag("ProductAvailability", "21"), date = tag("Date", day);
+    const auto embargo = [&](const std::string& name) {
+      return tag(name, tag(name + "Role", "02") + date);
+    };
+    for (const std::string& blocks :
+         {supply(stocked + embargo("SupplyDate")), tag("SupplyDetail", stocked + tag("j143", day)),
+          tag("PublishingDetail", embargo("PublishingDate")) + supply(stocked),
+          tag("ProductSupply",
+              tag("MarketPublishingDetail", embargo("MarketDate")) + tag("SupplyDetail", stocked))})
+      EXPECT_EQ(read_feed(message(product(blocks))).row().book.availability, expected) << blocks;
+  }
 }
 
 }  // namespace

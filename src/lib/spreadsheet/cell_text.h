@@ -10,7 +10,9 @@ namespace bookstore::spreadsheet {
 // The part of a cell's number format that changes the meaning of its value.
 struct NumberFormat {
   enum class Kind { kNumber, kDate, kPercent } kind = Kind::kNumber;
-  size_t digits = 0;  // Whole numbers are padded with zeros to this width, as by "0000000000".
+  size_t digits = 0;      // Whole numbers are padded with zeros to this width, as by "0000000000".
+  int decimals = 0;       // The number of decimal places shown.
+  std::string unit = {};  // Text that is shown beside the number, such as a currency symbol.
   friend bool operator==(const NumberFormat&, const NumberFormat&) = default;
 };
 

@@ -81,10 +81,12 @@ class WorkbookReader {
   }
 
   absl::Status read_index() {
-    BOOKSTORE_RETURN_IF_ERROR(
-        archive_.read("xl/workbook.xml", {"sheet", "workbookPr"}, [&](const XmlElement& element) {
+    BOOKSTORE_RETURN_IF_ERROR(archive_.read(
+        "xl/workbook.xml", {"sheet", "workbookPr", "calcPr"}, [&](const XmlElement& element) {
           const std::string_view state = element.attribute("state"),
-                                 system = element.attribute("date1904");
+                                 system = element.attribute("date1904"),
+                                 stale = element.attribute("fullCalcOnLoad");
+          results_stale_ |= stale == "1" || stale == "true";
           dates_from_1904_ |= system == "1" || system == "true";
           if (element.name == "sheet" && (state.empty() || state == "visible"))
             visible_sheets_.emplace_back(element.attribute("name"), element.attribute("id"));
@@ -135,8 +137,11 @@ class WorkbookReader {
     if (const XmlElement* string = cell.child("is")) return {rich_text(*string)};
     const XmlElement* stored = cell.child("v");
     const std::string_view type = cell.attribute("t");
+    const bool formula = cell.child("f") != nullptr;
     if (stored == nullptr || (stored->text.empty() && type != "str"))
-      return {cell.child("f") != nullptr ? kNoValue : ""};
+      return {formula ? kUncalculated : ""};
+    // Some libraries store 0 as the result of every formula.
+    if (formula && results_stale_ && stored->text == "0") return {kUncalculated};
     if (type == "s") {
       const size_t index = integer_of<size_t>(stored->text).value_or(strings_.size());
       return {index < strings_.size() ? strings_[index] : kNoValue};
@@ -187,6 +192,7 @@ class WorkbookReader {
   std::map<std::string, std::string> sheet_parts_;                   // By relationship id.
   std::string strings_part_ = "xl/sharedStrings.xml", styles_part_ = "xl/styles.xml";
   bool dates_from_1904_ = false;
+  bool results_stale_ = false;
   std::vector<std::string> strings_;
   std::vector<NumberFormat> formats_;  // By style index.
   size_t row_number_ = 0;

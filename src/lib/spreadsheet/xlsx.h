@@ -11,13 +11,17 @@
 // Reads Office Open XML workbooks (.xlsx; ECMA-376 Part 1, section 18) with libzip and expat.
 namespace bookstore::spreadsheet {
 
+// The value of a formula in a workbook that a script has written without calculating it.
+inline constexpr char kUncalculated[] = "#UNCALCULATED";
+
 // A worksheet with its cell values as text.
 struct Sheet {
   std::string name;
   // The rows that have a value; `line` is the row number. Missing cells are empty, and trailing
   // ones are omitted. A number has a decimal point, no exponent and at most 15 significant digits,
-  // as in Excel. A date is YYYY-MM-DD, a Boolean TRUE or FALSE, and an error its code, such as
-  // "#N/A". A formula yields its stored result, or "#N/A" if it has none.
+  // as in Excel. It is rounded as shown if its format has two or more decimals, and follows the
+  // unit of its format and a space ("£ 9.5"). A date is YYYY-MM-DD, a Boolean TRUE or FALSE, and an
+  // error its code, such as "#N/A". A formula yields its stored result, or kUncalculated.
   std::vector<base::CsvRecord> rows;
   // The cells that hold a number rather than text, by row and column. In these, "1.234" cannot
   // mean 1234.

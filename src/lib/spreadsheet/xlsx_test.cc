@@ -41,7 +41,8 @@ TEST(Xlsx, ReturnsAnErrorCodeForACellWithoutAUsableValue) {
   const Sheet sheet = only_sheet(workbook_parts(
       "<row><c><f>A1*2</f></c><c t='e'><v>#REF!</v></c><c t='s'><v>9</v></c><c><v>nan</v></c>"
       "<c t='str'><f>B1</f><v/></c><c><f>1+2</f><v>3</v></c></row>"));
-  EXPECT_THAT(sheet.rows.at(0).fields, ElementsAre("#N/A", "#REF!", "#N/A", "#N/A", "", "3"));
+  EXPECT_THAT(sheet.rows.at(0).fields,
+              ElementsAre(kUncalculated, "#REF!", "#N/A", "#N/A", "", "3"));
 }
 
 TEST(Xlsx, AppliesFormatsThatChangeTheMeaningOfANumber) {
@@ -55,7 +56,7 @@ TEST(Xlsx, AppliesFormatsThatChangeTheMeaningOfANumber) {
       "<cellStyleXfs><xf numFmtId='14'/></cellStyleXfs><cellXfs><xf/><xf numFmtId='14'/>"
       "<xf numFmtId='164'/><xf numFmtId='165'/><xf numFmtId='9'/><xf numFmtId='166'/></cellXfs>"));
   EXPECT_THAT(sheet.rows.at(0).fields,
-              ElementsAre("2024-02-29", "0306406152", "12.5", "7%", "2026-05-12"));
+              ElementsAre("2024-02-29", "0306406152", "DKK 12.5", "7%", "2026-05-12"));
 }
 
 TEST(Xlsx, WritesNumbersWithoutExponentOrBinaryError) {
@@ -99,6 +100,29 @@ TEST(Xlsx, RejectsFilesThatExpandBeyondTheLimit) {
 
 TEST(Xlsx, RejectsAnotherKindOfArchive) {
   EXPECT_THAT(error_of({{"content.xml", "<a/>"}}), HasSubstr("not an .xlsx workbook"));
+}
+
+TEST(Xlsx, WritesTheUnitAndRoundsToTwoOrMoreShownDecimals) {
+  const std::pair<const char*, const char*> cases[] = {
+      {"0.00", "1.01"},
+      {"#,##0", "1.005"},
+      {"0.0000", "1.005"},
+      {"[$-409]0.00", "1.01"},
+      {"\"$\"#,##0.00_);\\(\"$\"#,##0.00\\)", "$ 1.01"},
+      {"[$£-809]#,##0.00", "£ 1.01"},
+      {"_-* #,##0.00\\ \\€_-", "€ 1.01"},
+      {"#,##0.00\\ _€", "1.01"}};
+  for (const auto& [code, text] : cases)
+    EXPECT_EQ(number_text("1.005", number_format(164, code), false), text) << code;
+  EXPECT_EQ(number_text("10.6893", number_format(2, ""), false), "10.69");
+}
+
+TEST(Xlsx, ZeroResultIsUncalculatedOnlyInAWorkbookMarkedForCalculation) {
+  Parts parts = workbook_parts("<row><c><f>B1+1</f><v>0</v></c><c><v>0</v></c></row>");
+  EXPECT_THAT(only_sheet(parts).rows.at(0).fields, ElementsAre("0", "0"));
+  parts["xl/workbook.xml"] =
+      "<workbook><sheet name='Books' r:id='one'/><calcPr fullCalcOnLoad='1'/></workbook>";
+  EXPECT_THAT(only_sheet(parts).rows.at(0).fields, ElementsAre(kUncalculated, "0"));
 }
 
 }  // namespace

@@ -163,10 +163,16 @@ TEST(BooksellerFiles, ExportedCellDoesNotStartWithFormula) {
 }
 
 TEST(BooksellerFiles, TruncationAtAnyByteYieldsNoWrongPrice) {
-  const Fields files = {"id,title,price\na,One,12.50\nb,\"Two, too\",125.75\n",
-                        "id,price,title,stock\na,12.50,One,1\nb,125.75,\"Two\nc,1,Three,1\",1\n",
-                        "id,title,price,sale price\na,One,20.00,12.50\nb,Two,200.00,125.75\n",
-                        "BOOS|\nBOOK|a\nPRIC|12.50\nBOOE|\nBOOS|\nBOOK|b\nPRIC|125.75\nBOOE|\n"};
+  const auto often = [](const std::string& line) {
+    std::string lines;
+    for (int i = 0; i < 10; ++i) lines += line;
+    return lines;
+  };
+  const Fields files = {
+      "id,title,price\n" + often("a,One,12.50\n") + "b,\"Two, too\",125.75\n",
+      "id,price,description,stock\na,12.50,One,1\nb,125.75,\"Two\nc,1,Three,1\",1\n",
+      "id,title,price,sale price\n" + often("a,One,20.00,12.50\n") + "b,Two,200.00,125.75\n",
+      "BOOS|\nBOOK|a\nPRIC|12.50\nBOOE|\nBOOS|\nBOOK|b\nPRIC|125.75\nBOOE|\n"};
   for (const std::string& file : files) {
     const size_t start = file.find(file[0] == 'B' ? "BOOK|b" : "\nb,") + 2;
     for (size_t size = start; size < file.find("125.75") + 6; ++size) {
@@ -182,7 +188,7 @@ TEST(BooksellerFiles, TruncationAtAnyByteYieldsNoWrongPrice) {
     }
     const TableRead complete = read_table(file.substr(0, file.size() - 1));
     ASSERT_EQ(complete.error, "") << "the last line break is optional";
-    EXPECT_EQ(row_of(complete.records.at(1)).book.price.minor, 12'575);
+    EXPECT_EQ(row_of(complete.records.back()).book.price.minor, 12'575);
   }
 }
 
@@ -205,6 +211,31 @@ RC_GTEST_PROP(BooksellerFiles, ArbitraryCellsYieldPrintableReports, ()) {
   RC_ASSERT(table.error == "");
   for (const SourceRecord& record : table.records)
     RC_ASSERT(printable(record.label + refusal_of(record) + warnings_of(record)));
+}
+
+TEST(BooksellerFiles, LastValueThatMayBeCutIsImportedWithWarning) {
+  for (const std::string file : {"id,price,qty\na,2.50,12\nb,2.50,1", "id,price\na,12\nb,4",
+                                 "id,price\na,12.50\nb,8.5", "id,title\na,Odes\nb,Ma"}) {
+    const TableRead table = read_table(file);
+    EXPECT_EQ(row_of(table.records.at(1)).book.id, "b");
+    EXPECT_TRUE(table.summary.may_lack_books) << file;
+    EXPECT_TRUE(table.summary.warnings.at(0).starts_with("line 3 has no line break"));
+    EXPECT_FALSE(read_table(file + "\n").summary.may_lack_books);
+  }
+  EXPECT_FALSE(read_table("id,price\na,12\nb,4.50").summary.may_lack_books);
+}
+
+TEST(BooksellerFiles, ShiftedOrMergedRowIsRefused) {
+  const TableRead table = read_table(
+      "id,title,price,qty,shelf\na,Odes,9,1,\nb,Maps,12,50,3,\nc,\"Ink,5,1,\nd,Disc 7\",70,1,\n");
+  EXPECT_EQ(refusal_of(table.records.at(0)), "");
+  EXPECT_EQ(refusal_of(table.records.at(1)), ": has 6 fields, but the first line has 5");
+  EXPECT_NE(refusal_of(table.records.at(2)).find("stray quotation mark"), std::string::npos);
+}
+
+TEST(BooksellerFiles, UieeFileIsRefusedByName) {
+  EXPECT_NE(read_table("Shop\r\nBOOKS\r\n\r\nUR|1\r\nTI|Odes\r\n").error.find("UIEE"),
+            std::string::npos);
 }
 
 }  // namespace

@@ -164,7 +164,7 @@ std::string resolve_rivals(const SourceOptions& options, Columns& columns) {
     const std::string conflict = keep_one(meaning, ordered, options.currency, columns.list);
     if (error.empty()) error = conflict;
   }
-  choose_price(columns);
+  if (error.empty()) choose_price(columns);  // The report must show both columns of a conflict.
   return error;
 }
 
@@ -183,18 +183,19 @@ std::string missing_columns(const Columns& columns) {
   std::vector<std::string> missing;
   const bool named = columns.has(Column::kTitle) && columns.has(Column::kAuthors);
   if (!has_identifier(columns) && !(named && has_price(columns)))
-    missing.push_back("id (or isbn13)");
+    missing.push_back("id or isbn13 (or else title, authors and price)");
   const auto known = std::ranges::count_if(columns.list, [](const TableColumn& column) {
     return column.meaning.column != Column::kIgnore;
   });
-  if (known == 1) missing.push_back("a column with book data, such as stock");
+  if (known == 1 && missing.empty()) missing.push_back("a column with book data, such as stock");
   if (columns.has(Column::kPriceMinor) && !columns.has(Column::kCurrency) &&
       columns.currency.empty())
     missing.push_back("currency");
   if (missing.empty()) return "";
   const std::string unknown = quoted_names(columns.list, true);
-  return "the first line must name the columns, but is missing " + absl::StrJoin(missing, ", ") +
-         "; example: id,isbn13,title,authors,price,currency,stock" +
+  return "required columns were not recognised: the table needs " +
+         absl::StrJoin(missing, " and ") +
+         "; example of a first line: id,isbn13,title,authors,price,currency,stock" +
          (unknown.empty() ? ""
                           : ". Unrecognized columns: " + unknown +
                                 ". Map them to fields with --map COLUMN=FIELD or in the console");

@@ -29,10 +29,17 @@ TEST(TableColumns, CanonicalNameWinsAndTwoStockAliasesAreAnError) {
   EXPECT_NE(header_error("id,title,Title,price"), "");
 }
 
+TEST(TableColumns, ConflictingPriceColumnsBothKeepTheirField) {
+  EXPECT_EQ(fields_of(describe_table("id,Price,Price\na,4,5\n", {}).value()),
+            (Fields{"id", "price", "price"}));
+}
+
 TEST(TableColumns, ErrorNamesMissingColumns) {
   EXPECT_EQ(header_error("EAN,Bestand"), "") << "a stock-only file is valid";
-  EXPECT_NE(header_error("name,price").find("is missing id (or isbn13)"), std::string::npos);
-  EXPECT_NE(header_error("id,price_minor").find("is missing currency;"), std::string::npos);
+  EXPECT_NE(header_error("name,price").find("isbn13 (or else title, authors and price);"),
+            std::string::npos);
+  EXPECT_EQ(header_error("shelf,price").find("book data"), std::string::npos);
+  EXPECT_NE(header_error("id,price_minor").find("needs currency;"), std::string::npos);
   EXPECT_NE(header_error("id,shelf").find("a column with book data"), std::string::npos);
   EXPECT_NE(header_error("").find("the file is empty"), std::string::npos);
 }
@@ -104,6 +111,36 @@ TEST(TableColumns, TabSeparatedTitleMayStartWithQuote) {
   const TableRead table = read_table("id\ttitle\tprice\na\t\"Hush\" and More\t7\nb\tOdes\t8\n");
   EXPECT_EQ(row_of(table.records.at(0)).book.title, "\"Hush\" and More");
   EXPECT_EQ(table.records.at(1).line, 3u);
+}
+
+TEST(TableColumns, WorkbookCurrenciesFormulasAndUnreadSheetsAreChecked) {
+  spreadsheet::Parts parts = spreadsheet::workbook_parts(
+      "<row><c t='s'><v>0</v></c><c t='s'><v>1</v></c><c t='s'><v>2</v></c></row>"
+      "<row><c><v>1</v></c><c s='1'><v>10.6893</v></c><c s='3'><v>4</v></c></row>"
+      "<row><c><v>2</v></c><c s='2'><v>10</v></c></row>"
+      "<row><c><v>3</v></c><c><v>10</v></c><c><f>C2+1</f></c></row>",
+      "<si><t>SKU</t></si><si><t>Price</t></si><si><t>Stock</t></si>",
+      "<numFmts><numFmt numFmtId='164' formatCode='0.00 \"€\"'/>"
+      "<numFmt numFmtId='165' formatCode='\"$\"0.00'/>"
+      "<numFmt numFmtId='166' formatCode='0 \"copies\"'/></numFmts><cellXfs><xf/>"
+      "<xf numFmtId='164'/><xf numFmtId='165'/><xf numFmtId='166'/></cellXfs>");
+  const TableRead table = read_table(spreadsheet::zip_parts(parts));
+  EXPECT_EQ(row_of(table.records.at(0)).book.price.minor, 1'069);
+  EXPECT_EQ(row_of(table.records.at(0)).stock, 4);
+  EXPECT_EQ(refusal_of(table.records.at(1)), "price: is in '$', but the currency is EUR");
+  EXPECT_NE(refusal_of(table.records.at(2)).find("stock: the formula has no result"),
+            std::string::npos);
+  EXPECT_FALSE(table.summary.may_lack_books);
+  parts["xl/workbook.xml"] =
+      "<workbook><sheet name='New' r:id='one'/><sheet name='Used' r:id='one'/></workbook>";
+  EXPECT_TRUE(read_table(spreadsheet::zip_parts(parts)).summary.may_lack_books);
+}
+
+TEST(TableColumns, SoldColumnCausesWarningAndMayBeMappedToHidden) {
+  const std::string file = "id,title,Date Sold\na,Odes,2024-03-09\n";
+  EXPECT_NE(read_table(file).summary.warnings.at(0).find("'Date Sold'"), std::string::npos);
+  EXPECT_EQ(row_of(read_table(file, {.mapping = {{"Date Sold", "hidden"}}}).records.at(0)).action,
+            RowAction::kWithdraw);
 }
 
 }  // namespace

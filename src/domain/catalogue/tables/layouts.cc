@@ -76,6 +76,8 @@ Layout parse_layout(const json::Object& object) {
     layout.defaults.emplace_back(known_column(entry.key()), std::string(entry.value().as_string()));
   if (object.contains("id_prefix"))
     layout.id_prefix = std::string(object.at("id_prefix").as_string());
+  if (object.contains("unapplied"))
+    layout.unapplied = key_of(std::string(object.at("unapplied").as_string()));
   const auto flag = [&](const char* name) {
     return object.contains(name) && object.at(name).as_bool();
   };

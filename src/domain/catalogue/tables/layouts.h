@@ -65,6 +65,8 @@ enum class Column {
   kStock,
   kInStock,
   kExportedStock,
+  kAuthorRole,   // The role of the people in kAuthors.
+  kPublication,  // A citation that contains the publisher.
   kType,
   kHandle,  // Shared by the rows of one product.
   kParent,
@@ -84,8 +86,9 @@ inline constexpr auto kColumnNames = std::to_array<std::string_view>({
     "publication_date", "language", "subjects", "condition", "condition_note", "jacket", "title",
     "description", "cover_url", "supplier_availability", "currency", "status", "hidden", "online",
     "requires_shipping", "gift_card", "id", "record_id", "price", "price_minor", "list_price",
-    "sale_price", "sale_start", "sale_end", "stock", "in_stock", "exported_stock", "product_type",
-    "handle", "parent", "variant", "attribute_name", "attribute_value", "option_value", "ignore"});
+    "sale_price", "sale_start", "sale_end", "stock", "in_stock", "exported_stock", "author_role",
+    "publication", "product_type", "handle", "parent", "variant", "attribute_name",
+    "attribute_value", "option_value", "ignore"});
 // clang-format on
 static_assert(kColumnNames.size() == static_cast<size_t>(Column::kIgnore) + 1);
 
@@ -130,6 +133,7 @@ struct Layout {
   ByKey<ByKey<std::string>> words;
   std::vector<std::pair<Column, std::string>> defaults;  // For rows without such a cell.
   std::string id_prefix;                                 // Precedes a Column::kRecordId.
+  std::string unapplied;   // Starts the key of columns for changes that are not yet in effect.
   bool literal = false;    // Cells are exact values, and an empty cell clears its field.
   bool unquoted = false;   // A quotation mark is an ordinary character.
   bool escaped = false;    // Commas separate list items; "\," and "\n" are escape sequences.

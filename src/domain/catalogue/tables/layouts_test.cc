@@ -123,5 +123,42 @@ TEST(TableLayouts, ReadingListsNeedOnlyPriceColumn) {
   EXPECT_NE(table.summary.warnings.at(0).find("no price column"), std::string::npos);
 }
 
+TEST(TableLayouts, ShopifyFormatBeyondBindingStaysInTitle) {
+  EXPECT_EQ(offers_in("Handle,Title,Option1 Name,Option1 Value,Variant SKU,Variant Price\n"
+                      "odes,Odes,Format,Signed Hardcover,O1,50\n")
+                .at(1),
+            "O1|Odes (Signed Hardcover)||hardcover|new|5000|");
+}
+
+TEST(TableLayouts, WooCommerceShortcodesAreRemovedAndSharedStockIsExplained) {
+  const SourceRecord record =
+      read_table(
+          "Type,SKU,Name,Regular price,Stock,Description\n"
+          "variation,a,Odes,5,parent,[caption id=1]Ink[/caption] [sic][gallery]\n")
+          .records.at(0);
+  EXPECT_EQ(row_of(record).book.description, "Ink [sic]");
+  EXPECT_TRUE(warnings_of(record).starts_with("stock: is shared"));
+}
+
+TEST(TableLayouts, SquareNewQuantityCausesWarningOnlyIfFilled) {
+  const std::string file =
+      "Token,Item Name,Price,Current Quantity Quay,New Quantity Quay\nT,Odes,5,2,";
+  EXPECT_EQ(read_table(file + "\n").summary.warnings, Fields{});
+  EXPECT_EQ(read_table(file + "9\n").summary.warnings.size(), 1u);
+}
+
+TEST(TableLayouts, LibraryThingYieldsRoleAndPublisherButNoGuessedFields) {
+  const TableRead table = read_table(
+      "Book Id\tTitle\tPrimary Author\tPrimary Author Role\tPublication\tSummary\tMedia\n"
+      "7\tOdes\tReed, Ada\tEditor\tQuay (1994), 90 pages\tOdes by Ada Reed\tPaper Book\n"
+      "8\tMaps\t\t\tLeeds : Hill Press, 1980.\t\t\n");
+  const Book book = row_of(table.records.at(0)).book;
+  EXPECT_EQ(book.contributors, (std::vector<Contributor>{{"Ada Reed", Role::kEditor}}));
+  EXPECT_EQ(book.publisher, "Quay");
+  EXPECT_EQ(book.description, "");
+  EXPECT_EQ(book.binding, Binding::kUnknown);
+  EXPECT_EQ(row_of(table.records.at(1)).book.publisher, "Hill Press");
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue

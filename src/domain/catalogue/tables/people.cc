@@ -114,6 +114,12 @@ bool is_inverted(const std::vector<NamePart>& parts, NameStyle style) {
   return true;
 }
 
+// Returns true for a name such as "Reed, Hale & Co." in a cell that separates names with ';'.
+bool is_corporate(std::string_view cell, const std::string& group) {
+  const auto has = [&](const char* text) { return group.find(text) != group.npos; };
+  return (has(" & ") || has(" and ") || has(" und ")) && cell.find(';') != cell.npos;
+}
+
 // Splits a cell at everything but commas. A conjunction separates people only if every part has at
 // least two words, unlike in "Science and Technology".
 std::vector<std::string> name_groups(std::string_view cell) {
@@ -130,7 +136,9 @@ std::vector<std::string> name_groups(std::string_view cell) {
       const auto opens_note = [](const std::string& part) {
         return part.rfind('(') + 1 > part.rfind(')') + 1;
       };
-      if (!names || std::any_of(parts.begin(), parts.end(), opens_note)) parts = {group};
+      if (!names || is_corporate(cell, group) ||
+          std::any_of(parts.begin(), parts.end(), opens_note))
+        parts = {group};
       split.insert(split.end(), parts.begin(), parts.end());
     }
     groups = std::move(split);
@@ -159,7 +167,8 @@ NameStyle NameSurvey::style() const {
 std::vector<Person> read_people(std::string_view cell, NameStyle style) {
   std::vector<Person> people;
   for (const std::string& group : name_groups(cell)) {
-    const std::vector<NamePart> parts = comma_parts(group);
+    const auto parts =
+        is_corporate(cell, group) ? std::vector<NamePart>{{with_role(group)}} : comma_parts(group);
     const bool inverted = is_inverted(parts, style);
     for (size_t i = 0; i < parts.size(); ++i) {
       NamePart part = parts[i];

@@ -30,7 +30,7 @@ struct Person {
   friend bool operator==(const Person&, const Person&) = default;
 };
 
-// Reads text such as "Mann, Thomas, 1875-1955; Ada Reed (Translator) and Tom Hale".
+// Reads text such as "Mann, Thomas, 1875-1955; Ada Reed (Translator); Hale & Sons".
 std::vector<Person> read_people(std::string_view cell, NameStyle style);
 
 }  // namespace bookstore::catalogue::tables

@@ -34,6 +34,9 @@ TEST(People, CommonNotationsYieldNamesWithGivenNameFirst) {
       {"Ovid/Ada Reed", "Ovid|Ada Reed"},
       {"['Ada Reed', \"Tom O'Hale\"]", "Ada Reed|Tom O'Hale"},
       {"Science and Technology", "Science and Technology"},
+      {"Reed, Hale & Co.;", "Reed, Hale & Co."},
+      {"Office of Roads and Inland Waters; Hale, Tom",
+       "Office of Roads and Inland Waters|Tom Hale"},
       {"Ada Reed et al.", "Ada Reed"}};
   for (const auto& [cell, expected] : cases) EXPECT_EQ(people_in(cell), expected);
 }

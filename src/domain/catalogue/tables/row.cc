@@ -54,6 +54,7 @@ std::optional<RowProblem> read_status(Row& row) {
     std::string_view status = row.layout.word("status", cell.text);
     if (const auto flag = row.layout.word("flag", cell.text); status.empty() && !flag.empty())
       status = (flag == "yes") != (cell.column == Column::kHidden) ? "on_sale" : "withdrawn";
+    if (cell.column == Column::kHidden && !possible_days(cell.text).empty()) status = "withdrawn";
     if (status == "withdrawn") row.result.action = RowAction::kWithdraw;
     if (status == "sold_out") row.result.stock = 0;
     if (status.empty()) {

@@ -30,10 +30,30 @@ std::string line_of(const Row& row, Column column) {
   return base::clean_text(plain_line(row, row.cells.first(column)));
 }
 
+// Removes WordPress shortcodes such as [caption id="1"] and [/caption], but not "[sic]".
+std::string without_shortcodes(const Layout& layout, std::string_view text) {
+  std::string result;
+  size_t open = result.npos;
+  for (const char c : text) {
+    if (c == '[') open = result.size();
+    result += c;
+    if (c != ']' || open == result.npos) continue;
+    const std::string tag = result.substr(open + 1);
+    const bool named = tag[0] >= 'a' && tag[0] <= 'z';
+    if (tag[0] == '/' ||
+        (named && (tag.find_first_of("=_") != tag.npos || !layout.word("shortcode", tag).empty())))
+      result.resize(open);
+    open = result.npos;
+  }
+  return result;
+}
+
 std::string paragraphs_of(const Row& row, Column column) {
   std::string text(row.cells.first(column));
   if (row.layout.literal) return text;
-  if (row.layout.escaped) text = absl::StrReplaceAll(text, {{"\\\\n", "\\n"}, {"\\n", "\n"}});
+  if (row.layout.escaped)
+    text = without_shortcodes(row.layout,
+                              absl::StrReplaceAll(text, {{"\\\\n", "\\n"}, {"\\n", "\n"}}));
   return markup::looks_like_html(text) ? markup::html_to_text(text) : text;
 }
 
@@ -64,8 +84,9 @@ void read_all_people(Row& row) {
     return read_people(plain_line(row, text), style);
   };
   const NameStyle style = row.conventions.names;
+  const std::string_view role = row.layout.word("role", row.cells.first(Column::kAuthorRole));
   for (const Person& person : people(row.cells.first(Column::kAuthors), style))
-    add_person(book, person, "author");
+    add_person(book, person, role.empty() ? "author" : role);
   if (!row.cells.has(Column::kAuthors) && row.cells.has(Column::kFamilyName)) {
     book.authors = {base::clean_text(line_of(row, Column::kGivenName) + " " +
                                      line_of(row, Column::kFamilyName))};
@@ -131,9 +152,18 @@ void read_series(Row& row) {
   } else if (const size_t open = book.title.rfind('(');
              open != std::string::npos && open > 0 && book.title.ends_with(')')) {
     const std::string note = book.title.substr(open + 1, book.title.size() - open - 2);
-    // The field cannot hold several series, but search reads them from the title.
-    if (std::ranges::count(note, '#') <= 1) split_volume(note, book);
+    // The field holds the first of several series.
+    const bool several = std::ranges::count(note, '#') > 1;
+    split_volume(several ? note.substr(0, note.find_first_of(",;", note.find('#'))) : note, book);
   }
+}
+
+// Returns the publisher in "Quay (1994), Paperback" or "London : Quay, 1994".
+std::string publisher_in(const std::string& citation) {
+  if (const size_t place = citation.find(" : "); place != citation.npos)
+    return citation.substr(place + 3, citation.find_first_of(",;", place) - place - 3);
+  const size_t year = citation.find(" (");
+  return year == citation.npos ? "" : citation.substr(0, year);
 }
 
 void read_dates(Row& row) {
@@ -180,13 +210,16 @@ void read_binding(Row& row) {
 }
 
 // Returns the first grade in text such as "Used; very good" or "VG+/G". Only the exact word means
-// new, so that "not quite new" does not.
+// new, so that "almost new" does not. Returns nullopt for "not good" and "fine, spine broken".
 std::optional<Condition> grade_in(const Layout& layout, std::string_view text) {
   std::optional<Condition> grade;
   for (const std::string_view name : layout.phrases("condition", text)) {
-    if (name != "new" && (!grade || grade == Condition::kUsed)) grade = from_name<Condition>(name);
+    if (grade && grade != Condition::kUsed) break;
+    if (name == "negation") return std::nullopt;
+    if (name != "new") grade = from_name<Condition>(name);
   }
-  return grade;
+  const bool high = grade == Condition::kLikeNew || grade == Condition::kVeryGood;
+  return high && !layout.phrases("defect", text).empty() ? std::nullopt : grade;
 }
 
 void read_condition(Row& row) {
@@ -202,7 +235,8 @@ void read_condition(Row& row) {
     notes.push_back(text);
   } else if (const auto variant = row.layout.phrases("condition", line_of(row, Column::kVariant));
              std::ranges::count(variant, "used") > 0) {
-    book.condition = *grade_in(row.layout, line_of(row, Column::kVariant));
+    book.condition =
+        grade_in(row.layout, line_of(row, Column::kVariant)).value_or(Condition::kUsed);
   }
   if (!text.empty()) row.result.replaced.insert(Field::kCondition);
   if (row.cells.has(Column::kConditionNote))
@@ -247,6 +281,7 @@ void read_details(Row& row) {
   book.title = line_of(row, Column::kTitle);
   book.subtitle = line_of(row, Column::kSubtitle);
   book.publisher = line_of(row, Column::kPublisher);
+  if (book.publisher.empty()) book.publisher = publisher_in(line_of(row, Column::kPublication));
   book.description = paragraphs_of(row, Column::kDescription);
   read_series(row);
   read_dates(row);

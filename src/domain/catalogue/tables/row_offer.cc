@@ -50,7 +50,8 @@ std::optional<bool> date_allows_sale(const Row& row, Column column) {
 std::optional<RowProblem> apply_sale(Row& row, const std::string& currency) {
   const std::string_view text = row.cells.first(Column::kSalePrice);
   // Tills write 0 for no reduction.
-  if (text.find_first_not_of("0.,") == text.npos) return std::nullopt;
+  const bool zero = text.find('0') != text.npos && text.find_first_of("123456789") == text.npos;
+  if (zero || text.find_first_not_of(".,") == text.npos) return std::nullopt;
   const auto started = date_allows_sale(row, Column::kSaleStart);
   const auto unexpired = date_allows_sale(row, Column::kSaleEnd);
   if (unexpired == false) return std::nullopt;
@@ -110,6 +111,11 @@ void read_stock(Row& row) {
   for (const std::string_view text : counts) {
     std::optional<int64_t> count = whole_number(text);
     if (!count && means_none(text)) count = 0;
+    if (text == "parent") {
+      return row.warn("stock",
+                      "is shared by the variations of the product, but each book has its own stock "
+                      "here; replace \"parent\" with this book's count");
+    }
     if (!count || *count > kStockMax || *count < -kStockMax) {
       row.warn("stock", must_be("a whole number of copies from 0 to 1000000000", text) +
                             "; the count was ignored");
@@ -119,8 +125,6 @@ void read_stock(Row& row) {
   }
   if (total && *total < 0) row.warn("stock", "is below zero and was read as 0");
   if (!total && means_none(in_stock)) total = 0;
-  if (!total && !in_stock.empty())
-    row.warn("stock", "has no count, so a new book has no copies; add the number of copies");
   if (total && !row.result.stock) row.result.stock = std::max<int64_t>(*total, 0);
   row.result.book.initial_stock = row.result.stock.value_or(0);
 }

@@ -137,5 +137,22 @@ TEST(TableRow, RowWithoutIdIsIdentifiedByIsbnOrElseByTitle) {
             "isbn13: is required because the file has no id column");
 }
 
+TEST(TableRow, NegatedOrContradictedGradeIsUsedWithWarning) {
+  for (const char* text : {"not good", "Gebraucht - nicht gut", "Fine but hinge broken"}) {
+    EXPECT_EQ(book_of("condition", text).condition, Condition::kUsed) << text;
+    EXPECT_NE(warnings_of(read_one("condition", text)), "") << text;
+  }
+  EXPECT_EQ(book_of("condition", "Very good; not clipped").condition, Condition::kVeryGood);
+}
+
+TEST(TableRow, FirstOfSeveralSeriesIsStored) {
+  const Book book = book_of("title", "\"Ebb (Tides, #4; Moons, #1)\"");
+  EXPECT_EQ(book.series + "|" + book.volume, "Tides|4");
+}
+
+TEST(TableRow, SpreadsheetErrorIsNotPublished) {
+  EXPECT_EQ(book_of("title,author,price", "#N/A,#REF!,5"), book_of("price", "5"));
+}
+
 }  // namespace
 }  // namespace bookstore::catalogue

@@ -7,6 +7,7 @@
 #include "absl/strings/str_split.h"
 #include "base/status.h"
 #include "catalogue/import/text_encoding.h"
+#include "catalogue/price.h"
 #include "catalogue/tables/cells.h"
 #include "catalogue/tables/columns.h"
 #include "spreadsheet/xlsx.h"
@@ -74,13 +75,24 @@ Table load_delimited(std::string text, const SourceOptions& options) {
   return table;
 }
 
-// Appends a zero to numbers such as 1.234, in which the point must not separate thousands.
-void mark_decimal_points(spreadsheet::Sheet& sheet) {
+// Returns a number format's unit as read_price() knows it, or an empty string if it is no currency.
+std::string currency_prefix(const std::string& unit) {
+  if (unit == "kr" || unit == "kr." || unit == "¥" || read_currency(unit)) return unit + " ";
+  return unit.ends_with('$') ? "$ " : "";
+}
+
+// Removes units other than currencies from numbers. Appends a zero to numbers such as 1.234, in
+// which the point must not separate thousands.
+void normalise_numbers(spreadsheet::Sheet& sheet) {
   for (size_t row = 0; row < sheet.rows.size(); ++row) {
     for (size_t column = 0; column < sheet.numeric[row].size(); ++column) {
       std::string& cell = sheet.rows[row].fields[column];
-      if (sheet.numeric[row][column] && cell.size() > 4 && cell[cell.size() - 4] == '.')
+      if (!sheet.numeric[row][column]) continue;
+      if (cell.size() > 4 && cell.rfind('.') == cell.size() - 4 &&
+          cell.find(' ', cell.size() - 4) == cell.npos)
         cell += '0';
+      if (const size_t space = cell.find(' '); space != cell.npos)
+        cell = currency_prefix(cell.substr(0, space)) + cell.substr(space + 1);
     }
   }
 }
@@ -101,11 +113,14 @@ absl::StatusOr<Table> load_workbook(std::string_view bytes, const SourceOptions&
   }
   for (size_t i = 0; i < sheets.size(); ++i) {
     if (i == chosen) continue;
-    table.warnings.push_back("the sheet '" + excerpt(sheets[i].name) + "' is ignored; only '" +
-                             excerpt(sheets[chosen].name) + "' is read");
+    table.warnings.push_back(
+        "the sheet '" + excerpt(sheets[i].name) + "' is ignored; only '" +
+        excerpt(sheets[chosen].name) +
+        "' is read. Import it as a file of its own, or hide it if it has no books");
+    table.has_unread_sheet = true;
   }
   if (sheets.empty()) return table;
-  mark_decimal_points(sheets[chosen]);
+  normalise_numbers(sheets[chosen]);
   table.rows = std::move(sheets[chosen].rows);
   return table;
 }
@@ -163,12 +178,23 @@ Table load_tagged(std::string_view text) {
   return table;
 }
 
+// Recognises the Universal Information Exchange Environment by its record number and title tags.
+bool is_uiee(std::string_view text) {
+  const std::string start = "\n" + std::string(text.substr(0, 2'000));
+  return start.find("\nUR|") != start.npos && start.find("\nTI|") != start.npos;
+}
+
 absl::StatusOr<Table> load_text(std::string bytes, const SourceOptions& options) {
   DecodedText decoded = decode_text(std::move(bytes));
   if (!decoded.error.empty()) return absl::InvalidArgumentError("the file " + decoded.error);
   const std::string_view text = decoded.text;
   const std::string_view start =
       text.substr(std::min(text.find_first_not_of(" \r\n"), text.size()));
+  if (is_uiee(text)) {
+    return absl::InvalidArgumentError(
+        "the file is in UIEE format, which is not supported; export the books as tab-separated "
+        "text or CSV");
+  }
   Table table = start.starts_with("HDRS|") || start.starts_with("BOOS|")
                     ? load_tagged(text)
                     : load_delimited(std::move(decoded.text), options);

@@ -23,6 +23,7 @@ struct Table {
   size_t unfinished_line = 0;  // The start of a tagged record that the file does not complete.
   std::string container;       // For the report, e.g. "Excel workbook".
   std::vector<std::string> warnings;
+  bool has_unread_sheet = false;
 };
 
 // Finds the container, encoding, delimiter, sheet and header row of a file. Returns InvalidArgument

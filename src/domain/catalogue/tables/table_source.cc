@@ -12,6 +12,7 @@
 #include "catalogue/tables/cells.h"
 #include "catalogue/tables/row.h"
 #include "catalogue/tables/table.h"
+#include "spreadsheet/xlsx.h"
 
 namespace bookstore::catalogue {
 namespace tables {
@@ -19,6 +20,7 @@ namespace {
 
 constexpr size_t kSurveyRows = 2'000;  // Examples and conventions come from the first rows.
 constexpr size_t kExamplesMax = 3;
+constexpr size_t kHabitRowsMin = 10;  // Fewer rows do not show how a file writes its prices.
 
 bool is_price_column(Column column) {
   return column >= Column::kPrice && column <= Column::kSalePrice;
@@ -29,6 +31,16 @@ bool is_essential(Column column) {
   return (is_price_column(column) && column != Column::kSalePrice) || column == Column::kId ||
          column == Column::kCurrency || column == Column::kStock || column == Column::kStatus ||
          column == Column::kHidden;
+}
+
+// Returns true for a spreadsheet's error code in a column whose text would be published.
+bool is_error_in_text(Column column, std::string_view text) {
+  static const std::set<std::string_view> codes = {"#N/A",    "#NV",    "#REF!",  "#BEZUG!",
+                                                   "#VALUE!", "#WERT!", "#NAME?", "#DIV/0!",
+                                                   "#NUM!",   "#NULL!", "#ERROR!"};
+  const bool free_text =
+      column >= Column::kSubtitle && column <= Column::kCover && column != Column::kCondition;
+  return (free_text || column == Column::kId) && codes.contains(text);
 }
 
 size_t decimals_of(std::string_view price) {
@@ -48,11 +60,13 @@ void resolve_attributes(Cells& cells, const Cells& product) {
   for (const Cell& cell : cells.list) {
     if (cell.column != Column::kAttributeValue && cell.column != Column::kOptionValue) continue;
     const auto meaning = generic_layout().meaning_of(names[cell.number]);
-    if (meaning && describes_edition(meaning->column)) {
-      resolved.push_back({meaning->column, cell.text});
-    } else if (cell.column == Column::kOptionValue && !cells.has(Column::kVariant)) {
+    bool understood = meaning && describes_edition(meaning->column);
+    if (understood) resolved.push_back({meaning->column, cell.text});
+    // "Signed Hardcover" states more than a binding.
+    if (understood && meaning->column == Column::kBinding)
+      understood = !generic_layout().word("binding", cell.text).empty();
+    if (!understood && cell.column == Column::kOptionValue && !cells.has(Column::kVariant))
       resolved.push_back({Column::kVariant, cell.text});
-    }
   }
   // The attributes of a variant are more specific than the columns of its product.
   cells.list.insert(cells.list.begin(), resolved.begin(), resolved.end());
@@ -85,7 +99,9 @@ class TableSource final : public BookSource {
     summary_.format = layout_.is_generic() ? table_.container : layout_.name;
     summary_.warnings = table_.warnings;
     for (const std::string& warning : columns_.warnings) summary_.warnings.push_back(warning);
+    summary_.may_lack_books = table_.has_unread_sheet;
     survey();
+    warn_of_unapplied_values();
   }
 
   absl::Status header_status() const {
@@ -96,12 +112,16 @@ class TableSource final : public BookSource {
   absl::StatusOr<std::optional<SourceRecord>> next() override {
     for (base::CsvRecord row; cursor_.next(row);) {
       if (is_cut(row)) return cut_at(row.line);
+      if (may_be_cut(row)) {
+        summary_.may_lack_books = true;
+        summary_.warnings.push_back(absl::StrCat(
+            "line ", row.line, " has no line break after '", excerpt(row.fields.back()),
+            "', so the file may be truncated; check that value and the number of books, and add "
+            "the line break if the file is complete"));
+      }
       std::optional<SourceRecord> record = read(row);
       if (!record) continue;
       record->line = row.line;
-      if (may_end_in_price(row) && decimals_of(row.fields.back()) < 2)
-        record->warnings.push_back(
-            {"price", "ends the file without a line break; check that it is complete"});
       return record;
     }
     if (table_.unfinished_line > 0) return cut_at(table_.unfinished_line);
@@ -115,7 +135,8 @@ class TableSource final : public BookSource {
   // How the complete rows so far have ended.
   struct RowEndings {
     std::set<size_t> field_counts;
-    std::set<size_t> decimals;  // Of the values in the last column.
+    size_t values = 0;               // In the last column.
+    size_t decimals_min = SIZE_MAX;  // Of those values.
     bool any_empty = false;
   };
 
@@ -134,6 +155,7 @@ class TableSource final : public BookSource {
       std::string text(unguard(row.fields[i]));
       const bool exact = layout_.literal || column == Column::kTitle || column == Column::kId;
       if (!exact && is_placeholder(text)) continue;
+      if (!layout_.literal && is_error_in_text(column, text)) continue;
       if (layout_.escaped && (column == Column::kSubjects || column == Column::kAttributeValue))
         text = absl::StrReplaceAll(text, {{"\\,", ","}, {",", ";"}});
       cells.list.push_back({column, std::move(text), columns_.list[i].number});
@@ -166,6 +188,7 @@ class TableSource final : public BookSource {
                             columns_.has(Column::kOnline);
     conventions_.sells_online = layout_.is_generic();
     NameSurvey names;
+    std::map<size_t, size_t> rows_by_width = {{0, 0}};
     RowCursor cursor(table_);
     base::CsvRecord row;
     for (size_t count = 0; (whole_file || count < kSurveyRows) && cursor.next(row); ++count) {
@@ -174,8 +197,9 @@ class TableSource final : public BookSource {
       add_product(cells);
       if (layout_.word("status", cells.first(Column::kOnline)) == "on_sale")
         conventions_.sells_online = true;
+      if (count < kSurveyRows || !layout_.unapplied.empty()) add_examples(row);
       if (count >= kSurveyRows) continue;
-      add_examples(row);
+      ++rows_by_width[row.fields.size()];
       resolve_attributes(cells, {});
       names.add(cells.first(Column::kAuthors));
       names.add(cells.first(Column::kCoAuthors));
@@ -184,6 +208,20 @@ class TableSource final : public BookSource {
         conventions_.commas_separate_subjects = false;
     }
     conventions_.names = names.style();
+    usual_width_ = std::ranges::max_element(rows_by_width, {}, [](const auto& entry) {
+                     return entry.second;
+                   })->first;
+  }
+
+  void warn_of_unapplied_values() {
+    for (const SourceColumn& column : summary_.columns) {
+      if (layout_.unapplied.empty() || !column.field.empty() || column.examples.empty() ||
+          !key_of(column.name).starts_with(layout_.unapplied))
+        continue;
+      summary_.warnings.push_back("the column '" + column.name +
+                                  "' has values, but is ignored; apply them in the program that "
+                                  "wrote the file, and export it again");
+    }
   }
 
   bool may_end_in_price(const base::CsvRecord& row) const {
@@ -202,7 +240,8 @@ class TableSource final : public BookSource {
       if (count < width || is_blank(row.fields[width - 1])) {
         endings_.any_empty = true;
       } else {
-        endings_.decimals.insert(decimals_of(row.fields[width - 1]));
+        ++endings_.values;
+        endings_.decimals_min = std::min(endings_.decimals_min, decimals_of(row.fields[width - 1]));
       }
       return false;
     }
@@ -215,8 +254,16 @@ class TableSource final : public BookSource {
     if (row.fields.back().empty())
       return !endings_.any_empty && (is_price_column(last) || last == Column::kCurrency ||
                                      last == Column::kStatus || last == Column::kHidden);
-    return may_end_in_price(row) && !endings_.decimals.empty() &&
-           decimals_of(row.fields.back()) < *endings_.decimals.begin();
+    return may_end_in_price(row) && endings_.values >= kHabitRowsMin &&
+           decimals_of(row.fields.back()) < endings_.decimals_min;
+  }
+
+  // Returns true if the text ends in a value that may have been longer.
+  bool may_be_cut(const base::CsvRecord& row) const {
+    if (!row.error.empty() || row.fields.empty() || !cursor_.is_unterminated() ||
+        table_.text.ends_with('"'))
+      return false;
+    return !may_end_in_price(row) || decimals_of(row.fields.back()) < 2;
   }
 
   // Returns an error if the fields of `row` may have shifted to other columns.
@@ -230,8 +277,24 @@ class TableSource final : public BookSource {
     // The lines after a malformed row may be the rest of one of its fields.
     const bool fits = count < width
                           ? count >= fields_min_ && !after_malformed_row_
-                          : std::ranges::all_of(std::span(row.fields).subspan(width), is_blank);
+                          : count <= std::max(width, usual_width_) &&
+                                std::ranges::all_of(std::span(row.fields).subspan(width), is_blank);
     return fits ? "" : absl::StrCat("has ", count, " fields, but the first line has ", width);
+  }
+
+  // Returns an error if a cell shows that the row is not what its author has seen.
+  std::string cell_error(const Cells& cells) const {
+    for (const Cell& cell : cells.list) {
+      if (cell.text == spreadsheet::kUncalculated && table_.delimiter == '\0') {
+        return column_name(cell.column) +
+               ": the formula has no result; open the workbook in a spreadsheet program, "
+               "recalculate it and save it";
+      }
+    }
+    const std::string_view title = cells.first(Column::kTitle);
+    const auto fields = static_cast<size_t>(std::ranges::count(title, table_.delimiter)) + 1;
+    if (title.find_first_of("\r\n") == title.npos || fields < columns_.list.size()) return "";
+    return "title: contains other rows; remove the stray quotation mark at its start";
   }
 
   // Returns true for a repeated header, a sum, or a heading between groups of books.
@@ -257,7 +320,9 @@ class TableSource final : public BookSource {
   std::optional<SourceRecord> read(const base::CsvRecord& row) {
     Cells cells = cells_of(row);
     if (is_decoration(row, cells)) return SourceRecord{.content = SkippedRecord{"heading or sum"}};
-    if (std::string error = shape_error(row); !error.empty()) {
+    std::string error = shape_error(row);
+    if (error.empty()) error = cell_error(cells);
+    if (!error.empty()) {
       const auto label = cells.first(cells.has(Column::kTitle) ? Column::kTitle : Column::kId);
       return SourceRecord{.label = row.error.empty() ? excerpt(label) : "",
                           .content = RowProblem{"", std::move(error)}};
@@ -282,6 +347,7 @@ class TableSource final : public BookSource {
   RowCursor cursor_;
   std::vector<size_t> order_;  // The indices of the columns that are read, by precedence.
   size_t fields_min_ = 1;      // A shorter row lacks an essential column.
+  size_t usual_width_ = 0;     // The most frequent number of fields in a row.
   SourceSummary summary_;
   Conventions conventions_;
   std::map<std::string, Cells, std::less<>> products_;

@@ -5,6 +5,7 @@
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
+#include "absl/strings/str_cat.h"
 #include "absl/strings/str_join.h"
 #include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
@@ -87,6 +88,10 @@ std::optional<SeriesEntry> parse_entry(absl::string_view text, bool bracketed) {
                              : std::nullopt;
     if (!volumes) continue;
     const auto rest = words.subspan(i + 2);
+    // In "Depot No. 9, Vol. 2", the first number belongs to the name.
+    if (words[i] == "no." && rest.size() > 1 && is_volume_word({rest[0].data(), rest[0].size()}) &&
+        parse_volumes(rest[1], true))
+      continue;
     if (rest.size() > 1 && (rest[0] == "of" || rest[0] == "in") && !parse_volume(rest[1], true))
       return SeriesEntry{series_name(rest.subspan(1)), volumes, bracketed};
     if (i == 0 || (i == 1 && words[0] == "the")) return std::nullopt;
@@ -129,6 +134,19 @@ SeriesEntry series_of_fields(std::string_view series, std::string_view volume) {
 
 std::optional<Volumes> read_volumes(std::string_view word) {
   return parse_volumes({word.data(), word.size()}, true, kVolumeLimit);
+}
+
+std::string plain_volume(const std::string& volume) {
+  std::vector<std::string> words =
+      absl::StrSplit(absl::AsciiStrToLower(volume), absl::ByAnyChar(" #"), absl::SkipEmpty());
+  for (std::string& word : words)
+    if (word.ends_with('.')) word.pop_back();
+  std::erase_if(words, [](const auto& word) { return word == "no" || is_volume_word(word); });
+  const std::optional<Volumes> volumes = words.size() == 1 ? read_volumes(words[0]) : std::nullopt;
+  if (!volumes) return volume;
+  if (words[0].find('.') != std::string::npos) return words[0];  // "1.10" is not "1.1".
+  return volumes->first == volumes->last ? absl::StrCat(volumes->first)
+                                         : absl::StrCat(volumes->first, "-", volumes->last);
 }
 
 bool is_volume_word(std::string_view word) {

@@ -32,6 +32,10 @@ SeriesEntry series_of_fields(std::string_view series, std::string_view volume);
 // Parses a lowercase word such as "3", "3.5", "iii", "three" or "1-3". Numbers are below 100,000.
 std::optional<Volumes> read_volumes(std::string_view word);
 
+// Converts "Band 3", "Vol. III", "Book Three" and "003" to "3". Returns other text, such as "Spring
+// 2024", unchanged.
+std::string plain_volume(const std::string& volume);
+
 // Returns true for lowercase words that introduce a volume number, such as "book", "vol" or "band".
 bool is_volume_word(std::string_view word);
 

@@ -56,15 +56,23 @@ std::vector<Anchor> anchors_of(std::vector<Book> books, const Recommender::Query
   return anchors;
 }
 
-// Returns the recent bestsellers without mature books. Reads a longer list only if there are any.
+// Removes mature books and all but the first offer of each ISBN. Returns the number removed.
+size_t drop_unsuitable(std::vector<Suggestion>& list) {
+  std::set<std::string> isbns;
+  return std::erase_if(list, [&](const Suggestion& one) {
+    return is_mature(one.book) ||
+           (!one.book.isbn13.empty() && !isbns.insert(one.book.isbn13).second);
+  });
+}
+
+// Returns the suitable recent bestsellers. Reads a longer list only if some are unsuitable.
 absl::StatusOr<std::vector<Suggestion>> suitable_bestsellers(
     PurchaseStore& purchases, const std::vector<std::string>& excluded, size_t limit,
     base::Deadline deadline) {
-  const auto mature = [](const Suggestion& one) { return is_mature(one.book); };
   BOOKSTORE_ASSIGN_OR_RETURN(auto list, purchases.popular(excluded, limit, deadline));
-  if (std::ranges::none_of(list, mature)) return list;
+  if (drop_unsuitable(list) == 0) return list;
   BOOKSTORE_ASSIGN_OR_RETURN(list, purchases.popular(excluded, limit + kTrendingMax, deadline));
-  std::erase_if(list, mature);
+  drop_unsuitable(list);
   list.resize(std::min(list.size(), limit));
   return list;
 }

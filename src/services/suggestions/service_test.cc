@@ -216,6 +216,29 @@ TEST_F(SuggestionsService, SearchReturnsNearestBooksMatchingFilters) {
   EXPECT_FALSE(search({})->complete());
 }
 
+TEST_F(SuggestionsService, SearchAppliesEachTradeFilter) {
+  const postgres::Statement describe{
+      "UPDATE catalogue.book SET binding = 'spiral', condition = 'good', publisher = 'Pelorus', "
+      "series = 'Études', availability = 'out_of_print' WHERE book_id = 'walden'"};
+  ASSERT_TRUE(TestDatabase::shared().pool().query(describe, {}, deadline()).ok());
+  std::vector<api::SearchRequest> requests(6);
+  requests[0].set_binding("spiral");
+  requests[1].set_condition("good");
+  requests[2].set_condition("used");
+  requests[3].set_publisher("PELORUS");
+  requests[4].set_series("etudes");
+  requests[5].set_availability("out_of_print");
+  for (api::SearchRequest& request : requests) {
+    request.set_query("desert planets");
+    request.set_limit(3);  // Walden is only the fourth nearest book.
+    SCOPED_TRACE(&request - requests.data());
+    const auto reply = client_->call_and_wait(api::kSearch, request, {.deadline = deadline()});
+    ASSERT_TRUE(reply.ok()) << reply.status();
+    ASSERT_EQ(reply->hits_size(), 1);
+    EXPECT_EQ(reply->hits(0).book_id(), "walden");
+  }
+}
+
 // A clock that advances by 300 ms on every read.
 class SlowClock final : public base::Clock {
  public:

@@ -14,6 +14,7 @@
 #include "contracts/methods.h"
 #include "crypto/platform_key.h"
 #include "http/client.h"
+#include "http/public_url.h"
 #include "json/json.h"
 #include "platform/certificates.h"
 #include "platform/cluster_startup.h"
@@ -496,7 +497,8 @@ std::vector<std::string> Platform::startup_problems() const {
 }
 
 void Platform::print_summary() {
-  const std::string url = endpoints_.http_url();
+  const auto public_url = http::parse_public_url(options_.public_url);
+  const std::string url = endpoints_.http_url() + (public_url.ok() ? public_url->base_path : "");
   const std::string monitoring_url = "http://" + endpoints_.orchestrator_metrics_address();
   std::vector<std::vector<terminal::Cell>> rows = {
       {{"HTTP API", terminal::Colour::kBold}, {url + "/v1/books", terminal::Colour::kCyan}},

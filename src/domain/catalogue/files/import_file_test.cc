@@ -294,7 +294,7 @@ TEST_F(ImportTest, MissingRequiredColumnImportsNothing) {
   const auto report =
       import_text("title,price,currency\nDune,9.40,EUR\n", database_->pool(), database_->clock());
   ASSERT_FALSE(report.ok());
-  EXPECT_NE(report.status().message().find("id (or isbn13)"), absl::string_view::npos);
+  EXPECT_NE(report.status().message().find("id or isbn13"), absl::string_view::npos);
   EXPECT_EQ(query_int("SELECT count(*) AS n FROM catalogue.published_books"), 0);
 }
 
@@ -310,6 +310,18 @@ TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
   for (size_t i = 1; i < updates.size(); ++i) EXPECT_GT(updates[i].done, updates[i - 1].done);
   EXPECT_EQ(updates.back().done, 350u);
   EXPECT_EQ(updates.back().total, 350u);
+}
+
+TEST_F(ImportTest, DoubtfulFileNeitherRemovesNorMixesBooks) {
+  const std::string header = "id,isbn,title,price,currency,stock\n";
+  const ImportReport first = load(header + "a,0261103571,Odes,5,EUR,\nb,,Maps,5,EUR,1\n");
+  ASSERT_EQ(first.warnings.count, 1u);
+  EXPECT_EQ(first.warnings.items[0].reason, "stock: is missing, so the new book has no copies");
+  const ImportReport cut = load(header + "a,0261103571,Odes,6,EUR,1", {.remove_missing = true});
+  EXPECT_EQ(cut.changed, 1);
+  EXPECT_EQ(cut.removed, 0);
+  EXPECT_EQ(load(header + "a,0306406152,Tides,6,EUR,1\n").bad_lines.count, 1u);
+  EXPECT_EQ(load(header + "a,0306406152,Odes,6,EUR,1\n").changed, 1);
 }
 
 }  // namespace

@@ -98,6 +98,22 @@ TEST_F(CatalogueFiles, UsedCopiesWithoutIdAreSeparateOffersAndRepeatIsRejected) 
   EXPECT_THAT(offers(), ElementsAre(kAtlas + " 2000 4", kAtlas + "-good 800 1"));
 }
 
+TEST_F(CatalogueFiles, AddedOfferTakesOnlyMissingBibliographicFieldsFromItsIsbn) {
+  load("id,isbn,title,series,volume,description,condition,condition_note,barcodes,price\nn," +
+       kAtlas + ",Kites,Skies,2,On kites.,new,,L-1,20\no," + kAlmanac +
+       ",Knots,Ropes,5,Torn cover.,poor,Damp,L-2,3\n");
+  const ImportReport report =
+      load("id,isbn,title,condition,price\nu," + kAtlas + ",Old Kites,good,8\nv," + kAlmanac +
+           ",,,9\nunpriced," + kAtlas + ",Kites,poor,\n");
+  EXPECT_EQ(report.bad_lines.count, 1u);
+  const auto rows = query(
+      "SELECT concat_ws('|', title, series, volume, description, condition, condition_note, "
+      "barcodes, price_minor) AS line FROM catalogue.book WHERE book_id > 'o' ORDER BY book_id");
+  ASSERT_EQ(rows.rows(), 2u);
+  EXPECT_EQ(rows[0].text("line"), "Old Kites|Skies|2|On kites.|good||{}|800");
+  EXPECT_EQ(rows[1].text("line"), "Knots|Ropes|5||new||{}|900");
+}
+
 TEST_F(CatalogueFiles, FeedAppliesRepeatsInOrderAndKeepsStockAndUsedCopies) {
   load("id,isbn,title,condition,price,stock\nn," + kAtlas + ",Kites,new,10,3\nu," + kAtlas +
        ",Kites,good,4,1\n");
@@ -120,6 +136,27 @@ TEST_F(CatalogueFiles, TruncatedFeedAndSkippedRecordRemoveNothing) {
   EXPECT_EQ(cut.inserted, 1);
   EXPECT_EQ(load(feed, {.remove_missing = true}).skipped.count, 1u);
   EXPECT_THAT(offers(), ElementsAre(kAtlas + " 2000 0", "kept 1000 0"));
+}
+
+TEST_F(CatalogueFiles, CurrencyChangeIsAWarningAndAFeedNeedsTheShopsCurrencyForIt) {
+  const std::string table = "isbn,title,price,currency\n" + kAtlas + ",Kites,10,GBP\n";
+  const std::string feed = onix_feed(onix_book(kAtlas));
+  EXPECT_THAT(load(table).source.warnings, testing::IsEmpty());
+  const auto refused = import_text(feed, database().pool(), database().clock(), {});
+  EXPECT_THAT(refused.value().bad_lines.items.at(0).reason, testing::HasSubstr("--currency"));
+  EXPECT_THAT(load(feed).source.warnings,
+              ElementsAre(testing::HasSubstr("GBP 10.00 to EUR 20.00")));
+  EXPECT_THAT(load(table).source.warnings,
+              ElementsAre(testing::HasSubstr("EUR 20.00 to GBP 10.00")));
+}
+
+TEST_F(CatalogueFiles, FeedReportNamesListedBookOfSkippedRecordAndPriceOfZero) {
+  load("id,isbn,title,price\nkept," + kAlmanac + ",Kites,10\n");
+  const ImportReport report = load(onix_feed(onix_book(kAlmanac, "ED") + onix_book(kAtlas, "ED") +
+                                             onix_product(kAtlas, "03", onix_supply("0.00"))));
+  ASSERT_EQ(report.warnings.count, 1u);
+  EXPECT_THAT(report.warnings.items[0].reason, testing::StartsWith("kept is still listed"));
+  EXPECT_THAT(report.bad_lines.items.at(0).reason, testing::HasSubstr("a price of 0"));
 }
 
 TEST_F(CatalogueFiles, DraftWithdrawsBookUnlessTheFileAlsoOffersIt) {
@@ -205,6 +242,8 @@ TEST_F(CatalogueFiles, ExportImportedIntoEmptyCatalogueGivesEqualBooks) {
         for (int i = 100; i < 180; ++i) {
           BookRow row = *rc::gen::resize(
               100, rc::gen::exec([i] { return any_row("00" + std::to_string(i)); }));
+          // Otherwise the offers of one ISBN would fill each other's empty fields.
+          for (const auto name : kNames<Field>) row.replaced.insert(*from_name<Field>(name));
           if (!validate(row).refusal) rows.push_back(std::move(row));
         }
         RC_ASSERT(rows.size() > 20u);

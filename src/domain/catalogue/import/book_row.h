@@ -48,7 +48,7 @@ struct BookRow {
   bool by_isbn = false;          // The row has no id: `book.id` is the ISBN, to be matched.
   std::set<Field> replaced = {};
   RowAction action = RowAction::kUpsert;
-  // The stock that an export wrote into this row. While `stock` equals it, nobody has counted.
+  // The stock that an export wrote into this row. A `stock` that equals it is not a new count.
   std::optional<int64_t> exported_stock = {};
 };
 

@@ -49,6 +49,7 @@ struct SourceSummary {
   std::vector<SourceColumn> columns = {};
   // Warnings about the whole file, such as an ignored column that looks like a price.
   std::vector<std::string> warnings = {};
+  bool may_lack_books = false;  // A warning gives the reason. No book counts as missing.
 };
 
 // Reads the books of one file in one of the supported formats. Not thread-safe.

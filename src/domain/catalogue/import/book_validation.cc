@@ -16,6 +16,7 @@
 #include "catalogue/isbn.h"
 #include "catalogue/language.h"
 #include "catalogue/price.h"
+#include "catalogue/series.h"
 
 namespace bookstore::catalogue {
 namespace {
@@ -112,6 +113,8 @@ class RowValidator {
     }
     if (!base::valid_book_id(book_.id))
       report("id", "must be 1 to 64 characters of A-Z a-z 0-9 _ . -");
+    if (book_.id == "." || book_.id == "..")
+      report("id", "must not be . or .., because browsers remove these from a URL");
     if (without_controls(book_.title) != book_.title)
       report("title", "contains control characters or invalid UTF-8");
   }
@@ -153,7 +156,7 @@ class RowValidator {
     book_.publication_date = base::clean_code(book_.publication_date);
     if (!book_.publication_date.empty() && !is_publication_date(book_.publication_date))
       drop(Field::kPublicationDate, book_.publication_date, "must be YYYY, YYYY-MM or YYYY-MM-DD");
-    book_.volume = base::clean_text(book_.volume);
+    book_.volume = plain_volume(base::clean_text(book_.volume));
     if (book_.volume.size() > kVolumeBytesMax || !printable(book_.volume))
       drop(Field::kVolume, book_.volume, "must be a position in the series, such as 3 or 1-3");
     check_language();

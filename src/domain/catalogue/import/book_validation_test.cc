@@ -33,6 +33,20 @@ TEST(BookValidation, NormalisesWithoutWarnings) {
   EXPECT_EQ(row.book.description, "One.\n\nTwo.\nThree.");
 }
 
+TEST(BookValidation, VolumeNumberIsStoredAsDigits) {
+  const auto stored = [](const char* volume) {
+    BookRow row = valid_row();
+    row.book.volume = volume;
+    EXPECT_TRUE(validate(row).warnings.empty()) << volume;
+    return row.book.volume;
+  };
+  for (const char* volume : {"VI", "Bd. 6", "Book Six", "006", "#6", "No. 6", "6. Band"})
+    EXPECT_EQ(stored(volume), "6") << volume;
+  EXPECT_EQ(stored("Vols. I-III"), "1-3");
+  for (const char* volume : {"1.10", "2019-20", "Spring 2024", "Volume C", "Vol. 2 Part 1", "Book"})
+    EXPECT_EQ(stored(volume), volume);
+}
+
 TEST(BookValidation, BadOptionalFieldIsDroppedWithWarning) {
   for (const auto& [field, change] : RowChanges{
            {"year", [](BookRow& row) { row.book.year = 20'011; }},
@@ -64,6 +78,8 @@ TEST(BookValidation, DroppedFieldDoesNotClearStoredValue) {
 TEST(BookValidation, BadIdentityPriceOrStockRefusesRow) {
   for (const auto& [field, change] :
        RowChanges{{"id", [](BookRow& row) { row.book.id = "a b"; }},
+                  {"id", [](BookRow& row) { row.book.id = "."; }},
+                  {"id", [](BookRow& row) { row.book.id = ".."; }},
                   {"isbn13", [](BookRow& row) { row.book.isbn13 = "9780306406158"; }},
                   {"title", [](BookRow& row) { row.book.title = "Caf\xE9"; }},
                   {"currency", [](BookRow& row) { row.book.price.currency = ""; }},

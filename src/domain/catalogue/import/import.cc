@@ -53,6 +53,7 @@ void add_batch_report(ImportReport batch, ImportReport& total) {
   total.covers_queued += batch.covers_queued;
   total.outdated_counts += batch.outdated_counts;
   total.repeated_counts += batch.repeated_counts;
+  if (total.source.warnings.empty()) total.source.warnings = std::move(batch.source.warnings);
   total.recounts.append(std::move(batch.recounts));
   total.changes.append(std::move(batch.changes));
   total.bad_lines.append(std::move(batch.bad_lines));
@@ -102,9 +103,12 @@ class Importer {
 
   absl::StatusOr<ImportReport> finish(SourceSummary source, std::string read_error) {
     BOOKSTORE_RETURN_IF_ERROR(flush());
+    const std::vector<std::string>& of_batches = report_.source.warnings;
+    source.warnings.insert(source.warnings.begin(), of_batches.begin(), of_batches.end());
     report_.source = std::move(source);
     report_.read_error = std::move(read_error);
-    if (state_.options.remove_missing && report_.complete() && !state_.imported.empty()) {
+    if (state_.options.remove_missing && report_.complete() && !report_.source.may_lack_books &&
+        !state_.imported.empty()) {
       BOOKSTORE_ASSIGN_OR_RETURN(
           report_.removed, run_transaction<int64_t>(
                                state_.options, pool_, after(kWholeCatalogueTimeoutMs),

@@ -36,6 +36,35 @@ struct StoredCount {
   bool newer = false;  // It is more recent than the count in this file.
 };
 
+// Fills the bibliographic fields that the row of an added offer lacks from another offer of its
+// ISBN, preferably one in new condition.
+void complete_from_other_offer(BookRow& row, const BooksById& books) {
+  if (!row.book.isbn13) return;
+  const Book* other = nullptr;
+  for (const auto& [id, book] : books) {
+    if (book.isbn13 != row.book.isbn13) continue;
+    if (other == nullptr || book.condition < other->condition) other = &book;
+  }
+  if (other == nullptr) return;
+  Book edition = *other;
+  // The description of a used copy often describes that copy.
+  if (edition.condition != Condition::kNew) edition.description.clear();
+  edition.price = row.book.price;
+  edition.availability = Availability::kUnknown;
+  edition.condition = Condition::kNew;
+  edition.condition_note.clear();
+  edition.barcodes.clear();
+  merge_existing(row, edition);
+}
+
+// Returns true if merging `row` into `stored` would mix two books. A row that replaces every field
+// cannot do that.
+bool is_other_book(const BookRow& row, const Book& stored) {
+  const Book& book = row.book;
+  return book.isbn13 && stored.isbn13 && book.isbn13 != stored.isbn13 && !book.title.empty() &&
+         book.title != stored.title && !row.replaced.contains(Field::kAuthors);
+}
+
 // Applies the records to a copy of the stored books, and then writes the difference.
 class ImportBatch {
  public:
@@ -63,10 +92,16 @@ class ImportBatch {
   absl::Status read_stored(std::span<const SourceRecord> records) {
     std::vector<std::string> ids, isbns;
     for (const SourceRecord& record : records) {
+      const auto* const skipped = std::get_if<SkippedRecord>(&record.content);
+      if (skipped != nullptr && options_.supplier_feed && !skipped->book_id.empty()) {
+        ids.push_back(skipped->book_id);
+        isbns.push_back(skipped->book_id);
+      }
       const auto* const row = std::get_if<BookRow>(&record.content);
       if (row == nullptr) continue;
       ids.push_back(offer_id(*row));
       if (row->by_isbn) isbns.push_back(row->book.id);
+      if (!row->by_isbn && row->book.isbn13) isbns.push_back(*row->book.isbn13);
     }
     BOOKSTORE_ASSIGN_OR_RETURN(auto stored, Store::find_for_import(transaction_, ids, isbns));
     for (Book& book : stored) {
@@ -99,12 +134,44 @@ class ImportBatch {
     if (const auto* problem = std::get_if<RowProblem>(&record.content))
       return reject(record, *problem);
     if (const auto* skipped = std::get_if<SkippedRecord>(&record.content))
-      return report_.skip({record.line, skipped->reason, record.label});
+      return skip_record(record, *skipped);
     const BookRow& row = std::get<BookRow>(record.content);
     const auto match = match_offer(row, books_);
     if (const auto* problem = std::get_if<RowProblem>(&match)) return reject(record, *problem);
     if (row.action == RowAction::kUpsert) return accept(record, row, std::get<OfferMatch>(match));
     withdraw(record, row.action, std::get<OfferMatch>(match));
+  }
+
+  // The record may be wrong or a test, so the bookseller decides about a book that is listed.
+  void skip_record(const SourceRecord& record, const SkippedRecord& skipped) {
+    report_.skip({record.line, skipped.reason, record.label});
+    if (!options_.supplier_feed) return;
+    for (const auto& [id, book] : books_) {
+      if (book.condition != Condition::kNew ||
+          (id != skipped.book_id && book.isbn13 != skipped.book_id))
+        continue;
+      report_.warnings.add(message(
+          record,
+          {"", id + " is still listed with its old data, although its record was skipped: " +
+                   skipped.reason}));
+    }
+  }
+
+  // Returns false if the row is rejected because it would change the book's currency.
+  bool check_currency(const SourceRecord& record, const BookRow& row, const base::Money& stored) {
+    const base::Money& price = row.book.price;
+    if (price.currency == stored.currency) return true;
+    const std::string change =
+        "from " + base::format_money(stored) + " to " + base::format_money(price);
+    if (options_.supplier_feed && !row.replaced.contains(Field::kPrice)) {
+      reject(record,
+             {"currency", "would change " + change + "; set the shop's currency (--currency)"});
+      return false;
+    }
+    report_.warnings.add(message(record, {"currency", "changes " + change}));
+    report_.source.warnings = {"changes the currency of books in the catalogue, such as " +
+                               row.book.id + " " + change};
+    return true;
   }
 
   void accept(const SourceRecord& record, BookRow row, const OfferMatch& match) {
@@ -119,14 +186,25 @@ class ImportBatch {
       // A dry run has rolled back the batch that added the book.
       if (options_.dry_run && match.stored == nullptr && state_.imported.contains(match.id)) return;
     }
+    if (match.stored != nullptr && is_other_book(row, *match.stored)) {
+      return reject(record, {"id", "belongs to \"" + match.stored->title +
+                                       "\", which has another ISBN; use another id, or remove "
+                                       "that book first"});
+    }
     if (match.stored != nullptr) merge_existing(row, *match.stored);
+    if (match.stored == nullptr) complete_from_other_offer(row, books_);
     row.book.id = match.id;
-    if (const std::string missing = missing_required_fields(row); !missing.empty()) {
+    if (std::string missing = missing_required_fields(row); !missing.empty()) {
+      for (const RowProblem& warning : record.warnings)
+        if (warning.field == "price") missing += "; " + warning.reason;
       return reject(record, {"", (match.stored ? "lacks " : "is a new book and lacks ") + missing});
     }
+    if (match.stored != nullptr && !check_currency(record, row, match.stored->price)) return;
     if (options_.dry_run) describe(row, match.stored);
     for (const RowProblem& warning : record.warnings)
       report_.warnings.add(message(record, warning));
+    if (match.stored == nullptr && !row.stock && !options_.supplier_feed)
+      report_.warnings.add(message(record, {"stock", "is missing, so the new book has no copies"}));
     imported_.emplace(match.id, record.line);
     withdrawn_.erase(match.id);
     books_[match.id] = row.book;

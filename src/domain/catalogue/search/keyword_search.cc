@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <numeric>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "base/status.h"
 #include "catalogue/search/filter_sql.h"
 #include "catalogue/search/number_words.h"
@@ -92,6 +94,30 @@ std::vector<std::string> ids(const postgres::Result& rows) {
   std::vector<std::string> result;
   for (const postgres::Row& row : rows) result.push_back(row.text("book_id"));
   return result;
+}
+
+// Returns the rest of a query that starts or ends with "used", and otherwise "".
+std::string without_used(const std::string& query) {
+  for (const std::string word : {"used", "gebraucht"}) {
+    if (absl::StartsWithIgnoreCase(query, word + " ")) return query.substr(word.size() + 1);
+    if (absl::EndsWithIgnoreCase(query, " " + word))
+      return query.substr(0, query.size() - word.size() - 1);
+  }
+  return "";
+}
+
+// Converts "dune3" to "dune 3". Returns "" unless the query ends with a word and a short number.
+std::string with_volume_apart(std::string query) {
+  constexpr size_t kLettersMin = 3, kDigitsMax = 3;
+  const size_t number = query.find_last_not_of("0123456789") + 1;
+  if (number < kLettersMin || number == query.size() || query.size() - number > kDigitsMax ||
+      !std::ranges::all_of(query.substr(number - kLettersMin, kLettersMin), absl::ascii_isalpha))
+    return "";
+  return query.insert(number, " ");
+}
+
+bool has_exact_title_or_author(const KeywordSearch::Result& result) {
+  return !result.matches.empty() && result.matches[0].score >= 1 + kFullCoverage;
 }
 
 }  // namespace
@@ -210,7 +236,31 @@ absl::StatusOr<KeywordSearch::Result> KeywordSearch::search(const std::string& q
                                                             const Filters& filters,
                                                             base::Deadline deadline) {
   auto result = search_once(query, filters, deadline);
-  if (!result.ok() || result->has_known_term || !result->exact_matches.empty()) return result;
+  if (!result.ok()) return result;
+  // The next two retries count only if they identify books by number or series.
+  if (const std::string apart = with_volume_apart(query);
+      !apart.empty() && result->known_term_share < 1) {
+    BOOKSTORE_ASSIGN_OR_RETURN(Result volumes, search_once(apart, filters, deadline));
+    // Spelling correction may have found the same series. Any other exact match is an id or code.
+    const auto& series = volumes.exact_matches;
+    if (!series.empty() &&
+        (result->exact_matches.empty() || std::ranges::count(series, result->exact_matches[0]) > 0))
+      return volumes;
+  }
+  if (!result->exact_matches.empty()) return result;
+  if (const std::string rest = without_used(query);
+      !rest.empty() && !has_exact_title_or_author(*result)) {
+    BOOKSTORE_ASSIGN_OR_RETURN(Result offers, search_once(rest, filters, deadline));
+    if (!offers.exact_matches.empty()) {
+      Filters only_used = filters;
+      only_used.condition = filters.condition.value_or(Condition::kUsed);
+      BOOKSTORE_ASSIGN_OR_RETURN(Result used, search_once(rest, only_used, deadline));
+      offers.exact_matches = put_first(std::move(used.exact_matches), offers.exact_matches);
+      offers.exact_matches.resize(std::min(offers.exact_matches.size(), kListDepth));
+      return offers;
+    }
+  }
+  if (result->has_known_term) return result;
   const std::string spelled = spell_numbers(query);
   if (spelled.empty()) return result;
   auto retry = search_once(spelled, filters, deadline);

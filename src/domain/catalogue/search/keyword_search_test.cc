@@ -288,6 +288,23 @@ TEST_F(KeywordSearchTest, FindsVolumeOfLongSeriesByFieldOrTitle) {
   EXPECT_THAT(search_ids("171"), ElementsAre("titled"));
 }
 
+TEST_F(KeywordSearchTest, VolumeAndIsbnAreRecognisedBesideUsedAndWithoutSpace) {
+  std::vector<Book> books = {book("one", "Ebb (Tidewater, #1)", "Uma Roy", "en", "sea", ""),
+                             book("two", "Flood (Tidewater, #2)", "Uma Roy", "en", "sea", ""),
+                             book("worn", "Flood (Tidewater, #2)", "Uma Roy", "en", "sea", "")};
+  books[1].isbn13 = books[2].isbn13 = "9780306406157";
+  books[2].condition = Condition::kGood;
+  put(books);
+  for (const char* query : {"tidewater 2 used", "Used tidewater 2", "tidewater 2 gebraucht"})
+    EXPECT_THAT(search(query).exact_matches, ElementsAre("worn", "two", "one")) << query;
+  EXPECT_THAT(search("tidewater 1 used").exact_matches, ElementsAre("one", "two", "worn"));
+  EXPECT_THAT(search("9780306406157 used").exact_matches, ElementsAre("worn", "two"));
+  EXPECT_THAT(search("tidewater2").exact_matches, ElementsAre("two", "worn", "one"));
+  put({book("title", "Used Tidewater", "Lev Orn", "en", "sea", "")});
+  EXPECT_THAT(search("used tidewater").exact_matches, IsEmpty());
+  EXPECT_EQ(search_ids("used tidewater").at(0), "title");
+}
+
 TEST_F(KeywordSearchTest, SharpSignBelongsOnlyToSingleLetter) {
   put({book("sharp", "C# in Brief", "Uma Roy", "en", "computing", ""),
        book("tag", "#Harvest", "Uma Roy", "en", "farming", "")});

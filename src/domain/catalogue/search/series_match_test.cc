@@ -60,6 +60,11 @@ TEST(SeriesMatch, FindsFractionsRangesSecondSeriesAndLargeNumbers) {
 TEST(SeriesMatch, NumberInTheNameIsNotAVolume) {
   EXPECT_THAT(rank_shelf("12 keys"), testing::ElementsAre("keys-1", "keys-2"));
   EXPECT_THAT(rank_shelf("12 keys 2"), testing::ElementsAre("keys-2", "keys-1"));
+  const std::vector<SeriesCandidate> books = {{"nine", "depot no. 9, vol. 9"},
+                                              {"two", "depot no. 9, vol. 2"},
+                                              {"one", "depot no. 9, vol. 1"}};
+  EXPECT_THAT(rank_series("depot no. 9", {}, books), testing::ElementsAre("one", "two", "nine"));
+  EXPECT_EQ(rank_series("depot no. 9 vol 2", {}, books).at(0), "two");
 }
 
 TEST(SeriesMatch, ExactTitlePrecedesSeriesOfThatName) {

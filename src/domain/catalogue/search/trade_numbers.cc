@@ -150,6 +150,9 @@ TradeNumbers read_trade_numbers(std::string_view query) {
   add_distinct(numbers.codes, code);
   if (code.size() > kUpcDigits && !base::is_digit(code[0])) code.erase(0, 1);
   add_gtins(code, numbers);
+  // A text search for a mistyped ISBN would return only unrelated books.
+  numbers.certain |= code.size() == kEanDigits && has_only_digits(code) &&
+                     (code.starts_with("978") || code.starts_with("979"));
   add_issn(code, label == "issn", numbers);
   if (label == "sbn") add_isbn(code, true, numbers);
   // Paperbacks print a price after the SBN or ISBN-10, as in "345-24223-8-595".

@@ -12,7 +12,7 @@ struct TradeNumbers {
   // ISBN-13s and barcodes, most specific first. The SQL function catalogue.barcode_key() normalises
   // them like the stored barcodes.
   std::vector<std::string> codes;
-  // The query is a valid standard number and nothing else, so that a text search is pointless.
+  // The query is only a standard number or a mistyped ISBN-13, so that a text search is pointless.
   bool certain = false;
 };
 

@@ -62,8 +62,13 @@ TEST(TradeNumbers, LabelYieldsIdInBothCases) {
   EXPECT_THAT(read_trade_numbers("ASIN: B00TEST123").codes, testing::Contains("b00test123"));
 }
 
+TEST(TradeNumbers, IsbnWithWrongCheckDigitIsNotSearchedAsText) {
+  for (const char* query : {"9780306406158", "ISBN 978-0-306-40615-8"})
+    expect_certain_code(query, "9780306406158");
+}
+
 TEST(TradeNumbers, TitlesAndDamagedNumbersAreNotCertain) {
-  for (const char* query : {"1984", "catch 22", "1914-1918", "20000 leagues", "9780306406158",
+  for (const char* query : {"1984", "catch 22", "1914-1918", "20000 leagues", "4006381333932",
                             "978030640615851299", "------------x", "01", "]E0", "isbn"})
     EXPECT_FALSE(read_trade_numbers(query).certain) << query;
 }

@@ -79,7 +79,10 @@ TEST_F(BookSearchTest, FusesKeywordAndSemanticResultsByDefault) {
 }
 
 TEST_F(BookSearchTest, SemanticSearchRunsWithAndWithoutFilters) {
-  search("q=%20the%20sea&language=en&subject=war&max_price=5&in_stock=true&author=London");
+  search(
+      "q=%20the%20sea&language=en&subject=war&max_price=5&in_stock=true&author=London"
+      "&binding=spiral&condition=used&publisher=Kestrel&series=Charts&supplier_availability="
+      "forthcoming");
   const std::lock_guard lock(mutex_);
   ASSERT_EQ(semantic_requests_.size(), 2u);
   const SearchRequest& filtered = semantic_requests_[semantic_requests_[0].has_language() ? 0 : 1];
@@ -91,6 +94,11 @@ TEST_F(BookSearchTest, SemanticSearchRunsWithAndWithoutFilters) {
   EXPECT_EQ(filtered.subject(), "war");
   EXPECT_EQ(filtered.price_minor_max(), 5);
   EXPECT_TRUE(filtered.in_stock());
+  EXPECT_EQ(filtered.binding(), "spiral");
+  EXPECT_EQ(filtered.condition(), "used");
+  EXPECT_EQ(filtered.publisher(), "Kestrel");
+  EXPECT_EQ(filtered.series(), "Charts");
+  EXPECT_EQ(filtered.availability(), "forthcoming");
   EXPECT_EQ(unfiltered.query(), "the sea");
   EXPECT_FALSE(unfiltered.has_language());
   EXPECT_FALSE(unfiltered.has_price_minor_max());

@@ -126,12 +126,12 @@ TEST_F(StorefrontTest, ListsLeadToEveryBookAndSearchesAreNotIndexed) {
   const std::string by_author = get("/?author=Frank+Herbert").body;
   EXPECT_THAT(by_author, HasSubstr("<title>Frank Herbert · "));
   EXPECT_THAT(between(by_author, "href=\"/shop/books/", "\""), ::testing::ElementsAre("dune"));
-  for (const char* target : {"/cart", "/?q=Nobody", "/?author=Nobody", "/?in_stock=true",
+  for (const char* target : {"/cart", "/?q=Unknownname", "/?author=Unknownname", "/?in_stock=true",
                              "/?author=Li+Na&subject=science+fiction", "/?cursor=%00"}) {
     const http::Response page = get(target);
     EXPECT_EQ(page.status, 200) << target;
     EXPECT_THAT(page.body, HasSubstr("noindex")) << target;
-    EXPECT_THAT(page.body, Not(HasSubstr("Nobody"))) << target;
+    EXPECT_THAT(page.body, Not(HasSubstr("Unknownname"))) << target;
   }
 }
 

@@ -241,6 +241,19 @@ TEST_F(Purchases, BestsellersForNewCustomerOmitMatureBooks) {
               ElementsAre("emma: bought by 5 customers"));
 }
 
+TEST_F(Purchases, BestsellersForNewCustomerHaveOneOfferPerIsbn) {
+  for (const char* id : {"dune", "dune-used", "emma"}) put({id, id, {id}, {}, ""});
+  sql("UPDATE catalogue.book SET isbn13 = '9780441013593' WHERE book_id <> 'emma'");
+  for (int n = 1; n <= 18; ++n) {
+    orders_->complete(TestOrders::customer(n), email(n),
+                      {n <= 5 ? "emma" : (n <= 11 ? "dune-used" : "dune")});
+  }
+  count_all();
+  EXPECT_THAT(reasons(recommend(
+                  {.customer_id = TestOrders::customer(99), .use_history = true, .limit = 2})),
+              ElementsAre("dune: bought by 7 customers", "emma: bought by 5 customers"));
+}
+
 TEST_F(Purchases, CountsOnceDespiteCursorResetOrConcurrentCounters) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   put({"emma", "Emma", {"Jane Austen"}, {}, ""});

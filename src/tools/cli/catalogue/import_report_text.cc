@@ -101,6 +101,8 @@ void print_effects(const ImportReport& report, const ImportOptions& options,
     console.line(std::string("--only removed nothing, because ") +
                  (report.read_error.empty() ? "rejected" : "unread") +
                  " lines may contain books to keep");
+  } else if (options.remove_missing && report.source.may_lack_books) {
+    console.line("--only removed nothing, because books may be unread; see the WARNING");
   }
   print_count(options.dry_run ? 0 : report.covers_queued, "cover", "covers",
               " to fetch: the platform downloads covers in the background; './bookstore logs' "

@@ -15,8 +15,8 @@ namespace {
 
 constexpr size_t kRecordErrorsMax = 50;
 
-// Reads the members of one JSON object and checks only their types. An absent or null member reads
-// as empty. checkout::FieldReader does not fit: it removes line breaks and rejects long numbers.
+// Reads the members of one JSON object and checks only their types. An absent member reads as
+// empty. checkout::FieldReader does not fit: it removes line breaks and rejects long numbers.
 class RecordReader {
  public:
   // `value` may be null. It and `errors` must outlive the reader.
@@ -31,8 +31,10 @@ class RecordReader {
 
   const json::Value* find(const std::string& name) {
     known_.insert(name);
-    const json::Value* value = object_ == nullptr ? nullptr : object_->if_contains(name);
-    return value == nullptr || value->is_null() ? nullptr : value;
+    return object_ == nullptr ? nullptr : object_->if_contains(name);
+  }
+  void require(const std::string& name) {
+    if (object_ != nullptr && find(name) == nullptr) reject(name, "required", "Must be present.");
   }
   std::string text(const std::string& name) { return text_at(find(name), pointer_ + "/" + name); }
   std::optional<int64_t> integer(const std::string& name) {
@@ -46,10 +48,11 @@ class RecordReader {
   }
   template <class Enum>
   Enum enumeration(const std::string& name, Enum absent) {
+    if (find(name) == nullptr) return absent;
     const std::string given = text(name);
-    if (given.empty()) return absent;
     const auto value = catalogue::from_name<Enum>(given);
-    if (!value) reject(name, "invalid", "Must be one of " + catalogue::list_names<Enum>() + ".");
+    if (!value || given.empty())
+      reject(name, "invalid", "Must be one of " + catalogue::list_names<Enum>() + ".");
     return value.value_or(absent);
   }
   // Calls `read` with each element of an array and its JSON Pointer.
@@ -106,6 +109,8 @@ class RecordReader {
 void read_plain_members(RecordReader& reader, catalogue::BookRow& row) {
   catalogue::Book& book = row.book;
   book.id = reader.text("id");
+  if (book.id.empty() && reader.find("id") != nullptr)
+    reader.reject("id", "invalid", "Must not be empty. Omit it instead.");
   if (std::string isbn = reader.text("isbn13"); !isbn.empty()) book.isbn13 = std::move(isbn);
   book.title = reader.text("title");
   book.subtitle = reader.text("subtitle");
@@ -134,11 +139,14 @@ void read_nested_members(RecordReader& reader, catalogue::Book& book,
     RecordReader person(element, pointer, errors);
     book.contributors.push_back(
         {person.text("name"), person.enumeration("role", catalogue::Role::kOther)});
+    person.require("name");
+    person.require("role");
     person.reject_unknown_members();
   });
   RecordReader series(reader.find("series"), "/series", errors);
   book.series = series.text("name");
   book.volume = series.text("volume");
+  series.require("name");
   series.reject_unknown_members();
   RecordReader price(reader.find("price"), "/price", errors);
   book.price = {price.text("currency"), price.integer("minor").value_or(0)};
@@ -184,7 +192,7 @@ catalogue::BookRow read_book_record(const json::Value& record, const std::string
   if (!record.is_object()) return row;
   read_plain_members(reader, row);
   read_nested_members(reader, row.book, errors);
-  for (const char* read_only : {"available", "revision"}) reader.find(read_only);
+  for (const char* read_only : {"available", "revision"}) reader.integer(read_only);
   reader.reject_unknown_members();
   if (row.book.id.empty()) row.book.id = path_id;
   if (!path_id.empty() && row.book.id != path_id)

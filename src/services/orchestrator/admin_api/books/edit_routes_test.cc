@@ -90,6 +90,19 @@ TEST_F(BookEditRoutesTest, InvalidFieldsAreAllReportedAndNothingIsSaved) {
   EXPECT_EQ(record_of(admin("GET", "/dune")).at("title"), "Dune");
 }
 
+TEST_F(BookEditRoutesTest, MemberThatViolatesTheSchemaReturns422) {
+  for (const char* member :
+       {R"({"subtitle": null})", R"({"series": null})", R"({"series": {}})", R"({"id": ""})",
+        R"({"binding": ""})", R"({"condition": ""})", R"({"revision": "1"})",
+        R"({"available": []})", R"({"contributors": [{"name": "Ivo"}]})",
+        R"({"contributors": [{"role": "editor"}]})"}) {
+    json::Object record = json::parse(member)->as_object();
+    for (const auto& required : minimal()) record.insert(required);
+    EXPECT_EQ(admin("POST", "", record).status, 422) << member;
+    EXPECT_EQ(admin("PUT", "/dune", record).status, 422) << member;
+  }
+}
+
 TEST_F(BookEditRoutesTest, AddingNeverOverwritesAnotherOffer) {
   json::Object record = minimal();
   record["isbn13"] = "0-306-40615-2";

@@ -38,7 +38,7 @@ test('a book is added with every field, and every optional field can be cleared'
   await page.getByRole('button', { name: /^Add a translator/ }).click();
   for (const [label, text] of Object.entries({ ...optional, Id: 'editor-full', Title: 'Tides', 'Currency code': 'kwd', 'Price in KWD': '1,25', 'Current stock count': '4' })) await field(page, label).fill(text);
   for (const [label, value] of Object.entries({ Condition: 'good', Binding: 'spiral', 'At the supplier': 'forthcoming', 'Role 1': 'editor' })) await field(page, label).selectOption(value);
-  await accessible(page);
+  assert.deepEqual(await accessible(page), []);
   await button(page, 'Save').click();
   await page.getByText('Added as editor-full.').waitFor();
   const required = { id: 'editor-full', title: 'Tides', price: { currency: 'KWD', minor: 1250 }, available: 4 };
@@ -66,7 +66,7 @@ test('an invalid field or a concurrent change saves nothing and keeps the input'
     await field(page, label).and(page.locator('[aria-invalid=true]:focus')).waitFor();
     await field(page, label).fill(good);
   }
-  await accessible(page);
+  assert.deepEqual(await accessible(page), []);
   await admin(page, 'PUT', '/editor-conflict', { title: 'Okapi Trails', price: PRICE });
   await button(page, 'Save').click();
   await page.getByText('The book has changed since it was read.').waitFor();
@@ -89,4 +89,23 @@ test('a used copy becomes a separate offer of the same ISBN', (t) => withEditor(
   const { price, available, other_offers: [{ id, ...offer }] } = await (await page.request.get('/v1/books/editor-new')).json();
   ids.push(id);
   assert.deepEqual({ price, available, offer }, { price: PRICE, available: 5, offer: { condition: 'good', price: { currency: 'EUR', minor: 350 }, available: 1 } });
+}));
+
+test('unsaved input is discarded only after a confirmation', (t) => withEditor(t, async (page, ids) => {
+  for (const id of ['editor-first', 'editor-second']) {
+    ids.push(id);
+    await admin(page, 'POST', '', { id, title: `Quokka ${id}`, price: PRICE });
+  }
+  await page.getByLabel('Find a book').fill('quokka');
+  await page.keyboard.press('Enter');
+  await button(page, 'Change Quokka editor-first').click();
+  await field(page, 'Subtitle').fill('Draft');
+  const other = button(page, 'Change Quokka editor-second');
+  const confirming = (control, choice) => Promise.all([page.waitForEvent('dialog').then((dialog) => dialog[choice]()), control.click()]);
+  for (const control of [other, ...['Find', 'Add a book', 'Add a used copy', 'Close'].map((name) => button(page, name)), page.getByRole('link', { name: 'Orders' }).first()]) {
+    await confirming(control, 'dismiss');
+    assert.equal(await field(page, 'Subtitle').inputValue(), 'Draft');
+  }
+  await confirming(other, 'accept');
+  await button(page, 'Change Quokka editor-first').waitFor();
 }));

@@ -142,31 +142,34 @@ test('a price change must be confirmed before payment', async (t) => {
 
 test('checkout retries after 429 and shows the busy notice', async (t) => {
   const page = await toCheckout(t);
-  let requests = 0;
-  await page.route('**/v1/checkout', (route) => (requests++ ? route.continue()
+  let noticeSeen = false;
+  await page.route('**/v1/checkout', (route) => (noticeSeen ? route.continue()
     : route.fulfill({ status: 429, json: { code: 'queue_full', status: 429, retryable: true, retry_after_ms: 500 } })));
   await buy(page).click();
   await page.getByText('Many people are buying right now. Nothing was ordered yet.').waitFor();
+  noticeSeen = true;
   await page.waitForURL('**/orders/*');
 });
 
 test('checkout retries after a rate limit and names the network as the cause', async (t) => {
   const page = await toCheckout(t);
-  let requests = 0;
-  await page.route('**/v1/checkout', (route) => (requests++ ? route.continue()
+  let noticeSeen = false;
+  await page.route('**/v1/checkout', (route) => (noticeSeen ? route.continue()
     : route.fulfill({ status: 429, json: { code: 'rate_limited', status: 429, retryable: true, retry_after_ms: 500 } })));
   await buy(page).click();
   await page.getByText('Many orders are coming from your network right now. Nothing was ordered yet.').waitFor();
+  noticeSeen = true;
   await page.waitForURL('**/orders/*');
 });
 
 test('checkout retries after 503 and shows the outage notice', async (t) => {
   const page = await toCheckout(t);
-  let requests = 0;
-  await page.route('**/v1/checkout', (route) => (requests++ ? route.continue()
+  let noticeSeen = false;
+  await page.route('**/v1/checkout', (route) => (noticeSeen ? route.continue()
     : route.fulfill({ status: 503, json: { code: 'payment_unavailable', status: 503, retryable: true, retry_after_ms: 500 } })));
   await buy(page).click();
   await page.getByText('Our checkout is held up for a moment. Nothing was ordered yet.').waitFor();
+  noticeSeen = true;
   await page.waitForURL('**/orders/*');
 });
 

@@ -87,7 +87,7 @@ test('the book editor changes price and stock, excludes a book from suggestions 
   await page.getByRole('alert').waitFor();
   await page.getByLabel('Price in EUR').fill('12,50');
   await page.getByLabel('Current stock count').fill('0');
-  await accessible(page);
+  assert.deepEqual(await accessible(page), []);
   await page.getByRole('button', { name: 'Save' }).click();
   await page.getByRole('status').getByText('Quagga Husbandry: €12.50, sold out.').waitFor();
   await page.getByRole('button', { name: 'Change Quagga Husbandry' }).click();

@@ -21,3 +21,17 @@ test('unknown columns of a UTF-16 file are mapped and previewed, and the export 
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Export as CSV' }).click()]);
   assert.match(readFileSync(await download.path(), 'utf8'), /exported_stock[^]*Dune/);
 });
+
+test('a conflict and a warning about a column each end when the column is set to ignore', async (t) => {
+  const page = await signIn(t);
+  await page.getByRole('link', { name: 'Catalogue' }).click();
+  const table = 'id,title,currency,Price,Price,Web price\nmapped-twice,Odes,EUR,4.00,5.00,6.00\n';
+  await page.getByLabel('Choose a file').setInputFiles({ name: 'till.csv', mimeType: 'text/csv', buffer: Buffer.from(table) });
+  for (const [column, shown, message] of [['Price (5)', 'price', /both mean price/], ['Web price', '', /looks like a price/]]) {
+    await page.getByText(message).waitFor();
+    const list = page.getByLabel(`Field of the column ${column}`);
+    assert.equal(await list.inputValue(), shown);
+    await list.selectOption('ignore');
+    await page.getByText(message).waitFor({ state: 'detached' });
+  }
+});

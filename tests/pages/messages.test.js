@@ -39,14 +39,14 @@ test('every binding, condition, role and availability of the API has a message',
 
 const TEXT_ATTRIBUTES = /^(aria-label|placeholder|title|alt|label|hint)$/;
 
-// Returns the text between tags, the text attributes, and every other string that looks like a sentence.
+// Returns the text between tags, the text attributes, and every other string that looks like prose.
 function literalTexts(file, source) {
   const found = [];
   const visit = (node) => {
     if (ts.isNewExpression(node) && node.expression.getText() === 'Error') return;  // Not shown to shoppers.
     const shown = ts.isJsxText(node) || (ts.isStringLiteral(node) && ts.isJsxAttribute(node.parent) && TEXT_ATTRIBUTES.test(node.parent.name.getText()));
-    const sentence = (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) && /^\s*[A-Z][a-z]+ [a-z]+|[a-z]+ [a-z]+[.?!]\s*$/.test(node.text);
-    if (shown ? /\p{L}/u.test(node.text) : sentence) found.push(`${basename(file)}: ${node.text.trim()}`);
+    const prose = (ts.isStringLiteral(node) || ts.isTemplateLiteralToken(node)) && /^\s*[A-Z][a-z]+ [a-z]+|[a-z]+ [a-z]+[.?!]\s*$/.test(node.text);
+    if (shown ? /\p{L}/u.test(node.text) : prose) found.push(`${basename(file)}: ${node.text.trim()}`);
     ts.forEachChild(node, visit);
   };
   visit(ts.createSourceFile(file, source, ts.ScriptTarget.Latest, true));

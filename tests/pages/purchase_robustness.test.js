@@ -45,6 +45,33 @@ test('the checkout names every book that changed after the cart was shown', asyn
   assert.deepEqual(await accessible(page), []);
 });
 
+test('a note or binding that changed after the book was added is listed', async (t) => {
+  const { page, books } = await openCart(t, '/cart', [book('a', 'Alder', { condition: 'good', condition_note: 'Foxed.' }), book('b', 'Birch', { binding: 'hardcover' })]);
+  for (const id of ['a', 'b']) {
+    await page.goto(`/books/${id}`);
+    await page.getByRole('button', { name: 'Add to cart' }).click();
+  }
+  books.a.condition_note = 'Spine broken.';
+  books.b.binding = 'spiral';
+  await page.goto('/cart/checkout');
+  await listedChange(page, /^Alder: The note on this copy .*“Spine broken.”/);
+  await listedChange(page, /^Birch: Its binding .*“Spiral-bound”/);
+});
+
+test('an offer that changes while the checkout is open is ordered only after a second click', async (t) => {
+  const { page, books } = await openCart(t, '/cart/checkout', [book('a', 'Alder')]);
+  await fillIn(page, newShopper());
+  let orders = 0;
+  await page.route('**/v1/checkout', () => { orders++; });
+  Object.assign(books.a, { condition: 'poor', condition_note: 'Loose pages.' });
+  await buy(page).click();
+  await page.getByRole('alert').getByText('The description of a book has changed. Nothing was ordered.').waitFor();
+  await listedChange(page, /^Alder: Its condition has changed/);
+  await page.locator('.summary').getByText('Used, poor · Loose pages.').waitFor();
+  assert.equal(orders, 0);
+  await Promise.all([page.waitForRequest('**/v1/checkout'), buy(page).click()]);
+});
+
 test('a sold-out book that returns to the order is announced', async (t) => {
   const { page, books } = await openCart(t, '/cart', [book('a', 'Alder', { available: 0 }), book('b', 'Birch')], { quantity: 2 });
   await page.waitForFunction(() => localStorage.getItem('bookstore').includes('reducedTo'));

@@ -78,8 +78,8 @@ function translate(manner) {
       parent.removeChild(node);
     }),
     'merges texts in place': (_, texts) => {
-      const sentence = texts.map(({ data }) => data).join('').toUpperCase();
-      texts.forEach((node, index) => { node.data = index === texts.length - 1 ? sentence : ''; });
+      const translated = texts.map(({ data }) => data).join('').toUpperCase();
+      texts.forEach((node, index) => { node.data = index === texts.length - 1 ? translated : ''; });
     },
     'copies and reorders inline elements': (parent) => parent.replaceChildren(...[...parent.childNodes].reverse().map((node) => (
       node instanceof Text ? node.data.toUpperCase() : node.cloneNode(true)))),

@@ -4,7 +4,7 @@ import { money } from '../shared/money';
 import type { Schema } from '../shared/schema';
 import { fetchJson, errorMessage } from './api';
 import { conditionSuffix, usedCopyOf, type BookRecord } from './book_fields';
-import { BOOKS, BookForm } from './book_form';
+import { BOOKS, BookForm, mayCloseForm } from './book_form';
 import { plural } from './format';
 
 const NO_CACHE = { cache: 'no-store' } as const;
@@ -38,13 +38,13 @@ function StoredBook({ id, onDone, onCopy }: StoredBookProps) {
     await fetchJson(`${BOOKS}/${id}`, { method: 'DELETE' });
     onDone(`${nameOf(book)} is off sale.`);
   });
-  const toggleExclusion = () => attempt(async () => {
+  const toggleExclusion = () => mayCloseForm() && attempt(async () => {
     await fetchJson(`${EXCLUSIONS}/${id}`, { method: excluded ? 'DELETE' : 'POST' });
     onDone(excluded ? `${book.title} can be suggested again.` : `${book.title} is excluded from all suggestions. Shoppers can still find and buy it.`, book);
   });
   return <>
     <BookForm key={book.revision} book={book} onSaved={(saved) => onDone(savedMessage(saved), saved)} onReload={load}>
-      <button type="button" className="button second" onClick={() => onDone('', book)}>Close</button>
+      <button type="button" className="button second" onClick={() => mayCloseForm() && onDone('', book)}>Close</button>
       <button type="button" className="button second" onClick={() => onCopy(usedCopyOf(book))}>Add a used copy</button>
       {excluded !== undefined && <button type="button" className="button second" onClick={toggleExclusion}>{excluded ? 'Include in suggestions' : 'Exclude from suggestions'}</button>}
       {!confirming && <button type="button" className="button second" onClick={() => setConfirming(true)}>Take off sale</button>}
@@ -76,7 +76,13 @@ export function BookEditor() {
   const [message, setMessage] = useState('');
   const status = useRef<HTMLParagraphElement>(null);
   const searches = useRef(0);
-  const show = (next: typeof open) => { searches.current++; setOpen(next); setMessage(''); };
+  const show = (next: typeof open, books?: BookRecord[]) => {
+    if (next !== open && !mayCloseForm()) return;
+    searches.current++;
+    if (books) setFound(books);
+    setOpen(next);
+    setMessage('');
+  };
   const onSearch = async (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     const text = `${new FormData(event.currentTarget).get('book')}`.trim();
@@ -84,8 +90,7 @@ export function BookEditor() {
     const books = await find(text).catch(errorMessage);
     if (search !== searches.current) return;
     if (typeof books === 'string') return setMessage(books);
-    setFound(books);
-    show(books.find(({ id }) => books.length === 1 || id === text)?.id);
+    show(books.find(({ id }) => books.length === 1 || id === text)?.id, books);
     if (books.length === 0) setMessage(`No book matches “${text}”.`);
   };
   // Closes the form of the book `id`, unless another form has been opened while its request ran.

@@ -51,6 +51,21 @@ function send(book: BookRecord, original: BookRecord) {
   return fetchJson<BookRecord>(`${BOOKS}/${original.id}`, { ...request, method: 'PUT', headers: { ...request.headers, 'If-Match': `"${original.revision}"` } }, SAVE_TIMEOUT_MS);
 }
 
+// Returns true if the open form has no unsaved input, or the operator agrees to discard it.
+export const mayCloseForm = () => !document.querySelector('.book-form[data-unsaved=true]') || confirm('Discard your unsaved changes to this book?');
+
+// Requires a confirmation before a link, a reload or closing the tab discards the input.
+function useLeaveConfirmation(unsaved: boolean) {
+  useEffect(() => {
+    if (!unsaved) return undefined;
+    const listeners = new AbortController();
+    const listening = { capture: true, signal: listeners.signal };
+    addEventListener('beforeunload', (event) => event.preventDefault(), listening);
+    addEventListener('click', (event) => { if ((event.target as Element).closest('a[href^="/"]') && !mayCloseForm()) event.preventDefault(); }, listening);
+    return () => listeners.abort();
+  }, [unsaved]);
+}
+
 // Holds the form's values and saves them. A failed save keeps them.
 function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) {
   const [texts, setTexts] = useState(() => textsOf(original));
@@ -75,12 +90,14 @@ function useBookForm(original: BookRecord, onSaved: (book: BookRecord) => void) 
   const field = (name: FieldName, label: string, more: FieldOptions = {}) => (
     <Field label={label} value={texts[name]} error={failure.errors[name]} onChange={(value) => setTexts((all) => ({ ...all, [name]: value }))} {...more} />
   );
-  return { currency: currencyOf(texts), people, setPeople, failure, saving, save, field };
+  const unsaved = !saving && JSON.stringify([texts, people]) !== JSON.stringify([textsOf(original), original.contributors ?? []]);
+  useLeaveConfirmation(unsaved);
+  return { currency: currencyOf(texts), unsaved, people, setPeople, failure, saving, save, field };
 }
 
 // `children` are further buttons. `onReload` replaces the form with the stored book.
 export function BookForm({ book, onSaved, onReload, children }: { book: BookRecord; onSaved: (book: BookRecord) => void; onReload?: () => void; children: ReactNode }) {
-  const { currency, people, setPeople, failure, saving, save, field } = useBookForm(book, onSaved);
+  const { currency, unsaved, people, setPeople, failure, saving, save, field } = useBookForm(book, onSaved);
   const form = useRef<HTMLFormElement>(null);
   // Not a field: the next barcode that is scanned would be typed into it and saved.
   useEffect(() => form.current?.focus(), []);
@@ -88,7 +105,7 @@ export function BookForm({ book, onSaved, onReload, children }: { book: BookReco
   const adding = book.revision === undefined;
   const lines = { rows: 2, hint: 'One per line.' };
   return (
-    <form ref={form} className="book-form" tabIndex={-1} aria-label={adding ? 'New book' : 'Book'} onSubmit={save}>
+    <form ref={form} className="book-form" data-unsaved={unsaved} tabIndex={-1} aria-label={adding ? 'New book' : 'Book'} onSubmit={save}>
       <Group name="Offer">
         {field('price/minor', currency ? `Price in ${currency}` : 'Price', { inputMode: 'decimal' })}
         {field('price/currency', 'Currency code', { hint: 'Such as EUR or USD.' })}

@@ -38,8 +38,9 @@ function Columns({ report: { columns, fields, read_error, warnings }, mapping, m
           <tr key={i}>
             <td><b><bdi>{name}</bdi></b><span className="soft">{examples.join(' · ')}</span></td>
             <td>
-              <select aria-label={`Field of the column ${name}`} value={mapping.get(name) ?? (field || 'ignore')} onChange={({ target }) => map(name, target.value)}>
-                {[...new Set(['ignore', ...fields, field || 'ignore'])].map((each) => <option key={each} value={each}>{each === 'ignore' ? '(ignored)' : each.replaceAll('_', ' ')}</option>)}
+              <select aria-label={`Field of the column ${name}`} value={mapping.get(name) ?? field} onChange={({ target }) => map(name, target.value)}>
+                <option value="" disabled>(no field)</option>
+                {[...new Set(['ignore', ...fields, field || 'ignore'])].map((each) => <option key={each} value={each}>{each.replaceAll('_', ' ')}</option>)}
               </select>
             </td>
           </tr>

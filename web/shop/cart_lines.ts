@@ -2,11 +2,12 @@
 import { useEffect, useState } from 'react';
 import { Problem, readBook, cachedBook, type Book, type Money } from './api';
 import { useReturnCount } from './cache';
-import { cart, useStore, type Item, type Line } from './storage';
-import { conditionText, money } from './components';
+import { cart, offerOf, useStore, type Item, type Line } from './storage';
+import { conditionText, money, valueName } from './components';
 import { t } from './messages';
 
 const RETRY_MS = 3000;
+const OFFER_CHECK_MS = 5000;
 
 // Returns the total of each line that can be ordered.
 export const total = (lines: Line[]): Money[] => lines.flatMap(({ book, quantity }) => (
@@ -32,16 +33,21 @@ function priceNote({ price }: Item, book: Book): string | undefined {
   return t(difference > 0 ? 'cart.costs_more' : 'cart.costs_less', { amount: money({ ...price, minor: Math.abs(difference) }) });
 }
 
-function conditionNote({ condition }: Item, book: Book): string | undefined {
-  if (!condition || condition === book.condition) return undefined;
-  return t('cart.other_condition', { condition: conditionText(book.condition) || t('cart.condition_new') });
+function offerNotes(item: Item, book: Book) {
+  const now = offerOf(book);
+  const changed = (name: keyof typeof now) => item[name] !== undefined && item[name] !== now[name];
+  return [
+    changed('condition') && t('cart.other_condition', { condition: conditionText(now.condition) || t('cart.condition_new') }),
+    changed('note') && (now.note ? t('cart.other_note', { note: now.note }) : t('cart.note_removed')),
+    changed('binding') && t('cart.other_binding', { binding: valueName('binding', now.binding) || t('binding.other') }),
+  ];
 }
 
 // Describes every difference between the line and what the shopper chose; '' if there is none.
 export function noteOf(line: Line): string {
   const { item, book, most } = line;
   if (most === 0) return t(book ? 'cart.sold_out' : 'cart.not_sold');
-  return [quantityNote(line), book && priceNote(item, book), book && conditionNote(item, book)].filter(Boolean).join(' ');
+  return [quantityNote(line), ...book ? [priceNote(item, book), ...offerNotes(item, book)] : []].filter(Boolean).join(' ');
 }
 
 // ---- Lines ----
@@ -55,9 +61,20 @@ function lineOf(item: Item, book?: Lookup): Line {
   return { item, book, quantity: Math.min(item.quantity, most), most };
 }
 
-// Returns undefined if the request failed. Only a 404 shows that the book is gone: other statuses can
+// Returns undefined if the request failed. Only a 404 shows that the book was deleted: other statuses can
 // come from a proxy.
 const lookUp = (id: string): Promise<Lookup | undefined> => readBook(id).catch((error) => (error instanceof Problem && error.status === 404 ? 'removed' : undefined));
+
+// Fetches the ordered books again and returns true if an offer differs from the one shown. The server
+// checks only price and stock. A failed or slow lookup does not prevent the order.
+export async function hasChangedOffer(lines: Line[]): Promise<boolean> {
+  const timeout = new Promise<undefined>((resolve) => { setTimeout(resolve, OFFER_CHECK_MS); });
+  const changes = await Promise.all(lines.map(async ({ item, book, quantity }) => {
+    const now = quantity > 0 && await Promise.race([lookUp(item.book_id), timeout]);
+    return book && typeof now === 'object' && JSON.stringify(offerOf(now)) !== JSON.stringify(offerOf(book));
+  }));
+  return changes.includes(true);
+}
 
 // Returns the cart's lines and retries failed lookups. `ready` is true once every book has been
 // fetched, `offline` is true while fetching fails, and `refresh` fetches the books again, as does a

@@ -6,7 +6,7 @@ import { digitsOf } from './digits';
 import { Address, Field, useForm, type Form } from './form';
 import type { Line, SubmitAttempt } from './storage';
 import { noteOf, titleOf, total, useLines } from './cart_lines';
-import { Covers, Title, UsedCopy, money, formatSum } from './components';
+import { Covers, Title, money, formatSum, offerText } from './components';
 import { rich, t } from './messages';
 import { Link, useTitle } from '../shared/router';
 import { fieldsNotice, notice } from './problems';
@@ -19,9 +19,10 @@ const LineTitle = ({ line }: { line: Line }) => <Title title={titleOf(line)} lan
 function SummaryLine({ line }: { line: Line }) {
   const { book, quantity } = line;
   if (!quantity) return <li><p><s><LineTitle line={line} /></s></p><p className="number">{t('checkout.not_included')}</p></li>;
+  const offer = book && [offerText(book), book.condition_note].filter(Boolean).join(' · ');
   return (
     <li>
-      <p><LineTitle line={line} />{quantity > 1 && <span className="soft"> × {quantity}</span>}<UsedCopy condition={book?.condition} /></p>
+      <p><LineTitle line={line} />{quantity > 1 && <span className="soft"> × {quantity}</span>}{offer && <span className="used-copy small soft"> {offer}</span>}</p>
       <p className="number">{book && money({ ...book.price, minor: book.price.minor * quantity })}</p>
     </li>
   );
@@ -144,7 +145,7 @@ export function Checkout() {
   const { ready, offline } = cartLines;
   const form = useForm({ [`${SHIPPING}/country`]: defaultCountry(), [`${BILLING}/country`]: defaultCountry() });
   const element = useRef<HTMLFormElement>(null);
-  const { currentNotice = offline ? notice('offline') : undefined, attempt, isOwnAttempt, bought, earlier, submit, stop } = usePurchase(element, form, cartLines);
+  const { currentNotice = offline ? notice('offline') : undefined, attempt, isOwnAttempt, bought, earlier, preparing, submit, stop } = usePurchase(element, form, cartLines);
   const { lines } = attempt ?? cartLines;
   const submitting = attempt !== undefined;
   const progressLabel = t(attempt?.stop ? 'checkout.checking' : 'checkout.placing');
@@ -162,11 +163,11 @@ export function Checkout() {
     <Page>
       <Summary lines={lines} />
       <form ref={element} noValidate onSubmit={(event) => { event.preventDefault(); submit(); }}>
-        <DeliveryFields form={form} locked={submitting} />
-        <PaymentFields form={form} locked={submitting} />
+        <DeliveryFields form={form} locked={submitting || preparing} />
+        <PaymentFields form={form} locked={submitting || preparing} />
         {currentNotice && <NoticeBox currentNotice={currentNotice} invalidCount={Object.keys(form.fieldErrors).length} lines={lines} />}
         <Changes lines={lines} cartChanged={!submitting && contents !== contentsAtMount} />
-        <button className="button" aria-disabled={submitting || !ready}>{submitting ? progressLabel : t('checkout.buy', { total: formatSum(total(lines)) })}</button>
+        <button className="button" aria-disabled={submitting || preparing || !ready}>{submitting ? progressLabel : t('checkout.buy', { total: formatSum(total(lines)) })}</button>
         <StopTrying stop={stop} />
         <p className="small soft">{t('checkout.charge_note')}</p>
       </form>

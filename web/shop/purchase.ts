@@ -4,7 +4,7 @@ import type { FieldError } from './api';
 import { runAttempt, isSending, newLease } from './submit_attempt';
 import { currentValues, type Form, type Values } from './form';
 import { cart, store, attempts, useStore, type Item, type Line, type SubmitAttempt, type Rejection } from './storage';
-import { titleOf, type useLines } from './cart_lines';
+import { hasChangedOffer, titleOf, type useLines } from './cart_lines';
 import { t } from './messages';
 import { navigate } from '../shared/router';
 import { fieldsNotice, itemMessage, notice, type Notice } from './problems';
@@ -99,12 +99,14 @@ function pendingNotice(attempt: SubmitAttempt, own: { id?: string; lastCode?: st
 // - `attempt`: the unresolved attempt of any tab; `isOwnAttempt` if this page started it.
 // - `bought`: the order placed for this cart; `earlier` if an earlier request created it.
 // - `currentNotice`: the notice to show, if any.
+// - `preparing`: the books are being checked before an attempt.
 // - `submit`, and `stop` while the attempt can be stopped.
 export function usePurchase(element: FormElement, form: Form, { lines, ready, refresh }: ReturnType<typeof useLines>) {
   const { cart: storedCart, placed } = useStore();
   const { press: attempt, untold } = storedCart ?? {};
   const { currentNotice, showRejection, clearNotice } = useRejection(element, form, refresh);
   const own = useOwnAttempt();
+  const [preparing, setPreparing] = useState(false);
   // Placed while this page was loading.
   const unseenOrder = storedCart ? undefined : placed.find(({ unseen }) => unseen);
   const [pendingAtMount] = useState(Boolean(attempt ?? unseenOrder));
@@ -119,22 +121,32 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
   useLayoutEffect(() => { if (untold) showRejection(untold.press === own.id ? untold : withoutFields(untold), own.lines); }, [untold?.press]);
   useEffect(() => cart.clearRejection, []);
 
-  function submit() {
+  // Returns undefined during an attempt, and if another tab has changed the cart since this page was
+  // rendered.
+  function keyToSubmit() {
     const current = store.read().cart;
-    // Ignores the second click of a double click, and a cart that another tab has changed since this
-    // page was rendered.
-    if (!current || current.press || contentsOf(current.items) !== contentsOf(lines.map(({ item }) => item))) return;
-    if (!ready || !element.current) return;
+    return current && !current.press && contentsOf(current.items) === contentsOf(lines.map(({ item }) => item)) ? current.key : undefined;
+  }
+
+  async function submit() {
+    if (preparing || !keyToSubmit() || !ready || !element.current) return;
     const values = currentValues(form, element.current);
     const errors = validateLocally(element.current.elements, values);
     if (errors.length) return showRejection({ code: 'validation_failed', errors }, [], values);
     element.current.querySelector('button')?.focus();  // A disabled field would lose the focus.
-    own.begin(current.key, values, lines);
+    setPreparing(true);
+    const changed = await hasChangedOffer(lines);
+    setPreparing(false);
+    const cartKey = keyToSubmit();
+    if (!cartKey || !element.current) return;
+    if (!changed) return own.begin(cartKey, values, lines);
+    refresh();
+    showRejection({ code: 'offer_changed', errors: [] });
   }
 
   const waitNotice = attempt && pendingNotice(attempt, own);
   return {
-    submit, attempt, bought, earlier,
+    submit, preparing, attempt, bought, earlier,
     currentNotice: attempt ? waitNotice : currentNotice,
     isOwnAttempt: attempt?.id === own.id,
     stop: waitNotice && isSending(attempt) ? () => attempts.stop(attempt.id, 'stopped') : undefined,

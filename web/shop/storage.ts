@@ -11,7 +11,7 @@ export interface Item {
   book_id: string;
   quantity: number;
   // The book as it was when it was added.
-  title?: string; price?: Money; condition?: Book['condition'];
+  title?: string; price?: Money; condition?: Book['condition']; note?: string; binding?: Book['binding'];
   wanted?: number;  // The quantity that the shopper typed, if it exceeded the limit.
   reducedTo?: number;  // The lowest quantity that a page showed for lack of stock.
 }
@@ -174,6 +174,9 @@ function withItems(cart: StoredCart | undefined, items: Item[]): StoredCart | un
   return { ...cart, key: cart?.key ?? newKey(), items: remaining, press: cart?.press && { stop: 'cart_changed', ...cart.press } };
 }
 
+// Returns what describes the copy for sale. No member is undefined, which in an item means unknown.
+export const offerOf = ({ condition, condition_note: note = '', binding = 'other' }: Book) => ({ condition, note, binding });
+
 // The sum may exceed QUANTITY_MAX. The cart page then reduces it, with a note.
 const withItem = (items: Item[], addition: Item) => {
   const existing = items.find((item) => item.book_id === addition.book_id);
@@ -188,7 +191,7 @@ export const cart = {
   items: () => read().cart?.items ?? [],
   key: () => read().cart?.key,
   set: (items: Item[]) => change((state) => ({ ...state, cart: withItems(state.cart, items) })),
-  add: ({ id, title, price, condition }: Book) => cart.set(withItem(cart.items(), { book_id: id, quantity: 1, title, price, condition })),
+  add: (book: Book) => cart.set(withItem(cart.items(), { book_id: book.id, quantity: 1, title: book.title, price: book.price, ...offerOf(book) })),
   putBack: (items: Item[]) => cart.set(items.reduce(withItem, cart.items())),
   // Does not stop an attempt, because the shopper's choice is unchanged.
   noteReduction: (id: string, reducedTo: number) => changeCart((current) => (

@@ -22,7 +22,8 @@ PUBLIC_URL = "https://example.com/shop"
 @pytest.fixture(scope="module")
 def shop():
     for platform in temporary_platform():
-        platform.up("--executors", 1, "--shop-name", NAME, "--public-url", PUBLIC_URL + "/")
+        summary = platform.up("--executors", 1, "--shop-name", NAME, "--public-url", PUBLIC_URL + "/")
+        assert re.search(r"console +http://\S+:\d+/shop/console ", summary), summary
         yield platform
 
 

@@ -14,17 +14,17 @@ absl::Status damaged_archive(const std::string& detail) {
 
 }  // namespace
 
-Archive::Archive(zip* archive, size_t unpacked_bytes_max)
-    : archive_(archive, &zip_discard), bytes_left_(unpacked_bytes_max) {}
+Archive::Archive(zip* archive, size_t uncompressed_bytes_max)
+    : archive_(archive, &zip_discard), bytes_left_(uncompressed_bytes_max) {}
 
-absl::StatusOr<Archive> Archive::open(std::string_view file, size_t unpacked_bytes_max) {
+absl::StatusOr<Archive> Archive::open(std::string_view file, size_t uncompressed_bytes_max) {
   zip_error_t error;
   zip_error_init(&error);
   zip_source_t* source = zip_source_buffer_create(file.data(), file.size(), 0, &error);
   zip_t* archive = source == nullptr ? nullptr : zip_open_from_source(source, ZIP_RDONLY, &error);
   const std::string reason = zip_error_strerror(&error);
   zip_error_fini(&error);
-  if (archive != nullptr) return Archive(archive, unpacked_bytes_max);
+  if (archive != nullptr) return Archive(archive, uncompressed_bytes_max);
   zip_source_free(source);
   return damaged_archive(reason);
 }
@@ -45,7 +45,8 @@ absl::Status Archive::read(const std::string& part, std::vector<std::string> nam
     if (read < 0) return damaged_archive(zip_file_strerror(file.get()));
     const auto size = static_cast<size_t>(read);
     if (size > bytes_left_)
-      return absl::InvalidArgumentError("the workbook is too large when unpacked; save it as CSV");
+      return absl::InvalidArgumentError(
+          "the workbook is too large when decompressed; save it as CSV");
     bytes_left_ -= size;
     last = size == 0;
     if (const absl::Status status = reader.feed({buffer.data(), size}, last); !status.ok())

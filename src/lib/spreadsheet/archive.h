@@ -17,8 +17,8 @@ namespace bookstore::spreadsheet {
 // The XML parts of a ZIP archive in memory. All errors are InvalidArgument. Not thread-safe.
 class Archive {
  public:
-  // `file` must outlive the archive. At most `unpacked_bytes_max` are unpacked over all reads.
-  static absl::StatusOr<Archive> open(std::string_view file, size_t unpacked_bytes_max);
+  // `file` must outlive the archive. At most `uncompressed_bytes_max` are extracted in total.
+  static absl::StatusOr<Archive> open(std::string_view file, size_t uncompressed_bytes_max);
 
   bool has(const std::string& part) const;
 
@@ -28,7 +28,7 @@ class Archive {
                     const std::function<absl::Status(const markup::XmlElement&)>& visit);
 
  private:
-  Archive(zip* archive, size_t unpacked_bytes_max);
+  Archive(zip* archive, size_t uncompressed_bytes_max);
 
   std::unique_ptr<zip, void (*)(zip*)> archive_;
   size_t bytes_left_;

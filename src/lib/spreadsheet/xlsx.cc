@@ -71,8 +71,8 @@ class WorkbookReader {
   }
 
  private:
-  // A shared string is copied into every cell that refers to it, so the limit on the unpacked size
-  // does not bound the memory.
+  // A shared string is copied into every cell that refers to it, so the limit on the uncompressed
+  // size does not bound the memory.
   absl::Status account(size_t bytes) {
     if (bytes > bytes_left_)
       return absl::InvalidArgumentError("the workbook has too many values; save it as CSV");

@@ -28,7 +28,7 @@ struct Sheet {
   std::vector<std::vector<bool>> numeric;
 };
 
-// Limit on the memory of all values, and separately on the unpacked size of the archive.
+// Limit on the memory of all values, and separately on the uncompressed size of the archive.
 inline constexpr size_t kWorkbookBytesMax = 512 << 20;
 
 // Returns true if `start`, the first bytes of a file, begin a ZIP archive.

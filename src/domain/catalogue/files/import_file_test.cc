@@ -312,7 +312,7 @@ TEST_F(ImportTest, ProgressIncreasesAndEndsAtTotal) {
   EXPECT_EQ(updates.back().total, 350u);
 }
 
-TEST_F(ImportTest, DoubtfulFileNeitherRemovesNorMixesBooks) {
+TEST_F(ImportTest, PossiblyIncompleteFileNeitherRemovesNorMixesBooks) {
   const std::string header = "id,isbn,title,price,currency,stock\n";
   const ImportReport first = load(header + "a,0261103571,Odes,5,EUR,\nb,,Maps,5,EUR,1\n");
   ASSERT_EQ(first.warnings.count, 1u);

@@ -57,7 +57,8 @@ std::shared_ptr<grpc::Channel> Channel::create() const {
   grpc::ChannelArguments arguments;
   // Client retries instead: it counts attempts, records their events and respects the deadline.
   arguments.SetInt(GRPC_ARG_ENABLE_RETRIES, 0);
-  arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);  // Per-call statistics that are never read.
+  arguments.SetInt(GRPC_ARG_ENABLE_CHANNELZ, 0);    // Per-call statistics that are never read.
+  arguments.SetInt(GRPC_ARG_ENABLE_HTTP_PROXY, 0);  // `https_proxy` is meant for outside hosts.
   arguments.SetInt(GRPC_ARG_INITIAL_RECONNECT_BACKOFF_MS, 50);
   // Despite its name, this argument is the timeout of one connection attempt.
   arguments.SetInt(GRPC_ARG_MIN_RECONNECT_BACKOFF_MS, kClientHandshakeMs);

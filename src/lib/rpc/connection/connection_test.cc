@@ -206,6 +206,17 @@ TEST_F(ConnectionTest, IdleConnectionToStoppedPeerIsClosedAndNextCallUsesNewAddr
   EXPECT_EQ(client_.call_and_wait(fraud::kScoreOrder, {}, options).status(), absl::OkStatus());
 }
 
+TEST_F(ConnectionTest, CallIgnoresProxyVariables) {
+  peer_port = old_.port();
+  setenv("grpc_proxy", "http://127.0.0.1:1", /*overwrite=*/1);  // Takes priority over https_proxy.
+  Client client(
+      {.peer = "fraud", .addresses = {"peer.test:1"}, .transport = plaintext_everywhere()}, clock_,
+      random_);
+  const CallOptions options{.deadline = within(kRecoveryTargetMs), .long_poll = true};
+  EXPECT_EQ(client.call_and_wait(fraud::kScoreOrder, {}, options).status(), absl::OkStatus());
+  unsetenv("grpc_proxy");
+}
+
 TEST_F(ConnectionTest, HangingPeerIsReplacedWithoutCancellingItsCalls) {
   peer_port = old_.port();
   ASSERT_TRUE(recovers());

@@ -20,8 +20,9 @@ libboost1.81-dev|libboost1.83-dev       HTTP (Beast) and JSON
 zlib1g-dev                              compresses HTTP responses
 libexpat1-dev                           parses the XML of ONIX feeds and workbooks
 libgumbo-dev                            converts HTML descriptions to text
+libcmark-dev                            converts the legal pages from Markdown
 libzip-dev                              unpacks .xlsx workbooks
-libcurl4-openssl-dev                    downloads cover images and exports traces
+libcurl4-openssl-dev                    calls Stripe, downloads cover images and exports traces
 libpq-dev                               PostgreSQL client library
 postgresql-15|postgresql-17             the database
 libxxhash-dev                           checksums of the Raft log

@@ -29,6 +29,9 @@
   X(kKeyTransfer, "key_transfer", "orchestrator", "key moved from an unsold order to a new one") \
   X(kGiveUp, "give_up", "orchestrator", "order rejected, as no executor accepted it")            \
   X(kReview, "review", "orchestrator", "manual review decision")                                 \
+  X(kPaymentLease, "payment_lease", "orchestrator", "lease of an order that awaits payment")     \
+  X(kPaymentDue, "payment_due", "orchestrator", "order marked as due after a webhook")           \
+  X(kPaymentOutcome, "payment_outcome", "orchestrator", "order leaves awaiting_payment")         \
   X(kTakeOver, "take_over", "orchestrator", "new attempt and lease of a submitting order")       \
   X(kSubmit, "submit", "orchestrator",                                                           \
     "no local write; the RPC that transfers the order to the executor")                          \
@@ -39,6 +42,10 @@
   X(kVault, "vault", "payment", "vault row of a tokenised card")                                 \
   X(kVaultSweep, "vault_sweep", "payment", "deletion of a finished order's vault row")           \
   X(kAuthoriseIntent, "authorise_intent", "payment", "row preparing, intent to authorise")       \
+  X(kCreatePaymentIntent, "create_payment_intent", "payment", "PaymentIntent at the provider")   \
+  X(kPaymentIntentId, "payment_intent_id", "payment", "id of the PaymentIntent in the row")      \
+  X(kConfirm, "confirm", "payment", "confirmation of the PaymentIntent at the provider")         \
+  X(kSweepIntent, "sweep_intent", "payment", "row aborting, as its order ended unsold")          \
   X(kAuthorise, "authorise", "payment", "authorisation at the provider")                         \
   X(kAuthorised, "authorised", "payment", "row prepared or refused, per the provider")           \
   X(kCaptureIntent, "capture_intent", "payment", "row committing, intent to capture")            \

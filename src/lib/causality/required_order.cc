@@ -52,9 +52,11 @@ constexpr std::array<Rule, 13> kRules = {{
     {"executor", "decide ABORT", "payment", "recv Abort"},
 }};
 
-constexpr std::string_view kOutcomes[] = {"submitting", "in_review", "rejected"};
-constexpr std::string_view kChecks[] = {"Init",       "CheckBilling", "CheckCard",
-                                        "ScoreOrder", "Tokenise",     "Suggest"};
+constexpr std::string_view kOutcomes[] = {"submitting", "awaiting_payment", "in_review",
+                                          "rejected"};
+constexpr std::string_view kChecks[] = {
+    "Init",    "CheckBilling",         "CheckCard", "ScoreOrder", "Tokenise",
+    "Suggest", "RegisterPaymentMethod"};
 
 class OrderValidator {
  public:
@@ -62,6 +64,7 @@ class OrderValidator {
 
   std::vector<std::string> run() {
     for (const Rule& rule : kRules) check(rule);
+    check_card_facts();
     check_outcome();
     return std::move(violations_);
   }
@@ -93,6 +96,17 @@ class OrderValidator {
               failed.text.starts_with("Init failed") || failed.text.ends_with("spared")) &&
              happens_before(failed, then);
     });
+  }
+
+  // If the card is a payment method, its facts must be known before any checker is called.
+  void check_card_facts() {
+    for (const Event& facts : events_) {
+      if (!matches(facts, "orchestrator", "recv RegisterPaymentMethod reply")) continue;
+      for (const Event& init : events_) {
+        if (init.host == facts.host && init.text == "send Init" && !happens_before(facts, init))
+          add_violation(init, facts.text);
+      }
+    }
   }
 
   bool is_outcome(const Event& event) const {

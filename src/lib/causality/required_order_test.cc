@@ -41,6 +41,23 @@ TEST_F(RequiredOrder, AcceptsValidCheckout) {
   EXPECT_EQ(violations(), std::vector<std::string>());
 }
 
+TEST_F(RequiredOrder, AwaitingPaymentIsTheOutcomeThatCleanUpFollows) {
+  call(payment_, "RegisterPaymentMethod");
+  call(verification_, "Init");
+  orchestrator_.local("awaiting_payment");
+  call(verification_, "Seal");
+  orchestrator_.local("submitting");
+  EXPECT_EQ(violations(), std::vector<std::string>());
+}
+
+TEST_F(RequiredOrder, DetectsCheckBeforeCardFacts) {
+  call(fraud_, "Init");
+  call(payment_, "RegisterPaymentMethod");
+  EXPECT_EQ(violations(),
+            std::vector<std::string>{
+                "orchestrator-1: 'send Init' is not after 'recv RegisterPaymentMethod reply'"});
+}
+
 TEST_F(RequiredOrder, DetectsCardCheckWithoutBillingCheck) {
   call(verification_, "Init");
   const VectorClock early = orchestrator_.send("send CheckCard");

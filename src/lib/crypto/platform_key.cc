@@ -71,23 +71,6 @@ absl::Status check_owner_and_mode(int fd, const std::filesystem::path& file) {
   return absl::OkStatus();
 }
 
-absl::StatusOr<Secret> read_key_text(const std::filesystem::path& file) {
-  const File in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
-  if (!in.is_open()) return file_error(file, strerror(errno));
-  BOOKSTORE_RETURN_IF_ERROR(check_owner_and_mode(in.fd(), file));
-  std::string text(kKeyFileBytesMax, '\0');  // A longer file is cut off and fails to parse.
-  size_t size = 0;
-  while (size < text.size()) {
-    const ssize_t bytes_read = read(in.fd(), text.data() + size, text.size() - size);
-    if (bytes_read < 0 && errno == EINTR) continue;
-    if (bytes_read < 0) return file_error(file, strerror(errno));
-    if (bytes_read == 0) break;
-    size += static_cast<size_t>(bytes_read);
-  }
-  text.resize(size);
-  return Secret(std::move(text));
-}
-
 std::optional<Secret> parse_hex(std::string_view text, size_t bytes) {
   if (text.size() != 2 * bytes) return std::nullopt;
   std::string key;
@@ -108,6 +91,23 @@ constexpr char kMalformedKey[] =
     "must contain exactly 64 hex digits, or the complete text that './bookstore keys' wrote";
 
 }  // namespace
+
+absl::StatusOr<Secret> read_key_text(const std::filesystem::path& file) {
+  const File in(::open(file.c_str(), O_RDONLY | O_CLOEXEC));
+  if (!in.is_open()) return file_error(file, strerror(errno));
+  BOOKSTORE_RETURN_IF_ERROR(check_owner_and_mode(in.fd(), file));
+  std::string text(kKeyFileBytesMax, '\0');  // A longer file is cut off and fails to parse.
+  size_t size = 0;
+  while (size < text.size()) {
+    const ssize_t bytes_read = read(in.fd(), text.data() + size, text.size() - size);
+    if (bytes_read < 0 && errno == EINTR) continue;
+    if (bytes_read < 0) return file_error(file, strerror(errno));
+    if (bytes_read == 0) break;
+    size += static_cast<size_t>(bytes_read);
+  }
+  text.resize(size);
+  return Secret(std::move(text));
+}
 
 bool is_private_file(uid_t owner, mode_t mode) {
   return (mode & (owner == 0 ? 037 : 077)) == 0;

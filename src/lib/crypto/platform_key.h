@@ -86,6 +86,10 @@ absl::StatusOr<PlatformKey> load_platform_key_file(const std::filesystem::path& 
 // returns OK. Returns FAILED_PRECONDITION if it cannot be written. Concurrent calls are safe.
 absl::Status create_key_file(const std::filesystem::path& file);
 
+// Returns the first 4,096 bytes of a file that holds a secret. Applies the same file checks as
+// load_platform_key_file().
+absl::StatusOr<Secret> read_key_text(const std::filesystem::path& file);
+
 // Loads a single key of 64 hex digits, such as the fraud key. Applies the same file checks as
 // load_platform_key_file().
 absl::StatusOr<Secret> load_key_file(const std::filesystem::path& file);

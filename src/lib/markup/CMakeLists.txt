@@ -1,8 +1,8 @@
-# XML and HTML from untrusted files.
+# XML, HTML and Markdown from untrusted files.
 bookstore_library(NAME markup LAYER 1
-  HDRS html_text.h xml.h
-  SRCS html_text.cc xml.cc
+  HDRS html_text.h markdown.h xml.h
+  SRCS html_text.cc markdown.cc xml.cc
   DEPS base
-  EXTERNAL absl expat gumbo)
+  EXTERNAL absl cmark expat gumbo)
 
-bookstore_test(NAME markup_test LABELS fast pure DEPS markup SRCS html_text_test.cc xml_test.cc)
+bookstore_test(NAME markup_test LABELS fast pure DEPS markup SRCS html_text_test.cc markdown_test.cc xml_test.cc)

@@ -10,24 +10,32 @@ namespace {
 
 constexpr base::DurationMs kFilePollMs = 200;
 
-using Paths = std::vector<std::filesystem::path>;
-using Contents = std::vector<std::string>;  // an empty string for an unreadable file
+}  // namespace
 
-Contents contents_of(const Paths& files) {
+FileWatch::Contents FileWatch::contents_of(const Paths& files) {
   Contents contents;
-  for (const auto& file : files) contents.push_back(base::read_file(file).value_or(""));
+  for (const auto& file : files) {
+    auto text = base::read_file(file);
+    contents.push_back(text.ok() ? std::optional(*std::move(text)) : std::nullopt);
+  }
   return contents;
 }
 
-}  // namespace
-
 FileWatch::FileWatch(Paths files, std::function<void()> changed) {
   std::erase_if(files, [](const auto& file) { return file.empty(); });
-  if (files.empty()) return;
-  const Contents initial = contents_of(files);
-  auto poll = [files, changed, last = initial, reported = initial](std::stop_token) mutable {
+  if (!files.empty()) start([files] { return files; }, contents_of(files), std::move(changed));
+}
+
+FileWatch::FileWatch(std::function<Paths()> list_files, std::function<void()> changed) {
+  start(std::move(list_files), {}, std::move(changed));
+}
+
+void FileWatch::start(std::function<Paths()> list_files, const Contents& initial,
+                      std::function<void()> changed) {
+  auto poll = [list_files = std::move(list_files), changed = std::move(changed), last = initial,
+               reported = initial](std::stop_token) mutable {
     // Editors write several times in a row, so a change counts only after two identical reads.
-    const Contents before = std::exchange(last, contents_of(files));
+    const Contents before = std::exchange(last, contents_of(list_files()));
     if (last == before && last != reported) {
       reported = last;
       changed();

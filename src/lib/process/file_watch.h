@@ -2,6 +2,8 @@
 
 #include <filesystem>
 #include <functional>
+#include <optional>
+#include <string>
 #include <vector>
 
 #include "base/concurrency/periodic_task.h"
@@ -13,12 +15,22 @@ namespace bookstore::process {
 // misses changes behind a symbolic link (a Kubernetes ConfigMap) or on another host.
 class FileWatch {
  public:
+  using Paths = std::vector<std::filesystem::path>;
+
   // Calls `changed` on the polling thread, with no lock held, once per burst of writes. The
-  // destructor waits for a running call. Ignores empty paths, and treats an unreadable file as
-  // empty.
-  FileWatch(std::vector<std::filesystem::path> files, std::function<void()> changed);
+  // destructor waits for a running call. Ignores empty paths.
+  FileWatch(Paths files, std::function<void()> changed);
+  // Watches the files that `list_files` returns, which is called on the polling thread. The first
+  // read counts as a change, so that no write since the caller's own read is missed.
+  FileWatch(std::function<Paths()> list_files, std::function<void()> changed);
 
  private:
+  using Contents = std::vector<std::optional<std::string>>;  // nullopt for an unreadable file
+
+  static Contents contents_of(const Paths& files);
+  void start(std::function<Paths()> list_files, const Contents& initial,
+             std::function<void()> changed);
+
   base::PeriodicTask task_;
 };
 

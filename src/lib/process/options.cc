@@ -46,9 +46,11 @@ CLI::Validator check(std::function<std::string(const std::string&)> error_of) {
   return CLI::Validator([error_of](std::string& text) { return error_of(text); }, "");
 }
 
-// Matches both forms of a connection string: postgresql://user:secret@host and key=value.
+// Matches both forms of a connection string: postgresql://user:secret@host and key=value. Also
+// matches a Stripe secret that was given in place of a file name or a publishable key.
 bool may_contain_secret(const std::string& value) {
-  return value.find_first_of("@=") != std::string::npos;
+  return value.find_first_of("@=") != std::string::npos || value.starts_with("sk_") ||
+         value.starts_with("rk_") || value.starts_with("whsec_");
 }
 
 }  // namespace

@@ -63,6 +63,11 @@ TEST_F(OptionsTest, SummaryOmitsSecretsAndDefaults) {
   EXPECT_EQ(options_.summary(), "--database … --threads=8 --loud=true");
 }
 
+TEST_F(OptionsTest, SummaryOmitsAMisplacedStripeKey) {
+  ASSERT_EQ(parse({"--database", "sk_live_123"}), std::nullopt);
+  EXPECT_EQ(options_.summary(), "--database …");
+}
+
 TEST_F(OptionsTest, ParsesEveryOptionType) {
   EXPECT_EQ(parse({"--database", "postgresql:///x", "--threads=8", "--loud", "--listen", "[::1]:0",
                    "--executor", "a:1,b:2", "--drain", "2s", "--log-level", "debug"}),

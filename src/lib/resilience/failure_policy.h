@@ -64,6 +64,9 @@ struct FailurePolicy {
   // Largest order amount, inclusive, that kAcceptSmall accepts, in minor currency units (cents).
   // The key in the policy file is "small_minor".
   int64_t small_order_max_minor = 5'000;
+  // Timeout of RegisterPaymentMethod, which waits for the payment provider. It replaces the
+  // deadline of payment's checkout calls, and a checkout may take this much longer.
+  base::DurationMs payment_method_deadline_ms = 2'000;
   // For display only; each entry of `calls` has its own copy.
   CircuitBreaker::Config common_breaker = {};
 

@@ -50,6 +50,9 @@ constexpr Number<CallPolicy> kCallNumbers[] = {
 constexpr Number<CallPolicy> kHedge{"hedge_after_ms", &CallPolicy::hedge_after_ms, 0, 60'000};
 constexpr Number<FailurePolicy> kSmall{"small_minor", &FailurePolicy::small_order_max_minor, 0,
                                        int64_t{1} << 40};
+// At most the time by which an order's lease outlasts its checkout.
+constexpr Number<FailurePolicy> kPaymentMethodDeadline{
+    "payment_method_deadline_ms", &FailurePolicy::payment_method_deadline_ms, 100, 3'000};
 
 struct Choice {
   std::string_view name;
@@ -73,6 +76,9 @@ struct CallSpec {
   TrafficClass traffic_class;
   std::span<const Choice> fallbacks;  // Empty if no order depends on the call.
 
+  bool registers_payment_methods() const {
+    return target == "payment" && traffic_class == TrafficClass::kCheckout;
+  }
   // Only these calls are safe to run twice concurrently.
   bool may_hedge() const {
     return target == "suggestions" && traffic_class != TrafficClass::kBackground;
@@ -199,6 +205,8 @@ absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
     BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, Fields::of(own, fields.at("breaker")));
     BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/false, call.breaker));
   }
+  if (spec.registers_payment_methods())
+    BOOKSTORE_RETURN_IF_ERROR(fields.number(kPaymentMethodDeadline, policy, /*required=*/false));
   if (spec.fallbacks.data() == kFraudFallbacks) {
     BOOKSTORE_RETURN_IF_ERROR(
         fields.choice("without_it", spec.fallbacks, policy.fraud_fallback, /*required=*/true));
@@ -310,6 +318,8 @@ json::Object to_json(const FailurePolicy& policy) {
     }
     write_numbers<CallPolicy>(kCallNumbers, call, object);
     if (spec.may_hedge()) object[kHedge.name] = call.hedge_after_ms;
+    if (spec.registers_payment_methods())
+      object[kPaymentMethodDeadline.name] = policy.payment_method_deadline_ms;
     object["breaker"] = breaker_json(call.breaker);
     json::Value& target = calls[spec.target];
     if (target.is_null()) target = json::Object();

@@ -96,6 +96,13 @@ TEST(PolicyFile, AllowsHedgingOnlyForSuggestionsWithinDeadline) {
             "be hedged");
 }
 
+TEST(PolicyFile, PaymentMethodDeadlineIsOptionalAndOnlyForPaymentsCheckout) {
+  EXPECT_EQ(built_in_failure_policy().payment_method_deadline_ms, 2'000);
+  const auto longer = policy_with("/calls/payment/checkout/payment_method_deadline_ms", 2'500);
+  EXPECT_EQ(parse_failure_policy(longer)->payment_method_deadline_ms, 2'500);
+  EXPECT_NE(parse_error(policy_with("/calls/fraud/checkout/payment_method_deadline_ms", 500)), "");
+}
+
 TEST(PolicyFile, JsonIncludesCommonBreakerSettings) {
   const json::Value shown = to_json(*parse_failure_policy(policy_with("/breaker/calls_min", 7)));
   EXPECT_EQ(shown.at_pointer("/breaker/calls_min").as_int64(), 7);

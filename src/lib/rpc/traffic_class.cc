@@ -28,6 +28,8 @@ constexpr TrafficClassRule kTrafficClassRules[] = {
      TrafficClass::kBackground},
     {contracts::suggestions::kService, "", TrafficClass::kBrowse},
     {contracts::payment::kService, contracts::payment::kTokenise.name, TrafficClass::kCheckout},
+    {contracts::payment::kService, contracts::payment::kRegisterPaymentMethod.name,
+     TrafficClass::kCheckout},
     {contracts::payment::kService, "", TrafficClass::kExecution},
     {contracts::inventory::kService, "", TrafficClass::kExecution},
     {contracts::executor::kService, contracts::executor::kSubmit.name, TrafficClass::kCheckout},

@@ -6,13 +6,15 @@
 #include <string_view>
 
 #include "absl/status/status.h"
-#include "orchestrator/limits/token_buckets.h"
+#include "resilience/token_buckets.h"
 
 namespace bookstore::process {
 class Process;
 }
 
 namespace bookstore::orchestrator {
+
+using resilience::Rate;
 
 // The kinds of request for which each client has a token bucket. Indexes kRateLimits.
 enum RequestKind : size_t {

@@ -15,6 +15,7 @@
 #include "orchestrator/limits/request_slots.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/middleware/request_headers.h"
+#include "orchestrator/payments_api/webhook_route.h"
 #include "telemetry/throttle.h"
 
 namespace bookstore::orchestrator {
@@ -114,7 +115,8 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
 
   void handle(const RoutePtr& route, ExchangePtr exchange) {
     const http::Request& request = exchange->request();
-    if (is_operator(context_, request)) return route->handler(std::move(exchange));
+    if (is_operator(context_, request) || is_from_stripe(context_, request))
+      return route->handler(std::move(exchange));
     const Client client = identify(request);
     if (client && has_invalid_credential(*route, request) &&
         !take_tokens(*client, kFailedAuthentication, *exchange))
@@ -246,7 +248,7 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
   std::string hash_key_;
   std::map<std::string_view, telemetry::Counter*> limited_;  // By the name of the limit.
   mutable std::mutex mutex_;                                 // Guards the members below.
-  std::vector<TokenBuckets> buckets_;                        // By RequestKind.
+  std::vector<resilience::TokenBuckets> buckets_;            // By RequestKind.
   RequestSlots slots_;
 };
 

@@ -17,8 +17,8 @@ namespace bookstore::orchestrator {
 // - If only the reserved connections are left, a request gets 503 `overloaded`.
 //
 // A client is an IPv4 address or an IPv6 /64 network. Loopback addresses are exempt from the limits
-// per client, and operators from all limits. `context` and `metrics` must outlive the router's
-// server.
+// per client, and operators and Stripe's signed webhook calls from all limits. `context` and
+// `metrics` must outlive the router's server.
 void add_request_limits(http::Router& router, const RouteContext& context,
                         telemetry::Registry& metrics);
 

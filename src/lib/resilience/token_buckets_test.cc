@@ -1,10 +1,10 @@
-#include "orchestrator/limits/token_buckets.h"
+#include "resilience/token_buckets.h"
 
 #include <gtest/gtest.h>
 
 #include "base/random.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::resilience {
 namespace {
 
 TEST(TokenBuckets, AllowsBurstAndThenTheRate) {
@@ -21,6 +21,26 @@ TEST(TokenBuckets, IdleClientSavesAtMostTheBurst) {
   EXPECT_EQ(buckets.take(1, 1, 0), 0);
   EXPECT_EQ(buckets.take(1, 100, 3'600'000), 0) << "a cost above the burst empties the bucket";
   EXPECT_EQ(buckets.take(1, 2, 3'600'000), 2'000);
+}
+
+TEST(TokenBuckets, ChargeLeavesADebtOfAtMostItsTokens) {
+  TokenBuckets buckets({.per_minute = 60, .burst = 3});
+  buckets.charge(1, 2, 0);
+  EXPECT_EQ(buckets.wait_ms(1, 0), 0);
+  buckets.charge(1, 5, 0);
+  EXPECT_EQ(buckets.wait_ms(1, 0), 5'000);
+  buckets.charge(1, 5, 0);
+  EXPECT_EQ(buckets.wait_ms(1, 0), 6'000);
+}
+
+TEST(TokenBuckets, ChargesThatFillTheTableDoNotMakeANewClientWait) {
+  TokenBuckets buckets({.per_minute = 60, .burst = 3});
+  for (uint64_t client = 1; client <= 2 * TokenBuckets::kBuckets; ++client)
+    buckets.charge(client, 3, 0);
+  const uint64_t newcomer = 3 * TokenBuckets::kBuckets;
+  EXPECT_EQ(buckets.wait_ms(newcomer, 0), 0);
+  buckets.charge(newcomer, 1, 0);
+  EXPECT_GT(buckets.wait_ms(newcomer, 0), 0);
 }
 
 TEST(TokenBuckets, RateOfZeroAllowsEverything) {
@@ -48,4 +68,4 @@ TEST(TokenBuckets, MillionClientsAtOnceAreAllAdmitted) {
 }
 
 }  // namespace
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::resilience

@@ -6,7 +6,7 @@
 
 #include "base/clock.h"
 
-namespace bookstore::orchestrator {
+namespace bookstore::resilience {
 
 // The parameters of a token bucket.
 struct Rate {
@@ -32,6 +32,13 @@ class TokenBuckets {
   // that an attacker cannot choose a set.
   base::DurationMs take(uint64_t client, int64_t tokens, base::SteadyMs now_ms);
 
+  // For a limit on failures, whose cost is known only afterwards. wait_ms() returns the time until
+  // the client has a token. It is 0 for a client that is not in the table, so that other clients'
+  // failures cannot block it. charge() takes `tokens` even if the bucket has too few, which leaves
+  // a debt of at most `tokens`.
+  base::DurationMs wait_ms(uint64_t client, base::SteadyMs now_ms) const;
+  void charge(uint64_t client, int64_t tokens, base::SteadyMs now_ms);
+
  private:
   struct Bucket {
     uint64_t client = 0;
@@ -40,8 +47,12 @@ class TokenBuckets {
   static constexpr size_t kBucketsPerSet = 8;
   using Set = std::array<Bucket, kBucketsPerSet>;
 
+  // Returns the client's bucket, or else the one that it would replace.
+  Bucket& bucket_for(uint64_t client);
+  int64_t token_us() const { return 60'000'000 / rate_.per_minute; }
+
   const Rate rate_;
   std::vector<Set> sets_;  // Empty if the limit is disabled.
 };
 
-}  // namespace bookstore::orchestrator
+}  // namespace bookstore::resilience

@@ -1,0 +1,26 @@
+# The settings as values, prices and voucher rules. No I/O.
+bookstore_library(NAME shop_core LAYER 1
+  HDRS payment_provider.h
+       pricing/cart.h pricing/parts.h
+       settings/active_settings.h settings/settings.h
+       vouchers/voucher.h
+  SRCS payment_provider.cc
+       pricing/cart.cc pricing/parts.cc
+       settings/settings.cc
+       vouchers/voucher.cc
+  DEPS base
+  EXTERNAL absl)
+
+bookstore_test(NAME shop_core_test LABELS fast pure DEPS shop_core EXTERNAL rapidcheck
+  SRCS payment_provider_test.cc
+       pricing/cart_test.cc pricing/parts_test.cc
+       settings/settings_test.cc
+       vouchers/voucher_test.cc)
+
+bookstore_library(NAME vouchers LAYER 3
+  HDRS vouchers/voucher_attempts.h vouchers/voucher_store.h
+  SRCS vouchers/voucher_attempts.cc vouchers/voucher_store.cc
+  DEPS base crypto postgres resilience shop_core
+  EXTERNAL absl threads)
+
+bookstore_test(NAME vouchers_test LABELS fast DEPS vouchers SRCS vouchers/voucher_attempts_test.cc)

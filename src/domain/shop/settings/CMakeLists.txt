@@ -1,0 +1,20 @@
+# Reads the settings file. It is apart from shop_core, because it uses the address tables.
+file(GLOB legal_pages CONFIGURE_DEPENDS "${CMAKE_SOURCE_DIR}/data/legal.example/*.md")
+set(BOOKSTORE_EXAMPLE_FILES "")
+foreach(file "${CMAKE_SOURCE_DIR}/data/shop.example.toml" ${legal_pages})
+  set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${file}")
+  file(READ "${file}" text)
+  get_filename_component(name "${file}" NAME)
+  string(REPLACE ".example" "" name "${name}")
+  string(APPEND BOOKSTORE_EXAMPLE_FILES "\n{\"${name}\", R\"example(${text})example\"},")
+endforeach()
+configure_file(example_files.cc.in example_files.cc @ONLY)
+
+bookstore_library(NAME shop_settings LAYER 3
+  HDRS field.h settings_file.h
+  SRCS field.cc settings_file.cc "${CMAKE_CURRENT_BINARY_DIR}/example_files.cc"
+  DEPS base catalogue_core markup shop_core transaction_verification_core
+  EXTERNAL absl toml)
+
+bookstore_test(NAME shop_settings_test LABELS fast pure DEPS shop_settings
+  SRCS settings_file_test.cc)

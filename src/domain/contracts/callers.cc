@@ -33,6 +33,8 @@ constexpr Rule kRules[] = {
     // executors may therefore send them.
     {inventory::kService, "", kExecutors},
     {payment::kService, payment::kTokenise.name, kOrchestrators},
+    {payment::kService, payment::kRegisterPaymentMethod.name, kOrchestrators},
+    {payment::kService, payment::kAuthorise.name, kOrchestrators},
     {payment::kService, payment::kListProviderOperations.name, kOperators},
     {payment::kService, payment::kVoidAuthorisation.name, kOperators},
     {payment::kService, "", kExecutors},

@@ -91,6 +91,9 @@ using namespace ::bookstore::payment::v1;
 inline constexpr char kService[] = "bookstore.payment.v1.Payment";
 // Exchanges card details for a token.
 inline constexpr Method<TokeniseRequest, TokeniseReply> kTokenise{kService, "Tokenise"};
+inline constexpr Method<RegisterPaymentMethodRequest, RegisterPaymentMethodReply>
+    kRegisterPaymentMethod{kService, "RegisterPaymentMethod"};
+inline constexpr Method<AuthoriseRequest, AuthoriseReply> kAuthorise{kService, "Authorise"};
 inline constexpr Method<PrepareRequest, common::ParticipantReply> kPrepare{kService, "Prepare"};
 inline constexpr Method<FinishRequest, common::ParticipantReply> kCommit{kService, "Commit"};
 inline constexpr Method<FinishRequest, common::ParticipantReply> kAbort{kService, "Abort"};

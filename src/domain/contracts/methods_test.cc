@@ -54,6 +54,8 @@ TEST_F(Methods, MatchProtoDescriptors) {
   expect_described(inventory::kCommit);
   expect_described(inventory::kAbort);
   expect_described(payment::kTokenise);
+  expect_described(payment::kRegisterPaymentMethod);
+  expect_described(payment::kAuthorise);
   expect_described(payment::kPrepare);
   expect_described(payment::kCommit);
   expect_described(payment::kAbort);

@@ -7,10 +7,13 @@ namespace {
 
 DecisionContext context_of(Phase phase, const OrderCall& order, const OrderRow& row,
                            const LockedRows& locked) {
-  DecisionContext context{.outcomes = row.outcomes};
+  DecisionContext context{.outcomes = row.outcomes, .uses_intent = row.uses_intent()};
   if (row.state == State::kNone) {
     const auto card = locked.vault.find(order.token);
-    const bool token_valid = card != locked.vault.end() && card->second.order_id == order.order_id;
+    // A payment method has no row here only after a restore. Prepare never authorises one.
+    const bool token_valid =
+        card != locked.vault.end() && card->second.order_id == order.order_id &&
+        !card->second.is_payment_method && card->second.provider == locked.provider;
     if (phase == Phase::kPrepare && !token_valid) context.rejection = "unknown_token";
   } else if (phase == Phase::kPrepare && !row.token.empty()) {
     context.same_payment = row.token == order.token && row.amount == order.amount;
@@ -45,7 +48,8 @@ bool is_stale(uint64_t fence, const LockedRows& locked) {
   return locked.foreign_cluster || fence < locked.highest_fence;
 }
 
-// Appends an intent for each provider step of `action`.
+}  // namespace
+
 void add_intents(const std::string& order_id, ProviderAction action, const base::Money& amount,
                  Writes& writes) {
   const auto add = [&](std::string_view step) {
@@ -57,7 +61,18 @@ void add_intents(const std::string& order_id, ProviderAction action, const base:
   if (action == ProviderAction::kCancelAndVoid) add(kVoidStep);
 }
 
-}  // namespace
+ProviderTask task_for(const OrderRow& row, ProviderAction action, bool is_retry) {
+  return {.index = 0,
+          .action = action,
+          .is_retry = is_retry,
+          .provider_token = "",
+          .amount = row.amount,
+          .provider = row.provider,
+          .uses_intent = row.uses_intent(),
+          .payment_method_id = row.payment_method_id,
+          .intent_id = row.intent_id,
+          .held = row.outcomes.authorise == Outcome::kApproved};
+}
 
 void set_step_outcome(std::string_view step, Outcome outcome, std::string reason, OrderRow& row) {
   if (step == kAuthoriseStep) {
@@ -65,7 +80,10 @@ void set_step_outcome(std::string_view step, Outcome outcome, std::string reason
     row.authorise_reason = std::move(reason);
   }
   if (step == kCaptureStep) row.outcomes.capture = outcome;
-  if (step == kCancelStep) row.outcomes.cancel = outcome;
+  if (step == kCancelStep) {
+    row.outcomes.cancel = outcome;
+    row.cancel_begun = true;
+  }
   if (step == kVoidStep) row.outcomes.void_ = outcome;
 }
 
@@ -92,6 +110,7 @@ BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
     if (decision.action == ProviderAction::kNone) recorder.send("send " + method + " reply");
     result.clock = row.clock = recorder.clock();
     result.events = recorder.events();
+    if (before == State::kNone) row.provider = locked.provider;
     if (before == State::kNone && phase == Phase::kPrepare) {
       row.token = order.token;
       row.amount = order.amount;
@@ -99,10 +118,11 @@ BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
     writes.rows.push_back({order.order_id, before, row});
     if (decision.action == ProviderAction::kNone) continue;
     add_intents(order.order_id, decision.action, row.amount, writes);
-    const bool is_retry = decision.next == before;
-    begin_result.tasks.push_back({i, decision.action, is_retry,
-                                  locked.vault[row.token].provider_token, row.amount,
-                                  locked.key_hashes[order.order_id]});
+    ProviderTask& task = begin_result.tasks.emplace_back(
+        task_for(row, decision.action, /*is_retry=*/decision.next == before));
+    task.index = i;
+    task.provider_token = locked.vault[row.token].provider_token;
+    task.key_hash = locked.key_hashes[order.order_id];
   }
   return begin_result;
 }

@@ -9,6 +9,7 @@
 #include "base/money.h"
 #include "causality/recorder.h"
 #include "payment/participant.h"
+#include "shop/payment_provider.h"
 
 namespace bookstore::payment {
 
@@ -44,16 +45,29 @@ struct OrderRow {
   StepOutcomes outcomes;
   // The provider's reason for the authorisation's outcome, such as a decline code.
   std::string authorise_reason;
+  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  // Both are empty for a raw card. The intent's id is empty until Authorise has stored it.
+  std::string payment_method_id = {};
+  std::string intent_id = {};
+  bool cancel_begun = false;  // The ledger has an entry for the step "cancel".
+
+  bool uses_intent() const { return !payment_method_id.empty() || !intent_id.empty(); }
 };
 // Copies one ledger entry into `row`. `step` is "authorise", "capture", "cancel" or "void"; any
 // other is ignored.
 void set_step_outcome(std::string_view step, Outcome outcome, std::string reason, OrderRow& row);
 
-// The columns of payment.vault that Prepare needs.
+// The columns of payment.vault that Prepare and Authorise need.
 struct VaultRow {
   std::string order_id;
   std::string provider_token;
+  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  bool is_payment_method = false;  // `provider_token` is the id of a payment method.
 };
+
+// The state of an order, as far as Authorise and the sweeper depend on it. kEndedUnsold stands for
+// rejected, canceled and failed, which are final.
+enum class OrderStatus : uint8_t { kOther, kAwaitingPayment, kEndedUnsold };
 
 // The rows that a call reads. The fencing token and the orders stay locked until its transaction
 // ends.
@@ -63,9 +77,11 @@ struct LockedRows {
   // By order id.
   std::map<std::string, OrderRow> orders;
   std::map<std::string, VaultRow> vault;  // By card token.
-  // The keyed hash of each order's Idempotency-Key, by order id. Read for Prepare only.
+  // The keyed hash of each order's Idempotency-Key, by order id. Not read for Commit and Abort.
   std::map<std::string, std::string> key_hashes = {};
-  std::string database_instance = {};  // See ledger_check.h.
+  std::string database_instance = {};                                // See ledger_check.h.
+  std::map<std::string, OrderStatus> order_statuses = {};            // Read with `key_hashes`.
+  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;  // The configured one.
 };
 
 // A row to write: an insert if `from` is kNone, otherwise an update from that state.
@@ -88,6 +104,9 @@ struct Writes {
   std::vector<RowWrite> rows;
   std::vector<Intent> intents;
 };
+// Appends an intent for each provider step of `action`.
+void add_intents(const std::string& order_id, ProviderAction action, const base::Money& amount,
+                 Writes& writes);
 
 // A provider action that one order of the batch still needs.
 struct ProviderTask {
@@ -97,7 +116,16 @@ struct ProviderTask {
   std::string provider_token;
   base::Money amount;
   std::string key_hash = {};  // Sent with an authorisation.
+  // Copied from the row. A task that uses an intent is run by run_intent_task() in intent_steps.h.
+  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  bool uses_intent = false;
+  std::string payment_method_id = {};
+  std::string intent_id = {};
+  bool held = false;  // The ledger has an approved authorisation.
 };
+// Returns a task with the fields that `row` determines.
+ProviderTask task_for(const OrderRow& row, ProviderAction action, bool is_retry);
+
 struct BeginResult {
   // One per order; kPending for orders that have a task.
   std::vector<OrderResult> results;

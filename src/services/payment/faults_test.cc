@@ -105,6 +105,7 @@ TEST_F(FaultsTest, LostRequestIsRetriedWithSameKey) {
 }
 
 TEST_F(FaultsTest, LogsTimeoutAndLaterResponseWithOrderId) {
+  restart(/*pending_after_ms=*/10'000);  // Only lost calls are retried, even on a slow host.
   const telemetry::CapturedLog log;
   const OrderCall call = new_call_with("capture", "lost_before");
   expect_charged_once(call);

@@ -12,7 +12,7 @@ class LedgerCheckTest : public PaymentFixture {
   void SetUp() override {
     PaymentFixture::SetUp();
     if (IsSkipped()) return;
-    check_ = std::make_unique<LedgerCheck>(*pool_, *sandbox_, 3'600'000);
+    check_ = std::make_unique<LedgerCheck>(*pool_, *sandbox_, LedgerCheckConfig{3'600'000});
     payments_ = std::make_unique<Payments>(
         *pool_, *sandbox_,
         Payments::Config{.pending_after_ms = 10'000, .ledger_check = check_.get()});

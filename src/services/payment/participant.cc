@@ -51,6 +51,8 @@ Decision prepare(State state, const DecisionContext& context) {
       }
       return {ResultCode::kPending, State::kPreparing, ProviderAction::kAuthorise};
     case State::kPreparing:
+      // Only a restore leaves such a row, and no shopper is present to complete a challenge.
+      if (context.uses_intent) return {ResultCode::kAborted, State::kAborting};
       return {ResultCode::kPending, state, ProviderAction::kAuthorise};
     case State::kPrepared:
     case State::kCommitting:
@@ -124,8 +126,11 @@ Decision decide_request(State state, Phase phase, const DecisionContext& context
 }  // namespace
 
 Decision decide(State state, Phase phase, const DecisionContext& context) {
-  const State resolved = apply_outcomes(state, context.outcomes);
-  const std::string_view violation_reason = provider_violation(resolved, phase, context.outcomes);
+  StepOutcomes outcomes = context.outcomes;
+  // Only Authorise checks a hold, and a decline never refuses the row (docs/protocol.md A3, A4).
+  if (context.uses_intent) outcomes.authorise = Outcome::kUnknown;
+  const State resolved = apply_outcomes(state, outcomes);
+  const std::string_view violation_reason = provider_violation(resolved, phase, outcomes);
   Decision decision = violation_reason.empty() ? decide_request(resolved, phase, context)
                                                : protocol_violation(resolved, violation_reason);
   decision.resolved = resolved;

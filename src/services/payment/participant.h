@@ -55,6 +55,8 @@ struct DecisionContext {
   // False if the request's amount or token differs from the one in the order's row.
   bool same_payment = true;
   StepOutcomes outcomes = {};
+  // True if the payment is a PaymentIntent, which only Authorise may authorise.
+  bool uses_intent = false;
 };
 
 struct Decision {
@@ -70,6 +72,7 @@ struct Decision {
 // applies the ledger outcomes (see apply_outcomes()), then the request:
 //
 //   Prepare: none → preparing | refused
+//            preparing → aborting, for a PaymentIntent
 //   Commit:  prepared → committing
 //   Abort:   preparing, prepared, capture_refused → aborting; none → aborted
 //

@@ -9,6 +9,8 @@
 #include "base/crash_point.h"
 #include "base/ids.h"
 #include "base/status.h"
+#include "payment/intents/intent_calls.h"
+#include "payment/intents/intent_operations.h"
 #include "payment/provider_steps.h"
 #include "telemetry/span.h"
 #include "telemetry/throttle.h"
@@ -16,8 +18,6 @@
 
 namespace bookstore::payment {
 namespace {
-
-using postgres::Transaction;
 
 constexpr size_t kTokenMax = 64;
 constexpr base::DurationMs kLateWriteTimeoutMs = 5'000;
@@ -31,23 +31,6 @@ bool valid_amount(const base::Money& amount) {
     if (c < 'A' || c > 'Z') return false;
   }
   return true;
-}
-
-absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
-  std::vector<std::string_view> order_ids;
-  for (const OrderCall& order : orders) order_ids.push_back(order.order_id);
-  BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(fence, order_ids));
-  for (const OrderCall& order : orders) {
-    if (phase == Phase::kPrepare && (order.token.empty() || order.token.size() > kTokenMax)) {
-      return absl::InvalidArgumentError(
-          absl::StrCat("order ", order.order_id, " has a missing or oversized card token"));
-    }
-    if (phase != Phase::kAbort && !valid_amount(order.amount)) {
-      return absl::InvalidArgumentError(absl::StrCat(
-          "order ", order.order_id, " needs a positive amount and a three-letter currency code"));
-    }
-  }
-  return absl::OkStatus();
 }
 
 bool has_ended(const OrderResult& result) {
@@ -79,7 +62,41 @@ std::string_view step_of(ProviderAction action) {
   return action == ProviderAction::kCapture ? kCaptureStep : kCancelStep;
 }
 
-// Logs that a provider action failed with an unknown outcome, or that its retry got a response.
+absl::Status captured_error(const std::string& order_id) {
+  return absl::FailedPreconditionError(step_key(order_id, kAuthoriseStep) +
+                                       " was captured and cannot be voided");
+}
+
+absl::Status require_uncaptured(Provider& provider, const std::string& order_id,
+                                base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse capture,
+                             provider.lookup(step_key(order_id, kCaptureStep), deadline));
+  return capture.outcome == Outcome::kApproved ? captured_error(order_id) : absl::OkStatus();
+}
+
+absl::Status no_intents_error() {
+  return absl::FailedPreconditionError("no provider for PaymentIntents is configured");
+}
+
+}  // namespace
+
+absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
+  std::vector<std::string_view> order_ids;
+  for (const OrderCall& order : orders) order_ids.push_back(order.order_id);
+  BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(fence, order_ids));
+  for (const OrderCall& order : orders) {
+    if (phase == Phase::kPrepare && (order.token.empty() || order.token.size() > kTokenMax)) {
+      return absl::InvalidArgumentError(
+          absl::StrCat("order ", order.order_id, " has a missing or oversized card token"));
+    }
+    if (phase != Phase::kAbort && !valid_amount(order.amount)) {
+      return absl::InvalidArgumentError(absl::StrCat(
+          "order ", order.order_id, " needs a positive amount and a three-letter currency code"));
+    }
+  }
+  return absl::OkStatus();
+}
+
 void log_provider_status(const std::string& order_id, ProviderAction action,
                          const absl::Status& result, base::DurationMs duration_ms) {
   telemetry::Throttle(result.ok() ? "provider_responded" : "provider_timed_out", "", 1'000,
@@ -91,19 +108,12 @@ void log_provider_status(const std::string& order_id, ProviderAction action,
             {"error", result.ok() ? "" : base::describe(result)}});
 }
 
-absl::Status require_uncaptured(Provider& provider, const StepKeys& keys, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse capture,
-                             provider.lookup(keys.capture, deadline));
-  if (capture.outcome != Outcome::kApproved) return absl::OkStatus();
-  return absl::FailedPreconditionError(keys.authorise + " was captured and cannot be voided");
-}
-
-}  // namespace
-
 Payments::Payments(postgres::Pool& pool, Provider& provider, Config config)
     : pool_(pool),
       provider_(provider),
       config_(std::move(config)),
+      rows_(pool, provider_name(), config_.ledger_check),
+      recovery_rows_(pool, provider_name(), nullptr),
       provider_calls_(
           pool.clock(), config_.provider_threads, config_.provider_queue,
           config_.provider_timeout_ms, [this](const std::vector<StepResult>& step_results) {
@@ -130,10 +140,7 @@ absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller c
                                                            const std::vector<OrderCall>& orders,
                                                            base::Deadline deadline) {
   BOOKSTORE_RETURN_IF_ERROR(validate_request(phase, caller.fence, orders));
-  const base::Clock& clock = pool_.clock();
-  const auto pending_at = base::Deadline::at(
-      std::min(base::Deadline::after(clock, config_.pending_after_ms).steady_ms(),
-               deadline.steady_ms() - kFinishReserveMs));
+  const base::Deadline pending_at = pending_time(deadline);
   BeginResult begin_result;
   if (orders.empty()) return begin_result.results;
   RowSelection all;
@@ -143,7 +150,7 @@ absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller c
   }
   BOOKSTORE_CRASH_BEFORE_ONE(intent_crash_point(phase));
   BOOKSTORE_RETURN_IF_ERROR(
-      transact(caller, all, deadline, [&](LockedRows& locked, Writes& writes) {
+      rows_.transact(caller, all, deadline, [&](LockedRows& locked, Writes& writes) {
         begin_result = begin_call(config_.host, phase, caller.fence, orders, locked, writes);
       }));
   BOOKSTORE_CRASH_AFTER_ONE(intent_crash_point(phase));
@@ -156,7 +163,7 @@ absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller c
   std::vector<OrderResult> results;
   BOOKSTORE_CRASH_BEFORE_ONE(outcome_crash_point(phase));
   BOOKSTORE_RETURN_IF_ERROR(
-      transact(caller, called, deadline, [&](LockedRows& locked, Writes& writes) {
+      rows_.transact(caller, called, deadline, [&](LockedRows& locked, Writes& writes) {
         results = begin_result.results;
         finish_call(config_.host, phase, caller.fence, orders, tasks, locked, writes, results);
       }));
@@ -164,45 +171,96 @@ absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller c
   return results;
 }
 
-// Locks the rows, calls `decide_writes` and commits. On a database that has not been compared with
-// the provider, rolls back, compares without holding locks, and tries once more.
-absl::Status Payments::transact(Caller caller, const RowSelection& rows, base::Deadline deadline,
-                                const std::function<void(LockedRows&, Writes&)>& decide_writes) {
-  const auto fence = static_cast<int64_t>(caller.fence);
-  LedgerCheck* const check = config_.ledger_check;
-  bool unchecked = false;
-  const auto work = [&](Transaction& transaction) -> absl::Status {
-    BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked,
-                               lock_rows(transaction, fence, caller.cluster_id, rows.order_ids,
-                                         rows.tokens, rows.step_results));
-    unchecked =
-        check != nullptr && !locked.foreign_cluster && !check->passed_on(locked.database_instance);
-    if (unchecked)
-      return absl::UnavailableError("the database has not been compared with the provider");
-    Writes writes;
-    decide_writes(locked, writes);
-    return write_and_commit(transaction, fence, writes);
-  };
-  const absl::Status status = postgres::in_transaction(pool_, deadline, work);
-  if (!unchecked) return status;
-  if (const absl::Status compared = check->compare(deadline); !compared.ok()) {
-    return absl::UnavailableError(compared.message());
-  }
-  return postgres::in_transaction(pool_, deadline, work);
+base::Deadline Payments::pending_time(base::Deadline deadline) const {
+  return base::Deadline::at(
+      std::min(base::Deadline::after(pool_.clock(), config_.pending_after_ms).steady_ms(),
+               deadline.steady_ms() - kFinishReserveMs));
 }
 
-absl::Status Payments::void_authorisation(const std::string& order_id, base::Deadline deadline) {
+absl::Status Payments::sweep(const std::vector<std::string>& order_ids, base::Deadline deadline) {
+  std::vector<OrderCall> orders;
+  for (const std::string& order_id : order_ids) orders.push_back({order_id, "", {}, {}});
+  std::vector<ProviderTask> tasks;
+  const auto begin = [&](LockedRows& locked, Writes& writes) {
+    tasks.clear();
+    for (size_t i = 0; i < order_ids.size(); ++i) {
+      if (const auto task = begin_sweep(order_ids[i], locked, writes))
+        tasks.emplace_back(*task).index = i;
+    }
+  };
+  BOOKSTORE_CRASH_BEFORE(kSweepIntent);
+  BOOKSTORE_RETURN_IF_ERROR(rows_.transact(std::nullopt, {order_ids}, deadline, begin));
+  BOOKSTORE_CRASH_AFTER(kSweepIntent);
+  const std::vector<StepResult> step_results = call_provider(orders, tasks, pending_time(deadline));
+  if (step_results.empty()) return absl::OkStatus();
+  const auto finish = [&](LockedRows& locked, Writes& writes) {
+    for (const std::string& order_id : order_ids) finish_sweep(order_id, locked, writes);
+  };
+  BOOKSTORE_CRASH_BEFORE(kVoided);
+  BOOKSTORE_RETURN_IF_ERROR(
+      rows_.transact(std::nullopt, {order_ids, {}, step_results}, deadline, finish));
+  BOOKSTORE_CRASH_AFTER(kVoided);
+  return absl::OkStatus();
+}
+
+absl::Status Payments::void_authorisation(const std::string& order_id, base::Deadline deadline,
+                                          const std::string& intent_id) {
   BOOKSTORE_RETURN_IF_ERROR(participant::validate_call(1, {order_id}));
+  BOOKSTORE_RETURN_IF_ERROR(require_reconciliation(pool_, deadline));
+  OrderRow row;
+  BOOKSTORE_RETURN_IF_ERROR(
+      recovery_rows_.transact(std::nullopt, {.order_ids = {order_id}}, deadline,
+                              [&](LockedRows& locked, Writes&) { row = locked.orders[order_id]; }));
+  if (intent_id.empty() && !row.uses_intent()) return void_raw_card(order_id, deadline);
+  if (config_.intents == nullptr) return no_intents_error();
+  ProviderTask task = task_for(row, ProviderAction::kCancelAndVoid, /*is_retry=*/false);
+  if (!intent_id.empty() && intent_id != row.intent_id) {
+    task.intent_id = intent_id;
+    task.provider = provider_name();
+  }
+  return void_intent(order_id, std::move(task), deadline);
+}
+
+absl::Status Payments::void_intent(const std::string& order_id, ProviderTask task,
+                                   base::Deadline deadline) {
+  if (!task.intent_id.empty()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(IntentProvider* const provider, config_.intents->provider_for(task));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const PaymentIntent intent,
+        provider->read_intent(task.intent_id, {deadline, Priority::kSettlement}));
+    if (intent.status == IntentStatus::kSucceeded && !is_fully_refunded(intent))
+      return captured_error(order_id);
+    task.amount = intent.amount;
+    task.held |= intent.status == IntentStatus::kRequiresCapture;
+  }
+  // The ledger describes the row's own intent, so canceling a second one must not change it. Once
+  // the ledger has the step `cancel`, Authorise stores no other id.
+  bool is_own = false;
+  BOOKSTORE_RETURN_IF_ERROR(recovery_rows_.transact(
+      std::nullopt, {.order_ids = {order_id}}, deadline, [&](LockedRows& locked, Writes& writes) {
+        const std::string& stored = locked.orders[order_id].intent_id;
+        if (task.intent_id.empty()) task.intent_id = stored;
+        is_own = stored.empty() || stored == task.intent_id;
+        add_intents(order_id, ProviderAction::kAuthorise, task.amount, writes);
+        if (is_own) add_intents(order_id, task.action, task.amount, writes);
+      }));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto step_results,
+                             config_.intents->run(order_id, task, deadline));
+  if (step_results.empty() || has_foreign_capture(step_results)) return captured_error(order_id);
+  return is_own ? write_step_results(pool_, step_results, deadline) : absl::OkStatus();
+}
+
+absl::Status Payments::void_raw_card(const std::string& order_id, base::Deadline deadline) {
   const StepKeys keys = step_keys(order_id);
-  BOOKSTORE_RETURN_IF_ERROR(require_uncaptured(provider_, keys, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(require_uncaptured(provider_, order_id, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse authorised,
                              provider_.lookup(keys.authorise, deadline));
   // The authorisation needs an intent too, because the cancel creates its key at the provider.
-  std::vector<Intent> intents;
-  for (const std::string_view step : {kAuthoriseStep, kCancelStep, kVoidStep}) {
-    intents.push_back({step_key(order_id, step), order_id, step, authorised.amount});
-  }
-  BOOKSTORE_RETURN_IF_ERROR(write_recovery_intents(pool_, intents, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(
+      recovery_rows_.transact(std::nullopt, {}, deadline, [&](LockedRows&, Writes& writes) {
+        add_intents(order_id, ProviderAction::kAuthorise, authorised.amount, writes);
+        add_intents(order_id, ProviderAction::kCancelAndVoid, authorised.amount, writes);
+      }));
   absl::Status void_error;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto step_results,
                              run_cancel_and_void(provider_, keys, deadline, &void_error));
@@ -211,7 +269,7 @@ absl::Status Payments::void_authorisation(const std::string& order_id, base::Dea
   // A capture may have been in flight until the key was closed. A void that was declined for
   // another reason is not an error: nothing can be captured any more, and `audit` reports the
   // authorisation.
-  return require_uncaptured(provider_, keys, deadline);
+  return require_uncaptured(provider_, order_id, deadline);
 }
 
 std::vector<StepResult> Payments::call_provider(const std::vector<OrderCall>& orders,
@@ -232,17 +290,24 @@ std::vector<StepResult> Payments::call_provider(const std::vector<OrderCall>& or
 ProviderCalls::Job Payments::job_for(const OrderCall& order, const ProviderTask& task) {
   return [&provider = provider_, &calls = provider_calls_, keys = step_keys(order.order_id),
           order_id = order.order_id, traceparent = order.traceparent, task,
-          &clock = pool_.clock()](base::Deadline deadline) {
+          intents = config_.intents, &clock = pool_.clock()](base::Deadline deadline) {
     const telemetry::TraceScope trace(traceparent);
     telemetry::Span span(traceparent, "provider " + std::string(step_of(task.action)),
                          telemetry::SpanKind::kClient);
     const base::SteadyMs started_ms = clock.steady_ms();
     absl::Status void_error;
-    auto step_results = payment::run_provider_task(provider, keys, task, deadline, &void_error);
+    absl::StatusOr<std::vector<StepResult>> step_results;
+    if (!task.uses_intent) {
+      step_results = run_provider_task(provider, keys, task, deadline, &void_error);
+    } else {
+      step_results = intents ? intents->run(order_id, task, deadline) : no_intents_error();
+    }
     if (!void_error.ok()) calls.count_unknown();
     const absl::Status status = step_results.ok() ? void_error : step_results.status();
     if (!status.ok()) span.fail(absl::StatusCodeToString(status.code()));
-    if (!status.ok() || task.is_retry)
+    const bool resolved = task.is_retry && status.ok() && !step_results->empty() &&
+                          !has_foreign_capture(*step_results);
+    if (!status.ok() || resolved)
       log_provider_status(order_id, task.action, status, clock.steady_ms() - started_ms);
     return step_results;
   };

@@ -10,6 +10,7 @@
 #include "base/deadline.h"
 #include "base/money.h"
 #include "payment/calls.h"
+#include "payment/intents/intent_settlements.h"
 #include "payment/ledger_check.h"
 #include "payment/provider.h"
 #include "payment/provider_calls.h"
@@ -20,6 +21,12 @@ namespace bookstore::payment {
 
 // Maximum orders per call (32).
 using participant::kBatchOrdersMax;
+
+// Returns INVALID_ARGUMENT for a call that Payments::call() rejects as a whole.
+absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders);
+// Logs that a provider action failed with an unknown outcome, or that its retry got a response.
+void log_provider_status(const std::string& order_id, ProviderAction action,
+                         const absl::Status& result, base::DurationMs duration_ms);
 
 // Payments charges the cards of orders through the payment provider and keeps their state in
 // PostgreSQL, behind the Payment gRPC service. It is a participant in each order's two-phase
@@ -50,6 +57,9 @@ class Payments {
     // If set, calls are executed only on a database on which this check has passed. It must outlive
     // this object.
     LedgerCheck* ledger_check = nullptr;
+    // Captures and cancels PaymentIntents, and names the configured provider. If it is null, that
+    // is the sandbox, and only raw cards can be charged. It must outlive this object.
+    IntentSettlements* intents = nullptr;
   };
   // `pool` and `provider` must outlive this object.
   Payments(postgres::Pool& pool, Provider& provider, Config config);
@@ -68,29 +78,30 @@ class Payments {
                                                 base::Deadline deadline,
                                                 std::string_view cluster_id = "");
 
-  // Closes the order's authorisation key and voids the authorisation, for `reconcile`. Uses the
-  // keys of Abort and writes the ledger, but needs no order row. Idempotent. Returns
-  // FAILED_PRECONDITION if no reconciliation is running or the payment was captured.
-  absl::Status void_authorisation(const std::string& order_id, base::Deadline deadline);
+  // Aborts the PaymentIntents of those of `order_ids` that have ended unsold, in the same three
+  // steps but without a fencing token (docs/protocol.md A5). A row whose provider call fails stays
+  // `aborting`. Returns the errors of call().
+  absl::Status sweep(const std::vector<std::string>& order_ids, base::Deadline deadline);
 
+  // Closes the order's authorisation key and voids the authorisation, or cancels its PaymentIntent,
+  // for `reconcile`. `intent_id` defaults to the one in the order's row. Uses the keys of Abort and
+  // writes the ledger, but needs no order row and changes none. Idempotent. Returns
+  // FAILED_PRECONDITION if no reconciliation is running or the payment was captured.
+  absl::Status void_authorisation(const std::string& order_id, base::Deadline deadline,
+                                  const std::string& intent_id = "");
+
+  shop::PaymentProvider provider_name() const {
+    return config_.intents ? config_.intents->configured().name() : shop::PaymentProvider::kSandbox;
+  }
   ProviderCalls::Counters provider_counters() const { return provider_calls_.counters(); }
 
  private:
-  struct Caller {
-    uint64_t fence;
-    std::string_view cluster_id;
-  };
-  // The arguments of lock_rows() that select rows.
-  struct RowSelection {
-    std::vector<std::string> order_ids = {}, tokens = {};
-    std::span<const StepResult> step_results = {};
-  };
-
   absl::StatusOr<std::vector<OrderResult>> execute(Phase phase, Caller caller,
                                                    const std::vector<OrderCall>& orders,
                                                    base::Deadline deadline);
-  absl::Status transact(Caller caller, const RowSelection& rows, base::Deadline deadline,
-                        const std::function<void(LockedRows&, Writes&)>& decide_writes);
+  base::Deadline pending_time(base::Deadline deadline) const;
+  absl::Status void_raw_card(const std::string& order_id, base::Deadline deadline);
+  absl::Status void_intent(const std::string& order_id, ProviderTask task, base::Deadline deadline);
   std::vector<StepResult> call_provider(const std::vector<OrderCall>& orders,
                                         const std::vector<ProviderTask>& tasks,
                                         base::Deadline until);
@@ -99,6 +110,8 @@ class Payments {
   postgres::Pool& pool_;
   Provider& provider_;
   const Config config_;
+  const RowStore rows_;
+  const RowStore recovery_rows_;  // Without the ledger check.
   ProviderCalls provider_calls_;
 };
 

@@ -89,12 +89,21 @@ class Provider {
 struct ProviderOperation {
   std::string key;
   std::string kind;     // authorise, capture or void
-  std::string outcome;  // approved, declined or closed
+  std::string outcome;  // approved, declined, closed or open
   std::string reason;
   base::Money amount;
   bool closed = false;   // The key was canceled.
   std::string key_hash;  // As passed to authorise().
   base::WallMs created_ms = 0;
+  std::string intent_id = {};  // Empty unless derived from an intent (intent_operations.h).
+};
+
+// One page of the provider's own ledger.
+struct ProviderOperationPage {
+  std::vector<ProviderOperation> operations;
+  std::string next_page_token;  // Empty on the last page.
+  // The pages cover the payments that began at or after this time. 0 if they cover all.
+  base::WallMs since_ms = 0;
 };
 
 // Read access to the provider's own ledger, which is not restored with the shop's database. Both
@@ -106,9 +115,10 @@ class ProviderLedger {
   // Returns the most recent operations, newest first.
   virtual absl::StatusOr<std::vector<ProviderOperation>> newest_operations(
       size_t limit, base::Deadline deadline) = 0;
-  // Returns the operations whose keys follow `after_key`, sorted by key.
-  virtual absl::StatusOr<std::vector<ProviderOperation>> list_operations(
-      const std::string& after_key, size_t limit, base::Deadline deadline) = 0;
+  // Returns one page of all operations. `page_token` is empty for the first page.
+  virtual absl::StatusOr<ProviderOperationPage> list_operations(const std::string& page_token,
+                                                                size_t limit,
+                                                                base::Deadline deadline) = 0;
 };
 
 }  // namespace bookstore::payment

@@ -22,16 +22,17 @@ constexpr Statement kLockFence{
     "SELECT highest, cluster_id, payment.database_instance() AS instance "
     "FROM payment.fence FOR SHARE"};
 constexpr Statement kLockOrders{
-    "SELECT order_id, state, reason, token, currency, amount_minor, clock "
+    "SELECT order_id, state, reason, token, currency, amount_minor, clock, provider,"
+    " payment_method_id, intent_id "
     "FROM payment.participant WHERE order_id = ANY ($1::text[]) ORDER BY order_id FOR UPDATE"};
 constexpr Statement kReadLedger{
     "SELECT order_id, step, outcome, reason FROM payment.ledger "
     "WHERE order_id = ANY ($1::text[])"};
 constexpr Statement kReadVault{
-    "SELECT token, order_id, provider_token FROM payment.vault "
+    "SELECT token, order_id, provider_token, provider, is_payment_method FROM payment.vault "
     "WHERE token = ANY ($1::text[]) AND refusal IS NULL"};
-constexpr Statement kReadKeyHashes{
-    "SELECT order_id, key_hash FROM orders.published_order_states "
+constexpr Statement kReadOrderStates{
+    "SELECT order_id, state, key_hash FROM orders.published_order_states "
     "WHERE order_id = ANY ($1::text[])"};
 constexpr Statement kIsReconciling{
     "SELECT FROM executor.published_cluster WHERE closed_code = 'reconciling'"};
@@ -39,31 +40,36 @@ constexpr Statement kIsReconciling{
 // parameter.
 constexpr Statement kInsertOrders{
     "WITH written AS (INSERT INTO payment.participant "
-    "(order_id, state, reason, fence, token, currency, amount_minor, clock) "
-    "SELECT order_id, state, reason, $1::bigint, token, currency, amount_minor, clock "
+    "(order_id, state, reason, fence, token, currency, amount_minor, clock, provider,"
+    " payment_method_id) "
+    "SELECT order_id, state, reason, $1::bigint, token, currency, amount_minor, clock, provider,"
+    " nullif(payment_method_id, '') "
     "FROM payment.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], $6::text[],"
-    "  $7::text[], $8::bigint[])"
-    "  AS made (order_id, state, reason, clock, token, currency, amount_minor) "
+    "  $7::text[], $8::bigint[], $9::text[], $10::text[])"
+    "  AS made (order_id, state, reason, clock, token, currency, amount_minor, provider,"
+    "    payment_method_id) "
     "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" ON CONFLICT DO NOTHING RETURNING "
     "1) "
-    "SELECT payment.exactly($9::bigint, count(*)) FROM written"};
+    "SELECT payment.exactly($11::bigint, count(*)) FROM written"};
 constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE payment.participant AS row SET state = moved.to_state, fence = "
     "$1::bigint,"
-    "  reason = moved.reason, clock = moved.clock, changed_at = now() "
-    "FROM payment.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], $6::text[])"
-    "  AS moved (order_id, to_state, reason, clock, from_state) "
+    "  reason = moved.reason, clock = moved.clock, changed_at = now(),"
+    "  intent_id = nullif(moved.intent_id, '') "
+    "FROM payment.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], $6::text[],"
+    "  $7::text[]) AS moved (order_id, to_state, reason, clock, from_state, intent_id) "
     "WHERE row.order_id = moved.order_id AND row.order_id = ANY($2::text[]) "
     "AND row.state = moved.from_state "
     "AND row.fence <= $1::bigint AND highest <= $1::bigint "
     "AND payment.legal_move(moved.from_state, moved.to_state) RETURNING 1) "
-    "SELECT payment.exactly($7::bigint, count(*)) FROM written"};
+    "SELECT payment.exactly($8::bigint, count(*)) FROM written"};
 constexpr Statement kInsertIntents{
     "INSERT INTO payment.ledger (key, order_id, step, currency, amount_minor) "
     "SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[])"
     "  AS intent (key, order_id, step, currency, amount_minor) "
     "ORDER BY key COLLATE \"C\" ON CONFLICT (key) DO NOTHING"};
-// Locks the entries in key order, so that two writers of the same results cannot deadlock.
+// Locks the entries in key order, so that two writers of the same results cannot deadlock. A result
+// without an outcome only sets the reason.
 constexpr Statement kWriteStepResults{
     "WITH locked AS ("
     "  SELECT ledger.key, fact.outcome, fact.reason FROM payment.ledger"
@@ -72,7 +78,8 @@ constexpr Statement kWriteStepResults{
     "  AND ledger.outcome || '' = 'unknown'"
     "  ORDER BY ledger.key FOR UPDATE OF ledger) "
     "UPDATE payment.ledger SET outcome = locked.outcome, reason = locked.reason, "
-    "answered_at = now() FROM locked WHERE ledger.key = locked.key "
+    "answered_at = CASE WHEN locked.outcome <> 'unknown' THEN now() END "
+    "FROM locked WHERE ledger.key = locked.key "
     "AND ledger.key = ANY($1::text[])"};
 
 std::vector<Param> step_result_params(std::span<const StepResult> step_results) {
@@ -80,7 +87,7 @@ std::vector<Param> step_result_params(std::span<const StepResult> step_results) 
   std::vector<std::string> outcomes;
   std::vector<std::string> reasons;
   for (const StepResult& step_result : step_results) {
-    if (step_result.outcome == Outcome::kUnknown) continue;
+    if (step_result.outcome == Outcome::kUnknown && step_result.reason.empty()) continue;
     keys.push_back(step_result.key);
     outcomes.emplace_back(name_of(step_result.outcome));
     reasons.push_back(step_result.reason);
@@ -91,10 +98,10 @@ std::vector<Param> step_result_params(std::span<const StepResult> step_results) 
 // Order rows as column arrays, for unnest().
 struct RowColumns {
   std::vector<std::string> order_ids;
-  std::vector<std::string_view> from, states;
+  std::vector<std::string_view> from, states, providers;
   std::vector<std::string> reasons;
   std::vector<postgres::Bytes> clocks;
-  std::vector<std::string> tokens, currencies;
+  std::vector<std::string> tokens, currencies, payment_method_ids, intent_ids;
   std::vector<int64_t> minors;
 
   void add(const RowWrite& write) {
@@ -106,6 +113,9 @@ struct RowColumns {
     tokens.push_back(write.row.token);
     currencies.push_back(write.row.amount.currency);
     minors.push_back(write.row.amount.minor);
+    providers.push_back(shop::name_of(write.row.provider));
+    payment_method_ids.push_back(write.row.payment_method_id);
+    intent_ids.push_back(write.row.intent_id);
   }
 };
 
@@ -127,15 +137,20 @@ absl::StatusOr<OrderRow> read_order(const Row& row) {
   OrderRow order;
   const auto state = parse_state(row.raw("state"));
   const auto clock = causality::VectorClock::decode(row.bytes("clock"));
-  if (!state || !clock) {
-    return absl::DataLossError(absl::StrCat(
-        "payment.participant has an invalid state or clock for order ", row.text("order_id")));
+  const auto provider = shop::parse_payment_provider(row.raw("provider"));
+  if (!state || !clock || !provider) {
+    return absl::DataLossError(
+        absl::StrCat("payment.participant has an invalid state, clock or provider for order ",
+                     row.text("order_id")));
   }
   order.state = *state;
   order.reason = row.text("reason");
   order.token = row.text("token");
   order.amount = {row.text("currency"), row.int64("amount_minor")};
   order.clock = *clock;
+  order.provider = *provider;
+  order.payment_method_id = row.maybe_text("payment_method_id").value_or("");
+  order.intent_id = row.maybe_text("intent_id").value_or("");
   return order;
 }
 
@@ -145,59 +160,100 @@ void read_ledger_entry(const Row& row, OrderRow& order) {
   set_step_outcome(row.raw("step"), *outcome, row.text("reason"), order);
 }
 
-}  // namespace
+OrderStatus order_status_of(std::string_view state) {
+  if (state == "awaiting_payment") return OrderStatus::kAwaitingPayment;
+  const bool unsold = state == "rejected" || state == "canceled" || state == "failed";
+  return unsold ? OrderStatus::kEndedUnsold : OrderStatus::kOther;
+}
 
-absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, int64_t fence,
-                                     std::string_view cluster_id,
-                                     const std::vector<std::string>& order_ids,
-                                     const std::vector<std::string>& tokens,
-                                     std::span<const StepResult> step_results) {
+void read_vault_row(const Row& row, LockedRows& locked) {
+  const auto provider = shop::parse_payment_provider(row.raw("provider"));
+  if (!provider) return;  // The token then counts as unknown.
+  locked.vault[row.text("token")] = {row.text("order_id"), row.text("provider_token"), *provider,
+                                     row.boolean("is_payment_method")};
+}
+
+absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::optional<Caller>& caller,
+                                     const RowSelection& rows) {
   Batch batch = transaction.batch();
-  batch.add(kRaiseFence, {fence, cluster_id});
+  if (caller) batch.add(kRaiseFence, {static_cast<int64_t>(caller->fence), caller->cluster_id});
   const size_t fence_index = batch.add(kLockFence, {});
-  const size_t orders_index = batch.add(kLockOrders, {order_ids});
-  if (!step_results.empty()) batch.add(kWriteStepResults, step_result_params(step_results));
-  const size_t ledger_index = batch.add(kReadLedger, {order_ids});
-  const size_t vault_index = batch.add(kReadVault, {tokens});
-  if (!tokens.empty()) batch.add(kReadKeyHashes, {order_ids});
+  const size_t orders_index = batch.add(kLockOrders, {rows.order_ids});
+  if (!rows.step_results.empty())
+    batch.add(kWriteStepResults, step_result_params(rows.step_results));
+  const size_t ledger_index = batch.add(kReadLedger, {rows.order_ids});
+  const size_t vault_index = batch.add(kReadVault, {rows.tokens});
+  const bool reads_order_states = !caller || !rows.tokens.empty();
+  if (reads_order_states) batch.add(kReadOrderStates, {rows.order_ids});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
   LockedRows locked;
-  locked.highest_fence = static_cast<uint64_t>(results[fence_index][0].int64("highest"));
+  const Row fence = results[fence_index][0];
+  locked.highest_fence = static_cast<uint64_t>(fence.int64("highest"));
   locked.foreign_cluster =
-      participant::is_foreign_cluster(results[fence_index][0].raw("cluster_id"), cluster_id);
-  locked.database_instance = results[fence_index][0].text("instance");
+      caller && participant::is_foreign_cluster(fence.raw("cluster_id"), caller->cluster_id);
+  locked.database_instance = fence.text("instance");
   for (const Row row : results[orders_index]) {
     BOOKSTORE_ASSIGN_OR_RETURN(locked.orders[row.text("order_id")], read_order(row));
   }
   for (const Row row : results[ledger_index])
     read_ledger_entry(row, locked.orders[row.text("order_id")]);
-  for (const Row row : results[vault_index]) {
-    locked.vault[row.text("token")] = {row.text("order_id"), row.text("provider_token")};
-  }
-  if (tokens.empty()) return locked;
+  for (const Row row : results[vault_index]) read_vault_row(row, locked);
+  if (!reads_order_states) return locked;
   for (const Row row : results[vault_index + 1]) {
     locked.key_hashes[row.text("order_id")] = row.bytes("key_hash");
+    locked.order_statuses[row.text("order_id")] = order_status_of(row.raw("state"));
   }
   return locked;
 }
 
+// Writes `writes` and commits, with one statement each for inserts, updates and new ledger entries.
+// Returns ABORTED, which makes postgres::in_transaction() retry, if a row was inserted or changed
+// concurrently or a higher fencing token exists.
 absl::Status write_and_commit(Transaction& transaction, int64_t fence, const Writes& writes) {
   Batch batch = transaction.batch();
   RowColumns created, updated;
   for (const RowWrite& write : writes.rows)
     (write.from == State::kNone ? created : updated).add(write);
   if (const size_t rows = created.order_ids.size(); rows > 0) {
-    batch.add(kInsertOrders,
-              {fence, created.order_ids, created.states, created.reasons, created.clocks,
-               created.tokens, created.currencies, created.minors, rows});
+    batch.add(kInsertOrders, {fence, created.order_ids, created.states, created.reasons,
+                              created.clocks, created.tokens, created.currencies, created.minors,
+                              created.providers, created.payment_method_ids, rows});
   }
   if (const size_t rows = updated.order_ids.size(); rows > 0) {
     batch.add(kUpdateOrders, {fence, updated.order_ids, updated.states, updated.reasons,
-                              updated.clocks, updated.from, rows});
+                              updated.clocks, updated.from, updated.intent_ids, rows});
   }
   if (!writes.intents.empty()) batch.add(kInsertIntents, intent_params(writes.intents));
   return transaction.commit(std::move(batch)).status();
+}
+
+}  // namespace
+
+// On a database that has not been compared with the provider, rolls back, compares without holding
+// locks, and tries once more.
+absl::Status RowStore::transact(
+    const std::optional<Caller>& caller, const RowSelection& rows, base::Deadline deadline,
+    const std::function<void(LockedRows&, Writes&)>& decide_writes) const {
+  bool unchecked = false;
+  const auto work = [&](Transaction& transaction) -> absl::Status {
+    BOOKSTORE_ASSIGN_OR_RETURN(LockedRows locked, lock_rows(transaction, caller, rows));
+    locked.provider = provider_;
+    unchecked = ledger_check_ != nullptr && !locked.foreign_cluster &&
+                ledger_check_->passed_instance() != locked.database_instance;
+    if (unchecked)
+      return absl::UnavailableError("the database has not been compared with the provider");
+    Writes writes;
+    decide_writes(locked, writes);
+    const uint64_t fence = caller ? caller->fence : locked.highest_fence;
+    return write_and_commit(transaction, static_cast<int64_t>(fence), writes);
+  };
+  const absl::Status status = postgres::in_transaction(pool_, deadline, work);
+  if (!unchecked) return status;
+  if (const absl::Status compared = ledger_check_->request_comparison(deadline); !compared.ok()) {
+    return absl::UnavailableError(compared.message());
+  }
+  return postgres::in_transaction(pool_, deadline, work);
 }
 
 absl::Status write_step_results(postgres::Pool& pool, std::span<const StepResult> step_results,
@@ -205,14 +261,13 @@ absl::Status write_step_results(postgres::Pool& pool, std::span<const StepResult
   return pool.query(kWriteStepResults, step_result_params(step_results), deadline).status();
 }
 
-absl::Status write_recovery_intents(postgres::Pool& pool, const std::vector<Intent>& intents,
-                                    base::Deadline deadline) {
+absl::Status require_reconciliation(postgres::Pool& pool, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Result reconciling, pool.query(kIsReconciling, {}, deadline));
   if (reconciling.empty()) {
     return absl::FailedPreconditionError(
         "an authorisation can be voided directly only while 'reconcile' is running");
   }
-  return pool.query(kInsertIntents, intent_params(intents), deadline).status();
+  return absl::OkStatus();
 }
 
 }  // namespace bookstore::payment

@@ -1,6 +1,8 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -8,6 +10,7 @@
 
 #include "absl/status/statusor.h"
 #include "payment/calls.h"
+#include "payment/ledger_check.h"
 #include "payment/provider.h"
 #include "postgres/pool.h"
 
@@ -18,30 +21,46 @@ namespace bookstore::payment {
 // leader term received, used as fencing token). These functions block on the database and only load
 // and store rows; the decisions are made in calls.h.
 
-// Raises the highest fencing token to `fence` if it is lower and `cluster_id` is accepted, locks it
-// and then the orders by id (the lock order of every call). Writes `step_results` to the ledger,
-// then reads the orders' ledger entries and, if there are card `tokens`, their vault rows and the
-// orders' key hashes. Returns DATA_LOSS if an order's row is corrupt.
-absl::StatusOr<LockedRows> lock_rows(postgres::Transaction& transaction, int64_t fence,
-                                     std::string_view cluster_id,
-                                     const std::vector<std::string>& order_ids,
-                                     const std::vector<std::string>& tokens,
-                                     std::span<const StepResult> step_results);
+// The coordinator that makes a call.
+struct Caller {
+  uint64_t fence;
+  std::string_view cluster_id;
+};
+// The rows that a transaction reads, and the provider results that it first writes to the ledger.
+struct RowSelection {
+  std::vector<std::string> order_ids = {}, tokens = {};
+  std::span<const StepResult> step_results = {};
+};
 
-// Writes `writes` and commits, with one statement each for inserts, updates and new ledger entries.
-// Returns ABORTED, which makes postgres::in_transaction() retry, if a row was inserted or changed
-// concurrently or a higher fencing token exists.
-absl::Status write_and_commit(postgres::Transaction& transaction, int64_t fence,
-                              const Writes& writes);
+// Runs the transactions on the orders' rows. Thread-safe.
+class RowStore {
+ public:
+  // `provider` is the configured one. `ledger_check` may be null. It and `pool` must outlive this
+  // object.
+  RowStore(postgres::Pool& pool, shop::PaymentProvider provider, LedgerCheck* ledger_check)
+      : pool_(pool), provider_(provider), ledger_check_(ledger_check) {}
+
+  // Raises the highest fencing token to the caller's if it is lower and the caller's cluster is
+  // accepted, locks it and then the orders by id (the lock order of every call). Then calls
+  // `decide_writes`, more than once after a conflict, and commits its writes. Without a `caller`,
+  // the transaction is not fenced. Returns DATA_LOSS if a row is corrupt, and UNAVAILABLE while the
+  // ledger check does not pass.
+  absl::Status transact(const std::optional<Caller>& caller, const RowSelection& rows,
+                        base::Deadline deadline,
+                        const std::function<void(LockedRows&, Writes&)>& decide_writes) const;
+
+ private:
+  postgres::Pool& pool_;
+  const shop::PaymentProvider provider_;
+  LedgerCheck* const ledger_check_;
+};
 
 // Writes provider results that arrived after their call had returned. Ledger entries that already
 // have an outcome are left unchanged.
 absl::Status write_step_results(postgres::Pool& pool, std::span<const StepResult> step_results,
                                 base::Deadline deadline);
 
-// Commits the intents of provider calls that `reconcile` requests. Returns FAILED_PRECONDITION
-// unless a reconciliation has fenced the executors.
-absl::Status write_recovery_intents(postgres::Pool& pool, const std::vector<Intent>& intents,
-                                    base::Deadline deadline);
+// Returns FAILED_PRECONDITION unless a reconciliation has fenced the executors.
+absl::Status require_reconciliation(postgres::Pool& pool, base::Deadline deadline);
 
 }  // namespace bookstore::payment

@@ -1,8 +1,5 @@
 #include "payment/sandbox.h"
 
-#include <algorithm>
-#include <chrono>
-#include <thread>
 #include <utility>
 
 #include "absl/strings/str_cat.h"
@@ -20,16 +17,6 @@ std::string_view decline_code_for(std::string_view step) {
   return step == "capture" ? "expired_authorisation" : "void_not_possible";
 }
 
-// Database timeout of a faulted request. It is independent of the caller's deadline, because a
-// delayed request must still take effect.
-constexpr base::DurationMs kEffectTimeoutMs = 1'000;
-
-void sleep_within_deadline(base::DurationMs delay_ms, base::Deadline deadline,
-                           const base::Clock& clock) {
-  std::this_thread::sleep_for(
-      std::chrono::milliseconds(std::min(delay_ms, deadline.remaining_ms(clock))));
-}
-
 // Returns the authorisation key of the same order as `key`; faults are stored under it. The keys of
 // one order differ only after the last colon.
 std::string authorisation_of(const std::string& key) {
@@ -37,12 +24,8 @@ std::string authorisation_of(const std::string& key) {
   return colon == std::string::npos ? key : key.substr(0, colon) + ":authorise";
 }
 
-absl::Status timeout_error() {
-  return absl::DeadlineExceededError("sandbox: request timed out");
-}
-
-#define SANDBOX_OPERATIONS                                                        \
-  "SELECT key, kind, outcome, reason, currency, amount_minor, closed, key_hash, " \
+#define SANDBOX_OPERATIONS                                                                   \
+  "SELECT key, kind, outcome, reason, currency, amount_minor, closed, key_hash, intent_id, " \
   "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms FROM sandbox.operation "
 constexpr postgres::Statement kNewestOperations{SANDBOX_OPERATIONS
                                                 "ORDER BY sequence DESC LIMIT $1"};
@@ -68,7 +51,8 @@ absl::StatusOr<std::vector<ProviderOperation>> to_operations(
                           .amount = {row.text("currency"), row.int64("amount_minor")},
                           .closed = row.boolean("closed"),
                           .key_hash = row.bytes("key_hash"),
-                          .created_ms = row.int64("created_ms")});
+                          .created_ms = row.int64("created_ms"),
+                          .intent_id = row.maybe_text("intent_id").value_or("")});
   }
   return operations;
 }
@@ -91,23 +75,16 @@ absl::StatusOr<ProviderResponse> SandboxProvider::perform(SandboxCall call,
 absl::StatusOr<ProviderResponse> SandboxProvider::inject_fault(const TriggeredFault& fault,
                                                                SandboxCall call,
                                                                base::Deadline deadline) {
-  const base::Clock& clock = pool_.clock();
   if (fault.kind == FaultKind::kDeclined) call.decline_code = decline_code_for(call.step);
   if (fault.kind == FaultKind::kWrongAmount) {
     call.decline_code = "";
     call.amount.minor += 1;
   }
-  const bool lost = fault.kind == FaultKind::kRequestLost || fault.kind == FaultKind::kUnresponsive;
-  const bool waits_first = lost || fault.kind == FaultKind::kRequestDelayed;
-  if (waits_first) sleep_within_deadline(fault.delay_ms, deadline, clock);
-  if (lost) return timeout_error();
-  const auto effect_deadline = base::Deadline::after(clock, kEffectTimeoutMs);
-  if (fault.kind == FaultKind::kDuplicated) {
-    BOOKSTORE_RETURN_IF_ERROR(ledger_.run(call, effect_deadline).status());
-  }
-  BOOKSTORE_ASSIGN_OR_RETURN(const SandboxResult result, ledger_.run(call, effect_deadline));
-  if (!waits_first) sleep_within_deadline(fault.delay_ms, deadline, clock);
-  if (fault.kind == FaultKind::kResponseLost || deadline.passed(clock)) return timeout_error();
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const SandboxResult result,
+      faults_.deliver<SandboxResult>(fault, deadline, [&](base::Deadline effect_deadline) {
+        return ledger_.run(call, effect_deadline);
+      }));
   return result.response;
 }
 
@@ -164,9 +141,14 @@ absl::StatusOr<std::vector<ProviderOperation>> SandboxProvider::newest_operation
   return to_operations(pool_.query(kNewestOperations, {limit}, deadline));
 }
 
-absl::StatusOr<std::vector<ProviderOperation>> SandboxProvider::list_operations(
-    const std::string& after_key, size_t limit, base::Deadline deadline) {
-  return to_operations(pool_.query(kOperationsAfter, {after_key, limit}, deadline));
+absl::StatusOr<ProviderOperationPage> SandboxProvider::list_operations(
+    const std::string& page_token, size_t limit, base::Deadline deadline) {
+  ProviderOperationPage page;
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      page.operations, to_operations(pool_.query(kOperationsAfter, {page_token, limit}, deadline)));
+  if (limit > 0 && page.operations.size() == limit)
+    page.next_page_token = page.operations.back().key;
+  return page;
 }
 
 }  // namespace bookstore::payment

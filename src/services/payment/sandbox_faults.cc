@@ -1,6 +1,9 @@
 #include "payment/sandbox_faults.h"
 
+#include <algorithm>
 #include <array>
+#include <chrono>
+#include <thread>
 #include <vector>
 
 #include "base/check.h"
@@ -33,6 +36,20 @@ constexpr Statement kTrigger{
     "RETURNING kind, coalesce(ceil(extract(epoch FROM silent_until - now()) * 1000)::bigint,"
     "  delay_ms) AS delay_ms"};
 
+// Database timeout of a faulted request. It is independent of the caller's deadline, because a
+// delayed request must still take effect.
+constexpr base::DurationMs kEffectTimeoutMs = 1'000;
+
+void sleep_within_deadline(base::DurationMs delay_ms, base::Deadline deadline,
+                           const base::Clock& clock) {
+  std::this_thread::sleep_for(
+      std::chrono::milliseconds(std::min(delay_ms, deadline.remaining_ms(clock))));
+}
+
+absl::Status timeout_error() {
+  return absl::DeadlineExceededError("sandbox: request timed out");
+}
+
 FaultKind parse_fault_kind(std::string_view name) {
   for (size_t i = 0; i < kKinds.size(); ++i) {
     if (kKinds[i] == name) return static_cast<FaultKind>(i);
@@ -64,6 +81,22 @@ absl::StatusOr<std::optional<TriggeredFault>> SandboxFaults::trigger(
     triggered = TriggeredFault{parse_fault_kind(rows[0].raw("kind")), rows[0].int64("delay_ms")};
   }
   return triggered;
+}
+
+absl::Status SandboxFaults::disturb(
+    const TriggeredFault& fault, base::Deadline deadline,
+    const std::function<absl::Status(base::Deadline)>& effect) const {
+  const base::Clock& clock = pool_.clock();
+  const bool lost = fault.kind == FaultKind::kRequestLost || fault.kind == FaultKind::kUnresponsive;
+  const bool waits_first = lost || fault.kind == FaultKind::kRequestDelayed;
+  if (waits_first) sleep_within_deadline(fault.delay_ms, deadline, clock);
+  if (lost) return timeout_error();
+  const auto effect_deadline = base::Deadline::after(clock, kEffectTimeoutMs);
+  if (fault.kind == FaultKind::kDuplicated) BOOKSTORE_RETURN_IF_ERROR(effect(effect_deadline));
+  BOOKSTORE_RETURN_IF_ERROR(effect(effect_deadline));
+  if (!waits_first) sleep_within_deadline(fault.delay_ms, deadline, clock);
+  if (fault.kind == FaultKind::kResponseLost || deadline.passed(clock)) return timeout_error();
+  return absl::OkStatus();
 }
 
 }  // namespace bookstore::payment

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <optional>
 #include <span>
 #include <string>
@@ -8,6 +9,7 @@
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
+#include "base/status.h"
 #include "payment/sandbox_rules.h"
 #include "postgres/pool.h"
 
@@ -45,14 +47,30 @@ class SandboxFaults {
   // unchanged, so a retry does not rearm a fault.
   absl::Status arm(const std::string& authorisation, std::span<const Fault> faults,
                    base::Deadline deadline);
-  // Returns the fault armed for `step` ("authorise", "capture", "void", "cancel" or "lookup") of
+  // Returns the fault armed for `step` (create, authorise, capture, void, cancel or lookup) of
   // `authorisation`, or nullopt if there is none. Decrements the number of calls that the fault
   // still affects, except for kUnresponsive, which lasts for a period from its first call.
   absl::StatusOr<std::optional<TriggeredFault>> trigger(const std::string& authorisation,
                                                         std::string_view step,
                                                         base::Deadline deadline);
+  // Runs `effect`, which executes a request, and loses, delays or repeats it as `fault` specifies.
+  template <class Response>
+  absl::StatusOr<Response> deliver(
+      const std::optional<TriggeredFault>& fault, base::Deadline deadline,
+      const std::function<absl::StatusOr<Response>(base::Deadline)>& effect) const {
+    if (!fault) return effect(deadline);
+    absl::StatusOr<Response> response;
+    BOOKSTORE_RETURN_IF_ERROR(disturb(*fault, deadline, [&](base::Deadline effect_deadline) {
+      response = effect(effect_deadline);
+      return response.status();
+    }));
+    return response;
+  }
 
  private:
+  absl::Status disturb(const TriggeredFault& fault, base::Deadline deadline,
+                       const std::function<absl::Status(base::Deadline)>& effect) const;
+
   postgres::Pool& pool_;
 };
 

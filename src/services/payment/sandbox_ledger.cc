@@ -45,6 +45,7 @@ constexpr Statement kCaptureOrVoid{
     "LEFT JOIN sandbox.operation approved ON approved.key = call.authorisation "
     " AND approved.key = ANY($3::text[]) "
     " AND approved.kind = 'authorise' AND approved.outcome = 'approved' "
+    " AND approved.intent_id IS NULL "
     "CROSS JOIN LATERAL (SELECT CASE "
     "  WHEN approved.key IS NULL THEN 'not_authorised' "
     "  WHEN call.verdict IS NOT NULL THEN call.verdict "
@@ -61,15 +62,17 @@ constexpr Statement kClose{
     "INSERT INTO sandbox.operation "
     "(key, kind, authorisation, currency, amount_minor, outcome, closed) "
     "SELECT key, 'authorise', key, '', 0, 'closed', true " SANDBOX_CALLS
-    "WHERE forced = 1 OR NOT " SANDBOX_FAULT "ON CONFLICT (key) DO UPDATE SET closed = true"};
+    "WHERE forced = 1 OR NOT " SANDBOX_FAULT
+    "ON CONFLICT (key) DO UPDATE SET closed = true "
+    "WHERE operation.intent_id IS NULL"};
 // Returns the 1-based positions of the calls that have a fault armed.
 constexpr Statement kArmed{
     "SELECT number FROM unnest($1::text[], $2::text[]) "
     "WITH ORDINALITY AS call(step, authorisation, number) WHERE " SANDBOX_FAULT};
-// Returns the recorded outcome of each key.
+// Returns the recorded outcome of each key. The keys of an intent (sandbox_intents.h) have none.
 constexpr Statement kRead{
     "SELECT key, outcome, reason, currency, amount_minor, closed FROM sandbox.operation "
-    "WHERE key = ANY($1::text[])"};
+    "WHERE key = ANY($1::text[]) AND intent_id IS NULL"};
 
 std::vector<Param> params_of(SandboxLedger::Calls calls) {
   using postgres::column;

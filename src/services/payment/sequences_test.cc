@@ -17,8 +17,10 @@
 #include "base/bytes.h"
 #include "payment/payments.h"
 #include "payment/provider_steps.h"
+#include "tests/fakes/payment/flaky_intents.h"
 #include "tests/fakes/payment/in_memory_payments.h"
 #include "tests/fakes/payment/in_memory_provider.h"
+#include "tests/fakes/payment/intent_sequences.h"
 #include "tests/fakes/payment/test_fixture.h"
 
 namespace bookstore::payment {
@@ -361,6 +363,26 @@ TEST_F(PaymentSequences, EmptyBatchDoesNotRaiseFencingToken) {
   EXPECT_EQ((*results)[0].code, ResultCode::kAborted);
   EXPECT_EQ(send_batch(in_memory, provider, Phase::kAbort, 1, orders)[0].code,
             ResultCode::kAborted);
+}
+
+// Runs a twentieth of BOOKSTORE_SEQUENCES, because each order takes about 30 transactions.
+TEST_F(IntentSequences, FaultySandboxCapturesOnlyCompletedOrdersAndKeepsNoHold) {
+  const uint64_t seed = env_or("BOOKSTORE_SEED", 1);
+  const uint64_t sequences = env_or("BOOKSTORE_SEQUENCES", 500);
+  SCOPED_TRACE(absl::StrCat("BOOKSTORE_SEED=", seed, " BOOKSTORE_SEQUENCES=", sequences));
+  base::SeededRandom random(seed);
+  FlakyIntents flaky(*sandbox_intents_);
+  flaky.fault = [&](std::string_view, const std::string&) {
+    const uint64_t roll = random.below(24);
+    return static_cast<FlakyIntents::Fault>(roll <= 6 ? roll : 0);
+  };
+  Options options{.orders = sequences / 20, .seed = seed};
+  options.payment_methods.push_back("pm_card_captureDeclined");
+  options.end_faults = [&] { flaky.fault = [](auto&&...) { return FlakyIntents::Fault::kNone; }; };
+  auto final_states = run_sequences(flaky, *sandbox_, options);
+  stop();
+  EXPECT_GT(final_states["committed"], 0);
+  EXPECT_GT(final_states["aborted"], 0);
 }
 
 }  // namespace

@@ -1,5 +1,9 @@
 #include "payment/service.h"
 
+#include <array>
+#include <memory>
+
+#include "base/concurrency/worker_pool.h"
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "crypto/secret.h"
@@ -12,6 +16,9 @@ namespace {
 namespace wire = contracts::payment;
 
 constexpr size_t kOperationsPerPage = 2'000;
+constexpr base::DurationMs kAuthoriseTimeoutMs = 4'000;
+// A queued Authorise with less time left returns PENDING without starting.
+constexpr base::DurationMs kAuthoriseRemainingMinMs = 500;
 
 // Zeroes the request's card number and security code on scope exit.
 class CardZeroGuard {
@@ -31,13 +38,20 @@ class CardZeroGuard {
   wire::TokeniseRequest& request_;
 };
 
-void add_events(const std::vector<causality::Event>& events, wire::TokeniseReply& reply) {
+template <class Reply>
+void add_events(const std::vector<causality::Event>& events, Reply& reply) {
   for (const causality::Event& event : events) {
     auto& out = *reply.add_events();
     out.set_host(event.host);
     out.set_clock(event.clock.encode());
     out.set_text(event.text);
   }
+}
+
+absl::Status vault_error(const absl::Status& status) {
+  if (absl::IsInvalidArgument(status) || absl::IsFailedPrecondition(status)) return status;
+  return rpc::make_error(status.code(), "payment_unavailable", base::view(status.message()),
+                         /*retryable=*/true);
 }
 
 absl::StatusOr<wire::TokeniseReply> tokenise(Vault& vault, rpc::ServerCall& call,
@@ -52,13 +66,7 @@ absl::StatusOr<wire::TokeniseReply> tokenise(Vault& vault, rpc::ServerCall& call
                       .clock = call.incoming_clock(),
                       .traceparent = call.traceparent()},
                      call.deadline());
-  if (!result.ok() && result.status().code() == absl::StatusCode::kInvalidArgument) {
-    return result.status();
-  }
-  if (!result.ok()) {
-    return rpc::make_error(result.status().code(), "payment_unavailable",
-                           base::view(result.status().message()), /*retryable=*/true);
-  }
+  if (!result.ok()) return vault_error(result.status());
   call.set_reply_clock(result->clock);
   wire::TokeniseReply reply;
   reply.set_token(result->token);
@@ -67,6 +75,58 @@ absl::StatusOr<wire::TokeniseReply> tokenise(Vault& vault, rpc::ServerCall& call
   reply.set_last4(result->last4);
   add_events(result->events, reply);
   return reply;
+}
+
+absl::StatusOr<wire::RegisterPaymentMethodReply> register_payment_method(
+    Vault& vault, rpc::ServerCall& call, const wire::RegisterPaymentMethodRequest& request) {
+  const auto result = vault.register_payment_method(
+      {.order_id = request.order().order_id(),
+       .epoch = {request.order().attempt(), request.order().restart()},
+       .payment_method_id = request.payment_method_id(),
+       .provider = request.provider(),
+       .clock = call.incoming_clock(),
+       .traceparent = call.traceparent()},
+      call.deadline());
+  if (!result.ok()) return vault_error(result.status());
+  call.set_reply_clock(result->stored.clock);
+  wire::RegisterPaymentMethodReply reply;
+  reply.set_token(result->stored.token);
+  reply.set_brand(result->card.brand);
+  reply.set_last4(result->card.last4);
+  reply.set_expiry_month(result->card.expiry_month);
+  reply.set_expiry_year(result->card.expiry_year);
+  reply.set_country(result->card.country);
+  reply.set_fingerprint(result->card.fingerprint);
+  add_events(result->stored.events, reply);
+  return reply;
+}
+
+wire::AuthoriseReply to_reply(const Authorisation& authorisation) {
+  // In the order of AuthorisationStatus.
+  constexpr std::array kStatuses = {
+      wire::AUTHORISATION_STATUS_PENDING, wire::AUTHORISATION_STATUS_ACTION_REQUIRED,
+      wire::AUTHORISATION_STATUS_AUTHORISED, wire::AUTHORISATION_STATUS_DECLINED,
+      wire::AUTHORISATION_STATUS_UNAVAILABLE};
+  wire::AuthoriseReply reply;
+  reply.set_status(kStatuses[static_cast<size_t>(authorisation.status)]);
+  reply.set_decline_code(authorisation.decline_code);
+  reply.set_client_secret(authorisation.client_secret);
+  return reply;
+}
+
+absl::StatusOr<wire::AuthoriseReply> authorise(Authoriser& authoriser, const rpc::ServerCall& call,
+                                               const wire::AuthoriseRequest& request,
+                                               base::Deadline deadline) {
+  Authoriser::Options options{
+      .priority = request.background() ? Priority::kBackground : Priority::kShopper,
+      .traceparent = call.traceparent()};
+  if (request.sandbox_challenge() != wire::SANDBOX_CHALLENGE_UNSPECIFIED)
+    options.challenge_passed = request.sandbox_challenge() == wire::SANDBOX_CHALLENGE_PASSED;
+  const base::Money amount{request.amount().currency(), request.amount().minor()};
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const Authorisation authorisation,
+      authoriser.authorise({request.order_id(), request.token(), amount}, options, deadline));
+  return to_reply(authorisation);
 }
 
 void fill_amount(const contracts::common::Money& from, OrderCall& to) {
@@ -80,9 +140,13 @@ void fill(const wire::FinishOrder& from, OrderCall& to) {
   fill_amount(from.amount(), to);
 }
 
-wire::ListProviderOperationsReply to_reply(const std::vector<ProviderOperation>& operations) {
+wire::ListProviderOperationsReply to_reply(const ProviderOperationPage& page,
+                                           shop::PaymentProvider provider) {
   wire::ListProviderOperationsReply reply;
-  for (const ProviderOperation& operation : operations) {
+  reply.set_next_page_token(page.next_page_token);
+  reply.set_provider(std::string(shop::name_of(provider)));
+  reply.set_since_ms(page.since_ms);
+  for (const ProviderOperation& operation : page.operations) {
     auto& out = *reply.add_operations();
     out.set_key(operation.key);
     out.set_order_id(operation.key.substr(0, operation.key.find(':')));
@@ -94,6 +158,7 @@ wire::ListProviderOperationsReply to_reply(const std::vector<ProviderOperation>&
     out.set_closed(operation.closed);
     out.set_key_hash(operation.key_hash);
     out.set_created_ms(operation.created_ms);
+    out.set_intent_id(operation.intent_id);
   }
   return reply;
 }
@@ -117,23 +182,54 @@ void add_service(rpc::Server& server, Vault& vault, Payments& payments,
   add(wire::kAbort, Phase::kAbort);
 }
 
+void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authoriser,
+                        const base::Clock& clock, IntentCallLimits limits) {
+  // The handlers own the pools, and the server outlives every call.
+  const auto make_pool = [&](const char* name, size_t threads) {
+    return std::make_shared<base::WorkerPool>(name, threads, limits.queue_capacity);
+  };
+  server.handle_async(
+      wire::kRegisterPaymentMethod, [&vault, pool = make_pool("register", limits.threads)](
+                                        auto call, auto request, auto respond) {
+        if (pool->try_submit([&vault, call, request, respond] {
+              respond(register_payment_method(vault, *call, request));
+            })) {
+          return;
+        }
+        respond(vault_error(absl::ResourceExhaustedError("too many calls wait for the provider")));
+      });
+  server.handle_async(
+      wire::kAuthorise, [&authoriser, &clock, shopper = make_pool("authorise", limits.threads),
+                         background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
+                            auto call, auto request, auto respond) {
+        const base::Deadline deadline = call->deadline().at_most(clock, kAuthoriseTimeoutMs);
+        const auto task = [&authoriser, &clock, call, request, respond, deadline] {
+          if (deadline.remaining_ms(clock) < kAuthoriseRemainingMinMs)
+            return respond(to_reply(Authorisation{}));
+          respond(authorise(authoriser, *call, request, deadline));
+        };
+        if (!(request.background() ? background : shopper)->try_submit(task))
+          respond(to_reply(Authorisation{}));
+      });
+}
+
 void add_recovery_methods(rpc::Server& server, ProviderLedger& ledger, Payments& payments) {
-  server.handle(
-      wire::kListProviderOperations,
-      [&ledger](rpc::ServerCall& call, const wire::ListProviderOperationsRequest& request)
-          -> absl::StatusOr<wire::ListProviderOperationsReply> {
-        BOOKSTORE_ASSIGN_OR_RETURN(
-            const auto operations,
-            ledger.list_operations(request.after_key(), kOperationsPerPage, call.deadline()));
-        return to_reply(operations);
-      });
-  server.handle(
-      wire::kVoidAuthorisation,
-      [&payments](rpc::ServerCall& call, const wire::VoidAuthorisationRequest& request)
-          -> absl::StatusOr<wire::VoidAuthorisationReply> {
-        BOOKSTORE_RETURN_IF_ERROR(payments.void_authorisation(request.order_id(), call.deadline()));
-        return wire::VoidAuthorisationReply();
-      });
+  server.handle(wire::kListProviderOperations,
+                [&ledger, &payments](rpc::ServerCall& call,
+                                     const wire::ListProviderOperationsRequest& request)
+                    -> absl::StatusOr<wire::ListProviderOperationsReply> {
+                  BOOKSTORE_ASSIGN_OR_RETURN(
+                      const auto page, ledger.list_operations(request.page_token(),
+                                                              kOperationsPerPage, call.deadline()));
+                  return to_reply(page, payments.provider_name());
+                });
+  server.handle(wire::kVoidAuthorisation,
+                [&payments](rpc::ServerCall& call, const wire::VoidAuthorisationRequest& request)
+                    -> absl::StatusOr<wire::VoidAuthorisationReply> {
+                  BOOKSTORE_RETURN_IF_ERROR(payments.void_authorisation(
+                      request.order_id(), call.deadline(), request.intent_id()));
+                  return wire::VoidAuthorisationReply();
+                });
 }
 
 void add_metrics(telemetry::Registry& metrics, const Payments& payments,

@@ -1,5 +1,6 @@
 #pragma once
 
+#include "payment/intents/authoriser.h"
 #include "payment/payments.h"
 #include "payment/vault.h"
 #include "payment/vault_sweeper.h"
@@ -15,6 +16,20 @@ namespace bookstore::payment {
 // `payments` and `metrics` must outlive the server's last call.
 void add_service(rpc::Server& server, Vault& vault, Payments& payments,
                  telemetry::Registry& metrics);
+
+// The capacity for the calls that depend on a shopper's PaymentIntent.
+struct IntentCallLimits {
+  // Threads for each of RegisterPaymentMethod and Authorise. Background calls of Authorise have a
+  // quarter as many of their own.
+  size_t threads = 32;
+  size_t queue_capacity = 256;  // Of each of the three.
+};
+// Registers RegisterPaymentMethod and Authorise. They run on threads of their own, so that a slow
+// provider cannot delay the coordinator's calls. At the limit, RegisterPaymentMethod fails with
+// RESOURCE_EXHAUSTED and Authorise returns PENDING. Authorise responds within 4 s. The conditions
+// of add_service() apply.
+void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authoriser,
+                        const base::Clock& clock, IntentCallLimits limits = {});
 
 // Registers ListProviderOperations and VoidAuthorisation, which `audit` and `reconcile` call. They
 // work while the database and the provider disagree. The conditions of add_service() apply.

@@ -22,6 +22,8 @@ class PaymentServiceTest : public PaymentFixture {
     payments_ = std::make_unique<Payments>(*pool_, *sandbox_, Payments::Config{});
     server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_);
     add_service(*server_, *vault_, *payments_, metrics_);
+    authoriser_ = std::make_unique<Authoriser>(*pool_, *sandbox_intents_, nullptr);
+    add_intent_methods(*server_, *vault_, *authoriser_, clock_);
     add_recovery_methods(*server_, *sandbox_, *payments_);
     const auto port = server_->start();
     ASSERT_TRUE(port.ok()) << port.status();
@@ -42,6 +44,7 @@ class PaymentServiceTest : public PaymentFixture {
 
   std::unique_ptr<Vault> vault_;
   std::unique_ptr<Payments> payments_;
+  std::unique_ptr<Authoriser> authoriser_;
   telemetry::Registry metrics_;
   std::unique_ptr<rpc::Server> server_;
   std::unique_ptr<rpc::Client> client_;
@@ -105,7 +108,9 @@ TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
   EXPECT_EQ(page->operations(0).order_id(), order);
   EXPECT_EQ(page->operations(0).key_hash(), key_hash);
   EXPECT_EQ(page->operations(0).amount().minor(), 940);
-  request.set_after_key(page->operations(0).key());
+  EXPECT_EQ(page->next_page_token(), "");
+  EXPECT_EQ(page->provider(), "sandbox");
+  request.set_page_token(page->operations(0).key());
   page = client_->call_and_wait(wire::kListProviderOperations, request, {.deadline = deadline()});
   ASSERT_TRUE(page.ok()) << page.status();
   EXPECT_EQ(page->operations_size(), 0);
@@ -131,6 +136,7 @@ TEST_F(PaymentServiceTest, ReturnsRetryableErrorWhenDatabaseIsDown) {
   Vault vault(pool, *sandbox_, random_, "payment");
   rpc::Server server({.listen = "127.0.0.1:0"}, clock_);
   add_service(server, vault, *payments_, metrics_);
+  add_intent_methods(server, vault, *authoriser_, clock_);
   add_recovery_methods(server, *sandbox_, *payments_);
   const auto port = server.start();
   ASSERT_TRUE(port.ok()) << port.status();

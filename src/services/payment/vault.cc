@@ -24,6 +24,7 @@ constexpr size_t kNumberMax = 32;
 constexpr size_t kCvcMax = 8;
 constexpr size_t kHolderNameMax = 200;
 constexpr size_t kOrderIdMax = 64;
+constexpr size_t kPaymentMethodIdMax = 255;
 
 // Checks for an existing row without opening a transaction.
 constexpr Statement kRowExists{
@@ -34,18 +35,24 @@ constexpr Statement kFindEpoch{
 constexpr Statement kSaveClock{"UPDATE payment.vault SET clock = $2 WHERE token = $1"};
 constexpr Statement kInsertCards{
     "INSERT INTO payment.vault (token, order_id, attempt, restart, provider_token, refusal, brand,"
-    " last4, expiry_month, expiry_year, clock) SELECT token, order_id, attempt, restart,"
-    " provider_token, refusal, brand, last4, nullif(month, 0), nullif(year, 0), clock "
+    " last4, expiry_month, expiry_year, clock, is_payment_method, provider) "
+    "SELECT token, order_id, attempt, restart,"
+    " provider_token, refusal, brand, last4, nullif(month, 0), nullif(year, 0), clock,"
+    " is_payment_method = 1, $13::text "
     "FROM unnest($1::text[], $2::text[], $3::int[], $4::int[], $5::text[], $6::text[], $7::text[],"
-    " $8::text[], $9::int[], $10::int[], $11::bytea[]) AS card(token, order_id, attempt, restart,"
-    " provider_token, refusal, brand, last4, month, year, clock) "
+    " $8::text[], $9::int[], $10::int[], $11::bytea[], $12::int[])"
+    " AS card(token, order_id, attempt, restart,"
+    " provider_token, refusal, brand, last4, month, year, clock, is_payment_method) "
     "ON CONFLICT (order_id, attempt, restart) DO NOTHING RETURNING token"};
 
-absl::Status validate_request(const TokeniseCall& call) {
+absl::Status validate_order_id(const std::string& order_id) {
+  if (!order_id.empty() && order_id.size() <= kOrderIdMax) return absl::OkStatus();
+  return absl::InvalidArgumentError("order_id is missing or too long");
+}
+
+absl::Status validate_tokenise_call(const TokeniseCall& call) {
   // Error messages name the field but never include its value, which may be card data.
-  if (call.order_id.empty() || call.order_id.size() > kOrderIdMax) {
-    return absl::InvalidArgumentError("order_id is missing or too long");
-  }
+  BOOKSTORE_RETURN_IF_ERROR(validate_order_id(call.order_id));
   if (call.card.number.size() > kNumberMax) return absl::InvalidArgumentError("number is too long");
   if (call.cvc.size() > kCvcMax) return absl::InvalidArgumentError("cvc is too long");
   if (call.card.holder_name.size() > kHolderNameMax) {
@@ -55,28 +62,38 @@ absl::Status validate_request(const TokeniseCall& call) {
 }
 
 // Records the call's receive and send events in `reply`, continuing from the clock `stored`.
-void record_events(const std::string& host, const causality::VectorClock& stored,
-                   const causality::VectorClock& incoming, TokeniseReply& reply) {
+void record_events(const std::string& host, std::string_view method,
+                   const causality::VectorClock& stored, const causality::VectorClock& incoming,
+                   TokeniseReply& reply) {
   causality::History history(host, stored);
-  history.receive("recv Tokenise", incoming);
-  reply.clock = history.send("send Tokenise reply");
+  history.receive("recv " + std::string(method), incoming);
+  reply.clock = history.send("send " + std::string(method) + " reply");
   reply.events = history.events();
 }
 
 }  // namespace
 
-Vault::Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host)
+Vault::Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host,
+             IntentProvider* intents)
     : pool_(pool),
       provider_(provider),
       random_(random),
       host_(std::move(host)),
+      intents_(intents),
+      provider_name_(intents ? intents->name() : shop::PaymentProvider::kSandbox),
       new_cards_(pool.clock(),
                  [this](auto cards, auto deadline) { return insert_all(cards, deadline); }) {
   BOOKSTORE_CHECK(causality::HostName::of(host_).has_value(), host_);
 }
 
 absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::Deadline deadline) {
-  BOOKSTORE_RETURN_IF_ERROR(validate_request(call));
+  BOOKSTORE_RETURN_IF_ERROR(validate_tokenise_call(call));
+  if (provider_name_ != shop::PaymentProvider::kSandbox) {
+    return absl::FailedPreconditionError(
+        "only the sandbox accepts card numbers; set the orchestrator's --payment-provider to "
+        "stripe");
+  }
+  const Call stored_call{"Tokenise", call.order_id, call.epoch, call.clock};
   telemetry::Span span(call.traceparent, "provider tokenise", telemetry::SpanKind::kClient);
   const absl::StatusOr<TokeniseResponse> response =
       provider_.tokenise(call.card, call.cvc, deadline.at_most(pool_.clock(), kProviderTimeoutMs));
@@ -84,19 +101,70 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
   span.end();
   if (!response.ok()) {
     // A retry can be served from the stored result without the provider.
-    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, read_stored_reply(call, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(auto stored, read_stored_reply(stored_call, deadline));
     return stored ? absl::StatusOr<TokeniseReply>(*std::move(stored)) : response.status();
   }
-  const TokeniseResponse& validation = *response;
-  TokeniseReply reply{
-      .token = base::make_ulid(pool_.clock(), random_),
-      .decline_code = validation.decline_code,
-      .brand = validation.brand,
-      .last4 = std::string(transaction_verification::last_four_digits(call.card.number)),
-      .clock = {},
-      .events = {}};
-  record_events(host_, {}, call.clock, reply);
-  BOOKSTORE_ASSIGN_OR_RETURN(const bool inserted, insert(call, validation, reply, deadline));
+  NewCard card{.brand = response->brand,
+               .last4 = std::string(transaction_verification::last_four_digits(call.card.number))};
+  if (response->decline_code.empty()) {
+    card.expiry_month = call.card.expiry_month;
+    card.expiry_year = call.card.expiry_year;
+    card.provider_token = response->provider_token;
+  } else {
+    card.decline_code = response->decline_code;
+  }
+  return store(stored_call, std::move(card), deadline);
+}
+
+absl::StatusOr<RegisterReply> Vault::register_payment_method(const RegisterCall& call,
+                                                             base::Deadline deadline) {
+  BOOKSTORE_RETURN_IF_ERROR(validate_order_id(call.order_id));
+  if (call.payment_method_id.empty() || call.payment_method_id.size() > kPaymentMethodIdMax)
+    return absl::InvalidArgumentError("payment_method_id is missing or too long");
+  if (intents_ == nullptr || call.provider != shop::name_of(provider_name_)) {
+    return absl::FailedPreconditionError(
+        "the orchestrator is configured for another payment provider or mode than payment, which "
+        "uses " +
+        std::string(shop::name_of(provider_name_)));
+  }
+  telemetry::Span span(call.traceparent, "provider read payment method",
+                       telemetry::SpanKind::kClient);
+  const auto method = intents_->read_payment_method(
+      call.payment_method_id, {deadline.at_most(pool_.clock(), kProviderTimeoutMs)});
+  if (!method.ok()) span.fail(absl::StatusCodeToString(method.status().code()));
+  span.end();
+  BOOKSTORE_RETURN_IF_ERROR(method.status());
+  RegisterReply reply{.stored = {}, .card = method->value_or(PaymentMethod{})};
+  NewCard card{.brand = reply.card.brand,
+               .last4 = reply.card.last4,
+               .expiry_month = reply.card.expiry_month,
+               .expiry_year = reply.card.expiry_year,
+               .is_payment_method = true};
+  if (method->has_value()) {
+    card.provider_token = reply.card.id;
+  } else {
+    card.decline_code = "unknown_payment_method";
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(reply.stored,
+                             store({"RegisterPaymentMethod", call.order_id, call.epoch, call.clock},
+                                   std::move(card), deadline));
+  return reply;
+}
+
+absl::StatusOr<TokeniseReply> Vault::store(const Call& call, NewCard card,
+                                           base::Deadline deadline) {
+  TokeniseReply reply{.token = base::make_ulid(pool_.clock(), random_),
+                      .decline_code = card.decline_code.value_or(""),
+                      .brand = card.brand,
+                      .last4 = card.last4,
+                      .clock = {},
+                      .events = {}};
+  record_events(host_, call.method, {}, call.clock, reply);
+  card.token = reply.token;
+  card.order_id = call.order_id;
+  card.epoch = call.epoch;
+  card.clock = reply.clock.encode();
+  BOOKSTORE_ASSIGN_OR_RETURN(const bool inserted, new_cards_.call(card, deadline));
   if (!inserted) {
     // This is a retry or a concurrent duplicate, and the first result wins. Retries are rare, so
     // the insert detects them instead of a preceding read.
@@ -109,7 +177,7 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
   return reply;
 }
 
-absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const TokeniseCall& call,
+absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const Call& call,
                                                                       base::Deadline deadline) {
   std::optional<TokeniseReply> found;
   const std::vector<Param> epoch = {call.order_id, call.epoch.attempt, call.epoch.restart};
@@ -130,31 +198,13 @@ absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const Toke
                               .last4 = row.text("last4"),
                               .clock = {},
                               .events = {}};
-        record_events(host_, *stored, call.clock, *found);
+        record_events(host_, call.method, *stored, call.clock, *found);
         const Param clock = Bytes{found->clock.encode()};
         return transaction.query(kSaveClock, {found->token, clock}).status();
       });
   if (!status.ok()) return status;
   if (found && !found->decline_code.empty()) found->token.clear();
   return found;
-}
-
-absl::StatusOr<bool> Vault::insert(const TokeniseCall& call, const TokeniseResponse& validation,
-                                   const TokeniseReply& reply, base::Deadline deadline) {
-  NewCard card{.token = reply.token,
-               .order_id = call.order_id,
-               .epoch = call.epoch,
-               .brand = reply.brand,
-               .last4 = reply.last4,
-               .clock = reply.clock.encode()};
-  if (validation.decline_code.empty()) {
-    card.expiry_month = call.card.expiry_month;
-    card.expiry_year = call.card.expiry_year;
-    card.provider_token = validation.provider_token;
-  } else {
-    card.decline_code = validation.decline_code;
-  }
-  return new_cards_.call(card, deadline);
 }
 
 absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* const> cards,
@@ -170,7 +220,9 @@ absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* con
                    column(&NewCard::provider_token), column(&NewCard::decline_code),
                    column(&NewCard::brand), column(&NewCard::last4), column(&NewCard::expiry_month),
                    column(&NewCard::expiry_year),
-                   column([](const NewCard& card) { return Bytes{card.clock}; })},
+                   column([](const NewCard& card) { return Bytes{card.clock}; }),
+                   column([](const NewCard& card) { return card.is_payment_method ? 1 : 0; }),
+                   shop::name_of(provider_name_)},
                   deadline));
   BOOKSTORE_CRASH_AFTER(kVault);
   std::set<std::string> inserted;

@@ -12,14 +12,15 @@
 #include "base/deadline.h"
 #include "base/random.h"
 #include "causality/order_lifecycle.h"
+#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 #include "postgres/combiner.h"
 #include "postgres/pool.h"
 
 namespace bookstore::payment {
 
-// The card vault behind the RPC Payment.Tokenise. It exchanges a card for a token at checkout, so
-// that the stored order holds no card number.
+// The card vault behind the RPCs Payment.Tokenise and RegisterPaymentMethod. It exchanges a card
+// for a token at checkout, so that the stored order holds no card number.
 
 // The arguments of Vault::tokenise(). The views must stay valid during the call.
 struct TokeniseCall {
@@ -41,39 +42,69 @@ struct TokeniseReply {
   std::vector<causality::Event> events;
 };
 
+// The arguments of Vault::register_payment_method(). See TokeniseCall.
+struct RegisterCall {
+  std::string order_id;
+  causality::Epoch epoch;
+  std::string payment_method_id;
+  std::string provider;  // The name of the provider that the caller is configured for.
+  causality::VectorClock clock;
+  std::string traceparent = {};
+};
+struct RegisterReply {
+  TokeniseReply stored;  // Its token is empty if the provider has no such card.
+  PaymentMethod card;
+};
+
 // Vault stores the provider's token, the brand, the last four digits and the expiry date of a card
 // in the table payment.vault. The number, security code and holder name are passed to the payment
 // provider and never stored. All methods block on the database. Thread-safe.
 class Vault {
  public:
   // `host` is this service's name in vector clocks. `pool`, `provider` and `random` must outlive
-  // the vault.
-  Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host);
+  // the vault, as must `intents`, the configured provider. Null stands for the sandbox without
+  // payment methods.
+  Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host,
+        IntentProvider* intents = nullptr);
 
   // Validates the card with the provider, then stores its token or the decline. Idempotent by order
   // id and epoch: a retry returns the stored result, even if the provider is unavailable, and
   // continues the stored vector clock. Returns INVALID_ARGUMENT if the order id is missing or a
-  // field is too long (order id 64 bytes, number 32, security code 8, holder name 200), or the
-  // error of the provider or the database.
+  // field is too long (order id 64 bytes, number 32, security code 8, holder name 200),
+  // FAILED_PRECONDITION unless the provider is the sandbox, or the error of the provider or the
+  // database.
   absl::StatusOr<TokeniseReply> tokenise(const TokeniseCall& call, base::Deadline deadline);
+  // Reads the card from the provider and stores the provider's own id for it. Idempotent by order
+  // id and epoch. Returns INVALID_ARGUMENT if an id is missing or too long, FAILED_PRECONDITION if
+  // the caller expects another provider, or the error of the provider or the database.
+  absl::StatusOr<RegisterReply> register_payment_method(const RegisterCall& call,
+                                                        base::Deadline deadline);
 
  private:
-  struct NewCard {
-    std::string token;
-    std::string order_id;
+  // What storing a card needs from either kind of call.
+  struct Call {
+    std::string_view method;
+    const std::string& order_id;
     causality::Epoch epoch;
+    const causality::VectorClock& clock;
+  };
+  struct NewCard {
+    std::string token = {};
+    std::string order_id = {};
+    causality::Epoch epoch = {};
     std::optional<std::string> provider_token = {}, decline_code = {};
     std::string brand, last4;
     uint32_t expiry_month = 0, expiry_year = 0;  // 0 for a declined card.
-    std::string clock;
+    std::string clock = {};
+    bool is_payment_method = false;
   };
   // Returns the stored result for the call's order and epoch, and advances its clock. Returns
   // nullopt if there is none.
-  absl::StatusOr<std::optional<TokeniseReply>> read_stored_reply(const TokeniseCall& call,
+  absl::StatusOr<std::optional<TokeniseReply>> read_stored_reply(const Call& call,
                                                                  base::Deadline deadline);
-  // Returns false if a row for the call's order and epoch already exists.
-  absl::StatusOr<bool> insert(const TokeniseCall& call, const TokeniseResponse& validation,
-                              const TokeniseReply& reply, base::Deadline deadline);
+  // Completes and inserts `card`, unless a row for the call's order and epoch exists. Returns the
+  // result of the row.
+  absl::StatusOr<TokeniseReply> store(const Call& call, NewCard card, base::Deadline deadline);
   // Inserts the cards of concurrent calls in one transaction. Returns for each whether it was new.
   absl::StatusOr<std::vector<bool>> insert_all(std::span<const NewCard* const> cards,
                                                base::Deadline deadline);
@@ -82,6 +113,8 @@ class Vault {
   Provider& provider_;
   base::Random& random_;
   const std::string host_;
+  IntentProvider* const intents_;
+  const shop::PaymentProvider provider_name_;
   postgres::Combiner<NewCard, bool> new_cards_;
 };
 

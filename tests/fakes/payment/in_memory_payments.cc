@@ -3,6 +3,11 @@
 #include <algorithm>
 
 namespace bookstore::payment {
+namespace {
+
+const base::Deadline kUnusedDeadline = base::Deadline::at(0);  // In-memory providers do not wait.
+
+}  // namespace
 
 BeginResult InMemoryPayments::begin(Phase phase, uint64_t fence,
                                     const std::vector<OrderCall>& orders) {
@@ -52,6 +57,47 @@ void InMemoryPayments::record_step_results(std::span<const StepResult> step_resu
                      rows_.at(intent->second.order_id));
     open_intents_.erase(intent);
   }
+}
+
+void InMemoryPayments::transact(const std::string& order_id, const std::string& token,
+                                const std::function<void(LockedRows&, Writes&)>& decide_writes) {
+  LockedRows locked = lock(0, {{order_id, token, {}, {}}});
+  locked.order_statuses[order_id] = order_statuses_[order_id];
+  Writes writes;
+  decide_writes(locked, writes);
+  write(std::move(writes));
+}
+
+Authorisation InMemoryPayments::authorise(IntentProvider& provider, const AuthoriseCall& call) {
+  const std::string& id = call.order_id;
+  AuthoriseBegin begun;
+  transact(id, call.token, [&](auto&... rows) { begun = begin_authorise(call, rows...); });
+  if (!begun.task) return begun.reply;
+  const auto store = [&](const std::string& intent_id) {
+    std::string stored;
+    transact(id, "", [&](auto&... rows) { stored = store_intent_id(id, intent_id, rows...); });
+    return stored;
+  };
+  Authorisation reply = run_authorise_intent(provider, *begun.task, store, {kUnusedDeadline})
+                            .value_or(Authorisation{});
+  if (reply.status != AuthorisationStatus::kAuthorised) return reply;
+  record_step_results(std::vector{hold_result(id)});
+  transact(id, "", [&](auto&... rows) { reply = finish_authorise(id, rows...); });
+  return reply;
+}
+
+void InMemoryPayments::sweep(IntentProvider& provider, const std::string& order_id) {
+  std::optional<ProviderTask> task;
+  transact(order_id, "", [&](auto&... rows) { task = begin_sweep(order_id, rows...); });
+  if (task) run_task(provider, order_id, *task);
+  transact(order_id, "", [&](auto&... rows) { finish_sweep(order_id, rows...); });
+}
+
+void InMemoryPayments::run_task(IntentProvider& provider, const std::string& order_id,
+                                const ProviderTask& task) {
+  const auto step_results =
+      run_intent_task(provider, order_id, task, std::to_string(++tries_), kUnusedDeadline);
+  if (step_results.ok()) record_step_results(*step_results);
 }
 
 State InMemoryPayments::state_of(const std::string& order_id) const {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <functional>
 #include <map>
 #include <set>
 #include <span>
@@ -7,6 +8,7 @@
 #include <vector>
 
 #include "payment/calls.h"
+#include "payment/intents/intent_calls.h"
 #include "payment/provider.h"
 
 namespace bookstore::payment {
@@ -28,19 +30,33 @@ class InMemoryPayments {
   std::vector<OrderResult> finish(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders,
                                   const BeginResult& begin_result);
 
+  // For PaymentIntents. These call `provider` themselves, and may be called from its calls.
+  void set_order_status(const std::string& order_id, OrderStatus status) {
+    order_statuses_[order_id] = status;
+  }
+  Authorisation authorise(IntentProvider& provider, const AuthoriseCall& call);
+  void sweep(IntentProvider& provider, const std::string& order_id);
+  // Runs a task of begin() that uses an intent, and writes its results to the ledger.
+  void run_task(IntentProvider& provider, const std::string& order_id, const ProviderTask& task);
+
   // Returns kNone for an unknown order.
   State state_of(const std::string& order_id) const;
 
  private:
   LockedRows lock(uint64_t fence, const std::vector<OrderCall>& orders);
   void write(Writes writes);
+  // Runs a transaction without a fencing token.
+  void transact(const std::string& order_id, const std::string& token,
+                const std::function<void(LockedRows&, Writes&)>& decide_writes);
 
   std::map<std::string, OrderRow> rows_;
   // Idempotency keys of all intents (records written before a provider call).
   std::set<std::string> intent_keys_;
   std::map<std::string, Intent> open_intents_;  // Intents without an outcome, by key.
   std::map<std::string, VaultRow> vault_;
+  std::map<std::string, OrderStatus> order_statuses_;
   uint64_t highest_fence_ = 0;
+  uint64_t tries_ = 0;
 };
 
 }  // namespace bookstore::payment

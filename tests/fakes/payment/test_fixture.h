@@ -9,6 +9,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/ids.h"
 #include "base/random.h"
+#include "payment/intents/sandbox_intents.h"
 #include "payment/sandbox.h"
 #include "payment/vault.h"
 #include "tests/fakes/postgres/test_database.h"
@@ -28,7 +29,9 @@ class PaymentFixture : public ::testing::Test {
     pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
     sandbox_pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
     sandbox_ = std::make_unique<SandboxProvider>(*sandbox_pool_, random_);
+    sandbox_intents_ = std::make_unique<SandboxIntents>(*sandbox_pool_, random_);
     sql({"TRUNCATE payment.vault, payment.participant, payment.ledger, sandbox.operation"});
+    sql({"WITH requests AS (DELETE FROM sandbox.intent_request) DELETE FROM sandbox.intent"});
     sql({"UPDATE payment.fence SET highest = 0, cluster_id = ''"});
     sql({"UPDATE executor.cluster SET closed_code = ''"});
   }
@@ -61,6 +64,7 @@ class PaymentFixture : public ::testing::Test {
   std::unique_ptr<postgres::Pool> pool_;
   std::unique_ptr<postgres::Pool> sandbox_pool_;
   std::unique_ptr<SandboxProvider> sandbox_;
+  std::unique_ptr<SandboxIntents> sandbox_intents_;
 };
 
 }  // namespace bookstore::payment

@@ -1,0 +1,100 @@
+#include "payment/intents/authoriser.h"
+
+#include <chrono>
+
+#include "base/crash_point.h"
+#include "base/status.h"
+#include "payment/payments.h"
+#include "payment/provider_steps.h"
+#include "telemetry/span.h"
+#include "telemetry/trace.h"
+
+namespace bookstore::payment {
+namespace {
+
+// Part of the deadline that is reserved for the transaction after a provider call.
+constexpr base::DurationMs kWriteReserveMs = 300;
+
+}  // namespace
+
+absl::StatusOr<Authorisation> Authoriser::authorise(const AuthoriseCall& call,
+                                                    const Options& options,
+                                                    base::Deadline deadline) {
+  BOOKSTORE_RETURN_IF_ERROR(
+      validate_request(Phase::kPrepare, 1, {{call.order_id, call.token, call.amount, {}}}));
+  if (options.challenge_passed && provider_.name() != shop::PaymentProvider::kSandbox)
+    return absl::InvalidArgumentError("sandbox_challenge needs the sandbox provider");
+  if (!begin_turn(call.order_id, base::Deadline::at(deadline.steady_ms() - kWriteReserveMs)))
+    return Authorisation{AuthorisationStatus::kPending};
+  absl::StatusOr<Authorisation> reply = advance(call, options, deadline);
+  end_turn(call.order_id);
+  return reply;
+}
+
+bool Authoriser::begin_turn(const std::string& order_id, base::Deadline deadline) {
+  std::unique_lock lock(mutex_);
+  return turn_ended_.wait_for(lock, std::chrono::milliseconds(deadline.remaining_ms(clock_)),
+                              [&] { return running_orders_.insert(order_id).second; });
+}
+
+void Authoriser::end_turn(const std::string& order_id) {
+  const std::lock_guard lock(mutex_);
+  running_orders_.erase(order_id);
+  turn_ended_.notify_all();
+}
+
+absl::StatusOr<Authorisation> Authoriser::advance(const AuthoriseCall& call, const Options& options,
+                                                  base::Deadline deadline) {
+  AuthoriseBegin begun;
+  BOOKSTORE_CRASH_BEFORE(kAuthoriseIntent);
+  BOOKSTORE_RETURN_IF_ERROR(rows_.transact(
+      std::nullopt, {.order_ids = {call.order_id}, .tokens = {call.token}}, deadline,
+      [&](LockedRows& locked, Writes& writes) { begun = begin_authorise(call, locked, writes); }));
+  if (!begun.task) return begun.reply;
+  BOOKSTORE_CRASH_AFTER(kAuthoriseIntent);
+
+  Authorisation reply = call_provider(*begun.task, options, deadline).value_or(Authorisation{});
+  if (reply.status != AuthorisationStatus::kAuthorised) return reply;
+  const StepResult hold = hold_result(call.order_id);
+  BOOKSTORE_CRASH_BEFORE(kAuthorised);
+  BOOKSTORE_RETURN_IF_ERROR(
+      rows_.transact(std::nullopt, {.order_ids = {call.order_id}, .step_results = {&hold, 1}},
+                     deadline, [&](LockedRows& locked, Writes& writes) {
+                       reply = finish_authorise(call.order_id, locked, writes);
+                     }));
+  BOOKSTORE_CRASH_AFTER(kAuthorised);
+  return reply;
+}
+
+absl::StatusOr<Authorisation> Authoriser::call_provider(const AuthoriseTask& task,
+                                                        const Options& options,
+                                                        base::Deadline deadline) {
+  const std::string& order_id = task.payment.order_id;
+  const auto store = [&](const std::string& intent_id) -> absl::StatusOr<std::string> {
+    std::string stored;
+    BOOKSTORE_CRASH_BEFORE(kPaymentIntentId);
+    BOOKSTORE_RETURN_IF_ERROR(rows_.transact(
+        std::nullopt, {.order_ids = {order_id}}, deadline, [&](LockedRows& locked, Writes& writes) {
+          stored = store_intent_id(order_id, intent_id, locked, writes);
+        }));
+    BOOKSTORE_CRASH_AFTER(kPaymentIntentId);
+    return stored;
+  };
+  const telemetry::TraceScope trace(options.traceparent);
+  telemetry::Span span(options.traceparent, "provider authorise", telemetry::SpanKind::kClient);
+  const base::SteadyMs started_ms = clock_.steady_ms();
+  const IntentCall call{base::Deadline::at(deadline.steady_ms() - kWriteReserveMs),
+                        options.priority};
+  absl::Status status;
+  if (options.challenge_passed && !task.intent_id.empty())
+    status = provider_.complete_challenge(task.intent_id, *options.challenge_passed, call);
+  const absl::StatusOr<Authorisation> result =
+      status.ok() ? run_authorise_intent(provider_, task, store, call) : status;
+  if (result.ok()) return result;
+  span.fail(absl::StatusCodeToString(result.status().code()));
+  log_provider_status(order_id, ProviderAction::kAuthorise, result.status(),
+                      clock_.steady_ms() - started_ms);
+  return result;
+}
+
+}  // namespace bookstore::payment

@@ -1,0 +1,98 @@
+#include "payment/intents/daily_comparison.h"
+
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "telemetry/log.h"
+
+namespace bookstore::payment {
+namespace {
+
+constexpr base::DurationMs kComparisonIntervalMs = 24 * 3'600'000;
+constexpr base::DurationMs kComparisonRetryMs = 3'600'000;  // Also while differences exist.
+constexpr base::DurationMs kComparisonPageTimeoutMs = 10'000;
+constexpr size_t kComparisonPageOperations = 200;
+
+// Each page is read before the rows, so a row that changed in the last minute may be ahead of it.
+// The operations of one intent are on one page.
+constexpr postgres::Statement kContradictedOperations{
+    "WITH listed AS (SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[],"
+    "  $5::text[], $6::bigint[]) AS t(order_id, intent_id, kind, outcome, reason, amount_minor)) "
+    "SELECT count(*) AS n FROM listed l LEFT JOIN payment.participant p USING (order_id) "
+    "WHERE l.intent_id <> '' AND (p.changed_at > now() - interval '1 minute') IS NOT TRUE AND CASE"
+    "  WHEN kind = 'capture' THEN l.reason <> 'refunded' AND (p.state IN ('committing', "
+    "'committed')"
+    "    AND (p.intent_id, p.amount_minor) = (l.intent_id, l.amount_minor)) IS NOT TRUE"
+    "  WHEN l.intent_id IN (SELECT intent_id FROM listed WHERE kind = 'capture') THEN false"
+    "  WHEN outcome = 'closed' THEN (p.state, p.intent_id) = ('committed', l.intent_id)"
+    "  ELSE p.state IN ('committed', 'aborted') OR p.intent_id IS DISTINCT FROM l.intent_id END"};
+
+}  // namespace
+
+DailyComparison::DailyComparison(postgres::Pool& pool, ProviderLedger& provider,
+                                 base::DurationMs initial_delay_ms)
+    : pool_(pool), provider_(provider) {
+  task_.start({.thread_name = "comparison", .initial_delay_ms = initial_delay_ms},
+              [this](std::stop_token stop) {
+                const auto found = compare(std::move(stop));
+                return found.ok() && *found == 0 ? kComparisonIntervalMs : kComparisonRetryMs;
+              });
+}
+
+absl::StatusOr<int64_t> DailyComparison::count_differences(const std::stop_token& stop) {
+  int64_t differences = 0;
+  std::string page_token;
+  do {
+    if (stop.stop_requested()) return absl::CancelledError("the service is stopping");
+    const auto deadline = base::Deadline::after(pool_.clock(), kComparisonPageTimeoutMs);
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const ProviderOperationPage page,
+        provider_.list_operations(page_token, kComparisonPageOperations, deadline));
+    std::vector<std::string> order_ids;
+    std::vector<std::string_view> intent_ids, kinds, outcomes, reasons;
+    std::vector<int64_t> amounts;
+    for (const ProviderOperation& operation : page.operations) {
+      order_ids.push_back(operation.key.substr(0, operation.key.find(':')));
+      intent_ids.push_back(operation.intent_id);
+      kinds.push_back(operation.kind);
+      outcomes.push_back(operation.outcome);
+      reasons.push_back(operation.reason);
+      amounts.push_back(operation.amount.minor);
+    }
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto rows,
+        pool_.query(kContradictedOperations,
+                    {order_ids, intent_ids, kinds, outcomes, reasons, amounts}, deadline));
+    differences += rows[0].int64("n");
+    page_token = page.next_page_token;
+  } while (!page_token.empty());
+  return differences;
+}
+
+absl::StatusOr<int64_t> DailyComparison::compare(std::stop_token stop) {
+  const absl::StatusOr<int64_t> found = count_differences(stop);
+  if (found.ok() && *found > 0) {
+    telemetry::log(telemetry::Level::kError, "provider_differs",
+                   {{"operations", std::to_string(*found)}});
+  }
+  const std::lock_guard lock(mutex_);
+  last_error_ = found.status();
+  if (found.ok()) differences_ = *found;
+  return found;
+}
+
+int64_t DailyComparison::differences() const {
+  const std::lock_guard lock(mutex_);
+  return differences_;
+}
+
+base::HealthIssue DailyComparison::issue() const {
+  const std::lock_guard lock(mutex_);
+  if (differences_ > 0) {
+    return {"provider_differs", absl::StrCat("payments that differ at the provider: ", differences_,
+                                             "; run 'bookstore audit'")};
+  }
+  if (last_error_.ok()) return {};
+  return {"the daily comparison with the provider failed: " + base::describe(last_error_)};
+}
+
+}  // namespace bookstore::payment

@@ -1,9 +1,17 @@
 // Entry point of the payment service: the card vault, and the two-phase commit participant that
 // authorises, captures and voids payments at the provider.
+#include <optional>
+
+#include "payment/intents/authoriser.h"
+#include "payment/intents/daily_comparison.h"
+#include "payment/intents/intent_sweeper.h"
+#include "payment/intents/sandbox_intents.h"
 #include "payment/ledger_check.h"
 #include "payment/payments.h"
 #include "payment/sandbox.h"
 #include "payment/service.h"
+#include "payment/stripe/stripe_options.h"
+#include "payment/stripe/stripe_provider.h"
 #include "payment/vault.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
@@ -21,6 +29,9 @@ constexpr base::DurationMs kStartupTimeoutMs = 10'000;
 // and late provider responses. Concurrent card writes share one connection.
 constexpr size_t kConnections = 16;
 constexpr size_t kSandboxConnections = 8;
+constexpr size_t kAuthoriseConnections = 4;  // None is held during a provider call.
+// Stripe limits the reads per month.
+constexpr base::DurationMs kStripeComparisonIntervalMs = 3'600'000;
 
 int run(int argc, char** argv) {
   process::Process process({.name = "payment",
@@ -38,7 +49,11 @@ int run(int argc, char** argv) {
                  "PostgreSQL URL of the sandbox provider (default: --database)");
   process.option("threads", &threads, "Worker threads", 1, 64);
   process.option("provider-threads", &provider_threads, "Maximum concurrent provider calls", 1, 64);
+  payment::stripe::Options stripe_options;
+  stripe_options.declare(process);
   if (const auto exit_code = process.parse()) return *exit_code;
+  auto stripe_config = stripe_options.load();
+  if (!stripe_config.ok()) return process.fail(stripe_config.status());
 
   postgres::Pool pool({database, kConnections}, process.clock());
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
@@ -49,30 +64,71 @@ int run(int argc, char** argv) {
       {sandbox_database.empty() ? database : sandbox_database, kSandboxConnections},
       process.clock());
   postgres::HealthProbe probe(pool);
-  payment::SandboxProvider provider(sandbox_pool, process.random());
-  payment::Vault vault(pool, provider, process.random(), "payment");
+  payment::SandboxProvider sandbox(sandbox_pool, process.random());
+  payment::SandboxIntents sandbox_intents(sandbox_pool, process.random());
+  payment::IntentProvider* intents = &sandbox_intents;
+  payment::ProviderLedger* ledger = &sandbox;
+  payment::LedgerCheckConfig check_config;
+  std::optional<payment::stripe::StripeProvider> stripe;
+  if (*stripe_config) {
+    intents = &stripe.emplace(std::move(**stripe_config), process.clock(), process.metrics());
+    ledger = &*stripe;
+    check_config = {.provider_interval_ms = kStripeComparisonIntervalMs,
+                    .timeout_ms = kStartupTimeoutMs};
+    process.readiness().add_check(
+        "stripe", [&stripe] { return stripe->issue(); }, /*required=*/false);
+  }
+  check_config.intents = intents;
   const auto startup_deadline = base::Deadline::after(process.clock(), kStartupTimeoutMs);
+  if (const auto status = payment::check_provider_switch(pool, intents->name(), startup_deadline);
+      !status.ok())
+    return process.fail(status);
   // Only a wrong sandbox schema is fatal. After a mismatch or during a provider outage, the
   // recovery commands still need this process.
-  payment::LedgerCheck ledger_check(pool, provider);
+  payment::LedgerCheck ledger_check(pool, *ledger, check_config);
   if (const auto status = ledger_check.compare(startup_deadline);
       absl::IsFailedPrecondition(status))
     return process.fail(status);
+  payment::Vault vault(pool, sandbox, process.random(), "payment", intents);
   payment::VaultSweeper sweeper(pool, {});
-  payment::Payments payments(pool, provider,
+  // The previous process may have exited before its sweep. Otherwise, a process that restarts more
+  // often than the sweep interval would never delete a card.
+  sweeper.payment_ended();
+  payment::IntentSettlements settlements(*intents, sandbox_intents, process.clock(),
+                                         process.random());
+  payment::Payments payments(pool, sandbox,
                              {.provider_threads = static_cast<size_t>(provider_threads),
                               .payment_ended = [&sweeper] { sweeper.payment_ended(); },
-                              .ledger_check = &ledger_check});
+                              .ledger_check = &ledger_check,
+                              .intents = &settlements});
+  payment::IntentSweeper intent_sweeper(pool, sandbox, settlements,
+                                        {.ledger_check = &ledger_check});
+  postgres::Pool authorise_pool({database, kAuthoriseConnections}, process.clock());
+  payment::Authoriser authoriser(authorise_pool, *intents, &ledger_check);
   rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
                      process.clock());
   payment::add_service(server, vault, payments, process.metrics());
-  payment::add_recovery_methods(server, provider, payments);
+  payment::add_intent_methods(server, vault, authoriser, process.clock(),
+                              {.threads = static_cast<size_t>(provider_threads)});
+  payment::add_recovery_methods(server, *ledger, payments);
   payment::add_metrics(process.metrics(), payments, sweeper);
+  intent_sweeper.export_metrics(process.metrics());
   server.export_metrics(process.metrics());
 
   process.readiness().add_check("postgresql", [&probe] { return probe.issue(); });
   process.readiness().add_check(
       "provider_ledger", [&ledger_check] { return ledger_check.issue(); }, /*required=*/false);
+  process.readiness().add_check(
+      "holds", [&intent_sweeper] { return intent_sweeper.issue(); }, /*required=*/false);
+  std::optional<payment::DailyComparison> comparison;
+  if (stripe) {
+    comparison.emplace(pool, *stripe);
+    process.metrics().export_gauge(
+        "bookstore_payment_provider_differences", "Differences that the daily comparison found", {},
+        [&comparison] { return static_cast<double>(comparison->differences()); });
+    process.readiness().add_check(
+        "daily_comparison", [&comparison] { return comparison->issue(); }, /*required=*/false);
+  }
   const auto port = server.start();
   if (!port.ok()) return process.fail(port.status());
   telemetry::log(telemetry::Level::kInfo, "listening", {{"port", std::to_string(*port)}});

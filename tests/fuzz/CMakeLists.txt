@@ -46,3 +46,4 @@ target_compile_definitions(fuzz_sentence_piece PRIVATE
 bookstore_fuzz_target(NAME verification_calls SOURCES verification_calls.cc message_builder.cc
                       DEPS transaction_verification)
 bookstore_fuzz_target(NAME onix SOURCES onix.cc DEPS catalogue_onix)
+bookstore_fuzz_target(NAME stripe_messages SOURCES stripe_messages.cc DEPS stripe_core stripe_event)

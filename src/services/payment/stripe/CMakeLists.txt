@@ -1,0 +1,17 @@
+# Stripe's requests and responses, the rate limit and the account's health. No I/O.
+bookstore_library(NAME stripe_core LAYER 4
+  HDRS account_health.h rate_limiter.h requests.h responses.h
+  SRCS account_health.cc rate_limiter.cc requests.cc responses.cc
+  DEPS base http json payment_core shop_core
+  EXTERNAL absl)
+
+bookstore_library(NAME stripe LAYER 5
+  HDRS client.h stripe_config.h stripe_options.h stripe_provider.h transport.h
+  SRCS client.cc stripe_options.cc stripe_provider.cc transport.cc
+  DEPS base crypto http payment_core process shop_core stripe_core telemetry
+  EXTERNAL absl curl threads)
+bookstore_optimize_for_build_time(stripe)
+
+bookstore_test(NAME stripe_test DEPS payment_intent_contract stripe
+  SRCS account_health_test.cc rate_limiter_test.cc requests_test.cc responses_test.cc
+       stripe_contract_test.cc stripe_options_test.cc stripe_provider_test.cc)

@@ -1,0 +1,34 @@
+#pragma once
+
+#include <set>
+#include <string>
+
+#include "base/health_issue.h"
+
+namespace bookstore::payment::stripe {
+
+// Derives the readiness of the Stripe account from the results of ordinary requests. Not
+// thread-safe.
+class AccountHealth {
+ public:
+  // After a success, this many failures in a row are an issue.
+  static constexpr int kFailuresMin = 3;
+
+  // Records a response. An HTTP status of 404, 409, 424 or 429 proves only that the key is valid.
+  void record_response(const std::string& operation, int http_status);
+  // Records a request without a usable response.
+  void record_failure(std::string reason);
+
+  // The code is stripe_key_rejected, stripe_permission_missing, stripe_unreachable or not_checked.
+  base::HealthIssue issue() const;
+  // Returns true if a successful request of any kind would change issue().
+  bool needs_probe() const { return key_rejected_ || failures_ >= kFailuresMin; }
+
+ private:
+  bool key_rejected_ = false;
+  std::set<std::string> forbidden_operations_;  // Those whose last response was 403.
+  int failures_ = kFailuresMin;
+  std::string failure_;  // Empty until the first failure.
+};
+
+}  // namespace bookstore::payment::stripe

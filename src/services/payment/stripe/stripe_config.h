@@ -1,0 +1,23 @@
+#pragma once
+
+#include <cstdint>
+#include <string>
+
+#include "crypto/secret.h"
+#include "shop/payment_provider.h"
+
+namespace bookstore::payment::stripe {
+
+inline constexpr char kDefaultApiUrl[] = "https://api.stripe.com";
+inline constexpr char kDefaultShopId[] = "bookstore";
+
+// How to reach a Stripe account. Options::load() (stripe_options.h) returns a valid one.
+struct Config {
+  shop::PaymentProvider mode = shop::PaymentProvider::kStripeTest;
+  crypto::Secret secret_key;
+  std::string api_url = kDefaultApiUrl;  // Without "/v1" and without a trailing slash.
+  std::string shop_id = kDefaultShopId;
+  int64_t requests_per_second = 20;
+};
+
+}  // namespace bookstore::payment::stripe

@@ -1,0 +1,32 @@
+#include <gtest/gtest.h>
+
+#include <cstdlib>
+
+#include "payment/stripe/stripe_options.h"
+#include "payment/stripe/stripe_provider.h"
+#include "tests/fakes/payment/intent_provider_contract.h"
+
+namespace bookstore::payment::stripe {
+namespace {
+
+// Needs a double of Stripe or a test account, so only tests/system/stripe enables it.
+TEST(StripeContract, DISABLED_AdapterBehavesLikeTheSandbox) {
+  const char* const key_file = std::getenv("BOOKSTORE_STRIPE_SECRET_KEY_FILE");
+  const char* const url = std::getenv("BOOKSTORE_STRIPE_API_URL");
+  ASSERT_NE(key_file, nullptr) << "set BOOKSTORE_STRIPE_SECRET_KEY_FILE";
+  const Options options{.payment_provider = "stripe",
+                        .secret_key_file = key_file,
+                        .api_url = url != nullptr ? url : kDefaultApiUrl,
+                        .shop_id = "bookstore-contract"};
+  auto config = options.load();
+  ASSERT_TRUE(config.ok()) << config.status();
+  ASSERT_EQ((*config)->mode, shop::PaymentProvider::kStripeTest);
+  const base::SystemClock clock;
+  base::SystemRandom random;
+  telemetry::Registry metrics;
+  StripeProvider provider(std::move(**config), clock, metrics);
+  check_intent_provider_contract(provider, provider, clock, random);
+}
+
+}  // namespace
+}  // namespace bookstore::payment::stripe

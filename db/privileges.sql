@@ -38,6 +38,7 @@ GRANT USAGE ON ALL SEQUENCES IN SCHEMA catalogue, orders TO :"orchestrator";
 GRANT SELECT ON executor.published_cluster, inventory.published_stock, inventory.published_counts
   TO :"orchestrator";
 GRANT SELECT ON fraud.published_records TO :"orchestrator";
+GRANT SELECT (order_id, provider, intent_id) ON payment.published_payments TO :"orchestrator";
 GRANT SELECT ON operators.token TO :"orchestrator";
 GRANT SELECT, INSERT ON operators.audit_entry, operators.ended_session TO :"orchestrator";
 GRANT EXECUTE ON FUNCTION catalogue.refresh_vocabulary, operators.register_file_token,

@@ -19,6 +19,7 @@ bookstore_fakes(postgres_two_servers SRCS postgres/two_servers.cc DEPS platform 
 # The participants' production logic, backed by in-memory maps instead of PostgreSQL.
 bookstore_fakes(participants_in_memory
   SRCS inventory/in_memory_inventory.cc payment/in_memory_payments.cc payment/in_memory_provider.cc
+       payment/in_memory_intents.cc
   DEPS inventory_core payment_core)
 bookstore_fakes(order_executor_fakes
   SRCS order_executor/fake_participants.cc order_executor/in_memory_cluster_database.cc
@@ -33,5 +34,6 @@ bookstore_fakes(checkout_fakes SRCS checkout/fake_services.cc
   DEPS causality contracts executor_client payment_core rpc telemetry)
 bookstore_fakes(payment_contract SRCS payment/tokenise_contract.cc
   DEPS causality contracts payment_core rpc)
+bookstore_fakes(payment_intent_contract SRCS payment/intent_provider_contract.cc DEPS payment_core GTest::gtest)
 bookstore_test(NAME checkout_fakes_test DEPS checkout_fakes payment_contract
   SRCS checkout/fake_services_test.cc)

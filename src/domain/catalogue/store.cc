@@ -104,7 +104,7 @@ constexpr postgres::Statement kOtherOffers{
     "ORDER BY coalesce(s.free, 0) <= 0, b.price_minor, b.book_id COLLATE \"C\" LIMIT $3"};
 
 constexpr postgres::Statement kPrices{
-    "SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, s.free "
+    "SELECT b.book_id, b.title, b.price_minor, b.currency, b.condition, b.binding, s.free "
     "FROM catalogue.book b "
     "LEFT JOIN inventory.published_stock s USING (book_id) WHERE b.book_id = ANY($1::text[])"};
 
@@ -361,10 +361,12 @@ size_t Store::add_prices(postgres::Batch& batch, const std::vector<std::string>&
 std::map<std::string, Price> Store::read_prices(const postgres::Result& rows) {
   std::map<std::string, Price> prices;
   for (const postgres::Row& row : rows) {
-    prices[row.text("book_id")] = {row.text("title"),
-                                   {row.text("currency"), row.int64("price_minor")},
-                                   row.maybe_int64("free"),
-                                   read_condition(row)};
+    prices[row.text("book_id")] = {
+        row.text("title"),
+        {row.text("currency"), row.int64("price_minor")},
+        row.maybe_int64("free"),
+        read_condition(row),
+        from_name<Binding>(row.text("binding")).value_or(Binding::kOther)};
   }
   return prices;
 }

@@ -35,6 +35,7 @@ struct Price {
   base::Money price;
   std::optional<int64_t> available;  // Unreserved copies; nullopt without a stock row.
   Condition condition = Condition::kNew;
+  Binding binding = Binding::kUnknown;
 };
 
 inline constexpr size_t kOtherOffersMax = 20;

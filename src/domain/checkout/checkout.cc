@@ -4,13 +4,10 @@
 #include <utility>
 
 #include "base/status.h"
-#include "catalogue/book_names.h"
 #include "checkout/api/problems.h"
 #include "checkout/idempotency/recovery_secret.h"
-#include "checkout/pricing.h"
-#include "orders/cards/card_attempts.h"
+#include "checkout/quote.h"
 #include "orders/history_writer.h"
-#include "postgres/error.h"
 #include "telemetry/log.h"
 #include "telemetry/throttle.h"
 #include "telemetry/trace.h"
@@ -31,38 +28,6 @@ constexpr base::DurationMs kCommitBudgetPercent = 35;
 
 constexpr std::string_view kKeyFormatHint =
     "The key must be 16 to 255 printable characters and unique to this purchase, such as a UUID.";
-
-std::vector<std::string> book_ids(const CheckoutRequest& request) {
-  std::vector<std::string> ids;
-  for (const Item& item : request.items) ids.push_back(item.book_id);
-  return ids;
-}
-
-std::map<std::string, CataloguePrice> to_catalogue_prices(
-    std::map<std::string, catalogue::Price> prices) {
-  std::map<std::string, CataloguePrice> converted;
-  for (auto& [book_id, listed] : prices) {
-    converted[book_id] = {std::move(listed.title), std::move(listed.price), listed.available,
-                          std::string(catalogue::name_of(listed.condition))};
-  }
-  return converted;
-}
-
-// Returns the problem code for a failed statement, or `fallback` if the error has no specific code.
-std::string_view database_problem_code(const absl::Status& status, std::string_view fallback) {
-  if (postgres::disk_full(status)) return "disk_full";
-  return absl::IsResourceExhausted(status) ? "overloaded" : fallback;
-}
-
-// Returns the report of a validation that could not start. The order is rejected without a verdict,
-// so its key can be retried.
-ValidationReport not_validated(std::string_view code, base::DurationMs retry_after_ms,
-                               std::string reason) {
-  return {.result = {.kind = ValidationResult::Kind::kUnavailable,
-                     .code = std::string(code),
-                     .retry_after_ms = retry_after_ms},
-          .failure_reason = std::move(reason)};
-}
 
 // Runs `query`, which returns a StatusOr, in a child span of `parent`.
 auto in_database_span(const telemetry::Span& parent, std::string_view name, const auto& query) {
@@ -101,6 +66,9 @@ Response Checkout::run() {
   }
   if (!valid_recovery_secret(request_context_.recovery_secret, request_context_.idempotency_key))
     return finalize(error_response("recovery_secret_invalid", std::string(kRecoverySecretHint)));
+  if (request_.payment_method.empty() &&
+      config_.payment_provider != shop::PaymentProvider::kSandbox)
+    return finalize(card_not_accepted());
   key_ = context_.keys.idempotency(request_context_.idempotency_key, request_.customer.email);
   // The secret is part of the request's identity, because a replay returns the customer token and
   // the body has only facts that a receipt shows.
@@ -117,7 +85,7 @@ Response Checkout::run() {
 std::optional<Response> Checkout::run_round(bool first) {
   // Nearly every key is new, so the prices are fetched in the same round trip.
   absl::StatusOr<KeyAndPrices> found = in_database_span(span_, "look up key and prices", [&] {
-    return context_.lookups.look_up({{key_, fingerprint_}, book_ids(request_)}, deadline_);
+    return context_.lookups.look_up({{key_, fingerprint_}, book_ids_of(request_.items)}, deadline_);
   });
   if (!found.ok()) return database_failed(found.status());
   std::optional<orders::KeyRecord>& record = found->key;
@@ -134,6 +102,10 @@ std::optional<Response> Checkout::run_round(bool first) {
       order_id_ = record->order_id.value;  // The id alone shows only the status.
       return error_response("key_reused", "This key was already used for order " + order_id_ +
                                               ". Use a new Idempotency-Key for a new purchase.");
+    case KeyAction::kPaymentInProgress:
+      order_id_ = record->order_id.value;
+      return error_response("payment_in_progress",
+                            "Complete or cancel order " + order_id_ + " first.");
     case KeyAction::kLost:
       return lost_order_response(record->lost_order_id,
                                  telemetry::trace_id(request_context_.traceparent));
@@ -163,6 +135,8 @@ std::optional<Response> Checkout::run_round(bool first) {
       auto claimed = in_database_span(span_, "claim order", [&] {
         return services_.orders.claim(std::get<orders::Claim>(priced), deadline_);
       });
+      if (orders::is_voucher_used_up(claimed.status()))
+        return pricing_error(voucher_used_up_error());
       // Lost the race for the key.
       if (absl::IsAlreadyExists(claimed.status())) return std::nullopt;
       leased = std::move(claimed);
@@ -180,42 +154,13 @@ std::optional<Response> Checkout::process_order(const orders::LeasedOrder& order
   leased_ = true;
   const auto recorder = std::make_shared<causality::Recorder>(config_.host);
   recorder->local("received");
-  ValidationReport validation = validate_within_card_budget(
-      {order, request_, request_context_, rejections, checks_deadline_, recorder});
+  ValidationReport validation =
+      validate({order, request_, request_context_, rejections, checks_deadline_, recorder});
   std::optional<Response> response = finish_order(order, validation, recorder);
   services_.histories.add({order_id_, order.attempt, recorder->host(), recorder->encode()});
   services_.histories.add({order_id_, order.attempt, std::move(validation.outputs.payment_host),
                            std::move(validation.outputs.payment_events)});
   return response;
-}
-
-ValidationReport Checkout::validate_within_card_budget(ValidationInput input) {
-  using Kind = orders::CardDecision::Kind;
-  const std::optional<base::IpAddress> network = client_network(request_context_.client_ip);
-  if (!network) {
-    context_.missing_addresses.record(request_context_.client_ip);
-    return run_validation(context_, input);
-  }
-  const auto decision = orders::reserve_card_attempt(
-      services_.pool, input.order,
-      context_.keys.card_attempt(request_.card.number, request_.customer.email,
-                                 request_context_.idempotency_key, *network),
-      static_cast<size_t>(config_.unconfirmed_cards_max), checks_deadline_);
-  if (!decision.ok()) {
-    return not_validated(database_problem_code(decision.status(), "database_unavailable"), 0,
-                         "card budget: " + base::describe(decision.status()));
-  }
-  if (!decision->allowed()) {
-    ++context_.counters.over_card_budget;
-    return not_validated(decision->kind == Kind::kPending ? "cards_pending" : "too_many_cards",
-                         decision->retry_after_ms, "the client's card budget is used up");
-  }
-  input.known_card = decision->kind == Kind::kKnown;
-  ValidationReport validation = run_validation(context_, input);
-  // If the release fails, the card only counts for longer than necessary.
-  if (!validation.card_sent)
-    orders::release_card_attempt(services_.pool, input.order, deadline_).IgnoreError();
-  return validation;
 }
 
 std::optional<Response> Checkout::finish_order(
@@ -227,14 +172,16 @@ std::optional<Response> Checkout::finish_order(
     services_.executor.status({.deadline = deadline_, .traceparent = request_context_.traceparent});
   }
   // The outcome must be durable before it is sent to the shopper or the executor.
-  CheckoutDecision decision = decide({.order = order,
-                                      .validation = validation,
-                                      .shipping_class = request_.shipping_class,
-                                      .accept_before_ms = context_.accept_before_ms(),
-                                      .customer_token = customer_token(order.customer),
-                                      .trace_id = telemetry::trace_id(request_context_.traceparent),
-                                      .traceparent = request_context_.traceparent},
-                                     *recorder);
+  CheckoutDecision decision = decide(
+      {.order = order,
+       .validation = validation,
+       .shipping_class = request_.shipping_class,
+       .accept_before_ms = context_.accept_before_ms(),
+       .customer_token = customer_token(order.customer),
+       .trace_id = telemetry::trace_id(request_context_.traceparent),
+       .traceparent = request_context_.traceparent,
+       .payment_timeout_ms = request_.payment_method.empty() ? 0 : config_.payment_timeout_ms},
+      *recorder);
   report_outcome(decision.outcome, validation.failure_reason);
   const absl::StatusOr<bool> won = in_database_span(span_, "store outcome", [&] {
     return services_.orders.write_outcome(decision.outcome, deadline_);
@@ -247,7 +194,7 @@ std::optional<Response> Checkout::finish_order(
   }
   if (!*won) return std::nullopt;
   context_.cleanup_trigger.add();
-  in_review_ = decision.outcome.to == orders::State::kInReview;
+  stored_state_ = decision.outcome.to;
   if (decision.outcome.to != orders::State::kSubmitting) return std::move(decision.response);
 
   // Return 202 only once the order is in the executor's log. The projection updates the row later.
@@ -330,16 +277,17 @@ std::variant<orders::Claim, Response> Checkout::price_order(
     KeyAndPrices lookup, const orders::KeyDecision& key_decision) {
   if (!key_.unguessable)
     return error_response("idempotency_key_invalid", std::string(kKeyFormatHint));
-  auto priced = price(request_, to_catalogue_prices(std::move(lookup.prices)));
-  if (auto* pricing_error = std::get_if<PricingError>(&priced)) {
-    Problem error = problem(pricing_error->code);
-    error.errors = std::move(pricing_error->errors);
-    return problem_response(error);
-  }
+  const CartRequest cart = cart_request_of(request_);
+  auto priced = price_with_current_settings(
+      context_,
+      {cart, request_context_.client_ip, services_.pool, deadline_, /*precedes_claim=*/true},
+      std::move(lookup.prices));
+  if (!priced.ok()) return database_failed(priced.status());
+  if (auto* error = std::get_if<PricingError>(&*priced)) return pricing_error(std::move(*error));
   // Fail before creating an order or contacting the card provider if the executor cannot accept it.
   if (checkout_closed()) return error_response("checkout_closed");
   if (services_.executor.disk_full()) return error_response("disk_full");
-  auto& [lines, total] = std::get<PricedOrder>(priced);
+  auto& order = std::get<PricedOrder>(*priced);
   orders::Claim claim;
   claim.order_id = base::make_order_id(services_.clock, services_.random);
   claim.key = key_;
@@ -354,8 +302,11 @@ std::variant<orders::Claim, Response> Checkout::price_order(
   claim.billing_address = request_.billing_address;
   claim.shipping_address = request_.shipping_address;
   claim.shipping_class = request_.shipping_class;
-  claim.lines = std::move(lines);
-  claim.total = std::move(total);
+  claim.lines = std::move(order.lines);
+  claim.total = std::move(order.total);
+  claim.voucher_code = order.terms.voucher_code;
+  claim.voucher_unlimited = order.voucher_unlimited;
+  claim.terms = std::move(order.terms);
   claim.lease_ms = config_.lease_ms;
   if (lookup.key) {
     claim.replaces = {lookup.key->order_id, lookup.key->attempt,
@@ -370,16 +321,18 @@ bool Checkout::checkout_closed() {
 }
 
 Response Checkout::replay(const orders::KeyRecord& record) {
-  // An order in review exists only in the database, not in the Raft log, so confirm that it is
-  // durable.
+  // An order that waits for its payment or a review exists only in the database, not in the Raft
+  // log, so confirm that it is durable.
   if (record.found.was_in_review) {
     const absl::Status durable = services_.orders.ensure_durable(record.order_id, deadline_);
     if (!durable.ok()) return database_failed(durable);
   }
   Response response =
       stored_response(record.response.status, record.response.body, record.order_id);
-  if (record.response_is_old && record.response.status == 202) {
-    // After a day the stored response is out of date. Return the order's current state instead.
+  const bool payment_ended =
+      record.awaited_payment && record.found.state != orders::State::kAwaitingPayment;
+  if ((record.response_is_old || payment_ended) && record.response.status == 202) {
+    // The stored response is out of date. Return the order's current state instead.
     const auto order = services_.orders.read(record.order_id, deadline_);
     if (!order.ok()) return database_failed(order.status());
     response = order_response(*order);
@@ -403,6 +356,11 @@ Response Checkout::error_response(std::string_view code, std::string detail,
   error.detail = std::move(detail);
   error.retry_after_ms = std::max(error.retry_after_ms, retry_after_ms);
   return problem_response(error);
+}
+
+Response Checkout::pricing_error(PricingError error) const {
+  return pricing_error_response(std::move(error),
+                                telemetry::trace_id(request_context_.traceparent));
 }
 
 Response Checkout::in_progress(base::DurationMs retry_after_ms) {
@@ -440,8 +398,10 @@ Response Checkout::finalize(Response response) {
     ++counters.rejected_early;
   } else if (response.status != 202) {
     ++counters.rejected;
+  } else if (awaits_payment()) {
+    ++counters.awaiting_payment;
   } else {
-    ++(in_review_ ? counters.in_review : counters.accepted);
+    ++(stored_state_ == orders::State::kInReview ? counters.in_review : counters.accepted);
   }
   return response;
 }

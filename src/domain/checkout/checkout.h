@@ -14,6 +14,7 @@
 #include "checkout/context.h"
 #include "checkout/idempotency/key_and_price_lookup.h"
 #include "checkout/outcome.h"
+#include "checkout/pricing.h"
 #include "checkout/runner.h"
 #include "checkout/submission/submit.h"
 #include "checkout/validation/step_runner.h"
@@ -41,6 +42,11 @@ class Checkout {
   // shed.
   Response overloaded();
 
+  // After run(): whether it left the order awaiting its payment, and how long it waited for the
+  // payment provider.
+  bool awaits_payment() const { return stored_state_ == orders::State::kAwaitingPayment; }
+  base::DurationMs provider_wait_ms() const { return provider_wait_ms_; }
+
  private:
   // Runs one round: a key lookup and the action that follows from it. The functions that return an
   // optional return nullopt if they lost a compare-and-set on the order. run() then starts another
@@ -50,6 +56,9 @@ class Checkout {
   std::optional<Response> finish_order(const orders::LeasedOrder& order,
                                        const ValidationReport& validation,
                                        const std::shared_ptr<causality::Recorder>& recorder);
+  // Registers the payment method, if there is one, and continues with the next function. The wait
+  // for the provider does not count against the request's deadline.
+  ValidationReport validate(ValidationInput input);
   // Runs the validation steps if the client's card budget allows it (docs/protocol.md C5).
   ValidationReport validate_within_card_budget(ValidationInput input);
   std::optional<Response> finish_submitting(const orders::KeyRecord& record);
@@ -69,14 +78,20 @@ class Checkout {
   // Returns true if the executor accepts no orders until an operator acts.
   bool checkout_closed();
   // Returns the response stored for the key, or the current order if a stored 202 is over a day
-  // old.
+  // old or the order no longer awaits its payment.
   Response replay(const orders::KeyRecord& record);
 
   // Builds a problem response. `retry_after_ms` replaces the code's default if it is longer.
   Response error_response(std::string_view code, std::string detail = {},
                           base::DurationMs retry_after_ms = 0);
+  Response pricing_error(PricingError error) const;
   Response in_progress(base::DurationMs retry_after_ms);
   Response database_failed(const absl::Status& status);
+  Response card_not_accepted();
+  // Returns the problem code for a failed statement, or `fallback` if the error has no specific
+  // code.
+  static std::string_view database_problem_code(const absl::Status& status,
+                                                std::string_view fallback);
   Problem problem(std::string_view code) const;
   // Returns the bearer token with which the shopper can later list and cancel their orders.
   std::string customer_token(const orders::OrderCustomer& customer) const;
@@ -89,16 +104,17 @@ class Checkout {
   CheckoutRequest request_;
   telemetry::Span span_;            // Includes the time in the admission queue.
   RequestContext request_context_;  // Its traceparent is that of span_.
-  const base::Deadline deadline_;
+  base::Deadline deadline_;
   // Ends validation early enough to leave 35% of the timeout for the outcome and the Submit.
-  const base::Deadline checks_deadline_;
+  base::Deadline checks_deadline_;
+  base::DurationMs provider_wait_ms_ = 0;
 
   orders::Key key_;
   std::string fingerprint_;
   std::string order_id_;  // Included in responses. Empty until an order is known.
   bool leased_ = false;   // True if this request acquired the order's lease.
   bool replayed_ = false;
-  bool in_review_ = false;
+  orders::State stored_state_ = orders::State::kReceived;  // The outcome that this request stored.
 };
 
 }  // namespace bookstore::checkout

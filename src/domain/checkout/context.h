@@ -13,6 +13,7 @@
 #include "crypto/customer_token.h"
 #include "executor_client/client.h"
 #include "orders/store.h"
+#include "shop/vouchers/voucher_attempts.h"
 
 namespace bookstore::checkout {
 
@@ -45,6 +46,7 @@ struct Context {
   KeyAndPriceLookup lookups;
   DeclineReports decline_reports;
   MissingAddressWarning missing_addresses{services.clock};
+  shop::VoucherAttempts voucher_attempts{services.clock};
 
   Runner::Counters counters;
   CleanupTrigger cleanup_trigger;

@@ -16,10 +16,12 @@ orders::Order initial_order_view(const DecisionInput& input, State state, int64_
   order.id = input.order.order_id;
   order.state = state;
   order.revision = revision;
-  order.created_at_ms = input.order.database_ms;
+  // After a retake, the order is older than its lease.
+  order.created_at_ms = input.order.customer.since_ms;
   order.updated_at_ms = input.order.database_ms;
   order.lines = input.order.lines;
   order.total = input.order.total;
+  order.terms = input.order.terms;
   order.shipping_class = input.shipping_class;
   order.card_brand = outputs.card_brand;
   order.card_last4 = outputs.card_last4;
@@ -53,10 +55,15 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
   const ValidationResult& result = input.validation.result;
   CheckoutDecision decision;
   orders::Outcome& outcome = decision.outcome = outcome_of(input);
-  const bool rejected = result.kind == ValidationResult::Kind::kReject ||
-                        result.kind == ValidationResult::Kind::kUnavailable;
+  const bool rejected = !result.passed();
   const bool in_review = result.kind == ValidationResult::Kind::kReview;
   outcome.to = rejected ? State::kRejected : in_review ? State::kInReview : State::kSubmitting;
+  const bool awaits_payment = !rejected && input.payment_timeout_ms > 0;
+  if (awaits_payment) {
+    outcome.to = State::kAwaitingPayment;
+    outcome.needs_review = in_review;
+    outcome.payment_timeout_ms = input.payment_timeout_ms;
+  }
   recorder.local(orders::to_text(outcome.to));
   outcome.clock = recorder.clock().encode();
   if (rejected) {
@@ -73,8 +80,9 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
     // `submitting` is shown as `accepted`, because the response is sent only after the executor has
     // accepted the order.
     decision.response =
-        order_response(in_review ? initial_order_view(input, State::kInReview, 2, outcome.clock)
-                                 : initial_order_view(input, State::kAccepted, 3, outcome.clock));
+        order_response(outcome.to == State::kSubmitting
+                           ? initial_order_view(input, State::kAccepted, 3, outcome.clock)
+                           : initial_order_view(input, outcome.to, 2, outcome.clock));
   }
   const bool used_fallback = !outcome.policies.empty() || !outcome.degraded.empty();
   if (used_fallback) outcome.policy_reason = input.validation.failure_reason;
@@ -82,7 +90,7 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
     outcome.policy_reason += "; by the policy '" + input.validation.policy_name + "'";
   outcome.response = {decision.response.status, decision.response.body};
   decision.response = with_customer_token(std::move(decision.response), input.customer_token);
-  if (outcome.to != State::kSubmitting) return decision;
+  if (outcome.to != State::kSubmitting && !awaits_payment) return decision;
   outcome.accept_before_ms = input.accept_before_ms;
   decision.submit = submit_request({.order_id = input.order.order_id.value,
                                     .lines = input.order.lines,

@@ -29,11 +29,14 @@ struct DecisionInput {
   std::string trace_id;
   // Stored in the Submit, so that the execution joins the trace even after a takeover.
   std::string traceparent = {};
+  // Positive if the card is a payment method, which must be authorised within this time.
+  base::DurationMs payment_timeout_ms = 0;
 };
 
 // Turns the validation result into a decision and records the new state as an event in `recorder`.
 // An accepted order becomes `submitting`, one that needs review `in_review`, and one that was
-// rejected or could not be checked `rejected`. Does no I/O.
+// rejected or could not be checked `rejected`. With a payment method, `awaiting_payment` precedes
+// the first two. Does no I/O.
 CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorder);
 
 }  // namespace bookstore::checkout

@@ -42,7 +42,7 @@ std::optional<FieldError> add_item(const Item& item, size_t position,
 // Returns an error for each book with too little stock, pointing at the book's first item. The
 // authoritative check happens during execution. This one only rejects early an order that would
 // fail.
-std::vector<FieldError> stock_errors(const CheckoutRequest& request,
+std::vector<FieldError> stock_errors(const CartRequest& request,
                                      const std::map<std::string, CataloguePrice>& prices,
                                      const std::vector<orders::Line>& lines) {
   std::vector<FieldError> errors;
@@ -59,10 +59,105 @@ std::vector<FieldError> stock_errors(const CheckoutRequest& request,
   return errors;
 }
 
+PricingError invalid_field(std::string field, std::string code, std::string detail) {
+  return {"validation_failed", {{std::move(field), std::move(code), std::move(detail)}}};
+}
+
+PricingError error_of_refusal(shop::Refusal refusal, const CartRequest& request,
+                              const shop::Cart& cart) {
+  using shop::Refusal;
+  switch (refusal) {
+    case Refusal::kCountryNotServed:
+      return invalid_field(request.address_pointer + "/country", "country_not_served",
+                           "We do not deliver to this destination.");
+    case Refusal::kRegionRequired:
+      return invalid_field(
+          request.address_pointer + "/region", "region_required",
+          std::string(request.region.empty() ? "" : "This region is not recognised. ") +
+              "Enter the name or code of the state or province. The tax depends on it.");
+    case Refusal::kCurrencyNotAccepted:
+      return invalid_field(
+          "/items", "currency_not_accepted",
+          "Books priced in " + cart.currency + " cannot be ordered for this destination.");
+    case Refusal::kShippingClassUnavailable:
+      return invalid_field("/shipping_class", "shipping_class_unavailable",
+                           "This kind of delivery is not available for this destination.");
+    case Refusal::kVoucherUnknown:
+      return invalid_field("/voucher", "voucher_unknown", "There is no voucher with this code.");
+    case Refusal::kVoucherExpired:
+      return invalid_field("/voucher", "voucher_expired", "This voucher has expired.");
+    case Refusal::kVoucherUsedUp:
+      return voucher_used_up_error();
+    case Refusal::kVoucherNotApplicable:
+      return invalid_field("/voucher", "voucher_not_applicable",
+                           "This voucher does not apply to these books or their currency.");
+    case Refusal::kVoucherMinimum:
+      return invalid_field("/voucher", "voucher_minimum",
+                           "This voucher needs books worth at least " +
+                               base::format_money({cart.currency, cart.voucher->minimum_minor}) +
+                               ".");
+    case Refusal::kTotalBelowMinimum:
+      return {"total_below_minimum",
+              {{"/items", "total_below_minimum",
+                "The total is too small to be paid by card. Add another book."}}};
+    case Refusal::kTotalTooLarge:
+      break;
+  }
+  return invalid_field("/items", "total_limit", "The total is too large.");
+}
+
+// Adds the parts, the total and the terms to `priced`, which has its lines and currency.
+std::optional<PricingError> apply_rules(const CartRequest& request,
+                                        const std::map<std::string, CataloguePrice>& prices,
+                                        const PricingRules& rules, PricedOrder& priced) {
+  shop::Cart cart{.currency = priced.total.currency,
+                  .destination = {request.country, request.region}};
+  if (request.shipping_class) cart.shipping_class = orders::to_text(*request.shipping_class);
+  if (!request.voucher.empty())
+    cart.voucher = rules.voucher.value_or(shop::Voucher{.disabled = true});
+  for (const orders::Line& line : priced.lines) {
+    cart.lines.push_back(
+        {line.book_id, prices.at(line.book_id).binding, line.unit_price_minor, line.quantity});
+  }
+  auto result = shop::price_cart(rules.settings, rules.provider, cart, rules.now_ms);
+  if (const auto* refusal = std::get_if<shop::Refusal>(&result))
+    return error_of_refusal(*refusal, request, cart);
+  auto& [breakdown, delivery, options, tax_country] = std::get<shop::PricedCart>(result);
+  for (size_t i = 0; i < priced.lines.size(); ++i) {
+    const shop::LineParts& parts = breakdown.lines[i];
+    priced.lines[i].parts = {parts.discount_minor,       parts.rate_basis_points,
+                             parts.goods.gross_minor,    parts.goods.tax_minor,
+                             parts.delivery.gross_minor, parts.delivery.tax_minor};
+  }
+  priced.total.minor = breakdown.total_minor;
+  priced.terms = {rules.settings.prices_include_tax, tax_country, delivery.days_min,
+                  delivery.days_max, cart.voucher ? cart.voucher->code : ""};
+  priced.shipping_class = delivery.shipping_class;
+  priced.delivery_options = std::move(options);
+  priced.voucher_unlimited = cart.voucher && !cart.voucher->uses_max;
+  return std::nullopt;
+}
+
 }  // namespace
 
-std::variant<PricedOrder, PricingError> price(const CheckoutRequest& request,
-                                              const std::map<std::string, CataloguePrice>& prices) {
+PricingError voucher_used_up_error() {
+  return invalid_field("/voucher", "voucher_used_up", "This voucher has been used up.");
+}
+
+const shop::Settings& settings_without_charges() {
+  static const shop::Settings settings = [] {
+    const std::string all(shop::kAllOthers);
+    shop::Zone world{.name = "World", .countries = {all}};
+    for (const char* shipping_class : {"express", "standard", "economy"})
+      world.methods.push_back({shipping_class, 1, 1, {{all, shop::DeliveryPrice{}}}});
+    return shop::Settings{.zones = {world}, .tax_rates = {{.country = all}}};
+  }();
+  return settings;
+}
+
+std::variant<PricedOrder, PricingError> price(const CartRequest& request,
+                                              const std::map<std::string, CataloguePrice>& prices,
+                                              const PricingRules& rules) {
   PricedOrder priced;
   PricingError invalid{"validation_failed", {}};
   for (size_t position = 0; position < request.items.size(); ++position) {
@@ -73,12 +168,7 @@ std::variant<PricedOrder, PricingError> price(const CheckoutRequest& request,
   if (auto shortages = stock_errors(request, prices, priced.lines); !shortages.empty()) {
     return PricingError{"out_of_stock", std::move(shortages)};
   }
-  const auto total = orders::total_of(priced.lines, priced.total.currency);
-  if (!total.has_value()) {
-    return PricingError{"validation_failed",
-                        {{"/items", "total_limit", "The total is too large."}}};
-  }
-  priced.total = *total;
+  if (auto error = apply_rules(request, prices, rules, priced)) return *std::move(error);
   if (request.expected_total.has_value() && *request.expected_total != priced.total) {
     return PricingError{"total_mismatch",
                         {{"/expected_total", "total_mismatch",

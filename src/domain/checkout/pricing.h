@@ -9,6 +9,7 @@
 #include "base/money.h"
 #include "checkout/api/request.h"
 #include "orders/order.h"
+#include "shop/pricing/cart.h"
 
 namespace bookstore::checkout {
 
@@ -20,25 +21,45 @@ struct CataloguePrice {
   // Empty if inventory has no record of the book.
   std::optional<int64_t> available;
   std::string condition = "new";  // See orders::Line.
+  std::string binding = {};       // See shop::CartLine.
 };
 
 struct PricedOrder {
   std::vector<orders::Line> lines;  // One per book, in order of first appearance.
   base::Money total;
+  orders::PriceTerms terms;
+  std::string shipping_class;
+  std::vector<shop::DeliveryOption> delivery_options;
+  bool voucher_unlimited = false;
 };
 
 // The reason that a request cannot be priced: a code from api/problems.h and the offending fields.
 struct PricingError {
-  std::string code;  // validation_failed, out_of_stock, total_mismatch
+  std::string code;
   std::vector<FieldError> errors;
+  base::DurationMs retry_after_ms = 0;
 };
 
-// Prices a checkout request, merging items of the same book. Uses only catalogue prices (`prices`,
-// by book id). The client's expected total is compared with the result but never charged. Fails
-// with `validation_failed` for an unknown book, mixed currencies, more than 99 copies of a book or
-// an overflowing total.
-std::variant<PricedOrder, PricingError> price(const CheckoutRequest& request,
-                                              const std::map<std::string, CataloguePrice>& prices);
+struct PricingRules {
+  const shop::Settings& settings;
+  shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
+  base::WallMs now_ms = 0;
+  std::optional<shop::Voucher> voucher = {};  // The one that has the request's code, if any.
+};
+
+// Prices a request, merging items of the same book. Uses only catalogue prices (`prices`, by book
+// id). The client's expected total is compared with the result but never charged. Fails with
+// `out_of_stock`, `total_below_minimum`, `total_mismatch`, or `validation_failed` for an unknown
+// book, mixed currencies, more than 99 copies of a book or any other shop::Refusal.
+std::variant<PricedOrder, PricingError> price(const CartRequest& request,
+                                              const std::map<std::string, CataloguePrice>& prices,
+                                              const PricingRules& rules);
+
+// Returns the error of a voucher that has no use left.
+PricingError voucher_used_up_error();
+
+// Returns settings with free delivery to every country and a tax rate of 0.
+const shop::Settings& settings_without_charges();
 
 // Minimum length of the Idempotency-Key header for a new order. A key must be unique across
 // shoppers: a UUID is, "order-1" is not. Shorter keys are still looked up, because earlier versions

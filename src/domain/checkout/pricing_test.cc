@@ -12,10 +12,13 @@ const std::map<std::string, CataloguePrice> kPrices = {
     {"kim", {"Kim", {"GBP", 700}}},
 };
 
-CheckoutRequest cart(std::vector<Item> items) {
-  CheckoutRequest request;
-  request.items = std::move(items);
-  return request;
+CartRequest cart(std::vector<Item> items) {
+  return {std::move(items), "DE"};
+}
+
+std::variant<PricedOrder, PricingError> price(const CartRequest& request,
+                                              const std::map<std::string, CataloguePrice>& prices) {
+  return checkout::price(request, prices, {settings_without_charges()});
 }
 
 std::vector<std::string> errors_of(const std::variant<PricedOrder, PricingError>& result) {
@@ -33,7 +36,9 @@ TEST(Pricing, MergesItemsOfSameBookAtCataloguePrice) {
   ASSERT_TRUE(std::holds_alternative<PricedOrder>(result));
   const PricedOrder& priced = std::get<PricedOrder>(result);
   EXPECT_EQ(priced.lines,
-            (std::vector<orders::Line>{{"emma", "Emma", 4, 850}, {"dune", "Dune", 2, 1'299}}));
+            (std::vector<orders::Line>{
+                {"emma", "Emma", 4, 850, "new", orders::LineParts{.goods_minor = 3'400}},
+                {"dune", "Dune", 2, 1'299, "new", orders::LineParts{.goods_minor = 2'598}}}));
   EXPECT_EQ(priced.total, (base::Money{"EUR", 4 * 850 + 2 * 1'299}));
 }
 
@@ -51,7 +56,7 @@ TEST(Pricing, QuantityLimitAppliesToMergedLines) {
 }
 
 TEST(Pricing, RejectsMismatchedExpectedTotal) {
-  CheckoutRequest request = cart({{"dune", 1}});
+  CartRequest request = cart({{"dune", 1}});
   request.expected_total = base::Money{"EUR", 1'299};
   EXPECT_TRUE(std::holds_alternative<PricedOrder>(price(request, kPrices)));
   for (const base::Money& wrong : {base::Money{"EUR", 1}, base::Money{"USD", 1'299}}) {
@@ -95,6 +100,20 @@ TEST(Pricing, TotalIsIndependentOfHowItemsAreSplit) {
     EXPECT_EQ(std::get<PricedOrder>(result).total.minor, expected) << "seed " << seed;
     EXPECT_LE(std::get<PricedOrder>(result).lines.size(), 2u);
   }
+}
+
+TEST(Pricing, UnservedDestinationIsReportedAtAddressThatSelectsIt) {
+  shop::Settings settings = settings_without_charges();
+  settings.zones[0].countries = {"DE"};
+  CheckoutRequest request{.items = {{"dune", 1}}, .billing_address = {.country = "FR"}};
+  const auto errors = [&] {
+    return errors_of(checkout::price(cart_request_of(request), kPrices, {settings}));
+  };
+  EXPECT_EQ(errors(), std::vector<std::string>{"/billing_address/country country_not_served"});
+  request.shipping_address = {"Ada", {.country = "IT"}};
+  EXPECT_EQ(errors(), std::vector<std::string>{"/shipping_address/country country_not_served"});
+  request.shipping_address->address.country = "DE";
+  EXPECT_TRUE(errors().empty());
 }
 
 TEST(IdempotencyKey, MustBePrintableAndAtMost255Bytes) {

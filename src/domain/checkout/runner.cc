@@ -9,6 +9,8 @@
 #include "checkout/checkout.h"
 #include "checkout/cleanup/worker.h"
 #include "checkout/context.h"
+#include "checkout/payment/payment_worker.h"
+#include "checkout/quote.h"
 #include "checkout/submission/lease_recovery.h"
 #include "checkout/submission/review.h"
 #include "orders/lease.h"
@@ -79,6 +81,10 @@ class Runner::Impl {
          std::move(done)}));
   }
 
+  absl::StatusOr<Response> quote(const PricingCall& call, std::string_view traceparent) {
+    return quote_cart(context_, call, telemetry::trace_id(traceparent));
+  }
+
   std::string overload_warning() const {
     if (now_ms() >= warn_until_ms_) return "";
     return "checkouts arrive faster than they can be processed. Some are rejected as 'overloaded' "
@@ -90,7 +96,10 @@ class Runner::Impl {
     BOOKSTORE_CHECK(lease_recovery_ == nullptr, "start_workers() called twice");
     lease_recovery_ = std::make_unique<LeaseRecovery>(context_);
     cleanup_worker_ = std::make_unique<CleanupWorker>(context_);
+    payments_.start();
   }
+
+  PaymentWorker& payments() { return payments_; }
 
   void review(ReviewRequest call, std::function<void(absl::StatusOr<ReviewResult>)> done) {
     const bool taken = threads().try_submit(
@@ -101,6 +110,7 @@ class Runner::Impl {
   base::HealthIssue client_address_warning() const { return context_.missing_addresses.issue(); }
   const Counters& counters() const { return context_.counters; }
   DeclineReports::Counters decline_reports() const { return context_.decline_reports.counters(); }
+  const shop::VoucherAttempts& voucher_attempts() const { return context_.voucher_attempts; }
 
   void report_decline(std::string order_id) {
     context_.decline_reports.report(std::move(order_id));
@@ -123,8 +133,12 @@ class Runner::Impl {
   void serve(PendingCheckout pending) {
     for (;;) {
       const base::SteadyMs began_ms = now_ms();
-      pending.done(pending.checkout->run());
-      std::vector<PendingCheckout> next = leave(now_ms() - began_ms);
+      Response response = pending.checkout->run();
+      if (pending.checkout->awaits_payment()) payments_.wake();
+      pending.done(std::move(response));
+      // A slow payment provider is no sign of overload here.
+      std::vector<PendingCheckout> next =
+          leave(now_ms() - began_ms - pending.checkout->provider_wait_ms());
       if (next.empty()) return;
       pending = take_last(next);
       start(std::move(next));
@@ -165,6 +179,7 @@ class Runner::Impl {
   base::SteadyMs now_ms() const { return context_.services.clock.steady_ms(); }
 
   Context context_;
+  PaymentWorker payments_{context_};
   std::atomic<base::SteadyMs> warn_until_ms_{0};
   std::mutex mutex_;  // Guards admission_.
   Admission admission_;
@@ -185,8 +200,29 @@ void Runner::run(CheckoutRequest request, RequestContext request_context,
   impl_->run(std::move(request), std::move(request_context), std::move(done));
 }
 
+absl::StatusOr<Response> Runner::quote(const CartRequest& cart,
+                                       const RequestContext& request_context, postgres::Pool& pool,
+                                       base::Deadline deadline) {
+  return impl_->quote({cart, request_context.client_ip, pool, deadline},
+                      request_context.traceparent);
+}
+
 void Runner::review(ReviewRequest call, std::function<void(absl::StatusOr<ReviewResult>)> done) {
   impl_->review(std::move(call), std::move(done));
+}
+
+absl::Status Runner::mark_payment_due(const base::OrderId& order_id, base::Deadline deadline) {
+  return impl_->payments().mark_due(order_id, deadline);
+}
+
+void Runner::check_payment(PaymentCheck request,
+                           std::function<void(absl::StatusOr<PaymentCheckResult>)> done) {
+  impl_->payments().check(std::move(request), std::move(done));
+}
+
+absl::StatusOr<bool> Runner::cancel_payment(const base::OrderId& order_id,
+                                            base::Deadline deadline) {
+  return impl_->payments().cancel(order_id, deadline);
 }
 
 void Runner::report_decline(std::string order_id) {
@@ -207,6 +243,10 @@ base::HealthIssue Runner::client_address_warning() const {
 
 const Runner::Counters& Runner::counters() const {
   return impl_->counters();
+}
+
+const shop::VoucherAttempts::Counters& Runner::voucher_attempts() const {
+  return impl_->voucher_attempts().counters();
 }
 
 DeclineReports::Counters Runner::decline_reports() const {

@@ -10,11 +10,16 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/concurrency/worker_pool.h"
+#include "base/deadline.h"
 #include "base/health_issue.h"
 #include "base/random.h"
 #include "checkout/api/request.h"
+#include "checkout/payment/payment_check.h"
 #include "checkout/validation/decline_reports.h"
 #include "resilience/failure_policy.h"
+#include "shop/payment_provider.h"
+#include "shop/settings/active_settings.h"
+#include "shop/vouchers/voucher_attempts.h"
 
 namespace bookstore::postgres {
 class Pool;
@@ -49,9 +54,10 @@ struct RequestContext {
 
 // Entry point of the checkout module, used by the orchestrator, the platform's HTTP server
 // (docs/life-of-a-checkout.md). Applies admission control and runs each checkout (checkout.h) on
-// one pool thread. Also owns two background workers: LeaseRecovery resumes interrupted orders, and
-// CleanupWorker frees the per-order state in the checkers (the verification, fraud and suggestions
-// services). Thread-safe, except for start_workers().
+// one pool thread. Also owns three background workers: LeaseRecovery resumes interrupted orders,
+// PaymentWorker advances those that await their payment, and CleanupWorker frees the per-order
+// state in the checkers (the verification, fraud and suggestions services). Thread-safe, except for
+// start_workers().
 class Runner {
  public:
   struct Config {
@@ -69,7 +75,14 @@ class Runner {
     base::DurationMs lease_ms = 5'000;
     // How long the executor may still accept a Submit after it was created.
     base::DurationMs accept_before_ms = 120'000;
-    // Pause between rounds of LeaseRecovery.
+    // With any provider but the sandbox, only payment methods are accepted, and no card numbers.
+    shop::PaymentProvider payment_provider = shop::PaymentProvider::kSandbox;
+    // How long an order may await its payment. Must be positive.
+    base::DurationMs payment_timeout_ms = 1'800'000;
+    // If more orders than this await their payment, in all orchestrators together, the oldest
+    // expire early. Rejecting new ones instead would let abandoned challenges close the shop.
+    int64_t awaiting_payments_max = 2'000;
+    // Pause between rounds of LeaseRecovery, and of an idle PaymentWorker.
     base::DurationMs recovery_interval_ms = 1'000;
     // How long cleanup waits for more outcomes to fill a batch. A batch costs two calls per
     // checker, which from 40 orders per second is at most one call per ten orders.
@@ -77,6 +90,8 @@ class Runner {
     // The failure policy: call timeouts, and the fallback for unavailable fraud detection. Not
     // owned.
     const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
+    // Delivery prices and tax rates. Not owned. If null, as in tests, neither is charged.
+    const shop::ActiveSettings* settings = nullptr;
   };
   struct Services {
     rpc::Client& verification;
@@ -99,7 +114,7 @@ class Runner {
   // - `unavailable`: any other 503, including those in `shed` (overload) and `unknown`
   //   (`outcome_unknown`);
   // - `rejected_early`, `rejected`: another error, before or after it acquired an order's lease;
-  // - `accepted`, `in_review`: 202.
+  // - `accepted`, `in_review`, `awaiting_payment`: 202.
   // `checker_restarts` counts repetitions of a checker's steps for one order, not process restarts.
   struct Counters {
     std::atomic<uint64_t> concurrency_limit{
@@ -108,7 +123,12 @@ class Runner {
         rejected_early{0}, unavailable{0}, unknown{0}, shed{0}, steps_cancelled{0},
         checker_restarts{0}, taken_over{0}, reviews_approved{0}, reviews_declined{0},
         reviews_overdue{0}, cleaned_up{0}, cleanup_calls{0}, cleanup_conflicts{0},
-        over_card_budget{0};
+        over_card_budget{0}, awaiting_payment{0};
+    // How orders left the state awaiting_payment, and how many awaiting_payments_max expired.
+    std::atomic<uint64_t> payments_authorised{0}, payments_declined{0}, payments_abandoned{0},
+        payments_unavailable{0}, payments_expired_early{0};
+    // Gauges for the whole shop (orders::PaymentBacklog).
+    std::atomic<uint64_t> payments_waiting{0}, payments_overdue_ms{0};
   };
 
   // Everything in `services` must outlive the runner.
@@ -128,14 +148,32 @@ class Runner {
   void run(CheckoutRequest request, RequestContext request_context,
            std::function<void(Response)> done);
 
+  // Returns the response to POST /v1/quotes, or a database error. Blocks the calling thread on
+  // `pool`, and uses none of the checkouts' threads.
+  absl::StatusOr<Response> quote(const CartRequest& cart, const RequestContext& request_context,
+                                 postgres::Pool& pool, base::Deadline deadline);
+
   // Applies a decision on an order in review (submission/review.h). `done` is called exactly once,
   // on a pool thread, or inline with RESOURCE_EXHAUSTED if no thread is free.
   void review(ReviewRequest call, std::function<void(absl::StatusOr<ReviewResult>)> done);
 
+  // Makes a worker read the order's payment from the provider at once (docs/protocol.md A10).
+  // Returns OK once that is durable, and also if no such order awaits its payment. Blocks on the
+  // database.
+  absl::Status mark_payment_due(const base::OrderId& order_id, base::Deadline deadline);
+  // Reads the order's payment from the provider, unless another check did within the last second,
+  // and advances the order. `done` is called exactly once: on a thread that may block, or inline
+  // with RESOURCE_EXHAUSTED if none is free. Any other error is the database's.
+  void check_payment(PaymentCheck request,
+                     std::function<void(absl::StatusOr<PaymentCheckResult>)> done);
+  // Rejects an order that awaits its payment as `payment_abandoned`. Returns false if there is no
+  // such order. Blocks on the database.
+  absl::StatusOr<bool> cancel_payment(const base::OrderId& order_id, base::Deadline deadline);
+
   // Reports to fraud detection that an order failed because its card was declined. Does not block.
   void report_decline(std::string order_id);
 
-  // Starts the LeaseRecovery and CleanupWorker threads. Call at most once.
+  // Starts the background workers. Call at most once.
   void start_workers();
 
   // Returns a warning for operators if a checkout was shed in the last 5 seconds, or else an empty
@@ -145,6 +183,7 @@ class Runner {
   base::HealthIssue client_address_warning() const;
   const Counters& counters() const;
   DeclineReports::Counters decline_reports() const;
+  const shop::VoucherAttempts::Counters& voucher_attempts() const;
 
  private:
   class Impl;

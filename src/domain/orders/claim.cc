@@ -1,3 +1,5 @@
+#include <chrono>
+
 #include "base/check.h"
 #include "base/crash_point.h"
 #include "base/status.h"
@@ -23,7 +25,7 @@ constexpr Statement kFindKeys{
     "WITH ORDINALITY AS wanted(hash, scope, fingerprint, unguessable, number) LEFT JOIN LATERAL "
     "(SELECT k.order_id, k.refusals, o.fingerprint = wanted.fingerprint AS same_request, o.state, "
     "o.fingerprint, o.reason, o.was_in_review, o.attempt, o.answer_status, o.answer_body, "
-    "o.recovery_hash, "
+    "o.recovery_hash, o.pay_until IS NOT NULL AS awaited_payment, "
     "o.created_at < now() - interval '24 hours' AS response_is_old, " LEASE_LEFT_MS
     ", "
     "(extract(epoch FROM now() - o.updated_at) * 1000)::bigint AS "
@@ -39,23 +41,28 @@ constexpr Statement kFindKeys{
 constexpr Statement kInsertOrders{
     "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope, "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address, "
-    "shipping_class, currency, total_minor, customer_id, shipping_address, recovery_hash) "
+    "shipping_class, currency, total_minor, customer_id, shipping_address, recovery_hash, "
+    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max) "
     "SELECT order_id, 'received', 1, 1, now() + lease_ms * interval '1 millisecond', key_scope, "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address::text[], "
     "shipping_class, currency, total_minor, customer_id, shipping_address::text[], "
-    "nullif(recovery_hash, '') "
+    "nullif(recovery_hash, ''), voucher_code, "
+    "tax_included, tax_country, delivery_days_min, delivery_days_max "
     "FROM unnest($1::text[], $2::bigint[], $3::bytea[], $4::bytea[], $5::bytea[], $6::text[], "
     "$7::text[], $8::bytea[], $9::text[], $10::text[], $11::text[], $12::bigint[], $13::text[], "
-    "$14::text[], $15::bytea[]) "
+    "$14::text[], $15::bytea[], $16::text[], $17::boolean[], $18::text[], $19::int[], $20::int[]) "
     "AS claim(order_id, lease_ms, key_scope, key_hash, fingerprint, customer_name, "
     "customer_email, customer_key, billing_address, shipping_class, currency, total_minor, "
-    "customer_id, shipping_address, recovery_hash) "
+    "customer_id, shipping_address, recovery_hash, "
+    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max) "
     "RETURNING (extract(epoch FROM now()) * 1000)::bigint AS database_ms"};
 
 constexpr Statement kInsertLines{
-    "INSERT INTO orders.order_line (order_id, position, book_id, title, quantity, "
-    "unit_price_minor, condition) SELECT * FROM unnest($1::text[], $2::int[], $3::text[], "
-    "$4::text[], $5::int[], $6::bigint[], $7::text[])"};
+    "INSERT INTO orders.order_line (order_id, position, " LINE_COLUMNS
+    ") "
+    "SELECT * FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::int[], $6::bigint[], "
+    "$7::text[], $8::bigint[], $9::int[], $10::bigint[], $11::bigint[], $12::bigint[], "
+    "$13::bigint[])"};
 
 constexpr Statement kInsertKeys{
     "INSERT INTO orders.idempotency_key (key_scope, key_hash, order_id) "
@@ -77,7 +84,55 @@ constexpr Statement kTransferKey{
     "UPDATE orders.idempotency_key SET order_id = $3, refusals = $4 "
     "WHERE key_hash = $1 AND order_id = $2"};
 
+// docs/protocol.md C7. These must be two statements: a statement sees only the orders that were
+// committed when it started, and so would miss those of the transactions that it waited for.
+constexpr Statement kLockVoucher{"SELECT FROM orders.voucher WHERE code = $1 FOR UPDATE"};
+// The count includes the order that is being claimed.
+constexpr Statement kVoucherPermitsClaim{
+    "SELECT FROM orders.voucher v WHERE code = $1 AND NOT disabled "
+    "AND (expires_at IS NULL OR expires_at > clock_timestamp()) AND (uses_max IS NULL OR "
+    "uses_max >= (SELECT count(*) FROM (SELECT FROM orders.voucher_use WHERE voucher_code = $1 "
+    "LIMIT v.uses_max + 1) AS uses))"};
+
+absl::Status voucher_used_up_error() {
+  return absl::FailedPreconditionError("the voucher has no use left");
+}
+
+bool locks_voucher(const Claim& claim) {
+  return !claim.voucher_code.empty() && !claim.voucher_unlimited;
+}
+
+absl::Status take_voucher_use(postgres::Transaction& transaction, const std::string& code) {
+  postgres::Batch batch = transaction.batch();
+  batch.add(kLockVoucher, {code});
+  const size_t permitted = batch.add(kVoucherPermitsClaim, {code});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
+  return results[permitted].empty() ? voucher_used_up_error() : absl::OkStatus();
+}
+
 using Claims = std::span<const Claim* const>;
+
+// Returns a member of `values` as the text of an array element, or NULL if `values` is empty.
+template <class Values, class Number>
+std::optional<std::string> number_or_null(const std::optional<Values>& values,
+                                          Number Values::*member) {
+  return values ? std::optional(std::to_string((*values).*member)) : std::nullopt;
+}
+
+template <class Number>
+Param terms_column(Claims claims, Number PriceTerms::*member) {
+  return postgres::column(
+      claims, [member](const Claim& claim) { return number_or_null(claim.terms, member); });
+}
+
+template <class Number>
+Param parts_column(Claims claims, Number LineParts::*member) {
+  std::vector<std::optional<std::string>> values;
+  for (const Claim* claim : claims) {
+    for (const Line& line : claim->lines) values.push_back(number_or_null(line.parts, member));
+  }
+  return values;
+}
 
 std::vector<Param> order_params(Claims claims) {
   using postgres::array_text;
@@ -101,7 +156,15 @@ std::vector<Param> order_params(Claims claims) {
                    if (!claim.shipping_address) return std::nullopt;
                    return array_text(lines_of(*claim.shipping_address));
                  }),
-          column(claims, [](const Claim& claim) { return Bytes{claim.recovery_hash}; })};
+          column(claims, [](const Claim& claim) { return Bytes{claim.recovery_hash}; }),
+          column(claims, [](const Claim& claim) { return text_or_null(claim.voucher_code); }),
+          terms_column(claims, &PriceTerms::tax_included),
+          column(claims,
+                 [](const Claim& claim) {
+                   return claim.terms ? std::optional(claim.terms->tax_country) : std::nullopt;
+                 }),
+          terms_column(claims, &PriceTerms::delivery_days_min),
+          terms_column(claims, &PriceTerms::delivery_days_max)};
 }
 
 std::vector<Param> line_params(Claims claims) {
@@ -118,7 +181,19 @@ std::vector<Param> line_params(Claims claims) {
       conditions.push_back(line.condition);
     }
   }
-  return {order_ids, positions, book_ids, titles, quantities, prices, conditions};
+  return {order_ids,
+          positions,
+          book_ids,
+          titles,
+          quantities,
+          prices,
+          conditions,
+          parts_column(claims, &LineParts::discount_minor),
+          parts_column(claims, &LineParts::rate_basis_points),
+          parts_column(claims, &LineParts::goods_minor),
+          parts_column(claims, &LineParts::goods_tax_minor),
+          parts_column(claims, &LineParts::delivery_minor),
+          parts_column(claims, &LineParts::delivery_tax_minor)};
 }
 
 std::vector<Param> key_params(Claims claims) {
@@ -129,10 +204,38 @@ std::vector<Param> key_params(Claims claims) {
 
 LeasedOrder leased_order_of(const Claim& claim, base::WallMs database_ms) {
   return LeasedOrder{claim.order_id, 1,           database_ms,
-                     claim.lines,    claim.total, {claim.customer_id, database_ms}};
+                     claim.lines,    claim.total, {claim.customer_id, database_ms},
+                     claim.terms};
+}
+
+// Inserts the order and claims its key or takes it over. Returns the database time.
+absl::StatusOr<base::WallMs> insert_claim(postgres::Transaction& transaction, const Claim& claim) {
+  const std::optional<ReplacedOrder>& old = claim.replaces;
+  if (old && old->received) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto updated,
+                               transaction.query(kSupersede, {old->order_id.value, old->attempt}));
+    if (updated.empty())
+      return absl::AlreadyExistsError("the previous order is still being processed");
+  }
+  const Claim* const only = &claim;
+  const Claims claims(&only, 1);
+  postgres::Batch batch = transaction.batch();
+  const size_t inserted = batch.add(kInsertOrders, order_params(claims));
+  batch.add(kInsertLines, line_params(claims));
+  const size_t key = old ? batch.add(kTransferKey, {Bytes{claim.key.hash}, old->order_id.value,
+                                                    claim.order_id.value, old->rejections})
+                         : batch.add(kInsertKeys, key_params(claims));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
+  if (results[key].affected() != 1)
+    return absl::AlreadyExistsError("another order took the idempotency key");
+  return results[inserted][0].int64("database_ms");
 }
 
 }  // namespace
+
+bool is_voucher_used_up(const absl::Status& status) {
+  return status == voucher_used_up_error();
+}
 
 size_t Store::add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries) {
   using postgres::column;
@@ -166,6 +269,7 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
     record.response = response_of(row);
     record.response_is_old = row.boolean("response_is_old");
     record.customer = customer_of(row);
+    record.awaited_payment = row.boolean("awaited_payment");
     record.fingerprint = row.bytes("fingerprint");
     record.recovery_hash = row.maybe_bytes("recovery_hash").value_or("");
   }
@@ -184,7 +288,7 @@ absl::StatusOr<std::optional<KeyRecord>> Store::find_key(const KeyQuery& query,
 
 absl::StatusOr<LeasedOrder> Store::claim(const Claim& claim, base::Deadline deadline) {
   BOOKSTORE_CHECK(!claim.lines.empty(), "cannot claim an order without lines");
-  if (claim.replaces.has_value()) return claim_used_key(claim, deadline);
+  if (claim.replaces || locks_voucher(claim)) return claim_alone(claim, deadline);
   BOOKSTORE_ASSIGN_OR_RETURN(const base::WallMs database_ms, claims_.call(claim, deadline));
   return leased_order_of(claim, database_ms);
 }
@@ -205,34 +309,30 @@ absl::StatusOr<std::vector<base::WallMs>> Store::claim_new_keys(Claims claims,
   return std::vector(claims.size(), results[inserted][0].int64("database_ms"));
 }
 
-absl::StatusOr<LeasedOrder> Store::claim_used_key(const Claim& claim, base::Deadline deadline) {
-  const ReplacedOrder& old = *claim.replaces;
-  const Claim* const only = &claim;
-  const Claims claims(&only, 1);
+absl::StatusOr<LeasedOrder> Store::claim_alone(const Claim& claim, base::Deadline deadline) {
+  std::unique_lock voucher_lock(voucher_mutex_, std::defer_lock);
+  const std::chrono::milliseconds time_left(deadline.remaining_ms(pool_.clock()));
+  if (locks_voucher(claim) && !voucher_lock.try_lock_for(time_left))
+    return absl::ResourceExhaustedError("too many claims with a voucher are waiting");
   base::WallMs database_ms = 0;
-  BOOKSTORE_CRASH_BEFORE(kKeyTransfer);
-  const absl::Status done = postgres::in_transaction(
-      pool_, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
-        if (old.received) {
-          BOOKSTORE_ASSIGN_OR_RETURN(
-              const auto updated, transaction.query(kSupersede, {old.order_id.value, old.attempt}));
-          if (updated.empty())
-            return absl::AlreadyExistsError("the previous order is still being processed");
-        }
-        BOOKSTORE_ASSIGN_OR_RETURN(const auto inserted,
-                                   transaction.query(kInsertOrders, order_params(claims)));
-        database_ms = inserted[0].int64("database_ms");
-        BOOKSTORE_RETURN_IF_ERROR(transaction.query(kInsertLines, line_params(claims)).status());
-        BOOKSTORE_ASSIGN_OR_RETURN(
-            const auto transferred,
-            transaction.query(kTransferKey, {Bytes{claim.key.hash}, old.order_id.value,
-                                             claim.order_id.value, old.rejections}));
-        if (transferred.affected() != 1)
-          return absl::AlreadyExistsError("another order took the idempotency key");
-        return absl::OkStatus();
-      });
-  if (!done.ok()) return done;
-  BOOKSTORE_CRASH_AFTER(kKeyTransfer);
+  const auto write = [&](postgres::Transaction& transaction) -> absl::Status {
+    BOOKSTORE_ASSIGN_OR_RETURN(database_ms, insert_claim(transaction, claim));
+    // The voucher comes last. A superseded order has then freed its use, and a duplicate request
+    // has failed on its key, so it is not rejected for the use that its own order holds.
+    return locks_voucher(claim) ? take_voucher_use(transaction, claim.voucher_code)
+                                : absl::OkStatus();
+  };
+  if (claim.replaces) {
+    BOOKSTORE_CRASH_BEFORE(kKeyTransfer);
+    BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(pool_, deadline, write));
+    BOOKSTORE_CRASH_AFTER(kKeyTransfer);
+  } else {
+    // Asynchronous commit is safe for the same reason as in claim_new_keys().
+    BOOKSTORE_CRASH_BEFORE(kClaim);
+    BOOKSTORE_RETURN_IF_ERROR(postgres::in_transaction(
+        pool_, deadline, write, {.durability = postgres::Durability::kRelaxed}));
+    BOOKSTORE_CRASH_AFTER(kClaim);
+  }
   return leased_order_of(claim, database_ms);
 }
 

@@ -9,14 +9,16 @@ namespace bookstore::orders {
 namespace {
 
 constexpr postgres::Statement kOfCustomer{
-    "SELECT order_id, state, coalesce(reason, '') AS reason, currency, total_minor, customer_name, "
-    "billing_address, shipping_address, (extract(epoch FROM created_at) * 1000)::bigint AS "
+    "SELECT order_id, state, coalesce(reason, '') AS reason, currency, total_minor, "
+    "customer_name, " PRICE_TERMS
+    ", billing_address, shipping_address, (extract(epoch FROM created_at) * 1000)::bigint AS "
     "created_ms, (extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms "
     "FROM orders.orders WHERE customer_id = $1 AND ($2 = '' OR order_id < $2) "
     "AND answer_status = 202 ORDER BY order_id DESC LIMIT $3"};
 
 constexpr postgres::Statement kLinesOfMany{
-    "SELECT order_id, book_id, title, quantity, unit_price_minor, condition FROM orders.order_line "
+    "SELECT order_id, " LINE_COLUMNS
+    " FROM orders.order_line "
     "WHERE order_id = ANY($1::text[]) ORDER BY order_id, position"};
 
 ShippingAddress destination_of(const postgres::Row& row) {
@@ -34,7 +36,8 @@ CustomerOrder customer_order_of(const postgres::Row& row) {
           row.int64("updated_ms"),
           {row.text("currency"), row.int64("total_minor")},
           {},
-          destination_of(row)};
+          destination_of(row),
+          terms_of(row)};
 }
 
 }  // namespace
@@ -53,11 +56,7 @@ absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& 
   if (found.empty()) return found;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lines, pool.query(kLinesOfMany, {ids}, deadline));
   std::map<std::string, std::vector<Line>> by_order;
-  for (const postgres::Row& row : lines) {
-    by_order[row.text("order_id")].push_back(
-        {row.text("book_id"), row.text("title"), static_cast<uint32_t>(row.int64("quantity")),
-         row.int64("unit_price_minor"), row.text("condition")});
-  }
+  for (const postgres::Row& row : lines) by_order[row.text("order_id")].push_back(line_of(row));
   for (CustomerOrder& order : found) order.lines = std::move(by_order[order.id.value]);
   return found;
 }

@@ -58,6 +58,8 @@ KeyDecision decide_key(const std::optional<FoundKey>& found) {
     case State::kRejected:
     case State::kFailed:
       return decide_rejected(*found);
+    case State::kAwaitingPayment:
+      return {found->same_request ? KeyAction::kReplay : KeyAction::kPaymentInProgress};
     case State::kInReview:
     case State::kAccepted:
     case State::kExecuting:
@@ -81,6 +83,7 @@ KeyStatus key_status(const std::optional<FoundKey>& found) {
     case State::kRejected:
       if (found->was_in_review) return KeyStatus::kOrder;  // The shopper received a 202.
       return is_business_rejection(found->reason) ? KeyStatus::kRejected : KeyStatus::kNoPurchase;
+    case State::kAwaitingPayment:
     case State::kInReview:
     case State::kAccepted:
     case State::kExecuting:

@@ -22,6 +22,8 @@ struct FoundKey {
   bool same_request = false;  // The request matches the order's, ignoring the security code.
   State state = State::kReceived;
   std::string reason;
+  // The shopper received a 202 before the order was submitted: it has been in review or has awaited
+  // its payment (docs/protocol.md A8).
   bool was_in_review = false;
   base::DurationMs lease_left_ms = 0;  // By the database clock. 0: expired.
   base::DurationMs ended_ago_ms = 0;  // Since the last row update. Negative if the clock went back.
@@ -34,16 +36,18 @@ struct FoundKey {
 };
 
 enum class KeyAction {
-  kNew,            // The key is unused.
-  kTryAgain,       // The order ended without a purchase. A new order takes over the key.
-  kSupersede,      // Different request, expired lease: reject the old order, then as kTryAgain.
-  kReused,         // 422 key_reused: the key was used for a different purchase.
-  kInProgress,     // 409 in_progress with Retry-After
-  kRetake,         // Validate the same order again as attempt + 1, at the same prices.
-  kReplay,         // Return the stored response, byte for byte.
-  kQueryExecutor,  // The outcome is durable. Check whether the executor has the order.
-  kTooManyTries,   // 429: kRejectionsMax business rejections or failed orders under this key.
-  kLost,           // 409 order_lost
+  kNew,                // The key is unused.
+  kTryAgain,           // The order ended without a purchase. A new order takes over the key.
+  kSupersede,          // Different request, expired lease: reject the old order, then as kTryAgain.
+  kReused,             // 422 key_reused: the key was used for a different purchase.
+  kInProgress,         // 409 in_progress with Retry-After
+  kRetake,             // Validate the same order again as attempt + 1, at the same prices.
+  kReplay,             // Return the stored response, byte for byte.
+  kQueryExecutor,      // The outcome is durable. Check whether the executor has the order.
+  kTooManyTries,       // 429: kRejectionsMax business rejections or failed orders under this key.
+  kLost,               // 409 order_lost
+  kPaymentInProgress,  // 409 payment_in_progress: a different request, while the order awaits
+                       // payment.
 };
 struct KeyDecision {
   KeyAction action;

@@ -40,6 +40,8 @@ TEST(KeyDecision, MatchesDecisionTable) {
        {Action::kQueryExecutor, Action::kQueryExecutor, Action::kInProgress, Action::kInProgress}},
       {State::kRejected, rejected},
       {State::kFailed, rejected},
+      {State::kAwaitingPayment,
+       {Action::kReplay, Action::kReplay, Action::kPaymentInProgress, Action::kPaymentInProgress}},
       {State::kInReview, bought},
       {State::kAccepted, bought},
       {State::kExecuting, bought},
@@ -153,12 +155,6 @@ TEST(KeyDecision, SubmittingOrderDependsOnExecutorLookup) {
     EXPECT_EQ(decide_submitting(c.lookup, c.lease_left_ms), c.then)
         << static_cast<int>(c.lookup) << " with " << c.lease_left_ms << " ms";
   }
-}
-
-TEST(OrderTotal, SumsLinesAndDetectsOverflow) {
-  const std::vector<Line> lines = {{"a", "A", 2, 1299}, {"b", "B", 1, 50}};
-  EXPECT_EQ(total_of(lines, "EUR"), (base::Money{"EUR", 2648}));
-  EXPECT_EQ(total_of({{"a", "A", 99, INT64_MAX / 2}}, "EUR"), std::nullopt);
 }
 
 }  // namespace

@@ -25,8 +25,9 @@ constexpr Statement kView{
     " AS reviewed_at, coalesce(o.reviewed_by, '') AS reviewed_by, "
     "coalesce(o.review_note, '') AS review_note, " MS("o.accept_before") " AS accept_before, "
     MS("o.anonymised_at") " AS anonymised_at, "
-    "o.executor_index, o.answer_status, k.refusals AS key_refusals "
+    "o.executor_index, o.answer_status, k.refusals AS key_refusals, p.provider, p.intent_id "
     "FROM orders.orders o LEFT JOIN orders.idempotency_key k USING (order_id) "
+    "LEFT JOIN payment.published_payments p USING (order_id) "
     "WHERE o.order_id = $1"};
 
 constexpr Statement kContacts{
@@ -60,6 +61,8 @@ constexpr Statement kWaiting{
     "shipping_class "
     "UNION ALL SELECT 'in_review', '', count(*), " MS("min(updated_at)") " "
     "FROM orders.orders WHERE state = 'in_review' "
+    "UNION ALL SELECT 'awaiting_payment', '', count(*), " MS("min(updated_at)") " "
+    "FROM orders.orders WHERE state = 'awaiting_payment' "
     "UNION ALL SELECT 'any', '', count(*), NULL FROM (SELECT FROM orders.orders LIMIT 1) AS one"};
 
 constexpr Statement kOldestUnfinished{
@@ -134,6 +137,8 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
   }
   view.key_rejections = row.maybe_int64("key_refusals");
   view.anonymised_at_ms = row.maybe_int64("anonymised_at");
+  view.payment_provider = row.maybe_text("provider").value_or("");
+  view.payment_intent_id = row.maybe_text("intent_id").value_or("");
   return view;
 }
 
@@ -166,6 +171,7 @@ absl::StatusOr<WaitingOrders> count_waiting_orders(postgres::Pool& pool, base::D
     const WaitingOrders::Group group{row.int64("orders"), row.maybe_int64("oldest")};
     if (state == "any") waiting.has_orders = group.orders > 0;
     if (state == "in_review") waiting.in_review = group;
+    if (state == "awaiting_payment") waiting.awaiting_payment = group;
     if (state == "accepted") waiting.accepted[row.text("shipping_class")] = group;
     if (state != "needs_attention") continue;
     WaitingOrders::Group& all = waiting.needs_attention;  // Summed over shipping classes.

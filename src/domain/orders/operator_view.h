@@ -49,6 +49,8 @@ struct OperatorView {
   std::optional<int64_t> key_rejections;
   // When the personal data was removed (personal_data.h).
   std::optional<base::WallMs> anonymised_at_ms;
+  // The provider's name and its id of the payment. Each is empty until payment has stored it.
+  std::string payment_provider, payment_intent_id;
 };
 
 // Returns NotFound for an unknown order.
@@ -94,7 +96,7 @@ struct ListedOrder {
 absl::StatusOr<std::vector<ListedOrder>> list_orders(postgres::Pool& pool, const ListQuery& query,
                                                      base::Deadline deadline);
 
-// Counts of orders that are waiting for execution or for an operator.
+// Counts of orders that are waiting for their payment, for execution or for an operator.
 struct WaitingOrders {
   struct Group {
     int64_t orders = 0;
@@ -104,6 +106,7 @@ struct WaitingOrders {
   std::map<std::string, Group> accepted;
   // Orders that need attention, and orders in manual fraud review.
   Group needs_attention, in_review;
+  Group awaiting_payment;
   // True if there is any order at all, in any state.
   bool has_orders = false;
 };

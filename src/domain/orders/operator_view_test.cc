@@ -54,7 +54,7 @@ TEST_F(OperatorViews, ShowsAllNonSecretFields) {
   constexpr int64_t kDayMs = 86'400'000;
   ASSERT_TRUE(view->review_until_ms);
   EXPECT_NEAR(static_cast<double>(*view->review_until_ms - view->order.updated_at_ms),
-              static_cast<double>(7 * kDayMs), 5'000);
+              static_cast<double>(4 * kDayMs), 5'000);
   EXPECT_EQ(view->key_rejections, 0);
   EXPECT_EQ(view->response_status, 202);
   EXPECT_FALSE(view->reviewed_at_ms || view->accept_before_ms);
@@ -83,6 +83,16 @@ TEST_F(OperatorViews, CountsWaitingOrdersByState) {
             read_operator_view(database().pool(), first, deadline())->order.updated_at_ms);
   EXPECT_EQ(waiting->needs_attention.orders, 0);
   EXPECT_FALSE(waiting->needs_attention.oldest_ms);
+}
+
+TEST_F(OperatorViews, CountsOrdersThatAwaitPaymentSeparately) {
+  submitting();
+  sql("UPDATE orders.orders SET state = 'awaiting_payment', was_in_review = true, "
+      "pay_until = now(), payment_due_at = now()");
+  const auto waiting = count_waiting_orders(database().pool(), deadline());
+  ASSERT_TRUE(waiting.ok()) << waiting.status();
+  EXPECT_EQ(waiting->awaiting_payment.orders, 1);
+  EXPECT_EQ(waiting->in_review.orders, 0);
 }
 
 TEST_F(OperatorViews, ShowsShippingAddress) {

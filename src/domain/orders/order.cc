@@ -22,18 +22,6 @@ std::optional<ShippingClass> shipping_class_from_text(std::string_view text) {
   return std::nullopt;
 }
 
-std::optional<base::Money> total_of(const std::vector<Line>& lines, const std::string& currency) {
-  base::Money total{currency, 0};
-  for (const Line& line : lines) {
-    const auto price = base::multiply({currency, line.unit_price_minor}, line.quantity);
-    if (!price.has_value()) return std::nullopt;
-    const auto sum = base::add(total, *price);
-    if (!sum.has_value()) return std::nullopt;
-    total = *sum;
-  }
-  return total;
-}
-
 bool is_business_rejection(std::string_view rejection_reason) {
   return rejection_reason != kReasonUnavailable && rejection_reason != kReasonNoLeader &&
          rejection_reason != kReasonQueueFull && rejection_reason != kReasonExpired &&

@@ -14,6 +14,29 @@
 
 namespace bookstore::orders {
 
+// A line's shares of its order's discount, delivery price and tax, in minor units (ADR 88). The
+// goods and delivery of all lines sum to the order's total.
+struct LineParts {
+  int64_t discount_minor = 0;
+  int32_t rate_basis_points = 0;
+  int64_t goods_minor = 0;  // After the discount, including goods_tax_minor.
+  int64_t goods_tax_minor = 0;
+  int64_t delivery_minor = 0;  // Including delivery_tax_minor.
+  int64_t delivery_tax_minor = 0;
+  friend bool operator==(const LineParts&, const LineParts&) = default;
+};
+
+// The terms on which an order was priced. An order of a version without delivery prices and tax has
+// neither these nor LineParts, and its total is the sum of its lines.
+struct PriceTerms {
+  bool tax_included = true;        // In the unit prices and discounts.
+  std::string tax_country;         // Whose rates were applied.
+  uint32_t delivery_days_min = 0;  // Working days.
+  uint32_t delivery_days_max = 0;
+  std::string voucher_code = {};  // Empty if there is none. Stored from Claim::voucher_code.
+  friend bool operator==(const PriceTerms&, const PriceTerms&) = default;
+};
+
 // One order line. The price is the catalogue price when the order was created and never changes.
 struct Line {
   std::string book_id;
@@ -22,6 +45,7 @@ struct Line {
   // In minor units (such as cents) of the currency of the order's total.
   int64_t unit_price_minor = 0;
   std::string condition = "new";  // Of the copies, as named in catalogue/book_names.h.
+  std::optional<LineParts> parts = {};
   friend bool operator==(const Line&, const Line&) = default;
 };
 
@@ -70,10 +94,10 @@ struct Order {
   std::string suggestions_json = "[]";
   std::string clock;        // Encoded causality::VectorClock.
   std::string customer_id;  // Decides who sees the details. Empty if the order has no customer.
+  // Set, in every later state too, if the order has awaited its payment.
+  std::optional<base::WallMs> pay_until_ms = {};
+  std::optional<PriceTerms> terms = {};
 };
-
-// Returns the sum of all lines, or nullopt on overflow.
-std::optional<base::Money> total_of(const std::vector<Line>& lines, const std::string& currency);
 
 // Rejection reasons that are unrelated to the request's content. Every other reason is a business
 // rejection, such as an invalid card or suspected fraud.
@@ -91,7 +115,10 @@ bool is_business_rejection(std::string_view rejection_reason);
 // Reasons for ending an order in manual review. Its stored response remains the original 202.
 inline constexpr std::string_view kReasonReviewDeclined = "review_declined";
 inline constexpr std::string_view kReasonCanceled = "canceled_by_customer";
-inline constexpr std::string_view kReasonReviewOverdue = "review_overdue";  // After seven days.
+inline constexpr std::string_view kReasonReviewOverdue = "review_overdue";  // After four days.
+
+// An order that awaited its payment was canceled, or was not authorised by its `pay_until`.
+inline constexpr std::string_view kReasonPaymentAbandoned = "payment_abandoned";
 
 // The order was charged, but the database lost data that it needs to complete (orders.lost_order).
 inline constexpr std::string_view kReasonLost = "order_lost";

@@ -31,7 +31,7 @@ constexpr Statement kTryLockRetention{
   " AND updated_at < now() - $1::bigint * interval '1 millisecond' " \
   "AND NOT " IS_UNRESOLVED_LOSS " ORDER BY updated_at LIMIT $2 FOR UPDATE SKIP LOCKED"
 
-// An order that was declined in review stays, because it is in its customer's order history.
+// An order that was rejected after a 202 stays, because it is in its customer's order history.
 // `reconcile` needs the row of a lost order.
 constexpr Statement kDueRejectedOrders{
     DUE_ORDERS("state = 'rejected' AND NOT was_in_review AND " IS_CLEANED_UP
@@ -103,6 +103,7 @@ constexpr Statement kAnonymise{
   " AND customer_email <> '' "                                                               \
   " UNION ALL SELECT order_id, customer_id, false FROM orders.orders "                       \
   " WHERE lower(customer_email) = lower($1) AND (state = 'received' OR state = 'in_review' " \
+  "  OR state = 'awaiting_payment' "                                                         \
   "  OR state IN ('submitting', 'accepted', 'executing', 'needs_attention')) OFFSET 0)"
 
 constexpr Statement kPageOfEmail{

@@ -38,7 +38,9 @@ const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "order_line.order_id "
     "order_line.title orders.card_brand orders.clock orders.currency orders.degraded "
     "orders.instances orders.key_hash orders.order_id orders.policies orders.policy_reason "
-    "orders.reason orders.reviewed_by orders.shipping_class orders.state retention_period.rule",
+    "orders.reason orders.reviewed_by orders.shipping_class orders.state "
+    "orders.tax_country retention_period.rule "
+    "orders.voucher_code voucher.code voucher.currency voucher.excluded_book_ids",
     ' ');
 
 class PersonalData : public OrdersStore {
@@ -76,6 +78,7 @@ class PersonalData : public OrdersStore {
     const std::string id = "'" + placed.order_id.value + "'";
     sql("UPDATE orders.orders SET state = '" + state +
         "', completed_transaction = 1, review_until = now(), review_note = 'Ada phoned', "
+        "pay_until = now(), payment_due_at = now(), "
         "updated_at = now() - interval '" +
         std::to_string(days) + " days' WHERE order_id = " + id +
         "; INSERT INTO orders.event VALUES (" + id + ", 1, 'host', '')" +

@@ -125,12 +125,12 @@ TEST_F(Review, DecisionFailsOnStaleRevisionOrDecidedOrder) {
   EXPECT_EQ(read(id).state, State::kRejected);
 }
 
-TEST_F(Review, ReviewIsOverdueAfterSevenDays) {
+TEST_F(Review, ReviewIsOverdueAfterFourDays) {
   const base::OrderId old = in_review();
-  advance_days(4);
+  advance_days(3);
   const base::OrderId young = in_review();
   EXPECT_TRUE(store_->overdue_reviews(10, deadline())->empty());
-  advance_days(3);
+  advance_days(1);
   const auto overdue = store_->overdue_reviews(10, deadline());
   ASSERT_TRUE(overdue.ok()) << overdue.status();
   ASSERT_EQ(overdue->size(), 1u);

@@ -30,14 +30,24 @@ inline StoredResponse response_of(const postgres::Row& row) {
           row.maybe_bytes("answer_body").value_or("")};
 }
 
-inline constexpr postgres::Statement kOrderLines{
-    "SELECT book_id, title, quantity, unit_price_minor, condition FROM orders.order_line "
-    "WHERE order_id = $1 ORDER BY position"};
+// Column lists, read by line_of() and terms_of().
+#define LINE_COLUMNS                                                                           \
+  "book_id, title, quantity, unit_price_minor, condition, discount_minor, rate_basis_points, " \
+  "goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor"
+#define PRICE_TERMS "tax_included, tax_country, delivery_days_min, delivery_days_max, voucher_code"
+
+inline constexpr postgres::Statement kOrderLines{"SELECT " LINE_COLUMNS
+                                                 " FROM orders.order_line "
+                                                 "WHERE order_id = $1 ORDER BY position"};
 
 // Column list for a SELECT or RETURNING clause, read by customer_of().
 #define ORDER_CUSTOMER                                                                            \
   "coalesce(customer_id, '') AS customer_id, (extract(epoch FROM created_at) * 1000)::bigint AS " \
   "created_ms"
+
+// The end of a review that begins now. It is well before a card's hold expires, usually after seven
+// days (docs/protocol.md R1).
+#define REVIEW_UNTIL "now() + interval '4 days'"
 
 inline OrderCustomer customer_of(const postgres::Row& row) {
   return {row.text("customer_id"), row.int64("created_ms")};
@@ -59,13 +69,27 @@ inline Address address_of(const std::vector<std::string>& lines) {
   return {lines[0], lines[1], lines[2], lines[3], lines[4], lines[5]};
 }
 
+inline std::optional<PriceTerms> terms_of(const postgres::Row& row) {
+  if (row.is_null("tax_included")) return std::nullopt;
+  return PriceTerms{row.boolean("tax_included"), row.text("tax_country"),
+                    static_cast<uint32_t>(row.int64("delivery_days_min")),
+                    static_cast<uint32_t>(row.int64("delivery_days_max")),
+                    row.maybe_text("voucher_code").value_or("")};
+}
+
+inline Line line_of(const postgres::Row& row) {
+  Line line{row.text("book_id"), row.text("title"), static_cast<uint32_t>(row.int64("quantity")),
+            row.int64("unit_price_minor"), row.text("condition")};
+  if (row.is_null("goods_minor")) return line;
+  line.parts = {row.int64("discount_minor"), static_cast<int32_t>(row.int64("rate_basis_points")),
+                row.int64("goods_minor"),    row.int64("goods_tax_minor"),
+                row.int64("delivery_minor"), row.int64("delivery_tax_minor")};
+  return line;
+}
+
 inline std::vector<Line> read_lines(const postgres::Result& rows) {
   std::vector<Line> lines;
-  for (const postgres::Row& row : rows) {
-    lines.push_back({row.text("book_id"), row.text("title"),
-                     static_cast<uint32_t>(row.int64("quantity")), row.int64("unit_price_minor"),
-                     row.text("condition")});
-  }
+  for (const postgres::Row& row : rows) lines.push_back(line_of(row));
   return lines;
 }
 

@@ -11,6 +11,10 @@ constexpr StateTransition kTransitions[] = {
     {State::kReceived, State::kRejected},
     {State::kReceived, State::kInReview},
     {State::kReceived, State::kSubmitting},
+    {State::kReceived, State::kAwaitingPayment},
+    {State::kAwaitingPayment, State::kSubmitting},
+    {State::kAwaitingPayment, State::kInReview},
+    {State::kAwaitingPayment, State::kRejected},
     {State::kInReview, State::kSubmitting},
     {State::kInReview, State::kRejected},
     {State::kInReview, State::kCanceled},
@@ -26,8 +30,8 @@ constexpr StateTransition kTransitions[] = {
 };
 
 constexpr std::string_view kTexts[kStateCount] = {
-    "received",  "rejected",  "in_review", "submitting",      "accepted",
-    "executing", "completed", "failed",    "needs_attention", "canceled",
+    "received",  "rejected", "in_review",       "submitting", "accepted",         "executing",
+    "completed", "failed",   "needs_attention", "canceled",   "awaiting_payment",
 };
 
 constexpr size_t index_of(State state) {

@@ -25,13 +25,15 @@ enum class State : uint8_t {
   kFailed,          // Terminal. Nothing charged and stock released.
   kNeedsAttention,  // An operator must retry or abort the order; see its reason.
   kCanceled,        // Terminal. Canceled before execution started.
+  // Validated; the card is being authorised. Last, because executor snapshots store these numbers.
+  kAwaitingPayment,
 };
-inline constexpr size_t kStateCount = 10;
+inline constexpr size_t kStateCount = 11;
 
 inline constexpr std::array<State, kStateCount> kStates = {
-    State::kReceived,       State::kRejected,  State::kInReview,  State::kSubmitting,
-    State::kAccepted,       State::kExecuting, State::kCompleted, State::kFailed,
-    State::kNeedsAttention, State::kCanceled};
+    State::kReceived,       State::kRejected,  State::kInReview,       State::kSubmitting,
+    State::kAccepted,       State::kExecuting, State::kCompleted,      State::kFailed,
+    State::kNeedsAttention, State::kCanceled,  State::kAwaitingPayment};
 
 struct StateTransition {
   State from;

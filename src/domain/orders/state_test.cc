@@ -13,11 +13,13 @@ namespace {
 // Compares the table with an independent, hand-written copy.
 TEST(OrderStates, TransitionTableMatchesDesign) {
   const std::set<std::string> design = {
-      "received>rejected",         "received>in_review",        "received>submitting",
-      "in_review>submitting",      "in_review>rejected",        "in_review>canceled",
-      "submitting>accepted",       "submitting>rejected",       "accepted>executing",
-      "accepted>canceled",         "executing>completed",       "executing>failed",
-      "executing>needs_attention", "needs_attention>executing", "needs_attention>failed",
+      "received>rejected",         "received>in_review",          "received>submitting",
+      "in_review>submitting",      "in_review>rejected",          "in_review>canceled",
+      "submitting>accepted",       "submitting>rejected",         "accepted>executing",
+      "accepted>canceled",         "executing>completed",         "executing>failed",
+      "executing>needs_attention", "needs_attention>executing",   "needs_attention>failed",
+      "received>awaiting_payment", "awaiting_payment>submitting", "awaiting_payment>in_review",
+      "awaiting_payment>rejected",
   };
   std::set<std::string> table;
   for (const StateTransition& transition : legal_transitions()) {
@@ -25,6 +27,13 @@ TEST(OrderStates, TransitionTableMatchesDesign) {
   }
   EXPECT_EQ(table, design);
   EXPECT_EQ(legal_transitions().size(), design.size()) << "a transition is listed twice";
+}
+
+TEST(OrderStates, NumbersInExecutorSnapshotsAreUnchanged) {
+  int number = 4;
+  for (const State state : {State::kAccepted, State::kExecuting, State::kCompleted, State::kFailed,
+                            State::kNeedsAttention, State::kCanceled})
+    EXPECT_EQ(static_cast<int>(state), number++) << to_text(state);
 }
 
 TEST(OrderStates, ExactlyFourStatesAreTerminal) {

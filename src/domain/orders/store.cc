@@ -19,7 +19,7 @@ constexpr Statement kRetake{
     "'1 millisecond' "
     "WHERE order_id = $1 AND state = 'received' AND attempt = $2 AND " LEASE_IS_OVER("lease_until")
     "RETURNING attempt, currency, total_minor, (extract(epoch FROM now()) * 1000)::bigint AS "
-    "database_ms, " ORDER_CUSTOMER};
+    "database_ms, " PRICE_TERMS ", " ORDER_CUSTOMER};
 
 // --- Outcomes ------------------------------------------------------------------------------------
 
@@ -44,7 +44,9 @@ constexpr Statement kRead{
     "total_minor, coalesce(card_brand, '') AS card_brand, coalesce(card_last4, '') AS card_last4, "
     "degraded, suggestions, clock, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "
     "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, "
-    "coalesce(customer_id, '') AS customer_id FROM orders.orders WHERE order_id = $1"};
+    "(extract(epoch FROM pay_until) * 1000)::bigint AS pay_until_ms, "
+    "coalesce(customer_id, '') AS customer_id, " PRICE_TERMS
+    " FROM orders.orders WHERE order_id = $1"};
 
 }  // namespace
 
@@ -73,7 +75,8 @@ absl::StatusOr<std::optional<LeasedOrder>> Store::retake(const base::OrderId& or
                      row.int64("database_ms"),
                      read_lines(results[1]),
                      {row.text("currency"), row.int64("total_minor")},
-                     customer_of(row)};
+                     customer_of(row),
+                     terms_of(row)};
 }
 
 absl::StatusOr<bool> Store::accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
@@ -125,10 +128,12 @@ absl::StatusOr<Order> Store::read(const base::OrderId& order_id, base::Deadline 
   const auto shipping_class = shipping_class_from_text(row.raw("shipping_class"));
   BOOKSTORE_CHECK(shipping_class.has_value(), "unknown shipping class in orders.orders");
   order.shipping_class = *shipping_class;
+  order.terms = terms_of(row);
   order.card_brand = row.text("card_brand");
   order.card_last4 = row.text("card_last4");
   order.degraded = row.texts("degraded");
   order.suggestions_json = std::string(row.raw("suggestions"));
+  order.pay_until_ms = row.maybe_int64("pay_until_ms");
   order.clock = row.bytes("clock");
   order.customer_id = row.text("customer_id");
   return order;

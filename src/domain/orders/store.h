@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <cstdint>
+#include <mutex>
 #include <optional>
 #include <span>
 #include <string>
@@ -69,6 +70,7 @@ struct KeyRecord {
   base::OrderId lost_order_id = {};  // Set if found.lost_charge.
   std::string fingerprint = {};      // As stored with the order.
   std::string recovery_hash = {};    // As in Claim.
+  bool awaited_payment = false;      // The order is or has been in the state awaiting_payment.
 };
 
 // The order whose key a new order takes over. decide_key() allows this if the old order ended
@@ -101,7 +103,15 @@ struct Claim {
   base::Money total;
   base::DurationMs lease_ms = 0;
   std::optional<ReplacedOrder> replaces;  // Empty if the key is new.
+  std::string voucher_code = {};          // Normalised. Empty if the order has no voucher.
+  // True if the voucher had no use limit when it was read. The claim then takes no lock.
+  bool voucher_unlimited = false;
+  std::optional<PriceTerms> terms = {};  // Set if the lines have parts.
 };
+
+// Returns true if Store::claim() failed because the voucher has no use left. That includes a
+// voucher that has expired, or was disabled or deleted, since the caller read it.
+bool is_voucher_used_up(const absl::Status& status);
 
 // A `received` order whose lease this process holds.
 struct LeasedOrder {
@@ -111,6 +121,7 @@ struct LeasedOrder {
   std::vector<Line> lines;
   base::Money total;
   OrderCustomer customer;
+  std::optional<PriceTerms> terms = {};
 };
 
 // The result of validation, stored before it is sent to anyone. Written by compare-and-set on
@@ -118,7 +129,7 @@ struct LeasedOrder {
 struct Outcome {
   base::OrderId order_id;
   int32_t attempt = 0;
-  State to = State::kRejected;  // rejected, in_review or submitting
+  State to = State::kRejected;  // rejected, awaiting_payment, in_review or submitting
   std::string reason;           // Only if rejected.
   std::string card_token, card_brand, card_last4;
   std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
@@ -132,13 +143,16 @@ struct Outcome {
   std::vector<std::string> degraded;
   std::string suggestions_json = "[]";
   StoredResponse response;
-  std::string submit_bytes;           // The serialised Submit. Only if submitting.
+  std::string submit_bytes;  // The serialised Submit. Only if submitting or awaiting_payment.
   base::WallMs accept_before_ms = 0;  // Only if submitting. In cluster time.
   std::string clock;
   // Instances of the checkers (the verification, fraud and suggestions services) that received the
   // order, as "verification=HOST:PORT".
   std::vector<std::string> instances;
   bool needs_cleanup = true;  // Whether to queue the removal of the order from the checkers.
+  // Only if awaiting_payment: whether in_review follows, and the time until `pay_until`.
+  bool needs_review = false;
+  base::DurationMs payment_timeout_ms = 0;
 };
 
 // A `submitting` order whose expired lease this process has taken over.
@@ -233,6 +247,7 @@ class Store {
   absl::StatusOr<std::optional<KeyRecord>> find_key(const KeyQuery& query, base::Deadline deadline);
   // Inserts the order as `received`, attempt 1, and claims its key or takes it over from
   // `claim.replaces`, in one transaction. Returns AlreadyExists if another request won the race.
+  // Also takes a use of the voucher, or fails with is_voucher_used_up() (docs/protocol.md C7).
   absl::StatusOr<LeasedOrder> claim(const Claim& claim, base::Deadline deadline);
   // Takes a new lease, as attempt + 1, on a `received` order whose lease has expired, so that the
   // caller can validate it again. For an order that is already validated, see take_over().
@@ -247,7 +262,7 @@ class Store {
   // index of the acceptance. Also returns false if the projection got there first.
   absl::StatusOr<bool> accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
-  // Changes submitting → rejected if `attempt` is still current and the order was never in review.
+  // Changes submitting → rejected if `attempt` is still current and `was_in_review` is not set.
   // CHECK-fails if `reason` is a business rejection, which only validation or a review may decide.
   absl::StatusOr<bool> reject_submitting(const base::OrderId& order_id, int32_t attempt,
                                          std::string_view reason, const StoredResponse& response,
@@ -273,7 +288,7 @@ class Store {
   // Reads an order in any state. Returns NotFound if it does not exist.
   absl::StatusOr<OrderForReview> read_review(const base::OrderId& order_id,
                                              base::Deadline deadline);
-  // Returns up to `limit` orders that have been in review for over seven days, most overdue first.
+  // Returns up to `limit` orders that have been in review for over four days, most overdue first.
   absl::StatusOr<std::vector<OrderForReview>> overdue_reviews(size_t limit,
                                                               base::Deadline deadline);
   // Stores the decision. Returns the order's attempt number, or nullopt if the compare-and-set
@@ -307,12 +322,14 @@ class Store {
                                                            base::Deadline deadline);
   absl::StatusOr<std::vector<bool>> write_outcomes(std::span<const Outcome* const> outcomes,
                                                    base::Deadline deadline);
-  absl::StatusOr<LeasedOrder> claim_used_key(const Claim& claim, base::Deadline deadline);
+  absl::StatusOr<LeasedOrder> claim_alone(const Claim& claim, base::Deadline deadline);
   absl::StatusOr<std::vector<TakenOverOrder>> take_over_rows(absl::StatusOr<postgres::Result> rows);
 
   postgres::Pool& pool_;
   postgres::Combiner<Claim, base::WallMs> claims_;  // Returns the database time of the claim.
   postgres::Combiner<Outcome, bool> outcomes_;
+  // Held by a claim that locks a voucher, so that at most one connection waits for such a lock.
+  std::timed_mutex voucher_mutex_;
   std::atomic<uint64_t> illegal_transitions_{0};
 };
 

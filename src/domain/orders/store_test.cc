@@ -15,6 +15,27 @@
 namespace bookstore::orders {
 namespace {
 
+TEST_F(OrdersStore, PricePartsAreReadBackAndKeptByRetake) {
+  Claim claimed = new_claim();
+  claimed.lines[0].parts = {100, 700, 2'568, 168, 321, 21};
+  claimed.lines[1].parts = {4, 1'900, 113, 18, 12, 2};
+  claimed.total.minor = 3'014;
+  claimed.terms = {false, "DE", 2, 4};
+  EXPECT_EQ(claim(claimed).terms, claimed.terms);
+  EXPECT_EQ(read(claimed.order_id).lines, claimed.lines);
+  EXPECT_EQ(read(claimed.order_id).terms, claimed.terms);
+  expire_leases();
+  const auto retaken = store_->retake(claimed.order_id, 1, 5'000, deadline());
+  ASSERT_TRUE(retaken.ok() && retaken->has_value());
+  EXPECT_EQ((*retaken)->terms, claimed.terms);
+}
+
+TEST_F(OrdersStore, PartsThatContradictTheirLineAreRefused) {
+  Claim claimed = new_claim();
+  claimed.lines[0].parts = {.discount_minor = 100, .goods_minor = 2'500};
+  EXPECT_FALSE(store_->claim(claimed, deadline()).ok());
+}
+
 TEST_F(OrdersStore, ClaimedOrderCanBeReadBack) {
   const Claim claimed = new_claim();
   const LeasedOrder leased = claim(claimed);

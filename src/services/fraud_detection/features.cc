@@ -194,7 +194,8 @@ void add_attributes(const Order& order, const ExchangeRates& rates, Features& fe
   set(Feature::kDisposableEmail, domain_class == DomainClass::kDisposable);
   set(Feature::kFreeEmail, domain_class == DomainClass::kFreeWebmail);
   set(Feature::kEmailCountryDiffers, differs(country_of_domain(domain)));
-  set(Feature::kCardCountryDiffers, differs(country_of_card(order.card_bin)));
+  set(Feature::kCardCountryDiffers,
+      differs(order.card_country.empty() ? country_of_card(order.card_bin) : order.card_country));
   set(Feature::kIpCountryDiffers, differs(order.ip_country));
   set(Feature::kForeignCurrency, foreign_currency(order.currency, order.country));
   set(Feature::kReportedCard,

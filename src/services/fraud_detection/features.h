@@ -29,7 +29,8 @@ struct Order {
   std::string_view card_bin;    // First six digits of the card number (IIN).
   std::string_view ip_country;  // Country of the client's IP address. Empty if unknown.
   base::WallMs at_ms = 0;
-  bool known_card = false;  // An order with this card and e-mail has completed.
+  bool known_card = false;             // An order with this card and e-mail has completed.
+  std::string_view card_country = {};  // Of the issuer. If empty, it is derived from `card_bin`.
 };
 
 // The features other than the counts per subject. New ones must be added at the end.

@@ -40,6 +40,15 @@ TEST(Features, VelocityFeaturesAreFoundByName) {
   EXPECT_EQ(value(ordinary_order(), "address_emails_24h", counts), 0);
 }
 
+TEST(Features, IssuerCountryFromProviderReplacesIin) {
+  Order order = ordinary_order();
+  order.card_bin = "";
+  EXPECT_EQ(value(order, "card_country_differs"), 0);
+  EXPECT_EQ(value(order, "reported_card"), 0);
+  order.card_country = "BR";
+  EXPECT_EQ(value(order, "card_country_differs"), 1);
+}
+
 TEST(Features, DetectsCountryAndCurrencyMismatches) {
   Order order = ordinary_order();
   order.email = "ana@example.com.br";

@@ -263,7 +263,8 @@ Features Service::features_of(const PendingOrder& pending, const EvidenceIndex& 
               .express = request.shipping_class() == common::SHIPPING_CLASS_EXPRESS,
               .card_bin = request.card_bin(),
               .at_ms = pending.attempt.at_ms,
-              .known_card = request.known_card()};
+              .known_card = request.known_card(),
+              .card_country = request.card_country()};
   for (const common::OrderLine& line : request.lines()) {
     order.quantity_max = std::max(order.quantity_max, line.quantity());
     order.items += line.quantity();

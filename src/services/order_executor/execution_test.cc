@@ -97,6 +97,7 @@ class ExecutionTest : public payment::PaymentFixture {
     stock_ = std::make_unique<inventory::Store>(*pool_, "inventory");
     payments_ = std::make_unique<payment::Payments>(*pool_, *sandbox_, payment::Payments::Config{});
     vault_ = std::make_unique<payment::Vault>(*pool_, *sandbox_, random_, "payment");
+    authoriser_ = std::make_unique<payment::Authoriser>(*pool_, *sandbox_intents_, nullptr);
     rows_ = std::make_unique<orders::Store>(*pool_);
     peers_.payment = {serve_payment("127.0.0.1:0")};
     peers_.inventory = {serve_inventory("127.0.0.1:0")};
@@ -117,6 +118,7 @@ class ExecutionTest : public payment::PaymentFixture {
   std::string serve_payment(const std::string& listen) {
     payment_server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = listen}, clock_);
     payment::add_service(*payment_server_, *vault_, *payments_, metrics_);
+    payment::add_intent_methods(*payment_server_, *vault_, *authoriser_, clock_);
     payment::add_recovery_methods(*payment_server_, *sandbox_, *payments_);
     return "127.0.0.1:" + std::to_string(payment_server_->start().value());
   }
@@ -174,6 +176,7 @@ class ExecutionTest : public payment::PaymentFixture {
   std::string folder_;
   std::unique_ptr<inventory::Store> stock_;
   std::unique_ptr<payment::Payments> payments_;
+  std::unique_ptr<payment::Authoriser> authoriser_;
   std::unique_ptr<payment::Vault> vault_;
   std::unique_ptr<orders::Store> rows_;
   std::unique_ptr<rpc::Server> inventory_server_;

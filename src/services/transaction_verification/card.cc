@@ -33,6 +33,7 @@ constexpr FieldError kYearOutOfRange{"/card/expiry_year", "out_of_range",
                                      "The year must have four digits, such as 2030."};
 constexpr FieldError kMonthExpired{"/card/expiry_month", "expired", "The card has expired."};
 constexpr FieldError kYearExpired{"/card/expiry_year", "expired", "The card has expired."};
+constexpr FieldError kPaymentMethodExpired{"/payment/method", "expired", "The card has expired."};
 constexpr FieldError kYearTooFar{"/card/expiry_year", "too_far_ahead",
                                  "No card is valid for that long."};
 constexpr FieldError kCvcRequired{"/card/cvc", "required", "The security code is required."};
@@ -134,6 +135,14 @@ std::string_view last_four_digits(std::string_view number) {
 
 CardVerdict check_card(const Card& card, base::WallMs now_ms) {
   CardVerdict verdict;
+  if (card.held_by_provider) {
+    FieldErrors expiry;
+    check_expiry(card.expiry_month, card.expiry_year, now_ms, expiry);
+    // The provider has accepted the date, but possibly long ago.
+    for (const FieldError& error : expiry)
+      if (error.code == kPaymentMethodExpired.code) verdict.errors.push_back(kPaymentMethodExpired);
+    return verdict;
+  }
   const IinRange* range = nullptr;
   check_number(card.number, range, verdict.errors);
   check_expiry(card.expiry_month, card.expiry_year, now_ms, verdict.errors);

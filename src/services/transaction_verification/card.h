@@ -17,6 +17,8 @@ struct Card {
   // Length of the security code, or 0 if it is missing. This service never receives the code.
   uint32_t cvc_length = 0;
   std::string_view holder_name;  // Optional.
+  // The provider has the number and the security code, so only the expiry date is checked.
+  bool held_by_provider = false;
 };
 
 struct CardVerdict {

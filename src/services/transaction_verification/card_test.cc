@@ -91,6 +91,12 @@ TEST(Card, ValidCardHasBrandAndNoErrors) {
   EXPECT_EQ(verdict.brand, "visa");
 }
 
+TEST(Card, CardHeldByProviderNeedsOnlyAnUnexpiredDate) {
+  EXPECT_EQ(failures({.expiry_month = 12, .expiry_year = 2070, .held_by_provider = true}), Texts());
+  EXPECT_EQ(failures({.expiry_month = 10, .expiry_year = 2026, .held_by_provider = true}),
+            Texts{"/payment/method expired"});
+}
+
 // Test card numbers published by payment providers.
 TEST(Card, AcceptsPublicTestNumbers) {
   const auto numbers = std::to_array<std::string_view>({

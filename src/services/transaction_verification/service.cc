@@ -135,7 +135,8 @@ absl::StatusOr<Service::CheckReply> Service::check_card(const rpc::ServerCall& c
                                             .expiry_month = request.expiry_month(),
                                             .expiry_year = request.expiry_year(),
                                             .cvc_length = request.cvc_length(),
-                                            .holder_name = request.holder_name()},
+                                            .holder_name = request.holder_name(),
+                                            .held_by_provider = request.held_by_provider()},
                                            clock_.wall_ms());
   wipe(*request.mutable_number());
   (verdict.errors.empty() ? card_valid_ : card_rejected_).increment();

@@ -56,6 +56,20 @@ FakeServices::Handlers default_handlers(const base::Clock& clock) {
                                const contracts::payment::TokeniseRequest& request) {
     return tokenise(request, clock.wall_ms());
   };
+  handlers.register_payment_method =
+      [](rpc::ServerCall&, const contracts::payment::RegisterPaymentMethodRequest& request) {
+        contracts::payment::RegisterPaymentMethodReply reply;
+        reply.set_token("tok_" + request.order().order_id());
+        reply.set_brand("mastercard");
+        reply.set_last4("4444");
+        reply.set_expiry_month(12);
+        reply.set_expiry_year(2031);
+        reply.set_country("US");
+        reply.set_fingerprint("of " + request.payment_method_id());
+        return reply;
+      };
+  handlers.authorise =
+      FakeServices::authorise_with(contracts::payment::AUTHORISATION_STATUS_AUTHORISED);
   handlers.submit = [](const executor_api::SubmitRequest&) {
     executor_api::SubmitReply reply;
     reply.set_outcome(executor_api::SUBMIT_OUTCOME_ACCEPTED);
@@ -119,6 +133,9 @@ FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suf
 
   payment_server_ = make_server(nullptr);
   handle(*payment_server_, contracts::payment::kTokenise, &Handlers::tokenise);
+  handle(*payment_server_, contracts::payment::kRegisterPaymentMethod,
+         &Handlers::register_payment_method);
+  handle(*payment_server_, contracts::payment::kAuthorise, &Handlers::authorise);
   handle_with_empty_reply(*payment_server_, contracts::payment::kPrepare);
   handle_with_empty_reply(*payment_server_, contracts::payment::kCommit);
   handle_with_empty_reply(*payment_server_, contracts::payment::kAbort);
@@ -128,8 +145,18 @@ FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suf
   serve_executor();
 }
 
+FakeServices::Handler<FakeServices::Authorise> FakeServices::authorise_with(
+    contracts::payment::AuthorisationStatus status, const std::string& decline_code) {
+  contracts::payment::AuthoriseReply reply;
+  reply.set_status(status);
+  reply.set_decline_code(decline_code);
+  if (status == contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED)
+    reply.set_client_secret("pi_1_secret_2");
+  return [reply](rpc::ServerCall&, const contracts::payment::AuthoriseRequest&) { return reply; };
+}
+
 std::unique_ptr<rpc::Server> FakeServices::make_server(causality::OrderRegistry* registry) {
-  return std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0", .threads = 8},
+  return std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0", .threads = 16},
                                        clock_, registry);
 }
 

@@ -38,6 +38,8 @@ class FakeServices {
   using Recommend = decltype(contracts::suggestions::kRecommend);
   using Search = decltype(contracts::suggestions::kSearch);
   using Tokenise = decltype(contracts::payment::kTokenise);
+  using RegisterPaymentMethod = decltype(contracts::payment::kRegisterPaymentMethod);
+  using Authorise = decltype(contracts::payment::kAuthorise);
 
   // One handler per RPC. Handlers run on server threads with no lock held. An empty Handler<M>
   // returns an empty reply; the executor's handlers (from `submit` on) must not be empty.
@@ -54,6 +56,8 @@ class FakeServices {
     Handler<Recommend> recommend;
     Handler<Search> search;
     Handler<Tokenise> tokenise;
+    Handler<RegisterPaymentMethod> register_payment_method;
+    Handler<Authorise> authorise;
     std::function<absl::StatusOr<contracts::executor::SubmitReply>(
         const contracts::executor::SubmitRequest&)>
         submit;
@@ -65,6 +69,10 @@ class FakeServices {
   // Starts the servers and stores their addresses in the public fields below. `host_suffix` (e.g.
   // "-2") is appended to the vector clock host names of verification, fraud and suggestions.
   explicit FakeServices(const base::Clock& clock, const std::string& host_suffix = "");
+
+  // Returns a handler that always replies with `status`.
+  static Handler<Authorise> authorise_with(contracts::payment::AuthorisationStatus status,
+                                           const std::string& decline_code = "");
 
   // Calls `change` on the handlers under the lock, so `change` must not call this object.
   // Thread-safe.

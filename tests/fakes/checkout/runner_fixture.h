@@ -102,6 +102,7 @@ class RunnerTest : public testing::Test {
     config.lease_ms = 20'000;
     config.recovery_interval_ms = 20;
     config.unconfirmed_cards_max = unconfirmed_cards_max_;
+    config.payment_provider = payment_provider_;
     platform_.reset();
     platform_.emplace(config, checkouts_max, two_instances);
   }
@@ -180,6 +181,7 @@ class RunnerTest : public testing::Test {
 
   // The fake executor completes no order, so the default card budget would soon be used up.
   int64_t unconfirmed_cards_max_ = 10'000;
+  shop::PaymentProvider payment_provider_ = shop::PaymentProvider::kSandbox;
   std::optional<Platform> platform_;
 };
 

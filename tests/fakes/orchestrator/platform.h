@@ -21,6 +21,17 @@ namespace bookstore::orchestrator {
 // A conninfo with which every connection fails.
 inline constexpr char kNoDatabase[] = "host=/nowhere";
 
+// Returns settings with which an order's total is the sum of its lines, in any country and
+// currency.
+inline shop::Settings free_delivery_settings() {
+  shop::Zone zone{.name = "World", .countries = {"*"}};
+  for (const char* shipping_class : {"express", "standard", "economy"})
+    zone.methods.push_back({shipping_class, 1, 3, {{"*", {}}}});
+  return {.seller = {"Test Books", {"Main Street 1"}, "DE", "shop@test.example"},
+          .zones = {zone},
+          .tax_rates = {{.country = "*", .rate_basis_points = 700}}};
+}
+
 // A complete in-process orchestrator for tests, with all routes and backends. The other services
 // are replaced by checkout::FakeServices.
 struct Platform {
@@ -30,7 +41,7 @@ struct Platform {
            AdminRoutes admin_routes = AdminRoutes::kEnabled, const std::string& fault_server = "")
       : clock(clock_in),
         services(clock),
-        backends(options(services, conninfo, fault_server), key,
+        backends(options(services, conninfo, fault_server, settings), key,
                  admin_routes == AdminRoutes::kDisabled
                      ? std::nullopt
                      : std::optional(crypto::Secret(std::string(32, 't'))),
@@ -41,8 +52,9 @@ struct Platform {
   }
 
   static Options options(const checkout::FakeServices& services, const std::string& conninfo,
-                         const std::string& fault_server) {
+                         const std::string& fault_server, const shop::ActiveSettings& settings) {
     Options options;
+    options.runner.settings = &settings;
     options.fault_server = fault_server;
     options.database = conninfo;
     options.verification = {services.verification};
@@ -72,6 +84,7 @@ struct Platform {
   checkout::FakeServices services;
   crypto::KeyRing key{crypto::PlatformKey(crypto::Secret(std::string(32, 'k'))), clock};
   process::Readiness readiness;
+  shop::ActiveSettings settings{free_delivery_settings()};
   Backends backends;
   telemetry::Registry metrics;
   http::Router router;

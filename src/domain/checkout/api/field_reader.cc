@@ -200,6 +200,13 @@ bool FieldReader::blank(std::string_view except) const {
   });
 }
 
+void FieldReader::reject_empty_fields() {
+  for (const auto& [name, value] : object_) {
+    if (read_names_.contains(std::string_view(name)) && (value.is_null() || value == ""))
+      reject(name, "wrong_type", "Must have a value or be omitted.");
+  }
+}
+
 void FieldReader::reject_unknown_fields() {
   for (const auto& member : object_) {
     const std::string_view name = member.key();

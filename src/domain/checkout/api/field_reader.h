@@ -43,19 +43,22 @@ class FieldReader {
   std::optional<FieldReader> element(std::string_view array, size_t index,
                                      const json::Value& value);
 
+  // Returns the field's value, or null if it is absent, null or "".
+  const json::Value* find(std::string_view name);
+
   // Records an error for the field `name`.
   void reject(std::string_view name, std::string code, std::string detail);
   void reject_card_number(std::string_view name);
   // Returns true if every field other than `except` is empty, as in an unused section of a form.
   bool blank(std::string_view except = "") const;
+  // Records an error for each field that is null or "", which otherwise counts as absent.
+  void reject_empty_fields();
   // Records an error for each field that has not been read. Call this last.
   void reject_unknown_fields();
 
  private:
   enum class Kind { kText, kCode };
 
-  // Returns the field's value, or null if it is absent, null or "".
-  const json::Value* find(std::string_view name);
   // Like find(), but records a `required` error if there is no value.
   const json::Value* find_required(std::string_view name);
   std::string cleaned(std::string_view name, const json::Value* value, Kind kind,

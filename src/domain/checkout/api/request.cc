@@ -8,6 +8,7 @@
 #include "checkout/api/card_number.h"
 #include "checkout/api/field_reader.h"
 #include "json/json.h"
+#include "transaction_verification/address.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -19,6 +20,8 @@ constexpr size_t kEmailMax = 254;
 constexpr size_t kPostalCodeMax = 16;
 constexpr size_t kCardNumberMax = 32;  // Includes separators between digit groups.
 constexpr size_t kCvcMax = 4;
+constexpr size_t kPaymentMethodMax = 255;
+constexpr size_t kVoucherMax = 64;
 constexpr size_t kMemberNamesMax = 512;  // Room for fields that only the canonical body has.
 
 // Reads a country or currency code of exactly `size` letters and converts it to upper case.
@@ -82,9 +85,10 @@ orders::Customer read_customer(FieldReader& body) {
 }
 
 // The verification service checks which of the optional fields a country requires.
-orders::Address read_address(FieldReader& address) {
+orders::Address read_address(FieldReader& address, bool requires_line1 = true) {
   orders::Address read;
-  read.line1 = address.text("line1", kTextMax);
+  read.line1 =
+      requires_line1 ? address.text("line1", kTextMax) : address.optional_text("line1", kTextMax);
   read.line2 = address.optional_text("line2", kTextMax);
   read.region = address.optional_text("region", kTextMax);
   read.city = address.optional_text("city", kTextMax);
@@ -146,6 +150,18 @@ std::string read_digits(FieldReader& card, std::string_view name, size_t charact
   return digits;
 }
 
+std::string read_payment_method(FieldReader& payment) {
+  std::string method = payment.code("method", kPaymentMethodMax);
+  const bool valid =
+      method.size() > 3 && method.starts_with("pm_") &&
+      std::ranges::all_of(method, [](char c) { return absl::ascii_isalnum(c) || c == '_'; });
+  if (!method.empty() && !valid)
+    payment.reject("method", "invalid",
+                   "Must be the ID of a payment method, which begins with pm_.");
+  payment.reject_unknown_fields();
+  return method;
+}
+
 Card read_card(FieldReader& body) {
   Card read;
   auto card = body.object("card");
@@ -160,18 +176,38 @@ Card read_card(FieldReader& body) {
   return read;
 }
 
-orders::ShippingClass read_shipping_class(FieldReader& body) {
+std::optional<orders::ShippingClass> read_shipping_class(FieldReader& body) {
   std::string text = body.optional_code("shipping_class", kTextMax);
   absl::AsciiStrToLower(&text);
   const auto shipping_class = orders::shipping_class_from_text(text);
   if (!shipping_class && !text.empty()) {
     body.reject("shipping_class", "not_allowed", "Must be express, standard or economy.");
   }
-  return shipping_class.value_or(orders::ShippingClass::kStandard);
+  return shipping_class;
 }
 
-std::optional<base::Money> read_expected_total(FieldReader& body) {
-  auto total = body.optional_object("expected_total");
+std::string read_voucher(FieldReader& body) {
+  return absl::AsciiStrToUpper(body.optional_code("voucher", kVoucherMax));
+}
+
+// No verification follows a quote, so its country is checked here.
+void read_quote_destination(FieldReader& body, CartRequest& cart) {
+  auto address = body.object("shipping_address");
+  if (!address) return;
+  address->optional_text("name", kTextMax);
+  const orders::Address read = read_address(*address, /*requires_line1=*/false);
+  address->reject_unknown_fields();
+  cart.country = read.country;
+  cart.region = read.region;
+  if (cart.country.empty()) return;
+  for (const auto& error : transaction_verification::check_address({.country = cart.country})) {
+    if (error.pointer == "/country")
+      address->reject("country", std::string(error.code), std::string(error.detail));
+  }
+}
+
+std::optional<base::Money> read_expected_total(FieldReader& body, bool required) {
+  auto total = required ? body.object("expected_total") : body.optional_object("expected_total");
   if (!total) return std::nullopt;
   base::Money read;
   read.currency =
@@ -211,7 +247,10 @@ std::string canonical_body(const CheckoutRequest& request, std::string_view card
                   {"expiry_month", request.card.expiry_month},
                   {"expiry_year", request.card.expiry_year},
                   {"name", request.card.holder_name}};
+  if (!request.payment_method.empty()) form["payment_method"] = request.payment_method;
   form["shipping_class"] = orders::to_text(request.shipping_class);
+  // Omitted if empty, so that the fingerprints of earlier orders stay valid.
+  if (!request.voucher.empty()) form["voucher"] = request.voucher;
   if (request.expected_total) {
     form["expected_total"] = {{"currency", request.expected_total->currency},
                               {"minor", request.expected_total->minor}};
@@ -234,9 +273,17 @@ std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body) {
   request.customer = read_customer(reader);
   request.billing_address = read_billing_address(reader);
   request.shipping_address = read_shipping_address(reader, request);
-  request.card = read_card(reader);
-  request.shipping_class = read_shipping_class(reader);
-  request.expected_total = read_expected_total(reader);
+  auto payment = reader.optional_object("payment");
+  if (payment) {
+    request.payment_method = read_payment_method(*payment);
+    if (reader.optional_object("card"))
+      reader.reject("card", "not_allowed", "Send either card or payment, not both.");
+  } else {
+    request.card = read_card(reader);
+  }
+  request.shipping_class = read_shipping_class(reader).value_or(orders::ShippingClass::kStandard);
+  request.voucher = read_voucher(reader);
+  request.expected_total = read_expected_total(reader, /*required=*/payment.has_value());
   reader.reject_unknown_fields();
   if (!errors.empty()) {
     json::wipe(request.card.number);
@@ -250,6 +297,31 @@ std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body) {
   request.canonical_body = serialise(masked_card_number(request.card.number));
   request.legacy_body = serialise(request.card.number);
   return request;
+}
+
+std::variant<CartRequest, BadRequest> parse_quote_request(std::string_view body) {
+  auto document = json::parse(body);
+  if (!document.ok()) return BadRequest{400, std::string(document.status().message()), {}};
+  if (!document->is_object())
+    return BadRequest{422, "", {{"", "wrong_type", "Must be an object."}}};
+  std::vector<FieldError> errors;
+  FieldReader reader(document->get_object(), "", errors);
+  CartRequest cart{read_items(reader)};
+  read_quote_destination(reader, cart);
+  cart.shipping_class = read_shipping_class(reader);
+  cart.voucher = read_voucher(reader);
+  reader.reject_unknown_fields();
+  if (!errors.empty()) return BadRequest{422, "", std::move(errors)};
+  return cart;
+}
+
+CartRequest cart_request_of(const CheckoutRequest& request) {
+  const auto& gift = request.shipping_address;
+  const orders::Address& destination = gift ? gift->address : request.billing_address;
+  return {request.items,          destination.country,
+          destination.region,     gift ? "/shipping_address" : "/billing_address",
+          request.shipping_class, request.voucher,
+          request.expected_total};
 }
 
 }  // namespace bookstore::checkout

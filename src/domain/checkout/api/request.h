@@ -39,10 +39,12 @@ struct CheckoutRequest {
   orders::Customer customer;
   orders::Address billing_address;
   std::optional<orders::ShippingAddress> shipping_address;  // Empty: ship to the billing address.
-  Card card;
+  Card card;                                                // Empty if `payment_method` is set.
+  std::string payment_method;  // The provider's id of a card, "pm_…". Needs `expected_total`.
   orders::ShippingClass shipping_class = orders::ShippingClass::kStandard;
   // The total that the shopper saw. If set, a different total fails the checkout.
   std::optional<base::Money> expected_total;
+  std::string voucher;  // In upper case, and otherwise as sent. Empty if there is none.
   // Canonical JSON of all fields above, without card.cvc and with the card number masked. A retry
   // with the same key must match it.
   std::string canonical_body;
@@ -50,6 +52,18 @@ struct CheckoutRequest {
   // recognise their orders; neither it nor a hash of it may leave the process.
   std::string legacy_body;
 };
+
+// The fields of a quote or a checkout on which its price depends.
+struct CartRequest {
+  std::vector<Item> items;
+  std::string country = {};  // Of the destination.
+  std::string region = {};
+  std::string address_pointer = "/shipping_address";  // The request field that has these two.
+  std::optional<orders::ShippingClass> shipping_class = {};  // Empty: the destination's default.
+  std::string voucher = {};
+  std::optional<base::Money> expected_total = {};
+};
+CartRequest cart_request_of(const CheckoutRequest& request);
 
 // An error in one field. Never includes the field's value.
 using FieldError = json::ProblemError;
@@ -65,6 +79,9 @@ struct BadRequest {
 // Parses a checkout body. Normalises text (field_reader.h), applies defaults, enforces limits (100
 // items, quantity 1–99, field lengths) and rejects unknown fields.
 std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body);
+
+// Parses the body of POST /v1/quotes by the same rules. Of the address, only `country` is required.
+std::variant<CartRequest, BadRequest> parse_quote_request(std::string_view body);
 
 // The HTTP response of a checkout: new, or replayed from storage for a repeated idempotency key.
 struct Response {

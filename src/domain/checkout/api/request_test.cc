@@ -216,6 +216,15 @@ json::Object gift() {
           {"country", "pt"}};
 }
 
+TEST(CheckoutRequest, VoucherIsInCanonicalBodyOnlyIfPresent) {
+  const std::string without = accepted(valid_body()).canonical_body;
+  EXPECT_EQ(without.find("voucher"), std::string::npos);
+  EXPECT_EQ(accepted(with("/voucher", "")).canonical_body, without);
+  const std::string spring = accepted(with("/voucher", "SPRING")).canonical_body;
+  EXPECT_NE(spring, without);
+  EXPECT_EQ(accepted(with("/voucher", " spring ")).canonical_body, spring);
+}
+
 TEST(CheckoutRequest, ParsesSeparateShippingAddress) {
   const auto shipping = accepted(with("/shipping_address", gift())).shipping_address;
   ASSERT_TRUE(shipping);

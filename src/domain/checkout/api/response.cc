@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "causality/vector_clock.h"
+#include "checkout/api/cart_json.h"
 #include "checkout/api/problems.h"
 #include "json/json.h"
 #include "orders/cards/declines.h"
@@ -12,21 +13,17 @@ namespace {
 // Most orders finish within this time. A client can use `Prefer: wait` instead of polling.
 constexpr int64_t kRetryAfterMs = 1'000;
 
-json::Object money(const base::Money& money) {
-  json::Object object;
-  object["currency"] = money.currency;
-  object["minor"] = money.minor;
-  return object;
-}
-
 // The payment and fulfillment statuses are both derived from the order state.
-std::string_view payment_status(orders::State state) {
-  switch (state) {
+std::string_view payment_status(const orders::Order& order) {
+  switch (order.state) {
     case orders::State::kReceived:
+      return "not_started";
+    case orders::State::kAwaitingPayment:
+      return "awaiting_payment";
     case orders::State::kInReview:
     case orders::State::kSubmitting:
     case orders::State::kAccepted:
-      return "not_started";
+      return order.pay_until_ms ? "authorised" : "not_started";
     case orders::State::kExecuting:
     case orders::State::kNeedsAttention:
       return "in_progress";
@@ -58,26 +55,10 @@ std::string_view fulfillment_status(orders::State state) {
 
 json::Object payment(const orders::Order& order) {
   json::Object object;
-  object["status"] = order.reason == orders::kReasonLost ? "captured" : payment_status(order.state);
+  object["status"] = order.reason == orders::kReasonLost ? "captured" : payment_status(order);
   if (!order.card_brand.empty()) object["brand"] = order.card_brand;
   if (!order.card_last4.empty()) object["last4"] = order.card_last4;
   return object;
-}
-
-json::Array lines(const orders::Order& order) {
-  json::Array array;
-  for (const orders::Line& line : order.lines) {
-    const base::Money unit{order.total.currency, line.unit_price_minor};
-    json::Object object;
-    object["book_id"] = line.book_id;
-    object["title"] = line.title;
-    if (line.condition != "new") object["condition"] = line.condition;
-    object["quantity"] = line.quantity;
-    object["unit_price"] = money(unit);
-    object["total"] = money(base::multiply(unit, line.quantity).value_or(unit));
-    array.push_back(std::move(object));
-  }
-  return array;
 }
 
 json::Object vector_clock(const std::string& wire) {
@@ -163,8 +144,8 @@ std::string order_body(const orders::Order& order, Audience audience) {
   body["payment"] = payment(order);
   body["fulfillment"] = {{"status", fulfillment_status(order.state)}};
   body["shipping_class"] = orders::to_text(order.shipping_class);
-  body["totals"] = {{"grand", money(order.total)}};
-  body["lines"] = lines(order);
+  add_totals(body, order.lines, order.total, order.terms);
+  body["lines"] = lines_json(order.lines, order.total.currency);
   body["degraded"] = degraded(order, audience);
   body["suggestions"] = suggestions(order);
   if (audience == Audience::kOperator) body["vector_clock"] = vector_clock(order.clock);

@@ -67,15 +67,27 @@ std::string HmacKeys::card(std::string_view number) const {
 orders::CardAttemptKeys HmacKeys::card_attempt(std::string_view number, std::string_view email,
                                                std::string_view key,
                                                const base::IpAddress& network) const {
+  return card_attempt_of(number, masked_card_number(number), email, key, network);
+}
+
+orders::CardAttemptKeys HmacKeys::card_attempt(const CardFacts& card, std::string_view email,
+                                               std::string_view key,
+                                               const base::IpAddress& network) const {
+  return card_attempt_of(card.identity, card.brand + " " + card.last4, email, key, network);
+}
+
+orders::CardAttemptKeys HmacKeys::card_attempt_of(std::string_view card, std::string_view masked,
+                                                  std::string_view email, std::string_view key,
+                                                  const base::IpAddress& network) const {
   // A lookup key, so that a rotation resets neither the budgets nor the known cards.
   const crypto::Secret secret = crypto::derive_key(intent_, "card budget");
   const auto hmac = [&](std::string_view text) {
     return crypto::hmac_sha256(secret.reveal(), text);
   };
-  const std::string card_hmac = hmac(number);
+  const std::string card_hmac = hmac(card);
   return {.client = hmac(std::string(network.bytes().begin(), network.bytes().end())),
           .card = hmac(pair(card_hmac, key)),
-          .cardholder = hmac(pair(masked_card_number(number), lower(email))),
+          .cardholder = hmac(pair(masked, lower(email))),
           .card_check = (card_hmac[0] & 0xff) << 4 | (card_hmac[1] & 0xf)};
 }
 

@@ -5,6 +5,7 @@
 #include <string_view>
 
 #include "base/ip_address.h"
+#include "checkout/payment/card_facts.h"
 #include "crypto/key_ring.h"
 #include "orders/cards/card_attempts.h"
 #include "orders/store.h"
@@ -29,11 +30,13 @@ class HmacKeys {
   // Returns true if `stored` is the fingerprint that an earlier version computed from
   // `legacy_body`. Always false once version 1 of the platform key is retired.
   bool is_legacy_fingerprint(std::string_view stored, std::string_view legacy_body) const;
-  // Identifies a card number in the fraud counters.
+  // Identifies a card number, or CardFacts::identity, in the fraud counters.
   std::string card(std::string_view number) const;
   // Identifies a card, its buyer and the client's network for the card budget. `key` is the
   // Idempotency-Key.
   orders::CardAttemptKeys card_attempt(std::string_view number, std::string_view email,
+                                       std::string_view key, const base::IpAddress& network) const;
+  orders::CardAttemptKeys card_attempt(const CardFacts& card, std::string_view email,
                                        std::string_view key, const base::IpAddress& network) const;
   // Identifies one purchase in fraud detection's counters. `key` is the Idempotency-Key and
   // `rejections` the number of earlier business rejections (such as a declined card) under it, so a
@@ -41,6 +44,11 @@ class HmacKeys {
   std::string intent(std::string_view key, int32_t rejections) const;
 
  private:
+  // `masked` describes the card without identifying it.
+  orders::CardAttemptKeys card_attempt_of(std::string_view card, std::string_view masked,
+                                          std::string_view email, std::string_view key,
+                                          const base::IpAddress& network) const;
+
   const crypto::KeyRing& platform_key_;
   crypto::Secret customer_;
   crypto::Secret scope_;

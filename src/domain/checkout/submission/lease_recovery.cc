@@ -17,7 +17,7 @@ constexpr size_t kOrdersPerRoundMax = 32;
 constexpr int kRoundsPerSweep = 30;
 constexpr size_t kSweepMax = 1'000;
 // How long each sweep pauses after the database clock jumps forward: the timeout of an abandoned
-// order, and longer for reviews, which have a week.
+// order, and longer for reviews, which have four days.
 constexpr base::DurationMs kAbandonedSweepPauseMs = 600'000;
 constexpr base::DurationMs kReviewSweepPauseMs = 3'600'000;
 

@@ -18,28 +18,6 @@ using telemetry::Level;
 
 constexpr char kSweep[] = "sweep";
 
-// A decision and its history event. The event uses a separate vector clock host, because several
-// callers may race to decide and only one wins.
-struct PreparedDecision {
-  orders::ReviewDecision decision;
-  orders::HistoryRow history;
-};
-
-PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
-                                    orders::State to) {
-  const auto order_clock = causality::VectorClock::decode(order.clock);
-  causality::History history(absl::StrCat(context.config.host, "#r", order.revision),
-                             order_clock.value_or(causality::VectorClock{}));
-  history.local(orders::to_text(to));
-  PreparedDecision prepared;
-  prepared.decision.order_id = order.order_id;
-  prepared.decision.revision = order.revision;
-  prepared.decision.to = to;
-  prepared.decision.clock = history.clock().encode();
-  prepared.history = {order.order_id.value, 0, history.host(), history.take()};
-  return prepared;
-}
-
 // Prepares a decision that ends the order without a charge.
 PreparedDecision prepare_termination(const Context& context, const orders::OrderForReview& order,
                                      orders::State to, std::string_view reason) {
@@ -90,6 +68,21 @@ void log_decision(const orders::ReviewDecision& decision) {
 }
 
 }  // namespace
+
+PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
+                                    orders::State to) {
+  const auto order_clock = causality::VectorClock::decode(order.clock);
+  causality::History history(absl::StrCat(context.config.host, "#r", order.revision),
+                             order_clock.value_or(causality::VectorClock{}));
+  history.local(orders::to_text(to));
+  PreparedDecision prepared;
+  prepared.decision.order_id = order.order_id;
+  prepared.decision.revision = order.revision;
+  prepared.decision.to = to;
+  prepared.decision.clock = history.clock().encode();
+  prepared.history = {order.order_id.value, 0, history.host(), history.take()};
+  return prepared;
+}
 
 absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest& request) {
   const telemetry::TraceScope trace(request.traceparent);

@@ -6,6 +6,7 @@
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
 #include "checkout/context.h"
+#include "orders/history_writer.h"
 
 namespace bookstore::checkout {
 
@@ -30,13 +31,23 @@ enum class ReviewResult {
   kStale,        // The order's revision differs from the requested one.
 };
 
+// A decision and its history event. The event uses a separate vector clock host, because several
+// callers may race to decide and only one wins.
+struct PreparedDecision {
+  orders::ReviewDecision decision;
+  orders::HistoryRow history;
+};
+// Prepares the transition of a waiting order. Uses only the order's id, revision and clock.
+PreparedDecision prepare_transition(const Context& context, const orders::OrderForReview& order,
+                                    orders::State to);
+
 // Stores the decision and, if the order was approved, submits it to the executor. If that fails,
 // LeaseRecovery (lease_recovery.h) repeats it. After an error, which is always a database error,
 // the decision may or may not be stored, so the caller should read the order again. Blocks for at
 // most two database timeouts and one request timeout.
 absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest& request);
 
-// Declines up to `limit` orders that have been in review for seven days. Returns the number
+// Declines up to `limit` orders that have been in review for four days. Returns the number
 // declined. Blocks.
 absl::StatusOr<size_t> decline_overdue(Context& context, size_t limit, base::Deadline deadline);
 

@@ -59,6 +59,7 @@ std::span<const Step> StepGraph::needed_after(Step step) {
 StepActions StepGraph::begin() {
   BOOKSTORE_CHECK(!begun_, "begin() called twice");
   begun_ = true;
+  if (config_.has_token) skip_service(Service::kPayment);
   StepActions actions;
   start_ready(actions);
   return actions;

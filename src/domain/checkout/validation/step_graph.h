@@ -76,6 +76,8 @@ struct ValidationResult {
   std::vector<std::string> degraded;    // Services that were skipped.
   std::vector<std::string> policies;    // Fallbacks applied because of an outage.
   base::DurationMs retry_after_ms = 0;  // For kUnavailable: minimum retry delay. 0: unknown.
+
+  bool passed() const { return kind == Kind::kAccept || kind == Kind::kReview; }
 };
 
 // The actions that the caller must take next. If `result` is set, validation is finished and no
@@ -96,6 +98,7 @@ class StepGraph {
     // are accepted and larger ones go to manual review.
     int64_t small_order_max_minor = 0;
     resilience::FraudFallback without_fraud = resilience::FraudFallback::kAcceptSmall;
+    bool has_token = false;  // The card is a registered payment method, so `tokenise` is skipped.
   };
   // A kLost result beyond this limit, or from payment, counts as kUnavailable.
   static constexpr uint32_t kRestartsMax = 1;  // Per service.

@@ -97,6 +97,12 @@ contracts::verification::CheckCardRequest check_card(const StepInput& input, uin
   const Card& card = input.request.card;
   contracts::verification::CheckCardRequest message;
   *message.mutable_order() = order_key(input, restart);
+  if (input.card != nullptr) {
+    message.set_held_by_provider(true);
+    message.set_expiry_month(input.card->expiry_month);
+    message.set_expiry_year(input.card->expiry_year);
+    return message;
+  }
   message.set_number(card.number);
   message.set_expiry_month(card.expiry_month);
   message.set_expiry_year(card.expiry_year);
@@ -143,6 +149,7 @@ contracts::fraud::InitRequest fraud_init(const StepInput& input, uint32_t restar
   message.set_shipping_class(wire_class(input.request.shipping_class));
   message.set_card_fingerprint(std::move(card));
   message.set_card_bin(input.request.card.number.substr(0, 6));
+  if (input.card != nullptr) message.set_card_country(input.card->country);
   message.set_client_ip(std::move(client_ip));
   message.set_intent(std::move(intent));
   message.set_known_card(input.known_card);
@@ -212,15 +219,21 @@ StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutput
   return result;
 }
 
-StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs) {
+void read_payment_events(
+    const google::protobuf::RepeatedPtrField<contracts::common::ClockEvent>& reply_events,
+    StepOutputs& outputs) {
   std::vector<causality::Event> events;
-  for (const auto& event : reply.events()) {
+  for (const auto& event : reply_events) {
     const auto clock = causality::VectorClock::decode(event.clock());
     if (clock && clock->at(event.host()) > 0)
       events.push_back({event.host(), *clock, event.text()});
   }
   if (!events.empty()) outputs.payment_host = events.front().host;
   outputs.payment_events += causality::encode_events(events);
+}
+
+StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs) {
+  read_payment_events(reply.events(), outputs);
   if (!reply.token().empty()) {
     outputs.card_token = reply.token();
     outputs.card_brand = reply.brand();

@@ -8,6 +8,7 @@
 #include "base/clock.h"
 #include "base/money.h"
 #include "checkout/api/request.h"
+#include "checkout/payment/card_facts.h"
 #include "checkout/validation/step_graph.h"
 #include "contracts/methods.h"
 #include "orders/order.h"
@@ -37,8 +38,9 @@ struct StepInput {
   // Starts at 1 and increases each time a retry takes the order over.
   uint32_t attempt = 1;
   base::WallMs now_ms = 0;
-  std::string customer_id = {};  // From the shopper's bearer token. Empty if anonymous.
-  bool known_card = false;       // This e-mail address has completed an order with this card.
+  std::string customer_id = {};     // From the shopper's bearer token. Empty if anonymous.
+  bool known_card = false;          // This e-mail address has completed an order with this card.
+  const CardFacts* card = nullptr;  // Set if the request has a payment method instead of a card.
 };
 
 // In this and the following functions, `restart` counts how often the called service's steps were
@@ -81,6 +83,10 @@ StepResult read_card(const contracts::verification::CheckReply& reply, StepOutpu
 StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutputs& outputs);
 StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs);
 StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, StepOutputs& outputs);
+// Adds the vector clock events of a call to payment to `outputs`.
+void read_payment_events(
+    const google::protobuf::RepeatedPtrField<contracts::common::ClockEvent>& reply_events,
+    StepOutputs& outputs);
 // Interprets a failed call. Returns kLost, which restarts the service's steps, if the service no
 // longer has the order (FAILED_PRECONDITION) or `has_other_instances`. In the second case another
 // instance may be available, but it lacks the order's data, so the steps must start again from

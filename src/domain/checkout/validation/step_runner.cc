@@ -46,7 +46,9 @@ bool is_init(Step step) {
 
 // Returns the card's HMAC, or "" for a mistyped number, so that correcting a typo does not count as
 // using a second card.
-std::string card_fingerprint(const HmacKeys& keys, std::string_view number) {
+std::string card_fingerprint(const HmacKeys& keys, const ValidationInput& input) {
+  if (input.card != nullptr) return keys.card(input.card->identity);
+  const std::string& number = input.request.card.number;
   return mistyped_card_number(number) ? "" : keys.card(number);
 }
 
@@ -60,8 +62,8 @@ class StepRunner {
         config_(context.config),
         input_(order),
         policy_(context.config.policies->current()),
-        graph_({order.order.total.minor, policy_->small_order_max_minor, policy_->fraud_fallback}) {
-  }
+        graph_({order.order.total.minor, policy_->small_order_max_minor, policy_->fraud_fallback,
+                order.card != nullptr}) {}
 
   ValidationReport run() && {
     StepActions actions = graph_.begin();
@@ -112,7 +114,7 @@ class StepRunner {
             input_.request_context.customer_id == leased.customer.id
                 ? input_.request_context.customer_id
                 : "",
-            input_.known_card};
+            input_.known_card, input_.card};
   }
 
   // Returns a deadline that leaves the mandatory later steps their minimum time. The RPC layer also
@@ -193,11 +195,10 @@ rpc::CallHandle StepRunner::start(Step step) {
     case Step::kFraudInit: {
       const std::string intent =
           context_.keys.intent(input_.request_context.idempotency_key, input_.rejections);
-      return call(
-          services_.fraud, fraud::kInit,
-          fraud_init(input, restart, card_fingerprint(context_.keys, input_.request.card.number),
-                     intent, input_.request_context.client_ip),
-          step, read_init);
+      return call(services_.fraud, fraud::kInit,
+                  fraud_init(input, restart, card_fingerprint(context_.keys, input_), intent,
+                             input_.request_context.client_ip),
+                  step, read_init);
     }
     case Step::kSuggestionsInit:
       return call(services_.suggestions, suggestions::kInit, suggestions_init(input, restart), step,

@@ -23,7 +23,8 @@ struct ValidationInput {
   base::Deadline deadline;
   // Receives the vector clock events of the calls.
   std::shared_ptr<causality::Recorder> recorder;
-  bool known_card = false;  // This e-mail address has completed an order with this card.
+  bool known_card = false;          // This e-mail address has completed an order with this card.
+  const CardFacts* card = nullptr;  // Set if the request has a payment method instead of a card.
 };
 
 // The result of run_validation() and the data to store with the outcome.

@@ -10,6 +10,9 @@ namespace {
 
 constexpr size_t kCardKeyBytes = 8;
 constexpr int kCardholderTriesMax = 3;
+// An order that awaits its payment for longer than this waits for its shopper, and may not end
+// soon.
+constexpr base::DurationMs kAuthorisationPendingMs = 10'000;
 constexpr base::DurationMs kCardAttemptRetentionMs = int64_t{30} * 24 * 3'600'000;
 
 constexpr postgres::Statement kLockCardClient{
@@ -21,7 +24,8 @@ constexpr postgres::Statement kKnownCard{
     "WHERE a.cardholder = $1 AND o.state = 'completed'"};
 constexpr postgres::Statement kUnconfirmedCards{
     "SELECT at_ms, card = $2 AS is_requested, cardholder = $3 AS same_cardholder, "
-    " state IN ('received', 'submitting', 'accepted', 'executing') AS pending "
+    " state IN ('received', 'submitting', 'accepted', 'executing') "
+    " OR (state = 'awaiting_payment' AND at_ms > $5) AS pending "
     "FROM (SELECT DISTINCT ON (a.card) a.card, a.cardholder, a.at_ms, o.state "
     " FROM orders.card_attempt a JOIN orders.orders o USING (order_id) "
     " WHERE a.client = $1 AND a.at_ms > $4 ORDER BY a.card, a.at_ms DESC) AS latest "
@@ -75,7 +79,8 @@ absl::StatusOr<CardDecision> reserve_card_attempt(postgres::Pool& pool, const Le
     // The lock needs its own statement, so that the next one sees the previous holder's row.
     reads.add(kLockCardClient, {client});
     const size_t unconfirmed = reads.add(
-        kUnconfirmedCards, {client, card, cardholder, order.database_ms - kCardBudgetWindowMs});
+        kUnconfirmedCards, {client, card, cardholder, order.database_ms - kCardBudgetWindowMs,
+                            order.database_ms - kAuthorisationPendingMs});
     BOOKSTORE_ASSIGN_OR_RETURN(const auto results, reads.run(deadline));
     const CardReservation plan =
         plan_reservation(results[known][0], results[unconfirmed], cards_max, order.database_ms);

@@ -15,8 +15,8 @@ constexpr auto kPlatformFailures =
 
 // Codes that help a buyer to correct the form or are as unspecific as card_declined.
 constexpr auto kDeclineCodesForBuyers = std::to_array<std::string_view>(
-    {"do_not_honor", "expired_card", "incorrect_cvc", "incorrect_number", "insufficient_funds",
-     "invalid_expiry", "invalid_holder_name", "processing_error"});
+    {"authentication_failed", "do_not_honor", "expired_card", "incorrect_cvc", "incorrect_number",
+     "insufficient_funds", "invalid_expiry", "invalid_holder_name", "processing_error"});
 
 }  // namespace
 

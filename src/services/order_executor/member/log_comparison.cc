@@ -13,7 +13,7 @@ using cluster_record::make_closure;
 // only after inventory has stored its vote.
 bool row_covers(const cluster_record::OrderRow& row, const LogSummary::Progress& logged) {
   const bool was_submitted = row.state != State::kReceived && row.state != State::kInReview &&
-                             row.state != State::kRejected;
+                             row.state != State::kAwaitingPayment && row.state != State::kRejected;
   return was_submitted && (row.known_to_inventory || !logged.decided_commit);
 }
 

@@ -1,0 +1,25 @@
+#pragma once
+
+#include <optional>
+#include <string>
+#include <vector>
+
+#include "base/money.h"
+#include "checkout/pricing.h"
+#include "json/fwd.h"
+#include "orders/order.h"
+
+// The JSON of lines and totals, which quotes, orders and order lists share. It only adds up stored
+// parts, and never applies a rate or a price again.
+namespace bookstore::checkout {
+
+json::Array lines_json(const std::vector<orders::Line>& lines, const std::string& currency);
+
+// Adds `totals` to `order` and, where they apply, `voucher` and `delivery_days`.
+void add_totals(json::Object& order, const std::vector<orders::Line>& lines,
+                const base::Money& total, const std::optional<orders::PriceTerms>& terms);
+
+// Returns the body of the response to POST /v1/quotes.
+std::string quote_body(const PricedOrder& priced);
+
+}  // namespace bookstore::checkout

@@ -1,0 +1,36 @@
+#pragma once
+
+#include <optional>
+
+#include "absl/status/statusor.h"
+#include "checkout/context.h"
+#include "checkout/payment/payment_check.h"
+#include "orders/payment/awaiting_orders.h"
+#include "orders/payment/payment_decision.h"
+
+// The steps that move an order out of the state awaiting_payment. They block, and any number of
+// threads and processes may run them for one order at once.
+namespace bookstore::checkout {
+
+// Timeout of one call of Authorise. The failure policy may shorten it.
+inline constexpr base::DurationMs kAuthoriseTimeoutMs = 10'000;
+
+// Calls Payment.Authorise. `check` is the shopper's request, or null for the worker's call.
+absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
+    Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check);
+
+orders::PaymentDecision decide_payment(
+    const orders::AwaitingOrder& order,
+    const absl::StatusOr<contracts::payment::AuthoriseReply>& reply);
+
+struct EndedWait {
+  bool won = false;  // False if the order had already left the state.
+  // Set if the order is now `submitting`. The caller passes it to resubmit_and_record().
+  std::optional<orders::TakenOverOrder> to_submit = {};
+};
+// Stores `decision`, which must leave the state. After an error it may or may not be stored.
+absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder& order,
+                                   const orders::PaymentDecision& decision,
+                                   base::Deadline deadline);
+
+}  // namespace bookstore::checkout

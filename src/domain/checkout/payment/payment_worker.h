@@ -1,0 +1,68 @@
+#pragma once
+
+#include <atomic>
+#include <functional>
+
+#include "absl/status/statusor.h"
+#include "base/concurrency/periodic_task.h"
+#include "base/concurrency/worker_pool.h"
+#include "checkout/context.h"
+#include "checkout/payment/payment_check.h"
+#include "orders/payment/awaiting_orders.h"
+
+namespace bookstore::checkout {
+
+// Advances the orders that await their payment (docs/adr/0090). It leases those that are due, calls
+// Payment.Authorise for each, and then moves or reschedules the order. Every orchestrator runs one.
+//
+// New and woken orders, polls, and the shoppers' checks each have their own threads, so that open
+// challenges cannot delay another order. If all threads of a kind are busy, orders stay due and
+// checks are rejected. Thread-safe, except for start().
+class PaymentWorker {
+ public:
+  static constexpr size_t kWokenThreads = 128, kPollThreads = 8, kCheckThreads = 128;
+
+  // `context` must outlive this object. The destructor waits for the calls in flight, which all
+  // have timeouts.
+  explicit PaymentWorker(Context& context) : context_(context) {}
+  ~PaymentWorker();
+
+  // Begins to lease orders. Call at most once.
+  void start();
+  // Looks for due orders now. Does not block.
+  void wake();
+
+  // See the methods of Runner.
+  absl::Status mark_due(const base::OrderId& order_id, base::Deadline deadline);
+  void check(PaymentCheck request, std::function<void(absl::StatusOr<PaymentCheckResult>)> done);
+  absl::StatusOr<bool> cancel(const base::OrderId& order_id, base::Deadline deadline);
+
+ private:
+  // Threads, and the number of leased orders that they have yet to finish.
+  struct Lane {
+    Lane(std::string name, size_t size) : threads(std::move(name), size, size) {}
+    size_t free() const { return threads.max_threads() - leased; }
+
+    std::atomic<size_t> leased{0};
+    base::WorkerPool threads;
+  };
+
+  void lease_due_orders();
+  void trim_backlog();
+  // Returns true if the order was woken again meanwhile.
+  absl::StatusOr<bool> advance(const orders::AwaitingOrder& order);
+  absl::StatusOr<PaymentCheckResult> run_check(const PaymentCheck& request,
+                                               std::optional<orders::TakenOverOrder>& to_submit);
+  base::Deadline database_deadline() const;
+  void record_status(const char* step, const absl::Status& status) const;
+
+  Context& context_;
+  std::atomic<bool> started_{false};
+  base::SteadyMs trim_at_ms_ = 0;  // Used only by the task's thread.
+  Lane woken_{"payment-woken", kWokenThreads};
+  Lane polls_{"payment-poll", kPollThreads};
+  base::WorkerPool checks_{"payment-check", kCheckThreads, 0};
+  base::PeriodicTask task_;
+};
+
+}  // namespace bookstore::checkout

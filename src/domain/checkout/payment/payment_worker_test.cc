@@ -1,0 +1,171 @@
+#include "checkout/payment/payment_worker.h"
+
+#include <gmock/gmock.h>
+
+#include <thread>
+
+#include "base/concurrency/mailbox.h"
+#include "tests/fakes/checkout/runner_fixture.h"
+
+namespace bookstore::checkout {
+namespace {
+
+using contracts::payment::AuthoriseReply;
+using contracts::payment::AuthoriseRequest;
+
+class AwaitingPayment : public RunnerTest {
+ protected:
+  static CheckoutRequest paid_cart(const std::string& method = "pm_1") {
+    CheckoutRequest request = cart();
+    request.card = {};
+    request.payment_method = request.canonical_body = method;
+    return request;
+  }
+  void authorise_with(contracts::payment::AuthorisationStatus status,
+                      const std::string& code = "") {
+    set([&](auto& handlers) { handlers.authorise = FakeServices::authorise_with(status, code); });
+  }
+  void score_with(contracts::fraud::Verdict verdict) {
+    set([&](auto& handlers) {
+      handlers.score = [verdict](rpc::ServerCall&, const auto&) {
+        contracts::fraud::ScoreOrderReply reply;
+        reply.set_verdict(verdict);
+        return reply;
+      };
+    });
+  }
+  static base::OrderId id_of(const Response& response) { return {text(parse(response), "id")}; }
+  // Waits, without a timeout, until the order is neither awaiting its payment nor submitting.
+  orders::Order settled(const base::OrderId& id) {
+    for (;; std::this_thread::yield()) {
+      orders::Order order = platform_->orders.read(id, deadline()).value();
+      if (order.state != State::kAwaitingPayment && order.state != State::kSubmitting) return order;
+    }
+  }
+};
+
+TEST_F(AwaitingPayment, AuthorisedOrderIsSubmittedAndReplayShowsCurrentState) {
+  const Response first = checkout(paid_cart());
+  ASSERT_EQ(first.status, 202) << first.body;
+  EXPECT_EQ(text(parse(first), "status"), "awaiting_payment");
+  EXPECT_EQ(checkout(paid_cart()).body, first.body);
+  EXPECT_EQ(code(checkout(paid_cart("pm_2"))), "payment_in_progress");
+  EXPECT_EQ(services().submit_count() + services().tokenise_count(), 0u);
+
+  platform_->runner.start_workers();
+  const orders::Order order = settled(id_of(first));
+  EXPECT_EQ(order.state, State::kAccepted);
+  EXPECT_EQ(order.card_brand + order.card_last4, "mastercard4444");
+  EXPECT_EQ(services().submitted().at(order.id.value).card_token(), "tok_" + order.id.value);
+  const json::Object replayed = parse(checkout(paid_cart()));
+  EXPECT_EQ(text(replayed, "status"), "accepted");
+  EXPECT_EQ(text(replayed.at("payment").as_object(), "status"), "authorised");
+  EXPECT_EQ(code(checkout(paid_cart("pm_2"))), "key_reused");
+}
+
+TEST_F(AwaitingPayment, FraudReceivesCardFactsAndItsRejectionPreventsAuthorisation) {
+  const auto inits = std::make_shared<base::Mailbox<contracts::fraud::InitRequest>>();
+  set([&](auto& handlers) {
+    handlers.fraud_init = [inits](rpc::ServerCall&, const auto& request) {
+      inits->put(request);
+      return contracts::fraud::InitReply();
+    };
+  });
+  score_with(contracts::fraud::VERDICT_REJECT);
+  EXPECT_EQ(code(checkout(paid_cart())), "order_declined");
+  const auto init = inits->take();
+  EXPECT_EQ(init.card_country(), "US");
+  EXPECT_EQ(init.card_bin(), "");
+  EXPECT_EQ(init.card_fingerprint(), HmacKeys(platform_->key).card("fingerprint of pm_1"));
+  EXPECT_FALSE(only_order().pay_until_ms);
+  EXPECT_EQ(count("orders.card_attempt"), 0);
+}
+
+TEST_F(AwaitingPayment, UnknownMethodIsInvalidAndUnreachablePaymentIsUnavailable) {
+  set([](auto& handlers) { handlers.register_payment_method = nullptr; });
+  EXPECT_EQ(code(checkout(paid_cart())), "card_invalid");
+  set([](auto& handlers) {
+    handlers.register_payment_method = [](rpc::ServerCall&, const auto&) {
+      return absl::FailedPreconditionError("other provider");
+    };
+  });
+  EXPECT_EQ(code(checkout(paid_cart("pm_2"))), "payment_unavailable");
+}
+
+TEST_F(AwaitingPayment, ReviewFollowsTheAuthorisation) {
+  score_with(contracts::fraud::VERDICT_REVIEW);
+  platform_->runner.start_workers();
+  EXPECT_EQ(settled(id_of(checkout(paid_cart()))).state, State::kInReview);
+  EXPECT_EQ(services().submit_count(), 0u);
+}
+
+TEST_F(AwaitingPayment, DeclineIsReportedAndFreesTheKeyAsOneRefusal) {
+  const auto reports = std::make_shared<base::Mailbox<std::string>>();
+  set([&](auto& handlers) {
+    handlers.report = [reports](rpc::ServerCall&, const auto& request) {
+      reports->put(request.declined_order_ids(0));
+      return contracts::fraud::ReportReply();
+    };
+  });
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_DECLINED, "stolen_card");
+  platform_->runner.start_workers();
+  const orders::Order order = settled(id_of(checkout(paid_cart())));
+  EXPECT_EQ(order.reason, "card_declined");
+  EXPECT_EQ(reports->take(), order.id.value);
+  EXPECT_NE(id_of(checkout(paid_cart("pm_2"))), order.id);
+  EXPECT_EQ(count("orders.idempotency_key WHERE refusals = 1"), 1);
+}
+
+TEST_F(AwaitingPayment, ExpiredOrderIsAbandonedAlthoughPaymentFails) {
+  set([](auto& handlers) {
+    handlers.authorise = [](rpc::ServerCall&, const auto&) {
+      return absl::InternalError("broken");
+    };
+  });
+  const base::OrderId id = id_of(checkout(paid_cart()));
+  sql("UPDATE orders.orders SET pay_until = now()");
+  platform_->runner.start_workers();
+  EXPECT_EQ(settled(id).reason, orders::kReasonPaymentAbandoned);
+}
+
+TEST_F(AwaitingPayment, OpenChallengesUseUpTheClientsCardBudget) {
+  unconfirmed_cards_max_ = 2;
+  start_platform(15'000);
+  EXPECT_EQ(checkout(paid_cart("pm_1"), "the-first-long-key").status, 202);
+  EXPECT_EQ(checkout(paid_cart("pm_2"), "the-second-long-key").status, 202);
+  sql("UPDATE orders.card_attempt SET at_ms = at_ms - 60000");
+  EXPECT_EQ(code(checkout(paid_cart("pm_3"))), "too_many_cards");
+}
+
+TEST_F(AwaitingPayment, NewOrderProceedsWhileEveryPollHangs) {
+  for (size_t i = 0; i <= PaymentWorker::kPollThreads; ++i)
+    checkout(paid_cart(), "an-abandoned-key-" + std::to_string(i));
+  sql("UPDATE orders.orders SET payment_wakeups = 0");
+  std::promise<void> release;
+  const auto polls = std::make_shared<base::Mailbox<bool>>();
+  set([&](auto& handlers) {
+    handlers.authorise = [polls, released = release.get_future().share(),
+                          approve = handlers.authorise](
+                             rpc::ServerCall& call,
+                             const AuthoriseRequest& request) -> absl::StatusOr<AuthoriseReply> {
+      if (!request.background()) return approve(call, request);
+      polls->put(true);
+      released.wait();
+      return AuthoriseReply();
+    };
+  });
+  platform_->runner.start_workers();
+  for (size_t i = 0; i < PaymentWorker::kPollThreads; ++i) polls->take();
+  EXPECT_EQ(settled(id_of(checkout(paid_cart()))).state, State::kAccepted);
+  release.set_value();
+}
+
+TEST_F(AwaitingPayment, CardNumberIsRejectedBeforeAnyWriteIfProviderIsStripe) {
+  payment_provider_ = shop::PaymentProvider::kStripeTest;
+  start_platform(15'000);
+  EXPECT_THAT(checkout().body, testing::HasSubstr("card_not_accepted"));
+  EXPECT_EQ(count("orders.orders"), 0);
+}
+
+}  // namespace
+}  // namespace bookstore::checkout

@@ -1,0 +1,194 @@
+#include "orders/payment/awaiting_orders.h"
+
+#include <utility>
+
+#include "base/check.h"
+#include "base/crash_point.h"
+#include "base/status.h"
+#include "orders/lease.h"
+#include "orders/rows.h"
+
+namespace bookstore::orders {
+namespace {
+
+#define AWAITING_COLUMNS                                                          \
+  "order_id, revision, submit_bytes, clock, needs_review, pay_until <= now() AS " \
+  "expired, payment_calls, payment_wakeups "
+
+// Concatenation keeps the planner on the primary key instead of a partial index.
+#define THIS_AWAITING_ORDER "order_id = $1 AND state || '' = 'awaiting_payment' "
+
+#define DUE_AWAITING_ORDERS(condition, limit)                                                \
+  "ARRAY(SELECT order_id FROM orders.orders WHERE state = 'awaiting_payment' AND " condition \
+  " AND " LEASE_IS_OVER("lease_until") "ORDER BY payment_due_at LIMIT " limit                \
+                                       " FOR UPDATE SKIP LOCKED)"
+
+constexpr postgres::Statement kLeaseAwaiting{
+    "UPDATE orders.orders SET payment_calls = payment_calls + 1, "
+    "lease_until = now() + $3::bigint * interval '1 millisecond' WHERE order_id = "
+    "ANY(" DUE_AWAITING_ORDERS(
+        "payment_wakeups > 0 AND payment_due_at <= now()",
+        "$1") " || " DUE_AWAITING_ORDERS("payment_wakeups = 0 AND payment_due_at <= now()",
+                                         "$2") ") RETURNING " AWAITING_COLUMNS};
+
+constexpr postgres::Statement kReschedulePayment{
+    "UPDATE orders.orders SET lease_until = now(), "
+    "payment_wakeups = greatest(payment_wakeups - $3, $5::bigint), "
+    "payment_due_at = CASE WHEN payment_wakeups > $3 THEN now() "
+    " ELSE least(now() + $4::bigint * interval '1 millisecond', pay_until) END "
+    "WHERE " THIS_AWAITING_ORDER "AND payment_calls = $2 RETURNING payment_due_at <= now() AS due"};
+
+constexpr postgres::Statement kMarkPaymentDue{
+    "UPDATE orders.orders SET payment_wakeups = payment_wakeups + 1, "
+    "payment_due_at = least(payment_due_at, now()) WHERE " THIS_AWAITING_ORDER};
+
+constexpr postgres::Statement kReadAwaiting{"SELECT " AWAITING_COLUMNS
+                                            "FROM orders.orders WHERE " THIS_AWAITING_ORDER};
+
+constexpr postgres::Statement kReservePaymentRead{
+    "UPDATE orders.orders SET payment_read_at = now() WHERE " THIS_AWAITING_ORDER
+    "AND (payment_read_at IS NULL OR payment_read_at <= now() - interval '1 second' OR "
+    LEASE_IS_STRANDED("payment_read_at") ") "
+    "RETURNING " AWAITING_COLUMNS};
+
+constexpr postgres::Statement kEndPaymentWait{
+    "WITH ended AS (UPDATE orders.orders SET state = $2, reason = $3, revision = revision + 1, "
+    "updated_at = now(), clock = $4, attempt = attempt + ($2 = 'submitting')::int, "
+    "lease_until = now() + $5::bigint * interval '1 millisecond', "
+    "submit_bytes = $6, accept_before = to_timestamp($7::bigint / 1000.0), "
+    "review_until = CASE WHEN $2 = 'in_review' THEN " REVIEW_UNTIL
+    " END "
+    "WHERE " THIS_AWAITING_ORDER
+    "RETURNING order_id, attempt) "
+    "SELECT attempt, pg_notify('order_moved', order_id) FROM ended"};
+
+constexpr postgres::Statement kExpireSurplusPayments{
+    "UPDATE orders.orders SET pay_until = now(), payment_due_at = least(payment_due_at, now()) "
+    "WHERE order_id = ANY(ARRAY(SELECT order_id FROM orders.orders WHERE order_id = ANY(ARRAY("
+    " SELECT order_id FROM orders.orders WHERE state = 'awaiting_payment' "
+    " ORDER BY created_at DESC OFFSET $1)) "
+    "AND state || '' = 'awaiting_payment' AND pay_until > now() FOR UPDATE SKIP LOCKED))"};
+
+constexpr postgres::Statement kResetStrandedPayments{
+    "UPDATE orders.orders SET payment_due_at = now() WHERE order_id = ANY(ARRAY("
+    "SELECT order_id FROM orders.orders WHERE state = 'awaiting_payment' AND " LEASE_IS_STRANDED(
+        "payment_due_at") "FOR UPDATE SKIP LOCKED))"};
+
+constexpr postgres::Statement kPaymentBacklog{
+    "SELECT count(*) AS orders, "
+    "greatest(extract(epoch FROM now() - min(payment_due_at)) * 1000, 0)::bigint AS overdue_ms "
+    "FROM orders.orders WHERE state = 'awaiting_payment'"};
+
+AwaitingOrder awaiting_order_of(const postgres::Row& row) {
+  return {{row.text("order_id")},     row.int64("revision"),       row.bytes("submit_bytes"),
+          row.bytes("clock"),         row.boolean("needs_review"), row.boolean("expired"),
+          row.int64("payment_calls"), row.int64("payment_wakeups")};
+}
+
+std::optional<AwaitingOrder> only_awaiting_order(const postgres::Result& rows) {
+  return rows.empty() ? std::nullopt : std::optional(awaiting_order_of(rows[0]));
+}
+
+// Commits without waiting for the disk. If a crash loses a change of the schedule, a call is only
+// repeated.
+absl::StatusOr<postgres::Result> update_schedule(postgres::Pool& pool,
+                                                 const postgres::Statement& statement,
+                                                 std::vector<postgres::Param> params,
+                                                 base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
+  postgres::Batch batch(*lease);
+  batch.add(postgres::kRelaxed, {});
+  const size_t updated = batch.add(statement, std::move(params));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto results, batch.run(deadline));
+  return std::move(results[updated]);
+}
+
+}  // namespace
+
+absl::StatusOr<std::vector<AwaitingOrder>> lease_awaiting_orders(postgres::Pool& pool,
+                                                                 size_t woken_max, size_t polls_max,
+                                                                 base::DurationMs lease_ms,
+                                                                 base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      update_schedule(pool, kLeaseAwaiting, {woken_max, polls_max, lease_ms}, deadline));
+  if (!rows.empty()) BOOKSTORE_CRASH_AFTER(kPaymentLease);
+  std::vector<AwaitingOrder> leased;
+  for (const postgres::Row& row : rows) leased.push_back(awaiting_order_of(row));
+  return leased;
+}
+
+absl::StatusOr<bool> reschedule_payment(postgres::Pool& pool, const AwaitingOrder& order,
+                                        base::DurationMs delay_ms, bool urgent,
+                                        base::Deadline deadline) {
+  BOOKSTORE_CRASH_BEFORE(kPaymentLease);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      update_schedule(pool, kReschedulePayment,
+                      {order.order_id.value, order.calls, order.wakeups, delay_ms, urgent ? 1 : 0},
+                      deadline));
+  return !rows.empty() && rows[0].boolean("due");
+}
+
+absl::StatusOr<bool> mark_payment_due(postgres::Pool& pool, const base::OrderId& order_id,
+                                      base::Deadline deadline) {
+  BOOKSTORE_CRASH_BEFORE(kPaymentDue);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool.query(kMarkPaymentDue, {order_id.value}, deadline));
+  BOOKSTORE_CRASH_AFTER(kPaymentDue);
+  return rows.affected() == 1;
+}
+
+absl::StatusOr<std::optional<AwaitingOrder>> read_awaiting_order(postgres::Pool& pool,
+                                                                 const base::OrderId& order_id,
+                                                                 base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool.query(kReadAwaiting, {order_id.value}, deadline));
+  return only_awaiting_order(rows);
+}
+
+absl::StatusOr<std::optional<AwaitingOrder>> reserve_payment_read(postgres::Pool& pool,
+                                                                  const base::OrderId& order_id,
+                                                                  base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows, update_schedule(pool, kReservePaymentRead, {order_id.value}, deadline));
+  return only_awaiting_order(rows);
+}
+
+absl::StatusOr<std::optional<int32_t>> end_payment_wait(postgres::Pool& pool,
+                                                        const ReviewDecision& decision,
+                                                        base::Deadline deadline) {
+  using postgres::Bytes;
+  using postgres::Param;
+  BOOKSTORE_CHECK(is_legal_transition(State::kAwaitingPayment, decision.to), "payment to ",
+                  base::absl_view(to_text(decision.to)));
+  const bool submits = decision.to == State::kSubmitting;
+  BOOKSTORE_CRASH_BEFORE(kPaymentOutcome);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool.query(kEndPaymentWait,
+                 {decision.order_id.value, to_text(decision.to),
+                  decision.reason.empty() ? Param(std::nullopt) : Param(decision.reason),
+                  Bytes{decision.clock}, decision.lease_ms,
+                  submits ? Param(Bytes{decision.submit_bytes}) : Param(std::nullopt),
+                  submits ? Param(decision.accept_before_ms) : Param(std::nullopt)},
+                 deadline));
+  BOOKSTORE_CRASH_AFTER(kPaymentOutcome);
+  if (rows.empty()) return std::optional<int32_t>();
+  return static_cast<int32_t>(rows[0].int64("attempt"));
+}
+
+absl::StatusOr<PaymentBacklog> trim_payment_backlog(postgres::Pool& pool, int64_t orders_max,
+                                                    base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
+  postgres::Batch batch(*lease);
+  const size_t surplus = batch.add(kExpireSurplusPayments, {orders_max});
+  batch.add(kResetStrandedPayments, {});
+  const size_t backlog = batch.add(kPaymentBacklog, {});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
+  return PaymentBacklog{results[backlog][0].int64("orders"),
+                        results[backlog][0].int64("overdue_ms"),
+                        static_cast<int64_t>(results[surplus].affected())};
+}
+
+}  // namespace bookstore::orders

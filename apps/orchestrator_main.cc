@@ -13,6 +13,7 @@
 #include "orchestrator/limits/request_limits.h"
 #include "orchestrator/middleware/static_files.h"
 #include "orchestrator/routes.h"
+#include "orchestrator/shop_api/settings_watch.h"
 #include "orchestrator/storefront/base_path.h"
 #include "orchestrator/storefront/page_routes.h"
 #include "orchestrator/storefront/sitemap_routes.h"
@@ -50,6 +51,11 @@ int main(int argc, char** argv) {
   options.declare(process);
   if (const auto exit_code = process.parse()) return *exit_code;
   if (const auto status = options.finalize(); !status.ok()) return process.fail(status);
+  const auto settings = orchestrator::SettingsWatch::start(
+      options.shop_settings, options.payments.provider, process.clock());
+  if (!settings.ok()) return process.fail(settings.status());
+  (*settings)->add_monitoring(process.readiness(), process.metrics());
+  options.runner.settings = &(*settings)->settings();
   const auto load_key = [&options] {
     return crypto::load_platform_key(options.key_file, crypto::IfMissing::kFail);
   };

@@ -106,7 +106,7 @@ TEST_F(Orders, OrderIncludesTotalAndVectorClock) {
   const std::string id = text_of(response, "/id");
   const auto order = shop().wait_for_end(id, within(60'000));
   ASSERT_TRUE(order.ok()) << order.status();
-  EXPECT_EQ(order->at_pointer("/totals/grand/minor").as_int64(), 3 * kAlsoPlenty.price_minor);
+  EXPECT_EQ(order->at_pointer("/totals/items/minor").as_int64(), 3 * kAlsoPlenty.price_minor);
   const json::Object clock = vector_clock_of(id);
   for (const char* host : {"orchestrator-1", "verification", "fraud"}) {
     EXPECT_TRUE(clock.contains(host)) << host << " in " << json::write(clock);

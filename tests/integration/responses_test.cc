@@ -50,10 +50,12 @@ TEST_F(Responses, MetricsUsedByAlertsAreExported) {
   http::Client orchestrator("127.0.0.1", platform().endpoints().orchestrator_metrics_port(),
                             platform().clock());
   std::string pages = orchestrator.request("GET", "/metrics", {}, "", within(5'000))->body;
-  const auto port = static_cast<uint16_t>(platform().endpoints().grpc.at("executor") +
-                                          platform::kMetricsPortOffset);
-  http::Client executor("127.0.0.1", port, platform().clock());
-  pages += executor.request("GET", "/metrics", {}, "", within(5'000))->body;
+  for (const char* service : {"executor", "payment"}) {
+    const auto port = static_cast<uint16_t>(platform().endpoints().grpc.at(service) +
+                                            platform::kMetricsPortOffset);
+    http::Client client("127.0.0.1", port, platform().clock());
+    pages += client.request("GET", "/metrics", {}, "", within(5'000))->body;
+  }
   const std::string rules = base::read_file("data/alerts.yml").value();
   const std::regex metric_name("bookstore_[a-z_]+");
   int checked = 0;
@@ -62,6 +64,11 @@ TEST_F(Responses, MetricsUsedByAlertsAreExported) {
     // These exist only with TLS and only under `up`. The suite `recovery` checks them.
     if (it->str() == "bookstore_certificate_expiry_timestamp_seconds" ||
         it->str() == "bookstore_supervisor_heartbeat_timestamp_seconds") {
+      continue;
+    }
+    // These exist only with Stripe. The suite `stripe` checks them.
+    if (it->str() == "bookstore_payment_stripe_requests_total" ||
+        it->str() == "bookstore_payment_provider_differences") {
       continue;
     }
     EXPECT_THAT(pages, HasSubstr("# TYPE " + it->str() + " "));

@@ -47,7 +47,7 @@ TEST_F(HttpApiTest, AcceptedOrderIsReadableAtLocation) {
   EXPECT_EQ(read.status, 200);
   EXPECT_EQ(read.headers.get("ETag"), accepted.headers.get("ETag"));
   EXPECT_THAT(read.body, HasSubstr("\"status\":\"accepted\""));
-  EXPECT_THAT(read.body, HasSubstr("\"totals\":{\"grand\":{\"currency\":\"EUR\",\"minor\":2598}}"));
+  EXPECT_THAT(read.body, HasSubstr("\"grand\":{\"currency\":\"EUR\",\"minor\":2598}"));
   EXPECT_THAT(read.body, ::testing::Not(HasSubstr("vector_clock")));
   EXPECT_EQ(send("GET", std::string(accepted.headers.get("Location")),
                  {{"If-None-Match", std::string(read.headers.get("ETag"))}})

@@ -20,8 +20,8 @@ namespace bookstore::orchestrator {
 // The member order matters: later members use earlier ones, which are destroyed last.
 struct Backends {
   // `platform_key` is the master secret from which the signing and HMAC keys are derived. It,
-  // `readiness`, `clock` and `random` must outlive this object. If `admin_token` is unset, the
-  // admin routes are disabled.
+  // `options.runner.settings`, `readiness`, `clock` and `random` must outlive this object. If
+  // `admin_token` is unset, the admin routes are disabled.
   Backends(const Options& options, const crypto::KeyRing& platform_key,
            const std::optional<crypto::Secret>& admin_token, const process::Readiness& readiness,
            const base::Clock& clock, base::Random& random);

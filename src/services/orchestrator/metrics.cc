@@ -35,6 +35,18 @@ void collect_peer(telemetry::Registry& metrics, const std::string& name,
       })));
 }
 
+void export_webhook(telemetry::Registry& metrics, const WebhookCounts& counts) {
+  const auto add = [&metrics](const char* result, const std::atomic<uint64_t>& count) {
+    metrics.export_counter("bookstore_stripe_webhook_events_total",
+                           "Calls of Stripe's webhook by result.", {{"result", result}},
+                           [&count] { return count.load(); });
+  };
+  add("accepted", counts.accepted);
+  add("ignored", counts.ignored);
+  add("invalid_signature", counts.invalid_signature);
+  add("failed", counts.failed);
+}
+
 void export_client(telemetry::Registry& metrics, const rpc::Client& client) {
   rpc::export_instances(metrics, client);
   metrics.on_collect([&metrics, &client] {
@@ -65,6 +77,7 @@ void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner)
   };
   outcome("accepted", &Counters::accepted);
   outcome("in_review", &Counters::in_review);
+  outcome("awaiting_payment", &Counters::awaiting_payment);
   outcome("rejected", &Counters::rejected);
   outcome("replayed", &Counters::replayed);
   outcome("refused", &Counters::rejected_early);
@@ -77,6 +90,12 @@ void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner)
   metrics.export_counter("bookstore_checkouts_over_card_budget_total",
                          "Checkouts rejected because the client had too many unconfirmed cards.",
                          {}, [&runner] { return runner.counters().over_card_budget.load(); });
+  metrics.export_counter("bookstore_voucher_codes_unknown_total",
+                         "Quotes and checkouts with an unknown voucher code.", {},
+                         [&runner] { return runner.voucher_attempts().unknown.load(); });
+  metrics.export_counter("bookstore_voucher_tries_limited_total",
+                         "Quotes and checkouts rejected after too many unknown voucher codes.", {},
+                         [&runner] { return runner.voucher_attempts().limited.load(); });
   metrics.export_gauge(
       "bookstore_checkouts_limit", "Current checkout concurrency limit.", {},
       [&runner] { return static_cast<double>(runner.counters().concurrency_limit); });
@@ -115,6 +134,29 @@ void export_runner(telemetry::Registry& metrics, const checkout::Runner& runner)
                          [&runner] { return runner.counters().taken_over.load(); });
 }
 
+void export_awaited_payments(telemetry::Registry& metrics, const checkout::Runner& runner) {
+  const checkout::Runner::Counters& counters = runner.counters();
+  const auto result = [&](const std::string& name, const std::atomic<uint64_t>& count) {
+    metrics.export_counter("bookstore_awaited_payments_total",
+                           "Orders that left the state awaiting_payment, by result.",
+                           {{"result", name}}, [&count] { return count.load(); });
+  };
+  result("authorised", counters.payments_authorised);
+  result("declined", counters.payments_declined);
+  result("abandoned", counters.payments_abandoned);
+  result("unavailable", counters.payments_unavailable);
+  metrics.export_counter("bookstore_awaited_payments_expired_early_total",
+                         "Orders that expired early, because too many awaited their payment.", {},
+                         [&counters] { return counters.payments_expired_early.load(); });
+  metrics.export_gauge("bookstore_orders_awaiting_payment",
+                       "Orders of the whole shop that await their payment.", {},
+                       [&counters] { return static_cast<double>(counters.payments_waiting); });
+  metrics.export_gauge(
+      "bookstore_payment_poll_overdue_seconds",
+      "How long the most overdue order has waited for its payment to be read.", {},
+      [&counters] { return static_cast<double>(counters.payments_overdue_ms) / 1'000; });
+}
+
 void export_executor(telemetry::Registry& metrics, const executor_client::Client& executor) {
   using Counters = executor_client::Client::Counters;
   const auto outcome = [&](const std::string& name, uint64_t Counters::*count) {
@@ -143,8 +185,10 @@ void Backends::export_metrics(telemetry::Registry& metrics) {
   export_pool(metrics, "database", database);
   export_pool(metrics, "catalogue", catalogue_threads);
   export_runner(metrics, runner);
+  export_awaited_payments(metrics, runner);
   export_executor(metrics, executor);
   retention.export_metrics(metrics);
+  if (context.payments.stripe_webhook_secrets) export_webhook(metrics, *context.webhook_counts);
   if (const operators::Access* const access = context.operator_access.get()) {
     metrics.export_gauge("bookstore_audit_entries_pending",
                          "Audit log entries that are not yet stored in the database.", {},

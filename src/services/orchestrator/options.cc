@@ -25,6 +25,9 @@ void Options::declare(process::Process& process) {
   pages = base::installed_data("web").string();
   process.option("pages", &pages, "Folder of built web pages, including routes.json");
   process.option("shop-name", &site.name, "Name of the shop in its pages and link previews");
+  process.option("shop-settings", &shop_settings,
+                 "File with the seller, delivery prices and tax rates (docs/selling.md); reloaded "
+                 "when it changes; by default the built-in example");
   process.option("public-url", &public_url_,
                  "URL of the shop for browsers, such as https://example.com/shop; by default the "
                  "root of the requested host");
@@ -51,16 +54,21 @@ void Options::declare(process::Process& process) {
   process.option("checkouts", &checkouts, "Maximum running or queued checkouts; more get 503", 1,
                  4'096);
   limits.declare(process);
+  payments.declare(process);
 
   retention.declare(process);
   process.option("unconfirmed-cards-max", &runner.unconfirmed_cards_max,
                  "Cards per client address and hour that may reach the payment provider without a "
                  "completed order",
                  1, 10'000);
+  process.option("payment-timeout-seconds", &payment_timeout_seconds_,
+                 "Time within which an order's card must be authorised, including 3-D Secure", 1,
+                 3'600);
   process.duration("request-time", &runner.request_ms, "Timeout of a checkout", 500, 30'000);
 }
 
 absl::Status Options::finalize() {
+  BOOKSTORE_RETURN_IF_ERROR(payments.finalize());
   const auto proxies =
       http::TrustedProxies::parse(trusted_proxies_text_ == "none" ? "" : trusted_proxies_text_);
   if (!proxies) {
@@ -79,6 +87,8 @@ absl::Status Options::finalize() {
   BOOKSTORE_ASSIGN_OR_RETURN(
       cross_origin_, http::CorsPolicy::parse(allowed_origins_, {"/admin", "/healthz", "/readyz"}));
   BOOKSTORE_RETURN_IF_ERROR(retention.finalize());
+  runner.payment_provider = payments.provider;
+  runner.payment_timeout_ms = payment_timeout_seconds_ * 1'000;
   runner.lease_ms = runner.request_ms + kLeaseBeyondRequestMs;
   return limits.finalize();
 }

@@ -13,6 +13,7 @@
 #include "http/trusted_proxies.h"
 #include "orchestrator/health/dependency_probes.h"
 #include "orchestrator/limits/limit_options.h"
+#include "orchestrator/payments_api/payment_options.h"
 #include "orchestrator/retention_worker.h"
 #include "orchestrator/route_context.h"
 #include "process/process.h"
@@ -30,6 +31,7 @@ struct Options {
   std::string pages;             // Folder of built web pages; empty serves none.
   std::string logs;              // Folder of the services' logs; may be empty.
   std::string fault_server;      // SECRET@127.0.0.1:PORT; empty disables fault injection.
+  std::string shop_settings;     // Settings file; empty selects the example.
   // Addresses of the instances of each service.
   std::vector<std::string> verification, fraud, suggestions, payment, executor;
   int64_t database_threads = 8;
@@ -39,6 +41,7 @@ struct Options {
   http::TrustedProxies trusted_proxies;  // Set by finalize().
   Site site;                             // Its URL is set by finalize().
   LimitOptions limits;
+  PaymentOptions payments;
   checkout::Runner::Config runner;
   RetentionOptions retention;
 
@@ -64,6 +67,7 @@ struct Options {
   std::string trusted_proxies_text_ = "127.0.0.0/8,::1";
   std::string allowed_origins_ = "none";  // CORS origins (docs/adr/0068).
   http::CorsPolicy cross_origin_;
+  int64_t payment_timeout_seconds_ = runner.payment_timeout_ms / 1'000;
   std::string public_url_;
 };
 

@@ -19,6 +19,8 @@
 #include "orchestrator/admin_api/checkout_stats.h"
 #include "orchestrator/admin_api/leader_history.h"
 #include "orchestrator/limits/limit_options.h"
+#include "orchestrator/payments_api/payment_options.h"
+#include "orchestrator/payments_api/webhook_counts.h"
 #include "orchestrator/storefront/site.h"
 #include "orders/forced_breakers.h"
 #include "orders/store.h"
@@ -26,6 +28,7 @@
 #include "resilience/adaptive_limit.h"
 #include "resilience/failure_policy.h"
 #include "rpc/client.h"
+#include "shop/settings/active_settings.h"
 
 namespace bookstore::orchestrator {
 
@@ -60,6 +63,8 @@ struct RouteContext {
   resilience::AdaptiveLimit& catalogue_limit;
   base::WorkerPool& catalogue_threads;
   LimitOptions limits;
+  PaymentOptions payments;
+  std::shared_ptr<WebhookCounts> webhook_counts = std::make_shared<WebhookCounts>();
   executor_client::Client& executor;
   rpc::Client& fraud;
   rpc::Client& suggestions;
@@ -79,6 +84,7 @@ struct RouteContext {
   std::filesystem::path logs;            // Folder with SERVICE.log and SERVICE.log.1; may be empty.
   std::string fault_server;              // SECRET@127.0.0.1:PORT; empty disables fault injection.
   Site site;
+  const shop::ActiveSettings& settings;  // The seller, delivery prices, tax and legal pages.
 };
 
 }  // namespace bookstore::orchestrator

@@ -11,6 +11,7 @@
 #include "orchestrator/admin_api/import_route.h"
 #include "orchestrator/admin_api/order_routes.h"
 #include "orchestrator/admin_api/personal_data_routes.h"
+#include "orchestrator/admin_api/vouchers/voucher_routes.h"
 #include "orchestrator/auth/admin_auth.h"
 #include "orchestrator/catalogue_api/book_routes.h"
 #include "orchestrator/catalogue_api/country_route.h"
@@ -22,7 +23,10 @@
 #include "orchestrator/orders_api/checkout_route.h"
 #include "orchestrator/orders_api/customer_routes.h"
 #include "orchestrator/orders_api/order_route.h"
+#include "orchestrator/orders_api/payment_route.h"
 #include "orchestrator/orders_api/timeline_route.h"
+#include "orchestrator/payments_api/webhook_route.h"
+#include "orchestrator/shop_api/shop_route.h"
 #include "process/health_routes.h"
 
 namespace bookstore::orchestrator {
@@ -36,7 +40,10 @@ void add_routes(http::Router& router, const RouteContext& context,
   add_cover_route(router, context);
   add_recommendation_routes(router, context);
   add_customer_routes(router, context);
+  add_payment_route(router, context);
   add_country_route(router);
+  add_stripe_webhook_route(router, context);
+  add_shop_route(router, context);
 
   AdminRouter admin(router, context);
   add_session_routes(admin, context);
@@ -49,6 +56,7 @@ void add_routes(http::Router& router, const RouteContext& context,
   add_import_route(admin, context);
   add_book_edit_routes(admin, context);
   add_exclusion_routes(admin, context);
+  add_voucher_routes(admin, context);
   add_diagnostics_routes(admin, context);
   add_fault_route(admin, context);
   add_timeline_routes(admin, context);

@@ -46,7 +46,8 @@ json::Value shipping_address(const std::optional<orders::ShippingAddress>& shipp
 }
 
 json::Value review(const orders::OperatorView& view) {
-  if (!view.was_in_review) return nullptr;
+  // An order that awaited its payment has `was_in_review` even if it needed no review.
+  if (!view.review_until_ms) return nullptr;
   return json::Object{{"decide_until", time_or_null(view.review_until_ms)},
                       {"decided_at", time_or_null(view.reviewed_at_ms)},
                       {"decided_by", text_or_null(view.reviewed_by)},
@@ -113,6 +114,7 @@ json::Array actions(const orders::OperatorView& view, const DescribeResult& desc
     allowed.emplace_back("approve");
     allowed.emplace_back("decline");
   }
+  if (view.order.state == orders::State::kAwaitingPayment) allowed.emplace_back("abort");
   if (!described.ok() || described->retired() || !checkout::state_of(described->order().state())) {
     return allowed;
   }
@@ -142,6 +144,9 @@ json::Object operator_json(const orders::OperatorView& view, const DescribeResul
                    {"policies", texts(view.policies)},
                    {"policy_reason", text_or_null(view.policy_reason)},
                    {"review", review(view)},
+                   {"pay_until", time_or_null(view.order.pay_until_ms)},
+                   {"payment_provider", text_or_null(view.payment_provider)},
+                   {"payment_intent", text_or_null(view.payment_intent_id)},
                    {"accept_before", time_or_null(view.accept_before_ms)},
                    {"response_status", number_or_null(view.response_status)},
                    {"key_rejections", number_or_null(view.key_rejections)},

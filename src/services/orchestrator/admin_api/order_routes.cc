@@ -252,6 +252,13 @@ void abort_order(const RouteContext& context, const ExchangePtr& exchange,
     return respond_error(*exchange, "validation_failed", "",
                          {{"/reason", "required", "A reason is required to abort an order."}});
   }
+  // The executor does not have an order that awaits its payment.
+  const auto rejected = context.runner.cancel_payment(order_id, admin_deadline(context));
+  if (!rejected.ok()) return respond_database_error(*exchange, rejected.status());
+  if (*rejected) {
+    log_action("abort", order_id, action_request, "done");
+    return show_admin_order(context, exchange, order_id);
+  }
   run_executor_command(context, exchange, order_id, action_request, "abort",
                        &executor_client::Client::abort_order);
 }

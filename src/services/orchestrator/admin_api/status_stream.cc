@@ -96,6 +96,7 @@ json::Object second_json(const CheckoutStats::Snapshot& stats,
   second["waiting"] = json::Object{{"accepted", std::move(queue)},
                                    {"needs_attention", group_json(waiting->needs_attention)},
                                    {"in_review", group_json(waiting->in_review)},
+                                   {"awaiting_payment", group_json(waiting->awaiting_payment)},
                                    {"has_orders", waiting->has_orders}};
   return second;
 }

@@ -54,6 +54,12 @@ constexpr RouteAccess kRouteAccess[] = {
     {"POST", "/admin/v1/suggestions/exclusions/{id}", operators::kCatalogue, "suggestions.exclude"},
     {"DELETE", "/admin/v1/suggestions/exclusions/{id}", operators::kCatalogue,
      "suggestions.include"},
+    // Reading needs this scope too, because anyone who knows a code can redeem it.
+    {"GET", "/admin/v1/vouchers", operators::kCatalogue, "voucher.list"},
+    {"GET", "/admin/v1/vouchers/{id}", operators::kCatalogue, "voucher.read"},
+    {"POST", "/admin/v1/vouchers", operators::kCatalogue, "voucher.add"},
+    {"PUT", "/admin/v1/vouchers/{id}", operators::kCatalogue, "voucher.replace"},
+    {"DELETE", "/admin/v1/vouchers/{id}", operators::kCatalogue, "voucher.delete"},
 
     {"POST", "/admin/v1/breakers/{target}/{traffic_class}/{mode}", operators::kCluster,
      "breaker.set"},

@@ -96,7 +96,7 @@ TEST(DependencyProbes, ForcedOpenBreakerMakesProcessNotReady) {
   const base::SystemClock clock;
   Platform platform(kNoDatabase, clock);
   resilience::ActivePolicy& policies = resilience::ActivePolicy::of_process();
-  const Options options = Platform::options(platform.services, kNoDatabase, "");
+  const Options options = Platform::options(platform.services, kNoDatabase, "", platform.settings);
   const DependencyProbes dependencies(options.dependencies(platform.backends.context),
                                       platform.readiness, clock);
   const auto ready = [&] { return platform.readiness.report().ready; };

@@ -13,10 +13,10 @@ namespace bookstore::orchestrator {
 
 namespace {
 
-// Order reads count as checkout traffic, because a shopper is waiting for the outcome.
+// Quotes and order reads count as checkout traffic, because a purchase is waiting for them.
 resilience::TrafficClass traffic_class_of(std::string_view path) {
   if (path.starts_with("/admin")) return resilience::TrafficClass::kBackground;
-  if (path.starts_with("/v1/orders") || path.starts_with("/v1/checkout"))
+  if (path.starts_with("/v1/orders") || path.starts_with("/v1/checkout") || path == "/v1/quotes")
     return resilience::TrafficClass::kCheckout;
   return resilience::TrafficClass::kBrowse;
 }

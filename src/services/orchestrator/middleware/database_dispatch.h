@@ -11,8 +11,8 @@ namespace bookstore::orchestrator {
 
 // Submits `task` to a database thread, so that it may block. Under overload, a latency-based
 // concurrency limit sheds tasks by traffic class, which follows from the path: checkout
-// (/v1/checkout, /v1/orders), background (/admin) or browse (all others). If the task is shed,
-// responds with 503 `overloaded` and returns false. Thread-safe.
+// (/v1/checkout, /v1/quotes, /v1/orders), background (/admin) or browse (all others). If the task
+// is shed, responds with 503 `overloaded` and returns false. Thread-safe.
 bool run_on_database_thread(const RouteContext& context,
                             const std::shared_ptr<http::Exchange>& exchange,
                             std::function<void()> task);

@@ -210,7 +210,8 @@ TEST(OpenApi, OrderMatchesSchema) {
   order.id = {"ord_01J0000000000000000000000A"};
   order.reason = "x";
   order.total = {"EUR", 1};
-  order.lines = {{"b1", "T", 1, 1, "good"}};
+  order.lines = {{"b1", "T", 1, 1, "good", orders::LineParts{}}};
+  order.terms = {.voucher_code = "SPRING"};
   order.card_brand = "visa";
   order.card_last4 = "4242";
   const json::Value body =
@@ -220,6 +221,11 @@ TEST(OpenApi, OrderMatchesSchema) {
   EXPECT_THAT(keys(body.at("payment")), ContainerEq(keys(schema("OrderPayment").at("properties"))));
   EXPECT_THAT(keys(body.at("lines").at(0)),
               ContainerEq(keys(schema("OrderLine").at("properties"))));
+  for (const auto& [pointer, name] : {std::pair("/totals", "OrderTotals"),
+                                      {"/totals/taxes/0", "TaxAtRate"},
+                                      {"/lines/0/parts", "LineParts"}}) {
+    EXPECT_THAT(keys(body.at_pointer(pointer)), ContainerEq(keys(schema(name).at("properties"))));
+  }
 }
 
 TEST(OpenApi, AdminOrderMatchesSchema) {

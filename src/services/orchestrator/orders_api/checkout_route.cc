@@ -50,6 +50,27 @@ void checkout_order(const RouteContext& context, const std::shared_ptr<http::Exc
                      std::move(respond));
 }
 
+// Runs on the catalogue's threads and connections, so that quotes cannot delay orders.
+void quote_cart(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange) {
+  if (!is_json_body(exchange->request())) return respond_error(*exchange, "unsupported_media_type");
+  std::string body = exchange->take_body();
+  auto parsed = checkout::parse_quote_request(body);
+  json::wipe(body);  // A client may have sent a checkout's body.
+  if (const auto* bad = std::get_if<checkout::BadRequest>(&parsed))
+    return respond_invalid_body(*exchange, *bad);
+  auto& cart = std::get<checkout::CartRequest>(parsed);
+  run_on_catalogue_thread(context, exchange, [&context, exchange, cart = std::move(cart)] {
+    const http::Request& request = exchange->request();
+    auto quote = context.runner.quote(
+        cart,
+        {.traceparent = request.traceparent,
+         .client_ip = context.trusted_proxies.client_address(request)},
+        context.catalogue_pool, context.deadline_after(RouteContext::kReadTimeoutMs));
+    if (!quote.ok()) return respond_database_error(*exchange, quote.status());
+    exchange->respond(response_of(*std::move(quote)));
+  });
+}
+
 // Looks up a purchase by idempotency key, for a page that was closed before the response arrived.
 void report_purchase(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange) {
   // An expired token must not prevent the recovery of a new one.
@@ -73,6 +94,9 @@ void report_purchase(const RouteContext& context, const std::shared_ptr<http::Ex
 void add_checkout_route(http::Router& router, const RouteContext& context) {
   router.add("POST", "/v1/checkout", [&context](const std::shared_ptr<http::Exchange>& exchange) {
     checkout_order(context, exchange);
+  });
+  router.add("POST", "/v1/quotes", [&context](const std::shared_ptr<http::Exchange>& exchange) {
+    quote_cart(context, exchange);
   });
   router.add("GET", "/v1/checkout", [&context](const std::shared_ptr<http::Exchange>& exchange) {
     report_purchase(context, exchange);

@@ -33,6 +33,20 @@ TEST_F(CheckoutRouteTest, InvalidFieldsReturn422WithPointers) {
   EXPECT_EQ(started(), 0u);
 }
 
+TEST_F(CheckoutRouteTest, QuoteNeedsOnlyValidCountry) {
+  const auto quote = [&](const std::string& country) {
+    return send("POST", "/v1/quotes", {{"Content-Type", "application/json"}},
+                R"({"items":[{"book_id":"dune","quantity":2}],"shipping_address":{"country":")" +
+                    country + R"("}})");
+  };
+  const http::Response response = quote("uk");
+  EXPECT_EQ(response.status, 200) << response.body;
+  EXPECT_THAT(response.body, HasSubstr(R"("items":{"currency":"EUR","minor":2598})"));
+  EXPECT_THAT(quote("ZZ").body,
+              HasSubstr(R"("pointer":"/shipping_address/country","code":"unknown_country")"));
+  EXPECT_EQ(started(), 0u);
+}
+
 TEST_F(CheckoutRouteTest, ClientAddressComesOnlyFromTrustedProxy) {
   std::string client;
   platform_->services.set([&](checkout::FakeServices::Handlers& handlers) {

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "checkout/api/cart_json.h"
 #include "checkout/api/response.h"
 #include "checkout/submission/review.h"
 #include "checkout/validation/step_messages.h"
@@ -20,10 +21,6 @@ using ExchangePtr = std::shared_ptr<http::Exchange>;
 using executor_client::AdminResult;
 
 // --- Order history ---
-
-json::Object money_json(const base::Money& money) {
-  return {{"currency", money.currency}, {"minor", money.minor}};
-}
 
 json::Object destination_json(const orders::ShippingAddress& destination) {
   json::Object object{{"name", destination.name}};
@@ -48,7 +45,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
   if (!order.reason.empty()) object["reason"] = orders::reason_for_buyer(order.state, order.reason);
   object["created_at"] = base::format_rfc3339(order.created_at_ms);
   object["updated_at"] = base::format_rfc3339(order.updated_at_ms);
-  object["totals"] = {{"grand", money_json(order.total)}};
+  checkout::add_totals(object, order.lines, order.total, order.terms);
   object["lines"] = std::move(lines);
   object["shipping_address"] = destination_json(order.destination);
   object["links"] = {{"self", checkout::order_path(order.id)}};
@@ -78,13 +75,20 @@ void list_my_orders(const RouteContext& context, const ExchangePtr& exchange,
 
 // --- Cancellation ---
 
+// An order that awaited its payment is canceled by rejecting it (docs/protocol.md A9).
+bool counts_as_canceled(const orders::Order& order) {
+  return order.state == orders::State::kCanceled ||
+         (order.state == orders::State::kRejected && order.pay_until_ms &&
+          order.reason != orders::kReasonLost);
+}
+
 // Reads the order again and responds with it, so that the response reflects the cancellation.
 void respond_with_canceled_order(const RouteContext& context, const ExchangePtr& exchange,
                                  const base::OrderId& order_id, base::Deadline deadline) {
   const auto order = context.orders.read(order_id, deadline);
   if (!order.ok()) return respond_database_error(*exchange, order.status());
   // A new cluster may have taken the order over before the cancellation reached its row.
-  if (order->state != orders::State::kCanceled) return respond_error(*exchange, "outcome_unknown");
+  if (!counts_as_canceled(*order)) return respond_error(*exchange, "outcome_unknown");
   http::Response response{
       200, {{"Content-Type", "application/json"}}, checkout::order_body(*order)};
   response.headers.set("ETag", checkout::order_etag(order->revision));
@@ -141,9 +145,17 @@ void cancel(const RouteContext& context, const ExchangePtr& exchange, const base
   if (absl::IsNotFound(order.status())) return respond_error(*exchange, "no_such_order");
   if (!order.ok()) return respond_database_error(*exchange, order.status());
   if (order->customer_id != customer_id) return respond_error(*exchange, "not_your_order");
+  // A retry; the first response may have been lost.
+  if (counts_as_canceled(*order))
+    return respond_with_canceled_order(context, exchange, order_id, deadline);
   switch (order->state) {
-    case orders::State::kCanceled:  // A retry; the first response may have been lost.
+    case orders::State::kAwaitingPayment: {
+      const auto canceled = context.runner.cancel_payment(order_id, deadline);
+      if (!canceled.ok()) return respond_error(*exchange, "outcome_unknown");
+      // If the order has just moved on, this yields `outcome_unknown` and a retry finds its new
+      // state.
       return respond_with_canceled_order(context, exchange, order_id, deadline);
+    }
     case orders::State::kReceived:
       return respond_error(*exchange, "outcome_unknown");
     case orders::State::kInReview:

@@ -185,7 +185,9 @@ std::string render_html(const std::string& html_template, const PageSettings& se
        {"{{name}}", markup::escape(settings.site.name)},
        {"{{base}}", settings.site.url.base_path},
        {"{{head}}", head_elements(settings, page)},
-       {"{{content}}", page.content_html + text_element("p", settings.message("static.script"))}});
+       {"{{content}}",
+        page.content_html +
+            text_element("p", page.needs_script ? settings.message("static.script") : "")}});
 }
 
 }  // namespace bookstore::orchestrator

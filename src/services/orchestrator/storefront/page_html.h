@@ -36,6 +36,7 @@ struct HtmlPage {
   std::string open_graph_type = "website";
   std::string head_html = {};
   std::string content_html = {};
+  bool needs_script = true;  // Adds a request to turn on JavaScript.
 };
 
 // Returns the page of a book, with schema.org data. `available` is the number of copies, if known.

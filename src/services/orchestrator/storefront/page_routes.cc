@@ -6,6 +6,8 @@
 #include "http/accept.h"
 #include "http/forwarding_exchange.h"
 #include "orchestrator/catalogue_api/book_page.h"
+#include "orchestrator/payments_api/stripe_page_policy.h"
+#include "orchestrator/storefront/legal_page.h"
 #include "orchestrator/storefront/page_html.h"
 #include "orchestrator/storefront/site_response.h"
 
@@ -31,6 +33,12 @@ class PageResponder {
                             render_html(pages_.templates.at(pattern), settings_, content)};
     response.headers.set("Content-Type", "text/html; charset=utf-8");
     response.headers.set("Vary", "Accept-Language");
+    // A shopper reaches the checkout from any page of the shop without loading a new document.
+    if (context_.payments.provider != shop::PaymentProvider::kSandbox &&
+        !pattern.starts_with("/console")) {
+      constexpr char kPolicy[] = "Content-Security-Policy";
+      response.headers.set(kPolicy, with_stripe_sources(pages_.headers.get(kPolicy)));
+    }
     return site_response(context_, request_, std::move(response));
   }
   http::Response not_found(const std::string& pattern) const {
@@ -131,6 +139,12 @@ void serve_page(const RouteContext& context, const std::shared_ptr<const WebPage
       respond_with_book_page(context, *pages, *exchange);
     });
     return;
+  }
+  if (pattern == kLegalPagePattern) {
+    const PageResponder responder(context, *pages, request);
+    const auto page = legal_page_html(responder.settings(), *context.settings.current(),
+                                      request.path_param("id"), request);
+    return exchange->respond(page ? responder.page(pattern, *page) : responder.not_found(pattern));
   }
   QueryParameters filter;
   const auto list =

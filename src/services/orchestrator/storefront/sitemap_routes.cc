@@ -4,6 +4,7 @@
 #include "catalogue/revision_blocks.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/request_headers.h"
+#include "orchestrator/storefront/legal_page.h"
 #include "orchestrator/storefront/site_response.h"
 #include "orchestrator/storefront/structured_data.h"
 
@@ -40,8 +41,12 @@ void respond_with_sitemap_index(const RouteContext& context, http::Exchange& exc
 void respond_with_sitemap(const RouteContext& context, http::Exchange& exchange,
                           const std::string& page) {
   const std::string start = "<url><loc>" + site_for(context, exchange.request()).url.text();
-  if (page == "home")
-    return respond_with_xml(context, exchange, "urlset", start + "/</loc></url>\n");
+  if (page == "home") {
+    std::string entries = start + "/</loc></url>\n";
+    for (const std::string& id : legal_page_ids(*context.settings.current()))
+      absl::StrAppend(&entries, start, legal_page_path(id), "</loc></url>\n");
+    return respond_with_xml(context, exchange, "urlset", entries);
+  }
   const auto block = parse_number(page, 0, kSitemapNumberMax);
   if (!block) return exchange.respond(http::text_response(404, "There is no such sitemap.\n"));
   const auto books = catalogue::read_revision_block(context.catalogue_pool, *block,

@@ -32,7 +32,7 @@ class StorefrontTest : public ApiTest {
     context.limits.rates[kBrowseRequest] = {.per_minute = 1, .burst = 1};
     auto pages = std::make_shared<WebPages>();
     pages->headers = {{"Content-Security-Policy", "script-src 'self'"}};
-    for (const char* pattern : {"/", "/books/{id}", "/cart"})
+    for (const char* pattern : {"/", "/books/{id}", "/cart", "/legal/{id}"})
       pages->templates[pattern] = "<html lang={{language}}>{{head}}<main>{{content}}</main>";
     pages->templates["/console"] = "{{name}} console at {{base}}";
     pages->messages = {{"en", {{"static.in_stock", "In stock"}}},
@@ -92,6 +92,16 @@ TEST_F(StorefrontTest, BookPageDescribesTheBookAndItsOffer) {
       get("/books/tides", {{"If-None-Match", std::string(page.headers.get("ETag"))}});
   EXPECT_EQ(cached.status, 304);
   EXPECT_EQ(cached.headers.get("Content-Security-Policy"), "script-src 'self'");
+}
+
+TEST_F(StorefrontTest, WithStripeShopPagesAllowItsSourcesAndTheConsoleDoesNot) {
+  context_->payments.provider = shop::PaymentProvider::kStripeTest;
+  EXPECT_EQ(get("/cart").headers.get("Content-Security-Policy"),
+            "script-src https://js.stripe.com https://*.js.stripe.com 'self'; "
+            "connect-src https://api.stripe.com; "
+            "frame-src https://js.stripe.com https://*.js.stripe.com https://hooks.stripe.com");
+  EXPECT_EQ(get("/console").headers.get("Content-Security-Policy"), "script-src 'self'");
+  EXPECT_EQ(unknown("/console/x")->headers.get("Content-Security-Policy"), "script-src 'self'");
 }
 
 TEST_F(StorefrontTest, MarkupInABookIsEscapedAndLongDescriptionIsCutBetweenCharacters) {
@@ -196,6 +206,30 @@ TEST_F(StorefrontTest, SitemapsListEveryBookOnceAndSkipEmptyBlocks) {
               ::testing::ElementsAre("/", "/books/dune", "/books/a", "/books/b", "/books/c"));
   for (const std::string page : {"7", "-1", "9223372036854775807", "x"})
     EXPECT_EQ(get("/sitemap.xml?page=" + page).status, 404) << page;
+}
+
+TEST_F(StorefrontTest, LegalPagesFollowTheSettingsAndLanguageAndAreLinkedBelowTheBasePath) {
+  EXPECT_EQ(get("/legal/terms").status, 404);
+  shop::Settings settings = free_delivery_settings();
+  settings.seller.name = "<Quill>";
+  settings.zones[0].countries = {"FR", "AT"};
+  settings.legal_pages = {{"terms", {{"et", "<p>Tere</p>"}, {"de", "<p>Hallo</p>"}}},
+                          {"imprint", {{"et", "<p>Kontakt</p>"}}}};
+  platform_->settings.use(settings);
+  const std::string page = get("/legal/terms").body;
+  for (const char* part : {"lang=\"et\"><p>Tere", "&lt;Quill&gt;", "mailto:shop@test.example",
+                           "href=\"/shop/legal/imprint\"", "/shop/legal/terms?language=de"})
+    EXPECT_THAT(page, HasSubstr(part));
+  EXPECT_THAT(get("/legal/terms", {{"Accept-Language", "de"}}).body, HasSubstr("Hallo"));
+  EXPECT_THAT(get("/legal/terms?language=et", {{"Accept-Language", "de"}}).body, HasSubstr("Tere"));
+  EXPECT_EQ(get("/legal/privacy").status, 404);
+  EXPECT_THAT(between(get("/sitemap.xml?page=home").body, "example.com/shop", "</loc>"),
+              ::testing::ElementsAre("/", "/legal/imprint", "/legal/terms"));
+  const json::Value shop = json::parse(get("/v1/shop").body).value();
+  EXPECT_EQ(json::write(shop.at("countries")), R"(["AT","FR"])");
+  // This route has the fixture's own context. The suite `stripe` checks it with a base path.
+  EXPECT_EQ(shop.at("legal_pages").at(1).at("url"), "/legal/terms");
+  EXPECT_EQ(json::write(shop.at("payment")), R"({"provider":"sandbox"})");
 }
 
 TEST_F(StorefrontTest, ApiReturnsPathsBelowTheBasePath) {

@@ -17,7 +17,7 @@ bookstore_library(NAME cli LAYER 5
   HDRS common_options.h deploy/deploy_commands.h operators/operator_commands.h operators/record_command.h
        admin_client.h audit/audit.h audit/executor_check.h audit/provider_ledger.h cluster/breaker_text.h cluster/breakers_command.h errors.h audit/causality_check.h local/certificates_command.h local/keys_command.h cli.h cluster/cluster_command.h command_summary.h commands.h ctl.h cluster/cluster_options.h
        demo/demo.h catalogue/embed_command.h catalogue/embed_jsonl.h orders/override_periods.h catalogue/import_options.h catalogue/import_report_text.h orders/order_trace.h orders/order_text.h orders/orders_command.h orders/customers_command.h demo/shop_client.h
-       orders/timeline_diagram.h orders/event_descriptions.h local/readiness_text.h local/up_options.h
+       orders/timeline_diagram.h orders/event_descriptions.h local/readiness_text.h local/settings_command.h local/up_options.h
        demo/fault_server.h demo/demo_load.h
        fraud/backtest_report.h fraud/fraud_command.h fraud/past_orders.h
        suggestions/exclusion_commands.h suggestions/shop_history.h suggestions/study_options.h suggestions/suggestions_command.h
@@ -30,7 +30,7 @@ bookstore_library(NAME cli LAYER 5
        cluster/cluster_options.cc demo/demo.cc catalogue/embed_command.cc catalogue/embed_jsonl.cc orders/override_periods.cc catalogue/import_command.cc catalogue/import_options.cc
        catalogue/import_report_text.cc catalogue/export_command.cc
        local/logs_command.cc orders/order_trace.cc orders/order_text.cc orders/orders_command.cc orders/customers_command.cc demo/fault_server.cc demo/demo_load.cc demo/shop_client.cc orders/timeline_diagram.cc
-       local/status_command.cc orders/event_descriptions.cc local/readiness_text.cc local/up_down.cc local/up_options.cc orders/explain_command.cc
+       local/status_command.cc orders/event_descriptions.cc local/readiness_text.cc local/up_down.cc local/settings_command.cc local/up_options.cc orders/explain_command.cc
        fraud/backtest_command.cc fraud/backtest_report.cc fraud/fraud_command.cc fraud/model_commands.cc fraud/past_orders.cc
        suggestions/exclusion_commands.cc suggestions/fit_command.cc suggestions/shop_history.cc suggestions/study_options.cc
        suggestions/suggestions_command.cc suggestions/weights_command.cc
@@ -41,7 +41,7 @@ bookstore_library(NAME cli LAYER 5
        "${CMAKE_CURRENT_BINARY_DIR}/command_summary.cc"
   DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record contracts crypto embedding embedding_core executor_client failure_policy_file http operators operators_core platform rpc
        fraud_detection_core fraud_detection_evaluation fraud_detection_learning fraud_store learning
-       postgres process reconcile_core suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core
+       payment_core postgres process reconcile_core shop_core shop_settings suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core
   EXTERNAL absl cli11 curl threads)
 
 bookstore_test(NAME cli_test LABELS fast database DEPS cli postgres_test_database

@@ -19,6 +19,7 @@
 #include "cli/fraud/fraud_command.h"
 #include "cli/local/certificates_command.h"
 #include "cli/local/keys_command.h"
+#include "cli/local/settings_command.h"
 #include "cli/local/up_options.h"
 #include "cli/operators/operator_commands.h"
 #include "cli/recovery/backup_options.h"
@@ -131,6 +132,18 @@ void add_demo(CLI::App& app, const ExitCode& exit_code) {
   command->add_flag("--smoke", options->smoke, "only buy one book; needs no database or token")
       ->excludes("--check-causality");
   add_wait_option(*command, options->wait_s, "with --smoke: retry for up to this long");
+  CLI::Option* const payments = command
+                                    ->add_flag("--payments", options->payments,
+                                               "pay with Stripe's test cards, then run the audit")
+                                    ->excludes("--smoke", "--check-causality");
+  command->add_option("--country", options->country, "the buyer's country (default: DE)")
+      ->needs(payments);
+  command
+      ->add_option("--postal-code", options->postal_code,
+                   "the buyer's postal code (default: 10115)")
+      ->needs(payments);
+  command->add_option("--region", options->region, "the buyer's state or province")
+      ->needs(payments);
   command->callback([=] { *exit_code = demo(*options); });
   command->footer(
       "The demo places real orders, which reduce stock. It can be run repeatedly.\n"
@@ -286,6 +299,7 @@ int run(int argc, const char* const* argv) {
   add_logs(app, exit_code);
   add_import(app, exit_code);
   add_export(app, exit_code);
+  add_settings(app, *exit_code);
   add_demo(app, exit_code);
   add_audit(app, exit_code);
   add_backup(app, exit_code);

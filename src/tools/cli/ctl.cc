@@ -139,7 +139,7 @@ void add_review(CLI::App& orders, const CtlArgumentsPtr& ctl) {
     ctl->exit_code = orders_review(ctl->options, ctl->id, ctl->approve, ctl->fraud, ctl->reason);
   });
   review->footer(
-      "The first decision is final. Orders not reviewed within seven days are declined. The\n"
+      "The first decision is final. Orders not reviewed within four days are declined. The\n"
       "shopper sees the order as 'in review' and is not charged until it is approved.\n"
       "An approval labels the order as genuine; a decline labels it only with --fraud.");
 }

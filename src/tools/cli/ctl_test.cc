@@ -211,7 +211,7 @@ TEST_F(CtlTest, UsageErrorSendsNoRequest) {
       << "--url requires --token-file";
   EXPECT_THAT(sent_, IsEmpty());
   EXPECT_EQ(run({"orders", "review", "--help"}, false), kCtlSuccess);
-  EXPECT_THAT(out_, HasSubstr("seven days"));
+  EXPECT_THAT(out_, HasSubstr("four days"));
 }
 
 TEST_F(CtlTest, UnreachableServerExitsWithUnreachableCode) {

@@ -1,5 +1,6 @@
 #include "cli/audit/audit.h"
 
+#include <algorithm>
 #include <chrono>
 #include <thread>
 
@@ -27,31 +28,65 @@ constexpr Statement kPayments{
 // The copy of the provider's ledger, and the orders that are not compared with it.
 constexpr char kCreateTemporaryTables[] =
     "DISCARD TEMP;"
-    "CREATE TEMP TABLE provider_ledger (key text PRIMARY KEY, order_id text, kind text,"
-    "  outcome text, currency text, amount_minor bigint);"
+    "CREATE TEMP TABLE provider_ledger (key text, order_id text, kind text, outcome text,"
+    "  currency text, amount_minor bigint, reason text, intent_id text);"
     "CREATE TEMP TABLE exempt (order_id text PRIMARY KEY)";
 constexpr Statement kDatabaseTime{"SELECT now()::text AS now"};
 constexpr Statement kCopyPage{
     "INSERT INTO pg_temp.provider_ledger SELECT * FROM "
-    "unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::bigint[])"};
+    "unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::bigint[], $7::text[],"
+    "       $8::text[])"};
 constexpr Statement kCopySandbox{
     "INSERT INTO pg_temp.provider_ledger "
-    "SELECT key, split_part(key, ':', 1), kind, outcome, currency, amount_minor "
+    "SELECT key, split_part(key, ':', 1), kind, outcome, currency, amount_minor, reason,"
+    "       coalesce(intent_id, '') "
     "FROM sandbox.published_ledger"};
 // The copy precedes the snapshot, so every operation in it has its intent (docs/protocol.md M1).
 // However, it may lack operations whose outcome arrived after it began, at time $1; the next audit
-// checks those orders. Lost orders are reported by kLost only.
+// checks those orders. Lost orders are reported by kLost only. The copy has no payments of another
+// provider than $2, and none that began before $3.
 constexpr Statement kExempt{
     "INSERT INTO pg_temp.exempt SELECT order_id FROM payment.published_outcomes o "
     "WHERE answered_at BETWEEN $1::timestamptz AND clock_timestamp()"
     "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger p WHERE p.key = o.key) "
+    "UNION SELECT order_id FROM payment.published_payments "
+    "WHERE provider <> $2 OR ($3::bigint > 0 AND created_at < to_timestamp($3::bigint / 1000.0))"
+    "  OR (has_payment_method AND changed_at BETWEEN $1::timestamptz AND clock_timestamp()) "
     "UNION SELECT order_id FROM orders.published_lost_orders"};
+// A capture outside the shop that was refunded in full counts as a cancellation (docs/protocol.md
+// A7).
+constexpr Statement kDropRefundedCaptures{
+    "DELETE FROM pg_temp.provider_ledger WHERE intent_id IN ("
+    "  SELECT intent_id FROM pg_temp.provider_ledger c"
+    "  WHERE intent_id <> '' AND kind = 'capture' AND reason = 'refunded' AND NOT EXISTS ("
+    "    SELECT FROM payment.published_payments p"
+    "    WHERE p.order_id = c.order_id AND p.state IN ('committing', 'committed')))"};
 
+// Compares raw-card payments step by step. A PaymentIntent has only its current status, which
+// kOpenIntents and kOrders compare.
 constexpr Statement kProvider{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
     "FROM payment.audit_provider('pg_temp.provider_ledger') "
-    "WHERE NOT EXISTS (SELECT FROM pg_temp.exempt WHERE order_id = split_part(subject, ':', 1)) "
+    "WHERE NOT EXISTS (SELECT FROM ("
+    "  SELECT order_id FROM pg_temp.exempt"
+    "  UNION ALL SELECT order_id FROM pg_temp.provider_ledger WHERE intent_id <> ''"
+    "  UNION ALL SELECT order_id FROM payment.published_payments WHERE has_payment_method) skipped"
+    "  WHERE order_id = split_part(subject, ':', 1)) "
     "ORDER BY name, subject LIMIT $1"};
+// Finds intents that hold money, or can still be confirmed, and that payment will never end.
+constexpr Statement kOpenIntents{
+    "SELECT 'authorised' AS name, order_id AS subject,"
+    "       'no open authorisation of a payment that is over' AS expected,"
+    "       format('%s is %s; payment %s', i.intent_id, outcome, coalesce(state, 'no row')) AS "
+    "found,"
+    "       count(*) OVER () AS wrong "
+    "FROM pg_temp.provider_ledger i LEFT JOIN payment.published_payments p USING (order_id) "
+    "WHERE i.intent_id <> '' AND kind = 'authorise' AND outcome IN ('approved', 'open')"
+    "  AND (state IN ('aborted', 'refused') OR p.intent_id IS DISTINCT FROM i.intent_id)"
+    "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger c"
+    "                  WHERE c.intent_id = i.intent_id AND c.kind = 'capture')"
+    "  AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = i.order_id) "
+    "ORDER BY order_id LIMIT $1"};
 constexpr Statement kCapturesWithoutOrder{
     "SELECT 'orphaned' AS name, order_id AS subject, 'an order for every capture' AS expected,"
     "       format('a capture of %s %s and no order', amount_minor, currency) AS found,"
@@ -79,7 +114,9 @@ constexpr Statement kUnlogged{
 
 // Cross-service invariants: an order's state must agree with its stock hold and its payment. An
 // order that is in flight or needs attention may be in any intermediate state. If $2 is true, an
-// in-flight order is itself a violation. Captures are compared only if $3 is true.
+// in-flight order is itself a violation. Captures are compared only if $3 is true. An order with a
+// payment method is authorised while it awaits payment or review. If it ends unsold and $2 is
+// false, the sweeper has a minute to release the authorisation.
 constexpr Statement kOrders{
     "WITH captures AS ("
     "  SELECT order_id, count(*) AS n,"
@@ -88,7 +125,13 @@ constexpr Statement kOrders{
     "counted AS ("
     "  SELECT order_id, coalesce(o.state, 'no order') AS state, o.reason, o.total_minor,"
     "         o.currency, coalesce(h.state, 'none') AS hold, coalesce(p.state, 'none') AS payment,"
-    "         coalesce(c.n, 0) AS captures, c.minor, c.currency AS captured_currency"
+    "         coalesce(c.n, 0) AS captures, c.minor, c.currency AS captured_currency,"
+    "         p.has_payment_method AND CASE"
+    "           WHEN o.state IN ('awaiting_payment', 'in_review')"
+    "             THEN p.state IN ('preparing', 'prepared')"
+    "           ELSE p.state IN ('preparing', 'prepared', 'aborting') AND NOT $2"
+    "             AND o.state <> 'received' AND o.updated_at > now() - interval '1 minute'"
+    "         END AS may_be_authorised"
     "  FROM orders.published_order_states o"
     "  FULL JOIN inventory.published_holds h USING (order_id)"
     "  FULL JOIN payment.published_payments p USING (order_id)"
@@ -118,7 +161,8 @@ constexpr Statement kOrders{
     "  WHERE state NOT IN ('submitting', 'accepted', 'executing', 'needs_attention')"
     "    AND NOT CASE WHEN state = 'completed' THEN (hold, payment) = ('committed', 'committed')"
     "                 ELSE hold IN ('none', 'refused', 'aborted')"
-    "                      AND payment IN ('none', 'refused', 'aborted') END) "
+    "                      AND (payment IN ('none', 'refused', 'aborted')"
+    "                           OR may_be_authorised IS TRUE) END) "
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong FROM wrong "
     "ORDER BY name, subject LIMIT $1"};
 
@@ -144,7 +188,14 @@ constexpr Statement kCounts{
 
 constexpr Statement kInFlight{
     "SELECT state, count(*) AS n FROM orders.published_order_states "
-    "WHERE state IN ('submitting', 'accepted', 'executing') GROUP BY state ORDER BY state"};
+    "WHERE state IN ('submitting', 'accepted', 'executing') GROUP BY state "
+    // An order whose challenge is open waits for the shopper and is not in flight.
+    "UNION ALL SELECT CASE WHEN o.state = 'awaiting_payment' THEN 'authorised'"
+    "                      ELSE 'with an authorisation to release' END, count(*) "
+    "FROM payment.published_payments p JOIN orders.published_order_states o USING (order_id) "
+    "WHERE has_payment_method AND p.state IN ('preparing', 'prepared', 'aborting')"
+    "  AND (o.state IN ('rejected', 'failed', 'canceled')"
+    "    OR (o.state, p.state) = ('awaiting_payment', 'prepared')) GROUP BY 1 ORDER BY 1"};
 
 absl::Status collect_findings(Transaction& transaction, const Statement& query,
                               std::vector<postgres::Param> params, AuditReport& report) {
@@ -161,13 +212,15 @@ absl::Status collect_findings(Transaction& transaction, const Statement& query,
 struct ExternalInputs {
   AuditReport report;            // findings and skipped checks so far
   std::string provider_read_at;  // database time; empty if the provider could not be read
+  std::string provider = "sandbox";
+  base::WallMs provider_since_ms = 0;
   std::vector<std::string> unlogged_orders;
 };
 
 absl::Status copy_page(Connection& connection,
                        const contracts::payment::ListProviderOperationsReply& page,
                        base::Deadline deadline) {
-  std::vector<std::string_view> keys, order_ids, kinds, outcomes, currencies;
+  std::vector<std::string_view> keys, order_ids, kinds, outcomes, currencies, reasons, intent_ids;
   std::vector<int64_t> minors;
   for (const auto& operation : page.operations()) {
     keys.push_back(operation.key());
@@ -176,9 +229,12 @@ absl::Status copy_page(Connection& connection,
     outcomes.push_back(operation.outcome());
     currencies.push_back(operation.amount().currency());
     minors.push_back(operation.amount().minor());
+    reasons.push_back(operation.reason());
+    intent_ids.push_back(operation.intent_id());
   }
   return connection
-      .query(kCopyPage, {keys, order_ids, kinds, outcomes, currencies, minors}, deadline)
+      .query(kCopyPage, {keys, order_ids, kinds, outcomes, currencies, minors, reasons, intent_ids},
+             deadline)
       .status();
 }
 
@@ -186,11 +242,14 @@ absl::Status copy_provider_ledger(Connection& connection, const AuditSources& so
                                   base::Deadline deadline, ExternalInputs& inputs) {
   BOOKSTORE_RETURN_IF_ERROR(connection.run(kCreateTemporaryTables, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto started, connection.query(kDatabaseTime, {}, deadline));
+  const auto on_page = [&](const contracts::payment::ListProviderOperationsReply& page) {
+    if (!page.provider().empty()) inputs.provider = page.provider();
+    inputs.provider_since_ms = std::max(inputs.provider_since_ms, page.since_ms());
+    return copy_page(connection, page, deadline);
+  };
   if (!sources.read_provider) {
     BOOKSTORE_RETURN_IF_ERROR(connection.query(kCopySandbox, {}, deadline).status());
-  } else if (const absl::Status read = sources.read_provider(
-                 [&](const auto& page) { return copy_page(connection, page, deadline); });
-             !read.ok()) {
+  } else if (const absl::Status read = sources.read_provider(on_page); !read.ok()) {
     inputs.report.not_checked.push_back(
         "captures, authorisations and the payment ledger against the provider: " +
         base::describe(read));
@@ -239,9 +298,16 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
   BOOKSTORE_RETURN_IF_ERROR(collect(kUnlogged, {lost_limit, inputs.unlogged_orders}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kStock, {limit}));
   if (has_provider) {
-    BOOKSTORE_RETURN_IF_ERROR(transaction.query(kExempt, {inputs.provider_read_at}).status());
+    BOOKSTORE_RETURN_IF_ERROR(
+        transaction
+            .query(kExempt, {inputs.provider_read_at, inputs.provider, inputs.provider_since_ms})
+            .status());
+    BOOKSTORE_RETURN_IF_ERROR(transaction.query(kDropRefundedCaptures).status());
     BOOKSTORE_RETURN_IF_ERROR(collect(kCapturesWithoutOrder, {lost_limit}));
     BOOKSTORE_RETURN_IF_ERROR(collect(kProvider, {limit}));
+    BOOKSTORE_RETURN_IF_ERROR(collect(kOpenIntents, {limit}));
+    report.provider = inputs.provider;
+    report.provider_since_ms = inputs.provider_since_ms;
   }
   BOOKSTORE_RETURN_IF_ERROR(collect(kPayments, {limit}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kOrders, {limit, mode == AuditMode::kIdle, has_provider}));
@@ -280,6 +346,10 @@ json::Object AuditReport::to_json() const {
           {"violations", violations},
           {"findings", findings_json},
           {"not_checked", not_checked_json},
+          {"provider", provider},
+          {"provider_since", provider_since_ms > 0
+                                 ? json::Value(base::format_rfc3339(provider_since_ms))
+                                 : json::Value()},
           {"counts", counts_json}};
 }
 

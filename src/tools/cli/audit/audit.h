@@ -36,6 +36,10 @@ struct AuditReport {
   std::vector<AuditFinding> findings;     // limited per query; see the constants below
   std::map<std::string, int64_t> counts;  // totals by label, e.g. `orders completed`
   std::vector<std::string> not_checked;   // the checks that could not run, each with its cause
+  // The provider whose ledger was compared; empty if it could not be read. Payments of other
+  // providers, and those before `provider_since_ms`, were compared only within the database.
+  std::string provider;
+  base::WallMs provider_since_ms = 0;
 
   bool ok() const { return violations == 0 && not_checked.empty(); }
   // Returns the number of violations, then one line per finding and count. Failing tests print it.

@@ -104,6 +104,10 @@ void print_report(const AuditReport& report, bool waited) {
   for (const auto& [name, n] : report.counts) count_rows.push_back({{name}, {std::to_string(n)}});
   console.table({"item", "count"}, count_rows);
   for (const std::string& check : report.not_checked) console.line("not checked: " + check);
+  if (report.provider_since_ms > 0) {
+    console.line("compared with " + report.provider + ": its payments since " +
+                 base::format_rfc3339(report.provider_since_ms));
+  }
   console.line(audit_verdict(report));
   int64_t in_flight = 0;
   for (const char* state : {"orders submitting", "orders accepted", "orders executing"}) {

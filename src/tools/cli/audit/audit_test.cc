@@ -15,11 +15,12 @@ constexpr postgres::Statement kOrder{
     "INSERT INTO orders.orders (order_id, state, reason, revision, attempt, lease_until, key_scope,"
     " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
     " shipping_class, currency, total_minor, answer_body, submit_bytes, accept_before,"
-    " completed_transaction) "
+    " completed_transaction, review_until) "
     "VALUES ($1::text, $2::text, $3, 1, 1, now(), sha256($1::text::bytea), sha256($1::text::bytea),"
     " sha256($1::text::bytea),"
     " 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 940, '', '', now(),"
-    " CASE WHEN $2::text = 'completed' THEN 0 END)"};
+    " CASE WHEN $2::text = 'completed' THEN 0 END,"
+    " CASE WHEN $2::text = 'in_review' THEN now() + interval '1 day' END)"};
 constexpr postgres::Statement kHold{
     "INSERT INTO inventory.participant (order_id, state, reason, fence, book_ids, quantities, "
     "clock)"
@@ -111,6 +112,85 @@ TEST_F(AuditTest, ConsistentOrdersHaveNoViolations) {
   EXPECT_EQ(report->counts.at("orders completed"), 1);
   EXPECT_EQ(report->counts.at("provider capture approved"), 1);
   EXPECT_EQ(report->counts.at("copies free"), 8);
+}
+
+// Audits orders with a payment method against a listing of PaymentIntents.
+class IntentAuditTest : public AuditTest {
+ protected:
+  std::string paying_order(const std::string& state, const std::string& payment_state) {
+    const std::string id = new_order(state);
+    sql({"INSERT INTO payment.participant (order_id, state, fence, token, currency, amount_minor,"
+         " clock, provider, payment_method_id, intent_id)"
+         " VALUES ($1::text, $2, 0, 't', 'EUR', 940, '', 'stripe_test', 'pm_1', 'pi_' || "
+         "$1::text)"},
+        {id, payment_state});
+    return id;
+  }
+  void list(const std::string& id, const std::string& kind, const std::string& outcome,
+            const std::string& reason = "") {
+    auto& operation = *page_.add_operations();
+    operation.set_key(id + ":" + kind);
+    operation.set_order_id(id);
+    operation.set_intent_id("pi_" + id);
+    operation.set_kind(kind);
+    operation.set_outcome(outcome);
+    operation.set_reason(reason);
+    operation.mutable_amount()->set_currency("EUR");
+    operation.mutable_amount()->set_minor(940);
+  }
+  std::string violations() {
+    page_.set_provider("stripe_test");
+    return violated_invariants(
+        {}, {.read_provider = [&](const auto& on_page) { return on_page(page_); }});
+  }
+
+  contracts::payment::ListProviderOperationsReply page_;
+};
+
+TEST_F(IntentAuditTest, HoldInReviewAndCanceledIntentAreConsistent) {
+  list(paying_order("in_review", "prepared"), "authorise", "approved");
+  list(paying_order("rejected", "aborted"), "authorise", "closed");
+  EXPECT_EQ(violations(), "");
+}
+
+TEST_F(IntentAuditTest, DetectsIntentThatStaysOpenAfterItsPaymentEnded) {
+  list(paying_order("rejected", "aborted"), "authorise", "approved");
+  list(paying_order("rejected", "aborted"), "authorise", "open");
+  list("ord_00000000000000000000000000", "authorise", "approved");
+  EXPECT_EQ(violations(), "authorised authorised authorised");
+}
+
+TEST_F(IntentAuditTest, UnreleasedHoldIsInFlightAndViolationAfterOneMinute) {
+  paying_order("canceled", "aborting");
+  EXPECT_EQ(violations(), "executed");
+  EXPECT_EQ(
+      wait_until_idle(database_->pool(), base::Deadline::after(database_->clock(), 100)).code(),
+      absl::StatusCode::kDeadlineExceeded);
+  const auto under_load = [&] {
+    return audit(database_->pool(), database_->deadline(), {}, AuditMode::kUnderLoad)->violations;
+  };
+  EXPECT_EQ(under_load(), 0);
+  sql({"UPDATE orders.orders SET updated_at = now() - interval '2 minutes'"});
+  EXPECT_EQ(under_load(), 1);
+}
+
+TEST_F(IntentAuditTest, CaptureOfUnsoldOrderIsViolationUntilRefunded) {
+  const std::string id = paying_order("rejected", "aborted");
+  list(id, "authorise", "approved");
+  list(id, "capture", "approved");
+  EXPECT_EQ(violations(), "charged");
+  page_.mutable_operations(1)->set_reason("refunded");
+  EXPECT_EQ(violations(), "");
+}
+
+TEST_F(IntentAuditTest, PaymentsOutsideTheListingAreNotReportedAsMissing) {
+  completed_order();  // Of the sandbox.
+  const std::string id = paying_order("completed", "committed");
+  sql(kHold, {id, "committed"});
+  sql({"UPDATE inventory.stock SET sold = sold + 1"});
+  EXPECT_EQ(violations(), "charged");
+  page_.set_since_ms(database_->clock().wall_ms() + 60'000);
+  EXPECT_EQ(violations(), "");
 }
 
 TEST_F(AuditTest, DetectsLostAcceptedOrder) {

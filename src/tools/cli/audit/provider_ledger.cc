@@ -18,9 +18,9 @@ absl::Status read_provider_ledger(rpc::Client& payment, const base::Clock& clock
         payment.call_and_wait(contracts::payment::kListProviderOperations, request,
                               {.deadline = base::Deadline::after(clock, kProviderPageTimeoutMs),
                                .idempotent = true}));
-    if (page.operations().empty()) return absl::OkStatus();
     BOOKSTORE_RETURN_IF_ERROR(on_page(page));
-    request.set_after_key(page.operations().rbegin()->key());
+    if (page.next_page_token().empty()) return absl::OkStatus();
+    request.set_page_token(page.next_page_token());
   }
 }
 

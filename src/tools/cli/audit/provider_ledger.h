@@ -10,10 +10,10 @@ namespace bookstore::cli {
 
 using ProviderPage = contracts::payment::ListProviderOperationsReply;
 
-// Reads the payment provider's whole ledger through the payment service and calls `on_page` for
-// each page, in key order. Each page has its own deadline. The pages are not one snapshot, but they
-// contain every operation that existed before the call. Returns the first error of payment or of
-// `on_page`.
+// Reads the payment provider's ledger through the payment service and calls `on_page` for each
+// page, at least once. Each page has its own deadline. The pages are not one snapshot, but they
+// contain every operation since the pages' `since_ms` that existed before the call. Returns the
+// first error of payment or of `on_page`.
 absl::Status read_provider_ledger(rpc::Client& payment, const base::Clock& clock,
                                   const std::function<absl::Status(const ProviderPage&)>& on_page);
 

@@ -3,6 +3,7 @@
 #include "base/ids.h"
 #include "base/status.h"
 #include "cli/audit/causality_check.h"
+#include "cli/commands.h"
 #include "json/json.h"
 #include "terminal/console.h"
 
@@ -143,11 +144,58 @@ absl::StatusOr<DemoTarget> find_demo_target(const DemoOptions& options) {
     return absl::InvalidArgumentError(
         "the demo does not support HTTPS; pass the http:// URL of an orchestrator behind the "
         "proxy");
-  if (!options.smoke && options.database.empty())
+  if (!options.smoke && !options.payments && options.database.empty())
     return absl::InvalidArgumentError(
         "the demo checks stock and payments in the database; pass --database URL, or --smoke");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto address, platform::parse_address(options.shop.url));
   return DemoTarget{address, options.database};
+}
+
+// Runs the steps, prints their results and returns the exit code.
+int run_steps(const std::vector<DemoStep>& steps, terminal::Console& console) {
+  std::vector<std::vector<terminal::Cell>> rows;
+  int differences = 0;
+  for (const DemoStep& step : steps) {
+    const absl::StatusOr<std::string> result = step.run();
+    const std::string actual = result.ok() ? *result : base::str(result.status().message());
+    const bool same = actual == step.expected;
+    differences += same ? 0 : 1;
+    rows.push_back(
+        {{step.name},
+         {step.expected},
+         {actual, same ? terminal::Colour::kPlain : terminal::Colour::kRed},
+         {same ? "ok" : "FAILED", same ? terminal::Colour::kGreen : terminal::Colour::kRed}});
+  }
+  console.table({"scenario", "expected", "actual", "result"}, rows);
+  if (differences == 0) return 0;
+  return terminal::fail(std::to_string(differences) + " of " + std::to_string(rows.size()) +
+                        " scenarios failed");
+}
+
+constexpr auto kSandbox = shop::PaymentProvider::kSandbox;
+
+int check_payments(const DemoOptions& options, ShopClient& client, const base::Clock& clock,
+                   base::Random& random, terminal::Console& console) {
+  const auto provider = read_payment_provider(client);
+  if (!provider.ok()) return terminal::fail(provider.status());
+  if (*provider == shop::PaymentProvider::kStripeLive)
+    return terminal::fail("this shop uses Stripe's live mode; run the check with test keys");
+  console.line(*provider == kSandbox ? "provider: the sandbox; Stripe is not contacted"
+                                     : "provider: Stripe in test mode");
+  // The test cards are always the same, so a new shopper in each run would look like card fraud.
+  Shopper shopper = make_shopper(clock, random);
+  shopper.name = "Payment Check";
+  shopper.email = "payment-check@example.org";
+  shopper.street = "Test Street 1";
+  shopper.country = options.country;
+  shopper.postal_code = options.postal_code;
+  shopper.region = options.region;
+  if (const int failed = run_steps(payment_steps(client, shopper, clock, random), console))
+    return failed;
+  if (options.shop.url.empty())
+    return audit_command({.state = options.shop.state, .wait_s = options.wait_s}) == 0 ? 0 : 1;
+  console.line("not checked: the provider's ledger; run 'bookstore audit'");
+  return 0;
 }
 
 }  // namespace
@@ -200,34 +248,25 @@ int demo(const DemoOptions& options) {
   base::SystemRandom random;
   ShopClient shop(target->address, target->database, clock);
   terminal::Console console(stdout);
+  if (options.payments) return check_payments(options, shop, clock, random, console);
+  // A shop that is not ready yet fails or is retried below.
+  const bool sandbox = read_payment_provider(shop).value_or(kSandbox) == kSandbox;
+  if (!sandbox && !options.smoke)
+    return terminal::fail("this shop uses Stripe, which takes no card numbers; add --payments");
   if (options.smoke) {
     const auto order_id =
         buy_one_book(shop, clock, random,
                      base::Deadline::after(clock, base::DurationMs{options.wait_s} * 1'000));
     if (!order_id.ok()) return terminal::fail(order_id.status());
-    console.line("order " + *order_id + " completed");
+    console.line(order_id->empty()
+                     ? "a book is in stock; no order was placed, as the shop uses Stripe"
+                     : "order " + *order_id + " completed");
     return 0;
   }
-  std::vector<std::vector<terminal::Cell>> rows;
-  int differences = 0;
   std::vector<std::string> order_ids;
-  for (const DemoStep& step : demo_steps(shop, clock, random, &order_ids)) {
-    const absl::StatusOr<std::string> result = step.run();
-    const std::string actual = result.ok() ? *result : base::str(result.status().message());
-    const bool same = actual == step.expected;
-    differences += same ? 0 : 1;
-    rows.push_back(
-        {{step.name},
-         {step.expected},
-         {actual, same ? terminal::Colour::kPlain : terminal::Colour::kRed},
-         {same ? "ok" : "FAILED", same ? terminal::Colour::kGreen : terminal::Colour::kRed}});
-  }
-  console.table({"scenario", "expected", "actual", "result"}, rows);
-  if (differences == 0) {
-    return options.check_causality ? check_timelines(options.shop, order_ids, clock, console) : 0;
-  }
-  return terminal::fail(std::to_string(differences) + " of " + std::to_string(rows.size()) +
-                        " scenarios failed");
+  if (const int failed = run_steps(demo_steps(shop, clock, random, &order_ids), console))
+    return failed;
+  return options.check_causality ? check_timelines(options.shop, order_ids, clock, console) : 0;
 }
 
 }  // namespace bookstore::cli

@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "cli/admin_client.h"
 #include "cli/demo/shop_client.h"
+#include "shop/payment_provider.h"
 
 namespace bookstore::cli {
 
@@ -26,9 +27,19 @@ std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, bas
                                  std::vector<std::string>* order_ids = nullptr);
 
 // Buys one copy of a book through the public API and returns the id of the completed order. Retries
-// temporary errors until `deadline`, with one idempotency key.
+// temporary errors until `deadline`, with one idempotency key. If the shop uses Stripe, only looks
+// for a book and returns an empty string.
 absl::StatusOr<std::string> buy_one_book(ShopClient& shop, const base::Clock& clock,
                                          base::Random& random, base::Deadline deadline);
+
+// Returns the shop's payment provider according to GET /v1/shop.
+absl::StatusOr<shop::PaymentProvider> read_payment_provider(ShopClient& shop);
+
+// Returns the steps of `demo --payments`, which pay with Stripe's test payment methods through the
+// public API. `shopper` must live in a country that the shop serves. `shop`, `clock` and `random`
+// must outlive the steps.
+std::vector<DemoStep> payment_steps(ShopClient& shop, const Shopper& shopper,
+                                    const base::Clock& clock, base::Random& random);
 
 struct DemoOptions {
   AdminOptions shop;     // the token is needed only for `check_causality`
@@ -36,6 +47,8 @@ struct DemoOptions {
   bool check_causality = false;
   bool smoke = false;  // only call buy_one_book(), for up to `wait_s`
   int wait_s = 60;
+  bool payments = false;  // run payment_steps() with this address, and then a local audit
+  std::string country = "DE", postal_code = "10115", region = {};
 };
 // Runs the steps, which places real orders. Returns 0 if all results are as expected and, with
 // `check_causality`, every order's event timeline is complete and has valid vector clocks.

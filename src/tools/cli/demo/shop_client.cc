@@ -115,6 +115,14 @@ absl::StatusOr<http::Response> ShopClient::checkout(const std::string& body,
   return response;
 }
 
+absl::StatusOr<http::Response> ShopClient::request(std::string method, std::string target,
+                                                   std::string body, const std::string& order_id) {
+  http::Headers headers = authorization(order_id);
+  if (!body.empty()) headers.set("Content-Type", "application/json");
+  return client_.request(std::move(method), std::move(target), std::move(headers), std::move(body),
+                         base::Deadline::after(clock_, kCheckoutRequestMs));
+}
+
 http::Headers ShopClient::authorization(const std::string& order_id) const {
   const auto token = customer_tokens_.find(order_id);
   if (token == customer_tokens_.end()) return {};

@@ -27,6 +27,7 @@ struct Shopper {
   std::string card_number;  // passes the Luhn check
   int expiry_year = 0;
   std::string cvc = "123";
+  std::string region = {};
 };
 Shopper make_shopper(const base::Clock& clock, base::Random& random);
 // Returns a random card number that passes the Luhn check. The default prefix gives a Visa number
@@ -64,6 +65,10 @@ class ShopClient {
   // Sends POST /v1/checkout with `key` as the Idempotency-Key and a 15 s timeout. An HTTP error
   // status is not an error here. Keeps the customer tokens of the latest 10,000 orders.
   absl::StatusOr<http::Response> checkout(const std::string& body, const std::string& key);
+  // Sends another request, with the token of `order_id` if this client placed it. An HTTP error
+  // status is not an error here.
+  absl::StatusOr<http::Response> request(std::string method, std::string target,
+                                         std::string body = "", const std::string& order_id = "");
   // Waits until the order is final or needs attention from an operator, and
   // returns its JSON. Returns DeadlineExceeded, or the first error of order().
   absl::StatusOr<json::Value> wait_for_end(const std::string& order_id, base::Deadline deadline);

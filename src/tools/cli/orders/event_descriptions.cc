@@ -66,6 +66,8 @@ constexpr auto kClockDescriptions = std::to_array<Description>({
     {"send Tokenise reply", "tokenised the card at the provider"},
     {"send Suggest reply", "computed book suggestions"},
     {"submitting", "validated the order and submitted it to the executor"},
+    {"send RegisterPaymentMethod reply", "read the card's details from the provider"},
+    {"awaiting_payment", "validated the order and began to authorise the card"},
     {"in_review", "held the order for manual review"},
     {"rejected", "rejected the order; nothing was charged"},
     {"orchestrator accepted", "confirmed the order to the shopper"},

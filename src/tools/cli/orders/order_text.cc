@@ -4,6 +4,7 @@
 #include <cstdlib>
 #include <utility>
 
+#include "absl/strings/str_cat.h"
 #include "base/money.h"
 #include "base/text/utf8.h"
 #include "json/json.h"
@@ -59,6 +60,22 @@ std::string money_of(const json::Value* money) {
   if (minor == nullptr || !minor->is_int64()) return "";
   const std::string currency = text_of(at(*money, "/currency"));
   return base::format_amount({currency, minor->get_int64()}) + " " + currency;
+}
+
+// Returns a text such as "0.62 EUR at 7%, 0.19 EUR at 19% (DE, included)".
+std::string taxes_of(const json::Value& order) {
+  const json::Value* taxes = at(order, "/totals/taxes");
+  if (taxes == nullptr || !taxes->is_array()) return "";
+  std::string text;
+  for (const json::Value& tax : taxes->get_array()) {
+    const json::Value* rate = at(tax, "/rate_basis_points");
+    if (rate == nullptr || !rate->is_int64()) continue;
+    absl::StrAppend(&text, text.empty() ? "" : ", ", money_of(at(tax, "/tax")), " at ",
+                    static_cast<double>(rate->get_int64()) / 100, "%");
+  }
+  const json::Value* included = at(order, "/totals/tax_included");
+  return text + " (" + text_of(at(order, "/totals/tax_country")) +
+         (included != nullptr && *included == true ? ", included)" : ", added)");
 }
 
 std::string number_of(const json::Value* number) {
@@ -188,6 +205,16 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   add("revision", text_of(at(order, "/version")));
   add("created", time_of(at(order, "/created_at")));
   add("updated", time_of(at(order, "/updated_at")));
+  if (at(order, "/totals/tax") != nullptr) {
+    add("items", money_of(at(order, "/totals/items")));
+    if (const json::Value* voucher = at(order, "/voucher"))
+      add("discount",
+          money_of(at(order, "/totals/discount")) + " (voucher " + text_of(voucher) + ")");
+    add("delivery", money_of(at(order, "/totals/delivery")) + " (" +
+                        text_of(at(order, "/delivery_days/min")) + " to " +
+                        text_of(at(order, "/delivery_days/max")) + " working days)");
+    add("tax", taxes_of(order));
+  }
   add("total", money_of(at(order, "/totals/grand")));
   add("payment", text_of(at(order, "/payment/status")));
   add("card", text_of(at(order, "/payment/brand")) + " " + text_of(at(order, "/payment/last4")));
@@ -237,6 +264,12 @@ std::vector<std::string> order_summary(const json::Value& order) {
       ended ? format_elapsed(at(order, "/created_at"), at(order, "/updated_at")) : "";
   messages.push_back("Created at " + time_of(at(order, "/created_at")) +
                      (end.empty() ? "" : " and ended " + end) + ".");
+  if (at(order, "/totals/tax") != nullptr) {
+    messages.push_back("The total is " + money_of(at(order, "/totals/grand")) + ": items " +
+                       money_of(at(order, "/totals/items")) + ", discount " +
+                       money_of(at(order, "/totals/discount")) + ", delivery " +
+                       money_of(at(order, "/totals/delivery")) + ", tax " + taxes_of(order) + ".");
+  }
   if (const std::string waiting = waiting_message(order, state); !waiting.empty())
     messages.push_back(waiting);
   if (const std::string policies = text_of(at(order, "/operator/policies")); !policies.empty()) {

@@ -35,6 +35,22 @@ TEST(OrderText, OrderInReviewShowsDeadlineAndActions) {
   EXPECT_THAT(text, Not(HasSubstr("decided by"))) << "empty values are omitted";
 }
 
+TEST(OrderText, PricedOrderShowsDiscountDeliveryAndTax) {
+  const json::Value order = parse(
+      R"({"id":"ord_1","status":"completed","voucher":"SPRING","delivery_days":{"min":2,"max":4},)"
+      R"("totals":{"items":{"currency":"EUR","minor":2000},"tax_included":false,"tax_country":"FR",)"
+      R"("discount":{"currency":"EUR","minor":300},"delivery":{"currency":"EUR","minor":500},)"
+      R"("tax":{"currency":"EUR","minor":121},"grand":{"currency":"EUR","minor":2321},)"
+      R"("taxes":[{"rate_basis_points":550,"tax":{"currency":"EUR","minor":121}}]}})");
+  for (const char* line :
+       {"20.00 EUR", "3.00 EUR (voucher SPRING)", "5.00 EUR (2 to 4 working days)",
+        "1.21 EUR at 5.5% (FR, added)", "23.21 EUR"}) {
+    EXPECT_THAT(table(order_rows(order)), HasSubstr(line));
+  }
+  EXPECT_THAT(order_summary(order),
+              testing::Contains(HasSubstr("The total is 23.21 EUR: items 20.00 EUR")));
+}
+
 TEST(OrderText, ApprovedOrderHasSignalsInsteadOfReasons) {
   const std::string text = table(order_rows(
       parse(R"({"operator":{"fraud":{"verdict":"approve","score":0,"reasons":["amount"]}}})")));

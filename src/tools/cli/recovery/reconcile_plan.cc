@@ -50,18 +50,37 @@ struct Facts : OrderRecords {
         capture(operation_of(order, kCaptureStep)),
         voiding(operation_of(order, kVoidStep)) {
     if (row && log && log->index < row->executor_index) log.reset();
+    has_payment_method |= !authorisation.intent_id.empty();
+    // A capture that the shop has not recorded and that was refunded in full counts as a
+    // cancellation (docs/protocol.md A7).
+    if (capture.reason == "refunded" && payment != PaymentState::kCommitted) {
+      authorisation.outcome = provider["authorise"].outcome = Outcome::kClosed;
+      capture.outcome = provider["capture"].outcome = Outcome::kClosed;
+      if (payment == PaymentState::kAborted) provider.erase("capture");  // Needs no ledger entry.
+    }
   }
 
   bool captured() const { return approved(capture) || payment == PaymentState::kCommitted; }
   bool authorisation_open() const {
-    return approved(authorisation) && !captured() && !has_outcome(voiding);
+    if (captured()) return false;
+    if (!authorisation.intent_id.empty()) return authorisation.outcome != Outcome::kClosed;
+    if (has_payment_method && payment == PaymentState::kAborted) return false;
+    return approved(authorisation) && !has_outcome(voiding);
+  }
+  // False if the provider has an intent whose id the database has lost, so that payment could
+  // neither capture nor cancel it.
+  bool intent_stored() const {
+    return authorisation.intent_id.empty() || authorisation.intent_id == intent_id;
   }
   bool authorisation_closed() const {
     return authorisation.closed || authorisation.outcome == Outcome::kClosed ||
            operation_of(*this, kCancelStep).outcome == Outcome::kClosed || has_outcome(voiding);
   }
   bool called_participant() const {
-    return hold != HoldState::kNone || payment != PaymentState::kNone || !provider.empty();
+    if (hold != HoldState::kNone) return true;
+    // A payment method is authorised before the executor receives the order.
+    if (has_payment_method && payment == PaymentState::kPrepared) return false;
+    return payment != PaymentState::kNone || !provider.empty();
   }
   // True if a participant can never commit the order.
   bool participant_refuses() const {
@@ -77,7 +96,13 @@ struct Facts : OrderRecords {
   bool executable() const {
     return row && row->state != State::kReceived && !orders::terminal(row->state);
   }
-  bool left_to_executor() const { return executable() && row->state != State::kInReview; }
+  bool before_executor() const {
+    return row && among(row->state, {State::kAwaitingPayment, State::kInReview});
+  }
+  bool left_to_executor() const { return executable() && !before_executor(); }
+  bool ended_unsold() const {
+    return row && among(row->state, {State::kRejected, State::kFailed, State::kCanceled});
+  }
   std::string key_hash() const {
     if (row) return row->key_hash;
     return authorisation.key_hash.empty() && lost ? lost->key_hash : authorisation.key_hash;
@@ -90,7 +115,8 @@ Operations missing_ledger_entries(const Facts& order) {
   Operations missing;
   for (auto [step, operation] : order.provider) {
     const auto known = order.ledger.find(step);
-    if (known != order.ledger.end() && has_outcome(known->second)) continue;
+    if (known != order.ledger.end() && (has_outcome(known->second) || !has_outcome(operation)))
+      continue;
     if (order.row && step != kVoidStep && approved(operation) &&
         operation.amount != order.row->amount) {
       operation.outcome = Outcome::kAmountMismatch;
@@ -109,12 +135,26 @@ bool lacks_intent(const Facts& order) {
                      [&](const auto& step) { return !order.ledger.contains(step.first); });
 }
 
+// True if the orchestrators or payment's sweeper will finish this uncaptured order without help.
+// They read the intent's status themselves (docs/protocol.md A2, A5).
+bool finishes_without_executor(const Facts& order) {
+  if (!order.has_payment_method || !order.intent_stored() || lacks_intent(order) ||
+      among(order.hold, {HoldState::kPrepared, HoldState::kCommitted}))
+    return false;
+  const bool open = among(order.payment, {PaymentState::kPreparing, PaymentState::kPrepared});
+  if (order.before_executor()) return !order.log && (open || order.payment == PaymentState::kNone);
+  return order.ended_unsold() &&
+         (open || order.payment == PaymentState::kAborting ||
+          (order.payment == PaymentState::kAborted && !order.authorisation_open()));
+}
+
 void record_lost(const Facts& order, std::string cause, OrderPlan& plan) {
   if (order.lost && (order.lost->charged || !order.captured())) return;
   LostOrder lost{.charged = order.captured(), .key_hash = order.key_hash()};
   if (order.log) lost.amount = order.log->amount;
   if (order.row) lost.amount = order.row->amount;
-  if (approved(order.authorisation)) lost.amount = order.authorisation.amount;
+  if (approved(order.authorisation) || !order.authorisation.intent_id.empty())
+    lost.amount = order.authorisation.amount;
   if (approved(order.capture)) lost.amount = order.capture.amount;
   if (order.row || order.log) {
     for (const Line& line : order.row ? order.row->lines : order.log->lines) {
@@ -169,13 +209,19 @@ class Planner {
 
   // Call this for the captured orders last, so that they can use the stock that others release.
   OrderPlan plan(const std::string& id, const Facts& order) {
-    OrderPlan plan{.order_id = id, .ledger = missing_ledger_entries(order)};
+    const bool repeated = order.before_executor() && !captured_duplicate(id, order).empty();
+    if (!order.captured() && !repeated && finishes_without_executor(order)) return {.order_id = id};
+    OrderPlan plan{.order_id = id,
+                   .ledger = missing_ledger_entries(order),
+                   .intent_id = order.authorisation.intent_id};
     if (order.row) plan.revision = order.row->revision;
+    const bool unauthorised = order.row && order.row->state == State::kAwaitingPayment &&
+                              order.payment != PaymentState::kPrepared;
     if (order.row && order.row->state == State::kCompleted) {
       plan_completed(order, plan);
     } else if (order.captured()) {
       plan_captured(order, plan);
-    } else if (order.executable()) {
+    } else if (order.executable() && !unauthorised) {
       plan_unfinished(order, plan);
     } else {
       plan_unexecutable(order, plan);
@@ -262,10 +308,10 @@ class Planner {
       plan.explanation =
           order.completed_in_log() ? kCompletedWithoutCapture : "its execution had begun";
       plan.row = {State::kExecuting};
-    } else if (state != State::kInReview || order.log) {
+    } else if (!order.before_executor() || order.log) {
       plan.action = Action::kResubmit;
-      plan.explanation = state == State::kInReview ? "a log has it as approved" : "it was waiting";
-      if (state == State::kInReview) plan.row = {State::kAccepted};
+      plan.explanation = order.before_executor() ? "a log has it as approved" : "it was waiting";
+      if (order.before_executor()) plan.row = {State::kAccepted};
     }
   }
 
@@ -282,9 +328,10 @@ class Planner {
     release_stock(order, plan);
   }
 
-  // Handles an order that is not captured and has no row, is `received` or has ended.
+  // Handles an order that is not captured and has no row, has no stored authorisation or has ended.
   void plan_unexecutable(const Facts& order, OrderPlan& plan) {
-    const bool received = order.row && order.row->state == State::kReceived;
+    const bool received =
+        order.row && among(order.row->state, {State::kReceived, State::kAwaitingPayment});
     const std::string other = captured_duplicate(plan.order_id, order);
     if (received && !other.empty()) {
       plan.action = Action::kAbort;
@@ -300,8 +347,13 @@ class Planner {
       plan.explanation = "its books are counted as sold, but it was not charged; recount them";
     // The shopper can see the end of a failed or canceled order in its row.
     if (order.row && among(order.row->state, {State::kFailed, State::kCanceled})) return;
-    const bool accepted = approved(order.authorisation) ||
-                          (order.log && !order.ended_in_log() && !has_outcome(order.authorisation));
+    // Retention deletes rejected orders, but not their payment rows.
+    if (order.has_payment_method &&
+        (order.ended_unsold() || order.payment == PaymentState::kAborted))
+      return;
+    const bool accepted = approved(order.authorisation) || approved(order.voiding) ||
+                          (order.log && !order.ended_in_log() &&
+                           (order.has_payment_method || !has_outcome(order.authorisation)));
     if (accepted) {
       record_lost(order,
                   order.row ? "the database has it as " + text_of(order.row->state)
@@ -376,7 +428,7 @@ std::string_view name_of(Action action) {
 }
 
 Plan make_plan(const Records& records) {
-  Plan plan{.needs_new_cluster = !records.checkout_open};
+  Plan plan{.needs_new_cluster = !records.checkout_open, .provider = records.provider};
   Planner planner(records);
   for (const bool captured : {false, true}) {
     for (const auto& [id, order_records] : records.orders) {

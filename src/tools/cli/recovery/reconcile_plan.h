@@ -52,6 +52,9 @@ struct Operation {
   base::Money amount = {};
   bool closed = false;        // provider only: the authorisation can no longer be captured
   std::string key_hash = {};  // provider only; may be empty
+  // Provider only: the PaymentIntent, or empty for a raw card. An authorisation of an intent has
+  // the outcome kUnknown while the intent can still be confirmed.
+  std::string intent_id = {};
 };
 using Operations = std::map<std::string, Operation, std::less<>>;  // by step, such as "capture"
 
@@ -80,6 +83,8 @@ struct OrderRecords {
   Operations provider = {};  // may omit operations whose outcome is in `ledger`
   Operations ledger = {};
   std::optional<LostOrder> lost = {};  // from an earlier run; only `charged` and `key_hash` are set
+  bool has_payment_method = false;     // according to the payment row or the vault
+  std::string intent_id = {};          // as stored in the payment row
 };
 
 struct Records {
@@ -87,6 +92,7 @@ struct Records {
   std::map<std::string, OrderRecords> orders = {};
   std::map<std::string, int64_t> free_stock = {};  // of these orders' books, by book id
   bool checkout_open = false;  // a leader executes orders and has found no mismatch
+  std::string provider = "sandbox";
 };
 
 enum class Action {
@@ -122,6 +128,7 @@ struct OrderPlan {
   std::optional<PaymentState> payment = {};
   Operations ledger = {};  // outcomes to write
   std::optional<LostOrder> lost = {};
+  std::string intent_id = {};  // at the provider; to void, or to store with a committed payment
 
   bool changes_anything() const {
     return void_first || row || hold || payment || !ledger.empty() || lost;
@@ -132,6 +139,7 @@ struct Plan {
   // If false, nothing is to be changed and `orders` has only reports.
   bool needs_new_cluster = false;
   std::vector<OrderPlan> orders = {};  // sorted by id; omits orders whose records agree
+  std::string provider = "sandbox";    // of the payment rows that the plan adds
 };
 
 // Returns the plan. It never aborts a captured order, never lets an order proceed to a charge if

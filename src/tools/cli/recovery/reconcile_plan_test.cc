@@ -99,6 +99,83 @@ TEST(ReconcilePlan, SingleOrderMatchesDecisionTable) {
     EXPECT_EQ(summary(plan_for(shop_with(entry.first))), entry.second) << "case " << &entry - cases;
 }
 
+Operations intent_with(Outcome authorisation, std::optional<std::string> capture_reason = {}) {
+  Operations operations = {
+      {"authorise", {authorisation, "", kPrice, authorisation == Outcome::kClosed, "key", "pi_1"}}};
+  if (capture_reason)
+    operations["capture"] = {Outcome::kApproved, *capture_reason, kPrice, false, "key", "pi_1"};
+  return operations;
+}
+
+OrderRecords paying(State state, PaymentState payment, Operations provider,
+                    std::string stored_id = "pi_1") {
+  OrderRecords order{.row = row_in(state),
+                     .payment = payment,
+                     .provider = std::move(provider),
+                     .has_payment_method = true,
+                     .intent_id = std::move(stored_id)};
+  if (payment != PaymentState::kNone) order.ledger["authorise"] = {};
+  return order;
+}
+
+TEST(ReconcilePlan, HealthyPaymentIntentsNeedNoNewCluster) {
+  const Operations open = intent_with(Outcome::kUnknown), held = intent_with(Outcome::kApproved),
+                   canceled = intent_with(Outcome::kClosed);
+  const OrderRecords cases[] = {
+      paying(State::kAwaitingPayment, PaymentState::kNone, {}, ""),
+      paying(State::kAwaitingPayment, PaymentState::kPreparing, open),
+      paying(State::kAwaitingPayment, PaymentState::kPreparing, held),
+      paying(State::kInReview, PaymentState::kPrepared, held),
+      paying(State::kInReview, PaymentState::kPrepared, canceled),
+      paying(State::kAccepted, PaymentState::kPrepared, held),
+      paying(State::kRejected, PaymentState::kPreparing, open),
+      paying(State::kCanceled, PaymentState::kAborting, held),
+      paying(State::kRejected, PaymentState::kAborted, canceled),
+      paying(State::kRejected, PaymentState::kAborted, intent_with(Outcome::kApproved, "refunded")),
+  };
+  for (const OrderRecords& order : cases) {
+    Records records = shop_with(order);
+    records.checkout_open = true;
+    const Plan plan = make_plan(records);
+    EXPECT_FALSE(plan.needs_new_cluster) << "case " << &order - cases;
+    EXPECT_TRUE(plan.orders.empty()) << "case " << &order - cases;
+  }
+}
+
+TEST(ReconcilePlan, PaymentIntentsAfterRollbackMatchDecisionTable) {
+  const Operations open = intent_with(Outcome::kUnknown), held = intent_with(Outcome::kApproved),
+                   canceled = intent_with(Outcome::kClosed),
+                   captured = intent_with(Outcome::kApproved, ""),
+                   refunded = intent_with(Outcome::kApproved, "refunded");
+  OrderRecords submitted = paying(State::kAwaitingPayment, PaymentState::kPrepared, held);
+  submitted.log = LoggedOrder{};
+  const std::pair<OrderRecords, std::string> cases[] = {
+      {paying(State::kAccepted, PaymentState::kPrepared, held), "resubmit"},
+      {submitted, "resubmit accepted"},
+      {paying(State::kAwaitingPayment, PaymentState::kNone, captured, ""),
+       "complete executing hold=prepared payment=committed"},
+      {paying(State::kAwaitingPayment, PaymentState::kPreparing, held, ""),
+       "record_lost rejected abandoned void payment=aborted uncharged"},
+      {paying(State::kAwaitingPayment, PaymentState::kNone, open, ""),
+       "abort rejected abandoned void"},
+      // The orchestrator would otherwise create a new intent for an order that had ended.
+      {paying(State::kAwaitingPayment, PaymentState::kNone, canceled, ""),
+       "abort rejected abandoned"},
+      {paying(State::kRejected, PaymentState::kPreparing, held, ""), "repair void payment=aborted"},
+      {{.provider = open}, "repair void"},
+      {{.provider = held}, "record_lost void uncharged"},
+      {{.provider = canceled, .ledger = kVoided}, "record_lost uncharged"},
+      {{.provider = canceled}, "repair"},
+      {{.provider = captured}, "record_lost charged"},
+      {{.provider = refunded}, "repair"},
+  };
+  for (const auto& entry : cases) {
+    const OrderPlan plan = plan_for(shop_with(entry.first));
+    EXPECT_EQ(summary(plan), entry.second) << "case " << &entry - cases;
+    EXPECT_EQ(plan.intent_id, "pi_1") << "case " << &entry - cases;
+  }
+}
+
 TEST(ReconcilePlan, LastCopyGoesToOneCapturedOrder) {
   Records records = shop_with({.row = row_in(State::kAccepted), .provider = kCaptured});
   records.orders["b"] = {.row = row_in(State::kAccepted, "other"), .provider = kCaptured};

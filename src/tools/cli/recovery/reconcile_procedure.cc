@@ -138,7 +138,8 @@ absl::Status Procedure::read_provider(Records& records) {
       absl::StrCat("the payment provider lacks ", unmatched.count,
                    " operations that the database records as approved, so payment probably uses "
                    "the wrong provider or ledger. Restart it with the right one "
-                   "(--sandbox-database or BOOKSTORE_SANDBOX_DATABASE). If the provider has really "
+                   "(--sandbox-database, or the Stripe account and --stripe-shop-id). If the "
+                   "provider has really "
                    "lost them, add --accept-provider-loss"));
 }
 
@@ -170,6 +171,7 @@ absl::StatusOr<bool> Procedure::void_authorisations(const Plan& plan) {
     any = true;
     contracts::payment::VoidAuthorisationRequest request;
     request.set_order_id(order.order_id);
+    request.set_intent_id(order.intent_id);
     const auto reply =
         payment_.call_and_wait(contracts::payment::kVoidAuthorisation, request,
                                {.deadline = after(kCallTimeoutMs), .idempotent = true});

@@ -4,6 +4,7 @@
 
 #include "base/status.h"
 #include "causality/vector_clock.h"
+#include "payment/provider_steps.h"
 
 namespace bookstore::cli::reconcile {
 namespace {
@@ -19,15 +20,28 @@ constexpr Statement kCountApprovals{
     "SELECT count(*) AS approvals, coalesce(max(answered_at), now())::text AS until "
     "FROM payment.ledger WHERE step <> 'cancel' AND outcome IN ('approved', 'differs') "
     "AND answered_at IS NOT NULL"};
+// Counts the approvals of the keys $1. A listing of the provider $3 since $4 does not cover all
+// payments; the approvals of the others are counted if $5 is true.
 constexpr Statement kMatchApprovals{
-    "SELECT count(*) AS approvals FROM payment.ledger WHERE key = ANY($1::text[]) "
-    "AND outcome IN ('approved', 'differs') AND answered_at <= $2::text::timestamptz"};
+    "WITH unlisted AS NOT MATERIALIZED (SELECT order_id FROM payment.participant WHERE provider <> "
+    "$3 "
+    " OR ($4::bigint > 0 AND created_at < to_timestamp($4::bigint / 1000.0))), "
+    "approvals AS NOT MATERIALIZED (SELECT key, order_id FROM payment.ledger WHERE step <> "
+    "'cancel' "
+    " AND outcome IN ('approved', 'differs') AND answered_at <= $2::text::timestamptz) "
+    "SELECT (SELECT count(*) FROM approvals a WHERE key = ANY($1::text[]) "
+    "  AND NOT EXISTS (SELECT FROM unlisted u WHERE u.order_id = a.order_id)) "
+    " + (SELECT count(*) FROM approvals JOIN unlisted USING (order_id) WHERE $5) AS approvals"};
 
 constexpr Statement kSettledOperations{
-    "SELECT l.key FROM payment.ledger l JOIN orders.orders o USING (order_id) "
+    "SELECT l.key FROM payment.ledger l LEFT JOIN orders.orders o USING (order_id) "
+    "LEFT JOIN payment.participant p USING (order_id) "
     "WHERE l.key = ANY($1::text[]) AND l.outcome NOT IN ('unknown', 'not_needed') "
     "AND (o.state = 'completed' OR (o.state IN ('failed', 'canceled') "
-    " AND (l.step <> 'capture' OR l.outcome = 'declined')))"};
+    " AND p.payment_method_id IS NULL AND (l.step <> 'capture' OR l.outcome = 'declined'))) "
+    // $2 holds the authorisations of canceled intents.
+    "UNION ALL SELECT key FROM payment.ledger JOIN payment.participant USING (order_id) "
+    "WHERE key = ANY($2::text[]) AND state = 'aborted'"};
 
 constexpr Statement kOrderRecords{
     "WITH wanted AS (SELECT unnest($1::text[]) AS order_id "
@@ -40,7 +54,8 @@ constexpr Statement kOrderRecords{
     "   ELSE o.state NOT IN ('rejected', 'failed', 'canceled') "
     "    OR h.state NOT IN ('refused', 'aborted') OR p.state NOT IN ('refused', 'aborted') END) "
     "SELECT w.order_id, o.state, o.reason, o.revision, o.executor_index, o.key_hash, o.currency, "
-    " o.total_minor, lines.*, ledger.*, h.state AS hold, p.state AS payment, "
+    " o.total_minor, lines.*, ledger.*, h.state AS hold, p.state AS payment, p.intent_id, "
+    " p.payment_method_id IS NOT NULL OR o.state = 'awaiting_payment' AS has_payment_method, "
     " coalesce(nullif(h.reason, ''), p.reason) AS refusal, "
     " lost.charged, lost.key_hash AS lost_key_hash, "
     " EXISTS (SELECT FROM payment.vault v WHERE v.token = o.card_token "
@@ -98,6 +113,17 @@ constexpr Statement kChangeHolds{
     " FROM t, unnest(book_ids, quantities) AS line(book_id, quantity) GROUP BY book_id) d "
     "WHERE s.book_id = d.book_id"};
 
+// Restores what the database has lost of captured payments: the row, or the intent's id.
+constexpr Statement kRestoreIntents{
+    "INSERT INTO payment.participant AS p (order_id, state, fence, token, currency, amount_minor, "
+    " clock, provider, payment_method_id, intent_id) "
+    "SELECT t.order_id, 'preparing', highest, card_token, currency, total_minor, $4, $3, "
+    " coalesce(provider_token, ''), t.intent_id "
+    "FROM unnest($1::text[], $2::text[]) AS t(order_id, intent_id) JOIN orders.orders USING "
+    "(order_id) "
+    "LEFT JOIN payment.vault ON token = card_token, payment.fence WHERE card_token IS NOT NULL "
+    "ON CONFLICT (order_id) DO UPDATE SET intent_id = excluded.intent_id "
+    "WHERE p.state = 'preparing' AND p.intent_id IS NULL"};
 // The table's trigger allows a final state only after `committing` or `aborting`.
 constexpr Statement kBeginPaymentChanges{
     "UPDATE payment.participant p SET changed_at = now(), "
@@ -145,7 +171,12 @@ constexpr Statement kRecordLostOrders{
 // Finds a checkout that began after the plan was made and repeats a charged lost order.
 constexpr Statement kUnplannedRepeats{
     "SELECT 1 FROM orders.orders JOIN orders.lost_order USING (key_hash) "
-    "WHERE charged AND state IN ('received', 'in_review', 'submitting', 'accepted') LIMIT 1"};
+    "WHERE charged AND state IN ('received', 'awaiting_payment', 'in_review', 'submitting', "
+    "'accepted') LIMIT 1"};
+
+std::string provider_of(const ProviderPage& page) {
+  return page.provider().empty() ? "sandbox" : page.provider();
+}
 
 void read_order_records(const postgres::Row& row, Records& records) {
   OrderRecords& order = records.orders[row.text("order_id")];
@@ -153,6 +184,9 @@ void read_order_records(const postgres::Row& row, Records& records) {
   order.payment =
       ::bookstore::payment::parse_state(row.raw("payment")).value_or(PaymentState::kNone);
   order.refusal = row.raw("refusal");
+  order.has_payment_method =
+      !row.is_null("has_payment_method") && row.boolean("has_payment_method");
+  order.intent_id = row.raw("intent_id");
   const auto steps = row.texts("steps"), outcomes = row.texts("outcomes"),
              reasons = row.texts("reasons");
   for (size_t i = 0; i < steps.size(); ++i) {
@@ -213,6 +247,11 @@ void add_state_changes(const Plan& plan, Batch& batch) {
   batch.add(kChangeHolds,
             {column(holds, &OrderPlan::order_id),
              column(holds, [](const OrderPlan& o) { return name_of(*o.hold); }), clock});
+  const auto intents = plans_where(plan, [](const OrderPlan& o) {
+    return o.payment == PaymentState::kCommitted && !o.intent_id.empty();
+  });
+  batch.add(kRestoreIntents, {column(intents, &OrderPlan::order_id),
+                              column(intents, &OrderPlan::intent_id), plan.provider, clock});
   const auto payments = plans_where(plan, [](const OrderPlan& o) { return o.payment.has_value(); });
   const postgres::Param ids = column(payments, &OrderPlan::order_id);
   const postgres::Param states =
@@ -265,34 +304,53 @@ absl::StatusOr<UnmatchedApprovals> count_approvals(postgres::Pool& pool, base::D
 
 absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
                              UnmatchedApprovals& unmatched, base::Deadline deadline) {
-  std::vector<std::string_view> keys;
-  for (const auto& operation : page.operations()) keys.push_back(operation.key());
+  std::vector<std::string> keys;
+  for (const auto& operation : page.operations()) {
+    keys.push_back(operation.key());
+    // An intent has no separate operation for its cancellation.
+    if (!operation.intent_id().empty() && operation.kind() == payment::kAuthoriseStep)
+      keys.push_back(payment::step_key(operation.order_id(), payment::kVoidStep));
+  }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
-                             pool.query(kMatchApprovals, {keys, unmatched.until}, deadline));
+                             pool.query(kMatchApprovals,
+                                        {keys, unmatched.until, provider_of(page), page.since_ms(),
+                                         !unmatched.unlisted_subtracted},
+                                        deadline));
+  unmatched.unlisted_subtracted = true;
   unmatched.count -= rows[0].int64("approvals");
   return absl::OkStatus();
 }
 
 absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, Records& records,
                                base::Deadline deadline) {
-  std::vector<std::string_view> keys;
-  for (const auto& operation : page.operations()) keys.push_back(operation.key());
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kSettledOperations, {keys}, deadline));
+  records.provider = provider_of(page);
+  std::vector<std::string_view> keys, canceled;
+  for (const auto& operation : page.operations()) {
+    keys.push_back(operation.key());
+    if (!operation.intent_id().empty() && operation.closed()) canceled.push_back(operation.key());
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
+                             pool.query(kSettledOperations, {keys, canceled}, deadline));
   std::set<std::string_view> settled;
   for (const postgres::Row row : rows) settled.insert(row.raw("key"));
   for (const auto& operation : page.operations()) {
     if (settled.contains(operation.key())) continue;
-    const auto outcome = ::bookstore::payment::parse_outcome(operation.outcome());
+    const auto outcome = operation.outcome() == "open"
+                             ? Outcome::kUnknown
+                             : ::bookstore::payment::parse_outcome(operation.outcome());
     if (!outcome) {
       return absl::UnknownError("the operation " + operation.key() + " has the unknown outcome '" +
                                 operation.outcome() + "'");
     }
-    records.orders[operation.order_id()].provider[operation.kind()] = {
-        *outcome,
-        operation.reason(),
-        {operation.amount().currency(), operation.amount().minor()},
-        operation.closed(),
-        operation.key_hash()};
+    Operations& operations = records.orders[operation.order_id()].provider;
+    // Of several intents of one order, the one that is not canceled counts.
+    if (operation.closed() && operations.contains(operation.kind())) continue;
+    operations[operation.kind()] = {*outcome,
+                                    operation.reason(),
+                                    {operation.amount().currency(), operation.amount().minor()},
+                                    operation.closed(),
+                                    operation.key_hash(),
+                                    operation.intent_id()};
   }
   return absl::OkStatus();
 }

@@ -15,12 +15,14 @@ namespace bookstore::cli::reconcile {
 struct UnmatchedApprovals {
   int64_t count = 0;
   std::string until;  // time of the newest one, so that later approvals cannot hide a missing one
+  bool unlisted_subtracted = false;
 };
 
 // Counts all approved operations. Call it before reading the provider.
 absl::StatusOr<UnmatchedApprovals> count_approvals(postgres::Pool& pool, base::Deadline deadline);
 
-// Subtracts the operations of `page` from `unmatched`.
+// Subtracts the operations of `page` from `unmatched`. The first call also subtracts those that no
+// page has, because they are too old or belong to another provider.
 absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
                              UnmatchedApprovals& unmatched, base::Deadline deadline);
 

@@ -164,6 +164,42 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} has been down for five minutes."
           description: "Automatic restarts have not recovered the process. Read its log with `bookstore logs`, `kubectl logs`, `docker compose logs` or `journalctl`."
+      - alert: AwaitedPaymentsBacklog
+        expr: >-
+          max(bookstore_payment_poll_overdue_seconds) > 120
+          or sum(rate(bookstore_awaited_payments_expired_early_total[2m])) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Payments are read late, or too many orders await their payment."
+          description: "Check the payment service and its provider, and list the orders with `bookstore orders list awaiting_payment`."
+      - alert: StripeRequestsFailing
+        expr: >-
+          sum by (operation) (rate(bookstore_payment_stripe_requests_total{result!~"ok|declined"}[5m])) > 0
+          unless sum by (operation) (rate(bookstore_payment_stripe_requests_total{result=~"ok|declined"}[5m])) > 0
+        for: 10m
+        labels: {severity: page}
+        annotations:
+          summary: "Every {{ $labels.operation }} request to Stripe fails."
+          description: "`bookstore status` shows whether Stripe is unreachable or rejects the key."
+      - alert: HoldNotReleased
+        expr: max(bookstore_payment_oldest_unreleased_seconds) > 600
+        labels: {severity: ticket}
+        annotations:
+          summary: "The payment of an unsold order has been open for more than ten minutes."
+          description: "A shopper's money may still be held. See the readiness check `holds` of the payment service."
+      - alert: CapturedOutsideShop
+        expr: max(bookstore_payment_foreign_captures) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} payments were captured in the provider's dashboard."
+          description: "Refund each in full there. The readiness check `holds` of the payment service names an order."
+      - alert: ProviderDiffers
+        expr: max(bookstore_payment_provider_differences) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "{{ $value }} payments differ between Stripe and the shop."
+          description: "`bookstore audit` lists them."
       - alert: OrdersNeedAttention
         expr: max(bookstore_executor_orders{state="needs_attention"}) > 0
         for: 10m
@@ -178,6 +214,13 @@ groups:
         annotations:
           summary: "The failure policy file is invalid."
           description: "The last valid policy remains active, but the next start may fail. The process's `/readyz` shows the file and the location of the error."
+      - alert: ShopSettingsInvalid
+        expr: max(bookstore_shop_settings_invalid) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The shop settings or a legal page are invalid."
+          description: "The last valid settings remain active, but no orchestrator can start. An orchestrator's `/readyz` shows the file, line and field."
       - alert: BreakerOverrideActive
         expr: max(bookstore_breakers_forced) > 0
         for: 1h

@@ -28,6 +28,10 @@ tests:
       - {series: 'bookstore_executor_states_differing', values: '1x60'}
       - {series: 'bookstore_executor_orders{state="needs_attention"}', values: '2x60'}
       - {series: 'bookstore_failure_policy_invalid', values: '1x60'}
+      - {series: 'bookstore_shop_settings_invalid', values: '1x60'}
+      - {series: 'bookstore_payment_oldest_unreleased_seconds', values: '0+15x60'}
+      - {series: 'bookstore_payment_foreign_captures', values: '1x60'}
+      - {series: 'bookstore_payment_provider_differences', values: '1x60'}
     promql_expr_test:
       - expr: count by (alertname) (ALERTS{alertstate="firing"})
         eval_time: 14m
@@ -37,9 +41,31 @@ tests:
           - {labels: '{alertname="ExecutorNoLeader"}', value: 1}
           - {labels: '{alertname="OrderExecutionPaused"}', value: 1}
           - {labels: '{alertname="ExecutorStateMismatch"}', value: 1}
+          - {labels: '{alertname="HoldNotReleased"}', value: 1}
+          - {labels: '{alertname="CapturedOutsideShop"}', value: 1}
+          - {labels: '{alertname="ProviderDiffers"}', value: 1}
           - {labels: '{alertname="ProcessDown"}', value: 1}
           - {labels: '{alertname="OrdersNeedAttention"}', value: 1}
           - {labels: '{alertname="FailurePolicyInvalid"}', value: 1}
+          - {labels: '{alertname="ShopSettingsInvalid"}', value: 1}
+  - name: overdue payment polls and early expiries each fire the backlog alert
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_payment_poll_overdue_seconds', values: '10x9 200x9 0x20'}
+      - {series: 'bookstore_awaited_payments_expired_early_total', values: '0x29 5+5x10'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="AwaitedPaymentsBacklog"}) or vector(0)', eval_time: 9m, exp_samples: [{labels: '{}', value: 0}]}
+      - {expr: 'count(ALERTS{alertname="AwaitedPaymentsBacklog",alertstate="firing"})', eval_time: 18m, exp_samples: [{labels: '{}', value: 1}]}
+      - {expr: 'count(ALERTS{alertname="AwaitedPaymentsBacklog",alertstate="firing"})', eval_time: 38m, exp_samples: [{labels: '{}', value: 1}]}
+  - name: an operation of Stripe fires only while none of its requests succeeds
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_payment_stripe_requests_total{operation="capture",result="forbidden"}', values: '0+1x40'}
+      - {series: 'bookstore_payment_stripe_requests_total{operation="capture",result="ok"}', values: '0+1x19 19x20'}
+      - {series: 'bookstore_payment_stripe_requests_total{operation="read",result="ok"}', values: '0+1x40'}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertname="StripeRequestsFailing"}) or vector(0)', eval_time: 19m, exp_samples: [{labels: '{}', value: 0}]}
+      - {expr: 'count(ALERTS{alertname="StripeRequestsFailing",alertstate="firing"})', eval_time: 38m, exp_samples: [{labels: '{}', value: 1}]}
   - name: a breaker override fires only after one continuous hour
     interval: 1m
     input_series:

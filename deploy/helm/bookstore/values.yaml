@@ -108,6 +108,23 @@ shopName: ""  # Shown in the pages. The default is "Bookstore".
 # The shop's address for browsers, such as https://example.com/shop. The default is the root of ingress.host.
 publicUrl: ""
 
+# A ConfigMap with shop.toml and the legal pages (docs/selling.md). A change of its contents needs no restart. The
+# default is the example, which Stripe's live mode refuses.
+shopSettingsConfigMap: ""
+
+paymentTimeoutSeconds: 1800  # Time for a shopper to complete a payment, such as a 3-D Secure challenge.
+
+# Without Stripe, the sandbox approves test cards and moves no money.
+stripe:
+  enabled: false
+  publishableKey: ""  # pk_test_... or pk_live_...
+  # A Secret with the keys secret.key, which only payment mounts, and webhook.secret, which only the orchestrator mounts.
+  secretName: ""
+  webhook: true       # False if the Secret has no webhook.secret.
+  shopId: bookstore   # Must differ between shops that share a Stripe account.
+  # The limit of all payment pods together. 0 selects 20 in test mode and 80 in live mode.
+  requestsPerSecond: 0
+
 ingress:
   enabled: false
   host: ""
@@ -123,6 +140,9 @@ networkPolicy:
   enabled: true
   # NetworkPolicy peers that may connect to the shop. An empty list admits everyone.
   shopFrom: []
+  # Peers that payment may reach on port 443, such as Stripe's published addresses. If set, payment's other outgoing
+  # connections are limited to the ports of DNS, the database and the trace collector. An empty list limits nothing.
+  stripeTo: []
   # Peers that may read the metrics. An empty list admits no peer.
   metricsFrom:
     - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: monitoring}}

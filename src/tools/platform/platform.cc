@@ -19,6 +19,7 @@
 #include "platform/certificates.h"
 #include "platform/cluster_startup.h"
 #include "platform/config/config_file.h"
+#include "platform/config/selling_options.h"
 #include "platform/fault_injection/proxy_wiring.h"
 #include "platform/isolation/ownership.h"
 #include "platform/os/ports.h"
@@ -115,6 +116,8 @@ absl::Status Platform::start() {
     return last.status();
   // Validate first, so that a rejected start does not leave a new state folder behind.
   BOOKSTORE_RETURN_IF_ERROR(check_policy());
+  BOOKSTORE_ASSIGN_OR_RETURN(payments_summary_,
+                             check_selling_options(options_.settings, clock_.wall_ms()));
   BOOKSTORE_RETURN_IF_ERROR(check_service_settings(options_));
   if (!std::filesystem::exists(state_.path())) BOOKSTORE_RETURN_IF_ERROR(check_http_ports());
   BOOKSTORE_RETURN_IF_ERROR(lock_state_folder());
@@ -330,6 +333,7 @@ absl::Status Platform::start_services() {
       add_service_settings(options_.settings, service.name.substr(0, service.name.find('-')),
                            spec.child);
       add_policy_options(service, spec.child.argv);
+      add_selling_options(options_.settings, service.binary, spec.child.argv);
       if (options_.fault_injection)
         BOOKSTORE_RETURN_IF_ERROR(enable_fault_injection(service, spec.child));
       if (!std::filesystem::exists(spec.child.argv[0]))
@@ -525,6 +529,7 @@ void Platform::print_summary() {
                         {endpoints_.grpc_target(service.name) + "  metrics http://" +
                          endpoints_.metrics_address(service.name) + "/metrics"}});
   if (postgres_.has_value()) rows.push_back({{"PostgreSQL"}, {endpoints_.database}});
+  rows.push_back({{"payments"}, {payments_summary_}});
   rows.push_back({{"state"}, {state_.path().string()}});
   rows.push_back({{"configuration"}, {state_.config_file().string()}});
   console_.table({"component", "address"}, rows);

@@ -92,6 +92,7 @@ class Platform {
   Endpoints endpoints_;
   int target_executors_ = 1;
   bool multilingual_in_use_ = false;  // as the suggestions service reported at start-up
+  std::string payments_summary_;      // the provider and the seller
   ClusterAssessment cluster_;         // as of start-up
   std::optional<EmbeddedPostgres> postgres_;
   // detects a former primary; external database only

@@ -58,6 +58,10 @@ BOOKSTORE_FAILURE_POLICY: /etc/bookstore/failure_policy.json
 {{- end }}
 {{- end }}
 
+{{- if and $values.stripe.enabled (has $component (list "orchestrator" "payment")) }}
+BOOKSTORE_PAYMENT_PROVIDER: stripe
+{{- end }}
+
 {{- if eq $component "orchestrator" }}
 BOOKSTORE_VERIFICATION: dns:///{{ $release }}-verification:7101
 BOOKSTORE_FRAUD: dns:///{{ $release }}-fraud:7102
@@ -74,6 +78,24 @@ BOOKSTORE_PUBLIC_URL: {{ quote . }}
 {{- with $values.trustedProxies }}
 BOOKSTORE_TRUSTED_PROXIES: {{ join "," . | quote }}
 {{- end }}
+{{- if $values.shopSettingsConfigMap }}
+BOOKSTORE_SHOP_SETTINGS: /etc/bookstore-shop/shop.toml
+{{- end }}
+BOOKSTORE_PAYMENT_TIMEOUT_SECONDS: {{ int $values.paymentTimeoutSeconds }}
+{{- if $values.stripe.enabled }}
+BOOKSTORE_STRIPE_PUBLISHABLE_KEY: {{ quote $values.stripe.publishableKey }}
+{{- if $values.stripe.webhook }}
+BOOKSTORE_STRIPE_WEBHOOK_SECRET_FILE: /run/secrets/stripe/webhook.secret
+{{- end }}
+{{- end }}
+
+{{- else if and (eq $component "payment") $values.stripe.enabled }}
+{{- $own := $values.payment }}
+{{- $pods := max 1 ($own.autoscaling.enabled | ternary $own.autoscaling.maxReplicas $own.replicas) }}
+{{- $rate := $values.stripe.requestsPerSecond | default (hasPrefix "pk_live_" $values.stripe.publishableKey | ternary 80 20) }}
+BOOKSTORE_STRIPE_SECRET_KEY_FILE: /run/secrets/stripe/secret.key
+BOOKSTORE_STRIPE_SHOP_ID: {{ quote $values.stripe.shopId }}
+BOOKSTORE_STRIPE_REQUESTS_PER_SECOND: {{ max 1 (div $rate $pods) }}
 
 {{- else if eq $component "fraud" }}
 BOOKSTORE_KEY_FILE: {{ $secrets }}/fraud.key

@@ -131,6 +131,15 @@ database-ca:
           (and $values.fraudRules (eq .component "fraud")) }}
 files: {path: /etc/bookstore, configMap: {name: {{ .root.Release.Name }}-files}}
 {{- end }}
+{{- if and $values.shopSettingsConfigMap (eq .component "orchestrator") }}
+shop: {path: /etc/bookstore-shop, configMap: {name: {{ quote $values.shopSettingsConfigMap }}}}
+{{- end }}
+{{- $stripeKeys := dict "payment" "secret.key" "orchestrator" ($values.stripe.webhook | ternary "webhook.secret" "") }}
+{{- with and $values.stripe.enabled (get $stripeKeys .component) }}
+stripe:
+  path: /run/secrets/stripe
+  secret: {secretName: {{ quote $values.stripe.secretName }}, defaultMode: 0440, items: [{key: {{ . }}, path: {{ . }}}]}
+{{- end }}
 {{- if eq .component "postgres" }}
 # Parallel index builds need more than a container's default of 64 MiB.
 shared-memory: {path: /dev/shm, emptyDir: {medium: Memory, sizeLimit: 512Mi}}

@@ -41,4 +41,24 @@ spec:
       from: {{ toJson $policy.metricsFrom }}
     {{- end }}
 {{- end }}
+{{- with $policy.stripeTo }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata: {{- include "bookstore.metadata" (list $ "payment-egress") | nindent 2 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "bookstore.selector" (list $ "payment") | nindent 6 }}
+  policyTypes: [Egress]
+  egress:
+    - {ports: [{port: 443}], to: {{ toJson . }}}
+    - ports:
+        - {port: 53, protocol: UDP}
+        - {port: 53}
+        - {port: {{ $.Values.postgres.enabled | ternary 5432 $.Values.database.port }}}
+        {{- with $.Values.tracing.endpoint }}
+        {{- $port := regexFind ":[0-9]+$" (urlParse .).host | trimPrefix ":" }}
+        - {port: {{ $port | default (hasPrefix "https" . | ternary 443 80) }}}
+        {{- end }}
+{{- end }}
 {{- end }}

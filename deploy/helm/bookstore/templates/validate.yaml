@@ -27,6 +27,20 @@
     {{- fail "The Ingress would carry cards without TLS: set ingress.tlsSecret, or ingress.tlsElsewhere=true." }}
   {{- end }}
 {{- end }}
+{{- /* These are not patterns in the schema, whose errors would print a secret key that was entered by mistake. */}}
+{{- if $values.stripe.enabled }}
+  {{- if not (regexMatch "^pk_(test|live)_\\w+$" $values.stripe.publishableKey) }}
+    {{- fail "stripe.publishableKey must start with pk_test_ or pk_live_: the secret key belongs in a Secret." }}
+  {{- end }}
+  {{- if not (regexMatch "^[-.a-z0-9]+$" $values.stripe.secretName) }}
+    {{- fail "stripe.enabled needs stripe.secretName: create a Secret with secret.key and webhook.secret, and name it." }}
+  {{- end }}
+  {{- if and (hasPrefix "pk_live_" $values.stripe.publishableKey) (not $values.shopSettingsConfigMap) }}
+    {{- fail "Stripe's live mode does not start on the example settings: set shopSettingsConfigMap." }}
+  {{- end }}
+{{- else if or $values.stripe.publishableKey $values.stripe.secretName }}
+  {{- fail "Stripe's keys have no effect on the sandbox, which charges no card: set stripe.enabled=true or remove them." }}
+{{- end }}
 {{- range $name := list "failurePolicy" "fraudRules" }}
   {{- if and (get $values $name) (hasKey (get $values $name | fromJson) "Error") }}
     {{- fail (printf "%s is not a JSON object: pass the file with --set-file." $name) }}

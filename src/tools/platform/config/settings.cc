@@ -14,6 +14,7 @@
 #include "http/public_url.h"
 #include "platform/options.h"
 #include "platform/service_specs.h"
+#include "shop/payment_provider.h"
 
 namespace bookstore::platform {
 namespace {
@@ -38,6 +39,17 @@ std::string set_folder(const std::string& value, std::filesystem::path& field) {
   field = value;
   std::error_code ignored;
   return std::filesystem::is_directory(field, ignored) ? "" : value + " is not a folder";
+}
+
+// For an option that selling_options.h reads from `settings`. A key that was passed in place of a
+// file name must not be stored or printed.
+std::string check_no_secret(const std::string& value, PlatformOptions&) {
+  const std::string name = std::filesystem::path(value).filename();
+  const bool is_key = shop::provider_of_stripe_key(name).has_value() || name.starts_with("whsec_");
+  return is_key && name.size() > 20 && name.find('.') == std::string::npos
+             ? "the value looks like a key; write it to a file with mode 600 and pass the file's "
+               "name"
+             : "";
 }
 
 constexpr LastingOption kLastingOptions[] = {
@@ -66,6 +78,45 @@ constexpr LastingOption kLastingOptions[] = {
        if (url.ok()) options.public_url = url->text();
        return base::str(url.status().message());
      }},
+    {"shop-settings", Kind::kPath, "FILE",
+     "file with the seller, delivery prices and tax rates, beside the legal pages; reloaded when "
+     "it "
+     "changes; see './bookstore settings --help' (default: the example)",
+     check_no_secret},
+    {"payment-provider", Kind::kText, "sandbox|stripe",
+     "who takes card payments; the sandbox charges no card (default: sandbox)",
+     [](const auto& value, auto&) -> std::string {
+       return value == "sandbox" || value == "stripe" ? "" : "must be sandbox or stripe";
+     }},
+    {"payment-timeout-seconds", Kind::kInteger, "N",
+     "time for a shopper to complete a payment, such as a 3-D Secure challenge (default: 1800)",
+     [](const auto& value, auto&) {
+       int seconds = 0;
+       return set_integer(value, 3'600, seconds);
+     }},
+    {"stripe-publishable-key", Kind::kText, "KEY",
+     "Stripe's publishable key; pk_live_ takes real money, pk_test_ does not",
+     [](const auto& value, auto&) -> std::string {
+       if (value.starts_with("pk_") && shop::provider_of_stripe_key(value)) return "";
+       return "must start with pk_test_ or pk_live_; never pass the secret key here";
+     }},
+    {"stripe-secret-key-file", Kind::kPath, "FILE",
+     "file with Stripe's secret key, which only the payment service gets; read at the start",
+     check_no_secret},
+    {"stripe-webhook-secret-file", Kind::kPath, "FILE",
+     "file with the signing secret of the webhook /v1/webhooks/stripe; read at the start",
+     check_no_secret},
+    {"stripe-shop-id", Kind::kText, "NAME",
+     "marks this shop's payments in a Stripe account that several shops share (default: bookstore)",
+     check_no_secret},
+    {"stripe-requests-per-second", Kind::kInteger, "N",
+     "limit of calls to Stripe (default: 20 in test mode, 80 in live mode)",
+     [](const auto& value, auto&) {
+       int rate = 0;
+       return set_integer(value, 10'000, rate);
+     }},
+    {"stripe-api-url", Kind::kText, "URL",
+     "address of a test double of Stripe's API (default: Stripe)", check_no_secret},
     {"orchestrators", Kind::kInteger, "N", "number of HTTP API instances (default: 1)",
      [](const auto& value, auto& options) {
        return set_integer(value, kOrchestratorsMax, options.orchestrators);
@@ -174,7 +225,8 @@ std::string service_option_error(const std::string& name) {
   }
   if (option.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
     return "an option's name consists of lower-case letters, digits and hyphens";
-  if (kReservedServiceOptions.find(" " + option + " ") != std::string_view::npos)
+  if (kReservedServiceOptions.find(" " + option + " ") != std::string_view::npos ||
+      find_lasting_option(option) != nullptr)
     return "'up' sets this option of the service itself; see './bookstore up --help'";
   return "";
 }

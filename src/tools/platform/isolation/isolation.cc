@@ -29,6 +29,10 @@ constexpr std::string_view kInheritedVariables[] = {
     "BOOKSTORE_", "PG",    "HOME=",  "GRPC_", "SSL_CERT_", "OPENSSL_", "MALLOC_CONF=", "LD_",
     "ASAN_",      "LSAN_", "UBSAN_", "TSAN_", "GCOV_",     "TZ=",      "OTEL_"};
 
+// libcurl's proxy for Stripe. Only payment inherits it, because its URL can contain a password.
+constexpr std::string_view kProxyVariables[] = {"https_proxy", "HTTPS_PROXY", "no_proxy",
+                                                "NO_PROXY"};
+
 // Options that describe a single process, and variables of the command-line tools.
 constexpr std::string_view kWithheldVariables[] = {
     "BOOKSTORE_LISTEN",     "BOOKSTORE_METRICS_LISTEN", "BOOKSTORE_CONFIG",  "BOOKSTORE_CLOCK_HOST",
@@ -57,15 +61,33 @@ void restrict_environment(const ServiceInstance& service, const Endpoints& endpo
   for (char** entry = environ; *entry != nullptr; ++entry) {
     const std::string_view text = *entry, name = text.substr(0, text.find('='));
     if (std::ranges::count(kWithheldVariables, name) > 0) continue;
+    // `up` has validated its own options of these names, and gives each secret to one service.
+    if (name.starts_with("BOOKSTORE_STRIPE_") || name == "BOOKSTORE_PAYMENT_PROVIDER" ||
+        name == "BOOKSTORE_SHOP_SETTINGS")
+      continue;
     const bool is_owner_password =
         name == "PGPASSWORD" || name == "BOOKSTORE_DATABASE_PASSWORD_FILE";
     if (is_owner_password && !endpoints.service_databases.empty()) continue;
     if (name == "BOOKSTORE_SANDBOX_DATABASE" && service.binary != "payment") continue;
-    if (find_variable(child, name) == nullptr &&
+    const bool is_inherited =
+        (service.binary == "payment" && std::ranges::count(kProxyVariables, name) > 0) ||
         std::ranges::any_of(kInheritedVariables,
-                            [&](auto start) { return text.starts_with(start); }))
-      child.environment.emplace_back(text);
+                            [&](auto start) { return text.starts_with(start); });
+    if (is_inherited && find_variable(child, name) == nullptr) child.environment.emplace_back(text);
   }
+}
+
+// Replaces the owner's secret files with copies in the service's own `folder`. The originals may be
+// anywhere, so their owner and mode are left unchanged.
+absl::Status copy_stripe_secrets(const fs::path& folder, SubprocessSpec& child) {
+  for (const std::string name : {"stripe-secret-key-file", "stripe-webhook-secret-file"}) {
+    std::string* const path = find_option(child, "--" + name);
+    if (path == nullptr) continue;
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string secret, base::read_file(*path));
+    *path = folder / name;
+    BOOKSTORE_RETURN_IF_ERROR(base::write_file(*path, secret, {.mode = 0600, .durable = false}));
+  }
+  return absl::OkStatus();
 }
 
 // Returns an error unless the calling thread can read `path` and, for a folder, the files in it.
@@ -171,6 +193,7 @@ absl::Status Isolation::confine(const ServiceInstance& service, const Endpoints&
   const fs::path folder = folder_of(service, endpoints);
   if (mkdir(folder.c_str(), 0700) != 0 || chmod(folder.c_str(), 0711) != 0)
     return base::file_error("cannot create", folder);
+  BOOKSTORE_RETURN_IF_ERROR(copy_stripe_secrets(folder, spec.child));
   restrict_environment(service, endpoints, spec.child);
   spec.child.directory = state_.path();
   spec.child.confined = true;
@@ -211,7 +234,8 @@ absl::Status Isolation::run_as_own_user(const ServiceInstance& service, const En
   }
   for (std::string* path :
        {&child.argv[0], find_option(child, "--pages"), find_option(child, "--failure-policy"),
-        find_option(child, "--previous-model"), find_option(child, "--multilingual-model")}) {
+        find_option(child, "--shop-settings"), find_option(child, "--previous-model"),
+        find_option(child, "--multilingual-model")}) {
     if (path != nullptr)
       BOOKSTORE_RETURN_IF_ERROR(make_reachable(user, *path, child.inherited_descriptors));
   }

@@ -1,0 +1,22 @@
+#pragma once
+
+#include <string>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "base/clock.h"
+#include "platform/config/settings.h"
+
+// The options of `up` for the shop settings and the payment provider, which go to the orchestrators
+// and to payment. No error quotes a key.
+namespace bookstore::platform {
+
+// Validates the options together, and the files that they name, before any service starts. Returns
+// a line that describes the provider and the settings, or InvalidArgument.
+absl::StatusOr<std::string> check_selling_options(const Settings& settings, base::WallMs now_ms);
+
+// Adds the options of the service `binary` to its arguments.
+void add_selling_options(const Settings& settings, const std::string& binary,
+                         std::vector<std::string>& argv);
+
+}  // namespace bookstore::platform

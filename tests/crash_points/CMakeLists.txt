@@ -7,7 +7,7 @@ target_link_libraries(crash_point_cases PUBLIC base)
 bookstore_test(NAME crash_point_table_test LABELS fast pure DEPS crash_point_cases
   SRCS table_test.cc)
 if(BOOKSTORE_CRASH_POINTS)
-  bookstore_test(NAME crash_points_test LABELS crash-points database SERIAL TIMEOUT 1800
+  bookstore_test(NAME crash_points_test LABELS crash-points database SERIAL TIMEOUT 3600
     DEPS crash_point_cases integration_harness
-    SRCS crash_points_test.cc crash_platform.cc operator.cc checkout_client.cc)
+    SRCS crash_points_test.cc crash_platform.cc operator.cc checkout_client.cc scenario_spec.cc)
 endif()

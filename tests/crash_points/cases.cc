@@ -24,9 +24,9 @@ struct WriteCoverage {
   std::vector<CrashPoint> prerequisites = {};
 };
 
-std::vector<WriteCoverage> write_coverage() {
-  // The last two scenarios differ from the others only in their use of the idempotency key.
-  const std::vector<Scenario> all(kScenarios.begin(), kScenarios.end() - 2);
+std::vector<WriteCoverage> raw_card_coverage() {
+  // kCorrected and kSuperseded differ from the others only in their use of the idempotency key.
+  const std::vector<Scenario> all = scenarios(kCompleted, kNoLeader);
   const std::vector<Scenario> captured = {kCompleted, kApproved};
   const std::vector<Scenario> authorised = {kCompleted, kApproved, kDeclined, kCaptureDeclined};
   const std::vector<Scenario> executed = {kCompleted, kDeclined, kOutOfStock,
@@ -81,6 +81,54 @@ std::vector<WriteCoverage> write_coverage() {
   };
 }
 
+// Scenarios that are equal up to a write and recover from it in the same way are represented by one
+// of them.
+std::vector<WriteCoverage> payment_method_coverage() {
+  const std::vector<Scenario> claimed = {kMethodCompleted, kMethodVoucher};
+  const std::vector<Scenario> confirmed = {kMethodCompleted, kMethodDeclined, kChallengePassed};
+  const std::vector<Scenario> executed = {kMethodCompleted, kMethodOutOfStock};
+  const std::vector<Scenario> captured = {kMethodCompleted, kMethodCaptureDeclined};
+  const std::vector<Scenario> swept = {kMethodDeclined,  kMethodRejected,     kMethodOutOfStock,
+                                       kChallengeFailed, kChallengeAbandoned, kChallengeCanceled};
+  return {
+      {DurableWrite::kClaim, claimed},
+      {DurableWrite::kRetake, claimed, {{DurableWrite::kClaim, CrashSide::kAfter}}},
+      {DurableWrite::kVault, claimed},
+      {DurableWrite::kVaultSweep, {kMethodDeclined}},
+      {DurableWrite::kOutcome, {kMethodCompleted, kMethodVoucher, kMethodApproved}},
+      {DurableWrite::kPaymentLease, {kChallengePassed, kChallengeAbandoned}},
+      {DurableWrite::kAuthoriseIntent, confirmed},
+      {DurableWrite::kCreatePaymentIntent, confirmed},
+      {DurableWrite::kPaymentIntentId, confirmed},
+      {DurableWrite::kConfirm, confirmed},
+      {DurableWrite::kPaymentDue, {kChallengePassed, kChallengeFailed}},
+      {DurableWrite::kAuthorised, {kMethodCompleted, kChallengePassed}},
+      {DurableWrite::kPaymentOutcome, scenarios(kMethodCompleted, kChallengeCanceled)},
+      {DurableWrite::kReview, {kMethodApproved, kMethodRejected}},
+      {DurableWrite::kSubmit, {kMethodCompleted, kMethodApproved}},
+      {DurableWrite::kSubmitEntry, executed},
+      {DurableWrite::kAccept, {kMethodCompleted}},
+      {DurableWrite::kBeginEntry, executed},
+      {DurableWrite::kHold, executed},
+      {DurableWrite::kDecideEntry, executed},
+      {DurableWrite::kCaptureIntent, captured},
+      {DurableWrite::kCapture, captured},
+      {DurableWrite::kCaptured, captured},
+      {DurableWrite::kConsume, {kMethodCompleted}},
+      {DurableWrite::kNeedsAttentionEntry, {kMethodCaptureDeclined}},
+      {DurableWrite::kResumeEntry, {kMethodCaptureDeclined}},
+      {DurableWrite::kFailEntry, {kMethodCaptureDeclined}},
+      {DurableWrite::kVoidIntent, {kMethodCaptureDeclined}},
+      {DurableWrite::kRelease, {kMethodCaptureDeclined}},
+      {DurableWrite::kFinishEntry, executed},
+      {DurableWrite::kProjection, executed},
+      {DurableWrite::kRetireEntry, executed},
+      {DurableWrite::kSweepIntent, swept},
+      {DurableWrite::kCancel, swept},
+      {DurableWrite::kVoided, swept},
+  };
+}
+
 std::string environment(const char* name) {
   const char* value = std::getenv(name);
   return value == nullptr ? "" : value;
@@ -99,6 +147,13 @@ bool is_listed(const Case& test_case, std::string_view list) {
 }
 
 }  // namespace
+
+std::vector<Scenario> scenarios(Scenario first, Scenario last) {
+  std::vector<Scenario> range;
+  for (int number = static_cast<int>(first); number <= static_cast<int>(last); ++number)
+    range.push_back(static_cast<Scenario>(number));
+  return range;
+}
 
 std::string_view name_of(Scenario scenario) {
   switch (scenario) {
@@ -124,6 +179,28 @@ std::string_view name_of(Scenario scenario) {
       return "corrected";
     case kSuperseded:
       return "superseded";
+    case kMethodCompleted:
+      return "method_completed";
+    case kMethodVoucher:
+      return "method_voucher";
+    case kMethodDeclined:
+      return "method_declined";
+    case kMethodApproved:
+      return "method_approved";
+    case kMethodRejected:
+      return "method_rejected";
+    case kMethodOutOfStock:
+      return "method_refused_stock";
+    case kMethodCaptureDeclined:
+      return "method_given_up";
+    case kChallengePassed:
+      return "challenge_passed";
+    case kChallengeFailed:
+      return "challenge_failed";
+    case kChallengeAbandoned:
+      return "challenge_abandoned";
+    case kChallengeCanceled:
+      return "challenge_canceled";
   }
   return "";
 }
@@ -140,7 +217,9 @@ std::string Case::plan() const {
 
 std::vector<Case> all_cases() {
   std::vector<Case> cases;
-  for (const WriteCoverage& coverage : write_coverage()) {
+  std::vector<WriteCoverage> writes = raw_card_coverage();
+  std::ranges::copy(payment_method_coverage(), std::back_inserter(writes));
+  for (const WriteCoverage& coverage : writes) {
     for (const CrashSide side : {CrashSide::kBefore, CrashSide::kAfter}) {
       for (const Scenario scenario : coverage.scenarios)
         cases.push_back({{coverage.write, side}, scenario, coverage.prerequisites});

@@ -1,6 +1,5 @@
 #pragma once
 
-#include <array>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -26,13 +25,23 @@ enum class Scenario {
   kNoLeader,    // The executor is down at first; a retry with the same key: completed.
   kCorrected,   // The card is declined; another card with the same key: completed.
   kSuperseded,  // The orchestrator crashes; a different body with the same key: completed.
+
+  // The remaining scenarios pay with a payment method instead of a raw card.
+  kMethodCompleted,        // Authorised at once: completed.
+  kMethodVoucher,          // The same, with the only use of a voucher.
+  kMethodDeclined,         // The provider declines the authorisation: rejected.
+  kMethodApproved,         // Authorised, held for review, then approved: completed.
+  kMethodRejected,         // Authorised, held for review, then declined: rejected.
+  kMethodOutOfStock,       // Authorised, but the book sells out: failed.
+  kMethodCaptureDeclined,  // As kCaptureDeclined: failed.
+  kChallengePassed,        // The shopper passes the challenge: completed.
+  kChallengeFailed,        // The shopper fails the challenge: rejected.
+  kChallengeAbandoned,     // The challenge is still open at `pay_until`: rejected.
+  kChallengeCanceled,      // The shopper cancels during the challenge: rejected.
 };
-inline constexpr std::array kScenarios = {Scenario::kCompleted,  Scenario::kDeclined,
-                                          Scenario::kOutOfStock, Scenario::kCardDeclinedAtTokenise,
-                                          Scenario::kApproved,   Scenario::kRejected,
-                                          Scenario::kAborted,    Scenario::kCaptureDeclined,
-                                          Scenario::kNoLeader,   Scenario::kCorrected,
-                                          Scenario::kSuperseded};
+// Returns the scenarios from `first` to `last`, inclusive.
+std::vector<Scenario> scenarios(Scenario first = Scenario::kCompleted,
+                                Scenario last = Scenario::kChallengeCanceled);
 std::string_view name_of(Scenario scenario);
 // One crash point in one scenario.
 struct Case {
@@ -51,7 +60,7 @@ constexpr bool is_clean_up_write(base::DurableWrite write) {
   return write == kCleanUpClaim || write == kFinalClock || write == kCleanedUp;
 }
 
-// Returns all cases, in the order of base::kDurableWrites.
+// Returns all cases, first those with a raw card.
 std::vector<Case> all_cases();
 
 // Returns the cases that the environment selects. BOOKSTORE_CRASH_ONLY is a comma-separated list of

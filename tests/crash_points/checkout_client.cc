@@ -44,6 +44,15 @@ absl::StatusOr<http::Response> CheckoutClient::buy(
   return absl::DeadlineExceededError("no final response before the deadline; errors: " + received);
 }
 
+std::string CheckoutClient::post(const std::string& order_id, const std::string& action,
+                                 std::string body) {
+  const auto response =
+      shop_.request("POST", "/v1/orders/" + order_id + "/" + action, std::move(body), order_id);
+  if (!response.ok() || response->status != 200) return "";
+  const auto parsed = json::parse(response->body);
+  return parsed.ok() ? cli::text_at(*parsed, "/status") : "";
+}
+
 absl::StatusOr<std::string> CheckoutClient::wait_for_end(
     const std::string& order_id, base::Deadline deadline,
     const std::function<void(const std::string&)>& on_retry) {

@@ -32,6 +32,9 @@ class CheckoutClient {
   // Calls `on_retry` with the state after every earlier poll. Returns DeadlineExceeded on timeout.
   absl::StatusOr<std::string> wait_for_end(const std::string& order_id, base::Deadline deadline,
                                            const std::function<void(const std::string&)>& on_retry);
+  // Posts `body` to /v1/orders/ID/`action` with the customer's token. Returns the `status` of a 200
+  // response, and otherwise "".
+  std::string post(const std::string& order_id, const std::string& action, std::string body = "");
 
  private:
   const base::Clock& clock_;

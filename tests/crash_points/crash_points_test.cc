@@ -15,6 +15,7 @@
 #include "json/json.h"
 #include "operator.h"
 #include "result_table.h"
+#include "scenario_spec.h"
 
 namespace bookstore::crash_points {
 namespace {
@@ -26,19 +27,11 @@ constexpr base::DurationMs kQueryTimeoutMs = 10'000;
 constexpr base::DurationMs kCrashTimeoutMs = 30'000;
 constexpr base::DurationMs kSweepTimeoutMs = 30'000;
 
-// Sandbox cards that are declined at authorisation and at tokenisation, respectively.
-constexpr char kDeclinedCard[] = "4000000000000002";
-constexpr char kWrongCvcCard[] = "4000000000000127";
-// Sandbox card whose authorisation succeeds and whose capture is declined.
-constexpr char kNoCaptureCard[] = "4000009910000002";
-// Without a fraud score, an order above 50.00 goes to manual review.
-constexpr int kReviewCopies = 6;
-
 // Expires the leases on the shopper's orders, so that recovery from an orchestrator crash starts
 // immediately.
 constexpr Statement kExpireLeases{
     "UPDATE orders.orders SET lease_until = now() - interval '1 millisecond' "
-    "WHERE customer_email = $1 AND state IN ('received', 'submitting')"};
+    "WHERE customer_email = $1 AND state IN ('received', 'awaiting_payment', 'submitting')"};
 // Selects the shopper's orders and whether the idempotency key refers to each.
 constexpr Statement kOrders{
     "SELECT o.order_id, o.state, o.state IN ('rejected', 'failed') AS bought_nothing, "
@@ -46,44 +39,37 @@ constexpr Statement kOrders{
     "FROM orders.orders o LEFT JOIN orders.idempotency_key k USING (order_id) "
     "WHERE customer_email = $1 ORDER BY o.order_id"};
 
+// Ends the sweeper's back-off, for the same reason.
+constexpr Statement kExpireSweepBackoff{
+    "UPDATE payment.participant SET sweep_after = NULL WHERE order_id = $1 AND sweep_after > "
+    "now()"};
+constexpr Statement kExpirePayment{
+    "UPDATE orders.orders SET pay_until = now(), payment_due_at = now() WHERE order_id = $1"};
+constexpr Statement kAddVoucher{
+    "INSERT INTO orders.voucher (code, currency, amount_minor, uses_max) VALUES ($1, 'EUR', $2, "
+    "1)"};
+// Sums up the provider's own records of the shopper's orders. An intent that is not canceled has an
+// authorisation that is open or approved.
+constexpr Statement kProviderTotals{
+    "SELECT count(*) FILTER (WHERE kind = 'authorise') AS not_canceled, "
+    "count(*) FILTER (WHERE kind = 'capture') AS captures, "
+    "coalesce(sum(amount_minor) FILTER (WHERE kind = 'capture'), 0)::bigint AS captured_minor "
+    "FROM sandbox.published_ledger l JOIN orders.orders o ON starts_with(l.key, o.order_id || ':') "
+    "WHERE customer_email = $1 AND l.outcome IN ('open', 'approved')"};
+
 // Sets the stock of a book, as a recount does.
 constexpr Statement kSetStock{
     "SELECT FROM inventory.import_stock(ARRAY[$1::text], ARRAY[$2::bigint], recount => true)"};
 
-// The checkout request of a scenario and its expected result.
-struct ScenarioSpec {
-  integration::TestBook book = integration::kPlenty;
-  int copies = 1;
-  std::string card;  // Empty selects a valid card.
-  int status = 202;
-  std::string end;
-};
-
-// `card` applies to the first request only. Corrected requests use a valid card.
-ScenarioSpec spec_of(Scenario scenario) {
-  switch (scenario) {
-    case Scenario::kCompleted:
-    case Scenario::kNoLeader:
-      return {.end = "completed"};
-    case Scenario::kCorrected:
-    case Scenario::kSuperseded:
-      return {.card = kWrongCvcCard, .end = "completed"};
-    case Scenario::kDeclined:
-      return {.card = kDeclinedCard, .end = "failed card_declined"};
-    case Scenario::kOutOfStock:
-      return {.book = integration::kSoldOut, .end = "failed out_of_stock"};
-    case Scenario::kCardDeclinedAtTokenise:
-      return {.card = kWrongCvcCard, .status = 422, .end = "rejected"};
-    case Scenario::kApproved:
-      return {.copies = kReviewCopies, .end = "completed"};
-    case Scenario::kRejected:
-      return {.copies = kReviewCopies, .end = "rejected review_declined"};
-    case Scenario::kAborted:
-      return {.end = "failed aborted_by_operator"};
-    case Scenario::kCaptureDeclined:
-      return {.card = kNoCaptureCard, .end = "failed aborted_by_operator"};
-  }
-  return {};
+// Checks the replay for an order that has left `awaiting_payment`, which shows the current state
+// instead of the first response (docs/api.md).
+void expect_completed_order(const std::string& replay_body, const json::Value& first) {
+  const auto replay = json::parse(replay_body);
+  ASSERT_TRUE(replay.ok()) << replay_body;
+  EXPECT_EQ(cli::text_at(*replay, "/status"), "completed");
+  EXPECT_EQ(cli::text_at(*replay, "/payment/status"), "captured");
+  for (const char* member : {"id", "created_at", "totals"})
+    EXPECT_EQ(json::write(replay->at(member)), json::write(first.at(member))) << member;
 }
 
 class CrashPoints : public ::testing::TestWithParam<Case> {
@@ -130,21 +116,42 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     }
   }
 
+  // Performs the shopper's part of a challenge. Called after each poll of an order that awaits its
+  // payment. In the other scenarios the shopper has closed the page.
+  void run_challenge(CheckoutClient& client, const std::string& order_id) {
+    if (spec_.challenge == ChallengeAction::kNone) return;
+    // The page's calls could otherwise end the wait before an orchestrator has leased the order.
+    if (GetParam().point.write == base::DurableWrite::kPaymentLease && fired_ == 0) return;
+    challenge_shown_ = challenge_shown_ || client.post(order_id, "payment") == "action_required";
+    if (!challenge_shown_ || challenge_ended_) return;
+    if (spec_.challenge == ChallengeAction::kAbandon) {
+      execute(kExpirePayment, {order_id});
+    } else if (spec_.challenge == ChallengeAction::kCancelOrder) {
+      client.post(order_id, "cancel");
+    } else {
+      const char* result = spec_.challenge == ChallengeAction::kPass ? "passed" : "failed";
+      const std::string status = client.post(
+          order_id, "payment", json::write(json::Object{{"sandbox_challenge", result}}));
+      challenge_ended_ = status == "authorised" || status == "failed";
+    }
+  }
+
   // Performs the operator actions of the scenario. Called after each poll of an unfinished order.
   void run_operator(const std::string& order_id, const std::string& state) {
     make_progress(state);
     Operator admin(processes().endpoints(), processes().clock(), platform_->admin_token());
     const Scenario scenario = GetParam().scenario;
     if (state == "in_review") {
-      admin.act(scenario == Scenario::kRejected ? "decline" : "approve", order_id);
-    } else if (state == "needs_attention" && scenario == Scenario::kCaptureDeclined) {
+      admin.act(spec_.review_declines ? "decline" : "approve", order_id);
+    } else if (state == "needs_attention" && (scenario == Scenario::kCaptureDeclined ||
+                                              scenario == Scenario::kMethodCaptureDeclined)) {
       // Retries once; the provider declines the capture again.
       if (!retried_) {
         retried_ = admin.act("retry", order_id) == 200;
       } else {
         admin.act("abort", order_id);
       }
-    } else if (state == "executing" && scenario == Scenario::kOutOfStock && !stock_cleared_) {
+    } else if (state == "executing" && spec_.sells_out() && !stock_cleared_) {
       set_stock(0);
       stock_cleared_ = true;
       processes().allow_restart("inventory");
@@ -164,22 +171,17 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
       const auto& crashed = fired <= GetParam().prerequisites.size()
                                 ? GetParam().prerequisites[fired - 1]
                                 : GetParam().point;
-      if (info(crashed.write).process == "orchestrator") expire_leases();
+      if (info(crashed.write).process == "orchestrator") execute(kExpireLeases, {shopper_.email});
     }
     if (received == "503 no_leader" || received == "503 outcome_unknown")
       processes().allow_restart("executor");
   }
-  void expire_leases() {
-    const auto expired =
-        processes().pool().query(kExpireLeases, {shopper_.email}, query_deadline());
-    EXPECT_TRUE(expired.ok()) << expired.status();
-  }
 
-  void set_stock(int copies) {
-    const auto updated =
-        processes().pool().query(kSetStock, {integration::kSoldOut.id, copies}, query_deadline());
-    EXPECT_TRUE(updated.ok()) << updated.status();
+  void execute(const Statement& statement, std::vector<postgres::Param> params) {
+    const auto result = processes().pool().query(statement, std::move(params), query_deadline());
+    EXPECT_TRUE(result.ok()) << result.status();
   }
+  void set_stock(int copies) { execute(kSetStock, {integration::kSoldOut.id, copies}); }
 
   // Kills the service and prevents the supervisor from restarting it.
   void stop_service(const std::string& service) {
@@ -254,6 +256,17 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
         << "orders that need attention: " << needs_attention->second;
   }
 
+  // Checks, independently of the audit, that every intent is canceled except a purchase's, which is
+  // captured in full.
+  void check_intents(bool bought) {
+    const auto totals =
+        processes().pool().query(kProviderTotals, {shopper_.email}, query_deadline());
+    ASSERT_TRUE(totals.ok()) << totals.status();
+    EXPECT_EQ((*totals)[0].int64("not_canceled"), bought ? 1 : 0);
+    EXPECT_EQ((*totals)[0].int64("captures"), bought ? 1 : 0);
+    EXPECT_EQ((*totals)[0].int64("captured_minor"), bought ? spec_.total_minor() : 0);
+  }
+
   static integration::TestPlatform& processes() { return platform_->processes(); }
   base::Deadline within(base::DurationMs duration_ms) const {
     return base::Deadline::after(processes().clock(), duration_ms);
@@ -269,29 +282,33 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
   static inline std::unique_ptr<CrashPlatform> platform_;
   static inline Results results_;
 
+  const ScenarioSpec spec_ = spec_of(GetParam().scenario);
   cli::Shopper shopper_;
   size_t fired_ = 0;
   int expected_exits_ = 0;
   bool retried_ = false;
   bool stock_cleared_ = false;
+  bool challenge_shown_ = false;
+  bool challenge_ended_ = false;
 };
 
 TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   const Case& test_case = GetParam();
-  const ScenarioSpec spec = spec_of(test_case.scenario);
   shopper_ = cli::make_shopper(processes().clock(), processes().random());
-  const std::string valid_body = cli::checkout_body(shopper_, {spec.book.id, spec.copies});
-  if (!spec.card.empty()) shopper_.card_number = spec.card;
+  const std::string voucher = base::make_ulid(processes().clock(), processes().random());
+  if (spec_.has_voucher) execute(kAddVoucher, {voucher, kVoucherMinor});
+  const std::string valid_body = checkout_body(spec_, shopper_, voucher);
+  if (!spec_.card.empty()) shopper_.card_number = spec_.card;
   CheckoutClient client(processes().endpoints(), processes().clock(),
-                        cli::checkout_body(shopper_, {spec.book.id, spec.copies}),
+                        checkout_body(spec_, shopper_, voucher),
                         "crash-" + base::make_ulid(processes().clock(), processes().random()));
   const int exits_before = platform_->exits();
   expected_exits_ = static_cast<int>(test_case.prerequisites.size()) + 1;
   if (test_case.scenario == Scenario::kNoLeader) {
     ASSERT_NO_FATAL_FAILURE(stop_service("executor"));
   }
-  if (test_case.scenario == Scenario::kOutOfStock) set_stock(1);
-  if (test_case.scenario == Scenario::kAborted || test_case.scenario == Scenario::kOutOfStock) {
+  if (spec_.sells_out()) set_stock(1);
+  if (test_case.scenario == Scenario::kAborted || spec_.sells_out()) {
     ASSERT_NO_FATAL_FAILURE(stop_service("inventory"));
   }
   platform_->arm(test_case);
@@ -307,7 +324,7 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
     response = client.buy(within(kResponseTimeoutMs), step);
   }
   ASSERT_TRUE(response.ok()) << response.status();
-  EXPECT_EQ(response->status, spec.status) << response->body;
+  EXPECT_EQ(response->status, spec_.status) << response->body;
   const auto body = json::parse(response->body);
   ASSERT_TRUE(body.ok()) << response->body;
   const bool accepted = response->status == 202;
@@ -315,15 +332,18 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   std::string end = "rejected";
   if (accepted) {
     const auto ended =
-        client.wait_for_end(order_id, within(kResponseTimeoutMs),
-                            [&](const std::string& state) { run_operator(order_id, state); });
+        client.wait_for_end(order_id, within(kResponseTimeoutMs), [&](const std::string& state) {
+          run_operator(order_id, state);
+          if (state == "awaiting_payment") run_challenge(client, order_id);
+        });
     ASSERT_TRUE(ended.ok()) << ended.status();
     end = *ended;
   }
-  EXPECT_EQ(end, spec.end);
+  EXPECT_EQ(end, spec_.end);
   ASSERT_TRUE(wait_until_fired(test_case.prerequisites.size() + 1))
       << "not reached: " << test_case.plan();
   wait_for_exits(exits_before + expected_exits_);
+  execute(kExpireSweepBackoff, {order_id});
   const absl::Status idle = platform_->wait_idle(kResponseTimeoutMs);
   ASSERT_TRUE(idle.ok()) << idle;
   EXPECT_EQ(platform_->exits() - exits_before, expected_exits_) << processes().unexpected_exits();
@@ -335,11 +355,16 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
     const auto replay = client.buy(within(kResponseTimeoutMs), step);
     ASSERT_TRUE(replay.ok()) << replay.status();
     EXPECT_EQ(replay->status, response->status);
-    EXPECT_EQ(replay->body, response->body);
+    if (spec_.payment_method.empty()) {
+      EXPECT_EQ(replay->body, response->body);
+    } else {
+      expect_completed_order(replay->body, *body);
+    }
     EXPECT_EQ(replay->headers.get("Idempotency-Replayed"), "true");
   }
   check_orders(order_id);
   check_invariants(accepted ? std::vector{order_id} : std::vector<std::string>{});
+  if (!spec_.payment_method.empty()) check_intents(bought);
   if (!HasFailure()) {
     results_[test_case.name()] =
         end.substr(0, end.find(' ')) + (end == "completed" ? ", 1 capture" : ", 0 captures");

@@ -10,7 +10,7 @@ std::string render_table(const Results& ran) {
   for (const auto& [name, result] : ran) results[name] = result;
   std::string header = "| process | crash point |";
   std::string line = "|---|---|";
-  for (const Scenario scenario : kScenarios) {
+  for (const Scenario scenario : scenarios()) {
     std::string title(name_of(scenario));
     std::replace(title.begin(), title.end(), '_', ' ');
     header += " " + title + " |";
@@ -20,7 +20,7 @@ std::string render_table(const Results& ran) {
   for (const base::CrashPoint point : base::all_crash_points()) {
     if (is_clean_up_write(point.write)) continue;
     text += "| " + std::string(info(point.write).process) + " | " + base::name_of(point) + " |";
-    for (const Scenario scenario : kScenarios) {
+    for (const Scenario scenario : scenarios()) {
       const auto result = results.find(Case{point, scenario, {}}.name());
       text += " " + (result == results.end() ? "–" : result->second) + " |";
     }

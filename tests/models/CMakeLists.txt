@@ -18,5 +18,10 @@ add_executable(clean_up_models clean_up_main.cc clean_up_model.cc)
 target_include_directories(clean_up_models PRIVATE "${CMAKE_SOURCE_DIR}")
 target_link_libraries(clean_up_models PRIVATE checkout_core)
 
+# Model of an order that pays with a payment method; run by the same suites.
+add_executable(payment_models
+  intents/executor.cc intents/main.cc intents/model.cc intents/provider.cc intents/service.cc)
+target_link_libraries(payment_models PRIVATE checkout_model)
+
 bookstore_test(NAME models_explorer_test LABELS fast pure DEPS base SRCS explorer_test.cc)
 bookstore_test(NAME models_test DEPS checkout_model SRCS checkout_model_test.cc)

@@ -203,6 +203,7 @@ void Orchestrators::find(State& state, Worker& worker, bool again) const {
       return respond(state, worker, state.rows[static_cast<size_t>(order)].response);
     case orders::KeyAction::kReused:
     case orders::KeyAction::kInProgress:
+    case orders::KeyAction::kPaymentInProgress:
     case orders::KeyAction::kTooManyTries:
     case orders::KeyAction::kLost:
       worker = {};

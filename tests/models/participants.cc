@@ -21,26 +21,6 @@ constexpr std::array kCallNames = {"authorise",
                                    "look up the authorisation of",
                                    "look up the capture of"};
 
-ParticipantState state_of(participant::ResultCode result) {
-  switch (result) {
-    case participant::ResultCode::kPrepared:
-      return ParticipantState::kPrepared;
-    case participant::ResultCode::kRefused:
-      return ParticipantState::kRefused;
-    case participant::ResultCode::kCommitted:
-      return ParticipantState::kCommitted;
-    case participant::ResultCode::kAborted:
-      return ParticipantState::kAborted;
-    case participant::ResultCode::kStaleFence:
-      return ParticipantState::kStaleFence;
-    case participant::ResultCode::kProtocolViolation:
-      return ParticipantState::kProtocolViolation;
-    case participant::ResultCode::kPending:
-      return ParticipantState::kPending;
-  }
-  BOOKSTORE_CHECK(false, "unknown participant result");
-}
-
 int work_number(payment::ProviderAction work) {
   return static_cast<int>(work) - static_cast<int>(payment::ProviderAction::kAuthorise);
 }
@@ -83,6 +63,26 @@ bool can_take_effect(const ProviderOrder& ledger, ProviderCall call) {
 }
 
 }  // namespace
+
+ParticipantState state_of(participant::ResultCode result) {
+  switch (result) {
+    case participant::ResultCode::kPrepared:
+      return ParticipantState::kPrepared;
+    case participant::ResultCode::kRefused:
+      return ParticipantState::kRefused;
+    case participant::ResultCode::kCommitted:
+      return ParticipantState::kCommitted;
+    case participant::ResultCode::kAborted:
+      return ParticipantState::kAborted;
+    case participant::ResultCode::kStaleFence:
+      return ParticipantState::kStaleFence;
+    case participant::ResultCode::kProtocolViolation:
+      return ParticipantState::kProtocolViolation;
+    case participant::ResultCode::kPending:
+      return ParticipantState::kPending;
+  }
+  BOOKSTORE_CHECK(false, "unknown participant result");
+}
 
 bool Participants::is_stale(const State& state, int leader, const CallSlot& slot) const {
   if (scope_.mutant == Mutant::kNoFence) return false;

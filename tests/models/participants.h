@@ -6,6 +6,9 @@
 
 namespace bookstore::models {
 
+// Converts a result code as the participants' RPC layer does.
+order_executor::ParticipantState state_of(participant::ResultCode result);
+
 // Models inventory and payment. The production decision logic (inventory/participant.h,
 // inventory/stock.h, payment/participant.h, payment/provider_steps.h) runs on rows that each
 // transaction updates atomically. Modelled by hand are the transactions (after inventory/store.cc

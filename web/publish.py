@@ -21,7 +21,7 @@ CACHE_IMMUTABLE = "public, max-age=31536000, immutable"  # File names contain a 
 CACHE_REVALIDATE = "no-cache"
 BASE = "{{base}}"
 ASSETS = BASE + "/assets/"
-SERVER_MESSAGES = ("static.", "binding.", "condition.", "role.")  # Prefixes of the keys that the server uses.
+SERVER_MESSAGES = ("static.", "binding.", "condition.", "legal.", "role.")  # Prefixes of the keys that the server uses.
 
 
 def route(path, file, cache_control):

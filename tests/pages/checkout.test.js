@@ -2,7 +2,7 @@
 // declines.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DECLINED, SLOW, addToCart, buy, fillIn, hasHeading, newCard, newShopper, storedState, toCheckout, visit } from './shopper.js';
+import { DECLINED, SLOW, addToCart, allStorage, buy, fillIn, hasHeading, newCard, newShopper, sentOrders, storedState, toCheckout, visit, waitForTotal } from './shopper.js';
 
 const orderIdOf = (page) => /\/orders\/(ord_\w{26})$/.exec(page.url())?.[1];
 
@@ -42,22 +42,27 @@ test('checkout works with the keyboard alone', async (t) => {
   await hasHeading(page, 'Check out');
   const shopper = newShopper();
   await tabTo('/customer/email');
-  for (const value of [shopper['E-mail'], 'Ada Reader', 'Ireland', shopper['Street and number'], '', 'Dublin', '', 'D02 AF30', null, shopper['Card number'], '430', '123']) {
-    if (value !== null) await keyboard.type(value);
+  for (const value of [shopper['E-mail'], 'Ada Reader', 'Ireland', shopper['Street and number'], '', 'Dublin', '', 'D02 AF30']) {
+    await keyboard.type(value);
     await keyboard.press('Tab');
   }
-  await tabTo('Buy for');
+  await tabTo('/card/number');
+  for (const value of [shopper['Card number'], '430', '123']) {
+    await keyboard.type(value);
+    await keyboard.press('Tab');
+  }
+  await waitForTotal(page);
+  await tabTo('Order with obligation to pay');
   await keyboard.press('Enter');
   await waitUntilPaid(page);
 });
 
 test('a double click sends one request', async (t) => {
   const page = await toCheckout(t);
-  let sent = 0;
-  page.on('request', (request) => { if (request.method() === 'POST') sent++; });
+  const sent = sentOrders(page);
   await buy(page).dblclick();
   await waitUntilPaid(page);
-  assert.equal(sent, 1);
+  assert.equal(sent.length, 1);
   assert.equal((await storedState(page)).cart, undefined);
 });
 
@@ -102,7 +107,7 @@ async function reloadDuringCheckout(t, respondToQuery) {
   await page.getByRole('button', { name: 'Placing your order' }).waitFor();
   await assert.doesNotReject(async () => { while (!order) await page.waitForTimeout(20); });
   const card = (await page.getByLabel('Card number').inputValue()).replaceAll(' ', '');
-  const stored = await page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
+  const stored = await allStorage(page);
   assert.ok(stored.includes('Lombard Street') && !stored.replaceAll(' ', '').includes(card), 'browser storage must contain the address but not the card number');
   await page.reload();
   return { page, order: () => order };

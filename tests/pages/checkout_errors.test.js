@@ -2,7 +2,7 @@
 // input is lost.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { addToCart, buy, fillIn, newCard, storedState, toCheckout, visit } from './shopper.js';
+import { addToCart, buy, fillIn, newCard, storedState, toCheckout, visit, waitForTotal } from './shopper.js';
 
 const focused = (page) => page.evaluate(() => document.activeElement.labels?.[0]?.textContent ?? document.activeElement.className);
 const formValues = (page) => page.locator('form input').evaluateAll((fields) => fields.map(({ name, value }) => [name, value]));
@@ -20,6 +20,7 @@ const FIELD_ERROR_CASES = [
 for (const [condition, fields, label, message] of FIELD_ERROR_CASES) {
   test(`${condition}: the field shows the message and gets the focus`, async (t) => {
     const page = await toCheckout(t, { fields });
+    await waitForTotal(page);
     const before = await formValues(page);
     await buy(page).click();
     await page.getByText(message).waitFor();
@@ -91,11 +92,13 @@ test('a book that sells out during checkout is removed from the total', async (t
     const response = await route.fetch();
     await route.fulfill({ response: response, json: { ...await response.json(), available: 0 } });
   });
+  await waitForTotal(page);
   const before = await buy(page).textContent();
   await buy(page).click();
   await page.getByText('Dune: Sold out, so it is not part of this order.').waitFor();
   // The total now covers the remaining book.
-  await page.waitForFunction((old) => document.querySelector('form button').textContent !== old, before);
+  await waitForTotal(page);
+  assert.notEqual(await buy(page).textContent(), before);
   await page.getByRole('link', { name: 'Change the cart' }).click();
   await page.getByText('Sold out since you added it. You can still buy the other books.').waitFor();
 });

@@ -139,6 +139,7 @@ test('a second tab shows the pending attempt and redirects to the order', async 
   await other.getByText(/Ada Reader, \d+ Lombard Street/).waitFor();
   assert.deepEqual(await accessible(other), []);
   shop.open = true;
+  await other.waitForURL('**/orders/*', { timeout: 30_000 });  // The first tab's backoff can have grown to 10 s.
   await hasHeading(other, 'Paid, and ready to go out.');
   assert.equal(shop.orders.length, 1);
 });
@@ -213,7 +214,7 @@ test('a decline is announced on any page, and the failed order mentions the reor
   await page.getByText('An earlier order could not be completed').waitFor();
   await page.getByRole('link', { name: 'See why' }).click();
   await page.getByText('You have ordered these books again since.').waitFor();
-  assert.doesNotMatch(await page.locator('main').innerText(), /back in the cart|another card/);
+  assert.doesNotMatch(await page.locator('main').innerText(), /in the cart|another card/);
 });
 
 test('a card error after leaving the checkout is reported as a card error', async (t) => {

@@ -114,7 +114,7 @@ test('a price in HUF is the same in the shop and in the console', async (t) => {
     await shop.getByRole('button', { name: 'Add to cart' }).click();
     await shop.getByRole('link', { name: 'Go to the cart' }).click();
     await shop.getByRole('link', { name: 'Check out' }).click();
-    await shop.getByRole('button', { name: /^Buy for HUF\s4,990\.00/ }).waitFor();
+    await shop.locator('.totals').getByText(/^HUF\s4,990\.00$/).first().waitFor();
 
     await page.getByRole('link', { name: 'Catalogue' }).click();
     await page.getByLabel('Find a book').fill('mangalica');

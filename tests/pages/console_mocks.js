@@ -20,7 +20,7 @@ const second = (at, { accepted = 42, refused = 0, stuck = 1, reviews = 2, hasOrd
   at: iso(at), window_ms: 1000, accepted, refused, median_ms: accepted ? 8 : null, p99_ms: accepted ? 41 : null,
   waiting: {
     accepted: { express: group(0), standard: group(3, iso(at - 4000)), economy: group(120, iso(at - 64_000)) },
-    needs_attention: group(stuck, stuck ? iso(at - 960_000) : null), in_review: group(reviews, reviews ? iso(at - 90_000) : null), has_orders: hasOrders,
+    needs_attention: group(stuck, stuck ? iso(at - 960_000) : null), in_review: group(reviews, reviews ? iso(at - 90_000) : null), awaiting_payment: group(0), has_orders: hasOrders,
   },
 });
 

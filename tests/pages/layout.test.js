@@ -23,7 +23,7 @@ const STATES = {
   'no such book': { path: '/books/bk_none', selector: 'h1' },
   'the cart': { path: '/cart', kept: CART, selector: '.sum' },
   'an empty cart': { path: '/cart', selector: '.empty' },
-  'checkout': { path: '/cart/checkout', kept: CART, selector: '.summary svg' },
+  'checkout': { path: '/cart/checkout', kept: CART, selector: '.totals' },
   'checkout, all fields empty': { path: '/cart/checkout', kept: CART, selector: '.summary svg', act: (page) => buy(page).click() },
   'checkout, German, separate billing address': { path: '/cart/checkout', kept: CART, selector: '.summary svg', act: async (page) => {
     await fillIn(page, { Country: 'DE', 'Full name': 'Dr. Wolfeschlegelsteinhausenbergerdorff-Müller-Lüdenscheidt',
@@ -34,6 +34,11 @@ const STATES = {
     await fillIn(page, { 'Full name': 'أحمد بن خالد', Country: 'AE', 'Street and number': 'شارع الشيخ زايد ١٢' });
     assert.equal(await page.getByLabel('Full name').evaluate((field) => getComputedStyle(field).direction), 'rtl');
   } },
+  'checkout, unknown voucher': { path: '/cart/checkout', kept: CART, selector: '.totals', act: async (page) => {
+    await page.getByLabel('Voucher code').fill('NO-SUCH-CODE');
+    await page.getByRole('button', { name: 'Apply' }).click();
+    await page.locator('.voucher [aria-invalid]').waitFor();
+  } },
   'an empty checkout': { path: '/cart/checkout', selector: '.empty' },
   'order accepted': order('accepted'),
   'order executing': order('executing'),
@@ -43,6 +48,7 @@ const STATES = {
   'order failed, sold out': order('failed', { reason: 'out_of_stock' }),
   'order failed, declined': order('failed', { reason: 'card_declined' }),
   'order rejected': order('rejected', { reason: 'fraud' }),
+  'order rejected, challenge failed': order('rejected', { reason: 'authentication_failed' }),
   'order cancelled': order('canceled'),
   'order on another device': { ...order('executing'), order: STATUS_ONLY, kept: undefined },
   'cancel confirmation': { ...order('in_review'), act: (page) => page.getByRole('button', { name: 'Cancel this order' }).click() },

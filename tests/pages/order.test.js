@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { ID, MINE, ORDER, mockOrder } from './order_mock.js';
-import { hasHeading, storedState, visit } from './shopper.js';
+import { hasHeading, storedState, totalsText, visit } from './shopper.js';
 
 // Opens the page of a mocked order. `update` changes the order and increments its version.
 async function openOrder(t, first, kept = MINE, options = {}) {
@@ -21,6 +21,15 @@ test('the page shows each status change', async (t) => {
   assert.equal(await page.locator('[aria-current=step]').textContent().then((text) => text.startsWith('Being set aside and paid')), true);
   update({ status: 'completed' });
   await hasHeading(page, 'Paid, and ready to go out.');
+});
+
+test('the page shows the parts of the total and the delivery time, or only the total of an older order', async (t) => {
+  const { page, update } = await openOrder(t, {});
+  assert.equal(await totalsText(page), 'Subtotal €52.47 Voucher WINTER −€14.94 Delivery €3.95 Includes 7% tax €2.71 Total €41.48');
+  await page.getByText('2 to 4 working days').waitFor();
+  update({ status: 'completed', voucher: undefined, delivery_days: undefined, totals: { items: ORDER.totals.grand, grand: ORDER.totals.grand } });
+  await hasHeading(page, 'Paid, and ready to go out.');
+  assert.equal(await totalsText(page), 'Total €41.48');
 });
 
 test('times are formatted for the browser locale', async (t) => {

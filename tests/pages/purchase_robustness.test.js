@@ -8,15 +8,25 @@ import { accessible, buy, fillIn, hasHeading, newShopper, storedState, toCheckou
 const euros = (minor) => ({ currency: 'EUR', minor });
 const book = (id, title, more) => ({ id, title, authors: ['Ines Varga'], language: 'en', subjects: [], description: '', price: euros(800), condition: 'new', available: 400, ...more });
 
+// Returns a quote for the mocked books, with free delivery.
+function quoteOf({ items }, books) {
+  const lines = items.map(({ book_id, quantity }) => ({ book_id, quantity, unit_price: books[book_id].price }));
+  const sum = euros(lines.reduce((all, { quantity, unit_price }) => all + quantity * unit_price.minor, 0));
+  return { lines, shipping_class: 'standard', delivery_options: [], totals: { items: sum, delivery: euros(0), grand: sum } };
+}
+
 // Opens `path` with a cart that holds each book `quantity` times. The test can then change `books`; a
 // number is returned as an error status.
 async function openCart(t, path, list, { quantity = 1, ...options } = {}) {
   const books = Object.fromEntries(list.map((entry) => [entry.id, entry]));
   const items = list.map(({ id, title, price, condition }) => ({ book_id: id, quantity, title, price, condition }));
-  const before = (page) => page.context().route('**/v1/books/*', (route) => {
-    const found = books[route.request().url().split('/').pop()];
-    return route.fulfill(typeof found === 'number' ? { status: found, json: {} } : { json: found });
-  });
+  const before = async (page) => {
+    await page.context().route('**/v1/quotes', (route) => route.fulfill({ json: quoteOf(route.request().postDataJSON(), books) }));
+    await page.context().route('**/v1/books/*', (route) => {
+      const found = books[route.request().url().split('/').pop()];
+      return route.fulfill(typeof found === 'number' ? { status: found, json: {} } : { json: found });
+    });
+  };
   const page = await visit(t, path, { ...options, before, kept: { placed: [], cart: { key: '0123456789abcdef', items } } });
   await page.locator('.total').getByText(/\d/).waitFor();
   return { page, books };
@@ -86,7 +96,7 @@ test('a 403 from a proxy does not drop a book', async (t) => {
   await checkOut(page);
   await page.getByText('We cannot reach the shop right now.').waitFor();
   assert.equal(await buy(page).getAttribute('aria-disabled'), 'true');
-  assert.equal(await buy(page).innerText(), 'Buy for €16.00');
+  assert.match(await page.locator('.summary').innerText(), /Alder\s+€8\.00\s+Birch\s+€8\.00/);
 });
 
 test('a change from another tab is announced at the checkout', async (t) => {
@@ -121,7 +131,10 @@ test('a typed quantity is used, or the page states why not', async (t) => {
 test('a cart with more books than an order can hold cannot proceed to checkout', async (t) => {
   const items = Array.from({ length: 101 }, (_, i) => ({ book_id: `b${i}`, quantity: 1 }));
   // Replaces fetch(), because a hundred intercepted requests are slow.
-  const before = (blankPage) => blankPage.addInitScript((atlas) => { window.fetch = async () => Response.json(atlas); }, book('a', 'Atlas'));
+  const before = (blankPage) => blankPage.addInitScript((atlas) => {
+    const { fetch } = window;
+    window.fetch = async (url, options) => (url.includes('/v1/books/') ? Response.json(atlas) : fetch(url, options));
+  }, book('a', 'Atlas'));
   const page = await visit(t, '/cart', { before, kept: { placed: [], cart: { key: '0123456789abcdef', items } } });
   await page.getByText('An order can hold at most 100 different books.').waitFor({ timeout: 60_000 });  // Drawing the covers takes long on a busy machine.
   assert.equal(await page.getByRole('link', { name: 'Check out' }).count(), 0);
@@ -197,7 +210,7 @@ test('card fields accept an input method and digits of other scripts', async (t)
 
 test('all delivery fields share one autofill section, and values filled without events are sent', async (t) => {
   const { page } = await openCart(t, '/cart/checkout', [book('a', 'Alder')]);
-  const sections = await page.locator('fieldset').first().locator('input, select').evaluateAll((fields) => fields.map((field) => field.getAttribute('autocomplete').split(' ')[0]));
+  const sections = await page.locator('form fieldset').first().locator('input, select').evaluateAll((fields) => fields.map((field) => field.getAttribute('autocomplete').split(' ')[0]));
   assert.deepEqual([...new Set(sections)], ['shipping']);
   await fillIn(page, { ...newShopper(), 'Valid until': '' });
   await page.route('**/v1/checkout', () => {});

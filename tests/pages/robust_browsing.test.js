@@ -180,7 +180,7 @@ test('the search starts only when an input method commits its text', async (t) =
 // ---- Large text ----
 
 const CART = { key: '0123456789abcdef', items: [{ book_id: BOOK.id, quantity: 2 }, { book_id: 'bk_0094', quantity: 1 }] };
-const PAGES = { '/?language=en': '.chosen', [`/books/${BOOK.id}`]: '.like', '/cart': '.sum', '/cart/checkout': '.summary svg', '/orders': '.orders svg', [`/orders/${ID}`]: '.steps', '/help': '.help' };
+const PAGES = { '/?language=en': '.chosen', [`/books/${BOOK.id}`]: '.like', '/cart': '.sum', '/cart/checkout': '.totals', '/orders': '.orders svg', [`/orders/${ID}`]: '.steps', '/help': '.help' };
 
 for (const locale of ['en-IE', 'de-DE']) {
   test(`text at 200 % needs no sideways scrolling and splits no word of the header, in ${locale}`, async (t) => {
@@ -210,7 +210,7 @@ for (const locale of ['en-IE', 'de-DE']) {
 
 // ---- Script size ----
 
-// The checkout and the order pages load their own scripts on demand, which are not counted.
+// Includes the scripts that load on demand, except for the adapter for Stripe.js.
 test('the scripts of all shop pages together, with a second language, take at most 100 KB compressed', async (t) => {
   const page = await visit(t, '/', { locale: 'de-DE' });
   await books(page).first().waitFor();
@@ -223,6 +223,6 @@ test('the scripts of all shop pages together, with a second language, take at mo
   });
   const bytes = Object.values(sizes).reduce((sum, size) => sum + size, 0);
   t.diagnostic(`${bytes} bytes in ${Object.keys(sizes).length} files`);
-  for (const name of ['checkout', 'order', 'orders', 'de']) assert.ok(Object.keys(sizes).some((url) => url.includes(`/${name}.`)), name);
+  for (const name of ['purchase_pages', 'de']) assert.ok(Object.keys(sizes).some((url) => url.includes(`/${name}.`)), name);
   assert.ok(bytes > 0 && bytes <= 100_000, `${bytes} bytes`);
 });

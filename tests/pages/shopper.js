@@ -64,7 +64,7 @@ export async function fillIn(page, fields) {
 }
 
 // Returns the locator of the order button.
-export const buy = (page) => page.getByRole('button', { name: /^Buy for/ });
+export const buy = (page) => page.getByRole('button', { name: /^Order with obligation to pay/ });
 
 // Opens the shop, adds `titles` to the cart and fills in the checkout form. `fields` overrides
 // individual values and `options` is passed to visit().
@@ -76,6 +76,22 @@ export async function toCheckout(test, { titles = ['Dune'], fields = {}, options
   await fillIn(page, { ...newShopper(), ...fields });
   return page;
 }
+
+// Returns the rows of the totals as text: "Subtotal €16.00 Delivery Free … Total €16.00".
+export const totalsText = async (page) => (await page.locator('.totals').innerText()).replace(/\s+/g, ' ');
+
+// Waits until the order button has a current total.
+export const waitForTotal = (page) => page.locator('form [type=submit][aria-disabled=false]').waitFor();
+
+// Returns a list that receives the body of every order that the page sends.
+export function sentOrders(page) {
+  const bodies = [];
+  page.on('request', (request) => { if (request.method() === 'POST' && request.url().endsWith('/v1/checkout')) bodies.push(request.postDataJSON()); });
+  return bodies;
+}
+
+// Returns everything in the page's local and session storage as one string.
+export const allStorage = (page) => page.evaluate(() => JSON.stringify([{ ...localStorage }, { ...sessionStorage }]));
 
 export const heading = (page) => page.getByRole('heading', { level: 1 });
 
@@ -101,3 +117,4 @@ export function newCard(scenario = '') {
 }
 export const DECLINED = '14';
 export const SLOW = '03';
+export const CHALLENGE_CARD = '4000000000003220';

@@ -49,7 +49,7 @@ const review = (amount: string, reserved: string): OrderAction[] => [{
   afterwards: 'You can still abort it until it is executed. It is labelled as genuine.',
 }, {
   action: 'decline', name: 'Decline', needsReason: true,
-  money: 'Nothing is charged.',
+  money: 'Nothing is charged. Any hold on the card is released.',
   stock: 'Unchanged.',
   customer: 'Sees that the order was not accepted, but not why.',
   afterwards: 'Final. The customer may order again. A fraud label raises the score of their later orders.',

@@ -58,16 +58,15 @@ function StoredBook({ id, onDone, onCopy }: StoredBookProps) {
 }
 
 // Searches by keywords or ISBN, then falls back to a lookup by book id.
-async function find(text: string): Promise<BookRecord[]> {
+export async function findBooks(text: string): Promise<BookRecord[]> {
   const items = await list(`mode=keyword&limit=20&q=${encodeURIComponent(text)}`);
   return items.length > 0 ? items : read(text).then((book) => [book], () => []);
 }
 
-// Returns an empty book in the currency of the catalogue's first book.
-async function emptyBook(): Promise<BookRecord> {
-  const [first] = await list('limit=1').catch(() => []);
-  return { title: '', price: { currency: first?.price.currency ?? '', minor: 0 } };
-}
+// Returns the currency of the catalogue's first book, or '' if there is none.
+export const catalogueCurrency = () => list('limit=1').then(([first]) => first?.price.currency ?? '', () => '');
+
+const emptyBook = async (): Promise<BookRecord> => ({ title: '', price: { currency: await catalogueCurrency(), minor: 0 } });
 
 export function BookEditor() {
   const [found, setFound] = useState<BookRecord[]>([]);
@@ -87,7 +86,7 @@ export function BookEditor() {
     event.preventDefault();
     const text = `${new FormData(event.currentTarget).get('book')}`.trim();
     const search = ++searches.current;
-    const books = await find(text).catch(errorMessage);
+    const books = await findBooks(text).catch(errorMessage);
     if (search !== searches.current) return;
     if (typeof books === 'string') return setMessage(books);
     show(books.find(({ id }) => books.length === 1 || id === text)?.id, books);

@@ -45,7 +45,7 @@ export function textsOf(book: BookRecord): Texts {
 }
 
 // Input methods produce full-width digits, letters and punctuation.
-const narrow = (text: string) => text.normalize('NFKC').replace('−', '-').trim();
+export const narrow = (text: string) => text.normalize('NFKC').replace('−', '-').trim();
 
 export const currencyOf = (texts: Texts) => narrow(texts['price/currency']).toUpperCase();
 

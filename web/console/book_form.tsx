@@ -11,9 +11,9 @@ const SAVE_TIMEOUT_MS = 45_000;  // Saving also rebuilds the search vocabulary.
 
 const options = (names: Record<string, string>) => Object.entries(names).map(([value, name]) => <option key={value} value={value}>{name}</option>);
 
-interface FieldOptions { hint?: string; choices?: Record<string, string>; rows?: number; wide?: boolean; inputMode?: 'decimal' | 'numeric' | 'url' }
+export interface FieldOptions { hint?: string; type?: 'date'; choices?: Record<string, string>; rows?: number; wide?: boolean; inputMode?: 'decimal' | 'numeric' | 'url' }
 
-function Field({ label, value, error, onChange, hint, choices, rows, wide, inputMode }: FieldOptions & { label: string; value: string; error?: string; onChange: (value: string) => void }) {
+export function Field({ label, value, error, onChange, hint, type, choices, rows, wide, inputMode }: FieldOptions & { label: string; value: string; error?: string; onChange: (value: string) => void }) {
   const id = useId();
   const control = {
     id, value, 'aria-invalid': error !== undefined, 'aria-describedby': `${id}-help`, autoComplete: 'off',
@@ -22,7 +22,7 @@ function Field({ label, value, error, onChange, hint, choices, rows, wide, input
   return (
     <div className={wide ? 'field wide' : 'field'}>
       <label htmlFor={id}>{label}</label>
-      {choices ? <select {...control}>{options(choices)}</select> : rows ? <textarea {...control} rows={rows} dir="auto" /> : <input {...control} inputMode={inputMode} dir="auto" />}
+      {choices ? <select {...control}>{options(choices)}</select> : rows ? <textarea {...control} rows={rows} dir="auto" /> : <input {...control} type={type} inputMode={inputMode} dir="auto" />}
       <span id={`${id}-help`} className={error ? 'error' : 'hint'}>{error ?? hint}</span>
     </div>
   );

@@ -16,10 +16,11 @@ import { Overview } from './overview';
 import { StatusIcon } from './components';
 import { NeedsScope, TokenProvider, useSessionRenewal, useToken } from './session';
 import { SignIn } from './sign_in';
+import { Vouchers } from './vouchers';
 import { tolerateTranslation } from '../shared/translation';
 import { SHOP_NAME } from '../shared/site';
 
-const PAGES = [['/console', 'Overview'], ['/console/orders', 'Orders'], ['/console/fraud', 'Fraud'], ['/console/breakers', 'Breakers'], ['/console/catalogue', 'Catalogue'], ['/console/audit-log', 'Audit log']];
+const PAGES = [['/console', 'Overview'], ['/console/orders', 'Orders'], ['/console/fraud', 'Fraud'], ['/console/breakers', 'Breakers'], ['/console/catalogue', 'Catalogue'], ['/console/vouchers', 'Vouchers'], ['/console/audit-log', 'Audit log']];
 const FAULTS_PAGE = ['/console/faults', 'Faults'];  // Listed only if fault injection is enabled.
 const TITLE = `${SHOP_NAME} console`;
 
@@ -27,6 +28,7 @@ function pageAt(path: string): ReactNode {
   const [, , first, id] = path.split('/');
   if (!first) return <Overview />;
   if (first === 'catalogue') return <Catalogue />;
+  if (first === 'vouchers') return <Vouchers />;
   if (first === 'fraud') return <Fraud />;
   if (first === 'breakers') return <Breakers />;
   if (first === 'audit-log') return <AuditLog />;

@@ -146,10 +146,12 @@ export function OrderPage({ id }: { id: string }) {
       setTimeline(history);
     }, (failure) => setError(errorMessage(failure)));
   }, []);
+  // The timeline has no event for the end of the wait for a payment.
+  const paymentOutcome = order?.operator.pay_until ? order.status.replace('_', ' ') : undefined;
   const attempts = useMemo(() => timeline && [
     ...abandoned.map((one) => attemptOf(one.attempt, one, false, 'abandoned')),
-    attemptOf(timeline.checked_attempt, timeline, !timeline.cleaned_up, 'in progress'),
-  ], [timeline]);
+    attemptOf(timeline.checked_attempt, timeline, !timeline.cleaned_up, paymentOutcome ?? 'in progress'),
+  ], [timeline, paymentOutcome]);
   return (
     <main id="main" className="order" tabIndex={-1} aria-busy={!timeline && !error}>
       <h1>Order details and timeline</h1>

@@ -10,7 +10,7 @@ const EFFECTS = { money: 'Payment', stock: 'Stock', customer: 'Customer', afterw
 const OUTCOMES: Record<string, string> = {
   accepted: 'The order is accepted and queued.', executing: 'The order is executing.', completed: 'The order is completed and paid.',
   failed: 'The order failed. Nothing is charged.', rejected: 'The order is declined. Nothing is charged.', canceled: 'The order is canceled.',
-  needs_attention: 'The order still needs attention.', in_review: 'The order is still in review.', submitting: 'The order is being submitted to the executor.',
+  awaiting_payment: 'The order still awaits its payment.', needs_attention: 'The order still needs attention.', in_review: 'The order is still in review.', submitting: 'The order is being submitted to the executor.',
 };
 
 type Decide = (choice: OrderAction, fields: Record<string, string>) => void;

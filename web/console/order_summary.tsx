@@ -1,16 +1,21 @@
-// Summary of an order: state, total, lines, customer and addresses.
+// Summary of an order: state, lines, price, payment, customer and addresses.
 import { money } from '../shared/money';
 import type { Address, Order } from './action_effects';
 import { conditionSuffix } from './book_fields';
 import { date } from './format';
+import { OrderPrices, PaymentProvider, PayUntil } from './order_prices';
 
 const formatAddress = ({ line1, line2, postal_code, city, region, country }: Address) => [line1, line2, postal_code, city, region, country].filter(Boolean).join(', ');
 
-export function OrderSummary({ order: { status, created_at, totals, lines, operator: { customer, billing_address, shipping_address, anonymised_at } } }: { order: Order }) {
+export function OrderSummary({ order }: { order: Order }) {
+  const { status, created_at, totals, lines, operator: { customer, billing_address, shipping_address, anonymised_at } } = order;
   return (
     <section className="order-summary" aria-label="Order summary">
       <p><b>{status.replace('_', ' ')}</b>, {money(totals.grand)}, ordered on {date(created_at)}</p>
+      <PayUntil order={order} />
       <ul>{lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
+      <OrderPrices order={order} />
+      <PaymentProvider order={order} />
       {anonymised_at
         ? <p>Personal data removed on {date(anonymised_at)}. Country: {billing_address.country}</p>
         : <p><bdi>{customer.name}</bdi>, <a href={`mailto:${customer.email}`}>{customer.email}</a>, <bdi>{formatAddress(billing_address)}</bdi></p>}

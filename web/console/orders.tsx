@@ -1,4 +1,4 @@
-// Orders page: lists the orders that need attention or review, with their actions.
+// Orders page: lists the orders that need attention or review, with their actions, and those that await payment.
 import { useEffect, useState } from 'react';
 import { money } from '../shared/money';
 import { Link } from '../shared/router';
@@ -7,6 +7,7 @@ import { fetchJson, errorMessage } from './api';
 import { reviewTitle, attentionDetails, attentionTitle, type ListedOrder, type Order } from './action_effects';
 import { OrderActions } from './order_actions';
 import { ReviewReasons } from './order_fraud';
+import { PayUntil } from './order_prices';
 import { OrderSearch } from './order_search';
 import { conditionSuffix } from './book_fields';
 import { date, duration } from './format';
@@ -21,9 +22,15 @@ function OrderDetails({ order }: { order: Order }) {
       <ul>{order.lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
       <p><bdi>{customer.name}</bdi>, <bdi>{billing_address.city}</bdi>, {billing_address.country}</p>
       {order.status === 'in_review' && review?.decide_until && <p>Declined automatically on {date(review.decide_until)} unless reviewed.</p>}
+      <PayUntil order={order} />
       <Link href={`/console/orders/${order.id}`}>View timeline</Link>
     </div>
   );
+}
+
+function titleOf({ status, fraud_score, reason }: ListedOrder) {
+  if (status === 'awaiting_payment') return 'Card not authorised yet';
+  return status === 'in_review' ? reviewTitle(fraud_score) : attentionTitle(reason);
 }
 
 // One expandable order. Its details are fetched when it is first opened.
@@ -38,7 +45,7 @@ function OrderItem({ listed, by, open: first }: { listed: ListedOrder; by: strin
   return (
     <details className="case" open={open} onToggle={(event) => setOpen(event.currentTarget.open)}>
       <summary>
-        <b>{listed.status === 'in_review' ? reviewTitle(listed.fraud_score) : attentionTitle(listed.reason)}</b>
+        <b>{titleOf(listed)}</b>
         <span className="number">{money(listed.total)}</span>
         <span className="number">for {duration(Math.max(0, Date.now() - Date.parse(listed.updated_at)))}</span>
         <code>…{listed.id.slice(-6)}</code>
@@ -87,8 +94,13 @@ export function Orders() {
       </section>
       <section aria-labelledby="reviews">
         <h2 id="reviews">In review</h2>
-        <p>Not charged yet. Orders that are not reviewed within seven days are declined.</p>
+        <p>Not charged yet. Orders that are not reviewed within four days are declined.</p>
         <OrderList state="in_review" by={by} />
+      </section>
+      <section aria-labelledby="unpaid">
+        <h2 id="unpaid">Awaiting payment</h2>
+        <p>No action is needed. These orders continue when the card is authorised, and are otherwise rejected.</p>
+        <OrderList state="awaiting_payment" by={by} />
       </section>
     </main>
   );

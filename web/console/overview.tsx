@@ -15,12 +15,13 @@ const SPAN_S = HISTORY_MS / 1000;
 
 function HealthBanner({ state, now }: Feed) {
   const { level, headline, issue, detail, advice } = summarizeHealth(state, now);
-  const { needs_attention: stuck, in_review: reviews } = state.seconds.at(-1)?.waiting ?? {};
+  const { needs_attention: stuck, in_review: reviews, awaiting_payment: unpaid } = state.seconds.at(-1)?.waiting ?? {};
   return (
     <section className={`health ${level}`} aria-label="Health summary">
       <h1><StatusIcon kind={level} /><span>{headline}{issue && <>. <i><RichText>{issue}</RichText></i></>}</span></h1>
       <p className="detail">
         <RichText>{detail}</RichText>
+        {level !== 'unknown' && unpaid && unpaid.orders > 0 && <> <Link href="/console/orders">{plural(unpaid.orders, 'order')} awaiting payment</Link>.</>}
         {state.cluster?.cluster_id && <> Cluster id: <code>{state.cluster.cluster_id}</code>.</>}
         {level === 'ok' && <> Not checked here: the supervisor, idle inventory, the payment provider and the services’ certificates; see <code>./bookstore cluster why</code>.</>}
       </p>

@@ -22,9 +22,9 @@ export interface Page<Item> { items: Item[]; next_cursor: string | null }
 
 // Like useResource(), for a list with cursor pagination. loadMore() appends the next page.
 export function usePages<P extends Page<unknown>>(path: string) {
-  const { data: page, error, reload, load } = useResource<P>(path);
+  const { data: page, error, reload, load } = useResource<P>(path, path);
   const loadMore = () => (page?.next_cursor
-    ? load(`${path}?cursor=${encodeURIComponent(page.next_cursor)}`, (next) => ({ ...next, items: [...page.items, ...next.items] }))
+    ? load(`${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(page.next_cursor)}`, (next) => ({ ...next, items: [...page.items, ...next.items] }))
     : reload());
   return { page, error, reload, loadMore };
 }

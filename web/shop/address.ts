@@ -22,7 +22,8 @@ const AUTOCOMPLETE: Record<FieldName, string> = {
   line1: 'address-line1', line2: 'address-line2', city: 'address-level2', region: 'address-level1', postal_code: 'postal-code',
 };
 
-export const allCountries = () => Object.keys(countries).map((code) => ({ code, name: countryName(code) }))
+// Returns the countries of `codes`, or all, in the order of their names.
+export const sortedCountries = (codes = Object.keys(countries)) => codes.map((code) => ({ code, name: countryName(code) }))
   .sort((a, b) => a.name.localeCompare(b.name, LOCALE));
 
 // Returns the country to preselect: the browser's region for its first language, or else the most

@@ -26,6 +26,10 @@ export type Order = Schema<'Order'>;
 export type OwnOrder = Order & Required<Pick<Order, 'totals' | 'lines'>>;
 export const isOwn = (order: Order): order is OwnOrder => 'lines' in order;
 
+export type OrderTotals = Schema<'OrderTotals'>;
+export type Quote = Schema<'Quote'>;
+export type ShopInfo = Schema<'Shop'>;
+
 // A validation error. `pointer` is the JSON pointer of the field in the request.
 export type FieldError = Schema<'FieldError'>;
 

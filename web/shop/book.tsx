@@ -8,6 +8,7 @@ import { customerRequest } from './customer';
 import { cover } from './covers';
 import { cart, useStore } from './storage';
 import { BookItem, Cover, BookGrid, Stock, Title, bookUrl, conditionText, money, offerText, formatSuggestionReason } from './components';
+import { PriceNote } from './shop_info';
 import { Link, useTitle } from '../shared/router';
 
 const RETRY_MS = 3000;
@@ -47,6 +48,7 @@ function AddToCart({ book }: { book: Book }) {
         {book.available !== 0 && <button className="button" aria-disabled={atLimit} onClick={() => { if (!atLimit) cart.add(book); }}>{t('book.add_to_cart')}</button>}
         <Stock available={book.available} />
       </div>
+      <PriceNote />
       <p role="status">{quantity > 0 && <>
         {t('book.in_cart', { count: quantity })} {atLimit && book.available !== 0 && `${limitText} `}
         <Link href="/cart">{t('book.go_to_cart')}</Link>

@@ -3,8 +3,9 @@ import { useEffect, useRef, useState } from 'react';
 import { noteOf, titleOf, total, useLines } from './cart_lines';
 import { cart, isPersistent, type Item, type Line as CartLine } from './storage';
 import { Cover, Title, bookUrl, money, formatSum, offerText } from './components';
-import { withAsciiDigits } from './digits';
+import { isEnter, withAsciiDigits } from './digits';
 import { rich, t } from './messages';
+import { PriceNote } from './shop_info';
 import { Link, useTitle } from '../shared/router';
 
 const LINES_MAX = 100;  // The limit of POST /v1/checkout.
@@ -14,9 +15,6 @@ function setQuantity({ item: { book_id }, most }: CartLine, wanted: number) {
   const changes = { quantity: Math.min(most, wanted), wanted: wanted > most ? wanted : undefined, reducedTo: undefined };
   cart.set(cart.items().map((item) => (item.book_id === book_id ? { ...item, ...changes } : item)));
 }
-
-// Safari ends a composition before it sends the Enter that commits it, with the key code 229.
-const isEnter = ({ key, keyCode, isComposing }: KeyboardEvent) => key === 'Enter' && !isComposing && keyCode !== 229;
 
 interface QuantityProps { line: CartLine; focus: boolean; onRemove: () => void; setInvalid: (invalid: boolean) => void }
 
@@ -74,14 +72,15 @@ function Line({ line, onRemove, focus }: Omit<QuantityProps, 'setInvalid'>) {
   );
 }
 
-// The total, and the link to the checkout unless the server would reject the cart.
+// The subtotal, and the link to the checkout unless the server would reject the cart.
 function Sum({ lines }: { lines: CartLine[] }) {
   const price = total(lines);
   if (!price.length) return null;
   const obstacle = new Set(price.map(({ currency }) => currency)).size > 1 ? t('cart.mixed_currencies') : price.length > LINES_MAX && t('cart.too_many', { count: LINES_MAX });
   return (
     <div className="sum">
-      <p className="total"><span>{t('cart.total')}</span> <output className="number">{formatSum(price)}</output></p>
+      <p className="total"><span>{t('cart.subtotal')}</span> <output className="number">{formatSum(price)}</output></p>
+      <PriceNote />
       {obstacle ? <p className="state wait" role="status">{obstacle}</p> : <Link className="button" href="/cart/checkout">{t('cart.check_out')}</Link>}
       <p className="small soft">{t(isPersistent() ? 'cart.saved' : 'cart.not_saved')}</p>
     </div>
@@ -94,7 +93,7 @@ export function CartPage() {
   const [removed, setRemoved] = useState<{ line: CartLine; before?: string }[]>([]);
   const [restoredId, setRestoredId] = useState<string>();
   useTitle(t('cart.title'));
-  useEffect(() => { import('./checkout').catch(() => {}); }, []);  // Preload the next page.
+  useEffect(() => { import('./purchase_pages').catch(() => {}); }, []);  // Preload the next page.
 
   const shown: { line: CartLine; isRemoved: boolean }[] = lines.map((line) => ({ line, isRemoved: false }));
   for (const { line, before } of removed) {

@@ -1,18 +1,22 @@
-// The checkout page: delivery address, billing details and card in a single form.
+// The checkout page: delivery, billing details, card and total in a single form.
 import { useRef, useState, type ReactNode } from 'react';
 import { defaultCountry } from './address';
-import { brandOf, formatExpiry, formatCardNumber } from './card';
-import { digitsOf } from './digits';
-import { Address, Field, useForm, type Form } from './form';
-import type { Line, SubmitAttempt } from './storage';
-import { noteOf, titleOf, total, useLines } from './cart_lines';
-import { Covers, Title, money, formatSum, offerText } from './components';
+import type { ShopInfo } from './api';
+import { DeliveryOptions, VoucherField } from './checkout_choices';
+import { Address, Field, useForm, type Form, type Values } from './form';
+import { cart, type Line, type SubmitAttempt } from './storage';
+import { noteOf, titleOf, useLines } from './cart_lines';
+import { Covers, Title, money, offerText } from './components';
 import { rich, t } from './messages';
+import { SandboxCard, StripeCard } from './payment/card_fields';
 import { Link, useTitle } from '../shared/router';
 import { fieldsNotice, notice } from './problems';
-import { contentsOf, usePurchase, type FormNotice } from './purchase';
+import { contentsOf, usePurchase, type Card, type FormNotice } from './purchase';
+import { useQuote, withQuotedPrices } from './quote';
 import { RecipientFacts } from './recipient';
 import { BILLING, SHIPPING, billingSameAsShipping } from './request';
+import { LegalLinks, useShop } from './shop_info';
+import { Totals } from './totals';
 
 const LineTitle = ({ line }: { line: Line }) => <Title title={titleOf(line)} language={line.book?.language} />;
 
@@ -28,11 +32,11 @@ function SummaryLine({ line }: { line: Line }) {
   );
 }
 
-const Summary = ({ lines }: { lines: Line[] }) => (
+const Summary = ({ lines, children }: { lines: Line[]; children?: ReactNode }) => (
   <aside className="summary" aria-label={t('checkout.summary')}>
     <Covers books={lines.flatMap(({ book, quantity }) => (book && quantity > 0 ? book : []))} />
     <ul>{lines.map((line) => <SummaryLine key={line.item.book_id} line={line} />)}</ul>
-    <p className="total"><span>{t('cart.total')}</span> <span className="number">{formatSum(total(lines))}</span></p>
+    {children}
   </aside>
 );
 
@@ -60,29 +64,21 @@ interface FieldsetProps { form: Form; locked: boolean }
 
 // The e-mail address belongs to the `shipping` section, so that one autofill choice fills all fields.
 // With type="email", Chromium would convert an international domain to Punycode.
-const DeliveryFields = ({ form, locked }: FieldsetProps) => (
+const DeliveryFields = ({ form, locked, served }: FieldsetProps & { served: string[] }) => (
   <fieldset disabled={locked}>
     <legend>{t('checkout.delivery')}</legend>
     <Field form={form} name="/customer/email" label={t('checkout.email')} inputMode="email" autoComplete="shipping email" autoCapitalize="none" autoCorrect="off" spellCheck={false} />
     <Field form={form} name={`${SHIPPING}/name`} label={t('checkout.name')} autoComplete="shipping name" dir="auto" />
-    <Address form={form} prefix={SHIPPING} purpose="shipping" />
+    <Address form={form} prefix={SHIPPING} purpose="shipping" served={served} />
   </fieldset>
 );
 
-function CardFields({ form }: { form: Form }) {
-  const { name, cvc } = brandOf(digitsOf(form.values['/card/number'] ?? ''));
-  return (
-    <div className="card">
-      <Field form={form} name="/card/number" label={t('checkout.card_number')} inputMode="numeric" autoComplete="cc-number" format={formatCardNumber}
-        beside={<output translate="no">{name}</output>} />
-      <Field form={form} name="/card/expiry" label={t('checkout.expiry')} inputMode="numeric" autoComplete="cc-exp" placeholder={t('checkout.expiry_format')} format={formatExpiry} />
-      <Field form={form} name="/card/cvc" label={t('checkout.cvc')} inputMode="numeric" autoComplete="cc-csc" format={digitsOf}
-        hint={t(cvc === 4 ? 'checkout.cvc_front' : 'checkout.cvc_back')} />
-    </div>
-  );
-}
+// The card of an attempt without an outcome, which the next attempt uses again.
+const SavedCard = ({ card: { saved, discard } }: { card: Card }) => (
+  <p>{t('payment.saved_card', { last4: saved?.last4 })} <button type="button" className="button text" onClick={discard}>{t('order.other_card')}</button></p>
+);
 
-function PaymentFields({ form, locked }: FieldsetProps) {
+function PaymentFields({ form, locked, children }: FieldsetProps & { children: ReactNode }) {
   const same = billingSameAsShipping(form.values);
   return (
     <fieldset disabled={locked}>
@@ -100,7 +96,7 @@ function PaymentFields({ form, locked }: FieldsetProps) {
           <Address form={form} prefix={BILLING} purpose="billing" />
         </div>
       )}
-      <CardFields form={form} />
+      {children}
     </fieldset>
   );
 }
@@ -135,24 +131,48 @@ const PendingAttempt = ({ attempt, children }: { attempt: SubmitAttempt; childre
     <Summary lines={attempt.lines} />
     <form>
       <fieldset><legend>{t('checkout.delivery')}</legend><dl className="facts"><RecipientFacts {...attempt} /></dl></fieldset>
+      {attempt.price && <Totals {...attempt.price} />}
       {children}
     </form>
   </Page>
 );
 
-export function Checkout() {
-  const cartLines = useLines();
-  const { ready, offline } = cartLines;
-  const form = useForm({ [`${SHIPPING}/country`]: defaultCountry(), [`${BILLING}/country`]: defaultCountry() });
+// Drops a saved country that is not served, and the voucher and delivery method of an earlier cart.
+function initialValues(saved: Values, served: string[]): Values {
+  const preselected = defaultCountry();
+  const country = saved[`${SHIPPING}/country`] ?? preselected;
+  const key = cart.key() ?? '';
+  return {
+    [`${BILLING}/country`]: preselected, ...saved, [`${SHIPPING}/country`]: served.includes(country) ? country : '',
+    cart: key, ...saved.cart !== key && { '/voucher': '', voucher: '', voucher_error: '', shipping_class: '' },
+  };
+}
+
+// States why there is no total, unless the cause is the cart, which has a notice.
+function NoTotal({ pending, problem }: ReturnType<typeof useQuote>) {
+  const has = (code: string) => problem?.errors.some((error) => error.code === code);
+  if (has('country_not_served')) return <p className="state bad">{t('field.country.country_not_served')}</p>;
+  return problem && !has('region_required') ? null : <p className="soft">{t(pending ? 'totals.loading' : 'totals.needs_address')}</p>;
+}
+
+function CheckoutForm({ shop, cartLines }: { shop: ShopInfo; cartLines: ReturnType<typeof useLines> }) {
+  const form = useForm((saved) => initialValues(saved, shop.countries));
   const element = useRef<HTMLFormElement>(null);
-  const { currentNotice = offline ? notice('offline') : undefined, attempt, isOwnAttempt, bought, earlier, preparing, submit, stop } = usePurchase(element, form, cartLines);
-  const { lines } = attempt ?? cartLines;
+  const pricing = useQuote(form, cartLines);
+  const { quote, shown } = pricing;
+  const publishableKey = shop.payment.publishable_key;
+  const quotedLines = withQuotedPrices(cartLines.lines, quote);
+  const purchase = usePurchase(element, form, { ...cartLines, lines: quotedLines }, pricing, shop.payment.provider === 'stripe');
+  const { attempt, isOwnAttempt, bought, earlier, preparing, card, submit, stop } = purchase;
+  const currentNotice = !attempt && (cartLines.offline || pricing.offline) ? notice('offline') : purchase.currentNotice;
+  const lines = attempt?.lines ?? quotedLines;
+  const price = attempt?.price ?? shown;
   const submitting = attempt !== undefined;
-  const progressLabel = t(attempt?.stop ? 'checkout.checking' : 'checkout.placing');
+  const locked = submitting || preparing;
   const contents = contentsOf(cartLines.lines.map(({ item }) => item));
   const [contentsAtMount] = useState(contents);
-  useTitle(t('checkout.title'));
 
+  if (bought?.awaitsPayment) return <Placeholder text={t('alert.unpaid')} link={t('alert.pay_or_cancel')} href={`/orders/${bought.id}`} />;
   if (bought) return <Placeholder text={t(earlier ? 'checkout.bought_earlier' : 'checkout.bought')} link={t('checkout.see_order')} href={`/orders/${bought.id}`} />;
   if (attempt && !isOwnAttempt) return <PendingAttempt attempt={attempt}>{currentNotice && <NoticeBox currentNotice={currentNotice} />}<StopTrying stop={stop} /></PendingAttempt>;
   if (!lines.length) return <Placeholder text={`${currentNotice?.summary ?? ''} ${t('checkout.empty')}`} link={t('cart.find_book')} href="/" />;
@@ -161,16 +181,33 @@ export function Checkout() {
   }
   return (
     <Page>
-      <Summary lines={lines} />
+      <Summary lines={lines}><VoucherField form={form} quote={quote} locked={locked} /></Summary>
       <form ref={element} noValidate onSubmit={(event) => { event.preventDefault(); submit(); }}>
-        <DeliveryFields form={form} locked={submitting || preparing} />
-        <PaymentFields form={form} locked={submitting || preparing} />
+        <DeliveryFields form={form} locked={locked} served={shop.countries} />
+        {shown && <DeliveryOptions form={form} quote={shown} locked={locked} />}
+        <PaymentFields form={form} locked={locked}>
+          {card.saved ? <SavedCard card={card} />
+            : publishableKey ? <StripeCard publishableKey={publishableKey} total={quote?.totals.grand} readOnly={submitting} handle={card.element} /> : <SandboxCard form={form} />}
+        </PaymentFields>
         {currentNotice && <NoticeBox currentNotice={currentNotice} invalidCount={Object.keys(form.fieldErrors).length} lines={lines} />}
         <Changes lines={lines} cartChanged={!submitting && contents !== contentsAtMount} />
-        <button className="button" aria-disabled={submitting || preparing || !ready}>{submitting ? progressLabel : t('checkout.buy', { total: formatSum(total(lines)) })}</button>
+        <div aria-live="polite" aria-busy={!submitting && !quote && pricing.pending}>
+          {price ? <Totals {...price} /> : <NoTotal {...pricing} />}
+        </div>
+        <button type="submit" className="button" aria-disabled={locked || !cartLines.ready || pricing.pending}>
+          {attempt ? t(attempt.stop ? 'checkout.checking' : 'checkout.placing') : quote ? t('checkout.buy_for', { total: money(quote.totals.grand) }) : t('checkout.buy')}
+        </button>
         <StopTrying stop={stop} />
+        <p className="legal-links small"><LegalLinks only={['terms', 'returns', 'privacy']} newTab /></p>
         <p className="small soft">{t('checkout.charge_note')}</p>
       </form>
     </Page>
   );
+}
+
+export function Checkout() {
+  const { shop, offline } = useShop();
+  const cartLines = useLines();
+  useTitle(t('checkout.title'));
+  return shop ? <CheckoutForm shop={shop} cartLines={cartLines} /> : <Page>{offline && <p className="notice wait" role="status">{t('shop.offline')} {t('book.offline_advice')}</p>}</Page>;
 }

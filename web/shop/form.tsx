@@ -1,7 +1,7 @@
 // State and input components of the checkout form. A field's name is its JSON pointer in the
 // request, so API errors map to fields by name.
 import { useEffect, useId, useMemo, useRef, useState, type InputHTMLAttributes, type ReactNode } from 'react';
-import { addressForm, allCountries, type AddressField } from './address';
+import { addressForm, sortedCountries, type AddressField } from './address';
 import { capitalise } from './components';
 import { digitsOf } from './digits';
 import { t } from './messages';
@@ -18,9 +18,10 @@ export interface Form {
   setFieldErrors: (fieldErrors: Values) => void;
 }
 
-// The values survive a reload of this tab, except for the card's, which are never saved.
-export function useForm(defaults: Values): Form {
-  const [values, setValues] = useState<Values>(() => ({ ...defaults, ...loadFromTab<Values>('typed') }));
+// The values survive a reload of this tab, except for the card's, which are never saved. `initialValues`
+// receives the saved ones.
+export function useForm(initialValues: (saved: Values) => Values): Form {
+  const [values, setValues] = useState(() => initialValues(loadFromTab<Values>('typed') ?? {}));
   const [fieldErrors, setFieldErrors] = useState<Values>({});
   useEffect(() => saveInTab('typed', Object.fromEntries(Object.entries(values).filter(([name]) => !isCard(name)))), [values]);
   const set = (name: string, value: string) => {
@@ -39,14 +40,14 @@ export function currentValues(form: Form, element: HTMLFormElement): Values {
 
 type Input = Omit<InputHTMLAttributes<HTMLInputElement>, 'form' | 'name' | 'value' | 'onChange'>;
 type FieldProps = Input & {
-  form: Form; name: string; label: string; optional?: boolean; kind?: string; hint?: string; beside?: ReactNode;
+  form: Form; name: string; label: string; optional?: boolean; kind?: string; hint?: string; beside?: ReactNode; after?: ReactNode;
   choices?: { value: string; text: string }[]; format?: (text: string) => string;
 };
 
 // A labelled input, or a select if `choices` is given, with its hint and error message. `format`
 // reformats the text during typing; the caret stays after the same digit. Text that an input method
 // is still composing is left alone, because a changed value makes the input method insert it again.
-export function Field({ form, name, label, optional, kind = '', hint, beside, choices, format, ...input }: FieldProps) {
+export function Field({ form, name, label, optional, kind = '', hint, beside, after, choices, format, ...input }: FieldProps) {
   const id = useId();
   const caret = useRef<number>();
   const element = useRef<HTMLInputElement>(null);
@@ -86,6 +87,7 @@ export function Field({ form, name, label, optional, kind = '', hint, beside, ch
             change(target, Boolean(isComposing || inputType?.startsWith('delete')));
           }} />
       )}
+      {after}
       {hint && <p className="hint" id={`${id}-hint`}>{hint}</p>}
       <p className="error" id={`${id}-error`}>{error}</p>
     </div>
@@ -96,9 +98,9 @@ const noChoice = () => ({ value: '', text: t('checkout.choose') });
 const regionChoices = ({ regions }: AddressField) => regions && [noChoice(), ...regions.map((region) => ({ value: region, text: region }))];
 
 // The address fields of the selected country. Fields that two countries share keep their values
-// when the country changes.
-export function Address({ form, prefix, purpose }: { form: Form; prefix: string; purpose: 'shipping' | 'billing' }) {
-  const countries = useMemo(() => [noChoice(), ...allCountries().map(({ code, name }) => ({ value: code, text: name }))], []);
+// when the country changes. `served` limits the choice of countries.
+export function Address({ form, prefix, purpose, served }: { form: Form; prefix: string; purpose: 'shipping' | 'billing'; served?: string[] }) {
+  const countries = useMemo(() => [noChoice(), ...sortedCountries(served).map(({ code, name }) => ({ value: code, text: name }))], [served]);
   return (
     <div className="address">
       <Field form={form} name={`${prefix}/country`} label={t('checkout.country')} autoComplete={`${purpose} country`} choices={countries} />

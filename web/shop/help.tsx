@@ -2,6 +2,7 @@
 import { useState } from 'react';
 import { clearStore, store } from './storage';
 import { rich, t } from './messages';
+import { LegalLinks, useShop } from './shop_info';
 import { Link, useTitle } from '../shared/router';
 
 // Button that deletes the stored data, for shared computers. Undo is possible while the page is
@@ -20,18 +21,20 @@ function ClearDataButton() {
 }
 
 export function Help() {
+  const provider = useShop().shop?.payment.provider;
   useTitle(t('help.title'));
   return (
     <main id="main" className="help" tabIndex={-1}>
       <h1>{t('help.title')}</h1>
       <section>
         <h2>{t('help.paying')}</h2>
+        <p>{t('help.total')}</p>
         <p>{t('help.charge')}</p>
         <p>{t('help.bought_once')}</p>
       </section>
       <section>
         <h2>{t('help.cancelling')}</h2>
-        <p>{t('help.cancel')}</p>
+        <p>{t('help.cancel')} <LegalLinks only={['returns']} /></p>
       </section>
       <section>
         <h2>{t('help.data')}</h2>
@@ -39,7 +42,7 @@ export function Help() {
         <p>{t('help.order_link')}</p>
         <p>{t('help.card')}</p>
         <ClearDataButton />
-        <p>{t('help.no_advertising')}</p>
+        {provider && <p>{t(provider === 'stripe' ? 'help.stripe' : 'help.no_advertising')}</p>}
       </section>
     </main>
   );

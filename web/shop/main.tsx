@@ -5,6 +5,7 @@ import { createRoot } from 'react-dom/client';
 import { BookPage } from './book';
 import { CartPage } from './cart';
 import { Help } from './help';
+import { LegalLinks } from './shop_info';
 import { deleteExpiredOrders, useStore } from './storage';
 import { RouteProvider, Link, navigate, useRouter, type Route } from '../shared/router';
 import { Search } from './search';
@@ -15,14 +16,15 @@ import { SHOP_NAME, withBase } from '../shared/site';
 
 // Loads a page's script on demand. Loading fails when the browser is offline or the server has a
 // newer build; in both cases the page is reloaded as soon as the server responds.
-const lazyPage = <Page extends ComponentType<any>>(load: () => Promise<Page>) => lazy(() => load().then((page) => ({ default: page }), async () => {
-  while (!await fetch(location.href).then(({ ok }) => ok, () => false)) await new Promise((resolve) => { setTimeout(resolve, 2000); });
-  location.reload();
-  return new Promise<never>(() => {});
-}));
-const Checkout = lazyPage(() => import('./checkout').then((page) => page.Checkout));
-const OrderPage = lazyPage(() => import('./order').then((page) => page.OrderPage));
-const Orders = lazyPage(() => import('./orders').then((page) => page.Orders));
+const lazyPage = <Page extends ComponentType<any>>(select: (pages: typeof import('./purchase_pages')) => Page) => lazy(() => (
+  import('./purchase_pages').then((pages) => ({ default: select(pages) }), async () => {
+    while (!await fetch(location.href).then(({ ok }) => ok, () => false)) await new Promise((resolve) => { setTimeout(resolve, 2000); });
+    location.reload();
+    return new Promise<never>(() => {});
+  })));
+const Checkout = lazyPage((pages) => pages.Checkout);
+const OrderPage = lazyPage((pages) => pages.OrderPage);
+const Orders = lazyPage((pages) => pages.Orders);
 
 const NotFoundPage = () => (
   <main id="main" className="order" tabIndex={-1}>
@@ -119,6 +121,7 @@ function Shop() {
       <ErrorBoundary key={`${shownLanguage} ${route.path}`}><Suspense fallback={<main id="main" aria-busy tabIndex={-1} />}>{routeToPage(route)}</Suspense></ErrorBoundary>
       <footer className="foot small soft">
         <Link href="/help">{t('help.title')}</Link>
+        <LegalLinks newTab={route.path === '/cart/checkout'} />
         {route.path !== '/cart/checkout' && <LanguageSwitch onChange={() => setShownLanguage(language)} />}
       </footer>
     </RouteProvider>

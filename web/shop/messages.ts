@@ -8,17 +8,17 @@ import english from './messages/en.json';
 export type MessageKey = keyof typeof english;
 // A text, or one text for each plural category of the language.
 type Message = string | Partial<Record<Intl.LDMLPluralRule, string>> & { other: string };
-type Messages = Record<MessageKey, Message>;
 
-// Languages other than English load on demand, so that they do not enlarge the shop's script.
+// Languages other than English load on demand, so that they do not enlarge the shop's script. Their
+// tables (tables/make_tables.py) have no keys: the texts are in the order of the English file.
 export const LANGUAGES = {
-  en: { name: 'English', load: async () => ({ default: english }) },
-  de: { name: 'Deutsch', load: () => import('./messages/de.json') },
-} satisfies Record<string, { name: string; load: () => Promise<{ default: Messages }> }>;
+  en: { name: 'English', load: async () => ({ default: Object.values(english) }) },
+  de: { name: 'Deutsch', load: () => import('tables/messages/de.json') },
+} satisfies Record<string, { name: string; load: () => Promise<{ default: Message[] }> }>;
 export type Language = keyof typeof LANGUAGES;
 
 export let language: Language = 'en';
-let messages: Messages = english;
+let messages: Record<string, Message> = english;
 
 // ---- Texts ----
 
@@ -71,7 +71,7 @@ export async function loadLanguage(next: Language) {
   requested = next;
   const file = await LANGUAGES[next].load();
   if (requested !== next) return;  // The shopper has chosen another language in the meantime.
-  messages = file.default;
+  messages = Object.fromEntries(Object.keys(english).map((key, index) => [key, file.default[index]]));
   language = next;
   setLocaleLanguage(next);
   document.documentElement.lang = next;

@@ -8,7 +8,9 @@ import { isFailedOrRejected, cart, findReorder, isPersistent, settleOrder, useSt
 import { LOCALE } from '../shared/locale';
 import { Covers, Title, UsedCopy, money } from './components';
 import { hasMessage, rich, t } from './messages';
+import { Challenge } from './payment/challenge';
 import { RecipientFacts } from './recipient';
+import { Totals, daysText } from './totals';
 import { Link, navigate, useTitle } from '../shared/router';
 
 const STEPS = ['accepted', 'executing', 'completed'] as const;
@@ -16,10 +18,11 @@ const time = (text: string) => new Date(text).toLocaleTimeString(LOCALE, { hour:
 
 // ---- Status messages ----
 
-// The platform's own failure reasons. Any other reason is one of the payment provider's many
-// decline codes.
-const PLATFORM_REASONS = ['aborted', 'aborted_by_operator', 'amount_differs', 'canceled_by_customer', 'canceled_by_operator', 'capture_refused', 'contradiction', 'given_up', 'operator', 'order_lost', 'out_of_stock', 'refused', 'superseded'];
-const isDeclined = ({ status, reason = '' }: Order) => status === 'failed' && /^[a-z_]+$/.test(reason) && !PLATFORM_REASONS.includes(reason);
+// The decline codes that the server shows to buyers (docs/protocol.md C6).
+const DECLINES = ['card_declined', 'do_not_honor', 'expired_card', 'incorrect_cvc', 'incorrect_number', 'insufficient_funds', 'invalid_expiry', 'invalid_holder_name', 'processing_error'];
+const isDeclined = (order: Order) => isFailedOrRejected(order) && DECLINES.includes(order.reason ?? '');
+// The other reasons for which a payment ends without an authorisation.
+const unpaidReason = ({ reason }: Order) => (['authentication_failed', 'payment_abandoned', 'unavailable'] as const).find((known) => known === reason);
 
 function declineHint({ reason }: Order): string {
   const key = `order.decline.${reason}`;
@@ -39,7 +42,9 @@ const LATE_MS = 15_000;
 function statusMessage(order: Order, { late, inCart }: Record<'late' | 'inCart', boolean>): [heading: string, explanation: ReactNode] {
   const notCharged = t(inCart ? 'order.not_charged_in_cart' : 'order.not_charged');
   if (order.reason === 'order_lost') return [t('order.failed'), t('order.lost_text')];
+  if (isDeclined(order)) return [t('order.declined'), inCart ? `${notCharged} ${declineHint(order)}` : notCharged];
   switch (order.status) {
+    case 'awaiting_payment': return [t('order.awaiting_payment'), t('order.awaiting_payment_text')];
     case 'received':
     case 'submitting': return [t('order.received'), t('order.received_text')];
     case 'accepted': return [t('order.accepted'), t('order.accepted_text')];
@@ -48,12 +53,11 @@ function statusMessage(order: Order, { late, inCart }: Record<'late' | 'inCart',
     case 'needs_attention': return [t('order.needs_attention'), t('order.needs_attention_text')];
     case 'completed': return [t('order.completed'), isOwn(order) ? chargedText(order) : t('order.completed_text')];
     case 'failed': {
-      if (isDeclined(order)) return [t('order.declined'), inCart ? `${notCharged} ${declineHint(order)}` : notCharged];
       if (order.reason === 'out_of_stock') return [t('order.sold_out'), `${t('order.sold_out_text')} ${notCharged}`];
       return [t('order.failed'), notCharged];
     }
     case 'canceled': return [t('order.canceled'), t('order.not_charged')];
-    case 'rejected': return [t('order.rejected'), notCharged];
+    case 'rejected': return [t(`order.${unpaidReason(order) ?? 'rejected'}`), notCharged];
   }
 }
 
@@ -88,7 +92,7 @@ function Cancel({ order, applyOrder }: { order: Order; applyOrder: (order: Order
   const [outcome, setOutcome] = useState<CancelOutcome>();
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => { if (step === 'dismissed') button.current?.focus(); }, [step]);
-  const cancellable = order.status === 'accepted' || order.status === 'in_review';
+  const cancellable = ['awaiting_payment', 'accepted', 'in_review'].includes(order.status);
   const shouldRetry = useRef(false);  // False once the order cannot be cancelled or the page is left.
   useEffect(() => {
     shouldRetry.current = cancellable;
@@ -151,7 +155,7 @@ function Books({ order }: { order: OwnOrder }) {
         <ul>{order.lines.map(({ book_id, title, quantity, total, condition }) => (
           <li key={book_id}><p><Title title={title} />{quantity > 1 && <span className="soft"> × {quantity}</span>}<UsedCopy condition={condition} /></p><p className="number">{money(total)}</p></li>
         ))}</ul>
-        <p className="total"><span>{t('cart.total')}</span> <span className="number">{money(order.totals.grand)}</span></p>
+        <Totals {...order} />
       </div>
     </section>
   );
@@ -170,7 +174,7 @@ const OfflineNotice = ({ order }: { order?: Order }) => (
 // order for the same books.
 function NextAction({ order, reorderId, inCart }: { order: OwnOrder; reorderId?: string; inCart: boolean }) {
   if (reorderId) return <Link className="button" href={`/orders/${reorderId}`}>{t('order.see_reorder')}</Link>;
-  if (inCart && isDeclined(order)) return <Link className="button" href="/cart/checkout">{t('order.other_card')}</Link>;
+  if (inCart && (isDeclined(order) || unpaidReason(order))) return <Link className="button" href="/cart/checkout">{t(isDeclined(order) ? 'order.other_card' : 'order.to_checkout')}</Link>;
   if (inCart && isFailedOrRejected(order)) return <Link className="button" href="/cart">{t('order.to_cart')}</Link>;
   const putBack = () => {
     const missing = order.lines.filter((line) => !cart.items().some(({ book_id }) => book_id === line.book_id));
@@ -195,7 +199,7 @@ export function OrderPage({ id }: { id: string }) {
     return () => clearTimeout(timer);
   }, [id, status]);
 
-  useLayoutEffect(() => { if (typeof order === 'object') settleOrder(order); }, [id, status]);
+  useLayoutEffect(() => { if (typeof order === 'object') settleOrder(order); }, [id, status, storedOrder?.awaitsPayment]);
 
   if (order === 'not_found') {
     return (
@@ -218,12 +222,14 @@ export function OrderPage({ id }: { id: string }) {
       {offline && !isTerminal(order) && <OfflineNotice order={order} />}
       <div role="status"><h1>{heading}</h1><p className="lead">{explanation}{reorderId && ` ${t('order.reordered')}`}</p></div>
       {storedOrder && !unsuccessful && !isPersistent() && <p className="notice wait">{t('order.not_saved')}</p>}
+      {own && order.status === 'awaiting_payment' && <Challenge orderId={order.id} />}
       {showSteps && <Steps order={order} />}
       {own && unsuccessful && <p className="actions"><NextAction order={own} {...{ reorderId, inCart }} /></p>}
       {own && <Cancel key={order.id} order={order} applyOrder={applyOrder} />}
       {own && <Books order={own} />}
       <dl className="facts">
         {storedOrder && !unsuccessful && <RecipientFacts {...storedOrder} />}
+        {own?.delivery_days && !unsuccessful && <><dt>{t('delivery.time')}</dt><dd>{daysText(own.delivery_days.min, own.delivery_days.max)}</dd></>}
         <dt>{t('order.number')}</dt><dd><code>{order.id}</code></dd>
         {!own && <><dt>{t('order.books_label')}</dt><dd>{t(storedOrder ? 'order.token_lost' : 'order.other_browser')}</dd></>}
       </dl>

@@ -1,7 +1,7 @@
 // A banner on every page that reports order outcomes which the shopper has not seen. Without it, a
 // shopper who left the checkout might order twice or wait for an order that failed.
 import { useEffect } from 'react';
-import { pollOrder, isSending, resolveAttempt } from './submit_attempt';
+import { EARLIER_ORDER_CODES, pollOrder, isSending, resolveAttempt } from './submit_attempt';
 import { t, type MessageKey } from './messages';
 import { markSeen, useStore } from './storage';
 import { Link, type Route } from '../shared/router';
@@ -31,6 +31,9 @@ export function OrderAlerts({ path }: Route) {
   const unseen = placed.filter((order) => order.unseen);
   const shown = unseen.find(({ id }) => path === `/orders/${id}`);
   useEffect(() => { if (shown) markSeen(shown.id); }, [shown]);
+  const unpaid = placed.find(({ id, awaitsPayment }) => awaitsPayment && path !== `/orders/${id}`);
+  // The checkout shows the same message if the order is that of its cart.
+  if (unpaid) return path === CHECKOUT && unpaid.key === cart?.key ? null : <Alert message="alert.unpaid" link="alert.pay_or_cancel" href={`/orders/${unpaid.id}`} />;
   const order = unseen.find((candidate) => candidate !== shown);
   const isLatest = order === placed[0];
   if (order && !order.key) return <Alert message={isLatest ? 'alert.failed' : 'alert.earlier_failed'} link="alert.see_why" href={`/orders/${order.id}`} />;
@@ -40,6 +43,6 @@ export function OrderAlerts({ path }: Route) {
   if (cart?.press) return <Alert message="alert.unconfirmed" link="alert.see_sent" />;
   if (!cart?.untold) return null;
   if (cart.untold.code === 'order_lost') return <Alert message="alert.lost" link="alert.see_advice" />;
-  if (['perhaps', 'key_reused'].includes(cart.untold.code)) return <Alert message="alert.perhaps" link="alert.find_out" />;
+  if (['perhaps', ...EARLIER_ORDER_CODES].includes(cart.untold.code)) return <Alert message="alert.perhaps" link="alert.find_out" />;
   return <Alert message="alert.not_placed" link="alert.see_why" />;
 }

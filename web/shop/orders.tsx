@@ -11,7 +11,7 @@ import { Link, useTitle } from '../shared/router';
 const PAGE_SIZE = 10;
 
 // CSS class by order status.
-const TONES: Partial<Record<Status, string>> = { completed: 'good', in_review: 'wait', needs_attention: 'wait', failed: 'bad', rejected: 'bad', canceled: 'over' };
+const TONES: Partial<Record<Status, string>> = { completed: 'good', awaiting_payment: 'wait', in_review: 'wait', needs_attention: 'wait', failed: 'bad', rejected: 'bad', canceled: 'over' };
 
 interface Page { items: Order[]; next_cursor: string | null }
 

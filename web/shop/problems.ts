@@ -3,10 +3,10 @@
 import { hasMessage, t } from './messages';
 
 // Values for the placeholders in field messages. `cvc` is the length of the security code.
-export type FieldContext = { label?: string; example?: string; cvc: number };
+export type FieldContext = { label?: string; example?: string; cvc?: number };
 
 // Codes that share the message of another code.
-const FIELD_CODES: Record<string, string> = { incorrect_number: 'luhn_failed', expired_card: 'expired', withdrawn_country: 'unknown_country' };
+const FIELD_CODES: Record<string, string> = { incorrect_number: 'luhn_failed', expired_card: 'expired', withdrawn_country: 'unknown_country', region_required: 'required' };
 
 // Returns the most specific message for an error code at a form field.
 export function fieldMessage(pointer: string, code: string, context: FieldContext): string {
@@ -40,6 +40,7 @@ const ADVICE = {
   busy: [...SUMMARIES.busy, ...SUMMARIES.unavailable, 'rate_limited', 'disk_full'],
   no_answer: ['outcome_unknown'],
   other_form: ['card_invalid', 'billing_invalid'],
+  total_mismatch: ['check_total', 'voucher_rejected'],
 };
 
 function noticeText(part: 'summary' | 'advice', shared: Record<string, string[]>, code: string): string {
@@ -51,6 +52,6 @@ function noticeText(part: 'summary' | 'advice', shared: Record<string, string[]>
 // code. `checkout_closed` must not state that nothing was ordered: an earlier try may have been charged.
 export const notice = (code: string): Notice => ({
   tone: TONES[code] ?? 'wait', summary: noticeText('summary', SUMMARIES, code), advice: noticeText('advice', ADVICE, code),
-  ...(code === 'out_of_stock' || code === 'books') && { link: [t('checkout.change_cart'), '/cart'] },
+  ...['out_of_stock', 'books', 'total_below_minimum'].includes(code) && { link: [t('checkout.change_cart'), '/cart'] },
 });
 export const fieldsNotice = (count: number): Notice => ({ tone: 'bad', summary: t('notice.fields.summary', { count }), advice: t('notice.fields.advice') });

@@ -1,14 +1,19 @@
 // React hooks that connect the checkout form to the submit attempt and select the notice to show.
 import { useEffect, useLayoutEffect, useRef, useState, type RefObject } from 'react';
-import type { FieldError } from './api';
-import { runAttempt, isSending, newLease } from './submit_attempt';
+import { flushSync } from 'react-dom';
+import type { FieldError, Quote } from './api';
+import { EARLIER_ORDER_CODES, runAttempt, isSending, newLease } from './submit_attempt';
 import { currentValues, type Form, type Values } from './form';
 import { cart, store, attempts, useStore, type Item, type Line, type SubmitAttempt, type Rejection } from './storage';
 import { hasChangedOffer, titleOf, type useLines } from './cart_lines';
+import { applyNewVoucher } from './checkout_choices';
 import { t } from './messages';
+import { sandboxMethod } from './payment/card_fields';
+import { saveMethod, savedMethod, type CardElement, type PaymentMethod } from './payment/method';
+import { dropVoucher, voucherErrorOf, type useQuote } from './quote';
 import { navigate } from '../shared/router';
 import { fieldsNotice, itemMessage, notice, type Notice } from './problems';
-import { fieldOf, validateLocally, buildRequest, fieldMessages, recipientOf, withCardErrors } from './request';
+import { billingOf, fieldOf, validateLocally, buildRequest, fieldMessages, recipientOf, withCardErrors } from './request';
 
 export interface FormNotice extends Notice {
   details?: { text: string; bookId?: string }[];  // Errors that belong to no form field.
@@ -27,14 +32,19 @@ const itemDetails = (errors: FieldError[], sent: Line[]) => errors.flatMap(({ po
 });
 
 function rejectionNotice({ code, errors, orderId }: Rejection, otherErrors: FieldError[], fields: number, sent: Line[]): FormNotice {
+  if (!fields && voucherErrorOf({ code, errors })) return notice('voucher_rejected');
   const cartInvalid = code === 'validation_failed' && otherErrors.some(({ pointer }) => pointer.startsWith('/items'));
   return {
     ...fields > 0 && !errors.some(isDecline) ? { ...fieldsNotice(fields), fields } : notice(cartInvalid ? 'books' : code),
-    ...code === 'key_reused' && orderId && { link: [t('checkout.see_order'), `/orders/${orderId}`] },
+    ...EARLIER_ORDER_CODES.includes(code) && orderId && { link: [t('checkout.see_order'), `/orders/${orderId}`] },
     details: itemDetails(otherErrors, sent),
     ...code === 'order_lost' && orderId && { details: [{ text: t('checkout.order_number', { id: orderId }) }] },
   };
 }
+
+// Returns the notice for a quote that was rejected because of the cart. The totals explain the other rejections.
+const cartNotice = (problem: Rejection | undefined, lines: Line[]) => (
+  problem && !problem.errors.some(({ pointer }) => pointer.includes('_address')) ? rejectionNotice(problem, problem.errors, 0, lines) : undefined);
 
 export const contentsOf = (items: Item[]) => items.map(({ book_id, quantity }) => `${book_id} ${quantity}`).join();
 
@@ -49,7 +59,9 @@ function useRejection(element: FormElement, form: Form, refresh: () => void) {
     const hasField = ({ pointer }: FieldError) => Boolean(element.current?.elements.namedItem(fieldOf(pointer, values)));
     const otherErrors = rejection.errors.filter((error) => error.pointer && !hasField(error));
     const fieldErrors = fieldMessages(rejection.errors.filter(hasField), values);
-    if (otherErrors.length) refresh();  // Prices or stock may have changed.
+    const voucherError = voucherErrorOf(rejection);
+    if (voucherError) dropVoucher(form, voucherError);
+    if (otherErrors.length || rejection.code === 'total_mismatch') refresh();  // Prices or stock may have changed.
     if (rejection.code === 'too_many_tries') cart.renewKey();
     form.setFieldErrors(fieldErrors);
     setCurrentNotice(rejectionNotice(rejection, otherErrors, Object.keys(fieldErrors).length, sent));
@@ -60,7 +72,7 @@ function useRejection(element: FormElement, form: Form, refresh: () => void) {
     if (currentNotice) element.current?.querySelector<HTMLElement>('[aria-invalid], .notice[tabindex]')?.focus();
   }, [currentNotice]);
 
-  return { currentNotice, showRejection, clearNotice: () => setCurrentNotice(undefined) };
+  return { currentNotice, showRejection, showNotice: setCurrentNotice };
 }
 
 // Tracks the last attempt started from this page and its latest problem code. Unmounting stops the
@@ -76,11 +88,12 @@ function useOwnAttempt() {
     };
   }, [own?.id]);
 
-  function begin(key: string, values: Values, lines: Line[]) {
-    const attempt = attempts.begin({ lines, ...recipientOf(values), leaseUntil: newLease() });
+  function begin(key: string, values: Values, lines: Line[], quote: Quote, method?: PaymentMethod) {
+    const attempt = attempts.begin({ lines, price: { totals: quote.totals, voucher: quote.voucher }, ...recipientOf(values), leaseUntil: newLease() });
     const { id } = attempt;
+    saveMethod(id, method);
     setOwn({ id, lines });
-    runAttempt(key, attempt, buildRequest(values, lines), (lastCode) => setOwn((current) => (current?.id === id ? { ...current, lastCode } : current)));
+    runAttempt(key, attempt, buildRequest(values, lines, quote, method), (lastCode) => setOwn((current) => (current?.id === id ? { ...current, lastCode } : current)));
   }
   return { ...own, begin };
 }
@@ -95,16 +108,42 @@ function pendingNotice(attempt: SubmitAttempt, own: { id?: string; lastCode?: st
   return own.lastCode ? notice(own.lastCode) : undefined;
 }
 
+// The card for the next attempt. `saved` is the method of an undecided attempt, which is sent again
+// until `discard()`. `element` holds Stripe's card fields. `methodFor` resolves with the method, with
+// undefined for a sandbox card that is sent as it is, or with an error.
+function useCard(usesStripe: boolean, lastRejection: Parameters<typeof savedMethod>[0]) {
+  const element = useRef<CardElement>();
+  const saved = savedMethod(lastRejection);
+  const discard = () => {
+    saveMethod('');
+    cart.clearRejection();
+  };
+  async function methodFor(values: Values): Promise<PaymentMethod | { error?: string } | undefined> {
+    if (saved || !usesStripe) return saved ?? sandboxMethod(values);
+    return element.current?.createMethod(billingOf(values)).catch(() => ({})) ?? { error: t('payment.not_ready') };
+  }
+  return { element, saved, discard, methodFor, sendsDetails: (values: Values) => !saved && !usesStripe && !sandboxMethod(values) };
+}
+export type Card = ReturnType<typeof useCard>;
+
 // Drives the checkout page and navigates to the order once it is placed. Returns:
 // - `attempt`: the unresolved attempt of any tab; `isOwnAttempt` if this page started it.
 // - `bought`: the order placed for this cart; `earlier` if an earlier request created it.
 // - `currentNotice`: the notice to show, if any.
-// - `preparing`: the books are being checked before an attempt.
+// - `preparing`: the books and the card are being checked before an attempt.
+// - `card`: see useCard().
 // - `submit`, and `stop` while the attempt can be stopped.
-export function usePurchase(element: FormElement, form: Form, { lines, ready, refresh }: ReturnType<typeof useLines>) {
+export function usePurchase(element: FormElement, form: Form, { lines, ready, refresh }: ReturnType<typeof useLines>, pricing: ReturnType<typeof useQuote>, usesStripe: boolean) {
   const { cart: storedCart, placed } = useStore();
   const { press: attempt, untold } = storedCart ?? {};
-  const { currentNotice, showRejection, clearNotice } = useRejection(element, form, refresh);
+  const reload = () => {
+    refresh();
+    pricing.renew();
+  };
+  const { currentNotice, showRejection, showNotice } = useRejection(element, form, reload);
+  const card = useCard(usesStripe, untold);
+  const latestQuote = useRef<Quote>();
+  latestQuote.current = pricing.quote;
   const own = useOwnAttempt();
   const [preparing, setPreparing] = useState(false);
   // Placed while this page was loading.
@@ -113,11 +152,11 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
   const key = useRef((storedCart ?? unseenOrder)?.key);  // Identifies the order after the cart is deleted.
   if (attempt) key.current = storedCart?.key;
   const bought = placed.find((order) => key.current && order.key === key.current);
-  const earlier = own.lastCode === 'key_reused';
+  const earlier = EARLIER_ORDER_CODES.includes(own.lastCode ?? '');
   const shouldRedirect = bought !== undefined && !earlier && (pendingAtMount || own.id !== undefined);
 
   useLayoutEffect(() => { if (shouldRedirect) navigate(`/orders/${bought.id}`, { replace: true }); }, [shouldRedirect]);
-  useEffect(() => { if (attempt) clearNotice(); }, [attempt?.id]);
+  useEffect(() => { if (attempt) showNotice(undefined); }, [attempt?.id]);
   useLayoutEffect(() => { if (untold) showRejection(untold.press === own.id ? untold : withoutFields(untold), own.lines); }, [untold?.press]);
   useEffect(() => cart.clearRejection, []);
 
@@ -128,26 +167,38 @@ export function usePurchase(element: FormElement, form: Form, { lines, ready, re
     return current && !current.press && contentsOf(current.items) === contentsOf(lines.map(({ item }) => item)) ? current.key : undefined;
   }
 
+  // Sends an order only for the quote that was on screen at the click and still applies.
   async function submit() {
     if (preparing || !keyToSubmit() || !ready || !element.current) return;
     const values = currentValues(form, element.current);
-    const errors = validateLocally(element.current.elements, values);
+    const errors = validateLocally(element.current.elements, values, card.sendsDetails(values));
     if (errors.length) return showRejection({ code: 'validation_failed', errors }, [], values);
-    element.current.querySelector('button')?.focus();  // A disabled field would lose the focus.
+    if (pricing.problem) {
+      pricing.renew();
+      return showRejection(pricing.problem, lines, values);
+    }
+    const quote = pricing.quoteFor(values);
+    if (applyNewVoucher(form) || !quote) return showNotice(notice('check_total'));
+    element.current.querySelector<HTMLElement>('[type=submit]')?.focus();  // A disabled field would lose the focus.
     setPreparing(true);
-    const changed = await hasChangedOffer(lines);
+    const [changed, method] = await Promise.all([hasChangedOffer(lines), card.methodFor(values)]);
     setPreparing(false);
     const cartKey = keyToSubmit();
     if (!cartKey || !element.current) return;
-    if (!changed) return own.begin(cartKey, values, lines);
-    refresh();
-    showRejection({ code: 'offer_changed', errors: [] });
+    if (changed) {
+      refresh();
+      return showRejection({ code: 'offer_changed', errors: [] });
+    }
+    if (method && !('id' in method)) return showNotice({ tone: 'bad', summary: method.error ?? t('payment.failed'), advice: t('notice.fields.advice') });
+    if (JSON.stringify(latestQuote.current?.totals) !== JSON.stringify(quote.totals)) return showNotice(notice('check_total'));
+    // A render between the stored attempt and `own` would replace the form, and Stripe's fields would lose the card.
+    flushSync(() => own.begin(cartKey, values, lines, quote, method));
   }
 
   const waitNotice = attempt && pendingNotice(attempt, own);
   return {
-    submit, preparing, attempt, bought, earlier,
-    currentNotice: attempt ? waitNotice : currentNotice,
+    submit, preparing, card, attempt, bought, earlier,
+    currentNotice: attempt ? waitNotice : currentNotice ?? cartNotice(pricing.problem, lines),
     isOwnAttempt: attempt?.id === own.id,
     stop: waitNotice && isSending(attempt) ? () => attempts.stop(attempt.id, 'stopped') : undefined,
   };

@@ -1,11 +1,11 @@
-// Builds the POST /v1/checkout body from the form values and maps errors back to form fields.
+// Builds the bodies of POST /v1/quotes and /v1/checkout from the form values and maps errors back to form fields.
 import { addressForm } from './address';
-import type { FieldError } from './api';
+import type { FieldError, Quote } from './api';
 import { brandOf, parseExpiry, validateCard } from './card';
 import { digitsOf, withAsciiDigits } from './digits';
 import type { Values } from './form';
 import type { Line, Recipient } from './storage';
-import { total } from './cart_lines';
+import type { Billing, PaymentMethod } from './payment/method';
 import { fieldMessage } from './problems';
 
 export const SHIPPING = '/shipping_address';
@@ -29,19 +29,32 @@ function addressAt(values: Values, prefix: string): Values {
   return { ...Object.fromEntries(fields.filter(([, value]) => value)), country };
 }
 
-export function buildRequest(values: Values, lines: Line[]) {
-  const name = values[`${SHIPPING}/name`]?.trim();
-  const shipping = addressAt(values, SHIPPING);
+const itemsOf = (lines: Line[]) => lines.filter(({ quantity }) => quantity > 0).map(({ item, quantity }) => ({ book_id: item.book_id, quantity }));
+
+// Has only what affects the price, so that typing the rest of the address needs no new quote.
+export function quoteRequest(values: Values, lines: Line[]) {
+  const { country, region } = addressAt(values, SHIPPING);
+  return { items: itemsOf(lines), shipping_address: { country, region }, shipping_class: values.shipping_class || undefined, voucher: values.voucher || undefined };
+}
+
+export function billingOf(values: Values): Billing {
   const same = billingSameAsShipping(values);
-  const price = total(lines);
+  return { name: values[same ? `${SHIPPING}/name` : '/customer/name']?.trim(), email: emailOf(values), address: addressAt(values, same ? SHIPPING : BILLING) };
+}
+
+// `quote` is the one on screen. Without a `method`, the request has the sandbox's card details.
+export function buildRequest(values: Values, lines: Line[], quote: Quote, method?: PaymentMethod) {
+  const { address, ...customer } = billingOf(values);
   return {
-    items: lines.filter(({ quantity }) => quantity > 0).map(({ item, quantity }) => ({ book_id: item.book_id, quantity })),
-    customer: { name: same ? name : values['/customer/name']?.trim(), email: emailOf(values) },
-    billing_address: same ? shipping : addressAt(values, BILLING),
-    ...!same && { shipping_address: { ...shipping, name } },
-    card: { number: digitsOf(values['/card/number']), cvc: digitsOf(values['/card/cvc']), ...parseExpiry(values['/card/expiry']) },
-    shipping_class: 'standard',
-    expected_total: { currency: price[0]?.currency, minor: price.reduce((sum, { minor }) => sum + minor, 0) },
+    items: itemsOf(lines),
+    customer,
+    billing_address: address,
+    ...!billingSameAsShipping(values) && { shipping_address: { ...addressAt(values, SHIPPING), name: values[`${SHIPPING}/name`]?.trim() } },
+    ...method ? { payment: { method: method.id } }
+      : { card: { number: digitsOf(values['/card/number']), cvc: digitsOf(values['/card/cvc']), ...parseExpiry(values['/card/expiry']) } },
+    shipping_class: quote.shipping_class,
+    voucher: quote.voucher,
+    expected_total: quote.totals.grand,
   };
 }
 
@@ -85,12 +98,13 @@ export function withCardErrors(errors: FieldError[], values: Values): FieldError
 }
 
 // Validates an incomplete form locally and returns errors in the API's format. Returns none if all
-// required fields are filled and the expiry date parses; the server then validates the form.
-export function validateLocally(fields: HTMLFormControlsCollection, values: Values): FieldError[] {
+// required fields are filled and the server can validate the card, if the form has one. `sendsCard`: the
+// server will receive the card's details.
+export function validateLocally(fields: HTMLFormControlsCollection, values: Values, sendsCard: boolean): FieldError[] {
   const empty = [...fields].filter((field) => field instanceof HTMLInputElement || field instanceof HTMLSelectElement)
     .filter(({ required, value }) => required && !value.trim()).map(({ name }) => ({ pointer: name, code: 'required' }));
   const email = emailOf(values);
-  if (!empty.length && parseExpiry(values['/card/expiry'] ?? '')) return [];
+  if (!empty.length && (sendsCard ? parseExpiry(values['/card/expiry'] ?? '') : !Object.keys(cardErrors(values)).length)) return [];
   const codes = {
     ...email && !/.@[^@]+\.[^@]+$/.test(email) && { '/customer/email': 'invalid' },
     ...cardErrors(values),

@@ -4,7 +4,7 @@
 // The field names and string values of the types below are the storage format. Renaming one loses
 // the data that browsers already hold.
 import { useSyncExternalStore } from 'react';
-import type { Book, Money, Order, Problem } from './api';
+import type { Book, Money, Order, OrderTotals, Problem } from './api';
 import { loadFromTab, parseObject, saveInTab, storageKey } from './tab_storage';
 
 export interface Item {
@@ -31,6 +31,7 @@ export interface SubmitAttempt extends Recipient {
   id: string;
   items: Item[];  // Snapshot of the cart, which can change during the attempt.
   lines: Line[];  // The quantities and prices that were ordered.
+  price?: { totals: OrderTotals; voucher?: string };  // Missing in the attempts of earlier versions.
   // Until this time (epoch ms) the sending tab may send, and no other tab may conclude that the
   // attempt failed.
   leaseUntil: number;
@@ -55,6 +56,7 @@ export interface PlacedOrder extends Recipient {
   id: string; at: string;
   key?: string;  // Idempotency key. Cleared when the order fails or is rejected.
   items?: Item[];  // Items to return to the cart on failure. Cleared in a terminal state.
+  awaitsPayment?: boolean;  // The payment is not authorised yet, so the items and the key are still in the cart.
   books?: string[];  // Ids of the ordered books. Never cleared.
   unseen?: boolean;  // The order page has not been opened since the order was placed or failed.
 }
@@ -139,6 +141,7 @@ export function clearStore(): StoredState {
   } catch { /* Storage is blocked, so there is nothing to remove. */ }
   change(() => ({ placed: [] }));
   saveInTab('typed');
+  saveInTab('method');
   // Expire the lease, so that an undo resolves the attempt instead of waiting for a sender.
   const { cart } = previous;
   return cart?.press ? { ...previous, cart: { ...cart, press: { ...cart.press, leaseUntil: 0 } } } : previous;
@@ -204,7 +207,7 @@ export const cart = {
 // Operations on the current submit attempt. Calls with the id of a finished attempt do nothing, so
 // a tab that was suspended cannot end a later one.
 export const attempts = {
-  begin(details: Recipient & Pick<SubmitAttempt, 'lines' | 'leaseUntil'>): SubmitAttempt {
+  begin(details: Recipient & Pick<SubmitAttempt, 'lines' | 'price' | 'leaseUntil'>): SubmitAttempt {
     const attempt = { ...details, id: newKey(), items: cart.items(), unanswered: false };
     changeCart(({ key, items }) => ({ key, items, press: attempt }));
     return attempt;
@@ -220,25 +223,33 @@ export const attempts = {
 const subtractItems = (items: Item[], ordered: Item[]) => items.map((item) => (
   { ...item, quantity: item.quantity - (ordered.find(({ book_id }) => book_id === item.book_id)?.quantity ?? 0) }));
 
-// Stores an accepted order and moves its items and the key out of the cart. Another tab may already
-// have done so, in which case the cart is unchanged.
-export function recordOrder(order: { id: string; created_at: string; customer_token?: string }, key: string, sent: Recipient & Pick<PlacedOrder, 'items'>) {
+const withoutOrdered = (current: StoredCart | undefined, ordered: Item[]) => withItems(undefined, subtractItems(current?.items ?? [], ordered));
+
+// Stores an order and ends its attempt. Unless the order awaits its payment, moves its items and the key
+// out of the cart. Another tab may already have done so, in which case the cart is unchanged.
+export function recordOrder(order: Pick<Order, 'id' | 'created_at' | 'status'> & { customer_token?: string }, key: string, sent: Recipient & Pick<PlacedOrder, 'items'>) {
   change((state) => {
     const items = state.cart?.key === key ? sent.items : undefined;
     const existing = state.placed.find(({ id }) => id === order.id);
     const books = sent.items?.map(({ book_id }) => book_id);
     const { to, country, email } = existing?.to ? existing : sent;
-    const entry = { id: order.id, at: order.created_at, to, country, email, key, items: items ?? existing?.items, books, unseen: existing ? existing.unseen : true };
+    const awaitsPayment = (items ? order.status === 'awaiting_payment' : existing?.awaitsPayment) || undefined;
+    const entry = { id: order.id, at: order.created_at, to, country, email, key, items: items ?? existing?.items, awaitsPayment, books, unseen: existing ? existing.unseen : true };
     return {
       ...state,
-      cart: items ? withItems(undefined, subtractItems(state.cart?.items ?? [], items)) : state.cart,
+      cart: !items ? state.cart : awaitsPayment ? withItems({ key, items }, state.cart?.items ?? []) : withoutOrdered(state.cart, items),
       placed: [entry, ...state.placed.filter(({ id }) => id !== order.id)].slice(0, PLACED_MAX),
       token: order.customer_token ?? state.token,
     };
   });
 }
 
-export const markSeen = (id: string) => change((state) => ({ ...state, placed: state.placed.map((entry) => (entry.id === id ? { ...entry, unseen: undefined } : entry)) }));
+const withChanges = (placed: PlacedOrder[], id: string, changes: Partial<PlacedOrder>) => placed.map((entry) => (entry.id === id ? { ...entry, ...changes } : entry));
+
+export const markSeen = (id: string) => change((state) => ({ ...state, placed: withChanges(state.placed, id, { unseen: undefined }) }));
+
+// Deletes an order that awaited its payment and that the server no longer has. It would block the checkout.
+export const forgetUnpaidOrder = (id: string) => change((state) => ({ ...state, placed: state.placed.filter((entry) => entry.id !== id || !entry.awaitsPayment) }));
 
 export const isFailedOrRejected = ({ status, reason }: Order) => (status === 'failed' || status === 'rejected') && reason !== 'order_lost';
 
@@ -246,18 +257,25 @@ export const isFailedOrRejected = ({ status, reason }: Order) => (status === 'fa
 export const findReorder = ({ placed: orders }: StoredState, id: string, book: string) => (
   orders.slice(0, Math.max(0, orders.findIndex((entry) => entry.id === id))).find(({ key, books }) => key && books?.includes(book)));
 
-// Updates the store once an order is in a terminal state; otherwise does nothing. A failed or
-// rejected order returns the books that were not reordered to the cart, with its key if the cart is
-// empty. The key of a completed or cancelled order is never reused.
+// Updates the store once an order's payment is authorised, which moves its books out of the cart, or the
+// order is in a terminal state. A failed or rejected order returns the books that had left the cart and
+// were not reordered, with its key if the cart is empty. The key of a completed or cancelled order is
+// never reused.
 export function settleOrder(order: Order) {
   const { id, status } = order;
-  const { items, key } = read().placed.find((entry) => entry.id === id) ?? {};
+  const { items, key, awaitsPayment } = read().placed.find((entry) => entry.id === id) ?? {};
   const failed = isFailedOrRejected(order);
-  if (!items || !(failed || status === 'completed' || status === 'canceled' || order.reason === 'order_lost')) return;
-  const returnedItems = items.filter(({ book_id }) => failed && !findReorder(read(), id, book_id));
+  if (!items || status === 'awaiting_payment') return;
+  if (awaitsPayment && !failed) {
+    change((state) => ({
+      ...state, cart: state.cart?.key === key ? withoutOrdered(state.cart, items) : state.cart, placed: withChanges(state.placed, id, { awaitsPayment: undefined }),
+    }));
+  }
+  if (!(failed || status === 'completed' || status === 'canceled' || order.reason === 'order_lost')) return;
+  const returnedItems = items.filter(({ book_id }) => failed && !awaitsPayment && !findReorder(read(), id, book_id));
   change((state) => ({
     ...state,
     cart: returnedItems.length ? { ...state.cart, key: state.cart?.key ?? key ?? newKey(), items: returnedItems.reduce(withItem, state.cart?.items ?? []) } : state.cart,
-    placed: state.placed.map((entry) => (entry.id === id ? { ...entry, items: undefined, ...failed && { key: undefined, unseen: true } } : entry)),
+    placed: withChanges(state.placed, id, { items: undefined, awaitsPayment: undefined, ...failed && { key: undefined, unseen: true } }),
   }));
 }

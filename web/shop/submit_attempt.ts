@@ -3,7 +3,7 @@
 // at most one order is created.
 import { REQUEST_TIMEOUT_MS, Problem, apiRequest, isOwn, type Order } from './api';
 import { customerRequest } from './customer';
-import { isFailedOrRejected, store, recordOrder, recoverySecret, attempts, settleOrder, type SubmitAttempt, type Rejection } from './storage';
+import { forgetUnpaidOrder, isFailedOrRejected, store, recordOrder, recoverySecret, attempts, settleOrder, type SubmitAttempt, type Rejection } from './storage';
 
 const BACKOFF_MAX_MS = 10_000;
 const LEASE_MS = REQUEST_TIMEOUT_MS + BACKOFF_MAX_MS + 5000;  // Covers one request and one backoff.
@@ -13,6 +13,12 @@ const POLL_MAX_MS = 60_000;
 // A status query can overtake its order request, so "no order" is trusted only after this many
 // consecutive responses.
 const NO_ORDER_CONFIRMATIONS = 5;
+
+// An earlier request with another body has created an order under the key.
+export const EARLIER_ORDER_CODES = ['key_reused', 'payment_in_progress'];
+// Codes that are not retried, although the server allows it. A closed checkout waits for an operator and
+// a limit on vouchers for minutes, which takes longer than a shopper stays on the page.
+const NO_RETRY_CODES = ['checkout_closed', 'too_many_voucher_tries', ...EARLIER_ORDER_CODES];
 
 // Waits for `ms`, or until a store change in any tab makes `isDone` return true.
 const pause = (ms: number, isDone: () => boolean) => new Promise<void>((resolve) => {
@@ -49,8 +55,7 @@ async function send(key: string, id: string, requestBody: object, onProblem: (co
   for (let tries = 0; !isDone(); tries++) {
     attempts.update(id, { leaseUntil: newLease(), unanswered: true });
     const result = await customerRequest<Order>('/v1/checkout', { method: 'POST', headers: checkoutHeaders(key), body: requestBody }).then(({ body }) => body, toProblem);
-    // A closed checkout waits for an operator, which takes longer than a shopper stays on the page.
-    if (!(result instanceof Problem && result.retryable) || result.code === 'checkout_closed') return result;
+    if (!(result instanceof Problem && result.retryable) || NO_RETRY_CODES.includes(result.code)) return result;
     unanswered ||= result.code === 'no_answer';
     attempts.update(id, { unanswered });
     onProblem(result.code);
@@ -81,7 +86,7 @@ export async function runAttempt(key: string, attempt: SubmitAttempt, requestBod
   if (result instanceof Problem) {
     const { code, errors, orderId } = result;
     onProblem(code);
-    if (code === 'key_reused') await adoptExistingOrder(key);
+    if (EARLIER_ORDER_CODES.includes(code)) await adoptExistingOrder(key);
     attempts.reject(id, { code, errors, orderId });
   } else if (result) {
     recordOrder(result, key, attempt);
@@ -135,6 +140,7 @@ export async function pollOrder(id: string, stop: AbortSignal): Promise<void> {
   for (let tries = 0; !stop.aborted; tries++) {
     const result = await apiRequest<Order>(`/v1/orders/${id}`, { signal: stop }).catch(toProblem);
     if (!(result instanceof Problem)) settleOrder(result.body);
+    else if (result.status === 404) return forgetUnpaidOrder(id);
     else if (!result.retryable) return;
     await pause(Math.min(POLL_MAX_MS, POLL_MS * 1.3 ** tries), () => stop.aborted);
   }

@@ -15,7 +15,8 @@ export function parseObject<T>(json: string | null): T | undefined {
   }
 }
 
-type Name = 'typed' | 'unsaved';  // The checkout form, and the state that localStorage did not accept.
+// The checkout form, the payment method of its last attempt, and the state that localStorage did not accept.
+type Name = 'typed' | 'method' | 'unsaved';
 
 export function loadFromTab<T>(name: Name): T | undefined {
   try {

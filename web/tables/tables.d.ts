@@ -11,3 +11,7 @@ declare module 'tables/addresses.json' {
   const countries: Record<string, Record<string, string>>;
   export default countries;
 }
+declare module 'tables/messages/*' {
+  const texts: (string | { other: string })[];
+  export default texts;
+}

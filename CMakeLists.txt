@@ -19,10 +19,10 @@ foreach(folder IN ITEMS
     # layer 2
     lib/embedding lib/rpc lib/otlp lib/http lib/postgres
     # layer 3
-    domain/catalogue domain/orders domain/cluster_record domain/executor_client domain/operators domain/participant lib/process
+    domain/shop domain/catalogue domain/orders domain/cluster_record domain/executor_client domain/operators domain/participant lib/process
     # layer 4
-    services/transaction_verification services/fraud_detection services/suggestions
-    services/inventory services/payment domain/checkout services/order_executor tools/platform
+    services/transaction_verification domain/shop/settings services/fraud_detection services/suggestions
+    services/inventory services/payment services/payment/stripe domain/checkout services/order_executor tools/platform
     domain/covers
     # layer 5
     services/orchestrator tools/cli)

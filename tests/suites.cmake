@@ -24,7 +24,7 @@ function(suite_test)
 endfunction()
 
 # Model checking and simulation.
-foreach(model IN ITEMS checkout_models clean_up_models)
+foreach(model IN ITEMS checkout_models clean_up_models payment_models)
   suite_test(NAME ${model} SUITE models BUILDS ${model} COMMAND $<TARGET_FILE:${model}> SLICE --slice)
   suite_test(NAME ${model}_mutants SUITE mutants LABELS slice BUILDS ${model}
     COMMAND $<TARGET_FILE:${model}> --mutants)
@@ -76,6 +76,9 @@ suite_test(NAME ranking SUITE ranking BUILDS apps bookstore_bench PACKAGES pytho
 suite_test(NAME catalogue_system SUITE catalogue BUILDS apps SERIAL
   PACKAGES python3-pytest python3-venv nginx-light chromium default-jre-headless
   COMMAND ${pytest} tests/system/catalogue)
+suite_test(NAME stripe_system SUITE stripe BUILDS apps bookstore_bench stripe_test SERIAL
+  PACKAGES python3-pytest python3-venv python3-yaml chromium openssl
+  COMMAND ${pytest} tests/system/stripe)
 suite_test(NAME schemathesis SUITE schemathesis BUILDS apps PACKAGES python3-pytest python3-venv
   COMMAND ${pytest} tests/system/test_schemathesis.py SLICE --slice)
 suite_test(NAME pages SUITE pages BUILDS apps PACKAGES python3-pytest chromium SERIAL

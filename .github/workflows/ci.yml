@@ -29,6 +29,11 @@ jobs:
         env:
           BOOKSTORE_LINT_BASE: ${{ github.event.pull_request.base.sha || github.event.before }}
         run: .ci/run
+      - name: Install micromamba for the suite stripe
+        if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
+        uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
       - name: Nightly suites
         if: github.event_name == 'schedule' || github.event_name == 'workflow_dispatch'
         run: .ci/nightly

@@ -32,9 +32,9 @@ def wait_for(condition, description, seconds=30):
     return value
 
 
-def http(url, body=None, headers=None):
+def http(url, body=None, headers=None, method=None):
     """Returns the response, with the status 0 if there is none."""
-    request = urllib.request.Request(url, body and json.dumps(body).encode(), headers or {})
+    request = urllib.request.Request(url, body and json.dumps(body).encode(), headers or {}, method=method)
     try:
         with urllib.request.urlopen(request, timeout=10) as response:
             return Response(response.status, response.read().decode())
@@ -186,6 +186,23 @@ class Shop:
         if status == 202 and reply["id"] not in ids:
             ids.append(reply["id"])
         return status, reply.get("code")
+
+    def pay(self, buyer, card):
+        """Places an order with the test payment method `card`. Returns its id, and a function that posts to it."""
+        headers = {"Content-Type": "application/json", "Idempotency-Key": f"recovery-suite-key-{buyer}"}
+        body = checkout_request(buyer)
+        quote = http(f"{self.url}/v1/quotes", {"items": body["items"], "shipping_address": {"country": "EE"}}, headers)
+        del body["card"]
+        body |= {"payment": {"method": f"pm_card_{card}_{buyer}"},
+                 "expected_total": json.loads(quote.body)["totals"]["grand"]}
+        order = json.loads(wait_for(lambda: (r := http(f"{self.url}/v1/checkout", body, headers)).status == 202 and r,
+                                    f"the checkout of {buyer}").body)
+        headers = {"Content-Type": "application/json", "Authorization": f"Bearer {order['customer_token']}"}
+
+        def post(action, body=None):
+            return http(f"{self.url}/v1/orders/{order['id']}/{action}", body, headers, method="POST").body
+        wait_for(lambda: re.search("authorised|action_required", post("payment")), f"the payment of {buyer}")
+        return order["id"], post
 
     def buy(self, *buyers):
         """Repeats each buyer's checkout until it is accepted."""

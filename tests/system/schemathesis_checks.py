@@ -2,8 +2,10 @@
 import schemathesis
 from schemathesis.generation import GenerationMode
 
-# Errors that the schema cannot express: too many copies across lines, an unknown book, a card number in a name.
-NOT_IN_SCHEMA = {"quantity_limit", "unknown_book", "card_number"}
+# Errors that the schema cannot express: too many copies across lines, an unknown book, a card number in a name,
+# or a voucher that cannot be used.
+NOT_IN_SCHEMA = {"quantity_limit", "unknown_book", "card_number", "voucher_unknown", "voucher_expired",
+                 "voucher_used_up", "voucher_minimum", "voucher_not_applicable"}
 
 
 @schemathesis.check

@@ -15,7 +15,7 @@ def test_storefront_and_console_work_in_a_browser(platform, pytestconfig):
     files = sorted(path.name for path in PAGES.glob("*.test.js"))
     if pytestconfig.getoption("slice"):
         files.remove("layout.test.js")  # It takes as long as all other files together.
-        files = files[int(pytestconfig.getoption("seed")) % 3::3]
+        files = files[int(pytestconfig.getoption("seed")) % 4::4]
     platform.up("--fault-injection")
     environment = {"BOOKSTORE_URL": platform.url, "BOOKSTORE_TOKEN_FILE": str(platform.state / "admin.token")}
     subprocess.run(["npm", "test", "--silent", "--", *files], cwd=PAGES, env=os.environ | environment, check=True)

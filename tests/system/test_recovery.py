@@ -182,6 +182,40 @@ def test_old_state_folder_is_detected_from_the_provider(shop):
     shop.verify(lost="b")
 
 
+@long
+def test_old_database_with_payment_intents_ends_with_no_open_hold_and_names_the_lost_orders(shop):
+    def intents():
+        return dict(row.split("|") for row in sql(shop.provider, "SELECT order_id, status FROM sandbox.intent"))
+    shop.up()
+    passed, post_passed = shop.pay("passed", "threeDSecure2Required")
+    canceled, post_canceled = shop.pay("canceled", "threeDSecure2Required")
+    assert not shop.json("reconcile", "--dry-run")["needed"]
+    shop.down()
+    copy(shop.state / "postgres", shop.folder / "old")
+    shop.up()
+    wait_for(lambda: "authorised" in post_passed("payment", {"sandbox_challenge": "passed"}), "the challenge")
+    post_canceled("cancel")
+    charged, _ = shop.pay("charged", "visa")
+    wait_for(lambda: shop.completed() == {passed, charged} and intents()[canceled] == "canceled", "three orders")
+    shop.run("breakers", "open", "inventory/execution", "--reason", "test")
+    held, _ = shop.pay("held", "visa")
+    challenged, _ = shop.pay("challenged", "threeDSecure2Required")
+    shop.down()
+    copy(shop.folder / "old", shop.state / "postgres")
+
+    shop.up()
+    shop.wait_until_closed("database_older", "provider_ahead")
+    shop.run("reconcile", "--yes")
+    wait_for(lambda: sql(shop.database, f"SELECT state FROM orders.orders WHERE order_id = '{canceled}'") == ["rejected"],
+             "the end of the canceled order", seconds=60)
+    shop.sell("after-recovery")
+    findings = shop.json("audit", "--wait", 30)["findings"]
+    assert {(finding["name"], finding["subject"]) for finding in findings} == {("lost", charged), ("lost", held)}
+    assert passed in shop.completed() and not shop.json("reconcile", "--dry-run")["needed"]
+    assert intents() == {passed: "succeeded", charged: "succeeded", canceled: "canceled", held: "canceled",
+                         challenged: "canceled"}
+
+
 def sell_after_snapshot(shop, server):
     """Returns a copy of the database that has order a, but neither the charged order b nor the accepted order c."""
     shop.up()

@@ -29,9 +29,12 @@ OPTIONS = {
     "operator": {"enabled": True}, "service": {"type": "LoadBalancer", "annotations": {"internal": "true"}},
     "ingress": {"enabled": True, "host": "shop.example", "className": "proxy", "tlsSecret": "shop-tls"},
     "trustedProxies": ["10.244.0.0/16", "fd00::/8"], "networkPolicy": {"shopFrom": [CONTROLLER]},
+    "shopSettingsConfigMap": "shop-settings", "paymentTimeoutSeconds": 600,
     "tracing": {"endpoint": "http://collector.monitoring:4318"},
 }
 ALL_OPTIONS = [*EXTERNAL, *(f"--set-json={name}={json.dumps(value)}" for name, value in OPTIONS.items())]
+STRIPE = [*ALL_OPTIONS, "--set=stripe.enabled=true,stripe.publishableKey=pk_live_1,stripe.secretName=keys",
+          "--set=networkPolicy.stripeTo[0].ipBlock.cidr=192.0.2.0/24"]
 
 
 class Helm:
@@ -108,7 +111,7 @@ def permitted_calls():
             for target in hosts.get(service, [service])}
 
 
-@pytest.mark.parametrize("options", [BUILT_IN, ALL_OPTIONS], ids=["built_in", "all_options"])
+@pytest.mark.parametrize("options", [BUILT_IN, ALL_OPTIONS, STRIPE], ids=["built_in", "all_options", "stripe"])
 def test_chart_passes_strict_lint(helm, options):
     result = helm.run("lint", "--strict", CHART, *options)
     assert result.returncode == 0, result.stdout + result.stderr
@@ -151,6 +154,10 @@ def test_app_version_is_the_version_of_the_programs():
     ("failurePolicy=\\{oops", "failurePolicy is not a JSON object"),
     ("trustedProxies={0.0.0.0/0}", "/trustedProxies/0"),
     ("failurePolicy=policy.json", "/failurePolicy"),
+    ("stripe.publishableKey=pk_test_1", "set stripe.enabled=true"),
+    ("stripe.enabled=true,stripe.publishableKey=sk_test_1", "must start with pk_test_"),
+    ("stripe.enabled=true,stripe.publishableKey=pk_test_1", "needs stripe.secretName"),
+    ("stripe.enabled=true,stripe.publishableKey=pk_live_1,stripe.secretName=keys", "set shopSettingsConfigMap"),
     ("tracing.sampleRatio=10", "/tracing/sampleRatio"),
 ])
 def test_mistake_in_the_values_is_rejected_and_named(helm, mistake, message):
@@ -194,9 +201,22 @@ def test_service_gets_only_its_own_secret_and_database_role(helm):
             assert variables(pods[name])["BOOKSTORE_DATABASE"].startswith(f"postgresql://bookstore_{name}@")
 
 
+def test_each_stripe_secret_reaches_one_service_and_the_payment_pods_share_the_rate_limit(helm):
+    objects = helm.objects(*STRIPE)
+    pods = pods_of(objects)
+    mounted = {name: [item["key"] for item in volume["secret"]["items"]] for name, pod in pods.items()
+               for volume in pod["spec"]["volumes"] if volume.get("secret", {}).get("secretName") == "keys"}
+    assert mounted == {"payment": ["secret.key"], "orchestrator": ["webhook.secret"]}
+    assert variables(pods["payment"])["BOOKSTORE_STRIPE_REQUESTS_PER_SECOND"] == str(80 // 3)
+    assert "test" not in pods
+    (egress,) = [each["spec"]["egress"] for each in of_kind(objects, "NetworkPolicy") if "egress" in each["spec"]]
+    assert egress[0] == {"ports": [{"port": 443}], "to": [{"ipBlock": {"cidr": "192.0.2.0/24"}}]}
+    assert {each["port"] for each in egress[1]["ports"]} == {53, 5432, 4318}
+
+
 def test_every_variable_is_an_option_of_its_service(helm):
     """A service ignores unknown variables, so a renamed option would go unnoticed."""
-    pods = helm.pods(*ALL_OPTIONS)
+    pods = helm.pods(*STRIPE)
     for name in [*STATELESS, "executor"]:
         program = programs.ROOT / "build/release/bin" / pods[name]["spec"]["containers"][0]["command"][0]
         known = set(re.findall(r"BOOKSTORE_\w+", subprocess.check_output([program, "--help"], text=True)))

@@ -13,4 +13,4 @@ const placed = await client().POST('/v1/checkout', { params: { header: { 'Idempo
 const params = { path: { id: placed.data!.id } };
 const order = await client(placed.data!.customer_token).GET('/v1/orders/{id}', { params });
 const viewed = await client(operatorToken).GET('/admin/v1/orders/{id}', { params });
-console.log(JSON.stringify({ id: viewed.data!.id, price: book.price.minor, total: order.data!.totals!.grand.minor }));
+console.log(JSON.stringify({ id: viewed.data!.id, price: book.price.minor, total: order.data!.totals!.items.minor }));

@@ -19,4 +19,4 @@ request.items[0].book_id = book.id
 placed = OrdersApi(client()).create_checkout(str(uuid.uuid4()), request)
 order = OrdersApi(client(placed.customer_token)).get_order(placed.id)
 viewed = AdminApi(client(operator_token)).get_admin_order(placed.id)
-print(json.dumps({"id": viewed.id, "price": book.price.minor, "total": order.totals.grand.minor}))
+print(json.dumps({"id": viewed.id, "price": book.price.minor, "total": order.totals.items.minor}))

@@ -10,4 +10,4 @@ const checkoutRequest = { ...CheckoutRequestFromJSON(JSON.parse(body)), items: [
 const placed = await new OrdersApi(client()).createCheckout({ idempotencyKey: crypto.randomUUID(), checkoutRequest });
 const order = await new OrdersApi(client(placed.customerToken)).getOrder({ id: placed.id });
 const viewed = await new AdminApi(client(operatorToken)).getAdminOrder({ id: placed.id });
-console.log(JSON.stringify({ id: viewed.id, price: book.price.minor, total: order.totals!.grand.minor }));
+console.log(JSON.stringify({ id: viewed.id, price: book.price.minor, total: order.totals!.items.minor }));

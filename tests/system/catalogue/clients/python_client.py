@@ -17,4 +17,4 @@ request.items[0].book_id = book.id
 placed = create_checkout.sync(client=shop, body=request, idempotency_key=str(uuid.uuid4()))
 order = get_order.sync(placed.id, client=AuthenticatedClient(url, placed.customer_token))
 viewed = get_admin_order.sync(placed.id, client=AuthenticatedClient(url, operator_token))
-print(json.dumps({"id": viewed.id, "price": book.price.minor, "total": order.totals.grand.minor}))
+print(json.dumps({"id": viewed.id, "price": book.price.minor, "total": order.totals.items.minor}))

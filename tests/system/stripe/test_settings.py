@@ -1,0 +1,124 @@
+"""Checks the shop settings, the legal pages and the way of Stripe's options through `up` and Compose."""
+import json
+import os
+import pathlib
+import re
+import shutil
+import subprocess
+import tempfile
+import time
+import urllib.request
+
+import pytest
+import yaml
+from conftest import ROOT, bookstore_command
+
+SECRET_KEY = "sk_live_" + "s" * 24
+WEBHOOK_SECRET = "whsec_" + "w" * 32
+DOCUMENTED = re.search(r"```toml\n(.*?)```", (ROOT / "docs/selling.md").read_text(), re.DOTALL)[1]
+
+
+def attempt(*arguments):
+    return subprocess.run([*bookstore_command(), *map(str, arguments)], capture_output=True, text=True)
+
+
+def get(url):
+    with urllib.request.urlopen(url, timeout=60) as response:
+        return response.read().decode()
+
+
+def wait_for(condition):
+    deadline = time.monotonic() + 120
+    while not condition():
+        assert time.monotonic() < deadline
+        time.sleep(0.1)
+
+
+@pytest.fixture
+def folder():
+    """A copy of the example, in a folder that only its owner can reach."""
+    with tempfile.TemporaryDirectory() as private:
+        assert attempt("settings", "init", f"{private}/shop").returncode == 0
+        yield pathlib.Path(private, "shop")
+
+
+def live_options(folder):
+    for name, secret in [("secret.key", SECRET_KEY), ("webhook.secret", WEBHOOK_SECRET)]:
+        (folder / name).touch(0o600)
+        (folder / name).write_text(secret + "\n")
+    return ["--payment-provider=stripe", "--stripe-publishable-key=pk_live_" + "p" * 24,
+            "--stripe-api-url=http://127.0.0.1:9", f"--stripe-secret-key-file={folder}/secret.key",
+            f"--stripe-webhook-secret-file={folder}/webhook.secret"]
+
+
+def make_own(folder):
+    (folder / "shop.toml").write_text(DOCUMENTED)
+    for page in folder.glob("*.en.md"):
+        page.write_text("Our own text.\n")
+
+
+def test_copy_of_the_example_is_valid_but_not_for_live_mode(folder):
+    file = folder / "shop.toml"
+    report = json.loads(attempt("settings", "check", file, "--json").stdout)
+    assert (report["valid"], report["ready_for_live_mode"]) == (True, False)
+    assert re.search(r"all +5\.5% +FR\n", attempt("settings", "check", file).stdout)
+    assert attempt("settings", "check", file, "--live").returncode == 1
+    make_own(folder)
+    assert attempt("settings", "init", folder).returncode != 0
+    assert attempt("settings", "check", file, "--live").returncode == 0
+
+
+def test_live_mode_on_the_example_fails_before_anything_starts(platform, folder):
+    for settings in ([], ["--shop-settings", folder / "shop.toml"]):
+        result = attempt("up", "--detach", "--state", platform.state, "--http", platform.port, *live_options(folder),
+                         *settings)
+        assert result.returncode != 0
+        assert "live mode takes real money" in result.stdout + result.stderr
+        assert not (platform.state / "postgres").exists()
+
+
+def test_live_shop_keeps_its_secrets_apart_and_reloads_only_valid_settings(platform, folder):
+    make_own(folder)
+    output = platform.up(*live_options(folder), "--shop-settings", folder / "shop.toml",
+                         "--public-url", f"{platform.url}/books")
+    url = f"{platform.url}/books"
+    assert "Stripe, live mode, for Quill & Co GmbH" in output
+    shop = json.loads(get(f"{url}/v1/shop"))
+    assert (shop["countries"], shop["payment"]["provider"]) == (["AT", "DE"], "stripe")
+    for page in shop["legal_pages"]:
+        html = get(platform.url + page["url"])
+        assert "Our own text." in html and "Lindenweg 4" in html and "<script" not in html
+
+    texts = [output, platform.run("status", check=False), (platform.state / "bookstore.toml").read_text()]
+    texts += [log.read_text() for log in (platform.state / "logs").glob("*.log")]
+    copies = {}
+    for service in json.loads((platform.state / "status.json").read_text())["services"]:
+        process = pathlib.Path("/proc", str(service["pid"]))
+        arguments = (process / "cmdline").read_text().split("\0")
+        texts += arguments
+        for option, value in zip(arguments, arguments[1:]):
+            if re.fullmatch("--stripe-.*-file", option):
+                copies[service["name"], option] = pathlib.Path(value)
+                user = int(re.search(r"Uid:\s+(\d+)", (process / "status").read_text())[1])
+                assert (os.stat(value).st_uid, os.stat(value).st_mode & 0o777) == (user, 0o600)
+    assert set(copies) == {("payment", "--stripe-secret-key-file"), ("orchestrator", "--stripe-webhook-secret-file")}
+    assert not [text for text in texts if SECRET_KEY in text or WEBHOOK_SECRET in text]
+    assert "run as root" not in output
+
+    shutil.copy(ROOT / "data/legal.example/terms.en.md", folder)
+    (folder / "shop.toml").write_text(DOCUMENTED.replace("Lindenweg 4", "Eichenweg 5"))
+    wait_for(lambda: "terms.en.md:3: this is the example's text" in platform.run("status", check=False))
+    assert "Our own text." in get(f"{url}/legal/terms")
+    (folder / "terms.en.md").write_text("New terms.\n")
+    wait_for(lambda: "New terms." in get(f"{url}/legal/terms"))
+    assert "Eichenweg 5" in get(f"{url}/legal/terms")
+
+    platform.run("down")
+    assert not any(copy.exists() for copy in copies.values())
+
+
+@pytest.mark.parametrize("file", ["compose.settings.yaml", "compose.stripe.yaml"])
+def test_every_variable_of_a_compose_file_is_an_option_of_its_service(file):
+    for name, service in yaml.safe_load((ROOT / "deploy" / file).read_text())["services"].items():
+        usage = subprocess.check_output([ROOT / "build/release/bin" / name, "--help"], text=True)
+        assert set(service["environment"]) <= set(re.findall(r"BOOKSTORE_\w+", usage))

@@ -39,6 +39,8 @@ GRANT SELECT ON executor.published_cluster, inventory.published_stock, inventory
   TO :"orchestrator";
 GRANT SELECT ON fraud.published_records TO :"orchestrator";
 GRANT SELECT (order_id, provider, intent_id) ON payment.published_payments TO :"orchestrator";
+GRANT SELECT ON payment.published_discrepancies, payment.published_resolutions TO :"orchestrator";
+GRANT EXECUTE ON FUNCTION orders.request_refund_sync, inventory.restock TO :"orchestrator";
 GRANT SELECT ON operators.token TO :"orchestrator";
 GRANT SELECT, INSERT ON operators.audit_entry, operators.ended_session TO :"orchestrator";
 GRANT EXECUTE ON FUNCTION catalogue.refresh_vocabulary, operators.register_file_token,
@@ -65,9 +67,13 @@ GRANT SELECT, INSERT, UPDATE ON inventory.participant TO :"inventory";
 GRANT USAGE ON SCHEMA payment, sandbox, orders, executor TO :"payment";
 GRANT SELECT, UPDATE (highest) ON payment.fence TO :"payment";
 GRANT SELECT, INSERT, UPDATE ON payment.participant, payment.ledger TO :"payment";
+GRANT SELECT, INSERT, UPDATE ON payment.refund_attempt TO :"payment";
+GRANT SELECT, INSERT, UPDATE ON payment.resolution TO :"payment";
 GRANT SELECT, INSERT, UPDATE, DELETE ON payment.vault TO :"payment";
 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA sandbox TO :"payment";
 GRANT SELECT ON orders.published_order_states, executor.published_cluster TO :"payment";
+GRANT SELECT ON orders.published_disputes, orders.published_unmatched_refunds TO :"payment";
+GRANT EXECUTE ON FUNCTION orders.request_refund_sync TO :"payment";
 GRANT EXECUTE ON FUNCTION executor.close_checkout TO :"payment";
 
 -- Suggestions.

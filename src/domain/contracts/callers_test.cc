@@ -18,6 +18,7 @@ TEST(Callers, OnlyExecutorsMayCallParticipantsAndRaftPeers) {
     EXPECT_THAT(callers(payment::kService, method), ElementsAre("executor"));
   }
   EXPECT_THAT(callers(payment::kService, "Tokenise"), ElementsAre("orchestrator"));
+  EXPECT_THAT(callers(payment::kService, "SyncRefunds"), ElementsAre("orchestrator"));
   EXPECT_THAT(callers(executor::kService, "Submit"), ElementsAre("orchestrator"));
 }
 

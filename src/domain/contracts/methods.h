@@ -97,6 +97,11 @@ inline constexpr Method<AuthoriseRequest, AuthoriseReply> kAuthorise{kService, "
 inline constexpr Method<PrepareRequest, common::ParticipantReply> kPrepare{kService, "Prepare"};
 inline constexpr Method<FinishRequest, common::ParticipantReply> kCommit{kService, "Commit"};
 inline constexpr Method<FinishRequest, common::ParticipantReply> kAbort{kService, "Abort"};
+inline constexpr Method<SyncRefundsRequest, SyncRefundsReply> kSyncRefunds{kService, "SyncRefunds"};
+inline constexpr Method<SimulateSandboxEventRequest, SimulateSandboxEventReply>
+    kSimulateSandboxEvent{kService, "SimulateSandboxEvent"};
+inline constexpr Method<ResolvePaymentRequest, ResolvePaymentReply> kResolvePayment{
+    kService, "ResolvePayment"};
 // Used by `audit` and `reconcile`.
 inline constexpr Method<ListProviderOperationsRequest, ListProviderOperationsReply>
     kListProviderOperations{kService, "ListProviderOperations"};

@@ -59,6 +59,9 @@ TEST_F(Methods, MatchProtoDescriptors) {
   expect_described(payment::kPrepare);
   expect_described(payment::kCommit);
   expect_described(payment::kAbort);
+  expect_described(payment::kSyncRefunds);
+  expect_described(payment::kSimulateSandboxEvent);
+  expect_described(payment::kResolvePayment);
   expect_described(payment::kListProviderOperations);
   expect_described(payment::kVoidAuthorisation);
   expect_described(executor::kSubmit);

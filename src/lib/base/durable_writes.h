@@ -68,7 +68,21 @@
   X(kRetireEntry, "retire_entry", "executor", "Raft entry: terminal row stored, order evicted")  \
   X(kTimeEntry, "time_entry", "executor", "Raft entry: replicated time")                         \
   X(kLeadEntry, "lead_entry", "executor", "term of a new leader")                                \
-  X(kProjection, "projection", "executor", "state transitions in the order rows")
+  X(kProjection, "projection", "executor", "state transitions in the order rows")                \
+  X(kShipment, "shipment", "orchestrator", "shipment and its change")                            \
+  X(kRefund, "refund", "orchestrator", "refund, its parts, restocking and its change")           \
+  X(kRefundAction, "refund_action", "orchestrator", "operator's decision on an open refund")     \
+  X(kWithdrawal, "withdrawal", "orchestrator", "withdrawal declared or closed")                  \
+  X(kRefundLease, "refund_lease", "orchestrator", "lease of an order with refunds to send")      \
+  X(kRefundStatus, "refund_status", "orchestrator", "statuses of refunds and disputes")          \
+  X(kDispatch, "dispatch", "orchestrator", "feed positions and messages of new changes")         \
+  X(kMessageLease, "message_lease", "orchestrator", "lease of messages that are due")            \
+  X(kMessageSend, "message_send", "orchestrator", "message at the SMTP server or receiver")      \
+  X(kMessageResult, "message_result", "orchestrator", "result of a delivery")                    \
+  X(kRefundAttempt, "refund_attempt", "payment", "attempt that is about to be sent")             \
+  X(kProviderRefund, "provider_refund", "payment", "refund at the provider")                     \
+  X(kRefundOutcome, "refund_outcome", "payment", "status of an attempt")                         \
+  X(kResolution, "resolution", "payment", "operator's resolution of an unexpected capture")
 
 namespace bookstore::base {
 

@@ -9,6 +9,7 @@ namespace bookstore::crypto {
 namespace {
 
 constexpr std::string_view kTokenPurpose = "customer token";
+constexpr std::string_view kLinkPurpose = "order link";
 constexpr std::string_view kIdPrefix = "cus_";
 constexpr size_t kIdSize = 30;
 constexpr size_t kMaxTokenSize = 128;
@@ -23,6 +24,23 @@ std::optional<int64_t> parse_seconds(std::string_view text) {
   return seconds;
 }
 
+std::string sign_subject(const KeyRing& key, std::string_view purpose, std::string_view subject,
+                         base::WallMs expiry_ms) {
+  return key.sign(purpose, std::string(subject) + "." + std::to_string(expiry_ms / 1'000));
+}
+
+// Returns the subject of an authentic, unexpired token, and otherwise an empty string.
+std::string_view verified_subject(const KeyRing& key, std::string_view purpose,
+                                  std::string_view token, base::WallMs now_ms) {
+  if (token.size() > kMaxTokenSize) return {};
+  const std::string_view fields = key.verify(purpose, token).value_or("");
+  const size_t dot = fields.find('.');
+  if (dot == std::string_view::npos) return {};
+  const auto expiry_seconds = parse_seconds(fields.substr(dot + 1));
+  if (!expiry_seconds || now_ms / 1'000 >= *expiry_seconds) return {};
+  return fields.substr(0, dot);
+}
+
 }  // namespace
 
 bool valid_customer_id(std::string_view text) {
@@ -35,23 +53,23 @@ bool valid_customer_id(std::string_view text) {
 std::string CustomerTokens::issue(std::string_view customer_id, base::WallMs since_ms) const {
   BOOKSTORE_CHECK(valid_customer_id(customer_id), "invalid customer id of ", customer_id.size(),
                   " bytes");
-  const int64_t expiry_seconds = (since_ms + kCustomerTokenLifetimeMs) / 1'000;
-  return platform_key_.sign(kTokenPurpose,
-                            std::string(customer_id) + "." + std::to_string(expiry_seconds));
+  return sign_subject(platform_key_, kTokenPurpose, customer_id,
+                      since_ms + kCustomerTokenLifetimeMs);
 }
 
 std::optional<std::string> CustomerTokens::verify(std::string_view token,
                                                   base::WallMs now_ms) const {
-  if (token.size() > kMaxTokenSize) return std::nullopt;
-  // The fields of a forged token are empty, and fail the checks below.
-  const std::string_view fields = platform_key_.verify(kTokenPurpose, token).value_or("");
-  const size_t dot = fields.find('.');
-  if (dot == std::string_view::npos || !valid_customer_id(fields.substr(0, dot))) {
-    return std::nullopt;
-  }
-  const auto expiry_seconds = parse_seconds(fields.substr(dot + 1));
-  if (!expiry_seconds || now_ms / 1'000 >= *expiry_seconds) return std::nullopt;
-  return std::string(fields.substr(0, dot));
+  const std::string_view id = verified_subject(platform_key_, kTokenPurpose, token, now_ms);
+  return valid_customer_id(id) ? std::optional(std::string(id)) : std::nullopt;
+}
+
+std::string CustomerTokens::issue_link(const base::OrderId& order_id, base::WallMs since_ms) const {
+  return sign_subject(platform_key_, kLinkPurpose, order_id.value, since_ms + kOrderLinkLifetimeMs);
+}
+
+std::optional<base::OrderId> CustomerTokens::verify_link(std::string_view token,
+                                                         base::WallMs now_ms) const {
+  return base::parse_order_id(verified_subject(platform_key_, kLinkPurpose, token, now_ms));
 }
 
 }  // namespace bookstore::crypto

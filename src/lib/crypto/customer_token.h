@@ -5,12 +5,15 @@
 #include <string_view>
 
 #include "base/clock.h"
+#include "base/ids.h"
 #include "crypto/key_ring.h"
 
 namespace bookstore::crypto {
 
 // 30 days.
 inline constexpr base::DurationMs kCustomerTokenLifetimeMs = 30LL * 24 * 60 * 60 * 1'000;
+// 24 hours.
+inline constexpr base::DurationMs kOrderLinkLifetimeMs = 24 * 60 * 60 * 1'000;
 
 // Returns true if `text` is "cus_" followed by 26 digits or uppercase letters.
 bool valid_customer_id(std::string_view text);
@@ -32,6 +35,11 @@ class CustomerTokens {
   // Returns the customer id of an authentic, unexpired token, or nullopt without giving a reason.
   // Compares the HMAC in constant time.
   std::optional<std::string> verify(std::string_view token, base::WallMs now_ms) const;
+
+  // Like issue() and verify(), for the token of an order link (ADR 95). It has an order id in place
+  // of the customer id, expires after kOrderLinkLifetimeMs, and is not valid as a customer token.
+  std::string issue_link(const base::OrderId& order_id, base::WallMs since_ms) const;
+  std::optional<base::OrderId> verify_link(std::string_view token, base::WallMs now_ms) const;
 
  private:
   const KeyRing& platform_key_;

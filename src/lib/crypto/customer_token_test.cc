@@ -31,6 +31,17 @@ TEST(CustomerToken, IsValidForThirtyDays) {
   EXPECT_EQ(tokens.verify(token, end_ms), std::nullopt);
 }
 
+TEST(OrderLinkToken, IsValidForOneDayAndOnlyAsLink) {
+  const CustomerTokens tokens(key('k'));
+  const base::OrderId order_id{"ord_01J8ZQ4T5V6W7X8Y9ZABCDEFGH"};
+  const std::string link = tokens.issue_link(order_id, kSinceMs);
+  EXPECT_EQ(tokens.verify_link(link, kSinceMs + 86'400'000 - 1), order_id);
+  EXPECT_EQ(tokens.verify_link(link, kSinceMs + 86'400'000), std::nullopt);
+  EXPECT_EQ(CustomerTokens(key('o')).verify_link(link, kSinceMs), std::nullopt);
+  EXPECT_EQ(tokens.verify(link, kSinceMs), std::nullopt);
+  EXPECT_EQ(tokens.verify_link(tokens.issue(kCustomer, kSinceMs), kSinceMs), std::nullopt);
+}
+
 TEST(CustomerToken, IsDeterministic) {
   EXPECT_EQ(CustomerTokens(key('k')).issue(kCustomer, kSinceMs),
             CustomerTokens(key('k')).issue(kCustomer, kSinceMs));

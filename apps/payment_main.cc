@@ -8,6 +8,8 @@
 #include "payment/intents/sandbox_intents.h"
 #include "payment/ledger_check.h"
 #include "payment/payments.h"
+#include "payment/refunds/refund_service.h"
+#include "payment/resolution/resolver.h"
 #include "payment/sandbox.h"
 #include "payment/service.h"
 #include "payment/stripe/stripe_options.h"
@@ -66,6 +68,7 @@ int run(int argc, char** argv) {
   postgres::HealthProbe probe(pool);
   payment::SandboxProvider sandbox(sandbox_pool, process.random());
   payment::SandboxIntents sandbox_intents(sandbox_pool, process.random());
+  payment::SandboxRefunds sandbox_refunds(sandbox_pool, process.random());
   payment::IntentProvider* intents = &sandbox_intents;
   payment::ProviderLedger* ledger = &sandbox;
   payment::LedgerCheckConfig check_config;
@@ -79,6 +82,8 @@ int run(int argc, char** argv) {
         "stripe", [&stripe] { return stripe->issue(); }, /*required=*/false);
   }
   check_config.intents = intents;
+  payment::RefundProvider& refund_provider =
+      stripe ? static_cast<payment::RefundProvider&>(*stripe) : sandbox_refunds;
   const auto startup_deadline = base::Deadline::after(process.clock(), kStartupTimeoutMs);
   if (const auto status = payment::check_provider_switch(pool, intents->name(), startup_deadline);
       !status.ok())
@@ -105,11 +110,16 @@ int run(int argc, char** argv) {
                                         {.ledger_check = &ledger_check});
   postgres::Pool authorise_pool({database, kAuthoriseConnections}, process.clock());
   payment::Authoriser authoriser(authorise_pool, *intents, &ledger_check);
+  payment::Refunds refunds(pool, intents->name(), refund_provider, sandbox_refunds,
+                           process.metrics());
+  payment::Resolver resolver(pool, sandbox, *intents, refund_provider);
   rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
                      process.clock());
   payment::add_service(server, vault, payments, process.metrics());
   payment::add_intent_methods(server, vault, authoriser, process.clock(),
                               {.threads = static_cast<size_t>(provider_threads)});
+  payment::add_refund_methods(server, refunds, sandbox_refunds, process.clock());
+  payment::add_resolve_method(server, resolver);
   payment::add_recovery_methods(server, *ledger, payments);
   payment::add_metrics(process.metrics(), payments, sweeper);
   intent_sweeper.export_metrics(process.metrics());
@@ -122,7 +132,7 @@ int run(int argc, char** argv) {
       "holds", [&intent_sweeper] { return intent_sweeper.issue(); }, /*required=*/false);
   std::optional<payment::DailyComparison> comparison;
   if (stripe) {
-    comparison.emplace(pool, *stripe);
+    comparison.emplace(pool, *stripe, *stripe);
     process.metrics().export_gauge(
         "bookstore_payment_provider_differences", "Differences that the daily comparison found", {},
         [&comparison] { return static_cast<double>(comparison->differences()); });

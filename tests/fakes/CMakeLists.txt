@@ -34,6 +34,7 @@ bookstore_fakes(checkout_fakes SRCS checkout/fake_services.cc
   DEPS causality contracts executor_client payment_core rpc telemetry)
 bookstore_fakes(payment_contract SRCS payment/tokenise_contract.cc
   DEPS causality contracts payment_core rpc)
-bookstore_fakes(payment_intent_contract SRCS payment/intent_provider_contract.cc DEPS payment_core GTest::gtest)
+bookstore_fakes(payment_intent_contract SRCS payment/intent_provider_contract.cc payment/refund_provider_contract.cc
+  DEPS payment_core GTest::gtest)
 bookstore_test(NAME checkout_fakes_test DEPS checkout_fakes payment_contract
   SRCS checkout/fake_services_test.cc)

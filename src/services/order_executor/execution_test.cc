@@ -120,6 +120,7 @@ class ExecutionTest : public payment::PaymentFixture {
     payment::add_service(*payment_server_, *vault_, *payments_, metrics_);
     payment::add_intent_methods(*payment_server_, *vault_, *authoriser_, clock_);
     payment::add_recovery_methods(*payment_server_, *sandbox_, *payments_);
+    refund_methods_->add_to(*payment_server_);
     return "127.0.0.1:" + std::to_string(payment_server_->start().value());
   }
   void stop(std::unique_ptr<rpc::Server>& server) {

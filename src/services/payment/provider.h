@@ -88,14 +88,15 @@ class Provider {
 // One entry of the provider's own ledger.
 struct ProviderOperation {
   std::string key;
-  std::string kind;     // authorise, capture or void
+  std::string kind;     // authorise, capture, void or refund
   std::string outcome;  // approved, declined, closed or open
   std::string reason;
   base::Money amount;
   bool closed = false;   // The key was canceled.
   std::string key_hash;  // As passed to authorise().
   base::WallMs created_ms = 0;
-  std::string intent_id = {};  // Empty unless derived from an intent (intent_operations.h).
+  std::string intent_id = {};   // Empty unless derived from an intent (intent_operations.h).
+  std::string attempt_id = {};  // Of a refund (refunds/refund_operations.h).
 };
 
 // One page of the provider's own ledger.
@@ -112,7 +113,7 @@ class ProviderLedger {
  public:
   virtual ~ProviderLedger() = default;
 
-  // Returns the most recent operations, newest first.
+  // Returns the most recent operations other than refunds, newest first.
   virtual absl::StatusOr<std::vector<ProviderOperation>> newest_operations(
       size_t limit, base::Deadline deadline) = 0;
   // Returns one page of all operations. `page_token` is empty for the first page.

@@ -24,13 +24,17 @@ std::string authorisation_of(const std::string& key) {
   return colon == std::string::npos ? key : key.substr(0, colon) + ":authorise";
 }
 
-#define SANDBOX_OPERATIONS                                                                   \
-  "SELECT key, kind, outcome, reason, currency, amount_minor, closed, key_hash, intent_id, " \
-  "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms FROM sandbox.operation "
+#define SANDBOX_COLUMNS                                                    \
+  "SELECT key, kind, outcome, reason, currency, amount_minor, intent_id, " \
+  "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "
+#define SANDBOX_OPERATIONS \
+  SANDBOX_COLUMNS "closed, key_hash, '' AS attempt_id FROM sandbox.operation "
 constexpr postgres::Statement kNewestOperations{SANDBOX_OPERATIONS
                                                 "ORDER BY sequence DESC LIMIT $1"};
-constexpr postgres::Statement kOperationsAfter{SANDBOX_OPERATIONS
-                                               "WHERE key > $1 ORDER BY key LIMIT $2"};
+constexpr postgres::Statement kOperationsAfter{
+    "(" SANDBOX_OPERATIONS "WHERE key > $1 ORDER BY key LIMIT $2) UNION ALL (" SANDBOX_COLUMNS
+    "false, '', attempt_id FROM sandbox.published_refunds WHERE key > $1 ORDER BY key LIMIT $2) "
+    "ORDER BY key LIMIT $2"};
 
 absl::StatusOr<std::vector<ProviderOperation>> to_operations(
     const absl::StatusOr<postgres::Result>& rows) {
@@ -52,7 +56,8 @@ absl::StatusOr<std::vector<ProviderOperation>> to_operations(
                           .closed = row.boolean("closed"),
                           .key_hash = row.bytes("key_hash"),
                           .created_ms = row.int64("created_ms"),
-                          .intent_id = row.maybe_text("intent_id").value_or("")});
+                          .intent_id = row.maybe_text("intent_id").value_or(""),
+                          .attempt_id = row.text("attempt_id")});
   }
   return operations;
 }

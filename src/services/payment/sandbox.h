@@ -41,7 +41,7 @@ class SandboxProvider final : public Provider, public ProviderLedger {
   // These return FAILED_PRECONDITION if the sandbox's database lacks the current schema.
   absl::StatusOr<std::vector<ProviderOperation>> newest_operations(
       size_t limit, base::Deadline deadline) override;
-  // Returns the operations whose keys follow `page_token`, in the order of their keys.
+  // Returns the operations and refunds whose keys follow `page_token`, in the order of their keys.
   absl::StatusOr<ProviderOperationPage> list_operations(const std::string& page_token, size_t limit,
                                                         base::Deadline deadline) override;
 

@@ -159,6 +159,7 @@ wire::ListProviderOperationsReply to_reply(const ProviderOperationPage& page,
     out.set_key_hash(operation.key_hash);
     out.set_created_ms(operation.created_ms);
     out.set_intent_id(operation.intent_id);
+    out.set_attempt_id(operation.attempt_id);
   }
   return reply;
 }

@@ -25,6 +25,7 @@ class PaymentServiceTest : public PaymentFixture {
     authoriser_ = std::make_unique<Authoriser>(*pool_, *sandbox_intents_, nullptr);
     add_intent_methods(*server_, *vault_, *authoriser_, clock_);
     add_recovery_methods(*server_, *sandbox_, *payments_);
+    refund_methods_->add_to(*server_);
     const auto port = server_->start();
     ASSERT_TRUE(port.ok()) << port.status();
     client_ = std::make_unique<rpc::Client>(
@@ -138,6 +139,7 @@ TEST_F(PaymentServiceTest, ReturnsRetryableErrorWhenDatabaseIsDown) {
   add_service(server, vault, *payments_, metrics_);
   add_intent_methods(server, vault, *authoriser_, clock_);
   add_recovery_methods(server, *sandbox_, *payments_);
+  refund_methods_->add_to(server);
   const auto port = server.start();
   ASSERT_TRUE(port.ok()) << port.status();
   rpc::Client client({.peer = "payment", .addresses = {"127.0.0.1:" + std::to_string(*port)}},

@@ -108,9 +108,9 @@ FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suf
   handle(*fraud_server_, contracts::fraud::kInit, &Handlers::fraud_init);
   handle(*fraud_server_, contracts::fraud::kScoreOrder, &Handlers::score);
   handle(*fraud_server_, contracts::fraud::kReport, &Handlers::report);
-  handle_with_empty_reply(*fraud_server_, contracts::fraud::kGetAssessment);
+  handle(*fraud_server_, contracts::fraud::kGetAssessment, &Handlers::get_assessment);
   handle(*fraud_server_, contracts::fraud::kPutLabels, &Handlers::put_labels);
-  handle_with_empty_reply(*fraud_server_, contracts::fraud::kWithdrawLabel);
+  handle(*fraud_server_, contracts::fraud::kWithdrawLabel, &Handlers::withdraw_label);
   handle_with_empty_reply(*fraud_server_, contracts::fraud::kListLabels);
   handle_with_empty_reply(*fraud_server_, contracts::fraud::kPutListEntry);
   handle_with_empty_reply(*fraud_server_, contracts::fraud::kRemoveListEntry);
@@ -139,6 +139,9 @@ FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suf
   handle_with_empty_reply(*payment_server_, contracts::payment::kPrepare);
   handle_with_empty_reply(*payment_server_, contracts::payment::kCommit);
   handle_with_empty_reply(*payment_server_, contracts::payment::kAbort);
+  handle_with_empty_reply(*payment_server_, contracts::payment::kSimulateSandboxEvent);
+  handle(*payment_server_, contracts::payment::kSyncRefunds, &Handlers::sync_refunds);
+  handle_with_empty_reply(*payment_server_, contracts::payment::kResolvePayment);
   handle_with_empty_reply(*payment_server_, contracts::payment::kListProviderOperations);
   handle_with_empty_reply(*payment_server_, contracts::payment::kVoidAuthorisation);
   payment = start(*payment_server_);

@@ -39,6 +39,9 @@ class FakeServices {
   using Search = decltype(contracts::suggestions::kSearch);
   using Tokenise = decltype(contracts::payment::kTokenise);
   using RegisterPaymentMethod = decltype(contracts::payment::kRegisterPaymentMethod);
+  using SyncRefunds = decltype(contracts::payment::kSyncRefunds);
+  using GetAssessment = decltype(contracts::fraud::kGetAssessment);
+  using WithdrawLabel = decltype(contracts::fraud::kWithdrawLabel);
   using Authorise = decltype(contracts::payment::kAuthorise);
 
   // One handler per RPC. Handlers run on server threads with no lock held. An empty Handler<M>
@@ -58,6 +61,9 @@ class FakeServices {
     Handler<Tokenise> tokenise;
     Handler<RegisterPaymentMethod> register_payment_method;
     Handler<Authorise> authorise;
+    Handler<SyncRefunds> sync_refunds;
+    Handler<GetAssessment> get_assessment;
+    Handler<WithdrawLabel> withdraw_label;
     std::function<absl::StatusOr<contracts::executor::SubmitReply>(
         const contracts::executor::SubmitRequest&)>
         submit;

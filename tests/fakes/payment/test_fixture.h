@@ -12,6 +12,7 @@
 #include "payment/intents/sandbox_intents.h"
 #include "payment/sandbox.h"
 #include "payment/vault.h"
+#include "tests/fakes/payment/refund_methods.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::payment {
@@ -30,7 +31,11 @@ class PaymentFixture : public ::testing::Test {
     sandbox_pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
     sandbox_ = std::make_unique<SandboxProvider>(*sandbox_pool_, random_);
     sandbox_intents_ = std::make_unique<SandboxIntents>(*sandbox_pool_, random_);
-    sql({"TRUNCATE payment.vault, payment.participant, payment.ledger, sandbox.operation"});
+    refund_methods_ = std::make_unique<RefundMethods>(*pool_, *sandbox_pool_, *sandbox_,
+                                                      *sandbox_intents_, random_);
+    sql(
+        {"TRUNCATE payment.vault, payment.participant, payment.ledger, payment.refund_attempt, "
+         "sandbox.refund, sandbox.refund_hold, sandbox.dispute, sandbox.operation"});
     sql({"WITH requests AS (DELETE FROM sandbox.intent_request) DELETE FROM sandbox.intent"});
     sql({"UPDATE payment.fence SET highest = 0, cluster_id = ''"});
     sql({"UPDATE executor.cluster SET closed_code = ''"});
@@ -65,6 +70,7 @@ class PaymentFixture : public ::testing::Test {
   std::unique_ptr<postgres::Pool> sandbox_pool_;
   std::unique_ptr<SandboxProvider> sandbox_;
   std::unique_ptr<SandboxIntents> sandbox_intents_;
+  std::unique_ptr<RefundMethods> refund_methods_;
 };
 
 }  // namespace bookstore::payment

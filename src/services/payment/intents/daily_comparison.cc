@@ -2,6 +2,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "payment/refunds/refund_comparison.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
@@ -22,6 +23,9 @@ constexpr postgres::Statement kContradictedOperations{
     "  WHEN kind = 'capture' THEN l.reason <> 'refunded' AND (p.state IN ('committing', "
     "'committed')"
     "    AND (p.intent_id, p.amount_minor) = (l.intent_id, l.amount_minor)) IS NOT TRUE"
+    // A resolved capture may remain, unless a corrective refund should have returned all of it.
+    "    AND NOT EXISTS (SELECT FROM payment.resolution r WHERE r.order_id = l.order_id"
+    "      AND r.captured_minor = l.amount_minor AND (p.state = 'committed' OR refunded_minor = 0))"
     "  WHEN l.intent_id IN (SELECT intent_id FROM listed WHERE kind = 'capture') THEN false"
     "  WHEN outcome = 'closed' THEN (p.state, p.intent_id) = ('committed', l.intent_id)"
     "  ELSE p.state IN ('committed', 'aborted') OR p.intent_id IS DISTINCT FROM l.intent_id END"};
@@ -29,13 +33,25 @@ constexpr postgres::Statement kContradictedOperations{
 }  // namespace
 
 DailyComparison::DailyComparison(postgres::Pool& pool, ProviderLedger& provider,
-                                 base::DurationMs initial_delay_ms)
-    : pool_(pool), provider_(provider) {
+                                 DisputeLedger& disputes, base::DurationMs initial_delay_ms)
+    : pool_(pool), provider_(provider), disputes_(disputes) {
   task_.start({.thread_name = "comparison", .initial_delay_ms = initial_delay_ms},
               [this](std::stop_token stop) {
                 const auto found = compare(std::move(stop));
                 return found.ok() && *found == 0 ? kComparisonIntervalMs : kComparisonRetryMs;
               });
+}
+
+absl::Status DailyComparison::compare_disputes(const std::stop_token& stop) {
+  DisputePage page;
+  do {
+    if (stop.stop_requested()) return absl::CancelledError("the service is stopping");
+    const auto deadline = base::Deadline::after(pool_.clock(), kComparisonPageTimeoutMs);
+    BOOKSTORE_ASSIGN_OR_RETURN(page,
+                               disputes_.list_recent_disputes(page.next_page_token, deadline));
+    BOOKSTORE_RETURN_IF_ERROR(sync_differing_disputes(pool_, page, deadline));
+  } while (!page.next_page_token.empty());
+  return absl::OkStatus();
 }
 
 absl::StatusOr<int64_t> DailyComparison::count_differences(const std::stop_token& stop) {
@@ -47,10 +63,12 @@ absl::StatusOr<int64_t> DailyComparison::count_differences(const std::stop_token
     BOOKSTORE_ASSIGN_OR_RETURN(
         const ProviderOperationPage page,
         provider_.list_operations(page_token, kComparisonPageOperations, deadline));
+    BOOKSTORE_RETURN_IF_ERROR(sync_differing_refunds(pool_, page.operations, deadline));
     std::vector<std::string> order_ids;
     std::vector<std::string_view> intent_ids, kinds, outcomes, reasons;
     std::vector<int64_t> amounts;
     for (const ProviderOperation& operation : page.operations) {
+      if (operation.kind == kRefundKind) continue;
       order_ids.push_back(operation.key.substr(0, operation.key.find(':')));
       intent_ids.push_back(operation.intent_id);
       kinds.push_back(operation.kind);
@@ -74,9 +92,14 @@ absl::StatusOr<int64_t> DailyComparison::compare(std::stop_token stop) {
     telemetry::log(telemetry::Level::kError, "provider_differs",
                    {{"operations", std::to_string(*found)}});
   }
+  absl::Status status = found.status();
+  status.Update(compare_disputes(stop));
+  status.Update(
+      sync_unknown_attempts(pool_, base::Deadline::after(pool_.clock(), kComparisonPageTimeoutMs)));
   const std::lock_guard lock(mutex_);
-  last_error_ = found.status();
+  last_error_ = status;
   if (found.ok()) differences_ = *found;
+  if (!status.ok()) return status;
   return found;
 }
 

@@ -8,7 +8,7 @@ namespace bookstore::payment {
 namespace {
 
 // Lists one intent per page.
-class PagedLedger final : public ProviderLedger {
+class PagedLedger final : public ProviderLedger, public DisputeLedger {
  public:
   absl::StatusOr<std::vector<ProviderOperation>> newest_operations(size_t,
                                                                    base::Deadline) override {
@@ -19,6 +19,9 @@ class PagedLedger final : public ProviderLedger {
     if (pages.empty()) return absl::UnavailableError("no response");
     return ProviderOperationPage{pages[token.size()],
                                  token.size() + 1 < pages.size() ? token + "x" : ""};
+  }
+  absl::StatusOr<DisputePage> list_recent_disputes(const std::string&, base::Deadline) override {
+    return DisputePage{};
   }
 
   std::vector<std::vector<ProviderOperation>> pages;
@@ -49,7 +52,7 @@ TEST(DailyComparison, CountsOperationsThatContradictTheirRow) {
       {"", "open", 0, "", true},
   };
   PagedLedger ledger;
-  DailyComparison comparison(database.pool(), ledger, base::PeriodicTask::kNever);
+  DailyComparison comparison(database.pool(), ledger, ledger, base::PeriodicTask::kNever);
   int64_t expected = 0;
   for (const Case& one : cases) {
     const std::string id = "ord_" + std::to_string(&one - cases);
@@ -68,6 +71,8 @@ TEST(DailyComparison, CountsOperationsThatContradictTheirRow) {
     operation.reason = one.capture_reason;
     operation.amount.minor = one.captured_minor;
     if (one.captured_minor > 0) ledger.pages.back().push_back(operation);
+    operation.kind = "refund";
+    ledger.pages.back().push_back(operation);
     expected += one.differs ? 1 : 0;
     EXPECT_EQ(comparison.compare().value_or(-1), expected) << id;
     EXPECT_EQ(comparison.issue().empty(), expected == 0) << id;

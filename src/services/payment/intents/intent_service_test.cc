@@ -27,6 +27,7 @@ class IntentServiceTest : public IntentFixture {
     add_intent_methods(*server_, *vault_, *authoriser_, clock_,
                        {.threads = 1, .queue_capacity = 0});
     add_recovery_methods(*server_, *sandbox_, *payments_);
+    refund_methods_->add_to(*server_);
     client_ = std::make_unique<rpc::Client>(
         rpc::Client::Config{.peer = "payment",
                             .addresses = {"127.0.0.1:" + std::to_string(server_->start().value())}},

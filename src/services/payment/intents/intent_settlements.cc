@@ -58,12 +58,11 @@ void IntentSettlements::record_read(const std::string& order_id, const ProviderT
   if (age_ms > kUnpausedMs)
     entry->second.next_read_ms = now_ms + std::min(age_ms / 2, kSettlementBackoffMaxMs);
   if (!is_new) return;
-  telemetry::log(telemetry::Level::kError, "foreign_capture",
-                 {{"order_id", order_id},
-                  {"intent_id", task.intent_id},
-                  {"reason",
-                   "the payment was captured outside the shop; refund all of it in the provider's "
-                   "dashboard"}});
+  telemetry::log(
+      telemetry::Level::kError, "foreign_capture",
+      {{"order_id", order_id},
+       {"intent_id", task.intent_id},
+       {"reason", "the payment was captured outside the shop; run 'bookstore orders resolve'"}});
 }
 
 }  // namespace bookstore::payment

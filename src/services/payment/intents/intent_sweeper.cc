@@ -133,7 +133,7 @@ base::HealthIssue IntentSweeper::issue() const {
     return {kForeignCapture,
             absl::StrCat("payments that were captured outside the shop: ", open.foreign_captures,
                          ", such as that of ", open.foreign_capture_order,
-                         "; refund each in full in the provider's dashboard")};
+                         "; run 'bookstore orders resolve' for each")};
   }
   if (open.oldest_unreleased_seconds < kUnreleasedWarningSeconds) return {};
   return {"hold_not_released",

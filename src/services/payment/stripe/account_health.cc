@@ -32,11 +32,11 @@ base::HealthIssue AccountHealth::issue() const {
                             : base::HealthIssue("stripe_unreachable", failure_);
   }
   if (forbidden_operations_.empty()) return {};
-  return {
-      "stripe_permission_missing",
-      absl::StrCat("Stripe forbids the secret key these operations: ",
-                   absl::StrJoin(forbidden_operations_, ", "),
-                   "; allow it to write PaymentIntents and to read PaymentMethods and Charges")};
+  return {"stripe_permission_missing",
+          absl::StrCat("Stripe forbids the secret key these operations: ",
+                       absl::StrJoin(forbidden_operations_, ", "),
+                       "; allow it to write PaymentIntents and Refunds, and to read "
+                       "PaymentMethods, Charges and Disputes")};
 }
 
 }  // namespace bookstore::payment::stripe

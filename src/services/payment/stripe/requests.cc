@@ -85,4 +85,32 @@ absl::StatusOr<Request> list_request(const ListQuery& query) {
   return Request{"list", "/v1/payment_intents?" + form};
 }
 
+absl::StatusOr<Request> create_refund_request(const NewRefund& refund) {
+  BOOKSTORE_RETURN_IF_ERROR(check_id(refund.payment.intent_id, "pi_"));
+  BOOKSTORE_RETURN_IF_ERROR(check_idempotency_key(refund.attempt_id));
+  if (refund.amount_minor <= 0) return absl::InvalidArgumentError("the amount must be above 0");
+  std::string form;
+  add_parameter(form, "payment_intent", refund.payment.intent_id);
+  add_parameter(form, "amount", std::to_string(refund.amount_minor));
+  add_parameter(form, "metadata[order_id]", refund.payment.order_id);
+  add_parameter(form, "metadata[attempt_id]", refund.attempt_id);
+  return Request{"refund", "/v1/refunds", refund.attempt_id, std::move(form)};
+}
+
+absl::StatusOr<Request> list_reversals_request(const std::string& resource,
+                                               const ReversalQuery& query) {
+  if (!query.after_id.empty()) BOOKSTORE_RETURN_IF_ERROR(check_id(query.after_id, ""));
+  std::string form;
+  add_parameter(form, "limit", std::to_string(query.limit));
+  add_parameter(form, "starting_after", query.after_id);
+  if (query.since_seconds > 0) {
+    add_parameter(form, "created%5Bgte%5D", std::to_string(query.since_seconds));
+    add_parameter(form, "expand%5B%5D", "data.payment_intent");
+  } else {
+    BOOKSTORE_RETURN_IF_ERROR(check_id(query.intent_id, "pi_"));
+    add_parameter(form, "payment_intent", query.intent_id);
+  }
+  return Request{"list_" + resource, "/v1/" + resource + "?" + form};
+}
+
 }  // namespace bookstore::payment::stripe

@@ -6,6 +6,7 @@
 
 #include "absl/status/statusor.h"
 #include "payment/intents/intent_provider.h"
+#include "payment/refunds/refund_provider.h"
 
 // Builds the requests to Stripe's API (https://docs.stripe.com/api). A function returns
 // INVALID_ARGUMENT if an argument cannot be sent safely. No I/O.
@@ -42,5 +43,19 @@ struct ListQuery {
   bool with_refunds = false;
 };
 absl::StatusOr<Request> list_request(const ListQuery& query);
+
+absl::StatusOr<Request> create_refund_request(const NewRefund& refund);
+
+struct ReversalQuery {
+  size_t limit = 1;  // 1 to 100 objects.
+  std::string intent_id = {};
+  // If positive, lists those of all payments instead, and expands each object's intent, whose
+  // metadata has the shop and the order.
+  int64_t since_seconds = 0;
+  std::string after_id = {};  // The last object of the previous page.
+};
+// Lists what reverses a payment: `resource` is "refunds" or "disputes".
+absl::StatusOr<Request> list_reversals_request(const std::string& resource,
+                                               const ReversalQuery& query);
 
 }  // namespace bookstore::payment::stripe

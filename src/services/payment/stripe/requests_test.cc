@@ -38,5 +38,15 @@ TEST(StripeRequests, MalformedIdOrKeyIsNeverSent) {
     EXPECT_FALSE(action_request("capture", "pi_1", key).ok());
 }
 
+TEST(StripeRequests, RefundHasItsAttemptAsKeyAndAsMetadata) {
+  const Request request = create_refund_request({{"ord_1", "pi_1"}, "a:1", 500}).value();
+  EXPECT_EQ(request.idempotency_key, "a:1");
+  EXPECT_EQ(request.form,
+            "payment_intent=pi_1&amount=500&metadata[order_id]=ord_1&metadata[attempt_id]=a%3A1");
+  // Without these parameters, Stripe would refund everything or list all payments.
+  EXPECT_FALSE(create_refund_request({{"ord_1", "pi_1"}, "a", 0}).ok());
+  EXPECT_FALSE(list_reversals_request("refunds", {}).ok());
+}
+
 }  // namespace
 }  // namespace bookstore::payment::stripe

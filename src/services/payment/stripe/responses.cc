@@ -140,6 +140,83 @@ absl::StatusOr<PaymentIntent> intent_of(const json::Value& value, bool live) {
   return intent;
 }
 
+// Returns "" unless the intent belongs to this shop.
+std::string order_id_of(const json::Value& intent, std::string_view shop_id) {
+  const json::Value& metadata = member_of(intent, "metadata");
+  const std::string order_id = string_of(metadata, "order_id");
+  return string_of(metadata, "shop") == shop_id && base::parse_order_id(order_id) ? order_id : "";
+}
+
+absl::StatusOr<json::Value> parse_list(std::string_view body) {
+  BOOKSTORE_ASSIGN_OR_RETURN(json::Value value, parse_document(body));
+  const json::Value &data = member_of(value, "data"), &has_more = member_of(value, "has_more");
+  if (!data.is_array() || !has_more.is_bool() || (has_more.get_bool() && data.get_array().empty()))
+    return unreadable("list");
+  return value;
+}
+
+// Reads the members that refunds and disputes share. Their ids have several prefixes.
+template <class Reversal>
+absl::StatusOr<Reversal> reversal_of(const json::Value& value) {
+  Reversal reversal;
+  reversal.id = string_of(value, "id");
+  if (!is_valid_id(reversal.id, "")) return unreadable("id");
+  reversal.amount.currency = absl::AsciiStrToUpper(identifier_of(value, "currency"));
+  if (reversal.amount.currency.size() != 3) return unreadable("currency");
+  BOOKSTORE_ASSIGN_OR_RETURN(reversal.amount.minor, count_of(value, "amount"));
+  BOOKSTORE_ASSIGN_OR_RETURN(const int64_t created_seconds, count_of(value, "created"));
+  reversal.created_ms = created_seconds * 1'000;
+  return reversal;
+}
+
+absl::StatusOr<ProviderRefund> refund_of(const json::Value& value) {
+  BOOKSTORE_ASSIGN_OR_RETURN(ProviderRefund refund, reversal_of<ProviderRefund>(value));
+  // Metadata can be edited in the Dashboard, so a malformed id counts as absent.
+  const std::string attempt_id = string_of(member_of(value, "metadata"), "attempt_id");
+  if (std::ranges::all_of(attempt_id, absl::ascii_isgraph)) refund.attempt_id = attempt_id;
+  const std::string status = string_of(value, "status");
+  if (status == "succeeded") {
+    refund.status = ProviderRefundStatus::kSucceeded;
+  } else if (status == "failed" || status == "canceled") {
+    refund.status = ProviderRefundStatus::kFailed;
+    refund.failure = identifier_of(value, "failure_reason");
+    if (refund.failure.empty()) refund.failure = status;
+  } else if (status != "pending" && status != "requires_action") {
+    return unreadable("status");
+  }
+  return refund;
+}
+
+absl::StatusOr<ProviderDispute> dispute_of(const json::Value& value) {
+  BOOKSTORE_ASSIGN_OR_RETURN(ProviderDispute dispute, reversal_of<ProviderDispute>(value));
+  dispute.reason = identifier_of(value, "reason");
+  const std::string status = string_of(value, "status");
+  if (status == "won" || status == "warning_closed") dispute.status = DisputeStatus::kWon;
+  if (status == "lost" || status == "prevented") dispute.status = DisputeStatus::kLost;
+  return dispute;
+}
+
+template <class Reversal>
+absl::StatusOr<ReversalPage<Reversal>> parse_reversal_page(
+    std::string_view body, std::string_view shop_id,
+    absl::StatusOr<Reversal> (*read)(const json::Value&)) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value list, parse_list(body));
+  ReversalPage<Reversal> page;
+  for (const json::Value& item : list.at("data").get_array()) {
+    if (!is_valid_id(string_of(item, "id"), "")) return unreadable("id");
+    if (list.at("has_more").get_bool()) page.continue_after_id = string_of(item, "id");
+    PaymentReference payment;
+    if (!shop_id.empty()) {
+      const json::Value& intent = member_of(item, "payment_intent");
+      payment = {order_id_of(intent, shop_id), identifier_of(intent, "id")};
+      if (payment.order_id.empty()) continue;
+    }
+    BOOKSTORE_ASSIGN_OR_RETURN(Reversal reversal, read(item));
+    page.entries.push_back({std::move(payment), std::move(reversal)});
+  }
+  return page;
+}
+
 }  // namespace
 
 absl::StatusOr<std::optional<PaymentMethod>> parse_payment_method(std::string_view body,
@@ -173,23 +250,34 @@ absl::StatusOr<PaymentIntent> parse_intent(std::string_view body, bool live) {
 
 absl::StatusOr<IntentPage> parse_intent_page(std::string_view body, std::string_view shop_id,
                                              bool live) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value value, parse_document(body));
-  const json::Value &data = member_of(value, "data"), &has_more = member_of(value, "has_more");
-  if (!data.is_array() || !has_more.is_bool() || (has_more.get_bool() && data.get_array().empty()))
-    return unreadable("list");
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value list, parse_list(body));
   IntentPage page;
-  for (const json::Value& item : data.get_array()) {
+  for (const json::Value& item : list.at("data").get_array()) {
     BOOKSTORE_RETURN_IF_ERROR(check_object(item, "pi_", live));
-    if (has_more.get_bool()) page.continue_after_id = string_of(item, "id");
-    const json::Value& metadata = member_of(item, "metadata");
-    const std::string order_id = string_of(metadata, "order_id");
-    if (string_of(metadata, "shop") != shop_id || !base::parse_order_id(order_id)) continue;
+    if (list.at("has_more").get_bool()) page.continue_after_id = string_of(item, "id");
+    const std::string order_id = order_id_of(item, shop_id);
+    if (order_id.empty()) continue;
     BOOKSTORE_ASSIGN_OR_RETURN(PaymentIntent intent, intent_of(item, live));
     BOOKSTORE_ASSIGN_OR_RETURN(const int64_t created_seconds, count_of(item, "created"));
-    page.intents.push_back(
-        {std::move(intent), order_id, key_hash_of(metadata), created_seconds * 1'000});
+    page.intents.push_back({std::move(intent), order_id, key_hash_of(member_of(item, "metadata")),
+                            created_seconds * 1'000});
   }
   return page;
+}
+
+absl::StatusOr<ProviderRefund> parse_refund(std::string_view body) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value value, parse_document(body));
+  return refund_of(value);
+}
+
+absl::StatusOr<ReversalPage<ProviderRefund>> parse_refund_page(std::string_view body,
+                                                               std::string_view shop_id) {
+  return parse_reversal_page(body, shop_id, refund_of);
+}
+
+absl::StatusOr<ReversalPage<ProviderDispute>> parse_dispute_page(std::string_view body,
+                                                                 std::string_view shop_id) {
+  return parse_reversal_page(body, shop_id, dispute_of);
 }
 
 std::optional<ApiError> parse_error(std::string_view body) {

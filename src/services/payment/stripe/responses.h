@@ -8,6 +8,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "payment/intents/intent_provider.h"
+#include "payment/refunds/refund_provider.h"
 
 // Parses the responses of Stripe's API. Unknown members are ignored. A function returns UNAVAILABLE
 // if a member that it needs is missing or malformed, or if the object's `livemode` differs from
@@ -34,6 +35,28 @@ struct IntentPage {
 // Skips the intents whose metadata lacks `shop_id` or a valid order id.
 absl::StatusOr<IntentPage> parse_intent_page(std::string_view body, std::string_view shop_id,
                                              bool live);
+
+// A refund has no `livemode`. `requires_action` counts as pending, and `canceled` as failed.
+absl::StatusOr<ProviderRefund> parse_refund(std::string_view body);
+
+// One page of refunds or disputes, newest first.
+template <class Reversal>
+struct ReversalPage {
+  struct Entry {
+    PaymentReference payment;  // Empty without a `shop_id`.
+    Reversal reversal;
+  };
+  std::vector<Entry> entries;
+  std::string continue_after_id;  // Empty on the last page.
+};
+// Unless `shop_id` is empty, these skip the objects whose expanded intent lacks it or a valid order
+// id. An inquiry (`warning_*`) counts as a dispute, which is won when the inquiry is closed.
+// `prevented` counts as lost, because the cardholder has usually been repaid, and an unknown status
+// as open.
+absl::StatusOr<ReversalPage<ProviderRefund>> parse_refund_page(std::string_view body,
+                                                               std::string_view shop_id);
+absl::StatusOr<ReversalPage<ProviderDispute>> parse_dispute_page(std::string_view body,
+                                                                 std::string_view shop_id);
 
 // An error object (https://docs.stripe.com/api/errors). Each member is empty or a short identifier,
 // and is safe to log.

@@ -116,5 +116,49 @@ TEST(StripeResponses, ListSkipsOtherShopsButContinuesAfterThem) {
   EXPECT_EQ(parse_intent_page(json::write(list), "ours", false)->continue_after_id, "");
 }
 
+std::string reversal_list(const char* status, const char* shop = "bookstore") {
+  const json::Object metadata = {{"shop", shop}, {"order_id", kListedOrder}};
+  const json::Object item = {
+      {"id", "du_1"}, {"status", status},
+      {"amount", 5},  {"currency", "eur"},
+      {"created", 1}, {"payment_intent", intent_with({{"metadata", metadata}})}};
+  json::Array data;
+  data.push_back(item);
+  return json::write(json::Object{{"has_more", false}, {"data", data}});
+}
+
+TEST(StripeResponses, RefundStatusesMapToThreeAndAnUnknownOneIsAnError) {
+  using enum ProviderRefundStatus;
+  for (const auto& [name, status] : {std::pair{"pending", kPending},
+                                     {"requires_action", kPending},
+                                     {"succeeded", kSucceeded},
+                                     {"failed", kFailed},
+                                     {"canceled", kFailed}}) {
+    const auto refund = parse_refund_page(reversal_list(name), "").value().entries.at(0).reversal;
+    EXPECT_EQ(refund.status, status) << name;
+    EXPECT_EQ(refund.failure, status == kFailed ? name : "");
+  }
+  EXPECT_FALSE(parse_refund_page(reversal_list("new"), "").ok());
+}
+
+TEST(StripeResponses, InquiriesCountAsDisputesAndOtherShopsAreSkipped) {
+  using enum DisputeStatus;
+  for (const auto& [name, status] : {std::pair{"warning_needs_response", kOpen},
+                                     {"warning_under_review", kOpen},
+                                     {"needs_response", kOpen},
+                                     {"under_review", kOpen},
+                                     {"new", kOpen},
+                                     {"warning_closed", kWon},
+                                     {"won", kWon},
+                                     {"lost", kLost},
+                                     {"prevented", kLost}}) {
+    const auto entry = parse_dispute_page(reversal_list(name), "bookstore").value().entries.at(0);
+    EXPECT_EQ(entry.reversal.status, status) << name;
+    EXPECT_EQ(entry.payment.order_id, kListedOrder);
+  }
+  EXPECT_TRUE(
+      parse_dispute_page(reversal_list("won", "other"), "bookstore").value().entries.empty());
+}
+
 }  // namespace
 }  // namespace bookstore::payment::stripe

@@ -5,6 +5,7 @@
 #include "payment/stripe/stripe_options.h"
 #include "payment/stripe/stripe_provider.h"
 #include "tests/fakes/payment/intent_provider_contract.h"
+#include "tests/fakes/payment/refund_provider_contract.h"
 
 namespace bookstore::payment::stripe {
 namespace {
@@ -26,6 +27,8 @@ TEST(StripeContract, DISABLED_AdapterBehavesLikeTheSandbox) {
   telemetry::Registry metrics;
   StripeProvider provider(std::move(**config), clock, metrics);
   check_intent_provider_contract(provider, provider, clock, random);
+  check_refund_provider_contract(provider, provider, provider, clock, random);
+  EXPECT_TRUE(provider.list_recent_disputes("", base::Deadline::after(clock, 60'000)).ok());
 }
 
 }  // namespace

@@ -27,6 +27,7 @@ class StripeProviderTest : public ::testing::Test {
   StripeProviderTest() {
     const auto keep = [this](const auto& exchange) { requests_.put(exchange); };
     router_.add("GET", "/v1/payment_intents", keep);
+    router_.add("GET", "/v1/refunds", keep);
     router_.add("GET", "/v1/{kind}/{id}", keep);
     router_.add("POST", "/v1/payment_intents/{id}/{action}", keep);
     provider_.emplace(Config{.secret_key = crypto::Secret(std::string_view("sk_test_1a")),
@@ -140,10 +141,30 @@ TEST_F(StripeProviderTest, PagesCoverTheSame35Days) {
   ASSERT_EQ(first.operations.size(), 2);
   EXPECT_EQ(first.operations[1].key, "ord_01J00000000000000000100000:capture");
   EXPECT_EQ((clock_.wall_ms() - first.since_ms) / 3'600'000, 35 * 24);
-  EXPECT_EQ(list(first.next_page_token, "false").next_page_token, "");
+  const std::string refunds_token = list(first.next_page_token, "false").next_page_token;
   EXPECT_EQ(last_.query_value("starting_after"), "pi_1");
   EXPECT_EQ(last_.query_value("created[gte]"), std::to_string(first.since_ms / 1'000));
+  EXPECT_EQ(list(refunds_token, "false").next_page_token, "");
+  EXPECT_EQ(last_.path, "/v1/refunds");
+  EXPECT_EQ(last_.query_value("created[gte]"), std::to_string(first.since_ms / 1'000));
   EXPECT_FALSE(provider_->list_operations("ord_1", 2, call().deadline).ok());
+}
+
+TEST_F(StripeProviderTest, RefundsOfAllPagesAreReturnedOldestFirst) {
+  const auto page = [](const std::string& id, const std::string& has_more) {
+    return http::Response{
+        200,
+        {},
+        R"({"data":[{"status":"pending","amount":5,"currency":"eur","created":1,"id":")" + id +
+            R"("}],"has_more":)" + has_more + "}"};
+  };
+  const auto refunds = with({page("re_2", "true"), page("re_1", "false")}, [&] {
+    return provider_->list_refunds({"ord_1", "pi_1"}, call());
+  });
+  ASSERT_EQ(refunds.value().size(), 2);
+  EXPECT_EQ(refunds->front().id, "re_1");
+  EXPECT_EQ(last_.query_value("payment_intent"), "pi_1");
+  EXPECT_EQ(last_.query_value("starting_after"), "re_2");
 }
 
 }  // namespace

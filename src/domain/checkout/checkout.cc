@@ -299,6 +299,7 @@ std::variant<orders::Claim, Response> Checkout::price_order(
   claim.recovery_hash =
       recovery_hash(request_context_.recovery_secret, request_context_.idempotency_key);
   claim.customer = request_.customer;
+  claim.language = request_context_.language;
   claim.billing_address = request_.billing_address;
   claim.shipping_address = request_.shipping_address;
   claim.shipping_class = request_.shipping_class;

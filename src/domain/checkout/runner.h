@@ -50,6 +50,7 @@ struct RequestContext {
   std::string client_ip;
   std::string customer_id;  // From the shopper's verified bearer token. Empty if none was sent.
   std::string recovery_secret = {};  // As sent. Empty if the header was missing.
+  std::string language = {};         // For the order's e-mails (ISO 639). Empty if unknown.
 };
 
 // Entry point of the checkout module, used by the orchestrator, the platform's HTTP server

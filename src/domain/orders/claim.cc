@@ -42,19 +42,19 @@ constexpr Statement kInsertOrders{
     "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope, "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address, "
     "shipping_class, currency, total_minor, customer_id, shipping_address, recovery_hash, "
-    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max) "
+    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language) "
     "SELECT order_id, 'received', 1, 1, now() + lease_ms * interval '1 millisecond', key_scope, "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address::text[], "
     "shipping_class, currency, total_minor, customer_id, shipping_address::text[], "
     "nullif(recovery_hash, ''), voucher_code, "
-    "tax_included, tax_country, delivery_days_min, delivery_days_max "
+    "tax_included, tax_country, delivery_days_min, delivery_days_max, language "
     "FROM unnest($1::text[], $2::bigint[], $3::bytea[], $4::bytea[], $5::bytea[], $6::text[], "
     "$7::text[], $8::bytea[], $9::text[], $10::text[], $11::text[], $12::bigint[], $13::text[], "
-    "$14::text[], $15::bytea[], $16::text[], $17::boolean[], $18::text[], $19::int[], $20::int[]) "
-    "AS claim(order_id, lease_ms, key_scope, key_hash, fingerprint, customer_name, "
+    "$14::text[], $15::bytea[], $16::text[], $17::boolean[], $18::text[], $19::int[], $20::int[], "
+    "$21::text[]) AS claim(order_id, lease_ms, key_scope, key_hash, fingerprint, customer_name, "
     "customer_email, customer_key, billing_address, shipping_class, currency, total_minor, "
     "customer_id, shipping_address, recovery_hash, "
-    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max) "
+    "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language) "
     "RETURNING (extract(epoch FROM now()) * 1000)::bigint AS database_ms"};
 
 constexpr Statement kInsertLines{
@@ -164,7 +164,8 @@ std::vector<Param> order_params(Claims claims) {
                    return claim.terms ? std::optional(claim.terms->tax_country) : std::nullopt;
                  }),
           terms_column(claims, &PriceTerms::delivery_days_min),
-          terms_column(claims, &PriceTerms::delivery_days_max)};
+          terms_column(claims, &PriceTerms::delivery_days_max),
+          column(claims, [](const Claim& claim) { return text_or_null(claim.language); })};
 }
 
 std::vector<Param> line_params(Claims claims) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <optional>
 #include <string>
 #include <vector>
 
@@ -21,12 +22,14 @@ struct CustomerOrder {
   std::vector<Line> lines;
   ShippingAddress destination;  // The shipping address, or else the billing address.
   std::optional<PriceTerms> terms = {};
+  std::string fulfilment = {};  // As in Order.
 };
 
 struct CustomerQuery {
   std::string customer_id;
   std::string after;  // Last id of the previous page. Empty for the first page.
   size_t limit = 20;
+  std::string email = {};  // If set, it selects the orders in place of `customer_id`.
 };
 
 // Lists a customer's orders, newest first. Includes only orders whose checkout returned HTTP 202
@@ -34,5 +37,30 @@ struct CustomerQuery {
 absl::StatusOr<std::vector<CustomerOrder>> list_customer_orders(postgres::Pool& pool,
                                                                 const CustomerQuery& query,
                                                                 base::Deadline deadline);
+
+// What an order link gives access to (ADR 95). It covers the orders that list_customer_orders()
+// returns for its address.
+struct LinkAccess {
+  std::string email;
+  std::string customer_id;  // Of the requested order. Empty if the link does not cover that order.
+};
+
+// `linked` is the order that the link's token names; `requested` may be empty. Returns nullopt if
+// `linked` has been anonymised or deleted.
+absl::StatusOr<std::optional<LinkAccess>> find_link_access(postgres::Pool& pool,
+                                                           const base::OrderId& linked,
+                                                           const base::OrderId& requested,
+                                                           base::Deadline deadline);
+
+struct LinkRecipient {
+  base::OrderId newest_order;
+  int64_t recent_links = 0;  // The link e-mails queued for the address within `period_ms`.
+};
+
+// Returns nullopt if a link for `email` would cover no order.
+absl::StatusOr<std::optional<LinkRecipient>> find_link_recipient(postgres::Pool& pool,
+                                                                 const std::string& email,
+                                                                 base::DurationMs period_ms,
+                                                                 base::Deadline deadline);
 
 }  // namespace bookstore::orders

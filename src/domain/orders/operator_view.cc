@@ -25,34 +25,50 @@ constexpr Statement kView{
     " AS reviewed_at, coalesce(o.reviewed_by, '') AS reviewed_by, "
     "coalesce(o.review_note, '') AS review_note, " MS("o.accept_before") " AS accept_before, "
     MS("o.anonymised_at") " AS anonymised_at, "
-    "o.executor_index, o.answer_status, k.refusals AS key_refusals, p.provider, p.intent_id "
+    "o.executor_index, o.answer_status, k.refusals AS key_refusals, p.provider, p.intent_id, "
+    "r.captured_minor, r.refunded_minor, r.written_off_minor, " MS("r.resolved_at") " AS resolved_at, "
+    "(SELECT min(discrepancy) FROM payment.published_discrepancies WHERE order_id = $1) "
+    "AS discrepancy "
     "FROM orders.orders o LEFT JOIN orders.idempotency_key k USING (order_id) "
     "LEFT JOIN payment.published_payments p USING (order_id) "
+    "LEFT JOIN payment.published_resolutions r USING (order_id) "
     "WHERE o.order_id = $1"};
 
 constexpr Statement kContacts{
     "SELECT order_id, customer_email, billing_address, shipping_address FROM orders.orders "
     "WHERE order_id = ANY($1::text[])"};
 
+// $1 and $2 are the exclusive bounds of the ids, and $3 is the limit.
 #define LISTED \
   "SELECT order_id, state, coalesce(reason, '') AS reason, revision, "                    \
   MS("created_at") " AS created_ms, " MS("updated_at") " AS updated_ms, currency, "       \
-  "total_minor, customer_name, fraud_score, " MS("review_until") " AS review_until "      \
-  "FROM orders.orders WHERE "
+  "total_minor, customer_name, fraud_score, " MS("review_until") " AS review_until, "     \
+  "CASE WHEN state = 'completed' THEN fulfilment ELSE '' END AS fulfilment "              \
+  "FROM orders.orders WHERE order_id > $1 AND order_id < $2 "
+#define NEWEST_FIRST " ORDER BY order_id DESC LIMIT $3"
 
-constexpr Statement kOldestFirst{LISTED "state = $1 AND order_id > $2 ORDER BY order_id LIMIT $3"};
-constexpr Statement kNewestFirst{LISTED
-                                 "state = $1 AND order_id < $2 ORDER BY order_id DESC LIMIT $3"};
+constexpr Statement kOldestFirst{LISTED "AND state = $4 ORDER BY order_id LIMIT $3"};
+constexpr Statement kNewestFirst{LISTED "AND state = $4" NEWEST_FIRST};
 constexpr Statement kSearch{
     LISTED
-    "order_id < $1 AND ($3 = '' OR state = $3) AND (customer_email = lower($4) "
+    "AND ($4 = '' OR state = $4) AND ($7 = '' OR fulfilment = $7) AND (customer_email = lower($5) "
     // Every search word must occur in the name.
-    "OR (orders.plain($4) <> '' AND NOT EXISTS ("
-    " SELECT FROM regexp_split_to_table(orders.plain($4), ' ') AS word "
+    "OR (orders.plain($5) <> '' AND NOT EXISTS ("
+    " SELECT FROM regexp_split_to_table(orders.plain($5), ' ') AS word "
     " WHERE strpos(orders.plain(customer_name), word) = 0)) "
-    "OR (length($4) >= 4 AND right(order_id, length($4)) = upper($4)) OR order_id = $5) "
-    "ORDER BY order_id DESC LIMIT $2"};
-constexpr Statement kAllNewestFirst{LISTED "order_id < $1 ORDER BY order_id DESC LIMIT $2"};
+    "OR (length($5) >= 4 AND right(order_id, length($5)) = upper($5)) OR order_id = "
+    "$6)" NEWEST_FIRST};
+constexpr Statement kAllNewestFirst{LISTED NEWEST_FIRST};
+// The branches use the indexes orders_by_fulfilment and orders_to_pack, the second once for express
+// orders and once for the others.
+constexpr Statement kByFulfilment{
+    "(" LISTED
+    "AND state = 'completed' AND fulfilment = $4 "
+    " AND (fulfilment <> 'unshipped' OR anonymised_at IS NOT NULL)" NEWEST_FIRST
+    ") UNION ALL SELECT unshipped.* FROM unnest(ARRAY[false, true]) AS later, LATERAL (" LISTED
+    " AND $4 = 'unshipped' AND state = 'completed' AND fulfilment = 'unshipped' "
+    " AND anonymised_at IS NULL AND (shipping_class <> 'express') = later" NEWEST_FIRST
+    ") unshipped" NEWEST_FIRST};
 
 // Each branch uses a partial index, so finished orders are not scanned.
 constexpr Statement kWaiting{
@@ -72,6 +88,20 @@ constexpr Statement kOldestUnfinished{
 // Sorts after every order id ("ord_…").
 constexpr char kLast[] = "p";
 
+// Returns the start of every id made at `time_ms`, which sorts after all earlier ids.
+std::string id_prefix_at(base::WallMs time_ms) {
+  struct StoppedClock final : base::Clock {
+    explicit StoppedClock(base::WallMs ms) : now_ms(ms) {}
+    base::WallMs wall_ms() const override { return now_ms; }
+    base::SteadyMs steady_ms() const override { return now_ms; }
+    base::WallMs now_ms;
+  };
+  constexpr size_t kRandomDigits = 16;
+  base::SeededRandom random(0);
+  return base::make_order_id(StoppedClock(time_ms), random)
+      .value.substr(0, base::kOrderIdLength - kRandomDigits);
+}
+
 ListedOrder listed_of(const Row& row) {
   return {{row.text("order_id")},
           state_of(row),
@@ -82,7 +112,8 @@ ListedOrder listed_of(const Row& row) {
           {row.text("currency"), row.int64("total_minor")},
           row.text("customer_name"),
           row.maybe_real("fraud_score"),
-          row.maybe_int64("review_until")};
+          row.maybe_int64("review_until"),
+          row.text("fulfilment")};
 }
 
 std::optional<ShippingAddress> shipping_address_of(const Row& row) {
@@ -130,6 +161,11 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
   view.reviewed_at_ms = row.maybe_int64("reviewed_at");
   view.reviewed_by = row.text("reviewed_by");
   view.review_note = row.text("review_note");
+  view.payment_discrepancy = row.maybe_text("discrepancy").value_or("");
+  if (!row.is_null("resolved_at")) {
+    view.payment_resolution = {row.int64("captured_minor"), row.int64("refunded_minor"),
+                               row.int64("written_off_minor"), row.int64("resolved_at")};
+  }
   view.accept_before_ms = row.maybe_int64("accept_before");
   view.executor_index = static_cast<uint64_t>(row.int64("executor_index"));
   if (const auto status = row.maybe_int64("answer_status")) {
@@ -144,17 +180,27 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
 
 absl::StatusOr<std::vector<ListedOrder>> list_orders(postgres::Pool& pool, const ListQuery& query,
                                                      base::Deadline deadline) {
+  const bool by_fulfilment = !query.fulfilment.empty();
+  if (by_fulfilment && query.state && *query.state != State::kCompleted)
+    return std::vector<ListedOrder>();
   const bool oldest_first = query.search.empty() && query.state && !terminal(*query.state);
-  const std::string after = query.after.empty() && !oldest_first ? kLast : query.after;
-  const std::string state(query.state ? to_text(*query.state) : "");
+  std::string low = query.from_ms ? id_prefix_at(*query.from_ms) : "";
+  std::string high = query.until_ms ? id_prefix_at(*query.until_ms) : kLast;
+  if (oldest_first) low = std::max(low, query.after);
+  if (!oldest_first && !query.after.empty()) high = std::min(high, query.after);
+  const std::string state(query.state ? to_text(*query.state) : by_fulfilment ? "completed" : "");
   const auto read = [&] {
     if (!query.search.empty()) {
       const auto whole = base::parse_order_id(query.search);
-      return pool.query(
-          kSearch, {after, query.limit, state, query.search, whole ? whole->value : ""}, deadline);
+      return pool.query(kSearch,
+                        {low, high, query.limit, state, query.search, whole ? whole->value : "",
+                         query.fulfilment},
+                        deadline);
     }
-    if (!query.state) return pool.query(kAllNewestFirst, {after, query.limit}, deadline);
-    return pool.query(oldest_first ? kOldestFirst : kNewestFirst, {state, after, query.limit},
+    if (by_fulfilment)
+      return pool.query(kByFulfilment, {low, high, query.limit, query.fulfilment}, deadline);
+    if (!query.state) return pool.query(kAllNewestFirst, {low, high, query.limit}, deadline);
+    return pool.query(oldest_first ? kOldestFirst : kNewestFirst, {low, high, query.limit, state},
                       deadline);
   };
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, read());

@@ -15,6 +15,12 @@
 // and stored request and response bytes. All functions block on the database.
 namespace bookstore::orders {
 
+// The result of `orders resolve` (docs/protocol.md E9), in minor units of the order's currency.
+struct PaymentResolution {
+  int64_t captured_minor = 0, refunded_minor = 0, written_off_minor = 0;
+  base::WallMs resolved_at_ms = 0;
+};
+
 // The details of one order.
 struct OperatorView {
   Order order;
@@ -51,6 +57,9 @@ struct OperatorView {
   std::optional<base::WallMs> anonymised_at_ms;
   // The provider's name and its id of the payment. Each is empty until payment has stored it.
   std::string payment_provider, payment_intent_id;
+  // capture_differs, unsold_capture or void_refused until the payment is resolved, otherwise empty.
+  std::string payment_discrepancy;
+  std::optional<PaymentResolution> payment_resolution;
 };
 
 // Returns NotFound for an unknown order.
@@ -76,6 +85,10 @@ struct ListQuery {
   std::string search;
   std::string after;  // Last id of the previous page. Empty for the first page.
   size_t limit = 50;
+  // Empty, or a value of the column `fulfilment`, which only completed orders match.
+  std::string fulfilment = {};
+  // Matches the orders that were placed at or after `from_ms` and before `until_ms`.
+  std::optional<base::WallMs> from_ms = {}, until_ms = {};
 };
 
 struct ListedOrder {
@@ -89,6 +102,7 @@ struct ListedOrder {
   std::string customer_name;
   std::optional<double> fraud_score;
   std::optional<base::WallMs> review_until_ms;
+  std::string fulfilment = {};  // Empty unless the order is completed.
 };
 
 // Returns one page. A non-terminal `state` without a search is listed oldest first; everything else

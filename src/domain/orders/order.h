@@ -97,6 +97,8 @@ struct Order {
   // Set, in every later state too, if the order has awaited its payment.
   std::optional<base::WallMs> pay_until_ms = {};
   std::optional<PriceTerms> terms = {};
+  // Of a completed order: unshipped, partly_shipped, shipped or canceled (fulfilment/balance.h).
+  std::string fulfilment = "unshipped";
 };
 
 // Rejection reasons that are unrelated to the request's content. Every other reason is a business

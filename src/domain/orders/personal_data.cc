@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "base/status.h"
+#include "orders/rows.h"
 
 namespace bookstore::orders {
 namespace {
@@ -17,13 +18,23 @@ constexpr Statement kTryLockRetention{
     "SELECT pg_try_advisory_xact_lock(1919251557) AS locked, "
     "set_config('enable_sort', 'off', true)"};
 
-#define IS_TERMINAL "state IN ('completed', 'failed', 'rejected', 'canceled')"
-#define IS_UNRESOLVED_LOSS                                                 \
-  "EXISTS (SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id " \
-  "AND l.resolved_at IS NULL)"
 // The checkers' events are stored during the clean-up.
 #define IS_CLEANED_UP \
   "NOT EXISTS (SELECT FROM orders.cleanup_pending p WHERE p.order_id = o.order_id)"
+
+// A lost dispute blocks shipments and refunds, so its order's parcel is no longer owed.
+#define OWES_PARCEL                                                                   \
+  "(o.state || '' = 'completed' AND o.fulfilment IN ('unshipped', 'partly_shipped') " \
+  "AND NOT EXISTS (SELECT FROM orders.dispute d WHERE d.order_id = o.order_id "       \
+  " AND d.status = 'lost' OFFSET 0))"
+// The owner may need the buyer's details to settle any of these.
+#define HAS_OPEN_CLAIM                                                       \
+  "EXISTS (SELECT FROM orders.refund r WHERE r.order_id = o.order_id "       \
+  " AND r.status || '' NOT IN ('succeeded', 'paid_outside') "                \
+  "UNION ALL SELECT FROM orders.withdrawal w WHERE w.order_id = o.order_id " \
+  " AND num_nulls(w.closed_at) = 1 "                                         \
+  "UNION ALL SELECT FROM orders.dispute d WHERE d.order_id = o.order_id "    \
+  " AND d.status || '' = 'open')"
 
 // Each condition starts with the predicate of a partial index in migration 0050.
 #define DUE_ORDERS(condition)                                        \
@@ -40,7 +51,10 @@ constexpr Statement kDueUnsoldKeys{
     DUE_ORDERS("state IN ('rejected', 'failed') AND NOT key_deleted")};
 constexpr Statement kDueHistories{
     DUE_ORDERS(IS_TERMINAL " AND NOT history_deleted AND " IS_CLEANED_UP)};
-constexpr Statement kDuePersonalData{DUE_ORDERS(IS_TERMINAL " AND anonymised_at IS NULL")};
+// A shop that records no shipments must not keep addresses for ever, hence the 90 days.
+constexpr Statement kDuePersonalData{DUE_ORDERS(
+    IS_TERMINAL " AND anonymised_at IS NULL AND NOT " HAS_OPEN_CLAIM
+                " AND NOT (updated_at > now() - interval '90 days' AND " OWES_PARCEL ")")};
 
 constexpr Statement kDeleteOrders{
     "WITH keys AS (DELETE FROM orders.idempotency_key WHERE order_id = ANY($1::text[])), "
@@ -92,27 +106,26 @@ constexpr Statement kAnonymise{
     " THEN ARRAY['', '', '', '', '', shipping_address[6], ''] END, "
     "key_scope = sha256(''), fingerprint = sha256(''), card_token = NULL, card_last4 = NULL, "
     "fraud_verdict = NULL, fraud_score = NULL, fraud_reasons = '{}', review_note = NULL, "
-    "suggestions = '[]', answer_body = '', submit_bytes = NULL, recovery_hash = NULL "
-    "WHERE order_id = ANY($1::text[])"};
-
-// The first branch uses the index by e-mail address, the second those of the unfinished states.
-#define ORDERS_OF_EMAIL                                                                      \
-  "(SELECT order_id, customer_id, NOT " IS_UNRESOLVED_LOSS                                   \
-  " AS finished FROM orders.orders o "                                                       \
-  " WHERE lower(customer_email) = lower($1) AND " IS_TERMINAL                                \
-  " AND customer_email <> '' "                                                               \
-  " UNION ALL SELECT order_id, customer_id, false FROM orders.orders "                       \
-  " WHERE lower(customer_email) = lower($1) AND (state = 'received' OR state = 'in_review' " \
-  "  OR state = 'awaiting_payment' "                                                         \
-  "  OR state IN ('submitting', 'accepted', 'executing', 'needs_attention')) OFFSET 0)"
+    "suggestions = '[]', answer_body = '', submit_bytes = NULL, recovery_hash = NULL, "
+    "language = NULL WHERE order_id = ANY($1::text[])"};
+// Follows kAnonymise, which waits for the orders' locks, so that it sees every earlier change.
+constexpr Statement kAnonymiseFulfilment{
+    "WITH shipments AS (UPDATE orders.shipment "
+    " SET tracking_number = '', tracking_url = '', request_hash = NULL "
+    " WHERE order_id = ANY($1::text[])), "
+    "refunds AS (UPDATE orders.refund SET reason = '', request_hash = NULL "
+    " WHERE order_id = ANY($1::text[])) "
+    "UPDATE orders.withdrawal SET note = '' WHERE order_id = ANY($1::text[])"};
 
 constexpr Statement kPageOfEmail{
     "SELECT order_id, coalesce(customer_id, '') AS customer_id FROM " ORDERS_OF_EMAIL
     " AS own WHERE order_id > $2 ORDER BY order_id LIMIT $3"};
 constexpr Statement kOrdersToErase{
     "WITH own AS " ORDERS_OF_EMAIL
-    " SELECT ARRAY(SELECT order_id FROM own WHERE finished ORDER BY 1) AS finished, "
-    "ARRAY(SELECT order_id FROM own WHERE NOT finished ORDER BY 1) AS unfinished, "
+    ", checked AS (SELECT order_id, finished AND (SELECT NOT (" OWES_PARCEL " OR " HAS_OPEN_CLAIM
+    ") FROM orders.orders o WHERE o.order_id = own.order_id) AS finished FROM own)"
+    " SELECT ARRAY(SELECT order_id FROM checked WHERE finished ORDER BY 1) AS finished, "
+    "ARRAY(SELECT order_id FROM checked WHERE NOT finished ORDER BY 1) AS unfinished, "
     "ARRAY(SELECT order_id FROM orders.orders "
     " WHERE customer_id = ANY(ARRAY(SELECT customer_id FROM own)) "
     " EXCEPT SELECT order_id FROM own ORDER BY 1) AS related"};
@@ -126,6 +139,7 @@ absl::Status anonymise(Transaction& transaction, const std::vector<std::string>&
   batch.add(kForgetCards, {order_ids});
   batch.add(kDeleteUnsoldKeys, {order_ids});
   batch.add(kAnonymise, {order_ids, postgres::Bytes{route_scope}});
+  batch.add(kAnonymiseFulfilment, {order_ids});
   return batch.run(transaction.deadline()).status();
 }
 

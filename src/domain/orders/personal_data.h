@@ -14,7 +14,9 @@
 // buyer, also from the tables of suggestions, payment and, through a trigger, fraud detection. Its
 // amounts, lines, dates and countries remain, as does the idempotency key of a purchase.
 //
-// An order is finished if its state is terminal and it is not an unresolved lost order. All
+// An order is finished if its state is terminal and it is not an unresolved lost order. It is not
+// anonymised while it has an unpaid refund, an open withdrawal or an open dispute. Copies that are
+// left to ship block an erasure, and delay retention until 90 days after the order completed. All
 // functions block on the database, are thread-safe and may run in several processes at once.
 // `route_scope` is the Key::scope that all current keys share. Any other stored scope is derived
 // from an e-mail address, and is overwritten.

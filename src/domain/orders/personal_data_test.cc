@@ -25,7 +25,8 @@ const std::set<std::string> kPersonalColumns = absl::StrSplit(
     "orders.card_token orders.customer_email orders.customer_id orders.customer_key "
     "orders.customer_name orders.fingerprint orders.fraud_reasons orders.fraud_verdict "
     "orders.key_scope orders.recovery_hash orders.review_note orders.shipping_address "
-    "orders.submit_bytes orders.suggestions",
+    "orders.submit_bytes orders.suggestions orders.language refund.reason refund.request_hash "
+    "shipment.request_hash shipment.tracking_number shipment.tracking_url withdrawal.note",
     ' ');
 // Columns of codes, accounting figures, host names, operators' names and hashes of random keys.
 const std::set<std::string> kImpersonalColumns = absl::StrSplit(
@@ -40,6 +41,15 @@ const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "orders.instances orders.key_hash orders.order_id orders.policies orders.policy_reason "
     "orders.reason orders.reviewed_by orders.shipping_class orders.state "
     "orders.tax_country retention_period.rule "
+    "change.change_id change.data change.order_id change.type destination.last_error "
+    "destination.sealed_secret destination.types destination.url message.body message.kind "
+    "message.last_error message.order_id message.reference message.status "
+    "orders.fulfilment dispute.dispute_id dispute.order_id dispute.reason dispute.status "
+    "refund.assigned_refund_ids refund.attempt_amounts refund.attempt_ids refund.failure "
+    "refund.order_id refund.refund_id refund.request_key refund.status refund_part.book_id "
+    "refund_part.refund_id refund_sync.order_id shipment.book_ids shipment.carrier "
+    "shipment.order_id shipment.quantities shipment.request_key shipment.shipment_id "
+    "unmatched_refund.order_id unmatched_refund.provider_refund_id withdrawal.order_id "
     "orders.voucher_code voucher.code voucher.currency voucher.excluded_book_ids",
     ' ');
 
@@ -78,13 +88,22 @@ class PersonalData : public OrdersStore {
     const std::string id = "'" + placed.order_id.value + "'";
     sql("UPDATE orders.orders SET state = '" + state +
         "', completed_transaction = 1, review_until = now(), review_note = 'Ada phoned', "
-        "pay_until = now(), payment_due_at = now(), "
+        "pay_until = now(), payment_due_at = now(), fulfilment = 'shipped', language = 'et', "
         "updated_at = now() - interval '" +
         std::to_string(days) + " days' WHERE order_id = " + id +
         "; INSERT INTO orders.event VALUES (" + id + ", 1, 'host', '')" +
         "; INSERT INTO orders.card_attempt VALUES (" + id +
         ", 1, 'client', 'card', 'holder', 1, 1)");
     return placed;
+  }
+  // Gives every order a shipment, a succeeded refund and a closed withdrawal.
+  static void fulfil() {
+    sql("INSERT INTO orders.shipment SELECT order_id, order_id, 'DHL', '1Z', 'https://dhl.example',"
+        " '{dune}', '{1}', 'key', 'hash' FROM orders.orders;"
+        "INSERT INTO orders.refund SELECT order_id, order_id, 'Ada phoned', 5, 'succeeded', '', "
+        " '{}', '{}', NULL, 'key', 'hash' FROM orders.orders;"
+        "INSERT INTO orders.withdrawal SELECT order_id, 'I moved', now(), now() FROM "
+        "orders.orders");
   }
   static void lose(const Claim& order, const std::string& resolved_at, const std::string& note) {
     sql("INSERT INTO orders.lost_order VALUES ('" + order.order_id.value +
@@ -123,6 +142,7 @@ TEST_F(PersonalData, EveryColumnThatCanHoldTextIsClassified) {
 
 TEST_F(PersonalData, ErasureClearsEveryPersonalColumn) {
   lose(place("completed", 0), "now()", "'refunded to Ada'");
+  fulfil();
   route_scope_ = "another";  // Makes the key's scope one that was derived from the address.
   const auto values_of = [](const std::string& column) {
     return texts("SELECT " + column + "::text FROM orders." + column.substr(0, column.find('.')) +
@@ -177,6 +197,38 @@ TEST_F(PersonalData, UnfinishedOrdersAreNeitherErasedNorExpired) {
   EXPECT_THAT(erase("ada@example.org").unfinished, testing::UnorderedElementsAreArray(unfinished));
   EXPECT_FALSE(view(finished).anonymised_at_ms);
   for (const RetentionRule rule : kAllRetentionRules) EXPECT_EQ(apply(rule, 1), 0u);
+}
+
+TEST_F(PersonalData, OwedParcelAndOpenClaimsBlockErasureAndRetention) {
+  const Claim order = place("completed", 30);
+  fulfil();
+  const std::pair<std::string, std::string> opened_and_settled[] = {
+      {"UPDATE orders.refund SET status = 'failed'",
+       "UPDATE orders.refund SET status = 'paid_outside'"},
+      {"UPDATE orders.withdrawal SET closed_at = NULL",
+       "UPDATE orders.withdrawal SET closed_at = now()"},
+      {"INSERT INTO orders.dispute SELECT order_id, 'dp', 'open', '', 1 FROM orders.orders",
+       "UPDATE orders.dispute SET status = 'won'"},
+      {"UPDATE orders.orders SET fulfilment = 'partly_shipped'",
+       "UPDATE orders.dispute SET status = 'lost'"}};
+  for (const auto& [open, settle] : opened_and_settled) {
+    sql(open);
+    EXPECT_THAT(erase("ada@example.org").unfinished, testing::ElementsAre(order.order_id.value))
+        << open;
+    EXPECT_EQ(apply(RetentionRule::kPersonalData, 1), 0u) << open;
+    sql(settle);
+    EXPECT_THAT(erase("ada@example.org", ErasureMode::kDryRun).unfinished, testing::IsEmpty());
+  }
+  EXPECT_EQ(apply(RetentionRule::kPersonalData, 1), 1u);
+  EXPECT_THAT(texts("SELECT amount_minor FROM orders.refund"), testing::ElementsAre("5"));
+}
+
+TEST_F(PersonalData, UnshippedOrderDelaysRetentionFor90DaysAtMost) {
+  const Claim old = place("completed", 91), recent = place("completed", 89);
+  sql("UPDATE orders.orders SET fulfilment = 'unshipped'");
+  EXPECT_EQ(apply(RetentionRule::kPersonalData, 1), 1u);
+  EXPECT_TRUE(view(old).anonymised_at_ms);
+  EXPECT_FALSE(view(recent).anonymised_at_ms);
 }
 
 TEST_F(PersonalData, DryRunListsOwnAndRelatedOrdersAndChangesNothing) {

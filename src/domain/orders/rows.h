@@ -9,7 +9,8 @@
 #include "postgres/param.h"
 #include "postgres/result.h"
 
-// Helpers that convert between rows of the `orders` schema and C++ types. Internal to this module.
+// Helpers that convert between rows of the `orders` schema and C++ types. Internal to this module
+// and src/domain/fulfilment.
 
 namespace bookstore::orders {
 
@@ -49,6 +50,23 @@ inline constexpr postgres::Statement kOrderLines{"SELECT " LINE_COLUMNS
 // days (docs/protocol.md R1).
 #define REVIEW_UNTIL "now() + interval '4 days'"
 
+#define IS_TERMINAL "state IN ('completed', 'failed', 'rejected', 'canceled')"
+#define IS_UNRESOLVED_LOSS                                                 \
+  "EXISTS (SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id " \
+  "AND l.resolved_at IS NULL)"
+
+// The orders of the e-mail address $1. The first branch uses the index by address, the second those
+// of the unfinished states.
+#define ORDERS_OF_EMAIL                                                                      \
+  "(SELECT order_id, customer_id, NOT " IS_UNRESOLVED_LOSS                                   \
+  " AS finished FROM orders.orders o "                                                       \
+  " WHERE lower(customer_email) = lower($1) AND " IS_TERMINAL                                \
+  " AND customer_email <> '' "                                                               \
+  " UNION ALL SELECT order_id, customer_id, false FROM orders.orders "                       \
+  " WHERE lower(customer_email) = lower($1) AND (state = 'received' OR state = 'in_review' " \
+  "  OR state = 'awaiting_payment' "                                                         \
+  "  OR state IN ('submitting', 'accepted', 'executing', 'needs_attention')) OFFSET 0)"
+
 inline OrderCustomer customer_of(const postgres::Row& row) {
   return {row.text("customer_id"), row.int64("created_ms")};
 }
@@ -85,6 +103,40 @@ inline Line line_of(const postgres::Row& row) {
                 row.int64("goods_minor"),    row.int64("goods_tax_minor"),
                 row.int64("delivery_minor"), row.int64("delivery_tax_minor")};
   return line;
+}
+
+// Column list, read by order_of().
+#define ORDER_COLUMNS                                                                             \
+  "order_id, state, coalesce(reason, '') AS reason, revision, shipping_class, currency, "         \
+  "total_minor, coalesce(card_brand, '') AS card_brand, coalesce(card_last4, '') AS card_last4, " \
+  "degraded, suggestions, clock, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, " \
+  "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, "                               \
+  "(extract(epoch FROM pay_until) * 1000)::bigint AS pay_until_ms, "                              \
+  "coalesce(customer_id, '') AS customer_id, fulfilment, " PRICE_TERMS
+
+// Returns the order without its lines.
+inline Order order_of(const postgres::Row& row) {
+  Order order;
+  order.id = {row.text("order_id")};
+  order.state = state_of(row);
+  order.reason = row.text("reason");
+  order.revision = row.int64("revision");
+  order.created_at_ms = row.int64("created_ms");
+  order.updated_at_ms = row.int64("updated_ms");
+  order.total = {row.text("currency"), row.int64("total_minor")};
+  const auto shipping_class = shipping_class_from_text(row.raw("shipping_class"));
+  BOOKSTORE_CHECK(shipping_class.has_value(), "unknown shipping class in orders.orders");
+  order.shipping_class = *shipping_class;
+  order.terms = terms_of(row);
+  order.card_brand = row.text("card_brand");
+  order.card_last4 = row.text("card_last4");
+  order.degraded = row.texts("degraded");
+  order.suggestions_json = std::string(row.raw("suggestions"));
+  order.pay_until_ms = row.maybe_int64("pay_until_ms");
+  order.clock = row.bytes("clock");
+  order.customer_id = row.text("customer_id");
+  order.fulfilment = row.text("fulfilment");
+  return order;
 }
 
 inline std::vector<Line> read_lines(const postgres::Result& rows) {

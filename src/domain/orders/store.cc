@@ -39,14 +39,7 @@ constexpr Statement kRejectSubmitting{
 
 constexpr Statement kLockOrder{"SELECT FROM orders.orders WHERE order_id = $1 FOR KEY SHARE"};
 
-constexpr Statement kRead{
-    "SELECT state, coalesce(reason, '') AS reason, revision, shipping_class, currency, "
-    "total_minor, coalesce(card_brand, '') AS card_brand, coalesce(card_last4, '') AS card_last4, "
-    "degraded, suggestions, clock, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "
-    "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, "
-    "(extract(epoch FROM pay_until) * 1000)::bigint AS pay_until_ms, "
-    "coalesce(customer_id, '') AS customer_id, " PRICE_TERMS
-    " FROM orders.orders WHERE order_id = $1"};
+constexpr Statement kRead{"SELECT " ORDER_COLUMNS " FROM orders.orders WHERE order_id = $1"};
 
 }  // namespace
 
@@ -115,27 +108,8 @@ absl::StatusOr<Order> Store::read(const base::OrderId& order_id, base::Deadline 
   batch.add(kOrderLines, {order_id.value});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
   if (results[0].empty()) return absl::NotFoundError("no such order");
-  const Row row = results[0][0];
-  Order order;
-  order.id = order_id;
-  order.state = state_of(row);
-  order.reason = row.text("reason");
-  order.revision = row.int64("revision");
-  order.created_at_ms = row.int64("created_ms");
-  order.updated_at_ms = row.int64("updated_ms");
+  Order order = order_of(results[0][0]);
   order.lines = read_lines(results[1]);
-  order.total = {row.text("currency"), row.int64("total_minor")};
-  const auto shipping_class = shipping_class_from_text(row.raw("shipping_class"));
-  BOOKSTORE_CHECK(shipping_class.has_value(), "unknown shipping class in orders.orders");
-  order.shipping_class = *shipping_class;
-  order.terms = terms_of(row);
-  order.card_brand = row.text("card_brand");
-  order.card_last4 = row.text("card_last4");
-  order.degraded = row.texts("degraded");
-  order.suggestions_json = std::string(row.raw("suggestions"));
-  order.pay_until_ms = row.maybe_int64("pay_until_ms");
-  order.clock = row.bytes("clock");
-  order.customer_id = row.text("customer_id");
   return order;
 }
 

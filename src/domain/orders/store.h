@@ -107,6 +107,7 @@ struct Claim {
   // True if the voucher had no use limit when it was read. The claim then takes no lock.
   bool voucher_unlimited = false;
   std::optional<PriceTerms> terms = {};  // Set if the lines have parts.
+  std::string language = {};             // Of the shopper (ISO 639). Empty if unknown.
 };
 
 // Returns true if Store::claim() failed because the voucher has no use left. That includes a

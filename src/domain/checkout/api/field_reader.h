@@ -73,4 +73,7 @@ class FieldReader {
   std::set<std::string, std::less<>> read_names_;
 };
 
+// Reads the required field `email` in the form in which a checkout stores it.
+std::string read_email(FieldReader& customer);
+
 }  // namespace bookstore::checkout

@@ -60,20 +60,6 @@ std::vector<Item> read_items(FieldReader& body) {
   return items;
 }
 
-// Reads the e-mail address in lower case. Phones capitalise words automatically, and providers
-// treat mailbox names as case-insensitive.
-std::string read_email(FieldReader& customer) {
-  std::string email = customer.code("email", kEmailMax);
-  // A space next to the @ comes from a line break in pasted text. Other spaces cannot be corrected
-  // safely.
-  absl::StrReplaceAll({{" @", "@"}, {"@ ", "@"}}, &email);
-  absl::AsciiStrToLower(&email);
-  if (!contains_card_number(email)) return email;
-  customer.reject_card_number("email");
-  json::wipe(email);
-  return email;
-}
-
 orders::Customer read_customer(FieldReader& body) {
   orders::Customer read;
   auto customer = body.object("customer");
@@ -259,6 +245,20 @@ std::string canonical_body(const CheckoutRequest& request, std::string_view card
 }
 
 }  // namespace
+
+// Reads the e-mail address in lower case. Phones capitalise words automatically, and providers
+// treat mailbox names as case-insensitive.
+std::string read_email(FieldReader& customer) {
+  std::string email = customer.code("email", kEmailMax);
+  // A space next to the @ comes from a line break in pasted text. Other spaces cannot be corrected
+  // safely.
+  absl::StrReplaceAll({{" @", "@"}, {"@ ", "@"}}, &email);
+  absl::AsciiStrToLower(&email);
+  if (!contains_card_number(email)) return email;
+  customer.reject_card_number("email");
+  json::wipe(email);
+  return email;
+}
 
 std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body) {
   auto document = json::parse(body);

@@ -13,7 +13,6 @@ namespace {
 // Most orders finish within this time. A client can use `Prefer: wait` instead of polling.
 constexpr int64_t kRetryAfterMs = 1'000;
 
-// The payment and fulfillment statuses are both derived from the order state.
 std::string_view payment_status(const orders::Order& order) {
   switch (order.state) {
     case orders::State::kReceived:
@@ -35,22 +34,6 @@ std::string_view payment_status(const orders::Order& order) {
       return "not_charged";
   }
   return "not_started";
-}
-
-std::string_view fulfillment_status(orders::State state) {
-  switch (state) {
-    case orders::State::kExecuting:
-    case orders::State::kNeedsAttention:
-      return "in_progress";
-    case orders::State::kCompleted:
-      return "ready_to_ship";
-    case orders::State::kRejected:
-    case orders::State::kFailed:
-    case orders::State::kCanceled:
-      return "canceled";
-    default:
-      return "not_started";
-  }
 }
 
 json::Object payment(const orders::Order& order) {
@@ -133,6 +116,22 @@ std::string order_path(const base::OrderId& order_id) {
   return "/v1/orders/" + order_id.value;
 }
 
+std::string_view fulfillment_status(orders::State state, std::string_view fulfilment) {
+  switch (state) {
+    case orders::State::kExecuting:
+    case orders::State::kNeedsAttention:
+      return "in_progress";
+    case orders::State::kCompleted:
+      return fulfilment == "unshipped" ? "ready_to_ship" : fulfilment;
+    case orders::State::kRejected:
+    case orders::State::kFailed:
+    case orders::State::kCanceled:
+      return "canceled";
+    default:
+      return "not_started";
+  }
+}
+
 std::string order_body(const orders::Order& order, Audience audience) {
   json::Object body;
   body["id"] = order.id.value;
@@ -142,7 +141,7 @@ std::string order_body(const orders::Order& order, Audience audience) {
   body["created_at"] = base::format_rfc3339(order.created_at_ms);
   body["updated_at"] = base::format_rfc3339(order.updated_at_ms);
   body["payment"] = payment(order);
-  body["fulfillment"] = {{"status", fulfillment_status(order.state)}};
+  body["fulfillment"] = {{"status", fulfillment_status(order.state, order.fulfilment)}};
   body["shipping_class"] = orders::to_text(order.shipping_class);
   add_totals(body, order.lines, order.total, order.terms);
   body["lines"] = lines_json(order.lines, order.total.currency);
@@ -165,7 +164,7 @@ std::string order_body_for(const orders::Order& order, std::string_view viewer_i
   body["created_at"] = base::format_rfc3339(order.created_at_ms);
   body["updated_at"] = base::format_rfc3339(order.updated_at_ms);
   body["payment"] = {{"status", payment(order).at("status")}};
-  body["fulfillment"] = {{"status", fulfillment_status(order.state)}};
+  body["fulfillment"] = {{"status", fulfillment_status(order.state, order.fulfilment)}};
   body["links"] = {{"self", order_path(order.id)}};
   return json::write(body);
 }

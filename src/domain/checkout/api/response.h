@@ -28,6 +28,10 @@ Response lost_order_response(const base::OrderId& order_id, std::string trace_id
 // card tester when orders pass unchecked.
 enum class Audience { kCustomer, kOperator };
 
+// Returns the API's `fulfillment.status`. `fulfilment` is that of orders::Order, and the result may
+// be a view of it.
+std::string_view fulfillment_status(orders::State state, std::string_view fulfilment);
+
 // Returns the order's JSON with all details. Only for the order's customer.
 std::string order_body(const orders::Order& order, Audience audience = Audience::kCustomer);
 // Returns the JSON that the customer `viewer_id` may see: order_body() for the order's own

@@ -1,0 +1,92 @@
+#include "fulfilment/balance.h"
+
+#include <algorithm>
+
+namespace bookstore::fulfilment {
+namespace {
+
+void add_part(shop::Part& sum, const shop::Part& part, int sign = 1) {
+  sum.gross_minor += sign * part.gross_minor;
+  sum.tax_minor += sign * part.tax_minor;
+}
+
+// Returns the goods of all lines, then their delivery shares.
+std::vector<shop::Part> paid_parts(const Record& record) {
+  const std::vector<orders::Line>& lines = record.order.lines;
+  std::vector<shop::Part> parts(2 * lines.size());
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const orders::LineParts stored = lines[i].parts.value_or(
+        orders::LineParts{.goods_minor = lines[i].unit_price_minor * lines[i].quantity});
+    parts[i] = {stored.goods_minor, stored.goods_tax_minor};
+    parts[lines.size() + i] = {stored.delivery_minor, stored.delivery_tax_minor};
+  }
+  shop::refund_amount(parts, record.written_off_minor);
+  return parts;
+}
+
+LineBalance line_balance(const Record& record, const orders::Line& line, shop::Part goods,
+                         shop::Part delivery) {
+  LineBalance balance{.goods_left = goods, .delivery_left = delivery};
+  for (const Shipment& shipment : record.shipments) {
+    for (const ShipmentLine& shipped : shipment.lines) {
+      if (shipped.book_id == line.book_id) balance.shipped += shipped.quantity;
+    }
+  }
+  for (const Refund& refund : record.refunds) {
+    for (const RefundPart& part : refund.parts) {
+      if (part.book_id != line.book_id) continue;
+      balance.refunded_unshipped += part.unshipped;
+      balance.returned += part.returned;
+      add_part(balance.goods_left, part.goods, -1);
+      add_part(balance.delivery_left, part.delivery, -1);
+    }
+  }
+  balance.to_ship = line.quantity - balance.shipped - balance.refunded_unshipped;
+  balance.returnable = balance.shipped - balance.returned;
+  return balance;
+}
+
+}  // namespace
+
+std::string_view to_text(Status status) {
+  constexpr std::string_view kNames[] = {"unshipped", "partly_shipped", "shipped", "canceled"};
+  return kNames[static_cast<size_t>(status)];
+}
+
+std::string_view to_text(RefundStatus status) {
+  constexpr std::string_view kNames[] = {"requested", "unknown", "pending",
+                                         "succeeded", "failed",  "paid_outside"};
+  return kNames[static_cast<size_t>(status)];
+}
+
+std::string_view to_text(DisputeStatus status) {
+  constexpr std::string_view kNames[] = {"open", "won", "lost"};
+  return kNames[static_cast<size_t>(status)];
+}
+
+Balance balance_of(const Record& record) {
+  Balance balance;
+  uint32_t to_ship = 0;
+  const std::vector<orders::Line>& lines = record.order.lines;
+  const std::vector<shop::Part> paid = paid_parts(record);
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const LineBalance& left =
+        balance.lines.emplace_back(line_balance(record, lines[i], paid[i], paid[lines.size() + i]));
+    to_ship += left.to_ship;
+    add_part(balance.refundable, left.goods_left);
+    add_part(balance.refundable, left.delivery_left);
+    add_part(balance.delivery_refundable, left.delivery_left);
+  }
+  for (const Refund& refund : record.refunds) add_part(balance.refunded, refund.amount);
+  if (record.shipments.empty()) {
+    balance.status = to_ship > 0 ? Status::kUnshipped : Status::kCanceled;
+  } else {
+    balance.status = to_ship > 0 ? Status::kPartlyShipped : Status::kShipped;
+  }
+  balance.disputed = std::ranges::any_of(record.disputes, [](const Dispute& dispute) {
+    return dispute.status != DisputeStatus::kWon;
+  });
+  return balance;
+}
+
+}  // namespace bookstore::fulfilment

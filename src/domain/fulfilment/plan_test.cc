@@ -1,0 +1,241 @@
+#include "fulfilment/plan.h"
+
+#include <gtest/gtest.h>
+
+#include "base/random.h"
+#include "fulfilment/balance.h"
+#include "fulfilment/provider_state.h"
+
+namespace bookstore::fulfilment {
+namespace {
+
+using shop::Part;
+using Kind = RefundAction::Kind;
+
+// Returns a completed order whose books are named "0", "1" and so on.
+Record priced(const std::vector<shop::TaxedLine>& lines, shop::Discount discount = {},
+              int64_t delivery_minor = 0, bool tax_included = true) {
+  const shop::Breakdown parts =
+      shop::break_down(lines, discount, {.price_minor = delivery_minor}, tax_included).value();
+  Record record;
+  record.order.state = orders::State::kCompleted;
+  record.order.total = {"EUR", parts.total_minor};
+  for (size_t i = 0; i < lines.size(); ++i) {
+    const shop::LineParts& line = parts.lines[i];
+    record.order.lines.push_back(
+        {std::to_string(i), "", lines[i].quantity, lines[i].unit_price_minor, "new",
+         orders::LineParts{line.discount_minor, line.rate_basis_points, line.goods.gross_minor,
+                           line.goods.tax_minor, line.delivery.gross_minor,
+                           line.delivery.tax_minor}});
+  }
+  return record;
+}
+
+RefundRequest copies(const std::string& book_id, uint32_t quantity = 1,
+                     std::optional<bool> returned = {}) {
+  return {.lines = {{book_id, quantity, returned}}};
+}
+
+// Adds the refund to `record` and returns its amount.
+Part take(Record& record, const RefundRequest& request) {
+  Refund refund = std::get<RefundPlan>(plan_refund(record, request)).refund;
+  if (!refund.attempts.empty()) refund.attempts[0].id = std::to_string(record.refunds.size());
+  return record.refunds.emplace_back(refund).amount;
+}
+
+// Returns the rejection's field or, if it has none, its problem.
+template <class Value>
+std::string verdict(const Planned<Value>& planned) {
+  const Rejection* const rejection = std::get_if<Rejection>(&planned);
+  if (rejection == nullptr) return "ok";
+  return rejection->pointer.empty() ? std::string(rejection->problem) : rejection->pointer;
+}
+
+TEST(PlanRefund, SingleCopiesAndDeliverySumToTheTotal) {
+  Record record = priced({{1000, 3, 700}}, {100}, 395);
+  EXPECT_EQ(take(record, copies("0")), (Part{967, 63}));
+  EXPECT_EQ(take(record, copies("0")), (Part{967, 64}));
+  EXPECT_EQ(take(record, copies("0")), (Part{966, 63}));
+  EXPECT_EQ(take(record, {.delivery = true}), (Part{395, 26}));
+  EXPECT_EQ(verdict(plan_refund(record, {.all = true})), "/all");
+  EXPECT_EQ(verdict(plan_refund(record, {.delivery = true})), "/delivery");
+}
+
+TEST(PlanRefund, AmountLowersLaterRefundsOfLines) {
+  Record record = priced({{1490, 2, 700}, {1299, 1, 1900}}, {0, 1000}, 495);
+  EXPECT_EQ(take(record, {.amount_minor = 500}), (Part{500, 47}));
+  EXPECT_EQ(take(record, copies("1")), (Part{1035, 166}));
+  EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 2812})), "/amount");
+  EXPECT_EQ(take(record, {.all = true}), (Part{2811, 196}));
+}
+
+TEST(PlanRefund, TaxIsRefundedIfPricesExcludeIt) {
+  Record record = priced({{795, 3, 1000}, {1234, 1, 1000}}, {0, 500}, 520, false);
+  EXPECT_EQ(take(record, copies("0")), (Part{831, 76}));
+}
+
+// solidusio/solidus#512 and vendurehq/vendure#4811.
+TEST(PlanRefund, EachLineKeepsItsShareOfTheDiscount) {
+  Record record = priced({{600, 1}, {400, 1}}, {0, 1000});
+  EXPECT_EQ(take(record, copies("0")).gross_minor, 540);
+  EXPECT_EQ(take(record, copies("1")).gross_minor, 360);
+}
+
+TEST(PlanRefund, OrderWithoutPartsIsRefundedAtItsUnitPrices) {
+  Record record = priced({{1250, 2, 700}});
+  record.order.lines[0].parts.reset();
+  EXPECT_EQ(take(record, copies("0")), (Part{1250, 0}));
+}
+
+TEST(PlanRefund, AmountWrittenOffIsNotRefundable) {
+  Record record = priced({{1000, 2}}, {}, 400);
+  record.written_off_minor = 600;
+  EXPECT_EQ(take(record, {.all = true}).gross_minor, 1800);
+}
+
+TEST(PlanRefund, RefundOfNoMoneyHasNoAttempt) {
+  Record record = priced({{1000, 1}});
+  take(record, {.amount_minor = 1000});
+  EXPECT_EQ(take(record, copies("0")), Part());
+  EXPECT_TRUE(record.refunds[1].attempts.empty());
+  EXPECT_EQ(balance_of(record).status, Status::kCanceled);
+}
+
+TEST(PlanRefund, AtTheLimitOnlyAllThatIsLeftCanBeRefunded) {
+  Record record = priced({{1000, 1}});
+  for (size_t i = 0; i < kRefundsMax; ++i) take(record, {.amount_minor = 1});
+  EXPECT_EQ(verdict(plan_refund(record, {.amount_minor = 1})), "action_refused");
+  EXPECT_EQ(verdict(plan_refund(record, {.all = true})), "ok");
+}
+
+TEST(Plan, LinesBeyondWhatIsLeftAreRejectedByField) {
+  Record record = priced({{1000, 3}});
+  record.shipments.push_back({.lines = {{"0", 2}}});
+  EXPECT_EQ(verdict(plan_shipment(record, {{{"0", 2}}})), "/lines/0/quantity");
+  EXPECT_EQ(verdict(plan_shipment(record, {{{"0", 1}, {"0", 1}}})), "/lines/1/book_id");
+  EXPECT_EQ(verdict(plan_refund(record, copies("9"))), "/lines/0/book_id");
+  EXPECT_EQ(verdict(plan_refund(record, copies("0", 2, false))), "/lines/0/quantity");
+  EXPECT_EQ(verdict(plan_refund(record, copies("0", 3, true))), "/lines/0/quantity");
+  take(record, copies("0", 2));
+  EXPECT_EQ(balance_of(record).lines[0].returned, 1);
+  EXPECT_EQ(verdict(plan_shipment(record, {})), "/lines");
+}
+
+TEST(Plan, DisputeBlocksShipmentsAndRefundsUnlessItIsWon) {
+  Record record = priced({{1000, 1}});
+  for (const auto status : {DisputeStatus::kOpen, DisputeStatus::kLost, DisputeStatus::kWon}) {
+    record.disputes = {{"dp", status}};
+    const std::string expected = status == DisputeStatus::kWon ? "ok" : "order_disputed";
+    EXPECT_EQ(verdict(plan_shipment(record, {})), expected);
+    EXPECT_EQ(verdict(plan_refund(record, {.all = true})), expected);
+  }
+}
+
+TEST(PlanRefundAction, RetryAndPaidOutsideNeedFailureOrADayAndAFreshList) {
+  Record record = priced({{1000, 1}});
+  take(record, {.all = true});
+  for (const Kind kind : {Kind::kRetry, Kind::kPaidOutside}) {
+    const auto allowed = [&](RefundStatus status, base::WallMs now_ms, bool listed) {
+      record.refunds[0].status = status;
+      return verdict(plan_refund_action(record, record.refunds[0], {kind, "", listed}, now_ms)) ==
+             "ok";
+    };
+    EXPECT_TRUE(allowed(RefundStatus::kFailed, 0, false));
+    EXPECT_TRUE(allowed(RefundStatus::kUnknown, kUnknownWaitMs, true));
+    EXPECT_FALSE(allowed(RefundStatus::kUnknown, kUnknownWaitMs - 1, true));
+    EXPECT_FALSE(allowed(RefundStatus::kUnknown, kUnknownWaitMs, false));
+    for (const auto status : {RefundStatus::kRequested, RefundStatus::kPending,
+                              RefundStatus::kSucceeded, RefundStatus::kPaidOutside})
+      EXPECT_FALSE(allowed(status, kUnknownWaitMs, true)) << to_text(status);
+  }
+}
+
+TEST(PlanRefundAction, AssignedRefundMustBeUnmatchedAndOfEqualAmount) {
+  Record record = priced({{1000, 1}});
+  take(record, {.all = true});
+  record.unmatched_refunds = {{"re_small", 400}, {"re_equal", 1000}};
+  const auto assign = [&](const char* id) {
+    return plan_refund_action(record, record.refunds[0], {Kind::kAssign, id}, 0);
+  };
+  EXPECT_EQ(verdict(assign("re_small")), "/provider_refund_id");
+  EXPECT_EQ(verdict(assign("re_other")), "/provider_refund_id");
+  EXPECT_EQ(std::get<Refund>(assign("re_equal")).attempts.at(1).assigned_refund_id, "re_equal");
+}
+
+TEST(CompareWithProvider, RefundFollowsOnlyItsNewestAttemptAndOnlyForward) {
+  Record record = priced({{1000, 1}});
+  take(record, {.all = true});
+  record.refunds[0].attempts = {{"old"}, {"new"}};
+  record.refunds[0].status = RefundStatus::kSucceeded;
+  record.disputes = {{"dp", DisputeStatus::kWon}};
+  EXPECT_TRUE(compare_with_provider(
+                  record, {{{"old", RefundStatus::kFailed}, {"new", RefundStatus::kPending}},
+                           {},
+                           {{"dp", DisputeStatus::kOpen}}})
+                  .empty());
+  const ProviderState failed{{{"new", RefundStatus::kFailed, "expired_card"}}};
+  EXPECT_EQ(compare_with_provider(record, failed).refunds.at(0).failure, "expired_card");
+  record.refunds[0].status = RefundStatus::kPaidOutside;
+  EXPECT_TRUE(compare_with_provider(record, failed).empty());
+}
+
+TEST(NextSync, OnlyOrdersWithSomethingToWaitForArePolled) {
+  Record record = priced({{1000, 1}});
+  take(record, {.all = true});
+  EXPECT_EQ(next_sync_delay_ms(record, 30), 60'000);
+  record.refunds[0].status = RefundStatus::kPending;
+  EXPECT_EQ(next_sync_delay_ms(record, 30), 3'600'000);
+  record.refunds[0].status = RefundStatus::kSucceeded;
+  EXPECT_FALSE(next_sync_delay_ms(record, 0));
+  record.order.state = orders::State::kExecuting;
+  EXPECT_TRUE(next_sync_delay_ms(record, 0));
+}
+
+// Applies a random request, which may be too large, unless it is rejected.
+void apply_random_request(Record& record, base::Random& random) {
+  const std::string book_id = std::to_string(random.below(record.order.lines.size()));
+  const auto quantity = static_cast<uint32_t>(1 + random.below(3));
+  const uint64_t kind = random.below(6);
+  if (kind == 0) {
+    const auto planned = plan_shipment(record, {{{book_id, quantity}}});
+    if (const auto* shipment = std::get_if<Shipment>(&planned))
+      record.shipments.push_back(*shipment);
+    return;
+  }
+  const auto amount_minor =
+      static_cast<int64_t>(1 + random.below(static_cast<uint64_t>(record.order.total.minor)));
+  const RefundRequest requests[] = {copies(book_id, quantity),
+                                    copies(book_id, quantity, true),
+                                    copies(book_id, quantity, false),
+                                    {.delivery = true},
+                                    {.amount_minor = amount_minor}};
+  if (verdict(plan_refund(record, requests[kind - 1])) == "ok") take(record, requests[kind - 1]);
+}
+
+TEST(Plan, RandomSequencesNeverExceedTheOrderAndSumToItExactly) {
+  base::SeededRandom random(38);
+  const auto below = [&](uint64_t bound) { return static_cast<int32_t>(random.below(bound)); };
+  for (int run = 0; run < 5'000; ++run) {
+    std::vector<shop::TaxedLine> lines(1 + random.below(4));
+    for (shop::TaxedLine& line : lines)
+      line = {10 + below(3'000), static_cast<uint32_t>(1 + below(5)), 700 * below(4)};
+    Record record = priced(lines, {0, below(9'000)}, below(900), below(2) == 0);
+    const Part paid = balance_of(record).refundable;
+    ASSERT_EQ(paid.gross_minor, record.order.total.minor);
+    for (int step = 0; step < 12; ++step) {
+      apply_random_request(record, random);
+      const Balance balance = balance_of(record);
+      ASSERT_LE(balance.refunded.gross_minor, paid.gross_minor) << run;
+      for (size_t i = 0; i < lines.size(); ++i) {
+        const LineBalance& line = balance.lines[i];
+        ASSERT_LE(line.shipped + line.refunded_unshipped, lines[i].quantity) << run;
+        ASSERT_LE(line.returned, line.shipped) << run;
+      }
+    }
+    if (verdict(plan_refund(record, {.all = true})) == "ok") take(record, {.all = true});
+    ASSERT_EQ(balance_of(record).refunded, paid) << run;
+  }
+}
+
+}  // namespace
+}  // namespace bookstore::fulfilment

@@ -1,0 +1,127 @@
+#include "fulfilment/record_json.h"
+
+#include <algorithm>
+
+#include "fulfilment/balance.h"
+#include "fulfilment/plan.h"
+
+namespace bookstore::fulfilment {
+namespace {
+
+template <class Items, class ToJson>
+json::Array array_of(const Items& items, const ToJson& to_json) {
+  json::Array array;
+  for (const auto& item : items) array.push_back(to_json(item));
+  return array;
+}
+
+json::Array lines_json(const Record& record, const Balance& balance) {
+  json::Array lines;
+  for (size_t i = 0; i < balance.lines.size(); ++i) {
+    const orders::Line& line = record.order.lines[i];
+    const LineBalance& left = balance.lines[i];
+    lines.push_back(json::Object{{"book_id", line.book_id},
+                                 {"title", line.title},
+                                 {"quantity", line.quantity},
+                                 {"shipped", left.shipped},
+                                 {"refunded_unshipped", left.refunded_unshipped},
+                                 {"returned", left.returned},
+                                 {"to_ship", left.to_ship},
+                                 {"returnable", left.returnable},
+                                 {"refundable", money_json(record, left.goods_left.gross_minor)}});
+  }
+  return lines;
+}
+
+json::Object shipment_json(const Shipment& shipment) {
+  const auto line_json = [](const ShipmentLine& line) {
+    return json::Object{{"book_id", line.book_id}, {"quantity", line.quantity}};
+  };
+  return {{"id", shipment.id},
+          {"created_at", base::format_rfc3339(shipment.created_at_ms)},
+          {"carrier", shipment.carrier},
+          {"tracking_number", shipment.tracking_number},
+          {"tracking_url", shipment.tracking_url},
+          {"lines", array_of(shipment.lines, line_json)}};
+}
+
+json::Array actions_json(const Record& record, const Refund& refund, base::WallMs now_ms) {
+  using Kind = RefundAction::Kind;
+  const auto allows = [&](Kind kind, const std::string& provider_refund_id = "") {
+    return std::holds_alternative<Refund>(plan_refund_action(
+        record, refund, {kind, provider_refund_id, /*provider_listed=*/true}, now_ms));
+  };
+  json::Array actions;
+  if (allows(Kind::kRetry)) actions.emplace_back("retry");
+  if (allows(Kind::kPaidOutside)) actions.emplace_back("paid_outside");
+  if (std::ranges::any_of(record.unmatched_refunds, [&](const UnmatchedRefund& unmatched) {
+        return allows(Kind::kAssign, unmatched.provider_refund_id);
+      }))
+    actions.emplace_back("assign");
+  return actions;
+}
+
+json::Object refund_json(const Record& record, const Refund& refund, base::WallMs now_ms) {
+  json::Array lines;
+  for (const RefundPart& part : refund.parts) {
+    for (const bool returned : {false, true}) {
+      const uint32_t quantity = returned ? part.returned : part.unshipped;
+      if (quantity == 0) continue;
+      lines.push_back(json::Object{{"book_id", part.book_id},
+                                   {"quantity", quantity},
+                                   {"returned", returned},
+                                   {"restock", part.restocked > 0}});
+    }
+  }
+  json::Object object{{"id", refund.id},
+                      {"created_at", base::format_rfc3339(refund.created_at_ms)},
+                      {"reason", refund.reason},
+                      {"amount", money_json(record, refund.amount.gross_minor)},
+                      {"tax", money_json(record, refund.amount.tax_minor)},
+                      {"status", to_text(refund.status)},
+                      {"lines", std::move(lines)},
+                      {"actions", actions_json(record, refund, now_ms)}};
+  if (!refund.failure.empty()) object["failure"] = refund.failure;
+  return object;
+}
+
+}  // namespace
+
+json::Object money_json(const Record& record, int64_t amount_minor) {
+  return {{"currency", record.order.total.currency}, {"minor", amount_minor}};
+}
+
+json::Object fulfilment_json(const Record& record, base::WallMs now_ms) {
+  const Balance balance = balance_of(record);
+  json::Object object{
+      {"order_id", record.order.id.value},
+      {"version", record.order.revision},
+      {"status", to_text(balance.status)},
+      {"paid", money_json(record, record.order.total.minor - record.written_off_minor)},
+      {"refunded", money_json(record, balance.refunded.gross_minor)},
+      {"refundable", money_json(record, balance.refundable.gross_minor)},
+      {"delivery_refundable", money_json(record, balance.delivery_refundable.gross_minor)}};
+  object["lines"] = lines_json(record, balance);
+  object["shipments"] = array_of(record.shipments, shipment_json);
+  object["refunds"] = array_of(
+      record.refunds, [&](const Refund& refund) { return refund_json(record, refund, now_ms); });
+  object["unmatched_refunds"] = array_of(record.unmatched_refunds, [&](const auto& unmatched) {
+    return json::Object{{"id", unmatched.provider_refund_id},
+                        {"amount", money_json(record, unmatched.amount_minor)}};
+  });
+  object["disputes"] = array_of(record.disputes, [&](const Dispute& dispute) {
+    return json::Object{{"id", dispute.id},
+                        {"status", to_text(dispute.status)},
+                        {"reason", dispute.reason},
+                        {"amount", money_json(record, dispute.amount_minor)}};
+  });
+  if (const auto& withdrawal = record.withdrawal) {
+    object["withdrawal"] =
+        json::Object{{"declared_at", base::format_rfc3339(withdrawal->declared_at_ms)},
+                     {"note", withdrawal->note},
+                     {"open", withdrawal->open}};
+  }
+  return object;
+}
+
+}  // namespace bookstore::fulfilment

@@ -1,0 +1,146 @@
+#include "fulfilment/refund_sync.h"
+
+#include <algorithm>
+
+#include "base/crash_point.h"
+#include "base/status.h"
+#include "fulfilment/balance.h"
+#include "fulfilment/rows.h"
+
+namespace bookstore::fulfilment {
+namespace {
+
+using postgres::Statement;
+
+constexpr Statement kRequestSyncOfPayment{
+    "SELECT orders.request_refund_sync(order_id) FROM payment.published_payments "
+    "WHERE intent_id = $1"};
+
+constexpr Statement kLeaseSyncs{
+    "UPDATE orders.refund_sync SET wakeups = 0, "
+    "due_at = now() + $2::bigint * interval '1 millisecond', "
+    "lease_until = now() + $2::bigint * interval '1 millisecond' "
+    "WHERE order_id = ANY(ARRAY(SELECT order_id FROM orders.refund_sync WHERE due_at <= now() "
+    " ORDER BY due_at LIMIT $1 FOR UPDATE SKIP LOCKED)) RETURNING order_id, tries, lease_until"};
+#define THIS_SYNC_LEASE "WHERE order_id = $1 AND lease_until = $2::timestamptz"
+constexpr Statement kEndSync{"DELETE FROM orders.refund_sync " THIS_SYNC_LEASE " AND wakeups = 0"};
+constexpr Statement kRescheduleSync{
+    "UPDATE orders.refund_sync SET lease_until = '-infinity', tries = tries + (wakeups = 0)::int, "
+    "due_at = now() + (wakeups = 0)::int * $3::bigint * interval '1 millisecond' " THIS_SYNC_LEASE};
+
+constexpr Statement kReplaceUnmatched{
+    "WITH gone AS (DELETE FROM orders.unmatched_refund "
+    " WHERE order_id = $1 AND provider_refund_id <> ALL($2::text[])) "
+    "INSERT INTO orders.unmatched_refund (order_id, provider_refund_id, amount_minor) "
+    "SELECT $1, * FROM unnest($2::text[], $3::bigint[]) ON CONFLICT DO NOTHING"};
+constexpr Statement kStoreDispute{
+    "INSERT INTO orders.dispute AS d (order_id, dispute_id, status, reason, amount_minor) "
+    "VALUES ($1, $2, $3, $4, $5) ON CONFLICT (order_id, dispute_id) DO UPDATE "
+    "SET status = excluded.status, label_pending = d.label_pending OR excluded.status = 'won'"};
+constexpr Statement kMarkLabelled{
+    "UPDATE orders.dispute SET label_pending = false "
+    "WHERE order_id = $1 AND dispute_id = $2 AND status = $3"};
+
+constexpr Statement kRefundSummary{
+    "SELECT count(*) FILTER (WHERE status = 'failed') AS failed, "
+    "count(*) FILTER (WHERE status = 'unknown') AS unknown, "
+    "count(*) FILTER (WHERE status = 'pending' AND status_changed_at < now() - interval '3 days' "
+    " OR status = 'requested' AND status_changed_at < now() - interval '1 hour') AS overdue, "
+    "(SELECT count(*) FROM orders.unmatched_refund) AS unmatched, "
+    "(SELECT count(*) FROM orders.dispute WHERE status = 'open') AS open_disputes, "
+    "(SELECT ceil(extract(epoch FROM min(due_at) - now()) * 1000)::bigint FROM orders.refund_sync) "
+    " AS next_sync_ms "
+    "FROM orders.refund WHERE status NOT IN ('succeeded', 'paid_outside')"};
+
+void store_unmatched(Change& change, const std::vector<UnmatchedRefund>& refunds) {
+  std::vector<std::string> ids;
+  std::vector<int64_t> amounts;
+  for (const UnmatchedRefund& unmatched : refunds) {
+    ids.push_back(unmatched.provider_refund_id);
+    amounts.push_back(unmatched.amount_minor);
+  }
+  change.writes.add(kReplaceUnmatched, {change.order.order.id.value, ids, amounts});
+}
+
+void store_dispute(Change& change, const Dispute& dispute) {
+  change.writes.add(kStoreDispute, {change.order.order.id.value, dispute.id,
+                                    to_text(dispute.status), dispute.reason, dispute.amount_minor});
+  const json::Object data{{"dispute_id", dispute.id}, {"status", to_text(dispute.status)}};
+  if (std::ranges::count(change.order.disputes, dispute.id, &Dispute::id) == 0)
+    change.record("dispute.opened", data);
+  if (dispute.status != DisputeStatus::kOpen) change.record("dispute.closed", data);
+}
+
+}  // namespace
+
+absl::Status request_sync_of_payment(postgres::Pool& pool, const std::string& intent_id,
+                                     base::Deadline deadline) {
+  return pool.query(kRequestSyncOfPayment, {intent_id}, deadline).status();
+}
+
+// Leases and releases commit without waiting for the disk. If a crash loses one, a sync is
+// repeated.
+absl::StatusOr<std::vector<SyncLease>> lease_due_syncs(postgres::Pool& pool, size_t orders_max,
+                                                       base::DurationMs lease_ms,
+                                                       base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, pool.acquire(deadline));
+  postgres::Batch batch(*connection);
+  batch.add(postgres::kRelaxed, {});
+  batch.add(kLeaseSyncs, {orders_max, lease_ms});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(deadline));
+  std::vector<SyncLease> leases;
+  for (const postgres::Row& row : results.back())
+    leases.push_back({{row.text("order_id")}, row.int64("tries"), row.text("lease_until")});
+  if (!leases.empty()) BOOKSTORE_CRASH_AFTER(kRefundLease);
+  return leases;
+}
+
+absl::Status release_sync(postgres::Pool& pool, const SyncLease& lease,
+                          std::optional<base::DurationMs> delay_ms, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, pool.acquire(deadline));
+  postgres::Batch batch(*connection);
+  batch.add(postgres::kRelaxed, {});
+  if (!delay_ms) batch.add(kEndSync, {lease.order_id.value, lease.until});
+  batch.add(kRescheduleSync, {lease.order_id.value, lease.until, delay_ms.value_or(0)});
+  BOOKSTORE_CRASH_BEFORE(kRefundLease);
+  return batch.run(deadline).status();
+}
+
+absl::StatusOr<Record> apply_provider_state(postgres::Pool& pool, const Record& record,
+                                            const ProviderState& state, base::Deadline deadline) {
+  const ProviderChanges changes = compare_with_provider(record, state);
+  if (changes.empty()) return record;
+  const auto store = [&](Change& change) -> std::optional<Rejection> {
+    for (const Refund& changed : changes.refunds) {
+      change.update_refund(changed);
+      if (changed.status != RefundStatus::kPending)
+        change.record_refund(to_text(changed.status), changed);
+    }
+    if (changes.unmatched) store_unmatched(change, *changes.unmatched);
+    for (const Dispute& dispute : changes.disputes) store_dispute(change, dispute);
+    return std::nullopt;
+  };
+  const Command command{base::DurableWrite::kRefundStatus, record.order.id, record.order.revision};
+  BOOKSTORE_ASSIGN_OR_RETURN(Outcome outcome, run_command(pool, command, deadline, store));
+  if (outcome.rejection) return absl::AbortedError("the order changed during the sync");
+  return std::move(outcome.record);
+}
+
+absl::Status mark_disputes_labelled(postgres::Pool& pool, const Record& record,
+                                    base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, pool.acquire(deadline));
+  postgres::Batch batch(*connection);
+  for (const Dispute& dispute : record.disputes)
+    batch.add(kMarkLabelled, {record.order.id.value, dispute.id, to_text(dispute.status)});
+  return batch.run(deadline).status();
+}
+
+absl::StatusOr<RefundSummary> read_refund_summary(postgres::Pool& pool, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kRefundSummary, {}, deadline));
+  const postgres::Row row = rows[0];
+  return RefundSummary{row.int64("failed"),        row.int64("unknown"),
+                       row.int64("overdue"),       row.int64("unmatched"),
+                       row.int64("open_disputes"), row.maybe_int64("next_sync_ms")};
+}
+
+}  // namespace bookstore::fulfilment

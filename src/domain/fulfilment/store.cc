@@ -1,0 +1,215 @@
+#include "fulfilment/store.h"
+
+#include <algorithm>
+
+#include "base/random.h"
+#include "fulfilment/balance.h"
+#include "fulfilment/rows.h"
+
+namespace bookstore::fulfilment {
+namespace {
+
+using base::DurableWrite;
+using postgres::Bytes;
+using postgres::Statement;
+
+#define FIND_REQUEST_KEY(table)                                                        \
+  "SELECT " table                                                                      \
+  "_id AS id, request_hash IS NOT DISTINCT FROM sha256($3) AS same FROM orders." table \
+  " WHERE order_id = $1 AND request_key = sha256($2)"
+constexpr Statement kFindShipmentKey{FIND_REQUEST_KEY("shipment")};
+constexpr Statement kFindRefundKey{FIND_REQUEST_KEY("refund")};
+
+constexpr Statement kInsertShipment{
+    "INSERT INTO orders.shipment (shipment_id, order_id, carrier, tracking_number, tracking_url, "
+    "book_ids, quantities, request_key, request_hash) "
+    "VALUES ($1, $2, $3, $4, $5, $6, $7, sha256($8), sha256($9))"};
+constexpr Statement kInsertRefund{
+    "INSERT INTO orders.refund (refund_id, order_id, reason, amount_minor, status, attempt_ids, "
+    "assigned_refund_ids, request_key, request_hash) "
+    "VALUES ($1, $2, $3, $4, $5, $6, $7, sha256(nullif($8::bytea, '')), "
+    "sha256(nullif($9::bytea, '')))"};
+constexpr Statement kStoreRefundPart{
+    "INSERT INTO orders.refund_part (refund_id, book_id, unshipped, returned, restocked, "
+    "goods_minor, goods_tax_minor, delivery_minor, delivery_tax_minor) "
+    "VALUES ($1, $2, $3, $4, $5, $6, $7, $8, $9) ON CONFLICT (refund_id, book_id) DO UPDATE "
+    "SET goods_minor = $6, goods_tax_minor = $7, delivery_minor = $8, delivery_tax_minor = $9"};
+constexpr Statement kRestock{"SELECT inventory.restock($1, $2::text[], $3::bigint[])"};
+constexpr Statement kRequestSync{"SELECT orders.request_refund_sync($1)"};
+constexpr Statement kDeleteUnmatched{
+    "DELETE FROM orders.unmatched_refund WHERE order_id = $1 AND provider_refund_id = $2"};
+constexpr Statement kInsertWithdrawal{
+    "INSERT INTO orders.withdrawal (order_id, note) VALUES ($1, $2)"};
+constexpr Statement kCloseWithdrawal{
+    "UPDATE orders.withdrawal SET closed_at = now() WHERE order_id = $1"};
+
+std::string new_id(const char* prefix, const base::Clock& clock) {
+  base::SystemRandom random;
+  return prefix + base::make_ulid(clock, random);
+}
+
+// Names the refund's newest attempt if it is new, and requests a sync of the order.
+void submit_attempt(Change& change, Refund& refund, const base::Clock& clock) {
+  if (refund.attempts.empty()) return;
+  RefundAttempt& attempt = refund.attempts.back();
+  if (attempt.id.empty()) attempt.id = new_id("rat_", clock);
+  const std::string& order_id = change.order.order.id.value;
+  if (!attempt.assigned_refund_id.empty())
+    change.writes.add(kDeleteUnmatched, {order_id, attempt.assigned_refund_id});
+  change.writes.add(kRequestSync, {order_id});
+}
+
+void close_open_withdrawal(Change& change) {
+  if (!change.order.withdrawal || !change.order.withdrawal->open) return;
+  change.writes.add(kCloseWithdrawal, {change.order.order.id.value});
+  change.record("withdrawal.closed");
+}
+
+void store_parts(Change& change, const Refund& refund) {
+  for (const RefundPart& part : refund.parts) {
+    change.writes.add(kStoreRefundPart,
+                      {refund.id, part.book_id, part.unshipped, part.returned, part.restocked,
+                       part.goods.gross_minor, part.goods.tax_minor, part.delivery.gross_minor,
+                       part.delivery.tax_minor});
+  }
+}
+
+void restock(Change& change, const Refund& refund) {
+  std::vector<std::string> book_ids;
+  std::vector<int64_t> copies;
+  for (const RefundPart& part : refund.parts) {
+    if (part.restocked == 0) continue;
+    book_ids.push_back(part.book_id);
+    copies.push_back(part.restocked);
+  }
+  if (!book_ids.empty()) change.writes.add(kRestock, {refund.id, book_ids, copies});
+}
+
+// Stores a refund that has a new attempt or was paid outside the provider.
+void replace_attempt(Change& change, Refund& refund, const base::Clock& clock) {
+  submit_attempt(change, refund, clock);
+  change.update_refund(refund);
+  if (refund.status == RefundStatus::kPaidOutside) change.record_refund("paid_outside", refund);
+}
+
+std::optional<Rejection> add_refund(Change& change, const RequestKey& key,
+                                    const RefundRequest& request, const base::Clock& clock) {
+  auto planned = plan_refund(change.order, request);
+  if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
+  RefundPlan& plan = std::get<RefundPlan>(planned);
+  for (Refund& reduced : plan.reduced) {
+    replace_attempt(change, reduced, clock);
+    store_parts(change, reduced);
+  }
+  Refund& refund = change.order.refunds.emplace_back(std::move(plan.refund));
+  change.id = refund.id = new_id("ref_", clock);
+  submit_attempt(change, refund, clock);
+  std::vector<std::string> attempt_ids, assigned;
+  for (const RefundAttempt& attempt : refund.attempts) {
+    attempt_ids.push_back(attempt.id);
+    assigned.push_back(attempt.assigned_refund_id);
+  }
+  change.writes.add(kInsertRefund, {refund.id, change.order.order.id.value, refund.reason,
+                                    refund.amount.gross_minor, to_text(refund.status), attempt_ids,
+                                    assigned, Bytes{key.key}, Bytes{key.request}});
+  store_parts(change, refund);
+  restock(change, refund);
+  change.record_refund("created", refund);
+  // A withdrawal also covers the copies that are not shipped yet.
+  const bool has_return = std::ranges::any_of(change.order.refunds, [](const Refund& each) {
+    return std::ranges::any_of(each.parts, &RefundPart::returned);
+  });
+  if (has_return && std::ranges::none_of(balance_of(change.order).lines, &LineBalance::to_ship))
+    close_open_withdrawal(change);
+  return std::nullopt;
+}
+
+}  // namespace
+
+absl::StatusOr<Outcome> ship(postgres::Pool& pool, const Target& target, const RequestKey& key,
+                             const ShipmentRequest& request, base::Deadline deadline) {
+  const Command command{DurableWrite::kShipment, target.order_id, target.version, &kFindShipmentKey,
+                        key};
+  return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
+    const auto planned = plan_shipment(change.order, request);
+    if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
+    const Shipment& shipment = change.order.shipments.emplace_back(std::get<Shipment>(planned));
+    change.id = new_id("shp_", pool.clock());
+    std::vector<std::string> book_ids;
+    std::vector<int64_t> quantities;
+    for (const ShipmentLine& line : shipment.lines) {
+      book_ids.push_back(line.book_id);
+      quantities.push_back(line.quantity);
+    }
+    change.writes.add(kInsertShipment, {change.id, target.order_id.value, shipment.carrier,
+                                        shipment.tracking_number, shipment.tracking_url, book_ids,
+                                        quantities, Bytes{key.key}, Bytes{key.request}});
+    change.record("shipment.created", {{"shipment_id", change.id}});
+    return std::nullopt;
+  });
+}
+
+absl::StatusOr<Outcome> refund(postgres::Pool& pool, const Target& target, const RequestKey& key,
+                               const RefundRequest& request, base::Deadline deadline) {
+  return run_command(
+      pool, {DurableWrite::kRefund, target.order_id, target.version, &kFindRefundKey, key},
+      deadline, [&](Change& change) { return add_refund(change, key, request, pool.clock()); });
+}
+
+absl::StatusOr<Outcome> act_on_refund(postgres::Pool& pool, const Target& target,
+                                      const std::string& refund_id, const RefundAction& action,
+                                      base::Deadline deadline) {
+  const Command command{DurableWrite::kRefundAction, target.order_id, target.version};
+  return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
+    const auto found = std::ranges::find(change.order.refunds, refund_id, &Refund::id);
+    if (found == change.order.refunds.end()) return Rejection{"no_such_refund", ""};
+    auto planned = plan_refund_action(change.order, *found, action, pool.clock().wall_ms());
+    if (const auto* rejection = std::get_if<Rejection>(&planned)) return *rejection;
+    change.id = refund_id;
+    replace_attempt(change, std::get<Refund>(planned), pool.clock());
+    return std::nullopt;
+  });
+}
+
+absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const base::OrderId& order_id,
+                                        base::Deadline deadline) {
+  const Command command{DurableWrite::kRefund, order_id};
+  return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
+    const Status status = balance_of(change.order).status;
+    if (status == Status::kCanceled) return std::nullopt;
+    if (status != Status::kUnshipped)
+      return Rejection{"too_late_to_cancel", "The order has been shipped."};
+    const RefundRequest all{std::string(kReasonCanceledByBuyer), /*all=*/true, /*restock=*/true};
+    if (auto rejection = add_refund(change, {}, all, pool.clock())) return rejection;
+    change.record("order.canceled_after_payment", {{"refund_id", change.id}});
+    return std::nullopt;
+  });
+}
+
+absl::StatusOr<Outcome> declare_withdrawal(postgres::Pool& pool, const base::OrderId& order_id,
+                                           const std::string& note, base::Deadline deadline) {
+  const Command command{DurableWrite::kWithdrawal, order_id};
+  return run_command(pool, command, deadline, [&](Change& change) -> std::optional<Rejection> {
+    if (const auto& earlier = change.order.withdrawal) {
+      if (earlier->open) return std::nullopt;
+      return Rejection{"action_refused", "The order's withdrawal is closed. Contact the shop."};
+    }
+    if (std::ranges::none_of(balance_of(change.order).lines, &LineBalance::returnable))
+      return Rejection{"action_refused", "The order has no shipped book that can be returned."};
+    change.writes.add(kInsertWithdrawal, {order_id.value, change.order.anonymised ? "" : note});
+    change.record("withdrawal.declared");
+    return std::nullopt;
+  });
+}
+
+absl::StatusOr<Outcome> close_withdrawal(postgres::Pool& pool, const Target& target,
+                                         base::Deadline deadline) {
+  const Command command{DurableWrite::kWithdrawal, target.order_id, target.version};
+  return run_command(pool, command, deadline, [](Change& change) -> std::optional<Rejection> {
+    close_open_withdrawal(change);
+    if (!change.writes.empty()) return std::nullopt;
+    return Rejection{"action_refused", "The order has no open withdrawal."};
+  });
+}
+
+}  // namespace bookstore::fulfilment

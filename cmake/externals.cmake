@@ -27,6 +27,7 @@ find_library(GUMBO_LIBRARY gumbo REQUIRED)
 find_library(CMARK_LIBRARY cmark REQUIRED)
 find_library(ZIP_LIBRARY zip REQUIRED)
 find_path(SENTENCEPIECE_INCLUDE sentencepiece_processor.h REQUIRED)
+find_path(MUSTACHE_INCLUDE kainjow/mustache.hpp REQUIRED)
 find_library(RAPIDCHECK_LIBRARY rapidcheck)
 # Sanitizers provide their own allocator.
 if(NOT BOOKSTORE_SANITIZE)
@@ -59,10 +60,12 @@ bookstore_external(toml        "platform;settings"                   tomlplusplu
 bookstore_external(jemalloc    "process"                             ${JEMALLOC_LIBRARY})
 # Header-only. http uses Beast; json uses Boost.JSON, which is compiled in json/json.cc.
 bookstore_external(boost       "http;json"                           )
-bookstore_external(curl        "cli;covers;otlp;stripe"              CURL::libcurl)
+bookstore_external(curl        "cli;covers;otlp;outbox;stripe"              CURL::libcurl)
 bookstore_external(zlib        "http;learning"                       ZLIB::ZLIB)
 bookstore_external(lbfgs       "learning"                            ${LBFGS_LIBRARY})
 bookstore_external(expat       "markup"                              ${EXPAT_LIBRARY})
 bookstore_external(gumbo       "markup"                              ${GUMBO_LIBRARY})
 bookstore_external(cmark       "markup"                              ${CMARK_LIBRARY})
+# Header-only.
+bookstore_external(mustache    "documents"                           )
 bookstore_external(zip         "spreadsheet"                         ${ZIP_LIBRARY})

@@ -21,6 +21,7 @@ zlib1g-dev                              compresses HTTP responses
 libexpat1-dev                           parses the XML of ONIX feeds and workbooks
 libgumbo-dev                            converts HTML descriptions to text
 libcmark-dev                            converts the legal pages from Markdown
+libkainjow-mustache-dev                 renders the e-mail and receipt templates
 libzip-dev                              unpacks .xlsx workbooks
 libcurl4-openssl-dev                    calls Stripe, downloads cover images and exports traces
 libpq-dev                               PostgreSQL client library

@@ -1,0 +1,292 @@
+#include "documents/variables.h"
+
+#include <algorithm>
+#include <tuple>
+
+#include "absl/strings/match.h"
+#include "absl/strings/str_cat.h"
+#include "base/status.h"
+#include "base/text/clean_text.h"
+#include "base/text/fold.h"
+#include "checkout/api/cart_json.h"
+#include "fulfilment/balance.h"
+
+namespace bookstore::documents {
+namespace {
+
+using fulfilment::Record;
+
+// The larger countries in which the postal code follows the city and region.
+constexpr auto kPostalCodeLast = std::to_array<std::string_view>(
+    {"AU", "BR", "CA", "CN", "GB", "IE", "IN", "JP", "KR", "NZ", "SG", "US", "ZA"});
+
+json::Array non_empty_lines(const std::vector<std::string>& lines) {
+  json::Array array;
+  for (const std::string& line : lines)
+    if (const std::string text = base::clean_text(line); !text.empty()) array.emplace_back(text);
+  return array;
+}
+
+json::Array address_lines(const std::string& name, const orders::Address& address) {
+  const bool code_last =
+      std::ranges::find(kPostalCodeLast, address.country) != kPostalCodeLast.end();
+  const std::string place = absl::StrCat(address.city, " ", address.region);
+  return non_empty_lines(
+      {name, address.line1, address.line2,
+       code_last ? place + " " + address.postal_code : address.postal_code + " " + place,
+       address.country});
+}
+
+std::string web_url_or_empty(const std::string& url) {
+  const bool web =
+      absl::StartsWithIgnoreCase(url, "https://") || absl::StartsWithIgnoreCase(url, "http://");
+  return web ? url : "";
+}
+
+std::string time_of_day(base::WallMs time_ms) {
+  return base::format_rfc3339(time_ms).substr(11, 5);
+}
+
+}  // namespace
+
+bool is_paid(const fulfilment::Refund& refund) {
+  return refund.status == fulfilment::RefundStatus::kSucceeded ||
+         refund.status == fulfilment::RefundStatus::kPaidOutside;
+}
+
+json::Object Variables::of_shop() const {
+  const auto link = [&](const std::string& path) {
+    return shop_.url.empty() ? "" : absl::StrCat(shop_.url, path);
+  };
+  json::Array legal_pages;
+  for (const std::string_view page : shop::kLegalPageIds) {
+    const std::string id(page);
+    if (shop_.url.empty() || !shop_.settings->legal_pages.contains(id)) continue;
+    legal_pages.push_back(
+        json::Object{{"title", formats_.text("legal." + id)},
+                     {"url", link("/legal/" + id + "?language=" + formats_.language())}});
+  }
+  const shop::Seller& seller = shop_.settings->seller;
+  std::vector<std::string> address = seller.address;
+  address.insert(address.begin(), seller.name);
+  address.push_back(seller.country);
+  return {{"language", formats_.language()},
+          {"shop",
+           {{"name", shop_.name},
+            {"url", shop_.url},
+            {"orders_url", link("/orders")},
+            {"legal_pages", std::move(legal_pages)}}},
+          {"seller",
+           {{"name", seller.name},
+            {"address", non_empty_lines(address)},
+            {"email", seller.email},
+            {"phone", seller.phone},
+            {"vat_id", seller.vat_id}}}};
+}
+
+json::Object Variables::line(const orders::Line& line, uint32_t quantity) const {
+  return {{"book_id", line.book_id},
+          {"title", line.title},
+          {"condition", formats_.text("condition." + line.condition)},
+          {"quantity", std::to_string(quantity)}};
+}
+
+json::Object Variables::book(const orders::Line& ordered, uint32_t quantity,
+                             const Isbns& isbns) const {
+  json::Object variables = line(ordered, quantity);
+  const auto isbn = isbns.find(ordered.book_id);
+  variables["isbn"] = isbn == isbns.end() ? "" : isbn->second;
+  return variables;
+}
+
+json::Object Variables::order_without_prices(const Record& record) const {
+  const orders::Order& order = record.order;
+  const orders::ShippingAddress billing{record.customer.name, record.billing_address};
+  return {{"id", order.id.value},
+          {"date", formats_.date(order.created_at_ms)},
+          {"method", formats_.text("delivery." + std::string(to_text(order.shipping_class)))},
+          {"destination", address_lines(record.destination.name, record.destination.address)},
+          {"gift", !record.anonymised && record.destination != billing}};
+}
+
+// The sums are those of the order's JSON, so that a document and the order page cannot differ.
+void Variables::add_prices(json::Object& variables, const orders::Order& order) const {
+  const auto money = [&](int64_t minor) { return formats_.money({order.total.currency, minor}); };
+  const auto money_at = [&](const json::Value& object, std::string_view key) {
+    const json::Value* amount = object.as_object().if_contains(key);
+    return amount == nullptr ? "" : money(amount->at("minor").to_number<int64_t>());
+  };
+  json::Array lines, taxes;
+  for (const orders::Line& ordered : order.lines) {
+    json::Object priced = line(ordered, ordered.quantity);
+    priced["unit_price"] = money(ordered.unit_price_minor);
+    priced["total"] = money(ordered.unit_price_minor * ordered.quantity);
+    priced["rate"] = ordered.parts ? formats_.percent(ordered.parts->rate_basis_points) : "";
+    lines.push_back(std::move(priced));
+  }
+  json::Object body;
+  checkout::add_totals(body, order.lines, order.total, order.terms);
+  const json::Value& totals = body.at("totals");
+  if (order.terms) {
+    for (const json::Value& tax : totals.at("taxes").as_array()) {
+      taxes.push_back(
+          json::Object{{"rate", formats_.percent(tax.at("rate_basis_points").to_number<int32_t>())},
+                       {"net", money_at(tax, "net")},
+                       {"tax", money_at(tax, "tax")}});
+    }
+  }
+  const orders::PriceTerms terms = order.terms.value_or(orders::PriceTerms{});
+  variables["lines"] = std::move(lines);
+  variables["subtotal"] = money_at(totals, "items");
+  variables["voucher"] = terms.voucher_code;
+  variables["discount"] = terms.voucher_code.empty() ? "" : money_at(totals, "discount");
+  variables["delivery"] = money_at(totals, "delivery");
+  variables["taxes"] = std::move(taxes);
+  variables["tax_included"] = terms.tax_included;
+  variables["total"] = money(order.total.minor);
+  variables["card"] = order.card_last4;
+  const bool range = terms.delivery_days_min < terms.delivery_days_max;
+  variables["days_min"] = range ? std::to_string(terms.delivery_days_min) : "";
+  variables["days_max"] = order.terms ? std::to_string(terms.delivery_days_max) : "";
+}
+
+json::Object Variables::of_order(const Record& record) const {
+  json::Object variables = of_shop(), order = order_without_prices(record);
+  add_prices(order, record.order);
+  variables["order"] = std::move(order);
+  variables["customer"] =
+      json::Object{{"name", record.customer.name},
+                   {"address", address_lines(record.customer.name, record.billing_address)}};
+  return variables;
+}
+
+json::Object Variables::shipment(const Record& record, const fulfilment::Shipment& shipment) const {
+  json::Array lines;
+  for (const orders::Line& ordered : record.order.lines) {
+    const auto shipped =
+        std::ranges::find(shipment.lines, ordered.book_id, &fulfilment::ShipmentLine::book_id);
+    if (shipped != shipment.lines.end()) lines.push_back(line(ordered, shipped->quantity));
+  }
+  const bool partial = shipment.id != record.shipments.back().id ||
+                       fulfilment::balance_of(record).status == fulfilment::Status::kPartlyShipped;
+  return {{"carrier", shipment.carrier},
+          {"tracking_number", shipment.tracking_number},
+          {"tracking_url", web_url_or_empty(shipment.tracking_url)},
+          {"partial", partial},
+          {"lines", std::move(lines)}};
+}
+
+json::Object Variables::refund(const orders::Order& order, const fulfilment::Refund& refund) const {
+  json::Array lines;
+  for (const orders::Line& ordered : order.lines) {
+    const auto part =
+        std::ranges::find(refund.parts, ordered.book_id, &fulfilment::RefundPart::book_id);
+    if (part != refund.parts.end() && part->unshipped + part->returned > 0)
+      lines.push_back(line(ordered, part->unshipped + part->returned));
+  }
+  return {{"date", formats_.date(refund.created_at_ms)},
+          {"amount", formats_.money({order.total.currency, refund.amount.gross_minor})},
+          {"tax", formats_.money({order.total.currency, refund.amount.tax_minor})},
+          {"paid", is_paid(refund)},
+          {"lines", std::move(lines)}};
+}
+
+absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record& record,
+                                                    std::string_view detail) const {
+  switch (kind) {
+    case MailKind::kConfirmation:
+      return json::Value(true);
+    case MailKind::kNotCompleted:
+      return json::Object{{"canceled", record.order.state == orders::State::kCanceled ||
+                                           record.order.reason == orders::kReasonCanceled}};
+    case MailKind::kShipment:
+      for (const fulfilment::Shipment& candidate : record.shipments)
+        if (candidate.id == detail) return shipment(record, candidate);
+      break;
+    case MailKind::kRefund:
+      for (const fulfilment::Refund& candidate : record.refunds)
+        if (candidate.id == detail) return refund(record.order, candidate);
+      break;
+    case MailKind::kWithdrawal:
+      if (!record.withdrawal) break;
+      return json::Object{{"date", formats_.date(record.withdrawal->declared_at_ms)},
+                          {"time", time_of_day(record.withdrawal->declared_at_ms)},
+                          {"note", record.withdrawal->note}};
+    case MailKind::kOrderLink:
+      return json::Object{{"url", detail}};
+  }
+  return absl::NotFoundError("the order has no such " + std::string(to_text(kind)));
+}
+
+absl::StatusOr<json::Object> Variables::mail(MailKind kind, const Record& record,
+                                             std::string_view detail) const {
+  json::Object variables = kind == MailKind::kOrderLink ? of_shop() : of_order(record);
+  BOOKSTORE_ASSIGN_OR_RETURN(variables[to_text(kind)], mail_section(kind, record, detail));
+  return variables;
+}
+
+json::Object Variables::page(std::string_view title_key, const std::vector<std::string>& skipped,
+                             bool empty) const {
+  json::Object variables = of_shop();
+  variables["title"] = formats_.text(title_key);
+  variables["skipped"] = json::Array(skipped.begin(), skipped.end());
+  variables["empty"] = empty;
+  return variables;
+}
+
+json::Object Variables::receipt(const Record& record) const {
+  json::Object variables = of_order(record);
+  json::Array refunds;
+  for (const fulfilment::Refund& each : record.refunds)
+    refunds.push_back(refund(record.order, each));
+  variables["paid_date"] = formats_.date(record.order.updated_at_ms);
+  variables["written_off"] =
+      record.written_off_minor > 0
+          ? formats_.money({record.order.total.currency, record.written_off_minor})
+          : "";
+  variables["refunded"] = !refunds.empty();
+  variables["refunds"] = std::move(refunds);
+  variables["remaining"] = formats_.money(
+      {record.order.total.currency, fulfilment::balance_of(record).refundable.gross_minor});
+  return variables;
+}
+
+json::Object Variables::packing_slip(const Record& record, const Isbns& isbns) const {
+  const fulfilment::Balance balance = fulfilment::balance_of(record);
+  json::Array books;
+  for (size_t i = 0; i < balance.lines.size(); ++i) {
+    if (const uint32_t quantity = balance.lines[i].to_ship; quantity > 0)
+      books.push_back(book(record.order.lines[i], quantity, isbns));
+  }
+  json::Object variables = of_shop();
+  variables["order"] = order_without_prices(record);
+  variables["books"] = std::move(books);
+  return variables;
+}
+
+json::Object Variables::pick_list(const Packing& packing) const {
+  // By folded title, book id and condition.
+  std::map<std::tuple<std::string, std::string, std::string>, orders::Line> sums;
+  uint32_t copies = 0;
+  for (const Record& record : packing.records) {
+    const fulfilment::Balance balance = fulfilment::balance_of(record);
+    for (size_t i = 0; i < balance.lines.size(); ++i) {
+      orders::Line first = record.order.lines[i];
+      first.quantity = 0;
+      if (balance.lines[i].to_ship == 0) continue;
+      sums.try_emplace(
+              {base::folded_letters_and_digits(first.title), first.book_id, first.condition}, first)
+          .first->second.quantity += balance.lines[i].to_ship;
+      copies += balance.lines[i].to_ship;
+    }
+  }
+  json::Array books;
+  for (const auto& [key, sum] : sums) books.push_back(book(sum, sum.quantity, packing.isbns));
+  json::Object variables = of_shop();
+  variables["books"] = std::move(books);
+  variables["order_count"] = std::to_string(packing.records.size());
+  variables["copy_count"] = std::to_string(copies);
+  return variables;
+}
+
+}  // namespace bookstore::documents

@@ -1,0 +1,62 @@
+#pragma once
+
+#include <array>
+#include <string>
+#include <string_view>
+#include <vector>
+
+#include "absl/status/statusor.h"
+#include "documents/formats.h"
+#include "documents/mail.h"
+#include "documents/packing.h"
+#include "json/json.h"
+
+// The variables of the templates, which docs/fulfilment.md lists. Internal to this module.
+namespace bookstore::documents {
+
+// In the order of MailKind.
+inline constexpr auto kMailKindNames = std::to_array<std::string_view>(
+    {"confirmation", "not_completed", "shipment", "refund", "withdrawal", "order_link"});
+
+// Returns true if the buyer has been sent the money.
+bool is_paid(const fulfilment::Refund& refund);
+
+// Builds the variables of each document in one language. Inside a section, an absent value is empty
+// rather than missing, because Mustache would look a missing name up in the enclosing section.
+// Immutable and thread-safe.
+class Variables {
+ public:
+  // `shop` must outlive this object. The language is chosen as by Formats.
+  Variables(const Shop& shop, std::string_view language) : shop_(shop), formats_(shop, language) {}
+
+  std::string render(std::string_view name, const json::Object& variables) const {
+    return shop_.templates->render(name, formats_.language(), variables);
+  }
+
+  // The parameters and errors are those of render_mail().
+  absl::StatusOr<json::Object> mail(MailKind kind, const fulfilment::Record& record,
+                                    std::string_view detail) const;
+  json::Object page(std::string_view title_key, const std::vector<std::string>& skipped = {},
+                    bool empty = false) const;
+  json::Object receipt(const fulfilment::Record& record) const;
+  json::Object packing_slip(const fulfilment::Record& record, const Isbns& isbns) const;
+  json::Object pick_list(const Packing& packing) const;
+
+ private:
+  json::Object of_shop() const;
+  json::Object of_order(const fulfilment::Record& record) const;
+  json::Object order_without_prices(const fulfilment::Record& record) const;
+  void add_prices(json::Object& variables, const orders::Order& order) const;
+  json::Object line(const orders::Line& line, uint32_t quantity) const;
+  json::Object book(const orders::Line& line, uint32_t quantity, const Isbns& isbns) const;
+  json::Object shipment(const fulfilment::Record& record,
+                        const fulfilment::Shipment& shipment) const;
+  json::Object refund(const orders::Order& order, const fulfilment::Refund& refund) const;
+  absl::StatusOr<json::Value> mail_section(MailKind kind, const fulfilment::Record& record,
+                                           std::string_view detail) const;
+
+  const Shop& shop_;
+  const Formats formats_;
+};
+
+}  // namespace bookstore::documents

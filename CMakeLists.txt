@@ -23,7 +23,7 @@ foreach(folder IN ITEMS
     # layer 4
     services/transaction_verification domain/shop/settings services/fraud_detection services/suggestions
     services/inventory services/payment services/payment/stripe domain/checkout services/order_executor tools/platform
-    domain/covers
+    domain/covers domain/fulfilment domain/documents domain/outbox
     # layer 5
     services/orchestrator tools/cli)
   add_subdirectory(src/${folder})

@@ -1,0 +1,162 @@
+#include "outbox/queue.h"
+
+#include "base/crash_point.h"
+#include "base/status.h"
+#include "outbox/rows.h"
+
+namespace bookstore::outbox {
+namespace {
+
+// After this many consecutive failures, messages expire without an attempt of their own. A single
+// failure must not expire a backlog that is old only because the shop was stopped.
+constexpr int64_t kOutageFailures = 8;
+
+#define PENDING_OF(destination) \
+  " FROM orders.message m WHERE m.status = 'pending' AND m.destination_id = " destination
+// least(attempts, 1) is the second column of the index message_due.
+#define FIRST_DUE(attempted) \
+  "(SELECT min(due_at)" PENDING_OF("d.destination_id") " AND least(attempts, 1) = " attempted ")"
+
+constexpr postgres::Statement kUndispatchedAge{
+    "SELECT (extract(epoch FROM now() - created_at) * 1000)::bigint AS age_ms FROM orders.change "
+    "WHERE position IS NULL ORDER BY sequence LIMIT 1"};
+constexpr postgres::Statement kBacklogs{
+    "SELECT " OUTBOX_DESTINATION_COLUMNS ", CASE WHEN due_at IS NOT NULL THEN "
+    OUTBOX_MS("greatest(due_at, lease_until, paused_until, now()) - now()") " END AS due_in_ms, "
+    OUTBOX_MS("now() - queued_at") " AS oldest_ms FROM orders.destination d, LATERAL ("
+    " SELECT least(" FIRST_DUE("0") ", " FIRST_DUE("1") ") AS due_at, "
+    " (SELECT min(queued_at)" PENDING_OF("d.destination_id") ") AS queued_at OFFSET 0) first"};
+
+constexpr postgres::Statement kLeaseDestination{
+    "UPDATE orders.destination d SET leases = leases + 1, "
+    "lease_until = now() + $2::bigint * interval '1 millisecond' "
+    "WHERE destination_id = $1 AND greatest(lease_until, paused_until) <= now() "
+    "AND least(" FIRST_DUE("0") ", " FIRST_DUE("1") ") <= now() "
+    "RETURNING leases, " OUTBOX_DESTINATION_COLUMNS};
+constexpr postgres::Statement kDueMessages{
+    "SELECT " OUTBOX_MESSAGE_COLUMNS
+    "FROM orders.message m WHERE status = 'pending' "
+    "AND destination_id = $1 AND due_at <= now() "
+    "ORDER BY least(attempts, 1), due_at, message_id LIMIT $2"};
+constexpr postgres::Statement kRenewLease{
+    "UPDATE orders.destination SET lease_until = now() + $3::bigint * interval '1 millisecond' "
+    "WHERE destination_id = $1 AND leases = $2"};
+
+// A message that was kept has had no attempt.
+constexpr postgres::Statement kStoreAttempts{
+    "UPDATE orders.message m SET status = t.status, last_error = t.error, "
+    "attempts = attempts + (t.status <> 'kept')::int, "
+    "due_at = now() + t.delay_ms * interval '1 millisecond' "
+    "FROM unnest($1::bigint[], $2::text[], $3::text[], $4::bigint[]) "
+    " AS t(id, status, error, delay_ms) "
+    "WHERE message_id = t.id AND message_id = ANY($1::bigint[]) AND m.status || '' = 'pending' "
+    "RETURNING m.status"};
+constexpr postgres::Statement kDropMessage{"DELETE FROM orders.message WHERE message_id = $1"};
+constexpr postgres::Statement kExpireMessages{
+    "UPDATE orders.message SET status = 'failed', last_error = $3 WHERE message_id = ANY(ARRAY("
+    " SELECT message_id" PENDING_OF("$1")
+    " AND queued_at < now() - $2::bigint * interval '1 millisecond' "
+    " ORDER BY queued_at LIMIT 2000 FOR UPDATE SKIP LOCKED)) RETURNING status"};
+constexpr postgres::Statement kReleaseDestination{
+    "UPDATE orders.destination SET lease_until = '-infinity', failures = $3, last_error = $4, "
+    "paused_until = now() + $5::bigint * interval '1 millisecond' "
+    "WHERE destination_id = $1 AND leases = $2"};
+
+#undef FIRST_DUE
+#undef PENDING_OF
+
+// Adds the statements that store the attempts, and returns the index of the one that returns the
+// new statuses.
+size_t add_attempts(const LeasedBatch& batch, std::span<const Attempt> attempts,
+                    postgres::Batch& statements) {
+  std::vector<int64_t> ids, delays_ms;
+  std::vector<std::string_view> statuses, errors;
+  for (size_t at = 0; at < attempts.size(); ++at) {
+    const Message& message = batch.messages[at];
+    if (attempts[at].verdict == Verdict::kDropped) {
+      statements.add(kDropMessage, {message.id});
+      continue;
+    }
+    const NextState next = next_state(message, attempts[at].verdict);
+    ids.push_back(message.id);
+    statuses.push_back(next.status);
+    errors.push_back(attempts[at].error);
+    delays_ms.push_back(next.delay_ms);
+  }
+  return statements.add(kStoreAttempts, {ids, statuses, errors, delays_ms});
+}
+
+}  // namespace
+
+absl::StatusOr<QueueState> read_queue_state(postgres::Pool& pool, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, pool.acquire(deadline));
+  postgres::Batch statements(*connection);
+  statements.add(kUndispatchedAge, {});
+  statements.add(kBacklogs, {});
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, statements.run(deadline));
+  QueueState state;
+  if (!results[0].empty()) state.undispatched_ms = results[0][0].int64("age_ms");
+  for (const postgres::Row& row : results[1]) {
+    state.backlogs.push_back(
+        {destination_of(row), row.maybe_int64("due_in_ms"), row.maybe_int64("oldest_ms")});
+  }
+  return state;
+}
+
+// This commit and that of finish_batch() are not flushed. Losing one can only repeat a message.
+absl::StatusOr<std::optional<LeasedBatch>> lease_batch(postgres::Pool& pool, int64_t destination_id,
+                                                       base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, pool.acquire(deadline));
+  postgres::Batch statements(*connection);
+  statements.add(postgres::kRelaxed, {});
+  statements.add(kLeaseDestination, {destination_id, kDestinationLeaseMs});
+  statements.add(kDueMessages, {destination_id, kLeaseBatchMessages});
+  BOOKSTORE_CRASH_BEFORE(kMessageLease);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, statements.run(deadline));
+  if (results[1].empty()) return std::nullopt;
+  BOOKSTORE_CRASH_AFTER(kMessageLease);
+  LeasedBatch batch{destination_of(results[1][0]), results[1][0].int64("leases"), {}};
+  for (const postgres::Row& row : results[2]) batch.messages.push_back(message_of(row));
+  return batch;
+}
+
+absl::StatusOr<bool> renew_lease(postgres::Pool& pool, const LeasedBatch& batch,
+                                 base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto renewed,
+      pool.query(kRenewLease, {batch.destination.id, batch.lease, kDestinationLeaseMs}, deadline));
+  return renewed.affected() == 1;
+}
+
+absl::StatusOr<size_t> finish_batch(postgres::Pool& pool, const LeasedBatch& batch,
+                                    std::span<const Attempt> attempts, base::Deadline deadline) {
+  int64_t failures = batch.destination.failures;
+  std::string error = batch.destination.last_error;
+  for (const Attempt& attempt : attempts) {
+    if (attempt.verdict == Verdict::kDropped) continue;
+    failures = attempt.pauses_destination() ? failures + 1 : 0;
+    error = failures > 0 ? attempt.error : "";
+  }
+  const bool pauses = !attempts.empty() && attempts.back().pauses_destination();
+
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, pool.acquire(deadline));
+  postgres::Batch statements(*connection);
+  statements.add(postgres::kRelaxed, {});
+  std::vector<size_t> updates = {add_attempts(batch, attempts, statements)};
+  if (pauses && failures >= kOutageFailures)
+    updates.push_back(
+        statements.add(kExpireMessages, {batch.destination.id, kRetryBudgetMs, error}));
+  statements.add(kReleaseDestination, {batch.destination.id, batch.lease, failures, error,
+                                       pauses ? kDestinationPause.delay_ms(failures - 1) : 0});
+  statements.add(kNotifyOutbox, {});
+  BOOKSTORE_CRASH_BEFORE(kMessageResult);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto results, statements.run(deadline));
+  BOOKSTORE_CRASH_AFTER(kMessageResult);
+  size_t failed = 0;
+  for (const size_t update : updates) {
+    for (const postgres::Row& row : results[update]) failed += row.raw("status") == "failed";
+  }
+  return failed;
+}
+
+}  // namespace bookstore::outbox

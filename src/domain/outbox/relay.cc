@@ -1,0 +1,162 @@
+#include "outbox/relay.h"
+
+#include <algorithm>
+
+#include "base/status.h"
+#include "outbox/change_feed.h"
+#include "outbox/rows.h"
+#include "outbox/store.h"
+#include "outbox/webhook.h"
+#include "postgres/listener.h"
+#include "telemetry/throttle.h"
+
+namespace bookstore::outbox {
+namespace {
+
+constexpr size_t kRelayConnections = 2;
+constexpr base::DurationMs kRelayQueryTimeoutMs = 5'000;
+constexpr base::DurationMs kRelayIdleMs = 30'000;
+constexpr base::DurationMs kRelayRetryMs = 1'000;
+constexpr base::DurationMs kRelayKeyCheckMs = 1'000;
+// The changes of this period share one transaction.
+constexpr base::DurationMs kRelayGatherMs = 200;
+constexpr base::DurationMs kRelayLogIntervalMs = 60'000;
+
+}  // namespace
+
+Relay::Relay(const std::string& conninfo, SmtpServer smtp, MailComposer compose,
+             const crypto::KeyRing& platform_key, const base::Clock& clock)
+    : pool_({conninfo, kRelayConnections}, clock),
+      context_{pool_, platform_key, std::move(smtp), std::move(compose)} {
+  task_.start({.thread_name = "outbox"}, [this](std::stop_token stop) {
+    const absl::Status status = listen(stop);
+    if (!stop.stop_requested()) {
+      telemetry::Throttle("outbox_failed", "dispatch", kRelayLogIntervalMs)
+          .log(telemetry::Level::kWarning, {{"reason", base::describe(status)}});
+    }
+    return kRelayRetryMs;
+  });
+}
+
+Relay::~Relay() {
+  task_.stop();
+  for (auto& [id, sender] : senders_) sender.request_stop();
+}
+
+base::Deadline Relay::deadline() const {
+  return base::Deadline::after(pool_.clock(), kRelayQueryTimeoutMs);
+}
+
+absl::Status Relay::listen(const std::stop_token& stop) {
+  const base::Clock& clock = pool_.clock();
+  const auto newest_version = [&] {
+    return context_.platform_key.current()->versions().back().number;
+  };
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      auto listener,
+      postgres::Listener::open(pool_.conninfo(), {kOutboxChannel}, clock, deadline()));
+  const std::stop_callback interrupt(stop, [&] { listener->interrupt(); });
+  while (!stop.stop_requested()) {
+    const uint32_t version = newest_version();
+    BOOKSTORE_ASSIGN_OR_RETURN(const base::DurationMs delay_ms, run_pass());
+    const base::Deadline next_pass = base::Deadline::after(clock, delay_ms);
+    // A key rotation causes a pass too, as the old version may be retired seconds later.
+    for (bool notified = false;
+         !notified && !next_pass.passed(clock) && newest_version() == version;) {
+      BOOKSTORE_ASSIGN_OR_RETURN(
+          notified,
+          listener->wait_for_any(next_pass.at_most(clock, kRelayKeyCheckMs), kRelayGatherMs));
+    }
+  }
+  return absl::OkStatus();
+}
+
+absl::StatusOr<QueueState> Relay::refresh_state() {
+  BOOKSTORE_ASSIGN_OR_RETURN(QueueState state, read_queue_state(pool_, deadline()));
+  const std::lock_guard lock(mutex_);
+  state_read_at_ms_ = pool_.clock().steady_ms();
+  return state_ = std::move(state);
+}
+
+absl::StatusOr<base::DurationMs> Relay::run_pass() {
+  BOOKSTORE_ASSIGN_OR_RETURN(QueueState state, refresh_state());
+  base::DurationMs delay_ms = kRelayIdleMs;
+  if (state.undispatched_ms) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const size_t changes,
+                               dispatch_changes(pool_, !context_.smtp.url.empty(), deadline()));
+    if (changes == kDispatchBatchChanges) delay_ms = 0;
+    BOOKSTORE_ASSIGN_OR_RETURN(state, refresh_state());
+  }
+  for (const Backlog& backlog : state.backlogs) {
+    const int64_t id = backlog.destination.id;
+    BOOKSTORE_RETURN_IF_ERROR(reseal(backlog.destination));
+    if (!backlog.due_in_ms) continue;
+    const bool is_due = *backlog.due_in_ms == 0;
+    if (is_due) senders_.try_emplace(id, context_, id).first->second.wake();
+    // A sender notifies when it has finished a batch, unless the database fails.
+    delay_ms = std::min(delay_ms, is_due ? kRelayRetryMs : *backlog.due_in_ms);
+  }
+  std::erase_if(senders_, [&](const auto& sender) {
+    return std::ranges::none_of(state.backlogs, [&](const Backlog& backlog) {
+      return backlog.destination.id == sender.first;
+    });
+  });
+  return delay_ms;
+}
+
+absl::Status Relay::reseal(const Destination& endpoint) {
+  const auto key = context_.platform_key.current();
+  if (endpoint.secret.key_version >= key->versions().back().number) return absl::OkStatus();
+  const auto secret = unseal_secret(endpoint.secret, *key);
+  if (!secret) return absl::OkStatus();
+  return replace_sealed_secret(pool_, endpoint.id, seal_secret(*secret, *key), deadline());
+}
+
+base::HealthIssue Relay::mail_issue() const {
+  const std::lock_guard lock(mutex_);
+  for (const Backlog& backlog : state_.backlogs) {
+    const Destination& destination = backlog.destination;
+    if (destination.id == kSmtpDestination && destination.failures > 0 && backlog.oldest_ms)
+      return "e-mails are waiting: " + destination.last_error;
+  }
+  return {};
+}
+
+void Relay::export_metrics(telemetry::Registry& metrics) const {
+  // Requires mutex_. An age keeps growing while the state cannot be read.
+  const auto seconds = [this](const std::optional<base::DurationMs>& age_ms) {
+    if (!age_ms) return 0.0;
+    return static_cast<double>(*age_ms + pool_.clock().steady_ms() - state_read_at_ms_) / 1'000;
+  };
+  metrics.export_gauge("bookstore_outbox_undispatched_seconds",
+                       "Age of the oldest change that is not in the feed yet.", {},
+                       [this, seconds] {
+                         const std::lock_guard lock(mutex_);
+                         return seconds(state_.undispatched_ms);
+                       });
+  for (size_t channel = 0; channel < kChannels.size(); ++channel) {
+    const telemetry::Labels labels = {{"channel", std::string(kChannels[channel])}};
+    metrics.export_gauge("bookstore_outbox_backlog_seconds", "Age of the oldest pending message.",
+                         labels, [this, seconds, channel] {
+                           const std::lock_guard lock(mutex_);
+                           std::optional<base::DurationMs> oldest_ms;
+                           for (const Backlog& backlog : state_.backlogs) {
+                             if (channel_of(backlog.destination.id) == channel)
+                               oldest_ms = std::max(oldest_ms, backlog.oldest_ms);
+                           }
+                           return seconds(oldest_ms);
+                         });
+    const auto add = [&](const char* name, const char* help, const std::atomic<uint64_t>& count) {
+      metrics.export_counter(name, help, labels, [&count] { return count.load(); });
+    };
+    const SenderContext::Counts& counts = context_.counts[channel];
+    add("bookstore_outbox_delivered_total", "Messages that their destination accepted.",
+        counts.delivered);
+    add("bookstore_outbox_failed_attempts_total", "Attempts to send a message that failed.",
+        counts.failed_attempts);
+    add("bookstore_outbox_failed_total", "Messages that failed and are no longer retried.",
+        counts.failed);
+  }
+}
+
+}  // namespace bookstore::outbox

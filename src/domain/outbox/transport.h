@@ -1,0 +1,43 @@
+#pragma once
+
+#include <functional>
+#include <string>
+#include <vector>
+
+#include "absl/status/status.h"
+#include "outbox/mime.h"
+#include "outbox/retry_policy.h"
+#include "outbox/smtp_server.h"
+
+namespace bookstore::outbox {
+
+// Returns InvalidArgument, with a sentence for the operator, unless `url` is an http or https URL
+// without credentials. An IP address in it must pass may_receive_webhooks(). Thread-safe.
+absl::Status check_webhook_url(const std::string& url);
+
+// Sends messages with libcurl, and keeps the connection open between calls. The calls block, a
+// webhook for at most 15 s and an e-mail for at most 60 s. Not thread-safe.
+class Transport {
+ public:
+  // `may_continue` is called at least once per second during a call. False aborts the call.
+  explicit Transport(std::function<bool()> may_continue);
+  ~Transport() { close(); }
+  Transport(const Transport&) = delete;
+  Transport& operator=(const Transport&) = delete;
+
+  // `content` is the result of format_mail().
+  Attempt send_mail(const SmtpServer& server, const Mail& mail, std::string_view content);
+  // Posts JSON. Follows no redirect, uses no proxy, and checks every resolved address with
+  // may_receive_webhooks(). Reads at most 64 KiB of the response body.
+  Attempt post(const std::string& url, std::vector<std::string> headers, const std::string& body);
+  // Closes the connection without waiting for the server.
+  void close();
+
+ private:
+  void prepare(const std::string& url, const char* protocols, base::DurationMs timeout_ms);
+
+  std::function<bool()> may_continue_;
+  void* curl_ = nullptr;  // A CURL handle, or null while closed.
+};
+
+}  // namespace bookstore::outbox

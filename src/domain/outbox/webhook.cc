@@ -1,0 +1,68 @@
+#include "outbox/webhook.h"
+
+#include <algorithm>
+
+#include "absl/strings/escaping.h"
+#include "base/status.h"
+#include "covers/public_address.h"
+#include "crypto/hash.h"
+
+namespace bookstore::outbox {
+namespace {
+
+constexpr size_t kSealSaltBytes = 16;
+
+std::string apply_key_stream(std::string_view bytes, const crypto::Secret& key,
+                             std::string_view salt) {
+  const crypto::Secret stream =
+      crypto::hkdf_sha256(key.reveal(), salt, "webhook secret", bytes.size());
+  std::string result(bytes);
+  for (size_t at = 0; at < result.size(); ++at)
+    result[at] = static_cast<char>(result[at] ^ stream.reveal()[at]);
+  return result;
+}
+
+}  // namespace
+
+std::string webhook_secret_text(const crypto::Secret& secret) {
+  return "whsec_" + absl::Base64Escape(base::absl_view(secret.reveal()));
+}
+
+std::vector<std::string> webhook_headers(const Message& message, const crypto::Secret& secret,
+                                         base::WallMs now_ms) {
+  const std::string timestamp = std::to_string(now_ms / 1'000);
+  const std::string signature = crypto::hmac_sha256(
+      secret.reveal(), message.reference + "." + timestamp + "." + message.body);
+  return {"webhook-id: " + message.reference, "webhook-timestamp: " + timestamp,
+          "webhook-signature: v1," + absl::Base64Escape(signature)};
+}
+
+SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key) {
+  const crypto::PlatformKey::Version& newest = key.versions().back();
+  const std::string salt = crypto::random_bytes(kSealSaltBytes);
+  return {newest.number, salt + apply_key_stream(secret.reveal(), newest.key, salt)};
+}
+
+std::optional<crypto::Secret> unseal_secret(const SealedSecret& sealed,
+                                            const crypto::PlatformKey& key) {
+  const crypto::PlatformKey::Version* const version = key.find(sealed.key_version);
+  if (version == nullptr || sealed.bytes.size() != kSealSaltBytes + kWebhookSecretBytes)
+    return std::nullopt;
+  const std::string_view bytes = sealed.bytes;
+  return crypto::Secret(apply_key_stream(bytes.substr(kSealSaltBytes), version->key,
+                                         bytes.substr(0, kSealSaltBytes)));
+}
+
+bool may_receive_webhooks(const base::IpAddress& address, bool uses_tls) {
+  if (covers::is_public(address)) return uses_tls;
+  const auto is_in = [&](const char* network) {
+    return base::IpNetwork::parse(network)->contains(address);
+  };
+  // The IPv6 metadata services of AWS and Google Cloud have unique local addresses.
+  constexpr std::array kMetadata = {"fd00:ec2::/32", "fd20:ce::254"};
+  constexpr std::array kPrivate = {"127.0.0.0/8",    "10.0.0.0/8", "172.16.0.0/12",
+                                   "192.168.0.0/16", "::1",        "fc00::/7"};
+  return std::ranges::any_of(kPrivate, is_in) && std::ranges::none_of(kMetadata, is_in);
+}
+
+}  // namespace bookstore::outbox

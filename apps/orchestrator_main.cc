@@ -7,6 +7,7 @@
 #include "crypto/key_ring.h"
 #include "http/server.h"
 #include "orchestrator/admin_api/import_route.h"
+#include "orchestrator/admin_api/outbox/mail_composer.h"
 #include "orchestrator/backends.h"
 #include "orchestrator/health/cluster_monitor.h"
 #include "orchestrator/health/platform_key_check.h"
@@ -17,6 +18,7 @@
 #include "orchestrator/storefront/base_path.h"
 #include "orchestrator/storefront/page_routes.h"
 #include "orchestrator/storefront/sitemap_routes.h"
+#include "outbox/relay.h"
 #include "postgres/health_probe.h"
 #include "postgres/schema_version.h"
 #include "process/key_watch.h"
@@ -112,6 +114,14 @@ int main(int argc, char** argv) {
                                         process.clock());
   checks.export_metrics(process.metrics());
   const covers::Fetcher covers(backends.pool, process.clock(), {.may_connect = covers::is_public});
+  const auto compose_mail = [&backends](postgres::Pool& pool, const outbox::Message& message) {
+    return orchestrator::compose_mail(backends.context, pool, message,
+                                      orchestrator::OrderLink::kValid);
+  };
+  const outbox::Relay relay(options.database, options.mail.smtp, compose_mail, keys,
+                            process.clock());
+  relay.export_metrics(process.metrics());
+  process.readiness().add_warning("mail", [&relay] { return relay.mail_issue(); });
   http::Router router;
   orchestrator::add_routes(router, backends.context, backends.subscriptions, backends.status_stream,
                            process.readiness());

@@ -173,6 +173,27 @@ groups:
         annotations:
           summary: "Payments are read late, or too many orders await their payment."
           description: "Check the payment service and its provider, and list the orders with `bookstore orders list awaiting_payment`."
+      - alert: RefundUnpaid
+        expr: max by (problem) (bookstore_refunds_unresolved{problem!="unmatched"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Refunds that the shop owes are {{ $labels.problem }}."
+          description: "Open each order from the console's tasks, and retry the refund or record it as paid outside."
+      - alert: RefundUnmatched
+        expr: max(bookstore_refunds_unresolved{problem="unmatched"}) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The provider lists a refund that the shop did not make."
+          description: "It blocks the order's other refunds. Assign or book it in the console."
+      - alert: DisputeOpen
+        expr: max(bookstore_disputes_open) > 0
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A buyer has disputed a payment."
+          description: "Respond in the provider's dashboard before its deadline."
       - alert: StripeRequestsFailing
         expr: >-
           sum by (operation) (rate(bookstore_payment_stripe_requests_total{result!~"ok|declined"}[5m])) > 0
@@ -193,7 +214,7 @@ groups:
         labels: {severity: ticket}
         annotations:
           summary: "{{ $value }} payments were captured in the provider's dashboard."
-          description: "Refund each in full there. The readiness check `holds` of the payment service names an order."
+          description: "Run `bookstore orders resolve` for each. The readiness check `holds` of the payment service names an order."
       - alert: ProviderDiffers
         expr: max(bookstore_payment_provider_differences) > 0
         labels: {severity: ticket}
@@ -207,6 +228,24 @@ groups:
         annotations:
           summary: "{{ $value }} orders need an operator's decision."
           description: "Retry or abort them on the console's Orders page, which describes the effect of each action."
+      - alert: MessageBacklog
+        expr: max by (channel) (bookstore_outbox_backlog_seconds) > 1800
+        labels: {severity: ticket}
+        annotations:
+          summary: "A message of the channel {{ $labels.channel }} has been pending for 30 minutes."
+          description: "The console's Messages page shows the last error."
+      - alert: MessagesFailed
+        expr: sum by (channel) (increase(bookstore_outbox_failed_total[1h])) > 0
+        labels: {severity: ticket}
+        annotations:
+          summary: "Messages of the channel {{ $labels.channel }} have failed."
+          description: "Retry them on the console's Messages page."
+      - alert: ChangeFeedStalled
+        expr: max(bookstore_outbox_undispatched_seconds) > 300
+        labels: {severity: ticket}
+        annotations:
+          summary: "Changes do not reach the change feed."
+          description: "Look for `outbox_failed` in the orchestrator's log."
       - alert: FailurePolicyInvalid
         expr: max(bookstore_failure_policy_invalid) > 0
         for: 10m

@@ -143,3 +143,66 @@ tests:
         exp_samples:
           - {labels: '{alertname="ServiceUnresponsive"}', value: 1}
           - {labels: '{alertname="ExecutorTwoLeaders"}', value: 1}
+
+  - name: unresolved refunds and open disputes alert once for all orchestrators
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_refunds_unresolved{instance="a",problem="failed"}', values: "1x10"}
+      - {series: 'bookstore_refunds_unresolved{instance="b",problem="failed"}', values: "1x10"}
+      - {series: 'bookstore_refunds_unresolved{instance="a",problem="overdue"}', values: "0x10"}
+      - {series: 'bookstore_refunds_unresolved{instance="a",problem="unmatched"}', values: "1x10"}
+      - {series: 'bookstore_disputes_open{instance="a"}', values: "1x10"}
+    alert_rule_test:
+      - eval_time: 6m
+        alertname: RefundUnpaid
+        exp_alerts:
+          - exp_labels: {severity: ticket, problem: failed}
+            exp_annotations:
+              summary: "Refunds that the shop owes are failed."
+              description: "Open each order from the console's tasks, and retry the refund or record it as paid outside."
+      - eval_time: 6m
+        alertname: RefundUnmatched
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: "The provider lists a refund that the shop did not make."
+              description: "It blocks the order's other refunds. Assign or book it in the console."
+      - eval_time: 6m
+        alertname: DisputeOpen
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: "A buyer has disputed a payment."
+              description: "Respond in the provider's dashboard before its deadline."
+  - name: the outbox alerts once per channel
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_outbox_backlog_seconds{instance="a",channel="email"}', values: "0+60x40"}
+      - {series: 'bookstore_outbox_backlog_seconds{instance="b",channel="email"}', values: "0+60x40"}
+      - {series: 'bookstore_outbox_backlog_seconds{instance="a",channel="webhook"}', values: "5x40"}
+      - {series: 'bookstore_outbox_failed_total{instance="a",channel="email"}', values: "0x20 1x20"}
+      - {series: 'bookstore_outbox_failed_total{instance="a",channel="webhook"}', values: "3x40"}
+      - {series: 'bookstore_outbox_undispatched_seconds{instance="a"}', values: "0+60x40"}
+    alert_rule_test:
+      - {eval_time: 29m, alertname: MessageBacklog, exp_alerts: []}
+      - eval_time: 35m
+        alertname: MessageBacklog
+        exp_alerts:
+          - exp_labels: {severity: ticket, channel: email}
+            exp_annotations:
+              summary: "A message of the channel email has been pending for 30 minutes."
+              description: "The console's Messages page shows the last error."
+      - eval_time: 35m
+        alertname: MessagesFailed
+        exp_alerts:
+          - exp_labels: {severity: ticket, channel: email}
+            exp_annotations:
+              summary: "Messages of the channel email have failed."
+              description: "Retry them on the console's Messages page."
+      - eval_time: 35m
+        alertname: ChangeFeedStalled
+        exp_alerts:
+          - exp_labels: {severity: ticket}
+            exp_annotations:
+              summary: "Changes do not reach the change feed."
+              description: "Look for `outbox_failed` in the orchestrator's log."

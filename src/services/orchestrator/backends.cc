@@ -67,14 +67,17 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
               .catalogue_threads = catalogue_threads,
               .limits = options.limits,
               .payments = options.payments,
+              .mail = options.mail,
               .executor = executor,
               .fraud = fraud,
               .suggestions = suggestions,
+              .payment = payment,
               .services = {&verification, &payment, &fraud, &suggestions},
               .leaders = leaders,
               .policies = &resilience::ActivePolicy::of_process(),
               .forced_breakers = forced_breakers,
               .clock = clock,
+              .platform_key = platform_key,
               .keys = keys,
               .customer_tokens = customer_tokens,
               .operator_access =
@@ -87,10 +90,11 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
               .site = options.site,
               .settings = *options.runner.settings},
       retention(options.retention, pool, keys.idempotency("", "").scope),
+      refunds(context),
       status_stream(context, readiness),
       subscriptions(
           {.orders = orders, .limit = database_limit, .database = database, .clock = clock}),
-      order_changes(options.database, subscriptions, runner, clock) {}
+      order_changes(options.database, subscriptions, runner, refunds, clock) {}
 
 void Backends::stop_subscriptions() {
   subscriptions.stop();

@@ -3,6 +3,7 @@
 #include <memory>
 
 #include "checkout/runner.h"
+#include "orchestrator/admin_api/fulfilment/refund_worker.h"
 #include "orchestrator/admin_api/status_stream.h"
 #include "orchestrator/options.h"
 #include "orchestrator/orders_api/order_change_listener.h"
@@ -49,6 +50,7 @@ struct Backends {
   const crypto::CustomerTokens customer_tokens;
   const RouteContext context;
   RetentionWorker retention;
+  RefundWorker refunds;
   StatusStream status_stream;
   SubscriptionRegistry subscriptions;
   OrderChangeListener order_changes;

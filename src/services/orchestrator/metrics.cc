@@ -188,6 +188,7 @@ void Backends::export_metrics(telemetry::Registry& metrics) {
   export_awaited_payments(metrics, runner);
   export_executor(metrics, executor);
   retention.export_metrics(metrics);
+  refunds.export_metrics(metrics);
   if (context.payments.stripe_webhook_secrets) export_webhook(metrics, *context.webhook_counts);
   if (const operators::Access* const access = context.operator_access.get()) {
     metrics.export_gauge("bookstore_audit_entries_pending",

@@ -28,6 +28,9 @@ void Options::declare(process::Process& process) {
   process.option("shop-settings", &shop_settings,
                  "File with the seller, delivery prices and tax rates (docs/selling.md); reloaded "
                  "when it changes; by default the built-in example");
+  process.option("templates", &templates_folder_,
+                 "Folder with files that replace the templates of e-mails and printable documents "
+                 "(docs/fulfilment.md)");
   process.option("public-url", &public_url_,
                  "URL of the shop for browsers, such as https://example.com/shop; by default the "
                  "root of the requested host");
@@ -55,6 +58,7 @@ void Options::declare(process::Process& process) {
                  4'096);
   limits.declare(process);
   payments.declare(process);
+  mail.declare(process);
 
   retention.declare(process);
   process.option("unconfirmed-cards-max", &runner.unconfirmed_cards_max,
@@ -83,9 +87,13 @@ absl::Status Options::finalize() {
       return absl::InvalidArgumentError("--public-url " + base::str(url.status().message()));
     site.url = *url;
   }
+  if (!templates_folder_.empty()) {
+    BOOKSTORE_ASSIGN_OR_RETURN(site.templates, documents::Templates::load(templates_folder_));
+  }
   // Admin and monitoring routes never allow cross-origin requests.
   BOOKSTORE_ASSIGN_OR_RETURN(
       cross_origin_, http::CorsPolicy::parse(allowed_origins_, {"/admin", "/healthz", "/readyz"}));
+  BOOKSTORE_RETURN_IF_ERROR(mail.finalize(!public_url_.empty()));
   BOOKSTORE_RETURN_IF_ERROR(retention.finalize());
   runner.payment_provider = payments.provider;
   runner.payment_timeout_ms = payment_timeout_seconds_ * 1'000;

@@ -42,6 +42,7 @@ struct Options {
   Site site;                             // Its URL is set by finalize().
   LimitOptions limits;
   PaymentOptions payments;
+  MailOptions mail;
   checkout::Runner::Config runner;
   RetentionOptions retention;
 
@@ -69,6 +70,7 @@ struct Options {
   http::CorsPolicy cross_origin_;
   int64_t payment_timeout_seconds_ = runner.payment_timeout_ms / 1'000;
   std::string public_url_;
+  std::string templates_folder_;
 };
 
 }  // namespace bookstore::orchestrator

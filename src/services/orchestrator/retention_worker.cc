@@ -76,9 +76,7 @@ base::DurationMs RetentionWorker::run_once() {
     const auto period_ms = period_in_effect(period);
     if (!period_ms.ok()) record_failure(period.name, period_ms.status());
     if (!period_ms.value_or(std::nullopt)) continue;
-    const auto applied =
-        orders::apply_retention(pool_, {period.rule, **period_ms, kBatchOrders}, route_scope_,
-                                base::Deadline::after(pool_.clock(), kRetentionBatchTimeoutMs));
+    const auto applied = apply(period, **period_ms);
     if (!applied.ok()) record_failure(period.name, applied.status());
     orders_[i] += applied.value_or(0);
     backlog |= applied.value_or(0) == kBatchOrders;
@@ -102,6 +100,16 @@ absl::StatusOr<std::optional<base::DurationMs>> RetentionWorker::period_in_effec
   return longer[0].maybe_int64("period_ms");
 }
 
+absl::StatusOr<size_t> RetentionWorker::apply(const RetentionOptions::Period& period,
+                                              base::DurationMs period_ms) {
+  const base::Deadline deadline = base::Deadline::after(pool_.clock(), kRetentionBatchTimeoutMs);
+  if (const auto* rule = std::get_if<outbox::RetentionRule>(&period.rule))
+    return outbox::apply_retention(pool_, *rule, period_ms, kBatchOrders, deadline);
+  return orders::apply_retention(
+      pool_, {std::get<orders::RetentionRule>(period.rule), period_ms, kBatchOrders}, route_scope_,
+      deadline);
+}
+
 absl::StatusOr<bool> RetentionWorker::clock_has_jumped() {
   const base::Clock& clock = pool_.clock();
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -123,9 +131,10 @@ void RetentionWorker::record_failure(const std::string& step, const absl::Status
 
 void RetentionWorker::export_metrics(telemetry::Registry& metrics) const {
   for (size_t i = 0; i < options_.periods.size(); ++i) {
-    metrics.export_counter(
-        "bookstore_retention_orders_total", "Orders to which a retention rule was applied.",
-        {{"rule", options_.periods[i].name}}, [this, i] { return orders_[i].load(); });
+    metrics.export_counter("bookstore_retention_orders_total",
+                           "Orders, changes or messages to which a retention rule was applied.",
+                           {{"rule", options_.periods[i].name}},
+                           [this, i] { return orders_[i].load(); });
   }
   metrics.export_counter("bookstore_retention_failures_total", "Retention batches that failed.", {},
                          [this] { return failures_.load(); });

@@ -5,11 +5,13 @@
 #include <cstdint>
 #include <optional>
 #include <string>
+#include <variant>
 
 #include "absl/status/statusor.h"
 #include "base/concurrency/periodic_task.h"
 #include "checkout/submission/clock_jump_guard.h"
 #include "orders/personal_data.h"
+#include "outbox/retention.h"
 #include "process/process.h"
 #include "telemetry/metrics.h"
 
@@ -18,14 +20,14 @@ namespace bookstore::orchestrator {
 // The retention periods, as command-line options. Each is a duration or "never".
 struct RetentionOptions {
   struct Period {
-    orders::RetentionRule rule;
+    std::variant<orders::RetentionRule, outbox::RetentionRule> rule;
     std::string name;  // The option is --retain-NAME.
     std::string default_text;
     std::string help;
     std::string text = {};                           // Empty unless the option is given.
     std::optional<base::DurationMs> period_ms = {};  // Set by finalize(). Empty disables the rule.
   };
-  static constexpr size_t kRules = 4;
+  static constexpr size_t kRules = 6;
 
   // Rejected orders come first, so that the other rules do not update rows that are due for
   // deletion.
@@ -36,6 +38,10 @@ struct RetentionOptions {
        "Time until the idempotency key of a rejected or failed order is deleted"},
       {orders::RetentionRule::kHistories, "histories", "30d",
        "Time until the event history of a finished order is deleted"},
+      {outbox::RetentionRule::kChanges, "changes", "30d",
+       "Time until a change is deleted from the change feed"},
+      {outbox::RetentionRule::kMessages, "messages", "30d",
+       "Time until an e-mail or webhook delivery that is not pending is deleted"},
       {orders::RetentionRule::kPersonalData, "personal-data", "730d",
        "Time until a finished order is anonymised"},
   }};
@@ -70,6 +76,8 @@ class RetentionWorker {
   // default and the stored period. Nullopt means never.
   absl::StatusOr<std::optional<base::DurationMs>> period_in_effect(
       const RetentionOptions::Period& period);
+  // Returns the number of orders, changes or messages to which the rule was applied.
+  absl::StatusOr<size_t> apply(const RetentionOptions::Period& period, base::DurationMs period_ms);
   void record_failure(const std::string& step, const absl::Status& status);
 
   const RetentionOptions options_;

@@ -18,6 +18,7 @@
 #include "operators/access.h"
 #include "orchestrator/admin_api/checkout_stats.h"
 #include "orchestrator/admin_api/leader_history.h"
+#include "orchestrator/admin_api/outbox/mail_options.h"
 #include "orchestrator/limits/limit_options.h"
 #include "orchestrator/payments_api/payment_options.h"
 #include "orchestrator/payments_api/webhook_counts.h"
@@ -64,10 +65,12 @@ struct RouteContext {
   base::WorkerPool& catalogue_threads;
   LimitOptions limits;
   PaymentOptions payments;
+  MailOptions mail;
   std::shared_ptr<WebhookCounts> webhook_counts = std::make_shared<WebhookCounts>();
   executor_client::Client& executor;
   rpc::Client& fraud;
   rpc::Client& suggestions;
+  rpc::Client& payment;
   std::vector<const rpc::Client*> services;  // Verification, payment, fraud and suggestions.
   LeaderHistory& leaders;
   // The failure policy in effect (circuit breaker and fallback settings). Never null.
@@ -75,6 +78,7 @@ struct RouteContext {
   // Operators' circuit breaker overrides.
   orders::ForcedBreakers& forced_breakers;
   const base::Clock& clock;
+  const crypto::KeyRing& platform_key;
   const checkout::HmacKeys& keys;
   // Issues and verifies the bearer tokens that identify shoppers.
   const crypto::CustomerTokens& customer_tokens;

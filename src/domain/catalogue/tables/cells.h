@@ -24,6 +24,9 @@ std::string excerpt(std::string_view text);
 std::string guard(std::string_view text);
 std::string_view unguard(std::string_view text);
 
+// Returns guard(value) as a CSV field, quoted if necessary.
+std::string exported_cell(const std::string& value);
+
 // Normalises a number or code, and removes the wrappers that mark it as text: ="0123" and '0123.
 std::string code_of(std::string_view text);
 

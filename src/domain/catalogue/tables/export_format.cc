@@ -25,14 +25,14 @@ std::string exported_price(const base::Money& price) {
   return digits;
 }
 
-std::string exported_cell(const std::string& value) {
-  const std::string text = tables::guard(value);
+}  // namespace
+
+std::string tables::exported_cell(const std::string& value) {
+  const std::string text = guard(value);
   // A spreadsheet in some countries splits at semicolons, which could expose a formula.
   if (text.find_first_of(",;\"\r\n\t") == text.npos) return text;
   return "\"" + absl::StrReplaceAll(text, {{"\"", "\"\""}}) + "\"";
 }
-
-}  // namespace
 
 std::vector<std::string> tables::read_exported_list(std::string_view text) {
   std::vector<std::string> items(1);
@@ -86,7 +86,7 @@ std::string export_record(const Book& book, std::optional<int64_t> stock,
                                     exported_list(book.barcodes),
                                     std::string(cover_url),
                                     stock ? std::to_string(*stock) : ""};
-  for (std::string& cell : cells) cell = exported_cell(cell);
+  for (std::string& cell : cells) cell = tables::exported_cell(cell);
   return absl::StrJoin(cells, ",") + "\r\n";
 }
 

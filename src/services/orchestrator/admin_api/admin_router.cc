@@ -54,12 +54,15 @@ void AdminRouter::add(std::string method, std::string pattern, http::Handler han
   routes_.push_back(std::move(route));
 }
 
-void AdminRouter::add_blocking(std::string method, std::string pattern, http::Handler handler) {
-  add(std::move(method), std::move(pattern),
+void AdminRouter::add_blocking(std::string method, std::string pattern, http::Handler handler,
+                               std::vector<std::string> produces) {
+  add(
+      std::move(method), std::move(pattern),
       [&context = context_,
        handler = std::move(handler)](std::shared_ptr<http::Exchange> exchange) {
         run_on_database_thread(context, exchange, [handler, exchange] { handler(exchange); });
-      });
+      },
+      std::move(produces));
 }
 
 void AdminRouter::check_no_unauthenticated_routes() const {

@@ -30,7 +30,8 @@ class AdminRouter {
 
   // Like add(), but the handler runs on a database thread and may block. The response is 503
   // `overloaded` if those threads are overloaded.
-  void add_blocking(std::string method, std::string pattern, http::Handler handler);
+  void add_blocking(std::string method, std::string pattern, http::Handler handler,
+                    std::vector<std::string> produces = {"application/json"});
 
   // CHECK-fails if the router has an /admin route that was not registered through this object.
   // Call it after all routes are registered.

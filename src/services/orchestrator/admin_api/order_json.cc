@@ -54,6 +54,18 @@ json::Value review(const orders::OperatorView& view) {
                       {"note", text_or_null(view.review_note)}};
 }
 
+json::Value payment_resolution(const orders::OperatorView& view) {
+  if (!view.payment_resolution) return nullptr;
+  const orders::PaymentResolution& resolution = *view.payment_resolution;
+  const auto money = [&](int64_t minor) {
+    return json::Object{{"currency", view.order.total.currency}, {"minor", minor}};
+  };
+  return json::Object{{"captured", money(resolution.captured_minor)},
+                      {"refunded", money(resolution.refunded_minor)},
+                      {"written_off", money(resolution.written_off_minor)},
+                      {"resolved_at", base::format_rfc3339(resolution.resolved_at_ms)}};
+}
+
 json::Object fraud(const orders::OperatorView& view) {
   return {{"verdict", text_or_null(view.fraud_verdict)},
           {"score", number_or_null(view.fraud_score)},
@@ -110,6 +122,7 @@ json::Value executor_json(const DescribeResult& described) {
 
 json::Array actions(const orders::OperatorView& view, const DescribeResult& described) {
   json::Array allowed;
+  if (!view.payment_discrepancy.empty()) allowed.emplace_back("resolve");
   if (view.order.state == orders::State::kInReview) {
     allowed.emplace_back("approve");
     allowed.emplace_back("decline");
@@ -147,6 +160,8 @@ json::Object operator_json(const orders::OperatorView& view, const DescribeResul
                    {"pay_until", time_or_null(view.order.pay_until_ms)},
                    {"payment_provider", text_or_null(view.payment_provider)},
                    {"payment_intent", text_or_null(view.payment_intent_id)},
+                   {"payment_discrepancy", text_or_null(view.payment_discrepancy)},
+                   {"payment_resolution", payment_resolution(view)},
                    {"accept_before", time_or_null(view.accept_before_ms)},
                    {"response_status", number_or_null(view.response_status)},
                    {"key_rejections", number_or_null(view.key_rejections)},
@@ -164,6 +179,7 @@ json::Object listed_json(const orders::ListedOrder& order) {
           {"created_at", base::format_rfc3339(order.created_at_ms)},
           {"updated_at", base::format_rfc3339(order.updated_at_ms)},
           {"total", {{"currency", order.total.currency}, {"minor", order.total.minor}}},
+          {"fulfilment", text_or_null(order.fulfilment)},
           {"customer_name", order.customer_name},
           {"fraud_score", number_or_null(order.fraud_score)},
           {"decide_until", time_or_null(order.review_until_ms)}};

@@ -7,11 +7,14 @@
 #include "base/text/clean_text.h"
 #include "checkout/api/response.h"
 #include "checkout/submission/review.h"
+#include "contracts/methods.h"
 #include "executor_client/cluster_report.h"
+#include "fulfilment/balance.h"
 #include "json/json.h"
 #include "orchestrator/admin_api/action_request.h"
 #include "orchestrator/admin_api/fraud/fraud_routes.h"
 #include "orchestrator/admin_api/order_json.h"
+#include "orchestrator/admin_api/packing/date_range.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/orders_api/pagination.h"
@@ -26,6 +29,7 @@ using executor_client::AdminResult;
 
 constexpr size_t kQueryBytesMin = 2, kQueryBytesMax = 200;
 constexpr size_t kFindingCharactersMax = 40;
+constexpr base::DurationMs kResolvePaymentTimeoutMs = 5'000;  // Up to four provider calls.
 
 base::Deadline admin_deadline(const RouteContext& context) {
   return context.deadline_after(RouteContext::kAdminTimeoutMs);
@@ -54,6 +58,18 @@ void show_admin_order(const RouteContext& context, const ExchangePtr& exchange,
   respond_with_admin_order(context, exchange, order_id, "");
 }
 
+std::string read_fulfilment_filter(const http::Request& request,
+                                   std::vector<http::ProblemError>& errors) {
+  using enum fulfilment::Status;
+  const auto text = request.query_value("fulfilment");
+  if (!text) return "";
+  for (const auto status : {kUnshipped, kPartlyShipped, kShipped, kCanceled})
+    if (*text == fulfilment::to_text(status)) return *text;
+  errors.push_back(
+      {"query:fulfilment", "unknown", "Must be unshipped, partly_shipped, shipped or canceled."});
+  return "";
+}
+
 // Parses the query parameters. If one is invalid, responds with 400 and returns nullopt.
 std::optional<orders::ListQuery> read_query(http::Exchange& exchange) {
   const http::Request& request = exchange.request();
@@ -72,6 +88,10 @@ std::optional<orders::ListQuery> read_query(http::Exchange& exchange) {
       errors.push_back({"query:q", "out_of_range", "Must be 2 to 200 bytes long."});
     }
   }
+  query.fulfilment = read_fulfilment_filter(request, errors);
+  const DateRange placed = parse_date_range(request, errors);
+  query.from_ms = placed.from_ms;
+  query.until_ms = placed.until_ms;
   parse_pagination(request, query.after, query.limit, errors);
   if (errors.empty()) return query;
   respond_error(exchange, "invalid_parameter", "", std::move(errors));
@@ -263,6 +283,38 @@ void abort_order(const RouteContext& context, const ExchangePtr& exchange,
                        &executor_client::Client::abort_order);
 }
 
+// Resolves the payment, and then resumes the order if it needs attention. Blocks.
+void resolve_order(const RouteContext& context, const ExchangePtr& exchange,
+                   const base::OrderId& order_id, const ActionRequest& action_request) {
+  if (!require_order(context, *exchange, order_id)) return;
+  const std::string& traceparent = exchange->request().traceparent;
+  contracts::payment::ResolvePaymentRequest request;
+  request.set_order_id(order_id.value);
+  const auto reply =
+      context.payment.call_and_wait(contracts::payment::kResolvePayment, request,
+                                    {.deadline = context.deadline_after(kResolvePaymentTimeoutMs),
+                                     .traceparent = traceparent,
+                                     .long_poll = true});
+  const std::string rejection = reply.ok() ? reply->rejection_code() : "not_done";
+  log_action("resolve", order_id, action_request, rejection.empty() ? "done" : rejection);
+  if (!reply.ok()) {
+    return respond_error(*exchange, "outcome_unknown",
+                         "Payment did not confirm the resolution. It is safe to repeat.");
+  }
+  if (!rejection.empty()) {
+    return respond_error(*exchange, "action_refused", reply->rejection(),
+                         {{"", rejection, reply->rejection()}});
+  }
+  const auto resumed = context.executor.retry_order(
+      order_id.value, {.deadline = admin_deadline(context), .traceparent = traceparent});
+  // The executor rejects the retry of an order that is executing or has ended, which needs none.
+  respond_with_admin_order(
+      context, exchange, order_id,
+      resumed.ok() ? ""
+                   : "The payment is resolved, but the executor did not respond. Retry the order "
+                     "if it still needs attention.");
+}
+
 }  // namespace
 
 void add_admin_order_routes(AdminRouter& router, const RouteContext& context,
@@ -282,6 +334,8 @@ void add_admin_order_routes(AdminRouter& router, const RouteContext& context,
              with_order_id(std::bind_front(decline_order, std::cref(context))));
   router.add_blocking("POST", "/admin/v1/orders/{id}/retry",
                       with_action(std::bind_front(retry_order, std::cref(context))));
+  router.add_blocking("POST", "/admin/v1/orders/{id}/resolve",
+                      with_action(std::bind_front(resolve_order, std::cref(context))));
   router.add_blocking("POST", "/admin/v1/orders/{id}/abort",
                       with_action(std::bind_front(abort_order, std::cref(context))));
 }

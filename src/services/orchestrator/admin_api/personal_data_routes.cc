@@ -9,6 +9,8 @@
 #include "base/status.h"
 #include "checkout/api/field_reader.h"
 #include "fraud_detection/features.h"
+#include "fulfilment/record_json.h"
+#include "fulfilment/store.h"
 #include "json/json.h"
 #include "orchestrator/admin_api/order_json.h"
 #include "orchestrator/middleware/database_dispatch.h"
@@ -133,6 +135,12 @@ absl::StatusOr<json::Object> export_page(const RouteContext& context,
     if (!record.ok()) return record.status();
     exported.push_back(exported_order(*view, order.customer_id));
     exported.back().as_object()["fraud_record"] = *record;
+    if (view->order.state != orders::State::kCompleted) continue;
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto fulfilled,
+                               fulfilment::read_record(context.pool, order.id, deadline));
+    exported.back().as_object()["language"] = fulfilled.language;
+    exported.back().as_object()["fulfilment_record"] =
+        fulfilment::fulfilment_json(fulfilled, context.pool.clock().wall_ms());
   }
   return json::Object{{"orders", std::move(exported)}, {"next_cursor", std::move(next_cursor)}};
 }
@@ -166,8 +174,9 @@ void erase_customer(const RouteContext& context, http::Exchange& exchange) {
   if (!erasure->unfinished.empty()) {
     return respond_error(
         exchange, "orders_unfinished",
-        absl::StrCat("Nothing was erased. Wait until these orders have finished, or decline, "
-                     "abort or resolve them: ",
+        absl::StrCat("Nothing was erased, because these orders are unfinished, have copies left to "
+                     "ship, or have an open refund, withdrawal or dispute. Finish, ship or refund "
+                     "them first: ",
                      absl::StrJoin(named_orders(erasure->unfinished), ", ")));
   }
   if (!request->dry_run) {

@@ -43,6 +43,7 @@ TEST_F(PersonalDataRoutesTest, ExportReturnsEveryOrderOfTheAddressInPages) {
 TEST_F(PersonalDataRoutesTest, FraudRecordIsExportedAndErasedThroughTheDatabase) {
   const std::string order_id = id_of(checkout(cart()));
   project(order_id, orders::State::kCompleted);
+  sql("UPDATE orders.orders SET fulfilment = 'shipped'");
   sql("INSERT INTO fraud.assessment SELECT order_id, 1, 1, 1, 1, 1, 1, '{2.5,0}', '{}' "
       "FROM orders.orders");
   sql("INSERT INTO fraud.label SELECT order_id, true, 'refund', 1, 1, 1, '' FROM orders.orders");
@@ -65,6 +66,7 @@ TEST_F(PersonalDataRoutesTest, RepeatedKeyAfterErasureNeitherBuysNorReturnsAToke
   const std::string key = "the-key-of-an-erased-customer";
   const http::Response bought = checkout(cart(), key);
   project(id_of(bought), orders::State::kCompleted);
+  sql("UPDATE orders.orders SET fulfilment = 'shipped'");
   EXPECT_EQ(document_of(post("erase", ada_)).at("orders").at("count"), 1);
   const http::Response repeated = checkout(cart(), key);
   EXPECT_EQ(repeated.status, 422) << repeated.body;

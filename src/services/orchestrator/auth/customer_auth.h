@@ -4,7 +4,9 @@
 #include <string>
 
 #include "http/router.h"
+#include "orchestrator/orders_api/viewer.h"
 #include "orchestrator/route_context.h"
+#include "orders/customer_orders.h"
 
 namespace bookstore::orchestrator {
 
@@ -24,5 +26,33 @@ enum class TokenPolicy {
 // `customer_token_missing`, or `customer_token_invalid` for a forged or expired token.
 std::optional<std::string> authenticate_customer(http::Exchange& exchange,
                                                  const RouteContext& context, TokenPolicy policy);
+
+// The caller of a route that also accepts the token of an order link (ADR 95). At most one member
+// is set, and none for an anonymous request.
+struct Shopper {
+  std::string customer_id = {};
+  base::OrderId linked_order = {};
+};
+
+// Returns nullopt unless `token` is a valid customer token or the valid token of an order link.
+std::optional<Shopper> shopper_of_token(const RouteContext& context, std::string_view token);
+
+// Like authenticate_customer(), but accepts both kinds of token. `form_token`, if set, replaces the
+// Authorization header.
+std::optional<Shopper> authenticate_shopper(http::Exchange& exchange, const RouteContext& context,
+                                            TokenPolicy policy,
+                                            const std::optional<std::string>& form_token = {});
+
+// Calls orders::find_link_access(), which blocks. Responds with an error and returns nullopt if
+// that fails or the link's order has been erased.
+std::optional<orders::LinkAccess> require_link_access(http::Exchange& exchange,
+                                                      const RouteContext& context,
+                                                      const Shopper& shopper,
+                                                      const base::OrderId& requested);
+
+// Returns the shopper as the viewer of `order_id`. For an order link, blocks and fails like
+// require_link_access().
+std::optional<Viewer> viewer_of_order(http::Exchange& exchange, const RouteContext& context,
+                                      const Shopper& shopper, const base::OrderId& order_id);
 
 }  // namespace bookstore::orchestrator

@@ -23,6 +23,7 @@ enum RequestKind : size_t {
   kBrowseRequest,
   kOrderRequest,
   kKeyLookupRequest,
+  kOrderLinkRequest,
   kFailedAuthentication,
   kRequestKinds
 };
@@ -40,6 +41,7 @@ inline constexpr std::array<RateLimit, kRequestKinds> kRateLimits = {{
     {"browse", "Requests for a book or a cover", {12'000, 3'000}},
     {"order", "Requests for orders", {1'200, 300}},
     {"key-lookup", "Lookups of an idempotency key", {300, 120}},
+    {"order-link", "Requests for an order link by e-mail", {2, 30}},
     {"failed-auth", "Requests with an invalid credential", {10, 30}},
 }};
 

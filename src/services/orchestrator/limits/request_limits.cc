@@ -12,6 +12,7 @@
 #include "http/forwarding_exchange.h"
 #include "orchestrator/auth/admin_auth.h"
 #include "orchestrator/auth/bearer.h"
+#include "orchestrator/auth/customer_auth.h"
 #include "orchestrator/limits/request_slots.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/middleware/request_headers.h"
@@ -41,6 +42,7 @@ RequestKind request_kind_of(const http::Route& route) {
   const std::string& pattern = route.pattern;
   if (pattern == "/v1/checkout")
     return route.method == "POST" ? kCheckoutRequest : kKeyLookupRequest;
+  if (pattern == "/v1/order-links") return kOrderLinkRequest;
   if (pattern == "/v1/books" || pattern == "/" || pattern == "/sitemap.xml" ||
       pattern.ends_with("/similar") || pattern.ends_with("/recommendations"))
     return kSearchRequest;
@@ -154,7 +156,7 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     if (!route.kind) return request.headers.has("Authorization") || request.headers.has("Cookie");
     if (route.kind == kCheckoutRequest) return false;  // An expired token must not prevent a sale.
     const auto token = bearer_token(request.header("Authorization"));
-    return token && !context_.customer_tokens.verify(*token, context_.clock.wall_ms());
+    return token && !shopper_of_token(context_, *token);
   }
 
   // Responds with 429 and returns false if the client has too few tokens.
@@ -172,9 +174,8 @@ class RequestLimiter : public std::enable_shared_from_this<RequestLimiter> {
     if (!order_id) return route->handler(std::move(exchange));  // Responds with 404.
     // Each customer has a separate limit per order, so that others cannot use up the buyer's.
     const auto token = bearer_token(exchange->request().header("Authorization"));
-    const std::string id =
-        order_id->value +
-        context_.customer_tokens.verify(token.value_or(""), context_.clock.wall_ms()).value_or("");
+    const Shopper shopper = shopper_of_token(context_, token.value_or("")).value_or(Shopper());
+    const std::string id = order_id->value + shopper.customer_id + shopper.linked_order.value;
     std::unique_lock lock(mutex_);
     const bool acquired = slots_.acquire_stream(client, id);
     lock.unlock();

@@ -162,6 +162,18 @@ TEST_F(RequestLimitsTest, InvalidCredentialsAreLimitedButValidOnesPass) {
   EXPECT_EQ(checkout_status(kPupil, wrong), 200);
 }
 
+TEST_F(RequestLimitsTest, OrderLinkRequestsHaveOwnLimitAndLinkIsValidCredential) {
+  limits_.rates[kOrderLinkRequest].burst = limits_.rates[kFailedAuthentication].burst = 1;
+  start();
+  EXPECT_EQ(send(kPupil, "/v1/order-links", {}, "POST")->response().status, 200);
+  EXPECT_EQ(send(kPupil, "/v1/order-links", {}, "POST")->response().status, 429);
+  const std::string link =
+      context_.customer_tokens.issue_link({"ord_01J0000000000000000000000A"}, clock_.wall_ms());
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(status(kPupil, "/v1/customers/me/orders", {{"Authorization", "Bearer " + link}}),
+              200);
+}
+
 TEST_F(RequestLimitsTest, RequestBeyondConcurrencyWaitsForItsClientOnly) {
   limits_.client_concurrency = 1;
   start();

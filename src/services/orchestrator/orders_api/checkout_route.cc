@@ -2,6 +2,7 @@
 
 #include "checkout/api/request.h"
 #include "checkout/idempotency/status_by_key.h"
+#include "http/accept.h"
 #include "json/json.h"
 #include "orchestrator/auth/customer_auth.h"
 #include "orchestrator/middleware/database_dispatch.h"
@@ -43,10 +44,12 @@ void checkout_order(const RouteContext& context, const std::shared_ptr<http::Exc
   if (const auto* bad = std::get_if<checkout::BadRequest>(&parsed)) {
     return respond_invalid_body(*exchange, *bad);
   }
+  const auto language =
+      http::preferred_language(request.headers, context.site.templates->languages());
   context.runner.run(std::move(std::get<checkout::CheckoutRequest>(parsed)),
                      {std::string(request.header("Idempotency-Key")), request.traceparent,
                       context.trusted_proxies.client_address(request), *std::move(customer_id),
-                      std::string(request.header("Recovery-Secret"))},
+                      std::string(request.header("Recovery-Secret")), language.value_or("")},
                      std::move(respond));
 }
 

@@ -33,6 +33,18 @@ TEST_F(CheckoutRouteTest, InvalidFieldsReturn422WithPointers) {
   EXPECT_EQ(started(), 0u);
 }
 
+TEST_F(CheckoutRouteTest, StoresLanguageButReplaysRegardlessOfIt) {
+  const auto buy_in = [&](const std::string& languages) {
+    return id_of(
+        send("POST", "/v1/checkout",
+             {{"Idempotency-Key", "the-key-of-one-purchase"}, {"Accept-Language", languages}},
+             json::write(cart())));
+  };
+  const std::string order_id = buy_in("tlh, de-AT;q=0.8, en;q=0.5");
+  EXPECT_EQ(buy_in("en"), order_id);
+  EXPECT_EQ(sql("SELECT language FROM orders.orders")[0].maybe_text("language"), "de");
+}
+
 TEST_F(CheckoutRouteTest, QuoteNeedsOnlyValidCountry) {
   const auto quote = [&](const std::string& country) {
     return send("POST", "/v1/quotes", {{"Content-Type", "application/json"}},

@@ -6,6 +6,7 @@
 #include "checkout/api/response.h"
 #include "checkout/submission/review.h"
 #include "checkout/validation/step_messages.h"
+#include "fulfilment/store.h"
 #include "json/json.h"
 #include "orchestrator/auth/customer_auth.h"
 #include "orchestrator/middleware/database_dispatch.h"
@@ -45,6 +46,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
   if (!order.reason.empty()) object["reason"] = orders::reason_for_buyer(order.state, order.reason);
   object["created_at"] = base::format_rfc3339(order.created_at_ms);
   object["updated_at"] = base::format_rfc3339(order.updated_at_ms);
+  object["fulfillment"] = {{"status", checkout::fulfillment_status(order.state, order.fulfilment)}};
   checkout::add_totals(object, order.lines, order.total, order.terms);
   object["lines"] = std::move(lines);
   object["shipping_address"] = destination_json(order.destination);
@@ -64,7 +66,12 @@ std::optional<orders::CustomerQuery> read_customer_query(http::Exchange& exchang
 }
 
 void list_my_orders(const RouteContext& context, const ExchangePtr& exchange,
-                    orders::CustomerQuery query) {
+                    const Shopper& shopper, orders::CustomerQuery query) {
+  if (!shopper.linked_order.value.empty()) {
+    const auto access = require_link_access(*exchange, context, shopper, /*requested=*/{});
+    if (!access) return;
+    query.email = access->email;
+  }
   const size_t page_size = query.limit++;
   auto found = orders::list_customer_orders(context.pool, query,
                                             context.deadline_after(RouteContext::kReadTimeoutMs));
@@ -75,28 +82,32 @@ void list_my_orders(const RouteContext& context, const ExchangePtr& exchange,
 
 // --- Cancellation ---
 
-// An order that awaited its payment is canceled by rejecting it (docs/protocol.md A9).
+// Only an operator can end the state needs_attention.
+constexpr base::DurationMs kNeedsAttentionRetryMs = 60'000;
+
+// An order that awaited its payment is canceled by rejecting it (docs/protocol.md A9), and a
+// completed one by refunding it (B7).
 bool counts_as_canceled(const orders::Order& order) {
-  return order.state == orders::State::kCanceled ||
+  return order.state == orders::State::kCanceled || order.fulfilment == "canceled" ||
          (order.state == orders::State::kRejected && order.pay_until_ms &&
           order.reason != orders::kReasonLost);
 }
 
 // Reads the order again and responds with it, so that the response reflects the cancellation.
 void respond_with_canceled_order(const RouteContext& context, const ExchangePtr& exchange,
-                                 const base::OrderId& order_id, base::Deadline deadline) {
+                                 const Viewer& viewer, const base::OrderId& order_id,
+                                 base::Deadline deadline) {
   const auto order = context.orders.read(order_id, deadline);
   if (!order.ok()) return respond_database_error(*exchange, order.status());
   // A new cluster may have taken the order over before the cancellation reached its row.
   if (!counts_as_canceled(*order)) return respond_error(*exchange, "outcome_unknown");
-  http::Response response{
-      200, {{"Content-Type", "application/json"}}, checkout::order_body(*order)};
+  http::Response response{200, {{"Content-Type", "application/json"}}, viewer.body_of(*order)};
   response.headers.set("ETag", checkout::order_etag(order->revision));
   exchange->respond(std::move(response));
 }
 
 void cancel_in_review(const RouteContext& context, const ExchangePtr& exchange,
-                      const base::OrderId& order_id) {
+                      const Viewer& viewer, const base::OrderId& order_id) {
   using checkout::ReviewResult;
   context.runner.review(
       {.order_id = order_id,
@@ -105,22 +116,23 @@ void cancel_in_review(const RouteContext& context, const ExchangePtr& exchange,
        .by = "customer",
        .note = "",
        .traceparent = exchange->request().traceparent},
-      [&context, exchange, order_id](const absl::StatusOr<ReviewResult>& verdict) {
+      [&context, exchange, viewer, order_id](const absl::StatusOr<ReviewResult>& verdict) {
         if (absl::IsResourceExhausted(verdict.status()))
           return respond_error(*exchange, "overloaded");
         if (!verdict.ok()) return respond_error(*exchange, "outcome_unknown");
         // The order has just been approved and is being submitted. A retry reaches
         // the executor.
         if (*verdict != ReviewResult::kDecided) return respond_error(*exchange, "outcome_unknown");
-        run_on_database_thread(context, exchange, [&context, exchange, order_id] {
-          respond_with_canceled_order(context, exchange, order_id,
+        run_on_database_thread(context, exchange, [&context, exchange, viewer, order_id] {
+          respond_with_canceled_order(context, exchange, viewer, order_id,
                                       context.deadline_after(RouteContext::kReadTimeoutMs));
         });
       });
 }
 
 void cancel_at_executor(const RouteContext& context, const ExchangePtr& exchange,
-                        const base::OrderId& order_id, base::Deadline deadline) {
+                        const Viewer& viewer, const base::OrderId& order_id,
+                        base::Deadline deadline) {
   const auto result = context.executor.cancel_order(
       order_id.value, {.deadline = deadline, .traceparent = exchange->request().traceparent});
   if (absl::IsUnavailable(result.status())) return respond_error(*exchange, "no_leader");
@@ -131,38 +143,58 @@ void cancel_at_executor(const RouteContext& context, const ExchangePtr& exchange
   // The submission is still in flight, so the executor does not have the order yet.
   if (result->kind == AdminResult::Kind::kUnknownOrder || !state)
     return respond_error(*exchange, "outcome_unknown");
-  if (*state != orders::State::kCanceled) return respond_error(*exchange, "too_late_to_cancel");
+  if (*state == orders::State::kFailed) return respond_error(*exchange, "too_late_to_cancel");
+  // This includes an order that has completed in the log but not yet in its row.
+  if (*state != orders::State::kCanceled) return respond_error(*exchange, "order_executing");
   const orders::Transition canceled{order_id, *state, result->reason, result->index, result->clock};
   const auto projected = context.orders.project({&canceled, 1}, deadline);
   if (!projected.ok()) return respond_database_error(*exchange, projected.status());
-  respond_with_canceled_order(context, exchange, order_id, deadline);
+  respond_with_canceled_order(context, exchange, viewer, order_id, deadline);
+}
+
+void cancel_after_payment(const RouteContext& context, const ExchangePtr& exchange,
+                          const Viewer& viewer, const base::OrderId& order_id,
+                          base::Deadline deadline) {
+  const auto outcome = fulfilment::cancel_by_buyer(context.pool, order_id, deadline);
+  if (!outcome.ok()) return respond_database_error(*exchange, outcome.status());
+  if (outcome->rejection) return respond_error(*exchange, outcome->rejection->problem);
+  respond_with_canceled_order(context, exchange, viewer, order_id, deadline);
 }
 
 void cancel(const RouteContext& context, const ExchangePtr& exchange, const base::OrderId& order_id,
-            const std::string& customer_id) {
+            const Shopper& shopper) {
+  const auto viewer = viewer_of_order(*exchange, context, shopper, order_id);
+  if (!viewer) return;
   const auto deadline = context.deadline_after(RouteContext::kAdminTimeoutMs);
   const auto order = context.orders.read(order_id, deadline);
   if (absl::IsNotFound(order.status())) return respond_error(*exchange, "no_such_order");
   if (!order.ok()) return respond_database_error(*exchange, order.status());
-  if (order->customer_id != customer_id) return respond_error(*exchange, "not_your_order");
+  if (!viewer->owns(*order)) return respond_error(*exchange, "not_your_order");
   // A retry; the first response may have been lost.
   if (counts_as_canceled(*order))
-    return respond_with_canceled_order(context, exchange, order_id, deadline);
+    return respond_with_canceled_order(context, exchange, *viewer, order_id, deadline);
   switch (order->state) {
     case orders::State::kAwaitingPayment: {
       const auto canceled = context.runner.cancel_payment(order_id, deadline);
       if (!canceled.ok()) return respond_error(*exchange, "outcome_unknown");
       // If the order has just moved on, this yields `outcome_unknown` and a retry finds its new
       // state.
-      return respond_with_canceled_order(context, exchange, order_id, deadline);
+      return respond_with_canceled_order(context, exchange, *viewer, order_id, deadline);
     }
     case orders::State::kReceived:
       return respond_error(*exchange, "outcome_unknown");
     case orders::State::kInReview:
-      return cancel_in_review(context, exchange, order_id);
+      return cancel_in_review(context, exchange, *viewer, order_id);
     case orders::State::kSubmitting:
     case orders::State::kAccepted:
-      return cancel_at_executor(context, exchange, order_id, deadline);
+      return cancel_at_executor(context, exchange, *viewer, order_id, deadline);
+    case orders::State::kExecuting:
+      return respond_error(*exchange, "order_executing");
+    case orders::State::kNeedsAttention:
+      return exchange->respond(
+          error_response(*exchange, "order_executing", "", {}, kNeedsAttentionRetryMs));
+    case orders::State::kCompleted:
+      return cancel_after_payment(context, exchange, *viewer, order_id, deadline);
     default:
       return respond_error(*exchange, "too_late_to_cancel");
   }
@@ -172,23 +204,22 @@ void cancel(const RouteContext& context, const ExchangePtr& exchange, const base
 
 void add_customer_routes(http::Router& router, const RouteContext& context) {
   router.add("GET", "/v1/customers/me/orders", [&context](const ExchangePtr& exchange) {
-    auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kRequired);
-    if (!customer_id) return;
-    const auto query = read_customer_query(*exchange, *std::move(customer_id));
+    const auto shopper = authenticate_shopper(*exchange, context, TokenPolicy::kRequired);
+    if (!shopper) return;
+    const auto query = read_customer_query(*exchange, shopper->customer_id);
     if (!query) return;
-    run_on_database_thread(context, exchange, [&context, exchange, query = *query] {
-      list_my_orders(context, exchange, query);
+    run_on_database_thread(context, exchange, [&context, exchange, shopper, query] {
+      list_my_orders(context, exchange, *shopper, *query);
     });
   });
   router.add("POST", "/v1/orders/{id}/cancel", [&context](const ExchangePtr& exchange) {
-    const auto customer_id = authenticate_customer(*exchange, context, TokenPolicy::kRequired);
-    if (!customer_id) return;
+    const auto shopper = authenticate_shopper(*exchange, context, TokenPolicy::kRequired);
+    if (!shopper) return;
     const auto order_id = base::parse_order_id(exchange->request().path_param("id"));
     if (!order_id) return respond_error(*exchange, "no_such_order");
-    run_on_database_thread(context, exchange,
-                           [&context, exchange, order_id = *order_id, customer_id = *customer_id] {
-                             cancel(context, exchange, order_id, customer_id);
-                           });
+    run_on_database_thread(context, exchange, [&context, exchange, order_id, shopper] {
+      cancel(context, exchange, *order_id, *shopper);
+    });
   });
 }
 

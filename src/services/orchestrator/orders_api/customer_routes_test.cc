@@ -67,12 +67,16 @@ TEST_F(CustomerRoutesTest, OnlyOwnerCanCancel) {
   EXPECT_EQ(calls_, 0);
 }
 
-TEST_F(CustomerRoutesTest, ExecutingOrderCannotBeCanceled) {
+TEST_F(CustomerRoutesTest, CancelOfExecutingOrderIsRetryable) {
   reply_.set_outcome(contracts::executor::ADMIN_OUTCOME_REJECTED);
   reply_.set_state(contracts::executor::ORDER_STATE_EXECUTING);
-  EXPECT_EQ(cancel().status, 409);
+  EXPECT_EQ(code(cancel()), "order_executing");
   EXPECT_EQ(calls_, 1);
   project(order_id_, State::kExecuting);
+  const http::Response response = cancel();
+  EXPECT_EQ(response.status, 409);
+  EXPECT_EQ(response.headers.get("Retry-After"), "1");
+  project(order_id_, State::kFailed, "out_of_stock");
   EXPECT_EQ(code(cancel()), "too_late_to_cancel");
   EXPECT_EQ(calls_, 1) << "the database state suffices; the executor is not called";
 }

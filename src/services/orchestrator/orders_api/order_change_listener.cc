@@ -17,10 +17,12 @@ constexpr base::DurationMs kReconnectDelayMs = 1'000;
 }  // namespace
 
 OrderChangeListener::OrderChangeListener(std::string conninfo, SubscriptionRegistry& subscriptions,
-                                         checkout::Runner& runner, const base::Clock& clock)
+                                         checkout::Runner& runner, RefundWorker& refunds,
+                                         const base::Clock& clock)
     : conninfo_(std::move(conninfo)),
       subscriptions_(subscriptions),
       runner_(runner),
+      refunds_(refunds),
       clock_(clock) {
   task_.start({.thread_name = "order-changes"}, [this](std::stop_token stop) {
     listen(stop).IgnoreError();  // postgres::Listener logs connection errors.
@@ -30,11 +32,13 @@ OrderChangeListener::OrderChangeListener(std::string conninfo, SubscriptionRegis
 
 absl::Status OrderChangeListener::listen(const std::stop_token& stop) {
   BOOKSTORE_ASSIGN_OR_RETURN(
-      auto listener, postgres::Listener::open(conninfo_, {kChannel}, clock_,
-                                              base::Deadline::after(clock_, kConnectTimeoutMs)));
+      auto listener,
+      postgres::Listener::open(conninfo_, {kChannel, fulfilment::kRefundSyncChannel}, clock_,
+                               base::Deadline::after(clock_, kConnectTimeoutMs)));
   if (stop.stop_requested()) return absl::OkStatus();
   const std::stop_callback interrupt(stop, [&] { listener->interrupt(); });
   subscriptions_.notify_all();
+  refunds_.wake();
   for (;;) BOOKSTORE_RETURN_IF_ERROR(dispatch_next(*listener));
 }
 
@@ -42,6 +46,10 @@ absl::Status OrderChangeListener::dispatch_next(postgres::Listener& listener) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto notification,
                              listener.wait(base::Deadline::after(clock_, kListenTimeoutMs)));
   if (!notification) return absl::OkStatus();
+  if (notification->channel == fulfilment::kRefundSyncChannel) {
+    refunds_.wake();
+    return absl::OkStatus();
+  }
   // The payload is the order id, followed by a space and the reason if the executor ended the
   // order.
   const std::string& payload = notification->payload;

@@ -5,6 +5,7 @@
 #include "base/clock.h"
 #include "base/concurrency/periodic_task.h"
 #include "checkout/runner.h"
+#include "orchestrator/admin_api/fulfilment/refund_worker.h"
 #include "orchestrator/orders_api/subscription_registry.h"
 #include "postgres/listener.h"
 
@@ -12,16 +13,16 @@ namespace bookstore::orchestrator {
 
 // Listens for order state changes by any process (PostgreSQL LISTEN/NOTIFY) on its own thread, and
 // wakes the long-poll and Server-Sent Events requests for those orders. Also passes card declines
-// to checkout::Runner, which reports them to fraud detection.
+// to checkout::Runner, which reports them to fraud detection, and wakes the refund worker.
 //
 // Notifications are lost while the database is unavailable. After reconnecting, all subscriptions
 // read their order again; declines from the gap are never reported.
 class OrderChangeListener {
  public:
-  // Starts the thread. `conninfo` is the PostgreSQL connection string. `subscriptions`, `runner`
-  // and `clock` must outlive this object.
+  // Starts the thread. `conninfo` is the PostgreSQL connection string. The other arguments
+  // must outlive this object.
   OrderChangeListener(std::string conninfo, SubscriptionRegistry& subscriptions,
-                      checkout::Runner& runner, const base::Clock& clock);
+                      checkout::Runner& runner, RefundWorker& refunds, const base::Clock& clock);
   OrderChangeListener(const OrderChangeListener&) = delete;
   OrderChangeListener& operator=(const OrderChangeListener&) = delete;
 
@@ -33,6 +34,7 @@ class OrderChangeListener {
   const std::string conninfo_;
   SubscriptionRegistry& subscriptions_;
   checkout::Runner& runner_;
+  RefundWorker& refunds_;
   const base::Clock& clock_;
   base::PeriodicTask task_;
 };

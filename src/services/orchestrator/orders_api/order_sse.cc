@@ -3,7 +3,6 @@
 #include <limits>
 
 #include "absl/strings/str_cat.h"
-#include "checkout/api/response.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/middleware/request_headers.h"
 
@@ -18,9 +17,9 @@ constexpr char kRetryField[] = "retry: 2000\n\n";
 
 OrderEventStream::OrderEventStream(const Source& source, Owner& owner,
                                    std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
-                                   std::string viewer_id)
+                                   Viewer viewer)
     : OrderSubscription(source, owner, std::move(exchange), std::move(order_id), kNever),
-      viewer_id_(std::move(viewer_id)),
+      viewer_(std::move(viewer)),
       sent_revision_(parse_number(exchange_->request().header("Last-Event-ID"), 1,
                                   std::numeric_limits<int64_t>::max())
                          .value_or(0)) {}
@@ -40,8 +39,8 @@ bool OrderEventStream::on_order(const orders::Order& order, bool last) {
                              kRetryField});
   }
   if (!sent) {
-    exchange_->send(absl::StrCat("id: ", order.revision,
-                                 "\ndata: ", checkout::order_body_for(order, viewer_id_), "\n\n"));
+    exchange_->send(
+        absl::StrCat("id: ", order.revision, "\ndata: ", viewer_.body_of(order), "\n\n"));
     sent_revision_ = order.revision;
   }
   if (!terminal && !last) return false;

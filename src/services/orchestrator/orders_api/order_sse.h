@@ -1,6 +1,7 @@
 #pragma once
 
 #include "orchestrator/orders_api/order_subscription.h"
+#include "orchestrator/orders_api/viewer.h"
 
 namespace bookstore::orchestrator {
 
@@ -13,13 +14,13 @@ namespace bookstore::orchestrator {
 class OrderEventStream final : public OrderSubscription {
  public:
   OrderEventStream(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
-                   base::OrderId order_id, std::string viewer_id);
+                   base::OrderId order_id, Viewer viewer);
 
  private:
   bool on_order(const orders::Order& order, bool last) override;
   bool on_failure(std::string_view code) override;
 
-  const std::string viewer_id_;
+  const Viewer viewer_;
   bool started_ = false;
   int64_t sent_revision_;  // 0 if none was sent.
 };

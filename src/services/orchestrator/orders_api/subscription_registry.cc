@@ -28,19 +28,19 @@ class LongPoll final : public OrderSubscription {
  public:
   // A `wait_ms` of 0 means that the client did not request a long poll.
   LongPoll(const Source& source, Owner& owner, std::shared_ptr<http::Exchange> exchange,
-           base::OrderId order_id, std::string viewer_id, base::DurationMs wait_ms)
+           base::OrderId order_id, Viewer viewer, base::DurationMs wait_ms)
       : OrderSubscription(source, owner, std::move(exchange), std::move(order_id),
                           source.clock.steady_ms() + (wait_ms > 0 ? wait_ms : kSubmittingWaitMs)),
-        viewer_id_(std::move(viewer_id)),
+        viewer_(std::move(viewer)),
         known_etag_(exchange_->request().header("If-None-Match")),
         wait_ms_(wait_ms) {}
 
  private:
   bool on_order(const orders::Order& order, bool last) override {
     if (!last && !ends_wait(order)) return false;
-    http::Response response = conditional_response(
-        exchange_->request(), checkout::order_etag(order.revision),
-        {200, {{"Content-Type", "application/json"}}, checkout::order_body_for(order, viewer_id_)});
+    http::Response response =
+        conditional_response(exchange_->request(), checkout::order_etag(order.revision),
+                             {200, {{"Content-Type", "application/json"}}, viewer_.body_of(order)});
     // Both views have the same ETag, so a cache could revalidate one as the other.
     response.headers.set("Cache-Control", "no-store");
     if (wait_ms_ > 0) {
@@ -61,7 +61,7 @@ class LongPoll final : public OrderSubscription {
            !etag_matches(known_etag_, checkout::order_etag(order.revision));
   }
 
-  const std::string viewer_id_;
+  const Viewer viewer_;
   const std::string known_etag_;
   const base::DurationMs wait_ms_;
 };
@@ -82,16 +82,16 @@ SubscriptionRegistry::~SubscriptionRegistry() {
 }
 
 void SubscriptionRegistry::poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
-                                std::string viewer_id) {
+                                Viewer viewer) {
   const auto wait_ms = preferred_wait_ms(exchange->request().headers).value_or(0);
   begin(std::make_shared<LongPoll>(source_, owner(), std::move(exchange), std::move(order_id),
-                                   std::move(viewer_id), wait_ms));
+                                   std::move(viewer), wait_ms));
 }
 
 void SubscriptionRegistry::stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
-                                  std::string viewer_id) {
+                                  Viewer viewer) {
   begin(std::make_shared<OrderEventStream>(source_, owner(), std::move(exchange),
-                                           std::move(order_id), std::move(viewer_id)));
+                                           std::move(order_id), std::move(viewer)));
 }
 
 // Registers the subscription before its first read, so that no later change is missed.

@@ -11,6 +11,7 @@
 #include "base/concurrency/periodic_task.h"
 #include "http/router.h"
 #include "orchestrator/orders_api/order_subscription.h"
+#include "orchestrator/orders_api/viewer.h"
 
 namespace bookstore::orchestrator {
 
@@ -31,12 +32,9 @@ class SubscriptionRegistry final : private OrderSubscription::Owner {
   // order is terminal or needs an operator (states in_review and needs_attention); with
   // If-None-Match as well, until it has changed or is terminal. Otherwise responds immediately, but
   // waits up to one second for an order that is being submitted to the executor.
-  // `viewer_id` is the authenticated customer, if any; see checkout::order_body_for().
-  void poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
-            std::string viewer_id = "");
+  void poll(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id, Viewer viewer = {});
   // Serves GET /v1/orders/{id}/events as Server-Sent Events (order_sse.h).
-  void stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id,
-              std::string viewer_id = "");
+  void stream(std::shared_ptr<http::Exchange> exchange, base::OrderId order_id, Viewer viewer = {});
   // Ends all subscriptions with the current order and disables waiting. Called when the process
   // drains.
   void stop();

@@ -1,9 +1,11 @@
 #include "orchestrator/payments_api/stripe_event.h"
 
+#include <algorithm>
 #include <cstdlib>
 #include <string>
 #include <vector>
 
+#include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -42,19 +44,27 @@ StripeSignature check_stripe_signature(std::string_view header, std::string_view
   return is_recent ? StripeSignature::kValid : StripeSignature::kExpired;
 }
 
-std::optional<base::OrderId> order_of_stripe_event(std::string_view body, bool live) {
+StripeEvent read_stripe_event(std::string_view body, bool live) {
   const auto event = json::parse(body, {.max_depth = 32, .round_large_numbers = true});
-  if (!event.ok()) return std::nullopt;
+  if (!event.ok()) return {};
   const auto find = [&](std::string_view pointer) {
     boost::json::error_code missing;
     const json::Value* value = event->find_pointer(pointer, missing);
     return value != nullptr ? *value : json::Value();
   };
-  const json::Value order_id = find("/data/object/metadata/order_id");
-  if (find("/data/object/object") != "payment_intent" || find("/livemode") != json::Value(live) ||
-      !order_id.is_string())
-    return std::nullopt;
-  return base::parse_order_id(std::string(order_id.get_string()));
+  const auto text = [&](std::string_view pointer) {
+    const json::Value value = find(pointer);
+    return value.is_string() ? std::string(value.get_string()) : std::string();
+  };
+  if (find("/livemode") != json::Value(live)) return {};
+  if (text("/data/object/object") == "payment_intent")
+    return {.order_id = base::parse_order_id(text("/data/object/metadata/order_id"))};
+  const std::string type = text("/type");
+  const std::string intent_id = text("/data/object/payment_intent");
+  const bool concerns_refunds = type.starts_with("refund.") || type.starts_with("charge.refund") ||
+                                type.starts_with("charge.dispute.");
+  if (!concerns_refunds || !std::ranges::all_of(intent_id, absl::ascii_isgraph)) return {};
+  return {.refunded_intent_id = intent_id};
 }
 
 }  // namespace bookstore::orchestrator

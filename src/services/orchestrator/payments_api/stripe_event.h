@@ -2,6 +2,7 @@
 
 #include <optional>
 #include <span>
+#include <string>
 #include <string_view>
 
 #include "base/clock.h"
@@ -24,8 +25,13 @@ StripeSignature check_stripe_signature(std::string_view header, std::string_view
                                        std::span<const crypto::Secret> secrets,
                                        base::WallMs now_ms);
 
-// Returns the order id in the metadata of an event about a PaymentIntent. Returns nullopt for any
-// other event, and for one whose `livemode` differs from `live`.
-std::optional<base::OrderId> order_of_stripe_event(std::string_view body, bool live);
+// What an event is about. At most one member is set.
+struct StripeEvent {
+  std::optional<base::OrderId> order_id = {};  // From the metadata of a PaymentIntent.
+  std::string refunded_intent_id = {};         // The PaymentIntent of a refund or a dispute.
+};
+
+// Returns an empty result for any other event, and for one whose `livemode` differs from `live`.
+StripeEvent read_stripe_event(std::string_view body, bool live);
 
 }  // namespace bookstore::orchestrator

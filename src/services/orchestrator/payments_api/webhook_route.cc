@@ -1,5 +1,6 @@
 #include "orchestrator/payments_api/webhook_route.h"
 
+#include "fulfilment/refund_sync.h"
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/payments_api/stripe_event.h"
@@ -37,16 +38,19 @@ void handle_stripe_event(const RouteContext& context,
     return reject_signature(*exchange, signature);
   }
   const bool live = context.payments.provider == shop::PaymentProvider::kStripeLive;
-  const auto order_id = order_of_stripe_event(request.body, live);
-  if (!order_id) {
+  const StripeEvent event = read_stripe_event(request.body, live);
+  if (!event.order_id && event.refunded_intent_id.empty()) {
     ++counts.ignored;
     return exchange->respond({.status = 204});
   }
-  // Another shop's order id is unknown here, so marking it changes nothing.
+  // Another shop's order or PaymentIntent is unknown here, so marking it changes nothing.
   const bool admitted =
-      run_on_database_thread(context, exchange, [&context, &counts, exchange, order_id] {
-        const absl::Status status =
-            context.runner.mark_payment_due(*order_id, context.deadline_after(kMarkDueTimeoutMs));
+      run_on_database_thread(context, exchange, [&context, &counts, exchange, event] {
+        const base::Deadline deadline = context.deadline_after(kMarkDueTimeoutMs);
+        const absl::Status status = event.order_id
+                                        ? context.runner.mark_payment_due(*event.order_id, deadline)
+                                        : fulfilment::request_sync_of_payment(
+                                              context.pool, event.refunded_intent_id, deadline);
         ++(status.ok() ? counts.accepted : counts.failed);
         if (!status.ok()) return respond_database_error(*exchange, status);
         exchange->respond({.status = 204});

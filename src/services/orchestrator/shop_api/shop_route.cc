@@ -1,5 +1,6 @@
 #include "orchestrator/shop_api/shop_route.h"
 
+#include "documents/receipt.h"
 #include "json/json.h"
 #include "orchestrator/storefront/legal_page.h"
 #include "orchestrator/storefront/site_response.h"
@@ -7,16 +8,6 @@
 
 namespace bookstore::orchestrator {
 namespace {
-
-json::Object seller_json(const shop::Seller& seller) {
-  json::Object object{{"name", seller.name},
-                      {"address", json::Array(seller.address.begin(), seller.address.end())},
-                      {"country", seller.country},
-                      {"email", seller.email}};
-  if (!seller.phone.empty()) object["phone"] = seller.phone;
-  if (!seller.vat_id.empty()) object["vat_id"] = seller.vat_id;
-  return object;
-}
 
 json::Object shop_json(const RouteContext& context) {
   const auto settings = context.settings.current();
@@ -29,7 +20,7 @@ json::Object shop_json(const RouteContext& context) {
   const bool sandbox = context.payments.provider == shop::PaymentProvider::kSandbox;
   json::Object payment{{"provider", sandbox ? "sandbox" : "stripe"}};
   if (!sandbox) payment["publishable_key"] = context.payments.stripe_publishable_key;
-  return {{"seller", seller_json(settings->seller)},
+  return {{"seller", documents::seller_json(settings->seller)},
           {"example", settings->example},
           {"prices_include_tax", settings->prices_include_tax},
           {"countries", std::move(countries)},

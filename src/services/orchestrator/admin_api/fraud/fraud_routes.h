@@ -26,4 +26,9 @@ absl::Status record_review_label(const RouteContext& context, const http::Exchan
                                  const base::OrderId& order_id, bool is_fraud,
                                  const std::string& by);
 
+// Labels a disputed order as a chargeback, unless it already has a fraud label. If `disputed` is
+// false, withdraws a label that this function has stored. Idempotent. Blocks.
+absl::Status update_dispute_label(const RouteContext& context, const base::OrderId& order_id,
+                                  bool disputed);
+
 }  // namespace bookstore::orchestrator

@@ -27,6 +27,7 @@ using contracts::fraud::PutLabelsRequest;
 constexpr base::DurationMs kLabelImportTimeoutMs = 7'500;
 constexpr size_t kLabelRequestBytesMax = 4 << 20;  // The fraud service's message limit.
 constexpr size_t kLabelFieldCharactersMax = 40;
+constexpr char kDisputeLabelAuthor[] = "payment dispute";
 
 // Adds the operator's name and the identifiers of each order to the labels. The fraud service
 // reports the orders that do not exist. Blocks.
@@ -218,6 +219,31 @@ absl::Status record_review_label(const RouteContext& context, const http::Exchan
                                                          fraud_call_options(context, exchange)));
   if (reply.errors().empty()) return absl::OkStatus();
   return absl::FailedPreconditionError(reply.errors(0).message());
+}
+
+absl::Status update_dispute_label(const RouteContext& context, const base::OrderId& order_id,
+                                  bool disputed) {
+  const auto call = [&](const auto& method, const auto& request) {
+    return context.fraud.call_and_wait(
+        method, request, {.deadline = context.deadline_after(RouteContext::kAdminTimeoutMs)});
+  };
+  contracts::fraud::GetAssessmentRequest query;
+  query.set_order_id(order_id.value);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto current, call(contracts::fraud::kGetAssessment, query));
+  if (!disputed && current.label().recorded_by() == kDisputeLabelAuthor) {
+    contracts::fraud::WithdrawLabelRequest withdrawal;
+    withdrawal.set_order_id(order_id.value);
+    return call(contracts::fraud::kWithdrawLabel, withdrawal).status();
+  }
+  if (!disputed || current.label().fraud()) return absl::OkStatus();
+  PutLabelsRequest request;
+  contracts::fraud::Label& label = *request.add_labels()->mutable_label();
+  label.set_order_id(order_id.value);
+  label.set_fraud(true);
+  label.set_source(contracts::fraud::LABEL_SOURCE_CHARGEBACK);
+  BOOKSTORE_RETURN_IF_ERROR(complete_labels(context, kDisputeLabelAuthor, request));
+  // An error in the reply means that the order is anonymised or too old, so a retry cannot help.
+  return call(contracts::fraud::kPutLabels, request).status();
 }
 
 void add_fraud_label_routes(AdminRouter& router, const RouteContext& context) {

@@ -1,0 +1,189 @@
+#include "orchestrator/admin_api/fulfilment/refund_worker.h"
+
+#include <algorithm>
+
+#include "base/status.h"
+#include "contracts/methods.h"
+#include "fulfilment/balance.h"
+#include "orchestrator/admin_api/fraud/fraud_routes.h"
+#include "telemetry/throttle.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+constexpr base::DurationMs kRefundCallTimeoutMs = 10'000;
+constexpr base::DurationMs kRefundLeaseMs = kRefundCallTimeoutMs + 5'000;
+// Requests arrive by NOTIFY. This interval refreshes the gauges and finds the orders that another
+// orchestrator had scheduled before it stopped.
+constexpr base::DurationMs kRefundIdleMs = 30'000;
+constexpr base::DurationMs kRefundOutageMs = 2'000;
+// After a thread becomes free, so that one statement leases several orders.
+constexpr base::DurationMs kRefundLingerMs = 10;
+
+contracts::payment::SyncRefundsRequest sync_request_of(const fulfilment::Record& record) {
+  contracts::payment::SyncRefundsRequest request;
+  request.set_order_id(record.order.id.value);
+  for (const fulfilment::Refund& refund : record.refunds) {
+    for (const fulfilment::RefundAttempt& attempt : refund.attempts) {
+      contracts::payment::RefundAttempt& added = *request.add_attempts();
+      added.set_attempt_id(attempt.id);
+      added.set_refund_id(refund.id);
+      added.set_amount_minor(attempt.amount_minor);
+      added.set_replaced(&attempt != &refund.attempts.back() ||
+                         refund.status == fulfilment::RefundStatus::kPaidOutside);
+      added.set_provider_refund_id(attempt.assigned_refund_id);
+    }
+  }
+  return request;
+}
+
+fulfilment::RefundStatus refund_status_of(contracts::payment::RefundStatus status) {
+  switch (status) {
+    case contracts::payment::REFUND_STATUS_UNKNOWN:
+      return fulfilment::RefundStatus::kUnknown;
+    case contracts::payment::REFUND_STATUS_PENDING:
+      return fulfilment::RefundStatus::kPending;
+    case contracts::payment::REFUND_STATUS_SUCCEEDED:
+      return fulfilment::RefundStatus::kSucceeded;
+    case contracts::payment::REFUND_STATUS_FAILED:
+      return fulfilment::RefundStatus::kFailed;
+    default:
+      return fulfilment::RefundStatus::kRequested;
+  }
+}
+
+fulfilment::ProviderState provider_state_of(const contracts::payment::SyncRefundsReply& reply) {
+  using fulfilment::DisputeStatus;
+  fulfilment::ProviderState state;
+  for (const auto& attempt : reply.attempts()) {
+    state.attempts.push_back(
+        {attempt.attempt_id(), refund_status_of(attempt.status()), attempt.failure()});
+  }
+  for (const auto& unmatched : reply.unmatched())
+    state.unmatched.push_back({unmatched.provider_refund_id(), unmatched.amount_minor()});
+  for (const auto& dispute : reply.disputes()) {
+    const DisputeStatus status = dispute.status() == "won"    ? DisputeStatus::kWon
+                                 : dispute.status() == "lost" ? DisputeStatus::kLost
+                                                              : DisputeStatus::kOpen;
+    state.disputes.push_back(
+        {dispute.dispute_id(), status, dispute.reason(), dispute.amount_minor()});
+  }
+  return state;
+}
+
+void log_refund_sync_failure(const base::OrderId& order_id, const absl::Status& status) {
+  telemetry::Throttle("refund_sync_failed", "", 60'000)
+      .log(telemetry::Level::kWarning,
+           {{"order_id", order_id.value}, {"reason", base::describe(status)}});
+}
+
+}  // namespace
+
+absl::StatusOr<fulfilment::Record> sync_refunds(const RouteContext& context,
+                                                const fulfilment::Record& record,
+                                                base::DurationMs timeout_ms) {
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto reply,
+      context.payment.call_and_wait(
+          contracts::payment::kSyncRefunds, sync_request_of(record),
+          {.deadline = context.deadline_after(timeout_ms), .idempotent = true, .long_poll = true}));
+  return fulfilment::apply_provider_state(context.pool, record, provider_state_of(reply),
+                                          context.deadline_after(RouteContext::kAdminTimeoutMs));
+}
+
+RefundWorker::RefundWorker(const RouteContext& context) : context_(context) {
+  // The pool logs a database outage.
+  task_.start({.thread_name = "refunds"},
+              [this](std::stop_token) { return lease_due_orders().value_or(kRefundOutageMs); });
+}
+
+RefundWorker::~RefundWorker() {
+  task_.stop();
+  threads_.stop();  // Its tasks call task_.wake().
+}
+
+absl::StatusOr<base::DurationMs> RefundWorker::lease_due_orders() {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto summary,
+                             fulfilment::read_refund_summary(context_.pool, database_deadline()));
+  {
+    const std::lock_guard lock(mutex_);
+    summary_ = summary;
+  }
+  const base::DurationMs next_ms = summary.next_sync_ms.value_or(kRefundIdleMs);
+  if (next_ms > 0) return std::min(next_ms, kRefundIdleMs);
+  if (leased_ == kThreads) return kRefundIdleMs;  // The next thread that ends wakes the task.
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      auto leases, fulfilment::lease_due_syncs(context_.pool, kThreads - leased_, kRefundLeaseMs,
+                                               database_deadline()));
+  for (fulfilment::SyncLease& due : leases) {
+    ++leased_;
+    const bool taken = threads_.try_submit([this, lease = std::move(due)] {
+      run_lease(lease);
+      --leased_;
+      task_.wake(kRefundLingerMs);
+    });
+    if (!taken) --leased_;
+  }
+  return fulfilment::sync_retry_delay_ms(0);
+}
+
+void RefundWorker::run_lease(const fulfilment::SyncLease& lease) {
+  const absl::StatusOr<fulfilment::Record> record = sync_order(lease.order_id);
+  std::optional<base::DurationMs> delay_ms = 0;
+  if (record.ok()) {
+    ++syncs_;
+    delay_ms = fulfilment::next_sync_delay_ms(*record, lease.tries);
+  } else if (!absl::IsAborted(record.status()) || lease.tries > 0) {
+    ++failures_;
+    log_refund_sync_failure(lease.order_id, record.status());
+    delay_ms = fulfilment::sync_retry_delay_ms(lease.tries);
+  }
+  // After an error, the lease expires and the order is due again.
+  const absl::Status released =
+      fulfilment::release_sync(context_.pool, lease, delay_ms, database_deadline());
+  if (!released.ok()) log_refund_sync_failure(lease.order_id, released);
+}
+
+absl::StatusOr<fulfilment::Record> RefundWorker::sync_order(const base::OrderId& order_id) {
+  BOOKSTORE_ASSIGN_OR_RETURN(fulfilment::Record record,
+                             fulfilment::read_record(context_.pool, order_id, database_deadline()));
+  if (record.order.state != orders::State::kCompleted) return record;
+  BOOKSTORE_ASSIGN_OR_RETURN(record, sync_refunds(context_, record, kRefundCallTimeoutMs));
+  if (std::ranges::none_of(record.disputes, &fulfilment::Dispute::label_pending)) return record;
+  BOOKSTORE_RETURN_IF_ERROR(
+      update_dispute_label(context_, order_id, fulfilment::balance_of(record).disputed));
+  BOOKSTORE_RETURN_IF_ERROR(
+      fulfilment::mark_disputes_labelled(context_.pool, record, database_deadline()));
+  return record;
+}
+
+base::Deadline RefundWorker::database_deadline() const {
+  return context_.deadline_after(RouteContext::kAdminTimeoutMs);
+}
+
+void RefundWorker::export_metrics(telemetry::Registry& metrics) const {
+  using Summary = fulfilment::RefundSummary;
+  const auto value_of = [this](int64_t Summary::*count) {
+    return [this, count] {
+      const std::lock_guard lock(mutex_);
+      return static_cast<double>(summary_.*count);
+    };
+  };
+  for (const auto& [problem, count] : {std::pair{"failed", &Summary::failed},
+                                       {"unknown", &Summary::unknown},
+                                       {"overdue", &Summary::overdue},
+                                       {"unmatched", &Summary::unmatched}}) {
+    metrics.export_gauge("bookstore_refunds_unresolved",
+                         "Refunds of the whole shop that need an operator.", {{"problem", problem}},
+                         value_of(count));
+  }
+  metrics.export_gauge("bookstore_disputes_open", "Open disputes of the whole shop.", {},
+                       value_of(&Summary::open_disputes));
+  for (const auto& [result, count] : {std::pair{"ok", &syncs_}, {"failed", &failures_}}) {
+    metrics.export_counter("bookstore_refund_syncs_total",
+                           "Syncs of an order's refunds and disputes, by result.",
+                           {{"result", result}}, [count = count] { return count->load(); });
+  }
+}
+
+}  // namespace bookstore::orchestrator

@@ -1,0 +1,124 @@
+#include "orchestrator/orders_api/order_link.h"
+
+#include <gmock/gmock.h>
+#include <gtest/gtest.h>
+
+#include <thread>
+
+#include "tests/fakes/orchestrator/buyer_fixture.h"
+
+namespace bookstore::orchestrator {
+namespace {
+
+using ::testing::HasSubstr;
+using ::testing::Not;
+
+class OrderLinkTest : public BuyerTest {
+ protected:
+  // Also waits for the work that follows the response, which holds a reference to the exchange.
+  http::Response request_link(const std::string& email) {
+    const auto exchange =
+        begin("POST", "/v1/order-links", {}, json::write(json::Object{{"email", email}}));
+    while (exchange.use_count() > 1) std::this_thread::yield();
+    return exchange->response();
+  }
+  static int64_t links_for(const Purchase& purchase) {
+    return count_rows("orders.message WHERE kind = 'order_link' AND order_id = '" + purchase.id +
+                      "'");
+  }
+  std::string link_of(const Purchase& purchase) {
+    return "Bearer " +
+           platform_->backends.context.customer_tokens.issue_link({purchase.id}, clock_.wall_ms());
+  }
+  http::Response list_with(const std::string& authorization) {
+    return get("/v1/customers/me/orders", {{"Authorization", authorization}});
+  }
+};
+
+TEST_F(OrderLinkTest, ResponseIsEqualForCustomerAndStrangerButOnlyCustomerGetsMail) {
+  const std::string all_links = "orders.message WHERE kind = 'order_link'";
+  const int64_t links_before = count_rows(all_links);
+  const http::Response stranger = request_link("eve@example.org");
+  EXPECT_EQ(count_rows(all_links), links_before);
+  const http::Response customer = request_link(" Ada@Example.org");
+  EXPECT_EQ(links_for(ada_), 1);
+  EXPECT_EQ(stranger.status, 202);
+  EXPECT_EQ(customer.status, 202);
+  EXPECT_EQ(customer.body, stranger.body);
+}
+
+TEST_F(OrderLinkTest, ResponseDoesNotWaitForLookup) {
+  const auto locked = postgres::in_transaction(
+      TestDatabase::shared().pool(), TestDatabase::shared().deadline(),
+      [&](postgres::Transaction& transaction) {
+        const absl::Status status =
+            transaction.query(postgres::Statement{"LOCK orders.orders"}).status();
+        EXPECT_EQ(send("POST", "/v1/order-links", {}, R"({"email":"ada@example.org"})").status,
+                  202);
+        return status;
+      });
+  ASSERT_TRUE(locked.ok()) << locked;
+  while (links_for(ada_) == 0) std::this_thread::yield();
+}
+
+TEST_F(OrderLinkTest, AddressGetsAtMostFiveLinksPerDayAcrossItsOrders) {
+  for (int order = 0; order < 5; ++order) {
+    const Purchase newest = buy("ada@example.org");
+    request_link("ada@example.org");
+    request_link("ada@example.org");
+    EXPECT_EQ(links_for(newest), 1);
+  }
+  const Purchase sixth = buy("ada@example.org");
+  EXPECT_EQ(request_link("ada@example.org").status, 202);
+  EXPECT_EQ(links_for(sixth), 0);
+  sql("UPDATE orders.message SET created_at = created_at - interval '24 hours'");
+  request_link("ada@example.org");
+  EXPECT_EQ(links_for(sixth), 1);
+}
+
+TEST_F(OrderLinkTest, LinkCoversOrdersOfItsAddressAndNotOfItsCustomer) {
+  const std::string link = link_of(ada_);
+  const Purchase other_browser = buy("ada@example.org", "", orders::State::kExecuting);
+  const Purchase same_browser = buy("bob@example.org", ada_.authorization);
+  const std::string listed = list_with(link).body;
+  EXPECT_THAT(listed, HasSubstr(ada_.id));
+  EXPECT_THAT(listed, HasSubstr(other_browser.id));
+  EXPECT_THAT(listed, Not(HasSubstr(same_browser.id)));
+  EXPECT_THAT(call("GET", {other_browser.id, link}, "").body, HasSubstr("Dune"));
+  EXPECT_THAT(call("GET", {same_browser.id, link}, "").body, Not(HasSubstr("Dune")));
+  for (const auto& [method, suffix] :
+       {std::pair("GET", "/fulfilment"), std::pair("GET", "/receipt"),
+        std::pair("POST", "/cancel")}) {
+    EXPECT_EQ(code(call(method, {same_browser.id, link}, suffix)), "not_your_order") << suffix;
+    EXPECT_EQ(call(method, {ada_.id, link}, suffix).status, 200) << suffix;
+  }
+}
+
+TEST_F(OrderLinkTest, LinkShowsNoSuggestionsBasedOnOtherOrders) {
+  sql(R"(UPDATE orders.orders SET suggestions = '[{"reason":"because you bought Ulysses"}]')");
+  EXPECT_THAT(call("GET", ada_, "").body, HasSubstr("Ulysses"));
+  EXPECT_THAT(call("GET", {ada_.id, link_of(ada_)}, "").body, Not(HasSubstr("Ulysses")));
+  EXPECT_THAT(call("POST", {ada_.id, link_of(ada_)}, "/cancel").body, Not(HasSubstr("Ulysses")));
+}
+
+TEST_F(OrderLinkTest, LinkIsNoCustomerIdentity) {
+  const std::string link = link_of(ada_);
+  EXPECT_EQ(get("/v1/customers/me/recommendations", {{"Authorization", link}}).status, 401);
+  EXPECT_EQ(call("POST", {ada_.id, link}, "/payment").status, 401);
+  EXPECT_THAT(list_with(buy("eve@example.org", link).authorization).body, Not(HasSubstr(ada_.id)));
+}
+
+TEST_F(OrderLinkTest, ErasureEndsLinkEvenIfAddressOrdersAgain) {
+  const std::string link = link_of(ada_);
+  sql("UPDATE orders.orders SET fulfilment = 'shipped'");  // An unshipped order cannot be erased.
+  const http::Response erased =
+      send("POST", "/admin/v1/customers/erase", {{"Authorization", operator_bearer()}},
+           R"({"email":"ada@example.org"})");
+  ASSERT_EQ(erased.status, 200) << erased.body;
+  const Purchase later = buy("ada@example.org");
+  EXPECT_EQ(code(list_with(link)), "customer_token_invalid");
+  EXPECT_EQ(code(call("GET", {later.id, link}, "")), "customer_token_invalid");
+}
+
+}  // namespace
+}  // namespace bookstore::orchestrator

@@ -13,9 +13,9 @@ bookstore_library(NAME reconcile_core LAYER 4
 bookstore_test(NAME reconcile_core_test LABELS fast pure DEPS reconcile_core
   SRCS recovery/reconcile_plan_test.cc)
 
-bookstore_library(NAME cli LAYER 5
+bookstore_library(NAME cli LAYER 7
   HDRS common_options.h deploy/deploy_commands.h operators/operator_commands.h operators/record_command.h
-       admin_client.h audit/audit.h audit/executor_check.h audit/provider_ledger.h cluster/breaker_text.h cluster/breakers_command.h errors.h audit/causality_check.h local/certificates_command.h local/keys_command.h cli.h cluster/cluster_command.h command_summary.h commands.h ctl.h cluster/cluster_options.h
+       admin_client.h audit/audit.h audit/executor_check.h audit/provider_ledger.h audit/refund_queries.h cluster/breaker_text.h cluster/breakers_command.h errors.h audit/causality_check.h local/certificates_command.h local/keys_command.h cli.h cluster/cluster_command.h command_summary.h commands.h ctl.h cluster/cluster_options.h
        demo/demo.h catalogue/embed_command.h catalogue/embed_jsonl.h orders/override_periods.h catalogue/import_options.h catalogue/import_report_text.h orders/order_trace.h orders/order_text.h orders/orders_command.h orders/customers_command.h demo/shop_client.h
        orders/timeline_diagram.h orders/event_descriptions.h local/readiness_text.h local/settings_command.h local/up_options.h
        demo/fault_server.h demo/demo_load.h
@@ -41,7 +41,7 @@ bookstore_library(NAME cli LAYER 5
        "${CMAKE_CURRENT_BINARY_DIR}/command_summary.cc"
   DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record contracts crypto embedding embedding_core executor_client failure_policy_file http operators operators_core platform rpc
        fraud_detection_core fraud_detection_evaluation fraud_detection_learning fraud_store learning
-       payment_core postgres process reconcile_core shop_core shop_settings suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core
+       payment_core postgres process reconcile_core shop_core shop_settings suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core documents_core
   EXTERNAL absl cli11 curl threads)
 
 bookstore_test(NAME cli_test LABELS fast database DEPS cli postgres_test_database

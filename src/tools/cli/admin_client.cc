@@ -140,6 +140,15 @@ absl::StatusOr<AdminResponse> AdminClient::post(const std::string& path, const j
   return parse(response);
 }
 
+absl::StatusOr<AdminResponse> AdminClient::create(const std::string& path, const json::Object& body,
+                                                  const std::string& key) {
+  const std::string text = json::write(body);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const http::Response response,
+      send("POST", path, {"Content-Type: application/json", "Idempotency-Key: " + key}, &text));
+  return parse(response);
+}
+
 absl::StatusOr<AdminResponse> AdminClient::post_csv(const std::string& path,
                                                     const std::string& contents) {
   BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,

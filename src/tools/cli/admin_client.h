@@ -65,6 +65,9 @@ class AdminClient {
   // As get(). Sends `if_match` as the If-Match header unless it is empty.
   absl::StatusOr<AdminResponse> post(const std::string& path, const json::Object& body,
                                      const std::string& if_match);
+  // As get(), but sends a POST request with `key` as the Idempotency-Key header.
+  absl::StatusOr<AdminResponse> create(const std::string& path, const json::Object& body,
+                                       const std::string& key);
   // As get(), but sends a POST request with a CSV file as its body.
   absl::StatusOr<AdminResponse> post_csv(const std::string& path, const std::string& contents);
   // As get(), but sends a DELETE request.

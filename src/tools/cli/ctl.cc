@@ -123,6 +123,18 @@ void add_abort(CLI::App& orders, const CtlArgumentsPtr& ctl) {
       "Not allowed once the order is decided, unless the capture was permanently declined.");
 }
 
+void add_resolve(CLI::App& orders, const CtlArgumentsPtr& ctl) {
+  CLI::App* const resolve =
+      add(orders, ctl, "resolve", "End an order with a wrong capture or a refused void");
+  add_id(*resolve, ctl);
+  add_reason_and_actor(*resolve, ctl, false);
+  resolve->callback(
+      [ctl] { ctl->exit_code = orders_act(ctl->options, "resolve", ctl->id, ctl->reason); });
+  resolve->footer(
+      "A sold order completes: an excess is refunded and a shortfall is written off. The capture\n"
+      "of an unsold order is refunded in full. The command is safe to repeat.");
+}
+
 void add_review(CLI::App& orders, const CtlArgumentsPtr& ctl) {
   CLI::App* const review = add(orders, ctl, "review", "Approve or decline an order in review");
   add_id(*review, ctl);
@@ -163,8 +175,8 @@ void add_customers(CLI::App& app, const CtlArgumentsPtr& ctl) {
   erase->callback([ctl] { ctl->exit_code = customers_erase(ctl->options, ctl->id, ctl->erase); });
   erase->footer(
       "Removes names, addresses, card digits, notes and the purchase history. Amounts, books,\n"
-      "dates and countries remain. Send any outstanding parcels first. The command changes\n"
-      "nothing while an order of the customer is unfinished, and is safe to repeat.\n"
+      "dates and countries remain. The command changes nothing while an order is unfinished,\n"
+      "unshipped or has an open refund, withdrawal or dispute. It is safe to repeat.\n"
       "Backups keep the data, so repeat the command after a restore.");
 }
 
@@ -223,6 +235,7 @@ int run_ctl(int argc, const char* const* argv) {
   add_timeline(*orders, ctl);
   add_retry(*orders, ctl);
   add_abort(*orders, ctl);
+  add_resolve(*orders, ctl);
   add_review(*orders, ctl);
   add_customers(app, ctl);
   add_breakers(app, ctl);

@@ -6,6 +6,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "cli/audit/refund_queries.h"
 #include "json/json.h"
 
 namespace bookstore::cli {
@@ -30,13 +31,24 @@ constexpr char kCreateTemporaryTables[] =
     "DISCARD TEMP;"
     "CREATE TEMP TABLE provider_ledger (key text, order_id text, kind text, outcome text,"
     "  currency text, amount_minor bigint, reason text, intent_id text);"
+    "CREATE TEMP TABLE provider_refunds (provider_refund_id text, order_id text, attempt_id text,"
+    "  outcome text, currency text, amount_minor bigint);"
     "CREATE TEMP TABLE exempt (order_id text PRIMARY KEY)";
 constexpr Statement kDatabaseTime{"SELECT now()::text AS now"};
 constexpr Statement kCopyPage{
-    "INSERT INTO pg_temp.provider_ledger SELECT * FROM "
-    "unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::text[], $6::bigint[], $7::text[],"
-    "       $8::text[])"};
+    "WITH page AS (SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[],"
+    "  $5::text[], $6::bigint[], $7::text[], $8::text[], $9::text[])"
+    "  AS t(key, order_id, kind, outcome, currency, minor, reason, intent_id, attempt_id)), "
+    "refunds AS (INSERT INTO pg_temp.provider_refunds"
+    "  SELECT split_part(key, ':', 3), order_id, attempt_id, outcome, currency, minor"
+    "  FROM page WHERE kind = 'refund') "
+    "INSERT INTO pg_temp.provider_ledger "
+    "SELECT key, order_id, kind, outcome, currency, minor, reason, intent_id "
+    "FROM page WHERE kind <> 'refund'"};
 constexpr Statement kCopySandbox{
+    "WITH refunds AS (INSERT INTO pg_temp.provider_refunds"
+    "  SELECT provider_refund_id, order_id, attempt_id, outcome, currency, amount_minor"
+    "  FROM sandbox.published_refunds) "
     "INSERT INTO pg_temp.provider_ledger "
     "SELECT key, split_part(key, ':', 1), kind, outcome, currency, amount_minor, reason,"
     "       coalesce(intent_id, '') "
@@ -61,6 +73,28 @@ constexpr Statement kDropRefundedCaptures{
     "  WHERE intent_id <> '' AND kind = 'capture' AND reason = 'refunded' AND NOT EXISTS ("
     "    SELECT FROM payment.published_payments p"
     "    WHERE p.order_id = c.order_id AND p.state IN ('committing', 'committed')))"};
+
+// Compares the resolved payments (docs/protocol.md E9) that have not changed since time $2.
+// kExemptResolved then excludes them from the comparisons that expect the requested amounts.
+constexpr Statement kResolutions{
+    "SELECT 'resolved' AS name, order_id AS subject,"
+    "       format('a capture of %s and corrective refunds of %s', captured_minor,"
+    "              refunded_minor) AS expected,"
+    "       format('%s and %s', coalesce(captured, 0), coalesce(refunded, 0)) AS found,"
+    "       count(*) OVER () AS wrong "
+    "FROM payment.published_resolutions r JOIN payment.published_payments USING (order_id) "
+    "LEFT JOIN (SELECT order_id, sum(amount_minor) AS captured FROM pg_temp.provider_ledger"
+    "  WHERE kind = 'capture' AND outcome = 'approved' GROUP BY 1) c USING (order_id) "
+    "LEFT JOIN (SELECT order_id, sum(amount_minor) AS refunded FROM pg_temp.provider_refunds"
+    "  WHERE attempt_id LIKE '%:correction:%' AND outcome <> 'declined' GROUP BY 1) f"
+    "  USING (order_id) "
+    "WHERE (captured_minor, refunded_minor) <> (coalesce(captured, 0), coalesce(refunded, 0))"
+    "  AND changed_at NOT BETWEEN $2::timestamptz AND clock_timestamp()"
+    "  AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = r.order_id) "
+    "ORDER BY order_id LIMIT $1"};
+constexpr Statement kExemptResolved{
+    "INSERT INTO pg_temp.exempt SELECT order_id FROM payment.published_resolutions "
+    "ON CONFLICT DO NOTHING"};
 
 // Compares raw-card payments step by step. A PaymentIntent has only its current status, which
 // kOpenIntents and kOrders compare.
@@ -183,12 +217,17 @@ constexpr Statement kCounts{
     "UNION ALL SELECT 'holds ' || state, count(*) FROM inventory.published_holds GROUP BY state "
     "UNION ALL SELECT 'provider ' || kind || ' ' || outcome, count(*) "
     "FROM pg_temp.provider_ledger GROUP BY kind, outcome "
+    "UNION ALL SELECT 'provider refund ' || outcome, count(*) "
+    "FROM pg_temp.provider_refunds GROUP BY outcome "
+    "UNION ALL SELECT 'refunds ' || status, count(*) FROM orders.refund GROUP BY status "
     "UNION ALL SELECT 'copies free', coalesce(sum(greatest(free, 0)), 0) "
     "FROM inventory.published_stock"};
 
 constexpr Statement kInFlight{
     "SELECT state, count(*) AS n FROM orders.published_order_states "
     "WHERE state IN ('submitting', 'accepted', 'executing') GROUP BY state "
+    "UNION ALL SELECT 'with refunds to synchronise', count(*) FROM orders.refund_sync "
+    "WHERE wakeups > 0 OR lease_until > now() HAVING count(*) > 0 "
     // An order whose challenge is open waits for the shopper and is not in flight.
     "UNION ALL SELECT CASE WHEN o.state = 'awaiting_payment' THEN 'authorised'"
     "                      ELSE 'with an authorisation to release' END, count(*) "
@@ -221,6 +260,7 @@ absl::Status copy_page(Connection& connection,
                        const contracts::payment::ListProviderOperationsReply& page,
                        base::Deadline deadline) {
   std::vector<std::string_view> keys, order_ids, kinds, outcomes, currencies, reasons, intent_ids;
+  std::vector<std::string_view> attempt_ids;
   std::vector<int64_t> minors;
   for (const auto& operation : page.operations()) {
     keys.push_back(operation.key());
@@ -231,10 +271,13 @@ absl::Status copy_page(Connection& connection,
     minors.push_back(operation.amount().minor());
     reasons.push_back(operation.reason());
     intent_ids.push_back(operation.intent_id());
+    attempt_ids.push_back(operation.attempt_id());
   }
   return connection
-      .query(kCopyPage, {keys, order_ids, kinds, outcomes, currencies, minors, reasons, intent_ids},
-             deadline)
+      .query(
+          kCopyPage,
+          {keys, order_ids, kinds, outcomes, currencies, minors, reasons, intent_ids, attempt_ids},
+          deadline)
       .status();
 }
 
@@ -251,12 +294,12 @@ absl::Status copy_provider_ledger(Connection& connection, const AuditSources& so
     BOOKSTORE_RETURN_IF_ERROR(connection.query(kCopySandbox, {}, deadline).status());
   } else if (const absl::Status read = sources.read_provider(on_page); !read.ok()) {
     inputs.report.not_checked.push_back(
-        "captures, authorisations and the payment ledger against the provider: " +
+        "captures, authorisations, refunds and the payment ledger against the provider: " +
         base::describe(read));
-    return connection.run("TRUNCATE pg_temp.provider_ledger", deadline);
+    return connection.run("TRUNCATE pg_temp.provider_ledger, pg_temp.provider_refunds", deadline);
   }
   inputs.provider_read_at = started[0].text("now");
-  return connection.run("ANALYZE pg_temp.provider_ledger", deadline);
+  return connection.run("ANALYZE pg_temp.provider_ledger, pg_temp.provider_refunds", deadline);
 }
 
 absl::Status compare_with_executor(Connection& connection, const AuditSources& sources,
@@ -302,6 +345,9 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
         transaction
             .query(kExempt, {inputs.provider_read_at, inputs.provider, inputs.provider_since_ms})
             .status());
+    BOOKSTORE_RETURN_IF_ERROR(collect(kAuditProviderRefunds, {limit, inputs.provider_read_at}));
+    BOOKSTORE_RETURN_IF_ERROR(collect(kResolutions, {limit, inputs.provider_read_at}));
+    BOOKSTORE_RETURN_IF_ERROR(transaction.query(kExemptResolved).status());
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kDropRefundedCaptures).status());
     BOOKSTORE_RETURN_IF_ERROR(collect(kCapturesWithoutOrder, {lost_limit}));
     BOOKSTORE_RETURN_IF_ERROR(collect(kProvider, {limit}));
@@ -312,6 +358,7 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
   BOOKSTORE_RETURN_IF_ERROR(collect(kPayments, {limit}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kOrders, {limit, mode == AuditMode::kIdle, has_provider}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kAccepted, {limit, accepted}));
+  BOOKSTORE_RETURN_IF_ERROR(collect(kAuditFulfilment, {limit}));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto count_rows, transaction.query(kCounts));
   for (const auto row : count_rows) report.counts[row.text("name")] = row.int64("n");
   return report;

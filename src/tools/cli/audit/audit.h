@@ -30,7 +30,8 @@ struct AuditFinding {
 // no authorisation remains for an order that ended otherwise, the payment ledger matches the
 // provider's, no fencing token (the number by which inventory and payment reject a former
 // executor leader) has decreased, no lost order is unresolved, the executor's log has every
-// unfinished order, and checkout is open.
+// unfinished order, and checkout is open. Shipments and refunds must agree with their order, the
+// stock and the provider (refund_queries.h). A refund that is still owed is only counted.
 struct AuditReport {
   int64_t violations = 0;                 // total, including those not in `findings`
   std::vector<AuditFinding> findings;     // limited per query; see the constants below
@@ -73,17 +74,17 @@ struct AuditSources {
   std::function<ExecutorFindings(std::set<std::string>)> read_executor = {};
 };
 
-// Runs the audit on one snapshot of the `published_*` SQL views, through which each service exposes
-// its data. `accepted` lists order ids for which a client received 202; each must exist, be past
-// the state `received`, and not be rejected unless it was in manual review. Returns an error only
-// if a query fails; a source that fails is listed in `not_checked`.
+// Runs the audit on one snapshot of the database, as its owner. `accepted` lists order ids for
+// which a client received 202; each must exist, be past the state `received`, and not be rejected
+// unless it was in manual review. Returns an error only if a query fails; a source that fails is
+// listed in `not_checked`.
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const std::vector<std::string>& accepted = {},
                                   AuditMode mode = AuditMode::kIdle,
                                   const AuditSources& sources = {});
 
-// Blocks until no order is submitting, accepted or executing. Returns DeadlineExceeded with the
-// remaining counts, or the error of a failed query.
+// Blocks until no order is submitting, accepted or executing, and no refund sync is due. Returns
+// DeadlineExceeded with the remaining counts, or the error of a failed query.
 absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline);
 
 }  // namespace bookstore::cli

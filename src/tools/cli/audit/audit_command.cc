@@ -109,6 +109,12 @@ void print_report(const AuditReport& report, bool waited) {
                  base::format_rfc3339(report.provider_since_ms));
   }
   console.line(audit_verdict(report));
+  for (const std::string status : {"failed", "unknown"}) {
+    if (const auto owed = report.counts.find("refunds " + status); owed != report.counts.end()) {
+      console.line("refunds with the status " + status + ": " + std::to_string(owed->second) +
+                   "; they are still owed, and the console lists them as tasks");
+    }
+  }
   int64_t in_flight = 0;
   for (const char* state : {"orders submitting", "orders accepted", "orders executing"}) {
     const auto found = report.counts.find(state);

@@ -193,6 +193,97 @@ TEST_F(IntentAuditTest, PaymentsOutsideTheListingAreNotReportedAsMissing) {
   EXPECT_EQ(violations(), "");
 }
 
+// An order for two copies, of which one was shipped and the other refunded and restocked.
+class RefundAuditTest : public AuditTest {
+ protected:
+  void SetUp() override {
+    AuditTest::SetUp();
+    if (IsSkipped()) return;
+    id_ = completed_order();
+    sql({"INSERT INTO orders.order_line VALUES ($1, 1, 'emma', 'Emma', 2, 470)"}, {id_});
+    change(
+        "INSERT INTO orders.shipment SELECT 'shp_1', order_id, 'DHL', '', '', '{emma}', '{1}' "
+        "FROM orders.orders; UPDATE orders.orders SET fulfilment = 'shipped';"
+        "INSERT INTO orders.refund SELECT 'ref_1', order_id, '', 470, 'succeeded', '', '{try_1}', "
+        "ARRAY[''] FROM orders.orders;"
+        "INSERT INTO orders.refund_part VALUES ('ref_1', 'emma', 1, 0, 1, 470, 0, 0, 0);"
+        "SELECT inventory.restock('ref_1', '{emma}', '{1}')");
+    refund_at_provider("re_1", "try_1");
+  }
+  void change(const std::string& statements) {
+    const auto deadline = database_->deadline();
+    ASSERT_EQ((*database_->pool().acquire(deadline))->run(statements, deadline), absl::OkStatus());
+  }
+  std::string violations_after(const std::string& statements) {
+    change(statements);
+    return violated_invariants();
+  }
+  void refund_at_provider(const std::string& refund_id, const std::string& attempt_id) {
+    sql({"INSERT INTO sandbox.refund (key, id, order_id, attempt_id, currency, amount_minor, "
+         "outcome) VALUES ($2::text, $2::text, $1, $3, 'EUR', 470, 'approved')"},
+        {id_, refund_id, attempt_id});
+  }
+
+  std::string id_;
+};
+
+TEST_F(RefundAuditTest, DetectsAmountsThatDifferFromTheirPartsOrExceedThePayment) {
+  EXPECT_EQ(violated_invariants(), "");
+  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET goods_minor = 469"), "refund_parts");
+  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET delivery_minor = 1"), "overdrawn");
+  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET delivery_minor = 0, goods_minor = 470,"
+                             " goods_tax_minor = 1"),
+            "overdrawn");
+  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET goods_minor = 941, goods_tax_minor = 0;"
+                             "UPDATE orders.refund SET amount_minor = 941;"
+                             "UPDATE sandbox.refund SET amount_minor = 941"),
+            "overdrawn refunded");
+}
+
+TEST_F(RefundAuditTest, DetectsWrongCopiesStatusAndRestock) {
+  EXPECT_EQ(violations_after("UPDATE orders.shipment SET quantities = '{2}'"), "copies");
+  EXPECT_EQ(violations_after("UPDATE orders.shipment SET quantities = '{1}';"
+                             "UPDATE orders.refund_part SET returned = 2"),
+            "copies");
+  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET unshipped = 0, returned = 1"),
+            "fulfilment");
+  EXPECT_EQ(violations_after("UPDATE orders.orders SET fulfilment = 'partly_shipped'"), "");
+  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET restocked = 0"), "restocked");
+  EXPECT_EQ(violations_after("UPDATE orders.refund_part SET restocked = 1;"
+                             "SELECT inventory.restock('ref_2', '{emma}', '{1}')"),
+            "restocked");
+}
+
+TEST_F(RefundAuditTest, DetectsMissingWrongDoubledAndForeignRefundsAtTheProvider) {
+  EXPECT_EQ(violations_after("UPDATE sandbox.refund SET outcome = 'declined'"), "refund_paid");
+  EXPECT_EQ(violations_after("UPDATE sandbox.refund SET outcome = 'approved', amount_minor = 471"),
+            "refund_booked refund_paid");
+  refund_at_provider("re_2", "try_1");
+  EXPECT_EQ(violations_after("UPDATE sandbox.refund SET amount_minor = 470"),
+            "refund_booked refund_booked");
+  EXPECT_EQ(violations_after("UPDATE sandbox.refund SET attempt_id = '' WHERE id = 're_2'"),
+            "refund_booked");
+  EXPECT_EQ(violations_after("DELETE FROM sandbox.refund WHERE id = 're_1';"
+                             "UPDATE orders.refund SET assigned_refund_ids = '{re_2}'"),
+            "");
+  EXPECT_EQ(violations_after("UPDATE orders.refund SET status = 'paid_outside'"), "refund_booked");
+}
+
+TEST_F(RefundAuditTest, RefundsInFlightAndOwedRefundsAreCountedButNotViolations) {
+  EXPECT_EQ(violations_after("UPDATE orders.refund SET status = 'requested'"), "");
+  EXPECT_EQ(violations_after("UPDATE orders.refund SET status = 'succeeded';"
+                             "UPDATE sandbox.refund SET outcome = 'declined';"
+                             "SELECT orders.request_refund_sync(order_id) FROM orders.orders"),
+            "");
+  EXPECT_EQ(
+      wait_until_idle(database_->pool(), base::Deadline::after(database_->clock(), 100)).code(),
+      absl::StatusCode::kDeadlineExceeded);
+  EXPECT_EQ(violations_after("UPDATE orders.refund_sync SET due_at = now() - interval '2 minutes'"),
+            "refund_paid");
+  EXPECT_EQ(violations_after("UPDATE orders.refund SET status = 'failed'"), "");
+  EXPECT_EQ(audit(database_->pool(), database_->deadline())->counts.at("refunds failed"), 1);
+}
+
 TEST_F(AuditTest, DetectsLostAcceptedOrder) {
   const std::string rejected = new_order("rejected", "no_leader");
   EXPECT_EQ(violated_invariants(), "");

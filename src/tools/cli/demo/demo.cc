@@ -1,5 +1,9 @@
 #include "cli/demo/demo.h"
 
+#include <algorithm>
+#include <chrono>
+#include <thread>
+
 #include "base/ids.h"
 #include "base/status.h"
 #include "cli/audit/causality_check.h"
@@ -11,6 +15,7 @@ namespace bookstore::cli {
 namespace {
 
 constexpr base::DurationMs kOrderTimeoutMs = 30'000;
+constexpr std::chrono::milliseconds kRefundPollInterval(50);
 
 std::string signed_number(int64_t number) {
   return (number >= 0 ? "+" : "") + std::to_string(number);
@@ -72,7 +77,73 @@ class Demo {
     return response.status == 202 ? "202" : describe_error(response);
   }
 
+  // Buys two copies and ships them, e.g. "shipped".
+  absl::StatusOr<std::string> place_and_ship(AdminClient& admin) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.pick_stocked_book());
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value order, buy_two(book_id));
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const json::Value shipped,
+        create(admin, order, "shipments", {{"carrier", "Demo Post"}, {"tracking_number", "1"}}));
+    return text_at(shipped, "/fulfilment/status");
+  }
+
+  // Buys two copies and refunds them, e.g. "canceled, refund succeeded, stock +0".
+  absl::StatusOr<std::string> place_and_refund(AdminClient& admin) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::string book_id, shop_.pick_stocked_book());
+    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t before, shop_.available_stock(book_id));
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value order, buy_two(book_id));
+    BOOKSTORE_RETURN_IF_ERROR(
+        create(admin, order, "refunds", {{"reason", "demo"}, {"all", true}, {"restock", true}})
+            .status());
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value refunded, wait_for_refund(admin, order));
+    BOOKSTORE_ASSIGN_OR_RETURN(const int64_t after, shop_.available_stock(book_id));
+    return text_at(refunded, "/status") + ", refund " + text_at(refunded, "/refunds/0/status") +
+           ", stock " + signed_number(after - before);
+  }
+
  private:
+  // Returns the order once it has ended.
+  absl::StatusOr<json::Value> buy_two(const std::string& book_id) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,
+                               shop_.checkout(checkout_body(shopper(), {book_id, 2}), new_key()));
+    if (response.status != 202) return absl::UnavailableError(describe_error(response));
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value accepted, json::parse(response.body));
+    record_order(text_at(accepted, "/id"));
+    return shop_.wait_for_end(text_at(accepted, "/id"),
+                              base::Deadline::after(clock_, kOrderTimeoutMs));
+  }
+
+  static absl::StatusOr<json::Value> body_of(absl::StatusOr<AdminResponse> response) {
+    if (!response.ok()) return response.status();
+    if (response->ok()) return std::move(response->body);
+    return absl::UnavailableError(std::to_string(response->status) + " " +
+                                  text_at(response->body, "/code"));
+  }
+
+  static absl::StatusOr<json::Value> read_fulfilment(AdminClient& admin, const json::Value& order) {
+    return body_of(admin.get("/orders/" + text_at(order, "/id") + "/fulfilment"));
+  }
+
+  // Posts `request` with the order's current version to its shipments or refunds.
+  absl::StatusOr<json::Value> create(AdminClient& admin, const json::Value& order,
+                                     const std::string& collection, json::Object request) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const json::Value fulfilment, read_fulfilment(admin, order));
+    if (const auto* version = fulfilment.as_object().if_contains("version"))
+      request["version"] = *version;
+    return body_of(
+        admin.create("/orders/" + text_at(order, "/id") + "/" + collection, request, new_key()));
+  }
+
+  // Returns the fulfilment once the refund is no longer `requested`, or after the timeout.
+  absl::StatusOr<json::Value> wait_for_refund(AdminClient& admin, const json::Value& order) {
+    const auto deadline = base::Deadline::after(clock_, kOrderTimeoutMs);
+    for (;; std::this_thread::sleep_for(kRefundPollInterval)) {
+      BOOKSTORE_ASSIGN_OR_RETURN(json::Value fulfilment, read_fulfilment(admin, order));
+      if (text_at(fulfilment, "/refunds/0/status") != "requested" || deadline.passed(clock_))
+        return fulfilment;
+    }
+  }
+
   std::string new_key() { return "demo-" + base::make_ulid(clock_, random_); }
 
   // Describes an error response, e.g. "422 card_invalid, /card/number luhn_failed".
@@ -112,6 +183,15 @@ class Demo {
   base::Random& random_;
   std::vector<std::string>* const order_ids_;
 };
+
+// Returns the steps of the shop's owner. `admin` must outlive them.
+std::vector<DemoStep> fulfilment_steps(const Demo& shoppers, AdminClient& admin) {
+  const auto demo = std::make_shared<Demo>(shoppers);
+  return {{"an order that is shipped", "shipped",
+           [demo, &admin] { return demo->place_and_ship(admin); }},
+          {"an order that is refunded", "canceled, refund succeeded, stock +0",
+           [demo, &admin] { return demo->place_and_refund(admin); }}};
+}
 
 // Returns 0 if every timeline is complete and valid.
 int check_timelines(const AdminOptions& shop, const std::vector<std::string>& order_ids,
@@ -264,8 +344,15 @@ int demo(const DemoOptions& options) {
     return 0;
   }
   std::vector<std::string> order_ids;
-  if (const int failed = run_steps(demo_steps(shop, clock, random, &order_ids), console))
-    return failed;
+  std::vector<DemoStep> steps = demo_steps(shop, clock, random, &order_ids);
+  auto admin = connect(options.shop);
+  if (admin.ok()) {
+    std::ranges::move(fulfilment_steps({shop, clock, random, &order_ids}, *admin),
+                      std::back_inserter(steps));
+  }
+  if (const int failed = run_steps(steps, console)) return failed;
+  if (!admin.ok())
+    console.line("not run: the shipment and the refund; " + base::str(admin.status().message()));
   return options.check_causality ? check_timelines(options.shop, order_ids, clock, console) : 0;
 }
 

@@ -42,7 +42,7 @@ std::vector<DemoStep> payment_steps(ShopClient& shop, const Shopper& shopper,
                                     const base::Clock& clock, base::Random& random);
 
 struct DemoOptions {
-  AdminOptions shop;     // the token is needed only for `check_causality`
+  AdminOptions shop;     // without a token, no order is shipped or refunded
   std::string database;  // of the shop at `shop.url`
   bool check_causality = false;
   bool smoke = false;  // only call buy_one_book(), for up to `wait_s`

@@ -9,6 +9,7 @@
 #include "base/file.h"
 #include "base/money.h"
 #include "cli/command_summary.h"
+#include "documents/templates.h"
 #include "json/json.h"
 #include "shop/settings/settings_file.h"
 #include "terminal/console.h"
@@ -22,23 +23,60 @@ struct SettingsCheckOptions {
   bool as_json = false;
 };
 
-int init_settings(const std::filesystem::path& folder) {
+int write_files_to_edit(const std::filesystem::path& folder,
+                        const std::map<std::string, std::string>& files,
+                        const std::string& advice) {
   std::error_code error;
-  for (const auto& [name, text] : shop::example_files()) {
+  for (const auto& [name, text] : files) {
     if (std::filesystem::exists(folder / name, error))
       return terminal::fail(absl::AlreadyExistsError((folder / name).string() +
                                                      " already exists; choose another folder"));
   }
   std::filesystem::create_directories(folder, error);
   terminal::Console console(stdout);
-  for (const auto& [name, text] : shop::example_files()) {
+  for (const auto& [name, text] : files) {
     const absl::Status written = base::write_file(folder / name, text, {.overwrite = false});
     if (!written.ok()) return terminal::fail(written);
     console.line("wrote " + (folder / name).string());
   }
-  console.line("edit these files, then pass '--shop-settings " +
-               (folder / shop::kSettingsFileName).string() + "' to 'up' or to the orchestrator");
+  console.line(advice + " to 'up' or to the orchestrator");
   return 0;
+}
+
+int init_settings(const std::filesystem::path& folder) {
+  return write_files_to_edit(folder, shop::example_files(),
+                             "edit these files, then pass '--shop-settings " +
+                                 (folder / shop::kSettingsFileName).string() + "'");
+}
+
+int init_templates(const std::filesystem::path& folder) {
+  return write_files_to_edit(
+      folder, documents::default_template_files(),
+      "edit these files, delete the unchanged ones, then pass '--templates " + folder.string() +
+          "'");
+}
+
+int check_templates(const std::filesystem::path& folder) {
+  const auto templates = documents::Templates::load(folder);
+  if (!templates.ok()) return terminal::fail(templates.status());
+  terminal::Console(stdout).line("the templates are valid; languages: " +
+                                 absl::StrJoin((*templates)->languages(), ", "));
+  return 0;
+}
+
+void add_template_commands(CLI::App& settings, int& exit_code) {
+  const auto folder = std::make_shared<std::filesystem::path>();
+  CLI::App* const init = settings.add_subcommand(
+      "init-templates", "Write the templates of e-mails and printable documents to a folder");
+  init->add_option("folder", *folder, "output folder")->required()->type_name("DIR");
+  init->callback([folder, &exit_code] { exit_code = init_templates(*folder); });
+  init->footer("Never replaces a file. docs/fulfilment.md lists the variables.");
+
+  CLI::App* const check =
+      settings.add_subcommand("check-templates", "Validate a folder of templates");
+  check->add_option("folder", *folder, "templates folder")->required()->type_name("DIR");
+  check->callback([folder, &exit_code] { exit_code = check_templates(*folder); });
+  check->footer("Exit codes: 0 valid, 1 invalid (the error names the file and the cause).");
 }
 
 std::string delivery_price_text(const std::string& currency, const shop::DeliveryPrice& price) {
@@ -153,6 +191,7 @@ void add_settings(CLI::App& app, int& exit_code) {
   check->add_flag("--json", options->as_json, "print JSON");
   check->callback([options, &exit_code] { exit_code = check_settings(*options); });
   check->footer("Exit codes: 0 valid, 1 invalid (the error names the file, line and field).");
+  add_template_commands(*command, exit_code);
 }
 
 }  // namespace bookstore::cli

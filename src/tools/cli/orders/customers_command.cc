@@ -41,7 +41,9 @@ void print_exported_orders(const json::Array& exported) {
     console.table(order_lines_header(), order_lines(order));
     console.line("");
   }
-  if (!exported.empty()) console.line("--json also includes the stored fraud features and scores");
+  if (!exported.empty())
+    console.line(
+        "--json also includes shipments, refunds, and the stored fraud features and scores");
 }
 
 int64_t count_of_orders(const json::Value& orders) {

@@ -21,6 +21,7 @@ constexpr auto kLogDescriptions = std::to_array<Description>({
     {"provider_responded", "received the provider's result for '{step}'"},
     {"protocol_violation",
      "reported a protocol violation: {method} conflicts with the recorded outcome: {reason}"},
+    {"payment_resolved", "resolved the payment"},
     {"order_needs_attention", "flagged the order for attention: {reason}"},
     {"operator_action", "handled an operator action by {by}: {action} ({reason}), {outcome}"},
     {"policy_applied", "applied the fallback '{policy}', because of {reason}"},

@@ -107,6 +107,22 @@ std::string format_elapsed(const json::Value* from, const json::Value* until) {
   return terminal::format_duration(*until_ms - *from_ms) + " later";
 }
 
+// Describes what `orders resolve` would do. Returns "" if it does not apply.
+std::string remedy_of(const json::Value& order) {
+  const std::string discrepancy = text_of(at(order, "/operator/payment_discrepancy"));
+  if (discrepancy == "capture_differs")
+    return "completes the order, refunds an excess capture and writes off a shortfall";
+  if (discrepancy == "unsold_capture") return "refunds the capture of this unsold order";
+  return discrepancy.empty() ? "" : "ends the order and leaves the hold to expire";
+}
+
+std::string resolution_of(const json::Value* resolution) {
+  if (resolution == nullptr) return "";
+  return "captured " + money_of(at(*resolution, "/captured")) + ", refunded " +
+         money_of(at(*resolution, "/refunded")) + ", written off " +
+         money_of(at(*resolution, "/written_off"));
+}
+
 // Describes what the order is waiting for and what an operator can do. Returns "" if it is not
 // waiting.
 std::string waiting_message(const json::Value& order, const std::string& state) {
@@ -114,6 +130,8 @@ std::string waiting_message(const json::Value& order, const std::string& state) 
   if (state == "in_review")
     return "Awaiting manual review until " + time_of(at(order, "/operator/review/decide_until")) +
            ": ./bookstore orders review " + id + " --approve (or --decline).";
+  if (const std::string remedy = remedy_of(order); !remedy.empty())
+    return "Operator action required: ./bookstore orders resolve " + id + " " + remedy + ".";
   if (state == "needs_attention")
     return "Operator action required: ./bookstore orders show " + id + " lists the options.";
   const std::string waits_for = text_of(at(order, "/operator/executor/waits_for"));
@@ -217,6 +235,7 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   }
   add("total", money_of(at(order, "/totals/grand")));
   add("payment", text_of(at(order, "/payment/status")));
+  add("resolution", resolution_of(at(order, "/operator/payment_resolution")));
   add("card", text_of(at(order, "/payment/brand")) + " " + text_of(at(order, "/payment/last4")));
   add("shipping", text_of(at(order, "/shipping_class")));
   const std::string email = text_of(at(order, "/operator/customer/email"));
@@ -249,6 +268,7 @@ std::vector<std::vector<terminal::Cell>> order_rows(const json::Value& order) {
   add("waiting for", text_of(at(order, "/operator/executor/waits_for")));
   add("executor attempts", text_of(at(order, "/operator/executor/tries")));
   add("actions", text_of(at(order, "/operator/actions")), terminal::Colour::kCyan);
+  add("resolve", remedy_of(order), terminal::Colour::kCyan);
   return rows;
 }
 

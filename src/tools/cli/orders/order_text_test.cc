@@ -100,6 +100,9 @@ TEST(OrderText, SummaryDescribesStateDurationAndWait) {
                           "automatically."));
   EXPECT_THAT(messages(R"({"id":"ord_1","status":"needs_attention","reason":"capture_refused"})"),
               Contains(HasSubstr("./bookstore orders show ord_1")));
+  EXPECT_THAT(messages(R"({"id":"ord_1","status":"executing","operator":)"
+                       R"({"payment_discrepancy":"capture_differs"}})"),
+              Contains(HasSubstr("./bookstore orders resolve ord_1 completes the order")));
 }
 
 // A shopper's name must not be able to send escape sequences to an operator's terminal.

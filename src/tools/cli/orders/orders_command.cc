@@ -45,6 +45,11 @@ void add_fraud_details(AdminClient& client, const std::string& id, json::Value& 
 
 std::string next_step_note(const std::string& action, const std::string& state) {
   if (state == "submitting") return "; submission continues automatically";
+  if (action == "resolve") {
+    return state == "executing" || state == "needs_attention"
+               ? "; the payment is resolved, and the order now ends automatically"
+               : "; the payment is resolved";
+  }
   if (action == "abort" &&
       (state == "accepted" || state == "executing" || state == "needs_attention"))
     return "; abort recorded; the order ends once inventory and payment have been notified";

@@ -9,6 +9,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "cli/local/readiness_text.h"
 #include "cli/operators/record_command.h"
@@ -112,6 +113,13 @@ void print_plan(const Report& report, bool force_new) {
                             survey.logs.size() == 1 ? " Raft log" : " Raft logs"));
   std::fputs(plan_table(plan).c_str(), stdout);
   if (!report.review_warning.empty()) console.line("warning: " + report.review_warning);
+  if (!plan.differing_refunds.empty()) {
+    console.line(absl::StrCat(
+        "warning: the provider has refunds that the database lacks or has in another status. The "
+        "shop reads them unless this is a dry run. Before you pack or refund these orders, follow "
+        "'Book the later refunds' in docs/runbook/restore-from-backup.md:\n  ",
+        absl::StrJoin(plan.differing_refunds, "\n  ")));
+  }
   console.line(plan.needs_new_cluster
                    ? "plan: fence the Raft cluster and start a new one from the database"
                    : "nothing to change: checkout is open");
@@ -167,6 +175,8 @@ json::Object report_json(const Report& report, bool force_new) {
           {"warnings", warnings},
           {"orders", planned},
           {"lost_orders", lost_orders},
+          {"differing_refunds",
+           json::Array(plan.differing_refunds.begin(), plan.differing_refunds.end())},
           {"may_be_lost", may_be_lost}};
 }
 
@@ -245,6 +255,8 @@ absl::Status run_reconciliation(const ReconcileOptions& given) {
   } else {
     report.checkout_open = report.assessment.survey.checkout_open();
   }
+  if (!options.dry_run && (result.ok() || !report.cluster_id.empty()))
+    result.Update(request_refund_syncs(pool, report.assessment.plan, deadline()));
   auto unresolved = unresolved_lost_orders(pool, deadline());
   if (!unresolved.ok()) return result.ok() ? unresolved.status() : result;
   report.unresolved = *std::move(unresolved);

@@ -103,6 +103,14 @@ struct Facts : OrderRecords {
   bool ended_unsold() const {
     return row && among(row->state, {State::kRejected, State::kFailed, State::kCanceled});
   }
+  // True if a participant has rejected the decision, which no action of an operator can repair.
+  bool contradicted() const {
+    if (!row || row->state != State::kNeedsAttention) return false;
+    const std::string_view reason = row->reason;
+    return among<std::string_view>(
+        reason.substr(reason.find(' ') + 1),
+        {"unknown_order", "not_prepared", "was_refused", "was_aborted", "was_committed"});
+  }
   std::string key_hash() const {
     if (row) return row->key_hash;
     return authorisation.key_hash.empty() && lost ? lost->key_hash : authorisation.key_hash;
@@ -428,7 +436,9 @@ std::string_view name_of(Action action) {
 }
 
 Plan make_plan(const Records& records) {
-  Plan plan{.needs_new_cluster = !records.checkout_open, .provider = records.provider};
+  Plan plan{.needs_new_cluster = !records.checkout_open,
+            .provider = records.provider,
+            .differing_refunds = records.differing_refunds};
   Planner planner(records);
   for (const bool captured : {false, true}) {
     for (const auto& [id, order_records] : records.orders) {
@@ -438,6 +448,7 @@ Plan make_plan(const Records& records) {
       if (order_plan.explanation.empty()) continue;
       // The row of an order in a running executor normally lags behind the log and the provider.
       const bool running = order.left_to_executor() && !lacks_intent(order) && !order_plan.lost &&
+                           !order.contradicted() &&
                            (captured || planner.captured_duplicate(id, order).empty());
       plan.needs_new_cluster |= !running && order_plan.changes_anything();
       plan.orders.push_back(std::move(order_plan));

@@ -3,6 +3,7 @@
 #include <cstdint>
 #include <map>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <vector>
@@ -93,6 +94,8 @@ struct Records {
   std::map<std::string, int64_t> free_stock = {};  // of these orders' books, by book id
   bool checkout_open = false;  // a leader executes orders and has found no mismatch
   std::string provider = "sandbox";
+  // Orders with a refund at the provider that the database lacks or has in another status.
+  std::set<std::string> differing_refunds = {};
 };
 
 enum class Action {
@@ -140,6 +143,8 @@ struct Plan {
   bool needs_new_cluster = false;
   std::vector<OrderPlan> orders = {};  // sorted by id; omits orders whose records agree
   std::string provider = "sandbox";    // of the payment rows that the plan adds
+  // As in Records. These orders need a refund sync, with or without a new cluster.
+  std::set<std::string> differing_refunds = {};
 };
 
 // Returns the plan. It never aborts a captured order, never lets an order proceed to a charge if

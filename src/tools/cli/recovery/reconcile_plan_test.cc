@@ -236,6 +236,19 @@ TEST(ReconcilePlan, OpenCheckoutWithLaggingRowsNeedsNothing) {
   EXPECT_TRUE(make_plan(records).needs_new_cluster);
 }
 
+TEST(ReconcilePlan, OpenCheckoutGetsNewClusterOnlyIfParticipantContradictsLog) {
+  Records records = shop_with({.row = row_in(State::kNeedsAttention),
+                               .payment = PaymentState::kCommitted,
+                               .provider = kCaptured,
+                               .ledger = kCaptured});
+  records.checkout_open = true;
+  records.orders["a"].row->reason = "payment: capture_differs";
+  EXPECT_FALSE(make_plan(records).needs_new_cluster);
+  records.orders["a"].row->reason = "inventory: unknown_order";
+  EXPECT_TRUE(make_plan(records).needs_new_cluster);
+  EXPECT_EQ(summary(plan_for(records)), "complete executing hold=prepared");
+}
+
 // --- Properties of every combination -------------------------------------------------------------
 
 std::vector<OrderRecords> all_combinations() {

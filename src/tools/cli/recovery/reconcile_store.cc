@@ -39,9 +39,25 @@ constexpr Statement kSettledOperations{
     "WHERE l.key = ANY($1::text[]) AND l.outcome NOT IN ('unknown', 'not_needed') "
     "AND (o.state = 'completed' OR (o.state IN ('failed', 'canceled') "
     " AND p.payment_method_id IS NULL AND (l.step <> 'capture' OR l.outcome = 'declined'))) "
+    // The capture of a resolved, unsold payment has been returned (docs/protocol.md E9).
+    "UNION ALL SELECT key FROM unnest($1::text[]) AS key JOIN payment.published_resolutions "
+    "ON order_id = split_part(key, ':', 1) WHERE NOT sold "
     // $2 holds the authorisations of canceled intents.
     "UNION ALL SELECT key FROM payment.ledger JOIN payment.participant USING (order_id) "
     "WHERE key = ANY($2::text[]) AND state = 'aborted'"};
+
+// The corrective refund of a resolved payment has no attempt.
+constexpr Statement kDifferingRefunds{
+    "SELECT t.order_id FROM unnest($1::text[], $2::text[], $3::text[], $4::text[]) "
+    " AS t(order_id, key, outcome, attempt_id) JOIN orders.orders o USING (order_id) "
+    "LEFT JOIN payment.published_refund_attempts a ON a.order_id = t.order_id AND NOT a.replaced "
+    " AND a.provider_refund_id = split_part(t.key, ':', 3) "
+    "WHERE o.state NOT IN ('rejected', 'failed', 'canceled') "
+    "AND t.attempt_id NOT LIKE '%:correction:%' AND coalesce(a.status, 'failed') <> "
+    " CASE t.outcome WHEN 'approved' THEN 'succeeded' WHEN 'open' THEN 'pending' ELSE 'failed' "
+    "END"};
+constexpr Statement kRequestRefundSyncs{
+    "SELECT orders.request_refund_sync(order_id) FROM unnest($1::text[]) AS order_id"};
 
 constexpr Statement kOrderRecords{
     "WITH wanted AS (SELECT unnest($1::text[]) AS order_id "
@@ -176,6 +192,23 @@ constexpr Statement kUnplannedRepeats{
 
 std::string provider_of(const ProviderPage& page) {
   return page.provider().empty() ? "sandbox" : page.provider();
+}
+
+absl::Status add_differing_refunds(postgres::Pool& pool, const ProviderPage& page, Records& records,
+                                   base::Deadline deadline) {
+  std::vector<std::string_view> order_ids, keys, outcomes, attempt_ids;
+  for (const auto& operation : page.operations()) {
+    if (operation.kind() != "refund") continue;
+    order_ids.push_back(operation.order_id());
+    keys.push_back(operation.key());
+    outcomes.push_back(operation.outcome());
+    attempt_ids.push_back(operation.attempt_id());
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool.query(kDifferingRefunds, {order_ids, keys, outcomes, attempt_ids}, deadline));
+  for (const postgres::Row row : rows) records.differing_refunds.insert(row.text("order_id"));
+  return absl::OkStatus();
 }
 
 void read_order_records(const postgres::Row& row, Records& records) {
@@ -324,6 +357,7 @@ absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
 absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, Records& records,
                                base::Deadline deadline) {
   records.provider = provider_of(page);
+  BOOKSTORE_RETURN_IF_ERROR(add_differing_refunds(pool, page, records, deadline));
   std::vector<std::string_view> keys, canceled;
   for (const auto& operation : page.operations()) {
     keys.push_back(operation.key());
@@ -334,7 +368,7 @@ absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, R
   std::set<std::string_view> settled;
   for (const postgres::Row row : rows) settled.insert(row.raw("key"));
   for (const auto& operation : page.operations()) {
-    if (settled.contains(operation.key())) continue;
+    if (operation.kind() == "refund" || settled.contains(operation.key())) continue;
     const auto outcome = operation.outcome() == "open"
                              ? Outcome::kUnknown
                              : ::bookstore::payment::parse_outcome(operation.outcome());
@@ -374,6 +408,11 @@ absl::StatusOr<cluster_record::ClusterId> apply_plan(postgres::Pool& pool, const
                              cluster_record::begin_new_cluster(transaction, known, random));
   BOOKSTORE_RETURN_IF_ERROR(transaction.commit());
   return id;
+}
+
+absl::Status request_refund_syncs(postgres::Pool& pool, const Plan& plan, base::Deadline deadline) {
+  const std::vector<std::string> ids(plan.differing_refunds.begin(), plan.differing_refunds.end());
+  return pool.query(kRequestRefundSyncs, {ids}, deadline).status();
 }
 
 absl::Status lock_reconciliation(postgres::Connection& connection, base::Deadline deadline) {

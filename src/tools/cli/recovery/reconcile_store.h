@@ -27,7 +27,8 @@ absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
                              UnmatchedApprovals& unmatched, base::Deadline deadline);
 
 // Adds the operations of `page` to `records`, except those that payment.ledger already has for a
-// finished order. Memory therefore grows with the damage and not with the shop's history.
+// finished order. Memory therefore grows with the damage and not with the shop's history. Refunds
+// only add to Records::differing_refunds.
 absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, Records& records,
                                base::Deadline deadline);
 
@@ -42,6 +43,11 @@ absl::Status add_database_records(postgres::Pool& pool, Records& records, base::
 absl::StatusOr<cluster_record::ClusterId> apply_plan(postgres::Pool& pool, const Plan& plan,
                                                      const cluster_record::NewCluster& known,
                                                      base::Random& random, base::Deadline deadline);
+
+// Makes the refund worker read the provider for plan.differing_refunds, so that refunds which the
+// database lacks become unmatched refunds (docs/protocol.md B4). Call it after apply_plan(), which
+// may resume these orders. Idempotent.
+absl::Status request_refund_syncs(postgres::Pool& pool, const Plan& plan, base::Deadline deadline);
 
 // Excludes other reconciliations until `connection` is closed.
 // Returns FailedPrecondition if another one is running.

@@ -95,6 +95,33 @@ class ReconcileStore : public testing::Test {
   ProviderPage page_;
 };
 
+TEST_F(ReconcileStore, OnlyRefundsThatDifferFromTheDatabaseRequestASync) {
+  const auto add_refund = [&](char name, const std::string& outcome, const std::string& status) {
+    auto& operation = *page_.add_operations();
+    operation.set_key(id(name) + ":refund:re_1");
+    operation.set_order_id(id(name));
+    operation.set_kind("refund");
+    operation.set_outcome(outcome);
+    if (status.empty()) return;
+    sql("INSERT INTO payment.refund_attempt VALUES ('" + id(name) + "', 'try', 0, 'ref', 1, '" +
+        status + "', '', false, '', 're_1')");
+  };
+  for (const char name : {'A', 'B', 'C', 'D'}) add_order(name, "completed", name);
+  add_order('E', "accepted", 'e');
+  at_provider('E', "capture", 'e');
+  add_refund('A', "approved", "succeeded");
+  add_refund('B', "declined", "succeeded");
+  add_refund('C', "open", "");
+  add_refund('D', "declined", "");
+  add_refund('E', "approved", "");
+  add_refund('F', "approved", "");
+  const Plan plan = make_plan(read());
+  ASSERT_EQ(apply(plan), absl::OkStatus());
+  ASSERT_EQ(request_refund_syncs(pool(), plan, deadline()), absl::OkStatus());
+  EXPECT_EQ(values("SELECT right(order_id, 1) AS v FROM orders.refund_sync"), "B, C, E");
+  EXPECT_EQ(values("SELECT step AS v FROM payment.ledger"), "authorise, capture");
+}
+
 TEST_F(ReconcileStore, RolledBackDatabaseIsRepairedOnce) {
   add_order('A', "accepted", 'a');
   at_provider('A', "capture", 'a');

@@ -375,6 +375,10 @@ class Restore {
           result_.checkout_closed ? "" : "repeat the restore with --keep-closed and ",
           "follow 'Review the unfinished orders' in docs/runbook/restore-from-backup.md."));
     console.line(
+        "WARNING: later shipments and refunds are not restored, and e-mails may be sent again. Run "
+        "'./bookstore reconcile' and check the packing list before you pack; see 'What may be "
+        "lost' in docs/runbook/restore-from-backup.md.");
+    console.line(
         "WARNING: stop the original shop before you start this one: two shops with one payment "
         "provider charge orders twice. Give a copy for a drill its own provider ledger "
         "(BOOKSTORE_SANDBOX_DATABASE).");

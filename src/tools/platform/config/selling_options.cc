@@ -11,7 +11,7 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr size_t kStripeFileBytesMax = 4'096;
+constexpr size_t kSecretFileBytesMax = 4'096;
 
 struct SellingOption {
   std::string_view name;
@@ -23,6 +23,12 @@ struct SellingOption {
 constexpr SellingOption kSellingOptions[] = {{"payment-provider", ""},
                                              {"shop-settings", "orchestrator"},
                                              {"payment-timeout-seconds", "orchestrator"},
+                                             {"smtp-url", "orchestrator"},
+                                             {"smtp-user", "orchestrator"},
+                                             {"smtp-password-file", "orchestrator"},
+                                             {"smtp-ca-file", "orchestrator"},
+                                             {"mail-from", "orchestrator"},
+                                             {"templates", "orchestrator"},
                                              {"stripe-publishable-key", "orchestrator"},
                                              {"stripe-webhook-secret-file", "orchestrator"},
                                              {"stripe-secret-key-file", "payment"},
@@ -35,9 +41,9 @@ std::string selling_value(const Settings& settings, std::string_view name) {
   return found == settings.end() ? "" : found->second.front();
 }
 
-absl::StatusOr<std::string> read_stripe_file(const Settings& settings, std::string_view name) {
+absl::StatusOr<std::string> read_secret_file(const Settings& settings, std::string_view name) {
   const std::string file = selling_value(settings, name), option = "--" + std::string(name);
-  auto text = base::read_file(file, kStripeFileBytesMax);
+  auto text = base::read_file(file, kSecretFileBytesMax);
   if (!text.ok())
     return absl::InvalidArgumentError(option + ": " + base::str(text.status().message()));
   using std::filesystem::perms;
@@ -62,8 +68,8 @@ absl::StatusOr<shop::PaymentProvider> configured_provider(const Settings& settin
     return absl::InvalidArgumentError(
         "'--payment-provider stripe' needs --stripe-publishable-key and --stripe-secret-key-file");
   if (settings.contains("stripe-webhook-secret-file"))
-    BOOKSTORE_RETURN_IF_ERROR(read_stripe_file(settings, "stripe-webhook-secret-file").status());
-  BOOKSTORE_ASSIGN_OR_RETURN(std::string key, read_stripe_file(settings, "stripe-secret-key-file"));
+    BOOKSTORE_RETURN_IF_ERROR(read_secret_file(settings, "stripe-webhook-secret-file").status());
+  BOOKSTORE_ASSIGN_OR_RETURN(std::string key, read_secret_file(settings, "stripe-secret-key-file"));
   absl::StripAsciiWhitespace(&key);
   const auto provider = shop::provider_of_stripe_key(key);
   if (!provider || key.starts_with("pk_"))
@@ -81,6 +87,8 @@ absl::StatusOr<shop::PaymentProvider> configured_provider(const Settings& settin
 
 absl::StatusOr<std::string> check_selling_options(const Settings& settings, base::WallMs now_ms) {
   BOOKSTORE_ASSIGN_OR_RETURN(const shop::PaymentProvider provider, configured_provider(settings));
+  if (settings.contains("smtp-password-file"))
+    BOOKSTORE_RETURN_IF_ERROR(read_secret_file(settings, "smtp-password-file").status());
   const std::string file = selling_value(settings, "shop-settings");
   BOOKSTORE_ASSIGN_OR_RETURN(const shop::Settings shop,
                              shop::read_settings(file, provider, now_ms));

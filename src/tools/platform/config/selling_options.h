@@ -7,8 +7,8 @@
 #include "base/clock.h"
 #include "platform/config/settings.h"
 
-// The options of `up` for the shop settings and the payment provider, which go to the orchestrators
-// and to payment. No error quotes a key.
+// The options of `up` for the shop settings, e-mail and the payment provider, which go to the
+// orchestrators and to payment. No error quotes a key.
 namespace bookstore::platform {
 
 // Validates the options together, and the files that they name, before any service starts. Returns

@@ -117,6 +117,28 @@ constexpr LastingOption kLastingOptions[] = {
      }},
     {"stripe-api-url", Kind::kText, "URL",
      "address of a test double of Stripe's API (default: Stripe)", check_no_secret},
+    {"smtp-url", Kind::kText, "URL",
+     "mail server, as smtp://HOST:587 (STARTTLS) or smtps://HOST:465; needs --public-url (default: "
+     "none, and the console shows the e-mails)",
+     [](const auto& value, auto&) -> std::string {
+       const bool is_smtp = value.starts_with("smtp://") || value.starts_with("smtps://");
+       if (is_smtp && value.find('@') == std::string::npos) return "";
+       return "must be smtp://HOST:PORT or smtps://HOST:PORT, without a user or password";
+     }},
+    {"smtp-user", Kind::kText, "NAME", "user name at the mail server", check_no_secret},
+    {"smtp-password-file", Kind::kPath, "FILE",
+     "file with the password of --smtp-user; read at the start", check_no_secret},
+    {"smtp-ca-file", Kind::kPath, "FILE",
+     "PEM file with the mail server's certificate authority (default: the system's)",
+     check_no_secret},
+    {"mail-from", Kind::kText, "ADDRESS", "sender of e-mails (default: the seller's address)",
+     check_no_secret},
+    {"templates", Kind::kPath, "DIR",
+     "folder with templates that replace the built-in e-mails and printed documents",
+     [](const auto& value, auto&) {
+       std::filesystem::path folder;
+       return set_folder(value, folder);
+     }},
     {"orchestrators", Kind::kInteger, "N", "number of HTTP API instances (default: 1)",
      [](const auto& value, auto& options) {
        return set_integer(value, kOrchestratorsMax, options.orchestrators);

@@ -62,8 +62,8 @@ void restrict_environment(const ServiceInstance& service, const Endpoints& endpo
     const std::string_view text = *entry, name = text.substr(0, text.find('='));
     if (std::ranges::count(kWithheldVariables, name) > 0) continue;
     // `up` has validated its own options of these names, and gives each secret to one service.
-    if (name.starts_with("BOOKSTORE_STRIPE_") || name == "BOOKSTORE_PAYMENT_PROVIDER" ||
-        name == "BOOKSTORE_SHOP_SETTINGS")
+    if (name.starts_with("BOOKSTORE_STRIPE_") || name.starts_with("BOOKSTORE_SMTP_") ||
+        name == "BOOKSTORE_PAYMENT_PROVIDER" || name == "BOOKSTORE_SHOP_SETTINGS")
       continue;
     const bool is_owner_password =
         name == "PGPASSWORD" || name == "BOOKSTORE_DATABASE_PASSWORD_FILE";
@@ -79,8 +79,9 @@ void restrict_environment(const ServiceInstance& service, const Endpoints& endpo
 
 // Replaces the owner's secret files with copies in the service's own `folder`. The originals may be
 // anywhere, so their owner and mode are left unchanged.
-absl::Status copy_stripe_secrets(const fs::path& folder, SubprocessSpec& child) {
-  for (const std::string name : {"stripe-secret-key-file", "stripe-webhook-secret-file"}) {
+absl::Status copy_secret_files(const fs::path& folder, SubprocessSpec& child) {
+  for (const std::string name : {"stripe-secret-key-file", "stripe-webhook-secret-file",
+                                 "smtp-password-file", "smtp-ca-file"}) {
     std::string* const path = find_option(child, "--" + name);
     if (path == nullptr) continue;
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string secret, base::read_file(*path));
@@ -193,7 +194,7 @@ absl::Status Isolation::confine(const ServiceInstance& service, const Endpoints&
   const fs::path folder = folder_of(service, endpoints);
   if (mkdir(folder.c_str(), 0700) != 0 || chmod(folder.c_str(), 0711) != 0)
     return base::file_error("cannot create", folder);
-  BOOKSTORE_RETURN_IF_ERROR(copy_stripe_secrets(folder, spec.child));
+  BOOKSTORE_RETURN_IF_ERROR(copy_secret_files(folder, spec.child));
   restrict_environment(service, endpoints, spec.child);
   spec.child.directory = state_.path();
   spec.child.confined = true;
@@ -234,8 +235,8 @@ absl::Status Isolation::run_as_own_user(const ServiceInstance& service, const En
   }
   for (std::string* path :
        {&child.argv[0], find_option(child, "--pages"), find_option(child, "--failure-policy"),
-        find_option(child, "--shop-settings"), find_option(child, "--previous-model"),
-        find_option(child, "--multilingual-model")}) {
+        find_option(child, "--shop-settings"), find_option(child, "--templates"),
+        find_option(child, "--previous-model"), find_option(child, "--multilingual-model")}) {
     if (path != nullptr)
       BOOKSTORE_RETURN_IF_ERROR(make_reachable(user, *path, child.inherited_descriptors));
   }

@@ -12,6 +12,7 @@ build_web() {
   mkdir -p -- "$work/tables"
   subset_fonts "$work/fonts"
   quietly "$ROOT/build/web.log" "generating the pages' lookup tables" /usr/bin/python3 "$ROOT/web/tables/make_tables.py" "$work/tables"
+  quietly "$ROOT/build/web.log" "preparing React" prepare_react_dom "$work/react-dom"
   quietly "$ROOT/build/web.log" "bundling the pages" bundle_pages "$pages.part/assets" "$work"
   quietly "$ROOT/build/web.log" "writing the pages" /usr/bin/python3 "$ROOT/web/publish.py" "$pages.part"
   rm -rf -- "$pages"
@@ -44,10 +45,22 @@ font_tools() {
   printf '%s\n' "$1/$modules"
 }
 
+# prepare_react_dom FOLDER: writes a copy of Debian's react-dom with its literal constants at the top.
+# esbuild inlines only constants that precede all other statements, which saves 900 compressed bytes.
+prepare_react_dom() {
+  local package=/usr/share/nodejs/react-dom constant='^const [A-Za-z0-9_$]+ = (true|false|-?[0-9e]+);$' code
+  # Formatting the minified code puts each constant on one line.
+  code=$(esbuild "$package/cjs/react-dom.production.min.js" --minify-whitespace --legal-comments=inline |
+    esbuild --legal-comments=inline) || return
+  mkdir -p -- "$1"
+  cp -- "$package/client.js" "$1"
+  { echo '"use strict";'; grep -E "$constant" <<<"$code" || true; grep -vE "$constant" <<<"$code"; } >"$1/index.js"
+}
+
 # bundle_pages FOLDER WORK: bundles into FOLDER, using Debian's React and the tables and fonts in
 # WORK.
 bundle_pages() {
-  NODE_PATH=/usr/share/nodejs:$2 esbuild "shop=$ROOT/web/shop/main.tsx" "shop=$ROOT/web/shop/shop.css" "icon=$ROOT/web/shop/icon.svg" \
+  NODE_PATH=$2:/usr/share/nodejs esbuild "shop=$ROOT/web/shop/main.tsx" "shop=$ROOT/web/shop/shop.css" "icon=$ROOT/web/shop/icon.svg" \
     "console=$ROOT/web/console/main.tsx" "console=$ROOT/web/console/console.css" \
     --bundle --splitting --format=esm --minify --jsx=automatic --target=es2020 --charset=utf8 \
     --define:process.env.NODE_ENV='"production"' --loader:.woff2=file --loader:.svg=copy \

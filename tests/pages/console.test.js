@@ -44,7 +44,7 @@ test('a token without a scope gets an explanation instead of the controls', asyn
   for (const [path, scope] of [['orders', 'orders'], ['fraud', 'orders'], ['catalogue', 'catalogue'], ['faults', 'cluster']]) {
     const page = await visitMocked(t, `/console/${path}`, 'healthy', { scopes: ['read'], faultState: FAULT_STATE });
     await page.getByText(`needs the scope ${scope}, which the token ada does not have.`).first().waitFor();
-    assert.equal(await page.locator('.decision, .drop, .processes, .fields, .fraud .plain').count(), 0);
+    assert.equal(await page.locator('.decision, .drop, .processes, .fraud .fields, .fraud .plain').count(), 0);
   }
   await (await visitMocked(t, '/console', 'healthy', { scopes: ['orders'] })).getByText('The console needs the scope read').waitFor();
 });
@@ -151,6 +151,16 @@ test('an order action shows its effects first and its outcome afterwards', async
     ['abort', '1', `"${STUCK.version}"`, { by: 'ada', reason: 'customer request' }],
     ['approve', '1', `"${REVIEW.version}"`, { by: 'ada' }],
   ]);
+});
+
+test('an order that awaits its payment can be aborted', async (t) => {
+  const page = await visitMocked(t, '/console', 'healthy', { onAction: (order) => ({ json: { ...order, status: 'rejected' } }) });
+  await page.route(`**/admin/v1/orders/${STUCK.id}`, (route) => route.fulfill({ json: { ...STUCK, status: 'awaiting_payment', operator: { ...STUCK.operator, actions: ['abort'] } } }));
+  await page.goto(`/console/orders/${STUCK.id}`);
+  await page.getByLabel('Reason (recorded)').fill('customer request');
+  assert.deepEqual(await page.locator('.decision button').allInnerTexts(), ['Abort the order']);
+  await page.getByRole('button', { name: 'Abort the order' }).click();
+  await page.getByText('Done: Abort the order. The order is declined.').waitFor();
 });
 
 test('a reviewer sees the contributions of the rules and the model, and can decline as fraud', async (t) => {

@@ -94,7 +94,7 @@ export async function mockFraud(page) {
 export async function mockOrders(page, onAction = () => ({ status: 500, json: {} })) {
   await page.route('**/admin/v1/orders?*', (route) => {
     const query = new URL(route.request().url()).searchParams;
-    const found = ({ id, status }) => (query.has('q') ? id.endsWith(query.get('q')) : status === query.get('state'));
+    const found = ({ id, status }) => (query.has('q') ? id.endsWith(query.get('q')) : status === (query.get('state') ?? status));
     return route.fulfill({ json: { items: [STUCK, REVIEW].filter(found).map(listed), next_cursor: null } });
   });
   for (const order of [STUCK, REVIEW]) {
@@ -168,5 +168,7 @@ export async function mockSession(page, faultState = null, scopes = ['read', 'or
     : { status: 403, json: { code: 'not_for_breaking', title: 'Fault injection is disabled on this platform', detail: 'Start a separate platform that has it enabled.' } }));
   await page.route('**/admin/v1/breakers', (route) => route.fulfill({ json: { items: [BREAKERS[0], open(BREAKERS[1]), open(BREAKERS[2]), ...BREAKERS.slice(3)] } }));
   await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { without_it: 'review' } } } } } }));
+  await page.route('**/admin/v1/tasks', (route) => route.fulfill({ json: { to_pack: 4, in_review: 2, needs_attention: 1, orders: [] } }));
+  await page.route('**/admin/v1/messages?*', (route) => route.fulfill({ json: { messages: [], next_cursor: null, smtp_configured: true } }));
   await page.route('**/admin/v1/leaders', (route) => route.fulfill({ json: { items: leaders() } }));
 }

@@ -91,16 +91,18 @@ test('the page is not blank if the server is unresponsive after checkout', async
   await page.getByText('We cannot reach the shop right now.').waitFor();
 });
 
-test('a cancellation after execution has started is reported as too late', async (t) => {
-  const { page, update } = await openOrder(t, { status: 'accepted' });
-  await page.route(`**/v1/orders/${ID}/cancel`, (route) => {
-    update({ status: 'executing' });
-    return route.fulfill({ status: 409, json: { code: 'action_refused', status: 409, retryable: false } });
-  });
+test('a cancellation during the execution is retried until the order is paid', async (t) => {
+  const { page, update } = await openOrder(t, { status: 'executing' });
+  let executing = true;
+  await page.route(`**/v1/orders/${ID}/cancel`, (route) => route.fulfill(executing
+    ? { status: 409, json: { code: 'order_executing', status: 409, retryable: true } } : { json: update({ fulfillment: { status: 'canceled' } }) }));
   await page.getByRole('button', { name: 'Cancel this order' }).click();
   await page.getByRole('button', { name: 'Yes, cancel it' }).click();
-  await page.getByText('Too late to cancel: your books are already being set aside.').waitFor();
-  await hasHeading(page, 'We are setting your books aside.');
+  await page.getByText('We are still trying').waitFor();
+  update({ status: 'completed' });
+  executing = false;
+  await hasHeading(page, 'Cancelled.');
+  await page.getByText('We refund the full amount.').waitFor();
 });
 
 test('the page shows the last update time while offline and then reconnects', async (t) => {

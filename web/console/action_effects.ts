@@ -9,7 +9,7 @@ export type ListedOrder = Schema<'ListedOrder'>;
 export type Address = Schema<'OperatorView'>['billing_address'];
 export type Order = Schema<'OperatorOrder'>;
 export interface OrderAction {
-  action: 'approve' | 'decline' | 'retry' | 'abort'; name: string; needsReason?: boolean;
+  action: 'approve' | 'decline' | 'retry' | 'abort' | 'resolve'; name: string; needsReason?: boolean;
   unavailable?: string;  // Set if the action is unavailable: the reason.
   money: string; stock: string; customer: string; afterwards: string;
 }
@@ -20,7 +20,7 @@ const ATTENTION_REASONS: Record<string, [title: string, attentionDetails: (amoun
   'payment: capture_refused': ['The provider declined the capture', (amount, reserved) =>
     `It authorised ${amount}, then permanently declined the capture. Nothing was charged; ${reserved} reserved.`],
   'payment: capture_differs': ['The provider captured a different amount', (amount) =>
-    `Expected ${amount}. The card was charged, so the order cannot be aborted. Settle the difference with the provider first; its ledger shows the amount.`],
+    `Expected ${amount}. The card was charged, so the order cannot be aborted. Resolving it settles the difference.`],
   'payment: void_refused': ['The provider declined the void', (amount, reserved) =>
     `The order was aborted, but ${amount} is still authorised on the customer’s card; ${reserved} reserved.`],
 };
@@ -34,12 +34,50 @@ export const attentionDetails = (order: Order) => ATTENTION_REASONS[order.reason
 export const reviewTitle = (score: number | null) =>
   (score === null ? 'Not scored: fraud detection did not respond' : `Flagged: fraud score ${Number(score.toFixed(2))}`);
 
-// Returns the two actions for the order's state, each with its effects.
+// Returns the actions for the order's state, each with its effects.
 export function actionsFor(order: Order): OrderAction[] {
   const amount = money(order.totals.grand);
   const reserved = copies(order);
-  return order.status === 'in_review' ? review(amount, reserved) : attentionActions(amount, reserved, order.operator);
+  const { actions, payment_discrepancy } = order.operator;
+  if (actions.includes('resolve') && payment_discrepancy) return [{ action: 'resolve', ...resolutions(amount, reserved)[payment_discrepancy] }];
+  if (order.status === 'in_review') return review(amount, reserved);
+  if (order.status === 'awaiting_payment') return [ABORT_UNPAID];
+  return order.status === 'needs_attention' ? attentionActions(amount, reserved, order.operator) : [];
 }
+
+const ABORT_UNPAID: OrderAction = {
+  action: 'abort', name: 'Abort the order', needsReason: true,
+  money: 'Nothing is charged. Any hold on the card is released.',
+  stock: 'Unchanged.',
+  customer: 'Sees that the payment was not completed.',
+  afterwards: 'Final. The customer may order again.',
+};
+
+type Discrepancy = NonNullable<Order['operator']['payment_discrepancy']>;
+
+const resolutions = (amount: string, reserved: string): Record<Discrepancy, Omit<OrderAction, 'action'>> => ({
+  capture_differs: {
+    name: 'Resolve and complete the order',
+    money: `Anything charged above ${amount} is refunded to the card. A shortfall is written off.`,
+    stock: `${reserved} deducted from stock.`,
+    customer: 'Sees “completed”.',
+    afterwards: 'Final. The order is ready to pack.',
+  },
+  unsold_capture: {
+    name: 'Resolve and refund the payment',
+    money: 'The card was charged although the order is not sold. All of it is refunded.',
+    stock: 'Nothing is sold.',
+    customer: 'Sees that the order was not completed.',
+    afterwards: 'Final.',
+  },
+  void_refused: {
+    name: 'Resolve and end the order',
+    money: `The hold of ${amount} is never captured, and expires by itself.`,
+    stock: 'Nothing is sold.',
+    customer: 'Sees “not completed, not charged”.',
+    afterwards: 'Final.',
+  },
+});
 
 const review = (amount: string, reserved: string): OrderAction[] => [{
   action: 'approve', name: `Approve and charge ${amount}`,

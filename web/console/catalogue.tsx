@@ -1,12 +1,12 @@
 // Catalogue page. A file is first checked in a dry run and imported only after confirmation.
 import { useEffect, useRef, useState, type DragEvent } from 'react';
-import { fetchJson, fetchResponse, errorMessage } from './api';
+import { fetchJson, errorMessage } from './api';
 import { BookEditor } from './book';
+import { TRANSFER_MS, useDownload } from './download';
 import { DryRunReport, ImportResult, type Mapping, type Report } from './import_report';
 import { NeedsScope } from './session';
 
 const BYTES_MAX = 4 << 20;  // Must match the server's kImportBytesMax.
-const TRANSFER_MS = 45_000;
 
 // The bytes are read once, so that the import sends exactly what the dry run has checked. The
 // modification time is the time of the stock count, so that the server subtracts later sales.
@@ -88,25 +88,12 @@ function FileImport() {
 }
 
 function Export() {
-  const [{ busy, error }, setState] = useState<{ busy?: boolean; error?: string }>({});
-  const download = async () => {
-    if (busy) return;
-    setState({ busy: true });
-    try {
-      const href = URL.createObjectURL(await (await fetchResponse('/admin/v1/catalogue/export', {}, TRANSFER_MS)).blob());
-      Object.assign(document.createElement('a'), { href, download: 'catalogue.csv' }).click();
-      // Safari reads the URL only after the operator has allowed the download.
-      setTimeout(() => URL.revokeObjectURL(href), 300_000);
-      setState({});
-    } catch (failure) {
-      setState({ error: errorMessage(failure) });
-    }
-  };
+  const { download, busy, status } = useDownload();
   return <>
     <h2>Export</h2>
     <p>Every book with its current stock. You can edit the file and import it again; copies sold meanwhile stay sold.</p>
-    <p className="actions"><button className="button second" aria-disabled={busy} onClick={download}>Export as CSV</button></p>
-    <p role="status">{busy ? 'Preparing the file.' : error}</p>
+    <p className="actions"><button className="button second" aria-disabled={busy} onClick={() => download('/admin/v1/catalogue/export', 'catalogue.csv')}>Export as CSV</button></p>
+    <p role="status">{status}</p>
   </>;
 }
 

@@ -33,3 +33,10 @@ export const RadioGroup = ({ name, showLegend, options, selected, select }: Radi
     ))}</div>
   </fieldset>
 );
+
+export const Checkbox = ({ checked, onChange, children }: { checked: boolean; onChange: (checked: boolean) => void; children: ReactNode }) => (
+  <label className="tick"><input type="checkbox" checked={checked} onChange={({ target }) => onChange(target.checked)} />{children}</label>
+);
+
+// Shows why data could not be loaded. Renders nothing if `error` is empty.
+export const LoadError = ({ error, retry }: { error: string; retry: () => void }) => error && <p role="alert">{error} <button className="button text" onClick={retry}>Retry</button></p>;

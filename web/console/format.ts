@@ -9,6 +9,7 @@ export const plural = (n: number, one: string, many = `${one}s`) => `${count(n)}
 export const time = (at: number | string) => clock.format(new Date(at));
 export const date = (at: number | string) => dayAndTime.format(new Date(at));
 export const day = (at: number | string) => dayAndYear.format(new Date(at));
+export const shortId = (orderId: string) => `…${orderId.slice(-6)}`;
 export const joinNames = (names: string[]) => names.join(' and ');
 
 // Formats a duration with a single unit: 7.6 ms, 480 ms, 0.6 s, 48 s, 14 min, 3 h, 2 days.

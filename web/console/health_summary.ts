@@ -123,7 +123,7 @@ export function summarizeHealth(state: State, now: number): HealthSummary {
     return { level: 'ok', headline: 'Ready for the first order', issue: '', detail: leaderText, advice: 'Place a test order: `./bookstore demo`' };
   }
   const pending = (waiting?.needs_attention.orders ?? 0) + (waiting?.in_review.orders ?? 0);
-  return { level: 'ok', headline: 'Orders are safe', issue: '', detail: leaderText, advice: pending > 0 ? 'Nothing urgent. Pending:' : 'None.' };
+  return { level: 'ok', headline: 'Orders are safe', issue: '', detail: leaderText, advice: pending > 0 ? 'Nothing urgent. Pending:' : 'None for the platform.' };
 }
 
 const staleSummary = (received_at: number, now: number): HealthSummary => ({

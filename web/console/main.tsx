@@ -9,7 +9,9 @@ import { Breakers } from './breakers';
 import { Catalogue } from './catalogue';
 import { useFeed } from './feed';
 import { Fraud } from './fraud';
+import { Packing } from './fulfilment/packing';
 import { summarizeHealth } from './health_summary';
+import { Messages } from './messages/messages';
 import { OrderPage } from './order';
 import { Orders } from './orders';
 import { Overview } from './overview';
@@ -20,13 +22,18 @@ import { Vouchers } from './vouchers';
 import { tolerateTranslation } from '../shared/translation';
 import { SHOP_NAME } from '../shared/site';
 
-const PAGES = [['/console', 'Overview'], ['/console/orders', 'Orders'], ['/console/fraud', 'Fraud'], ['/console/breakers', 'Breakers'], ['/console/catalogue', 'Catalogue'], ['/console/vouchers', 'Vouchers'], ['/console/audit-log', 'Audit log']];
+const PAGES = [
+  ['/console', 'Overview'], ['/console/packing', 'Packing'], ['/console/orders', 'Orders'], ['/console/messages', 'Messages'], ['/console/catalogue', 'Catalogue'],
+  ['/console/vouchers', 'Vouchers'], ['/console/fraud', 'Fraud'], ['/console/breakers', 'Breakers'], ['/console/audit-log', 'Audit log'],
+];
 const FAULTS_PAGE = ['/console/faults', 'Faults'];  // Listed only if fault injection is enabled.
 const TITLE = `${SHOP_NAME} console`;
 
 function pageAt(path: string): ReactNode {
   const [, , first, id] = path.split('/');
   if (!first) return <Overview />;
+  if (first === 'packing') return <Packing />;
+  if (first === 'messages') return <Messages />;
   if (first === 'catalogue') return <Catalogue />;
   if (first === 'vouchers') return <Vouchers />;
   if (first === 'fraud') return <Fraud />;

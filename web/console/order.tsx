@@ -1,15 +1,18 @@
-// Order detail page: summary, operator actions, and the timeline and log of each attempt.
+// Order detail page: summary, fulfilment, operator actions, and the timeline and log of each attempt.
 import { useEffect, useMemo, useState } from 'react';
 import { Link } from '../shared/router';
 import { fetchJson, errorMessage } from './api';
 import { OrderSummary } from './order_summary';
 import { layout, type Layout, type PlacedEvent } from './causality';
-import type { Order } from './action_effects';
+import { attentionDetails, attentionTitle, type Order } from './action_effects';
 import { OrderActions } from './order_actions';
 import { OrderFraudSection } from './order_fraud';
 import { Diagram, relationClass } from './diagram';
-import { count, plural, time } from './format';
+import { count, plural, shortId, time } from './format';
+import { OrderFulfilment } from './fulfilment/order_fulfilment';
+import { OrderMessages } from './messages/message_list';
 import { isRelated, serviceOf, counterpartOf, type LogLine } from './event_context';
+import { usePolling } from './requests';
 import { RadioGroup } from './components';
 import { withBase } from '../shared/site';
 import type { Schema } from '../shared/schema';
@@ -24,6 +27,7 @@ interface Selection { attempt: Attempt; event: PlacedEvent }
 
 const OUTCOMES = ['completed', 'failed', 'rejected', 'canceled', 'needs_attention', 'in_review'];
 const LOG_LINES_MAX = 5;
+const IN_PROGRESS = ['submitting', 'accepted', 'executing'];
 
 function attemptOf(number: number, history: History, pending: boolean, fallback: string): Attempt {
   const placed = layout(history.events);
@@ -121,10 +125,11 @@ function AttemptDiagrams({ attempts, log }: { attempts: Attempt[]; log: Log }) {
 function Attempts({ attempts, log }: { attempts: Attempt[]; log: Log }) {
   const [shown, setShown] = useState(`${attempts.at(-1)!.number}`);
   const options = Object.fromEntries([...attempts.map(({ number, outcome }) => [`${number}`, `Attempt ${number}, ${outcome}`]), ['both', 'Compare the last two']]);
-  return <>
+  // The element confines the sticky event details to the timeline.
+  return <div>
     {attempts.length > 1 && <RadioGroup name="Attempts to show" options={options} selected={shown} select={setShown} />}
     <AttemptDiagrams key={shown} attempts={shown === 'both' ? attempts.slice(-2) : attempts.filter(({ number }) => `${number}` === shown)} log={log} />
-  </>;
+  </div>;
 }
 
 export function OrderPage({ id }: { id: string }) {
@@ -146,6 +151,8 @@ export function OrderPage({ id }: { id: string }) {
       setTimeline(history);
     }, (failure) => setError(errorMessage(failure)));
   }, []);
+  const inProgress = order !== null && (IN_PROGRESS.includes(order.status) || (order.status === 'needs_attention' && Boolean(order.operator.payment_resolution)));
+  usePolling(inProgress, order?.version, () => fetchJson<Order>(`/admin/v1/orders/${order!.id}`).then(setOrder, () => {}));
   // The timeline has no event for the end of the wait for a payment.
   const paymentOutcome = order?.operator.pay_until ? order.status.replace('_', ' ') : undefined;
   const attempts = useMemo(() => timeline && [
@@ -154,14 +161,22 @@ export function OrderPage({ id }: { id: string }) {
   ], [timeline, paymentOutcome]);
   return (
     <main id="main" className="order" tabIndex={-1} aria-busy={!timeline && !error}>
-      <h1>Order details and timeline</h1>
+      <h1>Order {shortId(id)}</h1>
       {error && <p role="alert">{error} <Link href="/console/orders">Back to orders</Link></p>}
-      {timeline && <p>
-        <code>{timeline.order_id}</code> · <a href={withBase(`/admin/v1/orders/${timeline.order_id}/timeline?format=shiviz`)}>export for ShiViz</a> · as text: <code>./bookstore logs --why {timeline.order_id}</code>
-      </p>}
-      {order && <OrderSummary order={order} />}
-      {order && <OrderFraudSection order={order} />}
-      {order && <OrderActions order={order} setOrder={setOrder} />}
+      {order && <>
+        <p><code className="wrap">{order.id}</code></p>
+        {order.status === 'needs_attention' && <div className="notice wait"><p>{attentionTitle(order.reason)}</p><p>{attentionDetails(order)}</p></div>}
+        <div className="order-columns">
+          <OrderSummary order={order} />
+          {order.status === 'completed' ? <OrderFulfilment orderId={order.id} /> : <OrderMessages orderId={order.id} version={order.version} />}
+        </div>
+        <OrderFraudSection order={order} />
+        <OrderActions order={order} setOrder={setOrder} />
+      </>}
+      {timeline && <>
+        <h2>Timeline</h2>
+        <p><a href={withBase(`/admin/v1/orders/${timeline.order_id}/timeline?format=shiviz`)}>Export for ShiViz</a> · as text: <code className="wrap">./bookstore logs --why {timeline.order_id}</code></p>
+      </>}
       {timeline?.expired
         ? <p>The timeline was deleted at the end of its retention period.</p>
         : attempts && <Attempts attempts={attempts} log={log} />}

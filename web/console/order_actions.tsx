@@ -1,4 +1,4 @@
-// Operator actions on an order that is in review or needs attention.
+// Operator actions on an order that is in review, awaits its payment or needs attention.
 import { useState } from 'react';
 import { fetchJson, errorMessage } from './api';
 import { actionsFor, type OrderAction, type Order } from './action_effects';
@@ -68,7 +68,7 @@ export function OrderActions({ order, setOrder, by }: { order: Order; setOrder: 
     setBusy(false);
   };
   return <>
-    {['in_review', 'needs_attention'].includes(order.status) && <NeedsScope scope="orders" task="Acting on this order"><ActionTable order={order} decide={decide} /></NeedsScope>}
+    {actionsFor(order).length > 0 && <NeedsScope scope="orders" task="Acting on this order"><ActionTable order={order} decide={decide} /></NeedsScope>}
     <p role="status">{status}</p>
   </>;
 }

@@ -33,6 +33,10 @@ export const PayUntil = ({ order: { status, operator: { pay_until } } }: { order
   <p>The card is not authorised yet. The order is rejected on {date(pay_until)} unless the shopper completes the payment.</p>
 );
 
+export const PaymentResolution = ({ order: { operator: { payment_resolution: resolution } } }: { order: Order }) => resolution && (
+  <p>The payment was resolved on {date(resolution.resolved_at)}: {money(resolution.captured)} captured, {money(resolution.refunded)} refunded, {money(resolution.written_off)} written off.</p>
+);
+
 export const PaymentProvider = ({ order: { operator: { payment_provider: name, payment_intent } } }: { order: Order }) => name && (
   <p className="wrap">Payment provider: {PROVIDERS[name] ?? name}{payment_intent && <>, <code>{payment_intent}</code></>}</p>
 );

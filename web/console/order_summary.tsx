@@ -3,7 +3,7 @@ import { money } from '../shared/money';
 import type { Address, Order } from './action_effects';
 import { conditionSuffix } from './book_fields';
 import { date } from './format';
-import { OrderPrices, PaymentProvider, PayUntil } from './order_prices';
+import { OrderPrices, PaymentProvider, PaymentResolution, PayUntil } from './order_prices';
 
 const formatAddress = ({ line1, line2, postal_code, city, region, country }: Address) => [line1, line2, postal_code, city, region, country].filter(Boolean).join(', ');
 
@@ -16,6 +16,7 @@ export function OrderSummary({ order }: { order: Order }) {
       <ul>{lines.map(({ quantity, title, condition, book_id }, i) => <li key={i}>{quantity} × <bdi>{title}</bdi>{condition && `${conditionSuffix(condition)}, ${book_id}`}</li>)}</ul>
       <OrderPrices order={order} />
       <PaymentProvider order={order} />
+      <PaymentResolution order={order} />
       {anonymised_at
         ? <p>Personal data removed on {date(anonymised_at)}. Country: {billing_address.country}</p>
         : <p><bdi>{customer.name}</bdi>, <a href={`mailto:${customer.email}`}>{customer.email}</a>, <bdi>{formatAddress(billing_address)}</bdi></p>}

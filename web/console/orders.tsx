@@ -1,4 +1,4 @@
-// Orders page: lists the orders that need attention or review, with their actions, and those that await payment.
+// Orders page: lists the orders that need attention or review, those that await payment, and all orders.
 import { useEffect, useState } from 'react';
 import { money } from '../shared/money';
 import { Link } from '../shared/router';
@@ -10,7 +10,10 @@ import { ReviewReasons } from './order_fraud';
 import { PayUntil } from './order_prices';
 import { OrderSearch } from './order_search';
 import { conditionSuffix } from './book_fields';
-import { date, duration } from './format';
+import { LoadError } from './components';
+import { date, duration, shortId } from './format';
+import { AllOrders, SalesExport } from './fulfilment/sales';
+import { usePages } from './requests';
 import { useToken } from './session';
 
 function OrderDetails({ order }: { order: Order }) {
@@ -48,7 +51,7 @@ function OrderItem({ listed, by, open: first }: { listed: ListedOrder; by: strin
         <b>{titleOf(listed)}</b>
         <span className="number">{money(listed.total)}</span>
         <span className="number">for {duration(Math.max(0, Date.now() - Date.parse(listed.updated_at)))}</span>
-        <code>…{listed.id.slice(-6)}</code>
+        <code>{shortId(listed.id)}</code>
       </summary>
       <div className="body">
         {order && <OrderDetails order={order} />}
@@ -58,23 +61,23 @@ function OrderItem({ listed, by, open: first }: { listed: ListedOrder; by: strin
   );
 }
 
-type Page = Schema<'OrderList'>;
+interface OrderListProps { state: string; title: string; by: string; openFirst?: boolean; children: string }
 
-// The list is not refreshed, so that rows do not move while the operator acts on one.
-function OrderList({ state, by, openFirst = false }: { state: string; by: string; openFirst?: boolean }) {
-  const [page, setPage] = useState<Page | null>(null);
-  const [error, setError] = useState('');
-  const loadPage = (cursor = '') => fetchJson<Page>(`/admin/v1/orders?state=${state}&limit=50${cursor && `&cursor=${cursor}`}`).then(
-    (next) => { setPage((before) => ({ ...next, items: [...before?.items ?? [], ...next.items] })); setError(''); },
-    (failure) => setError(errorMessage(failure)));
-  useEffect(() => { loadPage(); }, []);
+// Renders nothing if no order is in `state`. The list is not refreshed, so that rows do not move
+// while the operator acts on one.
+function OrderList({ state, title, by, openFirst = false, children }: OrderListProps) {
+  const { page, error, loadMore } = usePages<Schema<'OrderList'>>(`/admin/v1/orders?state=${state}&limit=50`);
+  if (!page?.items.length && !error) return null;
   return (
-    <div className="cases" aria-busy={!page && !error}>
-      {page?.items.map((listed, i) => <OrderItem key={listed.id} listed={listed} by={by} open={openFirst && i === 0} />)}
-      {page?.items.length === 0 && <p className="soft">None.</p>}
-      {page?.next_cursor && <button className="button text" onClick={() => loadPage(page.next_cursor!)}>Show more</button>}
-      {error && <p role="alert">{error} <button className="button text" onClick={() => loadPage()}>Retry</button></p>}
-    </div>
+    <section aria-labelledby={state}>
+      <h2 id={state}>{title}</h2>
+      <p>{children}</p>
+      <div className="cases">
+        {page?.items.map((listed, i) => <OrderItem key={listed.id} listed={listed} by={by} open={openFirst && i === 0} />)}
+        {page?.next_cursor && <button className="button text" onClick={loadMore}>Show more</button>}
+        <LoadError error={error} retry={loadMore} />
+      </div>
+    </section>
   );
 }
 
@@ -83,25 +86,19 @@ export function Orders() {
   return (
     <main id="main" tabIndex={-1}>
       <div className="tools">
-        <h1>Orders that need action</h1>
+        <h1>Orders</h1>
         <OrderSearch />
         <div className="field"><label htmlFor="by">Operator name</label><input id="by" value={by} onChange={(event) => setBy(event.target.value)} maxLength={100} autoComplete="username" /></div>
       </div>
-      <section aria-labelledby="stuck-title">
-        <h2 id="stuck-title">Needs attention</h2>
-        <p>Payment and stock are inconsistent for these orders. They stay blocked until an operator resolves them.</p>
-        <OrderList state="needs_attention" by={by} openFirst />
-      </section>
-      <section aria-labelledby="reviews">
-        <h2 id="reviews">In review</h2>
-        <p>Not charged yet. Orders that are not reviewed within four days are declined.</p>
-        <OrderList state="in_review" by={by} />
-      </section>
-      <section aria-labelledby="unpaid">
-        <h2 id="unpaid">Awaiting payment</h2>
-        <p>No action is needed. These orders continue when the card is authorised, and are otherwise rejected.</p>
-        <OrderList state="awaiting_payment" by={by} />
-      </section>
+      <SalesExport />
+      <OrderList state="needs_attention" title="Needs attention" by={by} openFirst>
+        Payment and stock are inconsistent for these orders. They stay blocked until an operator resolves them.
+      </OrderList>
+      <OrderList state="in_review" title="In review" by={by}>Not charged yet. Orders that are not reviewed within four days are declined.</OrderList>
+      <OrderList state="awaiting_payment" title="Awaiting payment" by={by}>
+        No action is needed. These orders continue when the card is authorised, and are otherwise rejected.
+      </OrderList>
+      <AllOrders />
     </main>
   );
 }

@@ -1,5 +1,6 @@
 // Hooks that load data from the admin API and send changes to it.
 import { useEffect, useRef, useState, type FormEvent } from 'react';
+import { navigate, useRoute } from '../shared/router';
 import { errorMessage, fetchJson } from './api';
 
 // Loads `path` on mount, on reload() and whenever `version` changes. Ignores superseded responses.
@@ -18,15 +19,44 @@ export function useResource<T>(path: string, version?: unknown) {
   return { data, error, reload, load };
 }
 
+const POLL_FIRST_MS = 300;
+const POLL_MAX_MS = 30_000;
+
+// Calls `reload` with a growing delay while `active` is set. A new `version` resets the delay.
+export function usePolling(active: boolean, version: unknown, reload: () => unknown) {
+  useEffect(() => {
+    if (!active) return;
+    let timer = 0;
+    const poll = (delayMs: number) => { timer = window.setTimeout(() => { reload(); poll(Math.min(2 * delayMs, POLL_MAX_MS)); }, delayMs); };
+    poll(POLL_FIRST_MS);
+    return () => clearTimeout(timer);
+  }, [active, version]);
+}
+
 export interface Page<Item> { items: Item[]; next_cursor: string | null }
 
-// Like useResource(), for a list with cursor pagination. loadMore() appends the next page.
-export function usePages<P extends Page<unknown>>(path: string) {
+// Like useResource(), for a list with cursor pagination. loadMore() appends the next page to the
+// property `list`.
+export function usePages<P extends { next_cursor: string | null }>(path: string, list = 'items' as keyof P) {
   const { data: page, error, reload, load } = useResource<P>(path, path);
   const loadMore = () => (page?.next_cursor
-    ? load(`${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(page.next_cursor)}`, (next) => ({ ...next, items: [...page.items, ...next.items] }))
+    ? load(`${path}${path.includes('?') ? '&' : '?'}cursor=${encodeURIComponent(page.next_cursor)}`, (next) => ({ ...next, [list]: [page[list], next[list]].flat() }))
     : reload());
   return { page, error, reload, loadMore };
+}
+
+// Keeps a list's filters in the page's URL. `query` is the "&name=value" of each filter that is set,
+// and filter() returns the properties of its field.
+export function useFilters(names: string[]) {
+  const { path, query: values } = useRoute();
+  const filter = (name: string) => ({
+    value: values.get(name) ?? '',
+    onChange: (value: string) => {
+      const next = new URLSearchParams(Object.entries({ ...Object.fromEntries(values), [name]: value }).filter(([, text]) => text));
+      navigate(`${path}?${next}`.replace(/\?$/, ''), { same: true, replace: true });
+    },
+  });
+  return { filter, query: names.filter((name) => values.get(name)).map((name) => `&${name}=${encodeURIComponent(values.get(name)!)}`).join('') };
 }
 
 // Returns run(), which sends one change at a time and then calls `reload`, and an element that

@@ -5,6 +5,7 @@ import { renewSession, type Scope, type Token } from './api';
 const TokenContext = createContext<Token>({ name: '', scopes: [] });
 export const TokenProvider = TokenContext.Provider;
 export const useToken = () => useContext(TokenContext);
+export const useHasScope = (scope: Scope) => useToken().scopes.includes(scope);
 
 // Renders `children` if the token has `scope`, and otherwise says that `task` needs it.
 export function NeedsScope({ scope, task, children }: { scope: Scope; task: string; children: ReactNode }) {

@@ -26,6 +26,12 @@ export type Order = Schema<'Order'>;
 export type OwnOrder = Order & Required<Pick<Order, 'totals' | 'lines'>>;
 export const isOwn = (order: Order): order is OwnOrder => 'lines' in order;
 
+// Returns the status to show. For a completed order, it includes what has happened since the payment.
+export function stageOf({ status, fulfillment }: Order) {
+  const later = (['partly_shipped', 'shipped', 'canceled'] as const).find((name) => name === fulfillment?.status);
+  return status === 'completed' ? later ?? status : status;
+}
+
 export type OrderTotals = Schema<'OrderTotals'>;
 export type Quote = Schema<'Quote'>;
 export type ShopInfo = Schema<'Shop'>;

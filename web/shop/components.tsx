@@ -113,3 +113,5 @@ export const BookItem = memo(function BookItem({ book, reason }: { book: ListedB
 });
 
 export const BookGrid = ({ children }: { children: ReactNode }) => <ul className="shelf">{children}</ul>;
+
+export const formatDate = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric' });

@@ -3,27 +3,32 @@
 import { Fragment, createElement, type ReactNode } from 'react';
 import { LOCALE, browserLocales, setLocaleLanguage } from '../shared/locale';
 import { storageKey } from './tab_storage';
-import english from './messages/en.json';
+import type englishFile from './messages/en.json';
+import namesByPrefix from 'tables/message_keys.json';
+import english from 'tables/messages/en.json';
 
-export type MessageKey = keyof typeof english;
+export type MessageKey = Exclude<keyof typeof englishFile, `static.${string}`>;
 // A text, or one text for each plural category of the language.
 type Message = string | Partial<Record<Intl.LDMLPluralRule, string>> & { other: string };
 
-// Languages other than English load on demand, so that they do not enlarge the shop's script. Their
-// tables (tables/make_tables.py) have no keys: the texts are in the order of the English file.
+// Languages other than English load on demand, so that they do not enlarge the shop's script. The
+// tables (tables/make_tables.py) have no keys: their texts are in the order of KEYS.
 export const LANGUAGES = {
-  en: { name: 'English', load: async () => ({ default: Object.values(english) }) },
+  en: { name: 'English', load: async () => ({ default: english }) },
   de: { name: 'Deutsch', load: () => import('tables/messages/de.json') },
 } satisfies Record<string, { name: string; load: () => Promise<{ default: Message[] }> }>;
 export type Language = keyof typeof LANGUAGES;
 
+const KEYS = Object.entries(namesByPrefix).flatMap(([prefix, names]) => names.split(' ').map((name) => `${prefix}.${name}`));
+const byKey = (texts: Message[]) => Object.fromEntries(KEYS.map((key, index) => [key, texts[index]]));
+
 export let language: Language = 'en';
-let messages: Record<string, Message> = english;
+let messages = byKey(english);
 
 // ---- Texts ----
 
 // Narrows a key that is built from a code of the API, which may be newer than the page.
-export const hasMessage = (key: string): key is MessageKey => key in english;
+export const hasMessage = (key: string): key is MessageKey => key in messages;
 
 // Returns the message's literal parts, alternating with the values of its {placeholders}. A number
 // named `count` selects the plural form and is formatted for the locale.
@@ -71,7 +76,7 @@ export async function loadLanguage(next: Language) {
   requested = next;
   const file = await LANGUAGES[next].load();
   if (requested !== next) return;  // The shopper has chosen another language in the meantime.
-  messages = Object.fromEntries(Object.keys(english).map((key, index) => [key, file.default[index]]));
+  messages = byKey(file.default);
   language = next;
   setLocaleLanguage(next);
   document.documentElement.lang = next;

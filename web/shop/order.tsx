@@ -1,8 +1,9 @@
-// The order page: live status, progress, cancellation and the ordered books.
+// The order page: live status, progress, cancellation, fulfilment and the ordered books.
 import { useEffect, useLayoutEffect, useRef, useState, type ReactNode } from 'react';
-import { Problem, isOwn, readBook, type Order, type OwnOrder } from './api';
-import { customerRequest } from './customer';
+import { type Problem, isOwn, isPermanent, readBook, stageOf, type Order, type OwnOrder } from './api';
 import { brandName } from './card';
+import { Fulfilment } from './fulfilment';
+import { linkToken, orderRequest } from './order_link';
 import { isTerminal, useOrder } from './order_updates';
 import { isFailedOrRejected, cart, findReorder, isPersistent, settleOrder, useStore } from './storage';
 import { LOCALE } from '../shared/locale';
@@ -43,7 +44,8 @@ function statusMessage(order: Order, { late, inCart }: Record<'late' | 'inCart',
   const notCharged = t(inCart ? 'order.not_charged_in_cart' : 'order.not_charged');
   if (order.reason === 'order_lost') return [t('order.failed'), t('order.lost_text')];
   if (isDeclined(order)) return [t('order.declined'), inCart ? `${notCharged} ${declineHint(order)}` : notCharged];
-  switch (order.status) {
+  const stage = stageOf(order);
+  switch (stage) {
     case 'awaiting_payment': return [t('order.awaiting_payment'), t('order.awaiting_payment_text')];
     case 'received':
     case 'submitting': return [t('order.received'), t('order.received_text')];
@@ -51,12 +53,14 @@ function statusMessage(order: Order, { late, inCart }: Record<'late' | 'inCart',
     case 'executing': return [t('order.executing'), t(late ? 'order.late_text' : 'order.executing_text')];
     case 'in_review': return [t('order.in_review'), t('order.in_review_text')];
     case 'needs_attention': return [t('order.needs_attention'), t('order.needs_attention_text')];
-    case 'completed': return [t('order.completed'), isOwn(order) ? chargedText(order) : t('order.completed_text')];
+    case 'completed':
+    case 'partly_shipped':
+    case 'shipped': return [t(`order.${stage}`), isOwn(order) ? chargedText(order) : t('order.completed_text')];
     case 'failed': {
       if (order.reason === 'out_of_stock') return [t('order.sold_out'), `${t('order.sold_out_text')} ${notCharged}`];
       return [t('order.failed'), notCharged];
     }
-    case 'canceled': return [t('order.canceled'), t('order.not_charged')];
+    case 'canceled': return [t('order.canceled'), t(order.status === 'completed' ? 'order.canceled_text' : 'order.not_charged')];
     case 'rejected': return [t(`order.${unpaidReason(order) ?? 'rejected'}`), notCharged];
   }
 }
@@ -84,15 +88,16 @@ const CANCEL_TRIES = 30;
 const CANCEL_RETRY_MS = 2000;
 // Without a response the outcome is unknown: the executors may have committed the cancellation
 // before they became unreachable.
-type CancelOutcome = 'trying' | 'unknown' | 'rejected' | 'late';
+type CancelOutcome = 'trying' | 'unknown' | 'rejected';
 
-// The cancel button with an inline confirmation. Retries while the outcome is unknown.
+// The cancel button with an inline confirmation. Retries while the outcome is unknown or the order executes.
 function Cancel({ order, applyOrder }: { order: Order; applyOrder: (order: Order) => void }) {
   const [step, setStep] = useState<'idle' | 'confirming' | 'cancelling' | 'dismissed'>('idle');
   const [outcome, setOutcome] = useState<CancelOutcome>();
   const button = useRef<HTMLButtonElement>(null);
   useEffect(() => { if (step === 'dismissed') button.current?.focus(); }, [step]);
-  const cancellable = ['awaiting_payment', 'accepted', 'in_review'].includes(order.status);
+  const stage = stageOf(order);
+  const cancellable = ['awaiting_payment', 'accepted', 'in_review', 'executing', 'completed'].includes(stage);
   const shouldRetry = useRef(false);  // False once the order cannot be cancelled or the page is left.
   useEffect(() => {
     shouldRetry.current = cancellable;
@@ -102,26 +107,26 @@ function Cancel({ order, applyOrder }: { order: Order; applyOrder: (order: Order
   async function cancel(tries = 1) {
     setStep('cancelling');
     try {
-      const { body } = await customerRequest<Order>(`/v1/orders/${order.id}/cancel`, { method: 'POST', body: {} });
+      const { body } = await orderRequest<Order>(order.id, `/v1/orders/${order.id}/cancel`, { method: 'POST', body: {} });
       applyOrder(body);
       document.querySelector('main')?.focus();
     } catch (error) {
-      const status = error instanceof Problem ? error.status : 503;
-      const unknown = status >= 500 || status === 429;
+      const unknown = !isPermanent(error) || (error as Problem).retryable;
       if (unknown && tries < CANCEL_TRIES) {
         setOutcome('trying');
         setTimeout(() => shouldRetry.current && cancel(tries + 1), CANCEL_RETRY_MS);
         return;
       }
-      setOutcome(unknown ? 'unknown' : status === 409 ? 'late' : 'rejected');
+      setOutcome(unknown ? 'unknown' : 'rejected');
       setStep('dismissed');
+      // A completed order is not polled, and may have been shipped.
+      orderRequest<Order>(order.id, `/v1/orders/${order.id}`).then(({ body }) => applyOrder(body), () => {});
     }
   }
 
   // The order's current status takes precedence over the response to the cancel request.
-  const executionStarted = order.status === 'executing' || order.status === 'needs_attention';
-  const message = !outcome ? '' : cancellable ? t(`order.cancel.${outcome}`) : executionStarted ? t('order.cancel.late')
-    : order.status === 'completed' ? t('order.cancel.was_late') : '';
+  const message = !outcome ? '' : cancellable ? t(`order.cancel.${outcome}`) : stage === 'needs_attention' ? t('order.cancel.rejected')
+    : stage.endsWith('shipped') ? t('order.cancel.was_late') : '';
   if (!cancellable && !message) return null;
   return (
     <p className="actions">
@@ -215,23 +220,24 @@ export function OrderPage({ id }: { id: string }) {
   const reorderId = isFailedOrRejected(order) && reorders.every(Boolean) ? reorders[0]?.id : undefined;
   const inCart = !reorderId && lines.some((line) => state.cart?.items.some(({ book_id }) => book_id === line.book_id));
   const [heading, explanation] = statusMessage(order, { late, inCart });
-  const showSteps = ['received', 'submitting', 'accepted', 'executing', 'completed'].includes(order.status);
-  const unsuccessful = ['failed', 'rejected', 'canceled'].includes(order.status);
+  const showSteps = ['received', 'submitting', 'accepted', 'executing', 'completed'].includes(stageOf(order));
+  const unsuccessful = ['failed', 'rejected', 'canceled'].includes(stageOf(order));
   return (
     <main id="main" className="order" tabIndex={-1}>
       {offline && !isTerminal(order) && <OfflineNotice order={order} />}
       <div role="status"><h1>{heading}</h1><p className="lead">{explanation}{reorderId && ` ${t('order.reordered')}`}</p></div>
       {storedOrder && !unsuccessful && !isPersistent() && <p className="notice wait">{t('order.not_saved')}</p>}
-      {own && order.status === 'awaiting_payment' && <Challenge orderId={order.id} />}
+      {own && order.status === 'awaiting_payment' && !linkToken(id) && <Challenge orderId={order.id} />}
       {showSteps && <Steps order={order} />}
       {own && unsuccessful && <p className="actions"><NextAction order={own} {...{ reorderId, inCart }} /></p>}
       {own && <Cancel key={order.id} order={order} applyOrder={applyOrder} />}
+      {own && order.status === 'completed' && <Fulfilment order={own} />}
       {own && <Books order={own} />}
       <dl className="facts">
         {storedOrder && !unsuccessful && <RecipientFacts {...storedOrder} />}
         {own?.delivery_days && !unsuccessful && <><dt>{t('delivery.time')}</dt><dd>{daysText(own.delivery_days.min, own.delivery_days.max)}</dd></>}
         <dt>{t('order.number')}</dt><dd><code>{order.id}</code></dd>
-        {!own && <><dt>{t('order.books_label')}</dt><dd>{t(storedOrder ? 'order.token_lost' : 'order.other_browser')}</dd></>}
+        {!own && <><dt>{t('order.books_label')}</dt><dd>{rich('order.other_browser', { link: <Link href="/orders">{t('order.other_browser_link')}</Link> })}</dd></>}
       </dl>
     </main>
   );

@@ -1,7 +1,7 @@
 // Live updates for the order page: long polling, because EventSource cannot send the customer token.
 import { useEffect, useState } from 'react';
 import { Problem, isPermanent, type Order, type Status } from './api';
-import { customerRequest } from './customer';
+import { orderRequest } from './order_link';
 import { useStore } from './storage';
 
 const LONG_POLL_SECONDS = 25;
@@ -20,7 +20,7 @@ function poll(id: string, listener: OrderListener): () => void {
   const pollOnce = async () => {
     const startedMs = performance.now();
     try {
-      const response = await customerRequest<Order>(`/v1/orders/${encodeURIComponent(id)}`, { headers: etag ? { 'If-None-Match': etag } : {}, waitSeconds: etag ? LONG_POLL_SECONDS : 0, signal: controller.signal });
+      const response = await orderRequest<Order>(id, `/v1/orders/${encodeURIComponent(id)}`, { headers: etag ? { 'If-None-Match': etag } : {}, waitSeconds: etag ? LONG_POLL_SECONDS : 0, signal: controller.signal });
       etag = response.etag ?? etag;
       listener.onConnected();
       if (response.body) listener.onOrder(response.body);
@@ -52,9 +52,9 @@ export function useOrder(id: string) {
   const applyOrder = (next: Order) => {
     setOrder((previous) => (typeof previous === 'object' && previous.version > next.version ? previous : next));
   };
-  // Connect only while the tab is visible, because browsers limit connections per origin.
+  // Connect only while the tab is visible, because browsers limit connections per origin. A completed order
+  // is read again when the shopper returns to the tab, because it may have been shipped.
   useEffect(() => {
-    let ended = false;
     // Until the first order arrives, the page is empty and counts as disconnected.
     let received = false;
     let stop = () => {};
@@ -67,7 +67,6 @@ export function useOrder(id: string) {
         setOffline(false);
       },
       onOrder: (next) => {
-        ended = isTerminal(next);
         received = true;
         listener.onConnected();
         applyOrder(next);
@@ -77,7 +76,7 @@ export function useOrder(id: string) {
     };
     const reconnect = () => {
       stop();
-      stop = document.hidden || ended ? () => {} : poll(id, listener);
+      stop = document.hidden ? () => {} : poll(id, listener);
       if (!received && !document.hidden) listener.onDisconnected();
     };
     reconnect();

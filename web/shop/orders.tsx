@@ -1,28 +1,28 @@
-// The order history of this browser's customer, newest first.
+// The order history of this browser's customer, or of an order link's address, newest first.
 import { useEffect, useRef, useState } from 'react';
-import { isPermanent, apiRequest, isOwn, readBook, type Order, type Status } from './api';
-import { customerRequest } from './customer';
+import { isPermanent, apiRequest, isOwn, readBook, stageOf, type Order } from './api';
+import { adoptLink, linkExpired, linkToken, orderRequest } from './order_link';
+import { SendForm } from './send_form';
 import { store, useStore } from './storage';
-import { LOCALE } from '../shared/locale';
-import { Covers, Title, conditionText, money } from './components';
+import { Covers, Title, conditionText, formatDate, money } from './components';
 import { t } from './messages';
-import { Link, useTitle } from '../shared/router';
+import { Link, useRoute, useTitle } from '../shared/router';
 
 const PAGE_SIZE = 10;
 
 // CSS class by order status.
-const TONES: Partial<Record<Status, string>> = { completed: 'good', awaiting_payment: 'wait', in_review: 'wait', needs_attention: 'wait', failed: 'bad', rejected: 'bad', canceled: 'over' };
+const TONES: Partial<Record<ReturnType<typeof stageOf>, string>> = { completed: 'good', partly_shipped: 'good', shipped: 'good', awaiting_payment: 'wait', in_review: 'wait', needs_attention: 'wait', failed: 'bad', rejected: 'bad', canceled: 'over' };
 
 interface Page { items: Order[]; next_cursor: string | null }
 
-// Fetches one page of orders by customer token. Without a token, or if the server rejects the
+// Fetches one page of orders by link or customer token. Without a token, or if the server rejects the
 // request, falls back to the order ids stored in this browser; the cursor is then a numeric offset,
 // and the orders have only their status.
 async function readOrders(cursor: string | null): Promise<Page> {
   const { token, placed } = store.read();
-  if (token && !/^\d+$/.test(cursor ?? '')) {
+  if ((token || linkToken()) && !/^\d+$/.test(cursor ?? '')) {
     try {
-      const { body } = await customerRequest<Page>(`/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE_SIZE}`, ...cursor && { cursor } })}`);
+      const { body } = await orderRequest<Page>(undefined, `/v1/customers/me/orders?${new URLSearchParams({ limit: `${PAGE_SIZE}`, ...cursor && { cursor } })}`);
       return body;
     } catch (error) {
       if (!isPermanent(error)) throw error;
@@ -37,10 +37,9 @@ async function readOrders(cursor: string | null): Promise<Page> {
   return { items: orders.flatMap((order) => order ?? []), next_cursor: placed.length > from + PAGE_SIZE ? `${from + PAGE_SIZE}` : null };
 }
 
-const formatDate = (text: string) => new Date(text).toLocaleDateString(LOCALE, { day: 'numeric', month: 'long', year: 'numeric' });
-
 function Entry({ order }: { order: Order }) {
-  const { id, created_at, status } = order;
+  const { id, created_at } = order;
+  const status = stageOf(order);
   const lines = isOwn(order) ? order.lines : [];
   const [authors, setAuthors] = useState<string[][]>();
   useEffect(() => {
@@ -59,10 +58,16 @@ function Entry({ order }: { order: Order }) {
   );
 }
 
+async function requestLink(email: string) {
+  await apiRequest('/v1/order-links', { method: 'POST', body: { email } });
+  return t('orders.link.sent');
+}
+
 export function Orders() {
   const [page, setPage] = useState<Page>();
   const [offline, setOffline] = useState(false);
   const { cart, placed } = useStore();
+  const route = useRoute();  // Changes when a link is opened in a tab that already shows this page.
   useTitle(t('orders.title'));
   const lastRequest = useRef(0);  // Responses to earlier requests are discarded.
   const loadMore = async (previous: Page) => {
@@ -74,6 +79,7 @@ export function Orders() {
     return next ? 'loaded' : 'failed';
   };
   useEffect(() => {
+    adoptLink();
     let retryTimer = 0;
     const loadFirstPage = async () => {
       if (await loadMore({ items: [], next_cursor: null }) === 'failed') retryTimer = window.setTimeout(loadFirstPage, 3000);
@@ -83,11 +89,12 @@ export function Orders() {
       lastRequest.current++;
       clearTimeout(retryTimer);
     };
-  }, [placed[0]?.id, placed.filter(({ items }) => items).length]);
+  }, [route, placed[0]?.id, placed.filter(({ items }) => items).length]);
   return (
     <main id="main" className="orders" tabIndex={-1} aria-busy={!page}>
       <h1>{t('orders.title')}</h1>
       {offline && <p className="notice wait" role="status"><span>{t('notice.offline.summary')}</span> {t('orders.offline')}</p>}
+      {linkExpired && <p className="notice wait" role="alert">{t('orders.link.expired')}</p>}
       {page && page.items.length > 0 && <ul>{page.items.map((order) => <Entry key={order.id} order={order} />)}</ul>}
       {page?.next_cursor && <button className="button second" onClick={() => loadMore(page)}>{t('orders.older')}</button>}
       {page && !page.items.length && !cart?.press && (
@@ -96,6 +103,7 @@ export function Orders() {
           <Link className="button" href="/">{t('cart.find_book')}</Link>
         </div>
       )}
+      {page && <SendForm intro={t('orders.link.text')} label={t('checkout.email')} button={t('orders.link.send')} send={requestLink} type="email" autoComplete="email" required />}
     </main>
   );
 }

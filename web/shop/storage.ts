@@ -142,6 +142,7 @@ export function clearStore(): StoredState {
   change(() => ({ placed: [] }));
   saveInTab('typed');
   saveInTab('method');
+  saveInTab('link');
   // Expire the lease, so that an undo resolves the attempt instead of waiting for a sender.
   const { cart } = previous;
   return cart?.press ? { ...previous, cart: { ...cart, press: { ...cart.press, leaseUntil: 0 } } } : previous;

@@ -3,6 +3,7 @@
 // at most one order is created.
 import { REQUEST_TIMEOUT_MS, Problem, apiRequest, isOwn, type Order } from './api';
 import { customerRequest } from './customer';
+import { language } from './messages';
 import { forgetUnpaidOrder, isFailedOrRejected, store, recordOrder, recoverySecret, attempts, settleOrder, type SubmitAttempt, type Rejection } from './storage';
 
 const BACKOFF_MAX_MS = 10_000;
@@ -54,7 +55,7 @@ async function send(key: string, id: string, requestBody: object, onProblem: (co
   let unanswered = false;
   for (let tries = 0; !isDone(); tries++) {
     attempts.update(id, { leaseUntil: newLease(), unanswered: true });
-    const result = await customerRequest<Order>('/v1/checkout', { method: 'POST', headers: checkoutHeaders(key), body: requestBody }).then(({ body }) => body, toProblem);
+    const result = await customerRequest<Order>('/v1/checkout', { method: 'POST', headers: { ...checkoutHeaders(key), 'Accept-Language': language }, body: requestBody }).then(({ body }) => body, toProblem);
     if (!(result instanceof Problem && result.retryable) || NO_RETRY_CODES.includes(result.code)) return result;
     unanswered ||= result.code === 'no_answer';
     attempts.update(id, { unanswered });

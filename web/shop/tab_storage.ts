@@ -15,8 +15,9 @@ export function parseObject<T>(json: string | null): T | undefined {
   }
 }
 
-// The checkout form, the payment method of its last attempt, and the state that localStorage did not accept.
-type Name = 'typed' | 'method' | 'unsaved';
+// The checkout form, the payment method of its last attempt, the state that localStorage did not accept, and the
+// token of an order link.
+type Name = 'typed' | 'method' | 'unsaved' | 'link';
 
 export function loadFromTab<T>(name: Name): T | undefined {
   try {

@@ -77,16 +77,32 @@ def currencies():
     return {code: decimals[name] for name, codes in lists.items() for code in re.findall(r"[A-Z]{3}", codes)}
 
 
+def shop_messages(language):
+    """Returns a language's messages, grouped by key prefix and without those that only the server uses."""
+    texts = json.loads((WEB / "shop" / "messages" / f"{language}.json").read_text(encoding="utf-8"))
+    return {key: texts[key] for key in sorted(texts, key=lambda key: key.rpartition(".")) if not key.startswith("static.")}
+
+
 def translations():
-    """Returns each language's texts in the order of the English keys, which makes its script 2 KB smaller."""
-    files = {file.stem: json.loads(file.read_text(encoding="utf-8")) for file in (WEB / "shop" / "messages").glob("*.json")}
+    """Returns each language's texts in the order of message_keys(), which makes its script 2 KB smaller."""
+    files = {file.stem: shop_messages(file.stem) for file in (WEB / "shop" / "messages").glob("*.json")}
     return [(f"messages/{language}", [texts[key] for key in files["en"]]) for language, texts in files.items()]
+
+
+def message_keys():
+    """Returns the English keys, grouped by the part before their last dot: {"cart": "empty remove …", …}."""
+    groups = {}
+    for key in shop_messages("en"):
+        prefix, _, name = key.rpartition(".")
+        groups.setdefault(prefix, []).append(name)
+    return {prefix: " ".join(names) for prefix, names in groups.items()}
 
 
 def main(folder):
     pathlib.Path(folder, "messages").mkdir(exist_ok=True)
-    for name, table in (("addresses", addresses()), ("cards", cards()), ("currencies", currencies()), *translations()):
-        if len(table) < 100:
+    for name, table in (("addresses", addresses()), ("cards", cards()), ("currencies", currencies()),
+                        ("message_keys", message_keys()), *translations()):
+        if len(table) < (10 if name == "message_keys" else 100):
             sys.exit(f"{name}: only {len(table)} rows; has the format of its source changed?")
         text = json.dumps(table, ensure_ascii=False, separators=(",", ":"))
         pathlib.Path(folder, f"{name}.json").write_text(text, encoding="utf-8")

@@ -11,6 +11,10 @@ declare module 'tables/addresses.json' {
   const countries: Record<string, Record<string, string>>;
   export default countries;
 }
+declare module 'tables/message_keys.json' {
+  const namesByPrefix: Record<string, string>;
+  export default namesByPrefix;
+}
 declare module 'tables/messages/*' {
   const texts: (string | { other: string })[];
   export default texts;

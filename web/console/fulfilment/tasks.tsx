@@ -1,0 +1,53 @@
+// The to-do list on the overview page.
+import { useEffect } from 'react';
+import { Link } from '../../shared/router';
+import type { Schema } from '../../shared/schema';
+import { LoadError } from '../components';
+import { count, date, shortId } from '../format';
+import type { MessageList } from '../messages/message_list';
+import { useResource } from '../requests';
+
+type TaskList = Schema<'Tasks'>;
+
+const REFRESH_MS = 15_000;
+const ORDER_TASKS: Record<TaskList['orders'][number]['task'], string> = {
+  withdrawal: 'Refund a withdrawal',
+  refund_failed: 'Repeat a failed refund',
+  refund_unknown: 'Check a refund with an unknown outcome',
+  unmatched_refund: 'Record a refund that was made at the provider',
+  dispute: 'Respond to a dispute',
+};
+
+const Total = ({ href, total, more, one, many }: { href: string; total: number; more?: boolean; one: string; many: string }) => total > 0 && (
+  <li><Link href={href}><b>{count(total)}{more && '+'}</b> {total === 1 ? one : many}</Link></li>
+);
+
+export function Tasks() {
+  const { data: tasks, error, reload } = useResource<TaskList>('/admin/v1/tasks');
+  const failed = useResource<MessageList>('/admin/v1/messages?status=failed&limit=20');
+  const refresh = () => { reload(); failed.reload(); };
+  useEffect(() => {
+    const timer = setInterval(() => { if (!document.hidden) refresh(); }, REFRESH_MS);
+    return () => clearInterval(timer);
+  }, []);
+  const failedCount = failed.data?.messages.length ?? 0;
+  const nothing = tasks && failed.data && tasks.to_pack + tasks.in_review + tasks.needs_attention + tasks.orders.length + failedCount === 0;
+  return (
+    <section className="tasks" aria-labelledby="tasks-title" aria-busy={!tasks && !error}>
+      <h2 id="tasks-title">To do</h2>
+      {nothing && <p className="soft">Nothing. Paid orders appear here until they are shipped.</p>}
+      {tasks && <>
+        <ul className="totals">
+          <Total href="/console/packing" total={tasks.to_pack} one="order to pack" many="orders to pack" />
+          <Total href="/console/orders" total={tasks.needs_attention} one="order needs attention" many="orders need attention" />
+          <Total href="/console/orders" total={tasks.in_review} one="order to review" many="orders to review" />
+          <Total href="/console/messages?status=failed" total={failedCount} more={Boolean(failed.data?.next_cursor)} one="failed message" many="failed messages" />
+        </ul>
+        <ul className="single">{tasks.orders.map(({ id, task, since }, i) => (
+          <li key={i}><Link href={`/console/orders/${id}`}>{ORDER_TASKS[task]}: order {shortId(id)}</Link> <span className="soft nowrap">since {date(since)}</span></li>
+        ))}</ul>
+      </>}
+      <LoadError error={error || failed.error} retry={refresh} />
+    </section>
+  );
+}

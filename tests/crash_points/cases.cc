@@ -129,6 +129,26 @@ std::vector<WriteCoverage> payment_method_coverage() {
   };
 }
 
+std::vector<WriteCoverage> after_payment_coverage() {
+  const std::vector<Scenario> refunded = {kReturned, kRefundRetried};
+  return {
+      {DurableWrite::kShipment, {kReturned}},
+      {DurableWrite::kWithdrawal, {kReturned}},
+      {DurableWrite::kRefund, refunded},
+      {DurableWrite::kRefundLease, refunded},
+      {DurableWrite::kRefundAttempt, refunded},
+      {DurableWrite::kProviderRefund, refunded},
+      {DurableWrite::kRefundOutcome, refunded},
+      {DurableWrite::kRefundStatus, refunded},
+      {DurableWrite::kRefundAction, {kRefundRetried}},
+      {DurableWrite::kResolution, {kResolved}},
+      {DurableWrite::kDispatch, {kReturned}},
+      {DurableWrite::kMessageLease, {kReturned}},
+      {DurableWrite::kMessageSend, {kReturned}},
+      {DurableWrite::kMessageResult, {kReturned}},
+  };
+}
+
 std::string environment(const char* name) {
   const char* value = std::getenv(name);
   return value == nullptr ? "" : value;
@@ -201,6 +221,12 @@ std::string_view name_of(Scenario scenario) {
       return "challenge_abandoned";
     case kChallengeCanceled:
       return "challenge_canceled";
+    case kReturned:
+      return "returned";
+    case kRefundRetried:
+      return "refund_retried";
+    case kResolved:
+      return "resolved";
   }
   return "";
 }
@@ -219,6 +245,7 @@ std::vector<Case> all_cases() {
   std::vector<Case> cases;
   std::vector<WriteCoverage> writes = raw_card_coverage();
   std::ranges::copy(payment_method_coverage(), std::back_inserter(writes));
+  std::ranges::copy(after_payment_coverage(), std::back_inserter(writes));
   for (const WriteCoverage& coverage : writes) {
     for (const CrashSide side : {CrashSide::kBefore, CrashSide::kAfter}) {
       for (const Scenario scenario : coverage.scenarios)

@@ -26,7 +26,7 @@ enum class Scenario {
   kCorrected,   // The card is declined; another card with the same key: completed.
   kSuperseded,  // The orchestrator crashes; a different body with the same key: completed.
 
-  // The remaining scenarios pay with a payment method instead of a raw card.
+  // These scenarios pay with a payment method instead of a raw card.
   kMethodCompleted,        // Authorised at once: completed.
   kMethodVoucher,          // The same, with the only use of a voucher.
   kMethodDeclined,         // The provider declines the authorisation: rejected.
@@ -38,10 +38,15 @@ enum class Scenario {
   kChallengeFailed,        // The shopper fails the challenge: rejected.
   kChallengeAbandoned,     // The challenge is still open at `pay_until`: rejected.
   kChallengeCanceled,      // The shopper cancels during the challenge: rejected.
+
+  // These scenarios complete, and also check refunds and messages (after_payment.h).
+  kReturned,       // Shipped, withdrawn and refunded. Pays with a raw card.
+  kRefundRetried,  // Canceled by the buyer; the refund fails later and is retried.
+  kResolved,       // The provider captures too much, and an operator resolves the order.
 };
 // Returns the scenarios from `first` to `last`, inclusive.
 std::vector<Scenario> scenarios(Scenario first = Scenario::kCompleted,
-                                Scenario last = Scenario::kChallengeCanceled);
+                                Scenario last = Scenario::kResolved);
 std::string_view name_of(Scenario scenario);
 // One crash point in one scenario.
 struct Case {

@@ -8,6 +8,7 @@
 #include <fstream>
 #include <thread>
 
+#include "after_payment.h"
 #include "base/ids.h"
 #include "checkout_client.h"
 #include "cli/audit/audit.h"
@@ -151,6 +152,8 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
       } else {
         admin.act("abort", order_id);
       }
+    } else if (state == "needs_attention" && scenario == Scenario::kResolved) {
+      admin.act("resolve", order_id);
     } else if (state == "executing" && spec_.sells_out() && !stock_cleared_) {
       set_stock(0);
       stock_cleared_ = true;
@@ -311,6 +314,8 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   if (test_case.scenario == Scenario::kAborted || spec_.sells_out()) {
     ASSERT_NO_FATAL_FAILURE(stop_service("inventory"));
   }
+  std::optional<AfterPayment> after_payment;
+  if (test_case.scenario >= Scenario::kReturned) after_payment.emplace(*platform_);
   platform_->arm(test_case);
 
   const auto step = [&](const std::string& received) {
@@ -340,6 +345,7 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
     end = *ended;
   }
   EXPECT_EQ(end, spec_.end);
+  if (after_payment) after_payment->run(spec_, client, order_id);
   ASSERT_TRUE(wait_until_fired(test_case.prerequisites.size() + 1))
       << "not reached: " << test_case.plan();
   wait_for_exits(exits_before + expected_exits_);
@@ -347,6 +353,7 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
   const absl::Status idle = platform_->wait_idle(kResponseTimeoutMs);
   ASSERT_TRUE(idle.ok()) << idle;
   EXPECT_EQ(platform_->exits() - exits_before, expected_exits_) << processes().unexpected_exits();
+  if (after_payment) after_payment->check(spec_);
 
   // Checks the replay only for completed orders. After a failed order, the same key starts a new
   // attempt.

@@ -18,10 +18,12 @@ class Operator {
         http_("127.0.0.1", endpoints.http_port, clock),
         authorization_("Bearer " + std::move(token)) {}
 
-  // Posts `action` ("approve", "decline", "retry" or "abort") and returns the HTTP status, or 0 if
-  // there was no response. 200 means applied and 409 rejected. After 0 or 503 the outcome is
-  // unknown, and the caller must read the order's state.
+  // Posts `action` ("approve", "decline", "retry", "abort" or "resolve") and returns the HTTP
+  // status, or 0 if there was no response. 200 means applied and 409 rejected. After 0 or 503 the
+  // outcome is unknown, and the caller must read the order's state.
   int act(const std::string& action, const std::string& order_id);
+  // As act(), for any path below /admin/v1. Sends `key` as Idempotency-Key unless it is empty.
+  int post(const std::string& path, const std::string& body, const std::string& key = "");
 
  private:
   const base::Clock& clock_;

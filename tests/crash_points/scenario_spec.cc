@@ -10,6 +10,7 @@ constexpr char kDeclinedCard[] = "4000000000000002";
 constexpr char kWrongCvcCard[] = "4000000000000127";
 // Sandbox card whose authorisation succeeds and whose capture is declined.
 constexpr char kNoCaptureCard[] = "4000009910000002";
+constexpr char kExcessCaptureCard[] = "4000009913000009";
 // Without a fraud score, an order above 50.00 goes to manual review.
 constexpr int kReviewCopies = 6;
 constexpr char kApprovedMethod[] = "pm_card_visa";
@@ -71,6 +72,14 @@ ScenarioSpec spec_of(Scenario scenario) {
       return with_challenge(ChallengeAction::kAbandon, "rejected payment_abandoned");
     case Scenario::kChallengeCanceled:
       return with_challenge(ChallengeAction::kCancelOrder, "rejected payment_abandoned");
+    case Scenario::kReturned:
+      return {.after_payment = AfterPaymentSteps::kShipAndReturn, .end = "completed"};
+    case Scenario::kRefundRetried:
+      return {.payment_method = kApprovedMethod,
+              .after_payment = AfterPaymentSteps::kCancelAndRetryRefund,
+              .end = "completed"};
+    case Scenario::kResolved:
+      return {.card = kExcessCaptureCard, .end = "completed"};
   }
   return {};
 }

@@ -11,6 +11,8 @@ namespace bookstore::crash_points {
 // What the shopper does when the provider requires a challenge (3-D Secure).
 enum class ChallengeAction { kNone, kPass, kFail, kAbandon, kCancelOrder };
 
+enum class AfterPaymentSteps { kNone, kShipAndReturn, kCancelAndRetryRefund };
+
 inline constexpr int kVoucherMinor = 100;
 
 // The checkout request of a scenario, the later actions, and the expected result.
@@ -22,6 +24,7 @@ struct ScenarioSpec {
   ChallengeAction challenge = ChallengeAction::kNone;
   bool has_voucher = false;  // The voucher has one use and is worth kVoucherMinor.
   bool review_declines = false;
+  AfterPaymentSteps after_payment = AfterPaymentSteps::kNone;
   int status = 202;
   std::string end;
 

@@ -26,7 +26,7 @@ void read(std::string_view input) {
     FUZZ_EXPECT(read_payment_method_request((*method)->id).ok() && (*method)->last4.size() == 4);
   if (const auto error = parse_error(input)) FUZZ_EXPECT(!error->decline_code.empty());
 
-  orchestrator::order_of_stripe_event(input, false);
+  orchestrator::read_stripe_event(input, false);
   const crypto::Secret secrets[] = {crypto::Secret(std::string_view("whsec_fuzz"))};
   FUZZ_EXPECT(orchestrator::check_stripe_signature(input, "{}", secrets, 0) ==
               orchestrator::StripeSignature::kInvalid);

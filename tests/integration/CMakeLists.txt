@@ -26,7 +26,7 @@ bookstore_test(NAME integration_review_test LABELS fast database integration TIM
   DEPS integration_harness contracts orders payment SRCS review_test.cc)
 
 bookstore_test(NAME integration_provider_faults_test LABELS fast database integration TIMEOUT 300
-  DEPS integration_harness SRCS provider_faults_test.cc)
+  DEPS integration_harness payment SRCS provider_faults_test.cc)
 
 bookstore_test(NAME integration_card_testing_test LABELS fast database integration TIMEOUT 300
   DEPS integration_harness SRCS card_testing_test.cc)

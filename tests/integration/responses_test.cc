@@ -97,8 +97,8 @@ TEST_F(Responses, OrderEndpointsAgreeAndCustomerRoutesRequireToken) {
   EXPECT_EQ(text_of(mine, "/items/0/id"), id);
   EXPECT_THAT(mine.body, HasSubstr("\"shipping_address\""));
   EXPECT_EQ(send("POST", "/v1/orders/" + id + "/cancel").status, 401);
-  EXPECT_EQ(text_of(send("POST", "/v1/orders/" + id + "/cancel", customer), "/code"),
-            "too_late_to_cancel");
+  EXPECT_EQ(text_of(send("POST", "/v1/orders/" + id + "/cancel", customer), "/fulfillment/status"),
+            "canceled");
 }
 
 }  // namespace

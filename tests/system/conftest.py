@@ -90,9 +90,11 @@ def bookstore():
 
 def temporary_platform():
     platform = Platform()
-    yield platform
-    subprocess.run([ROOT / "bookstore", "down", "--state", platform.state])
-    shutil.rmtree(platform.state)
+    try:
+        yield platform
+    finally:
+        subprocess.run([ROOT / "bookstore", "down", "--state", platform.state])
+        shutil.rmtree(platform.state)
 
 
 @pytest.fixture

@@ -9,8 +9,10 @@ import signal
 import socket
 import subprocess
 import time
+import types
 
 import pytest
+from fulfilment.fulfilment_client import Order, expect
 from recovery_shop import (CATALOGUE, PROBLEM_EXITS, DatabaseServer, ManualShop, SupervisedShop, copy, http,
                            runbook_blocks, sql, wait_for)
 
@@ -330,6 +332,36 @@ def test_restore_beside_surviving_logs_names_the_later_orders(shop):
                           BACKUP=shop.folder / "backup")
     assert "WARNING: checkout is closed" in output
     shop.verify(lost="bc")
+
+
+@long
+def test_restore_keeps_earlier_refunds_and_reports_later_ones_without_sending_them_again(shop):
+    shop.up()
+    shop.sell("a", "b")
+    platform = types.SimpleNamespace(port=shop.platform.port, state=shop.state)
+    shipped, canceled = (Order(platform, shop.orders[buyer][0], None) for buyer in "ab")
+    shipped.ship(tracking_number="1Z")
+    shipped.wait_for_refund(shipped.refund(amount=100))
+    backed_up = shipped.fulfilment()
+    shop.run("backup", shop.folder / "backup", "--quick")
+    shipped.wait_for_refund(shipped.refund(amount=200))
+    canceled.wait_for_refund(canceled.refund(all=True, restock=True))
+
+    output = shop.runbook("restore-from-backup", "Replace the database of a state folder",
+                          BACKUP=shop.folder / "backup")
+    assert shipped.id in output and canceled.id in output
+    for order, repeated in (shipped, {"amount": 200}), (canceled, {"all": True, "restock": True}):
+        unmatched, = wait_for(lambda: order.fulfilment()["unmatched_refunds"], "the later refund")
+        assert ("refund_booked", order.id) in {(f["name"], f["subject"]) for f in shop.json("audit")["findings"]}
+        refund = order.refund(**repeated)
+        expect(200, order.change(f"/refunds/{refund}/assign", provider_refund_id=unmatched["id"]))
+        order.wait_for_refund(refund)
+    restored = shipped.fulfilment()
+    assert (restored["shipments"], restored["refunds"][:1]) == (backed_up["shipments"], backed_up["refunds"])
+    assert canceled.fulfilment()["status"] == "canceled"
+    assert sql(shop.provider, "SELECT count(*) FROM sandbox.published_refunds") == ["3"]
+    shop.verify()
+    assert not shop.json("reconcile", "--dry-run")["differing_refunds"]
 
 
 @long

@@ -35,6 +35,8 @@ OPTIONS = {
 ALL_OPTIONS = [*EXTERNAL, *(f"--set-json={name}={json.dumps(value)}" for name, value in OPTIONS.items())]
 STRIPE = [*ALL_OPTIONS, "--set=stripe.enabled=true,stripe.publishableKey=pk_live_1,stripe.secretName=keys",
           "--set=networkPolicy.stripeTo[0].ipBlock.cidr=192.0.2.0/24"]
+MAIL = ["--set=mail.smtpUrl=smtp://mail.example:587,mail.user=shop,mail.secretName=mail,mail.from=shop@example.org",
+        "--set=templatesConfigMap=templates"]
 
 
 class Helm:
@@ -111,7 +113,7 @@ def permitted_calls():
             for target in hosts.get(service, [service])}
 
 
-@pytest.mark.parametrize("options", [BUILT_IN, ALL_OPTIONS, STRIPE], ids=["built_in", "all_options", "stripe"])
+@pytest.mark.parametrize("options", [BUILT_IN, ALL_OPTIONS, STRIPE + MAIL], ids=["built_in", "all_options", "selling"])
 def test_chart_passes_strict_lint(helm, options):
     result = helm.run("lint", "--strict", CHART, *options)
     assert result.returncode == 0, result.stdout + result.stderr
@@ -154,6 +156,10 @@ def test_app_version_is_the_version_of_the_programs():
     ("failurePolicy=\\{oops", "failurePolicy is not a JSON object"),
     ("trustedProxies={0.0.0.0/0}", "/trustedProxies/0"),
     ("failurePolicy=policy.json", "/failurePolicy"),
+    ("mail.user=shop", "set mail.smtpUrl"),
+    ("mail.smtpUrl=smtp://shop:secret@mail.example", "the password belongs in a Secret"),
+    ("mail.smtpUrl=smtp://mail.example,mail.user=shop", "need each other"),
+    ("mail.smtpUrl=smtp://mail.example", "set publicUrl"),
     ("stripe.publishableKey=pk_test_1", "set stripe.enabled=true"),
     ("stripe.enabled=true,stripe.publishableKey=sk_test_1", "must start with pk_test_"),
     ("stripe.enabled=true,stripe.publishableKey=pk_test_1", "needs stripe.secretName"),
@@ -214,9 +220,16 @@ def test_each_stripe_secret_reaches_one_service_and_the_payment_pods_share_the_r
     assert {each["port"] for each in egress[1]["ports"]} == {53, 5432, 4318}
 
 
+def test_smtp_password_and_templates_reach_only_the_orchestrator(helm):
+    pods = helm.pods(*STRIPE, *MAIL)
+    for wanted in ("mail", "templates"):
+        assert [name for name, pod in pods.items()
+                if wanted in [volume["name"] for volume in pod["spec"]["volumes"]]] == ["orchestrator"]
+
+
 def test_every_variable_is_an_option_of_its_service(helm):
     """A service ignores unknown variables, so a renamed option would go unnoticed."""
-    pods = helm.pods(*STRIPE)
+    pods = helm.pods(*STRIPE, *MAIL)
     for name in [*STATELESS, "executor"]:
         program = programs.ROOT / "build/release/bin" / pods[name]["spec"]["containers"][0]["command"][0]
         known = set(re.findall(r"BOOKSTORE_\w+", subprocess.check_output([program, "--help"], text=True)))

@@ -6,6 +6,7 @@ import sys
 import urllib.request
 
 from conftest import ROOT
+from fulfilment.fulfilment_client import Order
 
 sys.path.insert(0, str(ROOT / "tests" / "system" / "security"))
 from shop_client import admin_token, checkout, checkout_body, finished_order, random_card, request, sql, wait_for
@@ -41,6 +42,8 @@ def test_labels_and_blocks_are_shared_restored_and_erased(platform):
     labelled_card, blocked_card = random_card(), random_card()
     labelled = completed_order(shop, card=labelled_card, email="both@example.org")
     blocked = completed_order(shop, card=blocked_card, email="both@example.org")
+    for order_id in labelled, blocked:  # An unshipped order cannot be erased.
+        Order(shop, order_id, None).ship()
     admin(shop, "POST", f"/orders/{labelled}/label", {"label": "fraud", "source": "chargeback"})
     admin(shop, "POST", "/fraud/lists/block/card", {"order_id": blocked, "days": 30, "note": "Mr Brackenbury"})
     wait_until_loaded(shop, frauds=1, entries=1)

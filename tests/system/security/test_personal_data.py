@@ -4,6 +4,7 @@ import uuid
 
 import pytest
 
+from fulfilment.fulfilment_client import Order
 from shop_client import admin_token, checkout, checkout_body, finished_order, request, sql, wait_for
 
 DECLINED_CARD = "4000000000000002"
@@ -44,7 +45,15 @@ def test_erased_customer_appears_in_no_table_and_the_audit_stays_clean(shop):
     finished_order(shop, other)
     pseudonyms = sql(shop, f"SELECT customer_id, encode(customer_key, 'hex') FROM orders.orders "
                            f"WHERE order_id = '{order_id}'").split("|")
-    canaries = ["Zebulon", "Quillfeather", "Marrowgate", "Thistlewick", "Gloamwater", *pseudonyms]
+    refused = request(shop, "POST", "/admin/v1/customers/erase", {"email": body["customer"]["email"]},
+                      token=admin_token(shop))
+    assert refused.status == 409 and order_id in refused.json["detail"], "the parcel is still owed"
+    order = Order(shop, order_id, token)
+    order.ship(tracking_number="Parcelwhistle", tracking_url="https://carrier.example/Trackmarrow")
+    assert order.as_buyer("POST", "/withdrawal", {"note": "Regretsworth"}).status < 300
+    order.wait_for_refund(order.refund(all=True, reason="Refundleigh"))
+    canaries = ["Zebulon", "Quillfeather", "Marrowgate", "Thistlewick", "Gloamwater", "Parcelwhistle", "Trackmarrow",
+                "Regretsworth", "Refundleigh", *pseudonyms]
     wait_for(lambda: {"orders.orders", "suggestions.purchase", "suggestions.buyer_name"} <= places_of(shop, canaries),
              "the purchase history")
 

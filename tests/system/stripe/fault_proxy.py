@@ -32,8 +32,8 @@ class Call:
     target: str
     headers: dict
     body: bytes
-    operation: str  # read_payment_method, create, read, confirm, capture, cancel or list
-    payment_method: str  # Identifies the purchase. Empty for a list.
+    operation: str  # read_payment_method, create, read, confirm, capture, cancel, list, refund or list_RESOURCE
+    payment_method: str  # Identifies the purchase. Empty for a list of all payments.
     fault: str = None
     status: int = None  # Of the double. None if the call was not executed.
 
@@ -70,6 +70,10 @@ class FaultProxy(http.server.ThreadingHTTPServer):
         call = Call(method, target, headers, body, "list", "")
         if kind == "payment_methods":
             call.operation, call.payment_method = "read_payment_method", rest[0]
+        elif kind in ("refunds", "disputes"):
+            parameters = call.form or dict(urllib.parse.parse_qsl(urllib.parse.urlsplit(target).query))
+            call.operation = "refund" if method == "POST" else f"list_{kind}"
+            call.payment_method = self.payment_method_of[parameters.get("payment_intent")]
         elif rest:
             call.operation, call.payment_method = (rest + ["read"])[1], self.payment_method_of[rest[0]]
         elif method == "POST":

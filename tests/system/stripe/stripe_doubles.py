@@ -46,6 +46,11 @@ def _conda(folder, *packages):
                     "--channel", "conda-forge", *packages], check=True)
 
 
+def conda_package(name, version):
+    """Installs a package from conda-forge unless it is in the cache, and returns its environment's folder."""
+    return _installed(name, version, lambda folder: _conda(folder, f"{name}={version}"))
+
+
 def _python_with(requirements_name, create_environment):
     name, requirements = requirements_name.split(".")[0], HERE / requirements_name
 
@@ -102,13 +107,14 @@ class Double:
         return self.post("/v1/payment_methods", {"type": "card", "card[number]": number, "card[exp_month]": 12,
                                                  "card[exp_year]": 2040, "card[cvc]": 123})["id"]
 
-    def all_intents(self):
-        page = self.get("/v1/payment_intents?limit=100")
-        intents = page["data"]
+    def all_of(self, kind):
+        """Returns all objects of a list, such as payment_intents."""
+        page = self.get(f"/v1/{kind}?limit=100")
+        objects = page["data"]
         while page["has_more"]:
-            page = self.get(f"/v1/payment_intents?limit=100&starting_after={intents[-1]['id']}")
-            intents += page["data"]
-        return intents
+            page = self.get(f"/v1/{kind}?limit=100&starting_after={objects[-1]['id']}")
+            objects += page["data"]
+        return objects
 
 
 @contextlib.contextmanager

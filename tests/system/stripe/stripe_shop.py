@@ -71,10 +71,10 @@ class StripeShop:
     def sell_last_copy(self, book):
         assert self.purchase(book=book).place().wait_until()["status"] == "completed"
 
-    def send_webhook(self, intent, secret=WEBHOOK_SECRET):
+    def send_webhook(self, subject, secret=WEBHOOK_SECRET, event_type="payment_intent.amount_capturable_updated"):
         """Sends an event as Stripe does, and returns the response."""
-        body = json.dumps({"id": "evt_1", "type": "payment_intent.amount_capturable_updated", "livemode": False,
-                           "data": {"object": intent}}, indent=2)
+        body = json.dumps({"id": "evt_1", "type": event_type, "livemode": False, "data": {"object": subject}},
+                          indent=2)
         now = int(time.time())
         signature = hmac.new(secret.encode(), f"{now}.{body}".encode(), hashlib.sha256).hexdigest()
         return request(self.platform, "POST", "/v1/webhooks/stripe", body, client="203.0.113.9", headers={

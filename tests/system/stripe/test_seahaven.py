@@ -137,6 +137,21 @@ def test_refund_in_the_dashboard_after_a_foreign_capture_ends_the_abort(shop):
     shop.platform.run("audit", "--wait", 60)
 
 
+@pytest.mark.parametrize("decision, status, refunded", [("approve", "completed", 0), ("decline", "rejected", 700)])
+def test_resolve_ends_an_order_with_a_partial_capture_in_the_dashboard(shop, decision, status, refunded):
+    purchase = order_in_review(shop)
+    shop.stripe.post(purchase.intent_path + "/capture", {"amount_to_capture": 700})
+    assert purchase.operate(decision).status < 300
+    wait_for(lambda: "resolve" in shop.platform.run("orders", "show", purchase.id),
+             "the discrepancy", TIMEOUT_SECONDS)
+    for _ in range(2):
+        shop.platform.run("orders", "resolve", purchase.id)
+    assert purchase.wait_until()["status"] == status
+    refunds = shop.stripe.get("/v1/refunds?payment_intent=" + purchase.intent()["id"])["data"]
+    assert sum(refund["amount"] for refund in refunds) == refunded
+    shop.platform.run("audit", "--wait", 60)
+
+
 def test_revoked_key_is_reported_until_stripe_accepts_it_again(shop):
     def is_reported():
         return "wrong, expired or revoked" in shop.platform.run("status", check=False)
@@ -152,7 +167,9 @@ def test_revoked_key_is_reported_until_stripe_accepts_it_again(shop):
 
 
 def test_every_request_of_the_adapter_passes_stripe_mock(shop):
-    assert shop.purchase().place().wait_until()["status"] == "completed"
+    refunded = shop.purchase().place()
+    assert refunded.wait_until()["status"] == "completed" and refunded.cancel().status == 200
+    wait_for(lambda: [call for call in refunded.calls("refund") if call.status], "the refund", TIMEOUT_SECONDS)
     challenged = shop.purchase(CHALLENGED).place()
     assert challenged.wait_for_challenge() and challenged.cancel().status == 200
     challenged.wait_for_release()
@@ -166,7 +183,8 @@ def test_every_request_of_the_adapter_passes_stripe_mock(shop):
 
     calls = list(shop.proxy.calls)
     assert {call.operation for call in calls} == {
-        "read_payment_method", "create", "read", "confirm", "capture", "cancel", "list"}
+        "read_payment_method", "create", "read", "confirm", "capture", "cancel", "list", "refund", "list_refunds",
+        "list_disputes"}
     assert any("starting_after" in call.target and "expand" in call.target for call in calls)
     with stripe_mock() as mock:
         for call in calls:

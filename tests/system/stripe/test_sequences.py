@@ -119,7 +119,7 @@ def differences(shop):
     rows = [line.split("|") for line in shop.sql(
         "SELECT order_id, orders.state, lower(orders.currency), total_minor, participant.state, intent_id"
         " FROM orders.orders LEFT JOIN payment.participant USING (order_id)").splitlines()]
-    intents = {intent["id"]: intent for intent in shop.stripe.all_intents()}
+    intents = {intent["id"]: intent for intent in shop.stripe.all_of("payment_intents")}
     found = []
     for order, state, currency, total, payment_state, intent_id in rows:
         intent = intents.pop(intent_id) if intent_id else {"status": "canceled", "amount_received": 0}

@@ -1,0 +1,252 @@
+"""Random steps on one order, which the shop and the model both take. A subclass plays the payment provider."""
+import collections
+import concurrent.futures
+import random
+import time
+import uuid
+
+from fulfilment.fulfilment_client import TIMEOUT_SECONDS, add_book, expect
+from fulfilment.order_model import OrderModel, view_of
+from security.shop_client import sql, wait_for
+
+PRICES = {"bk_sequence_a": 333, "bk_sequence_b": 949, "bk_sequence_c": 1299}
+STOCK = 1_000_000
+CONCURRENT_SEQUENCES = 12
+STEP_WEIGHTS = {"ship": 5, "refund": 8, "cancel": 1, "race": 1, "repeat": 3, "stale": 1, "webhook": 3, "hold": 2,
+                "fail": 3, "dashboard": 2, "dispute": 1}
+
+
+def at_once(*functions):
+    with concurrent.futures.ThreadPoolExecutor(len(functions)) as threads:
+        return [future.result() for future in [threads.submit(function) for function in functions]]
+
+
+class Sequence:
+    """The seed determines the choices, but not the interleaving with the refund worker and the other sequences.
+
+    A subclass defines checkout(), which returns an Order, and the provider's events: send_webhook(), hold_refunds(),
+    settle_refunds(), fail_refund(), refund_in_dashboard(amount), close_dispute(status) and open_dispute(), which
+    returns False if the payment cannot be disputed."""
+
+    def __init__(self, platform, seed, number):
+        self.platform, self.name = platform, f"{seed}/{number}"
+        self.random = random.Random(self.name)
+        self.items = {book: self.random.randint(1, 3)
+                      for book in sorted(self.random.sample(list(PRICES), self.random.randint(1, len(PRICES))))}
+        self.order = self.model = None  # The model remains None if the order is not sold.
+        self.accepted = []  # path, body, key and response of each accepted request
+        self.history = []
+        self.is_finished = False
+
+    def play(self):
+        try:
+            self.buy()
+            for step in self.random.choices(list(STEP_WEIGHTS), STEP_WEIGHTS.values(), k=self.random.randint(2, 9)):
+                if self.model and not self.is_finished:
+                    getattr(self, step)()
+            if self.model:
+                self.wait_for_agreement()
+        except AssertionError as error:
+            raise AssertionError(f"sequence {self.name}, {self.order and self.order.id}: {self.history}") from error
+
+    def may_cancel_at_once(self):
+        return self.random.random() < 0.1
+
+    def buy(self):
+        self.order, canceled = self.checkout(), False
+        if self.may_cancel_at_once():
+            time.sleep(self.random.uniform(0, 0.3))
+            canceled = self.order.as_buyer("POST", "/cancel").status == 200
+        ended = self.order.wait_until_ended()
+        self.history.append(("checkout", ended["status"]))
+        assert ended["status"] == "completed" or canceled, ended
+        if ended["status"] == "completed":
+            self.model = OrderModel(self.items, PRICES, *(ended["totals"][name]["minor"] for name in ("grand", "tax")))
+            if canceled:
+                self.model.refund(all=True, restock=True)
+
+    def wait_for_agreement(self):
+        """Waits until the shop has read the provider, and returns the order's Fulfilment object."""
+        deadline = time.monotonic() + TIMEOUT_SECONDS
+        while view_of(fulfilment := self.order.fulfilment()) != self.model.view():
+            assert time.monotonic() < deadline, (view_of(fulfilment), self.model.view())
+            time.sleep(0.1)
+        return fulfilment
+
+    def post(self, path, apply_to_model, **fields):
+        """Sends a request with the current version. Its result must be the model's."""
+        def attempt():
+            body, key = {"version": self.order.fulfilment()["version"], **fields}, str(uuid.uuid4())
+            response = self.order.as_operator("POST", path, body, key)
+            return response.json.get("code") != "stale_version" and (body, key, response)
+        body, key, response = wait_for(attempt, "a current version", TIMEOUT_SECONDS)
+        self.history.append((path, response.status, fields))
+        if self.model.is_disputed:
+            assert expect(409, response)["code"] == "order_disputed"
+        elif apply_to_model():
+            expect(201 if path == "/shipments" else 202, response)
+            self.accepted.append((path, body, key, response))
+        else:
+            assert expect(422, response)["errors"][0]["pointer"]
+
+    def random_lines(self):
+        return [{"book_id": book, "quantity": self.random.randint(1, self.items[book])}
+                for book in self.random.sample(list(self.items), self.random.randint(1, len(self.items)))]
+
+    def ship(self):
+        fields = {"lines": self.random_lines()} if self.random.random() < 0.7 else {}
+        self.post("/shipments", lambda: self.model.ship(**fields), carrier="DHL", **fields)
+
+    def refund(self):
+        pick = self.random.choice
+        lines = [line | pick([{}, {}, {"returned": True}, {"returned": False}]) | {"restock": pick([True, False])}
+                 for line in self.random_lines()]
+        left = self.model.refundable
+        fields = pick([
+            {"all": True, "restock": pick([True, False])}, {"lines": lines}, {"lines": lines[:1]}, {"delivery": True},
+            {"lines": lines, "delivery": True}, {"amount": pick([1, left or 1, left + 1])}, {"amount": 100},
+            {"amount": self.random.randint(1, left // 2 + 1)}])
+        self.post("/refunds", lambda: self.model.refund(**fields), reason="Test", **fields)
+
+    def cancel(self):
+        response = self.order.as_buyer("POST", "/cancel")
+        self.history.append(("cancel", response.status))
+        is_allowed = self.model.status == "unshipped" and not self.model.is_disputed
+        expect(200 if is_allowed or self.model.status == "canceled" else 409, response)
+        if is_allowed:
+            self.model.refund(all=True, restock=True)
+
+    def race(self):
+        """Exactly one of a cancellation and a simultaneous first shipment succeeds."""
+        if self.model.status != "unshipped" or self.model.is_disputed:
+            return
+        body = {"version": self.wait_for_agreement()["version"], "carrier": "DHL"}
+        statuses = at_once(lambda: self.order.as_buyer("POST", "/cancel").status,
+                           lambda: self.order.as_operator("POST", "/shipments", body).status)
+        self.history.append(("race", statuses[0]))
+        assert statuses in ([200, 409], [409, 201])
+        assert self.model.refund(all=True, restock=True) if statuses[0] == 200 else self.model.ship()
+
+    def repeat(self):
+        if self.accepted:
+            path, body, key, first = self.random.choice(self.accepted)
+            self.history.append(("repeat", first.status))
+            for response in at_once(*[lambda: self.order.as_operator("POST", path, body, key)] * 2):
+                assert expect(first.status, response)["id"] == first.json["id"]
+
+    def stale(self):
+        if self.accepted:
+            path, body, _, _ = self.random.choice(self.accepted)
+            self.history.append(("stale", 409))
+            assert expect(409, self.order.as_operator("POST", path, body))["code"] == "stale_version"
+
+    def webhook(self):
+        self.history.append(("webhook", "duplicated"))
+        at_once(self.send_webhook, self.send_webhook)
+
+    def hold(self):
+        """Makes new refunds stay pending, or lets the pending ones succeed."""
+        self.wait_for_agreement()
+        self.model.holds_refunds = not self.model.holds_refunds
+        self.history.append(("hold", self.model.holds_refunds))
+        if self.model.holds_refunds:
+            return self.hold_refunds()
+        self.settle_refunds()
+        for refund in self.model.refunds:
+            if refund.status == "pending":
+                self.model.pay(refund)
+
+    def can_retry(self, refund):
+        return refund.failed_attempts < 4 and not self.model.is_disputed
+
+    def fail(self):
+        """The provider fails its newest refund. The operator retries it, pays it outside, or leaves it owed."""
+        if not any(status != "failed" for _, status in self.model.provider_ledger()):
+            return
+        self.wait_for_agreement()
+        self.fail_refund()
+        (refund, shown), = wait_for(lambda: [
+            (refund, shown) for refund, shown in zip(self.model.refunds, self.order.fulfilment()["refunds"])
+            if shown["status"] == "failed" != refund.status], "the failure", TIMEOUT_SECONDS)
+        refund.status = "failed"
+        refund.failed_attempts += 1
+        action = self.random.choice(["retry", "retry", "paid-outside", None])
+        if action == "retry" and self.can_retry(refund):
+            self.model.pay(refund)
+        elif action:
+            action, refund.status = "paid-outside", "paid_outside"
+        self.history.append(("fail", action))
+        if action:
+            expect(200, self.order.change(f"/refunds/{shown['id']}/{action}"))
+
+    def dashboard(self):
+        """The owner refunds at the provider, and then books that refund or assigns it to one that it has blocked."""
+        if self.model.is_disputed or not self.model.refundable:
+            return
+        self.wait_for_agreement()
+        amount, is_assigned = self.random.randint(1, self.model.refundable), self.random.random() < 0.5
+        self.history.append(("dashboard", "assigned" if is_assigned else "booked", amount))
+        self.refund_in_dashboard(amount)
+        blocked = self.order.refund(amount=amount) if is_assigned else None
+        unmatched, = wait_for(lambda: self.order.fulfilment()["unmatched_refunds"], "the refund", TIMEOUT_SECONDS)
+        if blocked:
+            expect(200, self.order.change(f"/refunds/{blocked}/assign", provider_refund_id=unmatched["id"]))
+        else:
+            self.order.refund(amount=amount, provider_refund_id=unmatched["id"])
+        assert self.model.refund(amount=amount)
+
+    def dispute(self):
+        """Opens a dispute and sends a request that it blocks. The dispute is then won, lost or left open."""
+        self.wait_for_agreement()
+        if self.model.disputes or not self.open_dispute():
+            return
+        self.model.disputes = ["open"]
+        self.wait_for_agreement()
+        self.random.choice([self.ship, self.refund, self.cancel])()
+        status = self.random.choice(["won", "won", "lost", "open"])
+        self.history.append(("dispute", status))
+        if status != "open":
+            self.close_dispute(status)
+            self.model.disputes = [status]
+            self.wait_for_agreement()
+
+
+def rows_of(platform, query):
+    return [line.split("|") for line in sql(platform, query).splitlines()]
+
+
+def play_and_compare(platform, sequences, read_provider):
+    """Plays the sequences concurrently. read_provider() returns (order id, amount, status) for each refund of the
+    provider, and a map from order ids to captured amounts."""
+    for book, price in PRICES.items():
+        add_book(platform, book, price, STOCK)
+    with concurrent.futures.ThreadPoolExecutor(CONCURRENT_SEQUENCES) as threads:
+        list(threads.map(Sequence.play, sequences))
+    platform.run("audit", "--wait", TIMEOUT_SECONDS)
+
+    sold = [sequence for sequence in sequences if sequence.model]
+    refunds, captures = read_provider()
+    assert captures == {sequence.order.id: sequence.model.refundable + sum(r.amount for r in sequence.model.refunds)
+                        for sequence in sold}
+    assert collections.Counter(refunds) == {(sequence.order.id, *refund): count for sequence in sold
+                                            for refund, count in sequence.model.provider_ledger().items()}
+    free, mails = dict.fromkeys(PRICES, STOCK), []
+    for sequence in sold:
+        fulfilment = sequence.order.fulfilment()
+        assert view_of(fulfilment) == sequence.model.view(), sequence.name
+        mails += [shown["id"] for refund, shown in zip(sequence.model.refunds, fulfilment["refunds"])
+                  if refund.has_succeeded]
+        for book, line in sequence.model.lines.items():
+            free[book] -= sequence.items[book] - line.restocked
+    stock = rows_of(platform, "SELECT book_id, free FROM inventory.stock WHERE book_id LIKE 'bk_sequence_%'")
+    assert {book: int(copies) for book, copies in stock} == free
+
+    def refund_mails():
+        return sql(platform, "SELECT reference FROM orders.message WHERE kind = 'refund'").split()
+    wait_for(lambda: set(refund_mails()) >= set(mails), "the e-mails", TIMEOUT_SECONDS)
+    assert sorted(refund_mails()) == sorted(mails)
+
+    steps = collections.Counter(step[:2] for sequence in sequences for step in sequence.history)
+    print(f"{len(sequences)} sequences, {len(refunds)} refunds at the provider, {len(mails)} refund e-mails",
+          *(f"{count:6} {step} {result}" for (step, result), count in sorted(steps.items(), key=str)), sep="\n")
+    assert len(sequences) < 200 or len({step for step, _ in steps}) == len(STEP_WEIGHTS) + 1, "a step never ran"

@@ -1,0 +1,251 @@
+"""The change feed, e-mail against Mailpit, and webhooks against the receiver in docs/integrations.md."""
+import concurrent.futures
+import contextlib
+import json
+import os
+import pathlib
+import re
+import socket
+import subprocess
+import tempfile
+import urllib.request
+
+import pytest
+from conftest import ROOT, pinned_packages
+from fulfilment.fulfilment_client import TIMEOUT_SECONDS, add_book, admin, buy, call, expect, place, running_shop
+from security.shop_client import checkout, checkout_body, request, sql, wait_for
+from stripe.stripe_doubles import conda_package
+
+OUTAGE_ORDERS = int(os.environ.get("BOOKSTORE_OUTAGE_ORDERS", 10_000))
+COMPLETES_AFTER_TWO_MINUTES = "4000009906000008"
+PASSWORD = "smtp-secret-5521"
+
+
+def free_port():
+    with socket.create_server(("127.0.0.1", 0)) as probe:
+        return probe.getsockname()[1]
+
+
+@contextlib.contextmanager
+def serving(port, command, **options):
+    def is_listening():
+        assert process.poll() is None, f"{command[0]} has exited"
+        with socket.socket() as client:
+            return client.connect_ex(("127.0.0.1", port)) == 0
+    with subprocess.Popen(command, **options) as process:
+        try:
+            wait_for(is_listening, f"port {port}")
+            yield
+        finally:
+            process.kill()
+
+
+class Mailpit:
+    def __init__(self, folder):
+        self.folder, self.smtp_port, self.http_port = folder, free_port(), free_port()
+        subprocess.run(["openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=mail", "-addext",
+                        "subjectAltName=IP:127.0.0.1", "-keyout", "mail.key", "-out", "mail.pem"],
+                       cwd=folder, check=True, capture_output=True)
+        (folder / "password").write_text(PASSWORD + "\n")
+        (folder / "password").chmod(0o600)
+        self.shop_options = ["--smtp-url", f"smtp://127.0.0.1:{self.smtp_port}", "--smtp-user", "shop",
+                             "--smtp-password-file", folder / "password", "--smtp-ca-file", folder / "mail.pem",
+                             "--mail-from", "orders@shop.example", "--shop-name", "Bücher & Co"]
+
+    def running(self, tls=True, password=PASSWORD):
+        security = (["--smtp-tls-cert", "mail.pem", "--smtp-tls-key", "mail.key", "--smtp-require-starttls"] if tls
+                    else ["--smtp-auth-allow-insecure"])
+        return serving(self.http_port, [
+            conda_package("mailpit", "1.30.1") / "bin" / "mailpit", "--smtp", f"127.0.0.1:{self.smtp_port}",
+            "--listen", f"127.0.0.1:{self.http_port}", "--max", "0", "--quiet", "--disable-version-check",
+            "--smtp-disable-rdns", "--enable-chaos", *security],
+            cwd=self.folder, env={"MP_SMTP_AUTH": f"shop:{password}", "TMPDIR": str(self.folder)})
+
+    def api(self, path, body=None):
+        data = None if body is None else json.dumps(body).encode()
+        query = urllib.request.Request(f"http://127.0.0.1:{self.http_port}/api/v1{path}", data,
+                                       method="PUT" if data else "GET")
+        with urllib.request.build_opener(urllib.request.ProxyHandler({})).open(query) as response:
+            return json.load(response)
+
+    def refuse_recipients(self, code, percent=100):
+        self.api("/chaos", {"Recipient": {"ErrorCode": code, "Probability": percent}})
+
+    def wait_for_mails(self, order, count):
+        def found():
+            mails = self.api(f"/search?query=to:{order.email}")["messages"]
+            return len(mails) >= count and mails
+        return [self.api(f"/message/{mail['ID']}") for mail in wait_for(found, "the e-mails", TIMEOUT_SECONDS)]
+
+
+class Receiver:
+    def __init__(self, shop, folder):
+        self.port, self.output = free_port(), folder / "received"
+        self.endpoint = expect(201, admin(shop, "POST", "/webhooks", {"url": f"http://127.0.0.1:{self.port}/"}))
+
+    def running(self, secret=None):
+        example = re.search(r"```python\n(.*?)```", (ROOT / "docs" / "integrations.md").read_text(), re.S)[1]
+        python = pinned_packages("fulfilment/standardwebhooks.requirements.txt") / "python"
+        return serving(self.port, [python, "-c", example], stdout=self.output.open("a"), stderr=subprocess.DEVNULL,
+                       env={"PORT": str(self.port), "WEBHOOK_SECRET": secret or self.endpoint["secret"]})
+
+    def ids(self):
+        return [line.split()[0] for line in self.output.read_text().splitlines()]
+
+
+@pytest.fixture(scope="module")
+def mailpit(tmp_path_factory):
+    return Mailpit(tmp_path_factory.mktemp("mailpit"))
+
+
+@pytest.fixture(scope="module")
+def shop(mailpit):
+    # With the default deadlines, a busy host fails checkouts whether or not a message is waiting.
+    policy = re.sub(r'("deadline_ms": *)(\d+)', lambda found: f"{found[1]}{max(int(found[2]), 2000)}",
+                    (ROOT / "data" / "failure_policy.json").read_text())
+    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
+        print(policy, file=file, flush=True)
+        os.chmod(file.name, 0o644)  # The services run as other users.
+        with running_shop(*mailpit.shop_options, "--failure-policy", file.name,
+                          "--set", "orchestrator.request-time=15s") as platform:
+            yield platform
+
+
+@pytest.fixture
+def receiver(shop, tmp_path):
+    receiver = Receiver(shop, tmp_path)
+    yield receiver
+    expect(204, admin(shop, "DELETE", f"/webhooks/{receiver.endpoint['id']}"))
+
+
+def wait_for_message(order, channel, text):
+    """Returns the order's message whose status or last error contains `text`."""
+    def found():
+        page = expect(200, admin(order.platform, "GET", f"/messages?channel={channel}&order_id={order.id}"))
+        return next((item for item in page["messages"] if text in item["status"] + item.get("last_error", "")), None)
+    return wait_for(found, f"a message with '{text}'", TIMEOUT_SECONDS)
+
+
+def read_feed(shop, cursor):
+    changes = []
+    while True:
+        page = expect(200, admin(shop, "GET", f"/changes?after={cursor}&limit=1000"))
+        changes, cursor = changes + page["changes"], page["cursor"]
+        if not page["has_more"]:
+            return changes, cursor
+
+
+def test_buyer_gets_confirmation_shipment_refund_and_working_link(shop, mailpit):
+    with mailpit.running():
+        order = buy(shop)
+        [confirmation] = mailpit.wait_for_mails(order, 1)
+        assert confirmation["From"] == {"Name": "Bücher & Co", "Address": "orders@shop.example"}
+        assert order.id in confirmation["Text"] and order.id in confirmation["HTML"]
+        order.ship(tracking_number="JJD0042")
+        assert "JJD0042" in mailpit.wait_for_mails(order, 2)[0]["Text"]
+        order.wait_for_refund(order.refund(amount=123))
+        assert "1.23" in mailpit.wait_for_mails(order, 3)[0]["Text"]
+        expect(202, call(shop, "POST", "/v1/order-links", {"email": order.email}))
+        mails = mailpit.wait_for_mails(order, 4)
+        assert len({mail["MessageID"] for mail in mails}) == len(mails) == 4
+    token = re.search(re.escape(shop.url) + r"/orders#link=(\S+)", mails[0]["Text"])[1]
+    expect(200, call(shop, "GET", f"/v1/orders/{order.id}/fulfilment", token=token))
+    shown = expect(200, admin(shop, "GET", f"/messages/{wait_for_message(order, 'email', '')['id']}"))
+    assert shown["to"] == order.email and "#link=REDACTED" in shown["text"]
+    logs = "".join(log.read_text() for log in (shop.state / "logs").glob("*.log"))
+    assert logs and not any(secret in logs for secret in (PASSWORD, token, order.email))
+
+
+def test_mail_waits_for_tls_and_login_and_readiness_warns(shop, mailpit):
+    with mailpit.running(tls=False):
+        order = buy(shop)
+        wait_for_message(order, "email", "SSL")
+        assert mailpit.api("/messages")["total"] == 0
+    with mailpit.running(password="another"):
+        wait_for_message(order, "email", "refused the login with code 535")
+        wait_for(lambda: "e-mails are waiting" in shop.run("status", check=False), "the warning")
+        assert request(shop, "GET", "/readyz").status == 200
+    with mailpit.running():
+        mailpit.wait_for_mails(order, 1)
+        wait_for(lambda: "e-mails are waiting" not in shop.run("status", check=False), "the end of the warning")
+
+
+def test_451_is_retried_and_550_fails_until_operator_retries(shop, mailpit):
+    with mailpit.running():
+        mailpit.refuse_recipients(451)
+        order = buy(shop)
+        assert wait_for_message(order, "email", "recipient with code 451")["status"] == "pending"
+        mailpit.refuse_recipients(550)
+        assert "550" in wait_for_message(order, "email", "failed")["last_error"]
+        mailpit.refuse_recipients(550, percent=0)
+        assert expect(200, admin(shop, "POST", "/messages/retry")) == {"retried": 1, "has_more": False}
+        expect(200, admin(shop, "POST", f"/messages/{wait_for_message(order, 'email', 'delivered')['id']}/retry"))
+        first, second = mailpit.wait_for_mails(order, 2)
+        assert first["MessageID"] == second["MessageID"]
+
+
+def test_webhook_is_verified_only_with_its_secret_also_after_key_retirement(shop, receiver):
+    shop.run("keys", "rotate")
+    wait_for(lambda: sql(shop, "SELECT max(key_version) FROM orders.destination").strip() == "2", "the new version")
+    wait_for(lambda: shop.run("keys", "retire", 1, check=False) and "version 1 " not in
+             (shop.state / "platform.key").read_text(), "the retirement")
+    with receiver.running(secret="whsec_" + "A" * 32):
+        order = buy(shop)
+        wait_for_message(order, "webhook", "HTTP status 400")
+    with receiver.running():
+        message = wait_for_message(order, "webhook", "delivered")
+    change = json.loads(expect(200, admin(shop, "GET", f"/messages/{message['id']}"))["body"])
+    assert receiver.ids() == [change["id"]] and change in read_feed(shop, 0)[0]
+
+
+def test_feed_shows_order_that_completes_after_newer_one(shop, mailpit):
+    def read_until(order, cursor):
+        """Returns the ids of the changed orders once they include `order`, and the next cursor."""
+        def found():
+            changes, end = read_feed(shop, cursor)
+            ids = [change["data"]["order_id"] for change in changes]
+            return order.id in ids and (ids, end)
+        return wait_for(found, f"the change of {order.id}", TIMEOUT_SECONDS)
+
+    with mailpit.running():
+        start = read_feed(shop, "latest")[1]
+        late = place(shop, card=checkout_body(card=COMPLETES_AFTER_TWO_MINUTES)["card"])
+        newer = buy(shop)
+        ids, cursor = read_until(newer, start)
+        assert ids == [newer.id]
+        assert read_until(late, cursor)[0] == [late.id]
+        wait_for_message(late, "email", "delivered")
+
+
+def test_outage_fails_no_checkout_and_everything_is_delivered_afterwards(shop, mailpit, receiver):
+    [pid] = [service["pid"] for service in json.loads(shop.run("status", "--json", check=False))["services"]
+             if service["name"].startswith("orchestrator")]
+
+    def resident_mib():
+        return int(re.search(r"RssAnon:\s+(\d+)", pathlib.Path(f"/proc/{pid}/status").read_text())[1]) / 1024
+
+    def count(condition):
+        return int(sql(shop, f"SELECT count(*) FROM orders.message WHERE {condition}"))
+
+    def sell(orders):
+        with concurrent.futures.ThreadPoolExecutor(2) as buyers:
+            responses = buyers.map(lambda _: checkout(shop, checkout_body(book="outage")), range(orders))
+            return {expect(202, response)["id"] for response in responses}
+
+    add_book(shop, "outage", stock=OUTAGE_ORDERS)
+    cursor = read_feed(shop, "latest")[1]
+    sold = sell(OUTAGE_ORDERS // 5)
+    warm_mib = resident_mib()
+    sold |= sell(OUTAGE_ORDERS - len(sold))
+    wait_for(lambda: count("kind = 'order.completed' AND status = 'pending'") == OUTAGE_ORDERS, "the orders", 600)
+    mails = count("destination_id = 0 AND status = 'pending'")
+    attempted, waiting_mib = count("status = 'pending' AND attempts > 0"), resident_mib()
+    assert attempted < 30 + OUTAGE_ORDERS / 100
+    with mailpit.running(), receiver.running():
+        wait_for(lambda: count("status = 'pending'") == 0, "the delivery", 120 + OUTAGE_ORDERS / 10)
+        assert mailpit.api("/messages?limit=1")["total"] == mails >= OUTAGE_ORDERS
+    changes = read_feed(shop, cursor)[0]
+    assert {change["data"]["order_id"] for change in changes if change["type"] == "order.completed"} == sold
+    assert sorted(receiver.ids()) == sorted(change["id"] for change in changes)
+    print(f"{attempted} attempted; MiB: {warm_mib:.0f} warm, {waiting_mib:.0f} waiting, {resident_mib():.0f} after")
+    assert max(waiting_mib, resident_mib()) < warm_mib + 16

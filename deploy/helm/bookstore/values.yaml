@@ -125,6 +125,15 @@ stripe:
   # The limit of all payment pods together. 0 selects 20 in test mode and 80 in live mode.
   requestsPerSecond: 0
 
+# Without an SMTP server, e-mails are only kept for the console (docs/fulfilment.md).
+mail:
+  smtpUrl: ""     # Such as smtp://mail.example.com:587 or smtps://mail.example.com.
+  user: ""
+  secretName: ""  # A Secret with the key smtp.password, which only the orchestrator mounts. Required with `user`.
+  from: ""        # The default is the seller's address.
+# A ConfigMap with templates that replace those of e-mails and printed documents. They are read at start.
+templatesConfigMap: ""
+
 ingress:
   enabled: false
   host: ""

@@ -81,6 +81,19 @@ BOOKSTORE_TRUSTED_PROXIES: {{ join "," . | quote }}
 {{- if $values.shopSettingsConfigMap }}
 BOOKSTORE_SHOP_SETTINGS: /etc/bookstore-shop/shop.toml
 {{- end }}
+{{- if $values.templatesConfigMap }}
+BOOKSTORE_TEMPLATES: /etc/bookstore-templates
+{{- end }}
+{{- with $values.mail.smtpUrl }}
+BOOKSTORE_SMTP_URL: {{ quote . }}
+{{- end }}
+{{- with $values.mail.user }}
+BOOKSTORE_SMTP_USER: {{ quote . }}
+BOOKSTORE_SMTP_PASSWORD_FILE: /run/secrets/mail/smtp.password
+{{- end }}
+{{- with $values.mail.from }}
+BOOKSTORE_MAIL_FROM: {{ quote . }}
+{{- end }}
 BOOKSTORE_PAYMENT_TIMEOUT_SECONDS: {{ int $values.paymentTimeoutSeconds }}
 {{- if $values.stripe.enabled }}
 BOOKSTORE_STRIPE_PUBLISHABLE_KEY: {{ quote $values.stripe.publishableKey }}

@@ -134,6 +134,14 @@ files: {path: /etc/bookstore, configMap: {name: {{ .root.Release.Name }}-files}}
 {{- if and $values.shopSettingsConfigMap (eq .component "orchestrator") }}
 shop: {path: /etc/bookstore-shop, configMap: {name: {{ quote $values.shopSettingsConfigMap }}}}
 {{- end }}
+{{- if and $values.templatesConfigMap (eq .component "orchestrator") }}
+templates: {path: /etc/bookstore-templates, configMap: {name: {{ quote $values.templatesConfigMap }}}}
+{{- end }}
+{{- if and $values.mail.secretName (eq .component "orchestrator") }}
+mail:
+  path: /run/secrets/mail
+  secret: {secretName: {{ quote $values.mail.secretName }}, defaultMode: 0440, items: [{key: smtp.password, path: smtp.password}]}
+{{- end }}
 {{- $stripeKeys := dict "payment" "secret.key" "orchestrator" ($values.stripe.webhook | ternary "webhook.secret" "") }}
 {{- with and $values.stripe.enabled (get $stripeKeys .component) }}
 stripe:

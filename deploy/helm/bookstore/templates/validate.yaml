@@ -41,6 +41,19 @@
 {{- else if or $values.stripe.publishableKey $values.stripe.secretName }}
   {{- fail "Stripe's keys have no effect on the sandbox, which charges no card: set stripe.enabled=true or remove them." }}
 {{- end }}
+{{- if $values.mail.smtpUrl }}
+  {{- if not (regexMatch "^smtps?://[^@/ ]+/?$" $values.mail.smtpUrl) }}
+    {{- fail "mail.smtpUrl must be smtp://HOST:PORT or smtps://HOST:PORT: the password belongs in a Secret." }}
+  {{- end }}
+  {{- if ne (empty $values.mail.user) (empty $values.mail.secretName) }}
+    {{- fail "mail.user and mail.secretName need each other: create a Secret with smtp.password, and set both." }}
+  {{- end }}
+  {{- if not (include "bookstore.publicUrl" $values) }}
+    {{- fail "E-mails link to the shop: set publicUrl or enable the Ingress." }}
+  {{- end }}
+{{- else if or $values.mail.user $values.mail.secretName }}
+  {{- fail "No e-mail is sent without a server: set mail.smtpUrl." }}
+{{- end }}
 {{- range $name := list "failurePolicy" "fraudRules" }}
   {{- if and (get $values $name) (hasKey (get $values $name | fromJson) "Error") }}
     {{- fail (printf "%s is not a JSON object: pass the file with --set-file." $name) }}

@@ -11,7 +11,7 @@
 
 namespace bookstore::outbox {
 
-// Returns InvalidArgument, with a sentence for the operator, unless `url` is an http or https URL
+// Returns InvalidArgument, with a message for the operator, unless `url` is an http or https URL
 // without credentials. An IP address in it must pass may_receive_webhooks(). Thread-safe.
 absl::Status check_webhook_url(const std::string& url);
 

@@ -14,7 +14,7 @@ function Deliveries() {
   const { run, status } = useChange(list.reload);
   const canRetry = useHasScope('orders') && list.page?.messages.some((message) => message.status === 'failed');
   const retryAll = () => run(() => fetchJson<Schema<'RetriedMessages'>>(`${MESSAGES}/retry`, { method: 'POST' }).then(
-    ({ retried, has_more }) => `${plural(retried, 'message')} queued again.${has_more ? ' Press the button again for the rest.' : ''}`));
+    ({ retried, has_more }) => `${plural(retried, 'message')} queued again.${has_more ? ' Repeat this for the rest.' : ''}`));
   return (
     <section aria-labelledby="deliveries-title">
       <h2 id="deliveries-title">E-mails and webhook deliveries</h2>

@@ -99,8 +99,8 @@ Attempt Sender::send_webhook(const Message& message) {
   const auto secret = unseal_secret(batch_.destination.secret, *context_.platform_key.current());
   if (!secret) {
     return {Verdict::kUnreachable,
-            "the platform key lacks the version that protects the signing secret; if it was "
-            "retired, delete the endpoint and add it again"};
+            "the signing secret is damaged, or the platform key lacks the version that protects "
+            "it; unless that version can be restored, delete the endpoint and add it again"};
   }
   return transport_.post(batch_.destination.url,
                          webhook_headers(message, *secret, clock_.wall_ms()), message.body);

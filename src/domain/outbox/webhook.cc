@@ -5,21 +5,26 @@
 #include "absl/strings/escaping.h"
 #include "base/status.h"
 #include "covers/public_address.h"
+#include "crypto/aead.h"
 #include "crypto/hash.h"
 
 namespace bookstore::outbox {
 namespace {
 
-constexpr size_t kSealSaltBytes = 16;
+constexpr size_t kLegacySaltBytes = 16;
 
-std::string apply_key_stream(std::string_view bytes, const crypto::Secret& key,
-                             std::string_view salt) {
-  const crypto::Secret stream =
-      crypto::hkdf_sha256(key.reveal(), salt, "webhook secret", bytes.size());
-  std::string result(bytes);
+crypto::Secret sealing_key(const crypto::PlatformKey::Version& version) {
+  return crypto::derive_key(version.key, "webhook secret sealing");
+}
+
+// Earlier versions stored a salt, followed by the XOR of the secret and an HKDF key stream.
+crypto::Secret unseal_legacy_secret(std::string_view bytes, const crypto::Secret& key) {
+  const crypto::Secret stream = crypto::hkdf_sha256(key.reveal(), bytes.substr(0, kLegacySaltBytes),
+                                                    "webhook secret", kWebhookSecretBytes);
+  std::string result(bytes.substr(kLegacySaltBytes));
   for (size_t at = 0; at < result.size(); ++at)
     result[at] = static_cast<char>(result[at] ^ stream.reveal()[at]);
-  return result;
+  return crypto::Secret(std::move(result));
 }
 
 }  // namespace
@@ -39,18 +44,16 @@ std::vector<std::string> webhook_headers(const Message& message, const crypto::S
 
 SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key) {
   const crypto::PlatformKey::Version& newest = key.versions().back();
-  const std::string salt = crypto::random_bytes(kSealSaltBytes);
-  return {newest.number, salt + apply_key_stream(secret.reveal(), newest.key, salt)};
+  return {newest.number, crypto::aead_encrypt(sealing_key(newest), secret)};
 }
 
 std::optional<crypto::Secret> unseal_secret(const SealedSecret& sealed,
                                             const crypto::PlatformKey& key) {
   const crypto::PlatformKey::Version* const version = key.find(sealed.key_version);
-  if (version == nullptr || sealed.bytes.size() != kSealSaltBytes + kWebhookSecretBytes)
-    return std::nullopt;
-  const std::string_view bytes = sealed.bytes;
-  return crypto::Secret(apply_key_stream(bytes.substr(kSealSaltBytes), version->key,
-                                         bytes.substr(0, kSealSaltBytes)));
+  if (version == nullptr) return std::nullopt;
+  if (sealed.bytes.size() == kLegacySaltBytes + kWebhookSecretBytes)
+    return unseal_legacy_secret(sealed.bytes, version->key);
+  return crypto::aead_decrypt(sealing_key(*version), sealed.bytes);
 }
 
 bool may_receive_webhooks(const base::IpAddress& address, bool uses_tls) {

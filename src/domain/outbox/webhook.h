@@ -22,10 +22,10 @@ std::string webhook_secret_text(const crypto::Secret& secret);
 std::vector<std::string> webhook_headers(const Message& message, const crypto::Secret& secret,
                                          base::WallMs now_ms);
 
-// Encrypts `secret` under the newest version of `key`, with a key stream that HKDF derives from a
-// random salt. It is not authenticated, as a modified secret only produces invalid signatures.
+// Encrypts `secret`, which has kWebhookSecretBytes bytes, under the newest version of `key`.
 SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key);
-// Returns nullopt if `key` lacks the version that sealed the secret.
+// Returns nullopt if `key` lacks the version that sealed the secret, or if authentication fails.
+// Also reads the unauthenticated format of earlier versions, which has a different size.
 std::optional<crypto::Secret> unseal_secret(const SealedSecret& sealed,
                                             const crypto::PlatformKey& key);
 

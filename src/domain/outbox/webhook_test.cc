@@ -34,6 +34,24 @@ TEST(Webhook, SealedSecretNeedsItsKeyVersion) {
   EXPECT_FALSE(unseal_secret(sealed, key));
 }
 
+TEST(Webhook, ModifiedSealedSecretIsRejected) {
+  const crypto::PlatformKey key(crypto::Secret(std::string(32, '1')));
+  const SealedSecret sealed = seal_secret(crypto::Secret(std::string(32, 's')), key);
+  for (size_t at = 0; at < sealed.bytes.size(); ++at) {
+    SealedSecret modified = sealed;
+    modified.bytes[at] ^= 1;
+    EXPECT_FALSE(unseal_secret(modified, key)) << at;
+  }
+}
+
+TEST(Webhook, SecretInTheLegacyFormatIsReadable) {
+  const crypto::PlatformKey key(crypto::Secret(std::string(32, '1')));
+  const std::string encrypted =
+      absl::HexStringToBytes("9f58d8998deedbb0d77834d4fde73dbdc984bd7410c31c38b33f2789a0a873a2");
+  EXPECT_EQ(unseal_secret({1, "0123456789abcdef" + encrypted}, key).value().reveal(),
+            std::string(32, 's'));
+}
+
 TEST(Webhook, AllowsPrivateAddressesAndPublicOnesOnlyWithTls) {
   const auto allows = [](const char* address, bool uses_tls) {
     return may_receive_webhooks(base::IpAddress::parse(address).value(), uses_tls);

@@ -232,6 +232,9 @@ absl::Status read_calls(Fields fields, FailurePolicy& policy) {
     into.breaker = policy.common_breaker;
     BOOKSTORE_RETURN_IF_ERROR(read_call(spec, std::move(call), into, policy));
   }
+  // Refunds have a breaker of their own, but no entry in the file.
+  policy.calls[{"payment", TrafficClass::kBackground}] =
+      policy.calls.at({"payment", TrafficClass::kExecution});
   BOOKSTORE_RETURN_IF_ERROR(target->check_no_unknown_fields());
   return fields.check_no_unknown_fields();
 }

@@ -108,5 +108,10 @@ TEST(PolicyFile, JsonIncludesCommonBreakerSettings) {
   EXPECT_EQ(shown.at_pointer("/breaker/calls_min").as_int64(), 7);
 }
 
+TEST(PolicyFile, RefundsUseTheSettingsOfPaymentExecution) {
+  const auto policy = parse_failure_policy(policy_with("/calls/payment/execution/retries", 4));
+  EXPECT_EQ(policy->calls.at({"payment", TrafficClass::kBackground}).retries, 4);
+}
+
 }  // namespace
 }  // namespace bookstore::resilience

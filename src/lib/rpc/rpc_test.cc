@@ -353,6 +353,18 @@ TEST_F(RpcTest, BackgroundFailuresDoNotOpenCheckoutBreaker) {
   EXPECT_EQ(breakers[1].snapshot.state, resilience::CircuitBreaker::State::kOpen);
 }
 
+TEST_F(RpcTest, FailedRefundsDoNotOpenTheBreakerOfAuthorise) {
+  connect("127.0.0.1:1");
+  EXPECT_FALSE(client_->call_and_wait(contracts::payment::kAuthorise, {}, within(500)).ok());
+  for (int i = 0; i < 25; ++i)
+    EXPECT_FALSE(client_->call_and_wait(contracts::payment::kSyncRefunds, {}, within(500)).ok());
+  const auto breakers = client_->breakers();
+  ASSERT_EQ(breakers.size(), 3u);
+  EXPECT_EQ(breakers[1].traffic_class, resilience::TrafficClass::kExecution);
+  EXPECT_EQ(breakers[1].snapshot.state, resilience::CircuitBreaker::State::kClosed);
+  EXPECT_EQ(breakers[2].snapshot.state, resilience::CircuitBreaker::State::kOpen);
+}
+
 TEST_F(RpcTest, PeerRecoveryIsLoggedWithDowntime) {
   const telemetry::CapturedLog log;
   serve([](ServerCall&) { return scored(0); });

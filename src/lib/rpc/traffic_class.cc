@@ -30,6 +30,9 @@ constexpr TrafficClassRule kTrafficClassRules[] = {
     {contracts::payment::kService, contracts::payment::kTokenise.name, TrafficClass::kCheckout},
     {contracts::payment::kService, contracts::payment::kRegisterPaymentMethod.name,
      TrafficClass::kCheckout},
+    // It fails when the provider does, which must not open the breaker of Authorise.
+    {contracts::payment::kService, contracts::payment::kSyncRefunds.name,
+     TrafficClass::kBackground},
     {contracts::payment::kService, "", TrafficClass::kExecution},
     {contracts::inventory::kService, "", TrafficClass::kExecution},
     {contracts::executor::kService, contracts::executor::kSubmit.name, TrafficClass::kCheckout},

@@ -17,11 +17,6 @@ using ::testing::AllOf;
 using ::testing::HasSubstr;
 using ::testing::Not;
 
-constexpr std::pair<MailKind, const char*> kEveryMail[] = {
-    {MailKind::kConfirmation, ""},  {MailKind::kNotCompleted, ""},
-    {MailKind::kShipment, "shp_1"}, {MailKind::kRefund, "ref_1"},
-    {MailKind::kWithdrawal, ""},    {MailKind::kOrderLink, "https://shop.example/orders#a&b"}};
-
 class Documents : public ::testing::Test {
  protected:
   Mail mail(MailKind kind, std::string_view detail = "") {
@@ -36,6 +31,13 @@ class Documents : public ::testing::Test {
     record.language = language;
     record.shipments.clear();
     record.refunds.clear();
+    return record;
+  }
+  // Returns the example order after its cancellation, which made the refund "ref_1".
+  static fulfilment::Record canceled() {
+    fulfilment::Record record = unshipped("ord_1");
+    const auto planned = fulfilment::plan_refund(record, {.all = true});
+    record.refunds.emplace_back(std::get<fulfilment::RefundPlan>(planned).refund).id = "ref_1";
     return record;
   }
 
@@ -62,7 +64,7 @@ TEST_F(Documents, EachKindAndLanguageHasItsOwnSubject) {
   std::set<std::string> subjects;
   for (const char* language : {"en", "de"}) {
     record_.language = language;
-    for (const auto& [kind, detail] : kEveryMail) {
+    for (const auto& [kind, detail] : kExampleMails) {
       subjects.insert(mail(kind, detail).subject);
       EXPECT_EQ(mail_kind_from_text(to_text(kind)), kind);
     }
@@ -90,6 +92,27 @@ TEST_F(Documents, MailsDescribeTheirOwnEvent) {
   EXPECT_THAT(mail(MailKind::kNotCompleted).subject, HasSubstr("is canceled"));
 }
 
+TEST_F(Documents, RefundMailOfACanceledOrderConfirmsTheCancellation) {
+  record_ = canceled();
+  EXPECT_EQ(mail(MailKind::kRefund, "ref_1").subject, "Your order at Example Books is canceled");
+  EXPECT_THAT(mail(MailKind::kRefund, "ref_1").text,
+              HasSubstr("is canceled. We have refunded EUR\u00a043.46. The money"));
+  record_.language = "de";
+  EXPECT_THAT(mail(MailKind::kRefund, "ref_1").subject, HasSubstr("ist storniert"));
+  EXPECT_THAT(mail(MailKind::kRefund, "ref_1").text,
+              HasSubstr("ist storniert. Wir haben Ihnen 43,46\u00a0EUR erstattet. Das Geld"));
+}
+
+TEST_F(Documents, RefundWithoutMoneyHasNoAmountInItsMailAndIsNotOnTheReceipt) {
+  record_ = canceled();
+  record_.refunds[0].amount = {};
+  EXPECT_THAT(mail(MailKind::kRefund, "ref_1").text, HasSubstr("is canceled.\n"));
+  EXPECT_THAT(receipt_html(shop_, record_, "en"), Not(HasSubstr("Refunds")));
+  EXPECT_TRUE(receipt_json(shop_, record_).at("refunds").as_array().empty());
+  record_.language = "de";
+  EXPECT_THAT(mail(MailKind::kRefund, "ref_1").text, HasSubstr("ist storniert.\n"));
+}
+
 TEST_F(Documents, MailAboutMissingEventIsNotFound) {
   record_.withdrawal.reset();
   for (const MailKind kind : {MailKind::kShipment, MailKind::kRefund, MailKind::kWithdrawal})
@@ -112,7 +135,7 @@ TEST_F(Documents, HostileTextIsEscapedInHtmlAndLiteralInText) {
   std::vector<std::string> pages = {receipt_html(shop_, record_, hostile),
                                     pick_list_html(shop_, {{record_}}, hostile),
                                     packing_slips_html(shop_, {{record_}}, hostile)};
-  for (const auto& [kind, detail] : kEveryMail) {
+  for (const auto& [kind, detail] : kExampleMails) {
     const Mail rendered = mail(kind, detail);
     EXPECT_THAT(rendered.text, HasSubstr(hostile));
     EXPECT_THAT(rendered.subject, HasSubstr(hostile));

@@ -62,13 +62,8 @@ json::Object example_variables(std::shared_ptr<const Templates> templates) {
   const Variables variables(shop, "en");
   const fulfilment::Record record = example_record();
   json::Object mail = *variables.mail(MailKind::kConfirmation, record, "");
-  for (const auto& [kind, detail] : {std::pair{MailKind::kNotCompleted, ""},
-                                     {MailKind::kShipment, "shp_1"},
-                                     {MailKind::kRefund, "ref_1"},
-                                     {MailKind::kWithdrawal, ""},
-                                     {MailKind::kOrderLink, "https://shop.example/orders"}}) {
+  for (const auto& [kind, detail] : kExampleMails)
     mail[to_text(kind)] = variables.mail(kind, record, detail)->at(to_text(kind));
-  }
   const Packing packing{{record}, {}};
   return {{"subject.txt", mail},
           {"mail.txt", mail},

@@ -1,7 +1,9 @@
 #pragma once
 
 #include <memory>
+#include <utility>
 
+#include "documents/mail.h"
 #include "documents/shop.h"
 #include "fulfilment/record.h"
 #include "json/json.h"
@@ -15,6 +17,12 @@ Shop example_shop(std::shared_ptr<const Templates> templates);
 // A completed gift order with a voucher, two tax rates, a partial shipment, a refund and a
 // withdrawal.
 fulfilment::Record example_record();
+
+// Every kind of e-mail, with a `detail` that render_mail() accepts for example_record().
+inline constexpr std::pair<MailKind, const char*> kExampleMails[] = {
+    {MailKind::kConfirmation, ""},  {MailKind::kNotCompleted, ""},
+    {MailKind::kShipment, "shp_1"}, {MailKind::kRefund, "ref_1"},
+    {MailKind::kWithdrawal, ""},    {MailKind::kOrderLink, "https://shop.example/orders#a&b"}};
 
 // Return the variables of each format text and of each document, by name. No array is empty.
 json::Object example_format_variables();

@@ -69,7 +69,7 @@ class OwnerQueries : public orders::OrdersStore {
     Ids ids;
     const auto found = orders::list_orders(pool_, query, deadline());
     EXPECT_TRUE(found.ok()) << found.status();
-    for (const auto& order : found.value_or(std::vector<orders::ListedOrder>()))
+    for (const auto& order : found.value_or(orders::OrderList()).orders)
       ids.push_back(order.id.value);
     return ids;
   }

@@ -53,8 +53,10 @@ json::Object receipt_json(const Shop& shop, const fulfilment::Record& record) {
                               {"minor", record.written_off_minor}};
   }
   json::Array refunds;
-  for (const fulfilment::Refund& refund : record.refunds)
-    refunds.push_back(receipt_refund_json(refund, order.total.currency));
+  for (const fulfilment::Refund& refund : record.refunds) {
+    if (refund.amount.gross_minor > 0)
+      refunds.push_back(receipt_refund_json(refund, order.total.currency));
+  }
   receipt["refunds"] = std::move(refunds);
   return receipt;
 }

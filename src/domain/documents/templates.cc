@@ -284,6 +284,24 @@ class MustacheTemplates final : public Templates {
   mutable ByName<ByName<mustache::mustache>> parsed_;
 };
 
+absl::Status check_subjects(const std::shared_ptr<const Templates>& templates) {
+  const Shop shop = example_shop(templates);
+  fulfilment::Record record = example_record();
+  for (const std::string& language : templates->languages()) {
+    record.language = language;
+    for (const auto& [kind, detail] : kExampleMails) {
+      if (!render_mail(shop, kind, record, detail)->subject.empty()) continue;
+      const std::string name(to_text(kind));
+      return template_error("subject.txt",
+                            absl::StrCat("the e-mail '", name,
+                                         "' has an empty subject; check this file "
+                                         "and the text '",
+                                         name, ".subject' of strings.", language, ".json"));
+    }
+  }
+  return absl::OkStatus();
+}
+
 }  // namespace
 
 std::shared_ptr<const Templates> Templates::built_in() {
@@ -307,6 +325,7 @@ absl::StatusOr<std::shared_ptr<const Templates>> Templates::create(
   BOOKSTORE_RETURN_IF_ERROR(templates->compile(example_format_variables(), used));
   BOOKSTORE_RETURN_IF_ERROR(templates->compile(example_variables(templates), used));
   BOOKSTORE_RETURN_IF_ERROR(templates->check_keys(used));
+  BOOKSTORE_RETURN_IF_ERROR(check_subjects(templates));
   return templates;
 }
 

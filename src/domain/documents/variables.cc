@@ -176,7 +176,8 @@ json::Object Variables::shipment(const Record& record, const fulfilment::Shipmen
           {"lines", std::move(lines)}};
 }
 
-json::Object Variables::refund(const orders::Order& order, const fulfilment::Refund& refund) const {
+json::Object Variables::refund(const Record& record, const fulfilment::Refund& refund) const {
+  const orders::Order& order = record.order;
   json::Array lines;
   for (const orders::Line& ordered : order.lines) {
     const auto part =
@@ -184,8 +185,10 @@ json::Object Variables::refund(const orders::Order& order, const fulfilment::Ref
     if (part != refund.parts.end() && part->unshipped + part->returned > 0)
       lines.push_back(line(ordered, part->unshipped + part->returned));
   }
+  const int64_t amount_minor = refund.amount.gross_minor;
   return {{"date", formats_.date(refund.created_at_ms)},
-          {"amount", formats_.money({order.total.currency, refund.amount.gross_minor})},
+          {"canceled", fulfilment::balance_of(record).status == fulfilment::Status::kCanceled},
+          {"amount", amount_minor > 0 ? formats_.money({order.total.currency, amount_minor}) : ""},
           {"tax", formats_.money({order.total.currency, refund.amount.tax_minor})},
           {"paid", is_paid(refund)},
           {"lines", std::move(lines)}};
@@ -205,7 +208,7 @@ absl::StatusOr<json::Value> Variables::mail_section(MailKind kind, const Record&
       break;
     case MailKind::kRefund:
       for (const fulfilment::Refund& candidate : record.refunds)
-        if (candidate.id == detail) return refund(record.order, candidate);
+        if (candidate.id == detail) return refund(record, candidate);
       break;
     case MailKind::kWithdrawal:
       if (!record.withdrawal) break;
@@ -238,7 +241,7 @@ json::Object Variables::receipt(const Record& record) const {
   json::Object variables = of_order(record);
   json::Array refunds;
   for (const fulfilment::Refund& each : record.refunds)
-    refunds.push_back(refund(record.order, each));
+    if (each.amount.gross_minor > 0) refunds.push_back(refund(record, each));
   variables["paid_date"] = formats_.date(record.order.updated_at_ms);
   variables["written_off"] =
       record.written_off_minor > 0

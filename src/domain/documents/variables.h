@@ -51,7 +51,7 @@ class Variables {
   json::Object book(const orders::Line& line, uint32_t quantity, const Isbns& isbns) const;
   json::Object shipment(const fulfilment::Record& record,
                         const fulfilment::Shipment& shipment) const;
-  json::Object refund(const orders::Order& order, const fulfilment::Refund& refund) const;
+  json::Object refund(const fulfilment::Record& record, const fulfilment::Refund& refund) const;
   absl::StatusOr<json::Value> mail_section(MailKind kind, const fulfilment::Record& record,
                                            std::string_view detail) const;
 

@@ -182,6 +182,9 @@ absl::StatusOr<Outcome> cancel_by_buyer(postgres::Pool& pool, const base::OrderI
     const RefundRequest all{std::string(kReasonCanceledByBuyer), /*all=*/true, /*restock=*/true};
     if (auto rejection = add_refund(change, {}, all, pool.clock())) return rejection;
     change.record("order.canceled_after_payment", {{"refund_id", change.id}});
+    // The refund's e-mail confirms the cancellation, and no sync reports a refund without money.
+    if (const Refund& added = change.order.refunds.back(); added.amount.gross_minor == 0)
+      change.record_refund("succeeded", added);
     return std::nullopt;
   });
 }

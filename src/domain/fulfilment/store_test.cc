@@ -122,6 +122,13 @@ TEST_F(FulfilmentStore, RepeatedCancellationRefundsAndRestocksOnce) {
   EXPECT_EQ(changes(), "order.canceled_after_payment refund.created");
 }
 
+TEST_F(FulfilmentStore, CancellationWithNothingLeftToRefundRecordsTheChangeForItsMail) {
+  refund_now({.amount_minor = 2599});
+  EXPECT_EQ(problem(cancel_by_buyer(pool(), id_, deadline())), "ok");
+  EXPECT_EQ(changes(),
+            "refund.created order.canceled_after_payment refund.created refund.succeeded");
+}
+
 TEST_F(FulfilmentStore, ImportKeepsOnlyTheRestocksAfterItsCount) {
   const std::string before = joined("SELECT now()");
   refund_now({.all = true, .restock = true});

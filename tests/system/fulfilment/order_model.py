@@ -106,6 +106,12 @@ class OrderModel:
             self.pay(refund)
         return True
 
+    def cancel(self):
+        """The refund's e-mail confirms a cancellation, even if no money is left."""
+        is_valid = self.refund(all=True, restock=True)
+        self.refunds[-1].has_succeeded |= not self.refunds[-1].amount
+        return is_valid
+
     def _copies_left(self, book_id, returned=None, **_):
         line = self.lines[book_id]
         return {None: line.to_ship + line.returnable, True: line.returnable, False: line.to_ship}[returned]

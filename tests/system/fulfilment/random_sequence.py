@@ -63,7 +63,7 @@ class Sequence:
         if ended["status"] == "completed":
             self.model = OrderModel(self.items, PRICES, *(ended["totals"][name]["minor"] for name in ("grand", "tax")))
             if canceled:
-                self.model.refund(all=True, restock=True)
+                self.model.cancel()
 
     def wait_for_agreement(self):
         """Waits until the shop has read the provider, and returns the order's Fulfilment object."""
@@ -114,7 +114,7 @@ class Sequence:
         is_allowed = self.model.status == "unshipped" and not self.model.is_disputed
         expect(200 if is_allowed or self.model.status == "canceled" else 409, response)
         if is_allowed:
-            self.model.refund(all=True, restock=True)
+            self.model.cancel()
 
     def race(self):
         """Exactly one of a cancellation and a simultaneous first shipment succeeds."""
@@ -125,7 +125,7 @@ class Sequence:
                            lambda: self.order.as_operator("POST", "/shipments", body).status)
         self.history.append(("race", statuses[0]))
         assert statuses in ([200, 409], [409, 201])
-        assert self.model.refund(all=True, restock=True) if statuses[0] == 200 else self.model.ship()
+        assert self.model.cancel() if statuses[0] == 200 else self.model.ship()
 
     def repeat(self):
         if self.accepted:

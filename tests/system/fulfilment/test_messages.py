@@ -7,7 +7,6 @@ import pathlib
 import re
 import socket
 import subprocess
-import tempfile
 import urllib.request
 
 import pytest
@@ -100,15 +99,8 @@ def mailpit(tmp_path_factory):
 
 @pytest.fixture(scope="module")
 def shop(mailpit):
-    # With the default deadlines, a busy host fails checkouts whether or not a message is waiting.
-    policy = re.sub(r'("deadline_ms": *)(\d+)', lambda found: f"{found[1]}{max(int(found[2]), 2000)}",
-                    (ROOT / "data" / "failure_policy.json").read_text())
-    with tempfile.NamedTemporaryFile("w", suffix=".json") as file:
-        print(policy, file=file, flush=True)
-        os.chmod(file.name, 0o644)  # The services run as other users.
-        with running_shop(*mailpit.shop_options, "--failure-policy", file.name,
-                          "--set", "orchestrator.request-time=15s") as platform:
-            yield platform
+    with running_shop(*mailpit.shop_options) as platform:
+        yield platform
 
 
 @pytest.fixture

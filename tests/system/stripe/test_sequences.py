@@ -21,7 +21,8 @@ DECLINED_CARDS = [DECLINED, "4000000000009995", "4000000000009987", "40000000000
 EXPECTED = {
     "pay": "completed",
     "decline": "rejected",
-    "cancel_at_once": None,  # It races with the sale.
+    "cancel_at_once": None,  # It races with the sale, and refunds the order if that has completed.
+    "cancel_paid": "completed",
     "abandon_challenge": "rejected",
     "cancel_challenge": "rejected",
     "confirm_another_card": "rejected",
@@ -34,6 +35,7 @@ EXPECTED = {
     "out_of_stock": "failed",
 }
 CHALLENGES = ("abandon_challenge", "cancel_challenge", "confirm_another_card", "dashboard_cancels_challenge")
+REFUND_OPERATIONS = ("refund", "list_refunds", "list_disputes")
 LOST_HOLDS = ("dashboard_cancels_hold", "hold_expires")
 REVIEWS = ("approve_review", "decline_review", "cancel_review", "dashboard_cancels_hold", "out_of_stock")
 
@@ -51,12 +53,15 @@ class Sequence:
         self.webhooks = choices.choice(["missing", "early", "duplicated"])
         self.cancel_delay_seconds = choices.uniform(0, 0.5)
         self.faults, self.attempts = [], collections.Counter()
+        self.is_canceled = False
         card = (CHALLENGED if self.kind in CHALLENGES else
                 choices.choice(DECLINED_CARDS) if self.kind == "decline" else APPROVED)
         self.book, quantity = (f"bk_last_{number}", 1) if self.kind == "out_of_stock" else (BOOK, choices.randint(1, 4))
         self.purchase = shop.purchase(card, self.book, quantity, review=self.kind in REVIEWS)
 
     def choose_fault(self, call):
+        if call.operation in REFUND_OPERATIONS:  # test_refund_sequences.py covers their faults.
+            return None
         if call.operation == "capture" and self.kind == "hold_expires":
             self.cancel_at_stripe()
         self.attempts[call.operation] += 1
@@ -68,7 +73,7 @@ class Sequence:
         return fault
 
     def after_execution(self, call, body):
-        if call.method != "POST" or call.status != 200:
+        if call.method != "POST" or call.status != 200 or call.operation in REFUND_OPERATIONS:
             return
         if self.webhooks == "early":  # Before the payment service has the response.
             self.shop.send_webhook(body)
@@ -83,7 +88,9 @@ class Sequence:
         purchase = self.purchase.place()
         if self.kind == "cancel_at_once":
             time.sleep(self.cancel_delay_seconds)
-            purchase.cancel()
+            self.is_canceled = purchase.cancel().status == 200
+        elif self.kind == "cancel_paid" and purchase.wait_until()["status"] == "completed":
+            self.is_canceled = purchase.cancel().status == 200
         elif self.kind in CHALLENGES and purchase.wait_for_challenge():
             if self.kind == "cancel_challenge":
                 purchase.cancel()
@@ -112,16 +119,22 @@ class Sequence:
         may_be_rejected = any(operation not in ("capture", "cancel") for operation, _ in self.faults)
         assert (EXPECTED[self.kind] in (None, order["status"]) or
                 (may_be_rejected and order["status"] == "rejected")), where
+        if order["status"] == "completed":  # Nothing is shipped, so every cancellation must succeed (B7).
+            assert self.is_canceled == (self.kind in ("cancel_at_once", "cancel_paid")), where
+            assert order["fulfillment"]["status"] == ("canceled" if self.is_canceled else "ready_to_ship"), where
 
 
 def differences(shop):
-    """Compares the shop's orders and payment rows with the double's intents, without the shop's own audit."""
+    """Compares the shop's orders and payment rows with the double's intents and refunds, without `audit`."""
     rows = [line.split("|") for line in shop.sql(
-        "SELECT order_id, orders.state, lower(orders.currency), total_minor, participant.state, intent_id"
+        "SELECT order_id, orders.state, lower(orders.currency), total_minor, participant.state, intent_id, fulfilment"
         " FROM orders.orders LEFT JOIN payment.participant USING (order_id)").splitlines()]
     intents = {intent["id"]: intent for intent in shop.stripe.all_of("payment_intents")}
-    found = []
-    for order, state, currency, total, payment_state, intent_id in rows:
+    refunded = collections.Counter()
+    for refund in shop.stripe.all_of("refunds"):
+        refunded[refund["payment_intent"]] += refund["amount"]
+    found = shop.sql("SELECT refund_id FROM orders.refund WHERE status <> 'succeeded'").split()
+    for order, state, currency, total, payment_state, intent_id, fulfilment in rows:
         intent = intents.pop(intent_id) if intent_id else {"status": "canceled", "amount_received": 0}
         if state == "completed":
             matches = (payment_state, intent["status"], intent["amount_received"], intent.get("currency"),
@@ -129,8 +142,8 @@ def differences(shop):
         else:
             matches = (payment_state in ("", "aborted", "capture_refused") and
                        (intent["status"], intent["amount_received"]) == ("canceled", 0))
-        if not matches:
-            found.append((order, state, payment_state, intent["status"], intent["amount_received"]))
+        if not matches or refunded[intent_id] != (int(total) if fulfilment == "canceled" else 0):
+            found.append((order, state, payment_state, intent["status"], intent["amount_received"], refunded[intent_id]))
     # The shop never received the id of these intents, so they must be unconfirmed (docs/protocol.md A1).
     return found + [intent for intent in intents.values() if intent["status"] != "requires_confirmation"]
 

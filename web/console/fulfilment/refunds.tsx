@@ -43,7 +43,8 @@ function RefundItem({ refund: { id, amount, tax, status, failure, created_at, re
   };
   return (
     <li>
-      <p><b>{money(amount)}</b>, including {money(tax)} tax: <b>{ADVICE[status] && <StatusIcon kind="bad" />}{STATUSES[status]}</b>{failure && <> (<code>{failure}</code>)</>}</p>
+      {amount.minor === 0 ? <p>No money was left to refund.</p>
+        : <p><b>{money(amount)}</b>, including {money(tax)} tax: <b>{ADVICE[status] && <StatusIcon kind="bad" />}{STATUSES[status]}</b>{failure && <> (<code>{failure}</code>)</>}</p>}
       <p className="soft">{date(created_at)}, <bdi>{reason === CANCELED_BY_CUSTOMER ? 'Canceled by the customer' : reason}</bdi></p>
       <ul>{lines.map(({ book_id, quantity, returned, restock }, i) => (
         <li key={i}>{quantity} × <bdi>{titleOf(props.fulfilment, book_id)}</bdi>, {returned ? 'returned' : 'not shipped'}{restock ? ', back in stock' : ''}</li>

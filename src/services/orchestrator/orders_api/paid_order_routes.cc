@@ -45,8 +45,10 @@ http::Response buyer_fulfilment_response(const fulfilment::Record& record) {
   const fulfilment::Balance balance = fulfilment::balance_of(record);
   json::Array shipments, refunds;
   for (const auto& shipment : record.shipments) shipments.push_back(buyer_shipment_json(shipment));
-  for (const auto& refund : record.refunds)
-    refunds.push_back(buyer_refund_json(refund, record.order.total.currency));
+  for (const auto& refund : record.refunds) {
+    if (refund.amount.gross_minor > 0)
+      refunds.push_back(buyer_refund_json(refund, record.order.total.currency));
+  }
   const bool has_returnable_copy =
       std::ranges::any_of(balance.lines, [](const auto& line) { return line.returnable > 0; });
   json::Object body{{"order_id", record.order.id.value},

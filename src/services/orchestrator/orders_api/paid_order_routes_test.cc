@@ -35,6 +35,13 @@ TEST_F(PaidOrderRoutesTest, RepeatedCancelRefundsAndRestocksOnce) {
   EXPECT_THAT(listed_orders(), HasSubstr(R"("fulfillment":{"status":"canceled"})"));
 }
 
+TEST_F(PaidOrderRoutesTest, RefundWithoutMoneyIsNotListed) {
+  ASSERT_EQ(call("POST", ada_, "/cancel").status, 200);
+  sql("WITH parts AS (UPDATE orders.refund_part SET goods_minor = 0, goods_tax_minor = 0) "
+      "UPDATE orders.refund SET amount_minor = 0");
+  EXPECT_THAT(call("GET", ada_, "/fulfilment").body, HasSubstr(R"("refunds":[])"));
+}
+
 TEST_F(PaidOrderRoutesTest, CancelAfterFirstShipmentIsTooLate) {
   ship_one_copy(ada_);
   EXPECT_EQ(code(call("POST", ada_, "/cancel")), "too_late_to_cancel");

@@ -4,6 +4,8 @@
 
 #include <future>
 
+#include "fulfilment/store.h"
+#include "orchestrator/admin_api/fulfilment/refund_worker.h"
 #include "orchestrator/payments_api/stripe_event.h"
 #include "postgres/listener.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
@@ -124,6 +126,19 @@ TEST_F(FulfilmentRoutesTest, UnknownRefundIsNotPaidOutsideIfTheFreshListHasIt) {
   provider_reports(contracts::payment::REFUND_STATUS_UNKNOWN);
   EXPECT_EQ(post(path).status, 200);
   EXPECT_EQ(fulfilment().at_pointer("/refunds/0/status"), "paid_outside");
+}
+
+TEST_F(FulfilmentRoutesTest, RefundsAreNotSentWhilePaymentsArePaused) {
+  provider_reports(contracts::payment::REFUND_STATUS_SUCCEEDED);
+  resilience::ActivePolicy policies;
+  RouteContext context = platform_->backends.context;
+  context.policies = &policies;
+  const fulfilment::Record record =
+      fulfilment::read_record(context.pool, {id_}, TestDatabase::shared().deadline()).value();
+  EXPECT_EQ(sync_refunds(context, record, 20'000).status(), absl::OkStatus());
+  policies.set_override({"payment", resilience::TrafficClass::kExecution},
+                        resilience::CircuitBreaker::Mode::kForcedOpen);
+  EXPECT_TRUE(absl::IsUnavailable(sync_refunds(context, record, 20'000).status()));
 }
 
 TEST_F(FulfilmentRoutesTest, DisputeIsLabelledAfterAnOutageAndUnlabelledWhenWon) {

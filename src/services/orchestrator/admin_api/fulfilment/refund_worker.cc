@@ -82,6 +82,11 @@ void log_refund_sync_failure(const base::OrderId& order_id, const absl::Status& 
 absl::StatusOr<fulfilment::Record> sync_refunds(const RouteContext& context,
                                                 const fulfilment::Record& record,
                                                 base::DurationMs timeout_ms) {
+  // Refunds have a breaker of their own, but an operator who pauses payments also pauses them.
+  const resilience::CallPolicy payments =
+      context.policies->for_target({"payment", resilience::TrafficClass::kExecution});
+  if (payments.breaker.mode == resilience::CircuitBreaker::Mode::kForcedOpen)
+    return absl::UnavailableError("the breaker payment/execution is forced open");
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto reply,
       context.payment.call_and_wait(

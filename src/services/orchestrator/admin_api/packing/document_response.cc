@@ -11,10 +11,9 @@ namespace {
 // Returns the CSP source of the first style element. It is that of page.html, which precedes the
 // orders' data.
 std::string page_style_source(std::string_view html) {
-  constexpr std::string_view kStart = "<style>";
-  const size_t start = html.find(kStart);
-  if (start == std::string_view::npos) return "'none'";
-  html.remove_prefix(start + kStart.size());
+  const size_t tag_end = html.find('>', html.find("<style"));
+  if (tag_end == std::string_view::npos) return "'none'";
+  html.remove_prefix(tag_end + 1);
   return "'sha256-" + absl::Base64Escape(crypto::sha256(html.substr(0, html.find("</style>")))) +
          "'";
 }

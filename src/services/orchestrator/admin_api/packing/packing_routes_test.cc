@@ -3,6 +3,9 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "documents/example.h"
+#include "documents/receipt.h"
+#include "orchestrator/admin_api/packing/document_response.h"
 #include "tests/fakes/orchestrator/api_fixture.h"
 
 namespace bookstore::orchestrator {
@@ -51,6 +54,17 @@ TEST_F(PackingRoutesTest, CompletedOrdersAppearInListsDocumentsAndExport) {
             "unshipped");
   EXPECT_THAT(read("orders?to=" + day).body, HasSubstr(first));
   EXPECT_TRUE(read_json("orders?to=2020-01-01").at("items").as_array().empty());
+}
+
+// A browser converts CRLF to LF before it computes the hash.
+TEST(DocumentResponse, PolicyAllowsAStyleWithAttributesAndCrlfLineEnds) {
+  const documents::Shop shop = documents::example_shop(
+      documents::Templates::create({{"page.html", "<style media=all>\r\np {}\r\n</style>"}})
+          .value());
+  const http::Response response =
+      document_response(documents::receipt_html(shop, documents::example_record(), ""));
+  EXPECT_THAT(std::string(response.headers.get("Content-Security-Policy")),
+              HasSubstr("'sha256-V5i3HfNMY6na5UUBK5kiCDR/vie+o/ohM9UXAoezoi0='"));
 }
 
 TEST_F(PackingRoutesTest, InvalidParameterIsNamed) {

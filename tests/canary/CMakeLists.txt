@@ -1,5 +1,7 @@
 # Sends marked card numbers through a real platform, then searches everything it wrote for them.
-bookstore_test(NAME canary_scanner_test LABELS fast pure DEPS base
-  SRCS secret_scanner.cc secret_scanner_test.cc)
-bookstore_test(NAME canary_test LABELS canary slice TIMEOUT 600 DEPS integration_harness
-  SRCS canary_test.cc secret_scanner.cc)
+# The scanner is a library because tests are compiled without optimisation.
+bookstore_fakes(secret_scanner SRCS secret_scanner.cc DEPS base)
+target_compile_options(secret_scanner PRIVATE -O2)
+bookstore_test(NAME canary_scanner_test LABELS fast pure DEPS secret_scanner SRCS secret_scanner_test.cc)
+bookstore_test(NAME canary_test LABELS canary slice TIMEOUT 600 DEPS integration_harness secret_scanner
+  SRCS canary_test.cc)

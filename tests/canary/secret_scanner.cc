@@ -1,10 +1,12 @@
 #include "secret_scanner.h"
 
-#include <string.h>
-
+#include <bitset>
 #include <cstdio>
+#include <cstring>
 #include <fstream>
-#include <iterator>
+#include <set>
+#include <sstream>
+#include <unordered_map>
 
 #include "base/bytes.h"
 
@@ -50,6 +52,15 @@ std::string to_bcd(const std::string& digits) {
   return bytes;
 }
 
+constexpr int kPrefixHashBits = 18;
+
+// Hashes the four bytes at `bytes` (Knuth's multiplicative hash). Every encoding is longer.
+uint32_t prefix_hash(const char* bytes) {
+  uint32_t prefix = 0;
+  std::memcpy(&prefix, bytes, sizeof prefix);
+  return prefix * 2'654'435'761u >> (32 - kPrefixHashBits);
+}
+
 }  // namespace
 
 void SecretScanner::add_number(const std::string& number) {
@@ -76,13 +87,22 @@ void SecretScanner::add_code(const std::string& code) {
 }
 
 std::vector<std::string> SecretScanner::find(std::string_view bytes) const {
-  std::vector<std::string> found;
+  // One pass for all encodings, as there are hundreds of them and gigabytes to scan.
+  std::unordered_multimap<uint32_t, const Encoding*> by_prefix;
+  std::bitset<size_t{1} << kPrefixHashBits> may_match;
   for (const Encoding& encoding : encodings_) {
-    if (memmem(bytes.data(), bytes.size(), encoding.bytes.data(), encoding.bytes.size()) !=
-        nullptr) {
-      found.push_back(encoding.name);
-    }
+    by_prefix.emplace(prefix_hash(encoding.bytes.data()), &encoding);
+    may_match.set(prefix_hash(encoding.bytes.data()));
   }
+  std::set<const Encoding*> matches;
+  for (; bytes.size() >= sizeof(uint32_t); bytes.remove_prefix(1)) {
+    const uint32_t hash = prefix_hash(bytes.data());
+    if (!may_match[hash]) continue;
+    for (auto [at, end] = by_prefix.equal_range(hash); at != end; ++at)
+      if (bytes.starts_with(at->second->bytes)) matches.insert(at->second);
+  }
+  std::vector<std::string> found;
+  for (const Encoding* encoding : matches) found.push_back(encoding->name);
   return found;
 }
 
@@ -103,8 +123,9 @@ std::vector<std::string> SecretScanner::find_in_files(const std::filesystem::pat
       if (fs::exists(path)) found.push_back(path.string() + ": cannot be read");
       continue;
     }
-    const std::string bytes{std::istreambuf_iterator<char>(file), {}};
-    for (const std::string& encoding : find(bytes))
+    std::ostringstream bytes;
+    bytes << file.rdbuf();
+    for (const std::string& encoding : find(bytes.view()))
       found.push_back(path.string() + ": " + encoding);
   }
   return found;

@@ -60,7 +60,7 @@ bookstore_test(NAME orchestrator_test DEPS checkout_fakes orchestrator
        middleware/request_headers_test.cc catalogue_api/recommendation_routes_test.cc)
 
 # These tests need PostgreSQL.
-bookstore_test(NAME orchestrator_api_test LABELS fast database
+bookstore_test(NAME orchestrator_api_test LABELS fast database TIMEOUT 300
   DEPS orchestrator checkout_fakes postgres_test_database
   SRCS admin_api/order_routes_test.cc admin_api/personal_data_routes_test.cc retention_worker_test.cc api_test.cc catalogue_api/book_routes_test.cc catalogue_api/book_search_test.cc
        orders_api/checkout_route_test.cc orders_api/customer_routes_test.cc orders_api/payment_route_test.cc admin_api/import_route_test.cc admin_api/audit_log_route_test.cc admin_api/books/edit_routes_test.cc admin_api/exclusion_routes_test.cc

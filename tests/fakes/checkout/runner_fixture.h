@@ -19,6 +19,7 @@
 #include "orders/store.h"
 #include "rpc/client.h"
 #include "tests/fakes/checkout/fake_services.h"
+#include "tests/fakes/postgres/delete_rows.h"
 #include "tests/fakes/postgres/test_database.h"
 
 // Fixture for end-to-end checkout tests: a Runner (which executes checkouts), fake services over
@@ -88,7 +89,8 @@ class RunnerTest : public testing::Test {
  protected:
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
-    sql("TRUNCATE orders.orders, orders.event, orders.cleanup_pending, catalogue.book CASCADE");
+    sql(postgres::delete_rows_sql(
+        "orders.orders, orders.event, orders.cleanup_pending, catalogue.book"));
     // Use a long timeout, so that slow machines do not cause failures.
     start_platform(/*request_ms=*/15'000);
     const std::vector<catalogue::Book> books = {book("dune", 1'299), book("emma", 850)};

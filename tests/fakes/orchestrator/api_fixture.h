@@ -9,6 +9,7 @@
 
 #include "base/status.h"
 #include "tests/fakes/orchestrator/platform.h"
+#include "tests/fakes/postgres/delete_rows.h"
 #include "tests/fakes/postgres/test_database.h"
 
 // Fixture for API tests: a complete orchestrator with fake services and a real database.
@@ -24,7 +25,7 @@ class ApiTest : public ::testing::Test {
  protected:
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
-    sql("TRUNCATE orders.orders, orders.event, catalogue.book, inventory.stock CASCADE");
+    sql(postgres::delete_rows_sql("orders.orders, orders.event, catalogue.book, inventory.stock"));
     started_at_ = sql("SELECT clock_timestamp()::text AS at")[0].text("at");
     platform_.emplace(TestDatabase::shared().conninfo(), clock_);
     put({book("dune", "Dune", "Frank Herbert", 1'299)});

@@ -3,6 +3,7 @@
 #include <libpq-fe.h>
 
 #include <cstdlib>
+#include <map>
 
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_format.h"
@@ -28,6 +29,36 @@ void run_on_server(const std::string& sql, const base::Clock& clock) {
   const absl::Status status = (*connection)->run(sql, deadline);
   BOOKSTORE_CHECK(status.ok(), base::describe(status));
 }
+
+std::string random_database_name() {
+  base::SystemRandom random;
+  return absl::StrFormat("bookstore_test_%016x", random.next());
+}
+
+// A migrated database on the current server. Copying it is several times faster than migrating.
+class TemplateDatabase {
+ public:
+  TemplateDatabase() {
+    run_on_server(absl::StrCat("CREATE DATABASE ", name_), clock_);
+    const auto deadline = base::Deadline::after(clock_, kSetUpMs);
+    auto connection = Connection::open(with_database(server_, name_), clock_, deadline);
+    BOOKSTORE_CHECK(connection.ok(), base::describe(connection.status()));
+    const auto report = migrate(**connection, BOOKSTORE_SOURCE_DIR "/db/migrations", deadline);
+    BOOKSTORE_CHECK(report.ok(), base::describe(report.status()));
+  }
+  // Runs at exit, when a server that a test has started no longer exists.
+  ~TemplateDatabase() {
+    const auto deadline = base::Deadline::after(clock_, 5'000);
+    if (const auto connection = Connection::open(server_, clock_, deadline); connection.ok())
+      (*connection)->run(absl::StrCat("DROP DATABASE ", name_), deadline).IgnoreError();
+  }
+  const std::string& name() const { return name_; }
+
+ private:
+  const base::SystemClock clock_;
+  const std::string server_ = server_conninfo();
+  const std::string name_ = random_database_name();
+};
 
 }  // namespace
 
@@ -71,17 +102,13 @@ TestDatabase& TestDatabase::shared() {
 }
 
 TestDatabase::TestDatabase(bool migrated) {
-  base::SystemRandom random;
-  name_ = absl::StrFormat("bookstore_test_%016x", random.next());
-  run_on_server(absl::StrCat("CREATE DATABASE ", name_), clock_);
+  static std::map<std::string, TemplateDatabase> templates;  // By server.
+  name_ = random_database_name();
+  std::string create = absl::StrCat("CREATE DATABASE ", name_);
+  if (migrated) absl::StrAppend(&create, " TEMPLATE ", templates[server_conninfo()].name());
+  run_on_server(create, clock_);
   conninfo_ = with_database(server_conninfo(), name_);
   pool_ = std::make_unique<Pool>(PoolOptions{conninfo_, 8}, clock_);
-  if (!migrated) return;
-  const auto deadline = base::Deadline::after(clock_, kSetUpMs);
-  auto lease = pool_->acquire(deadline);
-  BOOKSTORE_CHECK(lease.ok(), base::describe(lease.status()));
-  const auto report = migrate(**lease, BOOKSTORE_SOURCE_DIR "/db/migrations", deadline);
-  BOOKSTORE_CHECK(report.ok(), base::describe(report.status()));
 }
 
 void TestDatabase::allow_connections(bool enabled) const {

@@ -58,8 +58,7 @@ constexpr Statement kInsertOrders{
     "SELECT order_id, state, reason, $1::bigint, book_ids::text[], quantities::bigint[], clock "
     "FROM inventory.fence, unnest($2::text[], $3::text[], $4::text[], $5::text[], $6::text[],"
     "  $7::bytea[]) AS made (order_id, state, reason, book_ids, quantities, clock) "
-    "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" ON CONFLICT DO NOTHING RETURNING "
-    "1) "
+    "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" RETURNING 1) "
     "SELECT inventory.exactly($8::bigint, count(*)) FROM written"};
 constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE inventory.participant AS row SET state = moved.to_state, fence = "
@@ -222,7 +221,8 @@ absl::Status OrderWrites::commit(Transaction& transaction, int64_t fence,
                               updates_.clocks, rows});
   }
   if (!stock.deltas().empty()) add_stock_update(batch, stock);
-  return transaction.commit(std::move(batch)).status();
+  const absl::Status status = transaction.commit(std::move(batch)).status();
+  return absl::IsAlreadyExists(status) ? absl::AbortedError(status.message()) : status;
 }
 
 }  // namespace

@@ -197,6 +197,20 @@ TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
   }
 }
 
+TEST_F(InventoryTest, UpdateOfStateIsHeapOnly) {
+  import({"emma"}, {1});
+  send_one(Phase::kPrepare, 1, new_order(), {{"emma", 1}});
+  const postgres::Statement count{
+      "SELECT pg_stat_get_xact_tuples_hot_updated('inventory.participant'::regclass) AS n"};
+  auto lease = pool_->acquire(deadline()).value();
+  postgres::Batch batch(*lease);
+  batch.add(count, {});
+  batch.add({"UPDATE inventory.participant SET state = 'committed', changed_at = now()"}, {});
+  batch.add(count, {});
+  const auto results = batch.run(deadline()).value();
+  EXPECT_EQ(results.back()[0].int64("n") - results.front()[0].int64("n"), 1);
+}
+
 TEST_F(InventoryTest, BatchIsOneTransaction) {
   import({"emma"}, {100});
   std::vector<OrderCall> batch(kBatchOrdersMax);

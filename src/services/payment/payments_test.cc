@@ -313,6 +313,52 @@ TEST_F(PaymentsTest, DatabaseAllowsOnlyLegalTransitions) {
   }
 }
 
+TEST_F(PaymentsTest, RowIsUnfinishedUntilItsStateIsFinal) {
+  const auto unfinished = [&] {
+    return sql({"SELECT FROM payment.participant WHERE unfinished"}).rows();
+  };
+  const OrderCall sold = new_call(), unsold = new_call();
+  send_batch(Phase::kPrepare, 1, {sold, unsold});
+  send_one(Phase::kAbort, 1, new_call());
+  EXPECT_EQ(unfinished(), 2u);
+  send_one(Phase::kCommit, 1, sold);
+  send_one(Phase::kAbort, 1, unsold);
+  EXPECT_EQ(unfinished(), 0u);
+}
+
+TEST_F(PaymentsTest, UpdatesOfOpenStateAndOutcomeAreHeapOnly) {
+  send_one(Phase::kPrepare, 1, new_call());
+  const postgres::Statement count{
+      "SELECT sum(n_tup_hot_upd)::bigint AS n FROM pg_stat_xact_user_tables "
+      "WHERE schemaname = 'payment'"};
+  auto lease = pool_->acquire(deadline()).value();
+  postgres::Batch batch(*lease);
+  batch.add(count, {});
+  batch.add({"UPDATE payment.participant SET state = 'committing'"}, {});
+  batch.add({"UPDATE payment.ledger SET outcome = 'unknown'"}, {});
+  batch.add(count, {});
+  const auto results = batch.run(deadline()).value();
+  EXPECT_EQ(results.back()[0].int64("n") - results.front()[0].int64("n"), 2);
+}
+
+TEST_F(PaymentsTest, PrepareThatConflictsWithConcurrentInsertIsRetried) {
+  const OrderCall order = new_call();
+  std::jthread prepare;
+  const auto insert = [&](postgres::Transaction& transaction) {
+    const auto inserted = transaction.query(
+        {"INSERT INTO payment.participant (order_id, state, fence, token, currency, amount_minor,"
+         " clock) VALUES ($1, 'aborted', 0, '', '', 0, '')"},
+        {order.order_id});
+    prepare = std::jthread(
+        [&] { EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kAborted); });
+    const postgres::Statement blocked{
+        "SELECT FROM pg_locks WHERE NOT granted AND transactionid = pg_current_xact_id()::xid"};
+    while (transaction.query(blocked).value().empty()) continue;
+    return inserted.status();
+  };
+  EXPECT_EQ(postgres::in_transaction(*pool_, deadline(), insert), absl::OkStatus());
+}
+
 TEST_F(PaymentsTest, BatchWritesAllOutcomesInOneTransaction) {
   std::vector<OrderCall> batch;
   for (size_t i = 0; i < kBatchOrdersMax; ++i) batch.push_back(new_call());

@@ -30,7 +30,7 @@ constexpr Statement kReadLedger{
     "WHERE order_id = ANY ($1::text[])"};
 constexpr Statement kReadVault{
     "SELECT token, order_id, provider_token, provider, is_payment_method FROM payment.vault "
-    "WHERE token = ANY ($1::text[]) AND refusal IS NULL"};
+    "WHERE order_id = ANY ($1::text[]) AND token = ANY ($2::text[]) AND refusal IS NULL"};
 constexpr Statement kReadOrderStates{
     "SELECT order_id, state, key_hash FROM orders.published_order_states "
     "WHERE order_id = ANY ($1::text[])"};
@@ -48,8 +48,7 @@ constexpr Statement kInsertOrders{
     "  $7::text[], $8::bigint[], $9::text[], $10::text[])"
     "  AS made (order_id, state, reason, clock, token, currency, amount_minor, provider,"
     "    payment_method_id) "
-    "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" ON CONFLICT DO NOTHING RETURNING "
-    "1) "
+    "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" RETURNING 1) "
     "SELECT payment.exactly($11::bigint, count(*)) FROM written"};
 constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE payment.participant AS row SET state = moved.to_state, fence = "
@@ -63,24 +62,21 @@ constexpr Statement kUpdateOrders{
     "AND row.fence <= $1::bigint AND highest <= $1::bigint "
     "AND payment.legal_move(moved.from_state, moved.to_state) RETURNING 1) "
     "SELECT payment.exactly($8::bigint, count(*)) FROM written"};
+// ON CONFLICT would write a second WAL record for each row.
 constexpr Statement kInsertIntents{
     "INSERT INTO payment.ledger (key, order_id, step, currency, amount_minor) "
     "SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[])"
     "  AS intent (key, order_id, step, currency, amount_minor) "
-    "ORDER BY key COLLATE \"C\" ON CONFLICT (key) DO NOTHING"};
-// Locks the entries in key order, so that two writers of the same results cannot deadlock. A result
-// without an outcome only sets the reason.
+    "WHERE key NOT IN (SELECT key FROM payment.ledger WHERE key = ANY ($1::text[])) "
+    "ORDER BY key COLLATE \"C\""};
+// Runs after kLockOrders, so that two writers of the same results cannot deadlock. A result without
+// an outcome only sets the reason.
 constexpr Statement kWriteStepResults{
-    "WITH locked AS ("
-    "  SELECT ledger.key, fact.outcome, fact.reason FROM payment.ledger"
-    "  JOIN unnest($1::text[], $2::text[], $3::text[]) AS fact (key, outcome, reason)"
-    "  ON fact.key = ledger.key WHERE ledger.key = ANY($1::text[]) "
-    "  AND ledger.outcome || '' = 'unknown'"
-    "  ORDER BY ledger.key FOR UPDATE OF ledger) "
-    "UPDATE payment.ledger SET outcome = locked.outcome, reason = locked.reason, "
-    "answered_at = CASE WHEN locked.outcome <> 'unknown' THEN now() END "
-    "FROM locked WHERE ledger.key = locked.key "
-    "AND ledger.key = ANY($1::text[])"};
+    "UPDATE payment.ledger SET outcome = result.outcome, reason = result.reason,"
+    "  answered_at = CASE WHEN result.outcome <> 'unknown' THEN now() END "
+    "FROM unnest($1::text[], $2::text[], $3::text[]) AS result (key, outcome, reason) "
+    "WHERE ledger.key = result.key AND ledger.key = ANY($1::text[]) "
+    "AND ledger.outcome = 'unknown'"};
 
 std::vector<Param> step_result_params(std::span<const StepResult> step_results) {
   std::vector<std::string> keys;
@@ -182,9 +178,9 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::option
   if (!rows.step_results.empty())
     batch.add(kWriteStepResults, step_result_params(rows.step_results));
   const size_t ledger_index = batch.add(kReadLedger, {rows.order_ids});
-  const size_t vault_index = batch.add(kReadVault, {rows.tokens});
   const bool reads_order_states = !caller || !rows.tokens.empty();
   if (reads_order_states) batch.add(kReadOrderStates, {rows.order_ids});
+  if (!rows.tokens.empty()) batch.add(kReadVault, {rows.order_ids, rows.tokens});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
   LockedRows locked;
@@ -198,12 +194,13 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::option
   }
   for (const Row row : results[ledger_index])
     read_ledger_entry(row, locked.orders[row.text("order_id")]);
-  for (const Row row : results[vault_index]) read_vault_row(row, locked);
   if (!reads_order_states) return locked;
-  for (const Row row : results[vault_index + 1]) {
+  for (const Row row : results[ledger_index + 1]) {
     locked.key_hashes[row.text("order_id")] = row.bytes("key_hash");
     locked.order_statuses[row.text("order_id")] = order_status_of(row.raw("state"));
   }
+  if (rows.tokens.empty()) return locked;
+  for (const Row row : results.back()) read_vault_row(row, locked);
   return locked;
 }
 
@@ -225,7 +222,8 @@ absl::Status write_and_commit(Transaction& transaction, int64_t fence, const Wri
                               updated.clocks, updated.from, updated.intent_ids, rows});
   }
   if (!writes.intents.empty()) batch.add(kInsertIntents, intent_params(writes.intents));
-  return transaction.commit(std::move(batch)).status();
+  const absl::Status status = transaction.commit(std::move(batch)).status();
+  return absl::IsAlreadyExists(status) ? absl::AbortedError(status.message()) : status;
 }
 
 }  // namespace
@@ -258,7 +256,14 @@ absl::Status RowStore::transact(
 
 absl::Status write_step_results(postgres::Pool& pool, std::span<const StepResult> step_results,
                                 base::Deadline deadline) {
-  return pool.query(kWriteStepResults, step_result_params(step_results), deadline).status();
+  std::vector<std::string> order_ids;
+  for (const StepResult& result : step_results)
+    order_ids.push_back(result.key.substr(0, result.key.rfind(':')));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto lease, pool.acquire(deadline));
+  Batch batch(*lease);
+  batch.add(kLockOrders, {order_ids});
+  batch.add(kWriteStepResults, step_result_params(step_results));
+  return batch.run(deadline).status();
 }
 
 absl::Status require_reconciliation(postgres::Pool& pool, base::Deadline deadline) {

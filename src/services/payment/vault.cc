@@ -32,7 +32,8 @@ constexpr Statement kRowExists{
 constexpr Statement kFindEpoch{
     "SELECT token, refusal, brand, last4, clock FROM payment.vault "
     "WHERE order_id = $1 AND attempt = $2 AND restart = $3 FOR UPDATE"};
-constexpr Statement kSaveClock{"UPDATE payment.vault SET clock = $2 WHERE token = $1"};
+constexpr Statement kSaveClock{
+    "UPDATE payment.vault SET clock = $3 WHERE order_id = $1 AND token = $2"};
 constexpr Statement kInsertCards{
     "INSERT INTO payment.vault (token, order_id, attempt, restart, provider_token, refusal, brand,"
     " last4, expiry_month, expiry_year, clock, is_payment_method, provider) "
@@ -200,7 +201,7 @@ absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const Call
                               .events = {}};
         record_events(host_, call.method, *stored, call.clock, *found);
         const Param clock = Bytes{found->clock.encode()};
-        return transaction.query(kSaveClock, {found->token, clock}).status();
+        return transaction.query(kSaveClock, {call.order_id, found->token, clock}).status();
       });
   if (!status.ok()) return status;
   if (found && !found->decline_code.empty()) found->token.clear();

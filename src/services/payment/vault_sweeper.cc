@@ -11,22 +11,24 @@ constexpr base::DurationMs kSweepTimeoutMs = 10'000;
 
 // SKIP LOCKED leaves a row that a Tokenise retry has locked for the next sweep. An order in the
 // state `received` does not reference its card yet, so the card is kept regardless of its age;
-// otherwise a forward clock jump could delete it.
+// otherwise a forward clock jump could delete it. LIMIT 1 forces one index lookup per card; a join
+// could scan all orders.
 constexpr postgres::Statement kSweep{
     "WITH expired AS ("
-    "  SELECT v.token, o.state IS NOT NULL"
+    "  SELECT v.order_id, v.token, o.state IS NOT NULL"
     "    AND o.state IN ('rejected', 'completed', 'failed', 'canceled') AS ended"
-    "  FROM payment.vault v LEFT JOIN orders.published_order_states o USING (order_id)"
+    "  FROM payment.vault v LEFT JOIN LATERAL (SELECT state, card_token"
+    "    FROM orders.published_order_states WHERE order_id = v.order_id LIMIT 1) o ON true"
     "  WHERE o.state IN ('rejected', 'completed', 'failed', 'canceled')"
     "     OR (v.created_at < now() - $1 * interval '1 millisecond'"
     "         AND o.state IS DISTINCT FROM 'received'"
     "         AND o.card_token IS DISTINCT FROM v.token)"
-    "  ORDER BY v.created_at LIMIT $2 FOR UPDATE OF v SKIP LOCKED), "
-    "deleted AS ("
-    "  DELETE FROM payment.vault v USING expired WHERE v.token = expired.token"
-    "  RETURNING expired.ended) "
+    "  LIMIT $2 FOR UPDATE OF v SKIP LOCKED), "
+    "deleted AS (DELETE FROM payment.vault"
+    "  WHERE order_id = ANY (ARRAY(SELECT order_id FROM expired))"
+    "  AND token = ANY (ARRAY(SELECT token FROM expired))) "
     "SELECT count(*) FILTER (WHERE ended) AS ended, count(*) FILTER (WHERE NOT ended) AS unnamed "
-    "FROM deleted"};
+    "FROM expired"};
 
 }  // namespace
 

@@ -26,9 +26,9 @@ class VaultSweeper {
     base::DurationMs interval_ms = 10'000;
     // Delay from payment_ended() to the sweep. The order's terminal state reaches the database
     // shortly after the payment ends, and payments that end during the delay share one sweep.
-    base::DurationMs wake_delay_ms = 1'000;
+    base::DurationMs wake_delay_ms = 3'000;
     base::DurationMs unreferenced_ttl_ms = 3'600'000;
-    int64_t rows_max = 256;  // Maximum rows deleted per transaction.
+    int64_t rows_max = 1'024;  // Maximum rows deleted per transaction.
   };
   // Numbers of deleted cards.
   struct SweepResult {

@@ -18,7 +18,8 @@ constexpr size_t kComparisonPageOperations = 200;
 constexpr postgres::Statement kContradictedOperations{
     "WITH listed AS (SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[],"
     "  $5::text[], $6::bigint[]) AS t(order_id, intent_id, kind, outcome, reason, amount_minor)) "
-    "SELECT count(*) AS n FROM listed l LEFT JOIN payment.participant p USING (order_id) "
+    "SELECT count(*) AS n FROM listed l LEFT JOIN payment.participant p"
+    "  ON p.order_id = l.order_id AND p.order_id = ANY ($1::text[]) "
     "WHERE l.intent_id <> '' AND (p.changed_at > now() - interval '1 minute') IS NOT TRUE AND CASE"
     "  WHEN kind = 'capture' THEN l.reason <> 'refunded' AND (p.state IN ('committing', "
     "'committed')"

@@ -12,21 +12,18 @@ constexpr base::DurationMs kIntentSweepTimeoutMs = 10'000;
 constexpr base::DurationMs kSweepLogWindowMs = 10'000;
 constexpr int64_t kUnreleasedWarningSeconds = 300;
 
-// The predicate of the partial index participant_unfinished.
-#define PAYMENT_UNFINISHED \
-  " p.state IN ('preparing', 'prepared', 'committing', 'capture_refused', 'aborting') "
-// True if the order of the row `p` has ended unsold. A scalar subquery is planned as one index
-// lookup per row; a join could scan all orders.
-#define PAYMENT_ENDED_AT                                                                   \
-  " (SELECT updated_at FROM orders.published_order_states o WHERE o.order_id = p.order_id" \
-  "  AND o.state IN ('rejected', 'canceled', 'failed')) "
+// When the order of the row `p` ended unsold, or NULL. This is one primary key lookup per row,
+// which needs that key's collation. A join, or a condition on the state, could scan all orders.
+#define PAYMENT_ENDED_AT                                                                 \
+  " (SELECT CASE WHEN o.state IN ('rejected', 'canceled', 'failed') THEN updated_at END" \
+  "  FROM orders.published_order_states o WHERE o.order_id = p.order_id COLLATE \"default\") "
 
 // Selects candidates; begin_sweep() decides. A time beyond the longest back-off means that the
 // clock was set back.
 constexpr postgres::Statement kClaimDueRows{
     "WITH due AS MATERIALIZED (SELECT order_id FROM payment.participant p"
-    "  WHERE p.state IN ('preparing', 'prepared', 'aborting') AND provider IN ($1, 'sandbox')"
-    "    AND num_nonnulls(payment_method_id, intent_id) > 0"
+    "  WHERE unfinished AND p.state IN ('preparing', 'prepared', 'aborting')"
+    "    AND provider IN ($1, 'sandbox') AND num_nonnulls(payment_method_id, intent_id) > 0"
     "    AND (sweep_after IS NULL OR sweep_after <= now()"
     "         OR sweep_after > now() + 2 * $2::float8 * interval '1 millisecond')"
     "    AND" PAYMENT_ENDED_AT
@@ -42,7 +39,7 @@ constexpr postgres::Statement kReadBacklog{
     "    CASE WHEN p.state <> 'preparing' THEN ARRAY(SELECT CASE WHEN outcome = 'unknown'"
     "      THEN reason ELSE step || ' ' || outcome END"
     "      FROM payment.ledger l WHERE l.order_id = p.order_id COLLATE \"default\") END AS facts"
-    "  FROM payment.participant p WHERE" PAYMENT_UNFINISHED
+    "  FROM payment.participant p WHERE unfinished"
     "    AND num_nonnulls(payment_method_id, intent_id) > 0) "
     "SELECT count(*) FILTER (WHERE state <> 'capture_refused'"
     "    AND 'authorise approved' = ANY (facts)) AS holds,"
@@ -53,8 +50,7 @@ constexpr postgres::Statement kReadBacklog{
 // Authorise fails a `preparing` row of another provider, so its order ends and the row is swept.
 constexpr postgres::Statement kOtherProviders{
     "SELECT provider, count(*) AS payments, min(order_id) AS order_id FROM payment.participant p "
-    "WHERE" PAYMENT_UNFINISHED
-    "AND provider <> $1"
+    "WHERE unfinished AND provider <> $1"
     "  AND NOT (provider = 'sandbox' AND (state = 'aborting' OR (payment_method_id IS NOT NULL"
     "    AND (state = 'preparing' OR (state = 'prepared' AND" PAYMENT_ENDED_AT
     "IS NOT NULL))))) "

@@ -59,7 +59,7 @@ int main(int argc, char** argv) {
   // A separate pool, so that an operator's request cannot delay the attempt history.
   postgres::Pool store_pool({options.database, 2}, process.clock());
   fraud_detection::StoredState stored(store_pool, process.metrics());
-  fraud_detection::AssessmentWriter writer({}, store_pool, process.metrics());
+  fraud_detection::AssessmentWriter writer(options.assessments(), store_pool, process.metrics());
   service.use_store(stored, writer);
   fraud_detection::AdminService admin({store_pool, service.keys(), rules, stored, writer});
   rpc::Server server({.listen = process.listen(),

@@ -27,7 +27,7 @@ namespace bookstore::fraud_detection {
 class History {
  public:
   struct Config {
-    base::DurationMs flush_ms = 200;  // Maximum time to wait for a batch to fill.
+    base::DurationMs flush_ms = 1'000;  // Maximum time to wait for a batch to fill.
     size_t batch_max = 512;
     size_t queue_max = 20'000;
     // Interval at which the rows of other instances are polled. It also caps `flush_ms`. 0 disables

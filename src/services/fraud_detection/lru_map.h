@@ -13,9 +13,9 @@ namespace bookstore::fraud_detection {
 // A fixed-capacity map with least-recently-used eviction, which bounds the memory of the fraud
 // velocity counters. Not thread-safe.
 //
-// All storage is reserved up front and a new key reuses the slot of the evicted one, so neither
-// insertion nor eviction allocates. Small long-lived allocations would otherwise be interleaved
-// with short-lived per-request ones and fragment the heap.
+// The items are reserved up front and a new key reuses the slot of the evicted one. Small
+// long-lived allocations would otherwise be interleaved with short-lived per-request ones and
+// fragment the heap. The index grows on demand, because a few keys would touch all reserved pages.
 template <class Value>
 class LruMap {
  public:
@@ -23,7 +23,6 @@ class LruMap {
   explicit LruMap(size_t capacity) : capacity_(capacity) {
     BOOKSTORE_CHECK(capacity > 0 && capacity < kNone, capacity);
     items_.reserve(capacity);
-    index_.reserve(capacity + 1);  // A new key is inserted before the oldest is evicted.
   }
 
   // Returns the value for `key`, default-constructed if the key is new, and marks it as most

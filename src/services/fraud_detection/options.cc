@@ -55,6 +55,13 @@ History::Config Options::history() const {
   return {.poll_interval_ms = shared_counters ? kPollIntervalMs : 0};
 }
 
+// An admin call flushes only the queue of the instance that serves it, so several instances write
+// sooner.
+AssessmentWriter::Config Options::assessments() const {
+  if (shared_counters) return {.flush_ms = 2 * kPollIntervalMs};
+  return {};
+}
+
 Counters::Config Options::counters() const {
   return {.subjects_max = static_cast<size_t>(subjects_max),
           .intents_max = static_cast<size_t>(intents_max)};

@@ -7,6 +7,7 @@
 
 #include "fraud_detection/counters.h"
 #include "fraud_detection/history.h"
+#include "fraud_detection/state/assessment_writer.h"
 #include "process/process.h"
 
 namespace bookstore::fraud_detection {
@@ -31,6 +32,7 @@ struct Options {
   std::vector<std::filesystem::path> ip_country_files() const;
   Counters::Config counters() const;
   History::Config history() const;
+  AssessmentWriter::Config assessments() const;
 };
 
 }  // namespace bookstore::fraud_detection

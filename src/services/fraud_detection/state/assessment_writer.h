@@ -17,8 +17,8 @@ namespace bookstore::fraud_detection {
 class AssessmentWriter {
  public:
   struct Config {
-    base::DurationMs flush_ms = 200;  // How long an assessment waits for others to join its batch.
-    size_t queue_max = 10'000;        // About 1.5 KB each.
+    base::DurationMs flush_ms = 1'000;  // Maximum time to wait for a batch to fill.
+    size_t queue_max = 10'000;          // About 1.5 KB each.
   };
   // `pool` and `metrics` must outlive this object.
   AssessmentWriter(Config config, postgres::Pool& pool, telemetry::Registry& metrics);

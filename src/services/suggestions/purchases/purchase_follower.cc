@@ -9,8 +9,6 @@ namespace {
 
 constexpr char kOrdersChannel[] = "orders_completed";  // db/migrations/0012_customers.sql
 constexpr base::DurationMs kCountStatementTimeoutMs = 10'000;
-// Polling interval while an older open transaction holds back completed orders.
-constexpr base::DurationMs kHeldBackPollMs = 50;
 
 postgres::OutageLog& counting_outages() {
   static auto& log =
@@ -55,7 +53,7 @@ base::DurationMs PurchaseFollower::run_once(const std::stop_token& stop) {
   absl::Status status = listener_ == nullptr ? listen() : absl::OkStatus();
   if (status.ok()) {
     const absl::StatusOr<bool> caught_up = catch_up(stop);
-    if (caught_up.ok() && !*caught_up) return kHeldBackPollMs;
+    if (caught_up.ok() && !*caught_up) return config_.debounce_ms;
     status = caught_up.status();
   }
   if (stop.stop_requested()) return 0;

@@ -22,8 +22,9 @@ class PurchaseFollower {
   struct Config {
     std::string conninfo;     // For the LISTEN connection.
     size_t batch_size = 256;  // Orders per transaction.
-    // Orders arrive in bursts. Those that complete within this window are counted together.
-    base::DurationMs debounce_ms = 500;
+    // Orders that complete within this window are counted in one transaction. It is also the
+    // polling interval while an older open transaction holds back completed orders.
+    base::DurationMs debounce_ms = 1'000;
     // After this long without a notification, polls for orders in case one was lost, and refreshes
     // the scores.
     base::DurationMs recheck_ms = 60'000;

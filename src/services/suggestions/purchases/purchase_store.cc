@@ -40,19 +40,23 @@ constexpr Statement kStillPublished{
 
 constexpr Statement kNames{
     "SELECT name, buyer FROM suggestions.buyer_name WHERE name = ANY($1::text[])"};
+// The cursor's row lock excludes other writers, so this and kAddPurchases do without ON CONFLICT,
+// which writes another WAL record per row. OFFSET 0 keeps the lookups on the index as tables grow.
 constexpr Statement kAddNames{
     "INSERT INTO suggestions.buyer_name (name, buyer) "
     "SELECT name, buyer FROM unnest($1::text[], $2::text[]) AS n(name, buyer) "
-    "ON CONFLICT (name) DO NOTHING"};
+    "WHERE NOT EXISTS (SELECT FROM suggestions.buyer_name WHERE name = n.name OFFSET 0)"};
 
 constexpr Statement kBooksByBuyer{
     "SELECT DISTINCT buyer, book_id FROM suggestions.purchase WHERE buyer = ANY($1::text[])"};
 constexpr Statement kAddPurchases{
     "INSERT INTO suggestions.purchase (buyer, book_id, customer_id, order_id) "
-    "SELECT buyer, book_id, customer_id, order_id "
-    "FROM unnest($1::text[], $2::text[], $3::text[], $4::text[]) "
-    " AS p(buyer, book_id, customer_id, order_id) "
-    "ON CONFLICT (buyer, book_id, customer_id) DO NOTHING"};
+    "SELECT DISTINCT ON (buyer, book_id, customer_id) buyer, book_id, customer_id, order_id "
+    "FROM unnest($1::text[], $2::text[], $3::text[], $4::text[]) WITH ORDINALITY "
+    " AS p(buyer, book_id, customer_id, order_id, position) "
+    "WHERE NOT EXISTS (SELECT FROM suggestions.purchase "
+    " WHERE (buyer, book_id, customer_id) = (p.buyer, p.book_id, p.customer_id) OFFSET 0) "
+    "ORDER BY buyer, book_id, customer_id, position"};
 
 // Same formula as combine_demands(). exp() fails on underflow, so its argument is limited.
 constexpr Statement kAddBuyers{

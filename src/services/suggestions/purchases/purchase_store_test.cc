@@ -110,6 +110,49 @@ TEST_F(Purchases, OrderThatIsAnonymisedWhileItsBatchIsCountedLeavesNoPurchase) {
                   .empty());
 }
 
+TEST_F(Purchases, RepeatedPurchaseKeepsItsFirstOrderAndEachOrderCanBeForgotten) {
+  const std::string first = orders_->complete(TestOrders::customer(1), email(1), {"dune"});
+  const std::string second = orders_->complete(TestOrders::customer(1), email(1), {"dune", "emma"});
+  count_all();
+  orders_->complete(TestOrders::customer(1), email(1), {"emma"});
+  count_all();
+  const auto owned_after_forgetting = [&](const std::string& order_id) {
+    sql("SELECT suggestions.forget_purchases(ARRAY[$1::text], '{}')", {order_id});
+    return purchases_->bought_by(TestOrders::customer(1), deadline()).value();
+  };
+  EXPECT_THAT(owned_after_forgetting(first), ElementsAre("emma"));
+  EXPECT_THAT(owned_after_forgetting(second), IsEmpty());
+}
+
+TEST_F(Purchases, CountingAndForgettingDoNotScanOldOrders) {
+  TestDatabase database;
+  TestOrders orders(database);
+  postgres::Pool pool({database.conninfo(), 1}, database.clock());
+  PurchaseStore store(pool);
+  const auto count_and_forget = [&](int shopper) {
+    const std::string id = orders.complete(TestOrders::customer(shopper), email(shopper), {"dune"});
+    while (store.count_next(256, deadline()).value().held_back) std::this_thread::yield();
+    EXPECT_THAT(store.bought_by(TestOrders::customer(shopper), deadline()).value(),
+                ElementsAre("dune"));
+    const auto forgotten = pool.query(
+        {"SELECT suggestions.forget_purchases(ARRAY[$1::text], '{}')"}, {id}, deadline());
+    EXPECT_TRUE(forgotten.ok()) << forgotten.status();
+  };
+  count_and_forget(1);  // Caches the plans while the tables are small.
+  const auto added =
+      pool.query({"WITH old AS (SELECT 'ord_1' || lpad(i::text, 25, '0') AS id "
+                  " FROM generate_series(1, 2000) i), "
+                  "names AS (INSERT INTO suggestions.buyer_name SELECT id, id FROM old), "
+                  "purchases AS (INSERT INTO suggestions.purchase SELECT 'b', id, '', id FROM old) "
+                  "INSERT INTO orders.orders SELECT (jsonb_populate_record(o, jsonb_build_object("
+                  "'order_id', id, 'completed_transaction', 1))).* FROM orders.orders o, old"},
+                 {}, deadline());
+  ASSERT_TRUE(added.ok()) << added.status();
+  const int64_t before = postgres::rows_read(pool);
+  count_and_forget(2);
+  EXPECT_LT(postgres::rows_read(pool) - before, 1'000);
+}
+
 TEST_F(Purchases, PairIsRecommendedFromFiveBuyers) {
   put({"dune", "Dune", {"Frank Herbert"}, {"sand"}, ""});
   put({"emma", "Emma", {"Jane Austen"}, {"romance"}, ""});

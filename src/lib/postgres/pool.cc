@@ -1,11 +1,16 @@
 #include "postgres/pool.h"
 
+#include <pthread.h>
+
 #include <algorithm>
 #include <chrono>
+#include <csignal>
+#include <iterator>
 #include <thread>
 #include <utility>
 
 #include "base/check.h"
+#include "base/concurrency/periodic_task.h"
 #include "base/status.h"
 #include "postgres/outage_log.h"
 #include "telemetry/throttle.h"
@@ -16,6 +21,7 @@ namespace {
 // Shorter waits for a connection are normal and are not logged.
 constexpr base::DurationMs kLongWaitMs = 1'000;
 constexpr base::DurationMs kExhaustedLogIntervalMs = 5'000;
+constexpr base::DurationMs kReapIntervalMs = 5'000;
 
 void log_exhausted(size_t connections, size_t still_waiting, base::DurationMs waited_ms) {
   telemetry::Throttle("pool_exhausted", std::to_string(connections), kExhaustedLogIntervalMs)
@@ -27,6 +33,41 @@ void log_exhausted(size_t connections, size_t still_waiting, base::DurationMs wa
 OutageLog& outages() {
   static OutageLog& log = *new OutageLog("database_lost", "database_recovered");
   return log;
+}
+
+// Closes the idle connections of all pools of the process on one thread. Thread-safe.
+class IdleReaper {
+ public:
+  IdleReaper() {
+    // The thread inherits this mask, so it cannot receive a signal that the program waits for.
+    sigset_t all, previous;
+    sigfillset(&all);
+    pthread_sigmask(SIG_BLOCK, &all, &previous);
+    task_.start({.thread_name = "pool_reaper"}, [this](const std::stop_token&) {
+      const std::lock_guard lock(mutex_);
+      for (Pool* pool : pools_) pool->close_idle_connections();
+      return kReapIntervalMs;
+    });
+    pthread_sigmask(SIG_SETMASK, &previous, nullptr);
+  }
+  void add(Pool* pool) {
+    const std::lock_guard lock(mutex_);
+    pools_.push_back(pool);
+  }
+  void remove(Pool* pool) {
+    const std::lock_guard lock(mutex_);
+    std::erase(pools_, pool);
+  }
+
+ private:
+  std::mutex mutex_;  // Guards pools_. Taken before the mutex of a pool.
+  std::vector<Pool*> pools_;
+  base::PeriodicTask task_;
+};
+
+IdleReaper& idle_reaper() {
+  static auto* const reaper = new IdleReaper;  // Never destroyed.
+  return *reaper;
 }
 
 }  // namespace
@@ -42,9 +83,11 @@ PoolOptions pool_for_searches(std::string conninfo) {
 Pool::Pool(PoolOptions options, const base::Clock& clock)
     : options_(std::move(options)), clock_(clock) {
   BOOKSTORE_CHECK(options_.connections_max > 0);
+  idle_reaper().add(this);
 }
 
 Pool::~Pool() {
+  idle_reaper().remove(this);
   BOOKSTORE_CHECK(in_use() == 0, "a lease outlives its pool");
 }
 
@@ -71,7 +114,7 @@ absl::StatusOr<std::unique_ptr<Connection>> Pool::acquire_slot(base::Deadline de
       return absl::DeadlineExceededError("database: every connection of the pool is in use");
   }
   if (idle_.empty()) return nullptr;
-  auto connection = std::move(idle_.back());
+  auto connection = std::move(idle_.back().connection);
   idle_.pop_back();
   return connection;
 }
@@ -114,6 +157,15 @@ absl::StatusOr<Result> Pool::query(const Statement& statement, std::vector<Param
   return (*lease)->query(statement, std::move(params), deadline);
 }
 
+void Pool::close_idle_connections() {
+  std::vector<Idle> expired;  // Closed outside the lock.
+  const std::lock_guard lock(mutex_);
+  const auto end = std::ranges::find_if(
+      idle_, [this](const Idle& idle) { return clock_.steady_ms() - idle.since_ms < kIdleMaxMs; });
+  std::move(idle_.begin(), end, std::back_inserter(expired));
+  idle_.erase(idle_.begin(), end);
+}
+
 size_t Pool::in_use() const {
   const std::lock_guard lock(mutex_);
   return in_use_;
@@ -127,12 +179,12 @@ size_t Pool::waiting() const {
 void Pool::release(std::unique_ptr<Connection> connection) {
   // Unusable connections are closed outside the lock. A broken connection implies that the idle
   // ones are broken too, and each would otherwise cost a caller its deadline.
-  std::vector<std::unique_ptr<Connection>> stale;
+  std::vector<Idle> stale;
   const bool server_lost = connection != nullptr && connection->broken();
   if (server_lost || (connection != nullptr && connection->in_transaction())) connection.reset();
   const std::lock_guard lock(mutex_);
   if (server_lost) stale.swap(idle_);
-  if (connection != nullptr) idle_.push_back(std::move(connection));
+  if (connection != nullptr) idle_.push_back({std::move(connection), clock_.steady_ms()});
   if (waiting_.empty()) {
     --in_use_;
     return;

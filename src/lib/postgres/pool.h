@@ -49,8 +49,9 @@ class Lease {
   std::unique_ptr<Connection> connection_;  // Null when moved from.
 };
 
-// Pool of at most `connections_max` connections, opened on demand and kept open. The destructor
-// CHECKs that no Lease is outstanding. Thread-safe.
+// Pool of at most `connections_max` connections, opened on demand. The destructor CHECKs that no
+// Lease is outstanding. Thread-safe.
+// - A connection that is idle for kIdleMaxMs is closed, because its server process holds 2 to 5 MB.
 // - When a connection breaks, all idle ones are closed too, because they use the same server.
 // - Waiters are served in FIFO order. Otherwise a thread that releases and reacquires in a loop
 //   could starve the others.
@@ -59,6 +60,7 @@ class Lease {
 class Pool {
  public:
   static constexpr base::DurationMs kConnectPauseMs = 200;
+  static constexpr base::DurationMs kIdleMaxMs = 30'000;
 
   Pool(PoolOptions options, const base::Clock& clock);
   ~Pool();
@@ -71,6 +73,8 @@ class Pool {
   // Runs one statement on a pooled connection.
   absl::StatusOr<Result> query(const Statement& statement, std::vector<Param> params,
                                base::Deadline deadline);
+  // Closes the connections that have been idle for kIdleMaxMs. A background thread calls it.
+  void close_idle_connections();
 
   // Return the number of connections in use and of callers waiting for one. For metrics.
   size_t in_use() const;
@@ -84,6 +88,10 @@ class Pool {
     std::condition_variable wakeup;
     bool granted = false;  // A slot has been handed to this waiter.
   };
+  struct Idle {
+    std::unique_ptr<Connection> connection;
+    base::SteadyMs since_ms;
+  };
   absl::StatusOr<std::unique_ptr<Connection>> acquire_slot(base::Deadline deadline);
   void release(std::unique_ptr<Connection> connection);
   absl::StatusOr<std::unique_ptr<Connection>> connect(base::Deadline deadline);
@@ -92,7 +100,7 @@ class Pool {
   const base::Clock& clock_;
   mutable std::mutex mutex_;     // Guards the members below.
   std::deque<Waiter*> waiting_;  // FIFO; empty while in_use_ is below the maximum.
-  std::vector<std::unique_ptr<Connection>> idle_;
+  std::vector<Idle> idle_;       // The most recently used is last, and is reused first.
   size_t in_use_ = 0;
   absl::Status connect_error_;  // Cached error of the last connect; OK if there is none.
   base::SteadyMs connect_paused_until_ms_ = 0;

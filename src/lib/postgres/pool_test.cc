@@ -108,6 +108,30 @@ TEST(Pool, LogsRecoveryWithDowntime) {
   EXPECT_THAT(log.lines_of("database_recovered"), ElementsAre("database_recovered down_ms=7000"));
 }
 
+TEST(Pool, ClosesOnlyConnectionsThatWereIdleForTheLimit) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  base::FakeClock clock;
+  Pool pool({TestDatabase::shared().conninfo(), 2}, clock);
+  const auto backends = [&](size_t count) {
+    const auto deadline = base::Deadline::after(clock, 20'000);
+    std::vector<Lease> leases;
+    std::vector<int64_t> pids;
+    while (leases.size() < count) {
+      leases.push_back(pool.acquire(deadline).value());
+      const auto rows = leases.back()->query({"SELECT pg_backend_pid() AS pid"}, {}, deadline);
+      pids.push_back(rows.value()[0].int64("pid"));
+    }
+    return pids;
+  };
+  const std::vector<int64_t> before = backends(2);
+  clock.advance(Pool::kIdleMaxMs - 1);
+  const int64_t reused = backends(1)[0];
+  clock.advance(1);
+  pool.close_idle_connections();
+  EXPECT_THAT(before, testing::Contains(reused));
+  EXPECT_THAT(backends(2), ElementsAre(reused, testing::Not(testing::AnyOfArray(before))));
+}
+
 // Waits until the probe's readiness equals `ready`. Returns false after ten seconds.
 bool wait_for_readiness(const HealthProbe& probe, bool ready) {
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);

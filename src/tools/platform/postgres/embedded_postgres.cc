@@ -236,6 +236,10 @@ ServiceSpec EmbeddedPostgres::service(const base::Clock& clock) const {
   const std::string durable = options_.durable ? "on" : "off";
   ServiceSpec spec{.name = "postgres"};
   std::vector<std::string> arguments = {"-D", data_.string()};
+  // A server that was built without LZ4 rejects the setting. `-C` only prints its value.
+  const auto lz4 = run_subprocess(program(
+      "postgres", {"-C", "wal_compression", "-D", data_.string(), "-c", "wal_compression=lz4"}));
+  const std::string compression = lz4.ok() && lz4->ok() ? "lz4" : "on";
   // The permissions of the socket folder decide who can connect.
   for (const std::string& setting : std::vector<std::string>{
            "listen_addresses=", "unix_socket_directories=" + socket_.string(),
@@ -246,6 +250,10 @@ ServiceSpec EmbeddedPostgres::service(const base::Clock& clock) const {
            "shared_buffers=512MB", "work_mem=4MB", "maintenance_work_mem=32MB",
            "max_wal_size=512MB", "jit=off", "max_parallel_workers_per_gather=0",
            "max_parallel_maintenance_workers=0", "log_checkpoints=off",
+           // The first change of a page after each checkpoint writes the whole page to the WAL.
+           "checkpoint_timeout=15min", "wal_compression=" + compression,
+           // The defaults take 13 MB more memory.
+           "wal_buffers=4MB", "max_logical_replication_workers=0",
            // With the default delay, a vacuum takes a whole CPU away from requests for about a
            // second.
            "autovacuum_vacuum_cost_delay=10ms",

@@ -113,6 +113,7 @@ ShopSimulation::Member::Config ShopSimulation::config_of(const Node& node) const
   // The same values as the executor's own options.
   config.driver.raft.election_ticks = 6;
   config.driver.raft.heartbeat_ticks = 2;
+  config.driver.raft.piggyback = true;
   config.driver.raft.disable_proposal_forwarding = true;
   config.driver.log.segment_size = 8'192;
   config.driver.snapshot_every = conditions_.snapshot_every;

@@ -10,7 +10,7 @@ namespace {
 
 using cluster_record::Phase;
 
-constexpr uint64_t kProjectionDelayUs = 150 * kMs;
+constexpr uint64_t kProjectionDelayUs = 500 * kMs;
 
 // The operator waits this long for a leader, because a missing member may be restarting.
 constexpr uint64_t kOperatorDelayUs = 6 * kSecond;
@@ -107,7 +107,7 @@ void ShopSimulation::project(Node& node) {
   for (const auto& [id, transition] : node.unprojected) newest = std::max(newest, transition.index);
   if (now_us_ < node.no_database_until_us || chance(conditions_.lost_percent / 4) ||
       !database_.record_projection(node.member->known_projected_index(), newest)) {
-    return schedule(node, random_up_to(2 * kProjectionDelayUs), [this, &node] { project(node); });
+    return schedule(node, random_up_to(kProjectionDelayUs), [this, &node] { project(node); });
   }
   trace_.event(now_us_, "project", node.address, newest, node.unprojected.size());
   node.projecting = false;

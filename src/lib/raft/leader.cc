@@ -1,4 +1,6 @@
 // Leader side of proposals and acknowledgements (paper §5.3), and leader transfer (thesis §3.10).
+#include <algorithm>
+
 #include "base/check.h"
 #include "raft/core.h"
 
@@ -51,6 +53,15 @@ StepResult Core::propose(std::vector<Entry>& entries) {
   }
   if (!append_as_leader(entries)) return StepResult::kProposalDropped;
   broadcast_append();
+  // Entries that went to every follower count as a heartbeat. Reads and log repair need real
+  // heartbeats, so at least one is still sent in each election timeout.
+  if (options_.piggyback && reads_.size() == 0 &&
+      election_elapsed_ + options_.heartbeat_ticks < options_.election_ticks &&
+      std::ranges::all_of(tracker_.progress(), [this](const auto& peer) {
+        return peer.first == id() || peer.second.next() > log_.last_index();
+      })) {
+    heartbeat_elapsed_ = 0;
+  }
   return result;
 }
 
@@ -103,10 +114,12 @@ void Core::handle_acknowledgement(const Message& message, Progress& peer) {
     // snapshot is sent without waiting for report_snapshot().
     peer.become_probe();
   }
+  // A configuration change must take effect on the followers without delay.
+  const bool send_commit = !options_.piggyback || pending_conf_index_ > log_.applied();
   if (maybe_commit()) {
     release_deferred_reads();
-    broadcast_append();
-  } else if (message.from != id() && peer.can_bump_commit(log_.committed())) {
+    if (send_commit) broadcast_append();
+  } else if (send_commit && message.from != id() && peer.can_bump_commit(log_.committed())) {
     send_append(message.from);
   }
   if (message.from == id()) return;

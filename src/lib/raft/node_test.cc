@@ -74,6 +74,61 @@ TEST(Node, RandomizedElectionTimeoutsRarelyCollide) {
   EXPECT_LT(collisions, 200) << "collisions in 1,000 elections with three nodes";
 }
 
+// A leader with Options::piggyback and one follower that acknowledges every append.
+class PiggybackTest : public ::testing::Test {
+ protected:
+  PiggybackTest() {
+    node_.campaign();
+    process_until_idle(node_, storage_);
+    (void)node_.step({.type = MessageType::kVoteResp, .from = 2, .to = 1, .term = 1});
+    exchange();
+  }
+
+  // Returns the types of the messages that the leader sends until it is idle.
+  std::vector<MessageType> exchange() {
+    std::vector<MessageType> types;
+    while (node_.has_ready()) {
+      for (const Message& sent : process_until_idle(node_, storage_)) {
+        types.push_back(sent.type);
+        if (sent.type != MessageType::kAppend) continue;
+        (void)node_.step({.type = MessageType::kAppendResp,
+                          .from = 2,
+                          .to = 1,
+                          .term = 1,
+                          .index = sent.index + sent.entries.size()});
+      }
+    }
+    return types;
+  }
+
+  base::SeededRandom random_{1};
+  MemoryStorage storage_{voters({1, 2})};
+  Node node_{
+      {.id = 1, .election_ticks = 6, .heartbeat_ticks = 2, .pre_vote = false, .piggyback = true},
+      storage_,
+      random_};
+};
+
+TEST_F(PiggybackTest, CommitIndexIsSentWithTheNextHeartbeat) {
+  (void)node_.propose("entry");
+  EXPECT_EQ(exchange(), std::vector{MessageType::kAppend});
+  node_.tick();
+  node_.tick();
+  const std::vector<Message> sent = process_until_idle(node_, storage_);
+  ASSERT_THAT(sent, SizeIs(1));
+  EXPECT_EQ(sent[0].commit, 2u);
+}
+
+TEST_F(PiggybackTest, ContinuousAppendsLeaveOneHeartbeatPerElectionTimeout) {
+  int64_t heartbeats = 0;
+  for (int tick = 0; tick < 60; ++tick) {
+    (void)node_.propose("entry");
+    node_.tick();
+    heartbeats += std::ranges::count(exchange(), MessageType::kHeartbeat);
+  }
+  EXPECT_EQ(heartbeats, 10);
+}
+
 TEST(Node, RejectsInvalidNetworkMessages) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2, 3}));

@@ -46,6 +46,9 @@ struct Options {
   bool pre_vote = true;
   ReadMode read_mode = ReadMode::kQuorum;
 
+  // If true, the leader sends fewer messages. Followers receive a new commit index with the next
+  // entries or heartbeat (skip_bcast_commit in raft-rs), and new entries postpone the heartbeat.
+  bool piggyback = false;
   // If true, a follower drops proposals instead of forwarding them to the leader.
   bool disable_proposal_forwarding = false;
   // If true, the leader appends configuration changes without checking them against the current

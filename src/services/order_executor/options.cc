@@ -21,6 +21,7 @@ raft::Options raft_options(raft::NodeId id) {
   options.id = id;
   options.election_ticks = 6;
   options.heartbeat_ticks = 2;
+  options.piggyback = true;
   options.max_append_bytes = 256 << 10;        // Two messages plus framing fit into one RPC.
   options.disable_proposal_forwarding = true;  // The proposer needs the outcome of its proposal.
   return options;
@@ -77,6 +78,10 @@ void Options::declare(process::Process& process) {
   process.option("executing", &executing_,
                  "Maximum executing orders (0: keep the cluster's setting, initially 64)", 0,
                  1'024);
+  process.duration("dispatch-interval", &dispatch_interval_ms_,
+                   "Under sustained load, start the waiting orders together at this interval (0: "
+                   "start each order at once)",
+                   0, 10'000);
   process.option("snapshot-every", &snapshot_every_, "Log entries between snapshots", 100,
                  10'000'000);
   process.option(
@@ -112,6 +117,7 @@ absl::StatusOr<Node::Config> Options::node(const GrpcTransport::Config& cluster)
     config.replica.queue = queue;
   }
   config.may_bootstrap = !joins_;
+  config.replica.two_phase_commit.dispatch_interval_ms = dispatch_interval_ms_;
   config.replica.driver.raft = raft_options(static_cast<raft::NodeId>(member_));
   config.replica.driver.snapshot_every = static_cast<uint64_t>(snapshot_every_);
   config.disk_reserve_bytes = static_cast<uint64_t>(disk_reserve_mib_) << 20;

@@ -75,6 +75,19 @@ void OrderClocks::flush(const base::OrderId& id) {
     make_ready(id, tracked->second);
 }
 
+void OrderClocks::flush_at(const base::OrderId& id, base::SteadyMs due_ms) {
+  scheduled_.emplace_back(due_ms, id);
+}
+
+base::SteadyMs OrderClocks::flush_due(base::SteadyMs now_ms) {
+  for (; !scheduled_.empty(); scheduled_.pop_front()) {
+    const auto& [due_ms, id] = scheduled_.front();
+    if (due_ms > now_ms && orders_.contains(id)) return due_ms;
+    flush(id);
+  }
+  return INT64_MAX;
+}
+
 void OrderClocks::erase(const base::OrderId& id) {
   flush(id);
   orders_.erase(id);

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <deque>
 #include <map>
 #include <memory>
 #include <string>
@@ -8,6 +9,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/clock.h"
 #include "base/ids.h"
 #include "causality/history.h"
 #include "order_executor/state_machine/order_state_machine.h"
@@ -47,6 +49,10 @@ class OrderClocks {
   // Makes the order's events available to take_ready() and keeps only its encoded clock. Called
   // when the order becomes idle.
   void flush(const base::OrderId& id);
+  // Schedules a flush. `due_ms` must not decrease between calls.
+  void flush_at(const base::OrderId& id, base::SteadyMs due_ms);
+  // Performs the scheduled flushes that are due. Returns the time of the next one, or INT64_MAX.
+  base::SteadyMs flush_due(base::SteadyMs now_ms);
   // Flushes the order and drops its clock. Called when the order has finished.
   void erase(const base::OrderId& id);
   void flush_all();
@@ -70,6 +76,7 @@ class OrderClocks {
 
   const std::string host_;
   std::unordered_map<base::OrderId, Tracked> orders_;
+  std::deque<std::pair<base::SteadyMs, base::OrderId>> scheduled_;  // By due time.
   std::vector<OrderHistory> ready_;
   uint64_t lost_ = 0;
 };

@@ -84,9 +84,11 @@ class TwoPhaseCommit {
   struct Config {
     // Maximum concurrent calls per participant and method. An order is in at most one of them.
     size_t calls_in_flight_max = 4;
-    // Minimum interval between two Begin entries, unless a full batch is waiting. Orders that begin
-    // together share all their calls, so each participant transaction serves several orders.
-    base::DurationMs begin_linger_ms = 60;
+    // Group dispatch (docs/adr/0098). Orders that begin together share their log entries, calls and
+    // participant transactions, so a token bucket limits Begin entries to one per interval, after a
+    // burst. Orders that fill a batch or the free executing capacity do not wait.
+    base::DurationMs dispatch_interval_ms = 250;
+    int dispatch_burst = 4;
     // Bounds of the backoff between retries. The number of retries is unlimited.
     base::DurationMs retry_min_ms = 100;
     base::DurationMs retry_max_ms = 5'000;
@@ -182,7 +184,7 @@ class TwoPhaseCommit {
   std::vector<Command> proposals_;                   // Returned by the next step().
   std::map<base::OrderId, base::WallMs> to_retire_;  // Maps to RetiredOrder::accept_before_ms.
   bool begin_proposed_ = false;                      // At most one Begin is in flight.
-  base::SteadyMs begin_at_ms_ = 0;                   // Earliest next Begin of a partial batch.
+  base::SteadyMs begin_at_ms_ = INT64_MIN;           // When the token bucket next has a token.
   bool fenced_off_ = false;
 };
 

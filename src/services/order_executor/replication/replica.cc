@@ -16,6 +16,9 @@ namespace {
 constexpr base::DurationMs kBatchDelayMs = 10;
 constexpr base::DurationMs kInternalBatchDelayMs =
     20;  // minimum gap before an append that no client waits for
+constexpr base::DurationMs kRetireDelayMs = 250;  // the same for an append that no order waits for
+// Most orders finish within this time, and their history is then stored in one piece.
+constexpr base::DurationMs kHistoryDelayMs = 500;
 
 constexpr char kOrderRemoved[] = "the order has just finished and been removed from the executor";
 
@@ -159,6 +162,10 @@ base::SteadyMs Replica::wake_at_ms() const {
 // The coordinator's own entries, which no client waits for, are delayed longer so that under load
 // they join a client's batch. An order on an idle cluster is appended immediately.
 base::SteadyMs Replica::append_due_ms() const {
+  const bool only_retire = std::ranges::all_of(proposals_, [](const Proposal& proposal) {
+    return std::holds_alternative<Retire>(proposal.command);
+  });
+  if (only_retire) return appended_ms_ + kRetireDelayMs;
   const bool only_internal =
       std::none_of(proposals_.begin(), proposals_.end(),
                    [](const Proposal& proposal) { return bool(proposal.done); });
@@ -257,9 +264,10 @@ absl::StatusOr<Replica::Submitted> Replica::submit_result(const Committed& commi
       // The entry is committed, so the order is accepted even if this member has since been
       // deposed.
       std::string clock = known->clock;
-      if (leader_state_)
+      if (leader_state_) {
         clock = leader_state_->clocks.tick(*state_machine_.order(id), "send Submit reply");
-      if (leader_state_) leader_state_->clocks.flush(id);
+        leader_state_->clocks.flush_at(id, appended_ms_ + kHistoryDelayMs);
+      }
       return Submitted{Outcome::kAccepted, *known, std::move(clock)};
     }
     case Verdict::kDuplicate:

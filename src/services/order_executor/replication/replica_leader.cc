@@ -56,7 +56,8 @@ void Replica::step_coordinator(base::SteadyMs now_ms) {
     add_clock(command);
     proposals_.push_back({std::move(command), nullptr});
   }
-  wake_at_ms_ = actions.wake_at_ms.value_or(INT64_MAX);
+  wake_at_ms_ =
+      std::min(actions.wake_at_ms.value_or(INT64_MAX), leader_state_->clocks.flush_due(now_ms));
   // Finished ids expire by replicated time, which advances only with new entries.
   if (state_machine_.retired_count() == 0) return;
   const base::SteadyMs time_due_ms = appended_ms_ + kTimeEntryMs;

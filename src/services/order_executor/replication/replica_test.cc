@@ -338,5 +338,50 @@ TEST(Replica, BatchOfSubmitsCostsOneSync) {
   EXPECT_EQ(replica->driver().log().wal().counters().batches - before, 10u);
 }
 
+// Steps a single replica at `now_ms` and completes its writes. Returns its work.
+Replica::Work run_at(Replica& replica, base::SteadyMs now_ms) {
+  replica.step(now_ms);
+  while (const auto write = replica.next_write()) {
+    replica.written(*write, replica.write(*write), now_ms);
+  }
+  return replica.take_work();
+}
+
+Replica::Work submit_at(Replica& replica, const std::string& id, base::SteadyMs now_ms) {
+  Submit submit{{id}, {{"book", 1}}, {"EUR", 500}, "good"};
+  submit.accept_before_ms = kStart + 60'000;
+  replica.submit(
+      submit, false, [](const auto&) {}, now_ms);
+  return run_at(replica, now_ms);
+}
+
+TEST(Replica, RetireWaitsForTheNextAppend) {
+  SimulatedDisk disk(1);
+  base::SeededRandom random(1);
+  const auto replica = start(disk, random).value();
+  replica->on_database_time(kStart, kStart, 0);
+  // The Cancel precedes the order's Begin, so the coordinator has nothing else to append.
+  submit_at(*replica, "a", 0);
+  replica->administer(plan_cancel, {"a"}, [](const auto&) {});
+  run_at(*replica, 0);
+  replica->on_projected({{{"a"}, 0}});
+  run_at(*replica, 100);
+  EXPECT_EQ(replica->state_machine().retired_count(), 0u);
+  submit_at(*replica, "b", 100);
+  EXPECT_EQ(replica->state_machine().retired_count(), 1u);
+}
+
+TEST(Replica, HistoryOfUnfinishedOrderIsStoredAfterADelay) {
+  SimulatedDisk disk(1);
+  base::SeededRandom random(1);
+  const auto replica = start(disk, random).value();
+  replica->on_database_time(kStart, kStart, 0);
+  EXPECT_TRUE(submit_at(*replica, "a", 0).histories.empty());
+  EXPECT_TRUE(run_at(*replica, 100).histories.empty());
+  EXPECT_TRUE(run_at(*replica, 100).histories.empty());
+  EXPECT_EQ(replica->wake_at_ms(), 500);
+  EXPECT_EQ(run_at(*replica, 500).histories.size(), 1u);
+}
+
 }  // namespace
 }  // namespace bookstore::order_executor

@@ -13,9 +13,12 @@ namespace {
 
 using std::chrono::milliseconds;
 
-// Linger time per transition of the previous batch. Above the reciprocal rate, 250 transitions per
-// second, the wait grows to its maximum; below it, the wait shrinks to its minimum.
-constexpr base::DurationMs kLingerPerTransitionMs = 4;
+// Returns true for the transitions that every order makes on its way to a terminal state. The
+// states that a new leader repeats and the results of an operator's command are not among them.
+bool is_intermediate(const Transition& transition) {
+  return (transition.from == State::kSubmitting && transition.to == State::kAccepted) ||
+         (transition.from == State::kAccepted && transition.to == State::kExecuting);
+}
 
 }  // namespace
 
@@ -42,16 +45,18 @@ void Projector::stop() {
 
 void Projector::add(const std::vector<Transition>& transitions) {
   const std::lock_guard lock(mutex_);
+  const base::SteadyMs now_ms = clock_.steady_ms();
   for (const Transition& transition : transitions) {
     put_locked(
-        {transition.id, transition.to, transition.reason, transition.index, transition.clock});
+        {transition.id, transition.to, transition.reason, transition.index, transition.clock},
+        now_ms + (is_intermediate(transition) ? config_.intermediate_delay_ms : config_.linger_ms));
   }
-  changed_.notify_all();
 }
 
 void Projector::clear() {
   const std::lock_guard lock(mutex_);
   waiting_.clear();
+  by_due_.clear();
 }
 
 Projector::Counters Projector::counters() const {
@@ -62,11 +67,7 @@ Projector::Counters Projector::counters() const {
 }
 
 void Projector::run() {
-  for (;;) {
-    const auto batch = next_batch();
-    if (!batch) return;
-    if (!batch->empty()) write(*batch);
-  }
+  while (const auto batch = next_batch()) write(*batch);
 }
 
 // Returns nullopt when stopping. The next leader projects the remaining transitions again.
@@ -77,19 +78,25 @@ std::optional<std::vector<orders::Transition>> Projector::next_batch() {
         base::Backoff{config_.retry_min_ms, config_.retry_max_ms}.delay_ms(failures_in_a_row_);
     changed_.wait_for(lock, milliseconds(pause_ms), [this] { return stopping_; });
   }
-  changed_.wait(lock, [this] { return stopping_ || !waiting_.empty(); });
-  const base::DurationMs linger_ms =
-      std::clamp(static_cast<base::DurationMs>(last_batch_) * kLingerPerTransitionMs,
-                 config_.linger_ms, std::max(config_.linger_ms, config_.linger_max_ms));
-  changed_.wait_for(lock, milliseconds(linger_ms),
-                    [this] { return stopping_ || waiting_.size() >= config_.batch_max; });
-  std::vector<orders::Transition> batch;
-  if (stopping_) return std::nullopt;
-  while (!waiting_.empty() && batch.size() < config_.batch_max) {
-    batch.push_back(std::move(waiting_.begin()->second));
-    waiting_.erase(waiting_.begin());
+  while (!stopping_) {
+    if (by_due_.empty()) {
+      changed_.wait(lock);
+      continue;
+    }
+    const base::DurationMs wait_ms = by_due_.begin()->first - clock_.steady_ms();
+    if (wait_ms <= 0) break;
+    changed_.wait_for(lock, milliseconds(wait_ms));
   }
-  last_batch_ = batch.size();
+  if (stopping_) return std::nullopt;
+  // Transitions that are almost due share the transaction.
+  const base::SteadyMs until_ms =
+      clock_.steady_ms() + std::max(config_.linger_ms, config_.intermediate_delay_ms / 5);
+  std::vector<orders::Transition> batch;
+  while (!by_due_.empty() && by_due_.begin()->first <= until_ms &&
+         batch.size() < config_.batch_max) {
+    batch.push_back(std::move(waiting_.extract(by_due_.begin()->second).mapped().transition));
+    by_due_.erase(by_due_.begin());
+  }
   return batch;
 }
 
@@ -135,13 +142,19 @@ void Projector::requeue(const std::vector<orders::Transition>& batch) {
   const std::lock_guard lock(mutex_);
   ++failures_in_a_row_;
   ++counters_.failures;
-  for (const orders::Transition& transition : batch) put_locked(transition);
+  for (const orders::Transition& transition : batch) put_locked(transition, clock_.steady_ms());
 }
 
-void Projector::put_locked(orders::Transition transition) {
-  const auto [position, inserted] = waiting_.try_emplace(transition.order_id, transition);
-  if (!inserted && position->second.index < transition.index)
-    position->second = std::move(transition);
+// Keeps the order's newest transition and its earliest due time.
+void Projector::put_locked(orders::Transition transition, base::SteadyMs due_ms) {
+  const base::OrderId id = transition.order_id;
+  Pending& pending = waiting_.try_emplace(id, Pending{transition, INT64_MAX}).first->second;
+  if (pending.transition.index < transition.index) pending.transition = std::move(transition);
+  if (pending.due_ms <= due_ms) return;
+  if (by_due_.empty() || due_ms < by_due_.begin()->first) changed_.notify_all();
+  by_due_.erase({pending.due_ms, id});
+  by_due_.emplace(due_ms, id);
+  pending.due_ms = due_ms;
 }
 
 }  // namespace bookstore::order_executor

@@ -5,6 +5,7 @@
 #include <functional>
 #include <map>
 #include <mutex>
+#include <set>
 #include <thread>
 #include <vector>
 
@@ -25,10 +26,12 @@ class Projector {
  public:
   struct Config {
     size_t batch_max = orders::Store::kBatchMax;
-    // Bounds on how long a batch waits to fill. The wait grows under load, so that an order's
-    // transitions coalesce into one row update instead of three.
+    // How long a transition waits for others to share its transaction.
     base::DurationMs linger_ms = 20;
-    base::DurationMs linger_max_ms = 150;
+    // How long the first `accepted` and `executing` wait. Most orders finish sooner, so their row
+    // is written once. Must be well below the orchestrator's lease (docs/protocol.md S6) and the
+    // second that a read of a `submitting` order waits.
+    base::DurationMs intermediate_delay_ms = 500;
     // per batch
     base::DurationMs timeout_ms = 5'000;
     // Bounds of the backoff after a failed batch, which is retried without limit.
@@ -70,11 +73,16 @@ class Projector {
   Counters counters() const;
 
  private:
+  struct Pending {
+    orders::Transition transition;
+    base::SteadyMs due_ms = 0;
+  };
+
   void run();
   std::optional<std::vector<orders::Transition>> next_batch();
   void write(const std::vector<orders::Transition>& batch);
   void requeue(const std::vector<orders::Transition>& batch);
-  void put_locked(orders::Transition transition);
+  void put_locked(orders::Transition transition, base::SteadyMs due_ms);
 
   const Config config_;
   const Write write_;
@@ -84,10 +92,10 @@ class Projector {
 
   mutable std::mutex mutex_;  // guards the fields below
   std::condition_variable changed_;
-  std::map<base::OrderId, orders::Transition> waiting_;
+  std::map<base::OrderId, Pending> waiting_;
+  std::set<std::pair<base::SteadyMs, base::OrderId>> by_due_;  // the same orders as waiting_
   Counters counters_;
   uint32_t failures_in_a_row_ = 0;
-  size_t last_batch_ = 0;  // number of transitions in the last batch
   bool stopping_ = false;
 };
 

@@ -86,9 +86,11 @@ class Rows {
   int failures_left_ = 0;
 };
 
-std::vector<Transition> transition_to(const std::string& id, State to, uint64_t index) {
+std::vector<Transition> transition_to(const std::string& id, State to, uint64_t index,
+                                      State from = State::kSubmitting) {
   Transition transition;
   transition.id = {id};
+  transition.from = from;
   transition.to = to;
   transition.index = index;
   return {transition};
@@ -131,7 +133,8 @@ TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
   Rows rows;
   rows.fail(2);
   base::SystemClock clock;
-  Projector projector({.linger_ms = 1, .retry_min_ms = 1}, rows.write(), clock);
+  Projector projector({.linger_ms = 1, .intermediate_delay_ms = 1, .retry_min_ms = 1}, rows.write(),
+                      clock);
   projector.add(transition_to("a", State::kAccepted, 1));
   projector.start(rows.on_durable());
   ASSERT_TRUE(rows.wait_writes(1));
@@ -140,6 +143,24 @@ TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
   EXPECT_EQ(rows.state("a"), State::kCompleted);
   EXPECT_EQ(projector.counters().failures, 2u);
   EXPECT_EQ(projector.counters().waiting, 0u);
+}
+
+TEST(Projector, PromptOrderIsWrittenOnceWithItsTerminalState) {
+  Rows rows;
+  base::SystemClock clock;
+  Projector projector({.linger_ms = 1, .intermediate_delay_ms = 600'000}, rows.write(), clock);
+  projector.add(transition_to("a", State::kAccepted, 1));
+  projector.add(transition_to("a", State::kExecuting, 2, State::kAccepted));
+  projector.add(transition_to("resumed", State::kExecuting, 3, State::kNeedsAttention));
+  projector.add(transition_to("of an earlier leader", State::kAccepted, 4, State::kAccepted));
+  projector.add(transition_to("b", State::kCompleted, 5));
+  projector.start(rows.on_durable());
+  ASSERT_TRUE(rows.wait_durable(1));
+  EXPECT_EQ(projector.counters().applied, 3u);
+  EXPECT_EQ(projector.counters().waiting, 1u);
+  projector.add(transition_to("a", State::kCompleted, 6));
+  ASSERT_TRUE(rows.wait_durable(2));
+  EXPECT_EQ(projector.counters().applied, 4u);
 }
 
 TEST(Projector, BatchSizeIsBounded) {

@@ -24,9 +24,8 @@ namespace bookstore::order_executor {
 //
 // Two optimisations reduce the number of calls. Responses to appends and heartbeats are piggybacked
 // on the reply, because a separate call would double the cost of a commit; while a reply is held,
-// one more call may be made, and its arrival releases the first. An append that only advances the
-// commit index waits for the next other message, at the latest a heartbeat; such appends would
-// otherwise cause half of all calls.
+// one more call may be made, and its arrival releases the first. An append without entries
+// waits for the next other message, at the latest a heartbeat.
 //
 // Addresses are learned: some are configured, every call carries the sender's, and once a second a
 // call carries all addresses known to the sender. Members may therefore change address, even all at

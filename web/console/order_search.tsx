@@ -6,22 +6,25 @@ import { fetchJson, errorMessage } from './api';
 import type { ListedOrder } from './action_effects';
 import { date } from './format';
 
-interface Found { text: string; items: (ListedOrder & { created_at: string })[]; more: boolean }
+interface Found { text: string; items: (ListedOrder & { created_at: string })[]; next_cursor: string | null }
 
 export function OrderSearch() {
   const [found, setFound] = useState<Found | null>(null);
   const [error, setError] = useState('');
-  const find = async (event: FormEvent<HTMLFormElement>) => {
-    event.preventDefault();
-    const text = new FormData(event.currentTarget).get('about')!.toString().trim();
+  // One request searches a bounded number of orders. `earlier` is the result that it continues.
+  const search = async (text: string, earlier?: Found) => {
     setError('');
     try {
-      const { items, next_cursor } = await fetchJson<{ items: Found['items']; next_cursor: string | null }>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}`);
-      if (items.length === 1) return navigate(`/console/orders/${items[0].id}`);
-      setFound({ text, items, more: next_cursor !== null });
+      const { items, next_cursor } = await fetchJson<Omit<Found, 'text'>>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}${earlier ? `&cursor=${earlier.next_cursor}` : ''}`);
+      if (!earlier && items.length === 1 && !next_cursor) return navigate(`/console/orders/${items[0].id}`);
+      setFound({ text, items: [...earlier?.items ?? [], ...items], next_cursor });
     } catch (failure) {
       setError(errorMessage(failure));
     }
+  };
+  const find = (event: FormEvent<HTMLFormElement>) => {
+    event.preventDefault();
+    return search(new FormData(event.currentTarget).get('about')!.toString().trim());
   };
   return (
     <search>
@@ -32,11 +35,11 @@ export function OrderSearch() {
       </form>
       <div role="status">
         {error && <p>{error}</p>}
-        {found?.items.length === 0 && <p>No order matches “{found.text}”. Enter part of a name, the last six characters of the number, or a full e-mail address.</p>}
+        {found?.items.length === 0 && <p>No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, the last six characters of the number, or a full e-mail address.</p>}
         {found && found.items.length > 0 && <ul className="found">{found.items.map(({ id, status, total, customer_name, created_at }) => (
           <li key={id}><Link href={`/console/orders/${id}`}><bdi>{customer_name || 'Anonymised'}</bdi>, {date(created_at)}, {money(total)}</Link> {status.replace('_', ' ')} <code>…{id.slice(-6)}</code></li>
         ))}</ul>}
-        {found?.more && <p>Showing the newest matches. Use the full name or e-mail address to narrow the search.</p>}
+        {found?.next_cursor && <p>Showing the newest matches. An e-mail address finds orders of any age. <button className="button text" onClick={() => search(found.text, found)}>Search older orders</button></p>}
       </div>
     </search>
   );

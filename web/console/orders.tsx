@@ -85,7 +85,7 @@ export function Orders() {
   const [by, setBy] = useState(useToken().name);
   return (
     <main id="main" tabIndex={-1}>
-      <div className="tools">
+      <div className="tools with-results">
         <h1>Orders</h1>
         <OrderSearch />
         <div className="field"><label htmlFor="by">Operator name</label><input id="by" value={by} onChange={(event) => setBy(event.target.value)} maxLength={100} autoComplete="username" /></div>

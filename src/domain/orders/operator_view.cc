@@ -2,8 +2,11 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
+#include "absl/strings/match.h"
 #include "base/check.h"
 #include "base/status.h"
+#include "orders/id_bound.h"
 #include "orders/lease.h"
 #include "orders/rows.h"
 
@@ -47,28 +50,37 @@ constexpr Statement kContacts{
   "FROM orders.orders WHERE order_id > $1 AND order_id < $2 "
 #define NEWEST_FIRST " ORDER BY order_id DESC LIMIT $3"
 
-constexpr Statement kOldestFirst{LISTED "AND state = $4 ORDER BY order_id LIMIT $3"};
-constexpr Statement kNewestFirst{LISTED "AND state = $4" NEWEST_FIRST};
+#define FILTERED LISTED "AND ($4 = '' OR state = $4) AND ($5 = '' OR fulfilment = $5) "
+constexpr Statement kIdsOfEmail{"SELECT order_id FROM " ORDERS_OF_EMAIL " AS own"};
+constexpr Statement kByIds{FILTERED "AND order_id = ANY($6::text[])" NEWEST_FIRST};
+// Returns the last of the $3 newest orders within the bounds, and the order before it.
+constexpr Statement kEndOfSearch{
+    "SELECT order_id FROM orders.orders WHERE order_id > $1 AND order_id < $2 "
+    "ORDER BY order_id DESC OFFSET $3::bigint - 1 LIMIT 2"};
 constexpr Statement kSearch{
-    LISTED
-    "AND ($4 = '' OR state = $4) AND ($7 = '' OR fulfilment = $7) AND (customer_email = lower($5) "
+    FILTERED
     // Every search word must occur in the name.
-    "OR (orders.plain($5) <> '' AND NOT EXISTS ("
-    " SELECT FROM regexp_split_to_table(orders.plain($5), ' ') AS word "
-    " WHERE strpos(orders.plain(customer_name), word) = 0)) "
-    "OR (length($5) >= 4 AND right(order_id, length($5)) = upper($5)) OR order_id = "
-    "$6)" NEWEST_FIRST};
+    "AND ((SELECT orders.plain($6) <> '') AND NOT EXISTS ("
+    " SELECT FROM regexp_split_to_table(orders.plain($6), ' ') AS word "
+    " WHERE strpos(orders.plain(customer_name), word) = 0) "
+    "OR (length($6) >= 4 AND right(order_id, length($6)) = upper($6)))" NEWEST_FIRST};
 constexpr Statement kAllNewestFirst{LISTED NEWEST_FIRST};
 // The branches use the indexes orders_by_fulfilment and orders_to_pack, the second once for express
-// orders and once for the others.
+// orders and once for the others. With an equality in place of the row comparisons, the planner
+// would scan the primary key in the hope of reaching the limit early.
 constexpr Statement kByFulfilment{
-    "(" LISTED
-    "AND state = 'completed' AND fulfilment = $4 "
-    " AND (fulfilment <> 'unshipped' OR anonymised_at IS NOT NULL)" NEWEST_FIRST
-    ") UNION ALL SELECT unshipped.* FROM unnest(ARRAY[false, true]) AS later, LATERAL (" LISTED
-    " AND $4 = 'unshipped' AND state = 'completed' AND fulfilment = 'unshipped' "
-    " AND anonymised_at IS NULL AND (shipping_class <> 'express') = later" NEWEST_FIRST
-    ") unshipped" NEWEST_FIRST};
+    LISTED
+    "AND order_id = ANY(ARRAY("
+    "(SELECT order_id FROM orders.orders WHERE state = 'completed' "
+    " AND (fulfilment <> 'unshipped' OR anonymised_at IS NOT NULL) "
+    " AND fulfilment >= $4 AND (fulfilment, order_id) < ($4, $2) "
+    " ORDER BY fulfilment DESC, order_id DESC LIMIT $3) "
+    "UNION ALL SELECT order_id FROM unnest(ARRAY[false, true]) AS later, LATERAL ("
+    " SELECT order_id FROM orders.orders WHERE $4 = 'unshipped' AND state = 'completed' "
+    " AND fulfilment = 'unshipped' AND anonymised_at IS NULL "
+    " AND (shipping_class <> 'express') >= later "
+    " AND (shipping_class <> 'express', order_id) < (later, $2) "
+    " ORDER BY shipping_class <> 'express' DESC, order_id DESC LIMIT $3) unshipped))" NEWEST_FIRST};
 
 // Each branch uses a partial index, so finished orders are not scanned.
 constexpr Statement kWaiting{
@@ -88,20 +100,6 @@ constexpr Statement kOldestUnfinished{
 // Sorts after every order id ("ord_…").
 constexpr char kLast[] = "p";
 
-// Returns the start of every id made at `time_ms`, which sorts after all earlier ids.
-std::string id_prefix_at(base::WallMs time_ms) {
-  struct StoppedClock final : base::Clock {
-    explicit StoppedClock(base::WallMs ms) : now_ms(ms) {}
-    base::WallMs wall_ms() const override { return now_ms; }
-    base::SteadyMs steady_ms() const override { return now_ms; }
-    base::WallMs now_ms;
-  };
-  constexpr size_t kRandomDigits = 16;
-  base::SeededRandom random(0);
-  return base::make_order_id(StoppedClock(time_ms), random)
-      .value.substr(0, base::kOrderIdLength - kRandomDigits);
-}
-
 ListedOrder listed_of(const Row& row) {
   return {{row.text("order_id")},
           state_of(row),
@@ -114,6 +112,45 @@ ListedOrder listed_of(const Row& row) {
           row.maybe_real("fraud_score"),
           row.maybe_int64("review_until"),
           row.text("fulfilment")};
+}
+
+absl::StatusOr<OrderList> list_of(const absl::StatusOr<postgres::Result>& rows,
+                                  std::string searched_until = "") {
+  BOOKSTORE_RETURN_IF_ERROR(rows.status());
+  OrderList list{.searched_until = std::move(searched_until)};
+  for (const Row& row : *rows) list.orders.push_back(listed_of(row));
+  return list;
+}
+
+// `low` and `high` are the exclusive bounds of the ids.
+absl::StatusOr<OrderList> search_orders(postgres::Pool& pool, const ListQuery& query,
+                                        const std::string& low, const std::string& high,
+                                        base::Deadline deadline) {
+  const std::string state(query.state                ? to_text(*query.state)
+                          : query.fulfilment.empty() ? ""
+                                                     : "completed");
+  const auto with_ids = [&](const std::vector<std::string>& ids) {
+    return list_of(
+        pool.query(kByIds, {low, high, query.limit, state, query.fulfilment, ids}, deadline));
+  };
+  if (absl::StartsWithIgnoreCase(query.search, "ord_")) {
+    const std::string id = "ord_" + absl::AsciiStrToUpper(query.search.substr(4));
+    if (base::parse_order_id(id)) return with_ids({id});
+  }
+  if (query.search.find('@') != std::string::npos) {
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto own, pool.query(kIdsOfEmail, {query.search}, deadline));
+    std::vector<std::string> ids;
+    for (const Row& row : own) ids.push_back(row.text("order_id"));
+    return with_ids(ids);
+  }
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto end,
+                             pool.query(kEndOfSearch, {low, high, query.searched_max}, deadline));
+  const bool has_older = end.rows() == 2;
+  return list_of(pool.query(kSearch,
+                            {has_older ? end[1].text("order_id") : low, high, query.limit, state,
+                             query.fulfilment, query.search},
+                            deadline),
+                 has_older ? end[0].text("order_id") : "");
 }
 
 std::optional<ShippingAddress> shipping_address_of(const Row& row) {
@@ -178,35 +215,23 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
   return view;
 }
 
-absl::StatusOr<std::vector<ListedOrder>> list_orders(postgres::Pool& pool, const ListQuery& query,
-                                                     base::Deadline deadline) {
+absl::StatusOr<OrderList> list_orders(postgres::Pool& pool, const ListQuery& query,
+                                      base::Deadline deadline) {
   const bool by_fulfilment = !query.fulfilment.empty();
-  if (by_fulfilment && query.state && *query.state != State::kCompleted)
-    return std::vector<ListedOrder>();
+  if (by_fulfilment && query.state && *query.state != State::kCompleted) return OrderList();
   const bool oldest_first = query.search.empty() && query.state && !terminal(*query.state);
-  std::string low = query.from_ms ? id_prefix_at(*query.from_ms) : "";
-  std::string high = query.until_ms ? id_prefix_at(*query.until_ms) : kLast;
+  std::string low = query.from_ms ? id_bound_at(*query.from_ms) : "";
+  std::string high = query.until_ms ? id_bound_at(*query.until_ms) : kLast;
   if (oldest_first) low = std::max(low, query.after);
   if (!oldest_first && !query.after.empty()) high = std::min(high, query.after);
-  const std::string state(query.state ? to_text(*query.state) : by_fulfilment ? "completed" : "");
-  const auto read = [&] {
-    if (!query.search.empty()) {
-      const auto whole = base::parse_order_id(query.search);
-      return pool.query(kSearch,
-                        {low, high, query.limit, state, query.search, whole ? whole->value : "",
-                         query.fulfilment},
-                        deadline);
-    }
-    if (by_fulfilment)
-      return pool.query(kByFulfilment, {low, high, query.limit, query.fulfilment}, deadline);
-    if (!query.state) return pool.query(kAllNewestFirst, {low, high, query.limit}, deadline);
-    return pool.query(oldest_first ? kOldestFirst : kNewestFirst, {low, high, query.limit, state},
-                      deadline);
-  };
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, read());
-  std::vector<ListedOrder> listed;
-  for (const Row& row : rows) listed.push_back(listed_of(row));
-  return listed;
+  if (!query.search.empty()) return search_orders(pool, query, low, high, deadline);
+  if (by_fulfilment)
+    return list_of(pool.query(kByFulfilment, {low, high, query.limit, query.fulfilment}, deadline));
+  if (!query.state) return list_of(pool.query(kAllNewestFirst, {low, high, query.limit}, deadline));
+  // The state is a literal, because a generic plan cannot use a partial index for a parameter.
+  const std::string sql = LISTED "AND state = '" + std::string(to_text(*query.state)) + "'" +
+                          (oldest_first ? " ORDER BY order_id LIMIT $3" : NEWEST_FIRST);
+  return list_of(pool.query({sql}, {low, high, query.limit}, deadline));
 }
 
 absl::StatusOr<WaitingOrders> count_waiting_orders(postgres::Pool& pool, base::Deadline deadline) {

@@ -80,8 +80,9 @@ absl::StatusOr<std::map<std::string, Contact>> read_contacts(
 struct ListQuery {
   std::optional<State> state;  // Empty: all states.
   // Matches words of the customer's name, a full e-mail address, or an order id or at least its
-  // last four characters. Empty: no filter. A search scans orders from the newest until the page is
-  // full.
+  // last four characters. Empty: no filter. An address or a full id is looked up by index. Any
+  // other search scans orders from the newest until the page is full, but at most `searched_max` of
+  // them.
   std::string search;
   std::string after;  // Last id of the previous page. Empty for the first page.
   size_t limit = 50;
@@ -89,6 +90,7 @@ struct ListQuery {
   std::string fulfilment = {};
   // Matches the orders that were placed at or after `from_ms` and before `until_ms`.
   std::optional<base::WallMs> from_ms = {}, until_ms = {};
+  size_t searched_max = 10'000;
 };
 
 struct ListedOrder {
@@ -105,10 +107,16 @@ struct ListedOrder {
   std::string fulfilment = {};  // Empty unless the order is completed.
 };
 
+struct OrderList {
+  std::vector<ListedOrder> orders;
+  std::string searched_until =
+      {};  // If a search left out older orders, the `after` that continues it.
+};
+
 // Returns one page. A non-terminal `state` without a search is listed oldest first; everything else
 // newest first.
-absl::StatusOr<std::vector<ListedOrder>> list_orders(postgres::Pool& pool, const ListQuery& query,
-                                                     base::Deadline deadline);
+absl::StatusOr<OrderList> list_orders(postgres::Pool& pool, const ListQuery& query,
+                                      base::Deadline deadline);
 
 // Counts of orders that are waiting for their payment, for execution or for an operator.
 struct WaitingOrders {

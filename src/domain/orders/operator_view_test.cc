@@ -4,6 +4,7 @@
 
 #include <algorithm>
 
+#include "absl/strings/ascii.h"
 #include "tests/fakes/orders/store_fixture.h"
 
 namespace bookstore::orders {
@@ -17,7 +18,7 @@ class OperatorViews : public OrdersStore {
     EXPECT_TRUE(listed.ok()) << listed.status();
     std::vector<std::string> ids;
     if (listed.ok()) {
-      for (const ListedOrder& order : *listed) ids.push_back(order.id.value);
+      for (const ListedOrder& order : listed->orders) ids.push_back(order.id.value);
     }
     return ids;
   }
@@ -119,10 +120,31 @@ TEST_F(OperatorViews, SearchMatchesNameEmailAndOrderId) {
   EXPECT_EQ(search("Grace@Example.org"), Ids{his.value});
   EXPECT_EQ(search("example.org"), Ids{}) << "an e-mail address must match in full";
   EXPECT_EQ(search(his.value), Ids{his.value});
+  EXPECT_EQ(search(absl::AsciiStrToLower(his.value)), Ids{his.value});
   EXPECT_EQ(search(hers.value.substr(hers.value.size() - 6)), Ids{hers.value});
   EXPECT_EQ(search("ada", State::kInReview), Ids{hers.value});
   EXPECT_EQ(search("ada", State::kCompleted), Ids{});
   EXPECT_EQ(search("%"), Ids{});
+}
+
+TEST_F(OperatorViews, SearchByNameStopsAtItsLimitAndContinuesFromThere) {
+  std::vector<std::string> ids;
+  for (int i = 0; i < 3; ++i) ids.push_back(order(State::kInReview).value);
+  std::ranges::sort(ids);
+  const auto search = [&](const std::string& text, const std::string& after) {
+    return list_orders(database().pool(), {.search = text, .after = after, .searched_max = 2},
+                       deadline())
+        .value();
+  };
+  const OrderList newest = search("ada", "");
+  EXPECT_EQ(newest.orders.size(), 2u);
+  EXPECT_EQ(newest.searched_until, ids[1]);
+  const OrderList oldest = search("ada", newest.searched_until);
+  ASSERT_EQ(oldest.orders.size(), 1u);
+  EXPECT_EQ(oldest.orders[0].id.value, ids[0]);
+  EXPECT_EQ(oldest.searched_until, "");
+  EXPECT_EQ(search(new_claim("unused").customer.email, "").orders.size(), 3u);
+  EXPECT_EQ(search(ids[0], "").orders.size(), 1u);
 }
 
 TEST_F(OperatorViews, PagesWaitingOrdersOldestFirstAndTerminalNewestFirst) {

@@ -28,6 +28,7 @@
 #include "platform/postgres/temporary_database.h"
 #include "platform/state/address.h"
 #include "platform/state/install_paths.h"
+#include "process/options.h"
 #include "process/version.h"
 #include "resilience/policy_file.h"
 #include "telemetry/log.h"
@@ -180,6 +181,17 @@ void add_audit(CLI::App& app, const ExitCode& exit_code) {
       ->capture_default_str()
       ->check(CLI::Range(0, 3'600))
       ->type_name("SECONDS");
+  command
+      ->add_option_function<std::string>(
+          "--since",
+          [=](const std::string& text) {
+            options->period_ms = process::parse_duration(text).value_or(0);
+            if (options->period_ms < 60'000)
+              throw CLI::ValidationError("--since",
+                                         "use a duration of at least 1m, such as 12h or 7d");
+          },
+          "audit only the orders placed within this time, such as 1d")
+      ->type_name("DURATION");
   command->add_flag("--json", options->as_json, "print JSON");
   command->callback([=] { *exit_code = audit_command(*options); });
   command->footer(
@@ -192,6 +204,8 @@ void add_audit(CLI::App& app, const ExitCode& exit_code) {
       "  - no fencing token has decreased\n"
       "  - the executor's leader has every unfinished order, and checkout is open\n"
       "  - every lost order that 'reconcile' has recorded is resolved\n"
+      "With --since, the work does not grow with the number of older orders. It skips the stock\n"
+      "totals, which depend on all orders, and later changes to older orders, such as refunds.\n"
       "Without a local platform, specify --database, --members and --payment.\n"
       "Exit codes: 0 all invariants hold, 1 a check could not run, 2 an invariant is violated.");
 }

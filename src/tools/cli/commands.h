@@ -83,6 +83,7 @@ struct AuditOptions {
   std::filesystem::path certificates;  // folder with ca.pem and operator.pem, for remote services
   bool plaintext = false;              // connect to remote services without TLS
   int wait_s = 0;  // maximum wait for in-flight orders; if 0, they are not violations
+  base::DurationMs period_ms = 0;  // if positive, audits only the orders placed within it
   bool as_json = false;
 };
 // Returns 0 if every invariant holds, 2 if one is violated and 1 if a check could not run.

@@ -42,6 +42,11 @@ TEST_F(AuditLogRouteTest, CardNumberInPathIsMasked) {
   EXPECT_EQ(audit_page("?limit=1").at("items").at(0).at("target"), "[card number]");
 }
 
+TEST_F(AuditLogRouteTest, AdminQueryThatIsNotUtf8Returns400) {
+  for (const char* target : {"/admin/v1/orders?q=%FF%FE", "/admin/v1/vouchers?q=a%C3"})
+    EXPECT_EQ(get(target, bearer_).status, 400) << target;
+}
+
 TEST_F(AuditLogRouteTest, InvalidParameterReturns400) {
   for (const char* query : {"?limit=0", "?limit=101", "?cursor=x"})
     EXPECT_EQ(audit_page(query).at("code"), "invalid_parameter") << query;

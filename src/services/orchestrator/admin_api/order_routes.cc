@@ -102,10 +102,12 @@ void show_order_list(const RouteContext& context, const ExchangePtr& exchange) {
   auto query = read_query(*exchange);
   if (!query) return;
   const size_t page_size = query->limit++;
-  auto orders = orders::list_orders(context.pool, *query, admin_deadline(context));
-  if (!orders.ok()) return respond_database_error(*exchange, orders.status());
-  exchange->respond(
-      http::json_response(200, order_page(*std::move(orders), page_size, listed_json)));
+  auto list = orders::list_orders(context.pool, *query, admin_deadline(context));
+  if (!list.ok()) return respond_database_error(*exchange, list.status());
+  const bool search_continues = list->orders.size() <= page_size && !list->searched_until.empty();
+  json::Object page = order_page(std::move(list->orders), page_size, listed_json);
+  if (search_continues) page["next_cursor"] = list->searched_until;
+  exchange->respond(http::json_response(200, page));
 }
 
 // Queries every member, so that an unresponsive one does not hide the status of the others.

@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/text/utf8.h"
 #include "catalogue/import/printable.h"
 #include "json/json.h"
 #include "orchestrator/middleware/openapi.h"
@@ -39,6 +40,15 @@ std::string join(const std::vector<std::string>& names) {
   return text.empty() ? "none" : text;
 }
 
+bool is_utf8(std::string_view text) {
+  while (!text.empty()) {
+    const base::utf8::CodePoint first = base::utf8::decode_first(text);
+    if (!first.valid) return false;
+    text.remove_prefix(first.size);
+  }
+  return true;
+}
+
 }  // namespace
 
 void reject_unknown_parameters(http::Router& router) {
@@ -46,10 +56,16 @@ void reject_unknown_parameters(http::Router& router) {
     if (route.method != "GET") return handler;
     auto known = documented_parameters(route.pattern);
     if (!known) return handler;
-    return [handler = std::move(handler),
+    // The public routes have stricter rules of their own.
+    const bool checks_encoding = route.pattern.starts_with("/admin/");
+    return [handler = std::move(handler), checks_encoding,
             known = *std::move(known)](const std::shared_ptr<http::Exchange>& exchange) {
       for (const auto& [name, value] : exchange->request().query) {
-        if (std::find(known.begin(), known.end(), name) != known.end()) continue;
+        if (std::ranges::find(known, name) != known.end()) {
+          if (!checks_encoding || is_utf8(value)) continue;
+          return respond_error(*exchange, "invalid_parameter", "",
+                               {{"query:" + name, "invalid", "Must be valid UTF-8."}});
+        }
         const std::string safe_name = name.size() <= 40 && catalogue::printable(name) ? name : "?";
         return respond_error(
             *exchange, "invalid_parameter",

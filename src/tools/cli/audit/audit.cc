@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "base/status.h"
 #include "cli/audit/refund_queries.h"
 #include "json/json.h"
@@ -18,17 +19,47 @@ using postgres::Transaction;
 
 constexpr base::DurationMs kPollIntervalMs = 50;
 
+// The relations that grow with the number of orders. The queries read them through temporary views
+// of the same names, which apply `condition` with the first audited order id in place of FIRST.
+struct AuditedRelation {
+  const char* schema;
+  const char* name;
+  const char* condition = "order_id >= FIRST";
+};
+constexpr AuditedRelation kAuditedRelations[] = {
+    {"orders", "published_order_states"},
+    {"orders", "orders"},
+    {"orders", "order_line"},
+    {"orders", "shipment"},
+    {"orders", "refund"},
+    {"orders", "unmatched_refund"},
+    {"inventory", "published_holds"},
+    {"payment", "published_payments"},
+    {"payment", "resolution"},
+    {"payment", "published_refund_attempts"},
+    {"payment", "published_outcomes", "key >= FIRST"},
+    // The ledger's index has another collation than that of the payments.
+    {"payment", "published_audit",
+     "CASE name WHEN 'intents' THEN subject COLLATE \"default\" >= FIRST ELSE subject >= FIRST "
+     "END"},
+    {"sandbox", "published_ledger", "key >= FIRST"},
+    {"sandbox", "published_refunds", "key >= FIRST"}};
+
+// A query over millions of orders can exceed the usual limit of 60 s for one statement.
+constexpr Statement kSetStatementTimeout{"SELECT set_config('statement_timeout', $1, true)"};
+// The statistics underestimate the newest orders, and a nested loop over them takes quadratic time.
+constexpr Statement kAvoidNestedLoops{"SELECT set_config('enable_nestloop', 'off', true)"};
+
 // Violations that inventory and payment each find in their own schema.
 constexpr Statement kStock{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
     "FROM inventory.published_audit ORDER BY name, subject LIMIT $1"};
 constexpr Statement kPayments{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
-    "FROM payment.published_audit ORDER BY name, subject LIMIT $1"};
+    "FROM pg_temp.published_audit ORDER BY name, subject LIMIT $1"};
 
 // The copy of the provider's ledger, and the orders that are not compared with it.
 constexpr char kCreateTemporaryTables[] =
-    "DISCARD TEMP;"
     "CREATE TEMP TABLE provider_ledger (key text, order_id text, kind text, outcome text,"
     "  currency text, amount_minor bigint, reason text, intent_id text);"
     "CREATE TEMP TABLE provider_refunds (provider_refund_id text, order_id text, attempt_id text,"
@@ -38,7 +69,8 @@ constexpr Statement kDatabaseTime{"SELECT now()::text AS now"};
 constexpr Statement kCopyPage{
     "WITH page AS (SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[],"
     "  $5::text[], $6::bigint[], $7::text[], $8::text[], $9::text[])"
-    "  AS t(key, order_id, kind, outcome, currency, minor, reason, intent_id, attempt_id)), "
+    "  AS t(key, order_id, kind, outcome, currency, minor, reason, intent_id, attempt_id)"
+    "  WHERE order_id >= $10), "
     "refunds AS (INSERT INTO pg_temp.provider_refunds"
     "  SELECT split_part(key, ':', 3), order_id, attempt_id, outcome, currency, minor"
     "  FROM page WHERE kind = 'refund') "
@@ -48,20 +80,20 @@ constexpr Statement kCopyPage{
 constexpr Statement kCopySandbox{
     "WITH refunds AS (INSERT INTO pg_temp.provider_refunds"
     "  SELECT provider_refund_id, order_id, attempt_id, outcome, currency, amount_minor"
-    "  FROM sandbox.published_refunds) "
+    "  FROM pg_temp.published_refunds) "
     "INSERT INTO pg_temp.provider_ledger "
     "SELECT key, split_part(key, ':', 1), kind, outcome, currency, amount_minor, reason,"
     "       coalesce(intent_id, '') "
-    "FROM sandbox.published_ledger"};
+    "FROM pg_temp.published_ledger"};
 // The copy precedes the snapshot, so every operation in it has its intent (docs/protocol.md M1).
 // However, it may lack operations whose outcome arrived after it began, at time $1; the next audit
 // checks those orders. Lost orders are reported by kLost only. The copy has no payments of another
 // provider than $2, and none that began before $3.
 constexpr Statement kExempt{
-    "INSERT INTO pg_temp.exempt SELECT order_id FROM payment.published_outcomes o "
+    "INSERT INTO pg_temp.exempt SELECT order_id FROM pg_temp.published_outcomes o "
     "WHERE answered_at BETWEEN $1::timestamptz AND clock_timestamp()"
     "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger p WHERE p.key = o.key) "
-    "UNION SELECT order_id FROM payment.published_payments "
+    "UNION SELECT order_id FROM pg_temp.published_payments "
     "WHERE provider <> $2 OR ($3::bigint > 0 AND created_at < to_timestamp($3::bigint / 1000.0))"
     "  OR (has_payment_method AND changed_at BETWEEN $1::timestamptz AND clock_timestamp()) "
     "UNION SELECT order_id FROM orders.published_lost_orders"};
@@ -71,7 +103,7 @@ constexpr Statement kDropRefundedCaptures{
     "DELETE FROM pg_temp.provider_ledger WHERE intent_id IN ("
     "  SELECT intent_id FROM pg_temp.provider_ledger c"
     "  WHERE intent_id <> '' AND kind = 'capture' AND reason = 'refunded' AND NOT EXISTS ("
-    "    SELECT FROM payment.published_payments p"
+    "    SELECT FROM pg_temp.published_payments p"
     "    WHERE p.order_id = c.order_id AND p.state IN ('committing', 'committed')))"};
 
 // Compares the resolved payments (docs/protocol.md E9) that have not changed since time $2.
@@ -82,7 +114,7 @@ constexpr Statement kResolutions{
     "              refunded_minor) AS expected,"
     "       format('%s and %s', coalesce(captured, 0), coalesce(refunded, 0)) AS found,"
     "       count(*) OVER () AS wrong "
-    "FROM payment.published_resolutions r JOIN payment.published_payments USING (order_id) "
+    "FROM pg_temp.resolution r JOIN pg_temp.published_payments USING (order_id) "
     "LEFT JOIN (SELECT order_id, sum(amount_minor) AS captured FROM pg_temp.provider_ledger"
     "  WHERE kind = 'capture' AND outcome = 'approved' GROUP BY 1) c USING (order_id) "
     "LEFT JOIN (SELECT order_id, sum(amount_minor) AS refunded FROM pg_temp.provider_refunds"
@@ -93,18 +125,18 @@ constexpr Statement kResolutions{
     "  AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = r.order_id) "
     "ORDER BY order_id LIMIT $1"};
 constexpr Statement kExemptResolved{
-    "INSERT INTO pg_temp.exempt SELECT order_id FROM payment.published_resolutions "
+    "INSERT INTO pg_temp.exempt SELECT order_id FROM pg_temp.resolution "
     "ON CONFLICT DO NOTHING"};
 
 // Compares raw-card payments step by step. A PaymentIntent has only its current status, which
 // kOpenIntents and kOrders compare.
 constexpr Statement kProvider{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
-    "FROM payment.audit_provider('pg_temp.provider_ledger') "
+    "FROM payment.audit_provider('pg_temp.provider_ledger', $2) "
     "WHERE NOT EXISTS (SELECT FROM ("
     "  SELECT order_id FROM pg_temp.exempt"
     "  UNION ALL SELECT order_id FROM pg_temp.provider_ledger WHERE intent_id <> ''"
-    "  UNION ALL SELECT order_id FROM payment.published_payments WHERE has_payment_method) skipped"
+    "  UNION ALL SELECT order_id FROM pg_temp.published_payments WHERE has_payment_method) skipped"
     "  WHERE order_id = split_part(subject, ':', 1)) "
     "ORDER BY name, subject LIMIT $1"};
 // Finds intents that hold money, or can still be confirmed, and that payment will never end.
@@ -114,7 +146,7 @@ constexpr Statement kOpenIntents{
     "       format('%s is %s; payment %s', i.intent_id, outcome, coalesce(state, 'no row')) AS "
     "found,"
     "       count(*) OVER () AS wrong "
-    "FROM pg_temp.provider_ledger i LEFT JOIN payment.published_payments p USING (order_id) "
+    "FROM pg_temp.provider_ledger i LEFT JOIN pg_temp.published_payments p USING (order_id) "
     "WHERE i.intent_id <> '' AND kind = 'authorise' AND outcome IN ('approved', 'open')"
     "  AND (state IN ('aborted', 'refused') OR p.intent_id IS DISTINCT FROM i.intent_id)"
     "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger c"
@@ -126,7 +158,7 @@ constexpr Statement kCapturesWithoutOrder{
     "       format('a capture of %s %s and no order', amount_minor, currency) AS found,"
     "       count(*) OVER () AS wrong "
     "FROM pg_temp.provider_ledger p WHERE kind = 'capture' AND outcome = 'approved'"
-    "  AND NOT EXISTS (SELECT FROM orders.published_order_states o WHERE o.order_id = p.order_id)"
+    "  AND NOT EXISTS (SELECT FROM pg_temp.published_order_states o WHERE o.order_id = p.order_id)"
     "  AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = p.order_id) "
     "ORDER BY order_id LIMIT $1"};
 constexpr Statement kLost{
@@ -166,9 +198,9 @@ constexpr Statement kOrders{
     "           ELSE p.state IN ('preparing', 'prepared', 'aborting') AND NOT $2"
     "             AND o.state <> 'received' AND o.updated_at > now() - interval '1 minute'"
     "         END AS may_be_authorised"
-    "  FROM orders.published_order_states o"
-    "  FULL JOIN inventory.published_holds h USING (order_id)"
-    "  FULL JOIN payment.published_payments p USING (order_id)"
+    "  FROM pg_temp.published_order_states o"
+    "  FULL JOIN pg_temp.published_holds h USING (order_id)"
+    "  FULL JOIN pg_temp.published_payments p USING (order_id)"
     "  FULL JOIN captures c USING (order_id)), "
     "wrong AS ("
     "  SELECT 'ended' AS name, order_id AS subject, 'a final state or an attention reason' AS "
@@ -205,21 +237,21 @@ constexpr Statement kAccepted{
     "       coalesce(state || ' ' || coalesce(reason, ''), 'no order') AS found,"
     "       count(*) OVER () AS wrong "
     "FROM unnest($2::text[]) AS promised "
-    "LEFT JOIN orders.published_order_states ON order_id = promised "
+    "LEFT JOIN pg_temp.published_order_states ON order_id = promised "
     "WHERE state IS NULL OR state = 'received' OR (state = 'rejected' AND NOT was_in_review) "
     "ORDER BY promised LIMIT $1"};
 
 constexpr Statement kCounts{
-    "SELECT 'orders ' || state AS name, count(*) AS n FROM orders.published_order_states "
+    "SELECT 'orders ' || state AS name, count(*) AS n FROM pg_temp.published_order_states "
     "GROUP BY state "
-    "UNION ALL SELECT 'payments ' || state, count(*) FROM payment.published_payments "
+    "UNION ALL SELECT 'payments ' || state, count(*) FROM pg_temp.published_payments "
     "GROUP BY state "
-    "UNION ALL SELECT 'holds ' || state, count(*) FROM inventory.published_holds GROUP BY state "
+    "UNION ALL SELECT 'holds ' || state, count(*) FROM pg_temp.published_holds GROUP BY state "
     "UNION ALL SELECT 'provider ' || kind || ' ' || outcome, count(*) "
     "FROM pg_temp.provider_ledger GROUP BY kind, outcome "
     "UNION ALL SELECT 'provider refund ' || outcome, count(*) "
     "FROM pg_temp.provider_refunds GROUP BY outcome "
-    "UNION ALL SELECT 'refunds ' || status, count(*) FROM orders.refund GROUP BY status "
+    "UNION ALL SELECT 'refunds ' || status, count(*) FROM pg_temp.refund GROUP BY status "
     "UNION ALL SELECT 'copies free', coalesce(sum(greatest(free, 0)), 0) "
     "FROM inventory.published_stock"};
 
@@ -232,7 +264,7 @@ constexpr Statement kInFlight{
     "UNION ALL SELECT CASE WHEN o.state = 'awaiting_payment' THEN 'authorised'"
     "                      ELSE 'with an authorisation to release' END, count(*) "
     "FROM payment.published_payments p JOIN orders.published_order_states o USING (order_id) "
-    "WHERE has_payment_method AND p.state IN ('preparing', 'prepared', 'aborting')"
+    "WHERE unfinished AND has_payment_method AND p.state IN ('preparing', 'prepared', 'aborting')"
     "  AND (o.state IN ('rejected', 'failed', 'canceled')"
     "    OR (o.state, p.state) = ('awaiting_payment', 'prepared')) GROUP BY 1 ORDER BY 1"};
 
@@ -249,6 +281,7 @@ absl::Status collect_findings(Transaction& transaction, const Statement& query,
 
 // What the audit reads before it takes its snapshot.
 struct ExternalInputs {
+  std::string first_order_id;    // empty: all orders
   AuditReport report;            // findings and skipped checks so far
   std::string provider_read_at;  // database time; empty if the provider could not be read
   std::string provider = "sandbox";
@@ -256,7 +289,19 @@ struct ExternalInputs {
   std::vector<std::string> unlogged_orders;
 };
 
-absl::Status copy_page(Connection& connection,
+absl::Status create_temporary_relations(Connection& connection, const std::string& first_order_id,
+                                        base::Deadline deadline) {
+  const std::string bound = "'" + absl::StrReplaceAll(first_order_id, {{"'", "''"}}) + "'";
+  std::string sql = absl::StrCat("DISCARD TEMP;", kCreateTemporaryTables);
+  for (const auto& [schema, name, condition] : kAuditedRelations) {
+    absl::StrAppend(&sql, "; CREATE TEMP VIEW ", name, " AS SELECT * FROM ", schema, ".", name);
+    if (!first_order_id.empty())
+      absl::StrAppend(&sql, " WHERE ", absl::StrReplaceAll(condition, {{"FIRST", bound}}));
+  }
+  return connection.run(sql, deadline);
+}
+
+absl::Status copy_page(Connection& connection, const std::string& first_order_id,
                        const contracts::payment::ListProviderOperationsReply& page,
                        base::Deadline deadline) {
   std::vector<std::string_view> keys, order_ids, kinds, outcomes, currencies, reasons, intent_ids;
@@ -274,21 +319,22 @@ absl::Status copy_page(Connection& connection,
     attempt_ids.push_back(operation.attempt_id());
   }
   return connection
-      .query(
-          kCopyPage,
-          {keys, order_ids, kinds, outcomes, currencies, minors, reasons, intent_ids, attempt_ids},
-          deadline)
+      .query(kCopyPage,
+             {keys, order_ids, kinds, outcomes, currencies, minors, reasons, intent_ids,
+              attempt_ids, first_order_id},
+             deadline)
       .status();
 }
 
 absl::Status copy_provider_ledger(Connection& connection, const AuditSources& sources,
                                   base::Deadline deadline, ExternalInputs& inputs) {
-  BOOKSTORE_RETURN_IF_ERROR(connection.run(kCreateTemporaryTables, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(
+      create_temporary_relations(connection, inputs.first_order_id, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto started, connection.query(kDatabaseTime, {}, deadline));
   const auto on_page = [&](const contracts::payment::ListProviderOperationsReply& page) {
     if (!page.provider().empty()) inputs.provider = page.provider();
     inputs.provider_since_ms = std::max(inputs.provider_since_ms, page.since_ms());
-    return copy_page(connection, page, deadline);
+    return copy_page(connection, inputs.first_order_id, page, deadline);
   };
   if (!sources.read_provider) {
     BOOKSTORE_RETURN_IF_ERROR(connection.query(kCopySandbox, {}, deadline).status());
@@ -330,16 +376,22 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
       Transaction transaction,
       Transaction::begin(connection, deadline,
                          {.isolation = postgres::Isolation::kRepeatableRead}));
+  const base::DurationMs left_ms = deadline.remaining_ms(connection.clock());
+  BOOKSTORE_RETURN_IF_ERROR(
+      transaction.query(kSetStatementTimeout, {std::to_string(left_ms)}).status());
   AuditReport report = inputs.report;
   const auto collect = [&](const Statement& query, std::vector<postgres::Param> params) {
     return collect_findings(transaction, query, std::move(params), report);
   };
   const int64_t limit = AuditReport::kFindingsMax;
   const int64_t lost_limit = AuditReport::kLostOrdersMax;
+  const bool all_orders = inputs.first_order_id.empty();
   const bool has_provider = !inputs.provider_read_at.empty();
   BOOKSTORE_RETURN_IF_ERROR(collect(kLost, {lost_limit}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kUnlogged, {lost_limit, inputs.unlogged_orders}));
-  BOOKSTORE_RETURN_IF_ERROR(collect(kStock, {limit}));
+  if (all_orders) BOOKSTORE_RETURN_IF_ERROR(collect(kStock, {limit}));
+  BOOKSTORE_RETURN_IF_ERROR(collect(kPayments, {limit}));
+  if (!all_orders) BOOKSTORE_RETURN_IF_ERROR(transaction.query(kAvoidNestedLoops).status());
   if (has_provider) {
     BOOKSTORE_RETURN_IF_ERROR(
         transaction
@@ -350,15 +402,14 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kExemptResolved).status());
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kDropRefundedCaptures).status());
     BOOKSTORE_RETURN_IF_ERROR(collect(kCapturesWithoutOrder, {lost_limit}));
-    BOOKSTORE_RETURN_IF_ERROR(collect(kProvider, {limit}));
+    BOOKSTORE_RETURN_IF_ERROR(collect(kProvider, {limit, inputs.first_order_id}));
     BOOKSTORE_RETURN_IF_ERROR(collect(kOpenIntents, {limit}));
     report.provider = inputs.provider;
     report.provider_since_ms = inputs.provider_since_ms;
   }
-  BOOKSTORE_RETURN_IF_ERROR(collect(kPayments, {limit}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kOrders, {limit, mode == AuditMode::kIdle, has_provider}));
   BOOKSTORE_RETURN_IF_ERROR(collect(kAccepted, {limit, accepted}));
-  BOOKSTORE_RETURN_IF_ERROR(collect(kAuditFulfilment, {limit}));
+  BOOKSTORE_RETURN_IF_ERROR(collect(kAuditFulfilment, {limit, all_orders}));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto count_rows, transaction.query(kCounts));
   for (const auto row : count_rows) report.counts[row.text("name")] = row.int64("n");
   return report;
@@ -402,9 +453,9 @@ json::Object AuditReport::to_json() const {
 
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const std::vector<std::string>& accepted, AuditMode mode,
-                                  const AuditSources& sources) {
+                                  const AuditSources& sources, const std::string& first_order_id) {
   BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool.acquire(deadline));
-  ExternalInputs inputs;
+  ExternalInputs inputs{.first_order_id = first_order_id};
   BOOKSTORE_RETURN_IF_ERROR(compare_with_executor(*connection, sources, deadline, inputs));
   BOOKSTORE_RETURN_IF_ERROR(copy_provider_ledger(*connection, sources, deadline, inputs));
   auto report = audit_snapshot(*connection, deadline, accepted, mode, inputs);

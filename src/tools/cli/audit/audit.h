@@ -75,13 +75,15 @@ struct AuditSources {
 };
 
 // Runs the audit on one snapshot of the database, as its owner. `accepted` lists order ids for
-// which a client received 202; each must exist, be past the state `received`, and not be rejected
-// unless it was in manual review. Returns an error only if a query fails; a source that fails is
-// listed in `not_checked`.
+// which a client received 202; each must be audited, exist, be past the state `received`, and not
+// be rejected unless it was in manual review. Returns an error only if a query fails; a source that
+// fails is listed in `not_checked`. Unless `first_order_id` is empty, it skips the stock totals and
+// reads only the orders with that id or a greater one, and all lost and unfinished orders.
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const std::vector<std::string>& accepted = {},
                                   AuditMode mode = AuditMode::kIdle,
-                                  const AuditSources& sources = {});
+                                  const AuditSources& sources = {},
+                                  const std::string& first_order_id = "");
 
 // Blocks until no order is submitting, accepted or executing, and no refund sync is due. Returns
 // DeadlineExceeded with the remaining counts, or the error of a failed query.

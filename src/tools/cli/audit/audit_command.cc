@@ -5,6 +5,7 @@
 #include "cli/cluster/cluster_command.h"
 #include "cli/commands.h"
 #include "json/json.h"
+#include "orders/id_bound.h"
 #include "platform/certificates.h"
 #include "platform/state/endpoints.h"
 #include "terminal/console.h"
@@ -44,14 +45,14 @@ absl::StatusOr<AuditOptions> resolve_audit_targets(AuditOptions options) {
 }
 
 // The arguments must outlive the result.
-AuditSources audit_sources(const AuditOptions& options, const base::Clock& clock,
-                           base::Random& random) {
+AuditSources audit_sources(const AuditOptions& options, const std::string& first_order_id,
+                           const base::Clock& clock, base::Random& random) {
   AuditSources sources;
   sources.read_provider = [&](const AuditSources::OnPage& on_page) {
     if (options.payment.empty())
       return absl::FailedPreconditionError("specify --payment HOST:PORT");
     rpc::Client payment({.peer = "payment", .addresses = {options.payment}}, clock, random);
-    return base::annotate(read_provider_ledger(payment, clock, on_page),
+    return base::annotate(read_provider_ledger(payment, clock, on_page, first_order_id),
                           "payment at " + options.payment);
   };
   sources.read_executor = [&](const std::set<std::string>& orders) -> ExecutorFindings {
@@ -76,9 +77,11 @@ absl::StatusOr<AuditReport> run_audit(const AuditOptions& given) {
   // The audit of a large shop may take minutes, so fail fast on a hung database.
   BOOKSTORE_RETURN_IF_ERROR(
       pool.query({"SELECT 1"}, {}, base::Deadline::after(clock, kConnectTimeoutMs)).status());
+  const std::string first_order_id =
+      options.period_ms > 0 ? orders::id_bound_at(clock.wall_ms() - options.period_ms) : "";
   return audit(pool, base::Deadline::after(clock, kAuditTimeoutMs), {},
                options.wait_s > 0 ? AuditMode::kIdle : AuditMode::kUnderLoad,
-               audit_sources(options, clock, random));
+               audit_sources(options, first_order_id, clock, random), first_order_id);
 }
 
 std::string audit_verdict(const AuditReport& report) {
@@ -90,7 +93,7 @@ std::string audit_verdict(const AuditReport& report) {
   return report.not_checked.empty() ? text : text + "; the audit is incomplete";
 }
 
-void print_report(const AuditReport& report, bool waited) {
+void print_report(const AuditReport& report, const AuditOptions& options) {
   terminal::Console console(stdout);
   std::vector<std::vector<terminal::Cell>> rows;
   for (const AuditFinding& finding : report.findings) {
@@ -108,6 +111,8 @@ void print_report(const AuditReport& report, bool waited) {
     console.line("compared with " + report.provider + ": its payments since " +
                  base::format_rfc3339(report.provider_since_ms));
   }
+  if (options.period_ms > 0)
+    console.line("--since: older orders and the stock totals were not checked");
   console.line(audit_verdict(report));
   for (const std::string status : {"failed", "unknown"}) {
     if (const auto owed = report.counts.find("refunds " + status); owed != report.counts.end()) {
@@ -120,7 +125,7 @@ void print_report(const AuditReport& report, bool waited) {
     const auto found = report.counts.find(state);
     if (found != report.counts.end()) in_flight += found->second;
   }
-  if (in_flight > 0 && !waited) {
+  if (in_flight > 0 && options.wait_s == 0) {
     console.line(std::to_string(in_flight) + (in_flight == 1 ? " order is" : " orders are") +
                  " still in flight; use --wait SECONDS to wait before auditing");
   }
@@ -131,8 +136,13 @@ void print_report(const AuditReport& report, bool waited) {
 int audit_command(const AuditOptions& options) {
   const auto report = run_audit(options);
   if (!report.ok()) return terminal::fail(report.status());
-  if (options.as_json) std::puts(json::write(report->to_json()).c_str());
-  if (!options.as_json) print_report(*report, options.wait_s > 0);
+  if (options.as_json) {
+    json::Object fields = report->to_json();
+    fields["all_orders"] = options.period_ms == 0;
+    std::puts(json::write(fields).c_str());
+  } else {
+    print_report(*report, options);
+  }
   if (report->violations > 0) return kExitViolation;
   return report->ok() ? 0 : kExitAuditIncomplete;
 }

@@ -4,6 +4,7 @@
 
 #include "base/ids.h"
 #include "base/random.h"
+#include "orders/id_bound.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::cli {
@@ -112,6 +113,27 @@ TEST_F(AuditTest, ConsistentOrdersHaveNoViolations) {
   EXPECT_EQ(report->counts.at("orders completed"), 1);
   EXPECT_EQ(report->counts.at("provider capture approved"), 1);
   EXPECT_EQ(report->counts.at("copies free"), 8);
+}
+
+TEST_F(AuditTest, FirstOrderIdExcludesOlderOrdersButNotNewerOnes) {
+  std::string first = completed_order(), second = completed_order();
+  if (second < first) first.swap(second);  // Ids of the same millisecond are not ordered.
+  const auto audit_from = [&](const std::string& first_order_id) {
+    return audit(database_->pool(), database_->deadline(), {}, AuditMode::kIdle, {}, first_order_id)
+        .value();
+  };
+  const base::WallMs now_ms = database_->clock().wall_ms();
+  EXPECT_EQ(audit_from(orders::id_bound_at(now_ms - 60'000)).counts["orders completed"], 2);
+  EXPECT_EQ(audit_from(orders::id_bound_at(now_ms + 1)).counts["orders completed"], 0);
+
+  constexpr postgres::Statement kLoseCapture{
+      "DELETE FROM sandbox.operation WHERE key = $1::text || ':capture'"};
+  sql(kLoseCapture, {first});
+  EXPECT_TRUE(audit_from(second).ok()) << audit_from(second).to_string();
+  const int64_t violations_of_one_order = audit_from("").violations;
+  EXPECT_GT(violations_of_one_order, 0);
+  sql(kLoseCapture, {second});
+  EXPECT_EQ(audit_from(second).violations, violations_of_one_order);
 }
 
 // Audits orders with a payment method against a listing of PaymentIntents.

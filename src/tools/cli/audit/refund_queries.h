@@ -3,19 +3,23 @@
 #include "postgres/pool.h"
 
 // The audit's queries about shipments and refunds (docs/protocol.md B1 to B6). They are written
-// independently of src/domain/fulfilment. Each returns at most $1 findings.
+// independently of src/domain/fulfilment. Each returns at most $1 findings. The views in
+// pg_temp hold the rows of the audited orders (audit.cc).
 namespace bookstore::cli {
 
-// Compares refunds and shipments with the order, with each other and with the stock adjustments.
+// Compares refunds and shipments with the order, with each other and with the stock adjustments,
+// the last only if $2 is true.
 inline constexpr postgres::Statement kAuditFulfilment{R"sql(
 WITH taken AS (
   SELECT order_id, book_id, sum(unshipped) AS unshipped, sum(returned) AS returned,
          sum(goods_minor) AS goods, sum(goods_tax_minor) AS goods_tax,
          sum(delivery_minor) AS delivery, sum(delivery_tax_minor) AS delivery_tax
-  FROM orders.refund_part JOIN orders.refund USING (refund_id) GROUP BY 1, 2),
+  FROM pg_temp.refund r,
+  LATERAL (SELECT * FROM orders.refund_part WHERE refund_id = r.refund_id OFFSET 0) p
+  GROUP BY 1, 2),
 sent AS (
   SELECT order_id, book_id, sum(quantity) AS shipped
-  FROM orders.shipment, unnest(book_ids, quantities) AS line (book_id, quantity) GROUP BY 1, 2),
+  FROM pg_temp.shipment, unnest(book_ids, quantities) AS line (book_id, quantity) GROUP BY 1, 2),
 lines AS (
   SELECT order_id, book_id, coalesce(quantity, 0) AS ordered, coalesce(shipped, 0) AS shipped,
          coalesce(unshipped, 0) AS unshipped, coalesce(returned, 0) AS returned,
@@ -24,7 +28,7 @@ lines AS (
          coalesce(goods_tax_minor, 0) AS goods_tax_paid,
          coalesce(delivery_minor, 0) AS delivery_paid,
          coalesce(delivery_tax_minor, 0) AS delivery_tax_paid
-  FROM orders.order_line FULL JOIN taken USING (order_id, book_id)
+  FROM pg_temp.order_line FULL JOIN taken USING (order_id, book_id)
   FULL JOIN sent USING (order_id, book_id)),
 progress AS (
   SELECT order_id, CASE WHEN sum(shipped + unshipped) = 0 THEN 'unshipped'
@@ -34,18 +38,18 @@ progress AS (
   FROM lines GROUP BY 1),
 wrong (name, subject, expected, found) AS (
   SELECT 'refunded', order_id, format('refunds of at most %s', paid), format('%s', refunded)
-  FROM (SELECT order_id, sum(amount_minor) AS refunded FROM orders.refund GROUP BY 1) r
-  JOIN orders.orders USING (order_id)
-  LEFT JOIN payment.published_resolutions USING (order_id),
+  FROM (SELECT order_id, sum(amount_minor) AS refunded FROM pg_temp.refund GROUP BY 1) r
+  JOIN pg_temp.orders USING (order_id)
+  LEFT JOIN pg_temp.resolution USING (order_id),
   LATERAL (SELECT CASE WHEN state = 'completed' THEN total_minor - coalesce(written_off_minor, 0)
                        ELSE 0 END AS paid) p
   WHERE refunded > paid
   UNION ALL
   SELECT 'refund_parts', order_id, format('parts of %s in %s', amount_minor, refund_id),
          format('%s', coalesce(parts, 0))
-  FROM orders.refund LEFT JOIN (
-    SELECT refund_id, sum(goods_minor + delivery_minor) AS parts FROM orders.refund_part
-    GROUP BY 1) p USING (refund_id)
+  FROM pg_temp.refund r, LATERAL (
+    SELECT sum(goods_minor + delivery_minor) AS parts FROM orders.refund_part
+    WHERE refund_id = r.refund_id) p
   WHERE amount_minor <> coalesce(parts, 0)
   UNION ALL
   SELECT 'overdrawn', order_id,
@@ -61,7 +65,7 @@ wrong (name, subject, expected, found) AS (
   FROM lines WHERE shipped + unshipped > ordered OR returned > shipped
   UNION ALL
   SELECT 'fulfilment', order_id, coalesce(status, 'unshipped'), fulfilment
-  FROM orders.orders LEFT JOIN progress USING (order_id)
+  FROM pg_temp.orders LEFT JOIN progress USING (order_id)
   WHERE fulfilment <> coalesce(status, 'unshipped')
   UNION ALL
   SELECT 'restocked', refund_id, format('%s of %s added to stock', coalesce(restocked, 0), book_id),
@@ -69,7 +73,7 @@ wrong (name, subject, expected, found) AS (
   FROM orders.refund_part FULL JOIN (
     SELECT refund_id, book_id COLLATE "default", change FROM inventory.adjustment
     WHERE refund_id IS NOT NULL) a USING (refund_id, book_id)
-  WHERE coalesce(restocked, 0) <> coalesce(change, 0))
+  WHERE $2 AND coalesce(restocked, 0) <> coalesce(change, 0))
 SELECT *, count(*) OVER () AS wrong FROM wrong ORDER BY name, subject LIMIT $1)sql"};
 
 // Compares the shop's refunds with pg_temp.provider_refunds, which was copied from time $2 on. A
@@ -79,9 +83,9 @@ SELECT *, count(*) OVER () AS wrong FROM wrong ORDER BY name, subject LIMIT $1)s
 // and the refunds of unsold orders (docs/protocol.md A7) belong to no refund of the shop.
 inline constexpr postgres::Statement kAuditProviderRefunds{R"sql(
 WITH changing AS (
-  SELECT order_id COLLATE "default" FROM payment.published_refund_attempts
+  SELECT order_id COLLATE "default" FROM pg_temp.published_refund_attempts
   WHERE changed_at BETWEEN $2::timestamptz AND clock_timestamp()
-  UNION SELECT order_id FROM orders.refund
+  UNION SELECT order_id FROM pg_temp.refund
   WHERE status_changed_at BETWEEN $2::timestamptz AND clock_timestamp()
   UNION SELECT order_id FROM orders.refund_sync
   WHERE lease_until > now() OR (wakeups > 0 AND due_at > now() - interval '1 minute')),
@@ -90,13 +94,13 @@ listed AS (
   FROM pg_temp.provider_refunds WHERE outcome <> 'declined' AND attempt_id NOT LIKE '%:correction:%'
   UNION ALL
   SELECT order_id, provider_refund_id, '', 'unmatched', currency, amount_minor
-  FROM orders.unmatched_refund u JOIN orders.orders USING (order_id) WHERE NOT EXISTS (
+  FROM pg_temp.unmatched_refund u JOIN pg_temp.orders USING (order_id) WHERE NOT EXISTS (
     SELECT FROM pg_temp.provider_refunds p WHERE p.provider_refund_id = u.provider_refund_id)),
 booked AS (
   SELECT p.*, r.refund_id, count(r.refund_id) OVER (PARTITION BY r.refund_id) AS payments,
          count(r.refund_id) OVER (PARTITION BY p.order_id, p.provider_refund_id) AS bookings
-  FROM listed p JOIN orders.orders o USING (order_id)
-  LEFT JOIN orders.refund r ON r.order_id = p.order_id
+  FROM listed p JOIN pg_temp.orders o USING (order_id)
+  LEFT JOIN pg_temp.refund r ON r.order_id = p.order_id
     AND (r.amount_minor, o.currency) = (p.amount_minor, p.currency)
     AND r.status NOT IN ('failed', 'paid_outside')
     AND CASE WHEN r.assigned_refund_ids[cardinality(r.attempt_ids)] = ''
@@ -106,7 +110,7 @@ booked AS (
 wrong (name, subject, expected, found) AS (
   SELECT 'refund_paid', order_id,
          format('a succeeded refund of %s at the provider for %s', amount_minor, refund_id), 'none'
-  FROM orders.refund r WHERE status = 'succeeded' AND amount_minor > 0
+  FROM pg_temp.refund r WHERE status = 'succeeded' AND amount_minor > 0
     AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = r.order_id)
     AND NOT EXISTS (SELECT FROM booked b WHERE b.refund_id = r.refund_id AND outcome = 'approved')
   UNION ALL

@@ -131,14 +131,19 @@ int orders_list(const CtlOptions& options, const std::string& state, int limit,
 int orders_find(const CtlOptions& options, const std::string& query, int limit) {
   auto client = connect(options.admin);
   if (!client.ok()) return report_error(client.status());
-  const auto reply =
-      client->get("/orders?limit=" + std::to_string(limit) + "&q=" + http::percent_encode(query));
-  if (!reply.ok()) return report_error(reply.status());
-  if (!reply->ok()) return report_problem(reply->body, reply->status);
-  const json::Array& found = reply->body.at("items").as_array();
+  json::Array found;
+  std::string cursor;
+  do {  // Each request searches a bounded number of orders.
+    const auto reply = client->get("/orders?limit=" + std::to_string(limit - std::ssize(found)) +
+                                   "&q=" + http::percent_encode(query) +
+                                   (cursor.empty() ? "" : "&cursor=" + cursor));
+    if (!reply.ok()) return report_error(reply.status());
+    if (!reply->ok()) return report_problem(reply->body, reply->status);
+    for (const json::Value& item : reply->body.at("items").as_array()) found.push_back(item);
+    cursor = text_at(reply->body, "/next_cursor");
+  } while (!cursor.empty() && std::ssize(found) < limit);
   print_page(options, {.items = found}, "no orders found");
-  const bool more = !text_at(reply->body, "/next_cursor").empty();
-  if (more && !options.as_json)
+  if (!cursor.empty() && !options.as_json)
     std::puts("showing the newest matches; increase --limit to see more");
   return found.empty() ? kCtlNoSuchOrder : kCtlSuccess;
 }

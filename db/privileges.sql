@@ -52,7 +52,7 @@ GRANT USAGE ON SCHEMA executor, orders, inventory, payment TO :"executor";
 GRANT SELECT, UPDATE ON executor.cluster TO :"executor";
 GRANT SELECT, INSERT, UPDATE ON executor.member, orders.published_events TO :"executor";
 GRANT SELECT, UPDATE (state, reason, revision, updated_at, executor_index, clock,
-  completed_transaction) ON orders.published_executions TO :"executor";
+  completed_transaction, submit_bytes) ON orders.published_executions TO :"executor";
 GRANT SELECT ON orders.published_lines, orders.published_forced_breakers, inventory.published_holds,
   payment.published_payments TO :"executor";
 GRANT EXECUTE ON FUNCTION executor.fence_participants TO :"executor";

@@ -36,6 +36,7 @@
 #include "executor_client/client.h"
 #include "instrumented_checker.h"
 #include "lossy_proxy.h"
+#include "orders/history_compression.h"
 #include "orders/history_rows.h"
 #include "orders/history_writer.h"
 #include "orders/store.h"
@@ -343,9 +344,10 @@ class StressTest {
   uint64_t count_premature_clears(const InstrumentedChecker& checker, uint64_t& compared) {
     // A set, because two clean-up claims may have stored the same events.
     std::map<std::string, std::set<uint64_t>> stored;
-    const auto rows = sql("SELECT order_id, attempt, events FROM orders.event");
+    const auto rows = sql("SELECT order_id, attempt, compressed FROM orders.event");
     for (const postgres::Row row : rows) {
-      const auto events = causality::decode_bundles(row.bytes("events"));
+      const auto bundles = orders::decompress_history(row.bytes("compressed"));
+      const auto events = bundles ? causality::decode_bundles(*bundles) : std::nullopt;
       BOOKSTORE_CHECK(events.has_value(), "a stored history is corrupt");
       for (const causality::Event& event : *events) {
         const size_t mark = event.host.find('#');

@@ -44,7 +44,6 @@ orders::Outcome outcome_of(const DecisionInput& input) {
   outcome.fraud_reasons = outputs.fraud_reasons;
   outcome.policies = input.validation.result.policies;
   outcome.degraded = input.validation.result.degraded;
-  outcome.suggestions_json = outputs.suggestions_json;
   outcome.instances.assign(input.validation.instances.begin(), input.validation.instances.end());
   return outcome;
 }

@@ -86,8 +86,8 @@ class Runner {
     // Pause between rounds of LeaseRecovery, and of an idle PaymentWorker.
     base::DurationMs recovery_interval_ms = 1'000;
     // How long cleanup waits for more outcomes to fill a batch. A batch costs two calls per
-    // checker, which from 40 orders per second is at most one call per ten orders.
-    base::DurationMs cleanup_linger_ms = 500;
+    // checker, which from 20 orders per second is at most one call per ten orders.
+    base::DurationMs cleanup_linger_ms = 1'000;
     // The failure policy: call timeouts, and the fallback for unavailable fraud detection. Not
     // owned.
     const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();

@@ -6,6 +6,7 @@
 
 #include "base/status.h"
 #include "causality/history.h"
+#include "orders/history_compression.h"
 #include "orders/rows.h"
 #include "postgres/transaction.h"
 
@@ -17,10 +18,10 @@ using postgres::Row;
 using postgres::Statement;
 
 constexpr Statement kAppend{
-    "INSERT INTO orders.published_events AS stored (order_id, attempt, host, events) "
+    "INSERT INTO orders.published_events AS stored (order_id, attempt, host, compressed) "
     "SELECT * FROM unnest($1::text[], $2::bigint[], $3::text[], $4::bytea[]) "
     "ON CONFLICT (order_id, attempt, host) "
-    "DO UPDATE SET events = stored.events || excluded.events"};
+    "DO UPDATE SET compressed = stored.compressed || excluded.compressed"};
 
 constexpr Statement kRelaxed{"SELECT set_config('synchronous_commit', 'off', true)"};
 
@@ -32,18 +33,20 @@ constexpr Statement kOrder{
 
 // Excludes abandoned attempts, which have their own timelines.
 constexpr Statement kHistories{
-    "SELECT e.events FROM orders.event e JOIN orders.orders o USING (order_id) "
+    "SELECT e.events, e.compressed FROM orders.event e JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND (e.attempt = 0 OR e.attempt >= coalesce(o.checked_attempt, "
     "o.attempt))"};
 
 constexpr Statement kAbandoned{
-    "SELECT e.attempt, e.events FROM orders.event e JOIN orders.orders o USING (order_id) "
+    "SELECT e.attempt, e.events, e.compressed FROM orders.event e "
+    "JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND e.attempt BETWEEN 1 AND coalesce(o.checked_attempt, o.attempt) - 1 "
     "ORDER BY e.attempt DESC LIMIT 100"};
 
 // Decodes the row's events and appends them to `events`.
 absl::Status add_events(const Row& row, std::vector<causality::Event>& events) {
-  auto decoded = causality::decode_bundles(row.bytes("events"));
+  const auto bundles = decompress_history(row.bytes("compressed"));
+  auto decoded = bundles ? causality::decode_bundles(row.bytes("events") + *bundles) : std::nullopt;
   if (!decoded) return absl::DataLossError("a history in orders.event is corrupt");
   for (causality::Event& event : *decoded) events.push_back(std::move(event));
   return absl::OkStatus();
@@ -65,8 +68,8 @@ bool covers_clock(const std::vector<causality::Event>& events, const std::string
 }  // namespace
 
 void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories) {
-  // A row's overhead is about ten times its payload, so histories of the same order and attempt
-  // share one row, stored under the smallest host name.
+  // A row's overhead exceeds its payload, so histories of the same order and attempt share one row,
+  // stored under the smallest host name.
   struct MergedRow {
     std::string host, events;
   };
@@ -85,7 +88,7 @@ void add_histories(postgres::Batch& batch, std::vector<HistoryRow> histories) {
     ids.push_back(key.first);
     attempts.push_back(key.second);
     hosts.push_back(std::move(row.host));
-    events.push_back({std::move(row.events)});
+    events.push_back({compress_history(row.events)});
   }
   batch.add(kAppend, {ids, attempts, hosts, events});
 }

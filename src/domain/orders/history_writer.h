@@ -19,8 +19,8 @@ namespace bookstore::orders {
 class HistoryWriter {
  public:
   struct Config {
-    size_t orders_max = 32;            // Per transaction.
-    base::DurationMs linger_ms = 100;  // Batching delay. A crash loses the events still queued.
+    size_t orders_max = 256;             // Per transaction.
+    base::DurationMs linger_ms = 1'000;  // Batching delay. A crash loses the events still queued.
     // The timeout of one write, and the pause after a failed one.
     base::DurationMs timeout_ms = 5'000;
     base::DurationMs retry_ms = 500;

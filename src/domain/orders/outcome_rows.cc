@@ -30,7 +30,7 @@ constexpr Statement kWriteOutcomes{
     "card_brand = t.card_brand, card_last4 = t.card_last4, fraud_verdict = t.fraud_verdict, "
     "fraud_score = CASE WHEN t.fraud_verdict IS NOT NULL THEN t.fraud_score END, "
     "fraud_reasons = t.fraud_reasons::text[], policies = t.policies::text[], "
-    "degraded = t.degraded::text[], suggestions = t.suggestions::json, "
+    "degraded = t.degraded::text[], "
     "answer_status = t.answer_status, answer_body = t.answer_body, "
     "submit_bytes = CASE WHEN t.state IN ('submitting', 'awaiting_payment') "
     " THEN t.submit_bytes END, "
@@ -46,11 +46,11 @@ constexpr Statement kWriteOutcomes{
     "lease_until = CASE WHEN t.state = 'awaiting_payment' THEN now() ELSE o.lease_until END, "
     "instances = t.instances::text[], policy_reason = t.policy_reason "
     "FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[], "
-    "$7::text[], $8::text[], $9::float8[], $10::text[], $11::text[], $12::text[], $13::text[], "
-    "$14::int[], $15::bytea[], $16::bytea[], $17::bigint[], $18::bytea[], $19::text[], "
-    "$20::int[], $21::text[], $22::int[], $23::bigint[]) "
+    "$7::text[], $8::text[], $9::float8[], $10::text[], $11::text[], $12::text[], "
+    "$13::int[], $14::bytea[], $15::bytea[], $16::bigint[], $17::bytea[], $18::text[], "
+    "$19::int[], $20::text[], $21::int[], $22::bigint[]) "
     "AS t(order_id, attempt, state, reason, card_token, card_brand, "
-    "card_last4, fraud_verdict, fraud_score, fraud_reasons, policies, degraded, suggestions, "
+    "card_last4, fraud_verdict, fraud_score, fraud_reasons, policies, degraded, "
     "answer_status, answer_body, submit_bytes, accept_before_ms, clock, instances, cleans_up, "
     "policy_reason, needs_review, payment_timeout_ms) "
     "WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[]) "
@@ -89,7 +89,6 @@ std::vector<Param> outcome_params(Outcomes outcomes) {
           lists(&Outcome::fraud_reasons),
           lists(&Outcome::policies),
           lists(&Outcome::degraded),
-          column(&Outcome::suggestions_json),
           column([](const Outcome& outcome) { return outcome.response.status; }),
           column([](const Outcome& outcome) { return Bytes{outcome.response.body}; }),
           bytes(&Outcome::submit_bytes),

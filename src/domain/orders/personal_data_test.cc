@@ -31,7 +31,8 @@ const std::set<std::string> kPersonalColumns = absl::StrSplit(
 // Columns of codes, accounting figures, host names, operators' names and hashes of random keys.
 const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "card_attempt.order_id cleanup_pending.clock cleanup_pending.final_clock "
-    "cleanup_pending.instances cleanup_pending.order_id event.events event.host event.order_id "
+    "cleanup_pending.instances cleanup_pending.order_id "
+    "event.compressed event.events event.host event.order_id "
     "forced_breakers.mode forced_breakers.reason forced_breakers.said_by forced_breakers.target "
     "forced_breakers.work idempotency_key.key_hash idempotency_key.order_id key_check.value "
     "lost_order.cause lost_order.currency lost_order.items lost_order.key_hash "
@@ -83,13 +84,12 @@ class PersonalData : public OrdersStore {
     checked.card_last4 = "4242";
     checked.fraud_verdict = "review";
     checked.fraud_reasons = {"new_card"};
-    checked.suggestions_json = "[1]";
     EXPECT_TRUE(write(checked));
     const std::string id = "'" + placed.order_id.value + "'";
     sql("UPDATE orders.orders SET state = '" + state +
         "', completed_transaction = 1, review_until = now(), review_note = 'Ada phoned', "
         "pay_until = now(), payment_due_at = now(), fulfilment = 'shipped', language = 'et', "
-        "updated_at = now() - interval '" +
+        "suggestions = '[1]', updated_at = now() - interval '" +
         std::to_string(days) + " days' WHERE order_id = " + id +
         "; INSERT INTO orders.event VALUES (" + id + ", 1, 'host', '')" +
         "; INSERT INTO orders.card_attempt VALUES (" + id +

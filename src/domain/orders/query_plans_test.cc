@@ -37,7 +37,8 @@ TEST_F(OrdersPlans, CachedPlansDoNotScanLargeTables) {
   sql("INSERT INTO orders.orders SELECT c.* FROM orders.orders o, generate_series(1, 5000) i, "
       "jsonb_populate_record(o, jsonb_build_object("
       "'order_id', 'ord_' || lpad(i::text, 26, '0'), 'lease_until', now() + interval '50 seconds', "
-      "'state', CASE WHEN i % 2 = 0 THEN 'submitting' ELSE 'completed' END)) c");
+      "'submit_bytes', '', 'state', CASE WHEN i % 2 = 0 THEN 'submitting' ELSE 'completed' END)) "
+      "c");
   const int64_t before = postgres::rows_read(single_connection_pool_);
   run_order_lifecycle("second");
   EXPECT_LT(postgres::rows_read(single_connection_pool_) - before, 1'000);

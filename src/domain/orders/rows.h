@@ -109,12 +109,12 @@ inline Line line_of(const postgres::Row& row) {
 #define ORDER_COLUMNS                                                                             \
   "order_id, state, coalesce(reason, '') AS reason, revision, shipping_class, currency, "         \
   "total_minor, coalesce(card_brand, '') AS card_brand, coalesce(card_last4, '') AS card_last4, " \
-  "degraded, suggestions, clock, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, " \
+  "degraded, clock, (extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "              \
   "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, "                               \
   "(extract(epoch FROM pay_until) * 1000)::bigint AS pay_until_ms, "                              \
   "coalesce(customer_id, '') AS customer_id, fulfilment, " PRICE_TERMS
 
-// Returns the order without its lines.
+// Returns the order without its lines and suggestions.
 inline Order order_of(const postgres::Row& row) {
   Order order;
   order.id = {row.text("order_id")};
@@ -131,7 +131,6 @@ inline Order order_of(const postgres::Row& row) {
   order.card_brand = row.text("card_brand");
   order.card_last4 = row.text("card_last4");
   order.degraded = row.texts("degraded");
-  order.suggestions_json = std::string(row.raw("suggestions"));
   order.pay_until_ms = row.maybe_int64("pay_until_ms");
   order.clock = row.bytes("clock");
   order.customer_id = row.text("customer_id");

@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "base/crash_point.h"
 #include "base/status.h"
+#include "json/json.h"
 #include "orders/lease.h"
 #include "orders/rows.h"
 
@@ -39,7 +40,16 @@ constexpr Statement kRejectSubmitting{
 
 constexpr Statement kLockOrder{"SELECT FROM orders.orders WHERE order_id = $1 FOR KEY SHARE"};
 
-constexpr Statement kRead{"SELECT " ORDER_COLUMNS " FROM orders.orders WHERE order_id = $1"};
+constexpr Statement kRead{"SELECT " ORDER_COLUMNS
+                          ", answer_status, answer_body FROM orders.orders WHERE order_id = $1"};
+
+// Returns an empty list if the checkout has no response yet, was rejected or is anonymised.
+std::string suggestions_json_in(const StoredResponse& response) {
+  const auto body = json::parse(response.body, {.max_bytes = response.body.size()});
+  const json::Value* suggestions =
+      body.ok() && body->is_object() ? body->get_object().if_contains("suggestions") : nullptr;
+  return suggestions != nullptr ? json::write(*suggestions) : "[]";
+}
 
 }  // namespace
 
@@ -110,6 +120,7 @@ absl::StatusOr<Order> Store::read(const base::OrderId& order_id, base::Deadline 
   if (results[0].empty()) return absl::NotFoundError("no such order");
   Order order = order_of(results[0][0]);
   order.lines = read_lines(results[1]);
+  order.suggestions_json = suggestions_json_in(response_of(results[0][0]));
   return order;
 }
 

@@ -142,8 +142,7 @@ struct Outcome {
   std::string policy_reason;  // Which services failed, and how. May be empty.
   // Services that were unavailable and skipped.
   std::vector<std::string> degraded;
-  std::string suggestions_json = "[]";
-  StoredResponse response;
+  StoredResponse response;   // Also the only copy of the suggestions.
   std::string submit_bytes;  // The serialised Submit. Only if submitting or awaiting_payment.
   base::WallMs accept_before_ms = 0;  // Only if submitting. In cluster time.
   std::string clock;

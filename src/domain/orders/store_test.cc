@@ -120,8 +120,7 @@ TEST_F(OrdersStore, OutcomeIsWrittenOnceAndResponseIsPreserved) {
   written.fraud_verdict = "approve";
   written.fraud_score = 0.07;
   written.degraded = {"suggestions"};
-  written.suggestions_json = R"([{"book_id":"bk_0003"}])";
-  written.response.body = "{\"exact\": \"bytes \xC3\xA9\"}\n";
+  written.response.body = "{\"exact\": \"bytes \xC3\xA9\", \"suggestions\": [\"bk_0003\"]}\n";
   EXPECT_TRUE(write(written));
   EXPECT_FALSE(write(written)) << "written twice";
 
@@ -134,8 +133,28 @@ TEST_F(OrdersStore, OutcomeIsWrittenOnceAndResponseIsPreserved) {
   EXPECT_EQ(order.revision, 2);
   EXPECT_EQ(order.card_last4, "4242");
   EXPECT_EQ(order.degraded, written.degraded);
-  EXPECT_EQ(order.suggestions_json, written.suggestions_json);
+  EXPECT_EQ(order.suggestions_json, R"(["bk_0003"])");
   EXPECT_EQ(order.clock, written.clock);
+}
+
+TEST_F(OrdersStore, CompletionRewritesNeitherResponseNorSubmit) {
+  const LeasedOrder leased = claim(new_claim());
+  Outcome written = outcome(leased, State::kSubmitting);
+  // Like a real response, this compresses to about half of its 2 kB.
+  for (int i = 0; written.response.body.size() < 2'000; ++i)
+    written.response.body += std::to_string(i * i * 7'919 % 10'007) + R"(,"minor":)";
+  ASSERT_TRUE(write(written));
+  const std::vector<Transition> end = {{leased.order_id, State::kCompleted, "", 9}};
+  ASSERT_TRUE(store_->project(end, deadline()).ok());
+  const auto rows =
+      database()
+          .pool()
+          .query({"SELECT submit_bytes, pg_relation_size(reltoastrelid) AS toast_bytes "
+                  "FROM orders.orders o JOIN pg_class c ON c.oid = o.tableoid"},
+                 {}, deadline())
+          .value();
+  EXPECT_TRUE(rows[0].is_null("submit_bytes"));
+  EXPECT_GT(rows[0].int64("toast_bytes"), 0);
 }
 
 TEST_F(OrdersStore, KeyOfRejectedOrderIsTransferredWithRejectionCount) {

@@ -19,7 +19,7 @@ constexpr base::DurationMs kRelayIdleMs = 30'000;
 constexpr base::DurationMs kRelayRetryMs = 1'000;
 constexpr base::DurationMs kRelayKeyCheckMs = 1'000;
 // The changes of this period share one transaction.
-constexpr base::DurationMs kRelayGatherMs = 200;
+constexpr base::DurationMs kRelayGatherMs = 500;
 constexpr base::DurationMs kRelayLogIntervalMs = 60'000;
 
 }  // namespace

@@ -32,6 +32,7 @@ target_link_libraries(bench_studies PUBLIC catalogue_core catalogue_tables learn
 add_library(bench STATIC
   commands.cc
   checkout/checkout_bench.cc checkout/checkout_report.cc checkout/outage_bench.cc checkout/overload_bench.cc
+  checkout/order_account.cc checkout/peer_bench.cc
   checks/service_under_test.cc checks/fraud_bench.cc checks/verification_bench.cc
   clocks/checker_load.cc clocks/checkers_bench.cc clocks/clock_commands.cc
   clocks/clock_pairs_bench.cc clocks/clocks_bench.cc

@@ -6,6 +6,7 @@
 #include "bench/checkout/checkout_bench.h"
 #include "bench/checkout/outage_bench.h"
 #include "bench/checkout/overload_bench.h"
+#include "bench/checkout/peer_bench.h"
 #include "bench/checks/fraud_bench.h"
 #include "bench/checks/verification_bench.h"
 #include "bench/clocks/clock_commands.h"
@@ -65,14 +66,16 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
   CLI::App* const command =
       bench.add_subcommand("checkout", "Measure checkout latency and cost under open-loop load.");
   add_platform_options(command, options);
-  command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
-      ->capture_default_str()
-      ->check(CLI::Range(0.1, 100'000.0))
-      ->type_name("R");
-  command->add_option("--seconds", options->load_s, "duration of the measurement")
-      ->capture_default_str()
-      ->check(CLI::Range(1, 86'400))
-      ->type_name("S");
+  CLI::Option* const rate =
+      command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
+          ->capture_default_str()
+          ->check(CLI::Range(0.1, 100'000.0))
+          ->type_name("R");
+  CLI::Option* const seconds =
+      command->add_option("--seconds", options->load_s, "duration of the measurement")
+          ->capture_default_str()
+          ->check(CLI::Range(1, 86'400))
+          ->type_name("S");
   command->add_option("--warm-up", options->warm_up_s, "seconds of unmeasured load at the start")
       ->capture_default_str()
       ->check(CLI::Range(0, 3'600))
@@ -91,11 +94,35 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
                     "afterwards, check the vector clocks in every order's timeline");
   command->add_option("--timelines", options->timelines, "also write the timelines as a ShiViz log")
       ->type_name("FILE");
-  command->callback([=] { *exit_code = bench_checkout(*options); });
+  auto peer_options = std::make_shared<PeerOptions>();
+  CLI::Option* const peer = command->add_flag("--peer")
+                                ->description("compare the saturated shop with pgbench")
+                                ->excludes(rate);
+  command->add_option("--pairs", peer_options->pairs, "pairs of runs")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 100))
+      ->needs(peer);
+  command
+      ->add_option("--clients", peer_options->clients,
+                   "concurrent checkouts that saturate the shop")
+      ->capture_default_str()
+      ->check(CLI::Range(1, 1'000))
+      ->needs(peer);
+  command->callback([=] {
+    if (*peer && !*seconds) options->load_s = kPeerRunS;
+    *exit_code = *peer ? bench_peer(*options, *peer_options) : bench_checkout(*options);
+  });
   command->footer(
       "Latency is measured from each order's scheduled start, which avoids coordinated omission.\n"
       "Each order is a new shopper buying one copy. Books that are low on stock are restocked\n"
       "through an import. Outcomes are polled from the order rows five times per second.\n"
+      "The account of one order lists WAL and stored bytes by table and index, commits and RPCs.\n"
+      "It includes background writes. The figures by table need the embedded database, and stored\n"
+      "bytes a temporary platform.\n"
+      "--peer alternates pgbench (TPC-B-like, scale 10, 16 clients, prepared statements) with the\n"
+      "shop under closed-loop load, by default for 10 seconds each, and prints the median ratio "
+      "of\n"
+      "completed orders to transactions. pgbench uses a temporary database on the same server.\n"
       "Exit code: 0 if all invariants hold, 1 on error, 2 if an invariant is violated.");
 }
 

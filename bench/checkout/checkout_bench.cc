@@ -16,6 +16,7 @@
 #include "catalogue/import/import.h"
 #include "catalogue/store.h"
 #include "json/json.h"
+#include "orders/id_bound.h"
 #include "platform/os/ports.h"
 #include "platform/platform.h"
 
@@ -24,14 +25,31 @@ namespace {
 
 constexpr base::DurationMs kQueryTimeoutMs = 30'000;
 constexpr base::DurationMs kDrainTimeoutMs = 60'000;
+constexpr base::DurationMs kRetryWindowMs = 10'000;       // Only in a closed loop.
 constexpr base::DurationMs kProgressIntervalMs = 10'000;  // When the output is not a terminal.
 constexpr int64_t kStartDelayUs = 20'000;  // Delay that lets the first order start on time.
+
+constexpr int64_t kFullAuditBytesMax = 500'000'000;  // Size of the database.
+constexpr base::DurationMs kClockSkewMaxMs = 60'000;
+
+constexpr base::DurationMs kBackgroundPollIntervalMs = 100;
+constexpr base::DurationMs kBackgroundTimeoutMs = 10'000;  // Other customers may keep a shop busy.
+constexpr base::DurationMs kBatchDelayMaxMs = 1'200;  // Of the writers that queue rows in memory.
+constexpr size_t kAccountOrdersMax = 100'000;         // Bounds the WAL that the server must keep.
 
 // Selects moderately priced books, so that no order goes to manual review for its amount.
 constexpr postgres::Statement kModeratelyPricedBooks{
     "SELECT book_id, free FROM inventory.published_stock "
     "JOIN catalogue.published_books USING (book_id) "
     "WHERE price_minor BETWEEN 500 AND 2500 ORDER BY book_id LIMIT 200"};
+
+// Returns a row while a finished order awaits its clean-up, the deletion of its card or the relay.
+constexpr postgres::Statement kBackgroundWork{
+    "SELECT FROM (SELECT order_id FROM orders.cleanup_pending"
+    "  UNION ALL SELECT order_id FROM payment.vault"
+    "  UNION ALL SELECT order_id FROM orders.change WHERE position IS NULL) pending "
+    "WHERE (SELECT state FROM orders.orders o WHERE o.order_id = pending.order_id)"
+    "  IN ('completed', 'failed', 'canceled', 'rejected') LIMIT 1"};
 
 class Bench {
  public:
@@ -51,15 +69,20 @@ class Bench {
                                choose_orchestrators());
     BOOKSTORE_ASSIGN_OR_RETURN(book_ids_, ensure_stock());
     BOOKSTORE_RETURN_IF_ERROR(poller_.start());
+    auto account_probe = open_account_probe();
     if (options_.warm_up_s > 0) {
       BOOKSTORE_RETURN_IF_ERROR(
           load("warm-up", orchestrators, options_.warm_up_s, {}, [](auto, auto&) {}));
+      if (options_.account) BOOKSTORE_RETURN_IF_ERROR(wait_for_background_writes());
     }
     report_.rate_per_s = options_.rate_per_s;
     report_.load_s = static_cast<double>(options_.load_s);
     report_.orchestrators = static_cast<int>(orchestrators.size());
     report_.seconds.resize(static_cast<size_t>(options_.load_s));
     report_.books = book_ids_.size();
+    if (account_probe.ok()) {
+      if (absl::Status started = (*account_probe)->start(); !started.ok()) account_probe = started;
+    }
     BOOKSTORE_ASSIGN_OR_RETURN(report_.before, sample_platform(state_, endpoints_, pool_, clock_));
     DiskProbe probe(state_.path());
     BOOKSTORE_RETURN_IF_ERROR(
@@ -70,22 +93,64 @@ class Bench {
     BOOKSTORE_ASSIGN_OR_RETURN(report_.after, sample_platform(state_, endpoints_, pool_, clock_));
     poller_.stop();
     record_outcomes();
-    cli::wait_until_idle(pool_, base::Deadline::after(clock_, kDrainTimeoutMs))
-        .IgnoreError();  // The audit reports any unfinished orders.
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        report_.audit,
-        cli::audit(pool_, base::Deadline::after(clock_, kQueryTimeoutMs), accepted_ids_));
-    if (options_.check_causality || !options_.timelines.empty()) {
-      BOOKSTORE_ASSIGN_OR_RETURN(
-          report_.causality,
-          cli::check_causality({orchestrators.front(), endpoints_.admin_token_file}, accepted_ids_,
-                               options_.timelines, clock_,
-                               base::Deadline::after(clock_, kDrainTimeoutMs)));
-    }
+    if (options_.account) BOOKSTORE_RETURN_IF_ERROR(finish_account(account_probe));
+    BOOKSTORE_RETURN_IF_ERROR(check_invariants(orchestrators.front()));
     return std::move(report_);
   }
 
  private:
+  absl::Status check_invariants(const platform::Address& orchestrator) {
+    cli::wait_until_idle(pool_, base::Deadline::after(clock_, kDrainTimeoutMs))
+        .IgnoreError();  // The audit reports any unfinished orders.
+    std::string first_order_id;
+    if (report_.after.database.size_bytes > kFullAuditBytesMax) {
+      first_order_id = orders::id_bound_at(started_ms_ - kClockSkewMaxMs);
+      console_.line("the database is large, so the audit covers only recent orders");
+    }
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        report_.audit, cli::audit(pool_, base::Deadline::after(clock_, kQueryTimeoutMs),
+                                  accepted_ids_, cli::AuditMode::kIdle, {}, first_order_id));
+    if (options_.check_causality || !options_.timelines.empty()) {
+      BOOKSTORE_ASSIGN_OR_RETURN(
+          report_.causality, cli::check_causality({orchestrator, endpoints_.admin_token_file},
+                                                  accepted_ids_, options_.timelines, clock_,
+                                                  base::Deadline::after(clock_, kDrainTimeoutMs)));
+    }
+    return absl::OkStatus();
+  }
+
+  absl::StatusOr<std::unique_ptr<AccountProbe>> open_account_probe() const {
+    if (!options_.account) return report_.account.status();
+    if (Schedule{options_.rate_per_s, options_.load_s * 1'000}.orders() > kAccountOrdersMax)
+      return absl::OutOfRangeError("the run has more than " + std::to_string(kAccountOrdersMax) +
+                                   " orders");
+    return AccountProbe::open(endpoints_, /*vacuum=*/options_.state.empty(), clock_);
+  }
+
+  absl::Status wait_for_background_writes() {
+    const base::Deadline give_up = base::Deadline::after(clock_, kBackgroundTimeoutMs);
+    while (!give_up.passed(clock_) && !stop_.wait_ms(kBackgroundPollIntervalMs)) {
+      BOOKSTORE_ASSIGN_OR_RETURN(
+          const auto pending,
+          pool_.query(kBackgroundWork, {}, base::Deadline::after(clock_, kQueryTimeoutMs)));
+      if (pending.empty()) break;
+    }
+    return stop_.wait_ms(kBatchDelayMaxMs) ? absl::CancelledError("stopped") : absl::OkStatus();
+  }
+
+  // Extends the database's measurement to the background writes. RPCs and CPU time keep the shorter
+  // period, so that they include no heartbeats of an idle platform.
+  absl::Status finish_account(const absl::StatusOr<std::unique_ptr<AccountProbe>>& probe) {
+    BOOKSTORE_RETURN_IF_ERROR(wait_for_background_writes());
+    BOOKSTORE_ASSIGN_OR_RETURN(const PlatformSample last,
+                               sample_platform(state_, endpoints_, pool_, clock_));
+    report_.after.database = last.database;
+    const AccountProbe::Run run{report_.before.database.wal_bytes, last.database.wal_bytes,
+                                report_.accepted, accepted_ids_.size()};
+    report_.account = probe.ok() ? (*probe)->finish(run) : probe.status();
+    return absl::OkStatus();
+  }
+
   absl::StatusOr<std::vector<platform::Address>> choose_orchestrators() const {
     std::vector<platform::Address> orchestrators;
     for (const std::string& url : options_.orchestrators) {
@@ -137,20 +202,26 @@ class Bench {
   absl::Status load(const char* label, const std::vector<platform::Address>& orchestrators,
                     int64_t duration_s, const Burst& burst,
                     const LoadGenerator::OnResult& on_result) {
-    LoadConfig config{.orchestrators = orchestrators,
-                      .rate_per_s = options_.rate_per_s,
-                      .duration_ms = duration_s * 1'000,
-                      .burst = burst,
-                      .book_ids = book_ids_,
-                      .seed = options_.seed,
-                      .connections_max = static_cast<size_t>(options_.connections_max)};
+    LoadConfig config{
+        .orchestrators = orchestrators,
+        .rate_per_s = options_.rate_per_s,
+        .duration_ms = duration_s * 1'000,
+        .burst = burst,
+        .book_ids = book_ids_,
+        .seed = options_.seed,
+        .connections_max = static_cast<size_t>(options_.connections_max),
+        .clients = options_.clients,
+        // A rejected client pauses and retries. Otherwise its next orders would overload the shop.
+        .retry_window_ms = options_.clients > 0 ? kRetryWindowMs : 0};
     const uint64_t total = config.schedule().orders();
     LoadGenerator load(std::move(config), clock_, random_);
     uint64_t finished = 0;
     const int64_t start_us = steady_us() + kStartDelayUs;
     start_us_ = start_us;
     const auto tick = [&] {
-      report_progress({label, finished, total, (steady_us() - start_us) / 1'000});
+      // The number of orders of a closed loop is not known in advance.
+      if (options_.clients == 0)
+        report_progress({label, finished, total, (steady_us() - start_us) / 1'000});
       return !stop_.requested();
     };
     BOOKSTORE_RETURN_IF_ERROR(load.run(
@@ -222,6 +293,7 @@ class Bench {
   platform::StopSignal& stop_;
   base::Random& random_;
   const base::SystemClock clock_;
+  const base::WallMs started_ms_ = clock_.wall_ms();
   postgres::Pool pool_;
   OutcomePoller poller_;
   std::vector<std::string> book_ids_;
@@ -279,7 +351,8 @@ absl::StatusOr<BenchReport> measure_checkout(const BenchOptions& options,
   return target->measure(options);
 }
 
-int bench_checkout(const BenchOptions& options) {
+int bench_checkout(BenchOptions options) {
+  options.account = true;
   terminal::Console console(options.as_json ? stderr : stdout);
   const auto report = measure_checkout(options, console);
   if (!report.ok()) return terminal::fail(report.status());

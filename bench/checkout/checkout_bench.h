@@ -26,6 +26,8 @@ struct BenchOptions {
   std::vector<std::string> orchestrators;  // URLs. Empty means all orchestrators.
   uint64_t seed = 1;
   int64_t connections_max = 1'000;
+  size_t clients = 0;           // If positive, the load is a closed loop; see LoadConfig.
+  bool account = false;         // Waits for background writes and measures BenchReport::account.
   std::filesystem::path model;  // Only for a temporary platform.
   bool own_model = false;
   bool as_json = false;
@@ -47,6 +49,7 @@ class PlatformUnderTest {
   // Returns Cancelled after a stop signal.
   absl::StatusOr<BenchReport> measure(const BenchOptions& options);
   platform::StateDir state() const { return platform::StateDir(state_); }
+  platform::StopSignal& stop_signal() { return stop_; }
 
  private:
   explicit PlatformUnderTest(terminal::Console& console) : console_(console) {}
@@ -65,6 +68,6 @@ absl::StatusOr<BenchReport> measure_checkout(const BenchOptions& options,
 
 // Runs `bench checkout`. Returns the exit code: 0 if all invariants hold, 1 on error, 2 if an
 // invariant is violated.
-int bench_checkout(const BenchOptions& options);
+int bench_checkout(BenchOptions options);
 
 }  // namespace bookstore::bench

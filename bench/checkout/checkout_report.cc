@@ -3,16 +3,15 @@
 #include <algorithm>
 #include <cstdio>
 
+#include "base/status.h"
 #include "json/json.h"
 
 namespace bookstore::bench {
 namespace {
 
 constexpr char kServedMetric[] = "bookstore_rpc_served_total";
-constexpr double kCommitsMax = 6;
-constexpr double kRpcsMax = 13;
-constexpr double kCleanupRpcsMax = 1;
-constexpr double kCheckers = 3;  // verification, fraud, suggestions
+constexpr double kListedBytesMin = 20;  // Smaller relations are printed as one row.
+constexpr double kCheckers = 3;         // verification, fraud, suggestions
 
 using Sample = PlatformSample;
 
@@ -65,6 +64,17 @@ std::map<std::string, double> calls(const BenchReport& report) {
 // Returns true for long polls and index status calls, which are not made on behalf of an order.
 bool is_background_call(const std::string& method) {
   return method.ends_with(".IndexStatus") || method.ends_with(".Status");
+}
+
+// Returns the calls per order by "service.Method", summed over the instances of each service.
+std::map<std::string, double> rpcs_by_purpose(const BenchReport& report) {
+  std::map<std::string, double> rpcs;
+  for (const auto& [method, count] : calls(report)) {
+    if (count == 0 || is_background_call(method)) continue;
+    rpcs[method.substr(0, method.find_first_of("-.")) + method.substr(method.find('.'))] +=
+        count / static_cast<double>(std::max<uint64_t>(1, report.accepted));
+  }
+  return rpcs;
 }
 
 json::Object quantiles(const LatencyHistogram& histogram) {
@@ -124,14 +134,94 @@ void print_connections(const BenchReport& report, terminal::Console& console) {
 
 void print_costs(const BenchReport& report, terminal::Console& console) {
   std::vector<std::vector<terminal::Cell>> rows;
-  for (const auto& [name, cost] : costs_per_order(report)) {
-    const bool over = (name == "database commits" && cost > kCommitsMax) ||
-                      (name == "RPCs" && cost > kRpcsMax) ||
-                      (name.starts_with("cleanup RPCs") && cost > kCleanupRpcsMax);
-    rows.push_back(
-        {{name}, {fixed(cost, 2), over ? terminal::Colour::kRed : terminal::Colour::kPlain}});
-  }
+  for (const auto& [name, cost] : costs_per_order(report))
+    rows.push_back({{name}, {fixed(cost, 2)}});
   console.table({"cost per order", ""}, rows);
+}
+
+void print_counts(const std::string& title, const std::map<std::string, double>& counts,
+                  terminal::Console& console) {
+  std::vector<std::vector<terminal::Cell>> rows;
+  double total = 0;
+  for (const auto& [name, count] : counts) {
+    rows.push_back({{fixed(count, 2)}, {name}});
+    total += count;
+  }
+  rows.push_back({{fixed(total, 2)}, {"total", terminal::Colour::kBold}});
+  console.table({"per order", title}, rows);
+}
+
+void print_relations(const OrderAccount& account, terminal::Console& console) {
+  std::vector<std::vector<terminal::Cell>> rows;
+  const auto add = [&](terminal::Cell name, const OrderAccount::Relation& bytes) {
+    rows.push_back({std::move(name),
+                    {fixed(bytes.wal_bytes, 0)},
+                    {fixed(bytes.image_bytes, 0)},
+                    {fixed(bytes.growth_bytes, 0)},
+                    {account.has_stored_bytes ? fixed(bytes.stored_bytes, 0) : "-"}});
+  };
+  OrderAccount small;
+  for (const auto& [name, bytes] : account.relations) {
+    if (std::max({bytes.wal_bytes, bytes.growth_bytes, bytes.stored_bytes}) < kListedBytesMin) {
+      small.relations[name] = bytes;
+    } else {
+      add({name}, bytes);
+    }
+  }
+  add({std::to_string(small.relations.size()) + " others"}, small.total());
+  add({"total", terminal::Colour::kBold}, account.total());
+  console.table({"bytes per order", "WAL", "of which page images", "growth", "stored"}, rows);
+}
+
+double image_share(const OrderAccount& account) {
+  return account.total().image_bytes / std::max(1.0, account.total().wal_bytes);
+}
+
+void print_account(const BenchReport& report, terminal::Console& console) {
+  print_counts("RPCs by method", rpcs_by_purpose(report), console);
+  if (report.account.ok()) {
+    print_counts("commits by the tables written", report.account->commits, console);
+    print_relations(*report.account, console);
+  }
+  print_costs(report, console);
+  const std::string timeout = "checkpoint_timeout is " +
+                              std::to_string(report.after.database.checkpoint_timeout_s) + " s; ";
+  if (!report.account.ok())
+    return console.line(timeout +
+                        "no figures by table: " + base::describe(report.account.status()));
+  console.line(timeout + "checkpoints completed: " + std::to_string(report.account->checkpoints) +
+               "; full-page images are " + fixed(100 * image_share(*report.account), 1) +
+               " % of the WAL");
+  if (!report.account->has_stored_bytes)
+    console.line("stored bytes need a vacuum and are measured only on a temporary platform");
+}
+
+json::Object relation_json(const OrderAccount::Relation& bytes, bool has_stored_bytes) {
+  return {{"wal_bytes", bytes.wal_bytes},
+          {"image_bytes", bytes.image_bytes},
+          {"growth_bytes", bytes.growth_bytes},
+          {"stored_bytes", has_stored_bytes ? json::Value(bytes.stored_bytes) : json::Value()}};
+}
+
+json::Object account_json(const BenchReport& report) {
+  json::Object rpcs, commits, relations;
+  for (const auto& [method, count] : rpcs_by_purpose(report)) rpcs[method] = count;
+  json::Object result{{"checkpoint_timeout_s", report.after.database.checkpoint_timeout_s},
+                      {"rpcs", std::move(rpcs)}};
+  if (!report.account.ok()) {
+    result["incomplete"] = base::describe(report.account.status());
+    return result;
+  }
+  const OrderAccount& account = *report.account;
+  for (const auto& [tables, count] : account.commits) commits[tables] = count;
+  for (const auto& [name, bytes] : account.relations)
+    relations[name] = relation_json(bytes, account.has_stored_bytes);
+  result["commits"] = std::move(commits);
+  result["relations"] = std::move(relations);
+  result["total"] = relation_json(account.total(), account.has_stored_bytes);
+  result["checkpoints"] = account.checkpoints;
+  result["image_share"] = image_share(account);
+  return result;
 }
 
 }  // namespace
@@ -152,6 +242,8 @@ std::map<std::string, double> costs_per_order(const BenchReport& report) {
       counter_increase(report, "bookstore_executor_log_batches_total") / orders;
   costs["PostgreSQL WAL, kB"] = per_order(before.wal_bytes, after.wal_bytes) / 1'000.0;
   costs["database growth, kB"] = per_order(before.size_bytes, after.size_bytes) / 1'000.0;
+  if (report.account.ok() && report.account->has_stored_bytes)
+    costs["database stored after vacuum, kB"] = report.account->total().stored_bytes / 1'000.0;
   costs["executor WAL of all members, kB"] =
       counter_increase(report, "bookstore_executor_log_bytes_total") / orders / 1'000.0;
   double rpcs = 0, background = 0, cleanup = 0;
@@ -193,7 +285,7 @@ void print_report(const BenchReport& report, terminal::Console& console) {
   console.table({"orders", ""}, counts);
   print_processes(report, console);
   print_connections(report, console);
-  print_costs(report, console);
+  print_account(report, console);
   console.line(fixed(report.rate_per_s, 1) + "/s for " + fixed(report.load_s, 0) +
                " s: " + fixed(report.accepted_per_s(), 1) + "/s accepted, " +
                fixed(report.completed_per_s(), 1) + "/s completed, drained in " +
@@ -240,6 +332,7 @@ json::Object to_json(const BenchReport& report) {
           {"database_connections", std::move(connections)},
           {"costs_per_order", std::move(costs)},
           {"calls_per_order", std::move(methods)},
+          {"account", account_json(report)},
           {"audit", report.audit.to_json()}};
 }
 

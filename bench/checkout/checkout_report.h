@@ -6,6 +6,7 @@
 #include <string>
 #include <vector>
 
+#include "bench/checkout/order_account.h"
 #include "bench/load/interval_stats.h"
 #include "bench/load/latency_histogram.h"
 #include "bench/load/platform_sample.h"
@@ -38,6 +39,7 @@ struct BenchReport {
   double drain_s = 0;                         // From the end of the load to the last outcome.
 
   PlatformSample before, after;
+  absl::StatusOr<OrderAccount> account = absl::UnavailableError("not requested");
   cli::AuditReport audit;
   std::optional<cli::CausalityReport> causality;  // Only if the check was requested.
 

@@ -93,8 +93,12 @@ class LoadGenerator::Impl {
 
   int64_t scheduled_us(size_t index) const { return start_us_ + config_.schedule().due_us(index); }
 
+  bool may_start_order() const {
+    return next_ < total_ && (config_.clients == 0 || in_flight_.size() < config_.clients);
+  }
+
   int64_t next_event_us() const {
-    int64_t next_us = next_ < total_ ? scheduled_us(next_) : INT64_MAX;
+    int64_t next_us = may_start_order() ? scheduled_us(next_) : INT64_MAX;
     if (!retries_.empty()) next_us = std::min(next_us, retries_.begin()->first);
     return next_us;
   }
@@ -102,9 +106,10 @@ class LoadGenerator::Impl {
   // --- Orders
 
   void start_due_orders(int64_t now_us) {
-    for (; next_ < total_ && scheduled_us(next_) <= now_us; ++next_) {
+    if (config_.clients > 0 && now_us >= start_us_ + config_.duration_ms * kUsPerMs) total_ = next_;
+    for (; may_start_order() && scheduled_us(next_) <= now_us; ++next_) {
       InFlightOrder& order = in_flight_[next_];
-      order.result.scheduled_us = scheduled_us(next_);
+      order.result.scheduled_us = config_.clients > 0 ? now_us : scheduled_us(next_);
       order.request = build_request();
       waiting_.push_back(next_);
     }

@@ -35,6 +35,9 @@ struct LoadConfig {
   std::vector<std::string> book_ids;  // Each order buys one copy of one of these.
   uint64_t seed = 1;                  // Determines the book of each order.
   size_t connections_max = 1'000;
+  // If positive, the load is a closed loop: an order starts only while fewer than this number await
+  // their response, and its latency is measured from then. The schedule is an upper bound.
+  size_t clients = 0;
   base::DurationMs response_timeout_ms = 15'000;
   // Retry window, measured from the scheduled start. Within it, an order is retried with the same
   // idempotency key after a 503, a 429, a 409 in_progress or a lost connection. 0 disables retries.

@@ -127,6 +127,18 @@ TEST_F(LoadGeneratorTest, EachOrderHasUniqueShopperAndIdempotencyKey) {
   }
 }
 
+TEST_F(LoadGeneratorTest, ClosedLoopStartsAnOrderOnlyAfterThePreviousResponse) {
+  config_.clients = 1;
+  config_.rate_per_s = 1'000'000;
+  config_.duration_ms = 500;
+  open([](const std::shared_ptr<http::Exchange>& exchange) { accept(*exchange); });
+  const auto orders = run();
+  ASSERT_FALSE(orders.empty());
+  EXPECT_LT(orders.size(), config_.schedule().orders());
+  for (size_t i = 1; i < orders.size(); ++i)
+    ASSERT_GE(orders.at(i).scheduled_us, orders.at(i - 1).responded_us);
+}
+
 // Checks that there is no coordinated omission. The only connection stalls for 50 ms on the first
 // order. Orders scheduled during the stall are sent after it, but their latency includes the rest
 // of the stall.

@@ -21,7 +21,8 @@ constexpr postgres::Statement kSelectUsage{
     "(SELECT sum(xact_commit)::bigint FROM pg_stat_database) AS transactions, "
     "(SELECT wal_sync FROM pg_stat_wal) AS syncs, "
     "(pg_current_wal_insert_lsn() - '0/0')::bigint AS wal_bytes, "
-    "pg_database_size(current_database()) AS size_bytes"};
+    "pg_database_size(current_database()) AS size_bytes, "
+    "(SELECT setting FROM pg_settings WHERE name = 'checkpoint_timeout') AS checkpoint_timeout_s"};
 constexpr postgres::Statement kSelectConnections{
     "SELECT usename::text AS role, count(*) AS connections FROM pg_stat_activity "
     "WHERE datname IS NOT NULL AND usename IS NOT NULL GROUP BY usename"};
@@ -40,9 +41,9 @@ absl::StatusOr<PlatformSample::Database> read_database(postgres::Pool& pool,
       const auto rows,
       pool.query(kSelectUsage, {}, base::Deadline::after(clock, kRequestTimeoutMs)));
   const postgres::Row row = rows[0];
-  PlatformSample::Database database{row.int64("commits"), row.int64("transactions"),
-                                    row.int64("syncs"), row.int64("wal_bytes"),
-                                    row.int64("size_bytes")};
+  PlatformSample::Database database{row.int64("commits"),    row.int64("transactions"),
+                                    row.int64("syncs"),      row.int64("wal_bytes"),
+                                    row.int64("size_bytes"), row.int64("checkpoint_timeout_s")};
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto roles,
       pool.query(kSelectConnections, {}, base::Deadline::after(clock, kRequestTimeoutMs)));

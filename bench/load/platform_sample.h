@@ -37,6 +37,7 @@ struct PlatformSample {
     int64_t syncs = 0;         // WAL syncs. Lags by up to a second.
     int64_t wal_bytes = 0;
     int64_t size_bytes = 0;  // Tables and indexes, including space that vacuum has not freed yet.
+    int64_t checkpoint_timeout_s = 0;
     std::map<std::string, int64_t> connections;  // Currently open, by role.
   };
   std::map<std::string, Service> services;  // Includes "postgres" and this process, "bench".

@@ -23,7 +23,7 @@ def test_partitions_restarts_and_membership_changes_are_linearizable(bookstore, 
 def test_growing_to_three_members_and_shrinking_keeps_every_order(platform):
     for members in (1, 3, 1):
         platform.up("--executors", members)
-        platform.run("bench", "checkout", "--rate", 20, "--seconds", 3)
+        platform.run("bench", "checkout", "--rate", 20, "--seconds", 3, "--warm-up", 0)
         platform.run("audit", "--wait", 20)
         assert len(platform.json("cluster", "status")["members"]) == members
         assert platform.json("status")["healthy"]

@@ -42,7 +42,7 @@ def test_documented_commands_succeed_and_metrics_pass_promtool(platform, booksto
     platform.run("breakers", "open", "payment/execution", "--reason", "test")
     platform.run("breakers", "release", "payment/execution")
     bookstore("check", "policy", POLICY)
-    platform.run("bench", "checkout", "--rate", 20, "--seconds", 3)
+    platform.run("bench", "checkout", "--rate", 20, "--seconds", 1, "--warm-up", 0)
     platform.run("audit")
     platform.run("status")
     check_metrics(platform)

@@ -1,6 +1,8 @@
 #include "bench/commands.h"
 
 #include <CLI/CLI.hpp>
+#include <cmath>
+#include <cstdlib>
 #include <memory>
 
 #include "bench/checkout/checkout_bench.h"
@@ -21,6 +23,16 @@
 
 namespace bookstore::bench {
 namespace {
+
+// CLI::Range accepts "nan", for which both of its comparisons are false.
+CLI::Validator rate_range() {
+  const CLI::Range range(0.1, 100'000.0);
+  return {[range](std::string& text) {
+            return std::isnan(std::strtod(text.c_str(), nullptr)) ? text + " is not a number"
+                                                                  : range(text);
+          },
+          range.get_description()};
+}
 
 using ExitCode = std::shared_ptr<int>;
 
@@ -69,7 +81,7 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
   CLI::Option* const rate =
       command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
           ->capture_default_str()
-          ->check(CLI::Range(0.1, 100'000.0))
+          ->check(rate_range())
           ->type_name("R");
   CLI::Option* const seconds =
       command->add_option("--seconds", options->load_s, "duration of the measurement")
@@ -97,6 +109,7 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
   auto peer_options = std::make_shared<PeerOptions>();
   CLI::Option* const peer = command->add_flag("--peer")
                                 ->description("compare the saturated shop with pgbench")
+                                ->disable_flag_override()
                                 ->excludes(rate);
   command->add_option("--pairs", peer_options->pairs, "pairs of runs")
       ->capture_default_str()
@@ -186,7 +199,7 @@ void add_bench_fraud(CLI::App& bench, const ExitCode& exit_code) {
       bench.add_subcommand("fraud", "Measure fraud scoring latency under open-loop load.");
   command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
       ->capture_default_str()
-      ->check(CLI::Range(0.1, 100'000.0))
+      ->check(rate_range())
       ->type_name("R");
   command->add_option("--seconds", options->seconds, "duration of the measurement")
       ->capture_default_str()

@@ -86,7 +86,8 @@ def bounded_reads(shop):
     before = rows_read(shop)
     yield
     read = {relation: rows - before[relation] for relation, rows in rows_read(shop).items()}
-    assert not {relation: rows for relation, rows in read.items() if rows > ROWS_MAX}
+    excess = {relation: rows for relation, rows in read.items() if rows > ROWS_MAX}
+    assert not excess, f"more than {ROWS_MAX} rows were read: {excess}"
 
 
 def get(shop, url):

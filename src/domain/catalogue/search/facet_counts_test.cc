@@ -90,7 +90,11 @@ TEST_F(FacetCountsTest, TimedOutCountCompletesInBackground) {
   {
     auto lease = database().pool().acquire(deadline());
     ASSERT_TRUE(lease.ok()) << lease.status();
-    ASSERT_TRUE((*lease)->run("BEGIN; LOCK TABLE catalogue.book", deadline()).ok());
+    ASSERT_TRUE((*lease)
+                    ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                          "LOCK TABLE catalogue.book",
+                          deadline())
+                    .ok());
     EXPECT_FALSE(counter().count({}, deadline()).ok());
     ASSERT_TRUE((*lease)->run("ROLLBACK", deadline()).ok());
   }

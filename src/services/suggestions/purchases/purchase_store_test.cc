@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <chrono>
+#include <future>
 #include <optional>
 #include <thread>
 
@@ -90,20 +91,25 @@ TEST_F(Purchases, OrderThatIsAnonymisedWhileItsBatchIsCountedLeavesNoPurchase) {
   orders_->complete(TestOrders::customer(1), email(1), {"dune"});
   const auto lease = TestDatabase::shared().pool().acquire(deadline());
   ASSERT_TRUE(lease.ok()) << lease.status();
-  auto erasure = postgres::Transaction::begin(**lease, deadline());
-  ASSERT_TRUE(erasure->query({"UPDATE orders.orders SET anonymised_at = now()"}).ok());
-  ASSERT_TRUE(erasure->query({"SELECT suggestions.forget_purchases('{}', '{}')"}).ok());
-  std::thread follower([this] {
+  // A transaction of another test on the same server can hold back the order for any time.
+  ASSERT_TRUE((*lease)
+                  ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                        "UPDATE orders.orders SET anonymised_at = now(); "
+                        "SELECT suggestions.forget_purchases('{}', '{}')",
+                        deadline())
+                  .ok());
+  auto follower = std::async(std::launch::async, [this] {
     auto progress = purchases_->count_next(10, deadline());
     while (progress.ok() && progress->held_back) progress = purchases_->count_next(10, deadline());
-    EXPECT_TRUE(absl::IsCancelled(progress.status())) << progress.status();
+    return progress.status();
   });
-  while (sql("SELECT 1 FROM pg_stat_activity WHERE datname = current_database() "
+  while (follower.wait_for(std::chrono::milliseconds(1)) == std::future_status::timeout &&
+         sql("SELECT 1 FROM pg_stat_activity WHERE datname = current_database() "
              "AND wait_event_type = 'Lock'")
              .empty())
-    std::this_thread::yield();
-  EXPECT_TRUE(erasure->commit().ok());
-  follower.join();
+    continue;
+  EXPECT_TRUE((*lease)->run("COMMIT", deadline()).ok());
+  EXPECT_EQ(follower.get().code(), absl::StatusCode::kCancelled);
   count_all();
   EXPECT_TRUE(sql("SELECT buyer FROM suggestions.purchase "
                   "UNION SELECT buyer FROM suggestions.buyer_name")
@@ -324,7 +330,11 @@ TEST_F(Purchases, HoldsBackOrderWhileOlderTransactionIsOpen) {
   put({"dune", "Dune", {"Frank Herbert"}, {}, ""});
   auto early = TestDatabase::shared().pool().acquire(deadline());
   ASSERT_TRUE(early.ok());
-  ASSERT_TRUE((*early)->run("BEGIN; SELECT pg_current_xact_id()", deadline()).ok());
+  ASSERT_TRUE((*early)
+                  ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; "
+                        "SELECT pg_current_xact_id()",
+                        deadline())
+                  .ok());
   orders_->complete(TestOrders::customer(1), email(1), {"dune"});
   const auto progress = purchases_->count_next(10, deadline());
   ASSERT_TRUE(progress.ok()) << progress.status();

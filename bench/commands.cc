@@ -1,8 +1,6 @@
 #include "bench/commands.h"
 
 #include <CLI/CLI.hpp>
-#include <cmath>
-#include <cstdlib>
 #include <memory>
 
 #include "bench/checkout/checkout_bench.h"
@@ -18,21 +16,12 @@
 #include "bench/search/generated_catalogue.h"
 #include "bench/search/search_bench.h"
 #include "cli/command_summary.h"
+#include "cli/common_options.h"
 #include "platform/state/install_paths.h"
 #include "telemetry/log.h"
 
 namespace bookstore::bench {
 namespace {
-
-// CLI::Range accepts "nan", for which both of its comparisons are false.
-CLI::Validator rate_range() {
-  const CLI::Range range(0.1, 100'000.0);
-  return {[range](std::string& text) {
-            return std::isnan(std::strtod(text.c_str(), nullptr)) ? text + " is not a number"
-                                                                  : range(text);
-          },
-          range.get_description()};
-}
 
 using ExitCode = std::shared_ptr<int>;
 
@@ -81,7 +70,7 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
   CLI::Option* const rate =
       command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
           ->capture_default_str()
-          ->check(rate_range())
+          ->check(cli::real_range(0.1, 100'000))
           ->type_name("R");
   CLI::Option* const seconds =
       command->add_option("--seconds", options->load_s, "duration of the measurement")
@@ -199,7 +188,7 @@ void add_bench_fraud(CLI::App& bench, const ExitCode& exit_code) {
       bench.add_subcommand("fraud", "Measure fraud scoring latency under open-loop load.");
   command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
       ->capture_default_str()
-      ->check(rate_range())
+      ->check(cli::real_range(0.1, 100'000))
       ->type_name("R");
   command->add_option("--seconds", options->seconds, "duration of the measurement")
       ->capture_default_str()
@@ -339,8 +328,7 @@ int run(int argc, const char* const* argv) {
   const auto exit_code = std::make_shared<int>(0);
   add_bench(app, exit_code);
   add_generate_catalogue(app, exit_code);
-  CLI11_PARSE(app, argc, argv);
-  return *exit_code;
+  return cli::run_command_line(app, argc, argv, *exit_code);
 }
 
 }  // namespace bookstore::bench

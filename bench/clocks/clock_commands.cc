@@ -5,6 +5,7 @@
 #include "bench/clocks/checkers_bench.h"
 #include "bench/clocks/clock_pairs_bench.h"
 #include "bench/clocks/clocks_bench.h"
+#include "cli/common_options.h"
 
 namespace bookstore::bench {
 namespace {
@@ -64,7 +65,7 @@ void add_bench_clock_pairs(CLI::App& bench, const std::shared_ptr<int>& exit_cod
       ->type_name("N");
   command->add_option("--rate", options->rate_per_s, "offered load in orders per second")
       ->capture_default_str()
-      ->check(CLI::Range(0.1, 100'000.0))
+      ->check(cli::real_range(0.1, 100'000))
       ->type_name("R");
   command->add_option("--seconds", options->load_s, "duration of each run")
       ->capture_default_str()
@@ -96,7 +97,7 @@ void add_bench_checkers(CLI::App& bench, const std::shared_ptr<int>& exit_code) 
       ->type_name("N");
   command->add_option("--rate", options->rate_per_s, "orders per second")
       ->capture_default_str()
-      ->check(CLI::Range(1.0, 1'000'000.0))
+      ->check(cli::real_range(1, 1'000'000))
       ->type_name("R");
   command
       ->add_option("--tombstone-seconds", options->tombstone_s,

@@ -3,6 +3,7 @@
 
 #include "absl/strings/str_join.h"
 #include "cli/command_summary.h"
+#include "cli/common_options.h"
 #include "platform/service_specs.h"
 #include "telemetry/log.h"
 #include "tests/chaos/chaos.h"
@@ -20,7 +21,7 @@ void add_chaos(CLI::App& app, int& exit_code) {
       ->check(CLI::Range(1, 1'000));
   command->add_option("--rate", options->rate_per_s, "orders per second (open loop)")
       ->capture_default_str()
-      ->check(CLI::Range(0.1, 10'000.0))
+      ->check(cli::real_range(0.1, 10'000))
       ->type_name("R");
   command->add_option("--orchestrators", options->orchestrators, "number of orchestrators")
       ->capture_default_str()
@@ -81,6 +82,5 @@ int main(int argc, char** argv) {
   app.require_subcommand(1);
   int exit_code = 0;
   bookstore::chaos::add_chaos(app, exit_code);
-  CLI11_PARSE(app, argc, argv);
-  return exit_code;
+  return bookstore::cli::run_command_line(app, argc, argv, exit_code);
 }

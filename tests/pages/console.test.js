@@ -260,6 +260,19 @@ test('order search reports no match and opens a single match', async (t) => {
   await page.getByRole('region', { name: 'Order summary' }).getByText('in review').waitFor();
 });
 
+test('order search continues in older orders and keeps the focus on the results', async (t) => {
+  const page = await visitMocked(t, '/console/orders');
+  const older = { id: 'ord_1', status: 'completed', total: { minor: 999, currency: 'EUR' }, customer_name: 'Ada Lind', created_at: '2026-01-02T03:04:05Z' };
+  await page.route('**/admin/v1/orders?*q=lind*', (route) => route.fulfill({
+    json: route.request().url().endsWith('&cursor=ord_2') ? { items: [older], next_cursor: null } : { items: [], next_cursor: 'ord_2' },
+  }));
+  await page.getByLabel('Find an order').fill('lind');
+  await page.getByRole('button', { name: 'Find' }).click();
+  await page.getByText('No recent order matches “lind”.').waitFor();
+  await page.getByRole('button', { name: 'Search older orders' }).press('Enter');
+  await page.locator('[role=status]:focus').getByRole('link', { name: /Ada Lind/ }).waitFor();
+});
+
 test('the overview lists the leader changes of the last hour', async (t) => {
   const page = await visitMocked(t, '/console', 'leader failure');
   await page.getByRole('row', { name: /executor-2 term 41 after executor; no leader for at most 0.7 s/ }).waitFor();

@@ -1,5 +1,5 @@
 // Order search by customer name, e-mail address or order number. A single match opens directly.
-import { useState, type FormEvent } from 'react';
+import { useRef, useState, type FormEvent } from 'react';
 import { money } from '../shared/money';
 import { Link, navigate } from '../shared/router';
 import { fetchJson, errorMessage } from './api';
@@ -11,6 +11,7 @@ interface Found { text: string; items: (ListedOrder & { created_at: string })[];
 export function OrderSearch() {
   const [found, setFound] = useState<Found | null>(null);
   const [error, setError] = useState('');
+  const results = useRef<HTMLDivElement>(null);
   // One request searches a bounded number of orders. `earlier` is the result that it continues.
   const search = async (text: string, earlier?: Found) => {
     setError('');
@@ -18,6 +19,7 @@ export function OrderSearch() {
       const { items, next_cursor } = await fetchJson<Omit<Found, 'text'>>(`/admin/v1/orders?limit=20&q=${encodeURIComponent(text)}${earlier ? `&cursor=${earlier.next_cursor}` : ''}`);
       if (!earlier && items.length === 1 && !next_cursor) return navigate(`/console/orders/${items[0].id}`);
       setFound({ text, items: [...earlier?.items ?? [], ...items], next_cursor });
+      if (earlier && !next_cursor) results.current?.focus(); // The focused button is removed.
     } catch (failure) {
       setError(errorMessage(failure));
     }
@@ -33,7 +35,7 @@ export function OrderSearch() {
           <input id="about" name="about" placeholder="name, e-mail or number" required minLength={2} maxLength={200} autoComplete="off" spellCheck={false} /></div>
         <button className="button second">Find</button>
       </form>
-      <div role="status">
+      <div role="status" ref={results} tabIndex={-1}>
         {error && <p>{error}</p>}
         {found?.items.length === 0 && <p>No {found.next_cursor && 'recent '}order matches “{found.text}”. Enter part of a name, the last six characters of the number, or a full e-mail address.</p>}
         {found && found.items.length > 0 && <ul className="found">{found.items.map(({ id, status, total, customer_name, created_at }) => (

@@ -45,7 +45,7 @@ bookstore_library(NAME cli LAYER 7
   EXTERNAL absl cli11 curl threads)
 
 bookstore_test(NAME cli_test LABELS fast database DEPS cli postgres_test_database
-  SRCS admin_client_test.cc audit/audit_test.cc command_summary_test.cc ctl_test.cc catalogue/embed_jsonl_test.cc orders/override_periods_test.cc log_events_test.cc orders/order_trace_test.cc orders/order_text_test.cc
+  SRCS admin_client_test.cc audit/audit_test.cc command_summary_test.cc common_options_test.cc ctl_test.cc catalogue/embed_jsonl_test.cc orders/override_periods_test.cc log_events_test.cc orders/order_trace_test.cc orders/order_text_test.cc
        demo/shop_client_test.cc orders/timeline_diagram_test.cc local/status_command_test.cc local/readiness_text_test.cc
        demo/fault_server_test.cc fraud/backtest_command_test.cc)
 

@@ -333,8 +333,7 @@ int run(int argc, const char* const* argv) {
   add_with_database(app, exit_code);
   for (const char* const name : kCtlCommands) app.add_subcommand(name, command_summary(name));
   add_remote_shop_variables(app, {argv, argv + argc});
-  CLI11_PARSE(app, argc, argv);
-  return *exit_code;
+  return run_command_line(app, argc, argv, *exit_code);
 }
 
 }  // namespace bookstore::cli

@@ -1,7 +1,11 @@
 #include "cli/common_options.h"
 
+#include <sysexits.h>
+
 #include <CLI/CLI.hpp>
 #include <algorithm>
+#include <cmath>
+#include <cstdlib>
 #include <map>
 
 #include "absl/strings/ascii.h"
@@ -85,6 +89,24 @@ void add_remote_shop_variables(CLI::App& app, std::span<const char* const> argum
     });
     add_remote_shop_variables(*command, arguments);
   }
+}
+
+CLI::Validator real_range(double min, double max) {
+  const CLI::Range range(min, max);
+  return {[range](std::string& text) {
+            return std::isnan(std::strtod(text.c_str(), nullptr)) ? text + " is not a number"
+                                                                  : range(text);
+          },
+          range.get_description()};
+}
+
+int run_command_line(CLI::App& app, int argc, const char* const* argv, const int& exit_code) {
+  try {
+    app.parse(argc, argv);
+  } catch (const CLI::ParseError& error) {
+    return app.exit(error) == 0 ? 0 : EX_USAGE;
+  }
+  return exit_code;
 }
 
 }  // namespace bookstore::cli

@@ -4,6 +4,7 @@
 
 #include <chrono>
 #include <thread>
+#include <vector>
 
 #include "absl/strings/str_join.h"
 #include "base/ids.h"
@@ -79,7 +80,7 @@ AfterPayment::AfterPayment(CrashPlatform& platform)
       receiver_({.listen = "127.0.0.1:0"}, router_, processes_.clock(), processes_.random()) {
   router_.add("POST", "/", [this](const std::shared_ptr<http::Exchange>& exchange) {
     const std::lock_guard lock(mutex_);
-    received_ids_.emplace(exchange->request().header("webhook-id"));
+    received_bodies_.emplace(exchange->request().header("webhook-id"), exchange->request().body);
     exchange->respond({.status = 204});
   });
   const std::string url = "http://127.0.0.1:" + std::to_string(receiver_.start().value()) + "/";
@@ -157,7 +158,12 @@ void AfterPayment::check(const ScenarioSpec& spec) {
   EXPECT_EQ(query(kMailKinds), expected.mail_kinds);
   EXPECT_EQ(query(kChangeTypes), expected.change_types);
   const std::lock_guard lock(mutex_);
-  EXPECT_EQ(absl::StrJoin(received_ids_, " "), query(kChangeIds));
+  // The endpoint may also receive a late change of the previous case's order.
+  std::vector<std::string> received_ids;
+  for (const auto& [id, body] : received_bodies_) {
+    if (body.find(order_id_) != std::string::npos) received_ids.push_back(id);
+  }
+  EXPECT_EQ(absl::StrJoin(received_ids, " "), query(kChangeIds));
 }
 
 }  // namespace bookstore::crash_points

@@ -1,8 +1,8 @@
 #pragma once
 
 #include <functional>
+#include <map>
 #include <mutex>
-#include <set>
 #include <string>
 
 #include "checkout_client.h"
@@ -42,7 +42,7 @@ class AfterPayment {
   std::string order_id_;
   size_t crashes_seen_ = 0;
   std::mutex mutex_;
-  std::set<std::string> received_ids_;  // Guarded by mutex_.
+  std::map<std::string, std::string> received_bodies_;  // by webhook-id
   http::Router router_;
   http::Server receiver_;
 };

@@ -42,7 +42,7 @@ class AfterPayment {
   std::string order_id_;
   size_t crashes_seen_ = 0;
   std::mutex mutex_;
-  std::map<std::string, std::string> received_bodies_;  // by webhook-id
+  std::map<std::string, std::string> received_bodies_;  // By webhook-id. Guarded by mutex_.
   http::Router router_;
   http::Server receiver_;
 };

@@ -179,7 +179,8 @@ TEST_F(ReviewTest, ApprovedOrderIsRetriedUntilAccepted) {
 TEST_F(ReviewTest, SweepDeclinesOverdueReview) {
   sql("UPDATE orders.orders SET review_until = now() - interval '1 second'");
   platform_->runner.start_workers();
-  while (only_order().state == State::kInReview) std::this_thread::yield();
+  // The sweep increments the counter after its commit.
+  while (platform_->runner.counters().reviews_overdue == 0) std::this_thread::yield();
   EXPECT_EQ(only_order().reason, "review_overdue");
   EXPECT_EQ(decide(true), ReviewResult::kNotInReview) << "too late";
   EXPECT_EQ(services().submit_count(), 0u);

@@ -66,6 +66,13 @@ class Purchases : public testing::Test {
       std::this_thread::yield();
     }
   }
+  // Returns when all write transactions that are open on the server have ended. Reads no table.
+  static void wait_for_older_transactions() {
+    const std::string newest = sql("SELECT pg_current_xact_id() AS id")[0].text("id");
+    while (sql("SELECT 1 WHERE pg_snapshot_xmin(pg_current_snapshot()) > $1::text::xid8", {newest})
+               .empty())
+      std::this_thread::yield();
+  }
   std::vector<Suggestion> recommend(const Recommender::Query& query) {
     auto found = recommender_->suggest(query, deadline());
     EXPECT_TRUE(found.ok()) << found.status();
@@ -137,7 +144,8 @@ TEST_F(Purchases, CountingAndForgettingDoNotScanOldOrders) {
   PurchaseStore store(pool);
   const auto count_and_forget = [&](int shopper) {
     const std::string id = orders.complete(TestOrders::customer(shopper), email(shopper), {"dune"});
-    while (store.count_next(256, deadline()).value().held_back) std::this_thread::yield();
+    wait_for_older_transactions();  // Polling count_next() would add to the rows read.
+    EXPECT_FALSE(store.count_next(256, deadline()).value().held_back);
     EXPECT_THAT(store.bought_by(TestOrders::customer(shopper), deadline()).value(),
                 ElementsAre("dune"));
     const auto forgotten = pool.query(

@@ -214,7 +214,8 @@ test('all delivery fields share one autofill section, and values filled without 
   assert.deepEqual([...new Set(sections)], ['shipping']);
   await fillIn(page, { ...newShopper(), 'Valid until': '' });
   await page.route('**/v1/checkout', () => {});
-  await page.getByLabel('Valid until').evaluate((field) => { field.value = '2032-07'; });
+  // Set at submission, because the render that follows a late quote would restore the field's old value.
+  await page.getByLabel('Valid until').evaluate((field) => window.addEventListener('submit', () => { field.value = '2032-07'; }, { capture: true }));
   const [request] = await Promise.all([page.waitForRequest('**/v1/checkout'), buy(page).click()]);
   const { expiry_month, expiry_year } = request.postDataJSON().card;
   assert.deepEqual([expiry_month, expiry_year], [7, 2032]);

@@ -45,6 +45,9 @@ add_library(bench STATIC
 target_link_libraries(bench PUBLIC bench_load bench_studies bench_etcd_api checkout contracts)
 # Several benchmarks define file-local types with the same name, which a unity build would merge.
 set_target_properties(bench PROPERTIES UNITY_BUILD OFF)
+foreach(library IN ITEMS bench_load bench_studies bench)
+  bookstore_use_profile(${library} cpu_bound)
+endforeach()
 
 add_executable(bookstore_bench main.cc)
 target_link_libraries(bookstore_bench PRIVATE bench)

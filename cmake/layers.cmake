@@ -1,9 +1,9 @@
 # Enforces the layering rules. A library is declared with
-#   bookstore_library(NAME inventory LAYER 4 HDRS ... SRCS ... DEPS ... EXTERNAL ...)
+#   bookstore_library(NAME inventory LAYER 4 [PROFILE io_bound] HDRS ... SRCS ... DEPS ... EXTERNAL ...)
 # The configure step fails if a dependency is not in a lower layer, if a folder links a third-party
 # library that it may not use, or (bookstore_check_includes) if a file includes a header of a target
 # that it does not depend on. A module's I/O-free logic is a separate, lower target, `<name>_core`,
-# in the same folder.
+# in the same folder. build_time.cmake describes the profiles.
 
 define_property(GLOBAL PROPERTY bookstore_libraries)
 
@@ -26,16 +26,8 @@ function(bookstore_use_externals target folder)
   endforeach()
 endfunction()
 
-# Compiles I/O-bound and run-once code at -O1, which saves a quarter of the compile time. Small
-# functions are still inlined; without that, an order costs 5% more.
-function(bookstore_optimize_for_build_time target)
-  if(BOOKSTORE_UNITY AND NOT BOOKSTORE_DIST AND CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
-    target_compile_options(${target} PRIVATE -O1 -finline-small-functions -findirect-inlining)
-  endif()
-endfunction()
-
 function(bookstore_library)
-  cmake_parse_arguments(LIB "" "NAME;LAYER" "HDRS;SRCS;DEPS;EXTERNAL" ${ARGN})
+  cmake_parse_arguments(LIB "" "NAME;LAYER;PROFILE" "HDRS;SRCS;DEPS;EXTERNAL" ${ARGN})
   if(LIB_UNPARSED_ARGUMENTS OR NOT LIB_NAME OR "${LIB_LAYER}" STREQUAL "")
     message(FATAL_ERROR "bookstore_library: NAME and LAYER are required; unknown: ${LIB_UNPARSED_ARGUMENTS}")
   endif()
@@ -67,11 +59,10 @@ function(bookstore_library)
   if(BOOKSTORE_UNITY)
     set_target_properties(${LIB_NAME} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
   endif()
-  # Above layer 2, libraries mostly wait for sockets, disks and the database. CPU-bound code is in
-  # the `_core` targets and the lower layers.
-  if(LIB_LAYER GREATER 2 AND NOT LIB_NAME MATCHES "_core$")
-    bookstore_optimize_for_build_time(${LIB_NAME})
+  if(NOT LIB_PROFILE)
+    set(LIB_PROFILE io_bound)
   endif()
+  bookstore_use_profile(${LIB_NAME} ${LIB_PROFILE})
 
   set_property(GLOBAL APPEND PROPERTY bookstore_libraries ${LIB_NAME})
   set_property(GLOBAL PROPERTY bookstore_layer_${LIB_NAME} ${LIB_LAYER})
@@ -99,7 +90,7 @@ function(bookstore_app)
   cmake_parse_arguments(APP "" "NAME;OUTPUT" "SRCS;DEPS" ${ARGN})
   add_executable(${APP_NAME} ${APP_SRCS})
   target_link_libraries(${APP_NAME} PRIVATE ${APP_DEPS})
-  bookstore_optimize_for_build_time(${APP_NAME})
+  bookstore_use_profile(${APP_NAME} io_bound)
   set_target_properties(${APP_NAME} PROPERTIES OUTPUT_NAME ${APP_OUTPUT}
                         RUNTIME_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 endfunction()

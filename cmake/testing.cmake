@@ -38,10 +38,7 @@ if(BOOKSTORE_UNITY)
   target_link_libraries(test_headers PRIVATE GTest::gtest GTest::gmock)
   set_target_properties(test_headers PROPERTIES POSITION_INDEPENDENT_CODE OFF)
   target_compile_options(test_headers PRIVATE -fPIE -O0 -fpch-preprocess)  # must match the tests
-  target_precompile_headers(test_headers PRIVATE
-    <algorithm> <array> <atomic> <chrono> <condition_variable> <filesystem> <fstream> <functional> <map>
-    <memory> <mutex> <optional> <set> <span> <string> <string_view> <thread> <variant> <vector>
-    <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_join.h>
+  target_precompile_headers(test_headers PRIVATE ${BOOKSTORE_COMMON_HEADERS}
     <google/protobuf/message.h> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
 endif()
 

@@ -5,7 +5,7 @@ target_link_libraries(chaos_stats PUBLIC base json terminal)
 
 add_library(chaos STATIC chaos.cc nemesis.cc executor_cluster.cc retrying_client.cc small_disk.cc)
 target_link_libraries(chaos PUBLIC bench_load catalogue_files chaos_stats history_recorder)
-bookstore_optimize_for_build_time(chaos)
+bookstore_use_profile(chaos io_bound)
 
 add_executable(bookstore_chaos main.cc)
 target_link_libraries(bookstore_chaos PRIVATE chaos)

@@ -6,6 +6,7 @@ function(bookstore_fakes name)
   add_library(${name} STATIC ${FAKES_SRCS})
   target_include_directories(${name} PUBLIC "${CMAKE_SOURCE_DIR}")
   target_link_libraries(${name} PUBLIC ${FAKES_DEPS})
+  bookstore_use_profile(${name} io_bound)
 endfunction()
 
 bookstore_fakes(postgres_test_database SRCS postgres/test_database.cc DEPS postgres)

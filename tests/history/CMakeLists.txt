@@ -9,4 +9,4 @@ bookstore_test(NAME history_test LABELS fast pure DEPS history
 # Records a history from a running platform: `./bookstore chaos record-history`.
 add_library(history_recorder STATIC commands.cc cluster_client.cc order_generator.cc recorder.cc)
 target_link_libraries(history_recorder PUBLIC checkout cli contracts history orders rpc)
-bookstore_optimize_for_build_time(history_recorder)
+bookstore_use_profile(history_recorder io_bound)

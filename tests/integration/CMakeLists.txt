@@ -7,7 +7,7 @@ target_link_libraries(integration_harness PUBLIC chaos cli http json postgres_te
   GTest::gtest)
 target_compile_definitions(integration_harness PRIVATE
   BOOKSTORE_BINARIES="${CMAKE_BINARY_DIR}/bin" BOOKSTORE_SOURCE_DIR="${CMAKE_SOURCE_DIR}")
-bookstore_optimize_for_build_time(integration_harness)
+bookstore_use_profile(integration_harness io_bound)
 
 bookstore_test(NAME integration_contract_test LABELS fast DEPS integration_harness
   SRCS contract_test.cc)

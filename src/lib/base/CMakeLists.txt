@@ -1,4 +1,4 @@
-bookstore_library(NAME base LAYER 0
+bookstore_library(NAME base LAYER 0 PROFILE cpu_bound
   HDRS backoff.h bytes.h check.h clock.h crash_point.h csv.h currency.h deadline.h durable_writes.h expiring_map.h file.h free_space.h ids.h installation.h ip_address.h concurrency/mailbox.h money.h concurrency/periodic_task.h progress.h random.h status.h health_issue.h text/byte_order_mark.h text/clean_text.h text/fold.h text/grapheme.h text/utf8.h concurrency/worker_pool.h
   SRCS bytes.cc check.cc clock.cc crash_point.cc csv.cc file.cc free_space.cc currency.cc ids.cc installation.cc ip_address.cc money.cc concurrency/periodic_task.cc random.cc status.cc text/clean_text.cc text/fold.cc text/grapheme.cc text/utf8.cc concurrency/worker_pool.cc
   EXTERNAL absl utf8proc xxhash threads)

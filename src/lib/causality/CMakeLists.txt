@@ -1,4 +1,4 @@
-bookstore_library(NAME causality LAYER 1
+bookstore_library(NAME causality LAYER 1 PROFILE cpu_bound
   HDRS block_queue.h history.h host_name.h order_registry.h order_lifecycle.h recorder.h required_order.h shiviz.h
        timeline.h tombstones.h vector_clock.h
   SRCS history.cc host_name.cc order_registry.cc order_lifecycle.cc required_order.cc shiviz.cc timeline.cc

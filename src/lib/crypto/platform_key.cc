@@ -248,7 +248,8 @@ absl::Status PlatformKey::add_version(Secret key, base::WallMs signs_from_ms) {
         absl::StrCat("the platform key has ", kKeyVersionsMax,
                      " versions, which is the limit; retire one first"));
   }
-  versions_.push_back({versions_.back().number + 1, signs_from_ms, std::move(key)});
+  // A move of `key` causes a false -Warray-bounds warning in GCC 12.
+  versions_.push_back({versions_.back().number + 1, signs_from_ms, Secret(key.reveal())});
   return absl::OkStatus();
 }
 

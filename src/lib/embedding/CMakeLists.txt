@@ -1,11 +1,11 @@
 # embedding_core is pure (WordPiece, batching, cache). embedding runs the model and links oneDNN.
-bookstore_library(NAME embedding_core LAYER 1
+bookstore_library(NAME embedding_core LAYER 1 PROFILE cpu_bound
   HDRS batching.h tokenizer/tokenizer.h tokenizer/unicode.h vector_cache.h tokenizer/vocabulary.h tokenizer/word_piece.h
   SRCS batching.cc tokenizer/tokenizer.cc tokenizer/unicode.cc vector_cache.cc tokenizer/vocabulary.cc tokenizer/word_piece.cc
   DEPS base
   EXTERNAL absl threads)
 
-bookstore_library(NAME embedding LAYER 2
+bookstore_library(NAME embedding LAYER 2 PROFILE cpu_bound
   HDRS bulk.h kernels/byte_kernels.h kernels/byte_linear.h loading/config_file.h encoder.h kernels/float_linear.h kernels/isa.h kernels/kernels.h
        kernels/linear.h loading/manifest.h loading/mapped_file.h model.h loading/model_config.h loading/model_files.h loading/modules.h
        kernels/panel_linear.h kernels/precision.h loading/safetensors.h tokenizer/tokenizer_config.h kernels/weight_arena.h
@@ -28,21 +28,21 @@ endif()
 # The kernel sources are compiled once per instruction set and selected at run time.
 set(kernel_options -O3 -ffp-contract=fast)
 set_source_files_properties(kernels/kernels_baseline.cc kernels/byte_kernels_baseline.cc PROPERTIES
-  COMPILE_OPTIONS "${kernel_options}")
+  SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "${kernel_options}")
 if(CMAKE_SYSTEM_PROCESSOR MATCHES "x86_64|AMD64")
   target_sources(embedding PRIVATE kernels/kernels_avx2.cc kernels/kernels_avx512.cc kernels/byte_kernels_avx2.cc
     kernels/byte_kernels_avx512vnni.cc)
   set_source_files_properties(kernels/kernels_avx2.cc kernels/byte_kernels_avx2.cc PROPERTIES
-    COMPILE_OPTIONS "${kernel_options};-mavx2;-mfma")
+    SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "${kernel_options};-mavx2;-mfma")
   # Without this flag, GCC schedules the multiplications ahead of the additions and spills
   # registers.
   if(CMAKE_CXX_COMPILER_ID STREQUAL "GNU")
     set_property(SOURCE kernels/byte_kernels_avx2.cc APPEND PROPERTY COMPILE_OPTIONS -fno-tree-ter)
   endif()
   set_source_files_properties(kernels/kernels_avx512.cc PROPERTIES
-    COMPILE_OPTIONS "${kernel_options};-mavx512f;-mfma")
+    SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "${kernel_options};-mavx512f;-mfma")
   set_source_files_properties(kernels/byte_kernels_avx512vnni.cc PROPERTIES
-    COMPILE_OPTIONS "${kernel_options};-mavx512f;-mavx512bw;-mavx512vnni;-mfma")
+    SKIP_PRECOMPILE_HEADERS ON COMPILE_OPTIONS "${kernel_options};-mavx512f;-mavx512bw;-mavx512vnni;-mfma")
 endif()
 
 bookstore_test(NAME embedding_core_test LABELS fast pure DEPS embedding_core EXTERNAL rapidcheck

@@ -1,4 +1,4 @@
-bookstore_library(NAME json LAYER 1
+bookstore_library(NAME json LAYER 1 PROFILE cpu_bound
   HDRS fwd.h json.h problem.h
   SRCS json.cc parse.cc problem.cc write.cc
   DEPS base

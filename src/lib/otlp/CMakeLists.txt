@@ -3,6 +3,5 @@ bookstore_library(NAME otlp LAYER 2
   SRCS collector_client.cc config.cc exporter.cc
   DEPS base contracts telemetry
   EXTERNAL absl curl threads)
-bookstore_optimize_for_build_time(otlp)
 
 bookstore_test(NAME otlp_test DEPS http otlp SRCS config_test.cc exporter_test.cc)

@@ -1,4 +1,4 @@
-bookstore_library(NAME raft LAYER 1
+bookstore_library(NAME raft LAYER 1 PROFILE cpu_bound
   HDRS membership/changer.h codec.h membership/conf_change.h membership/configuration.h core.h describe.h log_repair.h log/entry.h tracker/inflights.h quorum/joint.h log/log.h
        quorum/majority.h log/memory_storage.h message.h node.h node_set.h options.h log/payload.h tracker/progress.h
        read_queue.h ready.h log/storage.h tracker/tracker.h types.h log/unstable.h

@@ -1,5 +1,5 @@
 # Fraud scoring: a pure core (features, scorer, velocity counters) and the gRPC service.
-bookstore_library(NAME fraud_detection_core LAYER 1
+bookstore_library(NAME fraud_detection_core LAYER 1 PROFILE cpu_bound
   HDRS assessment.h counters.h features.h labels/evidence.h learning/example.h learning/model.h lru_map.h scorer.h
        read_watermark.h tables/country_tables.h tables/email_domain.h tables/exchange_rates.h windows.h
   SRCS assessment.cc counters.cc features.cc labels/evidence.cc learning/model.cc scorer.cc
@@ -18,7 +18,7 @@ file(READ "${rules}" BOOKSTORE_FRAUD_RULES)
 configure_file(built_in_rules.cc.in built_in_rules.cc @ONLY)
 
 # Rules files, model files, training and the replay of a file of events.
-bookstore_library(NAME fraud_detection_learning LAYER 2
+bookstore_library(NAME fraud_detection_learning LAYER 2 PROFILE cpu_bound
   HDRS built_in_rules.h learning/events.h learning/field_reader.h learning/model_file.h learning/training.h
        rules_file.h
   SRCS learning/events.cc learning/field_reader.cc learning/model_file.cc learning/training.cc rules_file.cc

@@ -1,7 +1,7 @@
 # The deterministic core: state machine, coordinator, replication and storage on the Disk interface.
 # It makes no system calls for I/O, so the simulator and the TSan tests can run it. The POSIX
 # implementation of Disk is a separate target.
-bookstore_library(NAME order_executor_core LAYER 2
+bookstore_library(NAME order_executor_core LAYER 2 PROFILE cpu_bound
   HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/dispatch_queue.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h
        coordinator/order_clocks.h state_machine/order_state_machine.h state_machine/order_state.h storage/partial_snapshot.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
        replication/snapshot_chunks.h storage/snapshot_store.h replication/state_hash_check.h transport/peer_metadata.h clock/cluster_clock.h clock/clock_checkpoint.h

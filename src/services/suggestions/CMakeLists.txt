@@ -1,13 +1,13 @@
 # suggestions_core holds the pure ranking code. suggestions adds the PostgreSQL stores, the
 # background workers that update them, and the gRPC service.
-bookstore_library(NAME suggestions_core LAYER 2
+bookstore_library(NAME suggestions_core LAYER 2 PROFILE cpu_bound
   HDRS book.h vectors/book_text.h ranking/candidate.h ranking/co_purchase.h ranking/demand.h ranking/diversity.h ranking/edition.h ranking/features.h ranking/ranking.h ranking/weights.h ranking/reason.h ranking/series.h ranking/audience.h ranking/similar.h
   SRCS vectors/book_text.cc ranking/co_purchase.cc ranking/demand.cc ranking/diversity.cc ranking/edition.cc ranking/features.cc ranking/ranking.cc ranking/weights.cc ranking/reason.cc ranking/series.cc ranking/audience.cc ranking/similar.cc
   DEPS base catalogue_core embedding_core json
   EXTERNAL absl)
 
 # Offline replay of a purchase history, for `suggestions fit` and `bench recommend`.
-bookstore_library(NAME suggestions_training_core LAYER 3
+bookstore_library(NAME suggestions_training_core LAYER 3 PROFILE cpu_bound
   HDRS training/history.h training/history_file.h training/nearest_books.h training/replay.h training/softmax_fit.h training/study.h
   SRCS training/history.cc training/history_file.cc training/nearest_books.cc training/replay.cc training/softmax_fit.cc training/study.cc
   DEPS base learning suggestions_core

@@ -6,7 +6,6 @@ list(APPEND CMAKE_MODULE_PATH "${CMAKE_SOURCE_DIR}/cmake")
 include(compiler)
 include(crash_points)
 include(externals)
-include(build_time)
 include(layers)
 include(testing)
 

@@ -7,8 +7,8 @@ set(BOOKSTORE_PROFILE_io_bound -O1 -finline-small-functions -findirect-inlining)
 
 set(BOOKSTORE_COMMON_HEADERS
   <algorithm> <array> <atomic> <charconv> <chrono> <cmath> <condition_variable> <deque> <filesystem>
-  <fstream> <functional> <map> <memory> <mutex> <optional> <set> <span> <string> <string_view>
-  <thread> <unordered_map> <variant> <vector>
+  <fstream> <functional> <future> <map> <memory> <mutex> <optional> <random> <set> <span> <string>
+  <string_view> <thread> <unordered_map> <variant> <vector>
   <absl/status/statusor.h> <absl/strings/str_cat.h> <absl/strings/str_format.h>
   <absl/strings/str_join.h> <absl/strings/str_split.h>)
 
@@ -37,5 +37,6 @@ if(BOOKSTORE_UNITY AND NOT BOOKSTORE_DIST AND CMAKE_CXX_COMPILER_ID STREQUAL "GN
   # By default, GCC starts to collect garbage at 128 MB, which a precompiled header alone exceeds.
   add_compile_options(--param=ggc-min-heapsize=786432)
   bookstore_precompile(cpu_bound)
-  bookstore_precompile(io_bound <google/protobuf/message.h> <google/protobuf/extension_set.h>)
+  bookstore_precompile(io_bound <boost/json/value.hpp> <google/protobuf/extension_set.h>
+                       <google/protobuf/map_field_inl.h> <google/protobuf/message.h>)
 endif()

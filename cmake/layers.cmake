@@ -5,6 +5,8 @@
 # that it does not depend on. A module's I/O-free logic is a separate, lower target, `<name>_core`,
 # in the same folder. build_time.cmake describes the profiles.
 
+include("${CMAKE_CURRENT_LIST_DIR}/build_time.cmake")
+
 define_property(GLOBAL PROPERTY bookstore_libraries)
 
 # Each group of src/ is an include root: src/lib/raft/node.h is included as "raft/node.h".
@@ -53,11 +55,11 @@ function(bookstore_library)
   target_link_libraries(${LIB_NAME} PUBLIC ${LIB_DEPS})
   bookstore_use_externals(${LIB_NAME} ${folder} ${LIB_EXTERNAL})
   set_target_properties(${LIB_NAME} PROPERTIES VERIFY_INTERFACE_HEADER_SETS ON)
-  # A unity build parses each header once per 24 files, so names in anonymous namespaces must be
+  # A unity build parses each header once per 48 files, so names in anonymous namespaces must be
   # unique within a library. The `dev` preset compiles each file separately, which exposes missing
   # includes.
   if(BOOKSTORE_UNITY)
-    set_target_properties(${LIB_NAME} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 24)
+    set_target_properties(${LIB_NAME} PROPERTIES UNITY_BUILD ON UNITY_BUILD_BATCH_SIZE 48)
   endif()
   if(NOT LIB_PROFILE)
     set(LIB_PROFILE io_bound)

@@ -8,6 +8,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/build_options.h"
 #include "base/durable_writes.h"
 
 // Crash injection. A crash point lets a test kill the process with SIGKILL immediately before or

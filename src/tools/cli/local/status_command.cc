@@ -19,7 +19,7 @@
 namespace bookstore::cli {
 namespace {
 
-constexpr base::DurationMs kProbeTimeoutMs = 1'000;
+constexpr base::DurationMs kStatusProbeTimeoutMs = 1'000;
 
 struct Row {
   platform::ServiceView view;
@@ -60,7 +60,7 @@ std::string failed_checks(const std::string& body, Row& row) {
 void check_readiness(uint16_t port, const base::Clock& clock, Row& row) {
   http::Client client("127.0.0.1", port, clock);
   const auto response =
-      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs));
+      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kStatusProbeTimeoutMs));
   if (!response.ok()) {
     row.hanging = absl::IsDeadlineExceeded(response.status());
     row.not_ready_reason = "/readyz: " + base::str(response.status().message());
@@ -76,7 +76,7 @@ void check_readiness(uint16_t port, const base::Clock& clock, Row& row) {
 
 // Runs a test query, because a running server may still be recovering or hung.
 absl::Status query_database(const std::string& url, const base::Clock& clock) {
-  const base::Deadline deadline = base::Deadline::after(clock, kProbeTimeoutMs);
+  const base::Deadline deadline = base::Deadline::after(clock, kStatusProbeTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
                              postgres::Connection::open(url, clock, deadline));
   return connection->query({"SELECT 1"}, {}, deadline).status();

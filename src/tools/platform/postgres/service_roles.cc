@@ -29,7 +29,7 @@ constexpr postgres::Statement kRolePrefix{
     " quote_ident(current_user) AS administrator, name "
     "FROM (SELECT current_database()::text AS name) d"};
 
-constexpr postgres::Statement kRoleExists{"SELECT to_regrole($1) IS NOT NULL AS found"};
+constexpr postgres::Statement kServiceRoleExists{"SELECT to_regrole($1) IS NOT NULL AS found"};
 
 // The password is a parameter, so that it appears in no statement text that the server could log.
 constexpr postgres::Statement kSelectRole{
@@ -97,7 +97,7 @@ absl::StatusOr<ServiceDatabases> create_roles(postgres::Connection& connection,
     roles[service] = absl::StrCat(conninfo, " user=", role, " password=", conninfo_value(password));
     if (settings.on_password_change) {
       BOOKSTORE_ASSIGN_OR_RETURN(const auto exists,
-                                 connection.query(kRoleExists, {role}, deadline));
+                                 connection.query(kServiceRoleExists, {role}, deadline));
       if (exists[0].boolean("found") && password_is_rejected(roles[service], clock, deadline))
         settings.on_password_change(role);
     }

@@ -2,8 +2,7 @@
 # Builds a CMake preset. Shows one progress line on a terminal, and otherwise a line every 15
 # seconds.
 
-# Shares ccache entries between clones in different paths (except for tests, which use precompiled
-# headers).
+# Shares ccache entries between build folders.
 export CCACHE_BASEDIR=${CCACHE_BASEDIR:-$ROOT} CCACHE_NOHASHDIR=${CCACHE_NOHASHDIR:-1}
 # ccache needs these settings to cache files that use precompiled headers.
 export CCACHE_SLOPPINESS=${CCACHE_SLOPPINESS:-pch_defines,time_macros}
@@ -24,8 +23,15 @@ configure() {
   quietly "$ROOT/build/configure-$1.log" "configuring" cmake -S "$ROOT" --preset "$1"
 }
 
+# Prints the number of parallel jobs: one per core, but at most one per 1.5 GB of memory.
+build_jobs() {
+  awk -v cores="$(nproc)" '/^MemTotal:/ {
+    jobs = int($2 / 1500000)
+    print (jobs < 1 ? 1 : jobs < cores ? jobs : cores) }' /proc/meminfo
+}
+
 build_on_terminal() {
-  NINJA_STATUS="building $1 [%f/%t, %es] " ninja -C "$ROOT/build/$1" -j "$(nproc)" "${@:2}" >&2 ||
+  NINJA_STATUS="building $1 [%f/%t, %es] " ninja -C "$ROOT/build/$1" -j "$(build_jobs)" "${@:2}" >&2 ||
     die "the build failed"
 }
 
@@ -37,7 +43,7 @@ build_to_log() {
   report_progress "$preset" "$log" $$ &
   local reporter=$!
   disown
-  NINJA_STATUS='[%f/%t %es] ' ninja -C "$ROOT/build/$preset" -j "$(nproc)" "$@" >"$log" 2>&1 || failed=yes
+  NINJA_STATUS='[%f/%t %es] ' ninja -C "$ROOT/build/$preset" -j "$(build_jobs)" "$@" >"$log" 2>&1 || failed=yes
   kill "$reporter" 2>/dev/null || true
   [[ -z $failed ]] && return
   awk '/^\[[0-9]+\/[0-9]+/ { failing = 0 } /^FAILED:/ { failing = 1 } failing || /error:/' "$log" >&2

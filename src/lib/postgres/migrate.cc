@@ -147,7 +147,10 @@ absl::StatusOr<MigrationReport> apply_new(Connection& connection, const Files& f
 absl::StatusOr<MigrationReport> migrate(Connection& connection, const std::filesystem::path& folder,
                                         base::Deadline deadline, NewerSchema newer) {
   BOOKSTORE_ASSIGN_OR_RETURN(const Files files, read_files(folder));
-  BOOKSTORE_RETURN_IF_ERROR(connection.query(kLock, {kMigrationLock}, deadline).status());
+  // The transaction lets the wait exceed kServerTimeoutMs. The lock belongs to the session.
+  BOOKSTORE_ASSIGN_OR_RETURN(auto waiting, Transaction::begin(connection, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(waiting.query(kLock, {kMigrationLock}).status());
+  BOOKSTORE_RETURN_IF_ERROR(waiting.commit());
   auto report = apply_new(connection, files, deadline, newer);
   const absl::Status unlocked = connection.query(kUnlock, {kMigrationLock}, deadline).status();
   if (report.ok() && !unlocked.ok()) return unlocked;

@@ -376,6 +376,36 @@ TEST_F(MigrateTest, AppliesNewFilesOnce) {
   EXPECT_TRUE(migrate_now()->applied.empty());
 }
 
+TEST_F(MigrateTest, StatementTimeoutOfFileFollowsDeadlineBeyondSessionLimit) {
+  write("0001_a.sql",
+        "CREATE TABLE a AS SELECT setting FROM pg_settings WHERE name = 'statement_timeout';");
+  const auto late = base::Deadline::after(connection_->clock(), 15 * kServerTimeoutMs);
+  ASSERT_TRUE(migrate(*connection_, folder_, late).ok());
+  const auto rows = connection_->query(
+      {"SELECT a.setting AS during_ms, s.setting AS after_ms FROM a, pg_settings s "
+       "WHERE name = 'statement_timeout'"},
+      {}, deadline());
+  ASSERT_TRUE(rows.ok()) << rows.status();
+  EXPECT_GT((*rows)[0].int64("during_ms"), 10 * kServerTimeoutMs);
+  EXPECT_EQ((*rows)[0].int64("after_ms"), kServerTimeoutMs);
+}
+
+TEST_F(MigrateTest, WaitForConcurrentRunOutlastsSessionStatementTimeout) {
+  // The file ends only after the other process has waited for twice its statement timeout.
+  write("0001_a.sql", R"(DO $$ BEGIN
+    WHILE NOT EXISTS (SELECT FROM pg_locks l JOIN pg_database d ON d.oid = l.database
+      WHERE datname = current_database() AND waitstart < clock_timestamp() - interval '2 s')
+    LOOP PERFORM pg_sleep(0.01); END LOOP; END $$;)");
+  const auto run = [this](Connection* connection) {
+    EXPECT_TRUE(connection->run("SET statement_timeout = '1s'", deadline()).ok());
+    const auto late = base::Deadline::after(connection->clock(), 30'000);
+    EXPECT_EQ(migrate(*connection, folder_, late).status(), absl::OkStatus());
+  };
+  const auto other = open();
+  const std::jthread thread(run, other.get());
+  run(connection_.get());
+}
+
 TEST_F(MigrateTest, FailedFileRollsBackCompletely) {
   write("0001_a.sql", "CREATE TABLE a (x int);");
   write("0002_b.sql", "INSERT INTO a VALUES (2); INSERT INTO a VALUES ('two');");

@@ -1,6 +1,7 @@
 #include "postgres/transaction.h"
 
 #include <algorithm>
+#include <limits>
 
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
@@ -10,6 +11,8 @@ namespace bookstore::postgres {
 namespace {
 
 constexpr base::DurationMs kRollbackMs = 1'000;
+// The largest value that the server accepts.
+constexpr base::DurationMs kStatementTimeoutMaxMs = std::numeric_limits<int32_t>::max();
 
 constexpr Statement kCommit{"COMMIT"};
 constexpr std::string_view kTimeout = "SELECT set_config('statement_timeout', $1, true)";
@@ -37,7 +40,7 @@ absl::StatusOr<Transaction> Transaction::begin(Connection& connection, base::Dea
   BOOKSTORE_CHECK(!connection.in_transaction() && connection.deferred_begin_.empty(),
                   "a transaction is open on this connection");
   const base::DurationMs remaining_ms =
-      std::min(deadline.remaining_ms(connection.clock()), kServerTimeoutMs);
+      std::min(deadline.remaining_ms(connection.clock()), kStatementTimeoutMaxMs);
   if (remaining_ms == 0) return absl::DeadlineExceededError("database: no time left to begin");
   // The server-side timeout ends a lock wait at the deadline even if the cancel request is lost.
   std::vector<Connection::Item> opening = {{begin_sql(options.isolation), {}},

@@ -19,9 +19,9 @@ enum class Durability { kDurable, kRelaxed };
 inline constexpr Statement kRelaxed{"SELECT set_config('synchronous_commit', 'off', true)"};
 
 // A transaction on one connection, under a single deadline that is also set as the server's
-// statement_timeout (at most 60 s). BEGIN is sent with the first statement. The destructor rolls
-// back, with a deadline of 1 s, unless the transaction was committed. After a failed statement it
-// can only roll back. The connection must outlive it. Not thread-safe.
+// statement_timeout, even beyond kServerTimeoutMs. BEGIN is sent with the first statement. The
+// destructor rolls back, with a deadline of 1 s, unless the transaction was committed. After a
+// failed statement it can only roll back. The connection must outlive it. Not thread-safe.
 class Transaction {
  public:
   struct Options {

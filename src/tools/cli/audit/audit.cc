@@ -45,8 +45,6 @@ constexpr AuditedRelation kAuditedRelations[] = {
     {"sandbox", "published_ledger", "key >= FIRST"},
     {"sandbox", "published_refunds", "key >= FIRST"}};
 
-// A query over millions of orders can exceed the usual limit of 60 s for one statement.
-constexpr Statement kSetStatementTimeout{"SELECT set_config('statement_timeout', $1, true)"};
 // The statistics underestimate the newest orders, and a nested loop over them takes quadratic time.
 constexpr Statement kAvoidNestedLoops{"SELECT set_config('enable_nestloop', 'off', true)"};
 
@@ -376,9 +374,6 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
       Transaction transaction,
       Transaction::begin(connection, deadline,
                          {.isolation = postgres::Isolation::kRepeatableRead}));
-  const base::DurationMs left_ms = deadline.remaining_ms(connection.clock());
-  BOOKSTORE_RETURN_IF_ERROR(
-      transaction.query(kSetStatementTimeout, {std::to_string(left_ms)}).status());
   AuditReport report = inputs.report;
   const auto collect = [&](const Statement& query, std::vector<postgres::Param> params) {
     return collect_findings(transaction, query, std::move(params), report);

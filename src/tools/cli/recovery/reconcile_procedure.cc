@@ -14,7 +14,7 @@ namespace {
 
 constexpr base::DurationMs kMemberTimeoutMs = 2'000;
 constexpr base::DurationMs kCallTimeoutMs = 10'000;
-constexpr base::DurationMs kScanTimeoutMs = 60'000;   // for statements that read every order
+constexpr base::DurationMs kScanTimeoutMs = 900'000;  // for statements that read every order
 constexpr base::DurationMs kSettleTimeoutMs = 3'000;  // an election, or a member's next comparison
 constexpr base::DurationMs kOpenTimeoutMs = 60'000;
 constexpr base::DurationMs kVotersTimeoutMs = 10'000;

@@ -328,10 +328,20 @@ absl::Status write_plan(postgres::Transaction& transaction, const Plan& plan) {
   return absl::OkStatus();
 }
 
+// Runs a statement that reads every order. The transaction lets it run until `deadline`, instead of
+// for at most postgres::kServerTimeoutMs.
+absl::StatusOr<postgres::Result> scan_orders(postgres::Pool& pool, const Statement& statement,
+                                             std::vector<postgres::Param> params,
+                                             base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const postgres::Lease connection, pool.acquire(deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(auto transaction, postgres::Transaction::begin(*connection, deadline));
+  return transaction.query(statement, std::move(params));
+}
+
 }  // namespace
 
 absl::StatusOr<UnmatchedApprovals> count_approvals(postgres::Pool& pool, base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kCountApprovals, {}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, scan_orders(pool, kCountApprovals, {}, deadline));
   return UnmatchedApprovals{rows[0].int64("approvals"), rows[0].text("until")};
 }
 
@@ -392,7 +402,7 @@ absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, R
 absl::Status add_database_records(postgres::Pool& pool, Records& records, base::Deadline deadline) {
   std::vector<std::string_view> ids;
   for (const auto& [id, order] : records.orders) ids.push_back(id);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kOrderRecords, {ids}, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, scan_orders(pool, kOrderRecords, {ids}, deadline));
   for (const postgres::Row row : rows) read_order_records(row, records);
   return absl::OkStatus();
 }

@@ -122,6 +122,15 @@ TEST_F(ReconcileStore, OnlyRefundsThatDifferFromTheDatabaseRequestASync) {
   EXPECT_EQ(values("SELECT step AS v FROM payment.ledger"), "authorise, capture");
 }
 
+TEST_F(ReconcileStore, ScanWithLongDeadlineGetsLongStatementTimeout) {
+  sql("ALTER TABLE payment.ledger RENAME TO replaced; CREATE VIEW payment.ledger AS "
+      "SELECT 'capture' AS step, 'approved' AS outcome, now() AS answered_at "
+      "WHERE current_setting('statement_timeout')::interval > '10 min'");
+  const auto approvals = count_approvals(pool(), base::Deadline::after(pool().clock(), 900'000));
+  ASSERT_TRUE(approvals.ok()) << approvals.status();
+  EXPECT_EQ(approvals->count, 1);
+}
+
 TEST_F(ReconcileStore, RolledBackDatabaseIsRepairedOnce) {
   add_order('A', "accepted", 'a');
   at_provider('A', "capture", 'a');

@@ -114,11 +114,38 @@ ListedOrder listed_of(const Row& row) {
           row.text("fulfilment")};
 }
 
-absl::StatusOr<OrderList> list_of(const absl::StatusOr<postgres::Result>& rows,
-                                  std::string searched_until = "") {
+absl::StatusOr<OrderList> list_of(const absl::StatusOr<postgres::Result>& rows) {
   BOOKSTORE_RETURN_IF_ERROR(rows.status());
-  OrderList list{.searched_until = std::move(searched_until)};
+  OrderList list;
   for (const Row& row : *rows) list.orders.push_back(listed_of(row));
+  return list;
+}
+
+// Scans in steps, because old orders must be read from disk, where one statement for all of them
+// would exceed the deadline and return nothing.
+absl::StatusOr<OrderList> scan_for_matches(postgres::Pool& pool, const ListQuery& query,
+                                           const std::string& state, const std::string& low,
+                                           std::string high, base::Deadline deadline) {
+  const auto last_start = base::Deadline::after(pool.clock(), query.search_time_ms);
+  OrderList list;
+  size_t left = query.searched_max;
+  do {
+    const size_t step = std::min(left, query.search_step);
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto end,
+                               pool.query(kEndOfSearch, {low, high, step}, deadline));
+    const bool has_older = end.rows() == 2;
+    const std::string step_low = has_older ? end[1].text("order_id") : low;
+    const size_t wanted = query.limit - list.orders.size();
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const auto rows,
+        pool.query(kSearch, {step_low, high, wanted, state, query.fulfilment, query.search},
+                   deadline));
+    for (const Row& row : rows) list.orders.push_back(listed_of(row));
+    if (!has_older || list.orders.size() == query.limit) return list;
+    high = end[0].text("order_id");
+    left -= step;
+  } while (left > 0 && !last_start.passed(pool.clock()));
+  list.searched_until = std::move(high);
   return list;
 }
 
@@ -143,14 +170,7 @@ absl::StatusOr<OrderList> search_orders(postgres::Pool& pool, const ListQuery& q
     for (const Row& row : own) ids.push_back(row.text("order_id"));
     return with_ids(ids);
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto end,
-                             pool.query(kEndOfSearch, {low, high, query.searched_max}, deadline));
-  const bool has_older = end.rows() == 2;
-  return list_of(pool.query(kSearch,
-                            {has_older ? end[1].text("order_id") : low, high, query.limit, state,
-                             query.fulfilment, query.search},
-                            deadline),
-                 has_older ? end[0].text("order_id") : "");
+  return scan_for_matches(pool, query, state, low, high, deadline);
 }
 
 std::optional<ShippingAddress> shipping_address_of(const Row& row) {

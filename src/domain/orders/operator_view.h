@@ -91,6 +91,9 @@ struct ListQuery {
   // Matches the orders that were placed at or after `from_ms` and before `until_ms`.
   std::optional<base::WallMs> from_ms = {}, until_ms = {};
   size_t searched_max = 10'000;
+  // A scan reads `search_step` orders at a time, and starts no further step after `search_time_ms`.
+  size_t search_step = 200;
+  base::DurationMs search_time_ms = 1'000;
 };
 
 struct ListedOrder {

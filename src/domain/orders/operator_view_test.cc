@@ -147,6 +147,31 @@ TEST_F(OperatorViews, SearchByNameStopsAtItsLimitAndContinuesFromThere) {
   EXPECT_EQ(search(ids[0], "").orders.size(), 1u);
 }
 
+TEST_F(OperatorViews, SearchByNameOutOfTimeReturnsOneStepAndItsCursor) {
+  for (int i = 0; i < 3; ++i) order(State::kInReview);
+  const auto list = list_orders(
+      database().pool(), {.search = "ada", .search_step = 2, .search_time_ms = 0}, deadline());
+  ASSERT_TRUE(list.ok()) << list.status();
+  ASSERT_EQ(list->orders.size(), 2u);
+  EXPECT_EQ(list->searched_until, list->orders.back().id.value);
+}
+
+TEST_F(OperatorViews, SearchByNameReturnsNewestMatchesForAnyStepAndLimit) {
+  std::vector<std::string> ids;
+  for (int i = 0; i < 5; ++i) ids.push_back(order(State::kInReview).value);
+  std::ranges::sort(ids, std::greater());
+  ListQuery query{.search = "ada", .search_time_ms = 3'600'000};
+  for (query.search_step = 1; query.search_step <= 6; ++query.search_step) {
+    for (query.limit = 1; query.limit <= 6; ++query.limit) {
+      const OrderList list = list_orders(database().pool(), query, deadline()).value();
+      std::vector<std::string> found, expected = ids;
+      for (const ListedOrder& each : list.orders) found.push_back(each.id.value);
+      expected.resize(std::min(query.limit, ids.size()));
+      EXPECT_EQ(found, expected) << "step " << query.search_step;
+    }
+  }
+}
+
 TEST_F(OperatorViews, PagesWaitingOrdersOldestFirstAndTerminalNewestFirst) {
   std::vector<std::string> waiting, decided;
   for (int at = 0; at < 5; ++at) {

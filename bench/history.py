@@ -11,6 +11,7 @@ import os
 import pathlib
 import statistics
 import subprocess
+import sys
 import tempfile
 
 FOLDER = pathlib.Path(__file__).resolve().parent
@@ -60,6 +61,7 @@ def main():
           tempfile.TemporaryDirectory(prefix="bookstore-history-") as old):
         for state, orders in (empty, 0), (old, options.orders):
             os.chmod(state, 0o755)  # The PostgreSQL user must be able to enter the folder.
+            print(f"creating a shop with {orders} old orders", file=sys.stderr)
             with running(state, options.http):
                 add_history(state, orders)
         ratios = []

@@ -157,8 +157,8 @@ TEST_F(OperatorViews, SearchByNameOutOfTimeReturnsOneStepAndItsCursor) {
 }
 
 TEST_F(OperatorViews, SearchByNameReturnsNewestMatchesForAnyStepAndLimit) {
-  std::vector<std::string> ids;
-  for (int i = 0; i < 5; ++i) ids.push_back(order(State::kInReview).value);
+  std::vector<std::string> ids(5);
+  for (std::string& id : ids) id = order(State::kInReview).value;
   std::ranges::sort(ids, std::greater());
   ListQuery query{.search = "ada", .search_time_ms = 3'600'000};
   for (query.search_step = 1; query.search_step <= 6; ++query.search_step) {

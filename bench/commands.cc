@@ -56,7 +56,7 @@ void add_temporary_platform_options(CLI::App* command,
 void add_platform_options(CLI::App* command, const std::shared_ptr<BenchOptions>& options) {
   command
       ->add_option("--state", options->state,
-                   "measure the platform running in this state folder; the orders remain in it and "
+                   "measure the sandbox shop in this state folder; the orders remain in it and "
                    "its books are restocked (default: start a temporary platform)")
       ->type_name("DIR");
   add_temporary_platform_options(command, options);

@@ -8,6 +8,7 @@
 #include <map>
 #include <optional>
 
+#include "absl/strings/str_join.h"
 #include "base/status.h"
 #include "bench/checkout/checkout_report.h"
 #include "bench/load/disk_probe.h"
@@ -15,6 +16,7 @@
 #include "bench/load/outcome_poller.h"
 #include "catalogue/import/import.h"
 #include "catalogue/store.h"
+#include "cli/demo/demo.h"
 #include "json/json.h"
 #include "orders/id_bound.h"
 #include "platform/os/ports.h"
@@ -50,6 +52,28 @@ constexpr postgres::Statement kBackgroundWork{
     "  UNION ALL SELECT order_id FROM orders.change WHERE position IS NULL) pending "
     "WHERE (SELECT state FROM orders.orders o WHERE o.order_id = pending.order_id)"
     "  IN ('completed', 'failed', 'canceled', 'rejected') LIMIT 1"};
+
+// The load needs raw cards, and the restocking would make a real shop oversell.
+absl::Status require_sandbox(const platform::StateDir& state) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto endpoints, platform::running_endpoints(state));
+  const base::SystemClock clock;
+  cli::ShopClient client(endpoints, clock);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto provider, cli::read_payment_provider(client));
+  if (provider == shop::PaymentProvider::kSandbox) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "this shop uses Stripe, and the benchmark would add stock that does not exist; "
+      "omit --state to measure a temporary platform");
+}
+
+// Figures per order are undefined without an accepted order.
+absl::Status require_accepted_order(const BenchReport& report) {
+  if (report.accepted > 0) return absl::OkStatus();
+  if (report.posted == 0)
+    return absl::InvalidArgumentError("no order was sent; increase --rate or --seconds");
+  return absl::UnavailableError("no order was accepted (responses: " +
+                                absl::StrJoin(report.responses, ", ", absl::PairFormatter(" x ")) +
+                                "); check './bookstore status' and --orchestrators-urls");
+}
 
 class Bench {
  public:
@@ -89,6 +113,7 @@ class Bench {
         load("orders", orchestrators, options_.load_s, options_.burst,
              [this](size_t, const OrderResult& order) { record_response(order); }));
     report_.syncs = probe.stop();
+    if (options_.account) BOOKSTORE_RETURN_IF_ERROR(require_accepted_order(report_));
     poller_.wait_for_all(base::Deadline::after(clock_, kDrainTimeoutMs));
     BOOKSTORE_ASSIGN_OR_RETURN(report_.after, sample_platform(state_, endpoints_, pool_, clock_));
     poller_.stop();
@@ -310,7 +335,9 @@ absl::StatusOr<std::unique_ptr<PlatformUnderTest>> PlatformUnderTest::open(
     const BenchOptions& options, terminal::Console& console) {
   std::unique_ptr<PlatformUnderTest> target(new PlatformUnderTest(console));
   target->state_ = options.state;
-  if (options.state.empty()) BOOKSTORE_RETURN_IF_ERROR(target->start_temporary(options));
+  BOOKSTORE_RETURN_IF_ERROR(options.state.empty()
+                                ? target->start_temporary(options)
+                                : require_sandbox(platform::StateDir(options.state)));
   return target;
 }
 

@@ -57,6 +57,16 @@ def test_costs_per_order_are_within_the_limits(bookstore):
     pytest.fail(f"{excess} exceeds {LIMITS}; './bookstore bench checkout --rate 10' shows the details")
 
 
+@pytest.mark.long
+@pytest.mark.parametrize("options, error", [
+    (["--rate", 0.1], "no order was sent"),
+    (["--rate", 1, "--orchestrators-urls", "http://127.0.0.1:1"], "no order was accepted")])
+def test_benchmark_without_an_accepted_order_fails(shop, capfd, options, error):
+    with pytest.raises(AssertionError, match="failed"):
+        shop.run("bench", "checkout", "--seconds", 1, "--warm-up", 0, *options)
+    assert error in capfd.readouterr().err
+
+
 def sql(shop, statement):
     return subprocess.check_output([*history.psql_command(shop.state), "-c", statement], text=True).strip()
 

@@ -50,6 +50,12 @@ def test_demo_checks_the_shop_with_stripes_test_payment_methods(shop):
         assert "list" in operations
 
 
+@pytest.mark.parametrize("subject", ["checkout", "overload"])
+def test_benchmark_refuses_a_stripe_shop_before_it_changes_the_stock(shop, subject, capfd):
+    assert shop.platform.run("bench", subject, check=False) == ""
+    assert "this shop uses Stripe" in capfd.readouterr().err
+
+
 def test_demo_fails_if_stripe_refuses_the_payments(shop):
     shop.proxy.choose_fault = lambda call: "400" if call.operation == "create" else None
     with pytest.raises(AssertionError, match="'demo', '--payments'.* failed"):

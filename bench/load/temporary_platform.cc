@@ -11,7 +11,6 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "http/client.h"
 #include "platform/certificates.h"
 #include "platform/cluster_startup.h"
 #include "platform/os/ports.h"
@@ -34,13 +33,6 @@ std::string last_line(std::string text) {
   while (!text.empty() && text.back() == '\n') text.pop_back();
   const size_t start = text.rfind('\n');
   return start == std::string::npos ? text : text.substr(start + 1);
-}
-
-bool readyz_succeeds(uint16_t port, const base::Clock& clock) {
-  http::Client client("127.0.0.1", port, clock);
-  const auto response =
-      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock, kProbeTimeoutMs));
-  return response.ok() && response->status == 200;
 }
 
 bool accepts_connections(const std::string& database, const base::Clock& clock) {
@@ -161,7 +153,14 @@ absl::Status TemporaryPlatform::freeze(const std::string& process, base::Duratio
   return absl::OkStatus();
 }
 
-bool TemporaryPlatform::ready(const std::string& process) const {
+bool TemporaryPlatform::readyz_succeeds(uint16_t port) {
+  http::Client& client = probes_.try_emplace(port, "127.0.0.1", port, clock_).first->second;
+  const auto response =
+      client.request("GET", "/readyz", {}, "", base::Deadline::after(clock_, kProbeTimeoutMs));
+  return response.ok() && response->status == 200;
+}
+
+bool TemporaryPlatform::ready(const std::string& process) {
   const pid_t pid = pid_of(process);
   const auto killed = killed_.find(process);
   if (pid <= 0 || (killed != killed_.end() && killed->second == pid)) return false;
@@ -171,7 +170,7 @@ bool TemporaryPlatform::ready(const std::string& process) const {
   for (const auto& group : platform::service_groups(*current))
     for (const platform::ServiceInstance& service : group)
       if (service.name == process)
-        return readyz_succeeds(platform::readiness_port(service, *current), clock_);
+        return readyz_succeeds(platform::readiness_port(service, *current));
   return false;
 }
 
@@ -196,7 +195,7 @@ absl::Status TemporaryPlatform::wait_orchestrators(base::Deadline deadline) {
       "not every orchestrator was ready",
       [&] {
         for (int i = 0; i < config_.orchestrators; ++i)
-          if (!readyz_succeeds(static_cast<uint16_t>(http_port_ + i), clock_)) return false;
+          if (!readyz_succeeds(static_cast<uint16_t>(http_port_ + i))) return false;
         return true;
       },
       deadline);

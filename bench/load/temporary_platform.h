@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "base/random.h"
+#include "http/client.h"
 #include "platform/state/endpoints.h"
 #include "platform/state/state_dir.h"
 #include "platform/supervisor/supervisor.h"
@@ -80,7 +81,8 @@ class TemporaryPlatform {
                     const base::Clock& clock);
   absl::Status run(std::vector<std::string> arguments,
                    const std::vector<std::string>& environment = {}) const;
-  bool ready(const std::string& process) const;
+  bool readyz_succeeds(uint16_t port);
+  bool ready(const std::string& process);
   absl::Status wait_until(const std::string& what, const std::function<bool()>& done,
                           base::Deadline deadline) const;
 
@@ -89,6 +91,8 @@ class TemporaryPlatform {
   const uint16_t http_port_;
   const base::Clock& clock_;
   std::map<std::string, pid_t> killed_;  // Last killed pid of each process.
+  // By port. A new connection for each poll would leave thousands of sockets in TIME_WAIT.
+  std::map<uint16_t, http::Client> probes_;
 };
 
 }  // namespace bookstore::bench

@@ -215,16 +215,6 @@ absl::Status Nemesis::run_cluster_command(std::vector<std::string> arguments) {
       absl::StrCat("cluster ", absl::StrJoin(arguments, " "), ": ", finished.output));
 }
 
-absl::Status Nemesis::transfer_with_retries(const std::string& member_id) {
-  const base::Deadline deadline = base::Deadline::after(clock_, kRestartTimeoutMs);
-  absl::Status status;
-  do {
-    sleep_ms(kAdmissionPollMs);
-    status = run_cluster_command({"transfer", member_id});
-  } while (!status.ok() && !deadline.passed(clock_));
-  return status;
-}
-
 absl::StatusOr<Nemesis::Injection> Nemesis::rolling_restart() {
   for (const std::string& process : cluster_->members()) {
     const base::Deadline deadline = base::Deadline::after(clock_, kRestartTimeoutMs);
@@ -267,7 +257,12 @@ absl::StatusOr<Nemesis::Injection> Nemesis::add_and_remove_member() {
   BOOKSTORE_ASSIGN_OR_RETURN(platform::Subprocess child,
                              start_extra_member(member_id, port.at(kExtraMember)));
   // The leader admits and promotes the member by itself. Until then, the transfer is rejected.
-  absl::Status status = transfer_with_retries(member_id);
+  const base::Deadline deadline = base::Deadline::after(clock_, kRestartTimeoutMs);
+  absl::Status status;
+  do {
+    sleep_ms(kAdmissionPollMs);
+    status = run_cluster_command({"transfer", member_id});
+  } while (!status.ok() && !deadline.passed(clock_));
   if (status.ok()) sleep_ms(kExtraMemberLeadershipMs);
   if (status.ok()) status = remove_extra_member(member_id);
   ::kill(child.pid, SIGTERM);
@@ -283,8 +278,7 @@ absl::StatusOr<Nemesis::Injection> Nemesis::add_and_remove_member() {
 }
 
 absl::Status Nemesis::remove_extra_member(const std::string& member_id) {
-  // On a busy host, the command's search for the leader can time out. A transfer is idempotent.
-  BOOKSTORE_RETURN_IF_ERROR(transfer_with_retries("1"));
+  BOOKSTORE_RETURN_IF_ERROR(run_cluster_command({"transfer", "1"}));
   return run_cluster_command({"remove", member_id});
 }
 

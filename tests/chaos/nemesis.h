@@ -56,7 +56,6 @@ class Nemesis {
   absl::StatusOr<Injection> add_and_remove_member();
   absl::StatusOr<platform::Subprocess> start_extra_member(const std::string& member_id,
                                                           uint16_t port);
-  absl::Status transfer_with_retries(const std::string& member_id);
   absl::Status remove_extra_member(const std::string& member_id);
   absl::StatusOr<Injection> change_addresses();
   absl::Status run_cluster_command(std::vector<std::string> arguments);

@@ -6,7 +6,8 @@ def test_killing_each_process_preserves_orders_and_causality(bookstore, pytestco
     rounds = ["--rounds", 3]
     if pytestconfig.getoption("slice"):
         rounds = ["--rounds", 1, "--processes=executor,orchestrator-1,payment,inventory,postgres,supervisor"]
-    bookstore("chaos", "--rate", 50, "--timelines", tmp_path / "timelines", *rounds)
+    bookstore("chaos", "--rate", 50, "--timelines", tmp_path / "timelines", *rounds,
+              "--seed", pytestconfig.getoption("seed"))
     bookstore("check", "shiviz", tmp_path / "timelines")
 
 

@@ -9,14 +9,15 @@ import pytest
 
 
 @pytest.mark.long
-def test_repeated_leader_failures_are_linearizable(bookstore, tmp_path):
+def test_repeated_leader_failures_are_linearizable(bookstore, pytestconfig, tmp_path):
     bookstore("chaos", "--history", tmp_path / "history", "--rate", 100, "--rounds", 10,
-              "--processes", "leader,leader:freeze", "--calm", 2500)
+              "--processes", "leader,leader:freeze", "--calm", 2500, "--seed", pytestconfig.getoption("seed"))
 
 
-def test_partitions_restarts_and_membership_changes_are_linearizable(bookstore, tmp_path):
+def test_partitions_restarts_and_membership_changes_are_linearizable(bookstore, pytestconfig, tmp_path):
     bookstore("chaos", "--history", tmp_path / "history", "--rate", 50, "--rounds", 1,
-              "--processes", "leader,leader:minority,leader:mute,executors,executors:guest")
+              "--processes", "leader,leader:minority,leader:mute,executors,executors:guest",
+              "--seed", pytestconfig.getoption("seed"))
 
 
 @pytest.mark.long

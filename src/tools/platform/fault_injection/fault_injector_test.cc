@@ -9,16 +9,17 @@
 #include <cerrno>
 #include <filesystem>
 #include <fstream>
+#include <mutex>
 #include <thread>
 
 #include "base/clock.h"
+#include "platform/os/connection_owners.h"
 #include "platform/os/ports.h"
-#include "platform/os/procfs.h"
 
 namespace bookstore::platform {
 namespace {
 
-// Echoes all received bytes. Serves one connection at a time.
+// Echoes all received bytes. Its callers must disconnect before it is destroyed.
 class EchoServer {
  public:
   explicit EchoServer(uint16_t port) : listener_(socket(AF_INET, SOCK_STREAM | SOCK_CLOEXEC, 0)) {
@@ -27,7 +28,7 @@ class EchoServer {
     const sockaddr_in address = loopback_at(port);
     EXPECT_EQ(bind(listener_.get(), reinterpret_cast<const sockaddr*>(&address), sizeof address),
               0);
-    EXPECT_EQ(listen(listener_.get(), 8), 0);
+    EXPECT_EQ(listen(listener_.get(), SOMAXCONN), 0);
     thread_ = std::thread([this] { serve(); });
   }
   ~EchoServer() {
@@ -45,12 +46,15 @@ class EchoServer {
 
  private:
   void serve() {
+    std::vector<std::jthread> connections;
     for (;;) {
-      const Fd caller(accept(listener_.get(), nullptr, nullptr));
-      if (!caller.open()) return;
-      char byte = 0;
-      while (read(caller.get(), &byte, 1) == 1 && write(caller.get(), &byte, 1) == 1) {
-      }
+      Fd accepted(accept(listener_.get(), nullptr, nullptr));
+      if (!accepted.open()) return;
+      connections.emplace_back([caller = std::move(accepted)] {
+        char byte = 0;
+        while (read(caller.get(), &byte, 1) == 1 && write(caller.get(), &byte, 1) == 1) {
+        }
+      });
     }
   }
 
@@ -84,12 +88,17 @@ class FaultProxyTest : public testing::Test {
   }
   Fd connect_to_proxy() const { return connect_to(front_); }
 
-  std::string caller_ = "executor";
+  std::atomic<int> refreshes_ = 0;
+  ConnectionOwners owners_{[this] {
+    ++refreshes_;
+    return std::vector<ConnectionOwners::Process>{{getpid(), "executor"}};
+  }};
+  std::mutex lookup_gate_;  // a test holds it to delay the lookups
   uint16_t front_ = 0;
   std::unique_ptr<EchoServer> echo_;
   FaultProxy proxy_{[this](uint16_t from, uint16_t to) {
-    EXPECT_EQ(find_connection_owner(from, to, {getpid()}), getpid());
-    return caller_;
+    { const std::lock_guard wait(lookup_gate_); }
+    return owners_.find(from, to);
   }};
 };
 
@@ -122,6 +131,48 @@ TEST_F(FaultProxyTest, DelayedLinkDeliversLate) {
   ASSERT_EQ(write(caller.get(), "d", 1), 1);
   EXPECT_EQ(read_byte(caller, 50), '\0');
   EXPECT_EQ(read_byte(caller, 10'000), 'd');
+}
+
+TEST_F(FaultProxyTest, HundredSimultaneousReconnectionsShareOneRefresh) {
+  std::vector<Fd> callers(100);
+  for (int round = 1; round <= 3; ++round) {
+    proxy_.close_connections("inventory");
+    {
+      const std::lock_guard simultaneous(lookup_gate_);
+      for (Fd& caller : callers) caller = connect_to_proxy();
+    }
+    for (const Fd& caller : callers) ASSERT_EQ(write(caller.get(), "a", 1), 1);
+    for (const Fd& caller : callers) ASSERT_EQ(read_byte(caller, 10'000), 'a');
+    EXPECT_EQ(refreshes_, round);
+  }
+  proxy_.delay_link({"executor", ""});
+  for (const Fd& caller : callers) ASSERT_EQ(write(caller.get(), "b", 1), 1);
+  for (const Fd& caller : callers) EXPECT_EQ(read_byte(caller, 1), '\0') << "not identified";
+}
+
+TEST_F(FaultProxyTest, ConnectionThatIsClosedBeforeItsLookupIsNotRelayed) {
+  std::unique_lock delayed(lookup_gate_);
+  const Fd caller = connect_to_proxy();
+  ASSERT_EQ(write(caller.get(), "a", 1), 1);
+  shutdown(caller.get(), SHUT_WR);
+  delayed.unlock();
+  EXPECT_EQ(read_byte(caller, 10'000), '\0');
+}
+
+TEST_F(FaultProxyTest, IdentifiesIpv6SocketWithMappedAddressUntilItIsClosed) {
+  Fd caller(socket(AF_INET6, SOCK_STREAM | SOCK_CLOEXEC, 0));
+  if (!caller.open()) GTEST_SKIP() << "requires IPv6";
+  sockaddr_in6 address{};
+  address.sin6_family = AF_INET6;
+  address.sin6_port = htons(front_);
+  inet_pton(AF_INET6, "::ffff:127.0.0.1", &address.sin6_addr);
+  socklen_t size = sizeof address;
+  ASSERT_EQ(connect(caller.get(), reinterpret_cast<sockaddr*>(&address), size), 0);
+  getsockname(caller.get(), reinterpret_cast<sockaddr*>(&address), &size);
+  EXPECT_EQ(owners_.find(ntohs(address.sin6_port), front_), "executor");
+  caller.close();
+  EXPECT_EQ(owners_.find(ntohs(address.sin6_port), front_), "");
+  EXPECT_EQ(refreshes_, 1);
 }
 
 // Returns the errno of the next read, or 0 if it succeeds or reaches end of file.

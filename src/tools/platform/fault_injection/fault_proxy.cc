@@ -3,6 +3,7 @@
 #include <arpa/inet.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <poll.h>
 #include <sys/socket.h>
 #include <sys/un.h>
 
@@ -21,7 +22,6 @@ namespace bookstore::platform {
 namespace {
 
 constexpr size_t kRelayThreadsMax = 2'000;  // a platform with eight orchestrators uses about 400
-constexpr int kBacklog = 128;
 
 // The sockaddr of a SocketEndpoint.
 struct SocketAddress {
@@ -59,6 +59,11 @@ std::string describe_endpoint(const FaultProxy::SocketEndpoint& front) {
 void set_no_delay(int socket) {
   const int yes = 1;
   setsockopt(socket, IPPROTO_TCP, TCP_NODELAY, &yes, sizeof yes);
+}
+
+bool is_closed_by_peer(int socket) {
+  pollfd event{socket, POLLRDHUP, 0};
+  return poll(&event, 1, 0) > 0;
 }
 
 bool write_all(int socket, const char* bytes, size_t size) {
@@ -132,7 +137,7 @@ absl::Status FaultProxy::add_route(const std::string& service, const SocketEndpo
   const int yes = 1;
   setsockopt(listener->get(), SOL_SOCKET, SO_REUSEADDR, &yes, sizeof yes);
   if (bind(listener->get(), address.get(), address.size) != 0 ||
-      listen(listener->get(), kBacklog) != 0) {
+      listen(listener->get(), SOMAXCONN) != 0) {
     return absl::UnavailableError(absl::StrCat("cannot listen for ", service, " at ",
                                                describe_endpoint(front), ": ", strerror(errno)));
   }
@@ -149,7 +154,7 @@ void FaultProxy::accept_loop(const std::string& service, int listener, const Soc
   for (;;) {
     const auto caller = std::make_shared<Fd>(accept4(listener, nullptr, nullptr, SOCK_CLOEXEC));
     if (caller->open()) {
-      // Resolving the caller is slow on a busy host, so it must not block the accept loop.
+      // Connecting to a frozen service can block, so it must not run in the accept loop.
       const bool submitted = threads_.try_submit(
           [=, this] { serve_connection(std::move(*caller), service, front, backend); });
       if (!submitted) caller->close();
@@ -171,6 +176,8 @@ void FaultProxy::serve_connection(Fd caller, const std::string& service,
   set_no_delay(caller.get());
   set_no_delay(backend_socket.get());
   const std::string from = front.port == 0 ? "" : resolve_caller_(ntohs(peer.sin_port), front.port);
+  // A closed socket has no owner, so its data would pass through a partition of its caller.
+  if (front.port != 0 && is_closed_by_peer(caller.get())) return;
   uint64_t number = 0;
   {
     const std::lock_guard lock(mutex_);

@@ -2,27 +2,25 @@
 
 #include <algorithm>
 #include <iterator>
+#include <memory>
 #include <set>
 #include <string>
 #include <vector>
 
 #include "base/status.h"
+#include "platform/os/connection_owners.h"
 #include "platform/os/ports.h"
-#include "platform/os/procfs.h"
 
 namespace bookstore::platform {
 
 FaultProxy::CallerResolver make_caller_resolver(const Supervisor& supervisor) {
-  return [&supervisor](uint16_t from, uint16_t to) -> std::string {
-    const std::vector<ServiceView> services = supervisor.services();
-    std::vector<pid_t> pids;
-    for (const ServiceView& service : services) pids.push_back(service.pid);
-    const pid_t caller = find_connection_owner(from, to, pids);
-    for (const ServiceView& service : services) {
-      if (caller > 0 && service.pid == caller) return service.name;
-    }
-    return "";
-  };
+  const auto owners = std::make_shared<ConnectionOwners>([&supervisor] {
+    std::vector<ConnectionOwners::Process> processes;
+    for (const ServiceView& service : supervisor.services())
+      processes.push_back({service.pid, service.name});
+    return processes;
+  });
+  return [owners](uint16_t from, uint16_t to) { return owners->find(from, to); };
 }
 
 absl::Status route_through_proxy(FaultProxy& proxy, const ServiceInstance& service,
@@ -38,7 +36,12 @@ absl::Status route_through_proxy(FaultProxy& proxy, const ServiceInstance& servi
   if (service.binary == "order_executor") {  // must advertise the proxy's address to its peers
     child.argv.insert(child.argv.end(), {"--address", endpoints.grpc_address(service.name)});
   }
-  return proxy.add_route(service.name, endpoints.grpc.at(service.name), backend.at(service.name));
+  const uint16_t front = endpoints.grpc.at(service.name);
+  BOOKSTORE_RETURN_IF_ERROR(proxy.add_route(service.name, front, backend.at(service.name)));
+  if (loopback_socket_inode(front, 0) != 0) return absl::OkStatus();
+  return absl::FailedPreconditionError(
+      "fault injection cannot identify callers, because sock_diag(7) is not available; run "
+      "'modprobe tcp_diag'");
 }
 
 }  // namespace bookstore::platform

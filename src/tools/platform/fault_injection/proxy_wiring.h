@@ -18,8 +18,8 @@ FaultProxy::CallerResolver make_caller_resolver(const Supervisor& supervisor);
 
 // Puts `proxy` in front of `service`: changes `child` to listen on a newly chosen port, and makes
 // the proxy listen on the service's gRPC port in `endpoints`. Call it before starting `child`,
-// whose arguments must include --listen. Returns ResourceExhausted if no port is free, or the error
-// of FaultProxy::add_route().
+// whose arguments must include --listen. Returns ResourceExhausted if no port is free,
+// FailedPrecondition if the kernel lacks sock_diag(7), or the error of FaultProxy::add_route().
 absl::Status route_through_proxy(FaultProxy& proxy, const ServiceInstance& service,
                                  const Endpoints& endpoints, base::Random& random,
                                  SubprocessSpec& child);

@@ -1,5 +1,6 @@
 #include "platform/os/procfs.h"
 
+#include <dirent.h>
 #include <pwd.h>
 #include <sys/stat.h>
 #include <unistd.h>
@@ -63,47 +64,28 @@ uint64_t own_memory(pid_t pid) {
   return 0;
 }
 
-// A row of /proc/net/tcp.
-struct TcpSocket {
-  uint16_t local_port = 0, remote_port = 0;
-  bool listens = false;
-  std::string link;  // link target in /proc/PID/fd, such as "socket:[4711]"
-};
-
 // Parses the hexadecimal port of an address such as "0100007F:1C21".
 uint16_t port_in(const std::string& address) {
   const std::string text = address.substr(std::min(address.rfind(':') + 1, address.size()));
   return static_cast<uint16_t>(std::strtoul(text.c_str(), nullptr, 16));
 }
 
-// Returns the link targets of the matching TCP sockets. Columns 2 and 3 are the addresses, column 4
+// Returns the inodes of the sockets that listen on `port`. Column 2 is the local address, column 4
 // is the state and column 10 is the inode.
-template <class Predicate>
-std::set<std::string> tcp_sockets(const Predicate& matches) {
+std::set<uint64_t> listening_sockets(uint16_t port) {
   constexpr char kListening[] = "0A";
-  std::set<std::string> links;
+  std::set<uint64_t> inodes;
   for (const char* table : {"/proc/net/tcp", "/proc/net/tcp6"}) {
     std::ifstream file(table);
     for (std::string line; std::getline(file, line);) {
       std::istringstream columns(line);
       std::vector<std::string> fields(10);
       for (std::string& field : fields) columns >> field;
-      const TcpSocket socket{port_in(fields[1]), port_in(fields[2]), fields[3] == kListening,
-                             "socket:[" + fields[9] + "]"};
-      if (matches(socket)) links.insert(socket.link);
+      if (fields[3] == kListening && port_in(fields[1]) == port)
+        inodes.insert(std::strtoull(fields[9].c_str(), nullptr, 10));
     }
   }
-  return links;
-}
-
-bool owns_any_socket(pid_t pid, const std::set<std::string>& sockets) {
-  std::error_code error;
-  for (fs::directory_iterator file(proc(pid) / "fd", error), end; !error && file != end;
-       file.increment(error)) {
-    std::error_code ignored;
-    if (sockets.contains(fs::read_symlink(file->path(), ignored).string())) return true;
-  }
-  return false;
+  return inodes;
 }
 
 }  // namespace
@@ -160,24 +142,29 @@ std::string user_of_process(pid_t pid) {
 }
 
 std::string describe_listener(uint16_t port) {
-  const std::set<std::string> sockets = tcp_sockets(
-      [port](const TcpSocket& socket) { return socket.listens && socket.local_port == port; });
+  const std::set<uint64_t> sockets = listening_sockets(port);
   if (sockets.empty()) return "";
   for (const pid_t pid : all_processes()) {
-    if (owns_any_socket(pid, sockets))
+    if (std::ranges::any_of(socket_inodes_of(pid),
+                            [&](uint64_t inode) { return sockets.contains(inode); }))
       return name_of_process(pid) + " (process " + std::to_string(pid) + ")";
   }
   return "";
 }
 
-pid_t find_connection_owner(uint16_t from, uint16_t to, const std::vector<pid_t>& candidates) {
-  const std::set<std::string> sockets = tcp_sockets([from, to](const TcpSocket& socket) {
-    return socket.local_port == from && socket.remote_port == to;
-  });
-  for (const pid_t pid : candidates) {
-    if (owns_any_socket(pid, sockets)) return pid;
+std::vector<uint64_t> socket_inodes_of(pid_t pid) {
+  constexpr std::string_view kPrefix = "socket:[";
+  std::vector<uint64_t> inodes;
+  DIR* const folder = opendir((proc(pid) / "fd").c_str());
+  if (folder == nullptr) return inodes;
+  while (const dirent* entry = readdir(folder)) {
+    std::array<char, 32> target{};
+    if (readlinkat(dirfd(folder), entry->d_name, target.data(), target.size() - 1) > 0 &&
+        std::string_view(target.data()).starts_with(kPrefix))
+      inodes.push_back(std::strtoull(target.data() + kPrefix.size(), nullptr, 10));
   }
-  return -1;
+  closedir(folder);
+  return inodes;
 }
 
 uint64_t proportional_memory(pid_t pid) {

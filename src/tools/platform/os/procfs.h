@@ -24,8 +24,8 @@ std::string user_of_process(pid_t pid);  // the name, or the ID of a user withou
 // there is none or it is not visible.
 std::string describe_listener(uint16_t port);
 
-// Returns the candidate that owns the TCP connection from local port `from` to port `to`, or -1.
-pid_t find_connection_owner(uint16_t from, uint16_t to, const std::vector<pid_t>& candidates);
+// Returns the inodes of the sockets that a process has open, or none if access is denied.
+std::vector<uint64_t> socket_inodes_of(pid_t pid);
 
 // Returns `pid` followed by all of its descendants.
 std::vector<pid_t> with_descendants(pid_t pid);

@@ -1,12 +1,9 @@
 // Places one order for each line of matrix.txt with that fault injected. Checks the checkout
 // response, the order state during and after the fault, the audit, and the log event that an
 // operator would search for. Run with `./bookstore test --suite faults`.
-#include <unistd.h>
-
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
-#include <fstream>
 #include <sstream>
 #include <thread>
 
@@ -18,8 +15,6 @@
 #include "fault_injector.h"
 #include "matrix.h"
 #include "platform/cluster_startup.h"
-#include "resilience/built_in_policy.h"
-#include "resilience/policy_file.h"
 #include "running_platform.h"
 #include "tests/chaos/executor_cluster.h"
 #include "tests/chaos/retrying_client.h"
@@ -29,8 +24,7 @@ namespace {
 
 using postgres::Statement;
 
-constexpr base::DurationMs kRequestTimeoutMs = 4'000;  // Checkout deadline.
-constexpr int kDeadlineFactor = 4;                     // Multiplies the built-in call deadlines.
+constexpr base::DurationMs kRequestTimeoutMs = 8'000;  // The default of --request-time.
 constexpr base::DurationMs kResponseTimeoutMs = kRequestTimeoutMs + 2'000;
 constexpr base::DurationMs kSettleMs = 1'500;  // Lets cached state from before the fault expire.
 constexpr base::DurationMs kStateTimeoutMs =
@@ -56,19 +50,6 @@ std::string card_of(const std::string& fault) {
       {"reset", "4000009901000003"},  {"restarted", "4000009915000007"},
       {"dead", "4000009908000006"}};
   return kCards.at(fault);
-}
-
-// Writes a failure policy with longer checkout call deadlines, so that a loaded machine does not
-// cause spurious timeouts. Returns the file's path.
-std::string write_relaxed_policy() {
-  resilience::FailurePolicy policy = resilience::built_in_failure_policy();
-  for (auto& [target, call] : policy.calls) {
-    if (target.second == resilience::TrafficClass::kCheckout) call.deadline_ms *= kDeadlineFactor;
-  }
-  const std::string file =
-      std::filesystem::temp_directory_path() / absl::StrCat("faults-policy-", getpid(), ".json");
-  std::ofstream(file) << json::write(resilience::to_json(policy));
-  return file;
 }
 
 std::vector<Cell> chosen_cells() {
@@ -100,13 +81,10 @@ class FaultMatrix : public integration::RunningPlatform,
                     public ::testing::WithParamInterface<Cell> {
  protected:
   static void SetUpTestSuite() {
-    start_platform(
-        {.environment = {"BOOKSTORE_FAILURE_POLICY=" + write_relaxed_policy(),
-                         absl::StrCat("BOOKSTORE_REQUEST_TIME=", kRequestTimeoutMs, "ms")},
-         .executors = platform::kDefaultExecutors,
-         .interceptor = [](const auto& chunk, std::string& bytes) {
-           return injector().intercept(chunk, bytes);
-         }});
+    start_platform({.executors = platform::kDefaultExecutors,
+                    .interceptor = [](const auto& chunk, std::string& bytes) {
+                      return injector().intercept(chunk, bytes);
+                    }});
   }
   static FaultInjector& injector() {
     static const base::SystemClock clock;

@@ -19,7 +19,7 @@ namespace {
 
 constexpr int kBuyers = 5;
 constexpr auto kOrderEvery = std::chrono::milliseconds(200);  // Per buyer.
-constexpr base::DurationMs kRequestMs = 2'000;  // The orchestrator's request deadline.
+constexpr base::DurationMs kFailoverMs = 2'500;  // The deadlines of both checkers, and a margin.
 // Too expensive for the amount-based fallback: without a fraud score, the order goes to manual
 // review.
 const cli::CheckoutLine kExpensiveLine{kAlsoPlenty.id, 2};
@@ -183,15 +183,15 @@ TEST_F(TwoCheckers, CheckoutsContinueWhileInstancesAreKilledAndFrozen) {
 
   std::printf("%zu orders accepted, the slowest after %lld ms\n", buyers.accepted().size(),
               static_cast<long long>(buyers.slowest_ms()));
-  // On a busy host, a call may occasionally time out on both instances. Allow a few such responses.
+  // On a busy host, a fraud call may occasionally time out on both instances. Allow a few such
+  // responses.
   int others = 0;
   for (const auto& [response, count] : buyers.others()) {
     others += count;
-    EXPECT_TRUE(response == "503 verification_unavailable" || response == "202 in_review")
-        << response;
+    EXPECT_EQ(response, "202 in_review");
   }
   EXPECT_LE(others, 5);
-  EXPECT_LE(buyers.slowest_ms(), kRequestMs + 500);
+  EXPECT_LE(buyers.slowest_ms(), kFailoverMs);
   for (const std::string& id : buyers.accepted())
     EXPECT_EQ(wait_for_outcome(id), "completed") << id;
   if (!platform().has_suggestions()) return;  // Cleanup also needs the suggestions service.

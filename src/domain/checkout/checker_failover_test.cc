@@ -122,15 +122,21 @@ TEST_F(CheckerFailoverTest, StepsRestartOnOtherInstanceAfterFailure) {
 // The instance hangs instead of failing, so only the call's deadline detects it.
 TEST_F(CheckerFailoverTest, UnresponsiveInstanceCostsOneCallTimeout) {
   resilience::FailurePolicy policy;
-  policy.calls[{"verification", resilience::TrafficClass::kCheckout}].deadline_ms = 1'000;
+  policy.calls[{"verification", resilience::TrafficClass::kCheckout}] = {.deadline_ms = 1'000,
+                                                                         .mandatory = true};
   resilience::ActivePolicy::of_process().use(policy);
   std::atomic<int> unresponsive{-1};
   std::latch release(1);
   set_both([&](FakeServices::Handlers& handlers, size_t instance) {
-    handlers.billing = [&, instance](rpc::ServerCall&, const auto&) {
+    handlers.billing = [&, instance](rpc::ServerCall& call, const auto&) {
       int none = -1;
       unresponsive.compare_exchange_strong(none, static_cast<int>(instance));
-      if (unresponsive == static_cast<int>(instance)) release.wait();
+      if (unresponsive == static_cast<int>(instance)) {
+        release.wait();
+      } else {
+        EXPECT_GT(call.deadline().remaining_ms(platform_->clock), 2'000)
+            << "the last instance gets the remaining time";
+      }
       return contracts::verification::CheckReply();
     };
   });

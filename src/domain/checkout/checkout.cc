@@ -212,8 +212,7 @@ std::optional<Response> Checkout::finish_submitting(const orders::KeyRecord& rec
   using orders::SubmittingAction;
   order_id_ = record.order_id.value;
   const auto view = services_.executor.get_order(
-      order_id_, {.deadline = deadline_.at_most(services_.clock, config_.executor_lookup_ms),
-                  .traceparent = request_context_.traceparent});
+      order_id_, {.deadline = deadline_, .traceparent = request_context_.traceparent});
   ExecutorLookup executor_lookup = ExecutorLookup::kUnreachable;
   if (view.ok())
     executor_lookup = state_of(view->state) ? ExecutorLookup::kFound : ExecutorLookup::kNotFound;

@@ -56,8 +56,7 @@ class Checkout {
   std::optional<Response> finish_order(const orders::LeasedOrder& order,
                                        const ValidationReport& validation,
                                        const std::shared_ptr<causality::Recorder>& recorder);
-  // Registers the payment method, if there is one, and continues with the next function. The wait
-  // for the provider does not count against the request's deadline.
+  // Registers the payment method, if there is one, and continues with the next function.
   ValidationReport validate(ValidationInput input);
   // Runs the validation steps if the client's card budget allows it (docs/protocol.md C5).
   ValidationReport validate_within_card_budget(ValidationInput input);
@@ -104,9 +103,9 @@ class Checkout {
   CheckoutRequest request_;
   telemetry::Span span_;            // Includes the time in the admission queue.
   RequestContext request_context_;  // Its traceparent is that of span_.
-  base::Deadline deadline_;
+  const base::Deadline deadline_;
   // Ends validation early enough to leave 35% of the timeout for the outcome and the Submit.
-  base::Deadline checks_deadline_;
+  const base::Deadline checks_deadline_;
   base::DurationMs provider_wait_ms_ = 0;
 
   orders::Key key_;

@@ -18,7 +18,7 @@
 namespace bookstore::checkout {
 
 // Timeout for statements that are not part of a shopper's request.
-inline constexpr base::DurationMs kDatabaseTimeoutMs = 2'000;
+inline constexpr base::DurationMs kDatabaseTimeoutMs = 5'000;
 
 // Configuration, services and counters shared by the checkouts and background workers of one
 // Runner. Thread-safe.

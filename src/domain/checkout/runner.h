@@ -64,16 +64,14 @@ class Runner {
   struct Config {
     std::string host = "orchestrator-1";  // This process's name in vector clocks.
     // Timeout of a whole checkout.
-    base::DurationMs request_ms = 2'000;
+    base::DurationMs request_ms = 8'000;
     // The card budget: unconfirmed cards per client and hour (orders/cards/card_budget.h).
     int64_t unconfirmed_cards_max = 15;
     // Maximum number of book suggestions in a response.
     uint32_t suggestions_limit = 3;
-    // Timeout for looking up a `submitting` order at the executor.
-    base::DurationMs executor_lookup_ms = 500;
     // How long one request has the exclusive right to process an order, before others may take it
     // over. Must exceed request_ms and not exceed orders::kLeaseMaxMs (CHECKed).
-    base::DurationMs lease_ms = 5'000;
+    base::DurationMs lease_ms = 9'000;
     // How long the executor may still accept a Submit after it was created.
     base::DurationMs accept_before_ms = 120'000;
     // With any provider but the sandbox, only payment methods are accepted, and no card numbers.

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <chrono>
+#include <future>
 #include <set>
 #include <thread>
 #include <tuple>
@@ -102,8 +103,16 @@ Client::Client(Config config, const base::Clock& clock, base::Random& random)
       clock_(clock),
       names_(config_.members, config_.discovery, clock, random) {}
 
-rpc::CallOptions Client::call_options(const CallScope& scope, base::DurationMs timeout_ms) const {
-  return {.deadline = scope.deadline.at_most(clock_, timeout_ms),
+base::DurationMs Client::leader_wait_ms(const CallScope& scope) const {
+  return std::min(config_.leader_wait_ms, scope.deadline.remaining_ms(clock_) / 2);
+}
+
+rpc::CallOptions Client::probe_options(const CallScope& scope, base::DurationMs waited_ms) const {
+  const auto policy = resilience::ActivePolicy::of_process().current();
+  const auto entry = policy->calls.find({"executor", resilience::TrafficClass::kCheckout});
+  const base::DurationMs timeout_ms =
+      entry == policy->calls.end() ? config_.probe_timeout_ms : entry->second.deadline_ms;
+  return {.deadline = scope.deadline.at_most(clock_, std::max(timeout_ms, waited_ms)),
           .order = {},
           .traceparent = scope.traceparent};
 }
@@ -127,7 +136,7 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
   const auto members = names_.members();
   const base::SteadyMs started_ms = clock_.steady_ms();
   Submission submission({.members = members->size(),
-                         .leader_wait_ms = config_.leader_wait_ms,
+                         .leader_wait_ms = leader_wait_ms(scope),
                          .pause_min_ms = config_.pause_min_ms,
                          .pause_max_ms = config_.pause_max_ms,
                          .deadline_ms = scope.deadline.steady_ms()});
@@ -136,14 +145,18 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
   Step step = submission.start(members->leader(config_.leader_fresh_ms), started_ms);
   while (!step.final()) {
     if (step.kind == Step::Kind::kProbe) {
-      const auto probes = probe(*members, scope, result);
+      const auto probes = probe(*members, scope, started_ms, result);
       step = submission.probed(probes, clock_.steady_ms());
     } else if (step.kind == Step::Kind::kSubmit) {
       sent_term = members->term();
       step = send(*members, submission, step.member, request, scope, result);
     } else if (step.kind == Step::Kind::kQuery) {
-      const QueryResult query = query_order(*members, request.order_id(), sent_term, scope, result);
+      const QueryResult query =
+          query_order(*members, request.order_id(), sent_term, scope, started_ms, result);
       step = submission.queried(query.found, query.later_leader, clock_.steady_ms());
+    } else if (result.retry_after_ms >= leader_wait_ms(scope) && result.retry_after_ms > 0 &&
+               submission.stopped().kind == Step::Kind::kRejected) {
+      step = submission.stopped();  // no breaker would admit a call in time
     } else {
       pause(step.pause_ms);
       step = submission.paused(clock_.steady_ms());
@@ -179,13 +192,15 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
 
 std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
                                                             const CallScope& scope,
+                                                            base::SteadyMs started_ms,
                                                             SubmitResult& result) {
   // A leader of the highest known term is sufficient; do not wait for unresponsive members.
   const auto enough = [this, term = members.term()](const executor::StatusReply& reply) {
     return reply.leader() && reply.term() >= term && !is_foreign(reply);
   };
-  const auto replies = members.call_all(executor::kStatus, executor::StatusRequest(),
-                                        call_options(scope, config_.probe_timeout_ms), enough);
+  const auto replies =
+      members.call_all(executor::kStatus, executor::StatusRequest(),
+                       probe_options(scope, clock_.steady_ms() - started_ms), enough);
   const auto breaker_wait_ms = [](const auto& reply) {
     return rpc::circuit_open_retry_after_ms(reply.status()).value_or(0);
   };
@@ -203,16 +218,40 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
   return probes;
 }
 
+absl::StatusOr<executor::SubmitReply> Client::call_submit(Members& members, size_t member,
+                                                          const executor::SubmitRequest& request,
+                                                          const CallScope& scope) {
+  using Reply = absl::StatusOr<executor::SubmitReply>;
+  const uint64_t sent_term = members.term();
+  const auto promise = std::make_shared<std::promise<Reply>>();
+  std::future<Reply> reply = promise->get_future();
+  // Not idempotent: only the executor's own reply proves the outcome.
+  const rpc::CallHandle call = members.client(member).call(
+      executor::kSubmit, request,
+      {.deadline = scope.deadline, .order = scope.order, .traceparent = scope.traceparent},
+      [promise](Reply ended) { promise->set_value(std::move(ended)); });
+  const CallScope unrecorded{.deadline = scope.deadline, .traceparent = scope.traceparent};
+  base::Deadline next_query = probe_options(scope).deadline;
+  while (reply.wait_for(std::chrono::milliseconds(next_query.remaining_ms(clock_))) ==
+             std::future_status::timeout &&
+         !scope.deadline.passed(clock_)) {
+    next_query = probe_options(scope).deadline;
+    SubmitResult ignored;
+    const QueryResult query = query_order(members, request.order_id(), sent_term, unrecorded,
+                                          clock_.steady_ms(), ignored);
+    if (!query.found && !query.later_leader) continue;
+    call->cancel();
+    break;
+  }
+  return reply.get();
+}
+
 Step Client::send(Members& members, Submission& submission, size_t member,
                   const executor::SubmitRequest& request, const CallScope& scope,
                   SubmitResult& result) {
   // A leader hint can name an address at which a member of another cluster now listens.
   if (members.is_foreign(member)) return submission.not_sent(clock_.steady_ms());
-  rpc::CallOptions options = call_options(scope, config_.submit_timeout_ms);
-  options.order = scope.order;
-  options.idempotent = false;  // only the executor's own reply proves the outcome
-  const auto reply =
-      members.client(member).call_and_wait(executor::kSubmit, request, std::move(options));
+  const auto reply = call_submit(members, member, request, scope);
   const base::SteadyMs now_ms = clock_.steady_ms();
   if (!reply.ok()) {
     members.forget_leader(member);
@@ -237,8 +276,8 @@ Step Client::send(Members& members, Submission& submission, size_t member,
 
 Client::QueryResult Client::query_order(Members& members, const std::string& order_id,
                                         uint64_t sent_term, const CallScope& scope,
-                                        SubmitResult& result) {
-  rpc::CallOptions options = call_options(scope, config_.probe_timeout_ms);
+                                        base::SteadyMs started_ms, SubmitResult& result) {
+  rpc::CallOptions options = probe_options(scope, clock_.steady_ms() - started_ms);
   options.order = scope.order;
   const auto leads_later = [sent_term](const executor::GetOrderReply& reply) {
     return reply.leader_term() > sent_term;
@@ -270,7 +309,7 @@ Client::QueryResult Client::query_order(Members& members, const std::string& ord
 
 absl::StatusOr<OrderView> Client::get_order(const std::string& order_id, const CallScope& scope) {
   const auto members = names_.members();
-  rpc::CallOptions options = call_options(scope, config_.probe_timeout_ms);
+  rpc::CallOptions options = probe_options(scope);
   options.order = scope.order;
   return view_of(
       members->call_all(executor::kGetOrder, get_order_request(order_id), options, has_order));
@@ -312,8 +351,7 @@ std::vector<MemberStatus> Client::status(const CallScope& scope) {
   const auto members = names_.members();
   executor::StatusRequest request;
   request.set_with_breakers(true);
-  auto replies =
-      members->call_all(executor::kStatus, request, call_options(scope, config_.probe_timeout_ms));
+  auto replies = members->call_all(executor::kStatus, request, probe_options(scope));
   std::vector<MemberStatus> statuses;
   for (size_t member = 0; member < replies.size(); ++member) {
     const bool foreign = replies[member].ok() && is_foreign(*replies[member]);
@@ -372,7 +410,7 @@ absl::StatusOr<executor::DescribeOrderReply> Client::describe_order(const std::s
                                                                     const CallScope& scope) {
   const auto members = names_.members();
   const auto replies = members->call_all(executor::kDescribeOrder, get_order_request(order_id),
-                                         call_options(scope, config_.probe_timeout_ms));
+                                         probe_options(scope));
   const executor::DescribeOrderReply* newest = nullptr;
   for (const auto& reply : replies) {
     if (!reply.ok()) continue;

@@ -91,11 +91,12 @@ class Client {
   struct Config {
     // At least one entry. Each is HOST:PORT, or dns:///NAME:PORT for all addresses of NAME.
     std::vector<std::string> members;
-    base::DurationMs submit_timeout_ms = 500;  // per Submit call
-    base::DurationMs probe_timeout_ms = 200;   // per Status or GetOrder call
-    // How long to search for a leader before failing with `no_leader`. Longer than one election
-    // (300–600 ms).
-    base::DurationMs leader_wait_ms = 700;
+    // Timeout of a Status or GetOrder call in a process without a failure policy, such as a
+    // command-line tool. Otherwise it is the policy's deadline for `executor.checkout`.
+    base::DurationMs probe_timeout_ms = 500;
+    // The search for a leader fails with `no_leader` after half of the caller's time, which leaves
+    // the rest for the commit, or after this long.
+    base::DurationMs leader_wait_ms = 5'000;
     base::DurationMs pause_min_ms = 20;  // backoff between rounds; doubles up to the maximum
     base::DurationMs pause_max_ms = 200;
     // A leader whose last response is older than this is probed before a Submit is sent, so that a
@@ -121,9 +122,9 @@ class Client {
   Client(const Client&) = delete;
   Client& operator=(const Client&) = delete;
 
-  // Submits an order. If a Submit ends without the executor's own reply, polls all members for the
-  // order id until the deadline. Resends only to a leader of a later term that does not have the
-  // order.
+  // Submits an order. If the executor's own reply to a Submit is late or lost, polls all members
+  // for the order id until the deadline. Resends only to a leader of a later term that does not
+  // have the order.
   SubmitResult submit(const contracts::executor::SubmitRequest& request, const CallScope& scope);
 
   // Queries all members in parallel and returns as soon as one has the order. Returns Unavailable
@@ -200,6 +201,7 @@ class Client {
                         const contracts::executor::SubmitRequest& request, const CallScope& scope,
                         SubmitResult& result);
   std::vector<std::optional<Submission::Probe>> probe(Members& members, const CallScope& scope,
+                                                      base::SteadyMs started_ms,
                                                       SubmitResult& result);
   // Whether any member has the order, and otherwise which member leads a later term than
   // `sent_term`.
@@ -208,7 +210,12 @@ class Client {
     std::optional<size_t> later_leader;
   };
   QueryResult query_order(Members& members, const std::string& order_id, uint64_t sent_term,
-                          const CallScope& scope, SubmitResult& result);
+                          const CallScope& scope, base::SteadyMs started_ms, SubmitResult& result);
+  // Calls Submit with all of the remaining time. While the reply is late, queries all members, and
+  // cancels the call once one of them has the order or leads a later term.
+  absl::StatusOr<contracts::executor::SubmitReply> call_submit(
+      Members& members, size_t member, const contracts::executor::SubmitRequest& request,
+      const CallScope& scope);
 
   // Calls `method` on the leader. Retries only after errors that prove that nothing was proposed.
   template <class M>
@@ -219,7 +226,10 @@ class Client {
   bool is_foreign(const contracts::executor::StatusReply& status) const;
   void cache_findings(const std::vector<MemberStatus>& statuses);
   void cache_breakers(const std::vector<MemberStatus>& statuses);
-  rpc::CallOptions call_options(const CallScope& scope, base::DurationMs timeout_ms) const;
+  // Returns the options of a Status or GetOrder call. Its timeout is at least the time that the
+  // operation has already waited, so that repeated calls reach a slow member.
+  rpc::CallOptions probe_options(const CallScope& scope, base::DurationMs waited_ms = 0) const;
+  base::DurationMs leader_wait_ms(const CallScope& scope) const;
 
   const Config config_;
   const base::Clock& clock_;

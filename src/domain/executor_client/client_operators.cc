@@ -59,11 +59,12 @@ absl::StatusOr<typename M::Reply> Client::call_leader(const M& method,
                                                       const typename M::Request& request,
                                                       const CallScope& scope) {
   const auto members = names_.members();
-  const auto search_deadline = scope.deadline.at_most(clock_, config_.leader_wait_ms);
+  const auto search_deadline = scope.deadline.at_most(clock_, leader_wait_ms(scope));
+  const base::SteadyMs started_ms = clock_.steady_ms();
   for (bool first = true;; first = false) {
     auto leader = first ? members->leader(config_.leader_fresh_ms) : std::nullopt;
     SubmitResult ignored;
-    if (!leader) leader = Submission::leader_among(probe(*members, scope, ignored));
+    if (!leader) leader = Submission::leader_among(probe(*members, scope, started_ms, ignored));
     if (leader) {
       const size_t member = *leader;
       auto reply = members->client(member).call_and_wait(

@@ -27,8 +27,8 @@ constexpr const char* kClosedPort = "127.0.0.1:1";
 class ClientTest : public ::testing::Test {
  protected:
   void connect(std::vector<std::string> members) {
-    client_ =
-        std::make_unique<Client>(Client::Config{.members = std::move(members)}, clock_, random_);
+    client_ = std::make_unique<Client>(
+        Client::Config{.members = std::move(members), .leader_wait_ms = 700}, clock_, random_);
   }
   Client::CallScope within(base::DurationMs duration_ms) {
     return {.deadline = base::Deadline::after(clock_, duration_ms)};
@@ -203,6 +203,40 @@ TEST_F(ClientTest, UnresolvedSubmitIsUnknownAtDeadline) {
   EXPECT_EQ(submit(700).kind, Kind::kUnknown) << "the state machine does not have the order yet";
   EXPECT_THAT(log.lines_of("submit_unknown"),
               ElementsAre(StartsWith("submit_unknown order_id=ord_1 ms=")));
+  release.count_down();
+  a_.server.reset();  // the handler must return before the latch is destroyed
+}
+
+TEST_F(ClientTest, SlowSubmitSucceedsAndIsNoBreakerFailure) {
+  base::Mailbox<bool> queries;
+  a_.get_order = [&](const auto&) {
+    queries.put(true);
+    return executor::GetOrderReply();
+  };
+  a_.submit = [&](const auto&) {
+    queries.take();
+    return submit_reply(executor::SUBMIT_OUTCOME_ACCEPTED);
+  };
+  connect({a_.start(clock_)});
+  EXPECT_EQ(submit().kind, Kind::kAccepted);
+  for (const auto& breaker : client_->breakers()) EXPECT_EQ(breaker.snapshot.failures, 0u);
+  a_.server.reset();  // the handlers must return before the mailbox is destroyed
+}
+
+TEST_F(ClientTest, SubmitToFrozenLeaderIsResentToItsSuccessor) {
+  std::latch release(1);
+  a_.submit = [&](const auto&) {
+    release.wait();
+    return submit_reply(executor::SUBMIT_OUTCOME_NOT_LEADER);
+  };
+  b_.status = [] { return follower(); };
+  b_.get_order = [](const auto&) {
+    executor::GetOrderReply reply;
+    reply.set_leader_term(2);
+    return reply;
+  };
+  connect({a_.start(clock_), b_.start(clock_)});
+  EXPECT_EQ(submit().kind, Kind::kAccepted);
   release.count_down();
   a_.server.reset();  // the handler must return before the latch is destroyed
 }

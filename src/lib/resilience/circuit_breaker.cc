@@ -104,12 +104,14 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::report(const Permit& permi
   const std::lock_guard lock(mutex_);
   if (permit.generation != generation_) return {};
   const bool slow = now_ms - permit.started_at_ms >= config_.slow_ms;
-  if (state_ == State::kHalfOpen) return report_probe_locked(permit, outcome, slow, now_ms, random);
+  const bool too_slow = slow && config_.trips_when_slow;
+  if (state_ == State::kHalfOpen)
+    return report_probe_locked(permit, outcome, too_slow, now_ms, random);
   if (outcome == Outcome::kIgnored) return {};
   count_locked(outcome, slow, now_ms);
   consecutive_timeouts_ = outcome == Outcome::kTimeout ? consecutive_timeouts_ + 1 : 0;
   if (consecutive_timeouts_ == 1) first_timeout_ms_ = now_ms;
-  if (state_ != State::kClosed || (outcome == Outcome::kSuccess && !slow)) return {};
+  if (state_ != State::kClosed || (outcome == Outcome::kSuccess && !too_slow)) return {};
   const Bucket recent = sum_locked(now_ms);
   // Any number of concurrent timeouts can stem from one short pause. The peer counts as hung only
   // if this call started after the first of the timeouts ended.
@@ -118,7 +120,8 @@ std::optional<CircuitBreaker::Change> CircuitBreaker::report(const Permit& permi
   const bool tripped =
       hangs || (recent.calls >= config_.calls_min &&
                 (100 * int64_t{recent.failures} >= config_.failure_percent * recent.calls ||
-                 100 * int64_t{recent.slow} >= config_.slow_percent * recent.calls));
+                 (config_.trips_when_slow &&
+                  100 * int64_t{recent.slow} >= config_.slow_percent * recent.calls)));
   if (!tripped) return {};
   tripped_at_ms_ = now_ms;
   rejected_ = 0;

@@ -47,6 +47,9 @@ class CircuitBreaker {
     // alone, because it may wait out a full timeout. The key in data/failure_policy.json is
     // "trials".
     int64_t probes = 3;
+    // If false, slow calls are only counted: they neither trip the breaker nor fail a probe. For
+    // calls without a fallback, where a late result is better than none.
+    bool trips_when_slow = true;
 
     bool operator==(const Config&) const = default;
   };

@@ -41,6 +41,9 @@ struct CallPolicy {
   int64_t retry_percent = 10;  // Long-run limit on retries, in percent of calls (RetryBudget).
   base::DurationMs hedge_after_ms = 0;  // Delay before a hedged request; 0 disables hedging.
   CircuitBreaker::Config breaker = {};
+  // The request fails without this call ("without_it": "refuse"). The call may then use all of the
+  // caller's time, and `deadline_ms` applies only while another instance can take over.
+  bool mandatory = false;
 };
 
 // How checkout handles an order while fraud detection is unavailable. Verification and the card
@@ -64,9 +67,6 @@ struct FailurePolicy {
   // Largest order amount, inclusive, that kAcceptSmall accepts, in minor currency units (cents).
   // The key in the policy file is "small_minor".
   int64_t small_order_max_minor = 5'000;
-  // Timeout of RegisterPaymentMethod, which waits for the payment provider. It replaces the
-  // deadline of payment's checkout calls, and a checkout may take this much longer.
-  base::DurationMs payment_method_deadline_ms = 2'000;
   // For display only; each entry of `calls` has its own copy.
   CircuitBreaker::Config common_breaker = {};
 

@@ -36,20 +36,20 @@ void Guard::refresh(base::SteadyMs now_ms) {
   deadline_ms_ = policy.deadline_ms;
   min_remaining_ms_ = policy.min_remaining_ms;
   hedge_after_ms_ = policy.hedge_after_ms;
+  mandatory_ = policy.mandatory;
   retries_ = policy.retries;
   retry_percent_ = policy.retry_percent;
   breaker_.configure(policy.breaker, now_ms);
   version_.store(version, std::memory_order_release);
 }
 
-Guard::Admission Guard::admit(base::DurationMs remaining_ms, bool long_poll,
-                              base::SteadyMs now_ms) {
+Guard::Admission Guard::admit(base::DurationMs remaining_ms, bool uncapped, base::SteadyMs now_ms) {
   refresh(now_ms);
   Admission admission;
   if (remaining_ms <= 0 || remaining_ms < min_remaining_ms_.load(std::memory_order_relaxed))
     return admission;
   const base::DurationMs policy_deadline_ms = deadline_ms_.load(std::memory_order_relaxed);
-  admission.timeout_ms = long_poll ? remaining_ms : std::min(remaining_ms, policy_deadline_ms);
+  admission.timeout_ms = uncapped ? remaining_ms : std::min(remaining_ms, policy_deadline_ms);
   admission.deadline_near = remaining_ms < std::min(policy_deadline_ms, kSignificantTimeoutMs);
   admission.permit = breaker_.acquire(now_ms, admission.timeout_ms + kReportGraceMs);
   if (admission.permit) budget_.on_call(retry_percent_.load(std::memory_order_relaxed));

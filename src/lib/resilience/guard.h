@@ -21,18 +21,18 @@ class Guard {
   Guard(FailurePolicy::Target target, const ActivePolicy& policies);
 
   struct Admission {
-    // The caller's remaining time, capped at the policy's deadline unless the call is a long poll.
+    // The caller's remaining time, capped at the policy's deadline unless the call is `uncapped`.
     base::DurationMs timeout_ms = 0;
     std::optional<CircuitBreaker::Permit> permit;
     // True if the caller had less than 100 ms and less than the policy's deadline left, so that a
     // timeout must not count against the target.
     bool deadline_near = false;
   };
-  // Decides whether a call may start. `remaining_ms` is the time until the caller's deadline; a
-  // long poll may use all of it. If the result has no permit, either too little time remains
+  // Decides whether a call may start. `remaining_ms` is the time until the caller's deadline; an
+  // `uncapped` call may use all of it. If the result has no permit, either too little time remains
   // (`timeout_ms` is 0) or the breaker rejected the call. Pass a permit to breaker().report()
   // exactly once.
-  Admission admit(base::DurationMs remaining_ms, bool long_poll, base::SteadyMs now_ms);
+  Admission admit(base::DurationMs remaining_ms, bool uncapped, base::SteadyMs now_ms);
   // Returns whether a call that was retried `retries` times may be retried again, and if so charges
   // the retry budget. A half-open probe is never retried.
   bool may_retry(const CircuitBreaker::Permit& permit, int retries);
@@ -42,6 +42,7 @@ class Guard {
   // charges the retry budget.
   bool may_hedge();
   base::DurationMs deadline_ms() const { return deadline_ms_; }
+  bool mandatory() const { return mandatory_; }
 
   CircuitBreaker& breaker() { return breaker_; }
   const CircuitBreaker& breaker() const { return breaker_; }
@@ -56,6 +57,7 @@ class Guard {
   std::atomic<uint64_t> version_;
   std::atomic<base::DurationMs> deadline_ms_, min_remaining_ms_, hedge_after_ms_;
   std::atomic<int64_t> retries_, retry_percent_;
+  std::atomic<bool> mandatory_{false};
   CircuitBreaker breaker_;
   RetryBudget budget_;
 };

@@ -20,8 +20,8 @@ using Mode = CircuitBreaker::Mode;
 
 constexpr size_t kFileBytesMax = 64 * 1024;
 constexpr size_t kNameBytesMax = 48;
-// A checkout makes up to four sequential calls and has 1.3 s of its 2 s for them. With a larger
-// reserve per call, the first call would never start.
+// A checkout makes up to four sequential calls. With a larger reserve per call, the first call of a
+// checkout that was queued might never start.
 constexpr base::DurationMs kCheckoutReserveMaxMs = 250;
 
 template <class T>
@@ -50,9 +50,6 @@ constexpr Number<CallPolicy> kCallNumbers[] = {
 constexpr Number<CallPolicy> kHedge{"hedge_after_ms", &CallPolicy::hedge_after_ms, 0, 60'000};
 constexpr Number<FailurePolicy> kSmall{"small_minor", &FailurePolicy::small_order_max_minor, 0,
                                        int64_t{1} << 40};
-// At most the time by which an order's lease outlasts its checkout.
-constexpr Number<FailurePolicy> kPaymentMethodDeadline{
-    "payment_method_deadline_ms", &FailurePolicy::payment_method_deadline_ms, 100, 3'000};
 
 struct Choice {
   std::string_view name;
@@ -76,8 +73,14 @@ struct CallSpec {
   TrafficClass traffic_class;
   std::span<const Choice> fallbacks;  // Empty if no order depends on the call.
 
-  bool registers_payment_methods() const {
-    return target == "payment" && traffic_class == TrafficClass::kCheckout;
+  bool mandatory(const FailurePolicy& policy) const {
+    return fallbacks.data() == kRefuse ||
+           (fallbacks.data() == kFraudFallbacks && policy.fraud_fallback == FraudFallback::kRefuse);
+  }
+  // Returns true if a shopper waits for the call but can be served without it.
+  bool optional(const FailurePolicy& policy) const {
+    return traffic_class == TrafficClass::kBrowse ||
+           (traffic_class == TrafficClass::kCheckout && !mandatory(policy));
   }
   // Only these calls are safe to run twice concurrently.
   bool may_hedge() const {
@@ -193,7 +196,7 @@ absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
       call.min_remaining_ms > kCheckoutReserveMaxMs) {
     return field_error(fields.at("least_ms"),
                        absl::StrCat("must not be above ", kCheckoutReserveMaxMs,
-                                    ": all calls of a checkout share its 2 s"));
+                                    ": all calls of a checkout share its time"));
   }
   BOOKSTORE_RETURN_IF_ERROR(fields.number(kHedge, call, /*required=*/false));
   if (call.hedge_after_ms > 0 && !spec.may_hedge())
@@ -205,8 +208,6 @@ absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
     BOOKSTORE_ASSIGN_OR_RETURN(Fields breaker, Fields::of(own, fields.at("breaker")));
     BOOKSTORE_RETURN_IF_ERROR(read_breaker(std::move(breaker), /*all=*/false, call.breaker));
   }
-  if (spec.registers_payment_methods())
-    BOOKSTORE_RETURN_IF_ERROR(fields.number(kPaymentMethodDeadline, policy, /*required=*/false));
   if (spec.fallbacks.data() == kFraudFallbacks) {
     BOOKSTORE_RETURN_IF_ERROR(
         fields.choice("without_it", spec.fallbacks, policy.fraud_fallback, /*required=*/true));
@@ -215,6 +216,8 @@ absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
     int only = 0;
     BOOKSTORE_RETURN_IF_ERROR(fields.choice("without_it", spec.fallbacks, only, /*required=*/true));
   }
+  call.mandatory = spec.mandatory(policy);
+  call.breaker.trips_when_slow = spec.optional(policy);
   return fields.check_no_unknown_fields();
 }
 
@@ -321,8 +324,6 @@ json::Object to_json(const FailurePolicy& policy) {
     }
     write_numbers<CallPolicy>(kCallNumbers, call, object);
     if (spec.may_hedge()) object[kHedge.name] = call.hedge_after_ms;
-    if (spec.registers_payment_methods())
-      object[kPaymentMethodDeadline.name] = policy.payment_method_deadline_ms;
     object["breaker"] = breaker_json(call.breaker);
     json::Value& target = calls[spec.target];
     if (target.is_null()) target = json::Object();

@@ -30,7 +30,7 @@ std::string parse_error(const std::string& text) {
 
 TEST(PolicyFile, BuiltInPolicyHasExpectedValues) {
   const FailurePolicy& built_in = built_in_failure_policy();
-  EXPECT_EQ(built_in.for_target({"verification", TrafficClass::kCheckout}).deadline_ms, 250);
+  EXPECT_EQ(built_in.for_target({"verification", TrafficClass::kCheckout}).deadline_ms, 1'000);
   EXPECT_EQ(built_in.for_target({"verification", TrafficClass::kCheckout}).breaker.open_max_ms,
             5'000);
   EXPECT_EQ(built_in.for_target({"payment", TrafficClass::kExecution}).breaker.slow_ms, 5'000);
@@ -79,7 +79,7 @@ TEST(PolicyFile, ErrorsNameInvalidField) {
   EXPECT_EQ(parse_error("{\n\"name\": \"x\"\n\"calls\": {}}"), "syntax error in line 3");
   EXPECT_EQ(parse_error(policy_with("/calls/payment/checkout/least_ms", 300)),
             "/calls/payment/checkout/least_ms: must not be above 250: all calls of a checkout "
-            "share its 2 s");
+            "share its time");
   EXPECT_EQ(base::str(read_failure_policy("/").status().message()),
             "cannot read /: Is a directory");
   EXPECT_EQ(base::str(read_failure_policy("/nowhere/policy.json").status().message()),
@@ -96,11 +96,26 @@ TEST(PolicyFile, AllowsHedgingOnlyForSuggestionsWithinDeadline) {
             "be hedged");
 }
 
-TEST(PolicyFile, PaymentMethodDeadlineIsOptionalAndOnlyForPaymentsCheckout) {
-  EXPECT_EQ(built_in_failure_policy().payment_method_deadline_ms, 2'000);
-  const auto longer = policy_with("/calls/payment/checkout/payment_method_deadline_ms", 2'500);
-  EXPECT_EQ(parse_failure_policy(longer)->payment_method_deadline_ms, 2'500);
-  EXPECT_NE(parse_error(policy_with("/calls/fraud/checkout/payment_method_deadline_ms", 500)), "");
+TEST(PolicyFile, CallIsMandatoryIfCheckoutIsRefusedWithoutIt) {
+  for (const char* name : {"verification", "payment", "executor"})
+    EXPECT_TRUE(built_in_failure_policy().for_target({name, TrafficClass::kCheckout}).mandatory);
+  const FailurePolicy::Target fraud{"fraud", TrafficClass::kCheckout};
+  EXPECT_FALSE(built_in_failure_policy().for_target(fraud).mandatory);
+  const auto strict = policy_with("/calls/fraud/checkout/without_it", "refuse");
+  EXPECT_TRUE(parse_failure_policy(strict)->for_target(fraud).mandatory);
+}
+
+TEST(PolicyFile, SlowSuccessesOpenOnlyBreakersOfCallsWithFallback) {
+  base::SeededRandom random(1);
+  std::string opened;
+  for (const auto& [target, call] : built_in_failure_policy().calls) {
+    CircuitBreaker breaker(call.breaker);
+    for (int i = 0; i < call.breaker.calls_min; ++i)
+      breaker.report(*breaker.acquire(0, 10'000), CircuitBreaker::Outcome::kSuccess, 6'000, random);
+    if (breaker.state() == CircuitBreaker::State::kOpen)
+      opened += target.first + "/" + std::string(to_text(target.second)) + " ";
+  }
+  EXPECT_EQ(opened, "fraud/checkout suggestions/checkout suggestions/browse ");
 }
 
 TEST(PolicyFile, JsonIncludesCommonBreakerSettings) {

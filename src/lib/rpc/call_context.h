@@ -41,6 +41,13 @@ struct CallOptions {
   // The call is expected to wait: the failure policy's deadline does not cap it, and the circuit
   // breaker never counts it as slow.
   bool long_poll = false;
+  // The caller of this pinned call repeats its work at another instance if the call times out.
+  bool caller_fails_over = false;
 };
+
+// Returns the deadline for a call that only the failure policy limits. No policy allows more.
+inline base::Deadline policy_deadline(const base::Clock& clock) {
+  return base::Deadline::after(clock, 60'000);
+}
 
 }  // namespace bookstore::rpc

@@ -195,9 +195,12 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     was_unreachable_ = instance_->unreachable();
     if (options_.order.recorder == nullptr) ++instance_->counters.without_order;
     const base::SteadyMs now_ms = client_->clock_.steady_ms();
-    const auto admission =
-        guard_entry().guard.admit(options_.deadline.remaining_ms(client_->clock_),
-                                  options_.long_poll, now_ms + open_period_to_skip_ms(now_ms));
+    resilience::Guard& guard = guard_entry().guard;
+    guard.refresh(now_ms);
+    shortened_ = guard.mandatory() && has_alternative();
+    const bool uncapped = options_.long_poll || (guard.mandatory() && !shortened_);
+    const auto admission = guard.admit(options_.deadline.remaining_ms(client_->clock_), uncapped,
+                                       now_ms + open_period_to_skip_ms(now_ms));
     permit_ = admission.permit;
     deadline_near_ = admission.deadline_near;
     if (permit_) {
@@ -275,17 +278,20 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
       status = absl::InternalError(absl::StrCat(method_, ": cannot parse the reply"));
     }
     const bool fail_over = fails_over_after(status);
-    if (fail_over) options_.deadline = caller_deadline_;  // admit() limits it again.
+    // admit() limits it again.
+    if (fail_over || (shortened_ && can_fail_over())) options_.deadline = caller_deadline_;
+    // A call that this client has ended early is repeated regardless of the retry budget.
+    const bool ended_early = shortened_ && can_fail_over() && absl::IsDeadlineExceeded(status);
     bool again = false;
     {
       const std::lock_guard lock(mutex_);
       context_.reset();
-      again = !cancelled_ && options_.idempotent && (fail_over || is_retryable(status)) &&
-              !retry_is_futile();
+      again = !cancelled_ && options_.idempotent &&
+              (fail_over || ended_early || is_retryable(status)) && !retry_is_futile();
     }
     const base::DurationMs pause_ms = backoff_ms();
     if (!again || options_.deadline.remaining_ms(client_->clock_) <= pause_ms ||
-        !guard_entry().guard.may_retry(*permit_, attempts_ - 1)) {
+        !(ended_early || guard_entry().guard.may_retry(*permit_, attempts_ - 1))) {
       finish(std::move(status));
       return;
     }
@@ -301,6 +307,15 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
 
   bool can_fail_over() const {
     return options_.instance.empty() && client_->instances_.known()->size() > 1;
+  }
+  // Returns true if an available instance would take over after a timeout. That happens only once,
+  // so that the call succeeds if all instances are slow.
+  bool has_alternative() const {
+    const bool repeated =
+        options_.caller_fails_over || (options_.idempotent && attempts_ == 0 && can_fail_over());
+    if (!repeated) return false;
+    const auto other = client_->instances_.choose(traffic_class_, instance_.get());
+    return other != instance_ && other->availability() == Availability::kAvailable;
   }
   // Returns true for a failure that is retried only if another instance can take the call: a
   // timeout, or CANCELLED, which a server returns for a call that arrives as it shuts down.
@@ -399,7 +414,8 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
                                                .attempts = attempts_,
                                                .cancelled_locally = cancelled_locally,
                                                .deadline_near = deadline_near_,
-                                               .long_poll = options_.long_poll});
+                                               .long_poll = options_.long_poll,
+                                               .shortened = shortened_});
   }
 
   const std::shared_ptr<Impl> client_;
@@ -407,6 +423,7 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
   std::shared_ptr<Instance> instance_;  // Target of the current attempt.
   bool was_unreachable_ = false;        // State of the instance at admission.
   bool deadline_near_ = false;
+  bool shortened_ = false;  // See Guards::CallResult.
   const std::string method_;
   const std::string name_;
   const grpc::ByteBuffer request_;

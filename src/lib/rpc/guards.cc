@@ -63,7 +63,7 @@ bool Guards::would_admit(TrafficClass traffic_class, base::SteadyMs now_ms) cons
 
 void Guards::report(Entry& entry, CallResult result) {
   const base::SteadyMs now_ms = clock_.steady_ms();
-  const auto outcome = outcome_of(result);
+  auto outcome = outcome_of(result);
   if (outcome == CircuitBreaker::Outcome::kFailure ||
       outcome == CircuitBreaker::Outcome::kTimeout) {
     const base::DurationMs duration_ms = now_ms - result.permit.started_at_ms;
@@ -75,6 +75,10 @@ void Guards::report(Entry& entry, CallResult result) {
                                           {"attempts", std::to_string(result.attempts)},
                                           {"duration_ms", std::to_string(duration_ms)}});
   }
+  // The instance may only be slow. It is ejected, but must remain usable if the others are slow
+  // too.
+  if (result.shortened && outcome == CircuitBreaker::Outcome::kTimeout)
+    outcome = CircuitBreaker::Outcome::kIgnored;
   if (result.long_poll) result.permit.started_at_ms = now_ms;
   const auto change = entry.guard.breaker().report(result.permit, outcome, now_ms, random_);
   if (!change) return;

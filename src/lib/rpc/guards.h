@@ -44,10 +44,11 @@ class Guards {
     bool cancelled_locally = false;
     bool deadline_near = false;  // Too little time was left for a timeout to count as a failure.
     bool long_poll = false;
+    bool shortened = false;  // A mandatory call whose deadline left time for another instance.
   };
   // Reports the result to the breaker. UNAVAILABLE, INTERNAL, UNKNOWN, RESOURCE_EXHAUSTED and
   // DEADLINE_EXCEEDED count as failures and are logged; any other status counts as a success. Local
-  // cancellations, and timeouts with `deadline_near`, are not counted.
+  // cancellations, and timeouts with `deadline_near` or `shortened`, are not counted.
   void report(Entry& entry, CallResult result);
 
   // Returns a report for the client's main traffic class and for each used or overridden one.

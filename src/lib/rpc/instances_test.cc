@@ -24,9 +24,12 @@ class InstancesTest : public ::testing::Test {
     for (size_t at = 0; at < servers_.size(); ++at) {
       servers_[at] = std::make_unique<Server>(Server::Config{.listen = "127.0.0.1:0"}, clock_);
       const auto handler =
-          [this, at](ServerCall&,
+          [this, at](ServerCall& call,
                      const fraud::ScoreOrderRequest&) -> absl::StatusOr<fraud::ScoreOrderReply> {
         ++calls_[at];
+        // A slow instance needs more time than the policy's deadline.
+        if (slow_ && call.deadline().remaining_ms(clock_) < 2'000)
+          return absl::DeadlineExceededError("slow");
         if (down_ == static_cast<int>(at)) return absl::UnavailableError("down");
         return fraud::ScoreOrderReply();
       };
@@ -39,8 +42,9 @@ class InstancesTest : public ::testing::Test {
       });
       addresses.push_back("127.0.0.1:" + std::to_string(servers_[at]->start().value()));
     }
-    client_ = std::make_unique<Client>(Client::Config{.peer = "fraud", .addresses = addresses},
-                                       clock_, random_);
+    client_ = std::make_unique<Client>(
+        Client::Config{.peer = "fraud", .addresses = addresses, .policies = &policies_}, clock_,
+        random_);
     while (client_->available_peers() < servers_.size()) std::this_thread::yield();
   }
   ~InstancesTest() override { client_.reset(); }
@@ -63,6 +67,8 @@ class InstancesTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SeededRandom random_{1};
+  resilience::ActivePolicy policies_;
+  std::atomic<bool> slow_{false};
   std::atomic<int> down_{-1};
   std::array<std::atomic<int>, 2> calls_{};
   std::array<std::unique_ptr<Server>, 2> servers_;
@@ -107,6 +113,18 @@ TEST_F(InstancesTest, PinnedCallToUnreachableInstanceIsNotRetried) {
   EXPECT_FALSE(score(stopped).ok());
   EXPECT_EQ(client_->counters().retries, 2u);
   for (int i = 0; i < 8; ++i) EXPECT_TRUE(score().ok()) << "unpinned calls must fail over";
+}
+
+TEST_F(InstancesTest, MandatoryCallSucceedsIfAllInstancesAreSlow) {
+  resilience::FailurePolicy policy;
+  policy.calls[{"fraud", resilience::TrafficClass::kCheckout}] = {
+      .deadline_ms = 1'000, .retries = 0, .mandatory = true};
+  policies_.use(policy);
+  slow_ = true;
+  EXPECT_EQ(score(), absl::OkStatus());
+  EXPECT_EQ(client_->counters().retries, 1u) << "only the first instance gets the short deadline";
+  for (int i = 0; i < 30; ++i) EXPECT_EQ(score(), absl::OkStatus());
+  for (const auto& breaker : client_->breakers()) EXPECT_EQ(breaker.snapshot.failures, 0u);
 }
 
 }  // namespace

@@ -9,7 +9,8 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr base::DurationMs kLeaseBeyondRequestMs = 3'000;
+// Covers the cancellation of a statement at the request's deadline.
+constexpr base::DurationMs kLeaseBeyondRequestMs = 1'000;
 
 }  // namespace
 

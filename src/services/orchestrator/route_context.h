@@ -39,9 +39,11 @@ namespace bookstore::orchestrator {
 // Calls to the stores, the connection pools and the executor client block, so make them only on the
 // database threads (see middleware/database_dispatch.h).
 struct RouteContext {
-  static constexpr base::DurationMs kReadTimeoutMs = 1'000;     // One database read.
-  static constexpr base::DurationMs kSuggestTimeoutMs = 1'000;  // One suggestions call.
-  static constexpr base::DurationMs kAdminTimeoutMs = 2'000;    // One admin read or command.
+  // One catalogue read. It is short, because a stale response can replace it.
+  static constexpr base::DurationMs kReadTimeoutMs = 1'000;
+  // One read or command for a quote, an order or its payment.
+  static constexpr base::DurationMs kPurchaseTimeoutMs = 5'000;
+  static constexpr base::DurationMs kAdminTimeoutMs = 5'000;  // One admin read or command.
 
   // Returns the deadline `ms` milliseconds from now.
   base::Deadline deadline_after(base::DurationMs ms) const {

@@ -16,7 +16,6 @@ namespace {
 namespace wire = contracts::payment;
 
 constexpr size_t kOperationsPerPage = 2'000;
-constexpr base::DurationMs kAuthoriseTimeoutMs = 4'000;
 // A queued Authorise with less time left returns PENDING without starting.
 constexpr base::DurationMs kAuthoriseRemainingMinMs = 500;
 
@@ -199,19 +198,19 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
         }
         respond(vault_error(absl::ResourceExhaustedError("too many calls wait for the provider")));
       });
-  server.handle_async(
-      wire::kAuthorise, [&authoriser, &clock, shopper = make_pool("authorise", limits.threads),
-                         background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
-                            auto call, auto request, auto respond) {
-        const base::Deadline deadline = call->deadline().at_most(clock, kAuthoriseTimeoutMs);
-        const auto task = [&authoriser, &clock, call, request, respond, deadline] {
-          if (deadline.remaining_ms(clock) < kAuthoriseRemainingMinMs)
-            return respond(to_reply(Authorisation{}));
-          respond(authorise(authoriser, *call, request, deadline));
-        };
-        if (!(request.background() ? background : shopper)->try_submit(task))
-          respond(to_reply(Authorisation{}));
-      });
+  server.handle_async(wire::kAuthorise,
+                      [&authoriser, &clock, shopper = make_pool("authorise", limits.threads),
+                       background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
+                          auto call, auto request, auto respond) {
+                        const base::Deadline deadline = call->deadline();
+                        const auto task = [&authoriser, &clock, call, request, respond, deadline] {
+                          if (deadline.remaining_ms(clock) < kAuthoriseRemainingMinMs)
+                            return respond(to_reply(Authorisation{}));
+                          respond(authorise(authoriser, *call, request, deadline));
+                        };
+                        if (!(request.background() ? background : shopper)->try_submit(task))
+                          respond(to_reply(Authorisation{}));
+                      });
 }
 
 void add_recovery_methods(rpc::Server& server, ProviderLedger& ledger, Payments& payments) {

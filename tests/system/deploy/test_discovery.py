@@ -10,7 +10,6 @@ import time
 
 import pytest
 
-from conftest import ROOT
 from recovery_shop import BIN, DatabaseServer, ManualShop, http, sql, wait_for
 
 SERVICES = tuple(ManualShop.SERVICES)
@@ -30,11 +29,6 @@ class ReplicatedShop(ManualShop):
         (self.folder / "nsswitch.conf").write_text("passwd: files\ngroup: files\nhosts: files\n")
         (self.folder / "hosts").touch()
         self.publish()
-        # Longer deadlines keep a busy machine from causing timeouts.
-        policy = json.loads((ROOT / "data" / "failure_policy.json").read_text())
-        for service in ("verification", "fraud", "payment"):
-            policy["calls"][service]["checkout"]["deadline_ms"] = 1500
-        (self.folder / "policy.json").write_text(json.dumps(policy))
         self.private_hosts = ["unshare", "--mount", "sh", "-ec", 'mount --bind "$0/hosts" /etc/hosts; '
                               'mount --bind "$0/nsswitch.conf" /etc/nsswitch.conf; exec "$@"', str(self.folder)]
 
@@ -62,8 +56,7 @@ class ReplicatedShop(ManualShop):
 
     def _start_caller(self, name, program, listen, services, *options):
         self._launch(name, [*self.private_hosts, BIN / program, "--listen", listen, "--plaintext",
-                            "--metrics-listen", f"{self.host(name)}:{self.METRICS_PORT}",
-                            "--failure-policy", self.folder / "policy.json", *options,
+                            "--metrics-listen", f"{self.host(name)}:{self.METRICS_PORT}", *options,
                             *(word for service in services for word in (f"--{service}", self.name(service)))])
 
     def start_callers(self):
@@ -72,7 +65,7 @@ class ReplicatedShop(ManualShop):
             self._start_caller(member, "order_executor", self.address(member), ("inventory", "payment"),
                                "--member", member, "--members", members, "--data", self.data(member))
         self._start_caller("orchestrator", "orchestrator", self.url.removeprefix("http://"),
-                           ("verification", "fraud", "suggestions", "payment", "executor"), "--request-time", "9s",
+                           ("verification", "fraud", "suggestions", "payment", "executor"),
                            "--admin-token-file", self.folder / "admin.token")
 
     def add_replicas(self, number):

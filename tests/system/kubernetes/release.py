@@ -51,14 +51,6 @@ def affordable_books():
         return [book["id"] for book in csv.DictReader(file) if int(book["price_minor"]) < 3000][:50]
 
 
-def policy_with_longer_deadlines():
-    """Returns the default policy with longer deadlines, because all nodes share the CPUs on which pods start."""
-    policy = json.loads((ROOT / "data/failure_policy.json").read_text())
-    for service in ("verification", "fraud", "payment"):
-        policy["calls"][service]["checkout"]["deadline_ms"] = 900
-    return json.dumps(policy)
-
-
 class Release:
     """The chart with the built-in PostgreSQL on the first node, and with the operator's pod."""
 
@@ -73,8 +65,6 @@ class Release:
                          "nodeSelector": {"kubernetes.io/hostname": cluster.nodes[0].name}},
             "sampleCatalogue": True,
             "operator": {"enabled": True},
-            "failurePolicy": policy_with_longer_deadlines(),
-            "orchestrator": {"env": {"BOOKSTORE_REQUEST_TIME": "4s"}},
             "trustedProxies": ["10.0.0.0/8"],
         }))
 

@@ -28,9 +28,10 @@ using orders::HistoryRow;
 using telemetry::Level;
 
 constexpr size_t kBatchMax = 32;
-constexpr base::DurationMs kCallTimeoutMs = 1'000;
 // Longer than all calls and commits of one batch.
 constexpr base::DurationMs kLeaseMs = 15'000;
+// Keeps a batch within its lease if the failure policy allows longer calls.
+constexpr base::DurationMs kCallTimeoutMaxMs = kLeaseMs / 3;
 constexpr base::Backoff kCleanupBackoff{.initial_ms = 100, .max_ms = 5'000};
 // Polling interval for orders that this process was not notified of.
 constexpr base::DurationMs kPollIntervalMs = 1'000;
@@ -165,7 +166,7 @@ class CleanupBatch {
       // The call has no vector clock of its own; each entry carries its order's clock.
       instance.first->call(
           method, request,
-          {.deadline = base::Deadline::after(context_.services.clock, kCallTimeoutMs),
+          {.deadline = base::Deadline::after(context_.services.clock, kCallTimeoutMaxMs),
            .idempotent = true,
            .instance = instance.second},
           [&replies, &ended, at](absl::StatusOr<typename M::Reply> reply) {

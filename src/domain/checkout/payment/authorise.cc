@@ -46,6 +46,11 @@ void count_payment(Runner::Counters& counters, const orders::PaymentDecision& de
 
 }  // namespace
 
+base::DurationMs authorise_timeout_ms(const Context& context) {
+  return context.config.policies->for_target({"payment", resilience::TrafficClass::kExecution})
+      .deadline_ms;
+}
+
 absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
     Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check) {
   using Challenge = PaymentCheck::SandboxChallenge;
@@ -67,7 +72,7 @@ absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
                                                          : submit.traceparent();
   return context.services.payment.call_and_wait(
       contracts::payment::kAuthorise, request,
-      {.deadline = base::Deadline::after(context.services.clock, kAuthoriseTimeoutMs),
+      {.deadline = base::Deadline::after(context.services.clock, authorise_timeout_ms(context)),
        .traceparent = traceparent,
        .idempotent = true});
 }

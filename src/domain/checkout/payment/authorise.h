@@ -12,8 +12,8 @@
 // threads and processes may run them for one order at once.
 namespace bookstore::checkout {
 
-// Timeout of one call of Authorise. The failure policy may shorten it.
-inline constexpr base::DurationMs kAuthoriseTimeoutMs = 10'000;
+// Returns the failure policy's timeout for one call of Authorise.
+base::DurationMs authorise_timeout_ms(const Context& context);
 
 // Calls Payment.Authorise. `check` is the shopper's request, or null for the worker's call.
 absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(

@@ -1,17 +1,17 @@
 #include "checkout/payment/payment_worker.h"
 
+#include <algorithm>
 #include <utility>
 
 #include "base/status.h"
 #include "checkout/payment/authorise.h"
 #include "checkout/submission/submit.h"
+#include "orders/lease.h"
 #include "postgres/outage_log.h"
 
 namespace bookstore::checkout {
 namespace {
 
-// Outlasts a call of Authorise and the write after it.
-constexpr base::DurationMs kPaymentLeaseMs = kAuthoriseTimeoutMs + 5'000;
 // After a thread becomes free, so that one statement leases several orders.
 constexpr base::DurationMs kLeaseLingerMs = 100;
 // A new order whose first calls have no result is repeated ahead of the polls, for about 15 s.
@@ -40,8 +40,11 @@ void PaymentWorker::wake() {
 }
 
 void PaymentWorker::lease_due_orders() {
+  // Outlasts a call of Authorise and the write after it.
+  const base::DurationMs lease_ms =
+      std::min(authorise_timeout_ms(context_) + kDatabaseTimeoutMs, orders::kLeaseMaxMs);
   auto leased = orders::lease_awaiting_orders(context_.services.pool, woken_.free(), polls_.free(),
-                                              kPaymentLeaseMs, database_deadline());
+                                              lease_ms, database_deadline());
   record_status("lease", leased.status());
   if (!leased.ok()) return;
   for (orders::AwaitingOrder& due : *leased) {

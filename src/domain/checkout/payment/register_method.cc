@@ -11,20 +11,17 @@ RegisteredMethod register_payment_method(Context& context, const ValidationInput
   const std::string& method = input.request.payment_method;
   const std::string& order_id = input.order.order_id.value;
   const auto attempt = static_cast<uint32_t>(input.order.attempt);
-  const auto policy = context.config.policies->current();
   contracts::payment::RegisterPaymentMethodRequest request;
   request.mutable_order()->set_order_id(order_id);
   request.mutable_order()->set_attempt(attempt);
   request.set_payment_method_id(method);
   request.set_provider(std::string(shop::name_of(context.config.payment_provider)));
-  const auto reply = context.services.payment.call_and_wait(
-      contracts::payment::kRegisterPaymentMethod, request,
-      {.deadline =
-           base::Deadline::after(context.services.clock, policy->payment_method_deadline_ms),
-       .order = {order_id, {attempt, 0}, input.recorder},
-       .traceparent = input.request_context.traceparent,
-       .idempotent = true,
-       .long_poll = true});
+  const auto reply =
+      context.services.payment.call_and_wait(contracts::payment::kRegisterPaymentMethod, request,
+                                             {.deadline = input.deadline,
+                                              .order = {order_id, {attempt, 0}, input.recorder},
+                                              .traceparent = input.request_context.traceparent,
+                                              .idempotent = true});
   RegisteredMethod registered;
   ValidationReport& report = registered.report;
   if (!reply.ok()) {
@@ -32,7 +29,7 @@ RegisteredMethod register_payment_method(Context& context, const ValidationInput
                      .code = "payment_unavailable",
                      .retry_after_ms = read_failure(reply.status(), false).retry_after_ms};
     report.failure_reason = "register_payment_method: " + base::describe(reply.status());
-    report.policy_name = policy->name;
+    report.policy_name = context.config.policies->current()->name;
     return registered;
   }
   read_payment_events(reply->events(), report.outputs);

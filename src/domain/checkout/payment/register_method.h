@@ -16,8 +16,7 @@ struct RegisteredMethod {
 };
 
 // Reads the request's payment method through the payment service, which sends nothing to the card's
-// issuer. Blocks for at most the failure policy's payment_method_deadline_ms, regardless of
-// `input.deadline`.
+// issuer. Blocks at most until `input.deadline`.
 RegisteredMethod register_payment_method(Context& context, const ValidationInput& input);
 
 }  // namespace bookstore::checkout

@@ -39,10 +39,7 @@ ValidationReport Checkout::validate(ValidationInput input) {
   if (request_.payment_method.empty()) return validate_within_card_budget(std::move(input));
   const base::SteadyMs began_ms = services_.clock.steady_ms();
   RegisteredMethod registered = register_payment_method(context_, input);
-  const base::DurationMs waited_ms = services_.clock.steady_ms() - began_ms;
-  provider_wait_ms_ += waited_ms;
-  deadline_ = base::Deadline::at(deadline_.steady_ms() + waited_ms);
-  input.deadline = checks_deadline_ = base::Deadline::at(checks_deadline_.steady_ms() + waited_ms);
+  provider_wait_ms_ += services_.clock.steady_ms() - began_ms;
   if (!registered.card) return std::move(registered.report);
   input.card = &*registered.card;
   ValidationReport validation = validate_within_card_budget(std::move(input));

@@ -9,11 +9,6 @@
 #include "contracts/methods.h"
 
 namespace bookstore::checkout {
-namespace {
-
-constexpr base::DurationMs kReportTimeoutMs = 1'000;
-
-}  // namespace
 
 struct DeclineReports::State : std::enable_shared_from_this<State> {
   State(rpc::Client& fraud_in, const base::Clock& clock_in) : fraud(fraud_in), clock(clock_in) {}
@@ -36,9 +31,7 @@ struct DeclineReports::State : std::enable_shared_from_this<State> {
     const auto count = static_cast<uint64_t>(request.declined_order_ids_size());
     for (const auto& [name, address] : peers) {
       fraud.call(contracts::fraud::kReport, request,
-                 {.deadline = base::Deadline::after(clock, kReportTimeoutMs),
-                  .idempotent = true,
-                  .instance = address},
+                 {.deadline = rpc::policy_deadline(clock), .idempotent = true, .instance = address},
                  [self = shared_from_this(),
                   count](const absl::StatusOr<contracts::fraud::ReportReply>& reply) {
                    if (self->record_response(reply.ok(), count)) self->send();

@@ -118,7 +118,7 @@ class StepRunner {
   }
 
   // Returns a deadline that leaves the mandatory later steps their minimum time. The RPC layer also
-  // applies the policy's timeout to the call.
+  // applies the policy's deadline if the call has a fallback or another instance.
   base::Deadline deadline_of(Step step) const {
     base::DurationMs reserved_ms = 0;
     for (const Step later : StepGraph::needed_after(step))
@@ -139,7 +139,10 @@ class StepRunner {
     options.traceparent = span_.traceparent();
     // Checkers keep the order's state in memory, so their calls are pinned. Payment's vault is in
     // the database.
-    if (service_of(step) != Service::kPayment) options.instance = instance_for(step, client);
+    if (service_of(step) != Service::kPayment) {
+      options.instance = instance_for(step, client);
+      options.caller_fails_over = graph_.restarts(service_of(step)) < StepGraph::kRestartsMax;
+    }
     // Safe to retry: calls are keyed by order and epoch, and unused card tokens expire.
     options.idempotent = true;
     return client.call(

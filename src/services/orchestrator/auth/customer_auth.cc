@@ -52,7 +52,7 @@ std::optional<orders::LinkAccess> require_link_access(http::Exchange& exchange,
                                                       const Shopper& shopper,
                                                       const base::OrderId& requested) {
   auto access = orders::find_link_access(context.pool, shopper.linked_order, requested,
-                                         context.deadline_after(RouteContext::kReadTimeoutMs));
+                                         context.deadline_after(RouteContext::kPurchaseTimeoutMs));
   if (!access.ok()) {
     respond_database_error(exchange, access.status());
     return std::nullopt;

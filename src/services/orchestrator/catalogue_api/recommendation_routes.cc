@@ -56,7 +56,7 @@ void call_suggestions(const M& method, const typename M::Request& request,
                       const RouteContext& context, const ExchangePtr& exchange) {
   context.suggestions.call(
       method, request,
-      {.deadline = context.deadline_after(RouteContext::kSuggestTimeoutMs),
+      {.deadline = rpc::policy_deadline(context.clock),
        .traceparent = exchange->request().traceparent,
        .idempotent = true},
       [exchange](const Reply& reply) { respond_with_suggestions(exchange, reply); });

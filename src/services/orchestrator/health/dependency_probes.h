@@ -46,7 +46,7 @@ class DependencyProbes {
   };
   static constexpr base::DurationMs kIntervalMs = 1'000;
   // Timeout of one health call or `extra_check`.
-  static constexpr base::DurationMs kTimeoutMs = 300;
+  static constexpr base::DurationMs kTimeoutMs = 1'000;
 
   // Registers the checks with `readiness` and starts probing. `readiness` and `clock` must outlive
   // this object.

@@ -68,7 +68,7 @@ void quote_cart(const RouteContext& context, const std::shared_ptr<http::Exchang
         cart,
         {.traceparent = request.traceparent,
          .client_ip = context.trusted_proxies.client_address(request)},
-        context.catalogue_pool, context.deadline_after(RouteContext::kReadTimeoutMs));
+        context.catalogue_pool, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
     if (!quote.ok()) return respond_database_error(*exchange, quote.status());
     exchange->respond(response_of(*std::move(quote)));
   });
@@ -88,7 +88,7 @@ void report_purchase(const RouteContext& context, const std::shared_ptr<http::Ex
                                      .now_ms = context.clock.wall_ms()};
     exchange->respond(response_of(
         checkout::status_by_key(context.pool, context.keys, context.customer_tokens, lookup,
-                                context.deadline_after(RouteContext::kReadTimeoutMs))));
+                                context.deadline_after(RouteContext::kPurchaseTimeoutMs))));
   });
 }
 

@@ -73,8 +73,8 @@ void list_my_orders(const RouteContext& context, const ExchangePtr& exchange,
     query.email = access->email;
   }
   const size_t page_size = query.limit++;
-  auto found = orders::list_customer_orders(context.pool, query,
-                                            context.deadline_after(RouteContext::kReadTimeoutMs));
+  auto found = orders::list_customer_orders(
+      context.pool, query, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
   if (!found.ok()) return respond_database_error(*exchange, found.status());
   exchange->respond(
       http::json_response(200, order_page(*std::move(found), page_size, customer_order_json)));
@@ -125,7 +125,7 @@ void cancel_in_review(const RouteContext& context, const ExchangePtr& exchange,
         if (*verdict != ReviewResult::kDecided) return respond_error(*exchange, "outcome_unknown");
         run_on_database_thread(context, exchange, [&context, exchange, viewer, order_id] {
           respond_with_canceled_order(context, exchange, viewer, order_id,
-                                      context.deadline_after(RouteContext::kReadTimeoutMs));
+                                      context.deadline_after(RouteContext::kPurchaseTimeoutMs));
         });
       });
 }
@@ -165,7 +165,7 @@ void cancel(const RouteContext& context, const ExchangePtr& exchange, const base
             const Shopper& shopper) {
   const auto viewer = viewer_of_order(*exchange, context, shopper, order_id);
   if (!viewer) return;
-  const auto deadline = context.deadline_after(RouteContext::kAdminTimeoutMs);
+  const auto deadline = context.deadline_after(RouteContext::kPurchaseTimeoutMs);
   const auto order = context.orders.read(order_id, deadline);
   if (absl::IsNotFound(order.status())) return respond_error(*exchange, "no_such_order");
   if (!order.ok()) return respond_database_error(*exchange, order.status());

@@ -16,7 +16,7 @@ namespace {
 constexpr int64_t kLinksPerAddressMax = 5;
 
 absl::Status queue_link_if_allowed(const RouteContext& context, const std::string& email) {
-  const auto deadline = context.deadline_after(RouteContext::kAdminTimeoutMs);
+  const auto deadline = context.deadline_after(RouteContext::kPurchaseTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto recipient,
       orders::find_link_recipient(context.pool, email, crypto::kOrderLinkLifetimeMs, deadline));

@@ -7,7 +7,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr base::DurationMs kOrderReadTimeoutMs = 1'000;
+constexpr base::DurationMs kOrderReadTimeoutMs = 5'000;
 
 }  // namespace
 

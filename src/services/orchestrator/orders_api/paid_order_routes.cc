@@ -79,7 +79,7 @@ void with_paid_order(const RouteContext& context, const std::shared_ptr<http::Ex
     const auto viewer = viewer_of_order(*exchange, context, shopper, *order_id);
     if (!viewer) return;
     const auto record = fulfilment::read_record(
-        context.pool, *order_id, context.deadline_after(RouteContext::kReadTimeoutMs));
+        context.pool, *order_id, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
     if (absl::IsNotFound(record.status())) return respond_error(*exchange, "no_such_order");
     if (!record.ok()) return respond_database_error(*exchange, record.status());
     if (!viewer->owns(record->order)) return respond_error(*exchange, "not_your_order");
@@ -108,8 +108,9 @@ void withdraw_from_purchase(const RouteContext& context,
   };
   if (!read_body_fields(*exchange, read)) return;
   with_paid_order(context, exchange, *shopper, [&context, exchange, note](const auto& record) {
-    const auto outcome = fulfilment::declare_withdrawal(
-        context.pool, record.order.id, note, context.deadline_after(RouteContext::kAdminTimeoutMs));
+    const auto outcome =
+        fulfilment::declare_withdrawal(context.pool, record.order.id, note,
+                                       context.deadline_after(RouteContext::kPurchaseTimeoutMs));
     if (!outcome.ok()) return respond_database_error(*exchange, outcome.status());
     if (outcome->rejection)
       return respond_error(*exchange, outcome->rejection->problem, outcome->rejection->detail);

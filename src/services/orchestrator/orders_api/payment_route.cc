@@ -69,7 +69,7 @@ void finish_payment_check(const RouteContext& context, http::Exchange& exchange,
   if (!result.ok()) return respond_database_error(exchange, result.status());
   // The order may have ended during the call.
   const auto order =
-      context.orders.read(order_id, context.deadline_after(RouteContext::kReadTimeoutMs));
+      context.orders.read(order_id, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
   if (!order.ok()) return respond_database_error(exchange, order.status());
   if (order->state != orders::State::kAwaitingPayment ||
       result->kind == PaymentCheckResult::Kind::kSeeOrder)
@@ -84,7 +84,7 @@ void start_payment_check(const RouteContext& context,
                          const std::shared_ptr<http::Exchange>& exchange, const PaymentCheck& check,
                          const std::string& customer_id) {
   const auto order =
-      context.orders.read(check.order_id, context.deadline_after(RouteContext::kReadTimeoutMs));
+      context.orders.read(check.order_id, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
   if (absl::IsNotFound(order.status())) return respond_error(*exchange, "no_such_order");
   if (!order.ok()) return respond_database_error(*exchange, order.status());
   if (order->customer_id != customer_id) return respond_error(*exchange, "not_your_order");

@@ -28,8 +28,8 @@ http::Response timeline_response(const base::OrderId& order_id,
 
 void respond_with_timeline(const RouteContext& context, const ExchangePtr& exchange,
                            const base::OrderId& order_id, bool shiviz) {
-  const auto stored = orders::read_timeline(context.pool, order_id,
-                                            context.deadline_after(RouteContext::kReadTimeoutMs));
+  const auto stored = orders::read_timeline(
+      context.pool, order_id, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
   if (absl::IsNotFound(stored.status())) return respond_error(*exchange, "no_such_order");
   if (!stored.ok()) {
     telemetry::log(telemetry::Level::kWarning, "timeline_read_failed",

@@ -10,7 +10,6 @@ namespace bookstore::orchestrator {
 namespace {
 
 constexpr char kStripeWebhookPath[] = "/v1/webhooks/stripe";
-constexpr base::DurationMs kMarkDueTimeoutMs = 2'000;
 
 // Requires that the signing secrets are set.
 StripeSignature signature_of(const RouteContext& context, const http::Request& request) {
@@ -46,7 +45,7 @@ void handle_stripe_event(const RouteContext& context,
   // Another shop's order or PaymentIntent is unknown here, so marking it changes nothing.
   const bool admitted =
       run_on_database_thread(context, exchange, [&context, &counts, exchange, event] {
-        const base::Deadline deadline = context.deadline_after(kMarkDueTimeoutMs);
+        const base::Deadline deadline = context.deadline_after(RouteContext::kPurchaseTimeoutMs);
         const absl::Status status = event.order_id
                                         ? context.runner.mark_payment_due(*event.order_id, deadline)
                                         : fulfilment::request_sync_of_payment(

@@ -123,8 +123,7 @@ rpc::Client::Config participant_config(std::string name, std::vector<std::string
 
 RpcParticipants::RpcParticipants(const Config& config, const base::Clock& clock,
                                  base::Random& random)
-    : timeout_ms_(config.timeout_ms),
-      calls_allowed_(config.calls_allowed),
+    : calls_allowed_(config.calls_allowed),
       clock_(clock),
       inventory_(participant_config("inventory", config.inventory, config.policies), clock, random),
       payment_(participant_config("payment", config.payment, config.policies), clock, random) {}
@@ -140,7 +139,7 @@ void RpcParticipants::call(const OutgoingCall& call, Done done) {
     return done(
         absl::UnavailableError("breaker overrides have not been loaded from the database yet"));
   // No retries here: the coordinator retries with its own backoff.
-  const rpc::CallOptions options{.deadline = base::Deadline::after(clock_, timeout_ms_)};
+  const rpc::CallOptions options{.deadline = rpc::policy_deadline(clock_)};
   if (call.participant == Participant::kInventory) {
     switch (call.call) {
       case Call::kPrepare:

@@ -18,10 +18,7 @@ class RpcParticipants final : public Participants {
   struct Config {
     std::vector<std::string> inventory;  // HOST:PORT
     std::vector<std::string> payment;
-    // Deadline of each call. Exceeds the 1.5 s after which payment returns PENDING for an
-    // unresponsive card provider.
-    base::DurationMs timeout_ms = 2'000;
-    // Source of the clients' circuit breaker settings. Must outlive this object.
+    // Source of the clients' deadlines and circuit breaker settings. Must outlive this object.
     const resilience::ActivePolicy* policies = &resilience::ActivePolicy::of_process();
     // While this returns false, every call fails with UNAVAILABLE. Used to hold calls back until
     // the breaker overrides (circuit breaker states forced by an operator) have been loaded.
@@ -38,7 +35,6 @@ class RpcParticipants final : public Participants {
   std::vector<rpc::BreakerReport> breakers() const;
 
  private:
-  const base::DurationMs timeout_ms_;
   const std::function<bool()> calls_allowed_;
   const base::Clock& clock_;
   rpc::Client inventory_;

@@ -12,8 +12,10 @@
 namespace bookstore::payment {
 namespace {
 
-// Part of the deadline that is reserved for the transaction after a provider call.
-constexpr base::DurationMs kWriteReserveMs = 300;
+// Reserves half of the remaining time for the transaction after a wait, which a slow disk prolongs.
+base::Deadline before_write(base::Deadline deadline, const base::Clock& clock) {
+  return deadline.at_most(clock, deadline.remaining_ms(clock) / 2);
+}
 
 }  // namespace
 
@@ -24,7 +26,7 @@ absl::StatusOr<Authorisation> Authoriser::authorise(const AuthoriseCall& call,
       validate_request(Phase::kPrepare, 1, {{call.order_id, call.token, call.amount, {}}}));
   if (options.challenge_passed && provider_.name() != shop::PaymentProvider::kSandbox)
     return absl::InvalidArgumentError("sandbox_challenge needs the sandbox provider");
-  if (!begin_turn(call.order_id, base::Deadline::at(deadline.steady_ms() - kWriteReserveMs)))
+  if (!begin_turn(call.order_id, before_write(deadline, clock_)))
     return Authorisation{AuthorisationStatus::kPending};
   absl::StatusOr<Authorisation> reply = advance(call, options, deadline);
   end_turn(call.order_id);
@@ -83,8 +85,7 @@ absl::StatusOr<Authorisation> Authoriser::call_provider(const AuthoriseTask& tas
   const telemetry::TraceScope trace(options.traceparent);
   telemetry::Span span(options.traceparent, "provider authorise", telemetry::SpanKind::kClient);
   const base::SteadyMs started_ms = clock_.steady_ms();
-  const IntentCall call{base::Deadline::at(deadline.steady_ms() - kWriteReserveMs),
-                        options.priority};
+  const IntentCall call{before_write(deadline, clock_), options.priority};
   absl::Status status;
   if (options.challenge_passed && !task.intent_id.empty())
     status = provider_.complete_challenge(task.intent_id, *options.challenge_passed, call);

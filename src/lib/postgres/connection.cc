@@ -24,7 +24,7 @@ namespace {
 constexpr base::DurationMs kCancelGraceMs = 500;
 constexpr size_t kCancelsMax = 8;  // Concurrent cancel requests per process.
 // Wait for a cancel request after the result.
-constexpr std::chrono::milliseconds kCancelDeliveryTimeout(100);
+constexpr std::chrono::milliseconds kCancelDeliveryTimeout(kCancelGraceMs);
 constexpr char kReadOnlyState[] = "25006";
 constexpr base::DurationMs kUnreplicatedLogIntervalMs = 5'000;
 

@@ -22,6 +22,8 @@ namespace {
 constexpr base::DurationMs kLongWaitMs = 1'000;
 constexpr base::DurationMs kExhaustedLogIntervalMs = 5'000;
 constexpr base::DurationMs kReapIntervalMs = 5'000;
+// A login costs the server as much CPU as several orders, so few run at once.
+constexpr size_t kConnectorThreads = 2;
 
 void log_exhausted(size_t connections, size_t still_waiting, base::DurationMs waited_ms) {
   telemetry::Throttle("pool_exhausted", std::to_string(connections), kExhaustedLogIntervalMs)
@@ -35,20 +37,31 @@ OutageLog& outages() {
   return log;
 }
 
+// Blocks all signals in its scope. A thread that starts there inherits the mask, so it cannot
+// receive a signal that the program waits for.
+class SignalsBlocked {
+ public:
+  SignalsBlocked() {
+    sigset_t all;
+    sigfillset(&all);
+    pthread_sigmask(SIG_BLOCK, &all, &previous_);
+  }
+  ~SignalsBlocked() { pthread_sigmask(SIG_SETMASK, &previous_, nullptr); }
+
+ private:
+  sigset_t previous_;
+};
+
 // Closes the idle connections of all pools of the process on one thread. Thread-safe.
 class IdleReaper {
  public:
   IdleReaper() {
-    // The thread inherits this mask, so it cannot receive a signal that the program waits for.
-    sigset_t all, previous;
-    sigfillset(&all);
-    pthread_sigmask(SIG_BLOCK, &all, &previous);
+    const SignalsBlocked blocked;
     task_.start({.thread_name = "pool_reaper"}, [this](const std::stop_token&) {
       const std::lock_guard lock(mutex_);
       for (Pool* pool : pools_) pool->close_idle_connections();
       return kReapIntervalMs;
     });
-    pthread_sigmask(SIG_SETMASK, &previous, nullptr);
   }
   void add(Pool* pool) {
     const std::lock_guard lock(mutex_);
@@ -81,73 +94,91 @@ PoolOptions pool_for_searches(std::string conninfo) {
 }
 
 Pool::Pool(PoolOptions options, const base::Clock& clock)
-    : options_(std::move(options)), clock_(clock) {
+    : options_(std::move(options)),
+      clock_(clock),
+      connectors_("connect", kConnectorThreads, options_.connections_max) {
   BOOKSTORE_CHECK(options_.connections_max > 0);
   idle_reaper().add(this);
 }
 
 Pool::~Pool() {
   idle_reaper().remove(this);
+  connectors_.stop();
   BOOKSTORE_CHECK(in_use() == 0, "a lease outlives its pool");
 }
 
-// Waits for a slot. Returns an idle connection, or null if the caller must open one.
-absl::StatusOr<std::unique_ptr<Connection>> Pool::acquire_slot(base::Deadline deadline) {
+Pool::Opened Pool::take(base::Deadline deadline) {
   std::unique_lock lock(mutex_);
-  if (in_use_ < options_.connections_max) {
+  if (!idle_.empty()) {
+    auto connection = std::move(idle_.back().connection);
+    idle_.pop_back();
     ++in_use_;
-  } else {
-    Waiter self;
-    waiting_.push_back(&self);
-    const base::SteadyMs since_ms = clock_.steady_ms();
-    const std::chrono::milliseconds timeout(deadline.remaining_ms(clock_));
-    const bool served = self.wakeup.wait_for(lock, timeout, [&] { return self.granted; });
-    if (!served) std::erase(waiting_, &self);
-    const base::DurationMs waited_ms = clock_.steady_ms() - since_ms;
-    if (!served || waited_ms >= kLongWaitMs) {
-      const size_t still_waiting = waiting_.size();
-      lock.unlock();
-      log_exhausted(options_.connections_max, still_waiting, waited_ms);
-      lock.lock();
-    }
-    if (!served)
-      return absl::DeadlineExceededError("database: every connection of the pool is in use");
+    return connection;
   }
-  if (idle_.empty()) return nullptr;
-  auto connection = std::move(idle_.back().connection);
-  idle_.pop_back();
-  return connection;
+  Waiter self;
+  waiting_.push_back(&self);
+  start_connects_locked();
+  const bool exhausted = connecting_ == 0;
+  const base::SteadyMs since_ms = clock_.steady_ms();
+  const std::chrono::milliseconds timeout(deadline.remaining_ms(clock_));
+  const bool served = self.wakeup.wait_for(lock, timeout, [&] { return self.result.has_value(); });
+  if (!served) std::erase(waiting_, &self);
+  const size_t still_waiting = waiting_.size();
+  lock.unlock();
+  const base::DurationMs waited_ms = clock_.steady_ms() - since_ms;
+  if (exhausted && (!served || waited_ms >= kLongWaitMs))
+    log_exhausted(options_.connections_max, still_waiting, waited_ms);
+  if (served) return *std::move(self.result);
+  return exhausted ? absl::DeadlineExceededError("database: every connection of the pool is in use")
+                   : absl::UnavailableError("database: no connection within the deadline");
 }
 
 absl::StatusOr<Lease> Pool::acquire(base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection, acquire_slot(deadline));
-  if (connection == nullptr || !connection->alive()) {
-    auto opened = connect(deadline);
-    if (!opened.ok()) {
-      release(nullptr);
-      return opened.status();
-    }
-    connection = *std::move(opened);
+  while (true) {
+    BOOKSTORE_ASSIGN_OR_RETURN(std::unique_ptr<Connection> connection, take(deadline));
+    if (connection->alive()) return Lease(*this, std::move(connection));
+    release(std::move(connection));
   }
-  return Lease(*this, std::move(connection));
 }
 
-absl::StatusOr<std::unique_ptr<Connection>> Pool::connect(base::Deadline deadline) {
-  {
-    const std::lock_guard lock(mutex_);
-    if (!connect_error_.ok() && clock_.steady_ms() < connect_paused_until_ms_)
-      return connect_error_;
+void Pool::deliver_locked(Opened opened) {
+  if (waiting_.empty()) {
+    if (opened.ok()) idle_.push_back({*std::move(opened), clock_.steady_ms()});
+    return;
   }
-  const bool short_deadline = deadline.remaining_ms(clock_) < kLongWaitMs;
-  auto opened = Connection::open(options_.conninfo, clock_, deadline);
-  // Running out of a short deadline is no evidence of an outage.
-  if (!short_deadline || !deadline.passed(clock_))
-    outages().record(options_.conninfo, opened.status(), clock_.steady_ms());
+  if (opened.ok()) ++in_use_;
+  Waiter* next = waiting_.front();
+  waiting_.pop_front();
+  next->result = std::move(opened);
+  next->wakeup.notify_one();  // Must hold the lock: `next` is destroyed once its thread wakes.
+}
+
+void Pool::start_connects_locked() {
+  while (connecting_ < waiting_.size() && in_use_ + connecting_ < options_.connections_max) {
+    if (!connect_error_.ok() && clock_.steady_ms() < connect_paused_until_ms_) {
+      deliver_locked(connect_error_);
+      continue;
+    }
+    if (connecting_ == kConnectorThreads) return;
+    const SignalsBlocked blocked;
+    const auto deadline = base::Deadline::after(clock_, options_.connect_timeout_ms);
+    if (connectors_.try_submit([this, deadline] { connect(deadline); })) {
+      ++connecting_;
+    } else {
+      deliver_locked(absl::UnavailableError("database: cannot start a thread to connect"));
+    }
+  }
+}
+
+void Pool::connect(base::Deadline deadline) {
+  Opened opened = Connection::open(options_.conninfo, clock_, deadline);
+  outages().record(options_.conninfo, opened.status(), clock_.steady_ms());
   const std::lock_guard lock(mutex_);
-  // Cache only UNAVAILABLE. A timeout depends on this caller's deadline, not on the next caller's.
+  --connecting_;
   connect_error_ = absl::IsUnavailable(opened.status()) ? opened.status() : absl::OkStatus();
   connect_paused_until_ms_ = clock_.steady_ms() + kConnectPauseMs;
-  return opened;
+  deliver_locked(std::move(opened));
+  start_connects_locked();
 }
 
 absl::StatusOr<Result> Pool::query(const Statement& statement, std::vector<Param> params,
@@ -180,19 +211,13 @@ void Pool::release(std::unique_ptr<Connection> connection) {
   // Unusable connections are closed outside the lock. A broken connection implies that the idle
   // ones are broken too, and each would otherwise cost a caller its deadline.
   std::vector<Idle> stale;
-  const bool server_lost = connection != nullptr && connection->broken();
-  if (server_lost || (connection != nullptr && connection->in_transaction())) connection.reset();
+  const bool server_lost = connection->broken();
+  if (server_lost || connection->in_transaction()) connection.reset();
   const std::lock_guard lock(mutex_);
   if (server_lost) stale.swap(idle_);
-  if (connection != nullptr) idle_.push_back({std::move(connection), clock_.steady_ms()});
-  if (waiting_.empty()) {
-    --in_use_;
-    return;
-  }
-  Waiter* next = waiting_.front();
-  waiting_.pop_front();
-  next->granted = true;
-  next->wakeup.notify_one();  // Must hold the lock: `next` is destroyed once its thread wakes.
+  --in_use_;
+  if (connection != nullptr) deliver_locked(std::move(connection));
+  start_connects_locked();
 }
 
 }  // namespace bookstore::postgres

@@ -5,12 +5,14 @@
 #include <deque>
 #include <memory>
 #include <mutex>
+#include <optional>
 #include <string>
 #include <vector>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
+#include "base/concurrency/worker_pool.h"
 #include "base/deadline.h"
 #include "postgres/connection.h"
 #include "postgres/transaction.h"
@@ -21,6 +23,7 @@ struct PoolOptions {
   // A libpq URL or key=value string; it may list a primary and its standbys.
   std::string conninfo;
   size_t connections_max = 4;
+  base::DurationMs connect_timeout_ms = 5'000;  // Independent of the callers' deadlines.
 };
 
 // Returns options for a separate pool for CPU-bound search queries, with one connection per CPU.
@@ -50,7 +53,9 @@ class Lease {
 };
 
 // Pool of at most `connections_max` connections, opened on demand. The destructor CHECKs that no
-// Lease is outstanding. Thread-safe.
+// Lease is outstanding, and waits for connects in progress. Thread-safe.
+// - Connections are opened in the background. A caller takes whichever becomes free first, and a
+//   login that outlasts its caller serves the next one.
 // - A connection that is idle for kIdleMaxMs is closed, because its server process holds 2 to 5 MB.
 // - When a connection breaks, all idle ones are closed too, because they use the same server.
 // - Waiters are served in FIFO order. Otherwise a thread that releases and reacquires in a loop
@@ -67,8 +72,8 @@ class Pool {
   Pool(const Pool&) = delete;
   Pool& operator=(const Pool&) = delete;
 
-  // Waits for a free slot and opens a connection if necessary. Returns DEADLINE_EXCEEDED if all
-  // connections stay in use until `deadline`, and UNAVAILABLE if connecting fails.
+  // Waits for a connection. Returns DEADLINE_EXCEEDED if all connections stay in use until
+  // `deadline`, and UNAVAILABLE if connecting fails or has not finished by then.
   absl::StatusOr<Lease> acquire(base::Deadline deadline);
   // Runs one statement on a pooled connection.
   absl::StatusOr<Result> query(const Statement& statement, std::vector<Param> params,
@@ -84,26 +89,33 @@ class Pool {
 
  private:
   friend class Lease;
+  using Opened = absl::StatusOr<std::unique_ptr<Connection>>;
   struct Waiter {
     std::condition_variable wakeup;
-    bool granted = false;  // A slot has been handed to this waiter.
+    std::optional<Opened> result;
   };
   struct Idle {
     std::unique_ptr<Connection> connection;
     base::SteadyMs since_ms;
   };
-  absl::StatusOr<std::unique_ptr<Connection>> acquire_slot(base::Deadline deadline);
+  Opened take(base::Deadline deadline);
   void release(std::unique_ptr<Connection> connection);
-  absl::StatusOr<std::unique_ptr<Connection>> connect(base::Deadline deadline);
+  // Passes `opened` to the first waiter. Without one, a connection becomes idle.
+  void deliver_locked(Opened opened);
+  // Starts a connect for each waiter that has none, as far as the pool has room.
+  void start_connects_locked();
+  void connect(base::Deadline deadline);
 
   const PoolOptions options_;
   const base::Clock& clock_;
   mutable std::mutex mutex_;     // Guards the members below.
-  std::deque<Waiter*> waiting_;  // FIFO; empty while in_use_ is below the maximum.
+  std::deque<Waiter*> waiting_;  // FIFO; empty while a connection is idle.
   std::vector<Idle> idle_;       // The most recently used is last, and is reused first.
   size_t in_use_ = 0;
+  size_t connecting_ = 0;
   absl::Status connect_error_;  // Cached error of the last connect; OK if there is none.
   base::SteadyMs connect_paused_until_ms_ = 0;
+  base::WorkerPool connectors_;
 };
 
 inline constexpr int kTransactionTriesMax = 5;

@@ -184,10 +184,20 @@ TEST(Pool, TimedOutWaiterLeavesQueue) {
       ElementsAre(MatchesRegex("pool_exhausted connections=1 waited_ms=[0-9]+ still_waiting=0")));
 }
 
+TEST(Pool, LoginOutlastsItsCallerAndServesTheNext) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  TestDatabase& database = TestDatabase::shared();
+  Pool pool({database.conninfo(), 1}, database.clock());
+  // No login fits into the time of one caller.
+  const base::Deadline end = database.deadline();
+  while (!pool.acquire(base::Deadline::after(database.clock(), 0)).ok())
+    ASSERT_FALSE(end.passed(database.clock()));
+}
+
 TEST(HealthProbe, HungDatabaseIsNotReady) {
   const FaultyServer hung(FaultyServer::Behaviour::kHangs);
   const base::SystemClock clock;
-  Pool pool({hung.conninfo(), 2}, clock);
+  Pool pool({.conninfo = hung.conninfo(), .connect_timeout_ms = 50}, clock);
   const HealthProbe probe(pool, 5, 50);
   const auto end = std::chrono::steady_clock::now() + std::chrono::seconds(10);
   while (hung.calls() < 3 && std::chrono::steady_clock::now() < end) std::this_thread::yield();

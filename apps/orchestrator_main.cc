@@ -152,6 +152,7 @@ int main(int argc, char** argv) {
     // These must stop before the objects that their tasks use are destroyed.
     backends.database.stop();
     backends.catalogue_threads.stop();
+    backends.quote_threads.stop();
   };
   return process.run_until_stopped(drain, [&server] { server.disable_keep_alive(); });
 }

@@ -31,7 +31,9 @@ constexpr base::DurationMs kStartupTimeoutMs = 10'000;
 // and late provider responses. Concurrent card writes share one connection.
 constexpr size_t kConnections = 16;
 constexpr size_t kSandboxConnections = 8;
-constexpr size_t kAuthoriseConnections = 4;  // None is held during a provider call.
+// None is held during a provider call, but each of an order's three commits holds one for up to two
+// syncs.
+constexpr size_t kAuthoriseConnections = 12;
 // Stripe limits the reads per month.
 constexpr base::DurationMs kStripeComparisonIntervalMs = 3'600'000;
 

@@ -118,6 +118,7 @@ std::optional<Response> Checkout::run_round(bool first) {
       return finish_submitting(*record);
     case KeyAction::kRetake:
       if (checkout_closed()) return error_response("checkout_closed");
+      if (too_late_to_write()) return error_response("overloaded");
       leased =
           services_.orders.retake(record->order_id, record->attempt, config_.lease_ms, deadline_);
       if (leased.ok() && *leased)
@@ -132,6 +133,7 @@ std::optional<Response> Checkout::run_round(bool first) {
       if (!first) return in_progress(orders::in_progress_retry_ms(config_.lease_ms));
       auto priced = price_order(*std::move(found), key_decision);
       if (auto* error = std::get_if<Response>(&priced)) return std::move(*error);
+      if (too_late_to_write()) return error_response("overloaded");
       auto claimed = in_database_span(span_, "claim order", [&] {
         return services_.orders.claim(std::get<orders::Claim>(priced), deadline_);
       });
@@ -315,6 +317,10 @@ std::variant<orders::Claim, Response> Checkout::price_order(
   return claim;
 }
 
+bool Checkout::too_late_to_write() const {
+  return deadline_.remaining_ms(services_.clock) < config_.request_ms / 2;
+}
+
 bool Checkout::checkout_closed() {
   return services_.executor.checkout_closed(
       {.deadline = deadline_, .traceparent = request_context_.traceparent});
@@ -351,6 +357,7 @@ Problem Checkout::problem(std::string_view code) const {
 
 Response Checkout::error_response(std::string_view code, std::string detail,
                                   base::DurationMs retry_after_ms) {
+  if (code == "overloaded") ++context_.counters.shed;
   if (code == "outcome_unknown") ++context_.counters.unknown;
   Problem error = problem(code);
   error.detail = std::move(detail);

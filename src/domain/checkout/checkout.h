@@ -74,6 +74,8 @@ class Checkout {
   // Prices the request. Returns the claim for a new order, or an error response.
   std::variant<orders::Claim, Response> price_order(KeyAndPrices lookup,
                                                     const orders::KeyDecision& key_decision);
+  // Returns true if so much of the timeout has passed that the writes would probably not finish.
+  bool too_late_to_write() const;
   // Returns true if the executor accepts no orders until an operator acts.
   bool checkout_closed();
   // Returns the response stored for the key, or the current order if a stored 202 is over a day

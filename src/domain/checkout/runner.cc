@@ -1,6 +1,7 @@
 #include "checkout/runner.h"
 
 #include <algorithm>
+#include <fstream>
 #include <mutex>
 #include <optional>
 #include <utility>
@@ -15,6 +16,7 @@
 #include "checkout/submission/review.h"
 #include "orders/lease.h"
 #include "resilience/admission.h"
+#include "resilience/cpu_limit.h"
 #include "telemetry/throttle.h"
 #include "telemetry/trace.h"
 
@@ -37,12 +39,20 @@ PendingCheckout take_last(std::vector<PendingCheckout>& admitted) {
   return last;
 }
 
-// Limits queueing to half the request timeout, which leaves time for the checks.
+// Limits queueing to a quarter of the request timeout, which leaves time for the checks.
 resilience::AdmissionConfig admission_config(size_t threads, base::DurationMs request_ms) {
-  resilience::AdmissionConfig config{.max_queue_ms = request_ms / 2};
+  resilience::AdmissionConfig config{.max_queue_ms = request_ms / 4};
   config.limit.max = static_cast<int64_t>(threads);
   config.limit.min = std::min(config.limit.min, config.limit.max);
   return config;
+}
+
+// Returns how long this thread has waited on a run queue, or 0 if the kernel does not report it
+// (Documentation/scheduler/sched-stats.rst).
+base::DurationMs thread_cpu_wait_ms() {
+  int64_t running_ns = 0, waiting_ns = 0;
+  std::ifstream("/proc/thread-self/schedstat") >> running_ns >> waiting_ns;
+  return waiting_ns / 1'000'000;
 }
 
 }  // namespace
@@ -69,7 +79,8 @@ class Runner::Impl {
     if (const std::lock_guard lock(mutex_); !admission_.try_shed(now_ms())) return std::nullopt;
     ++context_.counters.started;
     ++context_.counters.unavailable;
-    count_shed();
+    ++context_.counters.shed;
+    warn_of_overload();
     return problem_response(make_problem("overloaded", "", telemetry::trace_id(traceparent)));
   }
 
@@ -84,6 +95,8 @@ class Runner::Impl {
   absl::StatusOr<Response> quote(const PricingCall& call, std::string_view traceparent) {
     return quote_cart(context_, call, telemetry::trace_id(traceparent));
   }
+
+  bool overloaded() const { return cpu_limited_ && now_ms() < warn_until_ms_; }
 
   std::string overload_warning() const {
     if (now_ms() >= warn_until_ms_) return "";
@@ -133,9 +146,12 @@ class Runner::Impl {
   void serve(PendingCheckout pending) {
     for (;;) {
       const base::SteadyMs began_ms = now_ms();
+      const base::DurationMs cpu_wait_before_ms = thread_cpu_wait_ms();
       Response response = pending.checkout->run();
       if (pending.checkout->awaits_payment()) payments_.wake();
       pending.done(std::move(response));
+      record_cpu_wait({now_ms() - began_ms,
+                       std::max<base::DurationMs>(0, thread_cpu_wait_ms() - cpu_wait_before_ms)});
       // A slow payment provider is no sign of overload here.
       std::vector<PendingCheckout> next =
           leave(now_ms() - began_ms - pending.checkout->provider_wait_ms());
@@ -143,6 +159,19 @@ class Runner::Impl {
       pending = take_last(next);
       start(std::move(next));
     }
+  }
+
+  // Returns the number of orders that checkouts have left to the payment worker and the executor.
+  int64_t backlog() const {
+    const size_t payments = payments_.in_progress();
+    // Once the worker is nearly full, any number of further orders may be due in the database.
+    if (payments >= PaymentWorker::kWokenThreads * 3 / 4) return resilience::CpuLimit::kWorkMax;
+    return static_cast<int64_t>(payments + context_.services.executor.findings().orders_waiting);
+  }
+
+  void record_cpu_wait(resilience::CpuLimit::Sample sample) {
+    const std::lock_guard lock(mutex_);
+    cpu_limit_.record(sample, admission_.running() + backlog(), now_ms());
   }
 
   // arrive() and leave() return the checkouts that are admitted as a result.
@@ -156,7 +185,9 @@ class Runner::Impl {
   std::vector<PendingCheckout> update_admission(
       const std::function<Admission::Decision()>& change) {
     std::unique_lock lock(mutex_);
+    admission_.set_ceiling(cpu_limit_.slots(backlog(), now_ms()));
     Admission::Decision turn = change();
+    cpu_limited_ = admission_.at_ceiling();
     context_.counters.concurrency_limit = static_cast<uint64_t>(admission_.limit());
     lock.unlock();
     for (const PendingCheckout& rejected : turn.rejected) reject_overloaded(rejected);
@@ -164,12 +195,11 @@ class Runner::Impl {
   }
 
   void reject_overloaded(const PendingCheckout& pending) {
-    count_shed();
+    warn_of_overload();
     pending.done(pending.checkout->overloaded());
   }
 
-  void count_shed() {
-    ++context_.counters.shed;
+  void warn_of_overload() {
     warn_until_ms_ = now_ms() + kOverloadWarningMs;
     telemetry::Throttle("checkouts_shed", "", 1'000)
         .log(telemetry::Level::kWarning,
@@ -181,7 +211,9 @@ class Runner::Impl {
   Context context_;
   PaymentWorker payments_{context_};
   std::atomic<base::SteadyMs> warn_until_ms_{0};
-  std::mutex mutex_;  // Guards admission_.
+  std::atomic<bool> cpu_limited_{false};
+  std::mutex mutex_;  // Guards cpu_limit_ and admission_.
+  resilience::CpuLimit cpu_limit_{context_.config.request_ms};
   Admission admission_;
   std::unique_ptr<LeaseRecovery> lease_recovery_;
   std::unique_ptr<CleanupWorker> cleanup_worker_;
@@ -231,6 +263,10 @@ void Runner::report_decline(std::string order_id) {
 
 void Runner::start_workers() {
   impl_->start_workers();
+}
+
+bool Runner::overloaded() const {
+  return impl_->overloaded();
 }
 
 std::string Runner::overload_warning() const {

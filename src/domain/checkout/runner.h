@@ -175,6 +175,8 @@ class Runner {
   // Starts the background workers. Call at most once.
   void start_workers();
 
+  // Returns true while checkouts are shed for lack of CPU, so that less important work can yield.
+  bool overloaded() const;
   // Returns a warning for operators if a checkout was shed in the last 5 seconds, or else an empty
   // string.
   std::string overload_warning() const;

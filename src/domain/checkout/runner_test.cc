@@ -459,6 +459,22 @@ TEST_F(RunnerTest, CheckoutAboveLimitIsShedWithoutSideEffects) {
   EXPECT_EQ(again.status, 202) << "shedding must not use up the key";
 }
 
+TEST_F(RunnerTest, CheckoutThatCannotFinishIsShedBeforeItsFirstWrite) {
+  start_platform(/*request_ms=*/3'000);
+  auto blocker = TestDatabase::shared().pool().acquire(deadline()).value();
+  ASSERT_TRUE(
+      blocker
+          ->run("BEGIN; SET LOCAL idle_in_transaction_session_timeout = 0; LOCK catalogue.book",
+                deadline())
+          .ok());
+  auto response = begin(cart(), kKey);
+  ASSERT_EQ(response.wait_for(std::chrono::milliseconds(1'510)), std::future_status::timeout);
+  ASSERT_TRUE(blocker->run("COMMIT", deadline()).ok());
+  EXPECT_EQ(code(response.get()), "overloaded");
+  EXPECT_EQ(count("orders.orders"), 0);
+  EXPECT_EQ(platform_->runner.counters().shed, 1u);
+}
+
 TEST_F(RunnerTest, FullThreadPoolReturnsOverloaded) {
   const telemetry::CapturedLog log;
   // Occupy every thread and fill the pool's queue.

@@ -375,6 +375,10 @@ std::vector<MemberStatus> Client::status(const CallScope& scope) {
 
 void Client::cache_findings(const std::vector<MemberStatus>& statuses) {
   Findings findings{closure_of(statuses), !leader_conflict(statuses).empty()};
+  const executor::StatusReply* const leader = leader_of(statuses);
+  // Orders that wait for an unavailable participant are no sign of overload.
+  if (leader != nullptr && !leader->inventory_paused() && !leader->payment_paused())
+    findings.orders_waiting = leader->waiting();
   const std::lock_guard lock(mutex_);
   findings_ = std::move(findings);
   findings_at_ms_ = clock_.steady_ms();

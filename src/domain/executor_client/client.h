@@ -144,6 +144,7 @@ class Client {
   struct Findings {
     cluster_record::Closure closure;
     bool leader_conflict = false;
+    uint64_t orders_waiting = 0;  // accepted orders that the leader has not begun
   };
   // Returns no findings if that call is more than 5 s old.
   Findings findings() const;

@@ -1,11 +1,12 @@
 # Failure-handling algorithms without I/O, used by rpc, http and checkout.
 bookstore_library(NAME resilience LAYER 1
-  HDRS adaptive_limit.h admission.h circuit_breaker.h failure_policy.h guard.h latency_limit.h retry_budget.h token_buckets.h
-  SRCS adaptive_limit.cc circuit_breaker.cc failure_policy.cc guard.cc latency_limit.cc token_buckets.cc
+  HDRS adaptive_limit.h admission.h circuit_breaker.h cpu_limit.h failure_policy.h guard.h latency_limit.h retry_budget.h
+    token_buckets.h
+  SRCS adaptive_limit.cc circuit_breaker.cc cpu_limit.cc failure_policy.cc guard.cc latency_limit.cc token_buckets.cc
   DEPS base)
 
 bookstore_test(NAME resilience_test LABELS fast pure DEPS resilience
-  SRCS adaptive_limit_test.cc admission_test.cc circuit_breaker_test.cc guard_test.cc token_buckets_test.cc)
+  SRCS adaptive_limit_test.cc admission_test.cc circuit_breaker_test.cc cpu_limit_test.cc guard_test.cc token_buckets_test.cc)
 bookstore_test(NAME resilience_allocation_test LABELS fast pure DEPS resilience SRCS allocation_test.cc)
 
 # Embeds data/failure_policy.json as the default for processes started without a policy file.

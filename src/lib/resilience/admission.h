@@ -76,17 +76,18 @@ class Admission {
   // that it adds no latency sample.
   Decision leave(std::optional<base::DurationMs> duration_ms, base::SteadyMs now_ms) {
     --running_;
-    if (duration_ms) limit_.record(*duration_ms, full_since_ms_ || overloaded(now_ms), now_ms);
+    const bool saturated = !at_ceiling() && (full_since_ms_ || overloaded(now_ms));
+    if (duration_ms) limit_.record(*duration_ms, saturated, now_ms);
     return decide(now_ms);
   }
 
+  // Sets or removes a positive upper bound on limit(). It applies from the next arrive() or
+  // leave().
+  void set_ceiling(std::optional<int64_t> ceiling) { ceiling_ = ceiling; }
+  bool at_ceiling() const { return ceiling_ && *ceiling_ < latency_limit(); }
   // Returns the current concurrency limit.
-  int64_t limit() const {
-    const int64_t full_limit = limit_.value();
-    return excess_ > kHeavyOverloadExcess
-               ? std::max<int64_t>(1, full_limit * config_.heavy_overload_percent / 100)
-               : full_limit;
-  }
+  int64_t limit() const { return at_ceiling() ? *ceiling_ : latency_limit(); }
+  int64_t running() const { return running_; }
 
  private:
   static constexpr int64_t kHeavyOverloadExcess = 40;
@@ -96,6 +97,12 @@ class Admission {
     base::SteadyMs since_ms;
   };
 
+  int64_t latency_limit() const {
+    const int64_t full_limit = limit_.value();
+    return excess_ > kHeavyOverloadExcess
+               ? std::max<int64_t>(1, full_limit * config_.heavy_overload_percent / 100)
+               : full_limit;
+  }
   bool overloaded(base::SteadyMs now_ms) const {
     return (last_rejection_ms_ && now_ms - *last_rejection_ms_ < config_.recovery_ms) ||
            (full_since_ms_ && now_ms - *full_since_ms_ > effective_max_queue_ms(now_ms));
@@ -147,6 +154,7 @@ class Admission {
 
   const AdmissionConfig config_;
   LatencyLimit limit_;
+  std::optional<int64_t> ceiling_;
   int64_t running_ = 0;                              // Positive whenever the queue is not empty.
   std::deque<QueuedRequest> queue_;                  // Oldest first.
   std::optional<base::SteadyMs> full_since_ms_;      // Since when all slots have been busy.

@@ -171,5 +171,14 @@ TEST(Admission, ReturnsEachRequestOnceAndQueuesOnlyWhenFull) {
   }
 }
 
+TEST(Admission, CeilingQueuesRequestsUntilItIsRemoved) {
+  Admission<int> admission({});
+  admission.set_ceiling(2);
+  for (int request = 0; request < 5; ++request) admission.arrive(request, 0);
+  EXPECT_EQ(admission.running(), 2);
+  admission.set_ceiling(std::nullopt);
+  EXPECT_EQ(admission.leave(10, 10).run.size(), 3u);
+}
+
 }  // namespace
 }  // namespace bookstore::resilience

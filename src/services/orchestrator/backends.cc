@@ -5,9 +5,8 @@
 namespace bookstore::orchestrator {
 namespace {
 
-// Nice value of the checkout threads, so that accepted orders get the CPU before new ones (see
-// platform/service_specs.cc).
-constexpr int kCheckoutNiceness = 8;
+// A quote is one or two index lookups.
+constexpr size_t kQuoteThreads = 2;
 
 }  // namespace
 
@@ -18,6 +17,7 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
     : pool({options.database, static_cast<size_t>(options.database_threads) + 4}, clock),
       search_pool(postgres::pool_for_searches(options.database), clock),
       catalogue_pool({options.database, static_cast<size_t>(options.catalogue_threads)}, clock),
+      quote_pool({options.database, kQuoteThreads}, clock),
       forced_breakers(pool, resilience::ActivePolicy::of_process()),
       orders(pool),
       histories({}, pool),
@@ -30,7 +30,8 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
                static_cast<size_t>(options.queue)),
       catalogue_threads("catalogue", static_cast<size_t>(options.catalogue_threads),
                         static_cast<size_t>(options.queue)),
-      checkouts("checkout", static_cast<size_t>(options.checkouts), 0, kCheckoutNiceness),
+      quote_threads("quote", kQuoteThreads, static_cast<size_t>(options.queue)),
+      checkouts("checkout", static_cast<size_t>(options.checkouts), 0),
       verification({"verification", options.verification}, clock, random),
       fraud({"fraud", options.fraud}, clock, random),
       suggestions({"suggestions", options.suggestions}, clock, random),
@@ -65,6 +66,8 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
               .catalogue_pool = catalogue_pool,
               .catalogue_limit = catalogue_limit,
               .catalogue_threads = catalogue_threads,
+              .quote_pool = quote_pool,
+              .quote_threads = quote_threads,
               .limits = options.limits,
               .payments = options.payments,
               .mail = options.mail,

@@ -32,15 +32,15 @@ struct Backends {
   // object is destroyed.
   void export_metrics(telemetry::Registry& metrics);
 
-  // Database connections: general, for keyword searches, and for other catalogue reads.
-  postgres::Pool pool, search_pool, catalogue_pool;
+  // Database connections: general, for keyword searches, for other catalogue reads, and for quotes.
+  postgres::Pool pool, search_pool, catalogue_pool, quote_pool;
   orders::ForcedBreakers forced_breakers;
   orders::Store orders;
   orders::HistoryWriter histories;
   catalogue::Store catalogue;
   resilience::AdaptiveLimit database_limit, catalogue_limit;
-  // Threads for blocking database work, for catalogue reads, and for running checkouts.
-  base::WorkerPool database, catalogue_threads, checkouts;
+  // Threads for blocking database work, for catalogue reads, for quotes, and for running checkouts.
+  base::WorkerPool database, catalogue_threads, quote_threads, checkouts;
   rpc::Client verification, fraud, suggestions, payment;
   executor_client::Client executor;
   checkout::Runner runner;

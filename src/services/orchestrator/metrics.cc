@@ -184,6 +184,7 @@ void Backends::export_metrics(telemetry::Registry& metrics) {
   export_pool(metrics, "checkout", checkouts);
   export_pool(metrics, "database", database);
   export_pool(metrics, "catalogue", catalogue_threads);
+  export_pool(metrics, "quote", quote_threads);
   export_runner(metrics, runner);
   export_awaited_payments(metrics, runner);
   export_executor(metrics, executor);

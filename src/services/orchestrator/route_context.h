@@ -65,6 +65,9 @@ struct RouteContext {
   postgres::Pool& catalogue_pool;
   resilience::AdaptiveLimit& catalogue_limit;
   base::WorkerPool& catalogue_threads;
+  // So have quotes, which must neither wait for browsing nor delay orders.
+  postgres::Pool& quote_pool;
+  base::WorkerPool& quote_threads;
   LimitOptions limits;
   PaymentOptions payments;
   MailOptions mail;

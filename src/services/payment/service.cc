@@ -1,5 +1,6 @@
 #include "payment/service.h"
 
+#include <algorithm>
 #include <array>
 #include <memory>
 
@@ -198,19 +199,21 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
         }
         respond(vault_error(absl::ResourceExhaustedError("too many calls wait for the provider")));
       });
-  server.handle_async(wire::kAuthorise,
-                      [&authoriser, &clock, shopper = make_pool("authorise", limits.threads),
-                       background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
-                          auto call, auto request, auto respond) {
-                        const base::Deadline deadline = call->deadline();
-                        const auto task = [&authoriser, &clock, call, request, respond, deadline] {
-                          if (deadline.remaining_ms(clock) < kAuthoriseRemainingMinMs)
-                            return respond(to_reply(Authorisation{}));
-                          respond(authorise(authoriser, *call, request, deadline));
-                        };
-                        if (!(request.background() ? background : shopper)->try_submit(task))
-                          respond(to_reply(Authorisation{}));
-                      });
+  server.handle_async(
+      wire::kAuthorise, [&authoriser, &clock, shopper = make_pool("authorise", limits.threads),
+                         background = make_pool("authorise-poll", (limits.threads + 3) / 4)](
+                            auto call, auto request, auto respond) {
+        const base::Deadline deadline = call->deadline();
+        // A call that starts late would time out after some of its writes.
+        const base::DurationMs needed_ms =
+            std::max(kAuthoriseRemainingMinMs, deadline.remaining_ms(clock) * 3 / 4);
+        const auto task = [&authoriser, &clock, call, request, respond, deadline, needed_ms] {
+          if (deadline.remaining_ms(clock) < needed_ms) return respond(to_reply(Authorisation{}));
+          respond(authorise(authoriser, *call, request, deadline));
+        };
+        if (!(request.background() ? background : shopper)->try_submit(task))
+          respond(to_reply(Authorisation{}));
+      });
 }
 
 void add_recovery_methods(rpc::Server& server, ProviderLedger& ledger, Payments& payments) {

@@ -110,9 +110,8 @@ std::map<std::string, uint16_t> default_ports(const ServiceCounts& counts) {
   return ports;
 }
 
-// Checkers run at lower CPU priority, so that under overload new orders do not delay accepted ones
-// (docs/adr/0048-execution-cpu-priority.md).
-constexpr int kCheckerNiceness = 8;
+// Suggestions and search are optional, so they must not take the CPU from purchases.
+constexpr int kSuggestionsNiceness = 8;
 
 ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoints,
                          const StateDir& state, const std::filesystem::path& model) {
@@ -144,7 +143,7 @@ ServiceSpec service_spec(const ServiceInstance& service, const Endpoints& endpoi
   spec.child.batch_scheduling = true;
   const bool validates_orders =
       service.binary == "transaction_verification" || service.binary == "fraud_detection";
-  if (validates_orders || service.binary == "suggestions") spec.child.niceness = kCheckerNiceness;
+  if (service.binary == "suggestions") spec.child.niceness = kSuggestionsNiceness;
   if (validates_orders && endpoints.checkers() > 1)
     add_checker_instance_flags(service, spec.child.argv);
   for (const char* role :

@@ -60,10 +60,10 @@ TEST_F(TwoCheckers, EachInstanceHasOwnClockHostAndRoleCertificate) {
   EXPECT_THAT(spec_of("verification-1").child.argv, testing::Contains("verification-1"));
 }
 
-TEST_F(TwoCheckers, OnlyCheckersRunAtLowerPriority) {
-  for (const char* name : {"verification-1", "fraud-2", "suggestions"})
-    EXPECT_GT(spec_of(name).child.niceness, 0) << name;
-  for (const char* name : {"inventory", "payment", "executor", "orchestrator"})
+TEST_F(TwoCheckers, OnlySuggestionsRunAtLowerPriority) {
+  EXPECT_GT(spec_of("suggestions").child.niceness, 0);
+  for (const char* name :
+       {"verification-1", "fraud-2", "inventory", "payment", "executor", "orchestrator"})
     EXPECT_EQ(spec_of(name).child.niceness, 0) << name;
 }
 

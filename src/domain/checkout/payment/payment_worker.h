@@ -31,6 +31,8 @@ class PaymentWorker {
   void start();
   // Looks for due orders now. Does not block.
   void wake();
+  // Returns the number of new and woken orders in progress, at most kWokenThreads.
+  size_t in_progress() const { return woken_.leased; }
 
   // See the methods of Runner.
   absl::Status mark_due(const base::OrderId& order_id, base::Deadline deadline);

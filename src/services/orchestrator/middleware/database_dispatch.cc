@@ -13,10 +13,13 @@ namespace bookstore::orchestrator {
 
 namespace {
 
-// Quotes and order reads count as checkout traffic, because a purchase is waiting for them.
+// Catalogue reads that may run while checkouts are shed.
+constexpr size_t kBrowseThreadsInOverload = 2;
+
+// Order reads count as checkout traffic, because a purchase is waiting for them.
 resilience::TrafficClass traffic_class_of(std::string_view path) {
   if (path.starts_with("/admin")) return resilience::TrafficClass::kBackground;
-  if (path.starts_with("/v1/orders") || path.starts_with("/v1/checkout") || path == "/v1/quotes")
+  if (path.starts_with("/v1/orders") || path.starts_with("/v1/checkout"))
     return resilience::TrafficClass::kCheckout;
   return resilience::TrafficClass::kBrowse;
 }
@@ -45,10 +48,20 @@ bool run_on_database_thread(const RouteContext& context,
 bool run_on_catalogue_thread(const RouteContext& context,
                              const std::shared_ptr<http::Exchange>& exchange,
                              std::function<void()> task) {
-  if (resilience::submit_within(context.catalogue_limit, context.catalogue_threads,
-                                resilience::TrafficClass::kBrowse, context.clock,
-                                in_trace_of(*exchange, std::move(task))))
+  const bool yields =
+      context.runner.overloaded() && context.catalogue_threads.busy() >= kBrowseThreadsInOverload;
+  if (!yields && resilience::submit_within(context.catalogue_limit, context.catalogue_threads,
+                                           resilience::TrafficClass::kBrowse, context.clock,
+                                           in_trace_of(*exchange, std::move(task))))
     return true;
+  respond_error(*exchange, "overloaded");
+  return false;
+}
+
+bool run_on_quote_thread(const RouteContext& context,
+                         const std::shared_ptr<http::Exchange>& exchange,
+                         std::function<void()> task) {
+  if (context.quote_threads.try_submit(in_trace_of(*exchange, std::move(task)))) return true;
   respond_error(*exchange, "overloaded");
   return false;
 }

@@ -53,7 +53,6 @@ void checkout_order(const RouteContext& context, const std::shared_ptr<http::Exc
                      std::move(respond));
 }
 
-// Runs on the catalogue's threads and connections, so that quotes cannot delay orders.
 void quote_cart(const RouteContext& context, const std::shared_ptr<http::Exchange>& exchange) {
   if (!is_json_body(exchange->request())) return respond_error(*exchange, "unsupported_media_type");
   std::string body = exchange->take_body();
@@ -62,13 +61,15 @@ void quote_cart(const RouteContext& context, const std::shared_ptr<http::Exchang
   if (const auto* bad = std::get_if<checkout::BadRequest>(&parsed))
     return respond_invalid_body(*exchange, *bad);
   auto& cart = std::get<checkout::CartRequest>(parsed);
-  run_on_catalogue_thread(context, exchange, [&context, exchange, cart = std::move(cart)] {
+  const base::Deadline deadline = context.deadline_after(RouteContext::kPurchaseTimeoutMs);
+  run_on_quote_thread(context, exchange, [&context, exchange, deadline, cart = std::move(cart)] {
+    if (deadline.passed(context.clock)) return respond_error(*exchange, "overloaded");
     const http::Request& request = exchange->request();
-    auto quote = context.runner.quote(
-        cart,
-        {.traceparent = request.traceparent,
-         .client_ip = context.trusted_proxies.client_address(request)},
-        context.catalogue_pool, context.deadline_after(RouteContext::kPurchaseTimeoutMs));
+    auto quote =
+        context.runner.quote(cart,
+                             {.traceparent = request.traceparent,
+                              .client_ip = context.trusted_proxies.client_address(request)},
+                             context.quote_pool, deadline);
     if (!quote.ok()) return respond_database_error(*exchange, quote.status());
     exchange->respond(response_of(*std::move(quote)));
   });

@@ -59,6 +59,22 @@ TEST_F(CheckoutRouteTest, QuoteNeedsOnlyValidCountry) {
   EXPECT_EQ(started(), 0u);
 }
 
+TEST_F(CheckoutRouteTest, PurchaseSucceedsWhileBrowsingUsesAllOfItsCapacity) {
+  Backends& backends = platform_->backends;
+  std::vector<postgres::Lease> connections;
+  while (connections.size() < backends.catalogue_threads.max_threads())
+    connections.push_back(
+        backends.catalogue_pool.acquire(TestDatabase::shared().deadline()).value());
+  while (backends.catalogue_limit.try_acquire(resilience::TrafficClass::kBrowse)) {
+  }
+  ASSERT_EQ(code(get("/v1/books")), "overloaded");
+  const http::Response quote =
+      send("POST", "/v1/quotes", {},
+           R"({"items":[{"book_id":"dune","quantity":2}],"shipping_address":{"country":"GB"}})");
+  EXPECT_EQ(quote.status, 200) << quote.body;
+  EXPECT_EQ(checkout(cart()).status, 202);
+}
+
 TEST_F(CheckoutRouteTest, ClientAddressComesOnlyFromTrustedProxy) {
   std::string client;
   platform_->services.set([&](checkout::FakeServices::Handlers& handlers) {

@@ -13,7 +13,7 @@ namespace bookstore::cli {
 namespace {
 
 // Inherited by pg_dump and the trial restore, so that they do not delay checkouts. It must be well
-// above the niceness of the checkers (platform/service_specs.cc).
+// above the niceness of suggestions (platform/service_specs.cc).
 constexpr int kBackupNiceness = 19;
 
 constexpr char kBackupFooter[] =

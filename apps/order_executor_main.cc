@@ -115,6 +115,10 @@ int run(int argc, char** argv) {
   process.readiness().add_local_check("member", [&] { return node.status().not_voting_reason; });
   process.readiness().add_check(
       "clock", [&] { return node.status().warning; }, /*required=*/false);
+  process.readiness().add_check(
+      "disk", [&] { return node.status().slow_disk; }, /*required=*/false);
+  process.readiness().add_check(
+      "commits", [&] { return node.status().slow_database; }, /*required=*/false);
   if (!options.benchmark)
     process.readiness().add_check("postgresql", [&] { return probe.issue(); });
   if (const auto port = server.start(); !port.ok()) return process.fail(port.status());

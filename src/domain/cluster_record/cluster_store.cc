@@ -243,9 +243,9 @@ absl::StatusOr<Record> exchange(postgres::Pool& pool, const Request& request,
 }
 
 base::DurationMs exchange_timeout_ms(const Request& request) {
-  if (request.orders == OrderSelection::kNone) return 1'000;
   if (request.orders == OrderSelection::kForNewCluster) return 30'000;
-  return 2'000 + static_cast<base::DurationMs>(request.order_ids.size() / 10);
+  // Every exchange commits, which can take several syncs of a slow disk.
+  return 5'000 + static_cast<base::DurationMs>(request.order_ids.size() / 10);
 }
 
 absl::StatusOr<std::string> read_cluster_id(postgres::Pool& pool, base::Deadline deadline) {

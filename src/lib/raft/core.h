@@ -60,6 +60,7 @@ class Core {
   StepResult step(Message&& message);
   void tick();
   void campaign();
+  void set_election_ticks(int ticks);
   void report_unreachable(NodeId peer);
   void report_snapshot(NodeId peer, bool delivered);
   ConfState apply_conf_change(const ConfChange& change);

@@ -9,6 +9,14 @@ void Core::tick() {
   role_ == Role::kLeader ? tick_leader() : tick_follower();
 }
 
+void Core::set_election_ticks(int ticks) {
+  if (ticks == options_.election_ticks) return;
+  BOOKSTORE_CHECK(ticks > options_.heartbeat_ticks && options_.read_mode != ReadMode::kLease,
+                  ticks);
+  options_.election_ticks = ticks;
+  reset_randomized_election_timeout();
+}
+
 void Core::tick_follower() {
   ++election_elapsed_;
   if (!(is_repairing() || promotable()) || election_elapsed_ < election_timeout_) return;

@@ -51,14 +51,18 @@ StepResult Core::propose(std::vector<Entry>& entries) {
       pending_conf_index_ = log_.last_index() + i + 1;
     }
   }
+  const Index previous_index = log_.last_index();
   if (!append_as_leader(entries)) return StepResult::kProposalDropped;
   broadcast_append();
   // Entries that went to every follower count as a heartbeat. Reads and log repair need real
-  // heartbeats, so at least one is still sent in each election timeout.
+  // heartbeats, so at least one is still sent in each election timeout. CheckQuorum needs them
+  // from a follower whose acknowledgements are waiting for its disk.
   if (options_.piggyback && reads_.size() == 0 &&
       election_elapsed_ + options_.heartbeat_ticks < options_.election_ticks &&
-      std::ranges::all_of(tracker_.progress(), [this](const auto& peer) {
-        return peer.first == id() || peer.second.next() > log_.last_index();
+      std::ranges::all_of(tracker_.progress(), [&](const auto& peer) {
+        const Progress& progress = peer.second;
+        const bool responds = progress.recently_active || progress.match() == previous_index;
+        return peer.first == id() || (responds && progress.next() > log_.last_index());
       })) {
     heartbeat_elapsed_ = 0;
   }

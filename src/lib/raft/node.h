@@ -19,6 +19,9 @@ class Node {
 
   // Advances the logical clock by one tick.
   void tick() { core_.tick(); }
+  // Changes Options::election_ticks, which must stay above heartbeat_ticks. A new value draws a new
+  // randomized timeout; the elapsed ticks are kept. Must not be used with lease reads.
+  void set_election_ticks(int ticks) { core_.set_election_ticks(ticks); }
   // Starts an election, unless the node is already the leader or is not eligible.
   void campaign() { core_.campaign(); }
   // Proposes one entry. A follower forwards it to the leader. Returns kOk, which does not guarantee

@@ -129,6 +129,20 @@ TEST_F(PiggybackTest, ContinuousAppendsLeaveOneHeartbeatPerElectionTimeout) {
   EXPECT_EQ(heartbeats, 10);
 }
 
+TEST_F(PiggybackTest, LeaderKeepsQuorumWhileAcknowledgementsWaitForASlowDisk) {
+  std::vector<int> response_ticks;  // A heartbeat response takes no tick or one tick, in turn.
+  for (int tick = 0; tick < 60; ++tick) {
+    (void)node_.propose("entry");
+    node_.tick();
+    for (const Message& sent : process_until_idle(node_, storage_)) {
+      if (sent.type == MessageType::kHeartbeat) response_ticks.push_back(tick + tick / 6 % 2);
+    }
+    if (std::ranges::count(response_ticks, tick) == 0) continue;
+    (void)node_.step({.type = MessageType::kHeartbeatResp, .from = 2, .to = 1, .term = 1});
+  }
+  EXPECT_EQ(node_.core().role(), Role::kLeader);
+}
+
 TEST(Node, RejectsInvalidNetworkMessages) {
   base::SeededRandom random(1);
   MemoryStorage storage(voters({1, 2, 3}));

@@ -2,12 +2,12 @@
 # It makes no system calls for I/O, so the simulator and the TSan tests can run it. The POSIX
 # implementation of Disk is a separate target.
 bookstore_library(NAME order_executor_core LAYER 2 PROFILE cpu_bound
-  HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/dispatch_queue.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h
+  HDRS state_machine/admin_commands.h storage/bootstrap.h storage/disk.h state_machine/dispatch_queue.h state_machine/commands.h state_machine/format_version.h storage/raft_storage.h transport/peer_message.h replication/raft_driver.h replication/membership.h replication/election_timeout.h
        coordinator/order_clocks.h state_machine/order_state_machine.h state_machine/order_state.h storage/partial_snapshot.h coordinator/participants.h storage/hard_state_store.h replication/replica.h
        replication/snapshot_chunks.h storage/snapshot_store.h replication/state_hash_check.h transport/peer_metadata.h clock/cluster_clock.h clock/clock_checkpoint.h
        coordinator/two_phase_commit.h storage/wal.h storage/wal_format.h storage/wal_recovery.h storage/log_file_watch.h
   SRCS state_machine/admin_commands.cc storage/bootstrap.cc state_machine/dispatch_queue.cc state_machine/commands.cc state_machine/format_version.cc storage/raft_storage.cc
-       transport/peer_message.cc state_machine/serialization.cc replication/raft_driver.cc replication/raft_driver_snapshots.cc replication/membership.cc coordinator/order_clocks.cc state_machine/order_state_machine.cc
+       transport/peer_message.cc state_machine/serialization.cc replication/raft_driver.cc replication/raft_driver_snapshots.cc replication/membership.cc replication/election_timeout.cc coordinator/order_clocks.cc state_machine/order_state_machine.cc
        storage/partial_snapshot.cc storage/hard_state_store.cc replication/replica.cc replication/replica_consistency.cc replication/replica_membership.cc replication/replica_leader.cc
        replication/snapshot_chunks.cc storage/snapshot_store.cc replication/state_hash_check.cc clock/cluster_clock.cc clock/clock_checkpoint.cc coordinator/two_phase_commit.cc storage/wal.cc
        storage/wal_repair.cc storage/wal_format.cc storage/wal_recovery.cc storage/log_file_watch.cc
@@ -20,7 +20,7 @@ bookstore_library(NAME order_executor_disk LAYER 3
 # Member, the node thread and its task queue. Independent of gRPC and PostgreSQL, so that it can run under
 # TSan.
 bookstore_library(NAME order_executor_node LAYER 3
-  HDRS server/task_queue.h server/node.h transport/transport.h
+  HDRS server/task_queue.h server/recent_durations.h server/node.h transport/transport.h
        member/first_state.h member/identity.h member/join.h member/log_comparison.h member/member.h member/peer_filter.h
   SRCS member/first_state.cc member/identity.cc member/log_comparison.cc member/member.cc member/member_database.cc member/peer_filter.cc
        server/node.cc server/node_cluster.cc server/node_database.cc server/node_status.cc
@@ -40,7 +40,7 @@ bookstore_test(NAME order_executor_core_test LABELS fast pure DEPS order_executo
        replication/snapshot_chunks_test.cc storage/snapshot_test.cc replication/state_hash_check_test.cc storage/wal_test.cc storage/log_file_watch_test.cc storage/lost_files_test.cc replication/replica_membership_test.cc)
 bookstore_test(NAME order_executor_disk_test DEPS order_executor_disk SRCS storage/posix_disk_test.cc)
 bookstore_test(NAME order_executor_node_test LABELS fast pure DEPS order_executor_fakes order_executor_node
-  SRCS member/identity_test.cc member/log_comparison_test.cc member/member_test.cc server/node_disk_test.cc server/node_cluster_test.cc server/node_test.cc server/node_time_test.cc)
+  SRCS member/identity_test.cc member/log_comparison_test.cc member/member_test.cc server/node_disk_test.cc server/node_cluster_test.cc server/node_test.cc server/node_time_test.cc server/recent_durations_test.cc)
 bookstore_test(NAME order_executor_test DEPS order_executor order_executor_fakes
   SRCS server/projector_test.cc transport/grpc_transport_test.cc server/service_test.cc server/status_log_test.cc)
 bookstore_test(NAME order_executor_execution_test LABELS fast database

@@ -42,6 +42,10 @@ void add_node(telemetry::Registry& registry, const Node& node) {
   counter("dispatched", "Orders dispatched from the queue.", &Status::dispatched);
   counter("log_batches", "Batches written and synced to the write-ahead log.",
           &Status::log_batches);
+  seconds("log_sync", "Median time of the recent log writes, or the age of a stalled one.",
+          &Status::sync_ms);
+  seconds("database_commit", "Median time of this member's recent commits in PostgreSQL.",
+          &Status::database_commit_ms);
   counter("log_entries", "Entries appended to the write-ahead log.", &Status::log_entries);
   counter("log_bytes", "Bytes appended to the write-ahead log.", &Status::log_bytes);
   counter("log_segments", "Write-ahead log segments created.", &Status::log_segments);

@@ -1,5 +1,7 @@
 #include "order_executor/options.h"
 
+#include <algorithm>
+
 #include "absl/strings/numbers.h"
 #include "absl/strings/str_cat.h"
 #include "absl/strings/str_split.h"
@@ -14,12 +16,12 @@ namespace bookstore::order_executor {
 
 namespace {
 
-// With ticks of 50 ms (Node::Config), the election timeout is 300 to 550 ms and the heartbeat
-// interval 100 ms. The goal is failover within one second.
-raft::Options raft_options(raft::NodeId id) {
+// With ticks of 50 ms (Node::Config), the default election timeout is 300 to 550 ms and the
+// heartbeat interval 100 ms. The goal is failover within one second.
+raft::Options raft_options(raft::NodeId id, int election_ticks) {
   raft::Options options;
   options.id = id;
-  options.election_ticks = 6;
+  options.election_ticks = election_ticks;
   options.heartbeat_ticks = 2;
   options.piggyback = true;
   options.max_append_bytes = 256 << 10;        // Two messages plus framing fit into one RPC.
@@ -37,6 +39,7 @@ absl::StatusOr<GrpcTransport::Config> Options::transport_config(const std::strin
   GrpcTransport::Config config;
   config.id = static_cast<raft::NodeId>(member_);
   config.cluster = cluster_;
+  config.timeout_ms = std::max(config.timeout_ms, election_timeout_ms_);
   config.address = address_.empty() ? listen : address_;
   const std::vector<std::string> known = absl::StrSplit(members_, ',', absl::SkipEmpty());
   for (const std::string& text : known) {
@@ -82,6 +85,10 @@ void Options::declare(process::Process& process) {
                    "Under sustained load, start the waiting orders together at this interval (0: "
                    "start each order at once)",
                    0, 10'000);
+  process.duration("election-timeout", &election_timeout_ms_,
+                   "Shortest time without a heartbeat after which a member starts an election; "
+                   "use the same value on all members",
+                   300, 10'000);
   process.option("snapshot-every", &snapshot_every_, "Log entries between snapshots", 100,
                  10'000'000);
   process.option(
@@ -118,7 +125,8 @@ absl::StatusOr<Node::Config> Options::node(const GrpcTransport::Config& cluster)
   }
   config.may_bootstrap = !joins_;
   config.replica.two_phase_commit.dispatch_interval_ms = dispatch_interval_ms_;
-  config.replica.driver.raft = raft_options(static_cast<raft::NodeId>(member_));
+  config.replica.driver.raft = raft_options(
+      static_cast<raft::NodeId>(member_), static_cast<int>(election_timeout_ms_ / config.tick_ms));
   config.replica.driver.snapshot_every = static_cast<uint64_t>(snapshot_every_);
   config.disk_reserve_bytes = static_cast<uint64_t>(disk_reserve_mib_) << 20;
   config.replica.boot = boot_id();

@@ -11,6 +11,10 @@ namespace {
 
 constexpr raft::Index kSecondSnapshot = 100;  // entries before the second snapshot
 constexpr size_t kSmallSnapshot = 1 << 20;  // bytes; smaller snapshots are cheap and never deferred
+// While this many storage messages wait for the disk, peers' requests that add one are dropped.
+constexpr size_t kQueuedWritesMax = 4'096;
+// A write that starts a segment has this many syncs, so a smaller ratio proves no slower disk.
+constexpr int kSyncsPerWriteMax = 6;
 
 // Returns false for what no correct member sends over the network, beyond raft::is_malformed().
 bool is_valid_from_peer(const raft::Message& message, raft::NodeId from, raft::NodeId to) {
@@ -57,17 +61,43 @@ absl::Status RaftDriver::recover(Disk& disk, base::Random& random,
 
 void RaftDriver::tick() {
   if (!health_.ok()) return;
-  ticks_writing_ = writing_ ? ticks_writing_ + 1 : 0;
+  if (writing_) ++writing_->ticks;
   ticks_full_ = disk_is_full_ ? ticks_full_ + 1 : 0;
   ++ticks_since_write_;
-  const bool stalled = ticks_writing_ > config_.raft.election_ticks;
-  // A leader with a stalled disk blocks the cluster. Stop its heartbeats so that it is replaced.
-  if (stalled && node_->core().role() == raft::Role::kLeader) return;
-  node_->tick();
+  node_->set_election_ticks(election_timeout_.update(node_->core()));
+  // A member can neither win nor vote before its write ends, so a timeout would only discard the
+  // votes that are being written.
+  const bool waits_for_disk = writing_ && writing_->syncs_log;
+  if (node_->core().role() == raft::Role::kLeader || !waits_for_disk) node_->tick();
+  if (writing_ && node_->core().role() == raft::Role::kLeader) {
+    step_down_if_followers_are_faster(*writing_);
+  }
   // A leader that drops proposals would block all writes to the cluster.
   if (disk_is_full_) step_down();
   tick_transfers();
   process_ready();
+}
+
+// A leader applies only what it has written, so its slow disk delays all orders. Earlier
+// acknowledgements do not show that another disk is faster, because a shared disk may have stalled
+// since. The leader therefore appends an empty entry, which only the followers can commit during
+// this write, and compares the times.
+void RaftDriver::step_down_if_followers_are_faster(WriteInFlight& write) {
+  const raft::Log& log = node_->core().log();
+  const int timeout_ticks = config_.raft.election_ticks;
+  if (!write.probe_ticks) {
+    // The write of a probe must not cause the next probe.
+    const bool delays_entries =
+        log.committed() > log_->storage().last_index() && log.last_index() != probe_index_;
+    if (write.ticks < timeout_ticks || !delays_entries) return;
+    if (propose("") != raft::StepResult::kOk) return;
+    probe_index_ = log.last_index();
+    write.probe_ticks = 0;
+  } else if (log.committed() < probe_index_) {
+    ++*write.probe_ticks;
+  } else if (write.ticks >= 2 * timeout_ticks + kSyncsPerWriteMax * *write.probe_ticks) {
+    step_down();
+  }
 }
 
 // If the new leader's disk is full too, it transfers leadership again.
@@ -109,6 +139,9 @@ raft::StepResult RaftDriver::receive(raft::NodeId from, Content content) {
     const bool carries_entries =
         message->type == raft::MessageType::kAppend || message->type == raft::MessageType::kPropose;
     if (disk_is_full_ && carries_entries && !message->entries.empty()) {
+      return raft::StepResult::kProposalDropped;
+    }
+    if ((carries_entries || is_vote_request) && to_write_.size() >= kQueuedWritesMax) {
       return raft::StepResult::kProposalDropped;
     }
     result = node_->step(std::move(*message));
@@ -297,13 +330,14 @@ std::unique_ptr<const RaftStorage::Write> RaftDriver::next_write() {
     write->appends.push_back(std::move(to_write_.front()));
     to_write_.pop_front();
   }
-  writing_ = true;
+  writing_ = WriteInFlight{.syncs_log = write->syncs_log()};
   ticks_since_write_ = 0;
   return write;
 }
 
 void RaftDriver::written(const RaftStorage::Write& write, const absl::Status& status) {
-  writing_ = false;
+  if (writing_ && writing_->syncs_log) election_timeout_.on_write(writing_->ticks);
+  writing_.reset();
   if (!status.ok()) {
     health_ = status;
     messages_.clear();

@@ -7,6 +7,7 @@
 #include <variant>
 #include <vector>
 
+#include "order_executor/replication/election_timeout.h"
 #include "order_executor/replication/snapshot_chunks.h"
 #include "order_executor/storage/raft_storage.h"
 #include "raft/node.h"
@@ -75,6 +76,8 @@ class RaftDriver {
                                                            base::Random& random,
                                                            std::vector<std::string>& notes);
 
+  // Advances the timers. The election timer does not run while a follower or candidate writes its
+  // log, and a leader whose write is much slower than its followers' transfers leadership.
   void tick();
   // Processes a message from a peer. The caller must have authenticated `from`.
   raft::StepResult receive(raft::NodeId from, Content content);
@@ -121,7 +124,7 @@ class RaftDriver {
   // that its state includes everything that earlier leaders committed. Empty while it accepts no
   // entries.
   std::optional<raft::Term> leader_term() const;
-  // Returns true if this is the only member, in which case the caller may write synchronously.
+  // Returns true if this is the only member.
   bool is_single_node() const;
   // Returns true if the disk is too full to preallocate the log's reserve (one spare WAL segment).
   // Until space is available, the member drops entries and transfers leadership away. A single node
@@ -143,10 +146,19 @@ class RaftDriver {
     int ticks_since_ack = 0;
     int ticks_since_sent = 0;
   };
+  struct WriteInFlight {
+    bool syncs_log = false;
+    int ticks = 0;
+    // If the leader has probed its followers during this write: how long they have needed so far.
+    std::optional<int> probe_ticks = std::nullopt;
+  };
 
   RaftDriver(const Config& config, StateMachine& state_machine)
-      : config_(config), state_machine_(state_machine) {}
+      : config_(config),
+        state_machine_(state_machine),
+        election_timeout_(config.raft.election_ticks) {}
   absl::Status recover(Disk& disk, base::Random& random, std::vector<std::string>& notes);
+  void step_down_if_followers_are_faster(WriteInFlight& write);
   bool accepts_entries() const;
   bool is_below_election_floor(const raft::Message& message) const;
   // Processes Ready structs until the core has none left.
@@ -174,14 +186,15 @@ class RaftDriver {
   std::unique_ptr<raft::Node> node_;
   absl::Status health_;
   raft::EntryId election_floor_;
+  ElectionTimeout election_timeout_;
   bool disk_is_full_ = false;
   int ticks_full_ = 0;
 
   std::vector<PeerMessage> messages_;
   std::vector<raft::ReadState> reads_;
   std::deque<raft::Message> to_write_;  // kStorageAppend messages, in order
-  bool writing_ = false;
-  int ticks_writing_ = 0;
+  std::optional<WriteInFlight> writing_;
+  raft::Index probe_index_ = 0;  // of the last probe entry
   int ticks_since_write_ = 0;
   raft::HardState written_;  // last hard state written
   Wal::Counters counters_;

@@ -201,6 +201,27 @@ TEST_F(RaftDriverTest, LeaderWithFullDiskTransfersLeadershipAndRejoinsLater) {
   EXPECT_FALSE(member(full).disk_is_full());
 }
 
+TEST_F(RaftDriverTest, StalledFollowerAnswersOnlyHeartbeatsAndBoundsItsQueue) {
+  ASSERT_TRUE(run_until([&] { return leader() != raft::kNoNode; }));
+  settle();
+  const raft::NodeId id = leader() % 3 + 1;
+  const raft::EntryId last = member(id).node().core().log().last_id();
+  const auto receive = [&](raft::MessageType type) {
+    return member(id).receive(leader(), raft::Message{.type = type,
+                                                      .from = leader(),
+                                                      .to = id,
+                                                      .term = last.term,
+                                                      .log_term = last.term,
+                                                      .index = last.index});
+  };
+  for (int queued = 0; receive(raft::MessageType::kAppend) == raft::StepResult::kOk; ++queued) {
+    ASSERT_LT(queued, 4'096);
+  }
+  EXPECT_TRUE(member(id).take_messages().empty());
+  EXPECT_EQ(receive(raft::MessageType::kHeartbeat), raft::StepResult::kOk);
+  EXPECT_EQ(member(id).take_messages().size(), 1u);
+}
+
 // Generates messages whose numbers are mostly close to the state of their recipient, so that they
 // pass the first checks, and sometimes extreme.
 class ArbitraryMessages {

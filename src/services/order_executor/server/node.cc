@@ -156,12 +156,11 @@ void Node::run_iteration() {
   tick();
   do {
     replica().step(clock_.steady_ms());
-    // Send calls before writing, so that the participants work in parallel with the disk.
-    dispatch_work(replica().take_work());
     write_log();
     dispatch_work(replica().take_work());
   } while (replica().wake_at_ms() <= clock_.steady_ms());
   step_member();
+  check_drained();
 }
 
 base::DurationMs Node::wait_ms() const {
@@ -171,22 +170,30 @@ base::DurationMs Node::wait_ms() const {
   return std::max<base::DurationMs>(0, until_ms - clock_.steady_ms());
 }
 
+// One write is in flight at a time. Entries that arrive meanwhile share the next one.
 void Node::write_log() {
-  if (!is_single_node() && replica().driver().node().core().role() == raft::Role::kLeader) {
-    return write_in_background();
-  }
-  while (const auto write = replica().next_write()) {
+  if (!replica().health().ok()) return fail(replica().health());
+  const std::shared_ptr<const RaftStorage::Write> write = replica().next_write();
+  if (write == nullptr) return;
+  writing_since_ms_ = clock_.steady_ms();
+  const bool taken = log_writer_.try_submit([this, write] {
     const base::SteadyMs started_ms = clock_.steady_ms();
-    written(*write, replica().write(*write), started_ms);
-  }
-  if (!replica().health().ok()) fail(replica().health());
+    const absl::Status status = replica().write(*write);
+    task_queue_->post([this, write, status, write_ms = clock_.steady_ms() - started_ms] {
+      written(*write, status, write_ms);
+    });
+  });
+  BOOKSTORE_CHECK(taken, "the log writer has room for one write");
 }
 
 void Node::written(const RaftStorage::Write& write, const absl::Status& status,
-                   base::SteadyMs started_ms) {
+                   base::DurationMs write_ms) {
   const base::SteadyMs written_ms = clock_.steady_ms();
-  log_write_ms_ = std::max(log_write_ms_, written_ms - started_ms);
+  writing_since_ms_.reset();
+  log_write_ms_ = std::max(log_write_ms_, write_ms);
+  if (write.syncs_log()) log_writes_.add(write_ms, written_ms);
   replica().written(write, status, written_ms);
+  if (write.try_reserve && !replica().driver().disk_is_full()) disk_due_ms_ = 0;
   apply_ms_ = clock_.steady_ms() - written_ms;
   save_snapshot();
 }

@@ -16,6 +16,7 @@
 #include "base/concurrency/worker_pool.h"
 #include "base/random.h"
 #include "order_executor/member/member.h"
+#include "order_executor/server/recent_durations.h"
 #include "order_executor/server/task_queue.h"
 #include "order_executor/storage/log_file_watch.h"
 #include "order_executor/transport/transport.h"
@@ -31,9 +32,8 @@ struct DatabaseReading {
 
 // One member of the order executor's Raft cluster, as used by the gRPC handlers. Runs a Member and
 // provides its event loop, task queue and timers. One thread owns the replica and turns all queued
-// tasks into one write with one sync. It writes synchronously, except on the leader of a
-// multi-member cluster, which uses a writer thread so that a slow disk cannot prevent a leader
-// transfer.
+// tasks into one write with one sync. A second thread performs the writes, so that heartbeats and
+// requests are served on a slow disk.
 //
 // The participants are inventory and payment. An order "needs attention" when an operator must
 // retry or abort it, and is "retired" once its final state is durable in PostgreSQL.
@@ -104,6 +104,11 @@ class Node {
     base::DurationMs recovery_ms = 0;  // duration of start()
     uint64_t log_batches = 0, log_entries = 0, log_bytes = 0, log_segments = 0;
     base::DurationMs log_write_ms = 0;  // longest write since the previous status
+    // Medians of the recent log writes and of the recent commits of this member's database row.
+    // While the disk is stalled, `sync_ms` is the age of the unfinished write.
+    base::DurationMs sync_ms = 0, database_commit_ms = 0;
+    // Messages for the operator if these are too long; the second only on the leader.
+    std::string slow_disk, slow_database;
     uint64_t snapshots = 0, snapshots_failed = 0, snapshot_index = 0, snapshot_bytes = 0;
     base::DurationMs snapshot_encode_ms = 0;  // of the last snapshot
     uint64_t calls_failed = 0;                // failed calls to participants
@@ -169,9 +174,9 @@ class Node {
   // error if the data directory is unreadable, corrupt or in an unsupported format.
   absl::Status start(OnTransitions on_transitions, OnFatal on_fatal,
                      std::vector<std::string>& notes);
-  // Transfers leadership, waits up to 2 s for pending entries, fails the remaining requests and
-  // joins the threads, which waits for any disk write in progress. Later requests are rejected.
-  // Idempotent.
+  // Transfers leadership, waits up to 2 s (5 s on a slow disk) for pending entries, fails the
+  // remaining requests and joins the threads, which waits for any disk write in progress. Later
+  // requests are rejected. Idempotent.
   void stop();
 
   // Submits an order. An error status means that the order may or may not be in the log.
@@ -227,7 +232,7 @@ class Node {
   base::DurationMs wait_ms() const;
   void write_log();
   void written(const RaftStorage::Write& write, const absl::Status& status,
-               base::SteadyMs started_ms);
+               base::DurationMs write_ms);
   void fail(const absl::Status& status);
   void dispatch_work(Replica::Work work);
   void call(Replica::OutgoingBatch batch);
@@ -240,8 +245,8 @@ class Node {
   // them to get elected.
   bool needs_ticks() const { return !is_single_node() || !replica().leading(); }
   void tick();
-  void write_in_background();
   void drain();
+  void check_drained();
   void refresh_cluster_view();
   void check_catch_up();
 
@@ -256,6 +261,7 @@ class Node {
   std::string disk_full(const char* owner, const Disk::Space& space) const;
   void save_checkpoint();
   void publish();
+  void report_write_times(Status& status) const;
   std::string not_ready_reason(const Member::Status& standing) const;
   std::string not_voting_reason(const Member::Status& standing) const;
   std::string no_leader_reason() const;
@@ -270,13 +276,13 @@ class Node {
   OnTransitions on_transitions_;
   OnFatal on_fatal_;
   std::thread thread_;
-  base::WorkerPool log_writer_{"log", 1, 1};  // starts its thread on first use
+  base::WorkerPool log_writer_{"log", 1, 2};  // at most one log write and one clock checkpoint
   base::WorkerPool database_caller_{"database", 1, 1};
   std::thread snapshot_writer_;  // started and joined by the node's thread; last joined by stop()
 
   // Owned by the node's thread once it runs.
   std::unique_ptr<Member> member_;
-  bool saving_snapshot_ = false;
+  bool saving_snapshot_ = false, saving_checkpoint_ = false;
   LogFileWatch log_file_watch_;
   base::SteadyMs disk_due_ms_ = 0;  // time of the next disk space check
   Disk::Space database_space_;      // last reported value
@@ -285,6 +291,7 @@ class Node {
   base::DurationMs recovery_ms_ = 0;
   base::DurationMs log_write_ms_ = 0, apply_ms_ = 0;
   std::optional<base::SteadyMs> writing_since_ms_;  // start of the write on the writer thread
+  RecentDurations log_writes_, database_commits_;
   uint64_t snapshots_ = 0, snapshots_failed_ = 0, snapshot_bytes_ = 0;
   base::DurationMs snapshot_encode_ms_ = 0;
   bool failed_ = false;

@@ -1,20 +1,17 @@
-// The cluster-facing part of Node: ticks, peer messages, the writer thread and shutdown.
+// The cluster-facing part of Node: ticks, peer messages and shutdown.
 #include <algorithm>
 #include <chrono>
 #include <utility>
 
-#include "base/check.h"
 #include "order_executor/server/node.h"
 
 namespace bookstore::order_executor {
 namespace {
 
 constexpr base::DurationMs kDrainTimeoutMs = 2'000;  // one election plus a margin
+constexpr base::DurationMs kSlowDiskDrainTimeoutMs = 5'000;
 constexpr base::DurationMs kClusterViewIntervalMs = 200;
 constexpr base::DurationMs kCatchUpCheckIntervalMs = 250;
-// A leader whose log write takes longer than this transfers leadership. It applies nothing during
-// the write, so all orders wait, although the other members could commit them.
-constexpr base::DurationMs kStalledMs = 500;
 // Peer messages are dropped beyond this queue length; Raft retransmits them.
 constexpr size_t kPeerTasksMax = 16'384;
 
@@ -61,46 +58,28 @@ void Node::tick() {
   tick_due_ms_ = std::max(tick_due_ms_ + config_.tick_ms, now_ms + config_.tick_ms / 2);
   replica().tick(now_ms);
   check_catch_up();
-  const bool stalled = writing_since_ms_ && now_ms - *writing_since_ms_ > kStalledMs;
-  if (drained_ || stalled) replica().step_down(now_ms);
-  if (!drained_) return;
-  if (!replica().is_leader() && !replica().has_pending_entries()) {
-    std::exchange(drained_, std::nullopt)->set_value();
-  }
+  if (drained_) replica().step_down(now_ms);
 }
 
-// One write is in flight at a time. Entries that arrive meanwhile share the next one.
-void Node::write_in_background() {
-  const std::shared_ptr<const RaftStorage::Write> write = replica().next_write();
-  if (write == nullptr) {
-    if (!replica().health().ok()) fail(replica().health());
-    return;
-  }
-  writing_since_ms_ = clock_.steady_ms();
-  const bool taken = log_writer_.try_submit([this, task_queue = task_queue_, write] {
-    const base::SteadyMs started_ms = clock_.steady_ms();
-    const absl::Status status = replica().write(*write);
-    // `this` is used only on the node's thread, which runs no tasks after the queue has closed.
-    task_queue->post([this, write, status, started_ms] {
-      writing_since_ms_.reset();
-      written(*write, status, started_ms);
-    });
-  });
-  BOOKSTORE_CHECK(taken, "the log writer must be idle when a write starts");
+// A leader must keep running until its successor has started the election.
+void Node::check_drained() {
+  const bool leads_peers = !is_single_node() && !replica().suspended() && replica().health().ok() &&
+                           replica().driver().node().core().role() == raft::Role::kLeader;
+  if (!drained_ || leads_peers || replica().has_pending_entries()) return;
+  drained_->set_value();
+  drained_.reset();
 }
 
-// Runs before the task queue closes. Transfers leadership and waits up to kDrainTimeoutMs for
-// pending entries.
+// Runs before the task queue closes. Transfers leadership and waits for pending entries.
 void Node::drain() {
   if (!thread_.joinable()) return;
   std::promise<void> drained;
   const std::future<void> drain_finished = drained.get_future();
   const auto shared = std::make_shared<std::promise<void>>(std::move(drained));
-  const bool posted = task_queue_->post([this, shared] {
-    if (is_single_node()) return shared->set_value();
-    drained_ = std::move(*shared);
-  });
-  if (posted) drain_finished.wait_for(std::chrono::milliseconds(kDrainTimeoutMs));
+  const bool posted = task_queue_->post([this, shared] { drained_ = std::move(*shared); });
+  const base::DurationMs timeout_ms =
+      status().slow_disk.empty() ? kDrainTimeoutMs : kSlowDiskDrainTimeoutMs;
+  if (posted) drain_finished.wait_for(std::chrono::milliseconds(timeout_ms));
 }
 
 // A follower cannot see how far it lags, because heartbeats limit the commit index to its own log.

@@ -415,6 +415,22 @@ TEST_F(NodeClusterTest, LeaderWithStalledDiskStepsDownAndCatchesUp) {
   })) << "the former leader must catch up";
 }
 
+TEST_F(NodeClusterTest, StalledDisksAreReportedAndDelayOnlyTheAcknowledgement) {
+  bootstrap_three();
+  make_leader(1);
+  for (auto& [id, member] : members_) member.gate.set_open(false);
+  auto response = std::async(std::launch::async, [&] { return submit(1, "a"); });
+  // Only a running event loop publishes a status.
+  for (const raft::NodeId id : {1, 2, 3}) {
+    EXPECT_TRUE(eventually([&] {
+      return members_.at(id).node->status().slow_disk.starts_with("the disk is stalled");
+    })) << id;
+  }
+  EXPECT_EQ(response.wait_for(std::chrono::seconds(0)), std::future_status::timeout);
+  for (auto& [id, member] : members_) member.gate.set_open(true);
+  EXPECT_EQ(response.get().value_or(Node::Submitted()).outcome, Node::Outcome::kAccepted);
+}
+
 TEST_F(NodeClusterTest, DivergedMemberHaltsAndRecoversFromLeader) {
   bootstrap_three();
   make_leader(1);

@@ -11,7 +11,8 @@ constexpr base::DurationMs kClockReadingMaxMs = 1'000;
 
 void Node::step_member() {
   const base::SteadyMs now_ms = clock_.steady_ms();
-  if (member_->replacement_due() && !writing_since_ms_ && !saving_snapshot_) {
+  if (member_->replacement_due() && !writing_since_ms_ && !saving_snapshot_ &&
+      !saving_checkpoint_) {
     member_->replace_log(now_ms);
     log_file_watch_ = {};
     cluster_view_due_ms_ = 0;
@@ -40,7 +41,10 @@ void Node::call_database(cluster_record::Request request) {
                  clock_.wall_ms() - elapsed_ms / 2,
                  {record->free_bytes, record->data_directory}};
     }
-    task_queue->post([this, record = std::move(record), reading] {
+    const bool only_commits = record.ok() && request.member.has_value() &&
+                              request.orders == cluster_record::OrderSelection::kNone;
+    task_queue->post([this, record = std::move(record), reading, only_commits, elapsed_ms] {
+      if (only_commits) database_commits_.add(elapsed_ms, clock_.steady_ms());
       member_->on_database(record, clock_.steady_ms());
       if (reading) apply_reading(*reading);
       if (record.ok()) learn_addresses(record->members);

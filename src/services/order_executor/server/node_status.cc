@@ -12,6 +12,10 @@ namespace bookstore::order_executor {
 namespace {
 
 constexpr base::DurationMs kDiskCheckIntervalMs = 1'000;
+// The limits of docs/deploy/sizing.md. A commit may first wait for the sync of another session.
+constexpr base::DurationMs kSlowSyncMs = 100;
+constexpr base::DurationMs kSlowCommitMs = 250;
+constexpr base::DurationMs kStalledWriteMs = 3'000;
 
 }  // namespace
 
@@ -27,10 +31,7 @@ void Node::check_disk_space() {
     return space.free_bytes < config_.disk_reserve_bytes;
   };
   const bool on_reserve = replica().driver().disk_is_full();
-  if (!scarce(log) && on_reserve) {
-    replica().try_reserve();
-    write_log();
-  }
+  if (!scarce(log) && on_reserve) replica().try_reserve();
   disk_full_.clear();
   if (scarce(log) || replica().driver().disk_is_full()) {
     disk_full_ = disk_full("the order executor", log);
@@ -48,8 +49,36 @@ std::string Node::disk_full(const char* owner, const Disk::Space& space) const {
 
 // Best effort: without a checkpoint, a restart derives the elapsed time from the database's clock.
 void Node::save_checkpoint() {
+  if (saving_checkpoint_) return;
   const auto checkpoint = replica().take_checkpoint();
-  if (checkpoint) (void)save_clock_checkpoint(*disk_, *checkpoint);
+  if (!checkpoint) return;
+  saving_checkpoint_ = log_writer_.try_submit([this, checkpoint = *checkpoint] {
+    (void)save_clock_checkpoint(*disk_, checkpoint);
+    task_queue_->post([this] { saving_checkpoint_ = false; });
+  });
+}
+
+void Node::report_write_times(Status& status) const {
+  constexpr char kAdvice[] = "; a restart does not help, see docs/runbook/slow-disk.md";
+  const base::SteadyMs now_ms = clock_.steady_ms();
+  const RecentDurations::Summary writes = log_writes_.summary(now_ms);
+  const base::DurationMs writing_ms = now_ms - writing_since_ms_.value_or(now_ms);
+  status.sync_ms = writes.median_ms;
+  if (writing_ms >= std::max(kStalledWriteMs, 2 * writes.median_ms)) {
+    status.sync_ms = writing_ms;
+    status.slow_disk = absl::StrCat("the disk is stalled: a write of the order log began ",
+                                    writing_ms / 1'000, " s ago and has not finished", kAdvice);
+  } else if (writes.median_ms >= (writes.sustained ? kSlowSyncMs : kStalledWriteMs)) {
+    status.slow_disk = absl::StrCat("the disk is slow: a sync of the order log takes ",
+                                    writes.median_ms, " ms", kAdvice);
+  }
+  const RecentDurations::Summary commits = database_commits_.summary(now_ms);
+  status.database_commit_ms = commits.median_ms;
+  if (status.leader && commits.sustained && commits.median_ms >= kSlowCommitMs) {
+    status.slow_database =
+        absl::StrCat("a commit in PostgreSQL takes ", commits.median_ms,
+                     " ms, so its disk is slow or its host is overloaded", kAdvice);
+  }
 }
 
 std::string Node::not_ready_reason(const Member::Status& standing) const {
@@ -152,6 +181,7 @@ void Node::publish() {
   now.log_bytes = wal.bytes;
   now.log_segments = wal.segments;
   now.log_write_ms = std::exchange(log_write_ms_, 0);
+  report_write_times(now);
   now.snapshots = snapshots_;
   now.snapshots_failed = snapshots_failed_;
   now.snapshot_index = replica().driver().log().newest_snapshot()->last_included.index;

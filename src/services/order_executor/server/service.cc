@@ -117,6 +117,8 @@ wire::StatusReply write(const Node::Status& snapshot) {
   reply.set_snapshot_index(snapshot.snapshot_index);
   reply.set_version(base::str(process::version()));
   reply.set_warning(snapshot.warning);
+  reply.set_sync_ms(snapshot.sync_ms);
+  reply.set_slow_disk(snapshot.slow_disk);
   reply.set_format(snapshot.format);
   reply.set_format_version(snapshot.format_version);
   reply.set_max_readable_format(kFormat);

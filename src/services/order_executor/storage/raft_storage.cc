@@ -229,6 +229,12 @@ absl::Status RaftStorage::save_hard_state(const Write& write,
   return stored == hard_state_store_->stored() ? absl::OkStatus() : hard_state_store_->save(stored);
 }
 
+bool RaftStorage::Write::syncs_log() const {
+  return std::ranges::any_of(appends, [](const raft::Message& append) {
+    return append.term != 0 || append.snapshot != nullptr || !append.entries.empty();
+  });
+}
+
 absl::Status RaftStorage::write(const Write& write) {
   for (const SnapshotChunk& chunk : write.chunks) partial_.add(chunk);
   Wal::Batch batch;
@@ -249,7 +255,7 @@ absl::Status RaftStorage::write(const Write& write) {
     partial_.remove();
     batch.restart = snapshot.last_included;
   }
-  if (batch.hard_state || batch.restart || !views.empty()) {
+  if (write.syncs_log()) {
     BOOKSTORE_RETURN_IF_ERROR(wal_->append(batch));
     BOOKSTORE_RETURN_IF_ERROR(record_newest_segment());
   }

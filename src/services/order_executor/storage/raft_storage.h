@@ -64,6 +64,9 @@ class RaftStorage {
     bool try_reserve = false;
     // Received chunks of a leader's snapshot, in arrival order.
     std::vector<SnapshotChunk> chunks;
+
+    // Returns false if the WAL is unchanged, as when the messages only carry responses.
+    bool syncs_log() const;
   };
   // Makes `write` durable. Disk thread only. The caller must not write again after an error.
   absl::Status write(const Write& write);

@@ -1,0 +1,29 @@
+#include "order_executor/replication/election_timeout.h"
+
+#include <algorithm>
+#include <utility>
+
+namespace bookstore::order_executor {
+
+void ElectionTimeout::on_write(int ticks) {
+  write_ticks_ = std::min({ticks, std::exchange(last_write_ticks_, ticks), kTicksMax});
+}
+
+int ElectionTimeout::update(const raft::Core& core) {
+  const bool term_ended = std::exchange(term_, core.term()) != core.term();
+  if (term_ended && !term_has_commit_) backoff_factor_ = std::min(2 * backoff_factor_, kTicksMax);
+  term_has_commit_ = core.log().committed_id().term >= term_;
+  if (term_has_commit_) backoff_factor_ = 1;
+  // Repeating a PreVote writes nothing and interrupts no election.
+  if (core.role() == raft::Role::kPreCandidate) return configured_ticks_;
+
+  // A voter finishes its current write, and then syncs the two copies of its vote.
+  constexpr int kWritesPerVote = 3;
+  const bool in_election = core.lead() == raft::kNoNode && !term_has_commit_;
+  const bool waits_for_writes = in_election || core.transferee() != raft::kNoNode;
+  const int ticks =
+      configured_ticks_ * backoff_factor_ + (waits_for_writes ? kWritesPerVote * write_ticks_ : 0);
+  return std::max(configured_ticks_, std::min(ticks, kTicksMax));
+}
+
+}  // namespace bookstore::order_executor

@@ -71,26 +71,40 @@ ShopSimulation::ShopSimulation(uint64_t seed, uint64_t fault_us, bool keep_text)
 }
 
 Outcome ShopSimulation::run() {
-  while (outcome_.violation.empty() && !events_.empty()) {
+  run_until(fault_us_, [] { return false; });
+  heal();
+  run_until(2 * kSecond, [] { return false; });
+  run_until_quiescent();
+  if (outcome_.violation.empty() && random_.below(4) == 0) {
+    check_liveness_on_slow_disks();
+    heal();
+    run_until_quiescent();
+  }
+  if (outcome_.violation.empty()) check_final_state();
+  outcome_.trace_hash = trace_.hash();
+  outcome_.events = trace_.events();
+  return outcome_;
+}
+
+bool ShopSimulation::run_until(uint64_t timeout_us, const std::function<bool()>& done) {
+  const uint64_t deadline_us = now_us_ + timeout_us;
+  uint64_t next_check_us = 0;
+  while (outcome_.violation.empty() && !events_.empty() && now_us_ < deadline_us) {
     std::pop_heap(events_.begin(), events_.end(), std::greater<>());
     const Event event = std::move(events_.back());
     events_.pop_back();
     now_us_ = event.at_us;
-    if (!healed_ && now_us_ >= fault_us_) heal();
     event.action();
-    if (!healed_ || now_us_ < next_check_us_) continue;
-    next_check_us_ = now_us_ + kShopTickUs;
-    const std::string remaining = unfinished();
-    if (remaining.empty()) {
-      check_final_state();
-      break;
-    }
-    if (now_us_ > fault_us_ + kQuiescenceTimeoutUs)
-      report_violation(absl::StrCat("not quiescent after healing: ", remaining));
+    if (now_us_ < next_check_us) continue;
+    next_check_us = now_us_ + kShopTickUs;
+    if (done()) return true;
   }
-  outcome_.trace_hash = trace_.hash();
-  outcome_.events = trace_.events();
-  return outcome_;
+  return false;
+}
+
+void ShopSimulation::run_until_quiescent() {
+  if (run_until(kQuiescenceTimeoutUs, [this] { return unfinished().empty(); })) return;
+  report_violation(absl::StrCat("not quiescent after healing: ", unfinished()));
 }
 
 void ShopSimulation::schedule(uint64_t delay_us, std::function<void()> action) {
@@ -124,7 +138,7 @@ ShopSimulation::Member::Config ShopSimulation::config_of(const Node& node) const
 }
 
 void ShopSimulation::start(Node& node) {
-  if (node.member != nullptr || node.disk == nullptr) return;
+  if (node.member != nullptr || node.disk == nullptr || node.kept_down) return;
   if (std::exchange(node.has_started, true) && (healed_ || random_.below(3) == 0)) {
     node.max_writable_format = order_executor::kFormat;
   }
@@ -209,27 +223,6 @@ void ShopSimulation::dispatch_work(Node& node, Replica::Work work) {
   for (const Transition& transition : work.transitions) queue_projection(node, transition);
 }
 
-void ShopSimulation::write(Node& node) {
-  if (node.write == nullptr && (node.write = node.replica().next_write()) != nullptr) {
-    const bool slow = now_us_ < node.slow_disk_until_us;
-    schedule(node, random_up_to((slow ? 400 : 6) * kMs), [this, &node] {
-      const auto write = std::exchange(node.write, nullptr);
-      const absl::Status status = node.replica().write(*write);
-      BOOKSTORE_CHECK(status.ok(), status.ToString());
-      node.replica().written(*write, status, now_ms());
-      run_iteration(node);
-    });
-  }
-  if (node.save == nullptr && (node.save = node.replica().next_save()) != nullptr) {
-    schedule(node, random_up_to(50 * kMs), [this, &node] {
-      const auto snapshot = std::exchange(node.save, nullptr);
-      ++outcome_.snapshots;
-      node.replica().saved(snapshot, node.replica().save(*snapshot));
-      run_iteration(node);
-    });
-  }
-}
-
 // Injects one fault and schedules the next. The leader is targeted more often, because its
 // successor must finish its incomplete work.
 void ShopSimulation::inject_fault() {
@@ -253,7 +246,14 @@ void ShopSimulation::inject_fault() {
       if (node.member != nullptr) node.paused_until_us = until_us;
       return;
     case ShopFault::kSlowDisk:
+      node.slow_sync_us = random_up_to(400 * kMs);
       node.slow_disk_until_us = until_us;
+      return;
+    case ShopFault::kAllDisksSlow:
+      return slow_down_disks(random_up_to(kSecond), until_us);
+    case ShopFault::kStalledDisks:
+      node.stalled_until_us = until_us;
+      if (random_.below(4) == 0) stall_disks(until_us);
       return;
     case ShopFault::kSlowCalls:
       node.slow_calls_until_us = until_us;
@@ -275,7 +275,7 @@ void ShopSimulation::inject_fault() {
 
 void ShopSimulation::heal() {
   healed_ = true;
-  next_check_us_ = now_us_ + 2 * kSecond;
+  stall_disks(0);
   partitioned_.clear();
   participants_.resolve_pending();
   std::fill(std::begin(down_until_us_), std::end(down_until_us_), 0);

@@ -26,6 +26,8 @@ enum class ShopFault : uint8_t {
   kPartition,
   kPause,
   kSlowDisk,
+  kAllDisksSlow,
+  kStalledDisks,
   kSlowCalls,
   kLeaderTransfer,
   kParticipantDown,
@@ -41,6 +43,8 @@ inline constexpr const char* kShopFaultNames[] = {"power loss",
                                                   "partition",
                                                   "pause",
                                                   "slow disk",
+                                                  "all disks slow",
+                                                  "stalled disks",
                                                   "slow calls",
                                                   "leadership transfer",
                                                   "participant down",
@@ -62,8 +66,9 @@ static_assert(std::size(kShopFaultNames) <= kFaults, "Outcome::faults counts the
 // order rows and the cluster record.
 //
 // The invariants of docs/protocol.md are checked after every step. After healing, every accepted
-// order must finish or need attention, and all nodes must reach the same state. The same seed
-// always gives the same trace. Not thread-safe.
+// order must finish or need attention, and all nodes must reach the same state. Some seeds then
+// check liveness on slow disks (shop_disks.cc). The same seed always gives the same trace. Not
+// thread-safe.
 class ShopSimulation {
  public:
   // Faults are injected for the first `fault_us` of simulated time. If `keep_text` is true, the
@@ -115,7 +120,9 @@ class ShopSimulation {
     std::unique_ptr<base::SeededRandom> random;
     uint64_t incarnation = 0;  // Events of earlier incarnations are dropped.
     bool has_started = false;
-    uint64_t slow_disk_until_us = 0;
+    bool kept_down = false;  // start() does nothing.
+    // A sync takes about `slow_sync_us` until `slow_disk_until_us`, and none ends during a stall.
+    uint64_t slow_sync_us = 0, slow_disk_until_us = 0, stalled_until_us = 0;
     uint64_t slow_calls_until_us = 0;
     uint64_t no_database_until_us = 0;
     uint64_t term = 0;  // The last term in which it was leader.
@@ -200,10 +207,22 @@ class ShopSimulation {
   // Runs one iteration of a node's event loop, dispatches its output and checks the invariants.
   void run_iteration(Node& node);
   void dispatch_work(Node& node, Replica::Work work);
-  void write(Node& node);
   void replace_log(Node& node);
   void inject_fault();
   void heal();
+  // Runs events until `done` returns true, which is evaluated once per tick. Returns false after
+  // `timeout_us` or a violation.
+  bool run_until(uint64_t timeout_us, const std::function<bool()>& done);
+  void run_until_quiescent();
+
+  // shop_disks.cc
+  void write(Node& node);
+  uint64_t write_duration_us(const Node& node);
+  void finish_write(Node& node);
+  void slow_down_disks(uint64_t sync_us, uint64_t until_us);
+  void stall_disks(uint64_t until_us);
+  void check_liveness_on_slow_disks();
+  void expect_progress(const char* condition, uint64_t timeout_us, uint64_t new_terms_max);
 
   // shop_network.cc
   // Runs `action` at `to` after a network delay, unless the message is lost.
@@ -241,7 +260,7 @@ class ShopSimulation {
 
   // shop_clients.cc
   void generate_orders();
-  void create_order();
+  base::OrderId create_order(const char* card_token);
   void submit(const base::OrderId& id);
   void deliver(const base::OrderId& id, bool records_result);
   void on_submit_result(uint64_t term, const order_executor::Submit& order,
@@ -296,7 +315,6 @@ class ShopSimulation {
   uint64_t sequence_ = 0;
   uint64_t now_us_ = 0;
   bool healed_ = false;
-  uint64_t next_check_us_ = 0;  // The time of the next quiescence check.
   std::map<base::OrderId, Purchase> purchases_;
   std::map<uint64_t, uint64_t> states_;  // State hashes by applied index.
   uint64_t admin_requests_ = 0;

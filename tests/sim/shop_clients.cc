@@ -19,14 +19,14 @@ void ShopSimulation::generate_orders() {
   schedule(random_up_to(2 * conditions_.shopper_every_us), [this] { generate_orders(); });
   // A burst of orders, as at the start of a sale, makes the queue grow.
   const uint64_t orders = chance(conditions_.burst_percent) ? 20 + random_.below(60) : 1;
-  for (uint64_t i = 0; i < orders; ++i) create_order();
+  constexpr const char* kTokens[] = {"good", "good", "good", "declined", "pending", "no_capture"};
+  for (uint64_t i = 0; i < orders; ++i) create_order(kTokens[random_.below(std::size(kTokens))]);
 }
 
-void ShopSimulation::create_order() {
+base::OrderId ShopSimulation::create_order(const char* card_token) {
   constexpr const char* kBooks[] = {"rare", "common", "common", "common"};
-  constexpr const char* kTokens[] = {"good", "good", "good", "declined", "pending", "no_capture"};
   const base::OrderId id{absl::StrCat("order-", purchases_.size() + 1)};
-  Submit order{id, {}, {"EUR", 500}, kTokens[random_.below(std::size(kTokens))]};
+  Submit order{id, {}, {"EUR", 500}, card_token};
   const auto quantity = static_cast<uint32_t>(1 + random_.below(2));
   order.lines.push_back({kBooks[random_.below(std::size(kBooks))], quantity});
   order.shipping_class = static_cast<orders::ShippingClass>(random_.below(3));
@@ -45,6 +45,7 @@ void ShopSimulation::create_order() {
     schedule(random_up_to(chance(70) ? 100 * kMs : 2 * kSecond), [this, id] { cancel(id); });
   // A late duplicate: another process took the order over, or the network delayed the request.
   if (chance(25)) schedule(random_up_to(kAcceptMs * kMs), [this, id] { deliver(id, false); });
+  return id;
 }
 
 // Stores a new accept_before in the row. It is computed from the cluster time (T1).

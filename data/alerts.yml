@@ -29,6 +29,30 @@ groups:
           summary: "The executor cluster has no leader."
           description: "No order is accepted or executed until a majority of members is available. Run `bookstore cluster why`."
           runbook: docs/runbook/lost-quorum.md
+      - alert: ExecutorDiskSlow
+        expr: bookstore_executor_log_sync_seconds >= 0.1
+        for: 2m
+        labels: {severity: ticket}
+        annotations:
+          summary: "The disk of executor {{ $labels.instance }} needs 100 ms or more for a sync."
+          description: "Orders may complete slowly. `bookstore cluster why` shows each member's sync time."
+          runbook: docs/runbook/slow-disk.md
+      - alert: DatabaseCommitsSlow
+        expr: min(bookstore_executor_database_commit_seconds > 0) >= 0.25
+        for: 5m
+        labels: {severity: ticket}
+        annotations:
+          summary: "A commit in PostgreSQL takes 250 ms or more."
+          description: "Checkouts are slow. Check the database's disk, CPU and standby."
+          runbook: docs/runbook/slow-disk.md
+      # A rolling restart causes at most one election per member.
+      - alert: ExecutorElectionsFrequent
+        expr: max(changes(bookstore_executor_term[15m])) > 7
+        labels: {severity: ticket}
+        annotations:
+          summary: "The executors have held more than seven elections in 15 minutes."
+          description: "Each election pauses the orders. Run `bookstore cluster why`."
+          runbook: docs/runbook/slow-disk.md
       - alert: OrderExecutionPaused
         expr: max by (participant) (bookstore_executor_paused) > 0
         for: 5m

@@ -48,6 +48,23 @@ tests:
           - {labels: '{alertname="OrdersNeedAttention"}', value: 1}
           - {labels: '{alertname="FailurePolicyInvalid"}', value: 1}
           - {labels: '{alertname="ShopSettingsInvalid"}', value: 1}
+  - name: slow syncs, slow commits and repeated elections fire only if they last
+    interval: 1m
+    input_series:
+      - {series: 'bookstore_executor_log_sync_seconds{instance="a"}', values: '0.002x8 0.9 0.002 0.3x20'}
+      - {series: 'bookstore_executor_log_sync_seconds{instance="b"}', values: '0.002x30'}
+      - {series: 'bookstore_executor_database_commit_seconds', values: '0.004x8 0.9 0.004 0.6x20'}
+      - {series: 'bookstore_executor_term', values: '2x5 3 4 5 1005 1005+3x20'}
+    promql_expr_test:
+      - expr: 'count(ALERTS{alertname=~".*Slow|.*Frequent",alertstate="firing"}) or vector(0)'
+        eval_time: 9m
+        exp_samples: [{labels: '{}', value: 0}]
+      - expr: 'count by (alertname) (ALERTS{alertname=~".*Slow|.*Frequent",alertstate="firing"})'
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="ExecutorDiskSlow"}', value: 1}
+          - {labels: '{alertname="DatabaseCommitsSlow"}', value: 1}
+          - {labels: '{alertname="ExecutorElectionsFrequent"}', value: 1}
   - name: overdue payment polls and early expiries each fire the backlog alert
     interval: 1m
     input_series:

@@ -108,6 +108,8 @@ Row row_of(const MemberStatus& member, const executor::StatusReply* leader) {
       .max_readable_format = status.max_readable_format(),
       .state_index = status.state_index(),
       .state_hash = status.state_hash(),
+      .sync_ms = status.sync_ms(),
+      .slow_disk = status.slow_disk(),
       .problem = status.not_ready_reason().empty() ? status.warning() : status.not_ready_reason()};
   if (row.role == "foreign") row.problem = "its cluster id is " + status.cluster_id();
   if (leader != nullptr && leader->last_index() > row.last) {
@@ -202,8 +204,12 @@ std::string no_leader_issue(const ClusterReport& report, const Voters& voters) {
                          kEffect);
   // A closure names its own remedy, and a cluster that has not been formed cannot be forced.
   if (!report.closure.code.empty() || voters.total == 0) return issue;
-  if (voters.available >= voters.quorum())
-    return issue + ". If the election does not end, check the network between the members";
+  if (voters.available >= voters.quorum()) {
+    const auto is_slow = [](const Row& row) { return !row.slow_disk.empty(); };
+    return issue + (std::ranges::any_of(report.members, is_slow)
+                        ? ". The election waits for a slow disk"
+                        : ". If the election does not end, check the network between the members");
+  }
   return issue +
          ". Start the missing members; if a majority is permanently lost, run './bookstore "
          "cluster force-new'";
@@ -337,6 +343,9 @@ ClusterReport report_cluster(const std::vector<MemberStatus>& members) {
     std::string issue =
         member_issue(report, row, leader == nullptr ? "" : leader->format_version());
     if (!issue.empty()) report.issues.push_back(std::move(issue));
+    if (row.slow_disk.empty()) continue;
+    report.issues.push_back(
+        absl::StrCat("member ", row.id, " (", row.address, "): ", row.slow_disk));
   }
   explain_shared_ids(report);
   explain_divergence(report, members);
@@ -360,6 +369,7 @@ json::Object to_json(const ClusterReport& report) {
                      {"max_readable_format", row.max_readable_format},
                      {"state_index", row.state_index},
                      {"state_hash", absl::StrCat(absl::Hex(row.state_hash, absl::kZeroPad16))},
+                     {"sync_ms", row.sync_ms},
                      {"problem", row.problem}});
   }
   json::Array issues;

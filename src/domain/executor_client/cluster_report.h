@@ -27,7 +27,9 @@ struct ClusterReport {
     // Members compare hashes of their state to detect divergence. These are the log index of the
     // last check (0 if none yet) and this member's hash at that index.
     uint64_t state_index = 0, state_hash = 0;
-    std::string problem;  // as reported by the member, or the error of the Status call
+    base::DurationMs sync_ms = 0;  // median of its recent log writes, or the age of a stalled one
+    std::string slow_disk;         // the member's message if that is too long
+    std::string problem;           // as reported by the member, or the error of the Status call
   };
   std::string name;                 // cluster name; empty without a leader
   std::string cluster_id;           // the leader's, or else a member's; empty if unknown

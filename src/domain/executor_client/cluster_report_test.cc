@@ -163,5 +163,15 @@ TEST_F(ThreeMemberReport, OlderLogClosesCheckoutOnlyIfNoOtherMemberCanBeElected)
   EXPECT_EQ(closure_of(members_).code, cluster_record::kLogOlder);
 }
 
+TEST_F(ThreeMemberReport, ElectionOnASlowDiskNamesTheDiskInsteadOfTheNetwork) {
+  members_[0].status->set_leader(false);
+  members_[1].status->set_sync_ms(1'000);
+  members_[1].status->set_slow_disk("the disk is slow");
+  const ClusterReport report = report_cluster(members_);
+  EXPECT_THAT(report.issues, ElementsAre(::testing::EndsWith("The election waits for a slow disk"),
+                                         "member 2 (a:2): the disk is slow"));
+  EXPECT_EQ(report.members[1].sync_ms, 1'000);
+}
+
 }  // namespace
 }  // namespace bookstore::executor_client

@@ -189,6 +189,14 @@ base::HealthIssue missing_leader_issue(const executor_client::Client& executor,
     return {forced ? kForcedOpen : kBreakerOpen, base::str(first.message())};
   }
   if (leaderless_ms < kElectionMs) return {};
+  // A member that names itself has responded, so it must not be reported as hanging.
+  for (const executor_client::MemberStatus& member : members) {
+    if (member.active() && member.status->leader_id() != 0 &&
+        member.status->leader_id() == member.status->member())
+      return {base::HealthIssue::kFailing,
+              absl::StrCat("member ", member.status->member(),
+                           " is elected, but is still taking over or transferring leadership")};
+  }
   for (const executor_client::MemberStatus& member : members) {
     if (member.foreign && member.status->leader())
       return {base::HealthIssue::kFailing,

@@ -153,6 +153,24 @@ TEST(DependencyProbes, ReportsUnreachableLeaderAfterElectionGracePeriod) {
   EXPECT_EQ(issue().code, kUnresponsive);
 }
 
+TEST(DependencyProbes, LeaderThatWaitsForItsFirstCommitIsNotUnresponsive) {
+  base::FakeClock clock;
+  base::SystemRandom random;
+  executor_client::FakeExecutor elected;
+  elected.status = [] {
+    contracts::executor::StatusReply reply;
+    reply.set_member(1);
+    reply.set_leader_id(1);
+    reply.set_leader_address("127.0.0.1:1");
+    return reply;
+  };
+  executor_client::Client executor({.members = {elected.start(clock)}}, clock, random);
+  LeaderHistory leaders(clock);
+  clock.advance(5'000);
+  EXPECT_EQ(executor_issue(executor, leaders, base::Deadline::after(clock, 10'000)).reason,
+            "member 1 is elected, but is still taking over or transferring leadership");
+}
+
 // Only the next order can close the breaker, so a client that waits for readiness before ordering
 // would wait forever.
 TEST(DependencyProbes, OpenBreakerWithProbeDueIsNotAnIssue) {

@@ -45,7 +45,11 @@ bool repeats_report(const std::string& issue, const ClusterReport& report) {
   const auto repeats = [&](const std::string& reason) {
     return !reason.empty() && issue.ends_with(reason);
   };
-  const auto repeats_member = [&](const ClusterReport::Row& row) { return repeats(row.problem); };
+  // The two messages about a disk may have different figures.
+  const auto repeats_member = [&](const ClusterReport::Row& row) {
+    return repeats(row.problem) ||
+           (!row.slow_disk.empty() && issue.find("degraded: disk: ") != std::string::npos);
+  };
   return repeats(report.closure.reason) || std::ranges::any_of(report.issues, repeats) ||
          (issue.starts_with("executor") && std::ranges::any_of(report.members, repeats_member));
 }
@@ -144,6 +148,15 @@ std::string format_line(const ClusterReport& report) {
                       " once these members are upgraded: ", absl::StrJoin(older, ", "));
 }
 
+std::string sync_line(const ClusterReport& report) {
+  std::vector<std::string> times;
+  for (const ClusterReport::Row& row : report.members) {
+    if (row.role == "unreachable") continue;
+    times.push_back(absl::StrCat(row.sync_ms, " ms on member ", row.id));
+  }
+  return "recent disk syncs: " + (times.empty() ? "unknown" : absl::StrJoin(times, ", "));
+}
+
 void print_cluster(const ClusterReport& report) {
   using terminal::Cell;
   using terminal::Colour;
@@ -176,6 +189,7 @@ void print_cluster(const ClusterReport& report) {
                    : absl::StrCat("orders: ", report.waiting, " waiting, ", report.executing,
                                   " executing, ", report.needs_attention, " need attention"));
   if (report.format != 0) console.line(format_line(report));
+  console.line(sync_line(report));
   for (const std::string& message : report.issues) console.line(message);
 }
 
@@ -189,6 +203,7 @@ void print_diagnosis(const Diagnosis& diagnosis) {
   }
   for (const std::string& issue : report.issues) console.line(issue);
   for (const std::string& check : diagnosis.not_checked) console.line("not checked: " + check);
+  console.line(sync_line(report));
   if (!report.cluster_id.empty()) console.line("cluster id: " + report.cluster_id);
 }
 

@@ -2,6 +2,8 @@
 // gRPC.
 #include <sys/stat.h>
 
+#include "catalogue/import/samples.h"
+#include "catalogue/tables/sample_table.h"
 #include "covers/fetcher.h"
 #include "covers/public_address.h"
 #include "crypto/key_ring.h"
@@ -85,6 +87,13 @@ int main(int argc, char** argv) {
   if (const auto status = orchestrator::check_platform_key(backends.pool, *keys.current());
       !status.ok())
     return process.fail(status);
+  if (options.payments.provider == shop::PaymentProvider::kStripeLive) {
+    const auto summary =
+        catalogue::withdraw_samples(*catalogue::open_sample_table(), backends.pool);
+    if (!summary.ok()) return process.fail(summary.status());
+    if (!summary->empty())
+      telemetry::log(telemetry::Level::kWarning, "samples_withdrawn", {{"reason", *summary}});
+  }
   if (const auto& access = backends.context.operator_access) {
     if (const auto status = access->start(); !status.ok()) return process.fail(status);
   }

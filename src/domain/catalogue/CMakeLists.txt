@@ -13,22 +13,24 @@ bookstore_library(NAME catalogue_onix LAYER 2
 bookstore_test(NAME catalogue_onix_test LABELS fast pure DEPS catalogue_onix
   SRCS onix/onix_source_test.cc onix/product_test.cc onix/supply_test.cc)
 
-set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tables/layouts.json)
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS tables/layouts.json "${CMAKE_SOURCE_DIR}/data/catalogue.csv")
 file(READ tables/layouts.json BOOKSTORE_TABLE_LAYOUTS)
 configure_file(tables/layouts_document.cc.in layouts_document.cc @ONLY)
+file(READ "${CMAKE_SOURCE_DIR}/data/catalogue.csv" BOOKSTORE_SAMPLE_TABLE)
+configure_file(tables/sample_table.cc.in sample_table.cc @ONLY)
 bookstore_library(NAME catalogue_tables LAYER 3
-  HDRS tables/cells.h tables/columns.h tables/layouts.h tables/people.h tables/row.h tables/table.h tables/table_source.h
+  HDRS tables/cells.h tables/columns.h tables/layouts.h tables/people.h tables/row.h tables/sample_table.h tables/table.h tables/table_source.h
   SRCS tables/cells.cc tables/columns.cc tables/export_format.cc tables/layouts.cc tables/people.cc tables/row.cc
        tables/row_details.cc tables/row_identity.cc tables/row_offer.cc tables/table.cc tables/table_source.cc
-       "${CMAKE_CURRENT_BINARY_DIR}/layouts_document.cc"
+       "${CMAKE_CURRENT_BINARY_DIR}/layouts_document.cc" "${CMAKE_CURRENT_BINARY_DIR}/sample_table.cc"
   DEPS base catalogue_core json markup spreadsheet
   EXTERNAL absl)
 bookstore_test(NAME catalogue_tables_test LABELS fast pure DEPS catalogue_tables spreadsheet_test_workbook EXTERNAL rapidcheck
   SRCS tables/bookseller_files_test.cc tables/columns_test.cc tables/layouts_test.cc tables/people_test.cc tables/row_test.cc)
 
 bookstore_library(NAME catalogue LAYER 3
-  HDRS book_edit.h exclusions.h revision_blocks.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h search/keyword_search.h store.h search/vocabulary.h
-  SRCS book_edit.cc exclusions.cc revision_blocks.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc search/keyword_search.cc store.cc search/vocabulary.cc
+  HDRS book_edit.h exclusions.h revision_blocks.h search/facet_counts.h search/filter_sql.h import/import.h import/import_batch.h import/samples.h search/keyword_search.h store.h search/vocabulary.h
+  SRCS book_edit.cc exclusions.cc revision_blocks.cc search/facet_counts.cc search/filter_sql.cc import/import.cc import/import_batch.cc import/samples.cc search/keyword_search.cc store.cc search/vocabulary.cc
   DEPS base catalogue_core postgres)
 
 bookstore_library(NAME catalogue_files LAYER 4

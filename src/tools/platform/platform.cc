@@ -129,7 +129,9 @@ absl::Status Platform::start() {
   BOOKSTORE_RETURN_IF_ERROR(crypto::create_key_file(state_.fraud_key_file()));
   BOOKSTORE_RETURN_IF_ERROR(migrate_schema(endpoints_.database, console_, clock_).status());
   BOOKSTORE_RETURN_IF_ERROR(create_service_roles());
-  BOOKSTORE_RETURN_IF_ERROR(load_sample_catalogue(endpoints_.database, console_, clock_));
+  BOOKSTORE_RETURN_IF_ERROR(is_live_mode(options_.settings)
+                                ? withdraw_sample_catalogue(endpoints_.database, console_, clock_)
+                                : load_sample_catalogue(endpoints_.database, console_, clock_));
   BOOKSTORE_RETURN_IF_ERROR(start_services());
   BOOKSTORE_RETURN_IF_ERROR(update_config(state_, options_.changes));
   return wait_for_vectors();

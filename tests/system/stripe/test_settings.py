@@ -83,6 +83,7 @@ def test_live_shop_keeps_its_secrets_apart_and_reloads_only_valid_settings(platf
                          "--public-url", f"{platform.url}/books")
     url = f"{platform.url}/books"
     assert "Stripe, live mode, for Quill & Co GmbH" in output
+    assert "bk_0" not in get(f"{url}/v1/books")
     shop = json.loads(get(f"{url}/v1/shop"))
     assert (shop["countries"], shop["payment"]["provider"]) == (["AT", "DE"], "stripe")
     for page in shop["legal_pages"]:
@@ -115,6 +116,29 @@ def test_live_shop_keeps_its_secrets_apart_and_reloads_only_valid_settings(platf
 
     platform.run("down")
     assert not any(copy.exists() for copy in copies.values())
+
+
+@pytest.mark.parametrize("supervised", [True, False])
+def test_trial_shop_that_goes_live_sells_only_its_own_books(platform, folder, supervised):
+    make_own(folder)
+    platform.up()
+    (folder / "books.csv").write_text("id,title,price,currency,stock\nown_1,Kites,9.00,EUR,3\n")
+    platform.run("import", folder / "books.csv")
+    assert "bk_0" in get(f"{platform.url}/v1/books")
+    settings = f"--shop-settings={folder}/shop.toml"
+    if supervised:
+        platform.run("down")
+        assert "sample books: removed 340" in platform.up(*live_options(folder), settings)
+    else:
+        role = json.loads((platform.state / "database-roles.json").read_text())["orchestrator"]
+        peers = [f"--{name}=127.0.0.1:9" for name in ("verification", "fraud", "suggestions", "payment", "executor")]
+        # The port is in use, so this orchestrator exits where it would begin to serve.
+        result = subprocess.run(
+            [ROOT / "build/release/bin/orchestrator", *live_options(folder)[:2], settings, "--database", role,
+             "--key-file", platform.state / "platform.key", f"--listen=127.0.0.1:{platform.port}",
+             "--metrics-listen=127.0.0.1:0", *peers], capture_output=True, text=True, timeout=120)
+        assert "samples_withdrawn" in result.stdout + result.stderr
+    assert re.findall(r"^(?:bk|own)_\d+", platform.run("export"), re.MULTILINE) == ["own_1"]
 
 
 @pytest.mark.parametrize("file", ["compose.settings.yaml", "compose.stripe.yaml"])

@@ -8,6 +8,8 @@
 #include "catalogue/files/export.h"
 #include "catalogue/files/import_file.h"
 #include "catalogue/import/book_validation.h"
+#include "catalogue/import/samples.h"
+#include "catalogue/tables/sample_table.h"
 #include "tests/fakes/postgres/test_database.h"
 
 namespace bookstore::catalogue {
@@ -261,6 +263,27 @@ TEST_F(CatalogueFiles, ExportImportedIntoEmptyCatalogueGivesEqualBooks) {
   std::ostringstream message;
   rc::detail::printResultMessage(result, message);
   EXPECT_TRUE(result.is<rc::detail::SuccessResult>()) << message.str();
+}
+
+TEST_F(CatalogueFiles, LiveModeLeavesOnlyStockThatTheOwnerCounted) {
+  const auto withdraw = [] {
+    return withdraw_samples(*open_sample_table(), database().pool()).value();
+  };
+  ASSERT_EQ(load_samples(*open_sample_table(), database().pool()).value(), 340);
+  // bk_0001 becomes another book that happens to have the sample's id and stock.
+  load(
+      "id,title,description,price,stock\nbk_0001,Kites,Our own,5.00,193\nbk_0002,,,6.00,\n"
+      "bk_0003,,,7.00,4\nown,Atlas,,8.00,2\n");
+  EXPECT_THAT(withdraw(), testing::ContainsRegex("removed 337, .* of 1 .* kept 1 "));
+  EXPECT_THAT(query("SELECT array_agg(book_id || ' ' || free ORDER BY book_id) AS books "
+                    "FROM catalogue.book JOIN inventory.stock USING (book_id)")[0]
+                  .texts("books"),
+              ElementsAre("bk_0001 193", "bk_0002 0", "bk_0003 4", "own 2"));
+  EXPECT_EQ(query("SELECT count(*) FROM inventory.stock WHERE free > 0")[0].int64("count"), 3);
+  EXPECT_EQ(withdraw(), "");
+  clear();
+  EXPECT_EQ(load_samples(*open_sample_table(), database().pool()).value(), 0);
+  query("DELETE FROM catalogue.live_mode");
 }
 
 }  // namespace

@@ -129,7 +129,7 @@ void add_migrate(CLI::App& app, int& exit_code) {
       ->check(CLI::ExistingDirectory)
       ->type_name("DIR");
   command->add_flag("--sample-catalogue", options->sample_catalogue,
-                    "load the sample books if the catalogue is empty");
+                    "load the sample books if the catalogue is empty and was never live");
   add_wait_option(*command, options->wait_s, "wait up to this long for the server");
   command->add_flag("--json", options->as_json,
                     "print the result as JSON, and the messages to stderr");

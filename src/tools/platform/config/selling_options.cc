@@ -99,6 +99,11 @@ absl::StatusOr<std::string> check_selling_options(const Settings& settings, base
                       shop.example ? ", with the example settings" : ", for " + shop.seller.name);
 }
 
+bool is_live_mode(const Settings& settings) {
+  const auto provider = configured_provider(settings);
+  return provider.ok() && *provider == shop::PaymentProvider::kStripeLive;
+}
+
 void add_selling_options(const Settings& settings, const std::string& binary,
                          std::vector<std::string>& argv) {
   if (binary != "orchestrator" && binary != "payment") return;

@@ -15,6 +15,9 @@ namespace bookstore::platform {
 // a line that describes the provider and the settings, or InvalidArgument.
 absl::StatusOr<std::string> check_selling_options(const Settings& settings, base::WallMs now_ms);
 
+// Returns true if the options, which must be valid, select Stripe's live mode.
+bool is_live_mode(const Settings& settings);
+
 // Adds the options of the service `binary` to its arguments.
 void add_selling_options(const Settings& settings, const std::string& binary,
                          std::vector<std::string>& argv);

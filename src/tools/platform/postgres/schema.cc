@@ -1,20 +1,12 @@
 #include "platform/postgres/schema.h"
 
-#include "base/file.h"
 #include "base/status.h"
-#include "catalogue/import/import.h"
-#include "catalogue/tables/table_source.h"
+#include "catalogue/import/samples.h"
+#include "catalogue/tables/sample_table.h"
 #include "platform/state/install_paths.h"
 #include "postgres/pool.h"
 
 namespace bookstore::platform {
-namespace {
-
-constexpr base::DurationMs kAnyBookTimeoutMs = 60'000;
-constexpr postgres::Statement kAnyBook{
-    "SELECT EXISTS (SELECT FROM catalogue.published_books) AS any"};
-
-}  // namespace
 
 absl::StatusOr<postgres::MigrationReport> migrate_schema(const std::string& url,
                                                          terminal::Console& console,
@@ -32,23 +24,19 @@ absl::StatusOr<postgres::MigrationReport> migrate_schema(const std::string& url,
 absl::Status load_sample_catalogue(const std::string& url, terminal::Console& console,
                                    const base::Clock& clock) {
   postgres::Pool pool({.conninfo = url, .connections_max = 1}, clock);
-  const base::Deadline deadline = base::Deadline::after(clock, kAnyBookTimeoutMs);
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto any, pool.query(kAnyBook, {}, deadline));
-  if (any[0].boolean("any")) return absl::OkStatus();
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text,
-                             base::read_file(project_root() / "data" / "catalogue.csv"));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto source, catalogue::open_table(text, {}));
-  BOOKSTORE_ASSIGN_OR_RETURN(const catalogue::ImportReport report,
-                             catalogue::import_source(*source, pool, clock, {},
-                                                      [&console](const base::Progress& progress) {
-                                                        console.progress(progress);
-                                                      }));
-  if (report.complete()) return absl::OkStatus();
-  if (!report.read_error.empty())
-    return absl::DataLossError("data/catalogue.csv: " + report.read_error);
-  const catalogue::LineMessage& first = report.bad_lines.items.front();
-  return absl::DataLossError("data/catalogue.csv, line " + std::to_string(first.line) + ": " +
-                             first.reason);
+  BOOKSTORE_ASSIGN_OR_RETURN(const int64_t books,
+                             catalogue::load_samples(*catalogue::open_sample_table(), pool));
+  if (books > 0) console.line("catalogue   " + std::to_string(books) + " sample books");
+  return absl::OkStatus();
+}
+
+absl::Status withdraw_sample_catalogue(const std::string& url, terminal::Console& console,
+                                       const base::Clock& clock) {
+  postgres::Pool pool({.conninfo = url, .connections_max = 1}, clock);
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string summary,
+                             catalogue::withdraw_samples(*catalogue::open_sample_table(), pool));
+  if (!summary.empty()) console.line(summary);
+  return absl::OkStatus();
 }
 
 }  // namespace bookstore::platform

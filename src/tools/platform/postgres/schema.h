@@ -18,8 +18,12 @@ absl::StatusOr<postgres::MigrationReport> migrate_schema(
     const std::string& url, terminal::Console& console, const base::Clock& clock,
     postgres::NewerSchema newer = postgres::NewerSchema::kReject);
 
-// Imports data/catalogue.csv if the catalogue has no book.
+// Imports data/catalogue.csv if the catalogue has no book and the shop has never been live.
 absl::Status load_sample_catalogue(const std::string& url, terminal::Console& console,
                                    const base::Clock& clock);
+
+// Takes the sample books off sale; see catalogue::withdraw_samples().
+absl::Status withdraw_sample_catalogue(const std::string& url, terminal::Console& console,
+                                       const base::Clock& clock);
 
 }  // namespace bookstore::platform

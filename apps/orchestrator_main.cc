@@ -115,6 +115,8 @@ int main(int argc, char** argv) {
   process.readiness().add_warning("breakers", [&backends] {
     return orchestrator::forced_open_warning(*backends.context.policies);
   });
+  process.readiness().add_warning("retention",
+                                  [&backends] { return backends.retention.pause_reason(); });
   orchestrator::ClusterMonitor monitor(backends.pool, backends.executor, process.clock());
   monitor.poll(/*with_orders=*/false);  // the cluster id must be known before the first checkout
   monitor.start();

@@ -277,6 +277,13 @@ groups:
         annotations:
           summary: "The failure policy file is invalid."
           description: "The last valid policy remains active, but the next start may fail. The process's `/readyz` shows the file and the location of the error."
+      - alert: RetentionPaused
+        expr: max(bookstore_retention_paused) > 0
+        for: 10m
+        labels: {severity: ticket}
+        annotations:
+          summary: "Old personal data is not deleted, because the date may be wrong."
+          description: "The orchestrator's `/readyz` shows the reason. Correct the clock, or confirm the date with `--retention-confirm-date`."
       - alert: ShopSettingsInvalid
         expr: max(bookstore_shop_settings_invalid) > 0
         for: 10m

@@ -28,6 +28,7 @@ tests:
       - {series: 'bookstore_executor_states_differing', values: '1x60'}
       - {series: 'bookstore_executor_orders{state="needs_attention"}', values: '2x60'}
       - {series: 'bookstore_failure_policy_invalid', values: '1x60'}
+      - {series: 'bookstore_retention_paused', values: '1x60'}
       - {series: 'bookstore_shop_settings_invalid', values: '1x60'}
       - {series: 'bookstore_payment_oldest_unreleased_seconds', values: '0+15x60'}
       - {series: 'bookstore_payment_foreign_captures', values: '1x60'}
@@ -47,6 +48,7 @@ tests:
           - {labels: '{alertname="ProcessDown"}', value: 1}
           - {labels: '{alertname="OrdersNeedAttention"}', value: 1}
           - {labels: '{alertname="FailurePolicyInvalid"}', value: 1}
+          - {labels: '{alertname="RetentionPaused"}', value: 1}
           - {labels: '{alertname="ShopSettingsInvalid"}', value: 1}
   - name: slow syncs, slow commits and repeated elections fire only if they last
     interval: 1m

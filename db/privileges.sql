@@ -88,5 +88,5 @@ GRANT SELECT ON catalogue.published_books, inventory.published_stock, orders.pub
 -- Fraud detection.
 GRANT USAGE ON SCHEMA fraud, orders TO :"fraud";
 GRANT SELECT, INSERT, UPDATE, DELETE ON ALL TABLES IN SCHEMA fraud TO :"fraud";
-GRANT SELECT ON orders.published_order_times TO :"fraud";
+GRANT SELECT ON orders.published_order_times, orders.published_retention_clock TO :"fraud";
 GRANT USAGE ON ALL SEQUENCES IN SCHEMA fraud TO :"fraud";

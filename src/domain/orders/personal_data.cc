@@ -51,10 +51,12 @@ constexpr Statement kDueUnsoldKeys{
     DUE_ORDERS("state IN ('rejected', 'failed') AND NOT key_deleted")};
 constexpr Statement kDueHistories{
     DUE_ORDERS(IS_TERMINAL " AND NOT history_deleted AND " IS_CLEANED_UP)};
-// A shop that records no shipments must not keep addresses for ever, hence the 90 days.
+// A shop that records no shipments must not keep addresses for ever, hence the 90 days. They start
+// again after a gap in the dates, which makes the age of an order uncertain.
 constexpr Statement kDuePersonalData{DUE_ORDERS(
     IS_TERMINAL " AND anonymised_at IS NULL AND NOT " HAS_OPEN_CLAIM
-                " AND NOT (updated_at > now() - interval '90 days' AND " OWES_PARCEL ")")};
+                " AND NOT (greatest(updated_at, (SELECT gap_at FROM orders.retention_clock))"
+                " > now() - interval '90 days' AND " OWES_PARCEL ")")};
 
 constexpr Statement kDeleteOrders{
     "WITH keys AS (DELETE FROM orders.idempotency_key WHERE order_id = ANY($1::text[])), "

@@ -2,6 +2,7 @@
 
 #include <utility>
 
+#include "absl/time/civil_time.h"
 #include "base/status.h"
 #include "process/options.h"
 #include "telemetry/throttle.h"
@@ -20,8 +21,25 @@ constexpr base::DurationMs kRetentionJumpPauseMs = 3'600'000;
 constexpr base::DurationMs kRetentionLogIntervalMs = 600'000;
 constexpr base::DurationMs kRetentionKeptLogIntervalMs = 86'400'000;
 
-constexpr postgres::Statement kRetentionNow{
-    "SELECT (extract(epoch FROM now()) * 1000)::bigint AS now_ms"};
+// Records the database's time if it is plausible (docs/adr/0103). $1 is this process's time, and $2
+// the confirmed date.
+constexpr postgres::Statement kAdvanceRetentionClock{R"(
+  WITH own AS (SELECT to_timestamp($1::bigint / 1000.0) AS own_at),
+  sample AS (
+    SELECT coalesce(trusted_at, own_at) AS last_at,
+      to_char(now() AT TIME ZONE 'UTC', 'YYYY-MM-DD') AS today,
+      now() - own_at NOT BETWEEN '-5 minutes' AND '5 minutes' AS skewed,
+      now() - coalesce(trusted_at, own_at) NOT BETWEEN '-7 days' AND '7 days' AS gap
+    FROM own LEFT JOIN orders.retention_clock ON true),
+  checked AS (SELECT *, gap AND today <> $2::text AS unconfirmed FROM sample),
+  stored AS (
+    INSERT INTO orders.retention_clock AS clock (trusted_at, gap_at)
+    SELECT next_at, CASE WHEN gap THEN next_at END FROM checked,
+      LATERAL (SELECT CASE WHEN skewed OR unconfirmed THEN last_at ELSE now() END AS next_at) n
+    ON CONFLICT (only_row) DO UPDATE
+      SET trusted_at = excluded.trusted_at, gap_at = coalesce(excluded.gap_at, clock.gap_at))
+  SELECT skewed, unconfirmed, today, to_char(last_at AT TIME ZONE 'UTC', 'YYYY-MM-DD') AS last_day,
+    (extract(epoch FROM now()) * 1000)::bigint AS now_ms FROM checked)"};
 // A period of 0 stands for never.
 constexpr postgres::Statement kStoreRetentionPeriod{
     "INSERT INTO orders.retention_period AS p VALUES ($1, nullif($2::bigint, 0)) ON CONFLICT "
@@ -32,6 +50,18 @@ constexpr postgres::Statement kLongerRetentionPeriod{
     "SELECT period_ms FROM orders.retention_period "
     "WHERE rule = $1 AND (period_ms IS NULL OR period_ms > $2)"};
 
+// Returns "" if `sample`, the row of kAdvanceRetentionClock, is plausible.
+std::string describe_clock_problem(const postgres::Row& sample) {
+  if (sample.boolean("skewed"))
+    return "retention is paused, because the database's clock (on " + sample.text("today") +
+           ") is over 5 minutes from the orchestrator's; correct the one that is wrong";
+  if (!sample.boolean("unconfirmed")) return "";
+  return "retention is paused, because it last ran on " + sample.text("last_day") +
+         " and the date is now " + sample.text("today") +
+         "; correct the clock or, if it is right, restart with today's date in "
+         "'up --set orchestrator.retention-confirm-date=YYYY-MM-DD'";
+}
+
 }  // namespace
 
 void RetentionOptions::declare(process::Process& process) {
@@ -41,9 +71,15 @@ void RetentionOptions::declare(process::Process& process) {
                        ", or a longer period that was set before)");
   process.duration("retention-interval", &interval_ms,
                    "Interval at which the retention periods are applied", 100, 3'600'000);
+  process.option("retention-confirm-date", &confirmed_date,
+                 "Today's date in UTC (YYYY-MM-DD); resumes retention after a gap of over 7 days");
 }
 
 absl::Status RetentionOptions::finalize() {
+  if (absl::CivilDay day; !confirmed_date.empty() && (!absl::ParseCivilTime(confirmed_date, &day) ||
+                                                      absl::FormatCivilTime(day) != confirmed_date))
+    return absl::InvalidArgumentError("--retention-confirm-date: '" + confirmed_date +
+                                      "' is not valid; use today's date in UTC as YYYY-MM-DD");
   for (Period& period : periods) {
     period.period_ms =
         process::parse_duration(period.text.empty() ? period.default_text : period.text);
@@ -62,14 +98,13 @@ RetentionWorker::RetentionWorker(RetentionOptions options, postgres::Pool& pool,
   // A backup before the first run must contain the periods too. Each run repeats this.
   for (const RetentionOptions::Period& period : options_.periods)
     if (!period.text.empty() && !period_in_effect(period).ok()) break;
+  check_clock();  // Even a short run with a wrong date must be recorded and reported.
   task_.start({.thread_name = "retention", .initial_delay_ms = options_.interval_ms},
               [this](std::stop_token) { return run_once(); });
 }
 
 base::DurationMs RetentionWorker::run_once() {
-  const absl::StatusOr<bool> jumped = clock_has_jumped();
-  if (!jumped.ok()) record_failure("clock", jumped.status());
-  if (jumped.value_or(true)) return options_.interval_ms;
+  if (!check_clock()) return options_.interval_ms;
   bool backlog = false;
   for (size_t i = 0; i < options_.periods.size() && !task_.stop_requested(); ++i) {
     const RetentionOptions::Period& period = options_.periods[i];
@@ -78,6 +113,9 @@ base::DurationMs RetentionWorker::run_once() {
     if (!period_ms.value_or(std::nullopt)) continue;
     const auto applied = apply(period, **period_ms);
     if (!applied.ok()) record_failure(period.name, applied.status());
+    if (applied.value_or(0) > 0)
+      telemetry::log(telemetry::Level::kInfo, "retention_applied",
+                     {{"rule", period.name}, {"count", std::to_string(*applied)}});
     orders_[i] += applied.value_or(0);
     backlog |= applied.value_or(0) == kBatchOrders;
   }
@@ -110,17 +148,31 @@ absl::StatusOr<size_t> RetentionWorker::apply(const RetentionOptions::Period& pe
       deadline);
 }
 
-absl::StatusOr<bool> RetentionWorker::clock_has_jumped() {
+bool RetentionWorker::check_clock() {
   const base::Clock& clock = pool_.clock();
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto now,
-      pool_.query(kRetentionNow, {}, base::Deadline::after(clock, kRetentionBatchTimeoutMs)));
+  const auto rows = pool_.query(kAdvanceRetentionClock, {clock.wall_ms(), options_.confirmed_date},
+                                base::Deadline::after(clock, kRetentionBatchTimeoutMs));
+  if (!rows.ok()) {
+    record_failure("clock", rows.status());
+    return false;
+  }
+  const std::string problem = describe_clock_problem((*rows)[0]);
+  {
+    const std::lock_guard lock(mutex_);
+    pause_reason_ = problem;
+  }
   const base::DurationMs since_jump_ms =
-      clock_jump_guard_.time_since_jump_ms(now[0].int64("now_ms"), clock.steady_ms());
-  if (since_jump_ms >= kRetentionJumpPauseMs) return false;
+      clock_jump_guard_.time_since_jump_ms((*rows)[0].int64("now_ms"), clock.steady_ms());
+  if (problem.empty() && since_jump_ms >= kRetentionJumpPauseMs) return true;
   telemetry::Throttle("retention_paused", "", kRetentionLogIntervalMs)
-      .log(telemetry::Level::kWarning, {{"reason", "the database clock jumped forward"}});
-  return true;
+      .log(telemetry::Level::kWarning,
+           {{"reason", problem.empty() ? "the database clock jumped forward" : problem}});
+  return false;
+}
+
+std::string RetentionWorker::pause_reason() const {
+  const std::lock_guard lock(mutex_);
+  return pause_reason_;
 }
 
 void RetentionWorker::record_failure(const std::string& step, const absl::Status& status) {
@@ -136,6 +188,9 @@ void RetentionWorker::export_metrics(telemetry::Registry& metrics) const {
                            {{"rule", options_.periods[i].name}},
                            [this, i] { return orders_[i].load(); });
   }
+  metrics.export_gauge("bookstore_retention_paused",
+                       "1 while retention is paused because the date may be wrong.", {},
+                       [this] { return pause_reason().empty() ? 0.0 : 1.0; });
   metrics.export_counter("bookstore_retention_failures_total", "Retention batches that failed.", {},
                          [this] { return failures_.load(); });
 }

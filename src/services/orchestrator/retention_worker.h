@@ -3,6 +3,7 @@
 #include <array>
 #include <atomic>
 #include <cstdint>
+#include <mutex>
 #include <optional>
 #include <string>
 #include <variant>
@@ -46,10 +47,11 @@ struct RetentionOptions {
        "Time until a finished order is anonymised"},
   }};
   base::DurationMs interval_ms = 60'000;
+  std::string confirmed_date;  // YYYY-MM-DD in UTC, or empty.
 
   // Registers the options with `process`.
   void declare(process::Process& process);
-  // Parses the periods. Returns InvalidArgument for an invalid one.
+  // Parses the periods. Returns InvalidArgument for an invalid period or date.
   absl::Status finalize();
 };
 
@@ -63,15 +65,19 @@ class RetentionWorker {
   RetentionWorker(RetentionOptions options, postgres::Pool& pool, std::string route_scope);
 
   // Runs one batch of every rule and returns the delay until the next run, which is short if a
-  // batch was full. Does nothing for an hour after the database clock has jumped forward. Public
-  // for tests; not thread-safe.
+  // batch was full. Does nothing while there is a pause_reason(), or for an hour after the database
+  // clock has jumped forward. Public for tests; not thread-safe.
   base::DurationMs run_once();
+
+  // Returns why the database clock is not trusted and what to do, or "". Thread-safe.
+  std::string pause_reason() const;
 
   // `metrics` must not be rendered after this object is destroyed.
   void export_metrics(telemetry::Registry& metrics) const;
 
  private:
-  absl::StatusOr<bool> clock_has_jumped();
+  // Updates pause_reason(). Returns true if data may be deleted by its age.
+  bool check_clock();
   // Returns the configured period and stores it. If none is configured, returns the longer of the
   // default and the stored period. Nullopt means never.
   absl::StatusOr<std::optional<base::DurationMs>> period_in_effect(
@@ -86,6 +92,8 @@ class RetentionWorker {
   checkout::ClockJumpGuard clock_jump_guard_;
   std::array<std::atomic<uint64_t>, RetentionOptions::kRules> orders_ = {};
   std::atomic<uint64_t> failures_ = 0;
+  mutable std::mutex mutex_;  // Guards pause_reason_.
+  std::string pause_reason_;
   base::PeriodicTask task_;
 };
 

@@ -20,13 +20,20 @@ TEST(RetentionOptions, PeriodNeedsAUnitAndAtLeastOneHour) {
   }
 }
 
-// A clock whose steady time a test can shift, so that the database clock appears to jump.
-class ShiftedSteadyClock final : public base::Clock {
+TEST(RetentionOptions, ConfirmedDateMustBeACalendarDate) {
+  for (const char* text : {"yes", "2031-02-30", "2031-2-3"}) {
+    RetentionOptions options{.confirmed_date = text};
+    EXPECT_THAT(base::describe(options.finalize()), testing::HasSubstr("YYYY-MM-DD")) << text;
+  }
+}
+
+// A clock that a test can shift, so that the database clock appears to jump or to be wrong.
+class ShiftedClock final : public base::Clock {
  public:
-  base::WallMs wall_ms() const override { return system_.wall_ms(); }
+  base::WallMs wall_ms() const override { return system_.wall_ms() + wall_shift_ms; }
   base::SteadyMs steady_ms() const override { return system_.steady_ms() + shift_ms; }
 
-  std::atomic<base::DurationMs> shift_ms = 0;
+  std::atomic<base::DurationMs> shift_ms = 0, wall_shift_ms = 0;
 
  private:
   base::SystemClock system_;
@@ -34,6 +41,15 @@ class ShiftedSteadyClock final : public base::Clock {
 
 class RetentionWorkerTest : public ApiTest {
  protected:
+  ~RetentionWorkerTest() override {
+    if (worker_) sql("DELETE FROM orders.retention_clock");
+  }
+  // Has the effect of a restart with both clocks wrong by `error`.
+  void restart_with_clock_error(const std::string& error) {
+    sql("UPDATE orders.retention_clock SET trusted_at = now() - interval '" + error + "'");
+    start("730d");
+    worker_->run_once();
+  }
   void start(const std::string& personal_data_period) {
     options_.periods.back().text = personal_data_period;
     options_.interval_ms = base::PeriodicTask::kNever;
@@ -54,7 +70,7 @@ class RetentionWorkerTest : public ApiTest {
     return sql("SELECT 1 FROM orders.orders WHERE customer_name <> ''").rows();
   }
 
-  ShiftedSteadyClock shifted_clock_;
+  ShiftedClock shifted_clock_;
   RetentionOptions options_;
   std::optional<postgres::Pool> pool_;
   std::optional<RetentionWorker> worker_;
@@ -99,6 +115,48 @@ TEST_F(RetentionWorkerTest, ForwardJumpOfTheDatabaseClockPausesItForAnHour) {
   shifted_clock_.shift_ms += 3'600'000;
   worker_->run_once();
   EXPECT_EQ(orders_with_names(), 0u);
+}
+
+TEST_F(RetentionWorkerTest, NothingIsDeletedWhileTheClocksDisagree) {
+  complete_old_orders(1);
+  shifted_clock_.wall_shift_ms = -600'000;
+  start("730d");
+  worker_->run_once();
+  EXPECT_EQ(orders_with_names(), 1u);
+  EXPECT_THAT(worker_->pause_reason(), testing::HasSubstr("correct the one that is wrong"));
+  shifted_clock_.wall_shift_ms = 0;
+  worker_->run_once();
+  EXPECT_EQ(orders_with_names(), 0u);
+}
+
+TEST_F(RetentionWorkerTest, GapBetweenRunsPausesItUntilTheCurrentDateIsConfirmed) {
+  complete_old_orders(2);
+  sql("UPDATE orders.orders SET fulfilment = 'shipped' WHERE order_id LIKE 'ord_0000%'");
+  start("730d");
+  options_.confirmed_date = "2020-01-01";
+  restart_with_clock_error("1100 days");
+  start("730d");
+  worker_->run_once();
+  EXPECT_EQ(orders_with_names(), 2u);
+  EXPECT_THAT(worker_->pause_reason(), testing::HasSubstr("retention-confirm-date"));
+
+  options_.confirmed_date =
+      sql("SELECT (now() AT TIME ZONE 'UTC')::date::text AS today")[0].text("today");
+  start("730d");
+  options_.confirmed_date = "";
+  start("730d");
+  worker_->run_once();
+  EXPECT_EQ(orders_with_names(), 1u) << "only the unshipped order keeps its address";
+}
+
+TEST_F(RetentionWorkerTest, UnshippedOrderThatWasPlacedWithAPastDateKeepsItsAddress) {
+  start("730d");
+  restart_with_clock_error("-3 years");
+  EXPECT_NE(worker_->pause_reason(), "");
+  complete_old_orders(1);
+  restart_with_clock_error("0");
+  EXPECT_EQ(worker_->pause_reason(), "");
+  EXPECT_EQ(orders_with_names(), 1u);
 }
 
 }  // namespace

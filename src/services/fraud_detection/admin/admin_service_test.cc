@@ -468,6 +468,12 @@ TEST_F(FraudAdminTest, RowsAreDeletedWhenTheyExpire) {
     return store::delete_expired(pool(), now_ms() + age_ms, deadline()).value();
   };
   EXPECT_EQ(deleted_after(0), 0);
+  ASSERT_TRUE(
+      pool()
+          .query({"INSERT INTO orders.retention_clock VALUES (true, now())"}, {}, deadline())
+          .ok());
+  EXPECT_EQ(deleted_after(2 * store::kRetentionMs), 0) << "the date is implausible";
+  ASSERT_TRUE(pool().query({"DELETE FROM orders.retention_clock"}, {}, deadline()).ok());
   EXPECT_EQ(deleted_after(store::kRetentionMs - kHourMs), 1) << "the list entry";
   EXPECT_EQ(deleted_after(store::kRetentionMs + kHourMs), 2) << "the assessment and the label";
 }

@@ -46,6 +46,10 @@ constexpr postgres::Statement kOrderPage{
     " LEFT JOIN fraud.label l USING (order_id)"
     " WHERE a.at_ms >= $1 AND (a.at_ms, a.order_id) < ($2, $3)"
     " ORDER BY a.at_ms DESC, a.order_id DESC LIMIT $4"};
+// A wrong date must not delete the labels and the block list (docs/adr/0103).
+constexpr postgres::Statement kPlausibleNow{
+    "SELECT least($1::bigint, (extract(epoch FROM latest) * 1000)::bigint) AS now_ms"
+    " FROM orders.published_retention_clock"};
 constexpr postgres::Statement kDeleteExpired{
     "WITH assessments AS (DELETE FROM fraud.assessment WHERE order_id = ANY(ARRAY("
     "  SELECT order_id FROM fraud.assessment WHERE at_ms < $1 ORDER BY at_ms LIMIT $3))"
@@ -208,6 +212,8 @@ absl::StatusOr<std::vector<StoredOrder>> read_orders(postgres::Pool& pool,
 
 absl::StatusOr<int64_t> delete_expired(postgres::Pool& pool, base::WallMs now_ms,
                                        base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto plausible, pool.query(kPlausibleNow, {now_ms}, deadline));
+  now_ms = plausible[0].int64("now_ms");
   BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
   postgres::Batch batch(*lease);
   batch.add(kLockExclusive, {});

@@ -74,21 +74,30 @@ std::string element(const std::string& list, size_t index) {
   return all.size() == 1 ? all[0] : index < all.size() ? all[index] : "";
 }
 
-// Splits `conninfo` into settings per server. If it cannot be parsed, it is passed on unchanged so
-// that libpq handles it.
-std::vector<Settings> servers_of(const std::string& conninfo) {
+// If `conninfo` cannot be parsed, it is passed on unchanged so that libpq handles it.
+Settings settings_of(const std::string& conninfo) {
   const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> options(
       PQconninfoParse(conninfo.c_str(), nullptr), PQconninfoFree);
-  if (options == nullptr) return {{{"dbname", conninfo}}};
+  if (options == nullptr) return {{"dbname", conninfo}};
   Settings given;
-  size_t servers = 1;
   for (const PQconninfoOption* option = options.get(); option->keyword != nullptr; ++option) {
-    if (option->val == nullptr) continue;
-    given.emplace_back(option->keyword, option->val);
-    if (given.back().first.starts_with("host")) {
-      const std::string& list = given.back().second;
+    if (option->val != nullptr) given.emplace_back(option->keyword, option->val);
+  }
+  return given;
+}
+
+void append_option(std::string& conninfo, const std::string& keyword, const std::string& value) {
+  absl::StrAppend(&conninfo, conninfo.empty() ? "" : " ", keyword, "='",
+                  absl::StrReplaceAll(value, {{"\\", "\\\\"}, {"'", "\\'"}}), "'");
+}
+
+// Splits `conninfo` into settings per server.
+std::vector<Settings> servers_of(const std::string& conninfo) {
+  const Settings given = settings_of(conninfo);
+  size_t servers = 1;
+  for (const auto& [key, list] : given) {
+    if (key.starts_with("host"))
       servers = std::max<size_t>(servers, 1 + std::count(list.begin(), list.end(), ','));
-    }
   }
   std::vector<Settings> each(servers, given);
   for (size_t server = 0; server < servers; ++server) {
@@ -308,6 +317,23 @@ bool has_multiple_hosts(const std::string& conninfo) {
   return servers_of(conninfo).size() > 1;
 }
 
+std::string option_of(const std::string& conninfo, const std::string& keyword) {
+  for (const auto& [key, value] : settings_of(conninfo)) {
+    if (key == keyword) return value;
+  }
+  return "";
+}
+
+std::string with_option(const std::string& conninfo, const std::string& keyword,
+                        const std::string& value) {
+  std::string changed;
+  for (const auto& [key, given] : settings_of(conninfo)) {
+    if (key != keyword) append_option(changed, key, given);
+  }
+  append_option(changed, keyword, value);
+  return changed;
+}
+
 SplitConninfo split_password(const std::string& conninfo) {
   const std::unique_ptr<PQconninfoOption, void (*)(PQconninfoOption*)> options(
       PQconninfoParse(conninfo.c_str(), nullptr), PQconninfoFree);
@@ -318,8 +344,7 @@ SplitConninfo split_password(const std::string& conninfo) {
     if (std::string_view(option->keyword) == "password") {
       split.password = option->val;
     } else {
-      absl::StrAppend(&split.conninfo, split.conninfo.empty() ? "" : " ", option->keyword, "='",
-                      absl::StrReplaceAll(option->val, {{"\\", "\\\\"}, {"'", "\\'"}}), "'");
+      append_option(split.conninfo, option->keyword, option->val);
     }
   }
   return split;

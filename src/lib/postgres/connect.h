@@ -26,6 +26,12 @@ absl::Status check_conninfo(const std::string& conninfo);
 // primary and its standbys.
 bool has_multiple_hosts(const std::string& conninfo);
 
+// Returns the value that `conninfo` gives the libpq option `keyword`, or "".
+std::string option_of(const std::string& conninfo, const std::string& keyword);
+// Returns `conninfo` with that option set to `value`.
+std::string with_option(const std::string& conninfo, const std::string& keyword,
+                        const std::string& value);
+
 // A connection string without its password, for the command line of another program, which every
 // user can read.
 struct SplitConninfo {

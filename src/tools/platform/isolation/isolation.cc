@@ -14,6 +14,7 @@
 #include "platform/isolation/ownership.h"
 #include "platform/isolation/port_reservation.h"
 #include "platform/isolation/service_users.h"
+#include "postgres/connect.h"
 #include "postgres/connection.h"
 
 namespace bookstore::platform {
@@ -104,13 +105,74 @@ absl::Status check_readable(const fs::path& path) {
   return absl::OkStatus();
 }
 
-// An external database may accept only root, or need root's password file or certificate.
-absl::Status check_database(const User& user, const std::string& url, const base::Clock& clock) {
-  if (url.empty()) return absl::OkStatus();
-  const base::Deadline deadline = base::Deadline::after(clock, kServiceLoginTimeoutMs);
-  return base::annotate(
-      check_as(user, [&] { return postgres::Connection::open(url, clock, deadline).status(); }),
-      "the user " + user.name);
+// A file that libpq takes from an option, else from a variable, else from the home folder.
+struct LibpqFile {
+  const char* option;
+  const char* variable;
+  const char* in_home;
+
+  std::string path(const std::string& url, SubprocessSpec& child) const {
+    std::string given = postgres::option_of(url, option);
+    if (given.empty()) given = value_of(find_variable(child, variable));
+    if (!given.empty()) return given;
+    const std::string home = value_of(find_variable(child, "HOME"));
+    return (home.empty() ? "/root" : home) + "/" + in_home;
+  }
+};
+constexpr LibpqFile kClientCertificate{"sslcert", "PGSSLCERT", ".postgresql/postgresql.crt"};
+constexpr LibpqFile kTrustFiles[] = {{"sslrootcert", "PGSSLROOTCERT", ".postgresql/root.crt"},
+                                     {"sslcrl", "PGSSLCRL", ".postgresql/root.crl"}};
+
+// Makes `home` the service's HOME. libpq fails the TLS handshake if it may not look for a client
+// certificate there, and by default then connects in plaintext. It also skips a CA or revocation
+// list that it cannot reach, so those of the variables `databases` are copied. Root's credentials
+// are not.
+absl::Status set_own_home(const User& user, const fs::path& home,
+                          const std::vector<std::string>& databases, SubprocessSpec& child) {
+  for (const std::string& name : databases) {
+    std::string* const variable = find_variable(child, name);
+    for (const LibpqFile& file : kTrustFiles) {
+      fs::path path = file.path(value_of(variable), child);
+      if (std::error_code ignored; !fs::is_regular_file(path, ignored)) continue;
+      if (path.is_relative() || !check_as(user, [&] { return check_readable(path); }).ok()) {
+        BOOKSTORE_ASSIGN_OR_RETURN(const std::string content, base::read_file(path));
+        path = home / (name + "." + file.option);
+        BOOKSTORE_RETURN_IF_ERROR(
+            base::write_file(path, content, {.mode = 0600, .durable = false}));
+      }
+      *variable = name + "=" + postgres::with_option(value_of(variable), file.option, path);
+    }
+  }
+  std::erase_if(child.environment, [](const auto& entry) { return entry.starts_with("HOME="); });
+  child.environment.push_back("HOME=" + home.string());
+  return absl::OkStatus();
+}
+
+// An external database may accept only root, or need root's password file or certificate. If root
+// can connect with TLS, `user` must be able to as well.
+absl::Status check_database(const User& user, const std::string& url, SubprocessSpec& child,
+                            const base::Clock& clock) {
+  const auto connect = [&](const std::string& conninfo) {
+    const base::Deadline deadline = base::Deadline::after(clock, kServiceLoginTimeoutMs);
+    return postgres::Connection::open(conninfo, clock, deadline).status();
+  };
+  // This process has another HOME than the service.
+  std::string own = postgres::with_option(url, "sslcert", kClientCertificate.path(url, child));
+  std::string mode = postgres::option_of(url, "sslmode");
+  if (mode.empty()) mode = value_of(find_variable(child, "PGSSLMODE"));
+  if ((mode.empty() || mode == "prefer") &&
+      connect(postgres::with_option(url, "sslmode", "require")).ok())
+    own = postgres::with_option(own, "sslmode", "require");
+  return base::annotate(check_as(user, [&] { return connect(own); }), "the user " + user.name);
+}
+
+// Returns the names of the variables of `child` that hold the URL of an external database.
+std::vector<std::string> external_databases(const Endpoints& endpoints, SubprocessSpec& child) {
+  std::vector<std::string> names = {"BOOKSTORE_SANDBOX_DATABASE"};
+  if (endpoints.database_is_external) names.emplace_back("BOOKSTORE_DATABASE");
+  std::erase_if(names,
+                [&](const auto& name) { return value_of(find_variable(child, name)).empty(); });
+  return names;
 }
 
 // The files and folders that one service needs besides its inputs.
@@ -227,6 +289,8 @@ absl::Status Isolation::run_as_own_user(const ServiceInstance& service, const En
                      .ca = value("BOOKSTORE_TLS_CA")};
   for (const char* name : kSecretVariables)
     if (value(name).starts_with(state_.path().string() + "/")) files.secrets.push_back(value(name));
+  const std::vector<std::string> databases = external_databases(endpoints, child);
+  BOOKSTORE_RETURN_IF_ERROR(set_own_home(user, files.runtime, databases, child));
   BOOKSTORE_RETURN_IF_ERROR(grant_files(files, user));
   for (std::string* variable : path_variables(service, child)) {
     std::string path = value_of(variable);
@@ -240,10 +304,8 @@ absl::Status Isolation::run_as_own_user(const ServiceInstance& service, const En
     if (path != nullptr)
       BOOKSTORE_RETURN_IF_ERROR(make_reachable(user, *path, child.inherited_descriptors));
   }
-  if (endpoints.database_is_external)
-    BOOKSTORE_RETURN_IF_ERROR(check_database(user, value("BOOKSTORE_DATABASE"), clock_));
-  if (service.binary == "payment")
-    BOOKSTORE_RETURN_IF_ERROR(check_database(user, value("BOOKSTORE_SANDBOX_DATABASE"), clock_));
+  for (const std::string& name : databases)
+    BOOKSTORE_RETURN_IF_ERROR(check_database(user, value(name.c_str()), child, clock_));
   child.user = user;
   // Repeated before every start, because an operator may have moved or replaced files as root. If
   // it fails, the service reports the file that it cannot open.

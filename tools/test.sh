@@ -6,7 +6,8 @@ test_usage() {
   cat <<'TEXT'
 Usage: ./bookstore test [FILTER] [--suite NAME]... [--list]
 
-Builds and runs the tests. The default suite is 'fast'.
+Builds and runs the tests. The default suite is 'fast'. A failed run ends with
+the failed tests, their last output and the command that repeats each.
 
   FILTER        Run only the matching tests of the suite. FILTER is a regular
                 expression for CTest names (raft_test) or, if none matches, a
@@ -24,7 +25,7 @@ TEXT
 }
 
 run_tests() {
-  local suite suites=() filter='' failed=()
+  local suite suites=() filter=''
   while (($#)); do
     case $1 in
       --help | -h) test_usage && return ;;
@@ -48,11 +49,28 @@ run_tests() {
   for suite in "${suites[@]}"; do
     [[ -n $(ctest_suites "$suite") ]] || die "there is no suite '$suite'; './bookstore test --list' lists the suites"
   done
+  RESULTS=$(mktemp -d)
+  trap report_failures EXIT # a failed build exits the script
   for suite in "${suites[@]}"; do
+    UNBUILT_SUITE=$suite
     prepare_suite "$suite" "$filter"
-    run_suite "$suite" || failed+=("$suite")
+    UNBUILT_SUITE=''
+    run_suite "$suite" || FAILED_SUITES+=("$suite")
   done
-  ((${#failed[@]} == 0)) || die "failed suites: ${failed[*]}"
+  ((${#FAILED_SUITES[@]} == 0)) || exit 1
+}
+
+RESULTS=''        # the temporary folder of CTest's results and the report
+UNBUILT_SUITE=''  # the suite that is being prepared
+FAILED_SUITES=()
+
+report_failures() {
+  [[ ! -s $RESULTS/report ]] || cat -- "$RESULTS/report" >&2
+  rm -rf -- "$RESULTS"
+  ((${#FAILED_SUITES[@]})) || return 0
+  log $'\n'"bookstore: failed suites: ${FAILED_SUITES[*]}"
+  [[ -z $UNBUILT_SUITE ]] ||
+    log "bookstore: a later suite could not be built; its error precedes this report. Repeat: ./bookstore test --suite $UNBUILT_SUITE"
 }
 
 # Prints each suite's name and description, or with an argument the configure preset of that suite.
@@ -117,5 +135,9 @@ run_suite() (
   cd -- "$ROOT" || exit
   [[ -z $CASE_FILTER ]] || export GTEST_FILTER=$CASE_FILTER
   BOOKSTORE_MODEL_DIR=$MODEL_DIR BOOKSTORE_ACCEPT_PGVECTOR=$ACCEPT_PGVECTOR BOOKSTORE_INSTALL=$INSTALL \
-    ctest "${SELECTION[@]}" -j "$(nproc)" ${CASE_FILTER:+--verbose}
+    ctest "${SELECTION[@]}" -j "$(nproc)" ${CASE_FILTER:+--verbose} \
+    --output-junit "$RESULTS/$1.xml" --test-output-size-failed 100000000 && exit
+  python3 tools/test_report.py "$1" "$RESULTS/$1.xml" ${MODEL:+--model "$MODEL_DIR"} \
+    ${ACCEPT_PGVECTOR:+--accept-pgvector "$ACCEPT_PGVECTOR"} >>"$RESULTS/report"
+  exit 1
 )

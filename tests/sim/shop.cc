@@ -139,7 +139,7 @@ ShopSimulation::Member::Config ShopSimulation::config_of(const Node& node) const
 
 void ShopSimulation::start(Node& node) {
   if (node.member != nullptr || node.disk == nullptr || node.kept_down) return;
-  if (std::exchange(node.has_started, true) && (healed_ || random_.below(3) == 0)) {
+  if ((std::exchange(node.has_started, true) && random_.below(3) == 0) || healed_) {
     node.max_writable_format = order_executor::kFormat;
   }
   std::vector<std::string> notes;

@@ -83,8 +83,12 @@ void ShopSimulation::check_liveness_on_slow_disks() {
 
   slow_down_disks(sync_us, UINT64_MAX);
   expect_progress("slow disks", timeout_us, 0);
+  schedule(random_up_to(kSecond), [this] { slow_down_disks(0, 0); });
+  expect_progress("the recovery of slow disks", timeout_us, 0);
+  slow_down_disks(sync_us, UINT64_MAX);
   if (size_ == 1 || !outcome_.violation.empty()) return;
 
+  run_until(random_up_to(4 * sync_us), [] { return false; });
   Node& failed = leader();
   failed.kept_down = true;
   stop(failed);

@@ -96,7 +96,11 @@ void RaftDriver::step_down_if_followers_are_faster(WriteInFlight& write) {
   } else if (log.committed() < probe_index_) {
     ++*write.probe_ticks;
   } else if (write.ticks >= 2 * timeout_ticks + kSyncsPerWriteMax * *write.probe_ticks) {
-    step_down();
+    write.followers_were_faster = true;
+    // When a shared disk recovers, that is true of its last slow write. A write of the usual length
+    // therefore needs a second one as confirmation.
+    const bool unusual = write.ticks > kSyncsPerWriteMax * election_timeout_.write_ticks();
+    if (unusual || followers_were_faster_) step_down();
   }
 }
 
@@ -336,7 +340,12 @@ std::unique_ptr<const RaftStorage::Write> RaftDriver::next_write() {
 }
 
 void RaftDriver::written(const RaftStorage::Write& write, const absl::Status& status) {
-  if (writing_ && writing_->syncs_log) election_timeout_.on_write(writing_->ticks);
+  if (writing_ && writing_->syncs_log) {
+    election_timeout_.on_write(writing_->ticks);
+    if (writing_->probe_ticks || writing_->ticks < config_.raft.election_ticks) {
+      followers_were_faster_ = writing_->followers_were_faster;
+    }
+  }
   writing_.reset();
   if (!status.ok()) {
     health_ = status;

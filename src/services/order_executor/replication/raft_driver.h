@@ -151,6 +151,7 @@ class RaftDriver {
     int ticks = 0;
     // If the leader has probed its followers during this write: how long they have needed so far.
     std::optional<int> probe_ticks = std::nullopt;
+    bool followers_were_faster = false;
   };
 
   RaftDriver(const Config& config, StateMachine& state_machine)
@@ -194,7 +195,8 @@ class RaftDriver {
   std::vector<raft::ReadState> reads_;
   std::deque<raft::Message> to_write_;  // kStorageAppend messages, in order
   std::optional<WriteInFlight> writing_;
-  raft::Index probe_index_ = 0;  // of the last probe entry
+  raft::Index probe_index_ = 0;         // of the last probe entry
+  bool followers_were_faster_ = false;  // during the last slow write that had a probe
   int ticks_since_write_ = 0;
   raft::HardState written_;  // last hard state written
   Wal::Counters counters_;

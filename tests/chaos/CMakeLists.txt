@@ -14,6 +14,9 @@ set_target_properties(bookstore_chaos PROPERTIES RUNTIME_OUTPUT_DIRECTORY "${CMA
 add_library(chaos_slow_disk MODULE slow_disk.cc)
 set_target_properties(chaos_slow_disk PROPERTIES LIBRARY_OUTPUT_DIRECTORY "${CMAKE_BINARY_DIR}/bin")
 add_dependencies(bookstore_chaos chaos_slow_disk)
+# Without this symbol, the slow-disk faults would pass without any effect.
+bookstore_command_test(NAME slow_disk_exports_fdatasync LABELS slice BUILDS chaos_slow_disk
+  COMMAND sh -c [[nm --dynamic --defined-only "$1" | grep -w fdatasync]] sh $<TARGET_FILE:chaos_slow_disk>)
 
 bookstore_test(NAME chaos_stats_test LABELS fast pure DEPS chaos_stats SRCS chaos_stats_test.cc fault_spec_test.cc)
 

@@ -10,33 +10,32 @@ namespace bookstore::chaos {
 namespace {
 
 // The targets that a fault kind supports.
-enum class Scope { kProcess, kExecutor, kLeader, kExecutors, kPlatform };
+enum class Scope { kProcess, kOneOrAllExecutors, kLeader, kExecutors, kPlatform };
 struct KindInfo {
   const char* name;
   FaultKind kind;
   Scope scope;
 };
-constexpr std::array kKinds = {KindInfo{"freeze", FaultKind::kFreeze, Scope::kProcess},
-                               KindInfo{"cut-off", FaultKind::kIsolate, Scope::kProcess},
-                               KindInfo{"deaf", FaultKind::kDropInbound, Scope::kProcess},
-                               KindInfo{"mute", FaultKind::kDropOutbound, Scope::kProcess},
-                               KindInfo{"slow-link", FaultKind::kSlowLink, Scope::kProcess},
-                               KindInfo{"minority", FaultKind::kMinorityPartition, Scope::kLeader},
-                               KindInfo{"apart", FaultKind::kPartialPartition, Scope::kLeader},
-                               KindInfo{"slow-disk", FaultKind::kSlowDisk, Scope::kExecutor},
-                               KindInfo{"full-disk", FaultKind::kFullDisk, Scope::kLeader},
-                               KindInfo{"rolling", FaultKind::kRollingRestart, Scope::kExecutors},
-                               KindInfo{"guest", FaultKind::kAddRemoveMember, Scope::kExecutors},
-                               KindInfo{"move", FaultKind::kChangeAddresses, Scope::kPlatform}};
+constexpr std::array kKinds = {
+    KindInfo{"freeze", FaultKind::kFreeze, Scope::kProcess},
+    KindInfo{"cut-off", FaultKind::kIsolate, Scope::kProcess},
+    KindInfo{"deaf", FaultKind::kDropInbound, Scope::kProcess},
+    KindInfo{"mute", FaultKind::kDropOutbound, Scope::kProcess},
+    KindInfo{"slow-link", FaultKind::kSlowLink, Scope::kProcess},
+    KindInfo{"minority", FaultKind::kMinorityPartition, Scope::kLeader},
+    KindInfo{"apart", FaultKind::kPartialPartition, Scope::kLeader},
+    KindInfo{"slow-disk", FaultKind::kSlowDisk, Scope::kOneOrAllExecutors},
+    KindInfo{"full-disk", FaultKind::kFullDisk, Scope::kLeader},
+    KindInfo{"rolling", FaultKind::kRollingRestart, Scope::kExecutors},
+    KindInfo{"guest", FaultKind::kAddRemoveMember, Scope::kExecutors},
+    KindInfo{"move", FaultKind::kChangeAddresses, Scope::kPlatform}};
 
 bool supports_target(Scope scope, const std::string& target) {
-  const bool single_process = target != kExecutors && target != kPlatform;
   switch (scope) {
     case Scope::kProcess:
-      return single_process;
-    case Scope::kExecutor:
-      return single_process &&
-             (target == kLeader || target == kFollower || target.starts_with("executor"));
+      return target != kExecutors && target != kPlatform;
+    case Scope::kOneOrAllExecutors:
+      return target == kLeader || target == kFollower || target.starts_with("executor");
     case Scope::kLeader:
       return target == kLeader;
     case Scope::kExecutors:

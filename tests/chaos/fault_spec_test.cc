@@ -28,6 +28,7 @@ TEST(FaultSpec, RejectsInvalidSpecAndListsValidKinds) {
 }
 
 TEST(FaultSpec, AllListedFaultsParse) {
+  EXPECT_THAT(all_faults(), testing::Contains("executors:slow-disk"));
   EXPECT_GT(all_faults().size(), 15u);
   const auto specs = parse_fault_specs(all_faults(), kProcesses);
   EXPECT_TRUE(specs.ok()) << specs.status();

@@ -27,6 +27,9 @@ constexpr base::DurationMs kFreezeMs = 3'000;
 constexpr base::DurationMs kNetworkFaultMs = 5'000;  // Long enough for several elections.
 constexpr base::DurationMs kLinkDelayMs = 100;
 constexpr base::DurationMs kDiskFaultMs = 5'000;
+constexpr base::DurationMs kOneDiskDelayMs = 150;
+constexpr base::DurationMs kAllDisksDelayMs = 600;     // Above the initial election timeout.
+constexpr base::DurationMs kAllDisksFaultMs = 15'000;  // Long enough to execute orders meanwhile.
 constexpr base::DurationMs kExtraMemberLeadershipMs = 2'000;
 constexpr base::DurationMs kRestartTimeoutMs = 60'000;
 constexpr base::DurationMs kAdmissionPollMs = 200;
@@ -116,8 +119,11 @@ absl::StatusOr<Nemesis::Injection> Nemesis::inject(const FaultSpec& spec) {
   if (spec.kind == FaultKind::kAddRemoveMember) return add_and_remove_member();
   if (spec.kind == FaultKind::kChangeAddresses) return change_addresses();
   if (spec.kind == FaultKind::kFullDisk) return inject_full_disk();
+  if (spec.kind == FaultKind::kSlowDisk && spec.target == kExecutors)
+    return inject_slow_disks(cluster_->members(), kAllDisksDelayMs, kAllDisksFaultMs);
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string process, resolve_target(spec.target));
-  if (spec.kind == FaultKind::kSlowDisk) return inject_slow_disk(process);
+  if (spec.kind == FaultKind::kSlowDisk)
+    return inject_slow_disks({process}, kOneDiskDelayMs, kDiskFaultMs);
   if (spec.kind != FaultKind::kFreeze) return inject_network_fault(process, spec.kind);
   BOOKSTORE_RETURN_IF_ERROR(platform_.freeze(process, kFreezeMs));
   return Injection{{process}, process + " frozen", bench::steady_us()};
@@ -183,13 +189,21 @@ absl::StatusOr<Nemesis::Injection> Nemesis::inject_network_fault(const std::stri
 
 // --- Disk faults ---------------------------------------------------------------------------------
 
-absl::StatusOr<Nemesis::Injection> Nemesis::inject_slow_disk(const std::string& process) {
-  const std::filesystem::path marker = platform_.state().path() / (process + ".slow");
-  if (!std::ofstream(marker)) return absl::UnavailableError("cannot write " + marker.string());
-  sleep_ms(kDiskFaultMs);
+absl::StatusOr<Nemesis::Injection> Nemesis::inject_slow_disks(
+    const std::vector<std::string>& processes, base::DurationMs delay_ms,
+    base::DurationMs duration_ms) {
+  const auto marker = [&](const std::string& process) {
+    return platform_.state().path() / (process + ".slow");
+  };
+  for (const std::string& process : processes) {
+    if (!(std::ofstream(marker(process)) << delay_ms << std::flush))
+      return absl::UnavailableError("cannot write " + marker(process).string());
+  }
+  sleep_ms(duration_ms);
   std::error_code ignored;
-  std::filesystem::remove(marker, ignored);
-  return Injection{{process}, process + " had a slow disk", bench::steady_us()};
+  for (const std::string& process : processes) std::filesystem::remove(marker(process), ignored);
+  return Injection{processes, absl::StrJoin(processes, ", ") + " had a slow disk",
+                   bench::steady_us()};
 }
 
 absl::StatusOr<Nemesis::Injection> Nemesis::inject_full_disk() {

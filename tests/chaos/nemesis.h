@@ -50,7 +50,9 @@ class Nemesis {
   absl::StatusOr<Injection> inject_network_fault(const std::string& process, FaultKind kind);
   absl::Status post_fault_action(const std::string& action, const std::string& process,
                                  json::Object more = {});
-  absl::StatusOr<Injection> inject_slow_disk(const std::string& process);
+  absl::StatusOr<Injection> inject_slow_disks(const std::vector<std::string>& processes,
+                                              base::DurationMs delay_ms,
+                                              base::DurationMs duration_ms);
   absl::StatusOr<Injection> inject_full_disk();
   absl::StatusOr<Injection> rolling_restart();
   absl::StatusOr<Injection> add_and_remove_member();

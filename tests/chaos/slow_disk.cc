@@ -1,16 +1,18 @@
-// LD_PRELOAD library for the slow-disk fault. Delays every fdatasync() of a process by 150 ms while
-// the file STATE/NAME.slow exists.
+// LD_PRELOAD library for the slow-disk fault. Delays every fdatasync() of a process by the number
+// of milliseconds in the file STATE/NAME.slow, while that exists.
 #include <dlfcn.h>
 #include <unistd.h>
 
 #include <cstdlib>
+#include <fstream>
 #include <string>
 
-extern "C" int fdatasync(int file) {
+// The build hides symbols by default, and a hidden function would not replace that of libc.
+extern "C" [[gnu::visibility("default")]] int fdatasync(int file) {
   static const auto sync = reinterpret_cast<int (*)(int)>(dlsym(RTLD_NEXT, "fdatasync"));
   static const char* const data = std::getenv("BOOKSTORE_DATA");
   static const std::string marker = data != nullptr ? std::string(data) + ".slow" : "";
-  constexpr useconds_t kDelayUs = 150'000;
-  if (!marker.empty() && access(marker.c_str(), F_OK) == 0) usleep(kDelayUs);
+  useconds_t delay_ms = 0;
+  if (!marker.empty() && std::ifstream(marker) >> delay_ms) usleep(delay_ms * 1'000);
   return sync(file);
 }

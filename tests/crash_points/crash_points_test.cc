@@ -370,7 +370,8 @@ TEST_P(CrashPoints, NoEffectIsLostOrDuplicated) {
     EXPECT_EQ(replay->headers.get("Idempotency-Replayed"), "true");
   }
   check_orders(order_id);
-  check_invariants(accepted ? std::vector{order_id} : std::vector<std::string>{});
+  const bool ends_rejected = std::string_view(spec_.end).starts_with("rejected");
+  check_invariants(accepted && !ends_rejected ? std::vector{order_id} : std::vector<std::string>{});
   if (!spec_.payment_method.empty()) check_intents(bought);
   if (!HasFailure()) {
     results_[test_case.name()] =

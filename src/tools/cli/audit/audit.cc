@@ -230,13 +230,15 @@ constexpr Statement kOrders{
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong FROM wrong "
     "ORDER BY name, subject LIMIT $1"};
 
+// was_in_review is also set for every order that has awaited its payment.
 constexpr Statement kAccepted{
     "SELECT 'promised' AS name, promised AS subject, 'an accepted order' AS expected,"
     "       coalesce(state || ' ' || coalesce(reason, ''), 'no order') AS found,"
     "       count(*) OVER () AS wrong "
     "FROM unnest($2::text[]) AS promised "
     "LEFT JOIN pg_temp.published_order_states ON order_id = promised "
-    "WHERE state IS NULL OR state = 'received' OR (state = 'rejected' AND NOT was_in_review) "
+    "WHERE state IS NULL OR state IN ('received', 'awaiting_payment')"
+    "  OR (state = 'rejected' AND (pay_until IS NOT NULL OR NOT was_in_review)) "
     "ORDER BY promised LIMIT $1"};
 
 constexpr Statement kCounts{
@@ -259,6 +261,9 @@ constexpr Statement kInFlight{
     "UNION ALL SELECT 'with refunds to synchronise', count(*) FROM orders.refund_sync "
     "WHERE wakeups > 0 OR lease_until > now() HAVING count(*) > 0 "
     // An order whose challenge is open waits for the shopper and is not in flight.
+    "UNION ALL SELECT 'being authorised', count(*) FROM orders.orders "
+    "WHERE state = 'awaiting_payment' AND (payment_wakeups > 0 OR order_id = ANY ($1::text[])) "
+    "HAVING count(*) > 0 "
     "UNION ALL SELECT CASE WHEN o.state = 'awaiting_payment' THEN 'authorised'"
     "                      ELSE 'with an authorisation to release' END, count(*) "
     "FROM payment.published_payments p JOIN orders.published_order_states o USING (order_id) "
@@ -459,9 +464,10 @@ absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
   return report;
 }
 
-absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline) {
+absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline,
+                             const std::vector<std::string>& accepted) {
   for (;;) {
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto in_flight, pool.query(kInFlight, {}, deadline));
+    BOOKSTORE_ASSIGN_OR_RETURN(const auto in_flight, pool.query(kInFlight, {accepted}, deadline));
     if (in_flight.empty()) return absl::OkStatus();
     if (deadline.remaining_ms(pool.clock()) <= kPollIntervalMs) {
       std::string remaining;

@@ -75,8 +75,9 @@ struct AuditSources {
 };
 
 // Runs the audit on one snapshot of the database, as its owner. `accepted` lists order ids for
-// which a client received 202; each must be audited, exist, be past the state `received`, and not
-// be rejected unless it was in manual review. Returns an error only if a query fails; a source that
+// which a client received 202 and whose payment method, if any, the provider approves; each must be
+// audited, exist, be past the states `received` and `awaiting_payment`, and not be rejected, except
+// for a raw card's order in manual review. Returns an error only if a query fails; a source that
 // fails is listed in `not_checked`. Unless `first_order_id` is empty, it skips the stock totals and
 // reads only the orders with that id or a greater one, and all lost and unfinished orders.
 absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
@@ -85,8 +86,10 @@ absl::StatusOr<AuditReport> audit(postgres::Pool& pool, base::Deadline deadline,
                                   const AuditSources& sources = {},
                                   const std::string& first_order_id = "");
 
-// Blocks until no order is submitting, accepted or executing, and no refund sync is due. Returns
-// DeadlineExceeded with the remaining counts, or the error of a failed query.
-absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline);
+// Blocks until no order is being authorised, submitting, accepted or executing, no order of
+// `accepted` awaits its payment, and no refund sync is due. Returns DeadlineExceeded with the
+// remaining counts, or the error of a failed query.
+absl::Status wait_until_idle(postgres::Pool& pool, base::Deadline deadline,
+                             const std::vector<std::string>& accepted = {});
 
 }  // namespace bookstore::cli

@@ -60,6 +60,13 @@ class AuditTest : public testing::Test {
     sql(kOrder, {id, state, reason});
     return id;
   }
+  std::string awaiting_order() {
+    const std::string id = new_order("received");
+    sql({"UPDATE orders.orders SET state = 'awaiting_payment', revision = 2, was_in_review = true,"
+         " pay_until = now(), payment_due_at = now(), payment_wakeups = 1 WHERE order_id = $1"},
+        {id});
+    return id;
+  }
   void at_provider(const std::string& id, const std::string& step, const std::string& outcome,
                    int64_t minor = 940) {
     sql(kIntent, {id, step, outcome});
@@ -311,6 +318,23 @@ TEST_F(AuditTest, DetectsLostAcceptedOrder) {
   EXPECT_EQ(violated_invariants(), "");
   EXPECT_EQ(violated_invariants({rejected}), "promised");
   EXPECT_EQ(violated_invariants({"ord_00000000000000000000000000"}), "promised");
+}
+
+TEST_F(AuditTest, DetectsAcceptedOrderThatIsNeverAuthorised) {
+  const std::string id = awaiting_order();
+  EXPECT_EQ(violated_invariants(), "");
+  EXPECT_EQ(violated_invariants({id}), "promised");
+  sql({"UPDATE orders.orders SET state = 'rejected', reason = 'unavailable', revision = 3"});
+  EXPECT_EQ(violated_invariants({id}), "promised");
+}
+
+TEST_F(AuditTest, AwaitingOrderIsInFlightUnlessItWaitsForTheShopper) {
+  const std::string id = awaiting_order();
+  const auto soon = [&] { return base::Deadline::after(database_->clock(), 200); };
+  EXPECT_TRUE(absl::IsDeadlineExceeded(wait_until_idle(database_->pool(), soon())));
+  sql({"UPDATE orders.orders SET payment_wakeups = 0"});
+  EXPECT_TRUE(wait_until_idle(database_->pool(), database_->deadline()).ok());
+  EXPECT_TRUE(absl::IsDeadlineExceeded(wait_until_idle(database_->pool(), soon(), {id})));
 }
 
 TEST_F(AuditTest, DetectsInFlightOrderAndAttentionWithoutReason) {

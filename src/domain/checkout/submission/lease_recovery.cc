@@ -1,5 +1,6 @@
 #include "checkout/submission/lease_recovery.h"
 
+#include <atomic>
 #include <utility>
 
 #include "base/concurrency/worker_pool.h"
@@ -37,27 +38,30 @@ postgres::OutageLog& sweep_outages() {
 
 LeaseRecovery::LeaseRecovery(Context& context) : context_(context) {
   task_.start({.initial_delay_ms = context_.config.recovery_interval_ms},
-              [this, round = int64_t{0}](std::stop_token) mutable {
-                take_over_expired();
+              [this, round = int64_t{0}](std::stop_token stop) mutable {
+                // Every order that was authorised during an outage of the executor waits here.
+                for (bool more = true; more && !stop.stop_requested();) more = take_over_expired();
                 if (round++ % kRoundsPerSweep == 0) sweep();
                 return context_.config.recovery_interval_ms;
               });
 }
 
-void LeaseRecovery::take_over_expired() {
+bool LeaseRecovery::take_over_expired() {
   const auto taken = context_.services.orders.take_over_expired(
       kOrdersPerRoundMax, context_.config.lease_ms, context_.accept_before_ms(),
       base::Deadline::after(context_.services.clock, kDatabaseTimeoutMs));
   takeover_outages().record("", taken.status(), context_.services.clock.steady_ms());
-  if (!taken.ok()) return;
-  // The pool's destructor waits for all submissions, so no more orders are taken over while the
-  // executor is unresponsive.
+  if (!taken.ok()) return false;
+  std::atomic<size_t> submitted = 0;
   base::WorkerPool submissions("takeover", kOrdersPerRoundMax, 0);
   for (const orders::TakenOverOrder& order : *taken) {
     // If no thread is free, the new lease expires and the order is taken over again.
-    if (!submissions.try_submit([this, &order] { resubmit_and_record(context_, order); })) return;
+    if (!submissions.try_submit([&] { submitted += resubmit_and_record(context_, order); })) break;
     count_taken_over(context_, order.order_id, order.attempt, "sweep");
   }
+  // Waits for all submissions, so no more orders are taken over while the executor is unresponsive.
+  submissions.stop();
+  return submitted == kOrdersPerRoundMax;
 }
 
 void LeaseRecovery::sweep() {

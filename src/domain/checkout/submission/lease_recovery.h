@@ -24,7 +24,8 @@ class LeaseRecovery {
   LeaseRecovery& operator=(const LeaseRecovery&) = delete;
 
  private:
-  void take_over_expired();
+  // Runs one round. Returns true if it was full and the executor has all of its orders.
+  bool take_over_expired();
   void sweep();
 
   Context& context_;

@@ -94,7 +94,7 @@ void count_taken_over(Context& context, const base::OrderId& order_id, int32_t a
                                      {"by", std::string(by)}});
 }
 
-void resubmit_and_record(Context& context, const orders::TakenOverOrder& order) {
+bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order) {
   const base::Clock& clock = context.services.clock;
   const std::string traceparent = stored_submit(order).traceparent();
   const telemetry::TraceScope trace(traceparent);
@@ -102,10 +102,11 @@ void resubmit_and_record(Context& context, const orders::TakenOverOrder& order) 
       context, order, base::Deadline::after(clock, context.config.request_ms), traceparent);
   const auto recorded = record_submit_result(context, order, submitted,
                                              base::Deadline::after(clock, kDatabaseTimeoutMs));
-  if (recorded.ok()) return;
+  if (recorded.ok()) return executor_has_order(submitted.result);
   telemetry::log(
       telemetry::Level::kWarning, "takeover_write_failed",
       {{"order_id", order.order_id.value}, {"error", base::describe(recorded.status())}});
+  return false;
 }
 
 }  // namespace bookstore::checkout

@@ -41,7 +41,7 @@ void count_taken_over(Context& context, const base::OrderId& order_id, int32_t a
 // Like resubmit(), but with no client waiting. Updates the row from the executor's response.
 // Rejects the order if the executor reports that its acceptance deadline has passed, unless an
 // operator approved it. After any other failure the lease expires and the order is taken over
-// again.
-void resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
+// again. Returns true if the executor has the order and the write did not fail.
+bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order);
 
 }  // namespace bookstore::checkout

@@ -1,5 +1,7 @@
 // Tests how a checkout uses the executor's reported time and handles full disks and a closed
 // checkout.
+#include <thread>
+
 #include "tests/fakes/checkout/runner_fixture.h"
 
 namespace bookstore::checkout {
@@ -66,6 +68,19 @@ TEST_F(SubmitTest, AcceptBeforeIsBasedOnExecutorClock) {
                 "FROM orders.orders")[0]
                 .int64("ms"),
             request.accept_before_ms());
+}
+
+TEST_F(SubmitTest, BacklogOfSeveralRoundsIsResubmittedWithinOneInterval) {
+  constexpr int kOrders = 70;
+  for (int i = 0; i < kOrders; ++i)
+    ASSERT_EQ(checkout(cart(), "a-key-of-the-backlog-" + std::to_string(i)).status, 202);
+  ASSERT_EQ(count("orders.orders WHERE state = 'submitting'"), kOrders);
+  expire_leases();
+  // The sweep that ends the first interval deletes these rows.
+  ASSERT_GT(sql("UPDATE orders.card_attempt SET at_ms = 0").affected(), 0);
+  platform_->runner.start_workers();
+  while (count("orders.card_attempt") > 0) std::this_thread::yield();
+  EXPECT_EQ(count("orders.orders WHERE state = 'accepted'"), kOrders);
 }
 
 TEST_F(SubmitTest, FullExecutorDiskRejectsBeforeCreatingOrder) {

@@ -7,6 +7,7 @@
 #include "payment/payments.h"
 #include "payment/provider_steps.h"
 #include "telemetry/span.h"
+#include "telemetry/throttle.h"
 #include "telemetry/trace.h"
 
 namespace bookstore::payment {
@@ -56,6 +57,10 @@ absl::StatusOr<Authorisation> Authoriser::advance(const AuthoriseCall& call, con
   BOOKSTORE_CRASH_AFTER(kAuthoriseIntent);
 
   Authorisation reply = call_provider(*begun.task, options, deadline).value_or(Authorisation{});
+  if (reply.decline_code == kHoldDiffers) {  // The order records only `card_declined`.
+    telemetry::Throttle("hold_differs", "", 1'000, 10)
+        .log(telemetry::Level::kWarning, {{"order_id", call.order_id}});
+  }
   if (reply.status != AuthorisationStatus::kAuthorised) return reply;
   const StepResult hold = hold_result(call.order_id);
   BOOKSTORE_CRASH_BEFORE(kAuthorised);

@@ -2,7 +2,8 @@
 
 # The open-loop load generator and its measurement helpers. tests/chaos links it too.
 add_library(bench_load STATIC load/disk_probe.cc load/latency_histogram.cc load/load_generator.cc load/load_connection.cc
-  load/outcome_poller.cc load/temporary_platform.cc load/platform_sample.cc load/schedule.cc load/interval_stats.cc)
+  load/outcome_poller.cc load/temporary_platform.cc load/platform_sample.cc load/schedule.cc load/interval_stats.cc
+  load/quoted_book.cc)
 target_include_directories(bench_load PUBLIC "${CMAKE_SOURCE_DIR}")
 target_link_libraries(bench_load PUBLIC cli)
 

@@ -50,6 +50,8 @@ void add_temporary_platform_options(CLI::App* command,
   command->add_option("--model", options->model, "embedding model of the temporary platform")
       ->type_name("DIR");
   command->add_flag("--own-model", options->own_model, "allow a model other than the pinned one");
+  command->add_flag("--raw-cards", options->raw_cards,
+                    "pay with card numbers instead of payment methods");
   command->add_flag("--json", options->as_json, "print JSON; progress goes to stderr");
 }
 
@@ -118,6 +120,7 @@ void add_bench_checkout(CLI::App& bench, const ExitCode& exit_code) {
       "Latency is measured from each order's scheduled start, which avoids coordinated omission.\n"
       "Each order is a new shopper buying one copy. Books that are low on stock are restocked\n"
       "through an import. Outcomes are polled from the order rows five times per second.\n"
+      "With a payment method, the response precedes the authorisation and the Raft commit.\n"
       "The account of one order lists WAL and stored bytes by table and index, commits and RPCs.\n"
       "It includes background writes. The figures by table need the embedded database, and stored\n"
       "bytes a temporary platform.\n"

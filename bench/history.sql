@@ -24,6 +24,8 @@ INSERT INTO cloned_table VALUES
   ('payment.participant', 'order_id', NULL),
   ('payment.ledger', 'order_id', NULL),
   ('sandbox.operation', $$split_part(key, ':', 1)$$, NULL),
+  ('sandbox.intent', 'order_id', NULL),
+  ('sandbox.intent_request', $$split_part(key, ':', 1)$$, NULL),
   ('fraud.assessment', 'order_id', '396 days'),
   ('fraud.attempt', '(SELECT min(order_id) FROM fraud.assessment a WHERE a.card = t.card)', '30 days'),
   ('suggestions.purchase', 'order_id', NULL),
@@ -48,7 +50,8 @@ CREATE FUNCTION pg_temp.cloned_value(relation text, name text, type regtype) RET
   WHEN relation LIKE 'fraud.%' AND name IN ('intent', 'order_key', 'card', 'email', 'address') THEN
     'hashint8extended(%s, c.number)'
   WHEN name = 'customer_id' THEN 'c.customer_id'
-  WHEN name IN ('order_id', 'buyer', 'key', 'authorisation') THEN 'replace(%s, c.original_id, c.order_id)'
+  WHEN name IN ('order_id', 'buyer', 'key', 'authorisation', 'intent_id')
+    OR (relation, name) = ('sandbox.intent', 'id') THEN 'replace(%s, c.original_id, c.order_id)'
   WHEN type = 'timestamptz'::regtype THEN '%s - c.shift'
   ELSE '%s' END, 't.' || quote_ident(name));
 

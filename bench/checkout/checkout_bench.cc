@@ -53,7 +53,7 @@ constexpr postgres::Statement kBackgroundWork{
     "WHERE (SELECT state FROM orders.orders o WHERE o.order_id = pending.order_id)"
     "  IN ('completed', 'failed', 'canceled', 'rejected') LIMIT 1"};
 
-// The load needs raw cards, and the restocking would make a real shop oversell.
+// The load needs the sandbox's cards, and the restocking would make a real shop oversell.
 absl::Status require_sandbox(const platform::StateDir& state) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto endpoints, platform::running_endpoints(state));
   const base::SystemClock clock;
@@ -91,7 +91,9 @@ class Bench {
   absl::StatusOr<BenchReport> run() {
     BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<platform::Address> orchestrators,
                                choose_orchestrators());
-    BOOKSTORE_ASSIGN_OR_RETURN(book_ids_, ensure_stock());
+    BOOKSTORE_ASSIGN_OR_RETURN(const std::vector<std::string> book_ids, ensure_stock());
+    cli::ShopClient shop(endpoints_, clock_);
+    BOOKSTORE_ASSIGN_OR_RETURN(books_, quote_books(shop, book_ids));
     BOOKSTORE_RETURN_IF_ERROR(poller_.start());
     auto account_probe = open_account_probe();
     if (options_.warm_up_s > 0) {
@@ -103,7 +105,7 @@ class Bench {
     report_.load_s = static_cast<double>(options_.load_s);
     report_.orchestrators = static_cast<int>(orchestrators.size());
     report_.seconds.resize(static_cast<size_t>(options_.load_s));
-    report_.books = book_ids_.size();
+    report_.books = books_.size();
     if (account_probe.ok()) {
       if (absl::Status started = (*account_probe)->start(); !started.ok()) account_probe = started;
     }
@@ -125,7 +127,7 @@ class Bench {
 
  private:
   absl::Status check_invariants(const platform::Address& orchestrator) {
-    cli::wait_until_idle(pool_, base::Deadline::after(clock_, kDrainTimeoutMs))
+    cli::wait_until_idle(pool_, base::Deadline::after(clock_, kDrainTimeoutMs), accepted_ids_)
         .IgnoreError();  // The audit reports any unfinished orders.
     std::string first_order_id;
     if (report_.after.database.size_bytes > kFullAuditBytesMax) {
@@ -232,7 +234,8 @@ class Bench {
         .rate_per_s = options_.rate_per_s,
         .duration_ms = duration_s * 1'000,
         .burst = burst,
-        .book_ids = book_ids_,
+        .books = books_,
+        .raw_cards = options_.raw_cards,
         .seed = options_.seed,
         .connections_max = static_cast<size_t>(options_.connections_max),
         .clients = options_.clients,
@@ -321,7 +324,7 @@ class Bench {
   const base::WallMs started_ms_ = clock_.wall_ms();
   postgres::Pool pool_;
   OutcomePoller poller_;
-  std::vector<std::string> book_ids_;
+  std::vector<QuotedBook> books_;
   std::vector<std::string> accepted_ids_;  // Orders that got a 202, including the warm-up.
   std::unordered_map<std::string, int64_t> scheduled_us_;
   int64_t start_us_ = 0;  // Start of the current load.

@@ -25,6 +25,7 @@ struct BenchOptions {
   Burst burst = {};                        // Lies within `load_s`.
   std::vector<std::string> orchestrators;  // URLs. Empty means all orchestrators.
   uint64_t seed = 1;
+  bool raw_cards = false;  // Pays with card numbers instead of payment methods.
   int64_t connections_max = 1'000;
   size_t clients = 0;           // If positive, the load is a closed loop; see LoadConfig.
   bool account = false;         // Waits for background writes and measures BenchReport::account.

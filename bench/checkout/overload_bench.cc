@@ -15,7 +15,7 @@ namespace {
 constexpr double kBaselineShare = 0.7;  // Fraction of the peak throughput.
 constexpr double kOverloadShare = 5;
 
-constexpr double kFirstRatePerS = 150;
+constexpr double kFirstRatePerS = 50;
 constexpr double kRateGrowth = 1.25;
 constexpr int kRatesMax = 20;
 constexpr int64_t kRateStepS = 5;

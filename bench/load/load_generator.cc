@@ -43,7 +43,7 @@ class LoadGenerator::Impl {
         clock_(clock),
         identity_(identity.next()),
         book_random_(config_.seed) {
-    BOOKSTORE_CHECK(!config_.orchestrators.empty() && !config_.book_ids.empty());
+    BOOKSTORE_CHECK(!config_.orchestrators.empty() && !config_.books.empty());
     BOOKSTORE_CHECK(config_.rate_per_s > 0);
     total_ = config_.schedule().orders();
   }
@@ -120,8 +120,10 @@ class LoadGenerator::Impl {
   }
 
   std::string build_request() {
-    const std::string& book = config_.book_ids[book_random_.below(config_.book_ids.size())];
-    const std::string body = cli::checkout_body(cli::make_shopper(clock_, identity_), {book, 1});
+    const QuotedBook& book = config_.books[book_random_.below(config_.books.size())];
+    const cli::Shopper shopper = cli::make_shopper(clock_, identity_);
+    const std::string body = config_.raw_cards ? cli::checkout_body(shopper, {book.id, 1})
+                                               : payment_method_body(shopper, book);
     return absl::StrCat("POST /v1/checkout HTTP/1.1\r\nHost: bookstore\r\n",
                         "Content-Type: application/json\r\nIdempotency-Key: bench-",
                         base::make_ulid(clock_, identity_), "\r\nContent-Length: ", body.size(),

@@ -9,6 +9,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/random.h"
+#include "bench/load/quoted_book.h"
 #include "bench/load/schedule.h"
 #include "platform/state/address.h"
 
@@ -32,8 +33,9 @@ struct LoadConfig {
   double rate_per_s = 100;
   base::DurationMs duration_ms = 30'000;
   Burst burst = {};
-  std::vector<std::string> book_ids;  // Each order buys one copy of one of these.
-  uint64_t seed = 1;                  // Determines the book of each order.
+  std::vector<QuotedBook> books;  // Each order buys one copy of one of these.
+  bool raw_cards = false;         // Pays with card numbers instead of payment methods.
+  uint64_t seed = 1;              // Determines the book of each order.
   size_t connections_max = 1'000;
   // If positive, the load is a closed loop: an order starts only while fewer than this number await
   // their response, and its latency is measured from then. The schedule is an upper bound.
@@ -55,7 +57,7 @@ struct LoadConfig {
 // Each order has a scheduled start that does not depend on earlier responses, and its latency is
 // measured from that time. This avoids coordinated omission: a stall counts against every order
 // scheduled during it. Each order is a new shopper with a unique e-mail address, idempotency key,
-// card and address.
+// card and address. With a payment method, a 202 means only that the order awaits its payment.
 //
 // One thread drives all keep-alive connections. An order that finds no idle connection opens one,
 // up to `connections_max`, or else waits; the wait counts as latency. Not thread-safe.

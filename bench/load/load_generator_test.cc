@@ -11,6 +11,7 @@
 
 #include "bench/load/load_connection.h"
 #include "http/server.h"
+#include "json/json.h"
 
 namespace bookstore::bench {
 namespace {
@@ -85,7 +86,7 @@ class LoadGeneratorTest : public testing::Test {
     const auto port = server_->start();
     ASSERT_TRUE(port.ok()) << port.status();
     config_.orchestrators = {{"127.0.0.1", static_cast<uint16_t>(*port)}};
-    config_.book_ids = {"a-book"};
+    config_.books = {{"a-book", {"EUR", 940}}};
   }
   static void accept(http::Exchange& exchange) {
     http::Response response{.status = 202};
@@ -109,17 +110,17 @@ class LoadGeneratorTest : public testing::Test {
   std::unique_ptr<http::Server> server_;
 };
 
-TEST_F(LoadGeneratorTest, EachOrderHasUniqueShopperAndIdempotencyKey) {
-  std::set<std::string> keys, bodies;
+TEST_F(LoadGeneratorTest, EachOrderHasUniquePaymentMethodAndIdempotencyKey) {
+  std::set<std::string> keys, methods;
   open([&](const std::shared_ptr<http::Exchange>& exchange) {
     keys.emplace(exchange->request().header("Idempotency-Key"));
-    bodies.insert(exchange->take_body());
+    methods.insert(cli::text_at(json::parse(exchange->take_body()).value(), "/payment/method"));
     accept(*exchange);
   });
   const auto orders = run();
   EXPECT_EQ(orders.size(), 100u);
   EXPECT_EQ(keys.size(), 100u);
-  EXPECT_EQ(bodies.size(), 100u);
+  EXPECT_EQ(methods.size(), 100u);
   for (const auto& [index, order] : orders) {
     EXPECT_EQ(order.status, 202);
     EXPECT_EQ(order.order_id, "ord_01J");

@@ -62,7 +62,9 @@ void OutcomePoller::stop() {
     stopping_ = true;
     changed_.notify_all();
   }
-  if (thread_.joinable()) thread_.join();
+  if (!thread_.joinable()) return;
+  thread_.join();
+  poll_once();  // The orders that ended last may be the slowest.
 }
 
 size_t OutcomePoller::finished() const {

@@ -80,6 +80,7 @@ class ChaosRun {
     BOOKSTORE_ASSIGN_OR_RETURN(endpoints_, platform_->endpoints());
     nemesis_->set_endpoints(endpoints_);
     BOOKSTORE_RETURN_IF_ERROR(import_catalogue());
+    BOOKSTORE_ASSIGN_OR_RETURN(books_, quote_catalogue());
     ends_.emplace(endpoints_.database, clock_);
     BOOKSTORE_RETURN_IF_ERROR(ends_->start());
     if (!options_.history.empty()) {
@@ -137,14 +138,21 @@ class ChaosRun {
 
   void record_order_ends() {
     ends_->stop();
-    std::vector<int64_t> at_us;
-    for (const auto& [id, end] : ends_->outcomes()) at_us.push_back(end.at_us);
-    stats_.record_order_ends(std::move(at_us));
+    std::map<std::string, int64_t> end_us;
+    for (const auto& [id, end] : ends_->outcomes()) end_us[id] = end.at_us;
+    stats_.record_order_ends(end_us);
   }
 
   absl::Status import_catalogue() {
     postgres::Pool pool({.conninfo = endpoints_.database, .connections_max = 1}, clock_);
     return catalogue::import_text(catalogue(), pool, clock_).status();
+  }
+
+  absl::StatusOr<std::vector<bench::QuotedBook>> quote_catalogue() const {
+    std::vector<std::string> ids;
+    for (int number = 0; number <= kBooks; ++number) ids.push_back(book_id(number));
+    cli::ShopClient shop(endpoints_, clock_);
+    return bench::quote_books(shop, ids);
   }
 
   absl::Status inject_under_load() {
@@ -164,7 +172,8 @@ class ChaosRun {
       config.orchestrators.push_back({"127.0.0.1", endpoints_.http_port_of(instance)});
     config.rate_per_s = options_.rate_per_s;
     config.duration_ms = kLoadMaxMs;
-    for (int number = 0; number <= kBooks; ++number) config.book_ids.push_back(book_id(number));
+    config.books = books_;
+    config.raw_cards = options_.raw_cards;
     config.retry_window_ms = kRetryTimeoutMs;
     config.retry_delay_ms = kRetryDelayMs;
     config.on_retry = [this](const bench::OrderResult& purchase) {
@@ -253,8 +262,8 @@ class ChaosRun {
   absl::Status audit_after_drain() {
     BOOKSTORE_ASSIGN_OR_RETURN(const platform::Endpoints now, platform_->endpoints());
     postgres::Pool pool({.conninfo = now.database, .connections_max = 1}, clock_);
-    if (const auto drained =
-            cli::wait_until_idle(pool, base::Deadline::after(clock_, kDrainTimeoutMs));
+    if (const auto drained = cli::wait_until_idle(
+            pool, base::Deadline::after(clock_, kDrainTimeoutMs), stats_.accepted_ids());
         !drained.ok())
       stats_.record_order_violation("", base::str(drained.message()));
     BOOKSTORE_ASSIGN_OR_RETURN(
@@ -283,6 +292,7 @@ class ChaosRun {
   base::SystemRandom random_;
   std::unique_ptr<bench::TemporaryPlatform> platform_;
   platform::Endpoints endpoints_;
+  std::vector<bench::QuotedBook> books_;
   std::vector<FaultSpec> specs_;
   const uint64_t seed_ = options_.seed != 0 ? options_.seed : 1 + random_.below(1'000'000);
   base::SeededRandom choices_{seed_};
@@ -323,7 +333,7 @@ void ChaosRun::print_report() {
     return;
   }
   console_.table({"fault", "count", "mean recovery", "max recovery", "longest stall",
-                  "accepted during fault", "violations", "errors during fault"},
+                  "slowest order", "accepted during fault", "violations", "errors during fault"},
                  chaos_cells(stats_.rows()));
   for (const auto& [description, count] : stats_.errors())
     console_.line(absl::StrCat("retried after: ", description, " x", count));

@@ -14,6 +14,7 @@ struct ChaosOptions {
   int minutes = 0;    // If not 0, runs for this long in shuffled rounds and ignores `rounds`.
   uint64_t seed = 0;  // Seeds the fault order. 0 picks a random seed.
   double rate_per_s = 50;
+  bool raw_cards = false;  // Pays with card numbers instead of payment methods.
   int orchestrators = 2;
   std::vector<std::string> processes;  // Fault specs (fault_spec.h). Empty selects all.
   base::DurationMs pause_ms = 700;     // Pause between recovery and the next fault.

@@ -80,9 +80,24 @@ void ChaosStats::record_error(const std::string& description, int64_t at_us) {
   if (Row* const row = active_row_at(at_us)) ++row->errors[description];
 }
 
-void ChaosStats::record_order_ends(std::vector<int64_t> at_us) {
-  std::sort(at_us.begin(), at_us.end());
+void ChaosStats::record_order_ends(const std::map<std::string, int64_t>& end_us) {
   const std::lock_guard lock(mutex_);
+  std::vector<int64_t> times_us;
+  for (const auto& [id, at_us] : end_us) {
+    times_us.push_back(at_us);
+    const int64_t start_us = order_start_us_.at(id);
+    // The first fault from which the platform had not recovered when the order started.
+    const auto fault = std::ranges::find_if(
+        faults_, [&](const Fault& each) { return each.recovered_us > start_us; });
+    if (fault == faults_.end() || fault->at_us > at_us) continue;
+    int64_t& slowest_us = row(&*fault)->slowest_order_us;
+    slowest_us = std::max(slowest_us, at_us - start_us);
+  }
+  add_stalls(std::move(times_us));
+}
+
+void ChaosStats::add_stalls(std::vector<int64_t> at_us) {
+  std::sort(at_us.begin(), at_us.end());
   for (size_t i = 0; i < faults_.size(); ++i) {
     const Fault& fault = faults_[i];
     int64_t until_us = std::max(fault.end_us, fault.recovered_us) + kStallWindowUs;
@@ -149,6 +164,7 @@ std::vector<std::vector<terminal::Cell>> chaos_cells(const std::vector<ChaosStat
                      duration_cell(mean_recovery_us(row)),
                      duration_cell(row.max_recovery_us),
                      duration_cell(longest_stall_us(row)),
+                     duration_cell(row.slowest_order_us),
                      {std::to_string(row.accepted)},
                      {std::to_string(row.violations),
                       row.violations > 0 ? terminal::Colour::kRed : terminal::Colour::kGreen},
@@ -171,6 +187,7 @@ json::Array chaos_json(const std::vector<ChaosStats::Row>& rows) {
                                  {"accepted_during_fault", row.accepted},
                                  {"errors_during_fault", std::move(errors)},
                                  {"stalls_ms", std::move(stalls)},
+                                 {"slowest_order_ms", row.slowest_order_us / kUsPerMs},
                                  {"violations", row.violations}});
   }
   return array;

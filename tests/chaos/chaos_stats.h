@@ -25,6 +25,9 @@ class ChaosStats {
     std::map<std::string, int64_t> errors;  // Errors while active, e.g. "503 no_leader".
     int64_t violations = 0;          // For orders that started between this fault and the next.
     std::vector<int64_t> stalls_us;  // Per injection, the longest time in which no order ended.
+    // The longest time from an order's start to its end. With a payment method, neither the
+    // response nor a stall shows that single orders wait for a lease to expire.
+    int64_t slowest_order_us = 0;
   };
 
   // A stall that starts up to this long after recovery is still attributed to the fault.
@@ -41,9 +44,10 @@ class ChaosStats {
   void record_accepted(const std::string& order_id, int64_t start_us, int64_t at_us);
   // Records an error response or a broken connection after which the client retries.
   void record_error(const std::string& description, int64_t at_us);
-  // Takes the end times of all orders; call it once, after the run. Each fault is assigned the
-  // longest stall that started before the next fault and at most kStallWindowUs after recovery.
-  void record_order_ends(std::vector<int64_t> at_us);
+  // Takes the end times of accepted orders, by id; call it once, after the run. Each fault is
+  // assigned the longest stall that started before the next fault and at most kStallWindowUs after
+  // recovery.
+  void record_order_ends(const std::map<std::string, int64_t>& end_us);
   // Record a violation, attributed by the start time of the order or by an explicit time. A
   // violation for an unknown order id goes to the "no fault" row.
   void record_order_violation(const std::string& order_id, const std::string& description);
@@ -68,6 +72,7 @@ class ChaosStats {
   // Returns the row of the fault that is active at `at_us`, or null if there is none.
   Row* active_row_at(int64_t at_us);
   Row* row(const Fault* fault);
+  void add_stalls(std::vector<int64_t> at_us);
   void add_violation(int64_t start_us, const std::string& description);
 
   mutable std::mutex mutex_;   // Guards the members below.

@@ -13,13 +13,31 @@ TEST(ChaosStats, AttributesStallsDuringAndAfterFault) {
   stats.record_fault_start("leader:cut-off", 11'000'000);
   stats.record_fault_end(16'000'000);
   // One in-flight order ends after the kill. A 0.5 s stall follows, and then a longer one.
-  stats.record_order_ends({990'000, 1'010'000, 1'510'000, 1'520'000, 9'000'000, 11'200'000,
-                           16'900'000, 17'000'000, 18'900'000, 26'000'000, 99'000'000});
+  std::map<std::string, int64_t> end_us;
+  for (const int64_t at_us : {990'000, 1'010'000, 1'510'000, 1'520'000, 9'000'000, 11'200'000,
+                              16'900'000, 17'000'000, 18'900'000, 26'000'000, 99'000'000}) {
+    stats.record_accepted(std::to_string(at_us), 0, 0);
+    end_us[std::to_string(at_us)] = at_us;
+  }
+  stats.record_order_ends(end_us);
   const auto rows = stats.rows();
   ASSERT_EQ(rows.size(), 3u);
   EXPECT_EQ(rows[0].stalls_us, std::vector<int64_t>{7'480'000})
       << "a stall that starts within 3 s counts in full";
   EXPECT_EQ(rows[1].stalls_us, std::vector<int64_t>{7'100'000}) << "stall after the fault ended";
+}
+
+TEST(ChaosStats, AttributesSlowOrderToFirstFaultThatItOverlaps) {
+  ChaosStats stats;
+  stats.record_accepted("ord_1", 90, 95);
+  stats.record_fault_start("leader", 100);
+  stats.record_recovery(200);
+  stats.record_accepted("ord_2", 210, 215);
+  stats.record_fault_start("payment", 300);
+  stats.record_recovery(400);
+  stats.record_order_ends({{"ord_1", 590}, {"ord_2", 290}});
+  EXPECT_EQ(stats.rows()[0].slowest_order_us, 500);
+  EXPECT_EQ(stats.rows()[1].slowest_order_us, 0);
 }
 
 TEST(ChaosStats, AttributesEventsToPrecedingFault) {

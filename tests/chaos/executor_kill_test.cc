@@ -1,6 +1,7 @@
 // Kills the executor repeatedly with SIGKILL under a load of 20 orders per second. Checks that
 // every order accepted with 202 ends, that each completed order is charged exactly once and that
 // nothing else is charged. Starts its own platform: `./bookstore test --suite executor-kill`.
+// It pays with raw cards, for which a 202 implies a committed Submit (docs/protocol.md S1).
 #include <gtest/gtest.h>
 #include <stdlib.h>
 

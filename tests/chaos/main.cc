@@ -23,6 +23,8 @@ void add_chaos(CLI::App& app, int& exit_code) {
       ->capture_default_str()
       ->check(cli::real_range(0.1, 10'000))
       ->type_name("R");
+  command->add_flag("--raw-cards", options->raw_cards,
+                    "pay with card numbers instead of payment methods");
   command->add_option("--orchestrators", options->orchestrators, "number of orchestrators")
       ->capture_default_str()
       ->check(CLI::Range(1, platform::kOrchestratorsMax));
@@ -68,7 +70,7 @@ void add_chaos(CLI::App& app, int& exit_code) {
       ".\n\n"
       "Starts its own platform on free ports and does not affect any other. Clients retry with\n"
       "the same idempotency key until they get a final response. After the load stops, every\n"
-      "accepted order must have ended, completed orders must match the captures in the\n"
+      "order with a 202 must have been executed, completed orders must match the captures in the\n"
       "provider's ledger, and no holds may remain. Exit code 0: every invariant holds; 1: the\n"
       "run failed; 2: an invariant is violated, and the state folder is kept for inspection.");
 }

@@ -1,6 +1,6 @@
 // Places orders continuously while the PostgreSQL primary fails and its standby is promoted, or
 // while the database has a temporary outage. Checks that no accepted order is lost, no card is
-// charged twice, and checkouts resume within seconds.
+// charged twice, and new orders complete again within seconds.
 #include <stdlib.h>
 
 #include <chrono>
@@ -9,6 +9,7 @@
 #include <mutex>
 #include <thread>
 
+#include "bench/load/quoted_book.h"
 #include "cli/audit/audit.h"
 #include "running_platform.h"
 #include "tests/chaos/small_disk.h"
@@ -21,12 +22,15 @@ using postgres::TwoServers;
 
 constexpr int kShoppers = 4;
 constexpr base::DurationMs kOrderEveryMs = 250;  // Four orders per second per shopper.
-// Maximum time until checkouts resume. Sized for two busy cores; an idle host needs a second or
-// two.
+// Maximum time until a new order completes. Sized for two busy cores; an idle host needs a second
+// or two.
 constexpr base::DurationMs kRecoveryMaxMs = 15'000;
 
-// Maximum response time. Exceeds every deadline of the platform, with a margin for a busy host.
-constexpr base::DurationMs kLatencyMaxMs = 8'000;
+// Maximum response time. It is the default request timeout of 8 s, with a margin for a busy host.
+constexpr base::DurationMs kLatencyMaxMs = 12'000;
+
+constexpr postgres::Statement kCompletedAmong{
+    "SELECT FROM orders.orders WHERE order_id = ANY ($1::text[]) AND state = 'completed'"};
 
 // Records the outcome and latency of each checkout. Thread-safe.
 class CheckoutStats {
@@ -37,7 +41,6 @@ class CheckoutStats {
     longest_ms_ = std::max(longest_ms_, now_ms - sent_ms);
     if (response.ok() && response->status == 202) {
       accepted_.push_back(text_of(response, "/id"));
-      last_ms_ = now_ms;
       return;
     }
     ++errors_[response.ok() ? std::to_string(response->status) + " " + text_of(response, "/code")
@@ -46,10 +49,6 @@ class CheckoutStats {
   std::vector<std::string> accepted() const {
     const std::lock_guard lock(mutex_);
     return accepted_;
-  }
-  base::SteadyMs last_ms() const {
-    const std::lock_guard lock(mutex_);
-    return last_ms_;
   }
   size_t error_count() const {
     const std::lock_guard lock(mutex_);
@@ -73,8 +72,6 @@ class CheckoutStats {
   mutable std::mutex mutex_;  // Guards the members below.
   std::vector<std::string> accepted_;
   std::map<std::string, int> errors_;
-  // Time of the last accepted order.
-  base::SteadyMs last_ms_ = 0;
   base::DurationMs longest_ms_ = 0;  // Highest response latency.
 };
 
@@ -94,17 +91,22 @@ class Failover : public ::testing::Test {
     ASSERT_TRUE(started.ok()) << started;
     EXPECT_EQ(readiness(), "all ready");
     EXPECT_EQ(browse().status, 200);
+    cli::ShopClient shop(platform_->endpoints(), clock());
+    const auto books = bench::quote_books(shop, {kPlenty.id});
+    ASSERT_TRUE(books.ok()) << books.status();
+    book_ = books->front();
     for (int i = 0; i < kShoppers; ++i) {
-      shoppers_.emplace_back([this](std::stop_token stop) { place_orders(stop); });
+      shoppers_.emplace_back(
+          [this, i](std::stop_token stop) { place_orders(stop, /*checks_payment=*/i == 0); });
     }
-    ASSERT_TRUE(wait_for_orders(kShoppers * 5, 60'000)) << stats_.error_summary();
+    ASSERT_TRUE(wait_for_new_sales(kShoppers * 5, 60'000)) << stats_.error_summary();
   }
 
   // Stops the load, waits for all orders to finish and runs the audit.
   void stop_load_and_audit() {
     shoppers_.clear();
     const auto deadline = base::Deadline::after(clock(), 60'000);
-    const absl::Status idle = cli::wait_until_idle(platform_->pool(), deadline);
+    const absl::Status idle = cli::wait_until_idle(platform_->pool(), deadline, stats_.accepted());
     ASSERT_TRUE(idle.ok()) << idle;
     const auto report = cli::audit(platform_->pool(), deadline, stats_.accepted());
     ASSERT_TRUE(report.ok()) << report.status();
@@ -124,20 +126,24 @@ class Failover : public ::testing::Test {
   }
 
   // Places orders at a fixed rate. Like the shop's pages, retries each with the same key until it
-  // is accepted.
-  void place_orders(std::stop_token stop) {
+  // is accepted. The pages also check the payment, concurrently with the payment worker.
+  void place_orders(std::stop_token stop, bool checks_payment) {
     cli::ShopClient shop(platform_->endpoints(), clock());
     base::SystemRandom random;
     auto next = std::chrono::steady_clock::now();
     while (!stop.stop_requested()) {
       const std::string body =
-          cli::checkout_body(cli::make_shopper(clock(), random), {kPlenty.id, 1});
+          bench::payment_method_body(cli::make_shopper(clock(), random), book_);
       const std::string key = base::make_ulid(clock(), random);
       for (bool accepted = false; !accepted;) {
         const base::SteadyMs sent_ms = clock().steady_ms();
         const auto response = shop.checkout(body, key);
         stats_.add(response, sent_ms, clock().steady_ms());
         accepted = response.ok() && response->status == 202;
+        if (accepted && checks_payment) {
+          const std::string id = text_of(response, "/id");
+          EXPECT_TRUE(shop.request("POST", "/v1/orders/" + id + "/payment", "", id).ok());
+        }
         next += std::chrono::milliseconds(kOrderEveryMs);  // Paces the load.
         std::this_thread::sleep_until(next);
         if (stop.stop_requested()) return;
@@ -145,12 +151,19 @@ class Failover : public ::testing::Test {
     }
   }
 
-  bool wait_for_orders(size_t count, base::DurationMs within_ms) {
-    const auto deadline = base::Deadline::after(clock(), within_ms);
-    while (stats_.accepted().size() < count && !deadline.passed(clock())) {
+  // Waits until `count` of the orders that are accepted from now on have completed. A 202 alone
+  // would not show that the payment worker and the executor have recovered.
+  bool wait_for_new_sales(size_t count, base::DurationMs within_ms) {
+    const auto earlier = std::ssize(stats_.accepted());
+    for (const auto deadline = base::Deadline::after(clock(), within_ms);
+         !deadline.passed(clock());) {
+      std::vector<std::string> ids = stats_.accepted();
+      ids.erase(ids.begin(), ids.begin() + earlier);
+      const auto completed = platform_->pool().query(kCompletedAmong, {ids}, deadline);
+      if (completed.ok() && completed->rows() >= count) return true;
       std::this_thread::sleep_for(std::chrono::milliseconds(20));  // Polling interval.
     }
-    return stats_.accepted().size() >= count;
+    return false;
   }
 
   // Returns "all ready" if /readyz returns 200, otherwise the response body or transport error.
@@ -174,6 +187,7 @@ class Failover : public ::testing::Test {
   TwoServers servers_;
   std::unique_ptr<chaos::SmallDisk> disk_;  // Disk of the first server; may be null.
   std::unique_ptr<TestPlatform> platform_;
+  bench::QuotedBook book_;
   CheckoutStats stats_;
   std::vector<std::jthread> shoppers_;
 };
@@ -187,11 +201,10 @@ TEST_F(Failover, CheckoutsResumeAfterPromotionWithoutLosingOrders) {
   const absl::Status promoted = servers_.promote(TwoServers::kSecond);
   ASSERT_TRUE(promoted.ok()) << promoted;
   const base::SteadyMs promoted_ms = clock().steady_ms();
-  const size_t before = stats_.accepted().size();
-  ASSERT_TRUE(wait_for_orders(before + 1, kRecoveryMaxMs)) << stats_.error_summary();
-  std::printf("promoted after %ld ms, the next order accepted %ld ms later\n",
-              long(promoted_ms - killed_ms), long(stats_.last_ms() - promoted_ms));
-  EXPECT_TRUE(wait_for_orders(before + 40, 60'000)) << stats_.error_summary();
+  ASSERT_TRUE(wait_for_new_sales(1, kRecoveryMaxMs)) << stats_.error_summary();
+  std::printf("promoted after %ld ms, the next order completed %ld ms later\n",
+              long(promoted_ms - killed_ms), long(clock().steady_ms() - promoted_ms));
+  EXPECT_TRUE(wait_for_new_sales(40, 60'000)) << stats_.error_summary();
   EXPECT_TRUE(wait_for_readiness_text("synchronous_standby_names is empty")) << readiness();
 
   // The old primary rejoins as the standby of the new one.
@@ -262,12 +275,11 @@ TEST_F(Failover, CheckoutsResumeAfterTemporaryOutages) {
         << outage.name << ": the outage caused too few errors";
     const absl::Status ended = outage.end(servers_);
     ASSERT_TRUE(ended.ok()) << outage.name << ": " << ended;
-    const size_t before = stats_.accepted().size();
     const base::SteadyMs ended_ms = clock().steady_ms();
-    EXPECT_TRUE(wait_for_orders(before + 1, kRecoveryMaxMs)) << outage.name;
-    std::printf("%s: next order accepted %ld ms after the outage\n", outage.name,
-                long(stats_.last_ms() - ended_ms));
-    EXPECT_TRUE(wait_for_orders(before + 20, 60'000)) << outage.name;
+    EXPECT_TRUE(wait_for_new_sales(1, kRecoveryMaxMs)) << outage.name;
+    std::printf("%s: next order completed %ld ms after the outage\n", outage.name,
+                long(clock().steady_ms() - ended_ms));
+    EXPECT_TRUE(wait_for_new_sales(20, 60'000)) << outage.name;
   }
   stop_load_and_audit();
 }

@@ -1,6 +1,6 @@
-// Places one order for each line of matrix.txt with that fault injected. Checks the checkout
-// response, the order state during and after the fault, the audit, and the log event that an
-// operator would search for. Run with `./bookstore test --suite faults`.
+// Places one order with a payment method for each line of matrix.txt with that fault injected.
+// Checks the checkout response, the order state during and after the fault, the audit, and the log
+// event that an operator would search for. Run with `./bookstore test --suite faults`.
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
@@ -8,8 +8,10 @@
 #include <thread>
 
 #include "absl/strings/str_cat.h"
+#include "absl/strings/str_replace.h"
 #include "absl/strings/str_split.h"
 #include "base/file.h"
+#include "bench/load/quoted_book.h"
 #include "cli/admin_client.h"
 #include "cli/audit/audit.h"
 #include "fault_injector.h"
@@ -27,8 +29,9 @@ using postgres::Statement;
 constexpr base::DurationMs kRequestTimeoutMs = 8'000;  // The default of --request-time.
 constexpr base::DurationMs kResponseTimeoutMs = kRequestTimeoutMs + 2'000;
 constexpr base::DurationMs kSettleMs = 1'500;  // Lets cached state from before the fault expire.
-constexpr base::DurationMs kStateTimeoutMs =
-    5'000;  // For the expected order state during the fault.
+// For the expected order state during the fault. Two failed authorisations add up to 6 s of backoff
+// and polling.
+constexpr base::DurationMs kStateTimeoutMs = 10'000;
 constexpr base::DurationMs kRecoveryTimeoutMs =
     30'000;                                         // For the expected order state after the fault.
 constexpr base::DurationMs kLogTimeoutMs = 12'000;  // A call for an accepted order may take 10 s.
@@ -42,14 +45,29 @@ constexpr Statement kNewestOrder{
 // Clears the faults of the sandbox provider.
 constexpr Statement kClearProviderFaults{"UPDATE sandbox.fault SET calls = 0"};
 
-// Returns the sandbox card that triggers `fault` (see src/services/payment/README.md).
-std::string card_of(const std::string& fault) {
-  static const std::map<std::string, std::string> kCards = {
-      {"down", "4000009906000008"},   {"slow", "4000009904000000"},
-      {"errors", "4000009910000002"}, {"garbage", "4000009912000000"},
-      {"reset", "4000009901000003"},  {"restarted", "4000009915000007"},
-      {"dead", "4000009908000006"}};
-  return kCards.at(fault);
+// Keeps the payment worker from new orders, so that a fault can begin between the 202 and the
+// authorisation.
+constexpr char kDeferPayments[] =
+    "CREATE FUNCTION orders.defer_payment() RETURNS trigger LANGUAGE plpgsql AS "
+    "$$ BEGIN NEW.payment_due_at = now() + interval '30 seconds'; RETURN NEW; END $$;"
+    "CREATE TRIGGER defer_payment BEFORE UPDATE ON orders.orders FOR EACH ROW "
+    "WHEN (NEW.state = 'awaiting_payment') EXECUTE FUNCTION orders.defer_payment()";
+constexpr char kResumePayments[] =
+    "DROP FUNCTION orders.defer_payment CASCADE;"
+    "UPDATE orders.orders SET payment_due_at = now() WHERE state = 'awaiting_payment'";
+
+// Returns the SQL that arms `fault` in the sandbox provider (see src/services/payment/README.md).
+std::string provider_fault_sql(const std::string& fault, const std::string& order_id) {
+  static const std::map<std::string, std::string> kRows = {
+      {"down", "('any', 'silent', 120000)"},
+      {"slow", "('authorise', 'slow', 2500)"},
+      {"errors", "('capture', 'refused', 0)"},
+      {"garbage", "('authorise', 'other_amount', 0)"},
+      {"reset", "('authorise', 'lost_before', 200)"},
+      {"restarted", "('authorise', 'lost_after', 200), ('lookup', 'lost_before', 200)"},
+      {"dead", "('capture', 'lost_after', 200)"}};
+  return absl::StrCat("INSERT INTO sandbox.fault (authorisation, step, kind, delay_ms) SELECT '",
+                      order_id, ":authorise', * FROM (VALUES ", kRows.at(fault), ") AS fault");
 }
 
 std::vector<Cell> chosen_cells() {
@@ -73,6 +91,12 @@ bool is_persistent(const std::string& fault) {
   return fault != "reset" && fault != "restarted" && fault != "dead";
 }
 
+// An orchestrator is ready if it accepts new orders and can submit them.
+bool stays_ready(const Cell& cell) {
+  return cell.response.starts_with("202") && cell.component != "authorise" &&
+         cell.state_during_fault != "submitting";
+}
+
 void pause(base::DurationMs duration_ms) {
   std::this_thread::sleep_for(std::chrono::milliseconds(duration_ms));
 }
@@ -92,6 +116,20 @@ class FaultMatrix : public integration::RunningPlatform,
     return instance;
   }
 
+  static void run_sql(const std::string& sql) {
+    const auto connection = platform().pool().acquire(within(kStateTimeoutMs));
+    ASSERT_TRUE(connection.ok()) << connection.status();
+    const absl::Status status = (*connection)->run(sql, within(kStateTimeoutMs));
+    ASSERT_TRUE(status.ok()) << status;
+  }
+
+  // Only the first case requests a quote, because the others start while the platform recovers.
+  std::string body_of(const cli::Shopper& buyer) {
+    static const bench::QuotedBook kBook =
+        bench::quote_books(shop(), {integration::kPlenty.id}).value().front();
+    return bench::payment_method_body(buyer, kBook);
+  }
+
   void TearDown() override {
     heal();
     if (HasFailure())
@@ -102,7 +140,7 @@ class FaultMatrix : public integration::RunningPlatform,
 
   // Maps a component of the matrix to the called service and the callers whose traffic is affected.
   FaultInjector::Target target_of(const std::string& component) {
-    if (component == "vault") return {"payment", "orchestrator"};
+    if (component == "vault" || component == "authorise") return {"payment", "orchestrator"};
     if (component == "payment") return {"payment", "executor"};
     if (component == "postgresql") return {"postgres", ""};
     if (component != "leader" && component != "follower") return {component, ""};
@@ -123,7 +161,32 @@ class FaultMatrix : public integration::RunningPlatform,
     platform().network().close_connections(target_.service);
   }
 
+  // Injects the fault before the checkout or, if it concerns the authorisation, after the response.
+  absl::StatusOr<http::Response> checkout_with_fault(const std::string& body,
+                                                     const std::string& key) {
+    const Cell& cell = GetParam();
+    const bool after_response = cell.component == "authorise" || cell.component == "provider";
+    target_ = target_of(cell.component);
+    injector().track_shopper(buyer_.email);
+    if (after_response) {
+      run_sql(kDeferPayments);
+    } else {
+      inject(cell.fault);
+      if (is_persistent(cell.fault)) pause(kSettleMs);
+    }
+    const base::SteadyMs start_ms = platform().clock().steady_ms();
+    auto response = shop().checkout(body, key);
+    EXPECT_LT(platform().clock().steady_ms() - start_ms, kResponseTimeoutMs)
+        << "the response took too long";
+    if (after_response) {
+      inject(cell.fault);
+      run_sql(kResumePayments);
+    }
+    return response;
+  }
+
   void inject(const std::string& fault) {
+    if (target_.service == "provider") return run_sql(provider_fault_sql(fault, order_id()));
     const bool database = target_.service == "postgres";
     // "payment" fails only for the executor. The orchestrator still needs it, so it is not killed.
     const bool process = !database && GetParam().component != "payment";
@@ -177,8 +240,7 @@ class FaultMatrix : public integration::RunningPlatform,
   // Waits until another shopper's order completes and the executor cluster is healthy.
   void expect_healthy() {
     for (const auto deadline = within(kRecoveryTimeoutMs);;) {
-      const auto response =
-          shop().checkout(cli::checkout_body(shopper(), {integration::kPlenty.id, 1}), new_key());
+      const auto response = shop().checkout(body_of(shopper()), new_key());
       if (format_response(response) == "202" &&
           wait_for_outcome(integration::text_of(response, "/id")) == "completed")
         break;
@@ -235,7 +297,7 @@ class FaultMatrix : public integration::RunningPlatform,
     EXPECT_TRUE(aborted->ok()) << json::write(aborted->body);
   }
 
-  // Expects /readyz to report, within kReadyMs, whether checkouts succeed.
+  // Expects /readyz to report, within kReadyTimeoutMs, the `expected` readiness.
   void expect_ready(bool expected) {
     http::Client client("127.0.0.1", platform().endpoints().orchestrator_metrics_port(),
                         platform().clock());
@@ -283,7 +345,7 @@ class FaultMatrix : public integration::RunningPlatform,
 
   void expect_audit_passes(const std::vector<std::string>& accepted) {
     const absl::Status drained =
-        cli::wait_until_idle(platform().pool(), within(kRecoveryTimeoutMs));
+        cli::wait_until_idle(platform().pool(), within(kRecoveryTimeoutMs), accepted);
     ASSERT_TRUE(drained.ok()) << drained;
     const auto report = cli::audit(platform().pool(), within(kRecoveryTimeoutMs), accepted);
     ASSERT_TRUE(report.ok()) << report.status();
@@ -304,30 +366,21 @@ TEST_P(FaultMatrix, ResponseOrderStateAndLogMatchMatrix) {
   ASSERT_NO_FATAL_FAILURE(expect_healthy());
   const size_t printed = platform().combined_output().size();
   buyer_ = shopper();
-  target_ = target_of(cell.component);
-  if (cell.component == "provider") {
-    buyer_.card_number = card_of(cell.fault);
-  } else {
-    injector().track_shopper(buyer_.email);
-    inject(cell.fault);
-    if (is_persistent(cell.fault)) pause(kSettleMs);
-  }
-
-  const std::string body = cli::checkout_body(buyer_, {integration::kPlenty.id, 1});
+  std::string body = body_of(buyer_);
   const std::string key = new_key();
-  const base::SteadyMs start_ms = platform().clock().steady_ms();
-  const auto response = shop().checkout(body, key);
-  EXPECT_LT(platform().clock().steady_ms() - start_ms, kResponseTimeoutMs)
-      << "the response took too long";
+  const auto response = checkout_with_fault(body, key);
   actual_.response = format_response(response);
   EXPECT_EQ(actual_.response, cell.response);
   wait_for_state(cell.state_during_fault, kStateTimeoutMs);
   EXPECT_EQ(missing_in_log(cell.log, printed), "") << cell.log;
   actual_.state_during_fault = order_state();
   EXPECT_EQ(actual_.state_during_fault, cell.state_during_fault) << "during the fault";
-  if (is_persistent(cell.fault)) expect_ready(response.ok() && response->status == 202);
+  if (is_persistent(cell.fault)) expect_ready(stays_ready(cell));
 
   heal();
+  // The same request would receive the decline again (docs/protocol.md K2).
+  const bool declined = cell.state_during_fault == "rejected card_declined";
+  if (declined) absl::StrReplaceAll({{"pm_card_visa", "pm_card_mastercard"}}, &body);
   chaos::RetryingClient client(platform().endpoints(), platform().clock(), platform().random());
   const auto bought = client.buy(body, key, within(kRecoveryTimeoutMs));
   ASSERT_TRUE(bought.ok()) << bought.status();
@@ -337,7 +390,11 @@ TEST_P(FaultMatrix, ResponseOrderStateAndLogMatchMatrix) {
   wait_for_state(cell.final_state, kRecoveryTimeoutMs);
   actual_.final_state = order_state();
   EXPECT_EQ(actual_.final_state, cell.final_state) << "after the fault";
-  expect_audit_passes({integration::text_of(bought->response, "/id")});
+  const std::string bought_id = integration::text_of(bought->response, "/id");
+  if (cell.response.starts_with("202") && !declined) {
+    EXPECT_EQ(bought_id, integration::text_of(response, "/id")) << "the first order was lost";
+  }
+  expect_audit_passes({bought_id});
 }
 
 INSTANTIATE_TEST_SUITE_P(Each, FaultMatrix, ::testing::ValuesIn(chosen_cells()),

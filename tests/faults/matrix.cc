@@ -31,9 +31,13 @@ bool is_fault(std::string_view name) {
 
 std::string label_of(const std::string& component) {
   static const std::map<std::string, std::string> kLabels = {
-      {"vault", "payment, before the 202"}, {"payment", "payment, after the 202"},
-      {"provider", "payment provider"},     {"leader", "executor leader"},
-      {"follower", "executor follower"},    {"postgresql", "PostgreSQL"}};
+      {"vault", "payment, before the 202"},
+      {"authorise", "payment, during the authorisation"},
+      {"payment", "payment, during the execution"},
+      {"provider", "payment provider"},
+      {"leader", "executor leader"},
+      {"follower", "executor follower"},
+      {"postgresql", "PostgreSQL"}};
   const auto label = kLabels.find(component);
   return label == kLabels.end() ? component : label->second;
 }

@@ -30,7 +30,7 @@ TEST(MatrixFile, ListsEveryFaultOfEveryComponentOnce) {
     EXPECT_TRUE(names.insert(cell.name()).second) << cell.name();
   }
   EXPECT_EQ(names.size(), components.size() * std::size(kFaults));
-  EXPECT_EQ(components.size(), 10u);
+  EXPECT_EQ(components.size(), 11u);
 }
 
 TEST(MatrixFile, RejectsMissingColumnAndUnknownFault) {

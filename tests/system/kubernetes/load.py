@@ -7,6 +7,7 @@ import ipaddress
 import json
 import random
 import secrets
+import string
 import threading
 import time
 import uuid
@@ -29,7 +30,7 @@ class Checkout:
     email: str
     started: float
     ended: float = 0
-    retries: list = dataclasses.field(default_factory=list)  # The reason for each repetition of the POST.
+    retries: list = dataclasses.field(default_factory=list)  # The reason for each repeated quote or checkout.
     order_id: str = ""
     customer_token: str = dataclasses.field(default="", repr=False)
     outcome: str = "timeout"  # The order's last status, or the problem code that ended the checkout.
@@ -58,7 +59,7 @@ def public_address():
 
 
 class Shopper:
-    """One buyer with a card, an address and a connection of their own."""
+    """One buyer with a payment method, an address and a connection of their own."""
 
     def __init__(self, shop, checkout):
         self._shop, self._checkout = shop, checkout
@@ -75,30 +76,44 @@ class Shopper:
             self._disconnect()
 
     def _place_order(self):
-        body = json.dumps(checkout_body(self._checkout.email, book=random.choice(self._shop.books)))
-        headers = {"Content-Type": "application/json", "Idempotency-Key": str(uuid.uuid4()),
-                   "Recovery-Secret": secrets.token_hex(32)}
+        body = checkout_body(self._checkout.email, book=random.choice(self._shop.books))
+        quote = self._post("/v1/quotes", {"items": body["items"], "shipping_address": body["billing_address"]}, {})
+        if not quote:
+            return False
+        del body["card"]
+        body |= {"payment": {"method": "pm_card_visa_" + "".join(random.choices(string.ascii_letters, k=16))},
+                 "shipping_class": quote["shipping_class"], "expected_total": quote["totals"]["grand"]}
+        headers = {"Idempotency-Key": str(uuid.uuid4()), "Recovery-Secret": secrets.token_hex(32)}
+        if order := self._post("/v1/checkout", body, headers):
+            self._checkout.order_id, self._checkout.customer_token = order["id"], order["customer_token"]
+            self._checkout.outcome = order["status"]
+        return bool(order)
+
+    def _post(self, path, body, headers):
+        """Repeats the request while it may be retried. Returns the successful reply, or None."""
+        headers = {"Content-Type": "application/json", **headers}
         while self._has_time_left():
-            status, reply = self._request("POST", "/v1/checkout", headers, body)
-            if status == 202:
-                self._checkout.order_id, self._checkout.customer_token = reply["id"], reply["customer_token"]
-                return True
+            status, reply = self._request("POST", path, headers, json.dumps(body))
+            if status in (200, 202):
+                return reply
             if not reply["retryable"]:
                 self._checkout.outcome = reply["code"]
                 break
             self._checkout.retries.append(reply["code"])
             self._back_off(reply)
-        return False
+        return None
 
     def _follow_order(self):
         headers = {"Authorization": f"Bearer {self._checkout.customer_token}", "Prefer": "wait=2"}
         while self._has_time_left():
+            if self._checkout.outcome == "awaiting_payment":  # The storefront does this to learn of a challenge.
+                self._request("POST", f"/v1/orders/{self._checkout.order_id}/payment", headers)
             status, reply = self._request("GET", f"/v1/orders/{self._checkout.order_id}", headers)
             if status != 200:
                 self._back_off(reply)
                 continue
             self._checkout.outcome = reply["status"]
-            if reply["status"] not in ("received", "submitting", "accepted", "executing"):
+            if reply["status"] not in ("received", "awaiting_payment", "submitting", "accepted", "executing"):
                 return
             time.sleep(0.1)  # A server that is draining or at its stream limit responds at once.
 

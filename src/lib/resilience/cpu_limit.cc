@@ -9,12 +9,11 @@ constexpr base::DurationMs kCpuWindowMs = 250;
 constexpr int64_t kCpuWindowSamples = 5;
 // The tolerated wait, as a share of the timeout. The services that a request calls wait too, so its
 // latency is several times as long.
-constexpr double kToleratedWaitShare = 1.0 / 32;
+constexpr double kToleratedWaitShare = 1.0 / 20;
 // Requests that wait for a smaller share of their duration are limited by something else.
 constexpr double kCpuBoundShare = 0.1;
 constexpr double kWorkStepDown = 0.8, kWorkStepUp = 1.2;
-// Enough to keep every stage busy and its batches filled.
-constexpr double kWorkMin = 16;
+constexpr double kWorkMin = 4;
 
 }  // namespace
 

@@ -28,7 +28,7 @@ TEST_F(CpuLimitTest, ConvergesToTheToleratedWait) {
     const int64_t work = slots().value_or(100);
     record(1, {.duration_ms = 50 * work, .cpu_wait_ms = 10 * work}, work);
   }
-  EXPECT_EQ(slots(), 25);
+  EXPECT_EQ(slots(), 40);
 }
 
 TEST_F(CpuLimitTest, BacklogTakesSlotsFromNewRequests) {

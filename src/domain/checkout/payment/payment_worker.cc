@@ -72,8 +72,14 @@ absl::StatusOr<bool> PaymentWorker::advance(const orders::AwaitingOrder& order) 
                                       orders::payment_poll_delay_ms(order.calls), urgent,
                                       database_deadline());
   }
-  BOOKSTORE_ASSIGN_OR_RETURN(const EndedWait ended,
-                             end_wait(context_, order, decision, database_deadline()));
+  // PostgreSQL serialises the writes of all other results, because they notify. They wait here, so
+  // that many declines on a slow disk cannot take all connections from the checkouts.
+  const base::Deadline deadline = database_deadline();
+  std::unique_lock lock(notifying_write_mutex_, std::defer_lock);
+  if (decision.to != orders::State::kSubmitting) lock.lock();
+  if (deadline.passed(context_.services.clock))
+    return absl::DeadlineExceededError("database: timed out waiting for earlier writes");
+  BOOKSTORE_ASSIGN_OR_RETURN(const EndedWait ended, end_wait(context_, order, decision, deadline));
   if (ended.to_submit) resubmit_and_record(context_, *ended.to_submit);
   return false;
 }

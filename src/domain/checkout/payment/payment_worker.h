@@ -2,6 +2,7 @@
 
 #include <atomic>
 #include <functional>
+#include <mutex>
 
 #include "absl/status/statusor.h"
 #include "base/concurrency/periodic_task.h"
@@ -61,6 +62,7 @@ class PaymentWorker {
   Context& context_;
   std::atomic<bool> started_{false};
   base::SteadyMs trim_at_ms_ = 0;  // Used only by the task's thread.
+  std::mutex notifying_write_mutex_;
   Lane woken_{"payment-woken", kWokenThreads};
   Lane polls_{"payment-poll", kPollThreads};
   base::WorkerPool checks_{"payment-check", kCheckThreads, 0};

@@ -51,6 +51,8 @@ constexpr postgres::Statement kReservePaymentRead{
     LEASE_IS_STRANDED("payment_read_at") ") "
     "RETURNING " AWAITING_COLUMNS};
 
+// Commits that notify are serialised, so they cannot share a sync. An authorised order therefore
+// leaves the notification to the projection.
 constexpr postgres::Statement kEndPaymentWait{
     "WITH ended AS (UPDATE orders.orders SET state = $2, reason = $3, revision = revision + 1, "
     "updated_at = now(), clock = $4, attempt = attempt + ($2 = 'submitting')::int, "
@@ -60,7 +62,8 @@ constexpr postgres::Statement kEndPaymentWait{
     " END "
     "WHERE " THIS_AWAITING_ORDER
     "RETURNING order_id, attempt) "
-    "SELECT attempt, pg_notify('order_moved', order_id) FROM ended"};
+    "SELECT attempt, CASE WHEN $2 <> 'submitting' THEN pg_notify('order_moved', order_id) END "
+    "FROM ended"};
 
 constexpr postgres::Statement kExpireSurplusPayments{
     "UPDATE orders.orders SET pay_until = now(), payment_due_at = least(payment_due_at, now()) "

@@ -1,5 +1,6 @@
 #include "orders/payment/awaiting_orders.h"
 
+#include "postgres/listener.h"
 #include "tests/fakes/orders/store_fixture.h"
 
 namespace bookstore::orders {
@@ -85,6 +86,16 @@ TEST_F(AwaitingOrders, OnlyFirstResultEndsTheWait) {
   EXPECT_FALSE(mark(id));
   EXPECT_EQ(read(id).reason, "payment_abandoned");
   EXPECT_TRUE(lease().empty());
+}
+
+TEST_F(AwaitingOrders, AuthorisedOrderSendsNoNotification) {
+  auto listener = postgres::Listener::open(database().conninfo(), {"order_moved"},
+                                           database().clock(), deadline())
+                      .value();
+  const base::OrderId authorised = awaiting(), declined = awaiting();
+  ASSERT_TRUE(end(authorised, State::kSubmitting));
+  ASSERT_TRUE(end(declined, State::kRejected, "card_declined"));
+  EXPECT_EQ(listener->wait(deadline()).value().value().payload, declined.value);
 }
 
 TEST_F(AwaitingOrders, AuthorisedOrderIsNeverRejectedForLackOfLeader) {

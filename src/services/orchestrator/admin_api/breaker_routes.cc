@@ -25,6 +25,7 @@ using Mode = ActivePolicy::Mode;
 
 constexpr std::chrono::milliseconds kLeaderPollInterval{50};
 constexpr base::DurationMs kHealthTimeoutMs = 1'000;
+constexpr base::DurationMs kOverrideConfirmationMs = 2'000;  // Then the response is 202.
 
 void respond_with_policy(http::Exchange& exchange, int status, const ActivePolicy& policies) {
   exchange.respond(http::json_response(status, policy_json(policies)));
@@ -112,7 +113,7 @@ void store_override(const RouteContext& context, http::Exchange& exchange,
         "The override may not have been stored. Retry, or edit the failure policy file instead.");
   const bool applied = target.second != TrafficClass::kExecution ||
                        wait_until_applied(context, target, breaker_override.mode,
-                                          context.deadline_after(RouteContext::kAdminTimeoutMs));
+                                          context.deadline_after(kOverrideConfirmationMs));
   respond_with_policy(exchange, applied ? 200 : 202, *context.policies);
 }
 

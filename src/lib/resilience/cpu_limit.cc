@@ -11,7 +11,7 @@ constexpr int64_t kCpuWindowSamples = 5;
 // latency is several times as long.
 constexpr double kToleratedWaitShare = 1.0 / 20;
 // Requests that wait for a smaller share of their duration are limited by something else.
-constexpr double kCpuBoundShare = 0.1;
+constexpr double kCpuBoundShare = 0.04;
 constexpr double kWorkStepDown = 0.8, kWorkStepUp = 1.2;
 constexpr double kWorkMin = 4;
 
@@ -32,7 +32,9 @@ void CpuLimit::record(Sample sample, int64_t work, base::SteadyMs now_ms) {
   work_limit_ = std::clamp<double>(work_limit_ * step, kWorkMin, kWorkMax);
   const bool cpu_bound =
       wait_ms > std::min(tolerated_ms, kCpuBoundShare * static_cast<double>(sum_.duration_ms));
-  applies_until_ms_ = cpu_bound ? now_ms + timeout_ms_ : 0;
+  // One window without waiting may be the effect of the limit itself, so the limit ends later.
+  applies_until_ms_ =
+      cpu_bound ? now_ms + timeout_ms_ : std::min(applies_until_ms_, now_ms + timeout_ms_ / 4);
   window_started_ms_ = now_ms;
   samples_ = 0;
   sum_ = {};

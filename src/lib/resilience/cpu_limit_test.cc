@@ -41,6 +41,8 @@ TEST_F(CpuLimitTest, TimeoutsLowerTheLimitUntilRequestsSucceed) {
   record(10, {.duration_ms = kTimeoutMs});
   EXPECT_LT(slots().value(), 30);
   record(5, {.duration_ms = 3'000});
+  EXPECT_NE(slots(), std::nullopt) << "one window must not end the limit";
+  record(20, {.duration_ms = 3'000});
   EXPECT_EQ(slots(), std::nullopt);
 }
 

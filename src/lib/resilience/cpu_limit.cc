@@ -13,7 +13,8 @@ constexpr double kToleratedWaitShare = 1.0 / 20;
 // Requests that wait for a smaller share of their duration are limited by something else.
 constexpr double kCpuBoundShare = 0.04;
 constexpr double kWorkStepDown = 0.8, kWorkStepUp = 1.2;
-constexpr double kWorkMin = 4;
+// With less work, batches stay empty, and a wait that other processes cause would stop most sales.
+constexpr double kWorkMin = 16;
 
 }  // namespace
 

@@ -67,6 +67,8 @@ foreach(suite IN ITEMS chaos cluster)
   suite_test(NAME ${suite} SUITE ${suite} BUILDS apps bookstore_bench bookstore_chaos PACKAGES python3-pytest SERIAL
     COMMAND ${pytest} tests/system/test_${suite}.py SLICE --slice)
 endforeach()
+suite_test(NAME slow_host SUITE slow-host BUILDS apps chaos_slow_disk PACKAGES python3-pytest SERIAL
+  COMMAND ${pytest} -rA tests/system/test_slow_host.py)
 suite_test(NAME order_cost SUITE cost BUILDS apps bookstore_bench PACKAGES python3-pytest SERIAL
   COMMAND ${pytest} tests/system/test_order_cost.py SLICE --slice)
 suite_test(NAME recovery SUITE recovery BUILDS apps PACKAGES python3-pytest iproute2 SERIAL

@@ -1,18 +1,35 @@
-// LD_PRELOAD library for the slow-disk fault. Delays every fdatasync() of a process by the number
-// of milliseconds in the file STATE/NAME.slow, while that exists.
-#include <dlfcn.h>
+// LD_PRELOAD library for slow disks. Delays every sync of an executor or of PostgreSQL by the
+// number of milliseconds in the file STATE/NAME.slow, while that exists.
+#include <sys/syscall.h>
 #include <unistd.h>
 
+#include <chrono>
 #include <cstdlib>
+#include <filesystem>
 #include <fstream>
-#include <string>
+#include <thread>
+
+namespace {
+
+int sync_after_delay(long system_call, int file) {
+  const char* const data = std::getenv("BOOKSTORE_DATA");
+  std::error_code ignored;
+  // PostgreSQL runs in STATE/postgres/data.
+  std::filesystem::path folder =
+      data != nullptr ? data : std::filesystem::current_path(ignored).parent_path();
+  int delay_ms = 0;
+  std::ifstream(folder += ".slow") >> delay_ms;
+  std::this_thread::sleep_for(std::chrono::milliseconds(delay_ms));
+  return static_cast<int>(syscall(system_call, file));
+}
+
+}  // namespace
 
 // The build hides symbols by default, and a hidden function would not replace that of libc.
 extern "C" [[gnu::visibility("default")]] int fdatasync(int file) {
-  static const auto sync = reinterpret_cast<int (*)(int)>(dlsym(RTLD_NEXT, "fdatasync"));
-  static const char* const data = std::getenv("BOOKSTORE_DATA");
-  static const std::string marker = data != nullptr ? std::string(data) + ".slow" : "";
-  useconds_t delay_ms = 0;
-  if (!marker.empty() && std::ifstream(marker) >> delay_ms) usleep(delay_ms * 1'000);
-  return sync(file);
+  return sync_after_delay(SYS_fdatasync, file);
+}
+
+extern "C" [[gnu::visibility("default")]] int fsync(int file) {
+  return sync_after_delay(SYS_fsync, file);
 }

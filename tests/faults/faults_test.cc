@@ -1,9 +1,12 @@
 // Places one order with a payment method for each line of matrix.txt with that fault injected.
 // Checks the checkout response, the order state during and after the fault, the audit, and the log
 // event that an operator would search for. Run with `./bookstore test --suite faults`.
+#include <unistd.h>
+
 #include <algorithm>
 #include <chrono>
 #include <cstdlib>
+#include <fstream>
 #include <sstream>
 #include <thread>
 
@@ -70,6 +73,19 @@ std::string provider_fault_sql(const std::string& fault, const std::string& orde
                       order_id, ":authorise', * FROM (VALUES ", kRows.at(fault), ") AS fault");
 }
 
+// Writes the default policy with a longer deadline for suggestions, and returns the file's path. A
+// busy host misses that optional call's 150 ms, which would change the response of any case.
+std::string write_policy() {
+  json::Value policy =
+      json::parse(base::read_file(BOOKSTORE_SOURCE_DIR "/data/failure_policy.json").value())
+          .value();
+  policy.at_pointer("/calls/suggestions/checkout/deadline_ms") = 600;
+  const std::string file =
+      std::filesystem::temp_directory_path() / absl::StrCat("faults-policy-", getpid(), ".json");
+  std::ofstream(file) << json::write(policy);
+  return file;
+}
+
 std::vector<Cell> chosen_cells() {
   const std::string text = base::read_file(BOOKSTORE_SOURCE_DIR "/tests/faults/matrix.txt").value();
   std::vector<Cell> cells = read_matrix(text).value();
@@ -105,7 +121,8 @@ class FaultMatrix : public integration::RunningPlatform,
                     public ::testing::WithParamInterface<Cell> {
  protected:
   static void SetUpTestSuite() {
-    start_platform({.executors = platform::kDefaultExecutors,
+    start_platform({.environment = {"BOOKSTORE_FAILURE_POLICY=" + write_policy()},
+                    .executors = platform::kDefaultExecutors,
                     .interceptor = [](const auto& chunk, std::string& bytes) {
                       return injector().intercept(chunk, bytes);
                     }});

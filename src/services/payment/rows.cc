@@ -50,10 +50,13 @@ constexpr Statement kInsertOrders{
     "    payment_method_id) "
     "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" RETURNING 1) "
     "SELECT payment.exactly($11::bigint, count(*)) FROM written"};
+// The audit skips a payment that has just changed, so a repeated call must keep changed_at.
 constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE payment.participant AS row SET state = moved.to_state, fence = "
     "$1::bigint,"
-    "  reason = moved.reason, clock = moved.clock, changed_at = now(),"
+    "  reason = moved.reason, clock = moved.clock,"
+    "  changed_at = CASE WHEN (row.state, row.reason, coalesce(row.intent_id, ''))"
+    "    = (moved.to_state, moved.reason, moved.intent_id) THEN row.changed_at ELSE now() END,"
     "  intent_id = nullif(moved.intent_id, '') "
     "FROM payment.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], $6::text[],"
     "  $7::text[]) AS moved (order_id, to_state, reason, clock, from_state, intent_id) "

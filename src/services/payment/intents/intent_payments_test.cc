@@ -98,6 +98,16 @@ TEST_F(IntentPaymentsTest, SandboxFaultsApplyToIntents) {
   EXPECT_EQ(call(Phase::kCommit, place_held("pm_card_captureDeclined")).reason, "capture_refused");
 }
 
+TEST_F(IntentPaymentsTest, RepeatedCommitDoesNotHideAWrongCaptureFromTheAudit) {
+  const AuthoriseCall order = place_held();
+  arm(order, "capture", "other_amount");
+  call(Phase::kCommit, order);
+  ASSERT_EQ(row_state(order), "committing");
+  sql({"UPDATE payment.participant SET changed_at = '2000-01-01'"});
+  call(Phase::kCommit, order);
+  EXPECT_EQ(sql({"SELECT FROM payment.participant WHERE changed_at = '2000-01-01'"}).rows(), 1u);
+}
+
 // https://github.com/medusajs/medusa/issues/13301
 TEST_F(IntentPaymentsTest, ConcurrentAuthoriseFromSeveralReplicasCapturesOnce) {
   const AuthoriseCall order = place("pm_card_threeDSecure2Required");

@@ -54,7 +54,10 @@ void Node::save_checkpoint() {
   if (!checkpoint) return;
   saving_checkpoint_ = log_writer_.try_submit([this, checkpoint = *checkpoint] {
     (void)save_clock_checkpoint(*disk_, checkpoint);
-    task_queue_->post([this] { saving_checkpoint_ = false; });
+    task_queue_->post([this] {
+      saving_checkpoint_ = false;
+      save_checkpoint();  // The clock may have changed meanwhile.
+    });
   });
 }
 

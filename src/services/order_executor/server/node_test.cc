@@ -150,6 +150,10 @@ TEST_F(NodeTest, TimeEntriesExpireFinishedIds) {
 
 TEST_F(NodeTest, DiskErrorGivesUnknownOutcomeAndIsFatal) {
   start();
+  // The clock checkpoint is synced before this entry, so the next sync is that of the log.
+  Submit expired = order("expired");
+  expired.accept_before_ms = 1;
+  ASSERT_EQ(submit(expired)->outcome, Node::Outcome::kExpired);
   disk_->fail_next_sync();
   const auto submitted = submit(order("a"));
   EXPECT_FALSE(submitted.ok()) << "the order may or may not be in the log";

@@ -1,7 +1,6 @@
 #include "base/concurrency/worker_pool.h"
 
 #include <pthread.h>
-#include <unistd.h>
 
 #include <system_error>
 
@@ -9,11 +8,8 @@
 
 namespace bookstore::base {
 
-WorkerPool::WorkerPool(std::string name, size_t max_threads, size_t queue_capacity, int niceness)
-    : name_(std::move(name)),
-      max_threads_(max_threads),
-      queue_capacity_(queue_capacity),
-      niceness_(niceness) {
+WorkerPool::WorkerPool(std::string name, size_t max_threads, size_t queue_capacity)
+    : name_(std::move(name)), max_threads_(max_threads), queue_capacity_(queue_capacity) {
   BOOKSTORE_CHECK(max_threads > 0, name_);
 }
 
@@ -42,10 +38,6 @@ bool WorkerPool::add_thread() {
   try {
     threads_.emplace_back([this] {
       pthread_setname_np(pthread_self(), name_.substr(0, 15).c_str());
-      if (niceness_ > 0) {
-        // On Linux, this affects only the calling thread.
-        [[maybe_unused]] const int new_niceness = nice(niceness_);
-      }
       run();
     });
   } catch (const std::system_error&) {

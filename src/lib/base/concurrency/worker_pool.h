@@ -19,8 +19,7 @@ namespace bookstore::base {
 class WorkerPool {
  public:
   // `name` is the thread name, truncated to 15 bytes. `max_threads` must be positive. A positive
-  // `niceness` lowers the scheduling priority of the pool's threads (see nice(2)).
-  WorkerPool(std::string name, size_t max_threads, size_t queue_capacity, int niceness = 0);
+  WorkerPool(std::string name, size_t max_threads, size_t queue_capacity);
   ~WorkerPool();
   WorkerPool(const WorkerPool&) = delete;
   WorkerPool& operator=(const WorkerPool&) = delete;
@@ -47,7 +46,6 @@ class WorkerPool {
   const std::string name_;
   const size_t max_threads_;
   const size_t queue_capacity_;
-  const int niceness_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::condition_variable ready_;
   std::deque<std::function<void()>> queue_;

@@ -1,7 +1,6 @@
 #include "base/concurrency/worker_pool.h"
 
 #include <gtest/gtest.h>
-#include <sys/resource.h>
 
 #include <algorithm>
 #include <atomic>
@@ -27,17 +26,6 @@ TEST(WorkerPool, FullPoolRejectsNewTasksAndRunsAcceptedOnes) {
   release.count_down();
   pool.stop();
   EXPECT_EQ(ran, 3);
-}
-
-TEST(WorkerPool, NicenessAffectsOnlyPoolThreads) {
-  const int caller_niceness = getpriority(PRIO_PROCESS, 0);
-  int worker_niceness = 0;
-  {
-    WorkerPool pool("test", 1, 0, 3);
-    ASSERT_TRUE(pool.try_submit([&] { worker_niceness = getpriority(PRIO_PROCESS, 0); }));
-  }
-  EXPECT_EQ(worker_niceness, std::min(19, caller_niceness + 3));
-  EXPECT_EQ(getpriority(PRIO_PROCESS, 0), caller_niceness);
 }
 
 TEST(WorkerPool, CreatesThreadOnlyWhenNoneIsIdle) {

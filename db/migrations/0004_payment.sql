@@ -1,57 +1,81 @@
--- The vault and the payments: a participant of the two-phase commit. Owner: src/payment.
+-- The vault, payment's state in the two-phase commit, and its calls to the provider.
+-- Owner: src/services/payment. Rule numbers refer to docs/protocol.md.
 CREATE SCHEMA payment;
 
--- Tells a process with another platform key apart; says nothing about the key.
-CREATE TABLE payment.key_check (
-  only_row boolean PRIMARY KEY DEFAULT true CHECK (only_row),
-  value    text NOT NULL
-);
-
--- One card of one checking of one order; number and expiry are sealed (AES-256-GCM, bound to token
--- and order), the security code is never here. A refused card keeps its refusal and no card.
--- A row may be deleted when its order has ended: nothing refers to it.
+-- The card of one epoch of an order. It holds no card number or security code (docs/adr/0066). Rows
+-- are deleted when their order has finished, so the sweeper can read the whole table.
 CREATE TABLE payment.vault (
-  token          text    PRIMARY KEY,
-  order_id       text    NOT NULL,
-  attempt        integer NOT NULL,
-  restart        integer NOT NULL,
-  sealed         bytea,
-  provider_token text,
-  refusal        text,
-  brand          text    NOT NULL,
-  last4          text    NOT NULL CHECK (octet_length(last4) <= 4),
-  clock          bytea   NOT NULL,  -- of this order, after our last event
-  created_at     timestamptz NOT NULL DEFAULT now(),
-  UNIQUE (order_id, attempt, restart),
-  CHECK ((refusal IS NULL) = (sealed IS NOT NULL)),
+  token             text    NOT NULL,
+  order_id          text    NOT NULL,
+  attempt           integer NOT NULL,
+  restart           integer NOT NULL,
+  provider_token    text,
+  refusal           text,
+  brand             text    NOT NULL,
+  last4             text    NOT NULL CHECK (last4 ~ '^([0-9]{4})?$'),
+  clock             bytea   NOT NULL,  -- the order's vector clock after payment's last event
+  created_at        timestamptz NOT NULL DEFAULT now(),
+  expiry_month      integer,           -- NULL for a declined card
+  expiry_year       integer,
+  provider          text    NOT NULL DEFAULT 'sandbox',
+  is_payment_method boolean NOT NULL DEFAULT false,  -- provider_token is its id
+  PRIMARY KEY (order_id, attempt, restart),
   CHECK ((refusal IS NULL) = (provider_token IS NOT NULL))
 );
-CREATE INDEX vault_by_age ON payment.vault (created_at);
 
--- As inventory.fence: the highest leader's term seen, locked FOR SHARE by every call.
+-- Deletes the cards of those `order_ids` that have finished, without waiting for payment's sweeper.
+CREATE FUNCTION payment.forget_cards(order_ids text[]) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  DELETE FROM payment.vault v USING orders.published_order_states o
+  WHERE v.order_id = ANY (order_ids) AND o.order_id = v.order_id
+    AND o.state IN ('completed', 'failed', 'rejected', 'canceled')
+$$;
+
+-- See inventory.fence.
 CREATE TABLE payment.fence (
-  only_row boolean PRIMARY KEY DEFAULT true CHECK (only_row),
-  highest  bigint  NOT NULL
+  only_row   boolean PRIMARY KEY DEFAULT true CHECK (only_row),
+  highest    bigint  NOT NULL,
+  cluster_id text    NOT NULL DEFAULT ''
 );
 INSERT INTO payment.fence (highest) VALUES (0);
 
--- What each order did here; rows are kept, and only move forward. The states that end in -ing
--- wait for the provider.
+-- The state of each order. Rows are never deleted (P1). The states that end in -ing wait for the
+-- provider. No index names `state`, so that most updates are heap-only.
 CREATE TABLE payment.participant (
-  order_id     text   COLLATE "C" PRIMARY KEY,
-  state        text   NOT NULL CHECK (state IN (
-                 'preparing', 'prepared', 'refused', 'committing', 'committed',
-                 'capture_refused', 'aborting', 'aborted')),
-  reason       text   NOT NULL DEFAULT '',
-  fence        bigint NOT NULL,
-  token        text   NOT NULL,   -- of the vault; empty for an order aborted before it came
-  currency     text   NOT NULL,
-  amount_minor bigint NOT NULL CHECK (amount_minor >= 0),
-  clock        bytea  NOT NULL,
-  changed_at   timestamptz NOT NULL DEFAULT now()
-);
+  order_id          text   COLLATE "C" PRIMARY KEY,
+  state             text   NOT NULL CHECK (state IN (
+                      'preparing', 'prepared', 'refused', 'committing', 'committed',
+                      'capture_refused', 'aborting', 'aborted')),
+  reason            text   NOT NULL DEFAULT '',
+  fence             bigint NOT NULL,
+  token             text   NOT NULL,  -- in the vault; empty if Abort was the first call
+  currency          text   NOT NULL,
+  amount_minor      bigint NOT NULL CHECK (amount_minor >= 0),
+  clock             bytea  NOT NULL,
+  changed_at        timestamptz NOT NULL DEFAULT now(),
+  provider          text   NOT NULL DEFAULT 'sandbox',
+  payment_method_id text,             -- NULL for a raw card
+  intent_id         text,             -- NULL until the provider has returned it
+  created_at        timestamptz NOT NULL DEFAULT now(),
+  sweep_tries       integer NOT NULL DEFAULT 0,
+  sweep_after       timestamptz,      -- the sweeper's back-off; NULL before its first try
+  unfinished        boolean NOT NULL DEFAULT false
+) WITH (fillfactor = 90);
+-- For the sweeper, and for the check of the provider at start.
+CREATE INDEX participant_unfinished ON payment.participant (order_id) WHERE unfinished;
+-- Stripe's refund and dispute events name only the PaymentIntent.
+CREATE INDEX participant_by_intent ON payment.participant (intent_id) WHERE intent_id IS NOT NULL;
 
--- The moves of src/payment/participant.h, for whoever writes here.
+CREATE FUNCTION payment.mark_unfinished() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  NEW.unfinished := NEW.state NOT IN ('refused', 'committed', 'aborted');
+  RETURN NEW;
+END
+$$;
+CREATE TRIGGER mark_unfinished BEFORE INSERT OR UPDATE ON payment.participant
+  FOR EACH ROW EXECUTE FUNCTION payment.mark_unfinished();
+
+-- The state transitions of payment/participant.h.
 CREATE FUNCTION payment.legal_move(from_state text, to_state text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
   SELECT from_state = to_state OR (from_state, to_state) IN (
@@ -59,7 +83,7 @@ LANGUAGE sql IMMUTABLE AS $$
     ('prepared', 'committing'), ('prepared', 'aborting'),
     ('committing', 'committed'), ('committing', 'capture_refused'),
     ('capture_refused', 'aborting'), ('aborting', 'aborted'),
-    -- A fact that arrived between two calls is taken up by the second, which moves on at once.
+    -- A call applies an outcome that was recorded since the previous call, and then its own step.
     ('preparing', 'committing'), ('committing', 'aborting'))
 $$;
 
@@ -67,18 +91,34 @@ CREATE FUNCTION payment.guard_participant() RETURNS trigger LANGUAGE plpgsql AS 
 BEGIN
   IF TG_OP = 'DELETE' OR NOT payment.legal_move(OLD.state, NEW.state)
      OR NEW.fence < OLD.fence OR NEW.order_id <> OLD.order_id OR NEW.token <> OLD.token
-     OR NEW.currency <> OLD.currency OR NEW.amount_minor <> OLD.amount_minor THEN
+     OR NEW.currency <> OLD.currency OR NEW.amount_minor <> OLD.amount_minor
+     OR NEW.provider <> OLD.provider
+     OR NEW.payment_method_id IS DISTINCT FROM OLD.payment_method_id THEN
     RAISE EXCEPTION 'participant rows only move forward' USING ERRCODE = 'check_violation';
+  END IF;
+  IF NEW.intent_id IS DISTINCT FROM OLD.intent_id
+     AND (OLD.intent_id IS NOT NULL OR OLD.state <> 'preparing') THEN
+    RAISE EXCEPTION 'intent_id is written once, while the row is preparing'
+      USING ERRCODE = 'check_violation';
   END IF;
   RETURN NEW;
 END
 $$;
-
 CREATE TRIGGER guard BEFORE UPDATE OR DELETE ON payment.participant
   FOR EACH ROW EXECUTE FUNCTION payment.guard_participant();
 
--- One row a provider call, committed before the call goes out; the key is what the provider gets.
--- The outcome is a fact: written once, whoever leads by then.
+-- See inventory.exactly().
+CREATE FUNCTION payment.exactly(expected bigint, written bigint) RETURNS void
+LANGUAGE plpgsql AS $$
+BEGIN
+  IF written <> expected THEN
+    RAISE EXCEPTION 'a row was made or moved meanwhile' USING ERRCODE = 'serialization_failure';
+  END IF;
+END
+$$;
+
+-- One row per provider call, committed before the call is sent. The outcome is written once,
+-- regardless of the fencing token. `differs` means approved for another amount.
 CREATE TABLE payment.ledger (
   key          text   PRIMARY KEY,
   order_id     text   NOT NULL,
@@ -86,40 +126,170 @@ CREATE TABLE payment.ledger (
   currency     text   NOT NULL,
   amount_minor bigint NOT NULL,
   outcome      text   NOT NULL DEFAULT 'unknown' CHECK (outcome IN (
-                 'unknown', 'approved', 'declined', 'closed', 'not_needed')),
+                 'unknown', 'approved', 'declined', 'closed', 'not_needed', 'differs')),
   reason       text   NOT NULL DEFAULT '',
   intended_at  timestamptz NOT NULL DEFAULT now(),
   answered_at  timestamptz,
   CHECK (key = order_id || ':' || step)
-);
+) WITH (fillfactor = 90);
 CREATE INDEX ledger_by_order ON payment.ledger (order_id);
--- What nobody has an answer to yet: for reconciliation.
-CREATE INDEX ledger_unknown ON payment.ledger (intended_at) WHERE outcome = 'unknown';
+
+-- Changes when the server restarts or fails over, and when the database or the ledger is replaced.
+-- Every payment transaction calls it, so it uses PL/pgSQL, which caches the plan.
+CREATE FUNCTION payment.database_instance() RETURNS text LANGUAGE plpgsql STABLE AS $$
+BEGIN
+  RETURN (SELECT extract(epoch FROM pg_postmaster_start_time())::text || '/' || oid::text || '/'
+                 || pg_relation_filenode('payment.ledger')::text
+          FROM pg_catalog.pg_database WHERE datname = current_database());
+END
+$$;
+
+-- One try to pay a refund. An order's attempts change under the lock of its row in
+-- payment.participant, and are kept as long as that row.
+CREATE TABLE payment.refund_attempt (
+  order_id           text    COLLATE "C" NOT NULL,
+  attempt_id         text    NOT NULL,  -- the idempotency key at the provider
+  position           integer NOT NULL,  -- among the order's attempts, oldest first
+  refund_id          text    NOT NULL,
+  amount_minor       bigint  NOT NULL CHECK (amount_minor > 0),
+  status             text    NOT NULL CHECK (status IN (
+                       'requested', 'unknown', 'pending', 'succeeded', 'failed')),
+  failure            text    NOT NULL,
+  replaced           boolean NOT NULL,
+  assigned_refund_id text    NOT NULL,  -- empty unless an operator has assigned a refund (B4)
+  provider_refund_id text    NOT NULL,  -- empty until the provider has returned the refund
+  first_sent_at      timestamptz,       -- committed before the first request
+  changed_at         timestamptz NOT NULL DEFAULT now(),
+  PRIMARY KEY (order_id, attempt_id)
+);
+CREATE INDEX refund_attempt_unknown ON payment.refund_attempt (order_id)
+  WHERE status = 'unknown' AND NOT replaced;
+
+CREATE FUNCTION payment.guard_refund_attempt() RETURNS trigger LANGUAGE plpgsql AS $$
+DECLARE
+  statuses CONSTANT text[] := ARRAY['requested', 'unknown', 'pending', 'succeeded', 'failed'];
+BEGIN
+  IF TG_OP = 'DELETE'
+     OR array_position(statuses, NEW.status) < array_position(statuses, OLD.status)
+     OR (NEW.order_id, NEW.attempt_id, NEW.refund_id, NEW.amount_minor)
+        <> (OLD.order_id, OLD.attempt_id, OLD.refund_id, OLD.amount_minor)
+     OR (OLD.replaced AND NOT NEW.replaced)
+     OR OLD.provider_refund_id NOT IN ('', NEW.provider_refund_id)
+     OR coalesce(NEW.first_sent_at, 'infinity') > OLD.first_sent_at THEN
+    RAISE EXCEPTION 'refund attempts only move forward' USING ERRCODE = 'check_violation';
+  END IF;
+  RETURN NEW;
+END
+$$;
+CREATE TRIGGER guard BEFORE UPDATE OR DELETE ON payment.refund_attempt
+  FOR EACH ROW EXECUTE FUNCTION payment.guard_refund_attempt();
+
+-- Payments that an operator has resolved (E9). Rows are never deleted. Amounts are in the payment's
+-- currency.
+CREATE TABLE payment.resolution (
+  order_id          text   COLLATE "C" PRIMARY KEY,
+  captured_minor    bigint NOT NULL,  -- 0 after a refused void
+  refunded_minor    bigint NOT NULL CHECK (refunded_minor BETWEEN 0 AND captured_minor),
+  written_off_minor bigint NOT NULL CHECK (written_off_minor >= 0),
+  resolved_at       timestamptz NOT NULL DEFAULT now()
+);
+
+-- Views and functions for other services and `audit`.
 
 CREATE VIEW payment.published_payments AS
-  SELECT order_id, state, reason, currency, amount_minor, changed_at FROM payment.participant;
+  SELECT order_id, state, reason, currency, amount_minor, changed_at, provider,
+         payment_method_id IS NOT NULL AS has_payment_method, intent_id, created_at, unfinished
+  FROM payment.participant;
 
--- The sandbox provider stands for a company of its own: own schema, own connections and
--- transactions; it knows keys and tokens, never our orders, and no card number.
-CREATE SCHEMA sandbox;
+-- The steps for which the provider has returned an outcome, and must therefore have an operation.
+CREATE VIEW payment.published_outcomes AS
+  SELECT key, order_id, answered_at FROM payment.ledger
+  WHERE step <> 'cancel' AND outcome NOT IN ('unknown', 'not_needed');
 
-CREATE TABLE sandbox.operation (
-  sequence      bigint  GENERATED ALWAYS AS IDENTITY,
-  key           text    PRIMARY KEY,
-  kind          text    NOT NULL CHECK (kind IN ('authorise', 'capture', 'void')),
-  authorisation text    NOT NULL,  -- the key of the authorise that it belongs to
-  currency      text    NOT NULL,
-  amount_minor  bigint  NOT NULL,
-  outcome       text    NOT NULL CHECK (outcome IN ('approved', 'declined', 'closed')),
-  reason        text    NOT NULL DEFAULT '',
-  closed        boolean NOT NULL DEFAULT false,  -- canceled by key: refuses every later call
-  created_at    timestamptz NOT NULL DEFAULT now()
-);
--- An authorisation ends once: captured or voided.
-CREATE UNIQUE INDEX operation_ends_once ON sandbox.operation (authorisation)
-  WHERE kind IN ('capture', 'void') AND outcome = 'approved';
+CREATE VIEW payment.published_refund_attempts AS
+  SELECT attempt_id, order_id, refund_id, amount_minor, status, replaced, provider_refund_id,
+         first_sent_at, changed_at
+  FROM payment.refund_attempt;
 
-CREATE VIEW sandbox.published_ledger AS
-  SELECT sequence, key, kind, authorisation, currency, amount_minor, outcome, reason, closed,
-         created_at
-  FROM sandbox.operation;
+CREATE VIEW payment.published_resolutions AS
+  SELECT order_id, currency, captured_minor, refunded_minor, written_off_minor,
+         state = 'committed' AS sold, resolved_at
+  FROM payment.resolution JOIN payment.participant USING (order_id);
+
+-- The payments that wait for a resolution. Select from it by order id.
+CREATE VIEW payment.published_discrepancies AS
+  SELECT l.order_id, CASE l.step WHEN 'capture' THEN 'capture_differs'
+                                 WHEN 'cancel' THEN 'unsold_capture'
+                                 ELSE 'void_refused' END AS discrepancy
+  FROM payment.ledger l JOIN payment.participant USING (order_id)
+  WHERE ((l.step, l.outcome) IN (('capture', 'differs'), ('void', 'declined'))
+         OR (l.outcome, l.reason) = ('unknown', 'foreign_capture'))
+    AND NOT EXISTS (SELECT FROM payment.resolution r WHERE r.order_id = l.order_id);
+
+-- One row for each violated invariant.
+CREATE VIEW payment.published_audit AS
+  SELECT 'intents' AS name, key AS subject, 'an outcome, its payment is over' AS expected,
+         'unknown' AS found
+  FROM payment.ledger JOIN payment.participant USING (order_id)
+  WHERE outcome = 'unknown' AND state IN ('committed', 'aborted', 'refused')
+  UNION ALL
+  SELECT 'vault', v.order_id, 'no card a minute after its order ended', 'order ' || o.state
+  FROM payment.vault v JOIN orders.published_order_states o USING (order_id)
+  WHERE o.state IN ('completed', 'failed', 'rejected', 'canceled')
+    AND o.updated_at < now() - interval '1 minute' AND v.created_at < now() - interval '1 minute'
+  UNION ALL
+  SELECT 'fence', order_id, format('at most %s, the highest seen', highest), format('%s', fence)
+  FROM payment.participant, payment.fence WHERE fence > highest
+  UNION ALL
+  SELECT 'fence', 'payment.participant', 'a guard against lower fences', 'none'
+  WHERE NOT EXISTS (
+    SELECT FROM pg_catalog.pg_trigger
+    WHERE tgrelid = 'payment.participant'::regclass AND tgname = 'guard' AND tgenabled <> 'D');
+
+-- Returns one row for each difference between the payments and `provider_ledger`, a table or view
+-- with the columns key, kind, outcome and amount_minor. Skips the payments before `first_order_id`,
+-- which `provider_ledger` must not contain either.
+CREATE FUNCTION payment.audit_provider(provider_ledger regclass, first_order_id text DEFAULT '')
+RETURNS TABLE (name text, subject text, expected text, found text) LANGUAGE plpgsql STABLE AS $$
+BEGIN
+  RETURN QUERY EXECUTE format($query$
+  WITH provider AS (
+    SELECT split_part(key, ':', 1) AS order_id,
+           count(*) FILTER (WHERE kind = 'authorise' AND outcome = 'approved') AS authorised,
+           count(*) FILTER (WHERE kind = 'capture' AND outcome = 'approved') AS captured,
+           count(*) FILTER (WHERE kind = 'void' AND outcome = 'approved') AS voided,
+           sum(amount_minor) FILTER (WHERE kind = 'capture' AND outcome = 'approved') AS amount_minor
+    FROM %1$s
+    GROUP BY 1),
+  counted AS (
+    SELECT order_id, coalesce(p.state, 'no row') AS state, p.amount_minor AS due,
+           coalesce(s.authorised, 0) AS authorised, coalesce(s.captured, 0) AS captured,
+           coalesce(s.voided, 0) AS voided, s.amount_minor AS amount_minor
+    FROM (SELECT * FROM payment.participant WHERE order_id >= %2$L) p
+    FULL JOIN provider s USING (order_id))
+  SELECT 'captured' AS name, order_id AS subject,
+         CASE WHEN state = 'committed' THEN '1 capture of ' || due ELSE '0 captures' END AS expected,
+         format('%%s of %%s; payment %%s', captured, coalesce(amount_minor, 0), state) AS found
+  FROM counted
+  WHERE captured > 1
+     OR (captured = 1 AND state NOT IN ('committing', 'committed'))
+     OR (state = 'committed' AND (captured = 0 OR amount_minor IS DISTINCT FROM due))
+  UNION ALL
+  SELECT 'authorised', order_id, 'no open authorisation of a payment that is over',
+         format('%%s authorised, %%s captured, %%s voided; payment %%s',
+                authorised, captured, voided, state)
+  FROM counted
+  WHERE state IN ('aborted', 'refused', 'no row') AND authorised <> voided
+  UNION ALL
+  SELECT 'ledger', coalesce(l.key, o.key),
+         'the provider''s outcome: ' || coalesce(o.outcome || ' ' || o.amount_minor, 'none'),
+         coalesce(l.outcome || ' ' || l.amount_minor, 'no intent')
+  FROM (SELECT * FROM payment.ledger WHERE key >= %2$L) l FULL JOIN %1$s o ON o.key = l.key
+  WHERE l.step IS DISTINCT FROM 'cancel'
+    AND (l.key IS NULL
+      OR (o.key IS NULL AND l.outcome IN ('approved', 'declined', 'closed', 'differs'))
+      OR (o.key IS NOT NULL AND l.outcome NOT IN ('unknown', 'differs') AND l.outcome <> o.outcome)
+      OR (l.outcome = 'differs' AND (o.outcome <> 'approved' OR o.amount_minor = l.amount_minor)))
+  $query$, provider_ledger, first_order_id);
+END
+$$;

@@ -12,4 +12,4 @@ bookstore_library(NAME fulfilment LAYER 4
 
 bookstore_test(NAME fulfilment_core_test LABELS fast pure DEPS fulfilment_core SRCS plan_test.cc)
 bookstore_test(NAME fulfilment_test LABELS fast database DEPS fulfilment postgres_test_database
-  SRCS migration_test.cc store_test.cc)
+  SRCS store_test.cc)

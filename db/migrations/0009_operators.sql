@@ -48,9 +48,12 @@ CREATE TRIGGER append_only_table BEFORE TRUNCATE ON operators.audit_entry
 -- session is kept for twice the idle timeout, after which its cookie has expired anyway.
 CREATE FUNCTION operators.delete_expired() RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  DELETE FROM operators.ended_session WHERE ended_at < now() - interval '1 hour';
+  DELETE FROM operators.ended_session WHERE ended_at <
+    (SELECT least(now(), latest) FROM orders.published_retention_clock) - interval '1 hour';
   DELETE FROM operators.audit_entry WHERE id IN (
-    SELECT id FROM operators.audit_entry WHERE at < now() - interval '400 days' LIMIT 10000);
+    SELECT id FROM operators.audit_entry WHERE at <
+      (SELECT least(now(), latest) FROM orders.published_retention_clock) - interval '400 days'
+    LIMIT 10000);
 $$;
 
 -- Registers the token of an orchestrator's --admin-token-file as 'admin' and revokes the previous

@@ -19,10 +19,7 @@ CREATE TABLE executor.cluster (
                           CHECK (closed_code IN ('', 'provider_ahead', 'restored', 'reconciling')),
   CHECK ((id = '') = (phase = 'none'))
 );
-
--- Executed orders prove that a cluster exists, although it has no id yet.
-INSERT INTO executor.cluster (upgrading, projected_index)
-  SELECT coalesce(max(executor_index), 0) > 0, coalesce(max(executor_index), 0) FROM orders.orders;
+INSERT INTO executor.cluster (upgrading, projected_index) VALUES (false, 0);
 
 -- One row per member id. The rows are deleted when a new cluster replaces the current one.
 CREATE TABLE executor.member (
@@ -35,12 +32,9 @@ CREATE TABLE executor.member (
   applied_index bigint NOT NULL
 );
 
--- The only cluster whose calls the participants execute. Empty accepts every caller.
-ALTER TABLE inventory.fence ADD COLUMN cluster_id text NOT NULL DEFAULT '';
-ALTER TABLE payment.fence ADD COLUMN cluster_id text NOT NULL DEFAULT '';
-
 -- Closes checkout until `reconcile` has run. The first code is kept.
-CREATE FUNCTION executor.close_checkout(code text) RETURNS void LANGUAGE sql AS $$
+CREATE FUNCTION executor.close_checkout(code text) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE executor.cluster SET closed_code = code, version = version + 1 WHERE closed_code = ''
 $$;
 
@@ -57,3 +51,31 @@ BEGIN
   END IF;
 END
 $$;
+
+-- Makes inventory and payment execute only the calls of this cluster. Empty accepts every caller.
+CREATE FUNCTION executor.fence_participants(accepted text) RETURNS void
+LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
+  UPDATE payment.fence SET cluster_id = accepted WHERE cluster_id <> accepted;
+  UPDATE inventory.fence SET cluster_id = accepted WHERE cluster_id <> accepted;
+$$;
+
+-- Lowers every fencing token above `term` to it. Safe only in the transaction that begins a new
+-- cluster, whose id then fences all earlier leaders. Needs the owner's role.
+CREATE FUNCTION executor.lower_fencing_tokens(term bigint) RETURNS void LANGUAGE plpgsql AS $$
+DECLARE
+  service text;
+  lowered bigint;
+BEGIN
+  FOREACH service IN ARRAY ARRAY['payment', 'inventory'] LOOP
+    EXECUTE format('UPDATE %I.fence SET highest = $1 WHERE highest > $1', service) USING term;
+    GET DIAGNOSTICS lowered = ROW_COUNT;
+    CONTINUE WHEN lowered = 0;
+    EXECUTE format('ALTER TABLE %I.participant DISABLE TRIGGER guard', service);
+    EXECUTE format('UPDATE %I.participant SET fence = $1 WHERE fence > $1', service) USING term;
+    EXECUTE format('ALTER TABLE %I.participant ENABLE TRIGGER guard', service);
+  END LOOP;
+END
+$$;
+
+-- For the orchestrator and payment.
+CREATE VIEW executor.published_cluster AS SELECT id, closed_code FROM executor.cluster;

@@ -1,6 +1,28 @@
--- Stored assessments, labels, block and allow lists, and models (docs/adr/0079).
--- Owner: src/services/fraud_detection. Times are Unix milliseconds. The subject columns hold the
--- same keyed hashes as fraud.attempt, and 0 for an absent subject.
+-- Purchase attempts, assessments, labels, block and allow lists, and models (docs/adr/0079).
+-- Owner: src/services/fraud_detection. Times are Unix milliseconds. The subject columns (card, email,
+-- address, network and recipient) hold the first 64 bits of an HMAC, or 0 for an absent subject.
+CREATE SCHEMA fraud;
+
+-- The source of the velocity counters (docs/adr/0020). Rows are written in batches with asynchronous
+-- commit, so a crash may lower the counts slightly.
+CREATE TABLE fraud.attempt (
+  intent         bigint PRIMARY KEY,  -- the same for every repetition of one purchase
+  order_key      bigint NOT NULL,     -- of its latest order, by which declines are reported
+  at_ms          bigint NOT NULL,
+  card           bigint NOT NULL,
+  email          bigint NOT NULL,
+  address        bigint NOT NULL,
+  network        bigint NOT NULL,
+  currency       integer NOT NULL,    -- ISO 4217 as three bytes
+  amount_minor   bigint NOT NULL,
+  declined_at_ms bigint,
+  recipient      bigint NOT NULL DEFAULT 0,
+  written_in     xid8   NOT NULL DEFAULT pg_current_xact_id()
+);
+-- For loading the newest rows at start, and for deleting the oldest.
+CREATE INDEX attempt_by_time ON fraud.attempt (at_ms, intent);
+-- For reading what other instances have written (docs/adr/0045).
+CREATE INDEX attempt_by_transaction ON fraud.attempt (written_in, intent);
 
 CREATE TABLE fraud.assessment (
   order_id  text   PRIMARY KEY,
@@ -64,12 +86,6 @@ CREATE TABLE fraud.revision (
 );
 INSERT INTO fraud.revision DEFAULT VALUES;
 
--- For fraud detection, which stores nothing about an order that is deleted or anonymised.
-CREATE VIEW orders.published_order_times AS
-  SELECT order_id, (extract(epoch FROM created_at) * 1000)::bigint AS ordered_at_ms,
-         anonymised_at IS NOT NULL AS anonymised
-  FROM orders.orders;
-
 -- For the orchestrator's export of a customer's data.
 CREATE VIEW fraud.published_records AS
   SELECT o.order_id, json_build_object(
@@ -85,7 +101,7 @@ CREATE VIEW fraud.published_records AS
   ) AS record
   FROM orders.published_order_times o LEFT JOIN fraud.assessment a USING (order_id);
 
--- A trigger also covers erasures by an orchestrator of the previous version.
+-- Removes the records of an order in the transaction that deletes or anonymises it.
 CREATE FUNCTION fraud.forget_order() RETURNS trigger
 LANGUAGE plpgsql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
 DECLARE

@@ -59,13 +59,13 @@ GRANT EXECUTE ON FUNCTION executor.fence_participants TO :"executor";
 
 -- Inventory.
 GRANT USAGE ON SCHEMA inventory TO :"inventory";
-GRANT SELECT, UPDATE (highest) ON inventory.fence TO :"inventory";
+GRANT SELECT, UPDATE (highest) ON inventory.fencing_token TO :"inventory";
 GRANT SELECT, UPDATE ON inventory.stock TO :"inventory";
 GRANT SELECT, INSERT, UPDATE ON inventory.participant TO :"inventory";
 
 -- Payment, which also runs the sandbox provider.
 GRANT USAGE ON SCHEMA payment, sandbox, orders, executor TO :"payment";
-GRANT SELECT, UPDATE (highest) ON payment.fence TO :"payment";
+GRANT SELECT, UPDATE (highest) ON payment.fencing_token TO :"payment";
 GRANT SELECT, INSERT, UPDATE ON payment.participant, payment.ledger TO :"payment";
 GRANT SELECT, INSERT, UPDATE ON payment.refund_attempt TO :"payment";
 GRANT SELECT, INSERT, UPDATE ON payment.resolution TO :"payment";

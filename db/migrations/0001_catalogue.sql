@@ -75,12 +75,12 @@ BEGIN
 END $$;
 
 -- Returns the words of a search query. Single characters are dropped if there are bigrams.
-CREATE FUNCTION catalogue.question_words(question text) RETURNS tsvector
+CREATE FUNCTION catalogue.query_words(query text) RETURNS tsvector
 LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS $$
   SELECT to_tsvector('pg_catalog.simple', CASE WHEN paired = plain THEN plain ELSE
     regexp_replace(paired, '(^| )[^ -~](?= |$)', ' ', 'g') END)
   FROM (SELECT plain, catalogue.pairs(plain) AS paired
-        FROM (SELECT catalogue.plain(question) AS plain OFFSET 0) written OFFSET 0) asked
+        FROM (SELECT catalogue.plain(query) AS plain OFFSET 0) normalised OFFSET 0) split
 $$;
 
 -- Converts "j r r tolkien" to "jrr tolkien".
@@ -93,7 +93,7 @@ $$;
 CREATE FUNCTION catalogue.by_author(name text) RETURNS tsquery
 LANGUAGE sql IMMUTABLE STRICT PARALLEL SAFE AS $$
   SELECT coalesce(string_agg(quote_literal(word) || ':B', ' & '), '')::tsquery
-  FROM unnest(tsvector_to_array(catalogue.question_words(name))) AS word
+  FROM unnest(tsvector_to_array(catalogue.query_words(name))) AS word
 $$;
 
 -- Returns true if a single one of `names` matches `wanted`, a result of catalogue.by_author(). The

@@ -1,7 +1,7 @@
 -- Orders, idempotency keys, vouchers, fulfilment and the outbox. Owner: src/domain/orders, unless a
 -- section names another. Rule numbers refer to docs/protocol.md.
 --
--- A transaction that changes what a client sees of an order sends NOTIFY order_moved with its id.
+-- A transaction that changes what a client sees of an order sends NOTIFY order_changed with its id.
 -- One that completes orders also sends NOTIFY orders_completed.
 CREATE SCHEMA orders;
 
@@ -24,7 +24,7 @@ CREATE TABLE orders.orders (
   checked_attempt   integer,           -- the attempt whose checks produced the outcome
   instances         text[]  NOT NULL DEFAULT '{}',  -- of the checkers: 'verification=host:port'
   -- The order has been awaiting_payment or in_review, so a 202 may have preceded its Submit.
-  was_in_review     boolean NOT NULL DEFAULT false,
+  acknowledged      boolean NOT NULL DEFAULT false,
 
   -- The idempotency key of the claim, and the hash that a repeated request must match.
   key_scope         bytea   NOT NULL CHECK (octet_length(key_scope) = 32),
@@ -64,8 +64,8 @@ CREATE TABLE orders.orders (
   policy_reason     text,              -- which service was unavailable, and how
   degraded          text[]  NOT NULL DEFAULT '{}',
   suggestions       json    NOT NULL DEFAULT '[]',
-  answer_status     integer,
-  answer_body       bytea,             -- the HTTP response, which is replayed to retries
+  response_status   integer,
+  response_body     bytea,             -- the HTTP response, which is replayed to retries
   submit_bytes      bytea,             -- the request to the executor
   accept_before     timestamptz,       -- the executor rejects the Submit after this time
   clock             bytea   NOT NULL DEFAULT '',  -- the vector clock
@@ -100,7 +100,7 @@ CREATE TABLE orders.orders (
   anonymised_at     timestamptz,
 
   CHECK (state <> 'submitting' OR (submit_bytes IS NOT NULL AND accept_before IS NOT NULL)),
-  CHECK (state IN ('received', 'rejected') OR answer_body IS NOT NULL),
+  CHECK (state IN ('received', 'rejected') OR response_body IS NOT NULL),
   CHECK (state <> 'in_review' OR review_until IS NOT NULL),
   CHECK ((reviewed_at IS NULL) = (reviewed_by IS NULL)),
   CHECK (state <> 'completed' OR completed_transaction IS NOT NULL),
@@ -115,7 +115,7 @@ CREATE TABLE orders.orders (
 DO $$
 BEGIN
   ALTER TABLE orders.orders
-    ALTER COLUMN answer_body SET COMPRESSION lz4,
+    ALTER COLUMN response_body SET COMPRESSION lz4,
     ALTER COLUMN suggestions SET COMPRESSION lz4,
     ALTER COLUMN submit_bytes SET COMPRESSION lz4;
 EXCEPTION WHEN feature_not_supported THEN
@@ -139,7 +139,7 @@ CREATE INDEX orders_completed ON orders.orders (completed_transaction, order_id)
 -- For lists.
 CREATE INDEX orders_of_customer ON orders.orders (customer_id, order_id) WHERE customer_id IS NOT NULL;
 -- Only the rare states, so that a successful order never writes to it.
-CREATE INDEX orders_for_people ON orders.orders (state, order_id)
+CREATE INDEX orders_by_rare_state ON orders.orders (state, order_id)
   WHERE state IN ('in_review', 'needs_attention', 'rejected', 'failed', 'canceled');
 -- Express orders first, then the oldest.
 CREATE INDEX orders_to_pack ON orders.orders ((shipping_class <> 'express'), order_id)
@@ -153,7 +153,7 @@ CREATE INDEX orders_by_fulfilment ON orders.orders (fulfilment, order_id)
 CREATE INDEX orders_with_unsold_key ON orders.orders (updated_at)
   WHERE state IN ('rejected', 'failed') AND NOT key_deleted;
 CREATE INDEX orders_rejected ON orders.orders (updated_at)
-  WHERE state = 'rejected' AND NOT was_in_review;
+  WHERE state = 'rejected' AND NOT acknowledged;
 CREATE INDEX orders_with_history ON orders.orders (updated_at)
   WHERE state IN ('completed', 'failed', 'rejected', 'canceled') AND NOT history_deleted;
 CREATE INDEX orders_with_personal_data ON orders.orders (updated_at)
@@ -210,7 +210,7 @@ CREATE TABLE orders.idempotency_key (
   key_scope  bytea   NOT NULL,  -- HMAC of the route
   key_hash   bytea   NOT NULL,  -- HMAC of the client's Idempotency-Key
   order_id   text    NOT NULL UNIQUE REFERENCES orders.orders,
-  refusals   integer NOT NULL DEFAULT 0,  -- earlier orders with this key that ended in a verdict
+  rejections integer NOT NULL DEFAULT 0,  -- earlier orders with this key that ended in a verdict
   PRIMARY KEY (key_hash, key_scope)
 );
 
@@ -280,11 +280,11 @@ CREATE INDEX lost_order_by_key ON orders.lost_order (key_hash) WHERE charged;
 -- Operators' overrides of circuit breakers, which the executors also apply (docs/adr/0054).
 CREATE TABLE orders.forced_breakers (
   target        text NOT NULL,
-  work          text NOT NULL,
+  traffic_class text NOT NULL,
   mode          text NOT NULL CHECK (mode IN ('forced_open', 'observing')),
-  said_by       text NOT NULL,
+  set_by        text NOT NULL,
   reason        text NOT NULL,
-  PRIMARY KEY (target, work)
+  PRIMARY KEY (target, traffic_class)
 );
 
 -- Detects a process with a different platform key. The value reveals nothing about the key.
@@ -502,11 +502,11 @@ BEGIN
   RETURN NULL;
 END
 $$;
--- A rejected order was acknowledged with a 202 only if it has was_in_review.
+-- A rejected order was acknowledged with a 202 only if it has acknowledged.
 CREATE TRIGGER record_state_change AFTER UPDATE OF state ON orders.orders FOR EACH ROW
   WHEN (NEW.state <> OLD.state AND (
     NEW.state IN ('completed', 'failed', 'canceled', 'in_review', 'needs_attention')
-    OR (NEW.state = 'rejected' AND NEW.was_in_review)))
+    OR (NEW.state = 'rejected' AND NEW.acknowledged)))
   EXECUTE FUNCTION orders.record_state_change();
 
 -- The SMTP server (id 0) and the webhook endpoints. One worker at a time leases each.
@@ -562,7 +562,7 @@ CREATE VIEW orders.published_forced_breakers AS SELECT * FROM orders.forced_brea
 -- Views for payment and `audit`.
 
 CREATE VIEW orders.published_order_states AS
-  SELECT order_id, state, updated_at, reason, was_in_review, currency, total_minor, card_token,
+  SELECT order_id, state, updated_at, reason, acknowledged, currency, total_minor, card_token,
          key_hash, pay_until
   FROM orders.orders;
 CREATE VIEW orders.published_lost_orders AS

@@ -42,20 +42,20 @@ CREATE UNIQUE INDEX adjustment_by_refund ON inventory.adjustment (book_id, refun
 
 -- The highest Raft term received (docs/adr/0008). Every call locks the row FOR SHARE, so raising
 -- the term waits for the calls of the old term, and none of them commits afterwards.
-CREATE TABLE inventory.fence (
+CREATE TABLE inventory.fencing_token (
   only_row   boolean PRIMARY KEY DEFAULT true CHECK (only_row),
   highest    bigint  NOT NULL,
   cluster_id text    NOT NULL DEFAULT ''  -- the only cluster whose calls are executed; empty: any
 );
-INSERT INTO inventory.fence (highest) VALUES (0);
+INSERT INTO inventory.fencing_token (highest) VALUES (0);
 
 -- The state of each order. Rows are never deleted (P1). Updates are heap-only, which needs free
 -- space on the page and no index on a changed column.
 CREATE TABLE inventory.participant (
   order_id      text   COLLATE "C" PRIMARY KEY,
-  state         text   NOT NULL CHECK (state IN ('prepared', 'refused', 'committed', 'aborted')),
-  reason        text   NOT NULL DEFAULT '' CHECK ((reason <> '') = (state = 'refused')),
-  fence         bigint NOT NULL,
+  state         text   NOT NULL CHECK (state IN ('prepared', 'voted_no', 'committed', 'aborted')),
+  reason        text   NOT NULL DEFAULT '' CHECK ((reason <> '') = (state = 'voted_no')),
+  fencing_token bigint NOT NULL,
   book_ids      text[] NOT NULL,  -- empty if Abort arrived before Prepare
   quantities    bigint[] NOT NULL,
   clock         bytea  NOT NULL,  -- the order's vector clock after inventory's last event
@@ -64,7 +64,7 @@ CREATE TABLE inventory.participant (
 ) WITH (fillfactor = 90);
 
 -- The state transitions of inventory/participant.h.
-CREATE FUNCTION inventory.legal_move(from_state text, to_state text) RETURNS boolean
+CREATE FUNCTION inventory.is_legal_transition(from_state text, to_state text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
   SELECT from_state = to_state
       OR (from_state = 'prepared' AND to_state IN ('committed', 'aborted'))
@@ -72,8 +72,8 @@ $$;
 
 CREATE FUNCTION inventory.guard_participant() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-  IF TG_OP = 'DELETE' OR NOT inventory.legal_move(OLD.state, NEW.state)
-     OR NEW.fence < OLD.fence OR NEW.order_id <> OLD.order_id
+  IF TG_OP = 'DELETE' OR NOT inventory.is_legal_transition(OLD.state, NEW.state)
+     OR NEW.fencing_token < OLD.fencing_token OR NEW.order_id <> OLD.order_id
      OR NEW.book_ids <> OLD.book_ids OR NEW.quantities <> OLD.quantities THEN
     RAISE EXCEPTION 'participant rows only move forward' USING ERRCODE = 'check_violation';
   END IF;
@@ -85,11 +85,11 @@ CREATE TRIGGER guard BEFORE UPDATE OR DELETE ON inventory.participant
 
 -- The last statements of a call are sent together with the COMMIT, so the server must check their
 -- row counts. The caller retries after the error.
-CREATE FUNCTION inventory.exactly(expected bigint, written bigint) RETURNS void
+CREATE FUNCTION inventory.check_row_count(expected bigint, written bigint) RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
   IF written <> expected THEN
-    RAISE EXCEPTION 'a row was made or moved meanwhile' USING ERRCODE = 'serialization_failure';
+    RAISE EXCEPTION 'a row was inserted or updated concurrently' USING ERRCODE = 'serialization_failure';
   END IF;
 END
 $$;
@@ -178,7 +178,7 @@ CREATE VIEW inventory.published_stock AS
 CREATE VIEW inventory.published_counts AS
   SELECT book_id, free, listed, counted_at FROM inventory.stock;
 CREATE VIEW inventory.published_holds AS
-  SELECT order_id, state, reason, fence, changed_at FROM inventory.participant;
+  SELECT order_id, state, reason, fencing_token, changed_at FROM inventory.participant;
 
 -- One row for each violated invariant.
 CREATE VIEW inventory.published_audit AS
@@ -216,10 +216,10 @@ CREATE VIEW inventory.published_audit AS
   FROM counted WHERE sold IS DISTINCT FROM sold_to_orders
   UNION ALL
   -- No row's fencing token may exceed the highest one received.
-  SELECT 'fence', order_id, format('at most %s, the highest seen', highest), format('%s', fence)
-  FROM inventory.participant, inventory.fence WHERE fence > highest
+  SELECT 'fencing_token', order_id, format('at most %s, the highest seen', highest), format('%s', fencing_token)
+  FROM inventory.participant, inventory.fencing_token WHERE fencing_token > highest
   UNION ALL
-  SELECT 'fence', 'inventory.participant', 'a guard against lower fences', 'none'
+  SELECT 'fencing_token', 'inventory.participant', 'a guard against lower fencing tokens', 'none'
   WHERE NOT EXISTS (
     SELECT FROM pg_catalog.pg_trigger
     WHERE tgrelid = 'inventory.participant'::regclass AND tgname = 'guard' AND tgenabled <> 'D');

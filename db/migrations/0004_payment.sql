@@ -10,7 +10,7 @@ CREATE TABLE payment.vault (
   attempt           integer NOT NULL,
   restart           integer NOT NULL,
   provider_token    text,
-  refusal           text,
+  decline_code      text,
   brand             text    NOT NULL,
   last4             text    NOT NULL CHECK (last4 ~ '^([0-9]{4})?$'),
   clock             bytea   NOT NULL,  -- the order's vector clock after payment's last event
@@ -20,7 +20,7 @@ CREATE TABLE payment.vault (
   provider          text    NOT NULL DEFAULT 'sandbox',
   is_payment_method boolean NOT NULL DEFAULT false,  -- provider_token is its id
   PRIMARY KEY (order_id, attempt, restart),
-  CHECK ((refusal IS NULL) = (provider_token IS NOT NULL))
+  CHECK ((decline_code IS NULL) = (provider_token IS NOT NULL))
 );
 
 -- Deletes the cards of those `order_ids` that have finished, without waiting for payment's sweeper.
@@ -31,23 +31,23 @@ LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
     AND o.state IN ('completed', 'failed', 'rejected', 'canceled')
 $$;
 
--- See inventory.fence.
-CREATE TABLE payment.fence (
+-- See inventory.fencing_token.
+CREATE TABLE payment.fencing_token (
   only_row   boolean PRIMARY KEY DEFAULT true CHECK (only_row),
   highest    bigint  NOT NULL,
   cluster_id text    NOT NULL DEFAULT ''
 );
-INSERT INTO payment.fence (highest) VALUES (0);
+INSERT INTO payment.fencing_token (highest) VALUES (0);
 
 -- The state of each order. Rows are never deleted (P1). The states that end in -ing wait for the
 -- provider. No index names `state`, so that most updates are heap-only.
 CREATE TABLE payment.participant (
   order_id          text   COLLATE "C" PRIMARY KEY,
   state             text   NOT NULL CHECK (state IN (
-                      'preparing', 'prepared', 'refused', 'committing', 'committed',
-                      'capture_refused', 'aborting', 'aborted')),
+                      'preparing', 'prepared', 'voted_no', 'committing', 'committed',
+                      'capture_declined', 'aborting', 'aborted')),
   reason            text   NOT NULL DEFAULT '',
-  fence             bigint NOT NULL,
+  fencing_token     bigint NOT NULL,
   token             text   NOT NULL,  -- in the vault; empty if Abort was the first call
   currency          text   NOT NULL,
   amount_minor      bigint NOT NULL CHECK (amount_minor >= 0),
@@ -68,7 +68,7 @@ CREATE INDEX participant_by_intent ON payment.participant (intent_id) WHERE inte
 
 CREATE FUNCTION payment.mark_unfinished() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-  NEW.unfinished := NEW.state NOT IN ('refused', 'committed', 'aborted');
+  NEW.unfinished := NEW.state NOT IN ('voted_no', 'committed', 'aborted');
   RETURN NEW;
 END
 $$;
@@ -76,21 +76,21 @@ CREATE TRIGGER mark_unfinished BEFORE INSERT OR UPDATE ON payment.participant
   FOR EACH ROW EXECUTE FUNCTION payment.mark_unfinished();
 
 -- The state transitions of payment/participant.h.
-CREATE FUNCTION payment.legal_move(from_state text, to_state text) RETURNS boolean
+CREATE FUNCTION payment.is_legal_transition(from_state text, to_state text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
   SELECT from_state = to_state OR (from_state, to_state) IN (
-    ('preparing', 'prepared'), ('preparing', 'refused'), ('preparing', 'aborting'),
+    ('preparing', 'prepared'), ('preparing', 'voted_no'), ('preparing', 'aborting'),
     ('prepared', 'committing'), ('prepared', 'aborting'),
-    ('committing', 'committed'), ('committing', 'capture_refused'),
-    ('capture_refused', 'aborting'), ('aborting', 'aborted'),
+    ('committing', 'committed'), ('committing', 'capture_declined'),
+    ('capture_declined', 'aborting'), ('aborting', 'aborted'),
     -- A call applies an outcome that was recorded since the previous call, and then its own step.
     ('preparing', 'committing'), ('committing', 'aborting'))
 $$;
 
 CREATE FUNCTION payment.guard_participant() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
-  IF TG_OP = 'DELETE' OR NOT payment.legal_move(OLD.state, NEW.state)
-     OR NEW.fence < OLD.fence OR NEW.order_id <> OLD.order_id OR NEW.token <> OLD.token
+  IF TG_OP = 'DELETE' OR NOT payment.is_legal_transition(OLD.state, NEW.state)
+     OR NEW.fencing_token < OLD.fencing_token OR NEW.order_id <> OLD.order_id OR NEW.token <> OLD.token
      OR NEW.currency <> OLD.currency OR NEW.amount_minor <> OLD.amount_minor
      OR NEW.provider <> OLD.provider
      OR NEW.payment_method_id IS DISTINCT FROM OLD.payment_method_id THEN
@@ -107,12 +107,12 @@ $$;
 CREATE TRIGGER guard BEFORE UPDATE OR DELETE ON payment.participant
   FOR EACH ROW EXECUTE FUNCTION payment.guard_participant();
 
--- See inventory.exactly().
-CREATE FUNCTION payment.exactly(expected bigint, written bigint) RETURNS void
+-- See inventory.check_row_count().
+CREATE FUNCTION payment.check_row_count(expected bigint, written bigint) RETURNS void
 LANGUAGE plpgsql AS $$
 BEGIN
   IF written <> expected THEN
-    RAISE EXCEPTION 'a row was made or moved meanwhile' USING ERRCODE = 'serialization_failure';
+    RAISE EXCEPTION 'a row was inserted or updated concurrently' USING ERRCODE = 'serialization_failure';
   END IF;
 END
 $$;
@@ -129,7 +129,7 @@ CREATE TABLE payment.ledger (
                  'unknown', 'approved', 'declined', 'closed', 'not_needed', 'differs')),
   reason       text   NOT NULL DEFAULT '',
   intended_at  timestamptz NOT NULL DEFAULT now(),
-  answered_at  timestamptz,
+  outcome_at   timestamptz,
   CHECK (key = order_id || ':' || step)
 ) WITH (fillfactor = 90);
 CREATE INDEX ledger_by_order ON payment.ledger (order_id);
@@ -188,7 +188,7 @@ CREATE TRIGGER guard BEFORE UPDATE OR DELETE ON payment.refund_attempt
 -- currency.
 CREATE TABLE payment.resolution (
   order_id          text   COLLATE "C" PRIMARY KEY,
-  captured_minor    bigint NOT NULL,  -- 0 after a refused void
+  captured_minor    bigint NOT NULL,  -- 0 after a declined void
   refunded_minor    bigint NOT NULL CHECK (refunded_minor BETWEEN 0 AND captured_minor),
   written_off_minor bigint NOT NULL CHECK (written_off_minor >= 0),
   resolved_at       timestamptz NOT NULL DEFAULT now()
@@ -203,7 +203,7 @@ CREATE VIEW payment.published_payments AS
 
 -- The steps for which the provider has returned an outcome, and must therefore have an operation.
 CREATE VIEW payment.published_outcomes AS
-  SELECT key, order_id, answered_at FROM payment.ledger
+  SELECT key, order_id, outcome_at FROM payment.ledger
   WHERE step <> 'cancel' AND outcome NOT IN ('unknown', 'not_needed');
 
 CREATE VIEW payment.published_refund_attempts AS
@@ -220,7 +220,7 @@ CREATE VIEW payment.published_resolutions AS
 CREATE VIEW payment.published_discrepancies AS
   SELECT l.order_id, CASE l.step WHEN 'capture' THEN 'capture_differs'
                                  WHEN 'cancel' THEN 'unsold_capture'
-                                 ELSE 'void_refused' END AS discrepancy
+                                 ELSE 'void_declined' END AS discrepancy
   FROM payment.ledger l JOIN payment.participant USING (order_id)
   WHERE ((l.step, l.outcome) IN (('capture', 'differs'), ('void', 'declined'))
          OR (l.outcome, l.reason) = ('unknown', 'foreign_capture'))
@@ -231,17 +231,17 @@ CREATE VIEW payment.published_audit AS
   SELECT 'intents' AS name, key AS subject, 'an outcome, its payment is over' AS expected,
          'unknown' AS found
   FROM payment.ledger JOIN payment.participant USING (order_id)
-  WHERE outcome = 'unknown' AND state IN ('committed', 'aborted', 'refused')
+  WHERE outcome = 'unknown' AND state IN ('committed', 'aborted', 'voted_no')
   UNION ALL
   SELECT 'vault', v.order_id, 'no card a minute after its order ended', 'order ' || o.state
   FROM payment.vault v JOIN orders.published_order_states o USING (order_id)
   WHERE o.state IN ('completed', 'failed', 'rejected', 'canceled')
     AND o.updated_at < now() - interval '1 minute' AND v.created_at < now() - interval '1 minute'
   UNION ALL
-  SELECT 'fence', order_id, format('at most %s, the highest seen', highest), format('%s', fence)
-  FROM payment.participant, payment.fence WHERE fence > highest
+  SELECT 'fencing_token', order_id, format('at most %s, the highest seen', highest), format('%s', fencing_token)
+  FROM payment.participant, payment.fencing_token WHERE fencing_token > highest
   UNION ALL
-  SELECT 'fence', 'payment.participant', 'a guard against lower fences', 'none'
+  SELECT 'fencing_token', 'payment.participant', 'a guard against lower fencing tokens', 'none'
   WHERE NOT EXISTS (
     SELECT FROM pg_catalog.pg_trigger
     WHERE tgrelid = 'payment.participant'::regclass AND tgname = 'guard' AND tgenabled <> 'D');
@@ -279,7 +279,7 @@ BEGIN
          format('%%s authorised, %%s captured, %%s voided; payment %%s',
                 authorised, captured, voided, state)
   FROM counted
-  WHERE state IN ('aborted', 'refused', 'no row') AND authorised <> voided
+  WHERE state IN ('aborted', 'voted_no', 'no row') AND authorised <> voided
   UNION ALL
   SELECT 'ledger', coalesce(l.key, o.key),
          'the provider''s outcome: ' || coalesce(o.outcome || ' ' || o.amount_minor, 'none'),

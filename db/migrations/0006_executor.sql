@@ -55,8 +55,8 @@ $$;
 -- Makes inventory and payment execute only the calls of this cluster. Empty accepts every caller.
 CREATE FUNCTION executor.fence_participants(accepted text) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
-  UPDATE payment.fence SET cluster_id = accepted WHERE cluster_id <> accepted;
-  UPDATE inventory.fence SET cluster_id = accepted WHERE cluster_id <> accepted;
+  UPDATE payment.fencing_token SET cluster_id = accepted WHERE cluster_id <> accepted;
+  UPDATE inventory.fencing_token SET cluster_id = accepted WHERE cluster_id <> accepted;
 $$;
 
 -- Lowers every fencing token above `term` to it. Safe only in the transaction that begins a new
@@ -67,11 +67,11 @@ DECLARE
   lowered bigint;
 BEGIN
   FOREACH service IN ARRAY ARRAY['payment', 'inventory'] LOOP
-    EXECUTE format('UPDATE %I.fence SET highest = $1 WHERE highest > $1', service) USING term;
+    EXECUTE format('UPDATE %I.fencing_token SET highest = $1 WHERE highest > $1', service) USING term;
     GET DIAGNOSTICS lowered = ROW_COUNT;
     CONTINUE WHEN lowered = 0;
     EXECUTE format('ALTER TABLE %I.participant DISABLE TRIGGER guard', service);
-    EXECUTE format('UPDATE %I.participant SET fence = $1 WHERE fence > $1', service) USING term;
+    EXECUTE format('UPDATE %I.participant SET fencing_token = $1 WHERE fencing_token > $1', service) USING term;
     EXECUTE format('ALTER TABLE %I.participant ENABLE TRIGGER guard', service);
   END LOOP;
 END

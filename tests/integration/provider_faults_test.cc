@@ -21,19 +21,20 @@ struct Scenario {
 };
 // Scenario 06 times out for two minutes, so src/services/payment/faults_test.cc covers it instead.
 // Scenario 13 has a test of its own.
-constexpr Scenario kScenarios[] = {{"4000009901000003", "completed"},
-                                   {"4000009902000002", "completed"},
-                                   {"4000009903000001", "completed"},
-                                   {"4000009904000000", "completed"},
-                                   {"4000009905000009", "completed"},
-                                   {"4000009907000007", "completed"},
-                                   {"4000009908000006", "completed"},
-                                   {"4000009909000005", "completed"},
-                                   {"4000009910000002", "needs_attention payment: capture_refused"},
-                                   {"4000009911000001", "needs_attention payment: capture_refused"},
-                                   {"4000009912000000", "needs_attention payment: amount_differs"},
-                                   {"4000009914000008", "failed do_not_honor"},
-                                   {"4000009915000007", "completed"}};
+constexpr Scenario kScenarios[] = {
+    {"4000009901000003", "completed"},
+    {"4000009902000002", "completed"},
+    {"4000009903000001", "completed"},
+    {"4000009904000000", "completed"},
+    {"4000009905000009", "completed"},
+    {"4000009907000007", "completed"},
+    {"4000009908000006", "completed"},
+    {"4000009909000005", "completed"},
+    {"4000009910000002", "needs_attention payment: capture_declined"},
+    {"4000009911000001", "needs_attention payment: capture_declined"},
+    {"4000009912000000", "needs_attention payment: amount_differs"},
+    {"4000009914000008", "failed do_not_honor"},
+    {"4000009915000007", "completed"}};
 
 class ProviderFaults : public RunningPlatform {
  protected:
@@ -68,13 +69,13 @@ class ProviderFaults : public RunningPlatform {
     expect_eventually(id, "/status", "failed");
     EXPECT_EQ(wait_for_outcome(id), "failed aborted_by_operator");
   }
-  // Waits for `discrepancy`, which must fail the audit unless it is a refused void, and resolves it
-  // twice. Returns the captured, refunded and written-off amounts.
+  // Waits for `discrepancy`, which must fail the audit unless it is a declined void, and resolves
+  // it twice. Returns the captured, refunded and written-off amounts.
   std::vector<int64_t> resolve(const std::string& id, const std::string& discrepancy,
                                const std::string& final_status) {
     expect_eventually(id, "/operator/payment_discrepancy", discrepancy);
     EXPECT_EQ(admin_json(id).at("operator").at("actions").at(0), "resolve");
-    EXPECT_EQ(audit(cli::AuditMode::kUnderLoad).ok(), discrepancy == "void_refused");
+    EXPECT_EQ(audit(cli::AuditMode::kUnderLoad).ok(), discrepancy == "void_declined");
     act("resolve", id);
     expect_eventually(id, "/status", final_status);
     act("resolve", id);
@@ -200,8 +201,8 @@ TEST_F(ProviderFaults, ResolvedRefusedVoidFailsOrderAndReleasesStock) {
   ASSERT_EQ(wait_for_outcome(id), "needs_attention payment: amount_differs");
   arm(id, "void", "refused");
   act("abort", id);
-  expect_eventually(id, "/reason", "payment: void_refused");
-  EXPECT_THAT(resolve(id, "void_refused", "failed"), ::testing::ElementsAre(0, 0, 0));
+  expect_eventually(id, "/reason", "payment: void_declined");
+  EXPECT_THAT(resolve(id, "void_declined", "failed"), ::testing::ElementsAre(0, 0, 0));
   EXPECT_EQ(shop().available_stock(kAlsoPlenty.id).value(), stock);
 }
 

@@ -52,8 +52,8 @@ class Review : public RunningPlatform {
   int64_t captures(const std::string& id) { return shop().capture_count(id).value_or(-1); }
   int64_t cards_of(const std::string& id) {
     const auto rows = platform().pool().query(
-        {"SELECT count(*) AS n FROM payment.vault WHERE order_id = $1 AND refusal IS NULL"}, {id},
-        within(10'000));
+        {"SELECT count(*) AS n FROM payment.vault WHERE order_id = $1 AND decline_code IS NULL"},
+        {id}, within(10'000));
     EXPECT_TRUE(rows.ok()) << rows.status();
     return rows.ok() ? (*rows)[0].int64("n") : -1;
   }

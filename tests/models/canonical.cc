@@ -109,7 +109,7 @@ void CanonicalEncoder::put_row(int order) {
   if (time_is_live(row)) put_time(row.accept_before);
   put_index(row.index);
   put(row.aborting);
-  put(row.was_in_review);
+  put(row.acknowledged);
   put(static_cast<int>(row.response));
   put(row.key);
   put(row.form);

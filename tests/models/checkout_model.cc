@@ -112,7 +112,7 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
   if (!keyed && row.state != orders::State::kRejected && row.state != orders::State::kFailed) {
     return "the key of a live order was reassigned";
   }
-  if (row.was_in_review && row.state == orders::State::kRejected &&
+  if (row.acknowledged && row.state == orders::State::kRejected &&
       is_technical_rejection(row.reason)) {
     return "a reviewed order was rejected for a technical reason";
   }

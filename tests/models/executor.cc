@@ -438,7 +438,7 @@ void Executor::operator_transitions(const State& state, int number, TransitionSi
     }
     if (!needs_attention) continue;
     entry(order, order_executor::Resume{known->id});
-    if (known->attention_kind == order_executor::AttentionKind::kCaptureRefused && !undecided) {
+    if (known->attention_kind == order_executor::AttentionKind::kCaptureDeclined && !undecided) {
       entry(order, order_executor::Fail{known->id, "operator"});
     }
   }

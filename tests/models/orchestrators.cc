@@ -41,7 +41,7 @@ orders::FoundKey found_key(const Scope& scope, const State& state, const Row& ro
   return {.same_request = row.form == form,
           .state = row.state,
           .reason = std::string(text_of(row.reason)),
-          .was_in_review = row.was_in_review,
+          .acknowledged = row.acknowledged,
           .lease_left_ms = row.lease_until > state.now ? 1'000 : 0,
           .ended_ago_ms = later ? orders::kRejectionReplayMs : 0};
 }
@@ -133,7 +133,7 @@ void Orchestrators::background_transitions(const State& state, int number,
       transitions.add(std::move(next), {"orchestrator", number, "takes over", order});
     }
     const bool again = scope_.mutant == Mutant::kApproveWithoutCas &&
-                       row.state == orders::State::kRejected && row.was_in_review;
+                       row.state == orders::State::kRejected && row.acknowledged;
     if (row.exists && (row.state == orders::State::kInReview || again)) {
       State next = state;
       set_row_state(next, order, orders::State::kSubmitting);
@@ -275,13 +275,13 @@ void Orchestrators::resubmit(State& state, Worker& worker, int order) const {
   Row& row = state.rows[static_cast<size_t>(order)];
   if (scope_.mutant != Mutant::kTakeoverWithoutCas) ++row.attempt;
   row.lease_until = static_cast<int16_t>(state.now + kLease);
-  if (row.was_in_review) row.accept_before = static_cast<int16_t>(state.now + kAcceptBefore);
+  if (row.acknowledged) row.accept_before = static_cast<int16_t>(state.now + kAcceptBefore);
   worker = lookup_worker(worker.key, worker.form);
   worker.pc = Pc::kStart;
   worker.order = static_cast<int8_t>(order);
   worker.attempt = row.attempt;
   worker.accept_before = row.accept_before;
-  const bool too_late = scope_.mutant == Mutant::kExpiredByOwnClock && !row.was_in_review &&
+  const bool too_late = scope_.mutant == Mutant::kExpiredByOwnClock && !row.acknowledged &&
                         state.now > row.accept_before;
   if (too_late) {
     worker.pc = Pc::kReject;
@@ -297,7 +297,7 @@ bool Orchestrators::write_outcome(State& state, const Worker& worker, orders::St
   set_row_state(state, worker.order, to);
   row.reason = reason;
   row.response = response;
-  row.was_in_review = to == orders::State::kInReview;
+  row.acknowledged = to == orders::State::kInReview;
   if (to == orders::State::kSubmitting) {
     row.accept_before = static_cast<int16_t>(state.now + kAcceptBefore);
   }

@@ -240,7 +240,7 @@ void Orchestrators::record(State& state, Worker& worker) const {
 
 void Orchestrators::reject(State& state, Worker& worker) const {
   Row& row = state.rows[static_cast<size_t>(worker.order)];
-  const bool was_reviewed = row.was_in_review && scope_.mutant != Mutant::kReviewExpires;
+  const bool was_reviewed = row.acknowledged && scope_.mutant != Mutant::kReviewExpires;
   const bool same = row.state == orders::State::kSubmitting && row.attempt == worker.attempt;
   if (!same || was_reviewed) {
     if (worker.key >= 0 && !was_reviewed) return find(state, worker, true);

@@ -68,8 +68,8 @@ ParticipantState state_of(participant::ResultCode result) {
   switch (result) {
     case participant::ResultCode::kPrepared:
       return ParticipantState::kPrepared;
-    case participant::ResultCode::kRefused:
-      return ParticipantState::kRefused;
+    case participant::ResultCode::kVotedNo:
+      return ParticipantState::kVotedNo;
     case participant::ResultCode::kCommitted:
       return ParticipantState::kCommitted;
     case participant::ResultCode::kAborted:
@@ -162,7 +162,7 @@ void Participants::inventory_call(State& state, int leader, CallSlot& slot) cons
     const bool fresh = before == inventory::State::kNone;
     const auto decision = inventory::decide(before, operation, fresh ? stock.shortage(lines) : "");
     stock.apply(decision.effect, lines);
-    if (decision.next == inventory::State::kRefused && fresh) {
+    if (decision.next == inventory::State::kVotedNo && fresh) {
       inventory.reasons[at] = reasons_.number(decision.reason);
     }
     set_result(slot, order, state_of(decision.code),
@@ -184,7 +184,7 @@ void Participants::inventory_call(State& state, int leader, CallSlot& slot) cons
 
 void Participants::apply_facts(PaymentRow& row) const {
   const payment::State learned = payment::apply_outcomes(row.state, facts_of(row));
-  if (learned == payment::State::kRefused && row.state != learned) {
+  if (learned == payment::State::kVotedNo && row.state != learned) {
     row.reason = reasons_.number("card_declined");
   }
   row.state = learned;
@@ -203,7 +203,7 @@ void Participants::payment_call(State& state, int leader, CallSlot& slot, bool f
     }
     payment::Decision decision = payment::decide(
         from, operation, {.rejection = {}, .same_payment = true, .outcomes = facts_of(row)});
-    if (decision.resolved == payment::State::kRefused && before != decision.resolved) {
+    if (decision.resolved == payment::State::kVotedNo && before != decision.resolved) {
       row.reason = reasons_.number("card_declined");
     }
     row.state = first ? decision.resolved : decision.next;
@@ -212,7 +212,7 @@ void Participants::payment_call(State& state, int leader, CallSlot& slot, bool f
       decision.code = payment::ResultCode::kCommitted;
     }
     uint8_t reason = decision.reason.empty() ? 0 : reasons_.number(decision.reason);
-    if (decision.code == payment::ResultCode::kRefused) reason = row.reason;
+    if (decision.code == payment::ResultCode::kVotedNo) reason = row.reason;
     set_result(slot, order, state_of(decision.code), reason);
     if (!first || decision.next == payment::State::kNone) continue;
     const bool skips_write =

@@ -40,7 +40,7 @@ struct Row {
   int16_t accept_before = 0;
   uint16_t index = 0;
   bool aborting = false;  // The row is `executing` and has a reason.
-  bool was_in_review = false;
+  bool acknowledged = false;
   Response response = Response::kNone;
   int8_t key = 0;
   int8_t form = 0;  // Identifies the request body: 0 is the original, 1 the corrected one.

@@ -51,7 +51,7 @@ export const SCENES = {
 
 const total = { currency: 'EUR', minor: 7670 };
 export const STUCK = {
-  id: TIMELINE_ID, version: 3, status: 'needs_attention', reason: 'payment: capture_refused', created_at: '2026-12-19T02:51:38Z', updated_at: '2026-12-19T02:51:40Z',
+  id: TIMELINE_ID, version: 3, status: 'needs_attention', reason: 'payment: capture_declined', created_at: '2026-12-19T02:51:38Z', updated_at: '2026-12-19T02:51:40Z',
   totals: { grand: total }, lines: [{ title: 'Distributed Algorithms', quantity: 1 }, { title: 'Flatland: A Romance of Many Dimensions', quantity: 2 }],
   operator: {
     customer: { name: 'شهرزاد', email: 'shahrazad@example.org' }, billing_address: { city: 'بغداد', country: 'IQ' }, fraud: { score: 0.08, reasons: [] },
@@ -167,7 +167,7 @@ export async function mockSession(page, faultState = null, scopes = ['read', 'or
   await page.route('**/admin/v1/faults', (route) => route.fulfill(faultState ? { json: faultState() }
     : { status: 403, json: { code: 'not_for_breaking', title: 'Fault injection is disabled on this platform', detail: 'Start a separate platform that has it enabled.' } }));
   await page.route('**/admin/v1/breakers', (route) => route.fulfill({ json: { items: [BREAKERS[0], open(BREAKERS[1]), open(BREAKERS[2]), ...BREAKERS.slice(3)] } }));
-  await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { without_it: 'review' } } } } } }));
+  await page.route('**/admin/v1/policy', (route) => route.fulfill({ json: { policy: { calls: { fraud: { checkout: { fallback: 'review' } } } } } }));
   await page.route('**/admin/v1/tasks', (route) => route.fulfill({ json: { to_pack: 4, in_review: 2, needs_attention: 1, orders: [] } }));
   await page.route('**/admin/v1/messages?*', (route) => route.fulfill({ json: { messages: [], next_cursor: null, smtp_configured: true } }));
   await page.route('**/admin/v1/leaders', (route) => route.fulfill({ json: { items: leaders() } }));

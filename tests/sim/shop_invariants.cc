@@ -202,7 +202,7 @@ void ShopSimulation::check_order(const base::OrderId& id, State state, const std
     consistent = authorised == 0 && held == inventory::State::kNone;
   } else if (state == State::kNeedsAttention) {
     // In this simulation, only a declined capture can make an order need attention (E6).
-    consistent = reason == "payment: capture_refused" && captured == 0;
+    consistent = reason == "payment: capture_declined" && captured == 0;
     // After a fork, an operator's command may conflict with a decision that the log has lost.
     consistent |= may_fork_ && purchases_.at(id).replayed && reason.starts_with("payment: was_");
   }

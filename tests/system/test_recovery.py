@@ -731,9 +731,9 @@ def test_wrong_fencing_token_stops_execution_until_reconcile(shop, token):
     shop.pause_payments()
     shop.buy("b")
     sql(shop.database, f"""
-        UPDATE inventory.fence SET highest = {token};
-        UPDATE inventory.participant SET fence = {token} WHERE state = 'prepared';
-        INSERT INTO inventory.participant (order_id, state, fence, book_ids, quantities, clock)
+        UPDATE inventory.fencing_token SET highest = {token};
+        UPDATE inventory.participant SET fencing_token = {token} WHERE state = 'prepared';
+        INSERT INTO inventory.participant (order_id, state, fencing_token, book_ids, quantities, clock)
         VALUES ('ord_00000000000000000000000002', 'aborted', {token}, '{{}}', '{{}}', '')""")
     shop.resume_payments()
 

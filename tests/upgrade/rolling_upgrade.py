@@ -173,7 +173,7 @@ def adopt_folder_without_cluster_id(platform):
     # The state in which migration 0045 leaves a database with executed orders.
     platform.sql("""DELETE FROM executor.member; DELETE FROM executor.cluster;
         INSERT INTO executor.cluster (upgrading, projected_index) SELECT true, max(executor_index) FROM orders.orders;
-        UPDATE inventory.fence SET cluster_id = ''; UPDATE payment.fence SET cluster_id = ''""")
+        UPDATE inventory.fencing_token SET cluster_id = ''; UPDATE payment.fencing_token SET cluster_id = ''""")
     platform.install("this")
     for member in (1, 2, 3):
         platform.versions[member] = "this"

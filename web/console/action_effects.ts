@@ -17,11 +17,11 @@ export interface OrderAction {
 const copies = (order: Order) => plural(order.lines.reduce((sum, line) => sum + line.quantity, 0), 'copy', 'copies');
 
 const ATTENTION_REASONS: Record<string, [title: string, attentionDetails: (amount: string, reserved: string) => string]> = {
-  'payment: capture_refused': ['The provider declined the capture', (amount, reserved) =>
+  'payment: capture_declined': ['The provider declined the capture', (amount, reserved) =>
     `It authorised ${amount}, then permanently declined the capture. Nothing was charged; ${reserved} reserved.`],
   'payment: capture_differs': ['The provider captured a different amount', (amount) =>
     `Expected ${amount}. The card was charged, so the order cannot be aborted. Resolving it settles the difference.`],
-  'payment: void_refused': ['The provider declined the void', (amount, reserved) =>
+  'payment: void_declined': ['The provider declined the void', (amount, reserved) =>
     `The order was aborted, but ${amount} is still authorised on the customer’s card; ${reserved} reserved.`],
 };
 
@@ -70,7 +70,7 @@ const resolutions = (amount: string, reserved: string): Record<Discrepancy, Omit
     customer: 'Sees that the order was not completed.',
     afterwards: 'Final.',
   },
-  void_refused: {
+  void_declined: {
     name: 'Resolve and end the order',
     money: `The hold of ${amount} is never captured, and expires by itself.`,
     stock: 'Nothing is sold.',

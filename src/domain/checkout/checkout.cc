@@ -329,7 +329,7 @@ bool Checkout::checkout_closed() {
 Response Checkout::replay(const orders::KeyRecord& record) {
   // An order that waits for its payment or a review exists only in the database, not in the Raft
   // log, so confirm that it is durable.
-  if (record.found.was_in_review) {
+  if (record.found.acknowledged) {
     const absl::Status durable = services_.orders.ensure_durable(record.order_id, deadline_);
     if (!durable.ok()) return database_failed(durable);
   }

@@ -403,8 +403,8 @@ TEST_F(RunnerTest, RetryResumesOrphanedOrderAtOriginalPrice) {
   ASSERT_EQ(failed.status, 503);
   const std::string id = only_order().id.value;
   // Simulate the crash: state `received` with an expired lease.
-  sql("UPDATE orders.orders SET state = 'received', reason = NULL, answer_status = NULL, "
-      "answer_body = NULL, lease_until = now() - interval '1 second'");
+  sql("UPDATE orders.orders SET state = 'received', reason = NULL, response_status = NULL, "
+      "response_body = NULL, lease_until = now() - interval '1 second'");
   sql("UPDATE catalogue.book SET price_minor = 9900");
   set([](FakeServices::Handlers& handlers) { handlers.billing = nullptr; });
 

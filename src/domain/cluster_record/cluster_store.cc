@@ -80,14 +80,15 @@ constexpr Statement kReadForNewCluster{
 
 // The updates wait for every participant transaction, because each one share-locks its fence.
 constexpr Statement kFenceParticipants{
-    "WITH stock AS (UPDATE inventory.fence SET cluster_id = $1) "
-    "UPDATE payment.fence SET cluster_id = $1"};
+    "WITH stock AS (UPDATE inventory.fencing_token SET cluster_id = $1) "
+    "UPDATE payment.fencing_token SET cluster_id = $1"};
 constexpr Statement kCloseForReconciliation{
     "UPDATE executor.cluster SET closed_code = 'reconciling', version = version + 1"};
 
 constexpr Statement kLowerFencingTokens{"SELECT executor.lower_fencing_tokens($1)"};
 constexpr Statement kReadFencingToken{
-    "SELECT greatest(i.highest, p.highest) AS highest FROM inventory.fence i, payment.fence p"};
+    "SELECT greatest(i.highest, p.highest) AS highest FROM inventory.fencing_token i, "
+    "payment.fencing_token p"};
 constexpr Statement kReadId{"SELECT id FROM executor.published_cluster"};
 
 constexpr Statement kLockCluster{"SELECT id FROM executor.cluster FOR UPDATE"};
@@ -96,8 +97,8 @@ constexpr Statement kLockCluster{"SELECT id FROM executor.cluster FOR UPDATE"};
 // already finished is rejected as expired (docs/protocol.md F4).
 constexpr Statement kReadHighest{
     "SELECT (extract(epoch FROM now()))::bigint AS now_s, "
-    " greatest(c.first_term, (SELECT highest FROM inventory.fence WHERE highest <= $1), "
-    "  (SELECT highest FROM payment.fence WHERE highest <= $1), "
+    " greatest(c.first_term, (SELECT highest FROM inventory.fencing_token WHERE highest <= $1), "
+    "  (SELECT highest FROM payment.fencing_token WHERE highest <= $1), "
     "  (SELECT max(term) FROM executor.member)) AS term, "
     " greatest(c.first_index, c.projected_index, o.index, "
     "  (SELECT max(applied_index) FROM executor.member)) AS index, "
@@ -256,7 +257,8 @@ absl::StatusOr<std::string> read_cluster_id(postgres::Pool& pool, base::Deadline
 
 absl::StatusOr<uint64_t> highest_fencing_token(postgres::Pool& pool, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool.query(kReadFencingToken, {}, deadline));
-  if (rows.empty()) return absl::DataLossError("inventory.fence or payment.fence is empty");
+  if (rows.empty())
+    return absl::DataLossError("inventory.fencing_token or payment.fencing_token is empty");
   return unsigned_of(rows[0], "highest");
 }
 

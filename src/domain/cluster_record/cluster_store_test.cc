@@ -17,8 +17,8 @@ class ClusterStoreTest : public orders::OrdersStore {
     if (IsSkipped()) return;
     sql("TRUNCATE executor.cluster, executor.member, inventory.participant;"
         "INSERT INTO executor.cluster (upgrading, projected_index) VALUES (false, 0);"
-        "UPDATE inventory.fence SET cluster_id = '', highest = 0;"
-        "UPDATE payment.fence SET cluster_id = '', highest = 0");
+        "UPDATE inventory.fencing_token SET cluster_id = '', highest = 0;"
+        "UPDATE payment.fencing_token SET cluster_id = '', highest = 0");
   }
   static Record run(const Request& request = {}) {
     auto record = exchange(database().pool(), request, deadline());
@@ -39,7 +39,8 @@ class ClusterStoreTest : public orders::OrdersStore {
   // Returns the cluster id that both participants accept.
   static std::string accepted_cluster() {
     static constexpr postgres::Statement kAccepted{
-        "SELECT cluster_id FROM inventory.fence UNION SELECT cluster_id FROM payment.fence"};
+        "SELECT cluster_id FROM inventory.fencing_token UNION SELECT cluster_id FROM "
+        "payment.fencing_token"};
     const auto rows = database().pool().query(kAccepted, {}, deadline()).value();
     EXPECT_EQ(rows.rows(), 1u);
     return rows[0].text("cluster_id");
@@ -95,11 +96,12 @@ TEST_F(ClusterStoreTest, NewClusterTakesOverEveryUnfinishedOrder) {
       {order_in(State::kAccepted, 5), {State::kAccepted, ""}},
       {order_in(State::kAccepted, 6), {State::kExecuting, ""}},  // inventory holds its stock
       {order_in(State::kExecuting, 7, "canceled"), {State::kExecuting, "canceled"}},
-      {order_in(State::kNeedsAttention, 8, "payment: capture_refused"), {State::kExecuting, ""}}};
+      {order_in(State::kNeedsAttention, 8, "payment: capture_declined"), {State::kExecuting, ""}}};
   order_in(State::kCompleted, 90);
-  sql("INSERT INTO inventory.participant (order_id, state, fence, book_ids, quantities, clock) "
+  sql("INSERT INTO inventory.participant (order_id, state, fencing_token, book_ids, quantities, "
+      "clock) "
       "SELECT order_id, 'prepared', 0, '{}', '{}', '' FROM orders.orders WHERE executor_index = 6;"
-      "UPDATE payment.fence SET highest = 5000");
+      "UPDATE payment.fencing_token SET highest = 5000");
 
   const ClusterId id = replace();
 

@@ -36,7 +36,8 @@ class OwnerQueries : public orders::OrdersStore {
     order.terms = example.terms;
     claim(order);
     update(order.order_id.value,
-           "state = 'completed', completed_transaction = 1, answer_status = 202, answer_body = '', "
+           "state = 'completed', completed_transaction = 1, response_status = 202, response_body = "
+           "'', "
            "updated_at = '" +
                paid_at + "'");
     return order.order_id.value;

@@ -13,7 +13,7 @@ constexpr Statement kLockOrder{"SELECT FROM orders.orders WHERE order_id = $1 FO
 // updated_at stays the time of completion, from which the retention periods run.
 constexpr Statement kNextVersion{
     "UPDATE orders.orders SET revision = revision + 1, fulfilment = $2 WHERE order_id = $1 "
-    "RETURNING pg_notify('order_moved', order_id)"};
+    "RETURNING pg_notify('order_changed', order_id)"};
 constexpr Statement kRecordChange{"SELECT orders.record_change($1, $2, $3::jsonb)"};
 constexpr Statement kUpdateRefund{
     "UPDATE orders.refund SET status = $2, failure = $3, attempt_ids = $4, "

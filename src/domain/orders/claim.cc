@@ -23,8 +23,9 @@ constexpr Statement kFindKeys{
     "SELECT wanted.number, found.*, lost.order_id AS lost_order_id "
     "FROM unnest($1::bytea[], $2::bytea[], $3::bytea[], $4::int[]) "
     "WITH ORDINALITY AS wanted(hash, scope, fingerprint, unguessable, number) LEFT JOIN LATERAL "
-    "(SELECT k.order_id, k.refusals, o.fingerprint = wanted.fingerprint AS same_request, o.state, "
-    "o.fingerprint, o.reason, o.was_in_review, o.attempt, o.answer_status, o.answer_body, "
+    "(SELECT k.order_id, k.rejections, o.fingerprint = wanted.fingerprint AS same_request, "
+    "o.state, "
+    "o.fingerprint, o.reason, o.acknowledged, o.attempt, o.response_status, o.response_body, "
     "o.recovery_hash, o.pay_until IS NOT NULL AS awaited_payment, "
     "o.created_at < now() - interval '24 hours' AS response_is_old, " LEASE_LEFT_MS
     ", "
@@ -77,11 +78,11 @@ constexpr Statement kSupersede{
     " RETURNING order_id, attempt, clock), "
     "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
     " SELECT order_id, attempt, '{}', clock FROM updated ON CONFLICT DO NOTHING) "
-    "SELECT pg_notify('order_moved', order_id) FROM updated"};
+    "SELECT pg_notify('order_changed', order_id) FROM updated"};
 
 // Points the key at a new order. If two requests race, the second matches no row.
 constexpr Statement kTransferKey{
-    "UPDATE orders.idempotency_key SET order_id = $3, refusals = $4 "
+    "UPDATE orders.idempotency_key SET order_id = $3, rejections = $4 "
     "WHERE key_hash = $1 AND order_id = $2"};
 
 // docs/protocol.md C7. These must be two statements: a statement sees only the orders that were
@@ -259,11 +260,11 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
     record.found = {row.boolean("same_request"),
                     state_of(row),
                     row.maybe_text("reason").value_or(""),
-                    row.boolean("was_in_review"),
+                    row.boolean("acknowledged"),
                     row.int64("lease_left_ms"),
                     row.int64("ended_ago_ms"),
                     response_of(row).body.find("/card/cvc") != std::string::npos,
-                    static_cast<int32_t>(row.int64("refusals")),
+                    static_cast<int32_t>(row.int64("rejections")),
                     record.found.lost_charge};
     record.order_id = {row.text("order_id")};
     record.attempt = static_cast<int32_t>(row.int64("attempt"));

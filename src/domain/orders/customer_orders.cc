@@ -14,7 +14,7 @@ namespace {
   "(extract(epoch FROM created_at) * 1000)::bigint AS created_ms, "                         \
   "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, " PRICE_TERMS
 #define NEWEST_FIRST_PAGE \
-  " AND ($2 = '' OR order_id < $2) AND answer_status = 202 ORDER BY order_id DESC LIMIT $3"
+  " AND ($2 = '' OR order_id < $2) AND response_status = 202 ORDER BY order_id DESC LIMIT $3"
 // Access is decided by customer id, so a link does not cover an old order without one.
 #define HAS_EMAIL                                              \
   "order_id = ANY(ARRAY(SELECT order_id FROM " ORDERS_OF_EMAIL \
@@ -28,12 +28,12 @@ constexpr postgres::Statement kOfEmail{"SELECT " CUSTOMER_ORDER_COLUMNS
 
 constexpr postgres::Statement kLinkAccess{
     "SELECT customer_email, (SELECT o.customer_id FROM orders.orders o WHERE o.order_id = $2 "
-    " AND o.answer_status = 202 AND lower(o.customer_email) = lower(linked.customer_email)) "
+    " AND o.response_status = 202 AND lower(o.customer_email) = lower(linked.customer_email)) "
     "AS customer_id FROM orders.orders linked WHERE order_id = $1 AND anonymised_at IS NULL"};
 
 constexpr postgres::Statement kLinkRecipient{
     "WITH covered AS (SELECT order_id FROM orders.orders WHERE " HAS_EMAIL
-    " AND answer_status = 202) "
+    " AND response_status = 202) "
     "SELECT max(order_id) AS order_id, (SELECT count(*) FROM orders.message "
     " WHERE order_id = ANY(ARRAY(SELECT order_id FROM covered)) AND kind = 'order_link' "
     " AND created_at > now() - $2::bigint * interval '1 millisecond') AS links FROM covered"};

@@ -18,13 +18,14 @@ using Mode = ActivePolicy::Mode;
 constexpr base::DurationMs kReadTimeoutMs = 1'000;
 
 constexpr postgres::Statement kAllForced{
-    "SELECT target, work, mode, said_by, reason FROM orders.published_forced_breakers"};
+    "SELECT target, traffic_class, mode, set_by, reason FROM orders.published_forced_breakers"};
 constexpr postgres::Statement kForce{
-    "INSERT INTO orders.forced_breakers (target, work, mode, said_by, reason) VALUES ($1, $2, $3, "
+    "INSERT INTO orders.forced_breakers (target, traffic_class, mode, set_by, reason) VALUES ($1, "
+    "$2, $3, "
     "$4, $5) "
-    "ON CONFLICT (target, work) DO UPDATE SET mode = $3, said_by = $4, reason = $5"};
+    "ON CONFLICT (target, traffic_class) DO UPDATE SET mode = $3, set_by = $4, reason = $5"};
 constexpr postgres::Statement kRelease{
-    "DELETE FROM orders.forced_breakers WHERE target = $1 AND work = $2"};
+    "DELETE FROM orders.forced_breakers WHERE target = $1 AND traffic_class = $2"};
 
 Mode mode_in(const ForcedBreakers::OverrideMap& entries, const ActivePolicy::Target& target) {
   const auto found = entries.find(target);
@@ -83,13 +84,12 @@ absl::Status ForcedBreakers::read(base::Deadline deadline) {
   OverrideMap entries;
   for (const postgres::Row row : *rows) {
     const auto traffic_class =
-        std::ranges::find(resilience::kTrafficClasses, row.text("work"),
+        std::ranges::find(resilience::kTrafficClasses, row.text("traffic_class"),
                           [](TrafficClass one) { return resilience::to_text(one); });
     const auto mode = resilience::mode_from_text(row.text("mode"));
     if (traffic_class == resilience::kTrafficClasses.end() || !mode)
       continue;  // Written by a newer version.
-    entries[{row.text("target"), *traffic_class}] = {*mode, row.text("said_by"),
-                                                     row.text("reason")};
+    entries[{row.text("target"), *traffic_class}] = {*mode, row.text("set_by"), row.text("reason")};
   }
   activate(std::move(entries));
   return absl::OkStatus();

@@ -20,7 +20,7 @@ KeyDecision decide_received(const FoundKey& found) {
 KeyDecision decide_submitting_row(const FoundKey& found) {
   // The approver of a review submits the order. The shopper already received a 202, which is
   // replayed.
-  if (found.was_in_review) return {found.same_request ? KeyAction::kReplay : KeyAction::kReused};
+  if (found.acknowledged) return {found.same_request ? KeyAction::kReplay : KeyAction::kReused};
   if (found.same_request) return {KeyAction::kQueryExecutor, found.lease_left_ms};
   // It is not yet known whether the first request led to a purchase.
   return {KeyAction::kInProgress,
@@ -79,9 +79,9 @@ KeyStatus key_status(const std::optional<FoundKey>& found) {
     case State::kReceived:
       return found->lease_left_ms > 0 ? KeyStatus::kInProgress : KeyStatus::kNoPurchase;
     case State::kSubmitting:
-      return found->was_in_review ? KeyStatus::kOrder : KeyStatus::kInProgress;
+      return found->acknowledged ? KeyStatus::kOrder : KeyStatus::kInProgress;
     case State::kRejected:
-      if (found->was_in_review) return KeyStatus::kOrder;  // The shopper received a 202.
+      if (found->acknowledged) return KeyStatus::kOrder;  // The shopper received a 202.
       return is_business_rejection(found->reason) ? KeyStatus::kRejected : KeyStatus::kNoPurchase;
     case State::kAwaitingPayment:
     case State::kInReview:

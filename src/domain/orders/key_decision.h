@@ -24,7 +24,7 @@ struct FoundKey {
   std::string reason;
   // The shopper received a 202 before the order was submitted: it has been in review or has awaited
   // its payment (docs/protocol.md A8).
-  bool was_in_review = false;
+  bool acknowledged = false;
   base::DurationMs lease_left_ms = 0;  // By the database clock. 0: expired.
   base::DurationMs ended_ago_ms = 0;  // Since the last row update. Negative if the clock went back.
   // The rejection concerns the security code. The code is never stored, so a matching request may

@@ -24,11 +24,11 @@ constexpr Statement kView{
     "o.attempt, o.checked_attempt, " LEASE_LEFT_MS
     ", coalesce(o.fraud_verdict, '') AS fraud_verdict, o.fraud_score, o.fraud_reasons, o.policies, "
     "coalesce(o.policy_reason, '') AS policy_reason, "
-    "o.was_in_review, " MS("o.review_until") " AS review_until, " MS("o.reviewed_at")
+    "o.acknowledged, " MS("o.review_until") " AS review_until, " MS("o.reviewed_at")
     " AS reviewed_at, coalesce(o.reviewed_by, '') AS reviewed_by, "
     "coalesce(o.review_note, '') AS review_note, " MS("o.accept_before") " AS accept_before, "
     MS("o.anonymised_at") " AS anonymised_at, "
-    "o.executor_index, o.answer_status, k.refusals AS key_refusals, p.provider, p.intent_id, "
+    "o.executor_index, o.response_status, k.rejections AS key_rejections, p.provider, p.intent_id, "
     "r.captured_minor, r.refunded_minor, r.written_off_minor, " MS("r.resolved_at") " AS resolved_at, "
     "(SELECT min(discrepancy) FROM payment.published_discrepancies WHERE order_id = $1) "
     "AS discrepancy "
@@ -213,7 +213,7 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
   view.fraud_reasons = row.texts("fraud_reasons");
   view.policies = row.texts("policies");
   view.policy_reason = row.text("policy_reason");
-  view.was_in_review = row.boolean("was_in_review");
+  view.acknowledged = row.boolean("acknowledged");
   view.review_until_ms = row.maybe_int64("review_until");
   view.reviewed_at_ms = row.maybe_int64("reviewed_at");
   view.reviewed_by = row.text("reviewed_by");
@@ -225,10 +225,10 @@ absl::StatusOr<OperatorView> read_operator_view(postgres::Pool& pool, const base
   }
   view.accept_before_ms = row.maybe_int64("accept_before");
   view.executor_index = static_cast<uint64_t>(row.int64("executor_index"));
-  if (const auto status = row.maybe_int64("answer_status")) {
+  if (const auto status = row.maybe_int64("response_status")) {
     view.response_status = static_cast<int>(*status);
   }
-  view.key_rejections = row.maybe_int64("key_refusals");
+  view.key_rejections = row.maybe_int64("key_rejections");
   view.anonymised_at_ms = row.maybe_int64("anonymised_at");
   view.payment_provider = row.maybe_text("provider").value_or("");
   view.payment_intent_id = row.maybe_text("intent_id").value_or("");

@@ -39,7 +39,7 @@ struct OperatorView {
   // The fallbacks that were applied because of an outage, and the errors that caused them.
   std::vector<std::string> policies;
   std::string policy_reason;
-  bool was_in_review = false;
+  bool acknowledged = false;
   // When an undecided review is declined automatically.
   std::optional<base::WallMs> review_until_ms;
   std::optional<base::WallMs> reviewed_at_ms;
@@ -57,7 +57,8 @@ struct OperatorView {
   std::optional<base::WallMs> anonymised_at_ms;
   // The provider's name and its id of the payment. Each is empty until payment has stored it.
   std::string payment_provider, payment_intent_id;
-  // capture_differs, unsold_capture or void_refused until the payment is resolved, otherwise empty.
+  // capture_differs, unsold_capture or void_declined until the payment is resolved, otherwise
+  // empty.
   std::string payment_discrepancy;
   std::optional<PaymentResolution> payment_resolution;
 };

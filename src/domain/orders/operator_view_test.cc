@@ -51,7 +51,7 @@ TEST_F(OperatorViews, ShowsAllNonSecretFields) {
   EXPECT_EQ(view->fraud_reasons, (std::vector<std::string>{"velocity_card"}));
   EXPECT_EQ(view->policies, (std::vector<std::string>{"a_policy"}));
   EXPECT_EQ(view->policy_reason, "score: UNAVAILABLE");
-  EXPECT_TRUE(view->was_in_review);
+  EXPECT_TRUE(view->acknowledged);
   constexpr int64_t kDayMs = 86'400'000;
   ASSERT_TRUE(view->review_until_ms);
   EXPECT_NEAR(static_cast<double>(*view->review_until_ms - view->order.updated_at_ms),
@@ -88,7 +88,7 @@ TEST_F(OperatorViews, CountsWaitingOrdersByState) {
 
 TEST_F(OperatorViews, CountsOrdersThatAwaitPaymentSeparately) {
   submitting();
-  sql("UPDATE orders.orders SET state = 'awaiting_payment', was_in_review = true, "
+  sql("UPDATE orders.orders SET state = 'awaiting_payment', acknowledged = true, "
       "pay_until = now(), payment_due_at = now()");
   const auto waiting = count_waiting_orders(database().pool(), deadline());
   ASSERT_TRUE(waiting.ok()) << waiting.status();

@@ -45,7 +45,7 @@ constexpr Statement kTryLockRetention{
 // An order that was rejected after a 202 stays, because it is in its customer's order history.
 // `reconcile` needs the row of a lost order.
 constexpr Statement kDueRejectedOrders{
-    DUE_ORDERS("state = 'rejected' AND NOT was_in_review AND " IS_CLEANED_UP
+    DUE_ORDERS("state = 'rejected' AND NOT acknowledged AND " IS_CLEANED_UP
                " AND NOT EXISTS (SELECT FROM orders.lost_order l WHERE l.order_id = o.order_id)")};
 constexpr Statement kDueUnsoldKeys{
     DUE_ORDERS("state IN ('rejected', 'failed') AND NOT key_deleted")};
@@ -108,7 +108,7 @@ constexpr Statement kAnonymise{
     " THEN ARRAY['', '', '', '', '', shipping_address[6], ''] END, "
     "key_scope = sha256(''), fingerprint = sha256(''), card_token = NULL, card_last4 = NULL, "
     "fraud_verdict = NULL, fraud_score = NULL, fraud_reasons = '{}', review_note = NULL, "
-    "suggestions = '[]', answer_body = '', submit_bytes = NULL, recovery_hash = NULL, "
+    "suggestions = '[]', response_body = '', submit_bytes = NULL, recovery_hash = NULL, "
     "language = NULL WHERE order_id = ANY($1::text[])"};
 // Follows kAnonymise, which waits for the orders' locks, so that it sees every earlier change.
 constexpr Statement kAnonymiseFulfilment{

@@ -21,7 +21,7 @@ constexpr RetentionRule kAllRetentionRules[] = {
 // Columns that describe or identify a buyer. Anonymisation must clear each of them.
 const std::set<std::string> kPersonalColumns = absl::StrSplit(
     "card_attempt.card card_attempt.cardholder card_attempt.client idempotency_key.key_scope "
-    "lost_order.note orders.answer_body orders.billing_address orders.card_last4 "
+    "lost_order.note orders.response_body orders.billing_address orders.card_last4 "
     "orders.card_token orders.customer_email orders.customer_id orders.customer_key "
     "orders.customer_name orders.fingerprint orders.fraud_reasons orders.fraud_verdict "
     "orders.key_scope orders.recovery_hash orders.review_note orders.shipping_address "
@@ -33,8 +33,9 @@ const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "card_attempt.order_id cleanup_pending.clock cleanup_pending.final_clock "
     "cleanup_pending.instances cleanup_pending.order_id "
     "event.compressed event.events event.host event.order_id "
-    "forced_breakers.mode forced_breakers.reason forced_breakers.said_by forced_breakers.target "
-    "forced_breakers.work idempotency_key.key_hash idempotency_key.order_id key_check.value "
+    "forced_breakers.mode forced_breakers.reason forced_breakers.set_by forced_breakers.target "
+    "forced_breakers.traffic_class idempotency_key.key_hash idempotency_key.order_id "
+    "key_check.value "
     "lost_order.cause lost_order.currency lost_order.items lost_order.key_hash "
     "lost_order.order_id lost_order.source order_line.book_id order_line.condition "
     "order_line.order_id "
@@ -253,7 +254,7 @@ TEST_F(PersonalData, LateProjectionDoesNotChangeAnonymisedOrder) {
 
 TEST_F(PersonalData, RejectedOrderIsDeletedAfterItsPeriodUnlessItWasInReview) {
   const Claim declined = place("rejected", 8);
-  sql("UPDATE orders.orders SET was_in_review = true");
+  sql("UPDATE orders.orders SET acknowledged = true");
   const Claim old = place("rejected", 8), recent = place("rejected", 6),
               failed = place("failed", 8);
   EXPECT_EQ(apply(RetentionRule::kRejectedOrders, 7), 1u);

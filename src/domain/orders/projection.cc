@@ -34,7 +34,7 @@ constexpr Statement kProject{
     " (extract(epoch FROM o.accept_before) * 1000)::bigint AS accept_before_ms, "
     " (SELECT pg_notify('orders_completed', '') FROM updated m WHERE m.state = 'completed' LIMIT "
     "1), "
-    " pg_notify('order_moved', concat_ws(' ', t.order_id, nullif(t.reason, ''))) "
+    " pg_notify('order_changed', concat_ws(' ', t.order_id, nullif(t.reason, ''))) "
     "FROM t LEFT JOIN updated ON updated.order_id = t.order_id "
     "LEFT JOIN orders.published_executions o "
     "ON o.order_id = t.order_id AND o.order_id = ANY($1::text[])"};

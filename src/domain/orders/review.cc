@@ -32,7 +32,7 @@ constexpr Statement kDecideReview{
     " THEN now() + $8::bigint * interval '1 millisecond' ELSE lease_until END, "
     "submit_bytes = $9, accept_before = to_timestamp($10::bigint / 1000.0) "
     "WHERE order_id = $1 AND state = 'in_review' AND revision = $2 RETURNING order_id, attempt) "
-    "SELECT attempt, pg_notify('order_moved', order_id) FROM decided"};
+    "SELECT attempt, pg_notify('order_changed', order_id) FROM decided"};
 
 OrderForReview read_reviewed(const Row& row) {
   OrderForReview order;

@@ -152,7 +152,7 @@ TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
   ASSERT_EQ(taken->size(), 2u);
   for (const TakenOverOrder& order : *taken) {
     const bool is_plain = order.order_id == plain.order_id;
-    EXPECT_EQ(order.was_in_review, !is_plain);
+    EXPECT_EQ(order.acknowledged, !is_plain);
     const auto row = database().pool().query(
         {"SELECT (extract(epoch FROM accept_before) * 1000)::bigint AS ms FROM orders.orders "
          "WHERE order_id = $1"},

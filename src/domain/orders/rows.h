@@ -27,8 +27,8 @@ inline std::optional<std::string> text_or_null(const std::string& text) {
 
 // Reads the stored HTTP response of the checkout. The status is 0 if there is none yet.
 inline StoredResponse response_of(const postgres::Row& row) {
-  return {static_cast<int>(row.maybe_int64("answer_status").value_or(0)),
-          row.maybe_bytes("answer_body").value_or("")};
+  return {static_cast<int>(row.maybe_int64("response_status").value_or(0)),
+          row.maybe_bytes("response_body").value_or("")};
 }
 
 // Column lists, read by line_of() and terms_of().

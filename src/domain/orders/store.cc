@@ -32,16 +32,17 @@ constexpr Statement kAccept{
 
 constexpr Statement kRejectSubmitting{
     "WITH updated AS (UPDATE orders.orders SET state = 'rejected', reason = $3, "
-    "revision = revision + 1, updated_at = now(), answer_status = $4, answer_body = $5 "
-    "WHERE order_id = $1 AND state = 'submitting' AND attempt = $2 AND NOT was_in_review "
-    "RETURNING order_id) SELECT pg_notify('order_moved', order_id) FROM updated"};
+    "revision = revision + 1, updated_at = now(), response_status = $4, response_body = $5 "
+    "WHERE order_id = $1 AND state = 'submitting' AND attempt = $2 AND NOT acknowledged "
+    "RETURNING order_id) SELECT pg_notify('order_changed', order_id) FROM updated"};
 
 // --- Reading ----------------------------------------------------------------------------------
 
 constexpr Statement kLockOrder{"SELECT FROM orders.orders WHERE order_id = $1 FOR KEY SHARE"};
 
-constexpr Statement kRead{"SELECT " ORDER_COLUMNS
-                          ", answer_status, answer_body FROM orders.orders WHERE order_id = $1"};
+constexpr Statement kRead{
+    "SELECT " ORDER_COLUMNS
+    ", response_status, response_body FROM orders.orders WHERE order_id = $1"};
 
 // Returns an empty list if the checkout has no response yet, was rejected or is anonymised.
 std::string suggestions_json_in(const StoredResponse& response) {

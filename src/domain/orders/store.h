@@ -163,7 +163,7 @@ struct TakenOverOrder {
   // The row's value, which overrides the one in submit_bytes. A takeover renews it for approved
   // orders.
   base::WallMs accept_before_ms = 0;
-  bool was_in_review = false;
+  bool acknowledged = false;
   std::string clock;
   StoredResponse response;
   OrderCustomer customer;
@@ -262,7 +262,7 @@ class Store {
   // index of the acceptance. Also returns false if the projection got there first.
   absl::StatusOr<bool> accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
-  // Changes submitting → rejected if `attempt` is still current and `was_in_review` is not set.
+  // Changes submitting → rejected if `attempt` is still current and `acknowledged` is not set.
   // CHECK-fails if `reason` is a business rejection, which only validation or a review may decide.
   absl::StatusOr<bool> reject_submitting(const base::OrderId& order_id, int32_t attempt,
                                          std::string_view reason, const StoredResponse& response,

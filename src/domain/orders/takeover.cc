@@ -10,9 +10,9 @@ namespace {
 using postgres::Row;
 using postgres::Statement;
 
-#define TAKEN_OVER                                                              \
-  "RETURNING o.order_id, o.attempt, o.submit_bytes, o.clock, o.answer_status, " \
-  "o.answer_body, o.was_in_review, "                                            \
+#define TAKEN_OVER                                                                \
+  "RETURNING o.order_id, o.attempt, o.submit_bytes, o.clock, o.response_status, " \
+  "o.response_body, o.acknowledged, "                                             \
   "(extract(epoch FROM o.accept_before) * 1000)::bigint AS accept_before_ms, " ORDER_CUSTOMER
 
 #define LAPSED LEASE_IS_OVER("lease_until")
@@ -22,7 +22,7 @@ using postgres::Statement;
 #define TAKE_OVER                                                 \
   "UPDATE orders.orders o SET attempt = o.attempt + 1, "          \
   "lease_until = now() + $2::bigint * interval '1 millisecond', " \
-  "accept_before = CASE WHEN o.was_in_review "                    \
+  "accept_before = CASE WHEN o.acknowledged "                     \
   "THEN to_timestamp($3::bigint / 1000.0) ELSE o.accept_before END "
 
 constexpr Statement kTakeOver{
@@ -53,7 +53,7 @@ constexpr Statement kRejectAbandoned{
     " RETURNING o.order_id, o.attempt, o.clock), "
     "pending AS (INSERT INTO orders.cleanup_pending (order_id, checked_attempt, instances, clock) "
     " SELECT order_id, attempt, '{}', clock FROM updated ON CONFLICT DO NOTHING) "
-    "SELECT pg_notify('order_moved', order_id) FROM updated"};
+    "SELECT pg_notify('order_changed', order_id) FROM updated"};
 
 }  // namespace
 
@@ -66,7 +66,7 @@ absl::StatusOr<std::vector<TakenOverOrder>> Store::take_over_rows(
                      static_cast<int32_t>(row.int64("attempt")),
                      row.bytes("submit_bytes"),
                      row.int64("accept_before_ms"),
-                     row.boolean("was_in_review"),
+                     row.boolean("acknowledged"),
                      row.bytes("clock"),
                      response_of(row),
                      customer_of(row)});

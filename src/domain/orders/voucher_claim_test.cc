@@ -84,7 +84,7 @@ TEST_F(VoucherClaim, OnlyAnOrderThatEndedUnsoldFreesItsUse) {
         "completed", "rejected", "failed", "canceled"}) {
     sql("UPDATE orders.orders SET state = CASE order_id WHEN '" + holder.order_id.value +
         "' THEN '" + state +
-        "' ELSE 'rejected' END, review_until = now(), was_in_review = true, completed_transaction "
+        "' ELSE 'rejected' END, review_until = now(), acknowledged = true, completed_transaction "
         "= " +
         (state == "completed" ? "1" : "NULL"));
     EXPECT_EQ(is_used_up(), state != "rejected" && state != "failed" && state != "canceled")

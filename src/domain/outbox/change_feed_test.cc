@@ -16,7 +16,8 @@ class ChangeFeed : public OutboxTest {
     return read_changes(pool(), after, limit, deadline()).value();
   }
   static void move_to(const std::string& state, const std::string& more = "") {
-    sql("UPDATE orders.orders SET revision = revision + 1, answer_body = '', review_until = now(), "
+    sql("UPDATE orders.orders SET revision = revision + 1, response_body = '', review_until = "
+        "now(), "
         "completed_transaction = 1, payment_due_at = now(), submit_bytes = '', state = '" +
         state + "'" + more);
   }
@@ -40,7 +41,7 @@ TEST_F(ChangeFeed, OrdinaryOrderYieldsOneChangeAndOneMail) {
 TEST_F(ChangeFeed, RejectionIsRecordedIfAcknowledgedAndMailedIfCardWasHeld) {
   move_to("rejected");
   EXPECT_EQ(dispatch(), 0u);
-  move_to("awaiting_payment", ", was_in_review = true, pay_until = now()");
+  move_to("awaiting_payment", ", acknowledged = true, pay_until = now()");
   move_to("rejected");
   EXPECT_EQ(dispatch(), 1u);
   EXPECT_THAT(mails(), testing::IsEmpty());

@@ -11,7 +11,7 @@ namespace {
 
 constexpr std::array<std::string_view, 3> kPhaseNames = {"Prepare", "Commit", "Abort"};
 constexpr std::array<std::string_view, kResultCodes.size()> kResultCodeNames = {
-    "prepared", "refused", "committed", "aborted", "stale_fence", "protocol_violation", "pending"};
+    "prepared", "voted_no", "committed", "aborted", "stale_fence", "protocol_violation", "pending"};
 
 }  // namespace
 

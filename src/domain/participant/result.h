@@ -22,14 +22,14 @@ enum class Phase { kPrepare, kCommit, kAbort };
 // A participant's result for one order.
 enum class ResultCode {
   kPrepared,  // Votes to commit.
-  kRefused,   // Votes to abort.
+  kVotedNo,   // Votes to abort.
   kCommitted,
   kAborted,
   kStaleFence,         // Outdated fencing token or foreign cluster; the call had no effect.
   kProtocolViolation,  // The request cannot be carried out in the order's state.
   kPending             // The payment provider has not responded yet; retry the call.
 };
-inline constexpr std::array kResultCodes = {ResultCode::kPrepared,   ResultCode::kRefused,
+inline constexpr std::array kResultCodes = {ResultCode::kPrepared,   ResultCode::kVotedNo,
                                             ResultCode::kCommitted,  ResultCode::kAborted,
                                             ResultCode::kStaleFence, ResultCode::kProtocolViolation,
                                             ResultCode::kPending};

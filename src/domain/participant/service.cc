@@ -13,8 +13,8 @@ wire::ParticipantState to_wire(ResultCode result) {
   switch (result) {
     case ResultCode::kPrepared:
       return wire::PARTICIPANT_STATE_PREPARED;
-    case ResultCode::kRefused:
-      return wire::PARTICIPANT_STATE_REFUSED;
+    case ResultCode::kVotedNo:
+      return wire::PARTICIPANT_STATE_VOTED_NO;
     case ResultCode::kCommitted:
       return wire::PARTICIPANT_STATE_COMMITTED;
     case ResultCode::kAborted:

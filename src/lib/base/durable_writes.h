@@ -47,10 +47,10 @@
   X(kConfirm, "confirm", "payment", "confirmation of the PaymentIntent at the provider")         \
   X(kSweepIntent, "sweep_intent", "payment", "row aborting, as its order ended unsold")          \
   X(kAuthorise, "authorise", "payment", "authorisation at the provider")                         \
-  X(kAuthorised, "authorised", "payment", "row prepared or refused, per the provider")           \
+  X(kAuthorised, "authorised", "payment", "row prepared or voted_no, per the provider")          \
   X(kCaptureIntent, "capture_intent", "payment", "row committing, intent to capture")            \
   X(kCapture, "capture", "payment", "capture at the provider")                                   \
-  X(kCaptured, "captured", "payment", "row committed or capture_refused")                        \
+  X(kCaptured, "captured", "payment", "row committed or capture_declined")                       \
   X(kVoidIntent, "void_intent", "payment", "row aborting, intents to cancel and void")           \
   X(kCancel, "cancel", "payment", "key closed at the provider")                                  \
   X(kVoid, "void", "payment", "void at the provider")                                            \

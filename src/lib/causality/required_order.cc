@@ -93,7 +93,7 @@ class OrderValidator {
     return std::any_of(events_.begin(), events_.end(), [&](const Event& failed) {
       return matches(failed, "orchestrator", failed.text) &&
              (failed.text.starts_with("ScoreOrder failed") ||
-              failed.text.starts_with("Init failed") || failed.text.ends_with("spared")) &&
+              failed.text.starts_with("Init failed") || failed.text.ends_with("breaker_open")) &&
              happens_before(failed, then);
     });
   }

@@ -44,8 +44,7 @@ class CircuitBreaker {
     base::DurationMs open_min_ms = 500;
     base::DurationMs open_max_ms = 5'000;
     // Number of successful probes that close the breaker, at most kProbesMax. The first probe runs
-    // alone, because it may wait out a full timeout. The key in data/failure_policy.json is
-    // "trials".
+    // alone, because it may wait out a full timeout.
     int64_t probes = 3;
     // If false, slow calls are only counted: they neither trip the breaker nor fail a probe. For
     // calls without a fallback, where a late result is better than none.

@@ -35,13 +35,12 @@ std::string_view to_text(TrafficClass traffic_class);
 struct CallPolicy {
   base::DurationMs deadline_ms = 60'000;  // For one call, including its retries.
   // Time reserved for this call while earlier calls run. With less remaining, it is not started.
-  // The key in the policy file is "least_ms".
   base::DurationMs min_remaining_ms = 0;
   int64_t retries = 2;         // Maximum per call; idempotent calls only.
   int64_t retry_percent = 10;  // Long-run limit on retries, in percent of calls (RetryBudget).
   base::DurationMs hedge_after_ms = 0;  // Delay before a hedged request; 0 disables hedging.
   CircuitBreaker::Config breaker = {};
-  // The request fails without this call ("without_it": "refuse"). The call may then use all of the
+  // The request fails without this call ("fallback": "refuse"). The call may then use all of the
   // caller's time, and `deadline_ms` applies only while another instance can take over.
   bool mandatory = false;
 };

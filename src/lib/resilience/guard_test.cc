@@ -56,7 +56,7 @@ TEST_F(GuardTest, TimeoutIsMinimumOfPolicyAndCallerDeadline) {
   EXPECT_EQ(guard_.admit(2'000, false, now_ms_).timeout_ms, 300);
   EXPECT_EQ(guard_.admit(120, false, now_ms_).timeout_ms, 120);
   EXPECT_EQ(guard_.admit(2'000, true, now_ms_).timeout_ms, 2'000) << "a long poll is not capped";
-  EXPECT_FALSE(guard_.admit(19, false, now_ms_).permit) << "less than least_ms remains";
+  EXPECT_FALSE(guard_.admit(19, false, now_ms_).permit) << "less than min_remaining_ms remains";
 }
 
 TEST_F(GuardTest, OverrideSurvivesPolicyReloadUntilCleared) {

@@ -39,11 +39,11 @@ constexpr Number<Breaker> kBreakerNumbers[] = {
     {"slow_ms", &Breaker::slow_ms, 1, 60'000},
     {"open_min_ms", &Breaker::open_min_ms, 1, 60'000},
     {"open_max_ms", &Breaker::open_max_ms, 1, 600'000},
-    {"trials", &Breaker::probes, 1, CircuitBreaker::kProbesMax},
+    {"probes", &Breaker::probes, 1, CircuitBreaker::kProbesMax},
 };
 constexpr Number<CallPolicy> kCallNumbers[] = {
     {"deadline_ms", &CallPolicy::deadline_ms, 10, 60'000},
-    {"least_ms", &CallPolicy::min_remaining_ms, 0, 10'000},
+    {"min_remaining_ms", &CallPolicy::min_remaining_ms, 0, 10'000},
     {"retries", &CallPolicy::retries, 0, 5},
     {"retry_percent", &CallPolicy::retry_percent, 0, 20},
 };
@@ -64,7 +64,7 @@ constexpr Choice kFraudFallbacks[] = {
     {"refuse", static_cast<int>(FraudFallback::kRefuse)}};
 // Where only one fallback is safe, the file must still state it, as documentation.
 constexpr Choice kRefuse[] = {{"refuse", 0}};
-constexpr Choice kContinue[] = {{"go_on", 0}};
+constexpr Choice kContinue[] = {{"continue", 0}};
 constexpr Choice kWait[] = {{"wait", 0}};
 
 // A target and traffic class that the file must configure, with the fallbacks that it allows.
@@ -191,10 +191,10 @@ absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
   for (const auto& number : kCallNumbers)
     BOOKSTORE_RETURN_IF_ERROR(fields.number(number, call, /*required=*/true));
   if (call.min_remaining_ms > call.deadline_ms)
-    return field_error(fields.at("least_ms"), "must not be above deadline_ms");
+    return field_error(fields.at("min_remaining_ms"), "must not be above deadline_ms");
   if (spec.traffic_class == TrafficClass::kCheckout &&
       call.min_remaining_ms > kCheckoutReserveMaxMs) {
-    return field_error(fields.at("least_ms"),
+    return field_error(fields.at("min_remaining_ms"),
                        absl::StrCat("must not be above ", kCheckoutReserveMaxMs,
                                     ": all calls of a checkout share its time"));
   }
@@ -210,11 +210,11 @@ absl::Status read_call(const CallSpec& spec, Fields fields, CallPolicy& call,
   }
   if (spec.fallbacks.data() == kFraudFallbacks) {
     BOOKSTORE_RETURN_IF_ERROR(
-        fields.choice("without_it", spec.fallbacks, policy.fraud_fallback, /*required=*/true));
+        fields.choice("fallback", spec.fallbacks, policy.fraud_fallback, /*required=*/true));
     BOOKSTORE_RETURN_IF_ERROR(fields.number(kSmall, policy, /*required=*/true));
   } else if (!spec.fallbacks.empty()) {
     int only = 0;
-    BOOKSTORE_RETURN_IF_ERROR(fields.choice("without_it", spec.fallbacks, only, /*required=*/true));
+    BOOKSTORE_RETURN_IF_ERROR(fields.choice("fallback", spec.fallbacks, only, /*required=*/true));
   }
   call.mandatory = spec.mandatory(policy);
   call.breaker.trips_when_slow = spec.optional(policy);
@@ -317,10 +317,10 @@ json::Object to_json(const FailurePolicy& policy) {
     const CallPolicy call = policy.for_target({std::string(spec.target), spec.traffic_class});
     json::Object object;
     if (spec.fallbacks.data() == kFraudFallbacks) {
-      object["without_it"] = name_of(kFraudFallbacks, static_cast<int>(policy.fraud_fallback));
+      object["fallback"] = name_of(kFraudFallbacks, static_cast<int>(policy.fraud_fallback));
       object[kSmall.name] = policy.small_order_max_minor;
     } else if (!spec.fallbacks.empty()) {
-      object["without_it"] = spec.fallbacks.front().name;
+      object["fallback"] = spec.fallbacks.front().name;
     }
     write_numbers<CallPolicy>(kCallNumbers, call, object);
     if (spec.may_hedge()) object[kHedge.name] = call.hedge_after_ms;

@@ -49,9 +49,9 @@ TEST(PolicyFile, JsonRoundTrips) {
 
 TEST(PolicyFile, RejectsUnsafeFallbacks) {
   for (const char* pointer :
-       {"/calls/verification/checkout/without_it", "/calls/payment/checkout/without_it",
-        "/calls/executor/checkout/without_it"}) {
-    for (const char* fallback : {"go_on", "accept_small", "review", "wait"})
+       {"/calls/verification/checkout/fallback", "/calls/payment/checkout/fallback",
+        "/calls/executor/checkout/fallback"}) {
+    for (const char* fallback : {"continue", "accept_small", "review", "wait"})
       EXPECT_EQ(parse_error(policy_with(pointer, fallback)),
                 std::string(pointer) + ": must be refuse");
   }
@@ -66,8 +66,8 @@ TEST(PolicyFile, ErrorsNameInvalidField) {
             "/calls/fraud/checkout/retries: is missing");
   EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/deadline", 1)),
             "/calls/fraud/checkout/deadline: is not a known field");
-  EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/without_it", "accept")),
-            "/calls/fraud/checkout/without_it: must be accept_small or review or refuse");
+  EXPECT_EQ(parse_error(policy_with("/calls/fraud/checkout/fallback", "accept")),
+            "/calls/fraud/checkout/fallback: must be accept_small or review or refuse");
   EXPECT_EQ(parse_error(policy_with("/calls/payment/execution/breaker/open_max_ms", 1)),
             "/calls/payment/execution/breaker/open_max_ms: must not be below open_min_ms");
   EXPECT_EQ(parse_error(policy_with("/calls/frod", json::Object())),
@@ -77,9 +77,10 @@ TEST(PolicyFile, ErrorsNameInvalidField) {
             "/breaker/mode: must be automatic or forced_open or observing");
   EXPECT_FALSE(parse_failure_policy("{").ok());
   EXPECT_EQ(parse_error("{\n\"name\": \"x\"\n\"calls\": {}}"), "syntax error in line 3");
-  EXPECT_EQ(parse_error(policy_with("/calls/payment/checkout/least_ms", 300)),
-            "/calls/payment/checkout/least_ms: must not be above 250: all calls of a checkout "
-            "share its time");
+  EXPECT_EQ(
+      parse_error(policy_with("/calls/payment/checkout/min_remaining_ms", 300)),
+      "/calls/payment/checkout/min_remaining_ms: must not be above 250: all calls of a checkout "
+      "share its time");
   EXPECT_EQ(base::str(read_failure_policy("/").status().message()),
             "cannot read /: Is a directory");
   EXPECT_EQ(base::str(read_failure_policy("/nowhere/policy.json").status().message()),
@@ -101,7 +102,7 @@ TEST(PolicyFile, CallIsMandatoryIfCheckoutIsRefusedWithoutIt) {
     EXPECT_TRUE(built_in_failure_policy().for_target({name, TrafficClass::kCheckout}).mandatory);
   const FailurePolicy::Target fraud{"fraud", TrafficClass::kCheckout};
   EXPECT_FALSE(built_in_failure_policy().for_target(fraud).mandatory);
-  const auto strict = policy_with("/calls/fraud/checkout/without_it", "refuse");
+  const auto strict = policy_with("/calls/fraud/checkout/fallback", "refuse");
   EXPECT_TRUE(parse_failure_policy(strict)->for_target(fraud).mandatory);
 }
 

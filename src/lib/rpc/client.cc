@@ -180,11 +180,11 @@ class Client::Impl::Attempts final : public Call, public std::enable_shared_from
     absl::Status admitted = admit();
     if (admitted.ok()) return attempt();
     // Complete asynchronously, because the caller may hold locks that `done` takes. The event texts
-    // are stored with the order's history and matched by the CLI (" spared": rejected by the
+    // are stored with the order's history and matched by the CLI (" breaker_open": rejected by the
     // breaker).
     if (options_.order.recorder) {
       options_.order.recorder->local(
-          absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " spared"));
+          absl::StrCat(name_, absl::IsDeadlineExceeded(admitted) ? " too late" : " breaker_open"));
     }
     after(0, [status = std::move(admitted)](Attempts& self) { self.finish(status); });
   }

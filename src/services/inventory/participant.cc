@@ -7,19 +7,19 @@
 namespace bookstore::inventory {
 namespace {
 
-constexpr std::array<std::string_view, 5> kStateNames = {"none", "prepared", "refused", "committed",
-                                                         "aborted"};
+constexpr std::array<std::string_view, 5> kStateNames = {"none", "prepared", "voted_no",
+                                                         "committed", "aborted"};
 
 Decision prepare(State state, std::string_view shortage) {
   switch (state) {
     case State::kNone:
       if (!shortage.empty())
-        return {ResultCode::kRefused, State::kRefused, Effect::kNone, shortage};
+        return {ResultCode::kVotedNo, State::kVotedNo, Effect::kNone, shortage};
       return {ResultCode::kPrepared, State::kPrepared, Effect::kHold};
     case State::kPrepared:
       return {ResultCode::kPrepared, state};
-    case State::kRefused:
-      return {ResultCode::kRefused, state};
+    case State::kVotedNo:
+      return {ResultCode::kVotedNo, state};
     case State::kCommitted:
       return {ResultCode::kCommitted, state};
     case State::kAborted:
@@ -34,7 +34,7 @@ Decision commit(State state) {
       return {ResultCode::kProtocolViolation, state, Effect::kNone, "unknown_order"};
     case State::kPrepared:
       return {ResultCode::kCommitted, State::kCommitted, Effect::kConsume};
-    case State::kRefused:
+    case State::kVotedNo:
       return {ResultCode::kProtocolViolation, state, Effect::kNone, "was_refused"};
     case State::kCommitted:
       return {ResultCode::kCommitted, state};
@@ -50,7 +50,7 @@ Decision abort(State state) {
       return {ResultCode::kAborted, State::kAborted};
     case State::kPrepared:
       return {ResultCode::kAborted, State::kAborted, Effect::kRelease};
-    case State::kRefused:
+    case State::kVotedNo:
     case State::kAborted:
       return {ResultCode::kAborted, state};
     case State::kCommitted:

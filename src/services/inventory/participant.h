@@ -11,8 +11,8 @@ namespace bookstore::inventory {
 // two-phase commit: Prepare holds the books and votes, Commit sells them and Abort releases them.
 // Performs no I/O.
 
-// State of an order's row. kNone means that there is no row; kRefused is a vote to abort.
-enum class State { kNone, kPrepared, kRefused, kCommitted, kAborted };
+// State of an order's row. kNone means that there is no row; kVotedNo is a vote to abort.
+enum class State { kNone, kPrepared, kVotedNo, kCommitted, kAborted };
 using participant::name_of;
 using participant::Phase;
 using participant::ResultCode;
@@ -30,13 +30,13 @@ struct Decision {
 // Returns the result, next state and stock effect of `phase` for an order in `state`. The
 // transitions are:
 //
-//   none     → prepared | refused   (Prepare)
+//   none     → prepared | voted_no   (Prepare)
 //   none     → aborted              (Abort; recorded so that a delayed Prepare holds no stock)
 //   prepared → committed | aborted  (Commit, Abort)
 //
-// A repeated request returns the same result and has no effect. Abort of a refused order returns
-// kAborted, but the row stays refused. Commit of an unknown, refused or aborted order and Abort of
-// a committed order are protocol violations and change nothing.
+// A repeated request returns the same result and has no effect. Abort of an order that voted no
+// returns kAborted, but the row stays refused. Commit of an unknown, voted_no or aborted order and
+// Abort of a committed order are protocol violations and change nothing.
 //
 // `shortage` is the reason to refuse the order, or empty if its books are available (see
 // Stock::shortage()). It is read only for the Prepare of a new order.

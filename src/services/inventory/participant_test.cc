@@ -10,13 +10,13 @@
 namespace bookstore::inventory {
 namespace {
 
-constexpr State kStates[] = {State::kNone, State::kPrepared, State::kRefused, State::kCommitted,
+constexpr State kStates[] = {State::kNone, State::kPrepared, State::kVotedNo, State::kCommitted,
                              State::kAborted};
 constexpr Phase kPhases[] = {Phase::kPrepare, Phase::kCommit, Phase::kAbort};
 constexpr std::string_view kShortages[] = {"", "out_of_stock"};
 
 bool terminal(State state) {
-  return state == State::kRefused || state == State::kCommitted || state == State::kAborted;
+  return state == State::kVotedNo || state == State::kCommitted || state == State::kAborted;
 }
 
 TEST(Participant, TerminalStatesNeverChange) {
@@ -52,7 +52,7 @@ TEST(Participant, RepeatedRequestReturnsSameResultWithoutEffect) {
 TEST(Participant, EachTransitionHasItsStockEffect) {
   const std::map<std::pair<State, State>, Effect> transitions = {
       {{State::kNone, State::kPrepared}, Effect::kHold},
-      {{State::kNone, State::kRefused}, Effect::kNone},
+      {{State::kNone, State::kVotedNo}, Effect::kNone},
       {{State::kNone, State::kAborted}, Effect::kNone},
       {{State::kPrepared, State::kCommitted}, Effect::kConsume},
       {{State::kPrepared, State::kAborted}, Effect::kRelease}};
@@ -72,7 +72,7 @@ TEST(Participant, EachTransitionHasItsStockEffect) {
 }
 
 TEST(Participant, ImpossibleRequestsAreProtocolViolations) {
-  for (const State state : {State::kNone, State::kRefused, State::kAborted}) {
+  for (const State state : {State::kNone, State::kVotedNo, State::kAborted}) {
     EXPECT_EQ(decide(state, Phase::kCommit, "").code, ResultCode::kProtocolViolation);
   }
   EXPECT_EQ(decide(State::kCommitted, Phase::kAbort, "").code, ResultCode::kProtocolViolation);

@@ -46,7 +46,7 @@ class Model {
     if (row.state == State::kNone && phase == Phase::kPrepare) row.lines = merge_lines(call.lines);
     const Decision decision = decide(row.state, phase, shortage(row.lines));
     result.code = decision.code;
-    if (decision.next == State::kRefused && row.state == State::kNone) row.reason = decision.reason;
+    if (decision.next == State::kVotedNo && row.state == State::kNone) row.reason = decision.reason;
     result.reason = decision.reason.empty() ? row.reason : std::string(decision.reason);
     if (decision.next == State::kNone) return result;
     apply_effect(decision.effect, row.lines);
@@ -93,14 +93,15 @@ class InventorySequences : public InventoryFixture {
     std::vector<std::string> ids;
     for (const OrderCall& call : batch) ids.push_back(call.order_id);
     std::map<std::string, ModelRow> rows;
-    const auto found = sql({"SELECT order_id, state, reason, fence, book_ids, quantities, clock "
-                            "FROM inventory.participant WHERE order_id = ANY ($1::text[])"},
-                           {ids});
+    const auto found =
+        sql({"SELECT order_id, state, reason, fencing_token, book_ids, quantities, clock "
+             "FROM inventory.participant WHERE order_id = ANY ($1::text[])"},
+            {ids});
     for (const auto row : found) {
       ModelRow& out = rows[row.text("order_id")];
       out.state = parse_state(row.raw("state")).value_or(State::kNone);
       out.reason = row.text("reason");
-      out.fence = static_cast<uint64_t>(row.int64("fence"));
+      out.fence = static_cast<uint64_t>(row.int64("fencing_token"));
       const auto books = row.texts("book_ids");
       const auto quantities = row.int64s("quantities");
       for (size_t i = 0; i < books.size(); ++i) out.lines.push_back({books[i], quantities[i]});

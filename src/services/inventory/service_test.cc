@@ -22,7 +22,7 @@ class InventoryServiceTest : public ::testing::Test {
     auto& pool = postgres::TestDatabase::shared().pool();
     for (const char* reset :
          {"TRUNCATE inventory.stock, inventory.adjustment, inventory.participant",
-          "UPDATE inventory.fence SET highest = 0"}) {
+          "UPDATE inventory.fencing_token SET highest = 0"}) {
       ASSERT_TRUE(pool.query({reset}, {}, deadline()).ok());
     }
     const auto imported =
@@ -65,7 +65,7 @@ TEST_F(InventoryServiceTest, ReturnsOneResultPerOrder) {
   ASSERT_TRUE(prepared.ok()) << prepared.status();
   ASSERT_EQ(prepared->orders_size(), 2);
   EXPECT_EQ(prepared->orders(0).state(), contracts::common::PARTICIPANT_STATE_PREPARED);
-  EXPECT_EQ(prepared->orders(1).state(), contracts::common::PARTICIPANT_STATE_REFUSED);
+  EXPECT_EQ(prepared->orders(1).state(), contracts::common::PARTICIPANT_STATE_VOTED_NO);
   EXPECT_EQ(prepared->orders(1).reason(), "out_of_stock");
   ASSERT_EQ(prepared->orders(0).events_size(), 3);
   EXPECT_EQ(prepared->orders(0).events(1).text(), "prepared");
@@ -86,7 +86,7 @@ TEST_F(InventoryServiceTest, ReturnsOneResultPerOrder) {
                   "order_id=" + finish.orders(0).order_id() + " method=Abort reason=")));
   EXPECT_THAT(metrics_.render(),
               ::testing::HasSubstr(
-                  "bookstore_inventory_results_total{method=\"Prepare\",result=\"refused\"} 1"));
+                  "bookstore_inventory_results_total{method=\"Prepare\",result=\"voted_no\"} 1"));
 }
 
 TEST_F(InventoryServiceTest, RejectsMalformedVectorClock) {

@@ -27,9 +27,9 @@ constexpr size_t kLinesMax = 100;
 // Raises the highest fencing token if the term is new and the caller's cluster is accepted.
 // Otherwise it matches no row and takes no lock.
 constexpr Statement kRaiseFence{
-    "UPDATE inventory.fence SET highest = $1::bigint WHERE highest < $1::bigint "
+    "UPDATE inventory.fencing_token SET highest = $1::bigint WHERE highest < $1::bigint "
     "AND cluster_id IN ('', $2::text)"};
-constexpr Statement kLockFence{"SELECT highest, cluster_id FROM inventory.fence FOR SHARE"};
+constexpr Statement kLockFence{"SELECT highest, cluster_id FROM inventory.fencing_token FOR SHARE"};
 constexpr Statement kLockOrders{
     "SELECT order_id, state, reason, book_ids, quantities, clock FROM inventory.participant "
     "WHERE order_id = ANY ($1::text[]) ORDER BY order_id FOR UPDATE"};
@@ -47,32 +47,34 @@ constexpr Statement kUpdateStock{
     "+ delta.sold "
     "FROM unnest($1::text[], $2::bigint[], $3::bigint[]) AS delta (book_id, held, sold) "
     "WHERE stock.book_id = delta.book_id AND stock.book_id = ANY($1::text[]) RETURNING 1) "
-    "SELECT inventory.exactly($4::bigint, count(*)) FROM written"};
+    "SELECT inventory.check_row_count($4::bigint, count(*)) FROM written"};
 // kInsertOrders and kUpdateOrders write state, fencing token and clock of any number of orders in
 // one statement, and write nothing if a higher fencing token exists. The last parameter is the
 // expected row count; any other count is a serialization failure. The lines of each order are
 // passed as array literals.
 constexpr Statement kInsertOrders{
     "WITH written AS (INSERT INTO inventory.participant "
-    "(order_id, state, reason, fence, book_ids, quantities, clock) "
+    "(order_id, state, reason, fencing_token, book_ids, quantities, clock) "
     "SELECT order_id, state, reason, $1::bigint, book_ids::text[], quantities::bigint[], clock "
-    "FROM inventory.fence, unnest($2::text[], $3::text[], $4::text[], $5::text[], $6::text[],"
+    "FROM inventory.fencing_token, unnest($2::text[], $3::text[], $4::text[], $5::text[], "
+    "$6::text[],"
     "  $7::bytea[]) AS made (order_id, state, reason, book_ids, quantities, clock) "
     "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" RETURNING 1) "
-    "SELECT inventory.exactly($8::bigint, count(*)) FROM written"};
+    "SELECT inventory.check_row_count($8::bigint, count(*)) FROM written"};
 constexpr Statement kUpdateOrders{
-    "WITH written AS (UPDATE inventory.participant AS row SET state = moved.to_state, fence = "
+    "WITH written AS (UPDATE inventory.participant AS row SET state = moved.to_state, "
+    "fencing_token = "
     "$1::bigint,"
     "  clock = moved.clock,"
     // The stock import reads changed_at as the time of sale, so a retry must not advance it.
     "  changed_at = CASE WHEN row.state = moved.to_state THEN row.changed_at ELSE now() END "
-    "FROM inventory.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[])"
+    "FROM inventory.fencing_token, unnest($2::text[], $3::text[], $4::text[], $5::bytea[])"
     "  AS moved (order_id, from_state, to_state, clock) "
     "WHERE row.order_id = moved.order_id AND row.order_id = ANY($2::text[]) "
     "AND row.state = moved.from_state "
-    "AND row.fence <= $1::bigint AND highest <= $1::bigint "
-    "AND inventory.legal_move(moved.from_state, moved.to_state) RETURNING 1) "
-    "SELECT inventory.exactly($6::bigint, count(*)) FROM written"};
+    "AND row.fencing_token <= $1::bigint AND highest <= $1::bigint "
+    "AND inventory.is_legal_transition(moved.from_state, moved.to_state) RETURNING 1) "
+    "SELECT inventory.check_row_count($6::bigint, count(*)) FROM written"};
 
 absl::Status validate_request(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders) {
   std::vector<std::string_view> order_ids;

@@ -27,7 +27,7 @@ TEST_F(InventoryTest, PrepareHoldsAndCommitSellsStock) {
 
 TEST_F(InventoryTest, CallFromForeignClusterHoldsNothingAndKeepsFence) {
   import({"emma"}, {5});
-  sql({"UPDATE inventory.fence SET cluster_id = 'ours'"});
+  sql({"UPDATE inventory.fencing_token SET cluster_id = 'ours'"});
   const std::vector<OrderCall> orders = {{new_order(), {{"emma", 1}}, {}}};
   const auto prepare = [&](uint64_t fence, const char* cluster_id) {
     return store_->call(Phase::kPrepare, fence, orders, deadline(), cluster_id).value()[0].code;
@@ -54,7 +54,7 @@ TEST_F(InventoryTest, BatchChecksEachOrderAgainstRemainingStock) {
                                    {new_order(), {{"walden", 1}}, {}},
                                    {new_order(), {{"emma", 1}}, {}}});
   EXPECT_EQ(results[0].code, ResultCode::kPrepared);
-  EXPECT_EQ(results[1].code, ResultCode::kRefused);
+  EXPECT_EQ(results[1].code, ResultCode::kVotedNo);
   EXPECT_EQ(results[1].reason, "out_of_stock");
   EXPECT_EQ(results[2].reason, "unknown_book");
   EXPECT_EQ(results[3].code, ResultCode::kPrepared);
@@ -64,10 +64,10 @@ TEST_F(InventoryTest, BatchChecksEachOrderAgainstRemainingStock) {
 TEST_F(InventoryTest, RefusedOrderStaysRefusedAfterRestock) {
   import({"emma"}, {0});
   const std::string order = new_order();
-  EXPECT_EQ(send_one(Phase::kPrepare, 1, order), ResultCode::kRefused);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, order), ResultCode::kVotedNo);
   import({"emma"}, {10});
   const auto again = send_batch(Phase::kPrepare, 2, {{order, {{"emma", 1}}, {}}});
-  EXPECT_EQ(again[0].code, ResultCode::kRefused);
+  EXPECT_EQ(again[0].code, ResultCode::kVotedNo);
   EXPECT_EQ(again[0].reason, "out_of_stock");
   EXPECT_EQ(stock("emma"), (StockRow{10, 0, 0, 10}));
 }
@@ -91,9 +91,10 @@ TEST_F(InventoryTest, StaleFencingTokenHasNoEffect) {
   EXPECT_EQ(send_one(Phase::kPrepare, 6, new_order()), ResultCode::kStaleFence);
   EXPECT_EQ(stock("emma"), (StockRow{5, 2, 0, 3}));
   EXPECT_EQ(send_one(Phase::kCommit, 7, stored), ResultCode::kCommitted);
-  EXPECT_EQ(sql({"SELECT fence FROM inventory.participant WHERE order_id = $1"}, {stored})[0].int64(
-                "fence"),
-            7);
+  EXPECT_EQ(
+      sql({"SELECT fencing_token FROM inventory.participant WHERE order_id = $1"}, {stored})[0]
+          .int64("fencing_token"),
+      7);
 }
 
 TEST_F(InventoryTest, VectorClockPersistsAcrossCalls) {
@@ -154,7 +155,7 @@ TEST_F(InventoryTest, ImportTreatsQuantityAsShelfCount) {
   EXPECT_EQ(stock("emma"), (StockRow{17, 2, 4, 11}));
   EXPECT_EQ(import({"emma"}, {1}), 1);  // One copy fewer than is held.
   EXPECT_EQ(stock("emma"), (StockRow{5, 2, 4, -1}));
-  EXPECT_EQ(send_one(Phase::kPrepare, 1, new_order()), ResultCode::kRefused);
+  EXPECT_EQ(send_one(Phase::kPrepare, 1, new_order()), ResultCode::kVotedNo);
   EXPECT_EQ(send_one(Phase::kAbort, 1, held), ResultCode::kAborted);
   EXPECT_EQ(stock("emma"), (StockRow{5, 0, 4, 1}));
   EXPECT_EQ(sql({"SELECT count(*) AS n FROM inventory.published_audit"})[0].int64("n"), 0);
@@ -172,7 +173,7 @@ TEST_F(InventoryTest, RepeatedCommitKeepsTimeOfSale) {
 }
 
 TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
-  const std::vector<std::string> states = {"prepared", "refused", "committed", "aborted"};
+  const std::vector<std::string> states = {"prepared", "voted_no", "committed", "aborted"};
   for (const std::string& from : states) {
     for (const std::string& to : states) {
       // A transition is legal if it keeps the state or if some phase produces it.
@@ -180,7 +181,7 @@ TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
       for (const Phase phase : {Phase::kPrepare, Phase::kCommit, Phase::kAbort}) {
         legal = legal || name_of(decide(*parse_state(from), phase, "").next) == to;
       }
-      const auto row = sql({"SELECT inventory.legal_move($1, $2) AS legal"}, {from, to});
+      const auto row = sql({"SELECT inventory.is_legal_transition($1, $2) AS legal"}, {from, to});
       EXPECT_EQ(row[0].boolean("legal"), legal) << from << " → " << to;
     }
   }
@@ -188,8 +189,8 @@ TEST_F(InventoryTest, DatabaseRejectsIllegalTransitions) {
   const std::string order = new_order();
   EXPECT_EQ(send_one(Phase::kPrepare, 5, order), ResultCode::kPrepared);
   for (const char* change :
-       {"UPDATE inventory.participant SET state = 'refused', reason = 'x'",
-        "UPDATE inventory.participant SET fence = 4", "DELETE FROM inventory.participant",
+       {"UPDATE inventory.participant SET state = 'voted_no', reason = 'x'",
+        "UPDATE inventory.participant SET fencing_token = 4", "DELETE FROM inventory.participant",
         "UPDATE inventory.participant SET quantities = '{2}'",
         "UPDATE inventory.stock SET held = 2", "UPDATE inventory.stock SET sold = -1"}) {
     const auto status = pool_->query({change}, {}, deadline()).status();
@@ -297,7 +298,7 @@ TEST_F(InventoryTest, FiveHundredBuyersHoldExactlyFiftyCopies) {
         if (!results.ok()) continue;
         for (const OrderResult& result : *results) {
           prepared += result.code == ResultCode::kPrepared ? 1 : 0;
-          refused += result.code == ResultCode::kRefused && result.reason == "out_of_stock" ? 1 : 0;
+          refused += result.code == ResultCode::kVotedNo && result.reason == "out_of_stock" ? 1 : 0;
         }
       }
     });

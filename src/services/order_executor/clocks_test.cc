@@ -44,10 +44,10 @@ TEST(ClockCheckpoint, CorruptFileIsIgnored) {
   const ClusterClock::Checkpoint checkpoint{"boot", -5, 7};
   ASSERT_TRUE(save_clock_checkpoint(disk, checkpoint).ok());
   EXPECT_EQ(load_clock_checkpoint(disk), checkpoint);
-  for (uint64_t offset = 0; offset < disk.contents("time-mark").size(); ++offset) {
-    disk.flip_bit("time-mark", offset);
+  for (uint64_t offset = 0; offset < disk.contents("clock-checkpoint").size(); ++offset) {
+    disk.flip_bit("clock-checkpoint", offset);
     EXPECT_FALSE(load_clock_checkpoint(disk)) << offset;
-    disk.flip_bit("time-mark", offset);
+    disk.flip_bit("clock-checkpoint", offset);
   }
 }
 

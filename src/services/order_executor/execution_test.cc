@@ -88,7 +88,7 @@ class ExecutionTest : public payment::PaymentFixture {
     PaymentFixture::SetUp();
     if (IsSkipped()) return;
     sql({"TRUNCATE inventory.stock, inventory.adjustment, inventory.participant"});
-    sql({"UPDATE inventory.fence SET highest = 0"});
+    sql({"UPDATE inventory.fencing_token SET highest = 0"});
     sql({"TRUNCATE orders.orders CASCADE"});
     sql({"SELECT inventory.import_stock($1, $2) AS n"},
         {std::vector<std::string>{"plenty", "rare"}, std::vector<int64_t>{1'000, 3}});

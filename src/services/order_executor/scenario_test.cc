@@ -57,11 +57,11 @@ const char* name(Verdict verdict) {
 ParticipantState state_of(const std::string& word) {
   static const std::map<std::string, ParticipantState> kStates = {
       {"prepared", ParticipantState::kPrepared},
-      {"refused", ParticipantState::kRefused},
+      {"voted_no", ParticipantState::kVotedNo},
       {"committed", ParticipantState::kCommitted},
       {"aborted", ParticipantState::kAborted},
       {"pending", ParticipantState::kPending},
-      {"contradiction", ParticipantState::kProtocolViolation},
+      {"protocol_violation", ParticipantState::kProtocolViolation},
       {"stale_fence", ParticipantState::kStaleFence}};
   return kStates.at(word);
 }

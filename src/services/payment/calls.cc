@@ -32,13 +32,13 @@ Decision advance_order(Phase phase, const OrderCall& order, const LockedRows& lo
   if (decision.resolved != before) recorder.local(name_of(decision.resolved));
   if (decision.next != decision.resolved) recorder.local(name_of(decision.next));
   row.state = decision.next;
-  if (decision.next == State::kRefused && decision.resolved != before) {
+  if (decision.next == State::kVotedNo && decision.resolved != before) {
     row.reason = row.authorise_reason;
-  } else if (decision.next == State::kRefused && before == State::kNone) {
+  } else if (decision.next == State::kVotedNo && before == State::kNone) {
     row.reason = decision.reason;
   }
   result.code = decision.code;
-  result.reason = decision.code == ResultCode::kRefused ? row.reason : std::string(decision.reason);
+  result.reason = decision.code == ResultCode::kVotedNo ? row.reason : std::string(decision.reason);
   return decision;
 }
 

@@ -220,7 +220,7 @@ TEST_F(FaultsTest, AbortVoidsOnceDespiteFaults) {
 TEST_F(FaultsTest, DeclinedAuthorisationIsFinal) {
   const OrderCall call = new_call_with("authorise", "refused");
   const auto refused = send_until_final(Phase::kPrepare, call);
-  EXPECT_EQ(refused.code, ResultCode::kRefused);
+  EXPECT_EQ(refused.code, ResultCode::kVotedNo);
   EXPECT_EQ(refused.reason, "do_not_honor");
   EXPECT_EQ(send_until_final(Phase::kPrepare, call).reason, "do_not_honor");
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
@@ -231,7 +231,7 @@ TEST_F(FaultsTest, AbortVoidsAfterDeclinedCapture) {
   const OrderCall call = new_call_with("capture", "refused");
   EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
   for (int i = 0; i < 2; ++i)
-    EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "capture_refused");
+    EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "capture_declined");
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
   EXPECT_EQ(provider_ledger(call), "authorise approved; capture declined; void approved");
 }
@@ -265,7 +265,7 @@ TEST_F(FaultsTest, DeclinedVoidIsProtocolViolation) {
   for (int i = 0; i < 2; ++i) {
     const auto stuck = send_until_final(Phase::kAbort, call);
     EXPECT_EQ(stuck.code, ResultCode::kProtocolViolation);
-    EXPECT_EQ(stuck.reason, "void_refused");
+    EXPECT_EQ(stuck.reason, "void_declined");
   }
 }
 

@@ -8,8 +8,8 @@ namespace bookstore::payment {
 namespace {
 
 constexpr std::array<std::string_view, 9> kStateNames = {
-    "none",      "preparing",       "prepared", "refused", "committing",
-    "committed", "capture_refused", "aborting", "aborted"};
+    "none",      "preparing",        "prepared", "voted_no", "committing",
+    "committed", "capture_declined", "aborting", "aborted"};
 constexpr std::array<std::string_view, 6> kOutcomeNames = {"unknown", "approved",   "declined",
                                                            "closed",  "not_needed", "differs"};
 
@@ -37,7 +37,7 @@ std::string_view provider_violation(State state, Phase phase, const StepOutcomes
     return "capture_differs";
   }
   if (state == State::kAborting && phase == Phase::kAbort && outcomes.void_ == Outcome::kDeclined) {
-    return "void_refused";
+    return "void_declined";
   }
   return {};
 }
@@ -47,7 +47,7 @@ Decision prepare(State state, const DecisionContext& context) {
   switch (state) {
     case State::kNone:
       if (!context.rejection.empty()) {
-        return {ResultCode::kRefused, State::kRefused, ProviderAction::kNone, context.rejection};
+        return {ResultCode::kVotedNo, State::kVotedNo, ProviderAction::kNone, context.rejection};
       }
       return {ResultCode::kPending, State::kPreparing, ProviderAction::kAuthorise};
     case State::kPreparing:
@@ -56,10 +56,10 @@ Decision prepare(State state, const DecisionContext& context) {
       return {ResultCode::kPending, state, ProviderAction::kAuthorise};
     case State::kPrepared:
     case State::kCommitting:
-    case State::kCaptureRefused:
+    case State::kCaptureDeclined:
       return {ResultCode::kPrepared, state};
-    case State::kRefused:
-      return {ResultCode::kRefused, state};
+    case State::kVotedNo:
+      return {ResultCode::kVotedNo, state};
     case State::kCommitted:
       return {ResultCode::kCommitted, state};
     case State::kAborting:
@@ -75,13 +75,13 @@ Decision commit(State state, const DecisionContext& context) {
       return protocol_violation(state, "unknown_order");
     case State::kPreparing:
       return protocol_violation(state, "not_prepared");
-    case State::kRefused:
+    case State::kVotedNo:
       return protocol_violation(state, "was_refused");
     case State::kAborting:
     case State::kAborted:
       return protocol_violation(state, "was_aborted");
-    case State::kCaptureRefused:
-      return protocol_violation(state, "capture_refused");
+    case State::kCaptureDeclined:
+      return protocol_violation(state, "capture_declined");
     case State::kPrepared:
     case State::kCommitting:
     case State::kCommitted:
@@ -98,10 +98,10 @@ Decision abort(State state) {
       return {ResultCode::kAborted, State::kAborted};
     case State::kPreparing:
     case State::kPrepared:
-    case State::kCaptureRefused:
+    case State::kCaptureDeclined:
     case State::kAborting:
       return {ResultCode::kPending, State::kAborting, ProviderAction::kCancelAndVoid};
-    case State::kRefused:
+    case State::kVotedNo:
     case State::kAborted:
       return {ResultCode::kAborted, state};
     case State::kCommitting:
@@ -141,11 +141,11 @@ State apply_outcomes(State state, const StepOutcomes& outcomes) {
   if (state == State::kPreparing && outcomes.authorise == Outcome::kApproved)
     return State::kPrepared;
   if (state == State::kPreparing && outcomes.authorise == Outcome::kDeclined)
-    return State::kRefused;
+    return State::kVotedNo;
   if (state == State::kCommitting && outcomes.capture == Outcome::kApproved)
     return State::kCommitted;
   if (state == State::kCommitting && outcomes.capture == Outcome::kDeclined) {
-    return State::kCaptureRefused;
+    return State::kCaptureDeclined;
   }
   const bool released =
       outcomes.void_ == Outcome::kApproved || outcomes.void_ == Outcome::kNotNeeded;

@@ -11,17 +11,17 @@ namespace bookstore::payment {
 // two-phase commit: Prepare authorises the amount with the payment provider and votes, Commit
 // captures it and Abort voids the authorisation. Performs no I/O.
 
-// State of an order's row. kNone means that there is no row, and kRefused is a vote to abort. In
-// kPreparing, kCommitting and kAborting, the order waits for the provider. kCaptureRefused means
+// State of an order's row. kNone means that there is no row, and kVotedNo is a vote to abort. In
+// kPreparing, kCommitting and kAborting, the order waits for the provider. kCaptureDeclined means
 // that the provider declined the capture; only Abort leaves that state.
 enum class State {
   kNone,
   kPreparing,
   kPrepared,
-  kRefused,
+  kVotedNo,
   kCommitting,
   kCommitted,
-  kCaptureRefused,
+  kCaptureDeclined,
   kAborting,
   kAborted
 };
@@ -71,22 +71,22 @@ struct Decision {
 // Returns the result, next state and provider action of `phase` for an order in `state`. First
 // applies the ledger outcomes (see apply_outcomes()), then the request:
 //
-//   Prepare: none → preparing | refused
+//   Prepare: none → preparing | voted_no
 //            preparing → aborting, for a PaymentIntent
 //   Commit:  prepared → committing
-//   Abort:   preparing, prepared, capture_refused → aborting; none → aborted
+//   Abort:   preparing, prepared, capture_declined → aborting; none → aborted
 //
-// A repeated request returns the same result. Abort of a refused order returns kAborted, but the
-// row stays refused. The result is kProtocolViolation if the request is impossible in the order's
-// state, or if the provider did something that no retry can repair: it authorised or captured a
-// different amount, or declined a capture or void.
+// A repeated request returns the same result. Abort of an order that voted no returns kAborted, but
+// the row stays refused. The result is kProtocolViolation if the request is impossible in the
+// order's state, or if the provider did something that no retry can repair: it authorised or
+// captured a different amount, or declined a capture or void.
 Decision decide(State state, Phase phase, const DecisionContext& context = {});
 
 // Returns the state that follows from the provider's outcomes. Other states, and states whose
 // outcome is still unknown, are returned unchanged.
 //
-//   preparing  → prepared | refused
-//   committing → committed | capture_refused
+//   preparing  → prepared | voted_no
+//   committing → committed | capture_declined
 //   aborting   → aborted
 State apply_outcomes(State state, const StepOutcomes& outcomes);
 

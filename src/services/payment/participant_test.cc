@@ -7,9 +7,10 @@
 namespace bookstore::payment {
 namespace {
 
-constexpr State kStates[] = {State::kNone,           State::kPreparing,  State::kPrepared,
-                             State::kRefused,        State::kCommitting, State::kCommitted,
-                             State::kCaptureRefused, State::kAborting,   State::kAborted};
+constexpr State kStates[] = {
+    State::kNone,       State::kPreparing, State::kPrepared,        State::kVotedNo,
+    State::kCommitting, State::kCommitted, State::kCaptureDeclined, State::kAborting,
+    State::kAborted};
 constexpr Phase kPhases[] = {Phase::kPrepare, Phase::kCommit, Phase::kAbort};
 constexpr Outcome kOutcomes[] = {Outcome::kUnknown, Outcome::kApproved,  Outcome::kDeclined,
                                  Outcome::kClosed,  Outcome::kNotNeeded, Outcome::kAmountMismatch};
@@ -47,7 +48,7 @@ TEST(PaymentParticipant, ResultIsPendingExactlyWhenProviderActionIsNeeded) {
 }
 
 TEST(PaymentParticipant, TerminalStatesNeverChange) {
-  for (const State end : {State::kRefused, State::kCommitted, State::kAborted}) {
+  for (const State end : {State::kVotedNo, State::kCommitted, State::kAborted}) {
     for_each_call([&](State state, Phase, const Decision& decision) {
       EXPECT_TRUE(state != end || decision.next == end);
     });
@@ -70,11 +71,11 @@ TEST(PaymentParticipant, CaptureAndVoidAreMutuallyExclusive) {
   for (const State state : {State::kCommitting, State::kCommitted}) {
     EXPECT_EQ(decide(state, Phase::kAbort).code, ResultCode::kProtocolViolation);
   }
-  for (const State state : {State::kAborting, State::kAborted, State::kRefused, State::kNone,
-                            State::kPreparing, State::kCaptureRefused}) {
+  for (const State state : {State::kAborting, State::kAborted, State::kVotedNo, State::kNone,
+                            State::kPreparing, State::kCaptureDeclined}) {
     EXPECT_EQ(decide(state, Phase::kCommit).code, ResultCode::kProtocolViolation);
   }
-  EXPECT_EQ(decide(State::kCaptureRefused, Phase::kAbort).action, ProviderAction::kCancelAndVoid);
+  EXPECT_EQ(decide(State::kCaptureDeclined, Phase::kAbort).action, ProviderAction::kCancelAndVoid);
 }
 
 TEST(PaymentParticipant, CommitWithDifferentAmountIsProtocolViolation) {
@@ -108,7 +109,7 @@ TEST(PaymentParticipant, UnexpectedProviderOutcomeIsProtocolViolation) {
   }
   EXPECT_EQ(
       decide(State::kAborting, Phase::kAbort, {.outcomes = {.void_ = Outcome::kDeclined}}).reason,
-      "void_refused");
+      "void_declined");
 }
 
 TEST(PaymentParticipant, RepeatedRequestReturnsSameDecision) {
@@ -147,11 +148,11 @@ TEST(PaymentParticipant, ProducesExactlyTheLegalTransitions) {
     }
   }
   const std::set<std::pair<std::string_view, std::string_view>> expected = {
-      {"preparing", "prepared"},   {"preparing", "refused"},
+      {"preparing", "prepared"},   {"preparing", "voted_no"},
       {"preparing", "committing"}, {"preparing", "aborting"},
       {"prepared", "committing"},  {"prepared", "aborting"},
-      {"committing", "committed"}, {"committing", "capture_refused"},
-      {"committing", "aborting"},  {"capture_refused", "aborting"},
+      {"committing", "committed"}, {"committing", "capture_declined"},
+      {"committing", "aborting"},  {"capture_declined", "aborting"},
       {"aborting", "aborted"}};
   EXPECT_EQ(transitions, expected);
 }

@@ -35,7 +35,7 @@ bool valid_amount(const base::Money& amount) {
 
 bool has_ended(const OrderResult& result) {
   return result.code == ResultCode::kCommitted || result.code == ResultCode::kAborted ||
-         result.code == ResultCode::kRefused;
+         result.code == ResultCode::kVotedNo;
 }
 
 // Return the crash injection points of a call's first and second transaction.

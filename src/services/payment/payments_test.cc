@@ -88,7 +88,7 @@ TEST_F(PaymentsTest, AuthorisesThenCapturesOnce) {
 }
 
 TEST_F(PaymentsTest, CallFromForeignClusterAuthorisesNothingAndKeepsFence) {
-  sql({"UPDATE payment.fence SET cluster_id = 'ours'"});
+  sql({"UPDATE payment.fencing_token SET cluster_id = 'ours'"});
   const OrderCall order = new_call();
   const auto prepare = [&](uint64_t fence, const char* cluster_id) {
     return payments_->call(Phase::kPrepare, fence, {order}, deadline(), cluster_id).value()[0].code;
@@ -125,7 +125,7 @@ TEST_F(PaymentsTest, VoidAuthorisationOfCapturedPaymentChangesNothing) {
 TEST_F(PaymentsTest, DeclinedCardIsRefusedPermanently) {
   const OrderCall order = new_call("4000000000000002");
   const auto refused = send_one(Phase::kPrepare, 1, order);
-  EXPECT_EQ(refused.code, ResultCode::kRefused);
+  EXPECT_EQ(refused.code, ResultCode::kVotedNo);
   EXPECT_EQ(refused.reason, "card_declined");
   EXPECT_EQ(send_one(Phase::kPrepare, 2, order).reason, "card_declined");
   EXPECT_EQ(send_one(Phase::kAbort, 2, order).code, ResultCode::kAborted);
@@ -173,7 +173,7 @@ TEST_F(PaymentsTest, DeclinedCaptureAllowsOnlyAbort) {
   for (int i = 0; i < 2; ++i) {
     const auto refused = send_one(Phase::kCommit, 1, order);
     EXPECT_EQ(refused.code, ResultCode::kProtocolViolation);
-    EXPECT_EQ(refused.reason, "capture_refused");
+    EXPECT_EQ(refused.reason, "capture_declined");
   }
   EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kAborted);
   EXPECT_EQ(provider_ledger(order), "authorise approved; void approved");
@@ -217,7 +217,7 @@ TEST_F(PaymentsTest, PendingOrderDoesNotBlockItsBatch) {
   foreign.order_id = new_order();
   flaky_provider_->pause();
   const auto results = send_batch(Phase::kPrepare, 1, {foreign, waiting});
-  EXPECT_EQ(results[0].code, ResultCode::kRefused);
+  EXPECT_EQ(results[0].code, ResultCode::kVotedNo);
   EXPECT_EQ(results[1].code, ResultCode::kPending);
 }
 
@@ -296,17 +296,18 @@ TEST_F(PaymentsTest, RejectsMalformedCallEntirely) {
 
 TEST_F(PaymentsTest, DatabaseAllowsOnlyLegalTransitions) {
   const std::set<std::pair<std::string, std::string>> allowed = {
-      {"preparing", "prepared"},   {"preparing", "refused"},
+      {"preparing", "prepared"},   {"preparing", "voted_no"},
       {"preparing", "committing"}, {"preparing", "aborting"},
       {"prepared", "committing"},  {"prepared", "aborting"},
-      {"committing", "committed"}, {"committing", "capture_refused"},
-      {"committing", "aborting"},  {"capture_refused", "aborting"},
+      {"committing", "committed"}, {"committing", "capture_declined"},
+      {"committing", "aborting"},  {"capture_declined", "aborting"},
       {"aborting", "aborted"}};
-  const std::vector<std::string> states = {"preparing", "prepared",        "refused",  "committing",
-                                           "committed", "capture_refused", "aborting", "aborted"};
+  const std::vector<std::string> states = {"preparing",  "prepared",  "voted_no",
+                                           "committing", "committed", "capture_declined",
+                                           "aborting",   "aborted"};
   for (const auto& from : states) {
     for (const auto& to : states) {
-      const auto row = sql({"SELECT payment.legal_move($1, $2) AS legal"}, {from, to});
+      const auto row = sql({"SELECT payment.is_legal_transition($1, $2) AS legal"}, {from, to});
       EXPECT_EQ(row[0].boolean("legal"), from == to || allowed.contains({from, to}))
           << from << " → " << to;
     }
@@ -345,10 +346,10 @@ TEST_F(PaymentsTest, PrepareThatConflictsWithConcurrentInsertIsRetried) {
   const OrderCall order = new_call();
   std::jthread prepare;
   const auto insert = [&](postgres::Transaction& transaction) {
-    const auto inserted = transaction.query(
-        {"INSERT INTO payment.participant (order_id, state, fence, token, currency, amount_minor,"
-         " clock) VALUES ($1, 'aborted', 0, '', '', 0, '')"},
-        {order.order_id});
+    const auto inserted = transaction.query({"INSERT INTO payment.participant (order_id, state, "
+                                             "fencing_token, token, currency, amount_minor,"
+                                             " clock) VALUES ($1, 'aborted', 0, '', '', 0, '')"},
+                                            {order.order_id});
     prepare = std::jthread(
         [&] { EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kAborted); });
     const postgres::Statement blocked{

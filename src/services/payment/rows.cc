@@ -16,11 +16,11 @@ using postgres::Statement;
 using postgres::Transaction;
 
 constexpr Statement kRaiseFence{
-    "UPDATE payment.fence SET highest = $1::bigint WHERE highest < $1::bigint "
+    "UPDATE payment.fencing_token SET highest = $1::bigint WHERE highest < $1::bigint "
     "AND cluster_id IN ('', $2::text)"};
 constexpr Statement kLockFence{
     "SELECT highest, cluster_id, payment.database_instance() AS instance "
-    "FROM payment.fence FOR SHARE"};
+    "FROM payment.fencing_token FOR SHARE"};
 constexpr Statement kLockOrders{
     "SELECT order_id, state, reason, token, currency, amount_minor, clock, provider,"
     " payment_method_id, intent_id "
@@ -30,7 +30,7 @@ constexpr Statement kReadLedger{
     "WHERE order_id = ANY ($1::text[])"};
 constexpr Statement kReadVault{
     "SELECT token, order_id, provider_token, provider, is_payment_method FROM payment.vault "
-    "WHERE order_id = ANY ($1::text[]) AND token = ANY ($2::text[]) AND refusal IS NULL"};
+    "WHERE order_id = ANY ($1::text[]) AND token = ANY ($2::text[]) AND decline_code IS NULL"};
 constexpr Statement kReadOrderStates{
     "SELECT order_id, state, key_hash FROM orders.published_order_states "
     "WHERE order_id = ANY ($1::text[])"};
@@ -40,31 +40,34 @@ constexpr Statement kIsReconciling{
 // parameter.
 constexpr Statement kInsertOrders{
     "WITH written AS (INSERT INTO payment.participant "
-    "(order_id, state, reason, fence, token, currency, amount_minor, clock, provider,"
+    "(order_id, state, reason, fencing_token, token, currency, amount_minor, clock, provider,"
     " payment_method_id) "
     "SELECT order_id, state, reason, $1::bigint, token, currency, amount_minor, clock, provider,"
     " nullif(payment_method_id, '') "
-    "FROM payment.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], $6::text[],"
+    "FROM payment.fencing_token, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], "
+    "$6::text[],"
     "  $7::text[], $8::bigint[], $9::text[], $10::text[])"
     "  AS made (order_id, state, reason, clock, token, currency, amount_minor, provider,"
     "    payment_method_id) "
     "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" RETURNING 1) "
-    "SELECT payment.exactly($11::bigint, count(*)) FROM written"};
+    "SELECT payment.check_row_count($11::bigint, count(*)) FROM written"};
 // The audit skips a payment that has just changed, so a repeated call must keep changed_at.
 constexpr Statement kUpdateOrders{
-    "WITH written AS (UPDATE payment.participant AS row SET state = moved.to_state, fence = "
+    "WITH written AS (UPDATE payment.participant AS row SET state = moved.to_state, fencing_token "
+    "= "
     "$1::bigint,"
     "  reason = moved.reason, clock = moved.clock,"
     "  changed_at = CASE WHEN (row.state, row.reason, coalesce(row.intent_id, ''))"
     "    = (moved.to_state, moved.reason, moved.intent_id) THEN row.changed_at ELSE now() END,"
     "  intent_id = nullif(moved.intent_id, '') "
-    "FROM payment.fence, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], $6::text[],"
+    "FROM payment.fencing_token, unnest($2::text[], $3::text[], $4::text[], $5::bytea[], "
+    "$6::text[],"
     "  $7::text[]) AS moved (order_id, to_state, reason, clock, from_state, intent_id) "
     "WHERE row.order_id = moved.order_id AND row.order_id = ANY($2::text[]) "
     "AND row.state = moved.from_state "
-    "AND row.fence <= $1::bigint AND highest <= $1::bigint "
-    "AND payment.legal_move(moved.from_state, moved.to_state) RETURNING 1) "
-    "SELECT payment.exactly($8::bigint, count(*)) FROM written"};
+    "AND row.fencing_token <= $1::bigint AND highest <= $1::bigint "
+    "AND payment.is_legal_transition(moved.from_state, moved.to_state) RETURNING 1) "
+    "SELECT payment.check_row_count($8::bigint, count(*)) FROM written"};
 // ON CONFLICT would write a second WAL record for each row.
 constexpr Statement kInsertIntents{
     "INSERT INTO payment.ledger (key, order_id, step, currency, amount_minor) "
@@ -76,7 +79,7 @@ constexpr Statement kInsertIntents{
 // an outcome only sets the reason.
 constexpr Statement kWriteStepResults{
     "UPDATE payment.ledger SET outcome = result.outcome, reason = result.reason,"
-    "  answered_at = CASE WHEN result.outcome <> 'unknown' THEN now() END "
+    "  outcome_at = CASE WHEN result.outcome <> 'unknown' THEN now() END "
     "FROM unnest($1::text[], $2::text[], $3::text[]) AS result (key, outcome, reason) "
     "WHERE ledger.key = result.key AND ledger.key = ANY($1::text[]) "
     "AND ledger.outcome = 'unknown'"};

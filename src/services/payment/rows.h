@@ -17,9 +17,9 @@
 namespace bookstore::payment {
 
 // SQL access for Payments (payments.h) to the tables payment.participant (each order's two-phase
-// commit state), payment.ledger (the outcome of each provider step) and payment.fence (the highest
-// leader term received, used as fencing token). These functions block on the database and only load
-// and store rows; the decisions are made in calls.h.
+// commit state), payment.ledger (the outcome of each provider step) and payment.fencing_token (the
+// highest leader term received, used as fencing token). These functions block on the database and
+// only load and store rows; the decisions are made in calls.h.
 
 // The coordinator that makes a call.
 struct Caller {

@@ -151,12 +151,12 @@ class Model {
     const StepOutcomes step_results{step_result("authorise"), step_result("capture"),
                                     step_result("cancel"), step_result("void")};
     const Decision decision = decide(row.state, phase, {.outcomes = step_results});
-    if (decision.resolved == State::kRefused && row.state != State::kRefused) {
+    if (decision.resolved == State::kVotedNo && row.state != State::kVotedNo) {
       row.reason = authorise_reasons_[result.order_id];
     }
     result.code = decision.code;
     result.reason =
-        decision.code == ResultCode::kRefused ? row.reason : std::string(decision.reason);
+        decision.code == ResultCode::kVotedNo ? row.reason : std::string(decision.reason);
     row.state = decision.next;
     return decision;
   }
@@ -212,12 +212,13 @@ class PaymentSequences : public PaymentFixture {
     std::vector<std::string> ids;
     for (const OrderCall& call : batch) ids.push_back(call.order_id);
     std::map<std::string, ModelRow> rows;
-    for (const auto row : sql({"SELECT order_id, state, reason, fence FROM payment.participant "
-                               "WHERE order_id = ANY ($1::text[])"},
-                              {ids})) {
+    for (const auto row :
+         sql({"SELECT order_id, state, reason, fencing_token FROM payment.participant "
+              "WHERE order_id = ANY ($1::text[])"},
+             {ids})) {
       rows[row.text("order_id")] = {parse_state(row.raw("state")).value_or(State::kNone),
                                     row.text("reason"),
-                                    static_cast<uint64_t>(row.int64("fence")),
+                                    static_cast<uint64_t>(row.int64("fencing_token")),
                                     {}};
     }
     for (const auto row : sql({"SELECT order_id, step, outcome FROM payment.ledger "
@@ -343,7 +344,7 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
                              "payment.audit_provider('sandbox.published_ledger')"})) {
     ADD_FAILURE() << row.text("name") << " " << row.text("subject") << " " << row.text("found");
   }
-  // Checks coverage: sequences ended in every state except kCaptureRefused, and every result code
+  // Checks coverage: sequences ended in every state except kCaptureDeclined, and every result code
   // occurred.
   EXPECT_EQ(final_states.size(), 8u);
   EXPECT_EQ(result_counts.size(), participant::kResultCodes.size());

@@ -30,20 +30,21 @@ constexpr size_t kPaymentMethodIdMax = 255;
 constexpr Statement kRowExists{
     "SELECT FROM payment.vault WHERE order_id = $1 AND attempt = $2 AND restart = $3"};
 constexpr Statement kFindEpoch{
-    "SELECT token, refusal, brand, last4, clock FROM payment.vault "
+    "SELECT token, decline_code, brand, last4, clock FROM payment.vault "
     "WHERE order_id = $1 AND attempt = $2 AND restart = $3 FOR UPDATE"};
 constexpr Statement kSaveClock{
     "UPDATE payment.vault SET clock = $3 WHERE order_id = $1 AND token = $2"};
 constexpr Statement kInsertCards{
-    "INSERT INTO payment.vault (token, order_id, attempt, restart, provider_token, refusal, brand,"
+    "INSERT INTO payment.vault (token, order_id, attempt, restart, provider_token, decline_code, "
+    "brand,"
     " last4, expiry_month, expiry_year, clock, is_payment_method, provider) "
     "SELECT token, order_id, attempt, restart,"
-    " provider_token, refusal, brand, last4, nullif(month, 0), nullif(year, 0), clock,"
+    " provider_token, decline_code, brand, last4, nullif(month, 0), nullif(year, 0), clock,"
     " is_payment_method = 1, $13::text "
     "FROM unnest($1::text[], $2::text[], $3::int[], $4::int[], $5::text[], $6::text[], $7::text[],"
     " $8::text[], $9::int[], $10::int[], $11::bytea[], $12::int[])"
     " AS card(token, order_id, attempt, restart,"
-    " provider_token, refusal, brand, last4, month, year, clock, is_payment_method) "
+    " provider_token, decline_code, brand, last4, month, year, clock, is_payment_method) "
     "ON CONFLICT (order_id, attempt, restart) DO NOTHING RETURNING token"};
 
 absl::Status validate_order_id(const std::string& order_id) {
@@ -194,7 +195,7 @@ absl::StatusOr<std::optional<TokeniseReply>> Vault::read_stored_reply(const Call
         if (!stored)
           return absl::DataLossError("payment.vault has a corrupt vector clock for this order");
         found = TokeniseReply{.token = row.text("token"),
-                              .decline_code = row.maybe_text("refusal").value_or(""),
+                              .decline_code = row.maybe_text("decline_code").value_or(""),
                               .brand = row.text("brand"),
                               .last4 = row.text("last4"),
                               .clock = {},

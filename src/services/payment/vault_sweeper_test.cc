@@ -12,7 +12,7 @@ constexpr postgres::Statement kOrder{
     "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope, "
     "key_hash,"
     " fingerprint, customer_name, customer_email, customer_key, billing_address, shipping_class,"
-    " currency, total_minor, answer_body, submit_bytes, accept_before, review_until,"
+    " currency, total_minor, response_body, submit_bytes, accept_before, review_until,"
     " card_token, completed_transaction) "
     "VALUES ($1::text, $2::text, 1, 1, now(), sha256($1::text::bytea), sha256($1::text::bytea),"
     " sha256($1::text::bytea), 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR',"

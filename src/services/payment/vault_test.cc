@@ -75,8 +75,9 @@ TEST_F(VaultTest, StoresOnlyProviderTokenBrandLastFourDigitsAndExpiry) {
       {"SELECT (to_jsonb(v) - '{token,order_id,attempt,restart,clock,created_at,provider_token}'"
        "::text[])::text AS card FROM payment.vault v WHERE provider_token IS NOT NULL"});
   EXPECT_EQ(rows[0].text("card"),
-            R"({"brand": "visa", "last4": "4242", "refusal": null, "provider": "sandbox", )"
-            R"("expiry_year": 2040, "expiry_month": 12, "is_payment_method": false})");
+            R"({"brand": "visa", "last4": "4242", "provider": "sandbox", )"
+            R"("expiry_year": 2040, "decline_code": null, "expiry_month": 12, )"
+            R"("is_payment_method": false})");
 }
 
 TEST_F(VaultTest, StoresNoPlaintextCardData) {

@@ -34,7 +34,7 @@ class InventoryFixture : public ::testing::Test {
         clock_);
     store_ = std::make_unique<Store>(*pool_, "inventory");
     sql({"TRUNCATE inventory.stock, inventory.adjustment, inventory.participant"});
-    sql({"UPDATE inventory.fence SET highest = 0, cluster_id = ''"});
+    sql({"UPDATE inventory.fencing_token SET highest = 0, cluster_id = ''"});
   }
   static postgres::TestDatabase& database() { return postgres::TestDatabase::shared(); }
 

@@ -9,7 +9,7 @@ namespace bookstore::order_executor {
 namespace {
 
 // Indexed by the result enums of inventory and payment. Only payment has the last value.
-constexpr std::array kStates = {ParticipantState::kPrepared,   ParticipantState::kRefused,
+constexpr std::array kStates = {ParticipantState::kPrepared,   ParticipantState::kVotedNo,
                                 ParticipantState::kCommitted,  ParticipantState::kAborted,
                                 ParticipantState::kStaleFence, ParticipantState::kProtocolViolation,
                                 ParticipantState::kPending};
@@ -90,7 +90,7 @@ std::string FakeParticipants::audit(const base::OrderId& id) const {
   const State state = payment_state(id);
   const auto [authorised, captured, voided] = effects(id);
   const bool may_be_captured = state == State::kCommitting || state == State::kCommitted;
-  const bool ended = state == State::kAborted || state == State::kRefused || state == State::kNone;
+  const bool ended = state == State::kAborted || state == State::kVotedNo || state == State::kNone;
   if (authorised > 1 || captured > 1 || (captured == 1 && !may_be_captured) ||
       (captured == 0 && state == State::kCommitted) || (ended && authorised != voided)) {
     return absl::StrCat(id.value, ": ", authorised, " times authorised, ", captured, " captured, ",

@@ -58,7 +58,7 @@ class InstantParticipants final : public Participants {
     switch (call.call) {
       case Call::kPrepare:
         return call.participant == Participant::kPayment && order.card_token == "declined"
-                   ? ParticipantState::kRefused
+                   ? ParticipantState::kVotedNo
                    : ParticipantState::kPrepared;
       case Call::kCommit:
         return ParticipantState::kCommitted;

@@ -48,7 +48,7 @@ class IntentFixture : public PaymentFixture {
     const std::string order = new_order();
     sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope,"
          " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
-         " shipping_class, currency, total_minor, answer_body, submit_bytes, accept_before,"
+         " shipping_class, currency, total_minor, response_body, submit_bytes, accept_before,"
          " review_until, pay_until, payment_due_at) "
          "SELECT $1::text, 'awaiting_payment', 1, 1, now(), hash, hash, hash, 'Ada',"
          " 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 2599, '', '', now(), now(),"

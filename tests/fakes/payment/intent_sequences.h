@@ -94,7 +94,7 @@ class IntentSequences : public IntentFixture {
       const OrderResult result = call(Phase::kCommit, order.call);
       if (result.code == ResultCode::kCommitted) move_to(order, Stage::kCompleted, "completed");
       if (result.code != ResultCode::kProtocolViolation) return;
-      EXPECT_EQ(result.reason, "capture_refused");
+      EXPECT_EQ(result.reason, "capture_declined");
       order.stage = Stage::kAbort;
     } else if (order.stage == Stage::kAbort) {
       const OrderResult result = call(Phase::kAbort, order.call);

@@ -37,7 +37,7 @@ class PaymentFixture : public ::testing::Test {
         {"TRUNCATE payment.vault, payment.participant, payment.ledger, payment.refund_attempt, "
          "sandbox.refund, sandbox.refund_hold, sandbox.dispute, sandbox.operation"});
     sql({"WITH requests AS (DELETE FROM sandbox.intent_request) DELETE FROM sandbox.intent"});
-    sql({"UPDATE payment.fence SET highest = 0, cluster_id = ''"});
+    sql({"UPDATE payment.fencing_token SET highest = 0, cluster_id = ''"});
     sql({"UPDATE executor.cluster SET closed_code = ''"});
   }
 

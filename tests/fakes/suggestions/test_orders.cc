@@ -24,7 +24,7 @@ std::string TestOrders::complete(const std::string& customer_id, const std::stri
   const std::string order_id = absl::StrFormat("ord_%026d", ++orders_);
   run("WITH placed AS (INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
       " key_scope, key_hash, fingerprint, customer_name, customer_email, customer_key, "
-      " billing_address, shipping_class, currency, total_minor, answer_body, customer_id, "
+      " billing_address, shipping_class, currency, total_minor, response_body, customer_id, "
       " completed_transaction) "
       " SELECT $1::text, 'completed', 5, 1, now(), h, h, h, 'N', $2::text, "
       "sha256(convert_to($2::text, 'UTF8')), "

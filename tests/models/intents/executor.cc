@@ -14,7 +14,7 @@ using order_executor::ParticipantState;
 ParticipantState inventory_result(order_executor::Call call, bool sold_out) {
   if (call == order_executor::Call::kCommit) return ParticipantState::kCommitted;
   if (call == order_executor::Call::kAbort) return ParticipantState::kAborted;
-  return sold_out ? ParticipantState::kRefused : ParticipantState::kPrepared;
+  return sold_out ? ParticipantState::kVotedNo : ParticipantState::kPrepared;
 }
 
 }  // namespace

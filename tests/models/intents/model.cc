@@ -55,14 +55,14 @@ bool frees_key(OrderState order, Mutant mutant) {
   if (mutant == Mutant::kKeyFreedWhileAwaiting && order == OrderState::kAwaitingPayment)
     order = OrderState::kReceived;
   const auto action =
-      orders::decide_key(orders::FoundKey{.state = order, .was_in_review = true}).action;
+      orders::decide_key(orders::FoundKey{.state = order, .acknowledged = true}).action;
   return action == orders::KeyAction::kTryAgain || action == orders::KeyAction::kSupersede;
 }
 
 bool has_payment_ended(const State& state) {
   const RowState row = row_state(state);
-  return row == RowState::kAborted || row == RowState::kRefused || row == RowState::kCommitted ||
-         row == RowState::kCaptureRefused;
+  return row == RowState::kAborted || row == RowState::kVotedNo || row == RowState::kCommitted ||
+         row == RowState::kCaptureDeclined;
 }
 
 }  // namespace
@@ -90,7 +90,7 @@ const char* Model::violated(const State& state) const {
   const Status stored = state.provider.statuses[state.row.intent];
   if (has_payment_ended(state) && stored != kNone && !has_ended(stored)) return kHoldLeftOpen;
   if (state.order == OrderState::kNeedsAttention &&
-      order->attention_kind != AttentionKind::kCaptureRefused) {
+      order->attention_kind != AttentionKind::kCaptureDeclined) {
     return kProtocolViolation;
   }
   return nullptr;
@@ -245,7 +245,7 @@ void Model::authorise_reply_transitions(const State& state, size_t slot, Add add
       next.calls[slot] = {};
       next.order = decision.to;
       if (decision.card_declined && scope_.mutant == Mutant::kDeclineRefusesRow)
-        next.row.state = static_cast<uint8_t>(RowState::kRefused);
+        next.row.state = static_cast<uint8_t>(RowState::kVotedNo);
       // Only an order that waits for its shopper may depend on pay_until.
       const bool fault = expired && authorisation != orders::Authorisation::kActionRequired;
       add(next, fault, [&] {

@@ -70,8 +70,8 @@ def test_payment_has_no_column_for_ciphertext(shop):
 
     assert columns("data_type = 'bytea'") == ["participant.clock", "vault.clock"]
     assert columns("table_name = 'vault' AND data_type NOT IN ('bytea', 'integer', 'timestamp with time zone')") == [
-        "vault.brand", "vault.is_payment_method", "vault.last4", "vault.order_id", "vault.provider",
-        "vault.provider_token", "vault.refusal", "vault.token"]
+        "vault.brand", "vault.decline_code", "vault.is_payment_method", "vault.last4", "vault.order_id",
+        "vault.provider", "vault.provider_token", "vault.token"]
 
 
 @pytest.mark.long

@@ -36,7 +36,7 @@ def stripe_shop(double, *options):
     with contextlib.contextmanager(temporary_platform)() as platform, FaultProxy(double) as proxy:
         # By default a small order skips fraud detection if that is slow, and would then miss its review.
         policy = json.loads((ROOT / "data/failure_policy.json").read_text())
-        policy["calls"]["fraud"]["checkout"]["without_it"] = "refuse"
+        policy["calls"]["fraud"]["checkout"]["fallback"] = "refuse"
         (platform.state / "test-policy.json").write_text(json.dumps(policy))
         platform.up(*stripe_options(platform, proxy.url), "--stripe-requests-per-second", 500,
                     "--failure-policy", platform.state / "test-policy.json", *options)

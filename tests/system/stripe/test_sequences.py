@@ -109,7 +109,7 @@ class Sequence:
             assert response.status < 300, response.text
         # A refused capture stops the order until an operator aborts it (docs/protocol.md E6, E7).
         if self.kind in LOST_HOLDS and purchase.wait_until("needs_attention")["status"] == "needs_attention":
-            assert purchase.operator_view()["reason"] == "payment: capture_refused"
+            assert purchase.operator_view()["reason"] == "payment: capture_declined"
             response = purchase.operate("abort", {"reason": "The hold was canceled"})
             assert response.status < 300, response.text
 
@@ -140,7 +140,7 @@ def differences(shop):
             matches = (payment_state, intent["status"], intent["amount_received"], intent.get("currency"),
                        intent.get("metadata", {}).get("order_id")) == ("committed", "succeeded", int(total), currency, order)
         else:
-            matches = (payment_state in ("", "aborted", "capture_refused") and
+            matches = (payment_state in ("", "aborted", "capture_declined") and
                        (intent["status"], intent["amount_received"]) == ("canceled", 0))
         if not matches or refunded[intent_id] != (int(total) if fulfilment == "canceled" else 0):
             found.append((order, state, payment_state, intent["status"], intent["amount_received"], refunded[intent_id]))

@@ -204,7 +204,7 @@ TEST_F(ImportTest, CountIncludesReservedCopies) {
   EXPECT_EQ(free(), 4 - 3 - 2);
   EXPECT_EQ(audit_violations(), 0);
   const std::string late = base::make_order_id(database_->clock(), random_).value;
-  EXPECT_EQ(call_inventory(inventory::Phase::kPrepare, late, 1), inventory::ResultCode::kRefused);
+  EXPECT_EQ(call_inventory(inventory::Phase::kPrepare, late, 1), inventory::ResultCode::kVotedNo);
   EXPECT_EQ(call_inventory(inventory::Phase::kAbort, released, 0), inventory::ResultCode::kAborted);
   EXPECT_EQ(free(), 1);
   sell(reserve(1));

@@ -30,7 +30,7 @@ namespace {
 constexpr postgres::Statement kExpandQuery{
     "WITH term AS MATERIALIZED ("
     " SELECT lexeme AS word, positions[1] AS place "
-    " FROM unnest(CASE WHEN $1 ~ '[\\u0e00-\\U0003ffff]' THEN catalogue.question_words($1) "
+    " FROM unnest(CASE WHEN $1 ~ '[\\u0e00-\\U0003ffff]' THEN catalogue.query_words($1) "
     "  ELSE to_tsvector('pg_catalog.simple', catalogue.plain($1)) END) "
     " ORDER BY place LIMIT $3), "
     "detected AS MATERIALIZED ("

@@ -116,7 +116,7 @@ absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder
                                                 .attempt = *attempt,
                                                 .submit_bytes = std::move(row.submit_bytes),
                                                 .accept_before_ms = row.accept_before_ms,
-                                                .was_in_review = true,
+                                                .acknowledged = true,
                                                 .clock = std::move(row.clock)}};
 }
 

@@ -113,7 +113,7 @@ TEST_F(AwaitingPayment, DeclineIsReportedAndFreesTheKeyAsOneRefusal) {
   EXPECT_EQ(order.reason, "card_declined");
   EXPECT_EQ(reports->take(), order.id.value);
   EXPECT_NE(id_of(checkout(paid_cart("pm_2"))), order.id);
-  EXPECT_EQ(count("orders.idempotency_key WHERE refusals = 1"), 1);
+  EXPECT_EQ(count("orders.idempotency_key WHERE rejections = 1"), 1);
 }
 
 TEST_F(AwaitingPayment, ExpiredOrderIsAbandonedAlthoughPaymentFails) {

@@ -110,7 +110,7 @@ absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest
                                 .attempt = *attempt,
                                 .submit_bytes = std::move(decision.submit_bytes),
                                 .accept_before_ms = decision.accept_before_ms,
-                                .was_in_review = true,
+                                .acknowledged = true,
                                 .clock = std::move(decision.clock),
                                 .response = {}});
   return ReviewResult::kDecided;

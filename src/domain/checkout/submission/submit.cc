@@ -47,7 +47,7 @@ absl::StatusOr<bool> record_submit_result(Context& context, const orders::TakenO
     return report.applied == 1;
   }
   // An approved order never expires. Its next takeover writes a new accept_before.
-  if (result.rejection != orders::kReasonExpired || order.was_in_review) return false;
+  if (result.rejection != orders::kReasonExpired || order.acknowledged) return false;
   const Response expired =
       problem_response(make_problem(orders::kReasonExpired, order.order_id.value, ""));
   return orders.reject_submitting(order.order_id, order.attempt, orders::kReasonExpired,

@@ -38,7 +38,7 @@ class CardBudget : public OrdersStore {
   }
   static void end(const LeasedOrder& order, const std::string& state) {
     sql("UPDATE orders.orders SET state = '" + state +
-        "', answer_body = '', completed_transaction = " + (state == "completed" ? "1" : "NULL") +
+        "', response_body = '', completed_transaction = " + (state == "completed" ? "1" : "NULL") +
         " WHERE order_id = '" + order.order_id.value + "'");
   }
   void fill_budget(const std::string& state) {

@@ -10,7 +10,7 @@ namespace {
 
 constexpr auto kPlatformFailures =
     std::to_array<std::string_view>({"", "aborted", "aborted_by_operator", "amount_differs",
-                                     kReasonCanceled, "canceled_by_operator", "capture_refused",
+                                     kReasonCanceled, "canceled_by_operator", "capture_declined",
                                      kReasonLost, "out_of_stock", "unknown_book", "unknown_token"});
 
 // Codes that help a buyer to correct the form or are as unspecific as card_declined.

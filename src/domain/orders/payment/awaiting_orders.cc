@@ -62,7 +62,7 @@ constexpr postgres::Statement kEndPaymentWait{
     " END "
     "WHERE " THIS_AWAITING_ORDER
     "RETURNING order_id, attempt) "
-    "SELECT attempt, CASE WHEN $2 <> 'submitting' THEN pg_notify('order_moved', order_id) END "
+    "SELECT attempt, CASE WHEN $2 <> 'submitting' THEN pg_notify('order_changed', order_id) END "
     "FROM ended"};
 
 constexpr postgres::Statement kExpireSurplusPayments{

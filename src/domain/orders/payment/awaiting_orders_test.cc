@@ -89,7 +89,7 @@ TEST_F(AwaitingOrders, OnlyFirstResultEndsTheWait) {
 }
 
 TEST_F(AwaitingOrders, AuthorisedOrderSendsNoNotification) {
-  auto listener = postgres::Listener::open(database().conninfo(), {"order_moved"},
+  auto listener = postgres::Listener::open(database().conninfo(), {"order_changed"},
                                            database().clock(), deadline())
                       .value();
   const base::OrderId authorised = awaiting(), declined = awaiting();

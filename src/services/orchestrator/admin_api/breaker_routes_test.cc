@@ -47,7 +47,7 @@ TEST_F(BreakerRoutesTest, ActivePolicyMatchesSchema) {
   for (const auto& field :
        openapi().at_pointer("/components/schemas/ActivePolicy/properties").as_object())
     EXPECT_TRUE(body.as_object().contains(field.key())) << field.key();
-  EXPECT_EQ(body.at_pointer("/policy/calls/verification/checkout/without_it"), "refuse");
+  EXPECT_EQ(body.at_pointer("/policy/calls/verification/checkout/fallback"), "refuse");
   EXPECT_EQ(body.at("file_error"), "policy.json: /name: is missing");
 }
 

@@ -46,7 +46,7 @@ json::Value shipping_address(const std::optional<orders::ShippingAddress>& shipp
 }
 
 json::Value review(const orders::OperatorView& view) {
-  // An order that awaited its payment has `was_in_review` even if it needed no review.
+  // An order that awaited its payment has `acknowledged` even if it needed no review.
   if (!view.review_until_ms) return nullptr;
   return json::Object{{"decide_until", time_or_null(view.review_until_ms)},
                       {"decided_at", time_or_null(view.reviewed_at_ms)},
@@ -88,7 +88,7 @@ std::string_view text_of(executor::AttentionReason attention_reason) {
     case executor::ATTENTION_REASON_PROTOCOL_VIOLATION:
       return "protocol_violation";
     case executor::ATTENTION_REASON_CAPTURE_DECLINED:
-      return "capture_refused";
+      return "capture_declined";
     default:
       return "none";
   }

@@ -35,7 +35,7 @@ class AdminOrderRoutesTest : public ApiTest {
   void place_order_needing_attention() {
     order_id_ = id_of(checkout(cart(/*quantity=*/1)));
     project(order_id_, State::kExecuting);
-    project(order_id_, State::kNeedsAttention, "capture_refused");
+    project(order_id_, State::kNeedsAttention, "capture_declined");
   }
   void set_command_reply(std::function<absl::StatusOr<AdminReply>()> reply) {
     platform_->services.set([&](checkout::FakeServices::Handlers& handlers) {

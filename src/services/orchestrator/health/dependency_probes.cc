@@ -102,7 +102,7 @@ DependencyProbes::DependencyProbes(std::vector<Service> services, process::Readi
       base::HealthIssue issue = probe->current();
       if (!issue.empty() && by_policy && by_policy())
         issue.reason +=
-            "; the failure policy rejects all orders while it is unavailable (`without_it`)";
+            "; the failure policy rejects all orders while it is unavailable (`fallback`)";
       return issue;
     };
     readiness.add_check(

@@ -197,7 +197,7 @@ TEST(DependencyProbes, FraudIsRequiredIfPolicyRejectsOrdersWithoutIt) {
   policies.use({.fraud_fallback = resilience::FraudFallback::kRefuse});
   EXPECT_FALSE(readiness.report().ready);
   for (const auto& each : readiness.report().checks)
-    EXPECT_EQ(each.issue.reason.ends_with("(`without_it`)"), each.name == "fraud")
+    EXPECT_EQ(each.issue.reason.ends_with("(`fallback`)"), each.name == "fraud")
         << each.issue.reason;
   policies.use(*before);
 }

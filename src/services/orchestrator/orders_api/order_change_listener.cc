@@ -8,7 +8,7 @@
 namespace bookstore::orchestrator {
 namespace {
 
-constexpr char kChannel[] = "order_moved";
+constexpr char kChannel[] = "order_changed";
 constexpr base::DurationMs kConnectTimeoutMs = 5'000;
 // Timeout of one wait for a notification. Bounds the time to detect a dead connection.
 constexpr base::DurationMs kListenTimeoutMs = 60'000;

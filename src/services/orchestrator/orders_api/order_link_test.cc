@@ -95,7 +95,7 @@ TEST_F(OrderLinkTest, LinkCoversOrdersOfItsAddressAndNotOfItsCustomer) {
 }
 
 TEST_F(OrderLinkTest, LinkShowsNoSuggestionsBasedOnOtherOrders) {
-  sql(R"(UPDATE orders.orders SET answer_body = '{"suggestions":[{"reason":"like Ulysses"}]}')");
+  sql(R"(UPDATE orders.orders SET response_body = '{"suggestions":[{"reason":"like Ulysses"}]}')");
   EXPECT_THAT(call("GET", ada_, "").body, HasSubstr("Ulysses"));
   EXPECT_THAT(call("GET", {ada_.id, link_of(ada_)}, "").body, Not(HasSubstr("Ulysses")));
   EXPECT_THAT(call("POST", {ada_.id, link_of(ada_)}, "/cancel").body, Not(HasSubstr("Ulysses")));

@@ -61,7 +61,7 @@ TEST_F(SubscriptionTest, LongPollWithEtagEndsOnAnyChange) {
 TEST_F(SubscriptionTest, LongPollOfSettledOrderReturnsImmediately) {
   project(order_id_, State::kExecuting);
   for (const State state : {State::kNeedsAttention, State::kFailed}) {
-    project(order_id_, state, "capture_refused");
+    project(order_id_, state, "capture_declined");
     EXPECT_EQ(get_order({{"Prefer", "wait=30"}})->response().status, 200);
   }
 }

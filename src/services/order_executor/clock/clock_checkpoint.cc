@@ -10,8 +10,8 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr char kName[] = "time-mark";
-constexpr char kTemporary[] = "time-mark.tmp";
+constexpr char kName[] = "clock-checkpoint";
+constexpr char kTemporary[] = "clock-checkpoint.tmp";
 constexpr std::string_view kCheckpointMagic = "BKTIME\r\n";
 constexpr uint32_t kCheckpointVersion = 1;
 constexpr size_t kSizeMax = 256;

@@ -9,7 +9,7 @@
 namespace bookstore::order_executor {
 
 // Stores the ClusterClock checkpoint, the clock offsets from which a restarted executor computes
-// how long it was down, in the file `time-mark` next to the Raft log:
+// how long it was down, in the file `clock-checkpoint` next to the Raft log:
 //   magic[8], version u32, boot id string, ahead_ms u64, database_ahead_ms u64, checksum u64
 // The checkpoint only improves accuracy after a restart, so load_clock_checkpoint() returns nullopt
 // for a missing, unreadable or corrupt file. save_clock_checkpoint() replaces the file atomically

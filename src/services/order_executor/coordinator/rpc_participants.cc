@@ -19,8 +19,8 @@ std::optional<ParticipantState> state_of(common::ParticipantState state) {
   switch (state) {
     case common::PARTICIPANT_STATE_PREPARED:
       return ParticipantState::kPrepared;
-    case common::PARTICIPANT_STATE_REFUSED:
-      return ParticipantState::kRefused;
+    case common::PARTICIPANT_STATE_VOTED_NO:
+      return ParticipantState::kVotedNo;
     case common::PARTICIPANT_STATE_COMMITTED:
       return ParticipantState::kCommitted;
     case common::PARTICIPANT_STATE_ABORTED:

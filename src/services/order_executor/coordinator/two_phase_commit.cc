@@ -13,7 +13,7 @@ namespace {
 
 // Returns true if payment has permanently declined the capture, so no money was or will be taken.
 bool is_permanent_capture_failure(const ParticipantResult& result) {
-  return result.state == ParticipantState::kRefused || result.reason == "capture_refused" ||
+  return result.state == ParticipantState::kVotedNo || result.reason == "capture_declined" ||
          result.reason == "amount_differs";
 }
 
@@ -274,7 +274,7 @@ void TwoPhaseCommit::on_prepare(const Order& order, Execution& execution,
     case ParticipantState::kPrepared:
       if (payment) return propose(execution, Decide{order.id, Decision::kCommit, {}, "", ""});
       return advance(execution, Stage::kAuthorise);
-    case ParticipantState::kRefused:
+    case ParticipantState::kVotedNo:
       // A no vote is durable at the participant and reserves nothing there. Inventory is always
       // called first, so its no vote proves that no leader has called payment.
       if (payment) return decide_abort(order, execution, AbortScope::kInventory, result.reason);
@@ -301,7 +301,7 @@ void TwoPhaseCommit::on_commit(const Order& order, Execution& execution,
     default:
       return mark_needs_attention(order, execution,
                                   payment && is_permanent_capture_failure(result)
-                                      ? AttentionKind::kCaptureRefused
+                                      ? AttentionKind::kCaptureDeclined
                                       : AttentionKind::kProtocolViolation,
                                   result);
   }
@@ -312,7 +312,7 @@ void TwoPhaseCommit::on_abort(const Order& order, Execution& execution,
   const bool payment = execution.stage == Stage::kVoid;
   switch (result.state) {
     case ParticipantState::kAborted:
-    case ParticipantState::kRefused:
+    case ParticipantState::kVotedNo:
       if (payment) return advance(execution, Stage::kRelease);
       return propose(execution, Finish{order.id, ""});
     case ParticipantState::kPending:
@@ -336,7 +336,7 @@ void TwoPhaseCommit::propose(Execution& execution, Command command) {
 
 void TwoPhaseCommit::decide_abort(const Order& order, Execution& execution, AbortScope scope,
                                   std::string reason) {
-  if (reason.empty()) reason = "refused";
+  if (reason.empty()) reason = "voted_no";
   propose(execution, Decide{order.id, Decision::kAbort, scope, std::move(reason), ""});
 }
 
@@ -345,7 +345,7 @@ void TwoPhaseCommit::mark_needs_attention(const Order& order, Execution& executi
   propose(execution,
           MarkNeedsAttention{order.id, kind,
                              absl::StrCat(name_of(request_for(execution.stage).participant), ": ",
-                                          reason_or(result, "contradiction")),
+                                          reason_or(result, "protocol_violation")),
                              ""});
 }
 

@@ -21,7 +21,7 @@ enum class Call : uint8_t { kPrepare = 0, kCommit = 1, kAbort = 2 };
 enum class ParticipantState : uint8_t {
   kPrepared,
   // A no vote, such as out of stock or a declined card.
-  kRefused,
+  kVotedNo,
   kCommitted,
   kAborted,
   kPending,  // Payment only: the card provider has not responded yet; retry the call.

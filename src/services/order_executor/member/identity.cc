@@ -17,7 +17,7 @@ namespace {
 constexpr char kIdentityName[] = "identity";
 constexpr char kIdentityTemporary[] = "identity.new";
 constexpr char kArchivePrefix[] = "replaced-";
-constexpr const char* kLogFilePrefixes[] = {"wal-", "snapshot", "promise-", "time-mark",
+constexpr const char* kLogFilePrefixes[] = {"wal-", "snapshot", "hard-state-", "clock-checkpoint",
                                             "state-differs"};
 constexpr size_t kIdentityBytesMax = 256;
 constexpr const char* kLogStateNames[] = {"intact", "lost", "replacing"};

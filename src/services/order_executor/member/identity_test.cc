@@ -40,13 +40,14 @@ TEST(IdentityFile, CountsAsMissingIfAnyByteIsCorrupt) {
 
 TEST(LogArchive, RenamesOnlyFilesOfTheLog) {
   SimulatedDisk disk(1);
-  for (const char* name : {"identity", "lost+found", "wal-1.log", "wal-reserve", "promise-0.bin"}) {
+  for (const char* name :
+       {"identity", "lost+found", "wal-1.log", "wal-reserve", "hard-state-0.bin"}) {
     ASSERT_TRUE(disk.create(name).ok());
   }
   ASSERT_TRUE(archive_log(disk, /*keep=*/true).ok());
   EXPECT_THAT(disk.list().value(),
               UnorderedElementsAre("identity", "lost+found", "replaced-wal-1.log",
-                                   "replaced-promise-0.bin"));
+                                   "replaced-hard-state-0.bin"));
   ASSERT_TRUE(remove_archived_log(disk).ok());
   EXPECT_THAT(disk.list().value(), UnorderedElementsAre("identity", "lost+found"));
 }

@@ -156,7 +156,7 @@ TEST_F(ReplicaClusterTest, SubmitAppliedAfterOrderExpiredReturnsUnavailable) {
   const Replica::OutgoingBatch& first_call = calls_.front();
   next()->on_reply(
       first_call.request, first_call.coordinator,
-      std::vector<ClockedResult>{{{{"order-1"}, ParticipantState::kRefused, "out_of_stock"}, ""}},
+      std::vector<ClockedResult>{{{{"order-1"}, ParticipantState::kVotedNo, "out_of_stock"}, ""}},
       now_ms_);
   run_until([&] { return next()->state_machine().find({"order-1"})->state == State::kFailed; });
   next()->on_projected({{{"order-1"}, submit.accept_before_ms}});

@@ -235,7 +235,8 @@ std::string newer_hard_state_file(const SimulatedDisk& disk) {
     const std::string bytes = disk.contents(name);
     return base::ByteReader(std::string_view(bytes).substr(12)).u64();
   };
-  return sequence("promise-0.bin") > sequence("promise-1.bin") ? "promise-0.bin" : "promise-1.bin";
+  return sequence("hard-state-0.bin") > sequence("hard-state-1.bin") ? "hard-state-0.bin"
+                                                                     : "hard-state-1.bin";
 }
 
 TEST(Replica, RestartUsesNewTermEvenAfterTornBatch) {

@@ -37,7 +37,7 @@ wire::OrderDecision wire_decision(Decision decision) {
 
 wire::AttentionReason wire_attention_reason(const std::optional<AttentionKind>& attention_kind) {
   if (!attention_kind) return wire::ATTENTION_REASON_NONE;
-  return *attention_kind == AttentionKind::kCaptureRefused
+  return *attention_kind == AttentionKind::kCaptureDeclined
              ? wire::ATTENTION_REASON_CAPTURE_DECLINED
              : wire::ATTENTION_REASON_PROTOCOL_VIOLATION;
 }

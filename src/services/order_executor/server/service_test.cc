@@ -149,7 +149,7 @@ TEST_F(ServiceTest, OperatorDescribesAndAbortsOrderOnce) {
   admin.set_order_id(submit.order_id());
   const auto retried = client_->call_and_wait(wire::kRetryOrder, admin, within(10'000));
   EXPECT_EQ(retried->outcome(), wire::ADMIN_OUTCOME_REJECTED);
-  EXPECT_EQ(retried->rejection_code(), "not_parked");
+  EXPECT_EQ(retried->rejection_code(), "no_attention_needed");
   const auto aborted = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));
   EXPECT_EQ(aborted->outcome(), wire::ADMIN_OUTCOME_DONE);
   const auto again = client_->call_and_wait(wire::kAbortOrder, admin, within(10'000));

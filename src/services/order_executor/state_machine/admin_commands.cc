@@ -29,7 +29,7 @@ Plan plan_abort_needing_attention(const Order& order) {
     case Decision::kCommit:
       break;
   }
-  if (order.attention_kind == AttentionKind::kCaptureRefused)
+  if (order.attention_kind == AttentionKind::kCaptureDeclined)
     return Fail{order.id, kAbortedByOperator};
   return Rejection{"decided_commit",
                    "the order has a COMMIT decision and the payment may have been captured; "
@@ -48,9 +48,10 @@ Plan plan_retry(const OrderStateMachine& state_machine, const base::OrderId& id)
   if (!summary) return unknown_order();
   if (orders::terminal(summary->state)) return finished(*summary);
   if (summary->state == State::kNeedsAttention) return Resume{id};
-  return Rejection{"not_parked", absl::StrCat("the order does not need attention: it is ",
-                                              base::absl_view(orders::to_text(summary->state)),
-                                              " and continues automatically")};
+  return Rejection{"no_attention_needed",
+                   absl::StrCat("the order does not need attention: it is ",
+                                base::absl_view(orders::to_text(summary->state)),
+                                " and continues automatically")};
 }
 
 Plan plan_abort(const OrderStateMachine& state_machine, const base::OrderId& id) {

@@ -23,7 +23,7 @@ struct Rejection {
 using Plan = std::variant<Command, Rejection>;
 
 // Plans to resume an order that needs attention from the step
-// where it stopped. Rejects any other unfinished order with `not_parked`.
+// where it stopped. Rejects any other unfinished order with `no_attention_needed`.
 Plan plan_retry(const OrderStateMachine& state_machine, const base::OrderId& id);
 // Plans an operator's abort: Cancel for a waiting order, Decide ABORT for an undecided one, and
 // Fail if the capture was permanently declined. Otherwise rejects with `decided_commit` or

@@ -48,7 +48,7 @@ TEST_F(AdminTest, UnknownOrderIsRejected) {
 }
 
 TEST_F(AdminTest, AbortCancelsWaitingOrder) {
-  EXPECT_EQ(retry(), "not_parked");
+  EXPECT_EQ(retry(), "no_attention_needed");
   EXPECT_EQ(abort(), "cancel");
   apply_plan(plan_abort(state_machine_, id_));
   EXPECT_EQ(state_machine_.order(id_)->state, State::kCanceled);
@@ -74,7 +74,7 @@ TEST_F(AdminTest, CustomerCancellationRecordsReason) {
 
 TEST_F(AdminTest, AbortOfUndecidedOrderDecidesAbort) {
   begin();
-  EXPECT_EQ(retry(), "not_parked");
+  EXPECT_EQ(retry(), "no_attention_needed");
   EXPECT_EQ(abort(), "decide");
   apply_plan(plan_abort(state_machine_, id_));
   EXPECT_EQ(state_machine_.order(id_)->decision, Decision::kAbort);
@@ -93,7 +93,7 @@ TEST_F(AdminTest, AbortIsRejectedAfterCommitDecision) {
 TEST_F(AdminTest, AbortFailsOrderWithDeclinedCapture) {
   begin();
   decide(Decision::kCommit);
-  mark_needs_attention(AttentionKind::kCaptureRefused);
+  mark_needs_attention(AttentionKind::kCaptureDeclined);
   EXPECT_EQ(retry(), "resume");
   EXPECT_EQ(abort(), "fail");
   apply_plan(plan_abort(state_machine_, id_));
@@ -141,9 +141,9 @@ TEST_F(AdminTest, DescribeReportsQueuePositionAndAllowedActions) {
   begin();
   EXPECT_EQ(detail().queue_position, 0u);
   decide(Decision::kCommit);
-  mark_needs_attention(AttentionKind::kCaptureRefused);
+  mark_needs_attention(AttentionKind::kCaptureDeclined);
   EXPECT_EQ(detail().decision, Decision::kCommit);
-  EXPECT_EQ(detail().attention_kind, AttentionKind::kCaptureRefused);
+  EXPECT_EQ(detail().attention_kind, AttentionKind::kCaptureDeclined);
   EXPECT_EQ(detail().retry_rejection, "");
   EXPECT_EQ(detail().since_ms, kNow);
 }

@@ -192,7 +192,7 @@ class Decoder {
   MarkNeedsAttention mark_needs_attention() {
     MarkNeedsAttention c;
     c.id = id();
-    c.kind = enumerator(AttentionKind::kProtocolViolation, AttentionKind::kCaptureRefused);
+    c.kind = enumerator(AttentionKind::kProtocolViolation, AttentionKind::kCaptureDeclined);
     c.reason = in_.string();
     c.clock = in_.string();
     return c;

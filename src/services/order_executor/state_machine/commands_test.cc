@@ -45,7 +45,7 @@ Command random_command(base::Random& random, size_t kind) {
     case 3:
       return Finish{id, random_text(random)};
     case 4:
-      return MarkNeedsAttention{id, AttentionKind::kCaptureRefused, random_text(random),
+      return MarkNeedsAttention{id, AttentionKind::kCaptureDeclined, random_text(random),
                                 random_text(random)};
     case 5:
       return Resume{id};

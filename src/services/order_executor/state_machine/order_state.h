@@ -23,7 +23,7 @@ enum class AbortScope : uint8_t { kNone = 0, kInventory = 1, kBoth = 2 };
 
 // The reason why an order needs attention from an operator: a
 // participant's response conflicted with the protocol, or payment permanently declined the capture.
-// The Fail command, an operator's abort after COMMIT, is legal only for kCaptureRefused.
-enum class AttentionKind : uint8_t { kProtocolViolation = 1, kCaptureRefused = 2 };
+// The Fail command, an operator's abort after COMMIT, is legal only for kCaptureDeclined.
+enum class AttentionKind : uint8_t { kProtocolViolation = 1, kCaptureDeclined = 2 };
 
 }  // namespace bookstore::order_executor

@@ -111,7 +111,7 @@ Verdict OrderStateMachine::on(const Resume& c, ApplyResult& applied) {
 Verdict OrderStateMachine::on(const Fail& c, ApplyResult& applied) {
   Order* order = find_order(c.id);
   if (order == nullptr || order->state != State::kNeedsAttention ||
-      order->attention_kind != AttentionKind::kCaptureRefused ||
+      order->attention_kind != AttentionKind::kCaptureDeclined ||
       order->decision != Decision::kCommit) {
     return Verdict::kIllegal;
   }

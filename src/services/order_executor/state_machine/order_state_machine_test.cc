@@ -123,13 +123,13 @@ TEST(OrderStateMachine, OrderNeedingAttentionCanBeResumedOrAborted) {
     log.add(Decide{{id}, Decision::kCommit, {}, "", ""});
   }
   log.add(MarkNeedsAttention{
-      {"resumed"}, AttentionKind::kCaptureRefused, "payment: capture_refused", ""});
+      {"resumed"}, AttentionKind::kCaptureDeclined, "payment: capture_declined", ""});
   log.add(MarkNeedsAttention{
-      {"failed"}, AttentionKind::kCaptureRefused, "payment: capture_refused", ""});
+      {"failed"}, AttentionKind::kCaptureDeclined, "payment: capture_declined", ""});
   log.add(MarkNeedsAttention{
-      {"undecided"}, AttentionKind::kProtocolViolation, "inventory: contradiction", ""});
+      {"undecided"}, AttentionKind::kProtocolViolation, "inventory: protocol_violation", ""});
   log.add(MarkNeedsAttention{
-      {"odd"}, AttentionKind::kProtocolViolation, "inventory: contradiction", ""});
+      {"odd"}, AttentionKind::kProtocolViolation, "inventory: protocol_violation", ""});
   EXPECT_EQ(log.state_machine.executing().size(), 0u);
 
   EXPECT_EQ(log.verdict(Resume{{"resumed"}}), Verdict::kApplied);

@@ -137,7 +137,7 @@ class Reader {
     order.decision = enumerator(Decision::kNone, Decision::kAbort);
     order.abort_scope = enumerator(AbortScope::kNone, AbortScope::kBoth);
     order.attention_kind =
-        enumerator(AttentionKind::kProtocolViolation, AttentionKind::kCaptureRefused);
+        enumerator(AttentionKind::kProtocolViolation, AttentionKind::kCaptureDeclined);
     order.reason = in_.string();
     order.clock = in_.string();
     if (format >= kFirstFormatWithTraceparent) order.traceparent = in_.string();

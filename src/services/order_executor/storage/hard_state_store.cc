@@ -23,7 +23,7 @@ constexpr int kSegmentSizeShift = 2, kSegmentNumberShift = 32;
 constexpr uint64_t kSegmentSizeMax = (uint64_t{1} << (kSegmentNumberShift - kSegmentSizeShift)) - 1;
 
 std::string name_of(int slot) {
-  return absl::StrCat("promise-", slot, ".bin");
+  return absl::StrCat("hard-state-", slot, ".bin");
 }
 
 struct SlotRecord {

@@ -57,7 +57,7 @@ class LostFiles : public testing::TestWithParam<int> {
     return disk_->contents(name).find_last_not_of('\0') + 1;
   }
   void remove_hard_state() {
-    ASSERT_TRUE(disk_->remove("promise-0.bin").ok() && disk_->remove("promise-1.bin").ok());
+    ASSERT_TRUE(disk_->remove("hard-state-0.bin").ok() && disk_->remove("hard-state-1.bin").ok());
   }
   // Rewrites the hard state as a version that does not record the newest segment does.
   void forget_newest_segment() {
@@ -155,7 +155,7 @@ TEST_P(LostFiles, TruncatedOrMissingSnapshotIsALoss) {
 TEST_P(LostFiles, OneTruncatedHardStateFileLosesNothing) {
   for (size_t size = 0; size < 120; ++size) {
     fill();
-    truncate(absl::StrCat("promise-", size % 2, ".bin"), size / 2);
+    truncate(absl::StrCat("hard-state-", size % 2, ".bin"), size / 2);
     expect_intact(kLast);
   }
 }

@@ -213,7 +213,7 @@ TEST(RaftStorage, CorruptLogAndHardStateFileReturnDataLoss) {
   }
   disk.power_loss();
   disk.flip_bit(segment_name(1), kSegmentHeaderSize + 20);
-  disk.flip_bit("promise-0.bin", 20);
+  disk.flip_bit("hard-state-0.bin", 20);
   const auto log = open_log(disk);
   EXPECT_EQ(log.status().code(), absl::StatusCode::kDataLoss);
   EXPECT_NE(log.status().ToString().find("rejoins"), std::string::npos) << log.status();
@@ -221,7 +221,7 @@ TEST(RaftStorage, CorruptLogAndHardStateFileReturnDataLoss) {
 }
 
 TEST(RaftStorage, RecoversFromOneCorruptHardStateFile) {
-  for (const char* name : {"promise-0.bin", "promise-1.bin"}) {
+  for (const char* name : {"hard-state-0.bin", "hard-state-1.bin"}) {
     SimulatedDisk disk(8);
     bootstrap_three_members(disk);
     {

@@ -57,7 +57,8 @@ TEST(DailyComparison, CountsOperationsThatContradictTheirRow) {
   for (const Case& one : cases) {
     const std::string id = "ord_" + std::to_string(&one - cases);
     const auto inserted = database.pool().query(
-        {"INSERT INTO payment.participant (order_id, state, fence, token, currency, amount_minor,"
+        {"INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
+         "amount_minor,"
          " clock, payment_method_id, intent_id, changed_at) SELECT $1::text, $2::text, 0, 't', "
          "'EUR',"
          " 940, '', 'pm_1', 'pi_' || $1::text, now() - interval '1 hour' WHERE $2::text <> ''"},

@@ -49,8 +49,9 @@ class IntentPaymentsTest : public IntentFixture {
       for (const postgres::Statement statement :
            {copy,
             {"TRUNCATE payment.participant"},
-            {"INSERT INTO payment.participant (order_id, state, fence, token, currency,"
-             " amount_minor, clock, payment_method_id) SELECT order_id, 'preparing', fence, token,"
+            {"INSERT INTO payment.participant (order_id, state, fencing_token, token, currency,"
+             " amount_minor, clock, payment_method_id) SELECT order_id, 'preparing', "
+             "fencing_token, token,"
              " currency, amount_minor, clock, payment_method_id FROM restored"}}) {
         if (const auto result = transaction.query(statement); !result.ok()) return result.status();
       }
@@ -92,10 +93,10 @@ TEST_F(IntentPaymentsTest, SandboxFaultsApplyToIntents) {
   EXPECT_EQ(authorise(lost).status, kPending);
   EXPECT_EQ(authorise(lost).status, kPending);
   EXPECT_EQ(authorise(lost).status, kAuthorised);
-  EXPECT_EQ(call(Phase::kCommit, lost).reason, "capture_refused");
+  EXPECT_EQ(call(Phase::kCommit, lost).reason, "capture_declined");
   arm(other_amount, "authorise", "other_amount");
   EXPECT_EQ(authorise(other_amount).decline_code, kHoldDiffers);
-  EXPECT_EQ(call(Phase::kCommit, place_held("pm_card_captureDeclined")).reason, "capture_refused");
+  EXPECT_EQ(call(Phase::kCommit, place_held("pm_card_captureDeclined")).reason, "capture_declined");
 }
 
 TEST_F(IntentPaymentsTest, RepeatedCommitDoesNotHideAWrongCaptureFromTheAudit) {

@@ -189,7 +189,7 @@ TEST_F(IntentRules, A3RetriedCaptureCancelsHoldOnAnotherCard) {
   fail_once("capture", Fault::kRequestLost);
   call(Phase::kCommit);
   intent().payment_method_id = "pm_card_amex";
-  EXPECT_EQ(call(Phase::kCommit).reason, "capture_refused");
+  EXPECT_EQ(call(Phase::kCommit).reason, "capture_declined");
   EXPECT_EQ(intent().status, IntentStatus::kCanceled);
 }
 
@@ -214,7 +214,7 @@ TEST_F(IntentRules, A6SweeperLeavesPaymentOfUnfinishedOrder) {
 TEST_F(IntentRules, A6ExpiredHoldIsCaptureRefusedAndCanBeAborted) {
   hold();
   apply_sandbox_request(IntentRequest::kCancel, intent());
-  EXPECT_EQ(call(Phase::kCommit).reason, "capture_refused");
+  EXPECT_EQ(call(Phase::kCommit).reason, "capture_declined");
   EXPECT_EQ(call(Phase::kAbort).code, ResultCode::kAborted);
 }
 
@@ -225,7 +225,7 @@ TEST_F(IntentRules, A7DeclinedCaptureIsRefusedOnlyAfterCancel) {
   };
   EXPECT_EQ(call(Phase::kCommit).code, ResultCode::kPending);
   fail_once("capture", Fault::kDeclined);
-  EXPECT_EQ(call(Phase::kCommit).reason, "capture_refused");
+  EXPECT_EQ(call(Phase::kCommit).reason, "capture_declined");
   EXPECT_EQ(intent().status, IntentStatus::kCanceled);
 }
 
@@ -239,7 +239,7 @@ TEST_F(IntentRules, A7DashboardCaptureStaysOpenUntilFullyRefunded) {
     EXPECT_EQ(call(phase).code, ResultCode::kPending);
     intent().refunded_minor += 1;
     call(phase);
-    EXPECT_EQ(state(), phase == Phase::kCommit ? State::kCaptureRefused : State::kAborted);
+    EXPECT_EQ(state(), phase == Phase::kCommit ? State::kCaptureDeclined : State::kAborted);
     EXPECT_EQ(call(Phase::kAbort).code, ResultCode::kAborted);
   }
 }
@@ -251,7 +251,7 @@ TEST_F(IntentRules, CommitAcceptsDashboardCaptureOfSameAmountUnlessRefunded) {
     capture_in_dashboard(2599);
     intent().refunded_minor = refunded_minor;
     call(Phase::kCommit);
-    EXPECT_EQ(state(), refunded_minor == 0 ? State::kCommitted : State::kCaptureRefused);
+    EXPECT_EQ(state(), refunded_minor == 0 ? State::kCommitted : State::kCaptureDeclined);
   }
 }
 

@@ -41,7 +41,7 @@ constexpr postgres::Statement kReadBacklog{
     "      FROM payment.ledger l WHERE l.order_id = p.order_id COLLATE \"default\") END AS facts"
     "  FROM payment.participant p WHERE unfinished"
     "    AND num_nonnulls(payment_method_id, intent_id) > 0) "
-    "SELECT count(*) FILTER (WHERE state <> 'capture_refused'"
+    "SELECT count(*) FILTER (WHERE state <> 'capture_declined'"
     "    AND 'authorise approved' = ANY (facts)) AS holds,"
     "  count(ended_at) AS unreleased,"
     "  greatest(extract(epoch FROM now() - min(ended_at)), 0)::bigint AS oldest_seconds,"

@@ -228,7 +228,8 @@ TEST_P(RefundServiceTest, InvalidRequestOrUnreadableProviderSendsNothing) {
 
 TEST_P(RefundServiceTest, PaymentOfAFormerProviderCannotBeRefunded) {
   const std::string order = new_order();
-  sql({"INSERT INTO payment.participant (order_id, state, fence, token, currency, amount_minor,"
+  sql({"INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
+       "amount_minor,"
        " clock, provider) VALUES ($1, 'committed', 0, 't', 'EUR', 940, '', 'stripe_test')"},
       {order});
   order_.order_id = order;

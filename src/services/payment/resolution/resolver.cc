@@ -18,7 +18,7 @@ constexpr postgres::Statement kReadResolvable{
     "SELECT state IN ('committing', 'committed') AS sold, state = 'committing' AS capturing,"
     "  amount_minor, provider, coalesce(intent_id, '') AS intent_id,"
     "  EXISTS (SELECT FROM payment.ledger"
-    "          WHERE key = $1::text || ':void' AND outcome = 'declined') AS void_refused "
+    "          WHERE key = $1::text || ':void' AND outcome = 'declined') AS void_declined "
     "FROM payment.participant WHERE order_id = $1::text"
     "  AND state IN ('committing', 'committed', 'aborting', 'aborted')"};
 // Returns no row, and writes nothing, if the capture was found declined in the meantime. The ledger
@@ -28,7 +28,7 @@ constexpr postgres::Statement kStoreResolution{
     "    state = CASE WHEN $2::int = 1 THEN 'committed' ELSE 'aborted' END"
     "  WHERE order_id = $1::text AND (state IN ('committing', 'committed')) = ($2::int = 1)"
     "  RETURNING order_id), "
-    "closed AS (UPDATE payment.ledger SET answered_at = now(), reason = 'resolved',"
+    "closed AS (UPDATE payment.ledger SET outcome_at = now(), reason = 'resolved',"
     "    outcome = CASE WHEN step = 'authorise' THEN 'approved' WHEN step = 'cancel' THEN 'closed'"
     "      WHEN step = 'capture' AND $2::int = 1 THEN 'differs' ELSE 'not_needed' END"
     "  WHERE order_id = $1::text AND outcome = 'unknown' AND EXISTS (SELECT FROM moved)) "
@@ -37,7 +37,7 @@ constexpr postgres::Statement kStoreResolution{
     "ON CONFLICT (order_id) DO UPDATE SET refunded_minor = excluded.refunded_minor RETURNING 1"};
 
 ResolveRejection nothing_to_resolve() {
-  return {"nothing_to_resolve", "The provider has neither a wrong capture nor a refused void."};
+  return {"nothing_to_resolve", "The provider has neither a wrong capture nor a declined void."};
 }
 
 ResolveRejection refund_refused(const std::string& code) {
@@ -62,7 +62,7 @@ absl::StatusOr<ResolveRejection> Resolver::resolve(const std::string& order_id,
   BOOKSTORE_ASSIGN_OR_RETURN(captured.captured_minor,
                              read_captured_minor(captured.payment, row.boolean("capturing"), call));
   if (captured.captured_minor == 0
-          ? !row.boolean("void_refused")
+          ? !row.boolean("void_declined")
           : captured.sold && captured.captured_minor == captured.total_minor)
     return nothing_to_resolve();
 

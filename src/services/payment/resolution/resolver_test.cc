@@ -1,4 +1,4 @@
-// Tests the resolution of wrong captures and refused voids against PostgreSQL and the sandbox.
+// Tests the resolution of wrong captures and declined voids against PostgreSQL and the sandbox.
 #include "payment/resolution/resolver.h"
 
 #include <gmock/gmock.h>
@@ -175,8 +175,8 @@ TEST_F(ResolverTest, RefusedRefundLeavesPaymentOpen) {
 TEST_F(ResolverTest, RefusedVoidEndsWithoutRefundAndCannotBeCaptured) {
   const AuthoriseCall order = prepared_raw_card();
   arm(order, "void", "refused");
-  EXPECT_EQ(call(Phase::kAbort, order).reason, "void_refused");
-  EXPECT_EQ(published(order), "void_refused");
+  EXPECT_EQ(call(Phase::kAbort, order).reason, "void_declined");
+  EXPECT_EQ(published(order), "void_declined");
   EXPECT_EQ(resolve(order), "resolved");
   EXPECT_EQ(published(order), "0 0 0");
   EXPECT_EQ(call(Phase::kAbort, order).code, ResultCode::kAborted);
@@ -199,7 +199,7 @@ TEST_F(ResolverTest, PaymentWithoutDiscrepancyIsUnchanged) {
     EXPECT_EQ(resolve(order), "nothing_to_resolve") << state;
     EXPECT_EQ(row_state(order), state);
   }
-  EXPECT_EQ(call(Phase::kCommit, returned).reason, "capture_refused");
+  EXPECT_EQ(call(Phase::kCommit, returned).reason, "capture_declined");
   EXPECT_EQ(published(returned), "");
 }
 

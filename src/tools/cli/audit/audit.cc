@@ -89,7 +89,7 @@ constexpr Statement kCopySandbox{
 // provider than $2, and none that began before $3.
 constexpr Statement kExempt{
     "INSERT INTO pg_temp.exempt SELECT order_id FROM pg_temp.published_outcomes o "
-    "WHERE answered_at BETWEEN $1::timestamptz AND clock_timestamp()"
+    "WHERE outcome_at BETWEEN $1::timestamptz AND clock_timestamp()"
     "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger p WHERE p.key = o.key) "
     "UNION SELECT order_id FROM pg_temp.published_payments "
     "WHERE provider <> $2 OR ($3::bigint > 0 AND created_at < to_timestamp($3::bigint / 1000.0))"
@@ -146,7 +146,7 @@ constexpr Statement kOpenIntents{
     "       count(*) OVER () AS wrong "
     "FROM pg_temp.provider_ledger i LEFT JOIN pg_temp.published_payments p USING (order_id) "
     "WHERE i.intent_id <> '' AND kind = 'authorise' AND outcome IN ('approved', 'open')"
-    "  AND (state IN ('aborted', 'refused') OR p.intent_id IS DISTINCT FROM i.intent_id)"
+    "  AND (state IN ('aborted', 'voted_no') OR p.intent_id IS DISTINCT FROM i.intent_id)"
     "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger c"
     "                  WHERE c.intent_id = i.intent_id AND c.kind = 'capture')"
     "  AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = i.order_id) "
@@ -224,13 +224,13 @@ constexpr Statement kOrders{
     "         format('books %s, payment %s; order %s', hold, payment, state) FROM counted"
     "  WHERE state NOT IN ('submitting', 'accepted', 'executing', 'needs_attention')"
     "    AND NOT CASE WHEN state = 'completed' THEN (hold, payment) = ('committed', 'committed')"
-    "                 ELSE hold IN ('none', 'refused', 'aborted')"
-    "                      AND (payment IN ('none', 'refused', 'aborted')"
+    "                 ELSE hold IN ('none', 'voted_no', 'aborted')"
+    "                      AND (payment IN ('none', 'voted_no', 'aborted')"
     "                           OR may_be_authorised IS TRUE) END) "
     "SELECT name, subject, expected, found, count(*) OVER () AS wrong FROM wrong "
     "ORDER BY name, subject LIMIT $1"};
 
-// was_in_review is also set for every order that has awaited its payment.
+// acknowledged is also set for every order that has awaited its payment.
 constexpr Statement kAccepted{
     "SELECT 'promised' AS name, promised AS subject, 'an accepted order' AS expected,"
     "       coalesce(state || ' ' || coalesce(reason, ''), 'no order') AS found,"
@@ -238,7 +238,7 @@ constexpr Statement kAccepted{
     "FROM unnest($2::text[]) AS promised "
     "LEFT JOIN pg_temp.published_order_states ON order_id = promised "
     "WHERE state IS NULL OR state IN ('received', 'awaiting_payment')"
-    "  OR (state = 'rejected' AND (pay_until IS NOT NULL OR NOT was_in_review)) "
+    "  OR (state = 'rejected' AND (pay_until IS NOT NULL OR NOT acknowledged)) "
     "ORDER BY promised LIMIT $1"};
 
 constexpr Statement kCounts{

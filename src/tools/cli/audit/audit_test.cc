@@ -15,7 +15,7 @@ using postgres::TestDatabase;
 constexpr postgres::Statement kOrder{
     "INSERT INTO orders.orders (order_id, state, reason, revision, attempt, lease_until, key_scope,"
     " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
-    " shipping_class, currency, total_minor, answer_body, submit_bytes, accept_before,"
+    " shipping_class, currency, total_minor, response_body, submit_bytes, accept_before,"
     " completed_transaction, review_until) "
     "VALUES ($1::text, $2::text, $3, 1, 1, now(), sha256($1::text::bytea), sha256($1::text::bytea),"
     " sha256($1::text::bytea),"
@@ -23,13 +23,15 @@ constexpr postgres::Statement kOrder{
     " CASE WHEN $2::text = 'completed' THEN 0 END,"
     " CASE WHEN $2::text = 'in_review' THEN now() + interval '1 day' END)"};
 constexpr postgres::Statement kHold{
-    "INSERT INTO inventory.participant (order_id, state, reason, fence, book_ids, quantities, "
+    "INSERT INTO inventory.participant (order_id, state, reason, fencing_token, book_ids, "
+    "quantities, "
     "clock)"
-    " VALUES ($1, $2::text, CASE WHEN $2::text = 'refused' THEN 'out_of_stock' ELSE '' END, 1, "
+    " VALUES ($1, $2::text, CASE WHEN $2::text = 'voted_no' THEN 'out_of_stock' ELSE '' END, 1, "
     "'{emma}', '{1}',"
     " '')"};
 constexpr postgres::Statement kPayment{
-    "INSERT INTO payment.participant (order_id, state, fence, token, currency, amount_minor, clock)"
+    "INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
+    "amount_minor, clock)"
     " VALUES ($1, $2, 1, 't', 'EUR', 940, '')"};
 constexpr postgres::Statement kIntent{
     "INSERT INTO payment.ledger (key, order_id, step, currency, amount_minor, outcome) "
@@ -47,8 +49,8 @@ class AuditTest : public testing::Test {
   void SetUp() override {
     if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
     database_ = std::make_unique<TestDatabase>();
-    sql({"UPDATE inventory.fence SET highest = 1"});
-    sql({"UPDATE payment.fence SET highest = 1"});
+    sql({"UPDATE inventory.fencing_token SET highest = 1"});
+    sql({"UPDATE payment.fencing_token SET highest = 1"});
     sql({"SELECT inventory.import_stock('{emma}', '{9}')"});
   }
   void sql(postgres::Statement statement, std::vector<postgres::Param> params = {}) {
@@ -62,7 +64,7 @@ class AuditTest : public testing::Test {
   }
   std::string awaiting_order() {
     const std::string id = new_order("received");
-    sql({"UPDATE orders.orders SET state = 'awaiting_payment', revision = 2, was_in_review = true,"
+    sql({"UPDATE orders.orders SET state = 'awaiting_payment', revision = 2, acknowledged = true,"
          " pay_until = now(), payment_due_at = now(), payment_wakeups = 1 WHERE order_id = $1"},
         {id});
     return id;
@@ -113,7 +115,7 @@ TEST_F(AuditTest, ConsistentOrdersHaveNoViolations) {
   const std::string done = completed_order();
   const std::string failed = failed_order();
   at_provider(failed, "void", "approved");
-  const std::string needs_attention = new_order("needs_attention", "capture_refused");
+  const std::string needs_attention = new_order("needs_attention", "capture_declined");
   EXPECT_EQ(violated_invariants({done, failed, needs_attention}), "");
   const auto report = audit(database_->pool(), database_->deadline());
   ASSERT_TRUE(report.ok()) << report.status();
@@ -148,7 +150,8 @@ class IntentAuditTest : public AuditTest {
  protected:
   std::string paying_order(const std::string& state, const std::string& payment_state) {
     const std::string id = new_order(state);
-    sql({"INSERT INTO payment.participant (order_id, state, fence, token, currency, amount_minor,"
+    sql({"INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
+         "amount_minor,"
          " clock, provider, payment_method_id, intent_id)"
          " VALUES ($1::text, $2, 0, 't', 'EUR', 940, '', 'stripe_test', 'pm_1', 'pi_' || "
          "$1::text)"},
@@ -388,7 +391,7 @@ TEST_F(AuditTest, DetectsUnrecordedStockAndOverselling) {
   sql({"UPDATE inventory.stock SET initial = 10"});
   EXPECT_EQ(violated_invariants(), "stock");
   sql({"UPDATE inventory.stock SET initial = 9"});
-  const std::string id = new_order("needs_attention", "capture_refused");
+  const std::string id = new_order("needs_attention", "capture_declined");
   sql(kHold, {id, "prepared"});
   sql({"UPDATE inventory.stock SET held = 1"});
   sql({"SELECT inventory.import_stock('{emma}', '{0}')"});
@@ -417,7 +420,8 @@ TEST_F(AuditTest, DetectsProviderCallWithoutIntentAndIntentWithoutOutcome) {
 
 TEST_F(AuditTest, DetectsCardRetainedAfterOrderEnded) {
   const std::string id = completed_order();
-  sql({"INSERT INTO payment.vault (token, order_id, attempt, restart, refusal, brand, last4, clock,"
+  sql({"INSERT INTO payment.vault (token, order_id, attempt, restart, decline_code, brand, last4, "
+       "clock,"
        " created_at) VALUES ('t', $1, 1, 0, 'x', '', '', '', now() - interval '1 hour')"},
       {id});
   EXPECT_EQ(violated_invariants(), "");  // within the sweeper's one-minute grace period
@@ -427,10 +431,10 @@ TEST_F(AuditTest, DetectsCardRetainedAfterOrderEnded) {
 
 TEST_F(AuditTest, DetectsFenceAboveHighestAndDisabledGuard) {
   completed_order();
-  sql({"UPDATE payment.fence SET highest = 0"});
-  EXPECT_EQ(violated_invariants(), "fence");
+  sql({"UPDATE payment.fencing_token SET highest = 0"});
+  EXPECT_EQ(violated_invariants(), "fencing_token");
   sql({"ALTER TABLE inventory.participant DISABLE TRIGGER guard"});
-  EXPECT_EQ(violated_invariants(), "fence fence");
+  EXPECT_EQ(violated_invariants(), "fencing_token fencing_token");
 }
 
 TEST_F(AuditTest, NamesCaptureWithoutOrderUntilLostOrderIsResolved) {
@@ -463,7 +467,7 @@ TEST_F(AuditTest, ReadsProviderFromSourceInsteadOfLocalSandbox) {
 TEST_F(AuditTest, OrderThatCompletesAfterProviderWasReadIsNoViolation) {
   const auto read_then_sell = [&](const auto&) {
     completed_order();
-    sql({"UPDATE payment.ledger SET answered_at = now()"});
+    sql({"UPDATE payment.ledger SET outcome_at = now()"});
     return absl::OkStatus();
   };
   EXPECT_EQ(violated_invariants({}, {.read_provider = read_then_sell}), "");

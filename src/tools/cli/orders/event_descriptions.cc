@@ -75,13 +75,13 @@ constexpr auto kClockDescriptions = std::to_array<Description>({
     {"executor accepted", "stored the order durably in the Raft log"},
     {"executing", "started executing the order"},
     {"inventory prepared", "reserved the books"},
-    {"inventory refused", "reported insufficient stock"},
+    {"inventory voted_no", "reported insufficient stock"},
     {"inventory committed", "recorded the books as sold"},
     {"inventory aborted", "released the reserved books"},
     {"payment prepared", "authorised the payment"},
-    {"payment refused", "could not authorise the payment"},
+    {"payment voted_no", "could not authorise the payment"},
     {"payment committed", "captured the payment"},
-    {"payment capture_refused", "could not capture the payment"},
+    {"payment capture_declined", "could not capture the payment"},
     {"payment aborted", "aborted the payment; no authorisation remains"},
     {"preparing", ""},
     {"committing", ""},
@@ -173,16 +173,16 @@ std::string describe(const LogLine& line) {
 }
 
 bool is_failed_call(const ClockEvent& event) {
-  return event.text.find(" failed") != std::string::npos || event.text.ends_with(" spared");
+  return event.text.find(" failed") != std::string::npos || event.text.ends_with(" breaker_open");
 }
 
 std::string describe(const ClockEvent& event) {
   const std::string& text = event.text;
   if (const size_t failed = text.find(" failed"); failed != std::string::npos)
     return "failed to call " + text.substr(0, failed);
-  if (text.ends_with(" spared"))
+  if (text.ends_with(" breaker_open"))
     return "skipped the call to " +
-           text.substr(0, text.size() - std::string_view(" spared").size()) +
+           text.substr(0, text.size() - std::string_view(" breaker_open").size()) +
            ": the circuit breaker is open";
   std::string service = service_of(event.host);
   service = service.substr(0, service.find('-'));  // strips the instance number

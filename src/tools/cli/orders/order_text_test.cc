@@ -98,7 +98,7 @@ TEST(OrderText, SummaryDescribesStateDurationAndWait) {
               ElementsAre("ord_1 is executing.", "Created at 2026-01-02T03:04:05Z.",
                           "Waiting for inventory prepare since 2026-01-02T03:04:06Z; retrying "
                           "automatically."));
-  EXPECT_THAT(messages(R"({"id":"ord_1","status":"needs_attention","reason":"capture_refused"})"),
+  EXPECT_THAT(messages(R"({"id":"ord_1","status":"needs_attention","reason":"capture_declined"})"),
               Contains(HasSubstr("./bookstore orders show ord_1")));
   EXPECT_THAT(messages(R"({"id":"ord_1","status":"executing","operator":)"
                        R"({"payment_discrepancy":"capture_differs"}})"),

@@ -119,11 +119,11 @@ TEST(OrderTrace, UnmatchedLineFollowsEarlierEvents) {
 
 TEST(OrderTrace, WithoutTimelineSortsLogLinesByTime) {
   const auto trace = build_trace(
-      {}, {at_second(2, "executor", "level=error event=order_needs_attention reason=void_refused"),
+      {}, {at_second(2, "executor", "level=error event=order_needs_attention reason=void_declined"),
            at_second(1, "orchestrator", "level=info event=something_new order_id=ord_1 shelf=7")});
   EXPECT_THAT(render(trace),
               ElementsAre("03:00:01 orchestrator something new, shelf 7",
-                          "! 03:00:02 executor flagged the order for attention: void_refused"));
+                          "! 03:00:02 executor flagged the order for attention: void_declined"));
 }
 
 TEST(OrderTrace, OmitsOtherOrdersAndRoutineEvents) {

@@ -29,7 +29,7 @@ using ::testing::HasSubstr;
 constexpr char kCompletedOrder[] =
     "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope,"
     " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
-    " shipping_class, currency, total_minor, answer_body, completed_transaction) "
+    " shipping_class, currency, total_minor, response_body, completed_transaction) "
     "VALUES ('ord_' || repeat('0', 26), 'completed', 1, 1, now(), sha256(''), sha256(''),"
     " sha256(''), 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 940, '', 1e9)";
 

@@ -84,8 +84,8 @@ struct Facts : OrderRecords {
   }
   // True if a participant can never commit the order.
   bool participant_refuses() const {
-    return among(hold, {HoldState::kRefused, HoldState::kAborted}) ||
-           among(payment, {PaymentState::kRefused, PaymentState::kCaptureRefused,
+    return among(hold, {HoldState::kVotedNo, HoldState::kAborted}) ||
+           among(payment, {PaymentState::kVotedNo, PaymentState::kCaptureDeclined,
                            PaymentState::kAborting, PaymentState::kAborted});
   }
   bool completed_in_log() const { return log && log->state == State::kCompleted; }
@@ -201,7 +201,7 @@ std::optional<Abort> earlier_failure(const Facts& order) {
   if (order.authorisation.outcome == Outcome::kDeclined)
     return failure(order.authorisation.reason, "the provider declined it");
   if (order.capture.outcome == Outcome::kDeclined)
-    return failure("capture_refused", "the provider declined the capture");
+    return failure("capture_declined", "the provider declined the capture");
   if (order.participant_refuses()) return failure(order.refusal, "a participant has ended it");
   return std::nullopt;
 }
@@ -330,7 +330,7 @@ class Planner {
     plan.void_first =
         order.authorisation_open() &&
         !among(order.payment, {PaymentState::kPreparing, PaymentState::kPrepared,
-                               PaymentState::kCaptureRefused, PaymentState::kAborting});
+                               PaymentState::kCaptureDeclined, PaymentState::kAborting});
     // Payment rejects an Abort while it is committing.
     if (order.payment == PaymentState::kCommitting) plan.payment = PaymentState::kAborting;
     release_stock(order, plan);
@@ -381,7 +381,7 @@ class Planner {
     if (among(order.payment,
               {PaymentState::kPreparing, PaymentState::kPrepared, PaymentState::kCommitting})) {
       plan.payment = order.captured() ? PaymentState::kCommitted : PaymentState::kAborted;
-    } else if (among(order.payment, {PaymentState::kCaptureRefused, PaymentState::kAborting})) {
+    } else if (among(order.payment, {PaymentState::kCaptureDeclined, PaymentState::kAborting})) {
       plan.payment = PaymentState::kAborted;
     }
   }

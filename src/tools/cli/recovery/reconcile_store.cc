@@ -17,9 +17,9 @@ using postgres::Statement;
 constexpr Statement kTryLock{"SELECT pg_try_advisory_lock(1919247215) AS locked"};
 
 constexpr Statement kCountApprovals{
-    "SELECT count(*) AS approvals, coalesce(max(answered_at), now())::text AS until "
+    "SELECT count(*) AS approvals, coalesce(max(outcome_at), now())::text AS until "
     "FROM payment.ledger WHERE step <> 'cancel' AND outcome IN ('approved', 'differs') "
-    "AND answered_at IS NOT NULL"};
+    "AND outcome_at IS NOT NULL"};
 // Counts the approvals of the keys $1. A listing of the provider $3 since $4 does not cover all
 // payments; the approvals of the others are counted if $5 is true.
 constexpr Statement kMatchApprovals{
@@ -28,7 +28,7 @@ constexpr Statement kMatchApprovals{
     " OR ($4::bigint > 0 AND created_at < to_timestamp($4::bigint / 1000.0))), "
     "approvals AS NOT MATERIALIZED (SELECT key, order_id FROM payment.ledger WHERE step <> "
     "'cancel' "
-    " AND outcome IN ('approved', 'differs') AND answered_at <= $2::text::timestamptz) "
+    " AND outcome IN ('approved', 'differs') AND outcome_at <= $2::text::timestamptz) "
     "SELECT (SELECT count(*) FROM approvals a WHERE key = ANY($1::text[]) "
     "  AND NOT EXISTS (SELECT FROM unlisted u WHERE u.order_id = a.order_id)) "
     " + (SELECT count(*) FROM approvals JOIN unlisted USING (order_id) WHERE $5) AS approvals"};
@@ -68,14 +68,14 @@ constexpr Statement kOrderRecords{
     "  WHERE CASE WHEN o.state = 'completed' "
     "   THEN (h.state, p.state) IS DISTINCT FROM ('committed', 'committed') "
     "   ELSE o.state NOT IN ('rejected', 'failed', 'canceled') "
-    "    OR h.state NOT IN ('refused', 'aborted') OR p.state NOT IN ('refused', 'aborted') END) "
+    "    OR h.state NOT IN ('voted_no', 'aborted') OR p.state NOT IN ('voted_no', 'aborted') END) "
     "SELECT w.order_id, o.state, o.reason, o.revision, o.executor_index, o.key_hash, o.currency, "
     " o.total_minor, lines.*, ledger.*, h.state AS hold, p.state AS payment, p.intent_id, "
     " p.payment_method_id IS NOT NULL OR o.state = 'awaiting_payment' AS has_payment_method, "
     " coalesce(nullif(h.reason, ''), p.reason) AS refusal, "
     " lost.charged, lost.key_hash AS lost_key_hash, "
     " EXISTS (SELECT FROM payment.vault v WHERE v.token = o.card_token "
-    "  AND v.order_id = o.order_id AND v.refusal IS NULL) AS has_card "
+    "  AND v.order_id = o.order_id AND v.decline_code IS NULL) AS has_card "
     "FROM wanted w LEFT JOIN orders.orders o ON o.order_id = w.order_id "
     "LEFT JOIN inventory.participant h ON h.order_id = w.order_id "
     "LEFT JOIN payment.participant p ON p.order_id = w.order_id "
@@ -107,7 +107,7 @@ constexpr Statement kChangeRows{
     "UPDATE orders.orders o SET state = t.state, reason = nullif(t.reason, ''), updated_at = "
     "now(), "
     " revision = revision + 1 + (o.state = 'submitting')::int FROM t WHERE o.order_id = t.order_id "
-    "RETURNING pg_notify('order_moved', concat_ws(' ', o.order_id, o.reason))"};
+    "RETURNING pg_notify('order_changed', concat_ws(' ', o.order_id, o.reason))"};
 
 // $3 is the clock of a new row.
 constexpr Statement kChangeHolds{
@@ -119,9 +119,10 @@ constexpr Statement kChangeHolds{
     " CROSS JOIN LATERAL (SELECT array_agg(book_id) AS book_ids, array_agg(quantity::bigint) AS "
     "quantities "
     "  FROM orders.order_line WHERE order_id = t.order_id) l), "
-    "changed AS (INSERT INTO inventory.participant (order_id, state, fence, book_ids, quantities, "
+    "changed AS (INSERT INTO inventory.participant (order_id, state, fencing_token, book_ids, "
+    "quantities, "
     "clock) "
-    " SELECT order_id, state, highest, book_ids, quantities, $3 FROM t, inventory.fence "
+    " SELECT order_id, state, highest, book_ids, quantities, $3 FROM t, inventory.fencing_token "
     " ON CONFLICT (order_id) DO UPDATE SET state = excluded.state, changed_at = now()) "
     "UPDATE inventory.stock s SET held = s.held + d.held, sold = s.sold + d.sold "
     "FROM (SELECT book_id, sum(quantity * ((state = 'prepared')::int - was_held::int)) AS held, "
@@ -131,13 +132,15 @@ constexpr Statement kChangeHolds{
 
 // Restores what the database has lost of captured payments: the row, or the intent's id.
 constexpr Statement kRestoreIntents{
-    "INSERT INTO payment.participant AS p (order_id, state, fence, token, currency, amount_minor, "
+    "INSERT INTO payment.participant AS p (order_id, state, fencing_token, token, currency, "
+    "amount_minor, "
     " clock, provider, payment_method_id, intent_id) "
     "SELECT t.order_id, 'preparing', highest, card_token, currency, total_minor, $4, $3, "
     " coalesce(provider_token, ''), t.intent_id "
     "FROM unnest($1::text[], $2::text[]) AS t(order_id, intent_id) JOIN orders.orders USING "
     "(order_id) "
-    "LEFT JOIN payment.vault ON token = card_token, payment.fence WHERE card_token IS NOT NULL "
+    "LEFT JOIN payment.vault ON token = card_token, payment.fencing_token WHERE card_token IS NOT "
+    "NULL "
     "ON CONFLICT (order_id) DO UPDATE SET intent_id = excluded.intent_id "
     "WHERE p.state = 'preparing' AND p.intent_id IS NULL"};
 // The table's trigger allows a final state only after `committing` or `aborting`.
@@ -150,24 +153,24 @@ constexpr Statement kFinishPaymentChanges{
     "WITH t AS (SELECT * FROM unnest($1::text[], $2::text[]) AS t(order_id, state)), "
     "changed AS (UPDATE payment.participant p SET state = t.state FROM t WHERE p.order_id = "
     "t.order_id), "
-    "added AS (INSERT INTO payment.participant (order_id, state, fence, token, currency, "
+    "added AS (INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
     "amount_minor, clock) "
     " SELECT order_id, t.state, highest, coalesce(card_token, ''), currency, total_minor, $3 "
-    " FROM t JOIN orders.orders USING (order_id), payment.fence "
+    " FROM t JOIN orders.orders USING (order_id), payment.fencing_token "
     " WHERE NOT EXISTS (SELECT FROM payment.participant p WHERE p.order_id = t.order_id)) "
-    "UPDATE payment.ledger l SET outcome = 'not_needed', answered_at = now() FROM t "
+    "UPDATE payment.ledger l SET outcome = 'not_needed', outcome_at = now() FROM t "
     "WHERE l.order_id = t.order_id AND l.outcome = 'unknown' "
     "AND (t.state <> 'aborting' OR l.step = 'capture')"};
 
 constexpr Statement kWriteLedger{
     "INSERT INTO payment.ledger AS l (key, order_id, step, currency, amount_minor, outcome, "
-    "reason, answered_at) "
+    "reason, outcome_at) "
     "SELECT t.order_id || ':' || t.step, t.*, now() FROM unnest($1::text[], $2::text[], "
     "$3::text[], "
     " $4::bigint[], $5::text[], $6::text[]) AS t(order_id, step, currency, amount_minor, outcome, "
     "reason) "
     "ON CONFLICT (key) DO UPDATE SET outcome = excluded.outcome, reason = excluded.reason, "
-    " answered_at = now() WHERE l.outcome IN ('unknown', 'not_needed')"};
+    " outcome_at = now() WHERE l.outcome IN ('unknown', 'not_needed')"};
 
 // An existing row is replaced only when its order turns out to be charged, which reopens it.
 constexpr Statement kRecordLostOrders{

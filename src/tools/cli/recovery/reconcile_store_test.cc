@@ -42,7 +42,7 @@ class ReconcileStore : public testing::Test {
         "key_hash, "
         "fingerprint, customer_name, customer_email, customer_key, billing_address, "
         "shipping_class, "
-        "currency, total_minor, answer_body, card_token, review_until, completed_transaction) "
+        "currency, total_minor, response_body, card_token, review_until, completed_transaction) "
         "VALUES (" +
         order + ", '" + state + "', 3, 1, now(), sha256(''), " + hash +
         ", sha256(''), '', '', '', "
@@ -124,7 +124,7 @@ TEST_F(ReconcileStore, OnlyRefundsThatDifferFromTheDatabaseRequestASync) {
 
 TEST_F(ReconcileStore, ScanWithLongDeadlineGetsLongStatementTimeout) {
   sql("ALTER TABLE payment.ledger RENAME TO replaced; CREATE VIEW payment.ledger AS "
-      "SELECT 'capture' AS step, 'approved' AS outcome, now() AS answered_at "
+      "SELECT 'capture' AS step, 'approved' AS outcome, now() AS outcome_at "
       "WHERE current_setting('statement_timeout')::interval > '10 min'");
   const auto approvals = count_approvals(pool(), base::Deadline::after(pool().clock(), 900'000));
   ASSERT_TRUE(approvals.ok()) << approvals.status();

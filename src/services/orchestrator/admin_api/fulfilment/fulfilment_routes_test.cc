@@ -42,7 +42,7 @@ class FulfilmentRoutesTest : public ApiTest {
   void await(std::string_view pointer, const json::Value& expected) {
     const base::Deadline deadline = TestDatabase::shared().deadline();
     const auto listener = postgres::Listener::open(TestDatabase::shared().conninfo(),
-                                                   {"order_moved"}, clock_, deadline);
+                                                   {"order_changed"}, clock_, deadline);
     for (boost::json::error_code missing;;) {
       const json::Value now = fulfilment();
       const json::Value* const found = now.find_pointer(pointer, missing);

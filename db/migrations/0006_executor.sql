@@ -10,16 +10,15 @@ CREATE TABLE executor.cluster (
                           CHECK (phase IN ('none', 'pending', 'forming', 'active')),
   first_member    bigint  NOT NULL DEFAULT 0,
   expected_voters integer NOT NULL DEFAULT 0,
-  upgrading       boolean NOT NULL,
   first_term      bigint  NOT NULL DEFAULT 1,
   first_index     bigint  NOT NULL DEFAULT 1,
   first_time_ms   bigint  NOT NULL DEFAULT 0,
-  projected_index bigint  NOT NULL,
+  projected_index bigint  NOT NULL DEFAULT 0,
   closed_code     text    NOT NULL DEFAULT ''
                           CHECK (closed_code IN ('', 'provider_ahead', 'restored', 'reconciling')),
   CHECK ((id = '') = (phase = 'none'))
 );
-INSERT INTO executor.cluster (upgrading, projected_index) VALUES (false, 0);
+INSERT INTO executor.cluster DEFAULT VALUES;
 
 -- One row per member id. The rows are deleted when a new cluster replaces the current one.
 CREATE TABLE executor.member (
@@ -52,7 +51,7 @@ BEGIN
 END
 $$;
 
--- Makes inventory and payment execute only the calls of this cluster. Empty accepts every caller.
+-- Makes inventory and payment execute only the calls of this cluster.
 CREATE FUNCTION executor.fence_participants(accepted text) RETURNS void
 LANGUAGE sql SECURITY DEFINER SET search_path = pg_catalog, pg_temp AS $$
   UPDATE payment.fencing_token SET cluster_id = accepted WHERE cluster_id <> accepted;

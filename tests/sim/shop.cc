@@ -46,8 +46,6 @@ ShopSimulation::ShopSimulation(uint64_t seed, uint64_t fault_us, bool keep_text)
       participants_({{"rare", 40}, {"common", 1'000'000}}) {
   constexpr raft::NodeId kSizes[] = {1, 3, 3, 3, 5};
   size_ = kSizes[random_.below(5)];
-  raft::ConfState cluster;
-  for (raft::NodeId id = 1; id <= size_; ++id) cluster.voters.push_back(id);
   for (raft::NodeId address = 1; address <= size_ + 1; ++address) {
     Node& node = nodes_[address];
     node.id = node.address = address;
@@ -55,14 +53,8 @@ ShopSimulation::ShopSimulation(uint64_t seed, uint64_t fault_us, bool keep_text)
     if (address > size_) break;
     node.disk = std::make_unique<SimulatedDisk>(random_.next());
     schedule(random_.below(chance(20) ? 2 * kSecond : 100 * kMs), [this, &node] { start(node); });
-    // Every third seed starts on the oldest format, without a cluster id, and performs a rolling
-    // upgrade.
-    if (seed % 3 != 0) continue;
-    node.max_writable_format = order_executor::kOldestFormat;
-    const absl::Status bootstrapped = RaftStorage::bootstrap(
-        *node.disk, cluster, OrderStateMachine(node.max_writable_format).encode());
-    BOOKSTORE_CHECK(bootstrapped.ok(), bootstrapped.ToString());
-    database_.cluster.upgrading = seed % 2 == 0;  // The database has executed orders.
+    // Every third seed starts on the oldest format and performs a rolling upgrade.
+    if (seed % 3 == 0) node.max_writable_format = order_executor::kOldestFormat;
   }
   schedule(kSecond, [this] { watch_checkout(); });
   schedule(conditions_.shopper_every_us, [this] { generate_orders(); });
@@ -139,7 +131,13 @@ ShopSimulation::Member::Config ShopSimulation::config_of(const Node& node) const
 
 void ShopSimulation::start(Node& node) {
   if (node.member != nullptr || node.disk == nullptr || node.kept_down) return;
-  if ((std::exchange(node.has_started, true) && random_.below(3) == 0) || healed_) {
+  // The upgrade begins when all members have joined, because only members hold back the format.
+  const bool all_joined =
+      size_ == 1 || std::ranges::any_of(nodes_, [this](const auto& other) {
+        return other.second.member != nullptr &&
+               other.second.replica().driver().configuration().voters.size() == size_;
+      });
+  if (std::exchange(node.has_started, true) && random_.below(3) == 0 && all_joined) {
     node.max_writable_format = order_executor::kFormat;
   }
   std::vector<std::string> notes;
@@ -285,6 +283,7 @@ void ShopSimulation::heal() {
   }
   for (auto& [id, node] : nodes_) {
     if (node.max_writable_format < order_executor::kFormat && node.member != nullptr) stop(node);
+    node.max_writable_format = order_executor::kFormat;
   }
 }
 

@@ -58,7 +58,7 @@ inline constexpr const char* kShopFaultNames[] = {"power loss",
 static_assert(std::size(kShopFaultNames) <= kFaults, "Outcome::faults counts them");
 
 // Deterministic simulation of order execution (`./bookstore sim --shop`) on a cluster of production
-// Members, which start from empty disks or from those of an earlier version.
+// Members, which start from empty disks.
 //
 // Shoppers submit orders, retry and cancel; duplicates of their Submits arrive late. Operators
 // retry or abort orders, and begin a new cluster if checkout closes. Inventory and payment run the

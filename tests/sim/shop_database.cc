@@ -57,14 +57,13 @@ cluster_record::Record ShopSimulation::execute(const cluster_record::Request& re
     report_violation(absl::StrCat("member id ", row->first, " was taken over without waiting"));
   }
   if (after == before) return record;
-  trace_.event(now_us_, "cluster", static_cast<uint64_t>(after.phase), after.first_member,
-               after.upgrading);
+  trace_.event(now_us_, "cluster", static_cast<uint64_t>(after.phase), after.first_member);
   if (after.phase < before.phase || (!before.id.empty() && after.id != before.id) ||
       (before.first_member != 0 && after.first_member != before.first_member)) {
     report_violation("a second cluster was bootstrapped");
   }
   for (raft::NodeId id = 1; id <= size_; ++id) {
-    if (before.phase != Phase::kNone || after.upgrading || nodes_.at(id).has_started) continue;
+    if (before.phase != Phase::kNone || nodes_.at(id).has_started) continue;
     report_violation(absl::StrCat("the cluster was bootstrapped without member ", id));
   }
   return record;
@@ -150,13 +149,6 @@ void ShopSimulation::watch_checkout() {
   for (auto& [address, node] : nodes_) {
     if (node.member == nullptr || node.foreign || recovering_) continue;
     const cluster_record::Closure closure = node.member->status(now_ms()).closure;
-    // A directory of an earlier version, without an id, is unknown to a new cluster. The operator
-    // moves it away, as the message advises.
-    if (closure.code == cluster_record::kClusterMismatch && needs_operator_ && !node.own_disk) {
-      stop(node);
-      node.disk = std::make_unique<SimulatedDisk>(random_.next());
-      continue;
-    }
     const bool leads =
         node.replica().is_leader() && node.member->cluster_id() == database_.cluster.id;
     has_leader |= leads;

@@ -5,8 +5,7 @@ usage: rolling_upgrade.py BINARIES ORDER_EXECUTOR_AHEAD [OPTIONS OF up…]
 
 Replaces three members, one at a time, with a build whose format version is one higher, and kills the leader in each
 phase. Checks that the format version rises only after the last member is upgraded, that an old member is rejected
-from then on, that all state hashes match, and that the audit passes. Before that, checks that a state folder
-of a version without cluster ids gets its id and keeps its log.
+from then on, that all state hashes match, and that the audit passes.
 """
 import json
 import os
@@ -43,8 +42,7 @@ class Platform:
         self.bin.mkdir()
         for name in os.listdir(binaries):
             shutil.copy2(pathlib.Path(binaries, name), self.bin / name)
-        self.files = {"this": pathlib.Path(binaries, "order_executor"), "next": pathlib.Path(ahead),
-                      "none": pathlib.Path(shutil.which("false"))}
+        self.files = {"this": pathlib.Path(binaries, "order_executor"), "next": pathlib.Path(ahead)}
         self.versions = {number: "this" for number in (1, 2, 3)}
         self.options = options
         self.state = self.folder / "state"
@@ -80,10 +78,6 @@ class Platform:
         name = "executor" if member == 1 else f"executor-{member}"
         services = json.loads((self.state / "status.json").read_text())["services"]
         return next(service for service in services if service["name"] == name)
-
-    def sql(self, statement):
-        database = json.loads((self.state / "endpoints.json").read_text())["database"]
-        return subprocess.check_output(["psql", database, "-XAtqc", statement], text=True).strip()
 
     def cluster_status(self):
         return json.loads(self.run("bookstorectl", "cluster", "status", "--json", check=False) or "{}")
@@ -161,34 +155,6 @@ def wait_for(condition, error):
     raise Failed(error)
 
 
-def adopt_folder_without_cluster_id(platform):
-    print("removing the cluster id from the database and the data directories", flush=True)
-    checkout = ("bookstore_bench", "bench", "checkout", "--rate", "10", "--seconds", "1", "--warm-up", "0")
-    platform.run(*checkout)
-    for member in (1, 2, 3):
-        platform.kill(member, "none")
-    folders = [platform.state / name for name in ("executor", "executor-2", "executor-3")]
-    for folder in folders:
-        (folder / "identity").unlink()
-    # The state in which migration 0045 leaves a database with executed orders.
-    platform.sql("""DELETE FROM executor.member; DELETE FROM executor.cluster;
-        INSERT INTO executor.cluster (upgrading, projected_index) SELECT true, max(executor_index) FROM orders.orders;
-        UPDATE inventory.fencing_token SET cluster_id = ''; UPDATE payment.fencing_token SET cluster_id = ''""")
-    platform.install("this")
-    for member in (1, 2, 3):
-        platform.versions[member] = "this"
-        platform.wait_healthy(member)
-    wait_for(lambda: platform.sql("SELECT phase FROM executor.cluster") == "active", "the database has no cluster id")
-    cluster_id = platform.sql("SELECT id FROM executor.cluster").encode()
-    for folder in folders:
-        identity = folder / "identity"
-        wait_for(lambda: identity.exists() and cluster_id in identity.read_bytes(), f"{folder} has no cluster id")
-        expect(not any(folder.glob("replaced-*")), f"the log in {folder} was replaced")
-    wait_for(lambda: json.loads(platform.run("bookstore", "status", "--json", check=False))["ready"],
-             "checkout did not reopen")
-    platform.run(*checkout)
-
-
 def upgrade(platform):
     phase = lambda text: print(text, flush=True)
     old = platform.format()
@@ -231,7 +197,6 @@ def main(binaries, ahead, *options):
     load = LoadGenerator(platform)
     try:
         platform.up()
-        adopt_folder_without_cluster_id(platform)
         load.start()
         upgrade(platform)
         load.stop()

@@ -29,10 +29,6 @@ struct ClusterRow {
   uint64_t first_member = 0;     // the member that writes the first snapshot
   uint32_t expected_voters = 0;  // needed to leave kForming; 0 until a first member has set it
 
-  // True while members of a version without cluster ids may exist. Their directories are adopted
-  // and their calls are accepted.
-  bool upgrading = false;
-
   // The term, index and cluster time of the first snapshot. They exceed those of every earlier
   // cluster, so that fencing tokens and row versions keep increasing.
   uint64_t first_term = 1, first_index = 1;
@@ -83,8 +79,7 @@ enum class OrderSelection : uint8_t {
 // The writes are compare-and-sets and are applied before the read, whose result shows whether they
 // succeeded.
 struct Request {
-  // Writes id, phase, first_member, expected_voters and upgrading if the row still has this
-  // version.
+  // Writes id, phase, first_member and expected_voters if the row still has this version.
   std::optional<ClusterRow> cluster = {};
 
   // Writes this row, and increments its heartbeats, if the cluster still has the id `cluster_id`

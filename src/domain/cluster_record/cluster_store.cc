@@ -28,13 +28,13 @@ constexpr int64_t kPlausibleTermMax = int64_t{1} << 48;
 // An order takes up to three entries in the first state: Submit, Begin and Decide.
 constexpr int64_t kIndexesPerOrder = 3;
 
-// The participants accept only this cluster from then on, or every caller while it is upgrading.
+// The participants accept only this cluster from then on.
 constexpr Statement kWriteCluster{
     "WITH written AS (UPDATE executor.cluster SET version = version + 1, id = $2, phase = $3, "
-    " first_member = $4, expected_voters = $5, upgrading = $6 "
+    " first_member = $4, expected_voters = $5 "
     " WHERE version = $1 AND closed_code <> 'reconciling' "
-    " RETURNING CASE WHEN upgrading THEN '' ELSE id END AS accepted) "
-    "SELECT executor.fence_participants(accepted) FROM written"};
+    " RETURNING id) "
+    "SELECT executor.fence_participants(id) FROM written"};
 
 // The lock waits for a begin_new_cluster() in progress, which deletes all member rows.
 constexpr Statement kWriteMember{
@@ -46,7 +46,7 @@ constexpr Statement kWriteMember{
 // The data directory is empty unless the connection uses a Unix socket (so the server is on this
 // host) and the role may read the setting.
 constexpr Statement kReadCluster{
-    "SELECT version, id, phase, first_member, expected_voters, upgrading, first_term, first_index, "
+    "SELECT version, id, phase, first_member, expected_voters, first_term, first_index, "
     " first_time_ms, projected_index, closed_code, "
     " (extract(epoch FROM clock_timestamp()) * 1000)::bigint AS now_ms, "
     " CASE WHEN inet_server_addr() IS NULL THEN "
@@ -129,7 +129,7 @@ constexpr Statement kReplaceCluster{
     "WITH members AS (DELETE FROM executor.member) "
     "UPDATE executor.cluster SET version = version + 1, id = $1, phase = 'pending', first_member = "
     "0, "
-    " expected_voters = $2, upgrading = false, first_term = $3, first_index = $4, "
+    " expected_voters = $2, first_term = $3, first_index = $4, "
     " projected_index = $4, first_time_ms = $5, closed_code = ''"};
 
 uint64_t unsigned_of(const Row& row, std::string_view column) {
@@ -143,7 +143,6 @@ ClusterRow cluster_of(const Row& row) {
           .phase = static_cast<Phase>(phase - std::begin(kPhaseNames)),
           .first_member = unsigned_of(row, "first_member"),
           .expected_voters = static_cast<uint32_t>(row.int64("expected_voters")),
-          .upgrading = row.boolean("upgrading"),
           .first_term = unsigned_of(row, "first_term"),
           .first_index = unsigned_of(row, "first_index"),
           .first_time_ms = row.int64("first_time_ms"),
@@ -192,7 +191,7 @@ uint64_t free_bytes_in(const std::filesystem::path& data_directory) {
 void add_writes(const Request& request, postgres::Batch& batch) {
   if (const auto& row = request.cluster) {
     batch.add(kWriteCluster, {row->version, row->id, kPhaseNames[static_cast<int>(row->phase)],
-                              row->first_member, row->expected_voters, row->upgrading});
+                              row->first_member, row->expected_voters});
   }
   if (const auto& row = request.member) {
     batch.add(kWriteMember, {row->id, row->incarnation, row->address, row->term, row->applied_term,

@@ -16,7 +16,7 @@ class ClusterStoreTest : public orders::OrdersStore {
     OrdersStore::SetUp();
     if (IsSkipped()) return;
     sql("TRUNCATE executor.cluster, executor.member, inventory.participant;"
-        "INSERT INTO executor.cluster (upgrading, projected_index) VALUES (false, 0);"
+        "INSERT INTO executor.cluster DEFAULT VALUES;"
         "UPDATE inventory.fencing_token SET cluster_id = '', highest = 0;"
         "UPDATE payment.fencing_token SET cluster_id = '', highest = 0");
   }
@@ -68,8 +68,7 @@ TEST_F(ClusterStoreTest, RandomRequestsHaveTheSameEffectAsInMemory) {
                          .id = ids[pick(2)],
                          .phase = static_cast<Phase>(1 + pick(3)),
                          .first_member = pick(3),
-                         .expected_voters = 3,
-                         .upgrading = pick(2) == 0};
+                         .expected_voters = 3};
     }
     if (step > 20 && step % 50 == 0) {
       ASSERT_TRUE(fence_cluster(database().pool(), deadline()).ok());

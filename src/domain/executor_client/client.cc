@@ -122,7 +122,7 @@ void Client::set_cluster_id(std::string cluster_id) {
   cluster_id_ = std::move(cluster_id);
 }
 
-// A member without an id has an older version or has not been admitted yet.
+// A member without an id has not been admitted yet.
 bool Client::is_foreign(const executor::StatusReply& status) const {
   const std::lock_guard lock(mutex_);
   return !cluster_id_.empty() && !status.cluster_id().empty() && status.cluster_id() != cluster_id_;

@@ -72,7 +72,7 @@ bool have_different_ids(const executor::StatusReply& a, const executor::StatusRe
   return !a.cluster_id().empty() && !b.cluster_id().empty() && a.cluster_id() != b.cluster_id();
 }
 
-// The last condition recognises separate clusters of a version without cluster ids.
+// The last condition recognises separate clusters that report the same id or none.
 bool are_rival_leaders(const executor::StatusReply& a, const executor::StatusReply& b) {
   return a.leader() && b.leader() &&
          (a.term() == b.term() || have_different_ids(a, b) ||

@@ -26,8 +26,7 @@ void write_cluster_row(const cluster_record::ClusterRow& row, InMemoryClusterDat
   cluster.phase = row.phase;
   cluster.first_member = row.first_member;
   cluster.expected_voters = row.expected_voters;
-  cluster.upgrading = row.upgrading;
-  database.fence_cluster_id = row.upgrading ? "" : row.id;
+  database.fence_cluster_id = row.id;
 }
 
 void write_member_row(const Request& request, InMemoryClusterDatabase& database) {

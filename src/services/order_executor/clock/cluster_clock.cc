@@ -21,8 +21,7 @@ void ClusterClock::lead(base::WallMs last_ms, const std::optional<Checkpoint>& s
     return;
   }
   ahead_ms_ = last_ms - steady_ms;
-  // Without a checkpoint, assume that cluster time equals database time. This holds for a new log
-  // and for logs written by earlier versions.
+  // Without a checkpoint, assume that cluster time equals database time. This holds for a new log.
   database_ahead_ms_ = saved ? saved->database_ahead_ms : 0;
   synchronised_ = saved && !boot_.empty() && saved->boot == boot_;
   if (synchronised_) ahead_ms_ = std::max(ahead_ms_, saved->ahead_ms);

@@ -41,7 +41,7 @@ Member::Member(Disk& disk, const Config& config, base::Random& random, base::Ste
     return;
   }
   standing_ = Standing::kActive;
-  peers_.accept("", false);
+  peers_.accept("");
 }
 
 absl::StatusOr<std::unique_ptr<Member>> Member::start(Disk& disk, const Config& config,
@@ -237,7 +237,7 @@ cluster_record::Closure Member::closure(base::SteadyMs now_ms) const {
   if (standing_ == Standing::kRefused) return refusal_;
   if (!cluster_.closed_code.empty()) return make_closure(cluster_.closed_code);
   if (replica_->is_leader()) return needs_comparison() ? cluster_record::Closure() : mismatch_;
-  const bool log_must_exist = cluster_.phase == Phase::kActive || cluster_.upgrading;
+  const bool log_must_exist = cluster_.phase == Phase::kActive;
   const bool is_forming = cluster_.phase == Phase::kForming;
   if ((!log_must_exist && !is_forming) || standing_ == Standing::kUnchecked ||
       now_ms - leader_seen_ms_ < (is_forming ? kFormingClosureMs : kLeaderlessClosureMs)) {

@@ -27,9 +27,6 @@ constexpr base::DurationMs kPeerReportFreshMs = 1'000;
 // The comparison of all unfinished orders runs at this interval plus 1 ms per order.
 constexpr base::DurationMs kOrderComparisonIntervalMs = 10'000;
 
-// The first format that only versions with cluster ids can read.
-constexpr uint32_t kFormatWithClusterIds = 4;
-
 // Spreads incarnations, so that two processes that start in the same millisecond differ.
 constexpr uint64_t kIncarnationsPerMs = 1'000;
 
@@ -149,10 +146,10 @@ cluster_record::Closure Member::check_cluster_id(const MemberRow* row) const {
   using cluster_record::make_closure;
   const auto recorded = ClusterId::parse(cluster_.id);
   if (!identity_) {
-    if (!has_state() || !recorded || cluster_.upgrading || row != nullptr) return {};
-    return make_closure(
-        cluster_record::kClusterMismatch,
-        "the directory has a log without a cluster id, the database has " + cluster_.id);
+    if (!has_state() || row != nullptr) return {};
+    return make_closure(cluster_record::kClusterMismatch,
+                        "the directory has a log without a cluster id, the database has " +
+                            (recorded ? cluster_.id : "none"));
   }
   const ClusterId own = ClusterId::parse(identity_->cluster_id).value_or(ClusterId());
   const bool same_shop = !recorded || recorded->lineage == own.lineage;
@@ -171,11 +168,11 @@ void Member::find_running_peers(const std::vector<MemberRow>& rows) {
   member_rows_ = rows;
 }
 
-// Proposes the first cluster id: at once for the log of an earlier version, and otherwise after all
-// expected peers have reported that they know no cluster. A peer that does not respond means wait.
+// Proposes the first cluster id after all expected peers have reported that they know no cluster.
+// A peer that does not respond means wait.
 void Member::create_cluster_id(base::WallMs database_ms, base::SteadyMs now_ms) {
   uint32_t empty_members = 1;
-  bool cluster_exists = cluster_.upgrading;
+  bool cluster_exists = false;
   for (const auto& [peer, report] : peer_reports_) {
     if (now_ms - report.at_ms > kPeerReportFreshMs) continue;
     empty_members += report.knows_cluster ? 0 : 1;
@@ -187,12 +184,10 @@ void Member::create_cluster_id(base::WallMs database_ms, base::SteadyMs now_ms) 
                      : absl::StrCat("waiting to bootstrap: ", empty_members, " of ",
                                     config_.expected_voters, " expected members have responded"),
                now_ms);
-  const bool bootstraps = !joins && empty_members >= config_.expected_voters;
-  if (!has_state() && !bootstraps) return;
+  if (joins || empty_members < config_.expected_voters) return;
   cluster_record::ClusterRow& created = next_request_.cluster.emplace(cluster_);
   created.id = ClusterId::create(random_, database_ms / 1'000).to_string();
-  created.phase = has_state() ? Phase::kActive : Phase::kPending;
-  created.upgrading = has_state();
+  created.phase = Phase::kPending;
   created.expected_voters = config_.expected_voters;
 }
 
@@ -240,8 +235,7 @@ void Member::claim_row(const MemberRow* row, base::WallMs database_ms, base::Ste
   row_ = row == nullptr ? MemberRow() : *row;
   other_process_.reset();
   const bool is_current =
-      identity_ ? identity_->cluster_id == cluster_.id && identity_->log == Identity::Log::kIntact
-                : cluster_.upgrading && row == nullptr;
+      identity_ && identity_->cluster_id == cluster_.id && identity_->log == Identity::Log::kIntact;
   if (row_.term == 0 || !has_found_loss()) loss_ = row_.term == 0 ? "" : evidence_of_loss(row);
   if (row_.term > 0 && loss_.empty() && !is_current) loss_ = "its directory is an old copy";
   const bool is_intact = is_current && has_state() && evidence_of_loss(row).empty();
@@ -254,7 +248,7 @@ void Member::claim_row(const MemberRow* row, base::WallMs database_ms, base::Ste
                           .log = is_intact ? Identity::Log::kIntact : Identity::Log::kLost};
   set_standing(Standing::kUnchecked, "waiting for the database", now_ms);
   // A full disk must not prevent a restart, so an intact member then keeps its incarnation.
-  const bool keeps_incarnation = is_intact && identity_ && replica_->driver().disk_is_full();
+  const bool keeps_incarnation = is_intact && replica_->driver().disk_is_full();
   if (!keeps_incarnation && !store_identity(identity)) return;
   nonce_ = random_.next();
   claim_ = Claim{cluster_.id, row_.incarnation};
@@ -295,7 +289,8 @@ void Member::obtain_log(const cluster_record::Record& record, const InFlight& re
       next_request_.orders = OrderSelection::kForNewCluster;
       return;
     }
-    replacement_ = Replacement{first_state(cluster_, record.orders)};
+    replacement_ =
+        Replacement{first_state(cluster_, record.orders, config_.replica.max_writable_format)};
   }
 }
 
@@ -303,7 +298,7 @@ void Member::activate(const cluster_record::Record& record, base::SteadyMs now_m
   if (standing_ != Standing::kActive) leader_seen_ms_ = now_ms;
   if (!is_repairing()) first_catch_up_ = false;
   set_standing(Standing::kActive, "", now_ms);
-  peers_.accept(cluster_.id, cluster_.upgrading);
+  peers_.accept(cluster_.id);
   replica_->set_first_index(cluster_.first_index);
   replica_->resume(highest_recorded_entry(record), now_ms);
 }
@@ -341,7 +336,6 @@ void Member::advance_phase() {
   cluster_record::ClusterRow next = cluster_;
   const size_t voters = replica_->driver().configuration().voters.size();
   if (voters > cluster_.expected_voters / 2) next.phase = Phase::kActive;
-  if (replica_->format() >= kFormatWithClusterIds) next.upgrading = false;
   if (next != cluster_) next_request_.cluster = next;
   if (cluster_.phase == Phase::kActive) return;
   reason_ = absl::StrCat("the new cluster has ", voters, " of ", cluster_.expected_voters,

@@ -284,26 +284,13 @@ TEST(Member, OldCopyRecoversFromACrashAtEveryDiskOperationOfItsReplacement) {
   }
 }
 
-TEST(Member, DirectoriesOfAnEarlierVersionGetOneClusterId) {
-  MemberCluster cluster(3);
-  cluster.database.cluster.upgrading = true;
-  for (auto& [address, host] : cluster.hosts) {
-    const std::string state = OrderStateMachine(kOldestFormat).encode();
-    ASSERT_TRUE(RaftStorage::bootstrap(*host.disk, {.voters = {1, 2, 3}}, state).ok());
-  }
-  cluster.start_all();
-  EXPECT_TRUE(cluster.sells("a"));
-  EXPECT_TRUE(cluster.run_until([&] { return !cluster.database.cluster.upgrading; }));
-  EXPECT_EQ(cluster.database.fence_cluster_id, cluster.database.cluster.id);
-  for (auto& [address, host] : cluster.hosts)
-    EXPECT_FALSE(host.last_join && host.last_join->incarnation);
-}
-
-TEST(Member, EmptyMembersDoNotBootstrapIfTheDatabaseHasOrdersOfAnEarlierVersion) {
+TEST(Member, LogWithoutClusterIdIsRefusedByAnEmptyDatabase) {
   MemberCluster cluster(1);
-  cluster.database.cluster.upgrading = true;
+  ASSERT_TRUE(
+      RaftStorage::bootstrap(*cluster.hosts[1].disk, {.voters = {1}}, OrderStateMachine().encode())
+          .ok());
   cluster.start(1);
-  EXPECT_TRUE(cluster.closes(1, cluster_record::kLogMissing));
+  ASSERT_TRUE(cluster.reaches(1, MemberState::kRefused));
   EXPECT_EQ(cluster.database.cluster.phase, Phase::kNone);
 }
 

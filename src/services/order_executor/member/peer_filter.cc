@@ -10,11 +10,10 @@ constexpr size_t kTrackedPeersMax = 1'024;
 
 }  // namespace
 
-void PeerFilter::accept(const std::string& cluster_id, bool upgrading) {
+void PeerFilter::accept(const std::string& cluster_id) {
   const std::lock_guard lock(mutex_);
   if (cluster_id != cluster_id_) newest_incarnations_.clear();
   accepting_ = true;
-  upgrading_ = upgrading;
   cluster_id_ = cluster_id;
 }
 
@@ -27,7 +26,6 @@ absl::Status PeerFilter::check(raft::NodeId peer, const std::string& cluster_id,
                                uint64_t incarnation) {
   const std::lock_guard lock(mutex_);
   if (!accepting_) return absl::UnavailableError("this member does not take part in the cluster");
-  if (cluster_id.empty() && upgrading_) return absl::OkStatus();
   if (cluster_id != cluster_id_) {
     return absl::FailedPreconditionError(absl::StrCat("member ", peer, " belongs to cluster '",
                                                       cluster_id, "', not to ", cluster_id_));

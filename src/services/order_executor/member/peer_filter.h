@@ -14,8 +14,8 @@ namespace bookstore::order_executor {
 // because the transport checks a call before it learns the sender's address from it.
 class PeerFilter {
  public:
-  // Accepts the members of `cluster_id`. If `upgrading`, also accepts peers that send no id.
-  void accept(const std::string& cluster_id, bool upgrading);
+  // Accepts the members of `cluster_id`.
+  void accept(const std::string& cluster_id);
 
   // Rejects every peer. This is the initial state.
   void reject_all();
@@ -27,7 +27,6 @@ class PeerFilter {
  private:
   std::mutex mutex_;  // guards the fields below
   bool accepting_ = false;
-  bool upgrading_ = false;
   std::string cluster_id_;
   std::map<raft::NodeId, uint64_t> newest_incarnations_;
 };

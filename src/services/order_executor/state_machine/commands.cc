@@ -20,7 +20,6 @@ static_assert(std::size(kNames) == std::variant_size_v<Command>);
 
 struct Encoder {
   ByteWriter& out;
-  uint32_t format;
 
   void ids(const std::vector<base::OrderId>& ids) {
     BOOKSTORE_CHECK(ids.size() <= kBatchMax, ids.size());
@@ -40,7 +39,7 @@ struct Encoder {
     out.u8(static_cast<uint8_t>(c.shipping_class));
     out.string(c.clock);
     out.u64(static_cast<uint64_t>(c.accept_before_ms));
-    if (format >= kFirstFormatWithTraceparent) out.string(c.traceparent);
+    out.string(c.traceparent);
   }
   void operator()(const Begin& c) { ids(c.ids); }
   void operator()(const Decide& c) {
@@ -91,7 +90,7 @@ struct Encoder {
 
 class Decoder {
  public:
-  Decoder(ByteReader& in, uint32_t format) : in_(in), format_(format) {}
+  explicit Decoder(ByteReader& in) : in_(in) {}
 
   // Returns nullopt if a value is out of range. The caller checks the reader for truncated input.
   std::optional<Command> command(uint8_t tag) {
@@ -175,7 +174,7 @@ class Decoder {
     c.shipping_class = enumerator(ShippingClass::kExpress, ShippingClass::kEconomy);
     c.clock = in_.string();
     c.accept_before_ms = static_cast<base::WallMs>(in_.u64());
-    if (format_ >= kFirstFormatWithTraceparent) c.traceparent = in_.string();
+    c.traceparent = in_.string();
     return c;
   }
 
@@ -225,7 +224,6 @@ class Decoder {
   void expect(bool condition) { in_range_ = in_range_ && condition; }
 
   ByteReader& in_;
-  const uint32_t format_;
   bool in_range_ = true;
 };
 
@@ -241,7 +239,7 @@ std::string encode_entry(const Entry& entry, uint32_t format) {
   out.u8(static_cast<uint8_t>(format));
   out.u8(static_cast<uint8_t>(entry.command.index()));
   out.u64(static_cast<uint64_t>(entry.time_ms));
-  std::visit(Encoder{out, format}, entry.command);
+  std::visit(Encoder{out}, entry.command);
   return out.take();
 }
 
@@ -252,7 +250,7 @@ std::optional<Entry> decode_entry(std::string_view bytes) {
   const uint8_t tag = in.u8();
   Entry entry;
   entry.time_ms = static_cast<base::WallMs>(in.u64());
-  auto command = Decoder(in, format).command(tag);
+  auto command = Decoder(in).command(tag);
   if (!command || !in.finished()) return std::nullopt;
   entry.command = std::move(*command);
   return entry;

@@ -37,7 +37,7 @@ struct Submit {
   ShippingClass shipping_class = ShippingClass::kStandard;
   std::string clock;
   base::WallMs accept_before_ms = 0;
-  // The parent of the execution's spans; may be empty. Older formats omit it.
+  // The parent of the execution's spans; may be empty.
   std::string traceparent = {};
   friend bool operator==(const Submit&, const Submit&) = default;
 };

@@ -96,13 +96,6 @@ TEST(Entry, TruncatedOrExtendedInputIsRejected) {
   }
 }
 
-TEST(Entry, OlderFormatOmitsTraceparent) {
-  const Entry plain{5, Submit{.id = {"a"}}}, traced{5, Submit{.id = {"a"}, .traceparent = "trace"}};
-  const std::string bytes = encode_entry(traced, kFirstFormatWithTraceparent - 1);
-  EXPECT_EQ(bytes.size() + 1, encode_entry(plain, kFirstFormatWithTraceparent).size());
-  EXPECT_EQ(decode_entry(bytes), plain);
-}
-
 TEST(Entry, UnsupportedFormatIsRejected) {
   std::string bytes = encode_entry({5, AdvanceTime{}});
   for (const uint32_t format : {kOldestFormat - 1, kFormat + 1}) {

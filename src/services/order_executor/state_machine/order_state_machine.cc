@@ -38,7 +38,7 @@ Verdict OrderStateMachine::on(const Submit& c, ApplyResult& applied) {
   order.card_token = c.card_token;
   order.shipping_class = c.shipping_class;
   order.accept_before_ms = c.accept_before_ms;
-  if (format_ >= kFirstFormatWithTraceparent) order.traceparent = c.traceparent;
+  order.traceparent = c.traceparent;
   queue_.push(c.id, order.key, applied_index_);
   Order& stored = orders_.emplace(c.id, std::move(order)).first->second;
   changed_.push_back(&stored);
@@ -146,9 +146,7 @@ Verdict OrderStateMachine::on(const Retire& c, ApplyResult&) {
     const Finished finished{order.state, order.reason, order.index, keep_until_ms};
     hash_sum_ += hash_of(id, finished) - order.hash;
     finished_.emplace(id, finished);
-    if (format_ >= kFirstFormatWithRetiredIndex) {
-      retired_index_ = std::max(retired_index_, order.index);
-    }
+    retired_index_ = std::max(retired_index_, order.index);
     orders_.erase(found);
     ++retired;
   }

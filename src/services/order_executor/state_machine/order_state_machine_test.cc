@@ -52,22 +52,22 @@ TEST(OrderStateMachine, CommittedOrderPassesThroughAllStates) {
   EXPECT_EQ(log.state_machine.illegal(), 0u);
 }
 
-TEST(OrderStateMachine, SnapshotKeepsFirstTraceparentOnceFormatIsRaised) {
+TEST(OrderStateMachine, SnapshotKeepsFirstTraceparentAcrossFormatUpgrade) {
   const auto traced = [](const std::string& id, const std::string& traceparent) {
     Submit submit = submit_of(id);
     submit.traceparent = traceparent;
     return submit;
   };
   Log log;
-  log.state_machine = OrderStateMachine(kFirstFormatWithTraceparent - 1);
+  log.state_machine = OrderStateMachine(kOldestFormat);
   log.add(traced("old", "trace-1"));
-  log.add(RaiseFormat{kFirstFormatWithTraceparent, "1.0"});
+  log.add(RaiseFormat{kFormat, "1.0"});
   log.add(traced("new", "trace-2"));
   log.add(traced("new", "trace-3"));
   std::string bytes = log.state_machine.encode();
   const auto restored = OrderStateMachine::decode(bytes);
   ASSERT_TRUE(restored.has_value());
-  EXPECT_EQ(restored->order({"old"})->traceparent, "");
+  EXPECT_EQ(restored->order({"old"})->traceparent, "trace-1");
   EXPECT_EQ(restored->order({"new"})->traceparent, "trace-2");
   bytes[bytes.find("trace-2")] = 'x';
   EXPECT_FALSE(OrderStateMachine::decode(bytes)) << "the state hash covers the traceparent";

@@ -1,5 +1,5 @@
 // Serialisation (base/bytes.h) and hashing of OrderStateMachine. The encoding is canonical: records
-// are sorted and no field is optional. From format 3 on, it starts with the format and a software
+// are sorted and no field is optional. It starts with the format and a software
 // version that reads it, so that an older build can report which version to install.
 #include "base/bytes.h"
 #include "base/check.h"
@@ -10,9 +10,6 @@ namespace {
 
 using base::ByteReader;
 using base::ByteWriter;
-
-constexpr uint8_t kOldestFormatTag = 1;  // First byte of a state in kOldestFormat.
-constexpr uint32_t kFirstSelfDescribingFormat = 3;
 
 // Has the interface of ByteWriter but only computes a hash. It does not allocate, because an order
 // is rehashed on every change.
@@ -77,6 +74,7 @@ void write_order(const Order& order, Writer& out) {
   out.u8(static_cast<uint8_t>(order.attention_kind));
   out.string(order.reason);
   out.string(order.clock);
+  out.string(order.traceparent);
 }
 
 template <class Writer>
@@ -113,7 +111,7 @@ class Reader {
   }
   int64_t i64() { return static_cast<int64_t>(in_.u64()); }
 
-  Order order(uint32_t format) {
+  Order order() {
     Order order;
     order.id = {in_.string()};
     order.state = state();
@@ -140,7 +138,7 @@ class Reader {
         enumerator(AttentionKind::kProtocolViolation, AttentionKind::kCaptureDeclined);
     order.reason = in_.string();
     order.clock = in_.string();
-    if (format >= kFirstFormatWithTraceparent) order.traceparent = in_.string();
+    order.traceparent = in_.string();
     return order;
   }
 
@@ -161,18 +159,14 @@ class Reader {
 
 template <class Writer>
 void OrderStateMachine::write_header(Writer& out) const {
-  if (format_ >= kFirstSelfDescribingFormat) {
-    out.u8(static_cast<uint8_t>(format_));
-    out.string(format_version_);
-  } else {
-    out.u8(kOldestFormatTag);
-  }
+  out.u8(static_cast<uint8_t>(format_));
+  out.string(format_version_);
   out.u64(applied_index_);
   out.u64(static_cast<uint64_t>(time_ms_));
   out.u64(illegal_);
   out.u64(queue_.dispatched());
   write_configuration(configuration_, out);
-  if (format_ >= kFirstFormatWithRetiredIndex) out.u64(retired_index_);
+  out.u64(retired_index_);
 }
 
 template <class Writer>
@@ -189,39 +183,33 @@ std::string OrderStateMachine::encode() const {
   ByteWriter out;
   write_header(out);
   out.varint(orders_.size());
-  for (const auto& [id, order] : orders_) {
-    write_order(order, out);
-    if (format_ >= kFirstFormatWithTraceparent) out.string(order.traceparent);
-  }
+  for (const auto& [id, order] : orders_) write_order(order, out);
   out.varint(by_expiry_.size());
   for (const auto& [accept_before_ms, id] : by_expiry_) write_finished(id, finished_.at(id), out);
-  if (format_ >= kFirstSelfDescribingFormat) out.u64(state_hash());
+  out.u64(state_hash());
   return out.take();
 }
 
 absl::Status OrderStateMachine::check_format_of(std::string_view bytes) {
   ByteReader in(bytes);
   const uint32_t format = in.u8();
-  return check_format(format, format >= kFirstSelfDescribingFormat ? in.string() : "");
+  return check_format(format, in.string());
 }
 
 std::optional<OrderStateMachine> OrderStateMachine::decode(std::string_view bytes) {
   Reader reader(bytes);
-  const uint8_t first = reader.in().u8();
-  if (first != kOldestFormatTag && (first < kFirstSelfDescribingFormat || first > kFormat))
-    return std::nullopt;
-  OrderStateMachine state_machine(first == kOldestFormatTag ? kOldestFormat : first);
-  if (state_machine.format_ >= kFirstSelfDescribingFormat)
-    state_machine.format_version_ = reader.in().string();
+  const uint8_t format = reader.in().u8();
+  if (format < kOldestFormat || format > kFormat) return std::nullopt;
+  OrderStateMachine state_machine(format);
+  state_machine.format_version_ = reader.in().string();
   state_machine.applied_index_ = reader.in().u64();
   state_machine.time_ms_ = reader.i64();
   state_machine.illegal_ = reader.in().u64();
   state_machine.queue_ = DispatchQueue(reader.in().u64());
   state_machine.configuration_ = reader.configuration();
-  if (state_machine.format_ >= kFirstFormatWithRetiredIndex)
-    state_machine.retired_index_ = reader.in().u64();
+  state_machine.retired_index_ = reader.in().u64();
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
-    Order order = reader.order(state_machine.format_);
+    Order order = reader.order();
     if (!reader.ok() || !state_machine.restore(std::move(order))) return std::nullopt;
   }
   for (uint64_t count = reader.in().varint(); reader.ok() && count > 0; --count) {
@@ -234,8 +222,7 @@ std::optional<OrderStateMachine> OrderStateMachine::decode(std::string_view byte
   }
   // Compare the recomputed hash with the writer's incremental one. A mismatch reveals memory
   // corruption in the writer.
-  if (state_machine.format_ >= kFirstSelfDescribingFormat)
-    reader.expect(reader.in().u64() == state_machine.state_hash());
+  reader.expect(reader.in().u64() == state_machine.state_hash());
   if (!reader.ok() || !reader.in().finished()) return std::nullopt;
   return state_machine;
 }
@@ -277,8 +264,6 @@ void OrderStateMachine::rehash_changed() {
   for (Order* const order : changed_) {
     HashWriter out;
     write_order(*order, out);
-    // Without a traceparent the hash is that of the older formats, so RaiseFormat rehashes nothing.
-    if (!order->traceparent.empty()) out.string(order->traceparent);
     hash_sum_ += out.hash() - order->hash;
     order->hash = out.hash();
   }

@@ -11,7 +11,7 @@
 namespace bookstore::order_executor {
 namespace {
 
-constexpr std::string_view kHardStateMagic = "BKPROM\r\n";
+constexpr std::string_view kHardStateMagic = "BKHARD\r\n";
 constexpr uint32_t kHardStateVersion = 1;
 constexpr size_t kSlotRecordSize = 8 + 4 + 6 * 8;
 // A record must be written atomically. A torn record reads as corrupt, and a failed sync followed

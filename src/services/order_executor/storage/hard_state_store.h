@@ -20,7 +20,7 @@ namespace bookstore::order_executor {
 //   magic[8], version u32, sequence u64, term u64, vote u64,
 //   flags u64, lost after u64, checksum u64
 // The flags are: bit 0, entries lost; bit 1, single member; bits 2-31 and 32-63, size and number of
-// the newest WAL segment. Earlier versions ignore the last two and write them as 0.
+// the newest WAL segment.
 // Both are preallocated, so a full disk cannot prevent a member from voting or stepping down.
 //
 // Not thread-safe.

@@ -59,7 +59,7 @@ class LostFiles : public testing::TestWithParam<int> {
   void remove_hard_state() {
     ASSERT_TRUE(disk_->remove("hard-state-0.bin").ok() && disk_->remove("hard-state-1.bin").ok());
   }
-  // Rewrites the hard state as a version that does not record the newest segment does.
+  // Rewrites the hard state as it is before the newest segment has been recorded.
   void forget_newest_segment() {
     const auto store = HardStateStore::open(*disk_).value();
     HardStateStore::StoredState stored = store->stored();

@@ -14,7 +14,7 @@ namespace bookstore::order_executor {
 
 // The contents of a snapshot file: the state after the log entry with `index` and `term`.
 struct Snapshot {
-  static constexpr uint32_t kVersion = 2;
+  static constexpr uint32_t kVersion = 3;
 
   uint64_t index = 0;
   uint64_t term = 0;

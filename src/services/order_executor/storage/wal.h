@@ -65,7 +65,7 @@ class Wal {
     bool keep_reserve = false;
     // The last value of newest() that the caller stored outside the WAL.
     SegmentExtent newest = {};
-    // True if the caller has no stored state at all, not even that of an earlier version.
+    // True if the caller has no stored state at all.
     bool hard_state_missing = false;
   };
   struct Recovered {

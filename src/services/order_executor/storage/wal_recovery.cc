@@ -156,8 +156,8 @@ bool WalRecovery::is_shortened(size_t position) const {
   if (wal_.segment_ == options.newest.number && options.newest.size > 0) {
     return bytes_.size() < options.newest.size;
   }
-  // The size was not recorded, and segment_size may have changed. A crash during recovery by an
-  // earlier version can leave a segment that ends exactly after a batch.
+  // The size was not recorded, and segment_size may have changed. A smaller segment that ends
+  // exactly after a batch may therefore be complete.
   if (bytes_.size() >= options.segment_size) return false;
   if (position == bytes_.size()) return options.hard_state_missing;
   return !all_zeros(remaining_bytes(position)) && ends_inside_batch(position);

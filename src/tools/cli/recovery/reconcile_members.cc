@@ -83,7 +83,7 @@ absl::Status add_logged_order(const contracts::executor::LoggedOrder& order, Rec
 Survey survey_members(const cluster_record::ClusterRow& cluster,
                       const std::vector<MemberStatus>& members) {
   Survey survey;
-  survey.log_expected = (cluster.phase == cluster_record::Phase::kActive || cluster.upgrading) &&
+  survey.log_expected = cluster.phase == cluster_record::Phase::kActive &&
                         cluster.closed_code != cluster_record::kRestored;
   const std::string lineage = lineage_of(cluster, members);
   std::vector<MemberStatus> own;
@@ -95,7 +95,7 @@ Survey survey_members(const cluster_record::ClusterRow& cluster,
       continue;
     }
     const auto id = ClusterId::parse(member.status->cluster_id());
-    const bool adoptable = !member.status->has_log() || cluster.upgrading || cluster.id.empty();
+    const bool adoptable = !member.status->has_log() || cluster.id.empty();
     if (id ? id->lineage != lineage : !adoptable) {
       survey.warnings.push_back(member.address + " has the log of another shop, which is ignored");
       continue;
@@ -119,8 +119,7 @@ Survey survey_members(const cluster_record::ClusterRow& cluster,
   survey.database_older = !cluster.closed_code.empty() ||
                           executor_client::closure_of(own).code == cluster_record::kDatabaseOlder;
   // A leader that has not yet noticed a replaced or restored database reports no closure.
-  if (survey.closed_reason.empty() && leader != nullptr && !cluster.upgrading &&
-      leader->cluster_id() != cluster.id)
+  if (survey.closed_reason.empty() && leader != nullptr && leader->cluster_id() != cluster.id)
     survey.closed_reason = "the leader and the database have different cluster ids";
   return survey;
 }

@@ -27,7 +27,6 @@ CREATE TABLE orders.orders (
   acknowledged      boolean NOT NULL DEFAULT false,
 
   -- The idempotency key of the claim, and the hash that a repeated request must match.
-  key_scope         bytea   NOT NULL CHECK (octet_length(key_scope) = 32),
   key_hash          bytea   NOT NULL CHECK (octet_length(key_hash) = 32),
   fingerprint       bytea   NOT NULL CHECK (octet_length(fingerprint) = 32),
   recovery_hash     bytea,             -- of the Recovery-Secret header, if any (docs/adr/0062)
@@ -47,10 +46,10 @@ CREATE TABLE orders.orders (
   shipping_class    text    NOT NULL CHECK (shipping_class IN ('express', 'standard', 'economy')),
   currency          text    NOT NULL CHECK (currency ~ '^[A-Z]{3}$'),
   total_minor       bigint  NOT NULL CHECK (total_minor > 0),
-  tax_included      boolean,  -- in the unit prices and discounts of its lines
-  tax_country       text,     -- whose rates were applied
-  delivery_days_min integer,  -- working days, as shown to the shopper
-  delivery_days_max integer,
+  tax_included      boolean NOT NULL,  -- in the unit prices and discounts of its lines
+  tax_country       text    NOT NULL,  -- whose rates were applied
+  delivery_days_min integer NOT NULL,  -- working days, as shown to the shopper
+  delivery_days_max integer NOT NULL,
   voucher_code      text,              -- not a foreign key, which would lock the voucher's row
 
   -- The outcome, which is written once and before the response is sent.
@@ -63,7 +62,6 @@ CREATE TABLE orders.orders (
   policies          text[]  NOT NULL DEFAULT '{}',  -- the fallbacks that were applied
   policy_reason     text,              -- which service was unavailable, and how
   degraded          text[]  NOT NULL DEFAULT '{}',
-  suggestions       json    NOT NULL DEFAULT '[]',
   response_status   integer,
   response_body     bytea,             -- the HTTP response, which is replayed to retries
   submit_bytes      bytea,             -- the request to the executor
@@ -106,9 +104,7 @@ CREATE TABLE orders.orders (
   CHECK (state <> 'completed' OR completed_transaction IS NOT NULL),
   CONSTRAINT orders_awaiting_payment_check CHECK (
     state <> 'awaiting_payment' OR num_nulls(pay_until, payment_due_at, submit_bytes) = 0),
-  CONSTRAINT price_terms_are_complete CHECK (
-    num_nulls(tax_included, tax_country, delivery_days_min, delivery_days_max) IN (0, 4)
-    AND delivery_days_min BETWEEN 0 AND delivery_days_max)
+  CHECK (delivery_days_min BETWEEN 0 AND delivery_days_max)
 ) WITH (toast_tuple_target = 1280);
 
 -- LZ4 is much faster than the default compression, but is optional in PostgreSQL.
@@ -116,7 +112,6 @@ DO $$
 BEGIN
   ALTER TABLE orders.orders
     ALTER COLUMN response_body SET COMPRESSION lz4,
-    ALTER COLUMN suggestions SET COMPRESSION lz4,
     ALTER COLUMN submit_bytes SET COMPRESSION lz4;
 EXCEPTION WHEN feature_not_supported THEN
   RAISE NOTICE 'LZ4 is not available; using the default compression';
@@ -186,17 +181,15 @@ CREATE TABLE orders.order_line (
   quantity           integer NOT NULL CHECK (quantity BETWEEN 1 AND 99),
   unit_price_minor   bigint  NOT NULL CHECK (unit_price_minor > 0),
   condition          text    NOT NULL DEFAULT 'new',
-  discount_minor     bigint,
-  rate_basis_points  integer,
-  goods_minor        bigint,
-  goods_tax_minor    bigint,
-  delivery_minor     bigint,
-  delivery_tax_minor bigint,
+  discount_minor     bigint  NOT NULL,
+  rate_basis_points  integer NOT NULL,
+  goods_minor        bigint  NOT NULL,
+  goods_tax_minor    bigint  NOT NULL,
+  delivery_minor     bigint  NOT NULL,
+  delivery_tax_minor bigint  NOT NULL,
   UNIQUE (order_id, book_id),
   CONSTRAINT price_parts_are_consistent CHECK (
-    num_nulls(discount_minor, rate_basis_points, goods_minor, goods_tax_minor, delivery_minor,
-              delivery_tax_minor) IN (0, 6)
-    AND discount_minor >= 0 AND rate_basis_points >= 0
+    discount_minor >= 0 AND rate_basis_points >= 0
     AND goods_tax_minor BETWEEN 0 AND goods_minor
     AND delivery_tax_minor BETWEEN 0 AND delivery_minor
     AND quantity * unit_price_minor - discount_minor
@@ -207,11 +200,9 @@ ALTER TABLE orders.order_line REPLICA IDENTITY USING INDEX order_line_order_id_b
 -- A key is claimed in the transaction that inserts its order. If that order bought nothing, the
 -- next request with the key takes the row over (docs/adr/0032).
 CREATE TABLE orders.idempotency_key (
-  key_scope  bytea   NOT NULL,  -- HMAC of the route
-  key_hash   bytea   NOT NULL,  -- HMAC of the client's Idempotency-Key
+  key_hash   bytea   PRIMARY KEY,  -- HMAC of the client's Idempotency-Key
   order_id   text    NOT NULL UNIQUE REFERENCES orders.orders,
-  rejections integer NOT NULL DEFAULT 0,  -- earlier orders with this key that ended in a verdict
-  PRIMARY KEY (key_hash, key_scope)
+  rejections integer NOT NULL DEFAULT 0  -- earlier orders with this key that ended in a verdict
 );
 
 -- One row for each card that a checkout from a public address may have sent to the payment provider.
@@ -237,8 +228,7 @@ CREATE TABLE orders.event (
   order_id   text    NOT NULL,
   attempt    integer NOT NULL,  -- 0 for the order's execution
   host       text    NOT NULL,
-  events     bytea   NOT NULL DEFAULT '',
-  compressed bytea   NOT NULL DEFAULT '',  -- concatenated zlib streams of bundles
+  compressed bytea   NOT NULL,  -- concatenated zlib streams of bundles
   PRIMARY KEY (order_id, attempt, host)
 );
 
@@ -556,7 +546,7 @@ CREATE VIEW orders.published_executions AS
 CREATE VIEW orders.published_lines AS
   SELECT order_id, position, book_id, quantity FROM orders.order_line;
 CREATE VIEW orders.published_events AS
-  SELECT order_id, attempt, host, events, compressed FROM orders.event;
+  SELECT order_id, attempt, host, compressed FROM orders.event;
 CREATE VIEW orders.published_forced_breakers AS SELECT * FROM orders.forced_breakers;
 
 -- Views for payment and `audit`.

@@ -23,7 +23,7 @@ orders::Claim claim_of(const cli::Shopper& shopper, const std::string& book_id,
                        const base::Clock& clock, base::Random& random) {
   orders::Claim claim;
   claim.order_id = base::make_order_id(clock, random);
-  claim.key = {random_key(random), random_key(random), random_key(random)};
+  claim.key_hash = random_key(random);
   claim.fingerprint = random_key(random);
   claim.customer_key = random_key(random);
   claim.customer = {shopper.name, shopper.email};

@@ -23,13 +23,10 @@ test('the page shows each status change', async (t) => {
   await hasHeading(page, 'Paid, and ready to go out.');
 });
 
-test('the page shows the parts of the total and the delivery time, or only the total of an older order', async (t) => {
-  const { page, update } = await openOrder(t, {});
+test('the page shows the parts of the total and the delivery time', async (t) => {
+  const { page } = await openOrder(t, {});
   assert.equal(await totalsText(page), 'Subtotal €52.47 Voucher WINTER −€14.94 Delivery €3.95 Includes 7% tax €2.71 Total €41.48');
   await page.getByText('2 to 4 working days').waitFor();
-  update({ status: 'completed', voucher: undefined, delivery_days: undefined, totals: { items: ORDER.totals.grand, grand: ORDER.totals.grand } });
-  await hasHeading(page, 'Paid, and ready to go out.');
-  assert.equal(await totalsText(page), 'Total €41.48');
 });
 
 test('times are formatted for the browser locale', async (t) => {

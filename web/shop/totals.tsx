@@ -13,14 +13,13 @@ const Part = ({ name, value, className }: { name: string; value: string; classNa
   <div className={className}><dt>{name}</dt><dd className="number">{value}</dd></div>
 );
 
-// An order that was placed before the shop had delivery prices and tax has only a total.
 export function Totals({ totals, voucher }: { totals: OrderTotals; voucher?: string }) {
-  const { items, discount, delivery, taxes = [], tax_included: included, grand } = totals;
+  const { items, discount, delivery, taxes, tax_included: included, grand } = totals;
   return (
     <dl className="totals">
-      {delivery && <Part name={t('cart.subtotal')} value={money(items)} />}
-      {voucher && discount && <Part name={t('totals.discount', { code: voucher })} value={`−${money(discount)}`} />}
-      {delivery && <Part name={t('checkout.delivery')} value={deliveryPrice(delivery)} />}
+      <Part name={t('cart.subtotal')} value={money(items)} />
+      {voucher && <Part name={t('totals.discount', { code: voucher })} value={`−${money(discount)}`} />}
+      <Part name={t('checkout.delivery')} value={deliveryPrice(delivery)} />
       {taxes.map(({ rate_basis_points: rate, tax }) => (
         <Part key={rate} className={included ? 'soft' : undefined} name={t(included ? 'totals.tax_included' : 'totals.tax_added', { rate: percent(rate) })} value={money(tax)} />
       ))}

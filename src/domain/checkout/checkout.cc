@@ -61,7 +61,8 @@ Response Checkout::run() {
   const telemetry::TraceScope trace(span_.traceparent());
   if (request_context_.idempotency_key.empty())
     return finalize(error_response("idempotency_key_missing"));
-  if (!valid_idempotency_key(request_context_.idempotency_key)) {
+  if (!valid_idempotency_key(request_context_.idempotency_key) ||
+      request_context_.idempotency_key.size() < kIdempotencyKeyMin) {
     return finalize(error_response("idempotency_key_invalid", std::string(kKeyFormatHint)));
   }
   if (!valid_recovery_secret(request_context_.recovery_secret, request_context_.idempotency_key))
@@ -69,7 +70,7 @@ Response Checkout::run() {
   if (request_.payment_method.empty() &&
       config_.payment_provider != shop::PaymentProvider::kSandbox)
     return finalize(card_not_accepted());
-  key_ = context_.keys.idempotency(request_context_.idempotency_key, request_.customer.email);
+  key_hash_ = context_.keys.idempotency(request_context_.idempotency_key);
   // The secret is part of the request's identity, because a replay returns the customer token and
   // the body has only facts that a receipt shows.
   fingerprint_ =
@@ -85,12 +86,11 @@ Response Checkout::run() {
 std::optional<Response> Checkout::run_round(bool first) {
   // Nearly every key is new, so the prices are fetched in the same round trip.
   absl::StatusOr<KeyAndPrices> found = in_database_span(span_, "look up key and prices", [&] {
-    return context_.lookups.look_up({{key_, fingerprint_}, book_ids_of(request_.items)}, deadline_);
+    return context_.lookups.look_up({{key_hash_, fingerprint_}, book_ids_of(request_.items)},
+                                    deadline_);
   });
   if (!found.ok()) return database_failed(found.status());
   std::optional<orders::KeyRecord>& record = found->key;
-  if (record && context_.keys.is_legacy_fingerprint(record->fingerprint, request_.legacy_body))
-    record->found.same_request = true;
   const orders::KeyDecision key_decision =
       orders::decide_key(record ? std::optional(record->found) : std::nullopt);
   int32_t rejections = key_decision.rejections;
@@ -276,8 +276,6 @@ void Checkout::report_outcome(const orders::Outcome& outcome, const std::string&
 
 std::variant<orders::Claim, Response> Checkout::price_order(
     KeyAndPrices lookup, const orders::KeyDecision& key_decision) {
-  if (!key_.unguessable)
-    return error_response("idempotency_key_invalid", std::string(kKeyFormatHint));
   const CartRequest cart = cart_request_of(request_);
   auto priced = price_with_current_settings(
       context_,
@@ -291,7 +289,7 @@ std::variant<orders::Claim, Response> Checkout::price_order(
   auto& order = std::get<PricedOrder>(*priced);
   orders::Claim claim;
   claim.order_id = base::make_order_id(services_.clock, services_.random);
-  claim.key = key_;
+  claim.key_hash = key_hash_;
   claim.fingerprint = fingerprint_;
   claim.customer_key = context_.keys.customer(request_.customer.email);
   claim.customer_id = request_context_.customer_id.empty()
@@ -393,7 +391,6 @@ std::string Checkout::customer_token(const orders::OrderCustomer& customer) cons
 Response Checkout::finalize(Response response) {
   crypto::secure_zero(request_.card.number);
   crypto::secure_zero(request_.card.cvc);
-  crypto::secure_zero(request_.legacy_body);
   span_.set(telemetry::kOrderIdAttribute, order_id_);
   span_.end();
   Runner::Counters& counters = context_.counters;

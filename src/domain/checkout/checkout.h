@@ -110,7 +110,7 @@ class Checkout {
   const base::Deadline checks_deadline_;
   base::DurationMs provider_wait_ms_ = 0;
 
-  orders::Key key_;
+  std::string key_hash_;
   std::string fingerprint_;
   std::string order_id_;  // Included in responses. Empty until an order is known.
   bool leased_ = false;   // True if this request acquired the order's lease.

@@ -61,9 +61,8 @@ PricingError voucher_used_up_error();
 // Returns settings with free delivery to every country and a tax rate of 0.
 const shop::Settings& settings_without_charges();
 
-// Minimum length of the Idempotency-Key header for a new order. A key must be unique across
-// shoppers: a UUID is, "order-1" is not. Shorter keys are still looked up, because earlier versions
-// accepted them.
+// Minimum length of the Idempotency-Key header of a checkout. A key must be unique across
+// shoppers: a UUID is, "order-1" is not.
 inline constexpr size_t kIdempotencyKeyMin = 16;
 // Returns true if `key` has 1 to 255 printable ASCII characters and no spaces.
 bool valid_idempotency_key(std::string_view key);

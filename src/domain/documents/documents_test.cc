@@ -162,14 +162,10 @@ TEST_F(Documents, ReceiptShowsBothPartiesAndRefunds) {
   EXPECT_THAT(json::write(receipt), Not(HasSubstr(record_.refunds[0].reason)));
 }
 
-TEST_F(Documents, ReceiptOfAnonymisedOrderWithoutPartsHasOnlyLinesAndTotal) {
+TEST_F(Documents, ReceiptOfAnonymisedOrderHasNoBuyer) {
   record_ = {.order = record_.order, .anonymised = true};
-  record_.order.terms.reset();
-  record_.order.total.minor = 4279;
-  for (orders::Line& line : record_.order.lines) line.parts.reset();
   EXPECT_THAT(receipt_html(shop_, record_),
-              AllOf(HasSubstr("EUR\u00a042.79"), Not(HasSubstr("Buyer")), Not(HasSubstr("tax")),
-                    Not(HasSubstr("Delivery"))));
+              AllOf(HasSubstr("EUR\u00a043.46"), Not(HasSubstr("Buyer"))));
   EXPECT_FALSE(receipt_json(shop_, record_).contains("buyer"));
 }
 

@@ -26,12 +26,12 @@ fulfilment::Record example_record() {
       .state = orders::State::kCompleted,
       .created_at_ms = kOrderedMs,
       .updated_at_ms = kOrderedMs + 1'000,
-      .lines = {{"bk_1", "Middlemarch", 2, 1490, "new", {{298, 700, 2682, 175, 345, 23}}},
-                {"bk_2", "Bird Calendar", 1, 1299, "good", {{130, 1900, 1169, 187, 150, 24}}}},
+      .lines = {{"bk_1", "Middlemarch", 2, 1490, "new", {298, 700, 2682, 175, 345, 23}},
+                {"bk_2", "Bird Calendar", 1, 1299, "good", {130, 1900, 1169, 187, 150, 24}}},
       .total = {"EUR", 4346},
       .card_brand = "visa",
       .card_last4 = "4242",
-      .terms = {{true, "DE", 2, 4, "SPRING10"}}};
+      .terms = {true, "DE", 2, 4, "SPRING10"}};
   record.customer = {"Ada Lovelace", "ada@example.org"};
   record.billing_address = {"12 St James's Square", "", "London", "", "SW1Y 4JH", "GB"};
   record.destination = {"Emmy Noether", {"Bunsenstraße 3", "", "Göttingen", "", "37073", "DE"}};

@@ -113,29 +113,26 @@ json::Object Variables::order_without_prices(const Record& record) const {
 void Variables::add_prices(json::Object& variables, const orders::Order& order) const {
   const auto money = [&](int64_t minor) { return formats_.money({order.total.currency, minor}); };
   const auto money_at = [&](const json::Value& object, std::string_view key) {
-    const json::Value* amount = object.as_object().if_contains(key);
-    return amount == nullptr ? "" : money(amount->at("minor").to_number<int64_t>());
+    return money(object.at(key).at("minor").to_number<int64_t>());
   };
   json::Array lines, taxes;
   for (const orders::Line& ordered : order.lines) {
     json::Object priced = line(ordered, ordered.quantity);
     priced["unit_price"] = money(ordered.unit_price_minor);
     priced["total"] = money(ordered.unit_price_minor * ordered.quantity);
-    priced["rate"] = ordered.parts ? formats_.percent(ordered.parts->rate_basis_points) : "";
+    priced["rate"] = formats_.percent(ordered.parts.rate_basis_points);
     lines.push_back(std::move(priced));
   }
   json::Object body;
   checkout::add_totals(body, order.lines, order.total, order.terms);
   const json::Value& totals = body.at("totals");
-  if (order.terms) {
-    for (const json::Value& tax : totals.at("taxes").as_array()) {
-      taxes.push_back(
-          json::Object{{"rate", formats_.percent(tax.at("rate_basis_points").to_number<int32_t>())},
-                       {"net", money_at(tax, "net")},
-                       {"tax", money_at(tax, "tax")}});
-    }
+  for (const json::Value& tax : totals.at("taxes").as_array()) {
+    taxes.push_back(
+        json::Object{{"rate", formats_.percent(tax.at("rate_basis_points").to_number<int32_t>())},
+                     {"net", money_at(tax, "net")},
+                     {"tax", money_at(tax, "tax")}});
   }
-  const orders::PriceTerms terms = order.terms.value_or(orders::PriceTerms{});
+  const orders::PriceTerms& terms = order.terms;
   variables["lines"] = std::move(lines);
   variables["subtotal"] = money_at(totals, "items");
   variables["voucher"] = terms.voucher_code;
@@ -147,7 +144,7 @@ void Variables::add_prices(json::Object& variables, const orders::Order& order) 
   variables["card"] = order.card_last4;
   const bool range = terms.delivery_days_min < terms.delivery_days_max;
   variables["days_min"] = range ? std::to_string(terms.delivery_days_min) : "";
-  variables["days_max"] = order.terms ? std::to_string(terms.delivery_days_max) : "";
+  variables["days_max"] = std::to_string(terms.delivery_days_max);
 }
 
 json::Object Variables::of_order(const Record& record) const {

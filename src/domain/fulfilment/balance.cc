@@ -15,8 +15,7 @@ std::vector<shop::Part> paid_parts(const Record& record) {
   const std::vector<orders::Line>& lines = record.order.lines;
   std::vector<shop::Part> parts(2 * lines.size());
   for (size_t i = 0; i < lines.size(); ++i) {
-    const orders::LineParts stored = lines[i].parts.value_or(
-        orders::LineParts{.goods_minor = lines[i].unit_price_minor * lines[i].quantity});
+    const orders::LineParts& stored = lines[i].parts;
     parts[i] = {stored.goods_minor, stored.goods_tax_minor};
     parts[lines.size() + i] = {stored.delivery_minor, stored.delivery_tax_minor};
   }

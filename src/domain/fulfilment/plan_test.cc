@@ -81,12 +81,6 @@ TEST(PlanRefund, EachLineKeepsItsShareOfTheDiscount) {
   EXPECT_EQ(take(record, copies("1")).gross_minor, 360);
 }
 
-TEST(PlanRefund, OrderWithoutPartsIsRefundedAtItsUnitPrices) {
-  Record record = priced({{1250, 2, 700}});
-  record.order.lines[0].parts.reset();
-  EXPECT_EQ(take(record, copies("0")), (Part{1250, 0}));
-}
-
 TEST(PlanRefund, AmountWrittenOffIsNotRefundable) {
   Record record = priced({{1000, 2}}, {}, 400);
   record.written_off_minor = 600;

@@ -17,42 +17,38 @@ using postgres::Param;
 using postgres::Row;
 using postgres::Statement;
 
-// A key of 16 or more characters matches regardless of the e-mail address. Shorter keys match only
-// legacy records, which are scoped to a shopper.
 constexpr Statement kFindKeys{
     "SELECT wanted.number, found.*, lost.order_id AS lost_order_id "
-    "FROM unnest($1::bytea[], $2::bytea[], $3::bytea[], $4::int[]) "
-    "WITH ORDINALITY AS wanted(hash, scope, fingerprint, unguessable, number) LEFT JOIN LATERAL "
+    "FROM unnest($1::bytea[], $2::bytea[]) "
+    "WITH ORDINALITY AS wanted(hash, fingerprint, number) LEFT JOIN LATERAL "
     "(SELECT k.order_id, k.rejections, o.fingerprint = wanted.fingerprint AS same_request, "
-    "o.state, "
-    "o.fingerprint, o.reason, o.acknowledged, o.attempt, o.response_status, o.response_body, "
+    "o.state, o.reason, o.acknowledged, o.attempt, o.response_status, o.response_body, "
     "o.recovery_hash, o.pay_until IS NOT NULL AS awaited_payment, "
     "o.created_at < now() - interval '24 hours' AS response_is_old, " LEASE_LEFT_MS
     ", "
     "(extract(epoch FROM now() - o.updated_at) * 1000)::bigint AS "
     "ended_ago_ms, " ORDER_CUSTOMER
     " FROM orders.idempotency_key k JOIN orders.orders o USING (order_id) "
-    "WHERE k.key_hash = wanted.hash AND (wanted.unguessable = 1 OR k.key_scope = wanted.scope) "
-    "ORDER BY k.key_scope = wanted.scope DESC, k.order_id DESC LIMIT 1) AS found ON true "
+    "WHERE k.key_hash = wanted.hash LIMIT 1) AS found ON true "
     "LEFT JOIN LATERAL (SELECT l.order_id FROM orders.lost_order l WHERE l.key_hash = wanted.hash "
-    "AND l.charged AND wanted.unguessable = 1 ORDER BY l.order_id LIMIT 1) AS lost ON true "
+    "AND l.charged ORDER BY l.order_id LIMIT 1) AS lost ON true "
     "WHERE found.order_id IS NOT NULL OR lost.order_id IS NOT NULL"};
 
 // Concurrent claims are batched into one statement each for orders, lines and keys.
 constexpr Statement kInsertOrders{
-    "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope, "
+    "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address, "
     "shipping_class, currency, total_minor, customer_id, shipping_address, recovery_hash, "
     "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language) "
-    "SELECT order_id, 'received', 1, 1, now() + lease_ms * interval '1 millisecond', key_scope, "
+    "SELECT order_id, 'received', 1, 1, now() + lease_ms * interval '1 millisecond', "
     "key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address::text[], "
     "shipping_class, currency, total_minor, customer_id, shipping_address::text[], "
     "nullif(recovery_hash, ''), voucher_code, "
-    "tax_included, tax_country, delivery_days_min, delivery_days_max, language "
-    "FROM unnest($1::text[], $2::bigint[], $3::bytea[], $4::bytea[], $5::bytea[], $6::text[], "
-    "$7::text[], $8::bytea[], $9::text[], $10::text[], $11::text[], $12::bigint[], $13::text[], "
-    "$14::text[], $15::bytea[], $16::text[], $17::boolean[], $18::text[], $19::int[], $20::int[], "
-    "$21::text[]) AS claim(order_id, lease_ms, key_scope, key_hash, fingerprint, customer_name, "
+    "tax_included = 1, tax_country, delivery_days_min, delivery_days_max, language "
+    "FROM unnest($1::text[], $2::bigint[], $3::bytea[], $4::bytea[], $5::text[], $6::text[], "
+    "$7::bytea[], $8::text[], $9::text[], $10::text[], $11::bigint[], $12::text[], $13::text[], "
+    "$14::bytea[], $15::text[], $16::int[], $17::text[], $18::int[], $19::int[], "
+    "$20::text[]) AS claim(order_id, lease_ms, key_hash, fingerprint, customer_name, "
     "customer_email, customer_key, billing_address, shipping_class, currency, total_minor, "
     "customer_id, shipping_address, recovery_hash, "
     "voucher_code, tax_included, tax_country, delivery_days_min, delivery_days_max, language) "
@@ -66,8 +62,8 @@ constexpr Statement kInsertLines{
     "$13::bigint[])"};
 
 constexpr Statement kInsertKeys{
-    "INSERT INTO orders.idempotency_key (key_scope, key_hash, order_id) "
-    "SELECT * FROM unnest($1::bytea[], $2::bytea[], $3::text[])"};
+    "INSERT INTO orders.idempotency_key (key_hash, order_id) "
+    "SELECT * FROM unnest($1::bytea[], $2::text[])"};
 
 // Rejects a `received` order with an expired lease, because the shopper sent a different request
 // under its key.
@@ -113,24 +109,17 @@ absl::Status take_voucher_use(postgres::Transaction& transaction, const std::str
 
 using Claims = std::span<const Claim* const>;
 
-// Returns a member of `values` as the text of an array element, or NULL if `values` is empty.
-template <class Values, class Number>
-std::optional<std::string> number_or_null(const std::optional<Values>& values,
-                                          Number Values::*member) {
-  return values ? std::optional(std::to_string((*values).*member)) : std::nullopt;
-}
-
 template <class Number>
 Param terms_column(Claims claims, Number PriceTerms::*member) {
-  return postgres::column(
-      claims, [member](const Claim& claim) { return number_or_null(claim.terms, member); });
+  return postgres::column(claims,
+                          [member](const Claim& claim) { return int64_t{claim.terms.*member}; });
 }
 
 template <class Number>
 Param parts_column(Claims claims, Number LineParts::*member) {
-  std::vector<std::optional<std::string>> values;
+  std::vector<int64_t> values;
   for (const Claim* claim : claims) {
-    for (const Line& line : claim->lines) values.push_back(number_or_null(line.parts, member));
+    for (const Line& line : claim->lines) values.push_back(line.parts.*member);
   }
   return values;
 }
@@ -140,8 +129,7 @@ std::vector<Param> order_params(Claims claims) {
   using postgres::column;
   return {column(claims, [](const Claim& claim) { return claim.order_id.value; }),
           column(claims, &Claim::lease_ms),
-          column(claims, [](const Claim& claim) { return Bytes{claim.key.scope}; }),
-          column(claims, [](const Claim& claim) { return Bytes{claim.key.hash}; }),
+          column(claims, [](const Claim& claim) { return Bytes{claim.key_hash}; }),
           column(claims, [](const Claim& claim) { return Bytes{claim.fingerprint}; }),
           column(claims, [](const Claim& claim) { return claim.customer.name; }),
           column(claims, [](const Claim& claim) { return claim.customer.email; }),
@@ -160,10 +148,7 @@ std::vector<Param> order_params(Claims claims) {
           column(claims, [](const Claim& claim) { return Bytes{claim.recovery_hash}; }),
           column(claims, [](const Claim& claim) { return text_or_null(claim.voucher_code); }),
           terms_column(claims, &PriceTerms::tax_included),
-          column(claims,
-                 [](const Claim& claim) {
-                   return claim.terms ? std::optional(claim.terms->tax_country) : std::nullopt;
-                 }),
+          column(claims, [](const Claim& claim) { return claim.terms.tax_country; }),
           terms_column(claims, &PriceTerms::delivery_days_min),
           terms_column(claims, &PriceTerms::delivery_days_max),
           column(claims, [](const Claim& claim) { return text_or_null(claim.language); })};
@@ -199,8 +184,7 @@ std::vector<Param> line_params(Claims claims) {
 }
 
 std::vector<Param> key_params(Claims claims) {
-  return {postgres::column(claims, [](const Claim& claim) { return Bytes{claim.key.scope}; }),
-          postgres::column(claims, [](const Claim& claim) { return Bytes{claim.key.hash}; }),
+  return {postgres::column(claims, [](const Claim& claim) { return Bytes{claim.key_hash}; }),
           postgres::column(claims, [](const Claim& claim) { return claim.order_id.value; })};
 }
 
@@ -224,7 +208,7 @@ absl::StatusOr<base::WallMs> insert_claim(postgres::Transaction& transaction, co
   postgres::Batch batch = transaction.batch();
   const size_t inserted = batch.add(kInsertOrders, order_params(claims));
   batch.add(kInsertLines, line_params(claims));
-  const size_t key = old ? batch.add(kTransferKey, {Bytes{claim.key.hash}, old->order_id.value,
+  const size_t key = old ? batch.add(kTransferKey, {Bytes{claim.key_hash}, old->order_id.value,
                                                     claim.order_id.value, old->rejections})
                          : batch.add(kInsertKeys, key_params(claims));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
@@ -242,11 +226,8 @@ bool is_voucher_used_up(const absl::Status& status) {
 size_t Store::add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries) {
   using postgres::column;
   return batch.add(
-      kFindKeys,
-      {column(queries, [](const KeyQuery& query) { return Bytes{query.key.hash}; }),
-       column(queries, [](const KeyQuery& query) { return Bytes{query.key.shopper_scope}; }),
-       column(queries, [](const KeyQuery& query) { return Bytes{query.fingerprint}; }),
-       column(queries, [](const KeyQuery& query) { return query.key.unguessable ? 1 : 0; })});
+      kFindKeys, {column(queries, [](const KeyQuery& query) { return Bytes{query.key_hash}; }),
+                  column(queries, [](const KeyQuery& query) { return Bytes{query.fingerprint}; })});
 }
 
 std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& rows,
@@ -272,7 +253,6 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
     record.response_is_old = row.boolean("response_is_old");
     record.customer = customer_of(row);
     record.awaited_payment = row.boolean("awaited_payment");
-    record.fingerprint = row.bytes("fingerprint");
     record.recovery_hash = row.maybe_bytes("recovery_hash").value_or("");
   }
   return records;

@@ -21,7 +21,7 @@ struct CustomerOrder {
   base::Money total;
   std::vector<Line> lines;
   ShippingAddress destination;  // The shipping address, or else the billing address.
-  std::optional<PriceTerms> terms = {};
+  PriceTerms terms = {};
   std::string fulfilment = {};  // As in Order.
 };
 

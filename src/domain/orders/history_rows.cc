@@ -33,12 +33,12 @@ constexpr Statement kOrder{
 
 // Excludes abandoned attempts, which have their own timelines.
 constexpr Statement kHistories{
-    "SELECT e.events, e.compressed FROM orders.event e JOIN orders.orders o USING (order_id) "
+    "SELECT e.compressed FROM orders.event e JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND (e.attempt = 0 OR e.attempt >= coalesce(o.checked_attempt, "
     "o.attempt))"};
 
 constexpr Statement kAbandoned{
-    "SELECT e.attempt, e.events, e.compressed FROM orders.event e "
+    "SELECT e.attempt, e.compressed FROM orders.event e "
     "JOIN orders.orders o USING (order_id) "
     "WHERE e.order_id = $1 AND e.attempt BETWEEN 1 AND coalesce(o.checked_attempt, o.attempt) - 1 "
     "ORDER BY e.attempt DESC LIMIT 100"};
@@ -46,7 +46,7 @@ constexpr Statement kAbandoned{
 // Decodes the row's events and appends them to `events`.
 absl::Status add_events(const Row& row, std::vector<causality::Event>& events) {
   const auto bundles = decompress_history(row.bytes("compressed"));
-  auto decoded = bundles ? causality::decode_bundles(row.bytes("events") + *bundles) : std::nullopt;
+  auto decoded = bundles ? causality::decode_bundles(*bundles) : std::nullopt;
   if (!decoded) return absl::DataLossError("a history in orders.event is corrupt");
   for (causality::Event& event : *decoded) events.push_back(std::move(event));
   return absl::OkStatus();

@@ -1,7 +1,6 @@
 // Tests that timelines are reassembled from partial, duplicated and missing history rows.
 #include "orders/history_rows.h"
 
-#include "absl/strings/escaping.h"
 #include "causality/history.h"
 #include "orders/history_writer.h"
 #include "tests/fakes/orders/store_fixture.h"
@@ -39,17 +38,6 @@ TEST_F(HistoryRows, AppendedChunksFormOneTimeline) {
   EXPECT_TRUE(stored.timeline.missing.empty());
   ASSERT_EQ(stored.timeline.events.size(), 3u);
   EXPECT_EQ(stored.timeline.events[2].text, "recv Tokenise");
-}
-
-TEST_F(HistoryRows, UncompressedRowOfEarlierVersionIsExtended) {
-  const base::OrderId id = submitting().order_id;
-  History orchestrator("orchestrator-1");
-  orchestrator.local("received");
-  sql("INSERT INTO orders.event VALUES ('" + id.value + "', 1, 'orchestrator-1', '\\x" +
-      absl::BytesToHexString(causality::bundle("orchestrator-1", orchestrator.take())) + "')");
-  orchestrator.local("submitting");
-  append({row(id, 1, orchestrator)});
-  EXPECT_EQ(timeline(id).timeline.events.size(), 2u);
 }
 
 TEST_F(HistoryRows, DuplicateChunkIsDeduplicated) {

@@ -26,8 +26,7 @@ struct LineParts {
   friend bool operator==(const LineParts&, const LineParts&) = default;
 };
 
-// The terms on which an order was priced. An order of a version without delivery prices and tax has
-// neither these nor LineParts, and its total is the sum of its lines.
+// The terms on which an order was priced.
 struct PriceTerms {
   bool tax_included = true;        // In the unit prices and discounts.
   std::string tax_country;         // Whose rates were applied.
@@ -45,7 +44,7 @@ struct Line {
   // In minor units (such as cents) of the currency of the order's total.
   int64_t unit_price_minor = 0;
   std::string condition = "new";  // Of the copies, as named in catalogue/book_names.h.
-  std::optional<LineParts> parts = {};
+  LineParts parts = {};
   friend bool operator==(const Line&, const Line&) = default;
 };
 
@@ -96,7 +95,7 @@ struct Order {
   std::string customer_id;  // Decides who sees the details. Empty if the order has no customer.
   // Set, in every later state too, if the order has awaited its payment.
   std::optional<base::WallMs> pay_until_ms = {};
-  std::optional<PriceTerms> terms = {};
+  PriceTerms terms = {};
   // Of a completed order: unshipped, partly_shipped, shipped or canceled (fulfilment/balance.h).
   std::string fulfilment = "unshipped";
 };

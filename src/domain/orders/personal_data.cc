@@ -36,7 +36,7 @@ constexpr Statement kTryLockRetention{
   "UNION ALL SELECT FROM orders.dispute d WHERE d.order_id = o.order_id "    \
   " AND d.status || '' = 'open')"
 
-// Each condition starts with the predicate of a partial index in migration 0050.
+// Each condition starts with the predicate of a partial index on orders.orders.
 #define DUE_ORDERS(condition)                                        \
   "SELECT order_id FROM orders.orders o WHERE " condition            \
   " AND updated_at < now() - $1::bigint * interval '1 millisecond' " \
@@ -96,9 +96,7 @@ constexpr Statement kForgetCards{"SELECT payment.forget_cards($1::text[])"};
 // No request has the new fingerprint, so a repeat of the key is rejected as reused instead of
 // receiving the stored response. personal_data_test.cc lists the columns that must be cleared.
 constexpr Statement kAnonymise{
-    "WITH keys AS (UPDATE orders.idempotency_key SET key_scope = sha256(order_id::bytea) "
-    " WHERE order_id = ANY($1::text[]) AND key_scope <> $2), "
-    "cards AS (DELETE FROM orders.card_attempt WHERE order_id = ANY($1::text[])), "
+    "WITH cards AS (DELETE FROM orders.card_attempt WHERE order_id = ANY($1::text[])), "
     "notes AS (UPDATE orders.lost_order SET note = '' "
     " WHERE order_id = ANY($1::text[]) AND note IS NOT NULL) "
     "UPDATE orders.orders SET anonymised_at = now(), revision = revision + 1, "
@@ -106,9 +104,9 @@ constexpr Statement kAnonymise{
     "billing_address = ARRAY['', '', '', '', '', billing_address[6]], "
     "shipping_address = CASE WHEN shipping_address IS NOT NULL "
     " THEN ARRAY['', '', '', '', '', shipping_address[6], ''] END, "
-    "key_scope = sha256(''), fingerprint = sha256(''), card_token = NULL, card_last4 = NULL, "
+    "fingerprint = sha256(''), card_token = NULL, card_last4 = NULL, "
     "fraud_verdict = NULL, fraud_score = NULL, fraud_reasons = '{}', review_note = NULL, "
-    "suggestions = '[]', response_body = '', submit_bytes = NULL, recovery_hash = NULL, "
+    "response_body = '', submit_bytes = NULL, recovery_hash = NULL, "
     "language = NULL WHERE order_id = ANY($1::text[])"};
 // Follows kAnonymise, which waits for the orders' locks, so that it sees every earlier change.
 constexpr Statement kAnonymiseFulfilment{
@@ -134,13 +132,12 @@ constexpr Statement kOrdersToErase{
 
 constexpr Statement kFraudRecord{"SELECT record FROM fraud.published_records WHERE order_id = $1"};
 
-absl::Status anonymise(Transaction& transaction, const std::vector<std::string>& order_ids,
-                       const std::string& route_scope) {
+absl::Status anonymise(Transaction& transaction, const std::vector<std::string>& order_ids) {
   postgres::Batch batch = transaction.batch();
   batch.add(kForgetPurchases, {order_ids});
   batch.add(kForgetCards, {order_ids});
   batch.add(kDeleteUnsoldKeys, {order_ids});
-  batch.add(kAnonymise, {order_ids, postgres::Bytes{route_scope}});
+  batch.add(kAnonymise, {order_ids});
   batch.add(kAnonymiseFulfilment, {order_ids});
   return batch.run(transaction.deadline()).status();
 }
@@ -167,7 +164,7 @@ RuleStatements statements_of(RetentionRule rule) {
 }  // namespace
 
 absl::StatusOr<size_t> apply_retention(postgres::Pool& pool, const RetentionBatch& batch,
-                                       const std::string& route_scope, base::Deadline deadline) {
+                                       base::Deadline deadline) {
   BOOKSTORE_CHECK(batch.period_ms > 0, "retention period of ", batch.period_ms, " ms");
   const RuleStatements statements = statements_of(batch.rule);
   std::vector<std::string> order_ids;
@@ -181,7 +178,7 @@ absl::StatusOr<size_t> apply_retention(postgres::Pool& pool, const RetentionBatc
             transaction.query(statements.select_due, {batch.period_ms, batch.orders_max}));
         for (const postgres::Row& row : due) order_ids.push_back(row.text("order_id"));
         if (order_ids.empty()) return absl::OkStatus();
-        if (statements.apply == nullptr) return anonymise(transaction, order_ids, route_scope);
+        if (statements.apply == nullptr) return anonymise(transaction, order_ids);
         return transaction.query(*statements.apply, {order_ids}).status();
       });
   if (!done.ok()) return done;
@@ -208,8 +205,7 @@ absl::StatusOr<std::string> fraud_record_of(postgres::Pool& pool, const base::Or
 }
 
 absl::StatusOr<Erasure> erase_customer(postgres::Pool& pool, const std::string& email,
-                                       ErasureMode mode, const std::string& route_scope,
-                                       base::Deadline deadline) {
+                                       ErasureMode mode, base::Deadline deadline) {
   Erasure erasure;
   const absl::Status done =
       postgres::in_transaction(pool, deadline, [&](Transaction& transaction) -> absl::Status {
@@ -219,7 +215,7 @@ absl::StatusOr<Erasure> erase_customer(postgres::Pool& pool, const std::string& 
                    rows[0].texts("related")};
         if (mode == ErasureMode::kDryRun || erasure.finished.empty() || !erasure.unfinished.empty())
           return absl::OkStatus();
-        return anonymise(transaction, erasure.finished, route_scope);
+        return anonymise(transaction, erasure.finished);
       });
   if (!done.ok()) return done;
   return erasure;

@@ -18,8 +18,6 @@
 // anonymised while it has an unpaid refund, an open withdrawal or an open dispute. Copies that are
 // left to ship block an erasure, and delay retention until 90 days after the order completed. All
 // functions block on the database, are thread-safe and may run in several processes at once.
-// `route_scope` is the Key::scope that all current keys share. Any other stored scope is derived
-// from an e-mail address, and is overwritten.
 namespace bookstore::orders {
 
 enum class RetentionRule {
@@ -37,11 +35,11 @@ struct RetentionBatch {
 // Applies the rule to the oldest orders whose period has ended, in one transaction. Returns their
 // number, which is 0 if another batch or an erasure is running.
 absl::StatusOr<size_t> apply_retention(postgres::Pool& pool, const RetentionBatch& batch,
-                                       const std::string& route_scope, base::Deadline deadline);
+                                       base::Deadline deadline);
 
 struct OrderOfEmail {
   base::OrderId id;
-  std::string customer_id;  // Empty for an order that predates customer ids.
+  std::string customer_id;
 };
 // Returns up to `limit` orders that were placed with `email`, ignoring case, oldest first. `after`
 // is the last id of the previous page, or empty.
@@ -66,7 +64,6 @@ struct Erasure {
 enum class ErasureMode { kApply, kDryRun };
 // Anonymises all orders that were placed with `email`, ignoring case, in one transaction.
 absl::StatusOr<Erasure> erase_customer(postgres::Pool& pool, const std::string& email,
-                                       ErasureMode mode, const std::string& route_scope,
-                                       base::Deadline deadline);
+                                       ErasureMode mode, base::Deadline deadline);
 
 }  // namespace bookstore::orders

@@ -20,19 +20,19 @@ constexpr RetentionRule kAllRetentionRules[] = {
 
 // Columns that describe or identify a buyer. Anonymisation must clear each of them.
 const std::set<std::string> kPersonalColumns = absl::StrSplit(
-    "card_attempt.card card_attempt.cardholder card_attempt.client idempotency_key.key_scope "
+    "card_attempt.card card_attempt.cardholder card_attempt.client "
     "lost_order.note orders.response_body orders.billing_address orders.card_last4 "
     "orders.card_token orders.customer_email orders.customer_id orders.customer_key "
     "orders.customer_name orders.fingerprint orders.fraud_reasons orders.fraud_verdict "
-    "orders.key_scope orders.recovery_hash orders.review_note orders.shipping_address "
-    "orders.submit_bytes orders.suggestions orders.language refund.reason refund.request_hash "
+    "orders.recovery_hash orders.review_note orders.shipping_address "
+    "orders.submit_bytes orders.language refund.reason refund.request_hash "
     "shipment.request_hash shipment.tracking_number shipment.tracking_url withdrawal.note",
     ' ');
 // Columns of codes, accounting figures, host names, operators' names and hashes of random keys.
 const std::set<std::string> kImpersonalColumns = absl::StrSplit(
     "card_attempt.order_id cleanup_pending.clock cleanup_pending.final_clock "
     "cleanup_pending.instances cleanup_pending.order_id "
-    "event.compressed event.events event.host event.order_id "
+    "event.compressed event.host event.order_id "
     "forced_breakers.mode forced_breakers.reason forced_breakers.set_by forced_breakers.target "
     "forced_breakers.traffic_class idempotency_key.key_hash idempotency_key.order_id "
     "key_check.value "
@@ -112,21 +112,19 @@ class PersonalData : public OrdersStore {
   }
 
   size_t apply(RetentionRule rule, int days, size_t orders_max = 100) {
-    const auto applied = apply_retention(
-        database().pool(), {rule, days * kRetentionDayMs, orders_max}, route_scope_, deadline());
+    const auto applied =
+        apply_retention(database().pool(), {rule, days * kRetentionDayMs, orders_max}, deadline());
     EXPECT_TRUE(applied.ok()) << applied.status();
     return applied.value_or(0);
   }
   Erasure erase(const std::string& email, ErasureMode mode = ErasureMode::kApply) {
-    const auto erased = erase_customer(database().pool(), email, mode, route_scope_, deadline());
+    const auto erased = erase_customer(database().pool(), email, mode, deadline());
     EXPECT_TRUE(erased.ok()) << erased.status();
     return erased.value_or(Erasure());
   }
   static OperatorView view(const Claim& order) {
     return read_operator_view(database().pool(), order.order_id, deadline()).value();
   }
-
-  std::string route_scope_ = std::string(32, 's');
 };
 
 TEST_F(PersonalData, EveryColumnThatCanHoldTextIsClassified) {
@@ -144,7 +142,6 @@ TEST_F(PersonalData, EveryColumnThatCanHoldTextIsClassified) {
 TEST_F(PersonalData, ErasureClearsEveryPersonalColumn) {
   lose(place("completed", 0), "now()", "'refunded to Ada'");
   fulfil();
-  route_scope_ = "another";  // Makes the key's scope one that was derived from the address.
   const auto values_of = [](const std::string& column) {
     return texts("SELECT " + column + "::text FROM orders." + column.substr(0, column.find('.')) +
                  " WHERE " + column + " IS NOT NULL");
@@ -330,14 +327,11 @@ TEST_F(PersonalData, RulesAndErasureDoNotScanOtherOrders) {
   postgres::Pool pool({database().conninfo(), 1}, clock_);
   const auto run_all = [&] {
     for (const RetentionRule rule : kAllRetentionRules) {
-      const auto applied =
-          apply_retention(pool, {rule, kRetentionDayMs, 100}, route_scope_, deadline());
+      const auto applied = apply_retention(pool, {rule, kRetentionDayMs, 100}, deadline());
       EXPECT_GT(applied.value_or(0), 0u) << applied.status();
     }
     EXPECT_TRUE(orders_of_email(pool, "ada@example.org", "", 10, deadline()).ok());
-    EXPECT_TRUE(
-        erase_customer(pool, "ada@example.org", ErasureMode::kApply, route_scope_, deadline())
-            .ok());
+    EXPECT_TRUE(erase_customer(pool, "ada@example.org", ErasureMode::kApply, deadline()).ok());
   };
   const auto place_due_orders = [&] {
     for (const char* state : {"rejected", "failed", "completed"}) place(state, 2);

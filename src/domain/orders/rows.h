@@ -87,8 +87,7 @@ inline Address address_of(const std::vector<std::string>& lines) {
   return {lines[0], lines[1], lines[2], lines[3], lines[4], lines[5]};
 }
 
-inline std::optional<PriceTerms> terms_of(const postgres::Row& row) {
-  if (row.is_null("tax_included")) return std::nullopt;
+inline PriceTerms terms_of(const postgres::Row& row) {
   return PriceTerms{row.boolean("tax_included"), row.text("tax_country"),
                     static_cast<uint32_t>(row.int64("delivery_days_min")),
                     static_cast<uint32_t>(row.int64("delivery_days_max")),
@@ -98,7 +97,6 @@ inline std::optional<PriceTerms> terms_of(const postgres::Row& row) {
 inline Line line_of(const postgres::Row& row) {
   Line line{row.text("book_id"), row.text("title"), static_cast<uint32_t>(row.int64("quantity")),
             row.int64("unit_price_minor"), row.text("condition")};
-  if (row.is_null("goods_minor")) return line;
   line.parts = {row.int64("discount_minor"), static_cast<int32_t>(row.int64("rate_basis_points")),
                 row.int64("goods_minor"),    row.int64("goods_tax_minor"),
                 row.int64("delivery_minor"), row.int64("delivery_tax_minor")};

@@ -29,21 +29,9 @@ namespace bookstore::orders {
 // - Projection: copying states from the executor's log to the order rows.
 // - Every `clock` is an encoded causality::VectorClock.
 
-// The stored form of an Idempotency-Key. The strings are 32-byte HMACs.
-struct Key {
-  std::string scope;  // HMAC of the route.
-  std::string hash;   // HMAC of the key that the client sent.
-  // HMAC of the route and the e-mail address. Keys stored before the 16-character minimum was
-  // introduced have this scope, because two shoppers could choose the same short key.
-  std::string shopper_scope;
-  // True if the key has 16 or more characters, in which case a lookup matches on `hash` alone. A
-  // shorter key must also match `shopper_scope`, and cannot create a new order.
-  bool unguessable = true;
-};
-
 // A key to look up, and the request to compare with the key's order.
 struct KeyQuery {
-  Key key;
+  std::string key_hash;     // HMAC of the Idempotency-Key, 32 bytes.
   std::string fingerprint;  // HMAC of the canonical body.
 };
 
@@ -55,7 +43,7 @@ struct StoredResponse {
 
 // The customer id and issue time that go into the shopper's bearer token for an order.
 struct OrderCustomer {
-  std::string id;  // "cus_…". Empty for orders that predate customer ids.
+  std::string id;  // "cus_…". Empty if the order is anonymised.
   base::WallMs since_ms = 0;
 };
 
@@ -68,7 +56,6 @@ struct KeyRecord {
   bool response_is_old = false;  // The order is more than 24 hours old.
   OrderCustomer customer;
   base::OrderId lost_order_id = {};  // Set if found.lost_charge.
-  std::string fingerprint = {};      // As stored with the order.
   std::string recovery_hash = {};    // As in Claim.
   bool awaited_payment = false;      // The order is or has been in the state awaiting_payment.
 };
@@ -90,7 +77,7 @@ struct ReplacedOrder {
 // The input of Store::claim(): a new, priced order and the key to store with it.
 struct Claim {
   base::OrderId order_id;
-  Key key;
+  std::string key_hash;       // HMAC of the Idempotency-Key, 32 bytes.
   std::string fingerprint;    // HMAC of the canonical body, 32 bytes.
   std::string customer_key;   // HMAC of the e-mail address.
   std::string customer_id;    // From the request's customer token, or newly generated.
@@ -106,8 +93,8 @@ struct Claim {
   std::string voucher_code = {};          // Normalised. Empty if the order has no voucher.
   // True if the voucher had no use limit when it was read. The claim then takes no lock.
   bool voucher_unlimited = false;
-  std::optional<PriceTerms> terms = {};  // Set if the lines have parts.
-  std::string language = {};             // Of the shopper (ISO 639). Empty if unknown.
+  PriceTerms terms = {};
+  std::string language = {};  // Of the shopper (ISO 639). Empty if unknown.
 };
 
 // Returns true if Store::claim() failed because the voucher has no use left. That includes a
@@ -122,7 +109,7 @@ struct LeasedOrder {
   std::vector<Line> lines;
   base::Money total;
   OrderCustomer customer;
-  std::optional<PriceTerms> terms = {};
+  PriceTerms terms = {};
 };
 
 // The result of validation, stored before it is sent to anyone. Written by compare-and-set on

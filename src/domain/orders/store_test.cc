@@ -219,22 +219,6 @@ TEST_F(OrdersStore, CorrectedRequestSupersedesOrderWithExpiredLease) {
   EXPECT_FALSE(store_->retake(old.order_id, 1, 5'000, deadline())->has_value());
 }
 
-// Earlier versions accepted keys of any length and scoped them to a shopper. Those records must
-// still match.
-TEST_F(OrdersStore, LegacyShortKeyMatchesOnlyItsShopper) {
-  Claim old = new_claim("short");
-  old.key.scope = std::string(32, 'a');
-  write(outcome(claim(old), State::kInReview));
-  Claim now = new_claim("short");
-  now.key.shopper_scope = old.key.scope;
-  now.key.unguessable = false;
-  EXPECT_TRUE(find(now).has_value());
-  now.key.shopper_scope = std::string(32, 'b');
-  EXPECT_FALSE(find(now).has_value()) << "another shopper's short key";
-  now.key.unguessable = true;
-  EXPECT_TRUE(find(now).has_value()) << "a long key matches with any e-mail address";
-}
-
 TEST_F(OrdersStore, OnlyCurrentAttemptCanAccept) {
   const LeasedOrder leased = submitting();
   EXPECT_FALSE(*store_->accept(leased.order_id, leased.attempt + 1, 7, "c", deadline()));

@@ -11,20 +11,8 @@
 namespace bookstore::outbox {
 namespace {
 
-constexpr size_t kLegacySaltBytes = 16;
-
 crypto::Secret sealing_key(const crypto::PlatformKey::Version& version) {
   return crypto::derive_key(version.key, "webhook secret sealing");
-}
-
-// Earlier versions stored a salt, followed by the XOR of the secret and an HKDF key stream.
-crypto::Secret unseal_legacy_secret(std::string_view bytes, const crypto::Secret& key) {
-  const crypto::Secret stream = crypto::hkdf_sha256(key.reveal(), bytes.substr(0, kLegacySaltBytes),
-                                                    "webhook secret", kWebhookSecretBytes);
-  std::string result(bytes.substr(kLegacySaltBytes));
-  for (size_t at = 0; at < result.size(); ++at)
-    result[at] = static_cast<char>(result[at] ^ stream.reveal()[at]);
-  return crypto::Secret(std::move(result));
 }
 
 }  // namespace
@@ -51,8 +39,6 @@ std::optional<crypto::Secret> unseal_secret(const SealedSecret& sealed,
                                             const crypto::PlatformKey& key) {
   const crypto::PlatformKey::Version* const version = key.find(sealed.key_version);
   if (version == nullptr) return std::nullopt;
-  if (sealed.bytes.size() == kLegacySaltBytes + kWebhookSecretBytes)
-    return unseal_legacy_secret(sealed.bytes, version->key);
   return crypto::aead_decrypt(sealing_key(*version), sealed.bytes);
 }
 

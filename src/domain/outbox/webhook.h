@@ -25,7 +25,6 @@ std::vector<std::string> webhook_headers(const Message& message, const crypto::S
 // Encrypts `secret`, which has kWebhookSecretBytes bytes, under the newest version of `key`.
 SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key);
 // Returns nullopt if `key` lacks the version that sealed the secret, or if authentication fails.
-// Also reads the unauthenticated format of earlier versions, which has a different size.
 std::optional<crypto::Secret> unseal_secret(const SealedSecret& sealed,
                                             const crypto::PlatformKey& key);
 

@@ -44,14 +44,6 @@ TEST(Webhook, ModifiedSealedSecretIsRejected) {
   }
 }
 
-TEST(Webhook, SecretInTheLegacyFormatIsReadable) {
-  const crypto::PlatformKey key(crypto::Secret(std::string(32, '1')));
-  const std::string encrypted =
-      absl::HexStringToBytes("9f58d8998deedbb0d77834d4fde73dbdc984bd7410c31c38b33f2789a0a873a2");
-  EXPECT_EQ(unseal_secret({1, "0123456789abcdef" + encrypted}, key).value().reveal(),
-            std::string(32, 's'));
-}
-
 TEST(Webhook, AllowsPrivateAddressesAndPublicOnesOnlyWithTls) {
   const auto allows = [](const char* address, bool uses_tls) {
     return may_receive_webhooks(base::IpAddress::parse(address).value(), uses_tls);

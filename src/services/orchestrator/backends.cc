@@ -92,7 +92,7 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
               .fault_server = options.fault_server,
               .site = options.site,
               .settings = *options.runner.settings},
-      retention(options.retention, pool, keys.idempotency("", "").scope),
+      retention(options.retention, pool),
       refunds(context),
       status_stream(context, readiness),
       subscriptions(

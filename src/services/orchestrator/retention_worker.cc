@@ -92,9 +92,8 @@ absl::Status RetentionOptions::finalize() {
   return absl::OkStatus();
 }
 
-RetentionWorker::RetentionWorker(RetentionOptions options, postgres::Pool& pool,
-                                 std::string route_scope)
-    : options_(std::move(options)), pool_(pool), route_scope_(std::move(route_scope)) {
+RetentionWorker::RetentionWorker(RetentionOptions options, postgres::Pool& pool)
+    : options_(std::move(options)), pool_(pool) {
   // A backup before the first run must contain the periods too. Each run repeats this.
   for (const RetentionOptions::Period& period : options_.periods)
     if (!period.text.empty() && !period_in_effect(period).ok()) break;
@@ -144,8 +143,7 @@ absl::StatusOr<size_t> RetentionWorker::apply(const RetentionOptions::Period& pe
   if (const auto* rule = std::get_if<outbox::RetentionRule>(&period.rule))
     return outbox::apply_retention(pool_, *rule, period_ms, kBatchOrders, deadline);
   return orders::apply_retention(
-      pool_, {std::get<orders::RetentionRule>(period.rule), period_ms, kBatchOrders}, route_scope_,
-      deadline);
+      pool_, {std::get<orders::RetentionRule>(period.rule), period_ms, kBatchOrders}, deadline);
 }
 
 bool RetentionWorker::check_clock() {

@@ -61,8 +61,8 @@ class RetentionWorker {
  public:
   static constexpr size_t kBatchOrders = 200;
 
-  // `pool` and its clock must outlive the worker. orders/personal_data.h describes `route_scope`.
-  RetentionWorker(RetentionOptions options, postgres::Pool& pool, std::string route_scope);
+  // `pool` and its clock must outlive the worker.
+  RetentionWorker(RetentionOptions options, postgres::Pool& pool);
 
   // Runs one batch of every rule and returns the delay until the next run, which is short if a
   // batch was full. Does nothing while there is a pause_reason(), or for an hour after the database
@@ -88,7 +88,6 @@ class RetentionWorker {
 
   const RetentionOptions options_;
   postgres::Pool& pool_;
-  const std::string route_scope_;
   checkout::ClockJumpGuard clock_jump_guard_;
   std::array<std::atomic<uint64_t>, RetentionOptions::kRules> orders_ = {};
   std::atomic<uint64_t> failures_ = 0;

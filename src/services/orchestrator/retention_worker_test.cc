@@ -56,7 +56,7 @@ class RetentionWorkerTest : public ApiTest {
     ASSERT_TRUE(options_.finalize().ok());
     worker_.reset();
     pool_.emplace(postgres::PoolOptions{TestDatabase::shared().conninfo(), 1}, shifted_clock_);
-    worker_.emplace(options_, *pool_, "scope");
+    worker_.emplace(options_, *pool_);
   }
   void complete_old_orders(size_t count) {
     project(id_of(checkout(cart())), orders::State::kCompleted);

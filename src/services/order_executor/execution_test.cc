@@ -138,7 +138,7 @@ class ExecutionTest : public payment::PaymentFixture {
                const std::string& card = "4242424242424242") {
     orders::Claim claim;
     claim.order_id = base::make_order_id(clock_, random_);
-    claim.key = {std::string(32, 's'), absl::StrCat(claim.order_id.value, "..")};
+    claim.key_hash = absl::StrCat(claim.order_id.value, "..");
     claim.fingerprint = claim.customer_key = std::string(32, 'f');
     claim.customer = {"Ada Lovelace", "ada@example.org"};
     claim.billing_address = {"12 St James's Square", "", "London", "", "SW1Y 4JH", "GB"};

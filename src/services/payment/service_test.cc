@@ -90,10 +90,12 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
 TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
   const std::string order = new_order();
   const std::string key_hash(32, '\xfe');
-  sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope,"
+  sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
+       "tax_included, tax_country, delivery_days_min, delivery_days_max,"
        " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
        " shipping_class, currency, total_minor) "
-       "VALUES ($1, 'received', 1, 1, now(), $2, $2, $2, 'Ada', 'ada@example.org', '',"
+       "VALUES ($1, 'received', 1, 1, now(), true, 'DE', 0, 0, $2, $2, 'Ada', 'ada@example.org', "
+       "'',"
        " '{a,b,c,d,e,f}', 'standard', 'EUR', 940)"},
       {order, postgres::Bytes{key_hash}});
   const auto prepared = payments_->call(Phase::kPrepare, 1,

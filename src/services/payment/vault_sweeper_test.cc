@@ -9,12 +9,13 @@ namespace bookstore::payment {
 namespace {
 
 constexpr postgres::Statement kOrder{
-    "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope, "
+    "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
+    "tax_included, tax_country, delivery_days_min, delivery_days_max, "
     "key_hash,"
     " fingerprint, customer_name, customer_email, customer_key, billing_address, shipping_class,"
     " currency, total_minor, response_body, submit_bytes, accept_before, review_until,"
     " card_token, completed_transaction) "
-    "VALUES ($1::text, $2::text, 1, 1, now(), sha256($1::text::bytea), sha256($1::text::bytea),"
+    "VALUES ($1::text, $2::text, 1, 1, now(), true, 'DE', 0, 0, sha256($1::text::bytea),"
     " sha256($1::text::bytea), 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR',"
     " 2599, '', '', now(),"
     " now() + interval '7 days', $3, CASE WHEN $2::text = 'completed' THEN 0 END)"};

@@ -41,14 +41,14 @@ class OrdersStore : public testing::Test {
   Claim new_claim(const std::string& key_name = "key") {
     Claim claim;
     claim.order_id = base::make_order_id(clock_, random_);
-    claim.key = {std::string(32, 's'), key_name + std::string(32 - key_name.size(), '.'),
-                 std::string(32, 's')};
+    claim.key_hash = key_name + std::string(32 - key_name.size(), '.');
     claim.fingerprint = std::string(32, 'f');
     claim.customer_key = std::string(32, 'c');
     claim.customer = {"Ada Lovelace", "ada@example.org"};
     claim.billing_address = {"12 St James's Square", "", "London", "", "SW1Y 4JH", "GB"};
     claim.shipping_class = ShippingClass::kExpress;
-    claim.lines = {{"bk_0002", "Second, \"quoted\"", 2, 1250}, {"bk_0001", "First", 1, 99}};
+    claim.lines = {{"bk_0002", "Second, \"quoted\"", 2, 1250, "new", {.goods_minor = 2500}},
+                   {"bk_0001", "First", 1, 99, "new", {.goods_minor = 99}}};
     claim.total = {"EUR", 2599};
     claim.lease_ms = 5'000;
     return claim;
@@ -84,7 +84,7 @@ class OrdersStore : public testing::Test {
     return leased;
   }
   std::optional<KeyRecord> find(const Claim& claim) {
-    const auto found = store_->find_key({claim.key, claim.fingerprint}, deadline());
+    const auto found = store_->find_key({claim.key_hash, claim.fingerprint}, deadline());
     EXPECT_TRUE(found.ok()) << found.status();
     return found.value_or(std::nullopt);
   }

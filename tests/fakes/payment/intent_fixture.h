@@ -46,11 +46,12 @@ class IntentFixture : public PaymentFixture {
   // Stores an order that awaits its payment, and registers its payment method.
   AuthoriseCall place(const std::string& payment_method = "pm_card_visa") {
     const std::string order = new_order();
-    sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope,"
+    sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
+         "tax_included, tax_country, delivery_days_min, delivery_days_max,"
          " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
          " shipping_class, currency, total_minor, response_body, submit_bytes, accept_before,"
          " review_until, pay_until, payment_due_at) "
-         "SELECT $1::text, 'awaiting_payment', 1, 1, now(), hash, hash, hash, 'Ada',"
+         "SELECT $1::text, 'awaiting_payment', 1, 1, now(), true, 'DE', 0, 0, hash, hash, 'Ada',"
          " 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 2599, '', '', now(), now(),"
          " now(), now() FROM sha256($1::text::bytea) AS hash"},
         {order});

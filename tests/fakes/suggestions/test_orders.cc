@@ -23,17 +23,17 @@ std::string TestOrders::complete(const std::string& customer_id, const std::stri
                                  const std::vector<std::string>& book_ids) {
   const std::string order_id = absl::StrFormat("ord_%026d", ++orders_);
   run("WITH placed AS (INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
-      " key_scope, key_hash, fingerprint, customer_name, customer_email, customer_key, "
+      "tax_included, tax_country, delivery_days_min, delivery_days_max,"
+      " key_hash, fingerprint, customer_name, customer_email, customer_key, "
       " billing_address, shipping_class, currency, total_minor, response_body, customer_id, "
       " completed_transaction) "
-      " SELECT $1::text, 'completed', 5, 1, now(), h, h, h, 'N', $2::text, "
+      " SELECT $1::text, 'completed', 5, 1, now(), true, 'DE', 0, 0, h, h, 'N', $2::text, "
       "sha256(convert_to($2::text, 'UTF8')), "
       "  array_fill(''::text, ARRAY[6]), 'standard', 'EUR', 1, '', $3, "
       "  pg_current_xact_id()::text::bigint "
       " FROM sha256(convert_to($1::text, 'UTF8')) AS h RETURNING order_id) "
-      "INSERT INTO orders.order_line (order_id, position, book_id, title, quantity, "
-      " unit_price_minor) "
-      "SELECT order_id, position, book_id, 'T', 1, 1 FROM placed, "
+      "INSERT INTO orders.order_line "
+      "SELECT order_id, position, book_id, 'T', 1, 1, 'new', 0, 0, 1, 0, 0, 0 FROM placed, "
       " unnest($4::text[]) WITH ORDINALITY AS line(book_id, position)",
       {order_id, email, customer_id.empty() ? postgres::Param(std::nullopt) : customer_id,
        book_ids});

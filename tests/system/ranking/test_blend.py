@@ -53,8 +53,9 @@ def add_orders_of_niche_readers(shop):
             'customer_key', sha256(customer::text::bytea), 'created_at', now() - (1200 - n) * interval '1 hour',
             'completed_transaction', pg_current_xact_id()::text::bigint))).*
           FROM copy, orders.orders o WHERE o.order_id = '{order}';
-        INSERT INTO orders.order_line (order_id, position, book_id, title, quantity, unit_price_minor)
-          SELECT id, 1, 'bk_' || lpad((1 + customer % 20 * 5 + (customer / 20 + n / 300) % 5)::text, 4, '0'), 'T', 1, 1
+        INSERT INTO orders.order_line
+          SELECT id, 1, 'bk_' || lpad((1 + customer % 20 * 5 + (customer / 20 + n / 300) % 5)::text, 4, '0'), 'T', 1, 1,
+            'new', 0, 0, 1, 0, 0, 0
           FROM copy""")
 
 

@@ -74,25 +74,6 @@ def test_payment_has_no_column_for_ciphertext(shop):
         "vault.provider", "vault.provider_token", "vault.token"]
 
 
-@pytest.mark.long
-def test_migration_removes_ciphertext_from_table_file(bookstore, tmp_path):
-    migrations = sorted((pathlib.Path(__file__).parents[3] / "db" / "migrations").glob("*.sql"))
-    older = "".join(file.read_text() for file in migrations if file.name < "0049")
-    migration = next(file.read_text() for file in migrations if file.name.startswith("0049"))
-    search = """CHECKPOINT; SELECT 'found=' || (position('ciphertext' IN
-        pg_read_binary_file(pg_relation_filepath('payment.vault'))) > 0) || ' rows=' || count(*) FROM payment.vault;"""
-    script = f"""CREATE DATABASE upgrade; \\connect upgrade
-        BEGIN; CREATE EXTENSION vector; {older} COMMIT;
-        INSERT INTO payment.vault SELECT id, id, 1, 0, 'ciphertext', 'token', NULL, 'visa', '4242', ''
-          FROM unnest(ARRAY['open', 'ended']) AS id;
-        DELETE FROM payment.vault WHERE token = 'ended';
-        {search} BEGIN; {migration} COMMIT; {search}"""
-    (tmp_path / "upgrade.sql").write_text(script)
-    output = bookstore("with-database", "--", "sh", "-c",
-                       f'psql "$BOOKSTORE_TEST_DATABASE" -XAtq -v ON_ERROR_STOP=1 -f {tmp_path}/upgrade.sql')
-    assert output.splitlines()[-2:] == ["found=true rows=1", "found=false rows=1"]
-
-
 def test_stored_fingerprint_does_not_identify_card_number(shop):
     first = random_card()
     second = next(card for card in iter(random_card, None) if card != first and card[-4:] == first[-4:])

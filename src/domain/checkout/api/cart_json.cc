@@ -30,7 +30,7 @@ json::Object totals_json(const std::vector<orders::Line>& lines, const base::Mon
   int64_t items_minor = 0, discount_minor = 0, delivery_minor = 0, tax_minor = 0;
   std::map<int32_t, shop::Part> by_rate;
   for (const orders::Line& line : lines) {
-    const orders::LineParts parts = line.parts.value_or(orders::LineParts{});
+    const orders::LineParts& parts = line.parts;
     items_minor += line.unit_price_minor * line.quantity;
     discount_minor += parts.discount_minor;
     delivery_minor += parts.delivery_minor - (terms.tax_included ? 0 : parts.delivery_tax_minor);
@@ -82,23 +82,18 @@ json::Array lines_json(const std::vector<orders::Line>& lines, const std::string
     object["unit_price"] = amount_json(currency, unit.minor);
     object["total"] =
         amount_json(currency, base::multiply(unit, line.quantity).value_or(unit).minor);
-    if (line.parts) object["parts"] = line_parts_json(*line.parts, currency);
+    object["parts"] = line_parts_json(line.parts, currency);
     array.push_back(std::move(object));
   }
   return array;
 }
 
 void add_totals(json::Object& order, const std::vector<orders::Line>& lines,
-                const base::Money& total, const std::optional<orders::PriceTerms>& terms) {
-  if (!terms) {
-    const json::Object amount = amount_json(total.currency, total.minor);
-    order["totals"] = json::Object{{"items", amount}, {"grand", amount}};
-    return;
-  }
-  order["totals"] = totals_json(lines, total, *terms);
-  if (!terms->voucher_code.empty()) order["voucher"] = terms->voucher_code;
+                const base::Money& total, const orders::PriceTerms& terms) {
+  order["totals"] = totals_json(lines, total, terms);
+  if (!terms.voucher_code.empty()) order["voucher"] = terms.voucher_code;
   order["delivery_days"] =
-      json::Object{{"min", terms->delivery_days_min}, {"max", terms->delivery_days_max}};
+      json::Object{{"min", terms.delivery_days_min}, {"max", terms.delivery_days_max}};
 }
 
 std::string quote_body(const PricedOrder& priced) {

@@ -15,9 +15,9 @@ namespace bookstore::checkout {
 
 json::Array lines_json(const std::vector<orders::Line>& lines, const std::string& currency);
 
-// Adds `totals` to `order` and, where they apply, `voucher` and `delivery_days`.
+// Adds `totals`, `delivery_days` and, if there is one, `voucher` to `order`.
 void add_totals(json::Object& order, const std::vector<orders::Line>& lines,
-                const base::Money& total, const std::optional<orders::PriceTerms>& terms);
+                const base::Money& total, const orders::PriceTerms& terms);
 
 // Returns the body of the response to POST /v1/quotes.
 std::string quote_body(const PricedOrder& priced);

@@ -214,11 +214,10 @@ json::Object address_json(const orders::Address& address, const json::Object& wi
 }
 
 // Serialises every field that a retry must match. The security code is excluded because it is never
-// stored. `form` uses the parsed document's memory, which is wiped when freed. `size_hint` prevents
-// a reallocation, which would leave a copy of the card number in freed memory.
-std::string canonical_body(const CheckoutRequest& request, std::string_view card_number,
-                           json::Object form, size_t size_hint) {
-  json::Array items(form.storage());
+// stored.
+std::string canonical_body(const CheckoutRequest& request) {
+  json::Object form;
+  json::Array items;
   for (const Item& item : request.items) {
     items.push_back(json::Object({{"book_id", item.book_id}, {"quantity", item.quantity}}));
   }
@@ -229,19 +228,18 @@ std::string canonical_body(const CheckoutRequest& request, std::string_view card
     form["shipping_address"] = address_json(request.shipping_address->address, form);
     form["shipping_name"] = request.shipping_address->name;
   }
-  form["card"] = {{"number", card_number},
+  form["card"] = {{"number", masked_card_number(request.card.number)},
                   {"expiry_month", request.card.expiry_month},
                   {"expiry_year", request.card.expiry_year},
                   {"name", request.card.holder_name}};
   if (!request.payment_method.empty()) form["payment_method"] = request.payment_method;
   form["shipping_class"] = orders::to_text(request.shipping_class);
-  // Omitted if empty, so that the fingerprints of earlier orders stay valid.
-  if (!request.voucher.empty()) form["voucher"] = request.voucher;
+  form["voucher"] = request.voucher;
   if (request.expected_total) {
     form["expected_total"] = {{"currency", request.expected_total->currency},
                               {"minor", request.expected_total->minor}};
   }
-  return json::write_canonical(form, size_hint);
+  return json::write_canonical(form);
 }
 
 }  // namespace
@@ -290,12 +288,7 @@ std::variant<CheckoutRequest, BadRequest> parse_request(std::string_view body) {
     json::wipe(request.card.cvc);
     return BadRequest{422, "", std::move(errors)};
   }
-  const auto serialise = [&](std::string_view card_number) {
-    return canonical_body(request, card_number, json::Object(document->storage()),
-                          body.size() + kMemberNamesMax);
-  };
-  request.canonical_body = serialise(masked_card_number(request.card.number));
-  request.legacy_body = serialise(request.card.number);
+  request.canonical_body = canonical_body(request);
   return request;
 }
 

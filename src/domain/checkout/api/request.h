@@ -48,9 +48,6 @@ struct CheckoutRequest {
   // Canonical JSON of all fields above, without card.cvc and with the card number masked. A retry
   // with the same key must match it.
   std::string canonical_body;
-  // The same with the whole card number, as earlier versions hashed it. It is used only to
-  // recognise their orders; neither it nor a hash of it may leave the process.
-  std::string legacy_body;
 };
 
 // The fields of a quote or a checkout on which its price depends.

@@ -338,18 +338,6 @@ TEST(CanonicalBody, DistinguishesMistypedCardNumberButNotValidOnesWithSameEnding
   EXPECT_EQ(with_card("4000000000024242").canonical_body, request.canonical_body);
   EXPECT_NE(with_card("4242425242424242").canonical_body, request.canonical_body);
   EXPECT_NE(with_card("42424242424242").canonical_body, request.canonical_body);
-  EXPECT_THAT(request.legacy_body, HasSubstr(R"("number":"4242424242424242")"));
-}
-
-// A reallocation would leave a copy of the card number in freed memory.
-TEST(CanonicalBody, ReservesCapacityUpFront) {
-  json::Value body = valid_body();
-  for (const char* name : {"shipping_class", "expected_total"}) body.as_object().erase(name);
-  body.as_object()["card"].as_object().erase("name");
-  const std::string sent = json::write(body);
-  const std::string canonical = accepted(body).legacy_body;
-  EXPECT_GE(canonical.capacity(), sent.size() + 512);
-  EXPECT_LE(canonical.size(), sent.size() + 512);
 }
 
 TEST(CanonicalBody, DiffersWhenAnyOtherFieldDiffers) {

@@ -2,14 +2,11 @@
 
 #include "base/bytes.h"
 #include "checkout/api/card_number.h"
-#include "checkout/pricing.h"
 #include "crypto/hash.h"
 #include "crypto/platform_key.h"
 
 namespace bookstore::checkout {
 namespace {
-
-constexpr std::string_view kRoute = "POST /v1/checkout";
 
 std::string lower(std::string_view text) {
   std::string result(text);
@@ -32,7 +29,6 @@ std::string pair(std::string_view first, std::string_view second) {
 HmacKeys::HmacKeys(const crypto::KeyRing& platform_key)
     : platform_key_(platform_key),
       customer_(platform_key.lookup_key("orders customer")),
-      scope_(platform_key.lookup_key("orders key scope")),
       idempotency_(platform_key.lookup_key("orders idempotency key")),
       fingerprint_(platform_key.lookup_key("orders fingerprint")),
       intent_(platform_key.lookup_key("fraud intent")) {}
@@ -41,23 +37,12 @@ std::string HmacKeys::customer(std::string_view email) const {
   return crypto::hmac_sha256(customer_.reveal(), lower(email));
 }
 
-orders::Key HmacKeys::idempotency(std::string_view key, std::string_view email) const {
-  return {crypto::hmac_sha256(scope_.reveal(), pair(kRoute, "")),
-          crypto::hmac_sha256(idempotency_.reveal(), key),
-          crypto::hmac_sha256(scope_.reveal(), pair(kRoute, lower(email))),
-          key.size() >= kIdempotencyKeyMin};
+std::string HmacKeys::idempotency(std::string_view key) const {
+  return crypto::hmac_sha256(idempotency_.reveal(), key);
 }
 
 std::string HmacKeys::fingerprint(std::string_view canonical_body) const {
   return crypto::hmac_sha256(fingerprint_.reveal(), canonical_body);
-}
-
-bool HmacKeys::is_legacy_fingerprint(std::string_view stored, std::string_view legacy_body) const {
-  const auto platform_key = platform_key_.current();
-  const crypto::PlatformKey::Version* const first = platform_key->find(1);
-  if (first == nullptr) return false;
-  const crypto::Secret key = crypto::derive_key(first->key, "orders fingerprint");
-  return crypto::equal_constant_time(stored, crypto::hmac_sha256(key.reveal(), legacy_body));
 }
 
 std::string HmacKeys::card(std::string_view number) const {

@@ -22,14 +22,10 @@ class HmacKeys {
 
   // Identifies a shopper by e-mail address, ignoring ASCII case.
   std::string customer(std::string_view email) const;
-  // Returns the stored form of an Idempotency-Key. `email` is only used to find records written by
-  // earlier versions.
-  orders::Key idempotency(std::string_view key, std::string_view email) const;
+  // Returns the stored form of an Idempotency-Key.
+  std::string idempotency(std::string_view key) const;
   // Identifies a request body, to detect reuse of a key for a different request.
   std::string fingerprint(std::string_view canonical_body) const;
-  // Returns true if `stored` is the fingerprint that an earlier version computed from
-  // `legacy_body`. Always false once version 1 of the platform key is retired.
-  bool is_legacy_fingerprint(std::string_view stored, std::string_view legacy_body) const;
   // Identifies a card number, or CardFacts::identity, in the fraud counters.
   std::string card(std::string_view number) const;
   // Identifies a card, its buyer and the client's network for the card budget. `key` is the
@@ -51,7 +47,6 @@ class HmacKeys {
 
   const crypto::KeyRing& platform_key_;
   crypto::Secret customer_;
-  crypto::Secret scope_;
   crypto::Secret idempotency_;
   crypto::Secret fingerprint_;
   crypto::Secret intent_;

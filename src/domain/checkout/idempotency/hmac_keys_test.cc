@@ -52,28 +52,6 @@ TEST_F(RunnerTest, KeyOfSuccessfulOrderCannotCreateAnother) {
   EXPECT_EQ(count("orders.orders"), 1);
 }
 
-TEST_F(RunnerTest, RequestWithLegacyFingerprintIsReplayedUntilFirstKeyVersionIsRetired) {
-  CheckoutRequest request_body = cart();
-  request_body.legacy_body = "with the card number";
-  const Response first = checkout(request_body);
-  ASSERT_EQ(first.status, 202);
-  const crypto::Secret first_version(std::string(32, 'k'));
-  const std::string legacy = crypto::hmac_sha256(
-      crypto::derive_key(first_version, "orders fingerprint").reveal(), request_body.legacy_body);
-  sql("UPDATE orders.orders SET state = 'completed', completed_transaction = 1, fingerprint = "
-      "decode('" +
-      base::to_hex(legacy) + "', 'hex')");
-  EXPECT_EQ(checkout(request_body).body, first.body);
-  EXPECT_EQ(code(checkout(cart(3))), "key_reused");
-
-  crypto::PlatformKey rotated(first_version);
-  ASSERT_TRUE(rotated.add_version(crypto::Secret(std::string(32, 'n')), 0).ok());
-  ASSERT_TRUE(rotated.retire(1, 0).ok());
-  ASSERT_TRUE(platform_->key.replace(std::move(rotated)).ok());
-  EXPECT_EQ(code(checkout(request_body)), "key_reused");
-  EXPECT_EQ(count("orders.orders"), 1);
-}
-
 TEST_F(RunnerTest, RejectedRequestCanBeCorrectedUnderSameKey) {
   std::mutex mutex;  // Guards the variables below.
   std::condition_variable intent_received;

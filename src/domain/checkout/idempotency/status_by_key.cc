@@ -60,13 +60,12 @@ Response status_by_key(postgres::Pool& pool, const HmacKeys& keys,
     return problem_response(problem);
   };
   if (idempotency_key.empty()) return reject("idempotency_key_missing");
-  // Short legacy keys are scoped to an e-mail address, which this request does not have.
   if (!valid_idempotency_key(idempotency_key) || idempotency_key.size() < kIdempotencyKeyMin)
     return reject("idempotency_key_invalid");
   if (!valid_recovery_secret(lookup.recovery_secret, idempotency_key))
     return reject("recovery_secret_invalid", kRecoverySecretHint);
   const auto record = orders::Store(pool).find_key(
-      {keys.idempotency(idempotency_key, /*email=*/""), /*fingerprint=*/""}, deadline);
+      {keys.idempotency(idempotency_key), /*fingerprint=*/""}, deadline);
   if (!record.ok()) return database_error_response(record.status(), trace_id);
   switch (orders::key_status(*record ? std::optional((*record)->found) : std::nullopt)) {
     case orders::KeyStatus::kNoPurchase:

@@ -139,12 +139,11 @@ TEST_F(StatusByKeyTest, ReportsInProgressUntilLeaseExpires) {
 TEST_F(StatusByKeyTest, KeyOfChargedLostOrderCreatesNoOrder) {
   const std::string lost_id = "ord_00000000000000000000000001";
   postgres::Pool& pool = TestDatabase::shared().pool();
-  ASSERT_TRUE(
-      pool.query({"INSERT INTO orders.lost_order VALUES ($1, true, $2, 'EUR', 940, '', "
-                  "'provider', '')"},
-                 {lost_id, postgres::Bytes{HmacKeys(platform_->key).idempotency(kKey, "").hash}},
-                 deadline())
-          .ok());
+  ASSERT_TRUE(pool.query({"INSERT INTO orders.lost_order VALUES ($1, true, $2, 'EUR', 940, '', "
+                          "'provider', '')"},
+                         {lost_id, postgres::Bytes{HmacKeys(platform_->key).idempotency(kKey)}},
+                         deadline())
+                  .ok());
   for (const Response& response : {checkout(), report()}) {
     EXPECT_EQ(response.status, 409);
     EXPECT_EQ(code(response), "order_lost");

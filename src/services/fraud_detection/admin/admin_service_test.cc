@@ -80,11 +80,12 @@ class FraudAdminTest : public testing::Test {
 
   std::string new_order() {
     const std::string id = base::make_order_id(pool().clock(), instance_->random).value;
-    sql("INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope,"
+    sql("INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
+        "tax_included, tax_country, delivery_days_min, delivery_days_max,"
         " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
         " shipping_class, currency, total_minor) VALUES ('" +
         id +
-        "', 'rejected', 1, 1, now(), sha256(''), sha256(''), sha256(''), '', '', '',"
+        "', 'rejected', 1, 1, now(), true, 'DE', 0, 0, sha256(''), sha256(''), '', '', '',"
         " array_fill(''::text, '{6}'), 'standard', 'EUR', 1)");
     return id;
   }

@@ -169,7 +169,7 @@ void erase_customer(const RouteContext& context, http::Exchange& exchange) {
   const auto erasure = orders::erase_customer(
       context.pool, request->email,
       request->dry_run ? orders::ErasureMode::kDryRun : orders::ErasureMode::kApply,
-      context.keys.idempotency("", "").scope, context.deadline_after(kPersonalDataTimeoutMs));
+      context.deadline_after(kPersonalDataTimeoutMs));
   if (!erasure.ok()) return respond_database_error(exchange, erasure.status());
   if (!erasure->unfinished.empty()) {
     return respond_error(

@@ -7,7 +7,7 @@
 namespace bookstore::suggestions {
 namespace {
 
-constexpr char kOrdersChannel[] = "orders_completed";  // db/migrations/0012_customers.sql
+constexpr char kOrdersChannel[] = "orders_completed";  // db/migrations/0002_orders.sql
 constexpr base::DurationMs kCountStatementTimeoutMs = 10'000;
 
 postgres::OutageLog& counting_outages() {

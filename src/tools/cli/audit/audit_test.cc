@@ -13,11 +13,12 @@ namespace {
 using postgres::TestDatabase;
 
 constexpr postgres::Statement kOrder{
-    "INSERT INTO orders.orders (order_id, state, reason, revision, attempt, lease_until, key_scope,"
+    "INSERT INTO orders.orders (order_id, state, reason, revision, attempt, lease_until, "
+    "tax_included, tax_country, delivery_days_min, delivery_days_max,"
     " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
     " shipping_class, currency, total_minor, response_body, submit_bytes, accept_before,"
     " completed_transaction, review_until) "
-    "VALUES ($1::text, $2::text, $3, 1, 1, now(), sha256($1::text::bytea), sha256($1::text::bytea),"
+    "VALUES ($1::text, $2::text, $3, 1, 1, now(), true, 'DE', 0, 0, sha256($1::text::bytea),"
     " sha256($1::text::bytea),"
     " 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 940, '', '', now(),"
     " CASE WHEN $2::text = 'completed' THEN 0 END,"
@@ -232,7 +233,9 @@ class RefundAuditTest : public AuditTest {
     AuditTest::SetUp();
     if (IsSkipped()) return;
     id_ = completed_order();
-    sql({"INSERT INTO orders.order_line VALUES ($1, 1, 'emma', 'Emma', 2, 470)"}, {id_});
+    sql({"INSERT INTO orders.order_line VALUES ($1, 1, 'emma', 'Emma', 2, 470, 'new', 0, 0, 940, "
+         "0, 0, 0)"},
+        {id_});
     change(
         "INSERT INTO orders.shipment SELECT 'shp_1', order_id, 'DHL', '', '', '{emma}', '{1}' "
         "FROM orders.orders; UPDATE orders.orders SET fulfilment = 'shipped';"

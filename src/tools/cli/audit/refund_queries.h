@@ -24,7 +24,7 @@ lines AS (
   SELECT order_id, book_id, coalesce(quantity, 0) AS ordered, coalesce(shipped, 0) AS shipped,
          coalesce(unshipped, 0) AS unshipped, coalesce(returned, 0) AS returned,
          goods, goods_tax, delivery, delivery_tax,
-         coalesce(goods_minor, quantity * unit_price_minor, 0) AS goods_paid,
+         coalesce(goods_minor, 0) AS goods_paid,
          coalesce(goods_tax_minor, 0) AS goods_tax_paid,
          coalesce(delivery_minor, 0) AS delivery_paid,
          coalesce(delivery_tax_minor, 0) AS delivery_tax_paid

@@ -27,10 +27,11 @@ using ::testing::HasSubstr;
 
 // One completed order whose transaction id is far above those of a new server.
 constexpr char kCompletedOrder[] =
-    "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope,"
+    "INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
+    "tax_included, tax_country, delivery_days_min, delivery_days_max,"
     " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
     " shipping_class, currency, total_minor, response_body, completed_transaction) "
-    "VALUES ('ord_' || repeat('0', 26), 'completed', 1, 1, now(), sha256(''), sha256(''),"
+    "VALUES ('ord_' || repeat('0', 26), 'completed', 1, 1, now(), true, 'DE', 0, 0, sha256(''),"
     " sha256(''), 'Ada', 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 940, '', 1e9)";
 
 class BackupTest : public testing::Test {

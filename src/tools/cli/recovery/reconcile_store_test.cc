@@ -38,20 +38,21 @@ class ReconcileStore : public testing::Test {
   // Adds an order for one copy with a card. Its key hash is 32 times the character `key`.
   void add_order(char name, const std::string& state, char key) {
     const std::string order = "'" + id(name) + "'", hash = "'" + std::string(32, key) + "'";
-    sql("INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, key_scope, "
+    sql("INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
+        "tax_included, tax_country, delivery_days_min, delivery_days_max, "
         "key_hash, "
         "fingerprint, customer_name, customer_email, customer_key, billing_address, "
         "shipping_class, "
         "currency, total_minor, response_body, card_token, review_until, completed_transaction) "
         "VALUES (" +
-        order + ", '" + state + "', 3, 1, now(), sha256(''), " + hash +
+        order + ", '" + state + "', 3, 1, now(), true, 'DE', 0, 0, " + hash +
         ", sha256(''), '', '', '', "
         "'{a,b,c,d,e,f}', 'standard', 'EUR', 940, '', " +
         order +
         ", now(), 0);"
         "INSERT INTO orders.order_line VALUES (" +
         order +
-        ", 1, 'emma', 'Emma', 1, 940);"
+        ", 1, 'emma', 'Emma', 1, 940, 'new', 0, 0, 940, 0, 0, 0);"
         "INSERT INTO payment.vault VALUES (" +
         order + ", " + order + ", 1, 0, '', NULL, '', '', '')");
   }

@@ -122,32 +122,6 @@ std::string new_config(const Settings& settings) {
   return text;
 }
 
-// Returns the settings of the previous run for a state folder without a configuration file.
-absl::StatusOr<Settings> previous_settings(const StateDir& state) {
-  const auto last = read_endpoints(state.endpoints());
-  // A missing or damaged file is written again; an unsupported format stops the start.
-  if (absl::IsFailedPrecondition(last.status())) return last.status();
-  Settings settings;
-  if (!last.ok()) return settings;
-  if (last->database_is_external) settings["database"] = {last->database};
-  if (!last->failure_policy.empty()) settings["failure-policy"] = {last->failure_policy};
-  if (!last->certificates.empty()) settings["tls"] = {"true"};
-  // Versions without the file listed their other options in the form "--checkers 2".
-  BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(state.endpoints()));
-  BOOKSTORE_ASSIGN_OR_RETURN(const json::Value document, json::parse(text));
-  const json::Value* const listed = document.as_object().if_contains("options");
-  if (listed == nullptr || !listed->is_array()) return settings;
-  for (const json::Value& item : listed->get_array()) {
-    if (!item.is_string() || !item.get_string().starts_with("--")) continue;
-    const std::pair<std::string, std::string> option =
-        absl::StrSplit(std::string(item.get_string()).substr(2), absl::MaxSplits(' ', 1));
-    PlatformOptions scratch;
-    if (option.second != "none" && apply_setting(option.first, {option.second}, scratch).ok())
-      settings[option.first].push_back(option.second);
-  }
-  return settings;
-}
-
 // Returns the text of the file, or that of a new one if it does not exist.
 absl::StatusOr<std::string> config_text(const StateDir& state) {
   const auto text = base::read_file(state.config_file(), kConfigBytesMax);
@@ -157,8 +131,7 @@ absl::StatusOr<std::string> config_text(const StateDir& state) {
   std::error_code ignored;
   const bool in_folder = std::filesystem::is_directory(state.path(), ignored);
   if (in_folder && !absl::IsNotFound(text.status())) return text;
-  BOOKSTORE_ASSIGN_OR_RETURN(const Settings settings, previous_settings(state));
-  return new_config(settings);
+  return new_config({});
 }
 
 absl::Status config_error(const StateDir& state, const absl::Status& error) {

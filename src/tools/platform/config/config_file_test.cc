@@ -96,22 +96,6 @@ TEST_F(ConfigFile, InvalidArgumentGivesErrorWithOption) {
   EXPECT_EQ(load({{"tsl", std::nullopt}}), "--unset tsl: unknown option");
 }
 
-TEST_F(ConfigFile, OlderStateFolderKeepsOptionsOfItsLastRun) {
-  std::ofstream(state_.endpoints())
-      << R"({"http":"http://127.0.0.1:81","database":"postgresql://db/shop","services":{},)"
-         R"("database_is_outside":true,"failure_policy":"/strict.json","certificates":"/c",)"
-         R"("options":["--http 81","--tls","--model /gone","--trusted-proxy 10.0.0.1",)"
-         R"("--trusted-proxy 10.0.0.2"]})";
-  ASSERT_TRUE(update_config(state_, {}).ok());
-  std::filesystem::remove(state_.endpoints());
-  ASSERT_EQ(load(), "");
-  EXPECT_EQ(options_.settings, (Settings{{"database", {"postgresql://db/shop"}},
-                                         {"failure-policy", {"/strict.json"}},
-                                         {"http", {"81"}},
-                                         {"tls", {"true"}},
-                                         {"trusted-proxy", {"10.0.0.1", "10.0.0.2"}}}));
-}
-
 TEST_F(ConfigFile, LostDatabaseLineDoesNotSelectEmbeddedDatabase) {
   ASSERT_TRUE(write_endpoints(state_.endpoints(), {.http_port = 1,
                                                    .database = "postgresql://db/shop",

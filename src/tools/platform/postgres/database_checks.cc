@@ -14,9 +14,6 @@ constexpr base::DurationMs kHeartbeatWatchMs = 3'000;  // members write one per 
 constexpr postgres::Statement kTableExists{"SELECT to_regclass($1) IS NOT NULL AS found"};
 constexpr postgres::Statement kStoredKeyCheck{"SELECT value FROM orders.key_check"};
 constexpr postgres::Statement kReplaceKeyCheck{"UPDATE orders.key_check SET value = $1"};
-// Before migration 0049, the table is in payment's schema.
-constexpr postgres::Statement kOldStoredKeyCheck{"SELECT value FROM payment.key_check"};
-constexpr postgres::Statement kOldReplaceKeyCheck{"UPDATE payment.key_check SET value = $1"};
 constexpr postgres::Statement kAllHeartbeats{
     "SELECT string_agg(id || ':' || heartbeats, ' ' ORDER BY id) AS value FROM executor.member"};
 constexpr postgres::Statement kRecentPurchases{
@@ -40,9 +37,7 @@ absl::StatusOr<std::string> read_if_exists(postgres::Connection& connection, con
 
 absl::StatusOr<std::string> stored_key_check(postgres::Connection& connection,
                                              base::Deadline deadline) {
-  auto stored = read_if_exists(connection, "orders.key_check", kStoredKeyCheck, deadline);
-  if (!stored.ok() || !stored->empty()) return stored;
-  return read_if_exists(connection, "payment.key_check", kOldStoredKeyCheck, deadline);
+  return read_if_exists(connection, "orders.key_check", kStoredKeyCheck, deadline);
 }
 
 absl::StatusOr<bool> has_running_executors(postgres::Connection& connection, StopSignal& stop) {
@@ -81,11 +76,8 @@ absl::Status reset_platform_key(postgres::Connection& connection,
       read_if_exists(connection, "orders.orders", kRecentPurchases, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const crypto::PlatformKey key,
                              crypto::load_platform_key(key_file, crypto::IfMissing::kCreate));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto moved,
-                             connection.query(kTableExists, {"orders.key_check"}, deadline));
-  const auto& replace = moved[0].boolean("found") ? kReplaceKeyCheck : kOldReplaceKeyCheck;
   BOOKSTORE_RETURN_IF_ERROR(
-      connection.query(replace, {crypto::key_check_value(key)}, deadline).status());
+      connection.query(kReplaceKeyCheck, {crypto::key_check_value(key)}, deadline).status());
   console.line(absl::StrCat(
       "the platform key was reset; back up ", key_file.string(),
       " now. Earlier backups still need the old key.\n"

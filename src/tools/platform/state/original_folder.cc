@@ -29,7 +29,7 @@ std::optional<std::filesystem::path> original_path(const StateDir& state, const 
   const std::string recorded = base::read_file(state.location_file()).value_or("");
   if (recorded == expected_location(state)) return std::nullopt;
   if (!recorded.empty()) return recorded.substr(0, recorded.find('\n'));
-  // Earlier versions recorded only the path of the key file.
+  // The location file is lost, or a crash has left it empty.
   const std::filesystem::path folder = std::filesystem::path(last.key_file).parent_path();
   if (folder.empty() || folder == state.path()) return std::nullopt;
   return folder;

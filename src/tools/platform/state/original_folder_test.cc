@@ -83,7 +83,7 @@ TEST_F(OriginalFolderTest, MovedFolderNeedsConfirmationOnce) {
   EXPECT_EQ(error_of(other_, kUrl), "");
 }
 
-TEST_F(OriginalFolderTest, FolderOfEarlierVersionIsAcceptedAndItsCopyIsRefused) {
+TEST_F(OriginalFolderTest, FolderWithoutLocationFileIsAcceptedAndItsCopyIsRefused) {
   run_with_link();
   fs::remove(shop_.location_file());
   copy();

@@ -71,9 +71,9 @@ std::string StateDir::short_name() const {
 }
 
 absl::StatusOr<StateLock> StateLock::take(const StateDir& state) {
+  // Any user who can read the file could lock it.
   Fd file(open(state.lock().c_str(), O_RDWR | O_CREAT | O_CLOEXEC, 0600));
   if (!file.open()) return base::file_error("cannot open", state.lock());
-  fchmod(file.get(), 0600);  // Any user who can read the file can lock it. It used to be readable.
   if (flock(file.get(), LOCK_EX | LOCK_NB) != 0) {
     const std::optional<pid_t> pid = read_pid(file.get());
     return absl::AlreadyExistsError("this platform is already running (process " +

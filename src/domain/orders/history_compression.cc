@@ -10,11 +10,7 @@
 namespace bookstore::orders {
 namespace {
 
-constexpr unsigned char kHistoryDictionary[] =
-#include "orders/history_dictionary.inc"
-    ;
-constexpr uInt kHistoryDictionaryBytes = sizeof kHistoryDictionary - 1;
-// A 4 KiB window covers the dictionary and a typical history. zlib's defaults would allocate and
+// A 4 KiB window covers a typical history. zlib's defaults would allocate and
 // clear 256 KiB for each call.
 constexpr int kWindowBits = 12;
 constexpr int kMemoryLevel = 4;
@@ -33,8 +29,6 @@ std::string compress_history(std::string_view bundles) {
   z_stream stream = stream_over(bundles);
   BOOKSTORE_CHECK(deflateInit2(&stream, Z_DEFAULT_COMPRESSION, Z_DEFLATED, kWindowBits,
                                kMemoryLevel, Z_DEFAULT_STRATEGY) == Z_OK);
-  BOOKSTORE_CHECK(deflateSetDictionary(&stream, kHistoryDictionary, kHistoryDictionaryBytes) ==
-                  Z_OK);
   std::string compressed(deflateBound(&stream, stream.avail_in), '\0');
   stream.next_out = reinterpret_cast<Bytef*>(compressed.data());
   stream.avail_out = static_cast<uInt>(compressed.size());
@@ -56,11 +50,7 @@ std::optional<std::string> decompress_history(std::string_view streams) {
     stream.avail_out = buffer.size();
     result = inflate(&stream, Z_NO_FLUSH);
     bundles.append(buffer.data(), stream.next_out);
-    if (result == Z_NEED_DICT) {
-      result = inflateSetDictionary(&stream, kHistoryDictionary, kHistoryDictionaryBytes);
-    } else if (result == Z_STREAM_END && stream.avail_in > 0) {
-      result = inflateReset(&stream);
-    }
+    if (result == Z_STREAM_END && stream.avail_in > 0) result = inflateReset(&stream);
   }
   inflateEnd(&stream);
   if (result != Z_STREAM_END || bundles.size() > kHistoryBytesMax) return std::nullopt;

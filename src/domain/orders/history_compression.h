@@ -4,8 +4,7 @@
 #include <string>
 #include <string_view>
 
-// Compresses stored event histories with zlib (RFC 1950). A preset dictionary holds the history of
-// a typical order, so that a similar history shrinks to about a tenth. Thread-safe.
+// Compresses stored event histories with zlib (RFC 1950). Thread-safe.
 namespace bookstore::orders {
 
 // Returns `bundles` (causality/history.h) as one zlib stream.

@@ -92,7 +92,7 @@ inline constexpr size_t kSubjectFeatureCount =
     kVelocityFeatureCount + kSubjectCount * kEvidenceKindCount;
 
 // A feature vector. Every value is finite and not negative. Vectors are stored, so the index of a
-// feature never changes; a vector from an earlier version is shorter and is padded with zeros.
+// feature never changes. A feature that a stored vector lacks is read as 0.
 inline constexpr size_t kFeatureCount = kSubjectFeatureCount + kPlainFeatureCount;
 using Features = std::array<float, kFeatureCount>;
 

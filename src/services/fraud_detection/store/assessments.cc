@@ -21,13 +21,10 @@ constexpr std::array<std::string_view, 3> kVerdicts = {"approve", "review", "rej
 // The subquery has OFFSET 0, so that each order is looked up by index even with a plan that was
 // made for a small table. A label that precedes its assessment gains subjects, which requires a new
 // revision.
-//
-// PostgreSQL compresses only rows above 2 kB. The feature vector is therefore padded with zeros
-// beyond that size, and then takes about 100 bytes instead of 768. Readers ignore the padding.
 constexpr postgres::Statement kInsertAssessments{
     "WITH written AS (INSERT INTO fraud.assessment"
     " SELECT order_id, at_ms, card, email, address, network, recipient,"
-    "  features::real[] || array_fill(0::real, '{330}'), active::json, shadow::json"
+    "  features::real[], active::json, shadow::json"
     " FROM unnest($1::text[], $2::bigint[], $3::bigint[], $4::bigint[], $5::bigint[],"
     "  $6::bigint[], $7::bigint[], $8::text[], $9::text[], $10::text[])"
     "  AS n (order_id, at_ms, card, email, address, network, recipient, features, active, shadow)"

@@ -62,6 +62,7 @@ CREATE TABLE orders.orders (
   policies          text[]  NOT NULL DEFAULT '{}',  -- the fallbacks that were applied
   policy_reason     text,              -- which service was unavailable, and how
   degraded          text[]  NOT NULL DEFAULT '{}',
+  rejected_security_code boolean NOT NULL DEFAULT false,  -- a retry may have corrected the code
   response_status   integer,
   response_body     bytea,             -- the HTTP response, which is replayed to retries
   submit_bytes      bytea,             -- the request to the executor
@@ -261,6 +262,8 @@ CREATE TABLE orders.lost_order (
   found_at     timestamptz NOT NULL DEFAULT now(),
   resolved_at  timestamptz,
   note         text,                 -- how the operator resolved it
+  -- A log has the order as completed, but the provider has no capture.
+  charge_unknown boolean NOT NULL DEFAULT false CHECK (NOT (charged AND charge_unknown)),
   CHECK ((resolved_at IS NULL) = (note IS NULL))
 );
 CREATE INDEX lost_order_by_key ON orders.lost_order (key_hash) WHERE charged;

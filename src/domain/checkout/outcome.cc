@@ -71,6 +71,8 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
     rejection.retry_after_ms = std::max(rejection.retry_after_ms, result.retry_after_ms);
     decision.response = problem_response(rejection);
     outcome.reason = result.code;
+    outcome.rejected_security_code =
+        std::ranges::count(result.errors, "/card/cvc", &FieldError::pointer) > 0;
     if (result.kind == ValidationResult::Kind::kUnavailable) {
       outcome.reason = std::string(orders::kReasonUnavailable);
       outcome.policies.push_back(result.code);

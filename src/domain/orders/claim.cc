@@ -1,5 +1,6 @@
 #include <chrono>
 
+#include "absl/strings/cord.h"
 #include "base/check.h"
 #include "base/crash_point.h"
 #include "base/status.h"
@@ -23,7 +24,7 @@ constexpr Statement kFindKeys{
     "WITH ORDINALITY AS wanted(hash, fingerprint, number) LEFT JOIN LATERAL "
     "(SELECT k.order_id, k.rejections, o.fingerprint = wanted.fingerprint AS same_request, "
     "o.state, o.reason, o.acknowledged, o.attempt, o.response_status, o.response_body, "
-    "o.recovery_hash, o.pay_until IS NOT NULL AS awaited_payment, "
+    "o.rejected_security_code, o.recovery_hash, o.pay_until IS NOT NULL AS awaited_payment, "
     "o.created_at < now() - interval '24 hours' AS response_is_old, " LEASE_LEFT_MS
     ", "
     "(extract(epoch FROM now() - o.updated_at) * 1000)::bigint AS "
@@ -91,8 +92,12 @@ constexpr Statement kVoucherPermitsClaim{
     "uses_max >= (SELECT count(*) FROM (SELECT FROM orders.voucher_use WHERE voucher_code = $1 "
     "LIMIT v.uses_max + 1) AS uses))"};
 
+constexpr char kVoucherUsedUpUrl[] = "bookstore/voucher_used_up";
+
 absl::Status voucher_used_up_error() {
-  return absl::FailedPreconditionError("the voucher has no use left");
+  absl::Status status = absl::FailedPreconditionError("the voucher has no use left");
+  status.SetPayload(kVoucherUsedUpUrl, absl::Cord());
+  return status;
 }
 
 bool locks_voucher(const Claim& claim) {
@@ -220,7 +225,7 @@ absl::StatusOr<base::WallMs> insert_claim(postgres::Transaction& transaction, co
 }  // namespace
 
 bool is_voucher_used_up(const absl::Status& status) {
-  return status == voucher_used_up_error();
+  return status.GetPayload(kVoucherUsedUpUrl).has_value();
 }
 
 size_t Store::add_find_keys(postgres::Batch& batch, std::span<const KeyQuery* const> queries) {
@@ -244,7 +249,7 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
                     row.boolean("acknowledged"),
                     row.int64("lease_left_ms"),
                     row.int64("ended_ago_ms"),
-                    response_of(row).body.find("/card/cvc") != std::string::npos,
+                    row.boolean("rejected_security_code"),
                     static_cast<int32_t>(row.int64("rejections")),
                     record.found.lost_charge};
     record.order_id = {row.text("order_id")};

@@ -117,8 +117,9 @@ struct LeasedOrder {
 struct Outcome {
   base::OrderId order_id;
   int32_t attempt = 0;
-  State to = State::kRejected;  // rejected, awaiting_payment, in_review or submitting
-  std::string reason;           // Only if rejected.
+  State to = State::kRejected;          // rejected, awaiting_payment, in_review or submitting
+  std::string reason;                   // Only if rejected.
+  bool rejected_security_code = false;  // See FoundKey.
   std::string card_token, card_brand, card_last4;
   std::string fraud_verdict;  // approve, review or reject. Empty if there is no score.
   // Risk from 0 to 1.

@@ -219,6 +219,18 @@ TEST_F(OrdersStore, CorrectedRequestSupersedesOrderWithExpiredLease) {
   EXPECT_FALSE(store_->retake(old.order_id, 1, 5'000, deadline())->has_value());
 }
 
+TEST_F(OrdersStore, ReplayOfRejectionDependsOnStoredFlagAndNotOnResponseText) {
+  for (const bool security_code : {false, true}) {
+    const Claim claimed = new_claim(security_code ? "code" : "number");
+    Outcome rejected = outcome(claim(claimed), State::kRejected, "card_declined");
+    rejected.rejected_security_code = security_code;
+    rejected.response = {422, security_code ? "{}" : R"({"detail":"/card/cvc is correct"})"};
+    ASSERT_TRUE(write(rejected));
+    EXPECT_EQ(decide_key(find(claimed)->found).action,
+              security_code ? KeyAction::kTryAgain : KeyAction::kReplay);
+  }
+}
+
 TEST_F(OrdersStore, OnlyCurrentAttemptCanAccept) {
   const LeasedOrder leased = submitting();
   EXPECT_FALSE(*store_->accept(leased.order_id, leased.attempt + 1, 7, "c", deadline()));

@@ -28,21 +28,18 @@ constexpr postgres::Statement kFindMissing{
     "EXCEPT SELECT book_id FROM catalogue.book JOIN unnest($2::text[]) kept ON kept = isbn13 "
     "EXCEPT SELECT book_id FROM catalogue.book JOIN unnest($2::text[]) kept ON kept = title"};
 
-// Message of the sentinel error that rolls back a dry run.
-constexpr char kDryRunRollback[] = "dry run rollback";
-
 // Returns the result of `work` in a transaction, which is rolled back in a dry run.
 template <class Result, class Work>
 absl::StatusOr<Result> run_transaction(const ImportOptions& options, postgres::Pool& pool,
                                        base::Deadline deadline, Work work) {
-  Result result{};
+  std::optional<Result> result;
   const absl::Status status = postgres::in_transaction(
       pool, deadline, [&](postgres::Transaction& transaction) -> absl::Status {
         BOOKSTORE_ASSIGN_OR_RETURN(result, work(transaction));
-        return options.dry_run ? absl::CancelledError(kDryRunRollback) : absl::OkStatus();
+        return options.dry_run ? absl::CancelledError("dry run") : absl::OkStatus();
       });
-  if (!status.ok() && status.message() != kDryRunRollback) return status;
-  return result;
+  if (!status.ok() && !(options.dry_run && result)) return status;
+  return *std::move(result);
 }
 
 void add_batch_report(ImportReport batch, ImportReport& total) {

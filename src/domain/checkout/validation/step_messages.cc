@@ -55,8 +55,9 @@ StepResult mark_included_in_init(StepResult check) {
 
 // Returns the request field that the provider's decline code refers to.
 std::string declined_field(const std::string& decline_code) {
-  if (decline_code.find("cvc") != std::string::npos) return "/card/cvc";
-  if (decline_code.find("expired") != std::string::npos) return "/card/expiry_month";
+  if (decline_code == "incorrect_cvc" || decline_code == "invalid_cvc") return "/card/cvc";
+  if (decline_code == "expired_card" || decline_code == "invalid_expiry")
+    return "/card/expiry_month";
   return "/card/number";
 }
 

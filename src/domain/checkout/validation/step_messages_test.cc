@@ -62,6 +62,7 @@ TEST(StepMessages, DeclineCodeMapsToCardField) {
   };
   for (const Case& c : std::vector<Case>{{"incorrect_cvc", "/card/cvc"},
                                          {"expired_card", "/card/expiry_month"},
+                                         {"invalid_expiry", "/card/expiry_month"},
                                          {"card_declined", "/card/number"},
                                          {"", "/card/number"}}) {
     contracts::payment::TokeniseReply reply;

@@ -6,8 +6,8 @@ namespace bookstore::cli::reconcile {
 namespace {
 
 constexpr postgres::Statement kUnresolvedLostOrders{
-    "SELECT order_id, charged, key_hash, currency, amount_minor, items, source, cause "
-    "FROM orders.lost_order WHERE resolved_at IS NULL ORDER BY order_id"};
+    "SELECT order_id, charged, key_hash, currency, amount_minor, items, source, cause, "
+    "charge_unknown FROM orders.lost_order WHERE resolved_at IS NULL ORDER BY order_id"};
 constexpr postgres::Statement kResolveLostOrder{
     "UPDATE orders.lost_order SET resolved_at = now(), note = $2 "
     "WHERE order_id = $1 AND resolved_at IS NULL"};
@@ -27,7 +27,8 @@ absl::StatusOr<std::vector<UnresolvedOrder>> unresolved_lost_orders(postgres::Po
                            .amount = {row.text("currency"), row.int64("amount_minor")},
                            .items = row.text("items"),
                            .source = row.text("source"),
-                           .cause = row.text("cause")}});
+                           .cause = row.text("cause"),
+                           .charge_unknown = row.boolean("charge_unknown")}});
   }
   return unresolved;
 }
@@ -46,7 +47,7 @@ absl::Status resolve_lost_order(postgres::Pool& pool, const std::string& order_i
 }
 
 std::string remedy_for(const LostOrder& lost) {
-  if (lost.charge_unknown())
+  if (lost.charge_unknown)
     return "it was completed, but the provider has no capture: find out whether it was paid; a "
            "repeated checkout is charged";
   if (!lost.charged) return "do not ship it; the shopper can order again";

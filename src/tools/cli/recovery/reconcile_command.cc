@@ -133,9 +133,9 @@ void print_unresolved(const std::vector<UnresolvedOrder>& unresolved) {
   std::vector<std::vector<terminal::Cell>> rows;
   for (const auto& [order_id, lost] : unresolved) {
     rows.push_back({{order_id},
-                    {lost.charged            ? "yes"
-                     : lost.charge_unknown() ? "unknown"
-                                             : "no"},
+                    {lost.charged          ? "yes"
+                     : lost.charge_unknown ? "unknown"
+                                           : "no"},
                     {lost.amount.currency.empty() ? "unknown" : base::format_money(lost.amount)},
                     {lost.items.empty() ? "unknown" : lost.items},
                     {remedy_for(lost)}});
@@ -157,7 +157,7 @@ json::Object report_json(const Report& report, bool force_new) {
   for (const auto& [order_id, lost] : report.unresolved) {
     lost_orders.push_back(json::Object{{"order_id", order_id},
                                        {"charged", lost.charged},
-                                       {"charge_unknown", lost.charge_unknown()},
+                                       {"charge_unknown", lost.charge_unknown},
                                        {"currency", lost.amount.currency},
                                        {"amount_minor", lost.amount.minor},
                                        {"items", lost.items},

@@ -18,6 +18,10 @@ using payment::kCancelStep;
 using payment::kCaptureStep;
 using payment::kVoidStep;
 
+constexpr std::string_view kCompletedWithoutCapture =
+    "a log has it as completed, but the provider has no capture (its ledger may have been restored "
+    "with the database)";
+
 template <class T>
 bool among(T value, std::initializer_list<T> values) {
   return std::find(values.begin(), values.end(), value) != values.end();
@@ -172,12 +176,12 @@ void record_lost(const Facts& order, std::string cause, OrderPlan& plan) {
   }
   lost.source = lost.charged || approved(order.authorisation) ? "provider" : "log";
   lost.cause = std::move(cause);
-  if (!lost.charged && order.completed_in_log())
-    lost.cause.append("; ").append(kCompletedWithoutCapture);
+  lost.charge_unknown = !lost.charged && order.completed_in_log();
+  if (lost.charge_unknown) lost.cause.append("; ").append(kCompletedWithoutCapture);
   plan.action = Action::kRecordLost;
-  plan.explanation = (lost.charged            ? "charged, but "
-                      : lost.charge_unknown() ? "charge unknown; "
-                                              : "not charged; ") +
+  plan.explanation = (lost.charged          ? "charged, but "
+                      : lost.charge_unknown ? "charge unknown; "
+                                            : "not charged; ") +
                      lost.cause;
   plan.lost = std::move(lost);
 }

@@ -59,10 +59,6 @@ struct Operation {
 };
 using Operations = std::map<std::string, Operation, std::less<>>;  // by step, such as "capture"
 
-inline constexpr std::string_view kCompletedWithoutCapture =
-    "a log has it as completed, but the provider has no capture (its ledger may have been restored "
-    "with the database)";
-
 // A row of orders.lost_order.
 struct LostOrder {
   bool charged = false;
@@ -71,8 +67,7 @@ struct LostOrder {
   std::string items = {};     // "2 x BOOK, 1 x BOOK"; empty if unknown
   std::string source = {};    // "provider" or "log"
   std::string cause = {};
-
-  bool charge_unknown() const { return !charged && cause.ends_with(kCompletedWithoutCapture); }
+  bool charge_unknown = false;  // a log has it as completed, but the provider has no capture
 };
 
 struct OrderRecords {

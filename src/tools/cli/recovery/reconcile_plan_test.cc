@@ -200,8 +200,8 @@ TEST(ReconcilePlan, TwoCapturesUnderOneKeyAreNamedForRefund) {
 TEST(ReconcilePlan, CompletedOrderWithoutCaptureHasUnknownCharge) {
   const OrderPlan plan = plan_for(shop_with({.log = LoggedOrder{State::kCompleted}}));
   EXPECT_THAT(plan.explanation, testing::StartsWith("charge unknown"));
-  EXPECT_TRUE(plan.lost->charge_unknown());
-  EXPECT_FALSE(plan_for(shop_with({.log = LoggedOrder{}})).lost->charge_unknown());
+  EXPECT_TRUE(plan.lost->charge_unknown);
+  EXPECT_FALSE(plan_for(shop_with({.log = LoggedOrder{}})).lost->charge_unknown);
 }
 
 TEST(ReconcilePlan, LostOrderHasKeyAmountAndLoggedItems) {

@@ -175,14 +175,14 @@ constexpr Statement kWriteLedger{
 // An existing row is replaced only when its order turns out to be charged, which reopens it.
 constexpr Statement kRecordLostOrders{
     "INSERT INTO orders.lost_order (order_id, charged, key_hash, currency, amount_minor, items, "
-    "source, cause) "
+    "source, cause, charge_unknown) "
     "SELECT order_id, charged = 1, nullif(key_hash, ''), currency, amount_minor, items, source, "
-    "cause "
+    "cause, charge_unknown = 1 "
     "FROM unnest($1::text[], $2::int[], $3::bytea[], $4::text[], $5::bigint[], $6::text[], "
-    "$7::text[], "
-    " $8::text[]) AS t(order_id, charged, key_hash, currency, amount_minor, items, source, cause) "
-    "ON CONFLICT (order_id) DO UPDATE SET charged = excluded.charged, key_hash = "
-    "excluded.key_hash, "
+    " $7::text[], $8::text[], $9::int[]) AS t(order_id, charged, key_hash, currency, "
+    " amount_minor, items, source, cause, charge_unknown) "
+    "ON CONFLICT (order_id) DO UPDATE SET charged = excluded.charged, "
+    " charge_unknown = excluded.charge_unknown, key_hash = excluded.key_hash, "
     " currency = excluded.currency, amount_minor = excluded.amount_minor, source = "
     "excluded.source, "
     " cause = excluded.cause, resolved_at = NULL, note = NULL"};
@@ -306,7 +306,8 @@ void add_lost_orders(const Plan& plan, Batch& batch) {
              column(lost, [](const OrderPlan& o) { return o.lost->amount.minor; }),
              column(lost, [](const OrderPlan& o) { return o.lost->items; }),
              column(lost, [](const OrderPlan& o) { return o.lost->source; }),
-             column(lost, [](const OrderPlan& o) { return o.lost->cause; })});
+             column(lost, [](const OrderPlan& o) { return o.lost->cause; }),
+             column(lost, [](const OrderPlan& o) { return o.lost->charge_unknown ? 1 : 0; })});
 }
 
 absl::Status write_plan(postgres::Transaction& transaction, const Plan& plan) {

@@ -38,7 +38,7 @@ int main(int argc, char** argv) {
   // Stays in use only if the key file is damaged, which must not stop the shop.
   const crypto::Secret temporary_key(crypto::random_bytes(crypto::kPlatformKeySize));
   fraud_detection::Service service(
-      {.orders_max = checker.orders_max(), .counters = options.counters()},
+      {.counters = options.counters()},
       {process.clock(), process.metrics(), temporary_key, rules, *ip_countries});
   const process::KeyWatch key_watch([&] {
     const auto key = crypto::load_key_file(options.key_file);
@@ -68,8 +68,7 @@ int main(int argc, char** argv) {
                      process.clock(), &ledger);
   service.register_on(server);
   admin.register_on(server);
-  rpc::add_clean_up(server, ledger, process.metrics(),
-                    [&](const auto& id, auto epoch) { service.drop_order(id, epoch); });
+  rpc::add_clean_up(server, ledger, process.metrics());
   server.export_metrics(process.metrics());
 
   process.readiness().add_check(

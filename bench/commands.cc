@@ -182,7 +182,7 @@ void add_bench_verification(CLI::App& bench, const ExitCode& exit_code) {
   command->footer(
       "The service runs on the first core and the closed-loop load on the second. Each order "
       "makes\n"
-      "three gRPC calls over TCP (Init, CheckBilling, CheckCard), with vector clocks.");
+      "two gRPC calls over TCP (Init, CheckCard), with vector clocks.");
 }
 
 void add_bench_fraud(CLI::App& bench, const ExitCode& exit_code) {

@@ -41,14 +41,12 @@ constexpr uint64_t kShoppers = 20'000;  // Returning shoppers.
 constexpr uint64_t kNetworks = 4'000;
 
 struct Report {
-  LatencyHistogram init;
   LatencyHistogram score;
   uint64_t scored = 0, failures = 0, degraded = 0, stored = 0;
   double scored_per_s = 0, core_share = 0;
 };
 
-// Open-loop load of Init and ScoreOrder calls. Init latency is measured from the order's scheduled
-// start, ScoreOrder latency from when the call is sent.
+// Open-loop load of Init calls. Latency is measured from the order's scheduled start.
 class Load {
  public:
   Load(rpc::Client& client, const base::Clock& clock, base::Random& random)
@@ -118,24 +116,11 @@ class Load {
     client_.call(fraud::kInit, request, options(order),
                  [this, order](const absl::StatusOr<fraud::InitReply>& reply) {
                    const int64_t elapsed_us = us_since(order->scheduled_at);
-                   if (!reply.ok()) return end(false);
-                   score(order, elapsed_us);
-                 });
-  }
-
-  void score(const OrderPtr& order, int64_t init_us) {
-    fraud::ScoreOrderRequest request;
-    *request.mutable_order() = order->key;
-    const auto start = Clock::now();
-    client_.call(fraud::kScoreOrder, request, options(order),
-                 [this, start, init_us](const absl::StatusOr<fraud::ScoreOrderReply>& reply) {
-                   const int64_t elapsed_us = us_since(start);
                    if (reply.ok()) {
                      const std::lock_guard lock(mutex_);
-                     report.init.record(init_us);
                      report.score.record(elapsed_us);
                      ++report.scored;
-                     report.degraded += reply->counters_degraded() ? 1 : 0;
+                     report.degraded += reply->score().counters_degraded() ? 1 : 0;
                    }
                    end(reply.ok());
                  });
@@ -214,8 +199,6 @@ void print_report(const Report& report, bool as_json, terminal::Console& console
                                        {"score_p50_us", report.score.quantile_us(0.5)},
                                        {"score_p99_us", report.score.quantile_us(0.99)},
                                        {"score_p999_us", report.score.quantile_us(0.999)},
-                                       {"init_p50_us", report.init.quantile_us(0.5)},
-                                       {"init_p99_us", report.init.quantile_us(0.99)},
                                        {"service_core_share", report.core_share},
                                        {"stored", report.stored},
                                        {"degraded", report.degraded},
@@ -229,8 +212,7 @@ void print_report(const Report& report, bool as_json, terminal::Console& console
   };
   console.table({"metric", "value"},
                 {{{"orders scored per second"}, {absl::StrFormat("%.0f", report.scored_per_s)}},
-                 {{"ScoreOrder p50, p99, p99.9"}, {quantiles(report.score)}},
-                 {{"Init p50, p99, p99.9, from scheduled start"}, {quantiles(report.init)}},
+                 {{"Init p50, p99, p99.9, from scheduled start"}, {quantiles(report.score)}},
                  {{"core utilisation"}, {absl::StrFormat("%.0f %%", report.core_share * 100)}},
                  {{"attempts stored"}, {std::to_string(report.stored)}},
                  {{"scored with degraded counters"}, {std::to_string(report.degraded)}},

@@ -82,7 +82,7 @@ double billing_check_ns() {
   return ns;
 }
 
-// Closed-loop load. Each order calls Init, CheckBilling and CheckCard in sequence.
+// Closed-loop load. Each order calls Init and CheckCard in sequence.
 class Load {
  public:
   // `name` is the prefix of the order ids.
@@ -129,13 +129,7 @@ class Load {
     address.set_region("CA");
     address.set_postal_code("94105");
     address.set_country("US");
-    call(verification::kInit, request, order, [this, order] { check_billing(order); });
-  }
-
-  void check_billing(const OrderPtr& order) {
-    verification::CheckBillingRequest request;
-    *request.mutable_order() = order->key;
-    call(verification::kCheckBilling, request, order, [this, order] { check_card(order); });
+    call(verification::kInit, request, order, [this, order] { check_card(order); });
   }
 
   void check_card(const OrderPtr& order) {

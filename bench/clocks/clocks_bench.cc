@@ -60,13 +60,13 @@ double us_per_rpc(int64_t rpcs, const std::string& order_id,
       service.emplace("verification", causality::VectorClock());
     }
     const auto call_metadata =
-        rpc::decode_order(rpc::encode_order({order_id, {1, 0}, caller->send("send CheckBilling")}));
+        rpc::decode_order(rpc::encode_order({order_id, {1, 0}, caller->send("send CheckCard")}));
     BOOKSTORE_CHECK(call_metadata.has_value(), "cannot decode the encoded call metadata");
-    service->receive("recv CheckBilling", call_metadata->clock);
+    service->receive("recv CheckCard", call_metadata->clock);
     const auto reply_clock = causality::VectorClock::decode(
-        rpc::encode_reply_clock(service->send("send CheckBilling reply"), call_metadata->clock));
+        rpc::encode_reply_clock(service->send("send CheckCard reply"), call_metadata->clock));
     BOOKSTORE_CHECK(reply_clock.has_value(), "cannot decode the encoded reply clock");
-    caller->receive("recv CheckBilling reply", *reply_clock);
+    caller->receive("recv CheckCard reply", *reply_clock);
   }
   return (cpu_us() - started_us) / static_cast<double>(rpcs);
 }
@@ -139,8 +139,8 @@ Memory measure_registry(const BenchClocksOptions& options) {
     {
       auto check = registry.begin(id, {1, 0});
       BOOKSTORE_CHECK(check.ok(), "the registry rejected a check");
-      check->recorder()->receive("recv ScoreOrder", initial_clock);
-      check->recorder()->send("send ScoreOrder reply");
+      check->recorder()->receive("recv Init", initial_clock);
+      check->recorder()->send("send Init reply");
     }
     const auto sealed = registry.seal(id, 1, initial_clock);
     BOOKSTORE_CHECK(sealed.ok() &&

@@ -59,8 +59,10 @@ void InstrumentedChecker::start() {
       using Method = std::decay_t<decltype(method)>;
       log_call(call, init);
       typename Method::Reply reply;
-      if constexpr (std::is_same_v<Method, std::decay_t<decltype(contracts::fraud::kScoreOrder)>>) {
-        reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
+      if constexpr (std::is_same_v<decltype(reply), contracts::fraud::InitReply>) {
+        reply.mutable_score()->set_verdict(contracts::fraud::VERDICT_APPROVE);
+      } else if constexpr (std::is_same_v<decltype(reply), contracts::verification::InitReply>) {
+        reply.mutable_billing();
       }
       return absl::StatusOr<typename Method::Reply>(std::move(reply));
     });
@@ -68,12 +70,10 @@ void InstrumentedChecker::start() {
   switch (kind_) {
     case Kind::kVerification:
       serve(contracts::verification::kInit, true);
-      serve(contracts::verification::kCheckBilling, false);
       serve(contracts::verification::kCheckCard, false);
       break;
     case Kind::kFraud:
       serve(contracts::fraud::kInit, true);
-      serve(contracts::fraud::kScoreOrder, false);
       // Reports concern orders that ended earlier, so they carry no vector clock.
       server_->handle(
           contracts::fraud::kReport, [](rpc::ServerCall&, const contracts::fraud::ReportRequest&) {

@@ -69,11 +69,9 @@ void call(Harness& harness, Choices choices) {
   verification::InitRequest init;
   fill_request(init);
   if (choices.below(8) != 0) init.set_issued_at_ms(harness.clock.wall_ms());
-  (void)harness.client->call_and_wait(verification::kInit, init, options);
-  verification::CheckBillingRequest billing;
-  fill_request(billing);
-  check_invariants(harness.client->call_and_wait(verification::kCheckBilling, billing, options),
-                   "");
+  const auto reply = harness.client->call_and_wait(verification::kInit, init, options);
+  if (reply.ok()) check_invariants(reply->billing(), "");
+  if (!reply.ok()) check_invariants(reply.status(), "");
   verification::CheckCardRequest card;
   fill_request(card);
   check_invariants(harness.client->call_and_wait(verification::kCheckCard, card, options),

@@ -205,22 +205,22 @@ test('the timeline is navigable by keyboard along hosts and messages', async (t)
   await page.getByText('1 event of fraud is missing.').waitFor();
   const selected = page.getByLabel('Selected event').getByRole('heading');
   await page.getByRole('listbox').press('Home');
-  await selected.getByText('orchestrator-1: send CheckBilling', { exact: true }).waitFor();
+  await selected.getByText('orchestrator-1: send CheckCard', { exact: true }).waitFor();
   await page.getByRole('listbox').press('ArrowRight');
-  await selected.getByText('verification: recv CheckBilling').waitFor();
+  await selected.getByText('verification: recv CheckCard').waitFor();
   await page.getByRole('listbox').press('Escape');
   await page.getByText('Hover over an event').waitFor();
   await page.getByText('Attempt 2 as a table').click();
-  await page.getByRole('button', { name: 'ScoreOrder failed' }).click();
-  await selected.getByText('orchestrator-1: ScoreOrder failed').waitFor();
+  await page.getByRole('button', { name: 'Init failed' }).click();
+  await selected.getByText('orchestrator-1: Init failed').waitFor();
 });
 
 test('a selected event shows its service’s log and its counterpart in the previous attempt', async (t) => {
   const page = await visitMocked(t, `/console/orders/${TIMELINE_ID}`);
   const details = page.getByLabel('Selected event');
   await page.getByText('Attempt 2 as a table').click();
-  await page.getByRole('button', { name: 'ScoreOrder failed' }).click();
-  await details.locator('li:not(.soft)', { hasText: 'method=ScoreOrder' }).waitFor();
+  await page.getByRole('button', { name: 'Init failed' }).click();
+  await details.locator('li:not(.soft)', { hasText: 'method=Init' }).waitFor();
   await page.getByText('Compare the last two').click();
   await page.getByRole('listbox', { name: 'Events of attempt 1' }).press('Home');
   await details.getByText('The same step is circled in the other attempt.').waitFor();

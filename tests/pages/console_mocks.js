@@ -109,19 +109,19 @@ export async function mockOrders(page, onAction = () => ({ status: 500, json: {}
 // An orchestrator calls two checkers concurrently. One does not reply.
 const send = (clock, event, host = 'orchestrator-1') => ({ host, event, clock });
 export const EVENTS = [
-  send({ 'orchestrator-1': 1 }, 'send CheckBilling'),
-  send({ 'orchestrator-1': 2 }, 'send ScoreOrder'),
-  send({ 'orchestrator-1': 1, verification: 1 }, 'recv CheckBilling', 'verification'),
-  send({ 'orchestrator-1': 2, fraud: 1 }, 'recv ScoreOrder', 'fraud'),
-  send({ 'orchestrator-1': 1, verification: 2 }, 'send CheckBilling reply', 'verification'),
-  send({ 'orchestrator-1': 3, verification: 2 }, 'recv CheckBilling reply'),
-  send({ 'orchestrator-1': 4, verification: 2 }, 'ScoreOrder failed'),
+  send({ 'orchestrator-1': 1 }, 'send CheckCard'),
+  send({ 'orchestrator-1': 2 }, 'send Init'),
+  send({ 'orchestrator-1': 1, verification: 1 }, 'recv CheckCard', 'verification'),
+  send({ 'orchestrator-1': 2, fraud: 1 }, 'recv Init', 'fraud'),
+  send({ 'orchestrator-1': 1, verification: 2 }, 'send CheckCard reply', 'verification'),
+  send({ 'orchestrator-1': 3, verification: 2 }, 'recv CheckCard reply'),
+  send({ 'orchestrator-1': 4, verification: 2 }, 'Init failed'),
   send({ 'orchestrator-1': 5, verification: 2 }, 'in_review'),
 ];
 // An earlier attempt ended after its first call.
 const FIRST = EVENTS.slice(0, 1);
 const LOG = [
-  { at: '2026-12-19T02:51:39.120Z', service: 'orchestrator', level: 'warning', event: 'call_failed', text: `peer=fraud method=ScoreOrder order_id=${TIMELINE_ID} status="DEADLINE_EXCEEDED"` },
+  { at: '2026-12-19T02:51:39.120Z', service: 'orchestrator', level: 'warning', event: 'call_failed', text: `peer=fraud method=Init order_id=${TIMELINE_ID} status="DEADLINE_EXCEEDED"` },
   { at: '2026-12-19T02:51:39.300Z', service: 'fraud', level: 'warning', event: 'supervisor', text: 'killed by signal 9 (Killed); restarting in 71 ms' },
 ];
 

@@ -59,7 +59,7 @@ TEST_F(CheckerFailoverTest, OrderSticksToItsInitInstanceAndLoadIsSpread) {
     };
     handlers.score = [this, instance](rpc::ServerCall& call, const auto&) {
       record_call("fraud", call.order().order_id, instance);
-      contracts::fraud::ScoreOrderReply reply;
+      contracts::fraud::OrderScore reply;
       reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
       return reply;
     };
@@ -95,11 +95,10 @@ TEST_F(CheckerFailoverTest, StepsRestartOnOtherInstanceAfterFailure) {
       EXPECT_EQ(call.order().epoch, (causality::Epoch{1, 1}));
       return contracts::verification::CheckReply();
     };
-    handlers.score = [&, instance](
-                         rpc::ServerCall&,
-                         const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
+    handlers.score = [&, instance](rpc::ServerCall&,
+                                   const auto&) -> absl::StatusOr<contracts::fraud::OrderScore> {
       if (should_fail(dead_fraud, instance)) return unavailable_error();
-      contracts::fraud::ScoreOrderReply reply;
+      contracts::fraud::OrderScore reply;
       reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
       return reply;
     };

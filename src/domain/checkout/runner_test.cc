@@ -115,7 +115,7 @@ TEST_F(RunnerTest, FraudRejectionCancelsCallsInFlight) {
     };
     handlers.score = [&](rpc::ServerCall&, const auto&) {
       billing_runs.wait();
-      contracts::fraud::ScoreOrderReply reply;
+      contracts::fraud::OrderScore reply;
       reply.set_verdict(contracts::fraud::VERDICT_REJECT);
       reply.set_score(0.98);
       reply.add_reasons("velocity_card");
@@ -251,10 +251,10 @@ TEST_F(RunnerTest, StepsRestartWhenCheckerLosesOrderState) {
       return contracts::verification::CheckReply();
     };
     handlers.score = [](rpc::ServerCall&, const auto&) {
-      contracts::fraud::ScoreOrderReply reply;
+      contracts::fraud::OrderScore reply;
       reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
       reply.set_counters_degraded(true);
-      return absl::StatusOr<contracts::fraud::ScoreOrderReply>(reply);
+      return absl::StatusOr<contracts::fraud::OrderScore>(reply);
     };
   });
   EXPECT_EQ(checkout().status, 202);
@@ -522,7 +522,7 @@ TEST_F(RunnerTest, LogsCheckerThatDelaysCleanup) {
     };
     handlers.score = [&](rpc::ServerCall&, const auto&) {
       billing_runs.wait();
-      contracts::fraud::ScoreOrderReply reply;
+      contracts::fraud::OrderScore reply;
       reply.set_verdict(contracts::fraud::VERDICT_REJECT);
       return reply;
     };

@@ -33,7 +33,6 @@ namespace verification {
 using namespace ::bookstore::transaction_verification::v1;
 inline constexpr char kService[] = "bookstore.transaction_verification.v1.TransactionVerification";
 inline constexpr Method<InitRequest, InitReply> kInit{kService, "Init"};
-inline constexpr Method<CheckBillingRequest, CheckReply> kCheckBilling{kService, "CheckBilling"};
 inline constexpr Method<CheckCardRequest, CheckReply> kCheckCard{kService, "CheckCard"};
 }  // namespace verification
 
@@ -41,7 +40,6 @@ namespace fraud {
 using namespace ::bookstore::fraud_detection::v1;
 inline constexpr char kService[] = "bookstore.fraud_detection.v1.FraudDetection";
 inline constexpr Method<InitRequest, InitReply> kInit{kService, "Init"};
-inline constexpr Method<ScoreOrderRequest, ScoreOrderReply> kScoreOrder{kService, "ScoreOrder"};
 // Reports orders whose card was declined.
 inline constexpr Method<ReportRequest, ReportReply> kReport{kService, "Report"};
 

@@ -29,10 +29,8 @@ TEST_F(Methods, MatchProtoDescriptors) {
   expect_described(clean_up::kSeal);
   expect_described(clean_up::kClear);
   expect_described(verification::kInit);
-  expect_described(verification::kCheckBilling);
   expect_described(verification::kCheckCard);
   expect_described(fraud::kInit);
-  expect_described(fraud::kScoreOrder);
   expect_described(fraud::kReport);
   expect_described(fraud::kGetAssessment);
   expect_described(fraud::kPutLabels);

@@ -59,8 +59,8 @@ TEST(History, EventAveragesAtMost40Bytes) {
   VectorClock incoming;
   for (int i = 0; i < 6; ++i) {
     ASSERT_TRUE(incoming.tick("orchestrator-1"));
-    history.receive("recv CheckBilling", incoming);
-    history.send("send CheckBilling reply");
+    history.receive("recv CheckCard", incoming);
+    history.send("send CheckCard reply");
   }
   EXPECT_LE(history.encode().size(), 12u * 40);
 }

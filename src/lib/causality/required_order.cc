@@ -7,19 +7,12 @@
 namespace bookstore::causality {
 namespace {
 
-// Maps the event of a check that ran inside Init to the reply event of the equivalent separate
-// call.
-std::string_view canonical_text(std::string_view text) {
-  if (text == "billing checked") return "send CheckBilling reply";
-  return text == "scored" ? "send ScoreOrder reply" : text;
-}
-
 // Returns true if `event` has this text and belongs to any instance of `host`. The suffixes `#k`,
 // `-N` and `.T` identify the instance.
 bool matches(const Event& event, std::string_view host, std::string_view text) {
   if (!event.host.starts_with(host)) return false;
   const std::string_view rest = std::string_view(event.host).substr(host.size());
-  return canonical_text(event.text) == text && (rest.empty() || rest[0] == '-' || rest[0] == '#');
+  return event.text == text && (rest.empty() || rest[0] == '-' || rest[0] == '#');
 }
 
 bool happens_before(const Event& a, const Event& b) {
@@ -34,18 +27,16 @@ struct Rule {
   bool same_host = false;
 };
 
-constexpr std::array<Rule, 13> kRules = {{
-    {"verification", "send Init reply", "verification", "recv CheckBilling", true},
+constexpr std::array<Rule, 11> kRules = {{
     {"verification", "send Init reply", "verification", "recv CheckCard", true},
-    {"fraud", "send Init reply", "fraud", "recv ScoreOrder", true},
     {"suggestions", "send Init reply", "suggestions", "recv Suggest", true},
-    {"verification", "send CheckBilling reply", "verification", "recv CheckCard"},
+    {"verification", "billing checked", "verification", "recv CheckCard"},
     {"verification", "send CheckCard reply", "payment", "recv Tokenise"},
     {"verification", "send CheckCard reply", "suggestions", "recv Suggest"},
     // The next two are waived if the fraud call failed and the orchestrator's failure policy
     // applied; see is_exempt().
-    {"fraud", "send ScoreOrder reply", "payment", "recv Tokenise"},
-    {"fraud", "send ScoreOrder reply", "suggestions", "recv Suggest"},
+    {"fraud", "scored", "payment", "recv Tokenise"},
+    {"fraud", "scored", "suggestions", "recv Suggest"},
     {"executor", "decide COMMIT", "inventory", "recv Commit"},
     {"executor", "decide COMMIT", "payment", "recv Commit"},
     {"executor", "decide ABORT", "inventory", "recv Abort"},
@@ -54,9 +45,8 @@ constexpr std::array<Rule, 13> kRules = {{
 
 constexpr std::string_view kOutcomes[] = {"submitting", "awaiting_payment", "in_review",
                                           "rejected"};
-constexpr std::string_view kChecks[] = {
-    "Init",    "CheckBilling",         "CheckCard", "ScoreOrder", "Tokenise",
-    "Suggest", "RegisterPaymentMethod"};
+constexpr std::string_view kChecks[] = {"Init", "CheckCard", "Tokenise", "Suggest",
+                                        "RegisterPaymentMethod"};
 
 class OrderValidator {
  public:
@@ -89,11 +79,10 @@ class OrderValidator {
 
   // A step may run without a fraud score if a failed or rejected call happened before it.
   bool is_exempt(const Rule& rule, const Event& then) const {
-    if (rule.first_text != "send ScoreOrder reply") return false;
+    if (rule.first_text != "scored") return false;
     return std::any_of(events_.begin(), events_.end(), [&](const Event& failed) {
       return matches(failed, "orchestrator", failed.text) &&
-             (failed.text.starts_with("ScoreOrder failed") ||
-              failed.text.starts_with("Init failed") || failed.text.ends_with("breaker_open")) &&
+             (failed.text.starts_with("Init failed") || failed.text.ends_with("breaker_open")) &&
              happens_before(failed, then);
     });
   }

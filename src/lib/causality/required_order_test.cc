@@ -8,8 +8,9 @@ namespace {
 // Simulates a small checkout with the same events that the real services record.
 class RequiredOrder : public ::testing::Test {
  protected:
-  void call(History& service, const std::string& name) {
+  void call(History& service, const std::string& name, const std::string& check = "") {
     service.receive("recv " + name, orchestrator_.send("send " + name));
+    if (!check.empty()) service.local(check);
     orchestrator_.receive("recv " + name + " reply", service.send("send " + name + " reply"));
   }
   std::vector<std::string> violations() const {
@@ -27,11 +28,9 @@ class RequiredOrder : public ::testing::Test {
 };
 
 TEST_F(RequiredOrder, AcceptsValidCheckout) {
-  call(verification_, "Init");
-  call(verification_, "CheckBilling");
+  call(verification_, "Init", "billing checked");
   call(verification_, "CheckCard");
-  call(fraud_, "Init");
-  call(fraud_, "ScoreOrder");
+  call(fraud_, "Init", "scored");
   call(payment_, "Tokenise");
   orchestrator_.local("submitting");
   executor_.receive("recv Submit", orchestrator_.send("send Submit"));
@@ -63,16 +62,16 @@ TEST_F(RequiredOrder, DetectsCardCheckWithoutBillingCheck) {
   const VectorClock early = orchestrator_.send("send CheckCard");
   History other("verification", verification_.clock());
   verification_.receive("recv CheckCard", early);
-  EXPECT_EQ(violations(),
-            std::vector<std::string>{
-                "verification: 'recv CheckCard' is not after 'send CheckBilling reply'"});
+  EXPECT_EQ(violations(), std::vector<std::string>{
+                              "verification: 'recv CheckCard' is not after 'billing checked'"});
 }
 
 TEST_F(RequiredOrder, DetectsTokenisationWithoutFraudScore) {
-  for (const char* step : {"Init", "CheckBilling", "CheckCard"}) call(verification_, step);
+  call(verification_, "Init", "billing checked");
+  call(verification_, "CheckCard");
   call(payment_, "Tokenise");
-  EXPECT_EQ(violations(), std::vector<std::string>{
-                              "payment: 'recv Tokenise' is not after 'send ScoreOrder reply'"});
+  EXPECT_EQ(violations(),
+            std::vector<std::string>{"payment: 'recv Tokenise' is not after 'scored'"});
 }
 
 TEST_F(RequiredOrder, DetectsCommitWithoutDecision) {
@@ -84,23 +83,14 @@ TEST_F(RequiredOrder, DetectsCommitWithoutDecision) {
 TEST_F(RequiredOrder, DetectsCheckReplyAfterOutcome) {
   call(verification_, "Init");
   orchestrator_.local("submitting");
-  call(verification_, "CheckBilling");
-  EXPECT_EQ(violations(),
-            std::vector<std::string>{
-                "orchestrator-1: 'submitting' is not after 'recv CheckBilling reply'"});
+  call(fraud_, "Init");
+  EXPECT_EQ(violations(), std::vector<std::string>{
+                              "orchestrator-1: 'submitting' is not after 'recv Init reply'"});
 }
 
 TEST_F(RequiredOrder, DetectsSubmitWithoutOutcome) {
   orchestrator_.send("send Submit");
   EXPECT_EQ(violations().size(), 1u);
-}
-
-TEST_F(RequiredOrder, AcceptsBillingCheckInsideInit) {
-  verification_.receive("recv Init", orchestrator_.send("send Init"));
-  verification_.local("billing checked");
-  orchestrator_.receive("recv Init reply", verification_.send("send Init reply"));
-  call(verification_, "CheckCard");
-  EXPECT_EQ(violations(), std::vector<std::string>());
 }
 
 }  // namespace

@@ -13,8 +13,8 @@ std::vector<std::string> errors(const std::string& executions) {
 
 TEST(Shiviz, ExportRoundTrips) {
   History orchestrator("orchestrator-1"), fraud("fraud");
-  fraud.receive("recv ScoreOrder", orchestrator.send("send ScoreOrder"));
-  orchestrator.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
+  fraud.receive("recv Init", orchestrator.send("send Init"));
+  orchestrator.receive("recv Init reply", fraud.send("send Init reply"));
   std::vector<Event> events;
   for (const History* history : {&orchestrator, &fraud}) {
     for (Event& event : history->events()) {
@@ -29,7 +29,7 @@ TEST(Shiviz, ExportRoundTrips) {
   ASSERT_EQ(log.executions.size(), 2u);
   EXPECT_EQ(log.executions[0].label, "ord_1");
   ASSERT_EQ(log.executions[0].events.size(), 4u);
-  EXPECT_EQ(log.executions[0].events[3].text, "recv ScoreOrder reply");
+  EXPECT_EQ(log.executions[0].events[3].text, "recv Init reply");
 }
 
 TEST(Shiviz, ParsesDefaultExpressionWithTextFirst) {

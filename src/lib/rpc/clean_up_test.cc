@@ -12,28 +12,26 @@
 namespace bookstore::rpc {
 namespace {
 
-namespace fraud = contracts::fraud;
+namespace verification = contracts::verification;
 namespace clean_up = contracts::clean_up;
 using causality::VectorClock;
 
 class CleanUpTest : public ::testing::Test {
  protected:
   void SetUp() override {
-    server_.handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
-      return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
+    server_.handle(verification::kInit, [](ServerCall&, const verification::InitRequest&) {
+      return absl::StatusOr<verification::InitReply>(verification::InitReply());
     });
-    server_.handle(fraud::kReport, [](ServerCall&, const fraud::ReportRequest&) {
-      return absl::StatusOr<fraud::ReportReply>(fraud::ReportReply());
-    });
-    server_.handle(fraud::kScoreOrder, [this](ServerCall&, const fraud::ScoreOrderRequest&) {
-      if (score_) score_();
-      return absl::StatusOr<fraud::ScoreOrderReply>(fraud::ScoreOrderReply());
-    });
+    server_.handle(verification::kCheckCard,
+                   [this](ServerCall&, const verification::CheckCardRequest&) {
+                     if (check_) check_();
+                     return absl::StatusOr<verification::CheckReply>(verification::CheckReply());
+                   });
     add_clean_up(server_, registry_, metrics_);
     const auto port = server_.start();
     ASSERT_TRUE(port.ok()) << port.status();
     client_.emplace(
-        Client::Config{.peer = "fraud", .addresses = {"127.0.0.1:" + std::to_string(*port)}},
+        Client::Config{.peer = "verification", .addresses = {"127.0.0.1:" + std::to_string(*port)}},
         clock_, random_);
   }
   CallOptions options(bool about_order = false) {
@@ -42,12 +40,12 @@ class CleanUpTest : public ::testing::Test {
     return options;
   }
   absl::Status init() {
-    fraud::InitRequest request;
+    verification::InitRequest request;
     request.set_issued_at_ms(clock_.wall_ms());
-    return client_->call_and_wait(fraud::kInit, request, options(true)).status();
+    return client_->call_and_wait(verification::kInit, request, options(true)).status();
   }
-  absl::Status score() {
-    return client_->call_and_wait(fraud::kScoreOrder, {}, options(true)).status();
+  absl::Status check() {
+    return client_->call_and_wait(verification::kCheckCard, {}, options(true)).status();
   }
   clean_up::SealedOrder seal() {
     clean_up::SealRequest request;
@@ -73,8 +71,8 @@ class CleanUpTest : public ::testing::Test {
   base::SystemClock clock_;
   base::SystemRandom random_;
   telemetry::Registry metrics_;
-  std::function<void()> score_;
-  causality::OrderRegistry registry_{{.host = "fraud"}, clock_};
+  std::function<void()> check_;
+  causality::OrderRegistry registry_{{.host = "verification"}, clock_};
   std::shared_ptr<causality::Recorder> recorder_ =
       std::make_shared<causality::Recorder>("orchestrator-1");
   Server server_{{.listen = "127.0.0.1:0"}, clock_, &registry_};
@@ -83,16 +81,16 @@ class CleanUpTest : public ::testing::Test {
 
 TEST_F(CleanUpTest, SealReturnsEventsAndClearLeavesTombstone) {
   ASSERT_TRUE(init().ok());
-  ASSERT_TRUE(score().ok());
+  ASSERT_TRUE(check().ok());
   const auto sealed = seal();
   ASSERT_EQ(sealed.outcome(), clean_up::SEAL_OUTCOME_SEALED);
   const auto events = causality::decode_events(sealed.host(), sealed.events());
   ASSERT_TRUE(events.has_value());
-  EXPECT_EQ(events->size(), 6u) << "receive and reply for Init, ScoreOrder and Seal";
-  EXPECT_EQ(score().code(), absl::StatusCode::kFailedPrecondition) << "sealed";
+  EXPECT_EQ(events->size(), 6u) << "receive and reply for Init, CheckCard and Seal";
+  EXPECT_EQ(check().code(), absl::StatusCode::kFailedPrecondition) << "sealed";
   VectorClock final = *VectorClock::decode(sealed.clock());
   ASSERT_EQ(clear(final).outcome(), clean_up::CLEAR_OUTCOME_CLEARED);
-  EXPECT_EQ(score().code(), absl::StatusCode::kFailedPrecondition) << "a tombstone";
+  EXPECT_EQ(check().code(), absl::StatusCode::kFailedPrecondition) << "a tombstone";
   EXPECT_EQ(init().code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_EQ(seal().outcome(), clean_up::SEAL_OUTCOME_CLEARED);
   EXPECT_EQ(clear(final).outcome(), clean_up::CLEAR_OUTCOME_CLEARED);
@@ -108,17 +106,17 @@ TEST_F(CleanUpTest, ClearWithIncompleteClockReturnsConflictAndLocalClock) {
   ASSERT_TRUE(init().ok());
   const auto conflict = clear({});
   ASSERT_EQ(conflict.outcome(), clean_up::CLEAR_OUTCOME_CONFLICT);
-  EXPECT_EQ(VectorClock::decode(conflict.clock())->at("fraud"), 2u);
+  EXPECT_EQ(VectorClock::decode(conflict.clock())->at("verification"), 2u);
 }
 
 TEST_F(CleanUpTest, SealReturnsBusyWhileCallIsRunning) {
   std::latch entered(1), release(1);
-  score_ = [&] {
+  check_ = [&] {
     entered.count_down();
     release.wait();
   };
   ASSERT_TRUE(init().ok());
-  std::thread running([&] { EXPECT_TRUE(score().ok()); });
+  std::thread running([&] { EXPECT_TRUE(check().ok()); });
   entered.wait();
   EXPECT_EQ(seal().outcome(), clean_up::SEAL_OUTCOME_BUSY);
   release.count_down();

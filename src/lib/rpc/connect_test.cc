@@ -91,14 +91,11 @@ TEST(Connect, SucceedsWhenHandshakeOutlastsReconnectBackoff) {
   base::SystemRandom random;
   causality::OrderRegistry registry({.host = "fraud"}, clock);
   Server server({.listen = "127.0.0.1:0"}, clock, &registry);
-  server.handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
-    return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
-  });
   server.handle(fraud::kReport, [](ServerCall&, const fraud::ReportRequest&) {
     return absl::StatusOr<fraud::ReportReply>(fraud::ReportReply());
   });
-  server.handle(fraud::kScoreOrder, [](ServerCall&, const fraud::ScoreOrderRequest&) {
-    return absl::StatusOr<fraud::ScoreOrderReply>(fraud::ScoreOrderReply());
+  server.handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
+    return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
   });
   const auto port = server.start();
   ASSERT_TRUE(port.ok()) << port.status();

@@ -16,13 +16,12 @@ namespace fraud = contracts::fraud;
 
 class HedgedCallTest : public ::testing::Test {
  protected:
-  using Reply = absl::StatusOr<fraud::ScoreOrderReply>;
+  using Reply = absl::StatusOr<fraud::InitReply>;
   using Respond = std::function<void(Reply)>;
 
   HedgedCallTest() {
-    server_.handle(fraud::kInit, [](ServerCall&, const auto&) { return fraud::InitReply(); });
     server_.handle(fraud::kReport, [](ServerCall&, const auto&) { return fraud::ReportReply(); });
-    server_.handle_async(fraud::kScoreOrder, [this](auto, auto, Respond respond) {
+    server_.handle_async(fraud::kInit, [this](auto, auto, Respond respond) {
       // Responds on destruction if the test has not, because shutdown waits for all responses.
       arrived_.put(std::shared_ptr<Respond>(new Respond(std::move(respond)), [](Respond* pending) {
         if (*pending) (*pending)(absl::CancelledError("abandoned by the test"));
@@ -40,14 +39,14 @@ class HedgedCallTest : public ::testing::Test {
     const auto result = std::make_shared<std::promise<Reply>>();
     auto future = result->get_future();
     call_ = client_->call(
-        fraud::kScoreOrder, {},
+        fraud::kInit, {},
         {.deadline = base::Deadline::after(clock_, time_ms), .idempotent = idempotent},
         [result](Reply reply) { result->set_value(std::move(reply)); });
     return future;
   }
   static Reply scored(double score) {
-    fraud::ScoreOrderReply reply;
-    reply.set_score(score);
+    fraud::InitReply reply;
+    reply.mutable_score()->set_score(score);
     return reply;
   }
   static void send_reply(const std::shared_ptr<Respond>& call, Reply reply) {
@@ -69,7 +68,7 @@ TEST_F(HedgedCallTest, FirstResponseWinsAndLoserIsNotCountedAsFailure) {
     auto result = start_call();
     const std::array calls = {arrived_.take(), arrived_.take()};
     send_reply(calls[winner], scored(0.5));
-    EXPECT_EQ(result.get().value().score(), 0.5);
+    EXPECT_EQ(result.get().value().score().score(), 0.5);
   }
   EXPECT_EQ(client_->counters().hedges, 2u);
   EXPECT_EQ(client_->counters().failures, 0u);

@@ -23,20 +23,17 @@ class InstancesTest : public ::testing::Test {
     std::vector<std::string> addresses;
     for (size_t at = 0; at < servers_.size(); ++at) {
       servers_[at] = std::make_unique<Server>(Server::Config{.listen = "127.0.0.1:0"}, clock_);
-      const auto handler =
-          [this, at](ServerCall& call,
-                     const fraud::ScoreOrderRequest&) -> absl::StatusOr<fraud::ScoreOrderReply> {
+      const auto handler = [this, at](
+                               ServerCall& call,
+                               const fraud::InitRequest&) -> absl::StatusOr<fraud::InitReply> {
         ++calls_[at];
         // A slow instance needs more time than the policy's deadline.
         if (slow_ && call.deadline().remaining_ms(clock_) < 2'000)
           return absl::DeadlineExceededError("slow");
         if (down_ == static_cast<int>(at)) return absl::UnavailableError("down");
-        return fraud::ScoreOrderReply();
+        return fraud::InitReply();
       };
-      servers_[at]->handle(fraud::kScoreOrder, handler);
-      servers_[at]->handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
-        return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
-      });
+      servers_[at]->handle(fraud::kInit, handler);
       servers_[at]->handle(fraud::kReport, [](ServerCall&, const fraud::ReportRequest&) {
         return absl::StatusOr<fraud::ReportReply>(fraud::ReportReply());
       });
@@ -51,7 +48,7 @@ class InstancesTest : public ::testing::Test {
 
   absl::Status score(std::string instance = {}) {
     return client_
-        ->call_and_wait(fraud::kScoreOrder, {},
+        ->call_and_wait(fraud::kInit, {},
                         {.deadline = base::Deadline::after(clock_, 5'000),
                          .idempotent = true,
                          .instance = std::move(instance)})

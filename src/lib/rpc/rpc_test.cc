@@ -23,27 +23,25 @@
 namespace bookstore::rpc {
 namespace {
 
-namespace fraud = contracts::fraud;
+namespace verification = contracts::verification;
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 using ::testing::MatchesRegex;
 
 class RpcTest : public ::testing::Test {
  protected:
-  using Score = std::function<absl::StatusOr<fraud::ScoreOrderReply>(ServerCall&)>;
+  using CheckHandler = std::function<absl::StatusOr<verification::CheckReply>(ServerCall&)>;
 
-  void serve(Score score, Server::Config config = {.listen = "127.0.0.1:0"}) {
+  void serve(CheckHandler check, Server::Config config = {.listen = "127.0.0.1:0"}) {
     server_ = std::make_unique<Server>(config, clock_, &registry_);
-    server_->handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
-      return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
+    server_->handle(verification::kInit, [](ServerCall&, const verification::InitRequest&) {
+      return absl::StatusOr<verification::InitReply>(verification::InitReply());
     });
-    server_->handle(fraud::kReport, [](ServerCall&, const fraud::ReportRequest&) {
-      return absl::StatusOr<fraud::ReportReply>(fraud::ReportReply());
-    });
-    server_->handle(fraud::kScoreOrder,
-                    [score = std::move(score)](ServerCall& call, const fraud::ScoreOrderRequest&) {
-                      return score(call);
-                    });
+    server_->handle(
+        verification::kCheckCard,
+        [check = std::move(check)](ServerCall& call, const verification::CheckCardRequest&) {
+          return check(call);
+        });
     const auto port = server_->start();
     ASSERT_TRUE(port.ok()) << port.status();
     port_ = *port;
@@ -61,14 +59,14 @@ class RpcTest : public ::testing::Test {
     options.order = {order_id, epoch, recorder_};
     return options;
   }
-  fraud::InitRequest issued_now() {
-    fraud::InitRequest request;
+  verification::InitRequest issued_now() {
+    verification::InitRequest request;
     request.set_issued_at_ms(clock_.wall_ms());
     return request;
   }
-  static absl::StatusOr<fraud::ScoreOrderReply> scored(double score) {
-    fraud::ScoreOrderReply reply;
-    reply.set_score(score);
+  static absl::StatusOr<verification::CheckReply> checked_card() {
+    verification::CheckReply reply;
+    reply.set_card_brand("visa");
     return reply;
   }
 
@@ -90,37 +88,40 @@ class RpcTest : public ::testing::Test {
 
 TEST_F(RpcTest, CallReturnsReplyAndExchangesClocks) {
   serve([](ServerCall& call) {
-    call.order().recorder->local("score 0.25");
-    return scored(0.25);
+    call.order().recorder->local("check 0.25");
+    return checked_card();
   });
-  const auto begun = client_->call_and_wait(fraud::kInit, issued_now(), options_for_order("ord_1"));
+  const auto begun =
+      client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1"));
   ASSERT_TRUE(begun.ok()) << begun.status();
-  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, options_for_order("ord_1"));
+  const auto reply =
+      client_->call_and_wait(verification::kCheckCard, {}, options_for_order("ord_1"));
   ASSERT_TRUE(reply.ok()) << reply.status();
-  EXPECT_EQ(reply->score(), 0.25);
-  // The client has two sends and two receives. The server has two of each plus the score event.
+  EXPECT_EQ(reply->card_brand(), "visa");
+  // The client has two sends and two receives. The server has two of each plus the check event.
   EXPECT_EQ(recorder_->clock().to_json(), R"({"fraud":5, "orchestrator-1":4})");
-  EXPECT_EQ(recorder_->events().back().text, "recv ScoreOrder reply");
+  EXPECT_EQ(recorder_->events().back().text, "recv CheckCard reply");
 }
 
 TEST_F(RpcTest, OnlySampledCallHasSpansAndTheyOmitTheErrorMessage) {
   const telemetry::CapturedSpans captured;
   const telemetry::CapturedLog log;
-  serve([](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
+  serve([](ServerCall&) -> absl::StatusOr<verification::CheckReply> {
     telemetry::log(telemetry::Level::kError, "handled");
     return absl::NotFoundError("private");
   });
   for (const char* parent : {"", telemetry::kUnsampledParent, telemetry::kSampledParent}) {
     CallOptions options = within(5'000);
     options.traceparent = parent;
-    EXPECT_TRUE(absl::IsNotFound(client_->call_and_wait(fraud::kScoreOrder, {}, options).status()));
+    EXPECT_TRUE(
+        absl::IsNotFound(client_->call_and_wait(verification::kCheckCard, {}, options).status()));
   }
   const auto spans = captured.all();
   ASSERT_EQ(spans.size(), 2u);
   const telemetry::SpanData &served = spans[0], &called = spans[1];
   EXPECT_EQ(called.parent_span_id, telemetry::kTestSpanId);
   EXPECT_EQ(served.parent_span_id, telemetry::span_id(called.traceparent));
-  EXPECT_EQ(served.name, std::string(fraud::kService) + "/ScoreOrder");
+  EXPECT_EQ(served.name, std::string(verification::kService) + "/CheckCard");
   EXPECT_EQ(attributes_of(served),
             "rpc.system.name=grpc rpc.method=" + called.name + " rpc.status_code=NOT_FOUND");
   EXPECT_TRUE(called.failed);
@@ -131,18 +132,19 @@ TEST_F(RpcTest, OnlySampledCallHasSpansAndTheyOmitTheErrorMessage) {
 TEST_F(RpcTest, ServerRejectsCallForUninitialisedOrder) {
   serve([](ServerCall&) {
     ADD_FAILURE() << "the handler must not run";
-    return scored(0);
+    return checked_card();
   });
-  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, options_for_order("ord_1"));
+  const auto reply =
+      client_->call_and_wait(verification::kCheckCard, {}, options_for_order("ord_1"));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kFailedPrecondition);
-  EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed FAILED_PRECONDITION");
+  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed FAILED_PRECONDITION");
 }
 
 TEST_F(RpcTest, ErrorDetailReachesClient) {
-  serve([](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
+  serve([](ServerCall&) -> absl::StatusOr<verification::CheckReply> {
     return make_error(absl::StatusCode::kUnavailable, "warming_up", "not yet", true, 250);
   });
-  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(5'000));
+  const auto reply = client_->call_and_wait(verification::kCheckCard, {}, within(5'000));
   const auto error_detail = error_detail_of(reply.status());
   ASSERT_TRUE(error_detail) << reply.status();
   EXPECT_EQ(error_detail->code, "warming_up");
@@ -158,10 +160,10 @@ TEST_F(RpcTest, CancellationReachesHandlerAndEndsCall) {
     while (!call.cancelled() && !deadline.passed(clock_)) std::this_thread::yield();
     EXPECT_TRUE(call.cancelled());
     left.count_down();
-    return scored(0);
+    return checked_card();
   });
   std::promise<absl::Status> ended;
-  const auto call = client_->call(fraud::kScoreOrder, {}, within(10'000),
+  const auto call = client_->call(verification::kCheckCard, {}, within(10'000),
                                   [&](auto reply) { ended.set_value(reply.status()); });
   entered.wait();
   call->cancel();
@@ -173,7 +175,7 @@ TEST_F(RpcTest, CancellationReachesHandlerAndEndsCall) {
   telemetry::Registry metrics;
   server_->export_metrics(metrics);
   EXPECT_THAT(metrics.render(),
-              ::testing::HasSubstr("served_cancelled_total{method=\"ScoreOrder\"} 1"));
+              ::testing::HasSubstr("served_cancelled_total{method=\"CheckCard\"} 1"));
 }
 
 TEST_F(RpcTest, DeadlineEndsCallWithBlockedHandler) {
@@ -181,9 +183,9 @@ TEST_F(RpcTest, DeadlineEndsCallWithBlockedHandler) {
   const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) {
     release.wait();
-    return scored(0);
+    return checked_card();
   });
-  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(50));
+  const auto reply = client_->call_and_wait(verification::kCheckCard, {}, within(50));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kDeadlineExceeded);
   release.count_down();
 }
@@ -193,10 +195,10 @@ TEST_F(RpcTest, TimeoutWithNearlyExpiredDeadlineIsNotPeerFailure) {
   const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) {
     release.wait();
-    return scored(0);
+    return checked_card();
   });
   const auto failures_after = [&](base::DurationMs remaining_ms) {
-    EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, within(remaining_ms)).ok());
+    EXPECT_FALSE(client_->call_and_wait(verification::kCheckCard, {}, within(remaining_ms)).ok());
     return client_->breakers().at(0).snapshot.failures;
   };
   EXPECT_EQ(failures_after(30), 0u);
@@ -212,20 +214,21 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
     if (!first_entered.exchange(true)) entered.count_down();
     const auto deadline = base::Deadline::after(clock_, 5'000);
     while (!call.cancelled() && !deadline.passed(clock_)) std::this_thread::yield();
-    return scored(0);
+    return checked_card();
   });
-  ASSERT_TRUE(client_->call_and_wait(fraud::kInit, issued_now(), options_for_order("ord_1")).ok());
+  ASSERT_TRUE(
+      client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1")).ok());
   std::promise<void> ended;
-  const auto call = client_->call(fraud::kScoreOrder, {}, options_for_order("ord_1"),
+  const auto call = client_->call(verification::kCheckCard, {}, options_for_order("ord_1"),
                                   [&](auto) { ended.set_value(); });
   entered.wait();
   call->cancel();
   ended.get_future().wait();
-  EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed CANCELLED");
+  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed CANCELLED");
   CallOptions short_deadline = options_for_order("ord_1");
   short_deadline.deadline = base::Deadline::after(clock_, 50);
-  EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, short_deadline).ok());
-  EXPECT_EQ(recorder_->events().back().text, "ScoreOrder failed DEADLINE_EXCEEDED");
+  EXPECT_FALSE(client_->call_and_wait(verification::kCheckCard, {}, short_deadline).ok());
+  EXPECT_EQ(recorder_->events().back().text, "CheckCard failed DEADLINE_EXCEEDED");
   // The server's history contains the reply that the client never received. The second call may not
   // have arrived at all.
   causality::OrderRegistry::Sealed sealed;
@@ -236,24 +239,25 @@ TEST_F(RpcTest, CancelledAndTimedOutCallsAreRecordedOnBothSides) {
   const auto events = causality::decode_events(sealed.host, sealed.events);
   ASSERT_TRUE(events.has_value());
   EXPECT_GE(std::count_if(events->begin(), events->end(),
-                          [](const auto& event) { return event.text == "send ScoreOrder reply"; }),
+                          [](const auto& event) { return event.text == "send CheckCard reply"; }),
             1);
 }
 
 TEST_F(RpcTest, IdempotentCallIsRetriedWithSendEventPerAttempt) {
   std::atomic<int> attempts{0};
   const ServerStopper server_stopper{server_};
-  serve([&](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
+  serve([&](ServerCall&) -> absl::StatusOr<verification::CheckReply> {
     if (++attempts < 3) return absl::UnavailableError("not yet");
-    return scored(0.5);
+    return checked_card();
   });
-  ASSERT_TRUE(client_->call_and_wait(fraud::kInit, issued_now(), options_for_order("ord_1")).ok());
+  ASSERT_TRUE(
+      client_->call_and_wait(verification::kInit, issued_now(), options_for_order("ord_1")).ok());
   CallOptions options = options_for_order("ord_1");
   options.idempotent = true;
-  ASSERT_TRUE(client_->call_and_wait(fraud::kScoreOrder, {}, options).ok());
+  ASSERT_TRUE(client_->call_and_wait(verification::kCheckCard, {}, options).ok());
   EXPECT_EQ(attempts, 3);
   int sends = 0;
-  for (const auto& event : recorder_->events()) sends += event.text == "send ScoreOrder" ? 1 : 0;
+  for (const auto& event : recorder_->events()) sends += event.text == "send CheckCard" ? 1 : 0;
   EXPECT_EQ(sends, 3);
   EXPECT_EQ(client_->counters().retries, 2u);
 }
@@ -261,11 +265,11 @@ TEST_F(RpcTest, IdempotentCallIsRetriedWithSendEventPerAttempt) {
 TEST_F(RpcTest, NonIdempotentCallIsNotRetried) {
   std::atomic<int> attempts{0};
   const ServerStopper server_stopper{server_};
-  serve([&](ServerCall&) -> absl::StatusOr<fraud::ScoreOrderReply> {
+  serve([&](ServerCall&) -> absl::StatusOr<verification::CheckReply> {
     ++attempts;
     return absl::UnavailableError("no");
   });
-  EXPECT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, within(2'000)).ok());
+  EXPECT_FALSE(client_->call_and_wait(verification::kCheckCard, {}, within(2'000)).ok());
   EXPECT_EQ(attempts, 1);
 }
 
@@ -278,25 +282,25 @@ TEST_F(RpcTest, FullServerShedsCallImmediately) {
       [&](ServerCall&) {
         if (!first_entered.exchange(true)) entered.count_down();
         release.wait();
-        return scored(0);
+        return checked_card();
       },
       {.listen = "127.0.0.1:0", .threads = 1, .queue_capacity = 1});
   std::latch ended(2);
-  auto first =
-      client_->call(fraud::kScoreOrder, {}, within(10'000), [&](auto) { ended.count_down(); });
+  auto first = client_->call(verification::kCheckCard, {}, within(10'000),
+                             [&](auto) { ended.count_down(); });
   entered.wait();
   // One call runs and one fits in the queue, either this one or the next. A call that times out in
   // the queue keeps its slot, so the third call at the latest is rejected.
-  auto second =
-      client_->call(fraud::kScoreOrder, {}, within(10'000), [&](auto) { ended.count_down(); });
+  auto second = client_->call(verification::kCheckCard, {}, within(10'000),
+                              [&](auto) { ended.count_down(); });
   absl::Status rejected;
   for (int i = 0; i < 3 && rejected.code() != absl::StatusCode::kResourceExhausted; ++i) {
-    rejected = client_->call_and_wait(fraud::kScoreOrder, {}, within(300)).status();
+    rejected = client_->call_and_wait(verification::kCheckCard, {}, within(300)).status();
   }
   EXPECT_EQ(rejected.code(), absl::StatusCode::kResourceExhausted) << rejected;
   EXPECT_EQ(error_detail_of(rejected)->code, "overloaded");
   EXPECT_THAT(log.lines_of("server_overloaded"),
-              ElementsAre("server_overloaded method=ScoreOrder queued=1"));
+              ElementsAre("server_overloaded method=CheckCard queued=1"));
   release.count_down();
   ended.wait();
 }
@@ -306,7 +310,7 @@ TEST_F(RpcTest, UnreachablePeerOpensBreaker) {
   connect("127.0.0.1:1");  // Nothing listens on this port.
   int rejected = 0;
   for (int i = 0; i < 60 && rejected == 0; ++i) {
-    const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(500));
+    const auto reply = client_->call_and_wait(verification::kCheckCard, {}, within(500));
     ASSERT_FALSE(reply.ok());
     const auto error_detail = error_detail_of(reply.status());
     rejected += error_detail && error_detail->code == "circuit_open" ? 1 : 0;
@@ -326,7 +330,7 @@ TEST_F(RpcTest, UnreachablePeerOpensBreaker) {
                   "breaker_opened peer=fraud traffic_class=checkout calls=20 failures=20 "
                   "slow=[0-9]+ last_error=\"UNAVAILABLE: .*\" probe_in_ms=[0-9]+")));
   ASSERT_GE(log.lines_of("call_failed").size(), 1u);
-  EXPECT_THAT(log.lines_of("call_failed")[0], HasSubstr("peer=fraud method=ScoreOrder status="));
+  EXPECT_THAT(log.lines_of("call_failed")[0], HasSubstr("peer=fraud method=CheckCard status="));
 }
 
 TEST_F(RpcTest, CallWithExpiredDeadlineIsNotSent) {
@@ -334,9 +338,9 @@ TEST_F(RpcTest, CallWithExpiredDeadlineIsNotSent) {
   const ServerStopper server_stopper{server_};
   serve([&](ServerCall&) {
     ++calls;
-    return scored(0);
+    return checked_card();
   });
-  const auto reply = client_->call_and_wait(fraud::kScoreOrder, {}, within(0));
+  const auto reply = client_->call_and_wait(verification::kCheckCard, {}, within(0));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kDeadlineExceeded);
   EXPECT_EQ(calls, 0);
   EXPECT_EQ(client_->breakers().front().snapshot.calls, 0u) << "it must not count against the peer";
@@ -345,7 +349,7 @@ TEST_F(RpcTest, CallWithExpiredDeadlineIsNotSent) {
 TEST_F(RpcTest, BackgroundFailuresDoNotOpenCheckoutBreaker) {
   connect("127.0.0.1:1");
   for (int i = 0; i < 25; ++i)
-    EXPECT_FALSE(client_->call_and_wait(fraud::kReport, {}, within(500)).ok());
+    EXPECT_FALSE(client_->call_and_wait(contracts::fraud::kReport, {}, within(500)).ok());
   const auto breakers = client_->breakers();
   ASSERT_EQ(breakers.size(), 2u);
   EXPECT_EQ(breakers[0].snapshot.state, resilience::CircuitBreaker::State::kClosed);
@@ -367,7 +371,7 @@ TEST_F(RpcTest, FailedRefundsDoNotOpenTheBreakerOfAuthorise) {
 
 TEST_F(RpcTest, PeerRecoveryIsLoggedWithDowntime) {
   const telemetry::CapturedLog log;
-  serve([](ServerCall&) { return scored(0); });
+  serve([](ServerCall&) { return checked_card(); });
   const std::string address = "127.0.0.1:" + std::to_string(port_);
   resilience::FailurePolicy policy;
   policy.calls[{"fraud", resilience::TrafficClass::kCheckout}].breaker = {
@@ -375,14 +379,14 @@ TEST_F(RpcTest, PeerRecoveryIsLoggedWithDowntime) {
   const resilience::ActivePolicy policies(policy);
   Client client({.peer = "fraud", .addresses = {address}, .policies = &policies}, clock_, random_);
   const auto call_succeeds = [&] {
-    return client.call_and_wait(fraud::kScoreOrder, {}, within(500)).ok();
+    return client.call_and_wait(verification::kCheckCard, {}, within(500)).ok();
   };
   ASSERT_TRUE(call_succeeds());
   EXPECT_TRUE(log.lines_of("peer_recovered").empty()) << "the peer has not been down yet";
   client_.reset();
   server_.reset();
   while (log.lines_of("breaker_opened").empty()) ASSERT_FALSE(call_succeeds());
-  serve([](ServerCall&) { return scored(0); }, {.listen = address});
+  serve([](ServerCall&) { return checked_card(); }, {.listen = address});
   const auto deadline = base::Deadline::after(clock_, 20'000);
   while (log.lines_of("breaker_closed").empty() && !deadline.passed(clock_)) call_succeeds();
   EXPECT_THAT(log.lines_of("peer_recovered"),
@@ -398,27 +402,27 @@ TEST_F(RpcTest, CallsCancelledAtShutdownAreLogged) {
   serve([&](ServerCall& call) {
     entered.count_down();
     while (!call.cancelled()) std::this_thread::yield();
-    return scored(0);
+    return checked_card();
   });
   std::latch ended(1);
-  const auto call =
-      client_->call(fraud::kScoreOrder, {}, within(30'000), [&](auto) { ended.count_down(); });
+  const auto call = client_->call(verification::kCheckCard, {}, within(30'000),
+                                  [&](auto) { ended.count_down(); });
   entered.wait();
   server_->shutdown(base::Deadline::after(clock_, 20));
   ended.wait();
   EXPECT_THAT(log.lines_of("calls_cancelled_at_shutdown"),
-              ElementsAre("calls_cancelled_at_shutdown method=ScoreOrder running=1"));
+              ElementsAre("calls_cancelled_at_shutdown method=CheckCard running=1"));
 }
 
 TEST_F(RpcTest, StartReturnsAlreadyExistsForPortInUse) {
-  serve([](ServerCall&) { return scored(0); });
+  serve([](ServerCall&) { return checked_card(); });
   Server second({.listen = "127.0.0.1:" + std::to_string(port_)}, clock_);
   const auto port = second.start();
   EXPECT_EQ(port.status().code(), absl::StatusCode::kAlreadyExists) << port.status();
 }
 
 TEST_F(RpcTest, HealthServiceReflectsServingState) {
-  serve([](ServerCall&) { return scored(0); });
+  serve([](ServerCall&) { return checked_card(); });
   grpc::GenericStub stub(grpc::CreateChannel("127.0.0.1:" + std::to_string(port_),
                                              grpc::InsecureChannelCredentials()));
   const auto check = [&] {
@@ -449,10 +453,10 @@ TEST_F(RpcTest, ShutdownLetsRunningCallFinish) {
   serve([&](ServerCall&) {
     entered.count_down();
     release.wait();
-    return scored(0.75);
+    return checked_card();
   });
-  std::promise<absl::StatusOr<fraud::ScoreOrderReply>> ended;
-  auto call = client_->call(fraud::kScoreOrder, {}, within(10'000),
+  std::promise<absl::StatusOr<verification::CheckReply>> ended;
+  auto call = client_->call(verification::kCheckCard, {}, within(10'000),
                             [&](auto reply) { ended.set_value(std::move(reply)); });
   entered.wait();
   std::thread stopping([&] { server_->shutdown(base::Deadline::after(clock_, 10'000)); });

@@ -58,13 +58,11 @@ fraud::Scoring to_scoring(const Score& score, const RuleSet& rules, const Model*
 }  // namespace
 
 Service::Service(Config config, Dependencies dependencies)
-    : config_(std::move(config)),
-      clock_(dependencies.clock),
+    : clock_(dependencies.clock),
       keys_(dependencies.fraud_key),
       rules_(dependencies.rules),
       ip_countries_(dependencies.ip_countries),
-      orders_({.lifetime_ms = config_.order_lifetime_ms, .capacity = config_.orders_max}),
-      counters_(config_.counters),
+      counters_(config.counters),
       shadow_differs_(dependencies.metrics.counter(
           "bookstore_fraud_shadow_differs_total",
           "Orders for which the shadow rules or model gave a different verdict.")),
@@ -88,8 +86,6 @@ Service::Service(Config config, Dependencies dependencies)
         &metrics.counter("bookstore_fraud_shadow_scored_total",
                          "Orders scored by the shadow rules or model, by verdict.", label);
   }
-  telemetry::Gauge& orders =
-      metrics.gauge("bookstore_fraud_orders", "Orders held in memory for scoring.");
   telemetry::Gauge& subjects =
       metrics.gauge("bookstore_fraud_counted_subjects",
                     "Cards, e-mails, addresses, networks and recipients in the velocity counters.");
@@ -98,8 +94,7 @@ Service::Service(Config config, Dependencies dependencies)
   telemetry::Counter& evictions =
       metrics.counter("bookstore_fraud_counters_evicted_total",
                       "Subjects and intents evicted from the velocity counters.");
-  metrics.on_collect([this, &orders, &subjects, &intents, &evictions] {
-    orders.set(static_cast<double>(orders_.size()));
+  metrics.on_collect([this, &subjects, &intents, &evictions] {
     const std::lock_guard lock(counters_mutex_);
     subjects.set(static_cast<double>(counters_.subject_count()));
     intents.set(static_cast<double>(counters_.intent_count()));
@@ -110,12 +105,8 @@ Service::Service(Config config, Dependencies dependencies)
 // The handlers never block, so they run on the thread that receives the call.
 void Service::register_on(rpc::Server& server) {
   server.handle_async(fraud::kInit, [this](auto call, InitRequest request, auto respond) {
-    respond(init(*call, std::move(request)));
+    respond(init(*call, request));
   });
-  server.handle_async(fraud::kScoreOrder,
-                      [this](auto call, ScoreOrderRequest request, auto respond) {
-                        respond(score_order(*call, request));
-                      });
   server.handle_async(fraud::kReport, [this](auto, ReportRequest request, auto respond) {
     respond(report(request));
   });
@@ -163,49 +154,30 @@ Attempt Service::attempt_of(const InitRequest& request) const {
           .amount_minor = request.amount().minor()};
 }
 
-void Service::drop_order(const std::string& order_id, causality::Epoch epoch) {
-  orders_.erase(rpc::key_text(order_id, epoch));
-}
-
-absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call, InitRequest request) {
+absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call,
+                                                 const InitRequest& request) {
   if (absl::Status status = rpc::check_same_order(call, request.order()); !status.ok())
     return status;
-  const std::string key = rpc::key_text(request.order());
-  auto order = std::make_shared<PendingOrder>();
-  order->attempt = attempt_of(request);
-  order->request = std::move(request);
-  const Attempt& attempt = order->attempt;
-  if (!orders_.put(key, order, clock_.steady_ms())) return rpc::too_many_orders();
+  const Attempt attempt = attempt_of(request);
   {
     const std::lock_guard lock(counters_mutex_);
     counters_.record(attempt);
   }
   if (history_ != nullptr) history_->record(attempt);
   InitReply reply;
-  if (order->request.score_order()) {
-    *reply.mutable_score() = score_pending(*order);
-    call.order().record("scored");
-  }
+  *reply.mutable_score() = score_order(request, attempt);
+  call.order().record("scored");
   return reply;
 }
 
-absl::StatusOr<Service::ScoreOrderReply> Service::score_order(const rpc::ServerCall& call,
-                                                              const ScoreOrderRequest& request) {
-  if (absl::Status status = rpc::check_same_order(call, request.order()); !status.ok())
-    return status;
-  const auto order = orders_.find(rpc::key_text(request.order()), clock_.steady_ms());
-  if (!order) return rpc::unknown_order();
-  return score_pending(**order);
-}
-
-Service::ScoreOrderReply Service::score_pending(const PendingOrder& pending) {
+Service::OrderScore Service::score_order(const InitRequest& request, const Attempt& attempt) {
   static const auto nothing_stored = std::make_shared<const StoredState::Snapshot>();
   const auto stored = stored_ != nullptr ? stored_->snapshot() : nothing_stored;
   const std::shared_ptr<const RuleSet> rules = rules_.rules();
-  store::Assessment assessment{.order_id = pending.request.order().order_id(),
-                               .at_ms = pending.attempt.at_ms,
-                               .keys = pending.attempt.keys,
-                               .features = features_of(pending, stored->evidence, *rules)};
+  store::Assessment assessment{.order_id = request.order().order_id(),
+                               .at_ms = attempt.at_ms,
+                               .keys = attempt.keys,
+                               .features = features_of(request, attempt, stored->evidence, *rules)};
   const Score score = assess(assessment.features, *rules, stored->active.get());
   scored_[static_cast<size_t>(score.verdict)]->increment();
   assessment.active = to_scoring(score, *rules, stored->active.get());
@@ -216,7 +188,7 @@ Service::ScoreOrderReply Service::score_pending(const PendingOrder& pending) {
     if (shadow.verdict != score.verdict) shadow_differs_.increment();
     assessment.shadow = to_scoring(shadow, *shadow_rules, stored->shadow.get());
   }
-  ScoreOrderReply reply;
+  OrderScore reply;
   reply.set_verdict(to_proto(score.verdict));
   reply.set_score(score.value);
   for (const Contribution& one : score.contributions) reply.add_reasons(one.reason);
@@ -251,9 +223,8 @@ absl::StatusOr<Service::ReportReply> Service::report(const ReportRequest& reques
   return reply;
 }
 
-Features Service::features_of(const PendingOrder& pending, const EvidenceIndex& evidence,
-                              const RuleSet& rules) {
-  const InitRequest& request = pending.request;
+Features Service::features_of(const InitRequest& request, const Attempt& attempt,
+                              const EvidenceIndex& evidence, const RuleSet& rules) {
   const std::string email = lower_case(request.customer_email());
   Order order{.email = email,
               .country = request.billing_address().country(),
@@ -262,7 +233,7 @@ Features Service::features_of(const PendingOrder& pending, const EvidenceIndex& 
               .amount_minor = request.amount().minor(),
               .express = request.shipping_class() == common::SHIPPING_CLASS_EXPRESS,
               .card_bin = request.card_bin(),
-              .at_ms = pending.attempt.at_ms,
+              .at_ms = attempt.at_ms,
               .known_card = request.known_card(),
               .card_country = request.card_country()};
   for (const common::OrderLine& line : request.lines()) {
@@ -275,15 +246,15 @@ Features Service::features_of(const PendingOrder& pending, const EvidenceIndex& 
   Counts counts;
   {
     const std::lock_guard lock(counters_mutex_);
-    counts = counters_.get_counts(pending.attempt, counter_time_ms());
+    counts = counters_.get_counts(attempt, counter_time_ms());
   }
   // A mistyped card has no fingerprint and costs no card budget. Its order fails in any case, and
   // the error must not reveal a label or a list entry.
   if (request.card_fingerprint().empty())
     return fraud_detection::features_of(order, counts, {}, rules.rates);
   // Labels and list entries carry wall-clock times.
-  return fraud_detection::features_of(
-      order, counts, evidence.find(pending.attempt.keys, clock_.wall_ms()), rules.rates);
+  return fraud_detection::features_of(order, counts, evidence.find(attempt.keys, clock_.wall_ms()),
+                                      rules.rates);
 }
 
 void export_metrics(const History& history, telemetry::Registry& metrics) {

@@ -5,8 +5,6 @@
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
-#include "base/expiring_map.h"
-#include "causality/order_lifecycle.h"
 #include "contracts/methods.h"
 #include "crypto/secret.h"
 #include "fraud_detection/active_rules.h"
@@ -22,8 +20,8 @@
 
 namespace bookstore::fraud_detection {
 
-// The FraudDetection gRPC service, which scores the fraud risk of each checkout. Init stores the
-// order's data and counts the purchase attempt, ScoreOrder scores the order, and Report counts card
+// The FraudDetection gRPC service, which scores the fraud risk of each checkout. Init counts the
+// purchase attempt and scores the order, and Report counts card
 // declines. The velocity counters (recent attempts and declines per card, e-mail, address, network
 // and recipient) are in memory and are optionally persisted in the attempt history (history.h), so
 // no call blocks on the database. Thread-safe once registered.
@@ -35,10 +33,6 @@ namespace bookstore::fraud_detection {
 class Service {
  public:
   struct Config {
-    // How long the data from Init is kept. Longer than any checkout deadline.
-    base::DurationMs order_lifetime_ms = 60'000;
-    // Maximum orders kept. Beyond it, Init fails with ResourceExhausted `too_many_orders`.
-    size_t orders_max = 100'000;
     Counters::Config counters = {};
   };
   // All referenced objects must outlive the service, and the service must outlive the server.
@@ -69,37 +63,24 @@ class Service {
   void on_rules_reloaded(const absl::Status& status);
   // Hashes identifiers under `fraud_key` from now on. A different key restarts the counters.
   void replace_key(const crypto::Secret& fraud_key) { keys_.replace(fraud_key); }
-  // Drops the data that Init stored for one run (`epoch`) of an order's checks, when that data is
-  // no longer needed. Ignores an unknown order. The velocity counters are unaffected.
-  void drop_order(const std::string& order_id, causality::Epoch epoch);
 
  private:
   using InitRequest = contracts::fraud::InitRequest;
   using InitReply = contracts::fraud::InitReply;
-  using ScoreOrderRequest = contracts::fraud::ScoreOrderRequest;
-  using ScoreOrderReply = contracts::fraud::ScoreOrderReply;
+  using OrderScore = contracts::fraud::OrderScore;
   using ReportRequest = contracts::fraud::ReportRequest;
   using ReportReply = contracts::fraud::ReportReply;
 
-  // The data stored by Init for scoring.
-  struct PendingOrder {
-    InitRequest request;
-    Attempt attempt;
-  };
-
-  absl::StatusOr<InitReply> init(const rpc::ServerCall& call, InitRequest request);
-  absl::StatusOr<ScoreOrderReply> score_order(const rpc::ServerCall& call,
-                                              const ScoreOrderRequest& request);
+  absl::StatusOr<InitReply> init(const rpc::ServerCall& call, const InitRequest& request);
   absl::StatusOr<ReportReply> report(const ReportRequest& request);
   Attempt attempt_of(const InitRequest& request) const;
   // Returns the current time for the velocity counters: the wall time at startup plus the elapsed
   // monotonic time. A step of the wall clock therefore cannot inflate a window.
   base::WallMs counter_time_ms() const;
-  ScoreOrderReply score_pending(const PendingOrder& pending);
-  Features features_of(const PendingOrder& pending, const EvidenceIndex& evidence,
-                       const RuleSet& rules);
+  OrderScore score_order(const InitRequest& request, const Attempt& attempt);
+  Features features_of(const InitRequest& request, const Attempt& attempt,
+                       const EvidenceIndex& evidence, const RuleSet& rules);
 
-  const Config config_;
   const base::Clock& clock_;
   const base::WallMs started_wall_ms_ = clock_.wall_ms();
   const base::SteadyMs started_ms_ = clock_.steady_ms();
@@ -109,7 +90,6 @@ class Service {
   History* history_ = nullptr;
   const StoredState* stored_ = nullptr;
   AssessmentWriter* writer_ = nullptr;
-  base::ExpiringMap<std::shared_ptr<const PendingOrder>> orders_;
   std::mutex counters_mutex_;  // Guards counters_.
   Counters counters_;
   // Orders scored by the active and by the shadow scorer, indexed by verdict.

@@ -41,10 +41,9 @@ class ServiceTest : public ::testing::Test {
     std::string line1 = "Unter den Linden 1";
     std::string line2 = "";
     std::string gift_to = "";
-    bool with_init = true;  // If false, scores with a separate ScoreOrder call.
     bool known_card = false;
   };
-  absl::StatusOr<fraud::ScoreOrderReply> score(const Purchase& purchase) {
+  absl::StatusOr<fraud::OrderScore> score(const Purchase& purchase) {
     const std::string order_id = "ord_" + std::to_string(++orders_);
     fraud::InitRequest request;
     request.mutable_order()->set_order_id(order_id);
@@ -66,17 +65,10 @@ class ServiceTest : public ::testing::Test {
     request.set_card_bin(purchase.bin);
     request.set_client_ip(purchase.ip);
     request.set_intent(hmac(purchase.intent.empty() ? order_id : purchase.intent));
-    request.set_score_order(purchase.with_init);
     request.set_known_card(purchase.known_card);
     const auto init = client_->call_and_wait(fraud::kInit, request, options_for(order_id));
     if (!init.ok()) return init.status();
-    return purchase.with_init ? init->score() : call_score_order(order_id);
-  }
-  absl::StatusOr<fraud::ScoreOrderReply> call_score_order(const std::string& order_id) {
-    fraud::ScoreOrderRequest request;
-    request.mutable_order()->set_order_id(order_id);
-    request.mutable_order()->set_attempt(1);
-    return client_->call_and_wait(fraud::kScoreOrder, request, options_for(order_id));
+    return init->score();
   }
   // The orchestrator sends cards and intents as HMACs.
   static std::string hmac(const std::string& text) { return crypto::hmac_sha256("key", text); }
@@ -115,14 +107,6 @@ TEST_F(ServiceTest, ApprovesOrdinaryOrder) {
   EXPECT_EQ(reply->rules_version(), built_in_rules().version);
   EXPECT_FALSE(reply->counters_degraded());
   EXPECT_EQ(recorder_->clock().at("fraud"), 3u) << "request, score and response";
-}
-
-TEST_F(ServiceTest, ScoreOrderReturnsSameScoreAsInit) {
-  const auto reply = score({.email = "x@mailinator.com", .quantity = 99});
-  ASSERT_TRUE(reply.ok()) << reply.status();
-  EXPECT_GT(reply->score(), 0);
-  EXPECT_EQ(reply->DebugString(), call_score_order("ord_1")->DebugString());
-  EXPECT_EQ(score({.with_init = false})->verdict(), fraud::VERDICT_APPROVE);
 }
 
 TEST_F(ServiceTest, RejectsSuspiciousOrderWithReasons) {
@@ -233,13 +217,6 @@ TEST_F(ServiceTest, PublicTestCardIsNotCounted) {
   }
 }
 
-TEST_F(ServiceTest, UninitialisedOrExpiredOrderIsUnknown) {
-  EXPECT_EQ(call_score_order("ord_9").status().code(), absl::StatusCode::kFailedPrecondition);
-  ASSERT_TRUE(score({}).ok());
-  clock_.advance(60'000);
-  EXPECT_EQ(call_score_order("ord_1").status().code(), absl::StatusCode::kFailedPrecondition);
-}
-
 TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
   base::FakeClock clock;
   telemetry::Registry metrics;
@@ -269,13 +246,10 @@ TEST(ServiceRules, ShadowRulesAffectMetricsButNotVerdict) {
   init.set_issued_at_ms(clock.wall_ms());
   init.mutable_amount()->set_currency("EUR");
   init.mutable_amount()->set_minor(1'000);
-  ASSERT_TRUE(client.call_and_wait(fraud::kInit, init, options).ok());
-  fraud::ScoreOrderRequest request;
-  *request.mutable_order() = init.order();
-  const auto reply = client.call_and_wait(fraud::kScoreOrder, request, options);
+  const auto reply = client.call_and_wait(fraud::kInit, init, options);
   ASSERT_TRUE(reply.ok()) << reply.status();
-  EXPECT_EQ(reply->verdict(), fraud::VERDICT_APPROVE);
-  EXPECT_EQ(reply->rules_version(), built_in_rules().version);
+  EXPECT_EQ(reply->score().verdict(), fraud::VERDICT_APPROVE);
+  EXPECT_EQ(reply->score().rules_version(), built_in_rules().version);
   const std::string text = metrics.render();
   EXPECT_NE(text.find(R"(bookstore_fraud_shadow_scored_total{verdict="reject"} 1)"),
             std::string::npos)

@@ -69,10 +69,6 @@ void Service::register_on(rpc::Server& server) {
   server.handle_async(verification::kInit, [this](auto call, InitRequest request, auto respond) {
     respond(init(*call, std::move(request)));
   });
-  server.handle_async(verification::kCheckBilling,
-                      [this](auto call, CheckBillingRequest request, auto respond) {
-                        respond(check_billing(*call, request));
-                      });
   server.handle_async(verification::kCheckCard,
                       [this](auto call, CheckCardRequest request, auto respond) {
                         respond(check_card(*call, std::move(request)));
@@ -90,10 +86,8 @@ absl::StatusOr<Service::InitReply> Service::init(const rpc::ServerCall& call, In
   auto order = std::make_shared<const InitRequest>(std::move(request));
   if (!orders_.put(key, order, clock_.steady_ms())) return rpc::too_many_orders();
   InitReply reply;
-  if (order->check_billing()) {
-    *reply.mutable_billing() = validate_billing(*order);
-    call.order().record("billing checked");
-  }
+  *reply.mutable_billing() = validate_billing(*order);
+  call.order().record("billing checked");
   return reply;
 }
 
@@ -103,13 +97,6 @@ absl::StatusOr<Service::Order> Service::find(const rpc::ServerCall& call,
   auto order = orders_.find(rpc::key_text(key), clock_.steady_ms());
   if (!order) return rpc::unknown_order();
   return *std::move(order);
-}
-
-absl::StatusOr<Service::CheckReply> Service::check_billing(const rpc::ServerCall& call,
-                                                           const CheckBillingRequest& request) {
-  const absl::StatusOr<Order> order = find(call, request.order());
-  if (!order.ok()) return order.status();
-  return validate_billing(**order);
 }
 
 Service::CheckReply Service::validate_billing(const InitRequest& order) {

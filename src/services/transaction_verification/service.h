@@ -17,7 +17,7 @@ namespace bookstore::transaction_verification {
 
 // The TransactionVerification gRPC service, which validates the customer, addresses and card of a
 // checkout before payment. Keeps the customer and addresses in memory between the Init call and the
-// CheckBilling and CheckCard calls, and never stores a card. No call blocks. `clock` and `metrics`
+// CheckCard call, and never stores a card. No call blocks. `clock` and `metrics`
 // must outlive the service, and the service must outlive the server. Thread-safe.
 class Service {
  public:
@@ -37,14 +37,11 @@ class Service {
  private:
   using InitRequest = contracts::verification::InitRequest;
   using InitReply = contracts::verification::InitReply;
-  using CheckBillingRequest = contracts::verification::CheckBillingRequest;
   using CheckCardRequest = contracts::verification::CheckCardRequest;
   using CheckReply = contracts::verification::CheckReply;
   using Order = std::shared_ptr<const InitRequest>;
 
   absl::StatusOr<InitReply> init(const rpc::ServerCall& call, InitRequest request);
-  absl::StatusOr<CheckReply> check_billing(const rpc::ServerCall& call,
-                                           const CheckBillingRequest& request);
   CheckReply validate_billing(const InitRequest& order);
   absl::StatusOr<CheckReply> check_card(const rpc::ServerCall& call, CheckCardRequest request);
   absl::StatusOr<Order> find(const rpc::ServerCall& call, const contracts::common::OrderKey& order);

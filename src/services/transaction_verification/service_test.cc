@@ -41,8 +41,9 @@ class ServiceTest : public ::testing::Test {
     key.set_attempt(1);
     return key;
   }
-  absl::Status init(const std::string& order_id, const std::string& country = "DE",
-                    const std::string& gift_postal_code = "") {
+  absl::StatusOr<verification::CheckReply> init(const std::string& order_id,
+                                                const std::string& country = "DE",
+                                                const std::string& gift_postal_code = "") {
     verification::InitRequest request;
     *request.mutable_order() = key(order_id);
     request.set_issued_at_ms(clock_.wall_ms());
@@ -56,12 +57,9 @@ class ServiceTest : public ::testing::Test {
       *request.mutable_shipping_address() = request.billing_address();
       request.mutable_shipping_address()->set_postal_code(gift_postal_code);
     }
-    return client_->call_and_wait(verification::kInit, request, options_for(order_id)).status();
-  }
-  absl::StatusOr<verification::CheckReply> check_billing(const std::string& order_id) {
-    verification::CheckBillingRequest request;
-    *request.mutable_order() = key(order_id);
-    return client_->call_and_wait(verification::kCheckBilling, request, options_for(order_id));
+    const auto reply = client_->call_and_wait(verification::kInit, request, options_for(order_id));
+    if (!reply.ok()) return reply.status();
+    return reply->billing();
   }
   absl::StatusOr<verification::CheckReply> check_card(const std::string& order_id,
                                                       const std::string& number) {
@@ -86,20 +84,18 @@ class ServiceTest : public ::testing::Test {
 };
 
 TEST_F(ServiceTest, ValidOrderPassesBothChecks) {
-  ASSERT_TRUE(init("ord_1").ok());
-  const auto billing = check_billing("ord_1");
+  const auto billing = init("ord_1");
   ASSERT_TRUE(billing.ok()) << billing.status();
   EXPECT_EQ(billing->errors_size(), 0) << billing->ShortDebugString();
   const auto card = check_card("ord_1", "4242424242424242");
   ASSERT_TRUE(card.ok()) << card.status();
   EXPECT_EQ(card->errors_size(), 0);
   EXPECT_EQ(card->card_brand(), "visa");
-  EXPECT_EQ(recorder_->clock().at("verification"), 6u) << "three requests and three responses";
+  EXPECT_EQ(recorder_->clock().at("verification"), 5u) << "two calls and the billing check";
 }
 
 TEST_F(ServiceTest, InvalidFieldsAreReturnedWithPointersAndWithoutValues) {
-  ASSERT_TRUE(init("ord_1", "UK").ok());
-  const auto billing = check_billing("ord_1");
+  const auto billing = init("ord_1", "UK");
   ASSERT_TRUE(billing.ok()) << billing.status();
   ASSERT_EQ(billing->errors_size(), 1);
   EXPECT_EQ(billing->errors(0).pointer(), "/billing_address/country");
@@ -113,17 +109,14 @@ TEST_F(ServiceTest, InvalidFieldsAreReturnedWithPointersAndWithoutValues) {
 }
 
 TEST_F(ServiceTest, ShippingAddressErrorsHaveOwnPointer) {
-  ASSERT_TRUE(init("ord_1", "DE", "10119").ok());
-  EXPECT_EQ(check_billing("ord_1")->errors_size(), 0);
-  ASSERT_TRUE(init("ord_2", "DE", "1011").ok());
-  const auto reply = check_billing("ord_2");
+  EXPECT_EQ(init("ord_1", "DE", "10119")->errors_size(), 0);
+  const auto reply = init("ord_2", "DE", "1011");
   ASSERT_TRUE(reply.ok()) << reply.status();
   ASSERT_EQ(reply->errors_size(), 1);
   EXPECT_EQ(reply->errors(0).pointer(), "/shipping_address/postal_code");
 }
 
 TEST_F(ServiceTest, UninitialisedOrderIsUnknown) {
-  EXPECT_EQ(check_billing("ord_9").status().code(), absl::StatusCode::kFailedPrecondition);
   EXPECT_EQ(check_card("ord_9", "4242424242424242").status().code(),
             absl::StatusCode::kFailedPrecondition);
 }
@@ -131,15 +124,16 @@ TEST_F(ServiceTest, UninitialisedOrderIsUnknown) {
 TEST_F(ServiceTest, OrderExpiresAfterLifetime) {
   ASSERT_TRUE(init("ord_1").ok());
   clock_.advance(59'999);
-  EXPECT_TRUE(check_billing("ord_1").ok());
+  EXPECT_TRUE(check_card("ord_1", "4242424242424242").ok());
   clock_.advance(1);
-  EXPECT_EQ(check_billing("ord_1").status().code(), absl::StatusCode::kFailedPrecondition);
+  EXPECT_EQ(check_card("ord_1", "4242424242424242").status().code(),
+            absl::StatusCode::kFailedPrecondition);
 }
 
 TEST_F(ServiceTest, RejectsInitAtCapacityUntilOrderExpires) {
   serve({.orders_max = 1});
   ASSERT_TRUE(init("ord_1").ok());
-  const absl::Status rejected = init("ord_2");
+  const absl::Status rejected = init("ord_2").status();
   EXPECT_EQ(rejected.code(), absl::StatusCode::kResourceExhausted) << rejected;
   EXPECT_EQ(rpc::error_detail_of(rejected)->code, "too_many_orders");
   clock_.advance(60'000);
@@ -148,10 +142,10 @@ TEST_F(ServiceTest, RejectsInitAtCapacityUntilOrderExpires) {
 
 TEST_F(ServiceTest, RejectsOrderKeyThatDiffersFromMetadata) {
   ASSERT_TRUE(init("ord_1").ok());
-  verification::CheckBillingRequest request;
+  verification::CheckCardRequest request;
   *request.mutable_order() = key("ord_2");
   const auto reply =
-      client_->call_and_wait(verification::kCheckBilling, request, options_for("ord_1"));
+      client_->call_and_wait(verification::kCheckCard, request, options_for("ord_1"));
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kInvalidArgument);
   EXPECT_EQ(rpc::error_detail_of(reply.status())->code, "order_mismatch");
 }
@@ -168,18 +162,6 @@ TEST_F(ServiceTest, MetricsCountResultsWithoutOrderData) {
             std::string::npos);
   EXPECT_EQ(text.find("ord_1"), std::string::npos);
   EXPECT_EQ(text.find("4242"), std::string::npos);
-}
-
-TEST_F(ServiceTest, InitWithCheckBillingReturnsSameResultAsCheckBilling) {
-  verification::InitRequest request;
-  *request.mutable_order() = key("ord_1");
-  request.set_issued_at_ms(clock_.wall_ms());
-  request.set_check_billing(true);
-  const auto reply = client_->call_and_wait(verification::kInit, request, options_for("ord_1"));
-  ASSERT_TRUE(reply.ok()) << reply.status();
-  EXPECT_GT(reply->billing().errors_size(), 0) << "the request has no address";
-  EXPECT_EQ(recorder_->clock().at("verification"), 3u) << "request, check and response";
-  EXPECT_EQ(reply->billing().DebugString(), check_billing("ord_1")->DebugString());
 }
 
 }  // namespace

@@ -1,6 +1,7 @@
 #include "tests/fakes/checkout/fake_services.h"
 
 #include "base/check.h"
+#include "base/status.h"
 #include "payment/sandbox_rules.h"
 #include "rpc/clean_up.h"
 #include "transaction_verification/card.h"
@@ -31,8 +32,8 @@ FakeServices::Handlers default_handlers(const base::Clock& clock) {
     reply.set_card_brand("visa");
     return reply;
   };
-  handlers.score = [](rpc::ServerCall&, const contracts::fraud::ScoreOrderRequest&) {
-    contracts::fraud::ScoreOrderReply reply;
+  handlers.score = [](rpc::ServerCall&, const contracts::fraud::InitRequest&) {
+    contracts::fraud::OrderScore reply;
     reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
     reply.set_score(0.07);
     return reply;
@@ -98,15 +99,13 @@ FakeServices::FakeServices(const base::Clock& clock, const std::string& host_suf
       fraud_registry_({.host = "fraud" + host_suffix}, clock),
       suggestions_registry_({.host = "suggestions" + host_suffix}, clock) {
   verification_server_ = make_server(&verification_registry_);
-  handle_with_empty_reply(*verification_server_, contracts::verification::kInit);
-  handle(*verification_server_, contracts::verification::kCheckBilling, &Handlers::billing);
+  serve_verification_init();
   handle(*verification_server_, contracts::verification::kCheckCard, &Handlers::card);
   add_cleanup(*verification_server_, verification_registry_);
   verification = start(*verification_server_);
 
   fraud_server_ = make_server(&fraud_registry_);
-  handle(*fraud_server_, contracts::fraud::kInit, &Handlers::fraud_init);
-  handle(*fraud_server_, contracts::fraud::kScoreOrder, &Handlers::score);
+  serve_fraud_init();
   handle(*fraud_server_, contracts::fraud::kReport, &Handlers::report);
   handle(*fraud_server_, contracts::fraud::kGetAssessment, &Handlers::get_assessment);
   handle(*fraud_server_, contracts::fraud::kPutLabels, &Handlers::put_labels);
@@ -193,6 +192,35 @@ void FakeServices::handle_with_empty_reply(rpc::Server& server, const M& method)
       [](rpc::ServerCall&, const typename M::Request&) -> absl::StatusOr<typename M::Reply> {
         return typename M::Reply();
       });
+}
+
+void FakeServices::serve_verification_init() {
+  const auto init = [this](rpc::ServerCall& call,
+                           const Init::Request& request) -> absl::StatusOr<Init::Reply> {
+    Init::Reply reply;
+    Billing::Reply& billing = *reply.mutable_billing();
+    if (const auto check = current_handler(&Handlers::billing)) {
+      BOOKSTORE_ASSIGN_OR_RETURN(billing, check(call, request));
+    }
+    call.order().record("billing checked");
+    return reply;
+  };
+  verification_server_->handle(contracts::verification::kInit, init);
+}
+
+void FakeServices::serve_fraud_init() {
+  const auto init = [this](rpc::ServerCall& call,
+                           const FraudInit::Request& request) -> absl::StatusOr<FraudInit::Reply> {
+    if (const auto first = current_handler(&Handlers::fraud_init))
+      BOOKSTORE_RETURN_IF_ERROR(first(call, request).status());
+    FraudInit::Reply reply;
+    if (const auto score = current_handler(&Handlers::score)) {
+      BOOKSTORE_ASSIGN_OR_RETURN(*reply.mutable_score(), score(call, request));
+    }
+    call.order().record("scored");
+    return reply;
+  };
+  fraud_server_->handle(contracts::fraud::kInit, init);
 }
 
 void FakeServices::mark_accepted(const executor_api::SubmitRequest& request) {

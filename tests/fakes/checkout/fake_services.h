@@ -26,10 +26,11 @@ class FakeServices {
   using Handler = std::function<absl::StatusOr<typename M::Reply>(rpc::ServerCall&,
                                                                   const typename M::Request&)>;
   using Init = decltype(contracts::verification::kInit);
-  using Billing = decltype(contracts::verification::kCheckBilling);
+  // The checks whose results are part of the Init replies.
+  using Billing = contracts::Method<Init::Request, contracts::verification::CheckReply>;
   using CardCheck = decltype(contracts::verification::kCheckCard);
   using FraudInit = decltype(contracts::fraud::kInit);
-  using Score = decltype(contracts::fraud::kScoreOrder);
+  using Score = contracts::Method<FraudInit::Request, contracts::fraud::OrderScore>;
   using Report = decltype(contracts::fraud::kReport);
   using PutLabels = decltype(contracts::fraud::kPutLabels);
   using PromoteModel = decltype(contracts::fraud::kPromoteModel);
@@ -108,6 +109,8 @@ class FakeServices {
   std::unique_ptr<rpc::Server> make_server(causality::OrderRegistry* registry);
   void add_cleanup(rpc::Server& server, causality::OrderRegistry& registry);
   std::string start(rpc::Server& server);
+  void serve_verification_init();
+  void serve_fraud_init();
   void serve_executor();
   template <class Function>
   Function current_handler(Function Handlers::*member) const {

@@ -124,7 +124,7 @@ class ApiTest : public ::testing::Test {
   std::string order_in_review() {
     platform_->services.set([](checkout::FakeServices::Handlers& handlers) {
       handlers.score = [](rpc::ServerCall&,
-                          const auto&) -> absl::StatusOr<contracts::fraud::ScoreOrderReply> {
+                          const auto&) -> absl::StatusOr<contracts::fraud::OrderScore> {
         return absl::UnavailableError("unavailable");
       };
     });

@@ -28,7 +28,7 @@ class AwaitingPayment : public RunnerTest {
   void score_with(contracts::fraud::Verdict verdict) {
     set([&](auto& handlers) {
       handlers.score = [verdict](rpc::ServerCall&, const auto&) {
-        contracts::fraud::ScoreOrderReply reply;
+        contracts::fraud::OrderScore reply;
         reply.set_verdict(verdict);
         return reply;
       };

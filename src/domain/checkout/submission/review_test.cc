@@ -19,7 +19,7 @@ class ReviewTest : public RunnerTest {
     if (IsSkipped()) return;
     set([](FakeServices::Handlers& handlers) {
       handlers.score = [](rpc::ServerCall&, const auto&) {
-        contracts::fraud::ScoreOrderReply reply;
+        contracts::fraud::OrderScore reply;
         reply.set_verdict(contracts::fraud::VERDICT_REVIEW);
         reply.set_score(0.6);
         return reply;

@@ -20,22 +20,13 @@ const StepInfo& step_info(Step step) {
       {"verification_init", Service::kVerification, {}},
       {"fraud_init", Service::kFraud, {}},
       {"suggestions_init", Service::kSuggestions, {}},
-      {"billing", Service::kVerification, {Step::kVerificationInit}},
-      {"score", Service::kFraud, {Step::kFraudInit}},
-      {"card", Service::kVerification, {Step::kBilling}},
-      {"tokenise", Service::kPayment, {Step::kCard, Step::kScore}},
-      {"suggest", Service::kSuggestions, {Step::kSuggestionsInit, Step::kCard, Step::kScore}},
+      {"card", Service::kVerification, {Step::kVerificationInit}},
+      {"tokenise", Service::kPayment, {Step::kCard, Step::kFraudInit}},
+      {"suggest", Service::kSuggestions, {Step::kSuggestionsInit, Step::kCard, Step::kFraudInit}},
   }};
   const auto index = static_cast<size_t>(step);
   BOOKSTORE_CHECK(index < kStepCount, "step ", index);
   return kInfos[index];
-}
-
-Step first_check_of(Step init) {
-  if (init == Step::kFraudInit) return Step::kScore;
-  BOOKSTORE_CHECK(init == Step::kVerificationInit, base::absl_view(step_info(init).text),
-                  " cannot include a check result");
-  return Step::kBilling;
 }
 
 }  // namespace
@@ -48,8 +39,8 @@ Service service_of(Step step) {
 }
 
 std::span<const Step> StepGraph::needed_after(Step step) {
-  static constexpr std::array kMandatoryChain = {Step::kVerificationInit, Step::kBilling,
-                                                 Step::kCard, Step::kTokenise};
+  static constexpr std::array kMandatoryChain = {Step::kVerificationInit, Step::kCard,
+                                                 Step::kTokenise};
   if (service_of(step) == Service::kFraud) return std::span(kMandatoryChain).last(1);
   const auto* const found = std::find(kMandatoryChain.begin(), kMandatoryChain.end(), step);
   return found == kMandatoryChain.end() ? std::span<const Step>()
@@ -70,7 +61,6 @@ StepActions StepGraph::on_finished(Step step, StepResult result) {
   BOOKSTORE_CHECK(!finished_, base::absl_view(to_text(step)), " finished after the result");
   const bool was_stopping = stopping_;
   state(step) = State::kDone;
-  if (result.with_first_check) state(first_check_of(step)) = State::kDone;
   apply_result(step, result);
 
   StepActions actions;

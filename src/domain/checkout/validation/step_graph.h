@@ -16,32 +16,29 @@
 // clocks. It takes step results and returns actions, which step_runner.cc turns into RPCs and
 // cancellations.
 //
-//   verification_init → billing → card ─┬─→ tokenise
-//   fraud_init ───────→ score ──────────┴─┐
-//   suggestions_init ─────────────────────┴→ suggest
+//   verification_init → card ─┬─→ tokenise
+//   fraud_init ───────────────┴─┐
+//   suggestions_init ───────────┴→ suggest
 //
-// An init step stores the order in its service's memory. The response may include the result of
-// the service's first check, which is then skipped. `billing` and `card` verify the address and
-// the card, `tokenise` exchanges the card for a payment token, `score` rates the fraud risk, and
-// `suggest` recommends books. `tokenise` and `suggest` each need both `card` and `score`, so the
-// payment provider never receives the card of an order that fraud detection rejects.
+// An init step creates the order's state at its service. `verification_init` also verifies the
+// addresses, and `fraud_init` scores the fraud risk. `card` verifies the card, `tokenise` exchanges
+// the card for a payment token, and `suggest` recommends books. `tokenise` and `suggest` each need
+// both `card` and the score, so the payment provider never receives the card of an order that fraud
+// detection rejects.
 namespace bookstore::checkout {
 
 enum class Step : uint8_t {
   kVerificationInit,
   kFraudInit,
   kSuggestionsInit,
-  kBilling,
-  kScore,
   kCard,
   kTokenise,
   kSuggest,
 };
-inline constexpr size_t kStepCount = 8;
-inline constexpr std::array<Step, kStepCount> kSteps = {
-    Step::kVerificationInit, Step::kFraudInit, Step::kSuggestionsInit,
-    Step::kBilling,          Step::kScore,     Step::kCard,
-    Step::kTokenise,         Step::kSuggest};
+inline constexpr size_t kStepCount = 6;
+inline constexpr std::array<Step, kStepCount> kSteps = {Step::kVerificationInit, Step::kFraudInit,
+                                                        Step::kSuggestionsInit,  Step::kCard,
+                                                        Step::kTokenise,         Step::kSuggest};
 std::string_view to_text(Step step);
 
 enum class Service : uint8_t { kVerification, kFraud, kSuggestions, kPayment };
@@ -52,7 +49,7 @@ Service service_of(Step step);
 struct StepResult {
   enum class Kind {
     kPassed,
-    kReview,       // Score only: the order needs manual review.
+    kReview,       // Fraud only: the order needs manual review.
     kRejected,     // The service rejected the order; see `code` and `errors`.
     kUnavailable,  // No usable response: service down, timeout or open breaker.
     kLost,         // The service's steps must restart: it lost the order, or the instance failed.
@@ -63,7 +60,6 @@ struct StepResult {
   std::vector<FieldError> errors = {};     // For kRejected.
   std::vector<std::string> policies = {};  // Fallbacks that the service applied.
   base::DurationMs retry_after_ms = 0;     // For kUnavailable and kLost. 0: unknown.
-  bool with_first_check = false;  // For an init: this is also the result of billing or score.
 };
 
 // The combined result of all steps. A rejection takes precedence over an unavailable service,

@@ -19,23 +19,18 @@ const std::map<Step, std::set<Step>> kInputs = {
     {Step::kVerificationInit, {}},
     {Step::kFraudInit, {}},
     {Step::kSuggestionsInit, {}},
-    {Step::kBilling, {Step::kVerificationInit}},
-    {Step::kScore, {Step::kFraudInit}},
-    {Step::kCard, {Step::kBilling}},
-    {Step::kTokenise, {Step::kCard, Step::kScore}},
-    {Step::kSuggest, {Step::kSuggestionsInit, Step::kCard, Step::kScore}},
+    {Step::kCard, {Step::kVerificationInit}},
+    {Step::kTokenise, {Step::kCard, Step::kFraudInit}},
+    {Step::kSuggest, {Step::kSuggestionsInit, Step::kCard, Step::kFraudInit}},
 };
-
-const std::map<Step, Step> kFirstChecks = {{Step::kVerificationInit, Step::kBilling},
-                                           {Step::kFraudInit, Step::kScore}};
 
 constexpr int64_t kFloor = 5'000;
 
 // Drives one StepGraph and checks its invariants against a reference model after every step.
 class GraphModel {
  public:
-  explicit GraphModel(int64_t amount_minor, bool inits_check = false)
-      : amount_minor_(amount_minor), inits_check_(inits_check), graph_({amount_minor, kFloor}) {
+  explicit GraphModel(int64_t amount_minor)
+      : amount_minor_(amount_minor), graph_({amount_minor, kFloor}) {
     apply_actions(graph_.begin());
   }
 
@@ -44,15 +39,9 @@ class GraphModel {
   const ValidationResult& result() const { return *result_; }
   bool stopped() const { return rejected_ || unavailable_; }
 
-  // Returns the step whose possible results apply to `step`: for an init with a check, that check.
-  Step effective_step(Step step) const {
-    return inits_check_ && kFirstChecks.contains(step) ? kFirstChecks.at(step) : step;
-  }
-
   void finish(Step step, Kind kind) {
     ASSERT_TRUE(live_.erase(step) == 1);
-    StepResult result{.kind = kind, .with_first_check = includes_check(step, kind)};
-    if (result.with_first_check) passed_.insert(kFirstChecks.at(step));
+    StepResult result{.kind = kind};
     if (kind == Kind::kRejected) {
       result.code = std::string(to_text(step)) + "_refused";
       result.errors = {{"/" + std::string(to_text(step)), "wrong", "It is wrong."}};
@@ -89,21 +78,16 @@ class GraphModel {
       EXPECT_EQ(count(result().degraded, "fraud"), fraud_down_ ? 1 : 0);
       EXPECT_EQ(count(result().degraded, "suggestions"), suggestions_down_ ? 1 : 0);
       EXPECT_EQ(result().policies.size(), fraud_down_ ? 1u : 0u);
-      for (const Step step : {Step::kBilling, Step::kCard, Step::kTokenise}) {
+      for (const Step step : {Step::kVerificationInit, Step::kCard, Step::kTokenise}) {
         EXPECT_TRUE(passed_.contains(step)) << "accepted without " << to_text(step);
       }
-      EXPECT_TRUE(fraud_down_ || passed_.contains(Step::kScore)) << "accepted without a score";
+      EXPECT_TRUE(fraud_down_ || passed_.contains(Step::kFraudInit)) << "accepted without a score";
     }
   }
 
  private:
   static int count(const std::vector<std::string>& all, const std::string& one) {
     return static_cast<int>(std::count(all.begin(), all.end(), one));
-  }
-
-  bool includes_check(Step step, Kind kind) const {
-    return effective_step(step) != step &&
-           (kind == Kind::kPassed || kind == Kind::kReview || kind == Kind::kRejected);
   }
 
   void apply_actions(const StepActions& actions) {
@@ -155,7 +139,6 @@ class GraphModel {
   }
 
   const int64_t amount_minor_;
-  const bool inits_check_;
   StepGraph graph_;
   std::set<Step> live_;
   std::set<Step> passed_;
@@ -169,8 +152,8 @@ class GraphModel {
 
 std::vector<Kind> possible(Step step, bool stopped) {
   std::vector<Kind> kinds = {Kind::kPassed, Kind::kUnavailable};
-  if (step == Step::kScore) kinds.push_back(Kind::kReview);
-  if (step == Step::kScore || step == Step::kBilling || step == Step::kCard ||
+  if (step == Step::kFraudInit) kinds.push_back(Kind::kReview);
+  if (step == Step::kFraudInit || step == Step::kVerificationInit || step == Step::kCard ||
       step == Step::kTokenise) {
     kinds.push_back(Kind::kRejected);
   }
@@ -188,7 +171,7 @@ size_t explore_all(const GraphModel& at, Possible results) {
   EXPECT_FALSE(at.finished());
   size_t ends = 0;
   for (const Step step : at.live()) {
-    for (const Kind kind : results(at.effective_step(step), at.stopped())) {
+    for (const Kind kind : results(step, at.stopped())) {
       GraphModel next = at;
       next.finish(step, kind);
       if (testing::Test::HasFailure()) return ends;
@@ -201,27 +184,26 @@ size_t explore_all(const GraphModel& at, Possible results) {
 TEST(StepGraph, InvariantsHoldForAllOrderingsAndResults) {
   for (const int64_t amount_minor : {kFloor, kFloor + 1}) {
     explore_all(GraphModel(amount_minor), possible);
-    explore_all(GraphModel(amount_minor, /*inits_check=*/true), possible);
     ASSERT_FALSE(HasFailure()) << "amount " << amount_minor;
   }
 }
 
-// Verifies that the search is exhaustive. If all steps pass, the last one is either suggest (5! /
-// 3! 2! interleavings of the two chains before tokenise, times 7 positions of suggestions_init) or
-// tokenise (6! / 3! 2! 1!).
+// Verifies that the search is exhaustive. If all steps pass, the last one is either suggest (3
+// interleavings of the two chains before tokenise, times 5 positions of suggestions_init) or
+// tokenise (4! / 2! 1! 1!).
 TEST(StepGraph, ExhaustiveSearchVisitsEveryOrdering) {
   const auto always_pass = [](Step, bool) { return std::vector<Kind>{Kind::kPassed}; };
-  EXPECT_EQ(explore_all(GraphModel(kFloor), always_pass), 70u + 60u);
+  EXPECT_EQ(explore_all(GraphModel(kFloor), always_pass), 15u + 12u);
 }
 
 TEST(StepGraph, InvariantsHoldForRandomOrderingsWithLostState) {
   for (uint64_t seed = 1; seed <= 40'000; ++seed) {
     base::SeededRandom random(seed);
-    GraphModel model(static_cast<int64_t>(random.below(2 * kFloor)), /*inits_check=*/seed % 2 == 0);
+    GraphModel model(static_cast<int64_t>(random.below(2 * kFloor)));
     while (!model.live().empty()) {
       auto step = model.live().begin();
       std::advance(step, random.below(model.live().size()));
-      std::vector<Kind> kinds = possible(model.effective_step(*step), model.stopped());
+      std::vector<Kind> kinds = possible(*step, model.stopped());
       kinds.push_back(Kind::kLost);
       // Most steps pass; otherwise few runs would reach the later steps.
       const Kind kind = random.below(10) < 7 ? Kind::kPassed : kinds[random.below(kinds.size())];
@@ -238,11 +220,11 @@ TEST(StepGraph, RestartsServiceOnceAfterLostState) {
   graph.begin();
   graph.on_finished(Step::kVerificationInit, {});
   EXPECT_EQ(graph.restarts(Service::kVerification), 0u);
-  const StepActions again = graph.on_finished(Step::kBilling, {Kind::kLost});
+  const StepActions again = graph.on_finished(Step::kCard, {Kind::kLost});
   EXPECT_EQ(again.start, (std::vector<Step>{Step::kVerificationInit}));
   EXPECT_EQ(graph.restarts(Service::kVerification), 1u);
   graph.on_finished(Step::kVerificationInit, {});
-  const StepActions end = graph.on_finished(Step::kBilling, {Kind::kLost});
+  const StepActions end = graph.on_finished(Step::kCard, {Kind::kLost});
   EXPECT_EQ(end.cancel, (std::vector<Step>{Step::kFraudInit, Step::kSuggestionsInit}));
 }
 
@@ -253,7 +235,7 @@ ValidationResult without_fraud(resilience::FraudFallback choice) {
   graph.on_finished(Step::kSuggestionsInit, {Kind::kUnavailable});
   StepActions actions = graph.on_finished(Step::kFraudInit, {Kind::kUnavailable});
   const Kind rest = actions.cancel.empty() ? Kind::kPassed : Kind::kCancelled;
-  for (const Step step : {Step::kVerificationInit, Step::kBilling, Step::kCard, Step::kTokenise}) {
+  for (const Step step : {Step::kVerificationInit, Step::kCard, Step::kTokenise}) {
     if (graph.running(step)) actions = graph.on_finished(step, {rest});
   }
   EXPECT_TRUE(actions.result);
@@ -280,7 +262,7 @@ TEST(StepGraph, RetryAfterComesFromServiceThatFailedValidation) {
 }
 
 TEST(StepGraph, NeededAfterListsRemainingMandatorySteps) {
-  EXPECT_EQ(StepGraph::needed_after(Step::kVerificationInit).size(), 3u);
+  EXPECT_EQ(StepGraph::needed_after(Step::kVerificationInit).size(), 2u);
   EXPECT_EQ(StepGraph::needed_after(Step::kCard).front(), Step::kTokenise);
   EXPECT_EQ(StepGraph::needed_after(Step::kFraudInit).front(), Step::kTokenise);
   EXPECT_TRUE(StepGraph::needed_after(Step::kTokenise).empty());

@@ -48,11 +48,6 @@ StepResult read_check(const contracts::verification::CheckReply& reply, std::str
   return result;
 }
 
-StepResult mark_included_in_init(StepResult check) {
-  check.with_first_check = true;
-  return check;
-}
-
 // Returns the request field that the provider's decline code refers to.
 std::string declined_field(const std::string& decline_code) {
   if (decline_code == "incorrect_cvc" || decline_code == "invalid_cvc") return "/card/cvc";
@@ -90,7 +85,6 @@ contracts::verification::InitRequest verification_init(const StepInput& input, u
   if (const auto& gift = input.request.shipping_address) {
     fill_address(gift->address, *message.mutable_shipping_address());
   }
-  message.set_check_billing(true);
   return message;
 }
 
@@ -154,7 +148,6 @@ contracts::fraud::InitRequest fraud_init(const StepInput& input, uint32_t restar
   message.set_client_ip(std::move(client_ip));
   message.set_intent(std::move(intent));
   message.set_known_card(input.known_card);
-  message.set_score_order(true);
   return message;
 }
 
@@ -170,22 +163,18 @@ contracts::executor::SubmitRequest submit_request(const SubmitInput& input) {
   return message;
 }
 
-StepResult read_init(const contracts::verification::InitReply& reply, StepOutputs& outputs) {
-  return reply.has_billing() ? mark_included_in_init(read_billing(reply.billing(), outputs))
-                             : StepResult();
+StepResult read_init(const contracts::verification::InitReply& reply, StepOutputs&) {
+  // A reply without a result must not count as a valid address.
+  if (!reply.has_billing()) return {Kind::kUnavailable};
+  return read_check(reply.billing(), "billing_invalid");
 }
 
 StepResult read_init(const contracts::fraud::InitReply& reply, StepOutputs& outputs) {
-  return reply.has_score() ? mark_included_in_init(read_score(reply.score(), outputs))
-                           : StepResult();
+  return read_score(reply.score(), outputs);
 }
 
 StepResult read_init(const contracts::suggestions::InitReply&, StepOutputs&) {
   return {};
-}
-
-StepResult read_billing(const contracts::verification::CheckReply& reply, StepOutputs&) {
-  return read_check(reply, "billing_invalid");
 }
 
 StepResult read_card(const contracts::verification::CheckReply& reply, StepOutputs& outputs) {
@@ -193,7 +182,7 @@ StepResult read_card(const contracts::verification::CheckReply& reply, StepOutpu
   return read_check(reply, "card_invalid");
 }
 
-StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutputs& outputs) {
+StepResult read_score(const contracts::fraud::OrderScore& reply, StepOutputs& outputs) {
   StepResult result;
   if (reply.counters_degraded()) result.policies.push_back("fraud_counters_unavailable");
   switch (reply.verdict()) {

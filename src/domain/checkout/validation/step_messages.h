@@ -78,9 +78,8 @@ contracts::executor::SubmitRequest submit_request(const SubmitInput& input);
 StepResult read_init(const contracts::verification::InitReply& reply, StepOutputs& outputs);
 StepResult read_init(const contracts::fraud::InitReply& reply, StepOutputs& outputs);
 StepResult read_init(const contracts::suggestions::InitReply& reply, StepOutputs& outputs);
-StepResult read_billing(const contracts::verification::CheckReply& reply, StepOutputs& outputs);
 StepResult read_card(const contracts::verification::CheckReply& reply, StepOutputs& outputs);
-StepResult read_score(const contracts::fraud::ScoreOrderReply& reply, StepOutputs& outputs);
+StepResult read_score(const contracts::fraud::OrderScore& reply, StepOutputs& outputs);
 StepResult read_tokenise(const contracts::payment::TokeniseReply& reply, StepOutputs& outputs);
 StepResult read_suggest(const contracts::suggestions::SuggestReply& reply, StepOutputs& outputs);
 // Adds the vector clock events of a call to payment to `outputs`.

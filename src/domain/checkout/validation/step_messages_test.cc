@@ -34,7 +34,7 @@ TEST(StepMessages, OpenBreakerErrorCarriesRetryAfter) {
 
 TEST(StepMessages, MapsEachFraudVerdictToStepResult) {
   const auto read = [](contracts::fraud::Verdict verdict) {
-    contracts::fraud::ScoreOrderReply reply;
+    contracts::fraud::OrderScore reply;
     reply.set_verdict(verdict);
     StepOutputs outputs;
     return read_score(reply, outputs);
@@ -48,7 +48,7 @@ TEST(StepMessages, MapsEachFraudVerdictToStepResult) {
 }
 
 TEST(StepMessages, DegradedFraudCountersAddPolicy) {
-  contracts::fraud::ScoreOrderReply reply;
+  contracts::fraud::OrderScore reply;
   reply.set_verdict(contracts::fraud::VERDICT_APPROVE);
   reply.set_counters_degraded(true);
   StepOutputs outputs;
@@ -139,10 +139,10 @@ TEST(StepMessages, OnlyCheckCardAndTokeniseCarryCardNumber) {
   EXPECT_FALSE(holds(check_card(input, 0), request.card.cvc)) << "only its length is sent";
 }
 
-TEST(InitReplies, ReplyWithoutCheckCompletesOnlyInit) {
+TEST(StepMessages, InitReplyWithoutResultIsUnusable) {
   StepOutputs outputs;
-  EXPECT_FALSE(read_init(contracts::verification::InitReply(), outputs).with_first_check);
-  EXPECT_FALSE(read_init(contracts::fraud::InitReply(), outputs).with_first_check);
+  EXPECT_EQ(read_init(contracts::verification::InitReply(), outputs).kind, Kind::kUnavailable);
+  EXPECT_EQ(read_init(contracts::fraud::InitReply(), outputs).kind, Kind::kUnavailable);
 }
 
 TEST(InitReplies, ReplyWithCheckCarriesItsResult) {
@@ -153,7 +153,7 @@ TEST(InitReplies, ReplyWithCheckCarriesItsResult) {
   EXPECT_EQ(outputs.fraud_verdict, "reject");
   contracts::verification::InitReply reply;
   reply.mutable_billing();
-  EXPECT_TRUE(read_init(reply, outputs).with_first_check);
+  EXPECT_EQ(read_init(reply, outputs).kind, Kind::kPassed);
   reply.mutable_billing()->add_errors();
   EXPECT_EQ(read_init(reply, outputs).code, "billing_invalid");
 }

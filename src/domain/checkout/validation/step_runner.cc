@@ -206,16 +206,6 @@ rpc::CallHandle StepRunner::start(Step step) {
     case Step::kSuggestionsInit:
       return call(services_.suggestions, suggestions::kInit, suggestions_init(input, restart), step,
                   read_init);
-    case Step::kBilling: {
-      verification::CheckBillingRequest request;
-      *request.mutable_order() = order_key(input, restart);
-      return call(services_.verification, verification::kCheckBilling, request, step, read_billing);
-    }
-    case Step::kScore: {
-      fraud::ScoreOrderRequest request;
-      *request.mutable_order() = order_key(input, restart);
-      return call(services_.fraud, fraud::kScoreOrder, request, step, read_score);
-    }
     case Step::kCard: {
       auto request = check_card(input, restart);
       auto handle =

@@ -126,14 +126,13 @@ class FreezingProxy {
   std::jthread thread_;
 };
 
-// A fraud service whose ScoreOrder calls block between hang() and resume().
+// A fraud service whose Init calls block between hang() and resume().
 class Peer {
  public:
   explicit Peer(const base::Clock& clock, std::string listen = "127.0.0.1:0")
       : server_({.listen = std::move(listen), .transport = plaintext_everywhere()}, clock) {
-    add(fraud::kInit, false);
     add(fraud::kReport, false);
-    add(fraud::kScoreOrder, true);
+    add(fraud::kInit, true);
     port_ = server_.start().value();
   }
   ~Peer() { resume(); }
@@ -164,7 +163,7 @@ class ConnectionTest : public ::testing::Test {
  protected:
   base::Deadline within(base::DurationMs ms) const { return base::Deadline::after(clock_, ms); }
   absl::Status score() {
-    return client_.call_and_wait(fraud::kScoreOrder, {}, {.deadline = within(2'000)}).status();
+    return client_.call_and_wait(fraud::kInit, {}, {.deadline = within(2'000)}).status();
   }
   // Calls until a call succeeds, within the recovery target. The pause only limits the call rate.
   bool recovers() {
@@ -203,7 +202,7 @@ TEST_F(ConnectionTest, IdleConnectionToStoppedPeerIsClosedAndNextCallUsesNewAddr
   }
   // The deadline is shorter than a connection attempt to the old address.
   const CallOptions options{.deadline = within(kClientHandshakeMs - 200), .long_poll = true};
-  EXPECT_EQ(client_.call_and_wait(fraud::kScoreOrder, {}, options).status(), absl::OkStatus());
+  EXPECT_EQ(client_.call_and_wait(fraud::kInit, {}, options).status(), absl::OkStatus());
 }
 
 TEST_F(ConnectionTest, CallIgnoresProxyVariables) {
@@ -213,7 +212,7 @@ TEST_F(ConnectionTest, CallIgnoresProxyVariables) {
       {.peer = "fraud", .addresses = {"peer.test:1"}, .transport = plaintext_everywhere()}, clock_,
       random_);
   const CallOptions options{.deadline = within(kRecoveryTargetMs), .long_poll = true};
-  EXPECT_EQ(client.call_and_wait(fraud::kScoreOrder, {}, options).status(), absl::OkStatus());
+  EXPECT_EQ(client.call_and_wait(fraud::kInit, {}, options).status(), absl::OkStatus());
   unsetenv("grpc_proxy");
 }
 
@@ -222,10 +221,9 @@ TEST_F(ConnectionTest, HangingPeerIsReplacedWithoutCancellingItsCalls) {
   ASSERT_TRUE(recovers());
   old_.hang();
   std::promise<absl::Status> slow_call;
-  client_.call(fraud::kScoreOrder, {}, {.deadline = within(30'000), .long_poll = true},
-               [&](const absl::StatusOr<fraud::ScoreOrderReply>& reply) {
-                 slow_call.set_value(reply.status());
-               });
+  client_.call(
+      fraud::kInit, {}, {.deadline = within(30'000), .long_poll = true},
+      [&](const absl::StatusOr<fraud::InitReply>& reply) { slow_call.set_value(reply.status()); });
   peer_port = new_.port();
   EXPECT_TRUE(recovers());
   old_.resume();
@@ -237,7 +235,7 @@ TEST_F(ConnectionTest, ServerAcceptsKeepalivePingsDuringSlowCall) {
   peer_port = old_.port();
   old_.hang();
   const auto reply = client_.call_and_wait(
-      fraud::kScoreOrder, {},
+      fraud::kInit, {},
       {.deadline = within(4 * kClientKeepaliveIntervalMs + 500), .long_poll = true});
   EXPECT_EQ(reply.status().code(), absl::StatusCode::kDeadlineExceeded) << reply.status();
 }

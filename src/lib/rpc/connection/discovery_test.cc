@@ -26,17 +26,14 @@ namespace fraud = contracts::fraud;
 using ::testing::ElementsAre;
 using ::testing::SizeIs;
 
-// A fraud service that counts its ScoreOrder calls, which block while it hangs.
+// A fraud service that counts its Init calls, which block while it hangs.
 class Replica {
  public:
   explicit Replica(const std::string& listen = "127.0.0.1:0")
       : server_({.listen = listen}, clock_) {
-    server_.handle(fraud::kScoreOrder, [this](ServerCall&, const fraud::ScoreOrderRequest&) {
+    server_.handle(fraud::kInit, [this](ServerCall&, const fraud::InitRequest&) {
       ++calls;
       hanging_.wait(true);
-      return absl::StatusOr<fraud::ScoreOrderReply>(fraud::ScoreOrderReply());
-    });
-    server_.handle(fraud::kInit, [](ServerCall&, const fraud::InitRequest&) {
       return absl::StatusOr<fraud::InitReply>(fraud::InitReply());
     });
     server_.handle(fraud::kReport, [](ServerCall&, const fraud::ReportRequest&) {
@@ -102,7 +99,7 @@ class DiscoveryTest : public ::testing::Test {
             .instance = std::move(instance)};
   }
   absl::Status score(std::string instance = {}) {
-    return client_->call_and_wait(fraud::kScoreOrder, {}, options(std::move(instance))).status();
+    return client_->call_and_wait(fraud::kInit, {}, options(std::move(instance))).status();
   }
   void score_often(int times) {
     for (int i = 0; i < times; ++i) ASSERT_EQ(score(), absl::OkStatus());
@@ -208,7 +205,7 @@ TEST_F(DiscoveryTest, TimeoutFailsOverAndEjectsInstanceUntilHealthCheckSucceeds)
   dns_.publish({a_.address});  // Leaves no choice for the first attempt.
   limit_calls_to(300);
   std::promise<absl::Status> ended;
-  client_->call(fraud::kScoreOrder, {}, options(),
+  client_->call(fraud::kInit, {}, options(),
                 [&](const auto& reply) { ended.set_value(reply.status()); });
   limit_calls_to(30'000);
   EXPECT_EQ(ended.get_future().get(), absl::OkStatus());
@@ -239,7 +236,7 @@ TEST_F(DiscoveryTest, OpenBreakerAdmitsProbeAsSoonAsRestartedInstanceIsConnected
   dns_.publish({address});
   while (client_->counters().rejected_by_breaker == 0) {
     const CallOptions once{.deadline = base::Deadline::after(clock_, 60'000)};
-    ASSERT_FALSE(client_->call_and_wait(fraud::kScoreOrder, {}, once).ok());
+    ASSERT_FALSE(client_->call_and_wait(fraud::kInit, {}, once).ok());
   }
   const Replica restarted(address);
   wait_for_available(1);

@@ -90,8 +90,8 @@ class FraudAdminTest : public testing::Test {
     return id;
   }
   // Scores an order whose card, e-mail and address are all derived from `buyer`.
-  fraud::ScoreOrderReply score(const std::string& order_id, const std::string& buyer = "ada",
-                               int64_t amount_minor = 4'281) {
+  fraud::OrderScore score(const std::string& order_id, const std::string& buyer = "ada",
+                          int64_t amount_minor = 4'281) {
     fraud::InitRequest request;
     request.mutable_order()->set_order_id(order_id);
     request.mutable_order()->set_attempt(1);
@@ -103,7 +103,6 @@ class FraudAdminTest : public testing::Test {
     if (!card_is_mistyped_) request.set_card_fingerprint(crypto::hmac_sha256("key", buyer));
     request.set_card_bin("453201");
     request.set_intent(crypto::hmac_sha256("key", "intent of " + buyer));
-    request.set_score_order(true);
     const auto recorder = std::make_shared<causality::Recorder>("orchestrator-1");
     return instance_->client
         ->call_and_wait(fraud::kInit, request,

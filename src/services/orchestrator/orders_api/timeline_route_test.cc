@@ -26,13 +26,13 @@ class TimelineRoute : public ApiTest {
 
 TEST(Timeline, JsonListsEventsAndMissingHosts) {
   causality::History fraud("fraud"), history("orchestrator-1");
-  history.receive("recv ScoreOrder reply", fraud.send("send ScoreOrder reply"));
+  history.receive("recv Init reply", fraud.send("send Init reply"));
   const orders::StoredTimeline stored{1, true, causality::make_timeline(history.events())};
   EXPECT_EQ(
       json::write(timeline_json({kOrder}, stored)),
       std::string(R"({"order_id":")") + kOrder +
           R"(","checked_attempt":1,"complete":false,"cleaned_up":true,"expired":false,"events":[{"host":"orchestrator-1",)"
-          R"("event":"recv ScoreOrder reply","clock":{"orchestrator-1":1}}],)"
+          R"("event":"recv Init reply","clock":{"orchestrator-1":1}}],)"
           R"("missing":[{"host":"fraud","events":1}]})");
 }
 

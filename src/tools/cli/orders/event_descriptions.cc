@@ -60,10 +60,8 @@ constexpr auto kPlatformDescriptions = std::to_array<Description>({
 constexpr auto kClockDescriptions = std::to_array<Description>({
     {"received", "received the order"},
     {"billing checked", "checked the billing address"},
-    {"send CheckBilling reply", "checked the billing address"},
     {"send CheckCard reply", "checked the card number and expiry date"},
     {"scored", "scored the fraud risk"},
-    {"send ScoreOrder reply", "scored the fraud risk"},
     {"send Tokenise reply", "tokenised the card at the provider"},
     {"send Suggest reply", "computed book suggestions"},
     {"submitting", "validated the order and submitted it to the executor"},

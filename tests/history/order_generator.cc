@@ -29,7 +29,8 @@ orders::Claim claim_of(const cli::Shopper& shopper, const std::string& book_id,
   claim.customer = {shopper.name, shopper.email};
   claim.billing_address = {shopper.street, "", shopper.city, "", shopper.postal_code,
                            shopper.country};
-  claim.lines = {{book_id, "A book of the history", 1, kPriceMinor}};
+  claim.lines = {
+      {book_id, "A book of the history", 1, kPriceMinor, "new", {.goods_minor = kPriceMinor}}};
   claim.total = {"EUR", kPriceMinor};
   claim.lease_ms = OrderGenerator::kLeaseMs;
   return claim;

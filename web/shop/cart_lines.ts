@@ -13,7 +13,7 @@ const OFFER_CHECK_MS = 5000;
 export const total = (lines: Line[]): Money[] => lines.flatMap(({ book, quantity }) => (
   book && quantity > 0 ? [{ currency: book.price.currency, minor: book.price.minor * quantity }] : []));
 
-// Carts from earlier versions have no titles.
+// The title of a stored item is optional.
 export const titleOf = ({ item, book }: Line) => book?.title ?? item.title ?? t('cart.unknown_book');
 
 // ---- Changes that the shopper did not make ----

@@ -29,7 +29,7 @@ constexpr char kSalesHeader[] =
   "WHERE state = 'completed' AND " condition " AND " IN_PERIOD("updated_at") ")"
 
 // Each sale and refund yields at least one row, so a result below the limit is complete. The two
-// kinds of sales have separate indexes. A line without parts is from a version without tax.
+// kinds of sales have separate indexes.
 constexpr postgres::Statement kSalesAndRefunds{
     "SELECT floor(extract(epoch FROM at) * 1000)::bigint AS at_ms, * FROM ("
     "SELECT at, order_id, currency, tax_country, country, '' AS refund_id, '' AS status, rate, "

@@ -15,7 +15,7 @@ namespace {
   "(extract(epoch FROM updated_at) * 1000)::bigint AS updated_ms, " PRICE_TERMS
 #define NEWEST_FIRST_PAGE \
   " AND ($2 = '' OR order_id < $2) AND response_status = 202 ORDER BY order_id DESC LIMIT $3"
-// Access is decided by customer id, so a link does not cover an old order without one.
+// Access is decided by customer id, so a link does not cover an order without one.
 #define HAS_EMAIL                                              \
   "order_id = ANY(ARRAY(SELECT order_id FROM " ORDERS_OF_EMAIL \
   " AS own WHERE customer_id IS NOT NULL))"

@@ -142,7 +142,8 @@ class ExecutionTest : public payment::PaymentFixture {
     claim.fingerprint = claim.customer_key = std::string(32, 'f');
     claim.customer = {"Ada Lovelace", "ada@example.org"};
     claim.billing_address = {"12 St James's Square", "", "London", "", "SW1Y 4JH", "GB"};
-    claim.lines = {{book, book, quantity, 1'000}};
+    claim.lines = {
+        {book, book, quantity, 1'000, "new", {.goods_minor = 1'000 * int64_t{quantity}}}};
     claim.total = {"EUR", 1'000 * static_cast<int64_t>(quantity)};
     claim.lease_ms = 5'000;
     const auto held = rows_->claim(claim, deadline());

@@ -16,7 +16,7 @@ class TestOrders {
   // Deletes all orders, and the purchase statistics and weights derived from them.
   void clear();
   // Inserts an order that completed now, sends a NOTIFY on orders_completed and returns the order
-  // id. An empty `customer_id` is stored as NULL, as in orders that predate customer ids.
+  // id. An empty `customer_id` is stored as NULL.
   std::string complete(const std::string& customer_id, const std::string& email,
                        const std::vector<std::string>& book_ids);
 

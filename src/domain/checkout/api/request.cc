@@ -22,7 +22,6 @@ constexpr size_t kCardNumberMax = 32;  // Includes separators between digit grou
 constexpr size_t kCvcMax = 4;
 constexpr size_t kPaymentMethodMax = 255;
 constexpr size_t kVoucherMax = 64;
-constexpr size_t kMemberNamesMax = 512;  // Room for fields that only the canonical body has.
 
 // Reads a country or currency code of exactly `size` letters and converts it to upper case.
 std::string read_letters(FieldReader& reader, std::string_view name, size_t size,
@@ -203,14 +202,13 @@ std::optional<base::Money> read_expected_total(FieldReader& body, bool required)
   return read;
 }
 
-json::Object address_json(const orders::Address& address, const json::Object& within) {
+json::Object address_json(const orders::Address& address) {
   return json::Object({{"line1", address.line1},
                        {"line2", address.line2},
                        {"city", address.city},
                        {"region", address.region},
                        {"postal_code", address.postal_code},
-                       {"country", address.country}},
-                      within.storage());
+                       {"country", address.country}});
 }
 
 // Serialises every field that a retry must match. The security code is excluded because it is never
@@ -223,9 +221,9 @@ std::string canonical_body(const CheckoutRequest& request) {
   }
   form["items"] = std::move(items);
   form["customer"] = {{"name", request.customer.name}, {"email", request.customer.email}};
-  form["billing_address"] = address_json(request.billing_address, form);
+  form["billing_address"] = address_json(request.billing_address);
   if (request.shipping_address) {
-    form["shipping_address"] = address_json(request.shipping_address->address, form);
+    form["shipping_address"] = address_json(request.shipping_address->address);
     form["shipping_name"] = request.shipping_address->name;
   }
   form["card"] = {{"number", masked_card_number(request.card.number)},

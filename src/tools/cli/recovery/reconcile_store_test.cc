@@ -169,6 +169,14 @@ TEST_F(ReconcileStore, RolledBackDatabaseIsRepairedOnce) {
     EXPECT_FALSE(order.changes_anything()) << order.order_id;
 }
 
+TEST_F(ReconcileStore, UnknownChargeDoesNotDependOnTheWordingOfTheCause) {
+  ASSERT_EQ(
+      apply(make_plan({.orders = {{id('L'), {.log = LoggedOrder{orders::State::kCompleted}}}}})),
+      absl::OkStatus());
+  sql("UPDATE orders.lost_order SET cause = 'reworded'");
+  EXPECT_TRUE(unresolved_lost_orders(pool(), deadline()).value().at(0).lost.charge_unknown);
+}
+
 TEST_F(ReconcileStore, PlanIsRejectedAfterItsOrderChanges) {
   add_order('A', "in_review", 'a');
   at_provider('A', "capture", 'a');

@@ -3,13 +3,20 @@ file(GLOB migrations CONFIGURE_DEPENDS RELATIVE "${CMAKE_SOURCE_DIR}/db/migratio
      "${CMAKE_SOURCE_DIR}/db/migrations/*.sql")
 list(GET migrations -1 newest_migration)
 string(REGEX MATCH "[1-9][0-9]*" BOOKSTORE_SCHEMA_VERSION "${newest_migration}")
+set(BOOKSTORE_SCHEMA_CHECKSUMS "")
+list(TRANSFORM migrations PREPEND "${CMAKE_SOURCE_DIR}/db/migrations/")
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS ${migrations})
+foreach(migration IN LISTS migrations)
+  file(SHA256 "${migration}" checksum)
+  list(APPEND BOOKSTORE_SCHEMA_CHECKSUMS "${checksum}")
+endforeach()
 configure_file(built_schema_version.cc.in built_schema_version.cc @ONLY)
 
 bookstore_library(NAME postgres LAYER 2
   HDRS combiner.h connect.h connection.h error.h health_probe.h listener.h migrate.h outage_log.h param.h pool.h result.h schema_version.h statement_watch.h transaction.h
   SRCS batch.cc connect.cc connection.cc error.cc health_probe.cc listener.cc migrate.cc outage_log.cc param.cc pool.cc result.cc schema_version.cc statement_watch.cc transaction.cc
        "${CMAKE_CURRENT_BINARY_DIR}/built_schema_version.cc"
-  DEPS base telemetry
+  DEPS base crypto telemetry
   EXTERNAL absl pq threads)
 target_include_directories(postgres PRIVATE ${PQ_INCLUDE})
 

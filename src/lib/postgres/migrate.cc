@@ -4,11 +4,11 @@
 #include <set>
 
 #include "absl/strings/str_cat.h"
-#include "absl/strings/str_format.h"
 #include "base/bytes.h"
 #include "base/check.h"
 #include "base/file.h"
 #include "base/status.h"
+#include "crypto/hash.h"
 #include "postgres/transaction.h"
 
 namespace bookstore::postgres {
@@ -40,7 +40,7 @@ struct MigrationFile {
 using Files = std::map<int, MigrationFile>;
 
 std::string checksum_of(const std::string& sql) {
-  return absl::StrFormat("xxh3:%016x", base::hash64(sql));
+  return base::to_hex(crypto::sha256(sql));
 }
 
 // Returns the numeric prefix of a name like "0001_catalogue.sql", or 0 if the name is malformed.

@@ -12,6 +12,7 @@
 #include "postgres/listener.h"
 #include "postgres/migrate.h"
 #include "postgres/pool.h"
+#include "postgres/schema_version.h"
 #include "tests/fakes/postgres/test_database.h"
 #include "tests/fakes/telemetry/captured_log.h"
 
@@ -487,6 +488,21 @@ TEST(Conninfo, MalformedOneIsRejectedWithoutQuotingThePassword) {
   for (const char* url : {"shop", "host=db password=a@b", "postgresql://u:a%40b@db1:1,db2/shop",
                           "postgresql:///shop?host=@socket", "postgresql:///shop?host=/a@b"})
     EXPECT_TRUE(check_conninfo(url).ok()) << url;
+}
+
+TEST(SchemaVersion, ServiceAcceptsNewerSchemaWaitsForOlderOneAndRefusesOtherFiles) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  TestDatabase database;
+  const auto check_after = [&](const std::string& sql) {
+    EXPECT_TRUE(database.pool().query({sql}, {}, database.deadline()).ok());
+    return check_schema_version(database.pool()).ToString();
+  };
+  EXPECT_EQ(check_after("INSERT INTO schema_migration VALUES (9999, '9999_next.sql', 'next')"),
+            "OK");
+  EXPECT_THAT(check_after("DELETE FROM schema_migration WHERE version > 2"),
+              testing::HasSubstr("run 'bookstore migrate'"));
+  EXPECT_THAT(check_after("INSERT INTO schema_migration VALUES (77, '0077_other.sql', 'other')"),
+              testing::HasSubstr("other schema files"));
 }
 
 }  // namespace

@@ -10,17 +10,52 @@ namespace {
 
 constexpr base::DurationMs kSchemaCheckTimeoutMs = 3'000;
 constexpr char kUndefinedTable[] = "42P01";
+constexpr Statement kSchemaChecksums{
+    "SELECT string_agg(checksum, ';' ORDER BY version) AS checksums FROM public.schema_migration"};
 constexpr Statement kSchemaVersion{
     "SELECT coalesce(max(version), 0) AS version FROM public.schema_migration"};
 
 }  // namespace
 
+absl::StatusOr<std::string> applied_schema_checksums(Connection& connection,
+                                                     base::Deadline deadline) {
+  const auto rows = connection.query(kSchemaChecksums, {}, deadline);
+  if (rows.ok()) return (*rows)[0].maybe_text("checksums").value_or("");
+  if (sqlstate(rows.status()) == kUndefinedTable) return "";
+  return rows.status();
+}
+
+absl::Status check_schema_checksums(std::string_view checksums, const std::string& subject,
+                                    const std::string& export_option) {
+  const std::string_view built = built_schema_checksums();
+  if (!checksums.empty() && (built.starts_with(checksums) || checksums.starts_with(built)))
+    return absl::OkStatus();
+  return absl::FailedPreconditionError(absl::StrCat(
+      subject,
+      " was made with other schema files (db/migrations) and cannot be upgraded; it was not "
+      "changed. To start a new shop with its books and stock, but without its orders, run "
+      "'./bookstore export books.csv ",
+      export_option,
+      "', './bookstore up --detach --state NEW' and "
+      "'./bookstore import books.csv --only --recount --state NEW'. "
+      "See docs/runbook/other-schema-files.md"));
+}
+
+absl::Status check_schema_files(Connection& connection, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string applied,
+                             applied_schema_checksums(connection, deadline));
+  if (applied.empty()) return absl::OkStatus();
+  return check_schema_checksums(applied, "the database", "--database URL");
+}
+
 absl::Status check_schema_version(Pool& pool) {
-  const auto rows =
-      pool.query(kSchemaVersion, {}, base::Deadline::after(pool.clock(), kSchemaCheckTimeoutMs));
+  const auto deadline = base::Deadline::after(pool.clock(), kSchemaCheckTimeoutMs);
+  const auto rows = pool.query(kSchemaVersion, {}, deadline);
   if (absl::IsPermissionDenied(rows.status()))
     return base::annotate(rows.status(), "run 'bookstore migrate --role-passwords DIR'");
   if (!rows.ok() && sqlstate(rows.status()) != kUndefinedTable) return rows.status();
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
+  BOOKSTORE_RETURN_IF_ERROR(check_schema_files(*lease, deadline));
   const int64_t found = rows.ok() ? (*rows)[0].int64("version") : 0;
   const int needed = built_schema_version();
   if (found < needed)

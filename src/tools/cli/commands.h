@@ -68,8 +68,9 @@ int import_file(const ImportOptions& options);
 
 struct ExportOptions {
   std::filesystem::path state;
-  std::string database;        // if empty, the database of the running platform
-  std::filesystem::path file;  // if empty or "-", standard output
+  std::string database;          // if empty, the database of the platform
+  std::filesystem::path file;    // if empty or "-", standard output
+  std::filesystem::path backup;  // if set, exported instead of `state` or `database`
 };
 // Writes all books and their stock as CSV.
 int export_file(const ExportOptions& options);

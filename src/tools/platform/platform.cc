@@ -110,10 +110,7 @@ absl::Status Platform::start() {
   endpoints_.failure_policy = options_.failure_policy.string();
   endpoints_.database = options_.database == kPrivateDatabase ? "" : options_.database;
   endpoints_.database_is_external = !endpoints_.database.empty();
-  // A missing or damaged file is written again; an unsupported format stops the start.
-  if (const auto last = read_endpoints(state_.endpoints());
-      absl::IsFailedPrecondition(last.status()))
-    return last.status();
+  BOOKSTORE_RETURN_IF_ERROR(check_folder_schema(state_));
   // Validate first, so that a rejected start does not leave a new state folder behind.
   BOOKSTORE_RETURN_IF_ERROR(check_policy());
   BOOKSTORE_ASSIGN_OR_RETURN(payments_summary_,
@@ -297,6 +294,7 @@ absl::Status Platform::start_database() {
       wait_for_postgres(*postgres_, *supervisor_, *logs_, stop_, clock_, deadline));
   BOOKSTORE_RETURN_IF_ERROR(postgres_->provision(clock_, deadline));
   endpoints_.database = postgres_->shop_url();
+  BOOKSTORE_RETURN_IF_ERROR(check_embedded_shop(state_, endpoints_.database, clock_, deadline));
   return record_database();
 }
 

@@ -201,13 +201,14 @@ def test_service_waits_for_an_older_schema_stops_on_sigterm_and_accepts_a_newer_
     line = guide_commands("4. Start the checkers, inventory and payment", f"{NETWORK}.20")[3]
     line = line.replace("bookstore_inventory@$DB", f"versions_inventory@{DATABASE_HOST}:15432/versions")
 
-    remote.sql(f"UPDATE schema_migration SET version = -1 WHERE version = {NEWEST_SCHEMA}", "versions")
+    remote.sql(f"CREATE TABLE newest AS SELECT * FROM schema_migration WHERE version = {NEWEST_SCHEMA};"
+               f"DELETE FROM schema_migration WHERE version = {NEWEST_SCHEMA}", "versions")
     process, url = remote.start(line, "versions")
     wait_for(lambda: f"needs {NEWEST_SCHEMA}; run 'bookstore migrate'" in http(f"{url}/readyz").body, "the reason")
     process.terminate()
     assert process.wait(30) == 0
 
-    remote.sql(f"UPDATE schema_migration SET version = {NEWEST_SCHEMA} WHERE version = -1;"
+    remote.sql("INSERT INTO schema_migration SELECT * FROM newest;"
                "INSERT INTO schema_migration VALUES (9999, '9999_next.sql', ''); CREATE TABLE inventory.next ();"
                "ALTER TABLE inventory.next OWNER TO bookstore; GRANT SELECT ON inventory.next TO versions_inventory", "versions")
     assert "newer than this program" in remote.run(migrate)

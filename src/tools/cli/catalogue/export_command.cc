@@ -6,6 +6,7 @@
 #include "base/status.h"
 #include "catalogue/files/export.h"
 #include "cli/commands.h"
+#include "cli/recovery/backup_folder.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli {
@@ -52,26 +53,42 @@ absl::StatusOr<uint64_t> export_to_path(postgres::Pool& pool, const std::filesys
   return status;
 }
 
-}  // namespace
-
-int export_file(const ExportOptions& options) {
-  std::string database = options.database;
-  if (database.empty()) {
-    const auto endpoints = platform::running_endpoints(platform::StateDir(options.state));
-    if (!endpoints.ok()) return terminal::fail(endpoints.status());
-    database = endpoints->database;
-  }
+absl::Status export_database(const std::string& database, const ExportOptions& options) {
   const base::SystemClock clock;
   postgres::Pool pool({.conninfo = database, .connections_max = 1}, clock);
   const bool to_stdout = options.file.empty() || options.file == "-";
   const auto books = to_stdout ? export_to_stream(pool, stdout, "standard output")
                                : export_to_path(pool, options.file);
-  if (!books.ok()) return terminal::fail(books.status());
+  if (!books.ok()) return books.status();
   if (!to_stdout) {
     terminal::Console(stderr).line(std::to_string(*books) + (*books == 1 ? " book" : " books") +
                                    " written to " + options.file.string());
   }
-  return 0;
+  return absl::OkStatus();
+}
+
+// The schema files are not checked, because this is how a catalogue leaves a refused database.
+absl::Status run_export(const ExportOptions& options) {
+  const auto write = [&](const std::string& url) { return export_database(url, options); };
+  const platform::StateDir state(options.state);
+  if (options.backup.empty()) {
+    if (!options.database.empty()) return write(options.database);
+    if (const auto running = platform::running_endpoints(state); running.ok())
+      return write(running->database);
+  }
+  platform::StopSignal stop;
+  terminal::Console console(stderr);
+  const BackupContext context{console, stop};
+  if (options.backup.empty()) return with_platform_database(state, context, write);
+  BOOKSTORE_ASSIGN_OR_RETURN(const BackupManifest manifest, open_backup(options.backup, stop));
+  return with_backup_database(options.backup, manifest, context, write);
+}
+
+}  // namespace
+
+int export_file(const ExportOptions& options) {
+  const absl::Status status = run_export(options);
+  return status.ok() ? 0 : terminal::fail(status);
 }
 
 }  // namespace bookstore::cli

@@ -135,6 +135,8 @@ void add_export(CLI::App& app, const std::shared_ptr<int>& exit_code) {
   command
       ->add_option("--database", options->database, "export this PostgreSQL database (libpq URL)")
       ->type_name("URL");
+  command->add_option("--backup", options->backup, "export a folder that 'backup' wrote")
+      ->type_name("DIR");
   command->callback([=] { *exit_code = export_file(*options); });
   command->footer(kExportHelp);
 }

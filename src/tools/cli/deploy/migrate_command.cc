@@ -15,6 +15,7 @@
 #include "platform/postgres/service_roles.h"
 #include "platform/secrets.h"
 #include "postgres/connect.h"
+#include "postgres/schema_version.h"
 
 namespace bookstore::cli {
 namespace {
@@ -83,6 +84,7 @@ absl::StatusOr<postgres::MigrationReport> run_migrate(const MigrateOptions& opti
     return base::Deadline::after(clock, platform::kMigrationsTimeoutMs);
   };
   BOOKSTORE_RETURN_IF_ERROR(lock->query(kLockMigrateCommand, {}, deadline()).status());
+  BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*lock, deadline()));
   BOOKSTORE_RETURN_IF_ERROR(platform::ensure_vector_extension(url, clock, deadline()));
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto report,

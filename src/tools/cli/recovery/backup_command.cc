@@ -7,9 +7,8 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "crypto/platform_key.h"
-#include "platform/postgres/temporary_database.h"
 #include "platform/state/endpoints.h"
-#include "platform/state/original_folder.h"
+#include "postgres/schema_version.h"
 
 namespace bookstore::cli {
 namespace {
@@ -26,6 +25,7 @@ constexpr postgres::Statement kExportSnapshot{
 absl::Status write_snapshot(const std::string& url, const fs::path& folder,
                             const BackupContext& context) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, context.connect(url));
+  BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*connection, context.deadline()));
   BOOKSTORE_RETURN_IF_ERROR(
       connection->run("BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY", context.deadline()));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto exported,
@@ -38,6 +38,8 @@ absl::Status write_snapshot(const std::string& url, const fs::path& folder,
   BOOKSTORE_ASSIGN_OR_RETURN(manifest.contents, read_contents(*connection, context.deadline()));
   if (manifest.contents.schema_version == 0)
     return absl::FailedPreconditionError("the database contains no shop; check --database");
+  BOOKSTORE_ASSIGN_OR_RETURN(manifest.schema_checksums,
+                             postgres::applied_schema_checksums(*connection, context.deadline()));
   const fs::path archive = folder / kBackupArchive;
   BOOKSTORE_RETURN_IF_ERROR(
       base::write_file(archive, "", {.mode = 0600}));  // pg_dump keeps the mode
@@ -50,30 +52,11 @@ absl::Status write_snapshot(const std::string& url, const fs::path& folder,
                           {.mode = 0600});
 }
 
-// Calls write_snapshot() on the database of a platform, and starts it if the platform is stopped.
-absl::Status write_platform_snapshot(const platform::StateDir& state, const fs::path& folder,
-                                     const BackupContext& context) {
-  const auto endpoints = platform::read_endpoints(state.endpoints());
-  if (platform::running_supervisor(state).has_value()) {
-    BOOKSTORE_RETURN_IF_ERROR(endpoints.status());
-    return write_snapshot(endpoints->database, folder, context);
-  }
-  const std::string external =
-      endpoints.ok() && endpoints->database_is_external ? endpoints->database : "";
-  if (external.empty() && !platform::has_embedded_database(state))
-    return absl::NotFoundError(state.path().string() +
-                               " has no database; pass --state DIR or --database URL");
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto lock, platform::StateLock::take(state));
-  BOOKSTORE_RETURN_IF_ERROR(platform::check_original_folder(state, external, /*moved=*/false));
-  if (!external.empty()) return write_snapshot(external, folder, context);
-  return platform::with_embedded_postgres(state, {}, context.stop, [&](const auto& server) {
-    return write_snapshot(server.shop_url(), folder, context);
-  });
-}
-
 absl::StatusOr<BackupManifest> verify_backup(const fs::path& folder, bool quick,
                                              const BackupContext& context) {
   BOOKSTORE_ASSIGN_OR_RETURN(const BackupManifest manifest, open_backup(folder, context.stop));
+  // A backup that `restore` would refuse must not be reported as verified.
+  BOOKSTORE_RETURN_IF_ERROR(check_backup_schema(folder, manifest));
   if (quick) {
     BOOKSTORE_ASSIGN_OR_RETURN(
         const auto programs,
@@ -84,10 +67,7 @@ absl::StatusOr<BackupManifest> verify_backup(const fs::path& folder, bool quick,
     return manifest;
   }
   const absl::Status loaded =
-      platform::with_temporary_postgres(context.stop, [&](const auto& server) {
-        BOOKSTORE_RETURN_IF_ERROR(server.provision(context.clock, context.deadline()));
-        return load_backup(folder, manifest, server.shop_url(), context);
-      });
+      with_backup_database(folder, manifest, context, [](const auto&) { return absl::OkStatus(); });
   if (loaded.ok()) return manifest;
   if (absl::IsCancelled(loaded) || absl::IsDataLoss(loaded)) return loaded;
   return base::annotate(loaded, "the trial restore under /tmp failed (--quick omits it)");
@@ -95,6 +75,8 @@ absl::StatusOr<BackupManifest> verify_backup(const fs::path& folder, bool quick,
 
 absl::StatusOr<BackupManifest> create_backup(const BackupOptions& options, const fs::path& folder,
                                              const BackupContext& context) {
+  if (options.database.empty())
+    BOOKSTORE_RETURN_IF_ERROR(platform::check_folder_schema(platform::StateDir(options.state)));
   std::error_code error;
   if (fs::exists(folder, error) &&
       !(fs::is_directory(folder, error) && fs::is_empty(folder, error)))
@@ -104,10 +86,11 @@ absl::StatusOr<BackupManifest> create_backup(const BackupOptions& options, const
   std::string partial = folder.string() + ".partial-XXXXXX";
   if (error || mkdtemp(partial.data()) == nullptr) return base::file_error("cannot create", folder);
   const absl::Cleanup remove_partial = [&] { fs::remove_all(partial, error); };
+  const auto write = [&](const std::string& url) { return write_snapshot(url, partial, context); };
   BOOKSTORE_RETURN_IF_ERROR(
       options.database.empty()
-          ? write_platform_snapshot(platform::StateDir(options.state), partial, context)
-          : write_snapshot(options.database, partial, context));
+          ? with_platform_database(platform::StateDir(options.state), context, write)
+          : write(options.database));
   BOOKSTORE_ASSIGN_OR_RETURN(const BackupManifest manifest,
                              verify_backup(partial, options.quick, context));
   BOOKSTORE_RETURN_IF_ERROR(base::rename_durably(partial, folder));

@@ -10,6 +10,10 @@
 #include "base/status.h"
 #include "crypto/hash.h"
 #include "platform/postgres/database_checks.h"
+#include "platform/postgres/temporary_database.h"
+#include "platform/state/endpoints.h"
+#include "platform/state/original_folder.h"
+#include "postgres/schema_version.h"
 
 namespace bookstore::cli {
 namespace {
@@ -65,6 +69,7 @@ json::Object manifest_json(const BackupManifest& manifest) {
           {"sha256", manifest.sha256},
           {"tables", manifest.contents.tables},
           {"schema_version", manifest.contents.schema_version},
+          {"schema_checksums", manifest.schema_checksums},
           {"cluster_id", manifest.contents.cluster_id},
           {"key_check", manifest.contents.key_check},
           {"orders", orders}};
@@ -84,6 +89,8 @@ absl::StatusOr<BackupManifest> parse_manifest(std::string_view text) {
                                        .schema_version = fields.number("schema_version"),
                                        .cluster_id = fields.text("cluster_id"),
                                        .key_check = fields.text("key_check")}};
+  if (fields.object.contains("schema_checksums"))
+    manifest.schema_checksums = fields.text("schema_checksums");
   const json::Value* const orders = fields.object.if_contains("orders");
   if (!fields.complete || orders == nullptr || !orders->is_object()) return damaged;
   for (const auto& entry : orders->get_object()) {
@@ -184,6 +191,41 @@ absl::Status load_backup(const std::filesystem::path& folder, const BackupManife
   return absl::DataLossError(absl::StrCat(
       "the loaded database differs from the manifest (", loaded.order_count(), " orders loaded, ",
       manifest.contents.order_count(), " expected); use another backup"));
+}
+
+absl::Status check_backup_schema(const std::filesystem::path& folder,
+                                 const BackupManifest& manifest) {
+  return postgres::check_schema_checksums(manifest.schema_checksums, "the backup",
+                                          "--backup " + folder.string());
+}
+
+absl::Status with_platform_database(const platform::StateDir& state, const BackupContext& context,
+                                    const DatabaseWork& work) {
+  const auto endpoints = platform::read_endpoints(state.endpoints());
+  if (platform::running_supervisor(state).has_value()) {
+    BOOKSTORE_RETURN_IF_ERROR(endpoints.status());
+    return work(endpoints->database);
+  }
+  const std::string external =
+      endpoints.ok() && endpoints->database_is_external ? endpoints->database : "";
+  if (external.empty() && !platform::has_embedded_database(state))
+    return absl::NotFoundError(state.path().string() +
+                               " has no database; pass --state DIR or --database URL");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lock, platform::StateLock::take(state));
+  BOOKSTORE_RETURN_IF_ERROR(platform::check_original_folder(state, external, /*moved=*/false));
+  if (!external.empty()) return work(external);
+  return platform::with_embedded_postgres(
+      state, {}, context.stop, [&](const auto& server) { return work(server.shop_url()); });
+}
+
+absl::Status with_backup_database(const std::filesystem::path& folder,
+                                  const BackupManifest& manifest, const BackupContext& context,
+                                  const DatabaseWork& work) {
+  return platform::with_temporary_postgres(context.stop, [&](const auto& server) {
+    BOOKSTORE_RETURN_IF_ERROR(server.provision(context.clock, context.deadline()));
+    BOOKSTORE_RETURN_IF_ERROR(load_backup(folder, manifest, server.shop_url(), context));
+    return work(server.shop_url());
+  });
 }
 
 std::string describe_backup(const BackupManifest& manifest) {

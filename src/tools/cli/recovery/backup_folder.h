@@ -10,6 +10,7 @@
 #include "absl/status/statusor.h"
 #include "json/json.h"
 #include "platform/postgres/dump.h"
+#include "platform/state/state_dir.h"
 #include "postgres/connection.h"
 #include "terminal/console.h"
 
@@ -37,6 +38,7 @@ struct BackupManifest {
   int64_t postgres_version = 0;  // major version of pg_dump
   std::string sha256;            // of the archive, in hexadecimal
   DatabaseContents contents;
+  std::string schema_checksums;  // postgres::applied_schema_checksums(); empty if not recorded
 
   friend bool operator==(const BackupManifest&, const BackupManifest&) = default;
 };
@@ -71,6 +73,22 @@ absl::StatusOr<std::string> archive_checksum(const std::filesystem::path& folder
 // Reads the manifest in `folder`. Returns DataLoss if the archive does not have its checksum.
 absl::StatusOr<BackupManifest> open_backup(const std::filesystem::path& folder,
                                            platform::StopSignal& stop);
+
+// Returns FailedPrecondition if the backup in `folder` was made with other schema files.
+absl::Status check_backup_schema(const std::filesystem::path& folder,
+                                 const BackupManifest& manifest);
+
+using DatabaseWork = std::function<absl::Status(const std::string& url)>;
+
+// Calls `work` with the database of a platform. If the platform is stopped, its embedded server
+// runs for the duration of the call.
+absl::Status with_platform_database(const platform::StateDir& state, const BackupContext& context,
+                                    const DatabaseWork& work);
+
+// Calls `work` with a temporary database under /tmp into which the backup has been loaded.
+absl::Status with_backup_database(const std::filesystem::path& folder,
+                                  const BackupManifest& manifest, const BackupContext& context,
+                                  const DatabaseWork& work);
 
 // Loads the backup into the empty database at `url`, in one transaction. Returns DataLoss if the
 // result differs from the manifest.

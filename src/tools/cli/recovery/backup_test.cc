@@ -8,6 +8,7 @@
 #include "base/file.h"
 #include "base/status.h"
 #include "catalogue/files/import_file.h"
+#include "cli/commands.h"
 #include "cli/recovery/backup_command.h"
 #include "cli/recovery/restore_command.h"
 #include "crypto/platform_key.h"
@@ -189,6 +190,31 @@ TEST_F(BackupTest, RestoreChangesNothingWithWrongKeyNewerSchemaOrDamagedArchive)
   EXPECT_THAT(restore({.backup = backup_}), HasSubstr("a newer version"));
   fs::resize_file(backup_ / kBackupArchive, 1'000);
   EXPECT_THAT(restore({.backup = backup_}), HasSubstr("is damaged"));
+  EXPECT_FALSE(fs::exists(state_.path()));
+}
+
+TEST_F(BackupTest, BackupWithOtherSchemaFilesIsRefusedButItsCatalogueIsExported) {
+  ASSERT_EQ(back_up(), "");
+  json::Object manifest = manifest_json(*open_backup(backup_, stop_));
+  manifest["schema_checksums"] = "other";
+  for (const bool recorded : {true, false}) {
+    if (!recorded) manifest.erase("schema_checksums");
+    ASSERT_TRUE(base::write_file(backup_ / kBackupManifest, json::write(manifest)).ok());
+    EXPECT_THAT(restore({.backup = backup_}), HasSubstr("books.csv --backup " + backup_.string()));
+  }
+  EXPECT_FALSE(fs::exists(state_.path()));
+  ASSERT_EQ(export_file({.file = root_ / "books.csv", .backup = backup_}), 0);
+  EXPECT_THAT(base::read_file(root_ / "books.csv").value(), HasSubstr("bk_0340"));
+}
+
+TEST_F(BackupTest, DatabaseWithOtherSchemaFilesIsRefusedUnchanged) {
+  value(url(), "UPDATE schema_migration SET checksum = 'other' WHERE version = 2");
+  EXPECT_THAT(back_up(), HasSubstr("other schema files"));
+  EXPECT_THAT(restore({.database = url()}), HasSubstr("other schema files"));
+  for (const auto check : {platform::check_embedded_shop, platform::check_external_shop})
+    EXPECT_THAT(check(state_, url(), context_.clock, context_.deadline()).ToString(),
+                HasSubstr("other schema files"));
+  EXPECT_EQ(value(url(), kClosure), "");
   EXPECT_FALSE(fs::exists(state_.path()));
 }
 

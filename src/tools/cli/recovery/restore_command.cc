@@ -137,8 +137,10 @@ class Restore {
       return absl::FailedPreconditionError(
           "a platform is running in " + state_.path().string() +
           "; stop it with './bookstore down', or choose another --state");
+    BOOKSTORE_RETURN_IF_ERROR(platform::check_folder_schema(state_));
     if (!options_.backup.empty()) {
       BOOKSTORE_ASSIGN_OR_RETURN(manifest_, open_backup(options_.backup, context_.stop));
+      BOOKSTORE_RETURN_IF_ERROR(check_backup_schema(options_.backup, *manifest_));
       contents_ = manifest_->contents;
       const auto version = static_cast<int>(manifest_->postgres_version);
       BOOKSTORE_RETURN_IF_ERROR(platform::DumpPrograms::find(version, context_.stop).status());
@@ -151,6 +153,7 @@ class Restore {
 
   absl::Status check_external() {
     BOOKSTORE_ASSIGN_OR_RETURN(const auto connection, context_.connect(options_.database));
+    BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*connection, context_.deadline()));
     BOOKSTORE_ASSIGN_OR_RETURN(const auto found, read_contents(*connection, context_.deadline()));
     if (manifest_.has_value()) {
       if (found.tables == 0) return absl::OkStatus();
@@ -211,7 +214,6 @@ class Restore {
     result_.checkout_closed =
         has_logs || options_.keep_closed || (external() && !options_.new_cluster);
     const auto last = platform::read_endpoints(state_.endpoints());
-    if (absl::IsFailedPrecondition(last.status())) return last.status();
     std::error_code ignored;
     leaves_external_ = !external() && last.ok() && last->database_is_external;
     had_database_ = platform::has_embedded_database(state_);

@@ -4,6 +4,7 @@
 #include "base/status.h"
 #include "crypto/platform_key.h"
 #include "platform/state/executor_folders.h"
+#include "postgres/schema_version.h"
 
 namespace bookstore::platform {
 namespace {
@@ -52,12 +53,24 @@ absl::StatusOr<bool> has_running_executors(postgres::Connection& connection, Sto
   return before != after;
 }
 
+absl::Status check_embedded_shop(const StateDir& state, const std::string& url,
+                                 const base::Clock& clock, base::Deadline deadline) {
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
+                             postgres::Connection::open(url, clock, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const std::string applied,
+                             postgres::applied_schema_checksums(*connection, deadline));
+  if (applied.empty()) return absl::OkStatus();
+  return postgres::check_schema_checksums(applied, "the database",
+                                          "--state " + state.path().string());
+}
+
 absl::Status check_external_shop(const StateDir& state, const std::string& url,
                                  const base::Clock& clock, base::Deadline deadline) {
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
                              postgres::Connection::open(url, clock, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const auto exists,
                              connection->query(kTableExists, {"orders.orders"}, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*connection, deadline));
   if (exists[0].boolean("found")) return absl::OkStatus();
   return check_no_executor_logs(state, "the external database is empty");
 }

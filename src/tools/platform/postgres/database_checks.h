@@ -26,7 +26,13 @@ absl::StatusOr<std::string> stored_key_check(postgres::Connection& connection,
 // Cancelled on a stop signal.
 absl::StatusOr<bool> has_running_executors(postgres::Connection& connection, StopSignal& stop);
 
-// Returns FailedPrecondition if the database at `url` is empty and the folder has executor logs.
+// Returns FailedPrecondition if the folder's own database, at `url`, was made with other schema
+// files. check_folder_schema() cannot detect that without endpoints.json.
+absl::Status check_embedded_shop(const StateDir& state, const std::string& url,
+                                 const base::Clock& clock, base::Deadline deadline);
+
+// Returns FailedPrecondition if the database at `url` was made with other schema files, or if it is
+// empty and the folder has executor logs.
 absl::Status check_external_shop(const StateDir& state, const std::string& url,
                                  const base::Clock& clock, base::Deadline deadline);
 

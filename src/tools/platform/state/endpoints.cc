@@ -11,6 +11,7 @@
 #include "json/json.h"
 #include "platform/os/ports.h"
 #include "platform/state/install_paths.h"
+#include "postgres/schema_version.h"
 #include "rpc/transport.h"
 
 namespace bookstore::platform {
@@ -142,6 +143,7 @@ absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints&
   if (!endpoints.certificates.empty()) document["certificates"] = endpoints.certificates;
   if (!endpoints.failure_policy.empty()) document["failure_policy"] = endpoints.failure_policy;
   document["database_is_outside"] = endpoints.database_is_external;
+  document["schema_checksums"] = postgres::built_schema_checksums();
   document["listen"] = endpoints.listen_host;
   json::Array metrics;
   for (const uint16_t port : endpoints.orchestrator_metrics)
@@ -150,16 +152,21 @@ absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints&
   return base::write_file(path, json::write(document) + "\n", {.mode = 0600});
 }
 
+absl::Status check_folder_schema(const StateDir& state) {
+  const auto document = json::parse(base::read_file(state.endpoints()).value_or(""));
+  if (!document.ok() || !document->is_object() || !document->get_object().contains("database"))
+    return absl::OkStatus();
+  return postgres::check_schema_checksums(
+      text_of(document->get_object().if_contains("schema_checksums")),
+      "the state folder " + state.path().string(), "--state " + state.path().string());
+}
+
 absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path) {
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string text, base::read_file(path));
   const auto document = json::parse(text);
   if (!document.ok() || !document->is_object()) return damaged(path);
   const json::Object& object = document->get_object();
   const json::Value* database_is_external = object.if_contains("database_is_outside");
-  if (database_is_external == nullptr && object.contains("database")) {
-    return absl::FailedPreconditionError(
-        path.string() + " has an unsupported format: an older version wrote this state folder");
-  }
   if (database_is_external == nullptr) return damaged(path);
   Endpoints endpoints{.http_port = port_of(object.if_contains("http")),
                       .database = text_of(object.if_contains("database")),

@@ -65,8 +65,12 @@ struct Endpoints {
 
 // Writes the file with mode 0600, because it may contain the password of an external database.
 absl::Status write_endpoints(const std::filesystem::path& path, const Endpoints& endpoints);
-// Returns DataLoss for a damaged file and FailedPrecondition for an unsupported format.
+// Returns DataLoss for a damaged file.
 absl::StatusOr<Endpoints> read_endpoints(const std::filesystem::path& path);
+
+// Returns FailedPrecondition if a program with other schema files wrote the folder's
+// endpoints.json. Accepts a missing or damaged file, which `up` writes again. Changes nothing.
+absl::Status check_folder_schema(const StateDir& state);
 // Returns the endpoints of the platform running in `state`, or FailedPrecondition if none is
 // running. If the folder does not exist, the message ends with `alternative`.
 absl::StatusOr<Endpoints> running_endpoints(

@@ -35,11 +35,6 @@ Endpoints make_endpoints(int orchestrators) {
           .orchestrator_metrics = {19'080, 25'000}};
 }
 
-TEST_F(EndpointsFile, OlderFormatIsRejected) {
-  std::ofstream(path_) << R"({"http":"http://127.0.0.1:8080","database":"d","services":{}})";
-  EXPECT_EQ(read_endpoints(path_).status().code(), absl::StatusCode::kFailedPrecondition);
-}
-
 TEST_F(EndpointsFile, WriteThenReadRoundTrips) {
   for (const int orchestrators : {1, 2, kOrchestratorsMax}) {
     const Endpoints written = make_endpoints(orchestrators);

@@ -33,8 +33,7 @@ constexpr Statement kWriteCluster{
     "WITH written AS (UPDATE executor.cluster SET version = version + 1, id = $2, phase = $3, "
     " first_member = $4, expected_voters = $5 "
     " WHERE version = $1 AND closed_code <> 'reconciling' "
-    " RETURNING id) "
-    "SELECT executor.fence_participants(id) FROM written"};
+    " RETURNING id) SELECT executor.fence_participants(id) FROM written"};
 
 // The lock waits for a begin_new_cluster() in progress, which deletes all member rows.
 constexpr Statement kWriteMember{

@@ -56,7 +56,8 @@ struct AdminResult {
   // Unless kDone, one of:
   //   unknown_order   the executor has no record of the order
   //   finished        the order is in a terminal state
-  //   no_attention_needed      retry: the order is not in `needs_attention`
+  //   no_attention_needed
+  //                   retry: the order is not in `needs_attention`
   //   decided_commit  abort: the two-phase commit has decided to commit
   //   decided_abort   abort: the order is already being aborted
   //   begun           cancel: execution has started

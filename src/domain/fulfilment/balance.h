@@ -42,8 +42,8 @@ struct Balance {
   bool disputed = false;  // A dispute is open or lost, which blocks shipments and refunds (B5).
 };
 
-// Meaningful for a completed order. An
-// amount that was written off is taken from all parts in proportion, before any refund.
+// Meaningful for a completed order. An amount that was written off is taken from all parts in
+// proportion, before any refund.
 Balance balance_of(const Record& record);
 
 }  // namespace bookstore::fulfilment

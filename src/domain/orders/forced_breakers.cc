@@ -20,9 +20,8 @@ constexpr base::DurationMs kReadTimeoutMs = 1'000;
 constexpr postgres::Statement kAllForced{
     "SELECT target, traffic_class, mode, set_by, reason FROM orders.published_forced_breakers"};
 constexpr postgres::Statement kForce{
-    "INSERT INTO orders.forced_breakers (target, traffic_class, mode, set_by, reason) VALUES ($1, "
-    "$2, $3, "
-    "$4, $5) "
+    "INSERT INTO orders.forced_breakers (target, traffic_class, mode, set_by, reason) "
+    "VALUES ($1, $2, $3, $4, $5) "
     "ON CONFLICT (target, traffic_class) DO UPDATE SET mode = $3, set_by = $4, reason = $5"};
 constexpr postgres::Statement kRelease{
     "DELETE FROM orders.forced_breakers WHERE target = $1 AND traffic_class = $2"};

@@ -33,9 +33,8 @@ absl::StatusOr<Value> parse(std::string_view text, const Limits& limits = {});
 // and infinity.
 std::string write(const Value& value);
 // Like write(), but sorts object members by key bytes at every level, so equal documents produce
-// equal output. Used for request fingerprints. `size_hint` bytes are reserved up front, which
-// prevents a reallocation from leaving sensitive data in freed memory.
-std::string write_canonical(const Value& value, size_t size_hint = 0);
+// equal output. Used for request fingerprints.
+std::string write_canonical(const Value& value);
 
 // Zeroes the buffer of `text` in a way that the compiler cannot optimise away, then clears it.
 void wipe(std::string& text);

@@ -21,10 +21,10 @@
 namespace bookstore::fraud_detection {
 
 // The FraudDetection gRPC service, which scores the fraud risk of each checkout. Init counts the
-// purchase attempt and scores the order, and Report counts card
-// declines. The velocity counters (recent attempts and declines per card, e-mail, address, network
-// and recipient) are in memory and are optionally persisted in the attempt history (history.h), so
-// no call blocks on the database. Thread-safe once registered.
+// purchase attempt and scores the order, and Report counts card declines. The velocity counters
+// (recent attempts and declines per card, e-mail, address, network and recipient) are in memory and
+// are optionally persisted in the attempt history (history.h), so no call blocks on the database.
+// Thread-safe once registered.
 //
 // An Attempt (counters.h) is one purchase attempt by a shopper. It is counted once, even if Init is
 // repeated in several epochs, which are the (order attempt, restart) pairs of a checkout. A shadow

@@ -30,12 +30,12 @@ struct Decision {
 // Returns the result, next state and stock effect of `phase` for an order in `state`. The
 // transitions are:
 //
-//   none     → prepared | voted_no   (Prepare)
+//   none     → prepared | voted_no  (Prepare)
 //   none     → aborted              (Abort; recorded so that a delayed Prepare holds no stock)
 //   prepared → committed | aborted  (Commit, Abort)
 //
 // A repeated request returns the same result and has no effect. Abort of an order that voted no
-// returns kAborted, but the row stays refused. Commit of an unknown, voted_no or aborted order and
+// returns kAborted, but the row is unchanged. Commit of an unknown, voted_no or aborted order and
 // Abort of a committed order are protocol violations and change nothing.
 //
 // `shortage` is the reason to refuse the order, or empty if its books are available (see

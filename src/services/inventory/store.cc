@@ -57,14 +57,12 @@ constexpr Statement kInsertOrders{
     "(order_id, state, reason, fencing_token, book_ids, quantities, clock) "
     "SELECT order_id, state, reason, $1::bigint, book_ids::text[], quantities::bigint[], clock "
     "FROM inventory.fencing_token, unnest($2::text[], $3::text[], $4::text[], $5::text[], "
-    "$6::text[],"
-    "  $7::bytea[]) AS made (order_id, state, reason, book_ids, quantities, clock) "
+    " $6::text[], $7::bytea[]) AS made (order_id, state, reason, book_ids, quantities, clock) "
     "WHERE highest <= $1::bigint ORDER BY order_id COLLATE \"C\" RETURNING 1) "
     "SELECT inventory.check_row_count($8::bigint, count(*)) FROM written"};
 constexpr Statement kUpdateOrders{
     "WITH written AS (UPDATE inventory.participant AS row SET state = moved.to_state, "
-    "fencing_token = "
-    "$1::bigint,"
+    "fencing_token = $1::bigint,"
     "  clock = moved.clock,"
     // The stock import reads changed_at as the time of sale, so a retry must not advance it.
     "  changed_at = CASE WHEN row.state = moved.to_state THEN row.changed_at ELSE now() END "

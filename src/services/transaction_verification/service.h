@@ -17,8 +17,8 @@ namespace bookstore::transaction_verification {
 
 // The TransactionVerification gRPC service, which validates the customer, addresses and card of a
 // checkout before payment. Keeps the customer and addresses in memory between the Init call and the
-// CheckCard call, and never stores a card. No call blocks. `clock` and `metrics`
-// must outlive the service, and the service must outlive the server. Thread-safe.
+// CheckCard call, and never stores a card. No call blocks. `clock` and `metrics` must outlive the
+// service, and the service must outlive the server. Thread-safe.
 class Service {
  public:
   struct Config {

@@ -37,9 +37,8 @@ constexpr postgres::Statement kNewestOrderTime{
     "FROM orders.orders"};
 constexpr postgres::Statement kStoredClosure{"SELECT closed_code AS value FROM executor.cluster"};
 constexpr postgres::Statement kRestoredOverrides{
-    "SELECT string_agg(target || '/' || traffic_class || ' (' || mode || ')', ', ' ORDER BY "
-    "target, traffic_class) "
-    "AS value FROM orders.forced_breakers"};
+    "SELECT string_agg(target || '/' || traffic_class || ' (' || mode || ')', ', ' "
+    "ORDER BY target, traffic_class) AS value FROM orders.forced_breakers"};
 constexpr postgres::Statement kRestoredTokens{
     "SELECT string_agg(name, ', ' ORDER BY name) AS value FROM operators.token "
     "WHERE revoked_at IS NULL AND coalesce(expires_at > now(), true)"};

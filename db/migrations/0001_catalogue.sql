@@ -318,8 +318,6 @@ CREATE INDEX book_by_series ON catalogue.book (catalogue.plain(series)) WHERE se
 CREATE INDEX book_by_isbn13 ON catalogue.book (isbn13) WHERE isbn13 IS NOT NULL;
 CREATE INDEX book_by_barcode ON catalogue.book USING gin (catalogue.barcode_keys(barcodes))
   WITH (fastupdate = off) WHERE barcodes <> '{}';
--- For the legacy API, whose carts identify books by title.
-CREATE INDEX book_by_lower_title ON catalogue.book (lower(title));
 
 -- The vocabulary, for word frequencies and spelling correction. The empty word counts all books.
 -- It is refreshed after each import; a search also finds words that are not in it yet.

@@ -52,7 +52,8 @@ export const SCENES = {
 const total = { currency: 'EUR', minor: 7670 };
 export const STUCK = {
   id: TIMELINE_ID, version: 3, status: 'needs_attention', reason: 'payment: capture_declined', created_at: '2026-12-19T02:51:38Z', updated_at: '2026-12-19T02:51:40Z',
-  totals: { grand: total }, lines: [{ title: 'Distributed Algorithms', quantity: 1 }, { title: 'Flatland: A Romance of Many Dimensions', quantity: 2 }],
+  totals: { items: total, discount: { ...total, minor: 0 }, delivery: { ...total, minor: 0 }, taxes: [], grand: total },
+  lines: [{ title: 'Distributed Algorithms', quantity: 1 }, { title: 'Flatland: A Romance of Many Dimensions', quantity: 2 }],
   operator: {
     customer: { name: 'شهرزاد', email: 'shahrazad@example.org' }, billing_address: { city: 'بغداد', country: 'IQ' }, fraud: { score: 0.08, reasons: [] },
     review: null, executor: { decision: 'commit', retry_rejection: null, abort_rejection: null }, actions: ['retry', 'abort'],

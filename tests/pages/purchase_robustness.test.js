@@ -12,7 +12,7 @@ const book = (id, title, more) => ({ id, title, authors: ['Ines Varga'], languag
 function quoteOf({ items }, books) {
   const lines = items.map(({ book_id, quantity }) => ({ book_id, quantity, unit_price: books[book_id].price }));
   const sum = euros(lines.reduce((all, { quantity, unit_price }) => all + quantity * unit_price.minor, 0));
-  return { lines, shipping_class: 'standard', delivery_options: [], totals: { items: sum, delivery: euros(0), grand: sum } };
+  return { lines, shipping_class: 'standard', delivery_options: [], totals: { items: sum, delivery: euros(0), taxes: [], grand: sum } };
 }
 
 // Opens `path` with a cart that holds each book `quantity` times. The test can then change `books`; a

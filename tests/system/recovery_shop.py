@@ -305,7 +305,8 @@ class SupervisedShop(Shop):
     def options_for(self, words):
         if words[0] == "certificates":
             return []
-        return ["--state", self.state] + (["--http", self.platform.port] if words[0] == "up" else [])
+        state = [] if "--state" in words else ["--state", self.state]
+        return state + (["--http", self.platform.port] if words[0] == "up" else [])
 
     @property
     def database(self):

@@ -789,6 +789,36 @@ def test_leaked_keys_are_replaced_without_a_restart(shop):
 
 
 @long
+def test_folder_with_other_schema_files_is_refused_unchanged_and_its_catalogue_moves_to_a_new_shop(shop, server):
+    shop.up()
+    shop.sell("a")
+    sql(shop.database, "SELECT inventory.import_stock('{bk_0001}', '{3}'); UPDATE schema_migration SET checksum = 'x'")
+    catalogue = shop.run("export")
+    shop.down()
+    assert "the database was made with other schema files" in shop.up(exits=(1,))
+
+    endpoints = shop.state / "endpoints.json"
+    endpoints.write_text(endpoints.read_text().replace('"schema_checksums":"', '"schema_checksums":"x'))
+
+    def change_times():
+        return {path: path.lstat().st_ctime_ns for path in shop.state.rglob("*")}
+
+    before = change_times()
+    assert f"export books.csv --state {shop.state}" in shop.up(exits=(1,))
+    assert change_times() == before
+
+    file = shop.folder / "books.csv"
+    shop.runbook("other-schema-files", "Export the catalogue", FILE=file)
+    new = SupervisedShop(server)
+    try:
+        new.runbook("other-schema-files", "Start a new shop", FILE=file, NEW=new.state)
+        assert new.run("export") == catalogue
+        new.sell("b")
+    finally:
+        new.close()
+
+
+@long
 def test_missing_platform_key_is_named_and_can_be_restored_or_reset(shop):
     key = shop.state / "platform.key"
     shop.up()

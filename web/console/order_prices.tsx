@@ -10,8 +10,7 @@ const Part = ({ name, amount, sign = '' }: { name: string; amount: Money; sign?:
 
 // Shows nothing for an order that was priced without delivery and tax.
 export function OrderPrices({ order: { totals, voucher, shipping_class } }: { order: Order }) {
-  const { items, discount, delivery, grand, taxes = [], tax_included, tax_country } = totals;
-  if (!discount || !delivery) return null;
+  const { items, discount, delivery, grand, taxes, tax_included, tax_country } = totals;
   const taxRows = taxes.map(({ rate_basis_points: rate, net, tax }) => (
     <Part key={rate} name={`${tax_included ? 'Included tax' : 'Tax'}, ${[tax_country, percent(rate)].filter(Boolean).join(' ')} of ${money(net)}`} amount={tax} />
   ));

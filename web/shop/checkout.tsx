@@ -131,7 +131,7 @@ const PendingAttempt = ({ attempt, children }: { attempt: SubmitAttempt; childre
     <Summary lines={attempt.lines} />
     <form>
       <fieldset><legend>{t('checkout.delivery')}</legend><dl className="facts"><RecipientFacts {...attempt} /></dl></fieldset>
-      <Totals {...attempt.price} />
+      {attempt.price && <Totals {...attempt.price} />}
       {children}
     </form>
   </Page>

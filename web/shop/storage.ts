@@ -31,7 +31,7 @@ export interface SubmitAttempt extends Recipient {
   id: string;
   items: Item[];  // Snapshot of the cart, which can change during the attempt.
   lines: Line[];  // The quantities and prices that were ordered.
-  price: { totals: OrderTotals; voucher?: string };
+  price?: { totals: OrderTotals; voucher?: string };  // Optional, because stored attempts are not validated.
   // Until this time (epoch ms) the sending tab may send, and no other tab may conclude that the
   // attempt failed.
   leaseUntil: number;

@@ -8,7 +8,6 @@ const PROVIDERS: Record<string, string> = { sandbox: 'Sandbox (no real money)', 
 
 const Part = ({ name, amount, sign = '' }: { name: string; amount: Money; sign?: string }) => <tr><th scope="row">{name}</th><td className="number">{sign}{money(amount)}</td></tr>;
 
-// Shows nothing for an order that was priced without delivery and tax.
 export function OrderPrices({ order: { totals, voucher, shipping_class } }: { order: Order }) {
   const { items, discount, delivery, grand, taxes, tax_included, tax_country } = totals;
   const taxRows = taxes.map(({ rate_basis_points: rate, net, tax }) => (

@@ -62,10 +62,10 @@ TEST_F(RunnerTest, SubmitClockCoversEveryCheck) {
   const auto request = services().submitted().begin()->second;
   const auto clock = causality::VectorClock::decode(request.clock());
   ASSERT_TRUE(clock.has_value());
-  EXPECT_GE(clock->at("verification"), 6u) << "three calls, each with a receive and a send";
-  EXPECT_GE(clock->at("fraud"), 4u);
+  EXPECT_GE(clock->at("verification"), 5u) << "two calls and the billing check";
+  EXPECT_GE(clock->at("fraud"), 3u);
   EXPECT_GE(clock->at("suggestions"), 4u);
-  EXPECT_GE(clock->at("orchestrator-1"), 16u) << clock->to_json();
+  EXPECT_GE(clock->at("orchestrator-1"), 14u) << clock->to_json();
   const auto later = causality::VectorClock::decode(only_order().clock);
   ASSERT_TRUE(later.has_value());
   EXPECT_EQ(clock->compare(*later), causality::Order::kEqual) << "must match the stored outcome";
@@ -222,7 +222,7 @@ TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
       sql("SELECT policies FROM orders.orders WHERE state = 'in_review'")[0].texts("policies"),
       (std::vector<std::string>{"fraud_unavailable_in_review"}));
   EXPECT_EQ(sql("SELECT policy_reason FROM orders.orders")[0].text("policy_reason"),
-            "score: UNAVAILABLE: down; by the policy 'none'")
+            "fraud_init: UNAVAILABLE: down; by the policy 'none'")
       << "the cause is stored too";
   EXPECT_EQ(checkout(cart(20), "a-large-order-0001").body, large.body);
 }

@@ -22,7 +22,9 @@ orders::Order an_order() {
   order.revision = 3;
   order.created_at_ms = 1'790'000'000'000;
   order.updated_at_ms = 1'790'000'000'250;
-  order.lines = {{"bk_0001", "Noli me tangere", 2, 940}, {"bk_0002", "In Patagonia", 1, 949}};
+  order.lines = {{"bk_0001", "Noli me tangere", 2, 940, "new", {.goods_minor = 1880}},
+                 {"bk_0002", "In Patagonia", 1, 949, "new", {.goods_minor = 949}}};
+  order.terms = {true, "DE", 2, 4};
   order.total = {"EUR", 2829};
   order.card_brand = "visa";
   order.card_last4 = "4242";
@@ -41,13 +43,27 @@ TEST(OrderBody, RendersAllFields) {
             R"("payment":{"status":"not_started","brand":"visa","last4":"4242"},)"
             R"("fulfillment":{"status":"not_started"},"shipping_class":"standard",)"
             R"("totals":{"items":{"currency":"EUR","minor":2829},)"
-            R"("grand":{"currency":"EUR","minor":2829}},"lines":[)"
+            R"("discount":{"currency":"EUR","minor":0},)"
+            R"("delivery":{"currency":"EUR","minor":0},"tax":{"currency":"EUR","minor":0},)"
+            R"("grand":{"currency":"EUR","minor":2829},"tax_included":true,"tax_country":"DE",)"
+            R"("taxes":[{"rate_basis_points":0,"net":{"currency":"EUR","minor":2829},)"
+            R"("tax":{"currency":"EUR","minor":0}}]},"delivery_days":{"min":2,"max":4},"lines":[)"
             R"({"book_id":"bk_0001","title":"Noli me tangere","quantity":2,)"
             R"("unit_price":{"currency":"EUR","minor":940},)"
-            R"("total":{"currency":"EUR","minor":1880}},)"
+            R"("total":{"currency":"EUR","minor":1880},)"
+            R"("parts":{"discount":{"currency":"EUR","minor":0},"rate_basis_points":0,)"
+            R"("goods":{"currency":"EUR","minor":1880},)"
+            R"("goods_tax":{"currency":"EUR","minor":0},)"
+            R"("delivery":{"currency":"EUR","minor":0},)"
+            R"("delivery_tax":{"currency":"EUR","minor":0}}},)"
             R"({"book_id":"bk_0002","title":"In Patagonia","quantity":1,)"
             R"("unit_price":{"currency":"EUR","minor":949},)"
-            R"("total":{"currency":"EUR","minor":949}}],"degraded":["suggestions"],)"
+            R"("total":{"currency":"EUR","minor":949},)"
+            R"("parts":{"discount":{"currency":"EUR","minor":0},"rate_basis_points":0,)"
+            R"("goods":{"currency":"EUR","minor":949},)"
+            R"("goods_tax":{"currency":"EUR","minor":0},)"
+            R"("delivery":{"currency":"EUR","minor":0},)"
+            R"("delivery_tax":{"currency":"EUR","minor":0}}}],"degraded":["suggestions"],)"
             R"("suggestions":[],"vector_clock":{"fraud":1,"orchestrator-1":1},)"
             R"("links":{"self":"/v1/orders/ord_01J0000000000000000000000A"}})");
 }

@@ -98,7 +98,7 @@ TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
   EXPECT_EQ(request.accept_before_ms(), accept_before_ms());
   const auto clock = causality::VectorClock::decode(request.clock());
   ASSERT_TRUE(clock.has_value());
-  EXPECT_GE(clock->at("verification"), 6u) << "the clock includes the original checks";
+  EXPECT_GE(clock->at("verification"), 5u) << "the clock includes the original checks";
   expect_first_response_is_replayed();
   EXPECT_EQ(platform_->runner.counters().reviews_approved, 1u);
 }

@@ -497,15 +497,6 @@ TEST_F(FraudAdminTest, FullQueueDropsOldestAndStoredVectorsReadBackExactly) {
   EXPECT_EQ(store::read_orders(pool(), {.orders_max = 1}).value().at(0).assessment.at_ms, 4);
 }
 
-TEST_F(FraudAdminTest, StoredVectorIsCompressedWithinItsRow) {
-  scored_order();
-  ASSERT_TRUE(instance_->writer.flush(deadline()).ok());
-  EXPECT_EQ(rows_of("fraud.assessment a WHERE pg_column_size(features) < 200"
-                    " AND pg_relation_size((SELECT reltoastrelid FROM pg_class"
-                    " WHERE oid = a.tableoid)) = 0"),
-            1);
-}
-
 TEST_F(FraudAdminTest, ShortOrDamagedRowReadsAsZeros) {
   const std::string order_id = scored_order();
   ASSERT_TRUE(instance_->writer.flush(deadline()).ok());

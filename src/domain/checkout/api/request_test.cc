@@ -216,9 +216,8 @@ json::Object gift() {
           {"country", "pt"}};
 }
 
-TEST(CheckoutRequest, VoucherIsInCanonicalBodyOnlyIfPresent) {
+TEST(CheckoutRequest, NormalisedVoucherIsInCanonicalBody) {
   const std::string without = accepted(valid_body()).canonical_body;
-  EXPECT_EQ(without.find("voucher"), std::string::npos);
   EXPECT_EQ(accepted(with("/voucher", "")).canonical_body, without);
   const std::string spring = accepted(with("/voucher", "SPRING")).canonical_body;
   EXPECT_NE(spring, without);

@@ -12,16 +12,17 @@
 namespace bookstore::rpc {
 namespace {
 
-namespace fraud = contracts::fraud;
+namespace verification = contracts::verification;
 
 class HedgedCallTest : public ::testing::Test {
  protected:
-  using Reply = absl::StatusOr<fraud::InitReply>;
+  using Reply = absl::StatusOr<verification::CheckReply>;
   using Respond = std::function<void(Reply)>;
 
   HedgedCallTest() {
-    server_.handle(fraud::kReport, [](ServerCall&, const auto&) { return fraud::ReportReply(); });
-    server_.handle_async(fraud::kInit, [this](auto, auto, Respond respond) {
+    server_.handle(verification::kInit,
+                   [](ServerCall&, const auto&) { return verification::InitReply(); });
+    server_.handle_async(verification::kCheckCard, [this](auto, auto, Respond respond) {
       // Responds on destruction if the test has not, because shutdown waits for all responses.
       arrived_.put(std::shared_ptr<Respond>(new Respond(std::move(respond)), [](Respond* pending) {
         if (*pending) (*pending)(absl::CancelledError("abandoned by the test"));
@@ -29,7 +30,7 @@ class HedgedCallTest : public ::testing::Test {
       }));
     });
     client_.emplace(
-        Client::Config{.peer = "fraud",
+        Client::Config{.peer = "verification",
                        .addresses = {"127.0.0.1:" + std::to_string(server_.start().value())},
                        .policies = &policies_},
         clock_, random_);
@@ -39,14 +40,14 @@ class HedgedCallTest : public ::testing::Test {
     const auto result = std::make_shared<std::promise<Reply>>();
     auto future = result->get_future();
     call_ = client_->call(
-        fraud::kInit, {},
+        verification::kCheckCard, {},
         {.deadline = base::Deadline::after(clock_, time_ms), .idempotent = idempotent},
         [result](Reply reply) { result->set_value(std::move(reply)); });
     return future;
   }
-  static Reply scored(double score) {
-    fraud::InitReply reply;
-    reply.mutable_score()->set_score(score);
+  static Reply checked_card() {
+    verification::CheckReply reply;
+    reply.set_card_brand("visa");
     return reply;
   }
   static void send_reply(const std::shared_ptr<Respond>& call, Reply reply) {
@@ -55,8 +56,9 @@ class HedgedCallTest : public ::testing::Test {
 
   base::SystemClock clock_;
   base::SystemRandom random_;
-  resilience::ActivePolicy policies_{{.calls = {{{"fraud", resilience::TrafficClass::kCheckout},
-                                                 {.retry_percent = 0, .hedge_after_ms = 5}}}}};
+  resilience::ActivePolicy policies_{
+      {.calls = {{{"verification", resilience::TrafficClass::kCheckout},
+                  {.retry_percent = 0, .hedge_after_ms = 5}}}}};
   Server server_{{.listen = "127.0.0.1:0"}, clock_};
   base::Mailbox<std::shared_ptr<Respond>> arrived_;
   std::optional<Client> client_;
@@ -67,8 +69,8 @@ TEST_F(HedgedCallTest, FirstResponseWinsAndLoserIsNotCountedAsFailure) {
   for (const size_t winner : {0, 1}) {
     auto result = start_call();
     const std::array calls = {arrived_.take(), arrived_.take()};
-    send_reply(calls[winner], scored(0.5));
-    EXPECT_EQ(result.get().value().score().score(), 0.5);
+    send_reply(calls[winner], checked_card());
+    EXPECT_EQ(result.get().value().card_brand(), "visa");
   }
   EXPECT_EQ(client_->counters().hedges, 2u);
   EXPECT_EQ(client_->counters().failures, 0u);
@@ -78,7 +80,7 @@ TEST_F(HedgedCallTest, WaitsForOtherCallWhenOneFails) {
   auto result = start_call();
   const std::array calls = {arrived_.take(), arrived_.take()};
   send_reply(calls[0], absl::InternalError("broken"));
-  send_reply(calls[1], scored(0.5));
+  send_reply(calls[1], checked_card());
   EXPECT_TRUE(result.get().ok());
 }
 
@@ -100,7 +102,7 @@ TEST_F(HedgedCallTest, RetryBudgetLimitsHedgedRequests) {
   for (int i = 0; i < resilience::RetryBudget::kCapacity; ++i) {
     auto result = start_call();
     const std::array calls = {arrived_.take(), arrived_.take()};
-    send_reply(calls[1], scored(0.5));
+    send_reply(calls[1], checked_card());
     result.wait();
   }
   EXPECT_TRUE(absl::IsDeadlineExceeded(start_call(300).get().status()));

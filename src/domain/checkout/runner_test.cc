@@ -204,7 +204,8 @@ TEST_F(RunnerTest, PaymentOutageFailsCheckoutAndKeyCanBeRetried) {
 TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
   const telemetry::CapturedLog log;
   set([](FakeServices::Handlers& handlers) {
-    handlers.score = [](rpc::ServerCall&, const auto&) { return unavailable_error(); };
+    // This error is not retried. A repeated Init would fail with stale_epoch instead.
+    handlers.score = [](rpc::ServerCall&, const auto&) { return absl::InternalError("down"); };
   });
   const Response small = checkout(cart(1), "a-small-order-0001");
   EXPECT_EQ(small.status, 202);
@@ -222,7 +223,7 @@ TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
       sql("SELECT policies FROM orders.orders WHERE state = 'in_review'")[0].texts("policies"),
       (std::vector<std::string>{"fraud_unavailable_in_review"}));
   EXPECT_EQ(sql("SELECT policy_reason FROM orders.orders")[0].text("policy_reason"),
-            "fraud_init: UNAVAILABLE: down; by the policy 'none'")
+            "fraud_init: INTERNAL: down; by the policy 'none'")
       << "the cause is stored too";
   EXPECT_EQ(checkout(cart(20), "a-large-order-0001").body, large.body);
 }

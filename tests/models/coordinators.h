@@ -32,7 +32,6 @@ class Coordinators {
     order_executor::TwoPhaseCommit::Config config;
     config.retry_min_ms = 0;
     config.retry_max_ms = 0;
-    config.dispatch_interval_ms = 0;
     return config;
   }
   uint32_t intern(const order_executor::TwoPhaseCommit& coordinator) {

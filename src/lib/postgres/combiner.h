@@ -22,10 +22,8 @@ namespace bookstore::postgres {
 
 // Parameters of Combiner.
 struct CombinerConfig {
-  // Minimum interval between the starts of batches while more than busy_per_second requests arrive
-  // per second. A full batch starts without this delay.
-  base::DurationMs gather_ms = 15;
-  double busy_per_second = 150;
+  // More than one shortens the wait on a slow disk, where concurrent commits share a sync.
+  size_t concurrent_batches_max = 1;
   size_t batch_size_max = 32;
   // A request with less time left runs alone, because a batch uses its earliest deadline.
   base::DurationMs run_alone_below_ms = 100;
@@ -34,7 +32,7 @@ struct CombinerConfig {
 // Merges concurrent requests from several threads into one database call, because a statement for
 // ten rows costs little more than a statement for one. The first request runs at once, and those
 // that arrive meanwhile form the next batch (flat combining: Hendler, Incze, Shavit and Tzafrir,
-// SPAA 2010). Batches are delayed to collect more requests only under high load. Batches run on the
+// SPAA 2010). No batch waits for more requests. Batches run on the
 // callers' threads. Thread-safe.
 template <class Request, class Reply>
 class Combiner {
@@ -58,12 +56,13 @@ class Combiner {
     if (deadline_is_near(deadline)) return run_alone(request, deadline);
     Caller self{&request, deadline};
     std::unique_lock lock(mutex_);
-    waiting_.push_back(&self);
-    record_arrival();
-    if (running_ && !wait(self, lock)) {
+    if (running_ < config_.concurrent_batches_max) {
+      ++running_;
+      self.state = State::kLeader;
+    } else if (!wait(self, lock)) {
       return absl::DeadlineExceededError("database: timed out waiting for an earlier batch");
     }
-    if (self.state == State::kQueued || self.state == State::kLeader) run_batch(self, lock);
+    if (self.state == State::kLeader) run_batch(self, lock);
     lock.unlock();
     if (self.state == State::kRunAlone) return run_alone(request, deadline);
     return *std::move(self.reply);
@@ -94,6 +93,7 @@ class Combiner {
 
   // Returns false if the deadline expired while the request was still queued.
   bool wait(Caller& self, std::unique_lock<std::mutex>& lock) {
+    waiting_.push_back(&self);
     const std::chrono::milliseconds timeout(self.deadline.remaining_ms(clock_));
     self.wakeup.wait_for(lock, timeout, [&] { return self.state != State::kQueued; });
     if (self.state == State::kQueued) {
@@ -102,26 +102,6 @@ class Combiner {
     }
     self.wakeup.wait(lock, [&] { return self.state != State::kInBatch; });
     return true;
-  }
-
-  void record_arrival() {
-    const base::SteadyMs now_ms = clock_.steady_ms();
-    const double gap_ms =
-        static_cast<double>(std::min<base::DurationMs>(now_ms - last_arrival_ms_, 1'000));
-    mean_gap_ms_ += (gap_ms - mean_gap_ms_) / 32;  // Moving average over about 32 arrivals.
-    last_arrival_ms_ = now_ms;
-    if (gathering_ != nullptr && batch_is_full()) gathering_->wakeup.notify_one();
-  }
-
-  bool batch_is_full() const { return waiting_.size() >= config_.batch_size_max; }
-
-  void gather(Caller& self, std::unique_lock<std::mutex>& lock) {
-    const base::DurationMs remaining_ms = last_run_ms_ + config_.gather_ms - clock_.steady_ms();
-    if (remaining_ms <= 0 || mean_gap_ms_ * config_.busy_per_second > 1'000) return;
-    gathering_ = &self;
-    self.wakeup.wait_for(lock, std::chrono::milliseconds(remaining_ms),
-                         [this] { return batch_is_full(); });
-    gathering_ = nullptr;
   }
 
   bool deadline_is_near(base::Deadline deadline) const {
@@ -137,17 +117,19 @@ class Combiner {
   }
 
   void wake_next_leader() {
-    running_ = !waiting_.empty();
-    if (running_) waiting_.front()->wake(State::kLeader);
+    if (waiting_.empty()) {
+      --running_;
+      return;
+    }
+    waiting_.front()->wake(State::kLeader);
+    waiting_.pop_front();
   }
 
   void run_batch(Caller& self, std::unique_lock<std::mutex>& lock) {
-    running_ = true;
-    gather(self, lock);
+    waiting_.push_front(&self);
     dispatch_urgent_callers();
     // This caller has too little time left to run a batch.
     if (self.state == State::kRunAlone) return wake_next_leader();
-    last_run_ms_ = clock_.steady_ms();
     const auto end = waiting_.begin() + std::min(waiting_.size(), config_.batch_size_max);
     const std::vector<Caller*> batch(waiting_.begin(), end);
     waiting_.erase(waiting_.begin(), end);
@@ -183,11 +165,7 @@ class Combiner {
   const CombinerConfig config_;
   mutable std::mutex mutex_;  // Guards the members below.
   std::deque<Caller*> waiting_;
-  Caller* gathering_ = nullptr;     // The leader, while it waits for more requests.
-  base::SteadyMs last_run_ms_ = 0;  // Start of the last batch.
-  base::SteadyMs last_arrival_ms_ = 0;
-  double mean_gap_ms_ = 1'000;  // Mean time between arrivals.
-  bool running_ = false;        // A leader is active or has been woken.
+  size_t running_ = 0;  // Leaders that are active or have been woken.
 };
 
 }  // namespace bookstore::postgres

@@ -74,8 +74,7 @@ class CombinerTest : public ::testing::Test {
   Numbers::Run runner() {
     return [this](auto requests, auto deadline) { return run(requests, deadline); };
   }
-  Numbers combiner_{
-      clock_, runner(), {.gather_ms = 0, .batch_size_max = 3, .run_alone_below_ms = 0}};
+  Numbers combiner_{clock_, runner(), {.batch_size_max = 3, .run_alone_below_ms = 0}};
 };
 
 TEST_F(CombinerTest, SequentialCallsRunUnbatched) {
@@ -135,7 +134,7 @@ TEST_F(CombinerTest, CallWithShortDeadlineRunsAlone) {
 
 TEST_F(CombinerTest, CallWhoseDeadlineNearsInQueueRunsAlone) {
   base::FakeClock clock;
-  Numbers combiner(clock, runner(), {.gather_ms = 0, .run_alone_below_ms = 30'000});
+  Numbers combiner(clock, runner(), {.run_alone_below_ms = 30'000});
   std::vector<std::future<absl::StatusOr<int>>> calls;
   const auto timeout = base::Deadline::after(clock_, 30'000);
   for (int number = 0; number < 5; ++number) {
@@ -154,23 +153,19 @@ TEST_F(CombinerTest, CallWhoseDeadlineNearsInQueueRunsAlone) {
                                                      ElementsAre(2, 4)));
 }
 
-TEST_F(CombinerTest, UnderLoadWaitsUntilBatchIsFull) {
-  unblock();
-  Numbers busy(
-      clock_, runner(),
-      {.gather_ms = 30'000, .busy_per_second = 0, .batch_size_max = 3, .run_alone_below_ms = 0});
-  const auto call_busy = [&](int number) {
-    return std::async(std::launch::async, [&busy, this, number] {
-      return busy.call(number, base::Deadline::after(clock_, 60'000));
-    });
-  };
-  EXPECT_EQ(*call_busy(1).get(), 2);  // No earlier batch, so no delay.
+TEST_F(CombinerTest, QueuesOnlyWhileAllConcurrentBatchesRun) {
+  Numbers combiner(clock_, runner(), {.concurrent_batches_max = 2});
   std::vector<std::future<absl::StatusOr<int>>> calls;
-  const base::SteadyMs began_ms = clock_.steady_ms();
-  for (const int number : {2, 3, 4}) calls.push_back(call_busy(number));
+  for (const int number : {1, 2, 3, 4, 5}) {
+    calls.push_back(std::async(std::launch::async, [&, number] {
+      return combiner.call(number, base::Deadline::after(clock_, 60'000));
+    }));
+  }
+  while (combiner.waiting() < 3) std::this_thread::yield();
+  EXPECT_EQ(combiner.waiting(), 3u);
+  unblock();
   for (auto& call : calls) EXPECT_TRUE(call.get().ok());
-  EXPECT_LT(clock_.steady_ms() - began_ms, 30'000);
-  EXPECT_THAT(runs_, ElementsAre(SizeIs(1), SizeIs(3)));
+  EXPECT_LT(runs_.size(), calls.size());
 }
 
 TEST_F(CombinerTest, ConcurrentCallersEachGetOwnReply) {

@@ -81,10 +81,6 @@ void Options::declare(process::Process& process) {
   process.option("executing", &executing_,
                  "Maximum executing orders (0: keep the cluster's setting, initially 64)", 0,
                  1'024);
-  process.duration("dispatch-interval", &dispatch_interval_ms_,
-                   "Under sustained load, start the waiting orders together at this interval (0: "
-                   "start each order at once)",
-                   0, 10'000);
   process.duration("election-timeout", &election_timeout_ms_,
                    "Shortest time without a heartbeat after which a member starts an election; "
                    "use the same value on all members",
@@ -124,7 +120,6 @@ absl::StatusOr<Node::Config> Options::node(const GrpcTransport::Config& cluster)
     config.replica.queue = queue;
   }
   config.may_bootstrap = !joins_;
-  config.replica.two_phase_commit.dispatch_interval_ms = dispatch_interval_ms_;
   config.replica.driver.raft = raft_options(
       static_cast<raft::NodeId>(member_), static_cast<int>(election_timeout_ms_ / config.tick_ms));
   config.replica.driver.snapshot_every = static_cast<uint64_t>(snapshot_every_);

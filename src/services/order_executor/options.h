@@ -36,7 +36,6 @@ struct Options {
   int64_t queue_ = 0, executing_ = 0, snapshot_every_ = 10'000, disk_reserve_mib_ = 64;
   int64_t hold_format_ = 0;
   base::DurationMs election_timeout_ms_ = 300;
-  base::DurationMs dispatch_interval_ms_ = TwoPhaseCommit::Config().dispatch_interval_ms;
 };
 
 }  // namespace bookstore::order_executor

@@ -99,10 +99,6 @@ class ScenarioRunner {
     } else if (verb == "new-leader") {
       coordinator_ = std::make_unique<TwoPhaseCommit>(config_);
       in_flight_.clear();
-    } else if (verb == "dispatch") {
-      config_.dispatch_interval_ms = std::stoll(words.at(1));
-      config_.dispatch_burst = std::stoi(words.at(2));
-      coordinator_ = std::make_unique<TwoPhaseCommit>(config_);
     } else if (verb == "retry" || verb == "give-up") {
       administer(verb == "retry" ? plan_retry(state_machine_, {words.at(1)})
                                  : plan_abort(state_machine_, {words.at(1)}));
@@ -223,7 +219,7 @@ class ScenarioRunner {
   void print(const std::string& line) { absl::StrAppend(&out_, line, "\n"); }
 
   OrderStateMachine state_machine_;
-  TwoPhaseCommit::Config config_{.dispatch_interval_ms = 0};  // Changed by `dispatch`.
+  TwoPhaseCommit::Config config_;
   std::unique_ptr<TwoPhaseCommit> coordinator_ = std::make_unique<TwoPhaseCommit>(config_);
   std::vector<BatchRequest> in_flight_;
   uint64_t index_ = 0;

@@ -112,12 +112,10 @@ std::optional<base::DurableWrite> crash_point_of(std::string_view step) {
 SandboxLedger::SandboxLedger(postgres::Pool& pool)
     : pool_(pool),
       authorisations_(pool.clock(),
-                      [this](auto calls, auto deadline) { return authorise(calls, deadline); },
-                      {.gather_ms = 0}),
+                      [this](auto calls, auto deadline) { return authorise(calls, deadline); }, {}),
       captures_and_voids_(
           pool.clock(),
-          [this](auto calls, auto deadline) { return capture_or_void(calls, deadline); },
-          {.gather_ms = 0}) {}
+          [this](auto calls, auto deadline) { return capture_or_void(calls, deadline); }, {}) {}
 
 absl::StatusOr<SandboxResult> SandboxLedger::run(const SandboxCall& call, base::Deadline deadline) {
   if (call.step == "authorise") return authorisations_.call(call, deadline);

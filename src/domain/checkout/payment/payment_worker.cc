@@ -12,8 +12,6 @@
 namespace bookstore::checkout {
 namespace {
 
-// After a thread becomes free, so that one statement leases several orders.
-constexpr base::DurationMs kLeaseLingerMs = 100;
 // A new order whose first calls have no result is repeated ahead of the polls, for about 15 s.
 constexpr int64_t kUrgentCallsMax = 5;
 constexpr base::DurationMs kTrimIntervalMs = 5'000;
@@ -52,10 +50,9 @@ void PaymentWorker::lease_due_orders() {
     ++lane.leased;
     const bool taken = lane.threads.try_submit([this, &lane, order = std::move(due)] {
       // After an error, the lease expires and the order is due again.
-      const absl::StatusOr<bool> due_again = advance(order);
-      record_status("advance", due_again.status());
+      record_status("advance", advance(order).status());
       --lane.leased;
-      task_.wake(due_again.value_or(false) ? 0 : kLeaseLingerMs);
+      task_.wake();
     });
     if (!taken) --lane.leased;
   }

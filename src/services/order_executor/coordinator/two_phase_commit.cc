@@ -125,15 +125,9 @@ void TwoPhaseCommit::begin(const OrderStateMachine& state_machine, base::SteadyM
   // just one order as a probe, and only if no other order is executing.
   const bool any_paused = paused(Participant::kInventory) || paused(Participant::kPayment);
   if (any_paused && !executions_.empty()) return;
-  const size_t waiting = state_machine.waiting();
-  const bool full = waiting >= kBatchMax || waiting + state_machine.executing().size() >=
-                                                state_machine.configuration().executing_capacity;
-  if (now_ms < begin_at_ms_ && !full) return;
   auto ids = state_machine.next_to_begin(any_paused ? 1 : kBatchMax);
   if (ids.empty()) return;
   begin_proposed_ = true;
-  const base::DurationMs burst_ms = (config_.dispatch_burst - 1) * config_.dispatch_interval_ms;
-  begin_at_ms_ = std::clamp(begin_at_ms_, now_ms - burst_ms, now_ms) + config_.dispatch_interval_ms;
   actions.proposals.push_back(Begin{std::move(ids)});
 }
 
@@ -193,7 +187,7 @@ std::optional<base::SteadyMs> TwoPhaseCommit::next_wake(const OrderStateMachine&
                       call_state(request_for(execution.stage).participant).resume_at_ms));
   }
   if (state_machine.waiting() > 0) {
-    consider(std::max({call_states_[0].resume_at_ms, call_states_[1].resume_at_ms, begin_at_ms_}));
+    consider(std::max(call_states_[0].resume_at_ms, call_states_[1].resume_at_ms));
   }
   return wake_at_ms;
 }

@@ -70,7 +70,7 @@ struct CoordinatorActions {
 // only volatile state (calls in flight and retry timers), so each new leader creates a new
 // instance. Begin, Decide, Finish and Retire are log commands (state_machine/commands.h).
 //
-//   undecided:      hold stock → authorise card → Decide COMMIT (or Decide ABORT on a no vote)
+//   undecided:      hold stock → payment's vote → Decide COMMIT (or Decide ABORT on a no vote)
 //   decided COMMIT: capture payment → consume stock → Finish
 //   decided ABORT:  void authorisation → release stock (each if in the AbortScope) → Finish
 //
@@ -84,11 +84,6 @@ class TwoPhaseCommit {
   struct Config {
     // Maximum concurrent calls per participant and method. An order is in at most one of them.
     size_t calls_in_flight_max = 4;
-    // Group dispatch (docs/adr/0098). Orders that begin together share their log entries, calls and
-    // participant transactions, so a token bucket limits Begin entries to one per interval, after a
-    // burst. Orders that fill a batch or the free executing capacity do not wait.
-    base::DurationMs dispatch_interval_ms = 250;
-    int dispatch_burst = 4;
     // Bounds of the backoff between retries. The number of retries is unlimited.
     base::DurationMs retry_min_ms = 100;
     base::DurationMs retry_max_ms = 5'000;
@@ -184,7 +179,6 @@ class TwoPhaseCommit {
   std::vector<Command> proposals_;                   // Returned by the next step().
   std::map<base::OrderId, base::WallMs> to_retire_;  // Maps to RetiredOrder::accept_before_ms.
   bool begin_proposed_ = false;                      // At most one Begin is in flight.
-  base::SteadyMs begin_at_ms_ = INT64_MIN;           // When the token bucket next has a token.
   bool fenced_off_ = false;
 };
 

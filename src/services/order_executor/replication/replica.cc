@@ -14,9 +14,8 @@ namespace {
 
 // The longest that a proposal is held back while the previous append is being synced or replicated.
 constexpr base::DurationMs kBatchDelayMs = 10;
-constexpr base::DurationMs kInternalBatchDelayMs =
-    20;  // minimum gap before an append that no client waits for
-constexpr base::DurationMs kRetireDelayMs = 250;  // the same for an append that no order waits for
+// How long a Retire entry, for which no order waits, is held back to join another append.
+constexpr base::DurationMs kRetireDelayMs = 250;
 // Most orders finish within this time, and their history is then stored in one piece.
 constexpr base::DurationMs kHistoryDelayMs = 500;
 
@@ -159,17 +158,11 @@ base::SteadyMs Replica::wake_at_ms() const {
 
 // Each append costs every member a sync and a message, regardless of its size. While one append is
 // in flight, new proposals are therefore batched for the next, as in Nagle's algorithm (RFC 896).
-// The coordinator's own entries, which no client waits for, are delayed longer so that under load
-// they join a client's batch. An order on an idle cluster is appended immediately.
 base::SteadyMs Replica::append_due_ms() const {
   const bool only_retire = std::ranges::all_of(proposals_, [](const Proposal& proposal) {
     return std::holds_alternative<Retire>(proposal.command);
   });
   if (only_retire) return appended_ms_ + kRetireDelayMs;
-  const bool only_internal =
-      std::none_of(proposals_.begin(), proposals_.end(),
-                   [](const Proposal& proposal) { return bool(proposal.done); });
-  if (only_internal) return appended_ms_ + kInternalBatchDelayMs;
   return waiting_.empty() ? 0 : appended_ms_ + kBatchDelayMs;
 }
 

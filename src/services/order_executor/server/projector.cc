@@ -49,7 +49,7 @@ void Projector::add(const std::vector<Transition>& transitions) {
   for (const Transition& transition : transitions) {
     put_locked(
         {transition.id, transition.to, transition.reason, transition.index, transition.clock},
-        now_ms + (is_intermediate(transition) ? config_.intermediate_delay_ms : config_.linger_ms));
+        now_ms + (is_intermediate(transition) ? config_.intermediate_delay_ms : 0));
   }
 }
 
@@ -89,8 +89,7 @@ std::optional<std::vector<orders::Transition>> Projector::next_batch() {
   }
   if (stopping_) return std::nullopt;
   // Transitions that are almost due share the transaction.
-  const base::SteadyMs until_ms =
-      clock_.steady_ms() + std::max(config_.linger_ms, config_.intermediate_delay_ms / 5);
+  const base::SteadyMs until_ms = clock_.steady_ms() + config_.intermediate_delay_ms / 5;
   std::vector<orders::Transition> batch;
   while (!by_due_.empty() && by_due_.begin()->first <= until_ms &&
          batch.size() < config_.batch_max) {

@@ -26,8 +26,6 @@ class Projector {
  public:
   struct Config {
     size_t batch_max = orders::Store::kBatchMax;
-    // How long a transition waits for others to share its transaction.
-    base::DurationMs linger_ms = 20;
     // How long the first `accepted` and `executing` wait. Most orders finish sooner, so their row
     // is written once. Must be well below the orchestrator's lease (docs/protocol.md S6) and the
     // second that a read of a `submitting` order waits.

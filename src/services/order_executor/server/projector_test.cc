@@ -99,7 +99,7 @@ std::vector<Transition> transition_to(const std::string& id, State to, uint64_t 
 TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
   Rows rows;
   base::SystemClock clock;
-  Projector projector({.linger_ms = 1}, rows.write(), clock);
+  Projector projector({}, rows.write(), clock);
   projector.start(rows.on_durable());
   projector.add(transition_to("attention", State::kNeedsAttention, 1));
   projector.add(transition_to("done", State::kCompleted, 2));
@@ -117,7 +117,7 @@ TEST(Projector, ReportsOnlyTerminalStatesAsDurable) {
 TEST(Projector, ReportsOnlyOrdersConfirmedByDatabase) {
   Rows rows;
   base::SystemClock clock;
-  Projector projector({.linger_ms = 1}, rows.write(), clock);
+  Projector projector({}, rows.write(), clock);
   projector.start(rows.on_durable());
   // the fake table does not confirm this row
   projector.add(transition_to("rejected", State::kCompleted, 1));
@@ -133,8 +133,7 @@ TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
   Rows rows;
   rows.fail(2);
   base::SystemClock clock;
-  Projector projector({.linger_ms = 1, .intermediate_delay_ms = 1, .retry_min_ms = 1}, rows.write(),
-                      clock);
+  Projector projector({.intermediate_delay_ms = 1, .retry_min_ms = 1}, rows.write(), clock);
   projector.add(transition_to("a", State::kAccepted, 1));
   projector.start(rows.on_durable());
   ASSERT_TRUE(rows.wait_writes(1));
@@ -148,7 +147,7 @@ TEST(Projector, NewestTransitionWinsAfterDatabaseOutage) {
 TEST(Projector, PromptOrderIsWrittenOnceWithItsTerminalState) {
   Rows rows;
   base::SystemClock clock;
-  Projector projector({.linger_ms = 1, .intermediate_delay_ms = 600'000}, rows.write(), clock);
+  Projector projector({.intermediate_delay_ms = 600'000}, rows.write(), clock);
   projector.add(transition_to("a", State::kAccepted, 1));
   projector.add(transition_to("a", State::kExecuting, 2, State::kAccepted));
   projector.add(transition_to("resumed", State::kExecuting, 3, State::kNeedsAttention));
@@ -180,8 +179,7 @@ TEST(Projector, StopsDuringDatabaseOutage) {
   Rows rows;
   rows.fail(1'000'000);
   base::SystemClock clock;
-  Projector projector({.linger_ms = 1, .retry_min_ms = 60'000, .retry_max_ms = 60'000},
-                      rows.write(), clock);
+  Projector projector({.retry_min_ms = 60'000, .retry_max_ms = 60'000}, rows.write(), clock);
   projector.start(rows.on_durable());
   projector.add(transition_to("a", State::kCompleted, 1));
   ASSERT_TRUE(rows.wait_writes(1));

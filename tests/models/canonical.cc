@@ -32,7 +32,8 @@ bool is_recording(const Worker& worker) {
 // Returns true if a later transition can still read the row's accept_before.
 bool CanonicalEncoder::time_is_live(const Row& row) const {
   return row.exists && row.state != orders::State::kReceived &&
-         row.state != orders::State::kInReview && row.state != orders::State::kRejected;
+         row.state != orders::State::kAwaitingPayment && row.state != orders::State::kInReview &&
+         row.state != orders::State::kRejected;
 }
 
 bool CanonicalEncoder::submit_is_live(const LateSubmit& late) const {
@@ -110,6 +111,7 @@ void CanonicalEncoder::put_row(int order) {
   put_index(row.index);
   put(row.aborting);
   put(row.acknowledged);
+  put(row.needs_review);
   put(static_cast<int>(row.response));
   put(row.key);
   put(row.form);
@@ -146,8 +148,6 @@ void CanonicalEncoder::put_worker(const Worker& worker) {
   if (worker.order >= 0) {
     put(worker.attempt == state_.rows[static_cast<size_t>(worker.order)].attempt);
   }
-  put(worker.lease_active);
-  put(worker.first);
   if (is_submitting(worker)) put_time(worker.accept_before);
   put(worker.submission.count);
   for (int i = 0; i < worker.submission.count; ++i) {
@@ -158,7 +158,6 @@ void CanonicalEncoder::put_worker(const Worker& worker) {
     put(static_cast<int>(worker.known));
     put_index(worker.known_index);
   }
-  put(static_cast<int>(worker.rejection));
 }
 
 void CanonicalEncoder::put_slot(const CallSlot& slot) {
@@ -240,22 +239,18 @@ void CanonicalEncoder::put_participants() {
     put(stock.fences[order]);
     const PaymentRow& row = state_.payment.rows[order];
     put(static_cast<int>(row.state));
-    put(row.reason);
     put(row.fence);
-    put(row.intents);
     for (const uint8_t fact : row.facts) put(fact);
     for (const Job& job : row.jobs) {
       put(job.active);
       if (!job.active) continue;
       put(job.is_retry);
       put(job.count);
-      for (int i = 0; i < job.count; ++i) put(job.responses[static_cast<size_t>(i)]);
+      for (int i = 0; i < job.count; ++i)
+        put(static_cast<int>(job.responses[static_cast<size_t>(i)]));
     }
     const ProviderOrder& ledger = state_.provider[order];
-    for (const Effect effect : ledger.authorised) put(static_cast<int>(effect));
-    put(ledger.closed[0]);
-    put(static_cast<int>(ledger.captured));
-    put(static_cast<int>(ledger.voided));
+    put(static_cast<int>(ledger.intent));
     put(Participants::late_effects(ledger));
   }
 }

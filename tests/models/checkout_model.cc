@@ -11,21 +11,10 @@ bool ended(const Row& row) {
   return orders::terminal(row.state);
 }
 
-// Returns the number of approved authorisations that are neither captured nor voided.
-int live_authorisations(const ProviderOrder& ledger) {
-  int live = 0;
-  for (const Effect effect : ledger.authorised) live += effect == Effect::kApproved ? 1 : 0;
-  live -= ledger.captured == Effect::kApproved ? 1 : 0;
-  live -= ledger.voided == Effect::kApproved ? 1 : 0;
-  return live;
-}
-
 bool is_technical_rejection(Reason reason) {
   switch (reason) {
     case Reason::kUnavailable:
-    case Reason::kNoLeader:
-    case Reason::kQueueFull:
-    case Reason::kExpired:
+    case Reason::kNotSubmitted:
     case Reason::kAbandoned:
     case Reason::kSuperseded:
       return true;
@@ -67,6 +56,7 @@ void CheckoutModel::all_transitions(const State& state, TransitionSink& transiti
     return participants_.add_transitions(state, transitions);
   orchestrators_.add_transitions(state, transitions);
   executor_.add_transitions(state, transitions);
+  participants_.add_unfenced_transitions(state, transitions);
   participants_.add_transitions(state, transitions);
 }
 
@@ -106,15 +96,19 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
   const Observed& observed = state.observed[at];
   const ProviderOrder& ledger = state.provider[at];
   const inventory::State held = state.inventory.rows[at];
-  const bool captured = ledger.captured == Effect::kApproved;
-  if (captured && ledger.voided == Effect::kApproved) return "captured and voided";
+  const bool captured = ledger.intent == Intent::kCaptured;
+  if (state.payment.rows[at].state == payment::State::kAborted) {
+    if (captured) return "captured and voided";
+    if (is_open(ledger.intent)) return "an aborted payment's authorisation is not voided";
+  }
+  if (row.needs_review && observed.accepted) return "an order was submitted without its review";
   const bool keyed = state.keys[static_cast<size_t>(row.key)] == order;
   if (!keyed && row.state != orders::State::kRejected && row.state != orders::State::kFailed) {
     return "the key of a live order was reassigned";
   }
   if (row.acknowledged && row.state == orders::State::kRejected &&
       is_technical_rejection(row.reason)) {
-    return "a reviewed order was rejected for a technical reason";
+    return "an acknowledged order was rejected for a technical reason";
   }
   if (row.state == orders::State::kRejected && observed.accepted) {
     return "a rejected order is in the log";
@@ -130,7 +124,6 @@ const char* CheckoutModel::violated_by_order(const State& state, int order) cons
       if (held == inventory::State::kPrepared || held == inventory::State::kCommitted) {
         return "an aborted order holds stock";
       }
-      if (live_authorisations(ledger) > 0) return "an aborted order's authorisation is not voided";
       break;
     default:
       break;
@@ -165,8 +158,8 @@ bool CheckoutModel::is_goal(const State& state) const {
     needs_attention = needs_attention || waits;
     if (!ended(row) && !waits) return false;
     const bool completed = row.state == orders::State::kCompleted;
-    if (!waits && live_authorisations(state.provider[at]) != 0) return false;
-    if (completed != (state.provider[at].captured == Effect::kApproved)) return false;
+    if (!waits && is_open(state.provider[at].intent)) return false;
+    if (completed != (state.provider[at].intent == Intent::kCaptured)) return false;
     // The client must have received a final response, or be allowed to retry with the key.
     const auto key = static_cast<size_t>(row.key);
     const bool may_try =

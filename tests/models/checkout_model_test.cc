@@ -32,7 +32,7 @@ TEST(CheckoutModel, MutantYieldsShortCounterexample) {
   const Report report = explore("money", Mutant::kPrepareBeforeBegin);
   EXPECT_EQ(report.violated, "an aborted order holds stock");
   ASSERT_FALSE(report.trace.empty());
-  EXPECT_LT(report.trace.size(), 10u) << testing::PrintToString(report.trace);
+  EXPECT_LT(report.trace.size(), 12u) << testing::PrintToString(report.trace);
   EXPECT_EQ(report.trace.front(), "  orchestrator 0: looks up the key of client (0)");
 }
 

@@ -22,7 +22,7 @@ bool may_have_begun(const State& state, size_t order, Mutant mutant) {
   if (row == orders::State::kExecuting || row == orders::State::kNeedsAttention) return true;
   if (mutant == Mutant::kBegunRebuiltAsQueued) return false;
   return state.inventory.rows[order] != inventory::State::kNone ||
-         state.payment.rows[order].state != payment::State::kNone;
+         state.payment.rows[order].state != payment::State::kPrepared;
 }
 
 // Omits the condition on the hold, which can be missing only after a restore of the database.

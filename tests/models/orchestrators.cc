@@ -3,6 +3,7 @@
 #include "base/check.h"
 #include "orders/key_decision.h"
 #include "orders/order.h"
+#include "orders/payment/payment_decision.h"
 
 namespace bookstore::models {
 namespace {
@@ -13,13 +14,8 @@ constexpr int16_t kAcceptBefore = 2;  // In ticks of the model's clock.
 std::string_view text_of(Reason reason) {
   switch (reason) {
     case Reason::kUnavailable:
+    case Reason::kNotSubmitted:
       return orders::kReasonUnavailable;
-    case Reason::kNoLeader:
-      return orders::kReasonNoLeader;
-    case Reason::kQueueFull:
-      return orders::kReasonQueueFull;
-    case Reason::kExpired:
-      return orders::kReasonExpired;
     case Reason::kAbandoned:
       return orders::kReasonAbandoned;
     case Reason::kDeclined:
@@ -124,9 +120,13 @@ void Orchestrators::background_transitions(const State& state, int number,
                                            TransitionSink& transitions) {
   for (int order = 0; order < scope_.orders; ++order) {
     const Row& row = state.rows[static_cast<size_t>(order)];
-    const bool lease_expired = row.exists && row.lease_until <= state.now;
-    const bool revived = scope_.mutant == Mutant::kRejectedTakenOver &&
-                         row.state == orders::State::kRejected && row.reason == Reason::kNoLeader;
+    // Without time, a lease ends with the session of the scope's only orchestrator.
+    const bool lease_expired = row.exists && (row.lease_until <= state.now || !scope_.time_passes);
+    // A shopper's status request runs the payment step without the lease.
+    if (row.state == orders::State::kAwaitingPayment)
+      payment_transitions(state, number, order, transitions);
+    const bool revived =
+        scope_.mutant == Mutant::kRejectedTakenOver && row.reason == Reason::kDeclined;
     if (lease_expired && (row.state == orders::State::kSubmitting || revived)) {
       State next = state;
       resubmit(next, next.workers[static_cast<size_t>(number)], order);
@@ -138,19 +138,44 @@ void Orchestrators::background_transitions(const State& state, int number,
       State next = state;
       set_row_state(next, order, orders::State::kSubmitting);
       next.rows[static_cast<size_t>(order)].reason = Reason::kNone;
+      next.rows[static_cast<size_t>(order)].needs_review = false;
       resubmit(next, next.workers[static_cast<size_t>(number)], order);
       transitions.add(std::move(next), {"orchestrator", number, "approves", order});
     }
   }
 }
 
-// Adds the sweep and the review decline. Each is a single statement that needs no worker state.
+// Applies a final result of Authorise, as the checkout request (docs/protocol.md A11) or a worker.
+void Orchestrators::payment_transitions(const State& state, int number, int order,
+                                        TransitionSink& transitions) {
+  const auto at = static_cast<size_t>(order);
+  const Intent intent = state.provider[at].intent;
+  if (intent == Intent::kNone) return;
+  State next = state;
+  Worker& worker = next.workers[static_cast<size_t>(number)];
+  const orders::PaymentDecision decision = orders::decide_payment(
+      {.authorisation = intent == Intent::kDeclined ? orders::Authorisation::kDeclined
+                                                    : orders::Authorisation::kAuthorised,
+       .needs_review = state.rows[at].needs_review && scope_.mutant != Mutant::kReviewSkipped});
+  set_row_state(next, order, decision.to);
+  if (decision.card_declined) next.rows[at].reason = Reason::kDeclined;
+  if (decision.to == orders::State::kSubmitting) {
+    resubmit(next, worker, order);
+  } else {
+    respond(next, worker, Response::kOrder);
+  }
+  add_write_transition(next, "stores the result of Authorise", transitions, state, number);
+}
+
+// Adds the sweep, the abandoned payment and the review decline. Each is a single statement that
+// needs no worker state.
 void Orchestrators::sweep_transitions(const State& state, TransitionSink& transitions) {
   for (int order = 0; order < scope_.orders; ++order) {
     const Row& row = state.rows[static_cast<size_t>(order)];
     if (!row.exists) continue;
     const bool abandoned = row.state == orders::State::kReceived && row.lease_until <= state.now;
-    if (!abandoned && row.state != orders::State::kInReview) continue;
+    const bool unpaid = row.state == orders::State::kAwaitingPayment && scope_.card == Card::kAny;
+    if (!abandoned && !unpaid && row.state != orders::State::kInReview) continue;
     State next = state;
     Row& updated = next.rows[static_cast<size_t>(order)];
     set_row_state(next, order, orders::State::kRejected);
@@ -182,7 +207,6 @@ void Orchestrators::find(State& state, Worker& worker, bool again) const {
   if (order >= 0) {
     const Row& row = state.rows[static_cast<size_t>(order)];
     worker.attempt = row.attempt;
-    worker.lease_active = row.lease_until > state.now;
   }
   switch (decision.action) {
     case orders::KeyAction::kNew:
@@ -195,9 +219,6 @@ void Orchestrators::find(State& state, Worker& worker, bool again) const {
       return;
     case orders::KeyAction::kRetake:
       worker.pc = Pc::kRetake;
-      return;
-    case orders::KeyAction::kQueryExecutor:
-      worker.pc = Pc::kQueryExecutor;
       return;
     case orders::KeyAction::kReplay:
       return respond(state, worker, state.rows[static_cast<size_t>(order)].response);
@@ -263,30 +284,21 @@ void Orchestrators::retake(State& state, Worker& worker) const {
   worker.pc = Pc::kCheck;
 }
 
-void Orchestrators::take_over(State& state, Worker& worker) const {
-  const Row& row = state.rows[static_cast<size_t>(worker.order)];
-  const bool same = row.state == orders::State::kSubmitting && row.attempt == worker.attempt &&
-                    row.lease_until <= state.now;
-  if (!same) return find(state, worker, true);
-  resubmit(state, worker, worker.order);
-}
-
 void Orchestrators::resubmit(State& state, Worker& worker, int order) const {
   Row& row = state.rows[static_cast<size_t>(order)];
-  if (scope_.mutant != Mutant::kTakeoverWithoutCas) ++row.attempt;
+  const bool is_takeover = row.accept_before != 0;
+  const bool expired = is_takeover && state.now > row.accept_before;
+  const auto accept_before = static_cast<int16_t>(state.now + kAcceptBefore);
+  ++row.attempt;
   row.lease_until = static_cast<int16_t>(state.now + kLease);
-  if (row.acknowledged) row.accept_before = static_cast<int16_t>(state.now + kAcceptBefore);
+  if (!is_takeover || scope_.mutant != Mutant::kAcceptBeforeNotStored)
+    row.accept_before = accept_before;
   worker = lookup_worker(worker.key, worker.form);
   worker.pc = Pc::kStart;
   worker.order = static_cast<int8_t>(order);
   worker.attempt = row.attempt;
-  worker.accept_before = row.accept_before;
-  const bool too_late = scope_.mutant == Mutant::kExpiredByOwnClock && !row.acknowledged &&
-                        state.now > row.accept_before;
-  if (too_late) {
-    worker.pc = Pc::kReject;
-    worker.rejection = Reason::kExpired;
-  }
+  worker.accept_before = accept_before;
+  if (expired && scope_.mutant == Mutant::kExpiredByOwnClock) reject(state, worker);
 }
 
 bool Orchestrators::write_outcome(State& state, const Worker& worker, orders::State to,
@@ -297,10 +309,7 @@ bool Orchestrators::write_outcome(State& state, const Worker& worker, orders::St
   set_row_state(state, worker.order, to);
   row.reason = reason;
   row.response = response;
-  row.acknowledged = to == orders::State::kInReview;
-  if (to == orders::State::kSubmitting) {
-    row.accept_before = static_cast<int16_t>(state.now + kAcceptBefore);
-  }
+  row.acknowledged = to == orders::State::kAwaitingPayment;
   return true;
 }
 
@@ -312,10 +321,6 @@ void Orchestrators::respond(State& state, Worker& worker, Response response) con
     if (row.state == orders::State::kReceived || row.response != response) {
       state.violated = "a response was sent before it was durable";
     }
-    if (response == Response::kAccepted &&
-        !state.observed[static_cast<size_t>(worker.order)].accepted) {
-      state.violated = "202 for an order that the log has not accepted";
-    }
     if (state.client_response[key] != Response::kNone &&
         !is_unsuccessful(state.rows[static_cast<size_t>(state.client_response_order[key])]) &&
         (state.client_response[key] != response ||
@@ -326,6 +331,12 @@ void Orchestrators::respond(State& state, Worker& worker, Response response) con
     state.client_response_order[key] = worker.order;
   }
   worker = {};
+}
+
+void Orchestrators::respond_accepted(State& state, Worker& worker) const {
+  if (worker.key >= 0 && !state.observed[static_cast<size_t>(worker.order)].accepted)
+    state.violated = "`accepted` for an order that the log has not accepted";
+  respond(state, worker, Response::kOrder);
 }
 
 // Adds the transition for a durable write and its response, plus a fault transition in which the
@@ -363,32 +374,15 @@ void Orchestrators::session_transitions(const State& state, int number,
       return add_write_transition(next, "retakes", transitions, state, number);
     case Pc::kCheck:
       return validation_transitions(state, number, transitions);
-    case Pc::kQueryExecutor: {
-      for (int leader = 0; leader < scope_.terms; ++leader) {
-        const LeaderStatus status = state.leaders[static_cast<size_t>(leader)].status;
-        if (status != LeaderStatus::kLeading && status != LeaderStatus::kDeposed) continue;
-        const bool known = executor_.find(state, leader, worker.order).has_value();
-        const auto lookup =
-            known ? orders::ExecutorLookup::kFound : orders::ExecutorLookup::kNotFound;
-        State queried_state = state;
-        Worker& updated = queried_state.workers[static_cast<size_t>(number)];
-        const auto verdict = orders::decide_submitting(lookup, worker.lease_active ? 1'000 : 0);
-        if (verdict == orders::SubmittingAction::kReplay) {
-          respond(queried_state, updated, state.rows[static_cast<size_t>(worker.order)].response);
-        } else if (verdict == orders::SubmittingAction::kTakeOver) {
-          updated.pc = Pc::kTakeOver;
-        } else {
-          updated = {};
-        }
-        add_write_transition(queried_state, "queries the executor for", transitions, state, number);
-      }
-      worker = {};
-      return transitions.add(std::move(next), {"orchestrator", number, "responds 503 for",
-                                               state.workers[static_cast<size_t>(number)].order});
+    case Pc::kPay: {
+      const int order = worker.order;
+      if (state.rows[static_cast<size_t>(order)].state == orders::State::kAwaitingPayment ||
+          scope_.mutant == Mutant::kPaymentOutcomeWithoutCas)
+        payment_transitions(state, number, order, transitions);
+      respond(next, worker, Response::kOrder);
+      return transitions.add(std::move(next),
+                             {"orchestrator", number, "responds `awaiting_payment` for", order});
     }
-    case Pc::kTakeOver:
-      take_over(next, worker);
-      return add_write_transition(next, "takes over", transitions, state, number);
     case Pc::kStart:
     case Pc::kProbe:
     case Pc::kQuery:
@@ -402,9 +396,6 @@ void Orchestrators::session_transitions(const State& state, int number,
                                       ? "responds 202 for"
                                       : "records as accepted",
                                   transitions, state, number);
-    case Pc::kReject:
-      reject(next, worker);
-      return add_write_transition(next, "records as rejected", transitions, state, number);
   }
 }
 
@@ -416,12 +407,13 @@ void Orchestrators::validation_transitions(const State& state, int number,
     Reason reason;
     Response response;
     const char* label;
+    bool needs_review = false;
   };
-  std::vector<Choice> choices = {
-      {orders::State::kSubmitting, Reason::kNone, Response::kAccepted, "writes `submitting` for"}};
+  std::vector<Choice> choices = {{orders::State::kAwaitingPayment, Reason::kNone, Response::kOrder,
+                                  "writes `awaiting_payment` for"}};
   if (scope_.outcome_review) {
-    choices.push_back(
-        {orders::State::kInReview, Reason::kNone, Response::kInReview, "writes `in_review` for"});
+    choices.push_back({orders::State::kAwaitingPayment, Reason::kNone, Response::kOrder,
+                       "writes `awaiting_payment` with a review for", true});
   }
   if (scope_.outcome_rejections) {
     choices.push_back({orders::State::kRejected, Reason::kVerdict, Response::kRejected,
@@ -444,10 +436,9 @@ void Orchestrators::validation_transitions(const State& state, int number,
     }
     if (!write_outcome(next, worker, choice.to, choice.reason, choice.response)) {
       find(next, worker, true);
-    } else if (choice.to == orders::State::kSubmitting) {
-      worker.pc = Pc::kStart;
-      worker.first = true;
-      worker.accept_before = next.rows[static_cast<size_t>(worker.order)].accept_before;
+    } else if (choice.to == orders::State::kAwaitingPayment) {
+      worker.pc = Pc::kPay;
+      next.rows[static_cast<size_t>(worker.order)].needs_review = choice.needs_review;
     } else {
       respond(next, worker, choice.response);
     }

@@ -8,8 +8,8 @@ namespace bookstore::models {
 // Models clients, orchestrators, order rows and idempotency keys. Production code decides what an
 // existing key means (orders/key_decision.h) and which reasons free a key, and runs the submission
 // (executor_client/submission.h) and projection protocols. Modelled by hand are the compare-and-set
-// statements of orders/store.cc and the sequence of steps in checkout/checkout.cc and
-// checkout/submission/lease_recovery.cc. Each transition makes at most one durable write, and a
+// statements of orders/store.cc and the sequence of steps in checkout/checkout.cc, checkout/payment
+// and checkout/submission/lease_recovery.cc. Each transition makes at most one durable write, and a
 // process may crash before or after it.
 class Orchestrators {
  public:
@@ -29,6 +29,7 @@ class Orchestrators {
   void sweep_transitions(const State& state, TransitionSink& transitions);
   void session_transitions(const State& state, int worker, TransitionSink& transitions);
   void validation_transitions(const State& state, int worker, TransitionSink& transitions);
+  void payment_transitions(const State& state, int worker, int order, TransitionSink& transitions);
   void submission_transitions(const State& state, int worker, TransitionSink& transitions);
   void submit_transitions(const State& state, int worker, TransitionSink& transitions);
   void late_submit_transitions(const State& state, TransitionSink& transitions);
@@ -36,7 +37,6 @@ class Orchestrators {
   void find(State& state, Worker& worker, bool again = false) const;
   void claim(State& state, Worker& worker) const;
   void retake(State& state, Worker& worker) const;
-  void take_over(State& state, Worker& worker) const;
   // Starts a new attempt on the row, owned by `worker`, and resubmits the order.
   void resubmit(State& state, Worker& worker, int order) const;
   bool write_outcome(State& state, const Worker& worker, orders::State to, Reason reason,
@@ -47,6 +47,7 @@ class Orchestrators {
   void record(State& state, Worker& worker) const;
   void reject(State& state, Worker& worker) const;
   void respond(State& state, Worker& worker, Response response) const;
+  void respond_accepted(State& state, Worker& worker) const;
   void free_key(State& state, int order) const;
   void add_write_transition(State& state, const char* action, TransitionSink& transitions,
                             const State& before, int number) const;

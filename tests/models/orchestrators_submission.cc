@@ -12,12 +12,6 @@ namespace {
 using executor_client::Submission;
 using Kind = Submission::Step::Kind;
 
-Reason rejection_reason(std::string_view rejection) {
-  if (rejection == "queue_full") return Reason::kQueueFull;
-  if (rejection == "expired") return Reason::kExpired;
-  return Reason::kNoLeader;
-}
-
 Submission::Outcome submit_outcome(order_executor::Verdict verdict) {
   switch (verdict) {
     case order_executor::Verdict::kApplied:
@@ -68,24 +62,14 @@ void Orchestrators::on_step(State& state, Worker& worker, const SubmissionStep& 
       return;
     case Kind::kUnknown:
       if (scope_.mutant == Mutant::kKeyFreedWhileSubmitting) free_key(state, worker.order);
-      if (scope_.mutant != Mutant::kUnknownIsRejected) {
-        worker = {};  // 503 outcome_unknown
-        return;
-      }
-      [[fallthrough]];
-    case Kind::kRejected: {
-      const Reason rejection = rejection_reason(successor.step.rejection);
-      const bool can_reject = worker.first || rejection == Reason::kExpired ||
-                              scope_.mutant == Mutant::kTakeoverRejects;
-      // Another attempt's Submit may still be in flight, so only expiry can reject this order.
-      if (!can_reject) {
-        worker = {};
-        return;
-      }
-      worker.pc = Pc::kReject;
-      worker.rejection = rejection;
-      return;
-    }
+      if (scope_.mutant == Mutant::kUnknownIsRejected) return reject(state, worker);
+      if (scope_.mutant == Mutant::kAcceptedBeforeCommit) return respond_accepted(state, worker);
+      return respond(state, worker, Response::kOrder);
+    case Kind::kRejected:
+      if (scope_.mutant == (successor.step.rejection == "expired" ? Mutant::kReviewExpires
+                                                                  : Mutant::kRejectedWithoutLeader))
+        return reject(state, worker);
+      return respond(state, worker, Response::kOrder);
     case Kind::kPause:
       break;
   }
@@ -176,8 +160,8 @@ void Orchestrators::submit_transitions(const State& state, int number,
                       worker.order};
     const bool leader_unavailable =
         leader.status == LeaderStatus::kDead || leader.status == LeaderStatus::kDeposed;
-    // Each takeover of a reviewed order sends a new Submit, so only a bounded number may be late.
-    if (!leader_unavailable || scope_.outcome_review) {
+    // Each takeover sends a new accept_before, so only a bounded number may be late.
+    if (!leader_unavailable || scope_.time_passes) {
       transitions.add_fault(updated, Fault::kLostSubmit, label);
       updated.late_submits = state.late_submits;
     }
@@ -217,7 +201,7 @@ void Orchestrators::late_submit_transitions(const State& state, TransitionSink& 
 // client only responds; the projection updates its row (ADR 9).
 void Orchestrators::record(State& state, Worker& worker) const {
   Row& row = state.rows[static_cast<size_t>(worker.order)];
-  if (worker.key >= 0) return respond(state, worker, row.response);
+  if (worker.key >= 0) return respond_accepted(state, worker);
   if (worker.known == orders::State::kAccepted) {
     if (row.state == orders::State::kSubmitting && row.attempt == worker.attempt) {
       set_row_state(state, worker.order, orders::State::kAccepted);
@@ -238,18 +222,13 @@ void Orchestrators::record(State& state, Worker& worker) const {
   respond(state, worker, row.response);
 }
 
+// Only mutants call this (docs/protocol.md S5).
 void Orchestrators::reject(State& state, Worker& worker) const {
   Row& row = state.rows[static_cast<size_t>(worker.order)];
-  const bool was_reviewed = row.acknowledged && scope_.mutant != Mutant::kReviewExpires;
-  const bool same = row.state == orders::State::kSubmitting && row.attempt == worker.attempt;
-  if (!same || was_reviewed) {
-    if (worker.key >= 0 && !was_reviewed) return find(state, worker, true);
-    worker = {};
-    return;
+  if (row.state == orders::State::kSubmitting && row.attempt == worker.attempt) {
+    row.state = orders::State::kRejected;
+    row.reason = Reason::kNotSubmitted;
   }
-  set_row_state(state, worker.order, orders::State::kRejected);
-  row.reason = worker.rejection;
-  row.response = Response::kNone;
   worker = {};
 }
 

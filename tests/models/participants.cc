@@ -2,6 +2,7 @@
 
 #include "base/check.h"
 #include "inventory/stock.h"
+#include "payment/intents/intent_calls.h"
 
 namespace bookstore::models {
 namespace {
@@ -11,55 +12,20 @@ using order_executor::Participant;
 using order_executor::ParticipantState;
 using payment::Outcome;
 
-constexpr std::array kJobWork = {payment::ProviderAction::kAuthorise,
-                                 payment::ProviderAction::kCapture,
+constexpr std::array kJobWork = {payment::ProviderAction::kCapture,
                                  payment::ProviderAction::kCancelAndVoid};
-constexpr std::array kCallNames = {"authorise",
-                                   "capture",
-                                   "cancel the key of",
-                                   "void",
-                                   "look up the authorisation of",
-                                   "look up the capture of"};
+constexpr std::array kCallNames = {"capture", "cancel", "read"};
+constexpr std::array kIntentNames = {"", "held", "declined", "captured", "canceled", "400", "402"};
 
-int work_number(payment::ProviderAction work) {
-  return static_cast<int>(work) - static_cast<int>(payment::ProviderAction::kAuthorise);
+void start_job(PaymentRow& row, payment::ProviderAction action, bool is_retry) {
+  if (action == payment::ProviderAction::kNone) return;
+  Job& job = row.jobs[action == kJobWork[0] ? 0 : 1];
+  if (!job.active) job = {.active = true, .is_retry = is_retry};
 }
 
 payment::StepOutcomes facts_of(const PaymentRow& row) {
   return {static_cast<Outcome>(row.facts[0]), static_cast<Outcome>(row.facts[1]),
           static_cast<Outcome>(row.facts[2]), static_cast<Outcome>(row.facts[3])};
-}
-
-uint8_t bit(Step step) {
-  return static_cast<uint8_t>(1u << static_cast<int>(step));
-}
-
-// Returns the steps whose ledger rows are committed before the provider is called, as a bit mask.
-uint8_t intents_of(payment::ProviderAction work) {
-  if (work == payment::ProviderAction::kAuthorise) return bit(Step::kAuthorise);
-  if (work == payment::ProviderAction::kCapture) return bit(Step::kCapture);
-  return static_cast<uint8_t>(bit(Step::kCancel) | bit(Step::kVoid));
-}
-
-Outcome outcome_of(Effect effect) {
-  if (effect == Effect::kNothing) return Outcome::kUnknown;
-  return effect == Effect::kApproved ? Outcome::kApproved : Outcome::kDeclined;
-}
-
-// Returns true if the call can still change the provider's ledger.
-bool can_take_effect(const ProviderOrder& ledger, ProviderCall call) {
-  switch (call) {
-    case ProviderCall::kAuthorise:
-      return ledger.authorised[0] == Effect::kNothing && !ledger.closed[0];
-    case ProviderCall::kCapture:
-      return ledger.captured == Effect::kNothing;
-    case ProviderCall::kCancel:
-      return !ledger.closed[0];
-    case ProviderCall::kVoid:
-      return ledger.voided == Effect::kNothing;
-    default:
-      return false;
-  }
 }
 
 }  // namespace
@@ -182,50 +148,23 @@ void Participants::inventory_call(State& state, int leader, CallSlot& slot) cons
   }
 }
 
-void Participants::apply_facts(PaymentRow& row) const {
-  const payment::State learned = payment::apply_outcomes(row.state, facts_of(row));
-  if (learned == payment::State::kVotedNo && row.state != learned) {
-    row.reason = reasons_.number("card_declined");
-  }
-  row.state = learned;
-}
-
 void Participants::payment_call(State& state, int leader, CallSlot& slot, bool first) const {
   const auto operation = static_cast<payment::Phase>(slot.call);
   for (int order = 0; order < kOrdersMax; ++order) {
     if ((slot.orders & (1u << order)) == 0) continue;
     PaymentRow& row = state.payment.rows[static_cast<size_t>(order)];
     const payment::State before = row.state;
-    payment::State from = before;
-    if (scope_.mutant == Mutant::kPrepareAfterAbort && operation == payment::Phase::kPrepare &&
-        payment::apply_outcomes(from, facts_of(row)) == payment::State::kAborted) {
-      from = payment::State::kNone;
-    }
-    payment::Decision decision = payment::decide(
-        from, operation, {.rejection = {}, .same_payment = true, .outcomes = facts_of(row)});
-    if (decision.resolved == payment::State::kVotedNo && before != decision.resolved) {
-      row.reason = reasons_.number("card_declined");
-    }
-    row.state = first ? decision.resolved : decision.next;
+    payment::Decision decision = payment::decide(before, operation, {.outcomes = facts_of(row)});
+    row.state = decision.next;
     if (scope_.mutant == Mutant::kCommitBeforeCapture &&
         decision.action == payment::ProviderAction::kCapture) {
       decision.code = payment::ResultCode::kCommitted;
     }
-    uint8_t reason = decision.reason.empty() ? 0 : reasons_.number(decision.reason);
-    if (decision.code == payment::ResultCode::kVotedNo) reason = row.reason;
+    const uint8_t reason = decision.reason.empty() ? 0 : reasons_.number(decision.reason);
     set_result(slot, order, state_of(decision.code), reason);
     if (!first || decision.next == payment::State::kNone) continue;
-    const bool skips_write =
-        (scope_.mutant == Mutant::kAbortLeavesNoRow && operation == payment::Phase::kAbort &&
-         from == payment::State::kNone) ||
-        (scope_.mutant == Mutant::kNoIntent &&
-         decision.action == payment::ProviderAction::kAuthorise);
-    if (!skips_write) row.state = decision.next;
     row.fence = fence_of(scope_, leader);
-    if (decision.action == payment::ProviderAction::kNone) continue;
-    row.intents |= intents_of(decision.action);
-    Job& job = row.jobs[static_cast<size_t>(work_number(decision.action))];
-    if (!job.active) job = {.active = true, .is_retry = decision.next == before};
+    start_job(row, decision.action, decision.next == before);
     if (decision.code == payment::ResultCode::kPending) slot.status = SlotStatus::kWaiting;
   }
 }
@@ -241,87 +180,58 @@ bool Participants::job_active(const State& state, unsigned orders) {
 }
 
 uint8_t Participants::late_effects(const ProviderOrder& ledger) {
-  uint8_t effects = 0;
-  for (int call = 0; call < 4; ++call) {
-    const unsigned bit = 1u << call;
-    if ((ledger.late & bit) != 0 && can_take_effect(ledger, static_cast<ProviderCall>(call))) {
-      effects |= static_cast<uint8_t>(bit);
-    }
-  }
-  return effects;
+  constexpr unsigned kWrites = (1u << static_cast<int>(ProviderCall::kRead)) - 1;
+  return is_open(ledger.intent) ? ledger.late & kWrites : 0;
 }
 
-std::vector<Participants::ProviderResult> Participants::execute(const ProviderOrder& before,
-                                                                ProviderCall call, int key) const {
-  const auto at = static_cast<size_t>(key);
-  const auto with = [&](Effect ProviderOrder::*field, bool may_approve, bool may_decline) {
-    std::vector<ProviderResult> all;
-    for (const Effect effect : {Effect::kApproved, Effect::kDeclined}) {
-      if (!(effect == Effect::kApproved ? may_approve : may_decline)) continue;
-      ProviderOrder after = before;
-      after.*field = effect;
-      all.push_back({after, outcome_of(effect)});
-    }
-    return all;
-  };
-  const bool approved =
-      before.authorised[0] == Effect::kApproved || before.authorised[1] == Effect::kApproved;
-  switch (call) {
-    case ProviderCall::kAuthorise: {
-      if (before.closed[at]) return {{before, Outcome::kClosed}};
-      if (before.authorised[at] != Effect::kNothing) {
-        return {{before, outcome_of(before.authorised[at])}};
-      }
-      std::vector<ProviderResult> all;
-      for (const Effect effect : {Effect::kApproved, Effect::kDeclined}) {
-        if (scope_.card == Card::kGood && effect == Effect::kDeclined) continue;
-        if (scope_.card == Card::kDeclined && effect == Effect::kApproved) continue;
-        ProviderOrder after = before;
-        after.authorised[at] = effect;
-        all.push_back({after, outcome_of(effect)});
-      }
-      return all;
-    }
-    case ProviderCall::kCapture: {
-      if (before.captured != Effect::kNothing) return {{before, outcome_of(before.captured)}};
-      const bool open = approved && !before.closed[0] && before.voided != Effect::kApproved;
-      return with(&ProviderOrder::captured, open, !open || scope_.capture_declines);
-    }
-    case ProviderCall::kCancel: {
-      ProviderOrder after = before;
-      if (scope_.mutant != Mutant::kAbortWithoutClosing) after.closed = {true, true};
-      const Outcome known = outcome_of(before.authorised[0]);
-      return {{after, known == Outcome::kUnknown ? Outcome::kClosed : known}};
-    }
-    case ProviderCall::kVoid: {
-      if (before.voided != Effect::kNothing) return {{before, outcome_of(before.voided)}};
-      const bool open = approved && before.captured != Effect::kApproved;
-      return with(&ProviderOrder::voided, open, !open);
-    }
-    case ProviderCall::kLookupAuthorise: {
-      const Outcome known = outcome_of(before.authorised[0]);
-      const bool closed = known == Outcome::kUnknown && before.closed[0];
-      return {{before, closed ? Outcome::kClosed : known}};
-    }
-    case ProviderCall::kLookupCapture:
-      return {{before, outcome_of(before.captured)}};
-  }
-  BOOKSTORE_CHECK(false, "unknown provider call");
+std::vector<Participants::ProviderResult> Participants::execute(Intent before,
+                                                                ProviderCall call) const {
+  using enum Intent;
+  if (call == ProviderCall::kRead) return {{before, before}};
+  if (call == ProviderCall::kCancel && is_open(before)) return {{kCanceled, kCanceled}};
+  if (before != kHeld) return {{before, kHttp400}};
+  if (scope_.capture_declines) return {{kCaptured, kCaptured}, {before, kHttp402}};
+  return {{kCaptured, kCaptured}};
 }
 
-// Completes a job. Its results are stored only in ledger rows that were written before the call,
-// and never overwrite an earlier result.
+void Participants::add_unfenced_transitions(const State& state, TransitionSink& transitions) const {
+  for (int order = 0; order < scope_.orders; ++order) {
+    const auto at = static_cast<size_t>(order);
+    const orders::State status = state.rows[at].state;
+    const payment::State before = state.payment.rows[at].state;
+    const auto authorise = [&](payment::State to, Intent intent, const char* label) {
+      State next = state;
+      next.payment.rows[at].state = to;
+      next.provider[at].intent = intent;
+      transitions.add(std::move(next), {"provider", -1, label, order});
+    };
+    // A call that began in time may also end after the order was abandoned.
+    const bool awaited =
+        status == orders::State::kAwaitingPayment || state.rows[at].reason == Reason::kDeclined;
+    if (awaited && before == payment::State::kNone) {
+      authorise(payment::State::kPrepared, Intent::kHeld, "authorises");
+      if (scope_.card == Card::kAny)
+        authorise(payment::State::kPreparing, Intent::kDeclined, "declines");
+    }
+    const bool unsold = orders::terminal(status) && status != orders::State::kCompleted;
+    if (!unsold || !payment::should_sweep(before, payment::OrderStatus::kEndedUnsold)) continue;
+    State next = state;
+    PaymentRow& row = next.payment.rows[at];
+    const auto decision =
+        payment::decide(before, payment::Phase::kAbort, {.outcomes = facts_of(row)});
+    row.state = decision.next;
+    start_job(row, decision.action, decision.next == before);
+    transitions.add(std::move(next), {"payment", -1, "sweeps", order});
+  }
+}
+
+// Completes a job. Its results never overwrite an earlier result.
 void Participants::complete_job(PaymentRow& row, int work, const JobStatus& job_status) const {
   row.jobs[static_cast<size_t>(work)] = {};
   for (const StepFact& fact : job_status.facts) {
-    if (fact.outcome == Outcome::kUnknown || (row.intents & bit(fact.step)) == 0) continue;
     uint8_t& stored = row.facts[static_cast<size_t>(fact.step)];
     if (stored == static_cast<uint8_t>(Outcome::kUnknown)) {
       stored = static_cast<uint8_t>(fact.outcome);
-    }
-    if (scope_.mutant == Mutant::kNoIntent && row.state == payment::State::kNone) {
-      row.state = payment::State::kPreparing;
-      apply_facts(row);
     }
   }
 }
@@ -361,11 +271,7 @@ void Participants::job_transitions(const State& state, int order, int work,
   const auto kind = kJobWork[static_cast<size_t>(work)];
   const Job& job = state.payment.rows[at].jobs[static_cast<size_t>(work)];
   if (!job.active) return;
-  const bool new_key = scope_.mutant == Mutant::kNewProviderKey && job.is_retry &&
-                       kind == payment::ProviderAction::kAuthorise;
-  Job replayed_job = job;
-  if (new_key) replayed_job.is_retry = false;
-  const JobStatus& status = replay_job(kind, replayed_job);
+  const JobStatus& status = replay_job(kind, job);
   if (!status.next_call) {
     State next = state;
     complete_job(next.payment.rows[at], work, status);
@@ -373,24 +279,23 @@ void Participants::job_transitions(const State& state, int order, int work,
                                       status.facts.empty() ? "none" : ""});
     return;
   }
-  const auto record_response = [&](State& next, uint8_t result) {
+  const auto record_response = [&](State& next, Intent result) {
     Job& updated_job = next.payment.rows[at].jobs[static_cast<size_t>(work)];
     updated_job.responses[updated_job.count++] = result;
   };
-  for (const ProviderResult& executed :
-       execute(state.provider[at], *status.next_call, new_key ? 1 : 0)) {
+  for (const ProviderResult& executed : execute(state.provider[at].intent, *status.next_call)) {
     State next = state;
-    next.provider[at] = executed.after;
-    record_response(next, static_cast<uint8_t>(executed.outcome));
+    next.provider[at].intent = executed.after;
+    record_response(next, executed.response);
     transitions.add(std::move(next),
                     {"provider", -1, kCallNames[static_cast<size_t>(*status.next_call)], order,
-                     payment::name_of(executed.outcome).data()});
+                     kIntentNames[static_cast<size_t>(executed.response)]});
   }
   State next = state;
-  if (*status.next_call < ProviderCall::kLookupAuthorise) {
+  if (*status.next_call < ProviderCall::kRead) {
     next.provider[at].late |= static_cast<uint8_t>(1u << static_cast<int>(*status.next_call));
   }
-  record_response(next, kNoResponse);
+  record_response(next, Intent::kTimeout);
   transitions.add_fault(
       std::move(next), Fault::kProviderTimeout,
       {"provider", -1, "times out on", order, kCallNames[static_cast<size_t>(*status.next_call)]});
@@ -399,13 +304,12 @@ void Participants::job_transitions(const State& state, int order, int work,
 void Participants::late_transitions(const State& state, int order,
                                     TransitionSink& transitions) const {
   const ProviderOrder& ledger = state.provider[static_cast<size_t>(order)];
-  for (int call = 0; call < 4; ++call) {
-    if ((ledger.late & (1u << call)) == 0) continue;
+  for (int call = 0; call < kJobKinds; ++call) {
+    if ((late_effects(ledger) & (1u << call)) == 0) continue;
     const auto kind = static_cast<ProviderCall>(call);
-    if (!can_take_effect(ledger, kind)) continue;
-    for (const ProviderResult& executed : execute(ledger, kind, 0)) {
+    for (const ProviderResult& executed : execute(ledger.intent, kind)) {
       State next = state;
-      next.provider[static_cast<size_t>(order)] = executed.after;
+      next.provider[static_cast<size_t>(order)].intent = executed.after;
       transitions.add(std::move(next),
                       {"provider", -1, kCallNames[static_cast<size_t>(call)], order, "late"});
     }

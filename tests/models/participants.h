@@ -6,11 +6,16 @@
 
 namespace bookstore::models {
 
+// Returns true if the intent holds money or can still be confirmed.
+inline bool is_open(Intent intent) {
+  return intent == Intent::kHeld || intent == Intent::kDeclined;
+}
+
 // Converts a result code as the participants' RPC layer does.
 order_executor::ParticipantState state_of(participant::ResultCode result);
 
 // Models inventory and payment. The production decision logic (inventory/participant.h,
-// inventory/stock.h, payment/participant.h, payment/provider_steps.h) runs on rows that each
+// inventory/stock.h, payment/participant.h, payment/intents/intent_steps.h) runs on rows that each
 // transaction updates atomically. Modelled by hand are the transactions (after inventory/store.cc
 // and payment/payments.cc) and the provider (after payment/sandbox.cc).
 class Participants {
@@ -24,6 +29,8 @@ class Participants {
   void finish(State& state, int leader, CallSlot& slot) const;
   // Adds the transitions for provider calls, job completions, timeouts, crashes and late effects.
   void add_transitions(const State& state, TransitionSink& transitions) const;
+  // Adds Authorise and the sweeper. Authorise is one transition; the payment model has its steps.
+  void add_unfenced_transitions(const State& state, TransitionSink& transitions) const;
 
   // Returns true if any order in the bit mask `orders` has an active provider job.
   static bool job_active(const State& state, unsigned orders);
@@ -37,19 +44,16 @@ class Participants {
   void payment_call(State& state, int leader, CallSlot& slot, bool first) const;
   void set_result(CallSlot& slot, int order, order_executor::ParticipantState participant_state,
                   uint8_t reason) const;
-  void apply_facts(PaymentRow& row) const;
   void job_transitions(const State& state, int order, int work, TransitionSink& transitions) const;
   void late_transitions(const State& state, int order, TransitionSink& transitions) const;
   void complete_job(PaymentRow& row, int work, const JobStatus& job_status) const;
 
   struct ProviderResult {
-    ProviderOrder after;
-    payment::Outcome outcome;
+    Intent after;
+    Intent response;
   };
-  // Returns every possible outcome of `call` at the provider. `key` is the index of the provider
-  // key.
-  std::vector<ProviderResult> execute(const ProviderOrder& before, ProviderCall call,
-                                      int key) const;
+  // Returns every possible result of `call` at the provider.
+  std::vector<ProviderResult> execute(Intent before, ProviderCall call) const;
 
   const Scope& scope_;
   ReasonTable& reasons_;

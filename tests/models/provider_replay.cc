@@ -4,13 +4,14 @@
 
 #include "absl/status/status.h"
 #include "base/check.h"
-#include "payment/provider_steps.h"
+#include "base/status.h"
+#include "payment/intents/intent_steps.h"
 
 namespace bookstore::models {
 namespace {
 
-using payment::Outcome;
-using payment::ProviderResponse;
+using payment::IntentCall;
+using payment::IntentResponse;
 
 const base::Money kAmount{"EUR", 500};
 
@@ -19,69 +20,57 @@ class RecordedProvider : public payment::Provider {
  public:
   explicit RecordedProvider(const Job& job) : job_(job) {}
 
-  absl::StatusOr<payment::TokeniseResponse> tokenise(const payment::Card&, std::string_view,
-                                                     base::Deadline) override {
-    return absl::UnimplementedError("tokenise is not modelled");
+  shop::PaymentProvider name() const override { return shop::PaymentProvider::kSandbox; }
+  absl::StatusOr<std::optional<payment::PaymentMethod>> read_payment_method(const std::string&,
+                                                                            IntentCall) override {
+    return absl::UnimplementedError("the checks are not modelled");
   }
-  absl::StatusOr<ProviderResponse> authorise(const std::string&, const base::Money&,
-                                             const std::string&, const std::string&,
-                                             base::Deadline) override {
-    return next(ProviderCall::kAuthorise);
+  absl::StatusOr<IntentResponse> create_intent(const payment::NewPaymentIntent&, const std::string&,
+                                               IntentCall) override {
+    return absl::UnimplementedError("see the payment model");
   }
-  absl::StatusOr<ProviderResponse> capture(const std::string&, const base::Money&,
-                                           const std::string&, base::Deadline) override {
+  absl::StatusOr<IntentResponse> confirm_intent(const std::string&, const std::string&,
+                                                IntentCall) override {
+    return absl::UnimplementedError("see the payment model");
+  }
+  absl::StatusOr<payment::PaymentIntent> read_intent(const std::string&, IntentCall) override {
+    BOOKSTORE_ASSIGN_OR_RETURN(const IntentResponse response, next(ProviderCall::kRead));
+    return response.intent;
+  }
+  absl::StatusOr<IntentResponse> capture_intent(const std::string&, const std::string&,
+                                                IntentCall) override {
     return next(ProviderCall::kCapture);
   }
-  absl::StatusOr<ProviderResponse> void_authorisation(const std::string&, const std::string&,
-                                                      base::Deadline) override {
-    return next(ProviderCall::kVoid);
-  }
-  absl::StatusOr<ProviderResponse> lookup(const std::string& key, base::Deadline) override {
-    const bool capture = key == payment::step_keys("o").capture;
-    return next(capture ? ProviderCall::kLookupCapture : ProviderCall::kLookupAuthorise);
-  }
-  absl::StatusOr<ProviderResponse> cancel(const std::string&, base::Deadline) override {
+  absl::StatusOr<IntentResponse> cancel_intent(const std::string&, const std::string&,
+                                               IntentCall) override {
     return next(ProviderCall::kCancel);
   }
 
   std::optional<ProviderCall> next_call() const { return next_call_; }
 
  private:
-  absl::StatusOr<ProviderResponse> next(ProviderCall call) {
+  absl::StatusOr<IntentResponse> next(ProviderCall call) {
     if (at_ == job_.count) {
       if (!next_call_) next_call_ = call;
       return absl::CancelledError("no recorded response");
     }
-    const uint8_t recorded = job_.responses[at_++];
-    if (recorded == kNoResponse) return absl::DeadlineExceededError("the provider timed out");
-    ProviderResponse result;
-    result.outcome = static_cast<Outcome>(recorded);
-    result.amount = kAmount;
-    return result;
+    const Intent recorded = job_.responses[at_++];
+    if (recorded == Intent::kTimeout) return absl::DeadlineExceededError("the provider timed out");
+    if (recorded == Intent::kHttp400) return IntentResponse{IntentResponse::Kind::kInvalid};
+    if (recorded == Intent::kHttp402) return IntentResponse{IntentResponse::Kind::kDeclined};
+    using enum payment::IntentStatus;
+    constexpr std::array kStatuses = {kRequiresConfirmation, kRequiresCapture,
+                                      kRequiresPaymentMethod, kSucceeded, kCanceled};
+    return IntentResponse{.intent = {.status = kStatuses[static_cast<size_t>(recorded)],
+                                     .amount = kAmount,
+                                     .capturable_minor = kAmount.minor,
+                                     .received_minor = kAmount.minor}};
   }
 
   const Job& job_;
   uint8_t at_ = 0;
   std::optional<ProviderCall> next_call_;
 };
-
-absl::StatusOr<std::vector<payment::StepResult>> run_provider_steps(payment::ProviderAction work,
-                                                                    const Job& job,
-                                                                    payment::Provider& provider) {
-  const payment::StepKeys keys = payment::step_keys("o");
-  const auto deadline = base::Deadline::at(0);
-  switch (work) {
-    case payment::ProviderAction::kAuthorise:
-      return payment::run_authorise(provider, keys, "card", kAmount, job.is_retry, deadline);
-    case payment::ProviderAction::kCapture:
-      return payment::run_capture(provider, keys, kAmount, job.is_retry, deadline);
-    case payment::ProviderAction::kCancelAndVoid:
-      return payment::run_cancel_and_void(provider, keys, deadline);
-    case payment::ProviderAction::kNone:
-      break;
-  }
-  BOOKSTORE_CHECK(false, "cannot run provider steps for Work::kNone");
-}
 
 Step step_of(const std::string& key) {
   const payment::StepKeys keys = payment::step_keys("o");
@@ -97,13 +86,16 @@ Step step_of(const std::string& key) {
 const JobStatus& replay_job(payment::ProviderAction work, const Job& job) {
   static std::map<uint32_t, JobStatus> cache;
   uint32_t cache_key = static_cast<uint32_t>(work) * 2 + (job.is_retry ? 1 : 0);
-  cache_key = cache_key * 4 + job.count;
-  for (int i = 0; i < job.count; ++i)
-    cache_key = cache_key * 256 + job.responses[static_cast<size_t>(i)];
+  cache_key = cache_key * 8 + job.count;
+  for (size_t i = 0; i < job.responses.size(); ++i)
+    cache_key = cache_key * 8 + static_cast<uint32_t>(job.responses[i]);
   const auto [position, inserted] = cache.try_emplace(cache_key);
   if (!inserted) return position->second;
   RecordedProvider provider(job);
-  const auto facts = run_provider_steps(work, job, provider);
+  const auto facts = payment::run_intent_task(
+      provider, "o",
+      {.action = work, .is_retry = job.is_retry, .amount = kAmount, .intent_id = "pi"}, "try",
+      base::Deadline::at(0));
   JobStatus& job_status = position->second;
   job_status.next_call = provider.next_call();
   if (!job_status.next_call && facts.ok()) {

@@ -8,15 +8,8 @@
 
 namespace bookstore::models {
 
-// The provider calls that the production steps (payment/provider_steps.h) make.
-enum class ProviderCall : uint8_t {
-  kAuthorise,
-  kCapture,
-  kCancel,
-  kVoid,
-  kLookupAuthorise,
-  kLookupCapture
-};
+// The provider calls that the production steps (payment/intents/intent_steps.h) make.
+enum class ProviderCall : uint8_t { kCapture, kCancel, kRead };
 
 // The steps that have a row in payment's ledger.
 enum class Step : uint8_t { kAuthorise, kCapture, kCancel, kVoid };

@@ -23,15 +23,15 @@ enum class Mutant : uint8_t {
   kSecondDecideWins,
   kRespondBeforeOutcome,
   kRetireBeforeProjection,
-  kNewProviderKey,
-  kAbortWithoutClosing,
-  kNoIntent,
+  kAcceptedBeforeCommit,
+  kReviewSkipped,
+  kPaymentOutcomeWithoutCas,
   kCommitBeforeCapture,
   kRejectedTakenOver,
-  kTakeoverWithoutCas,
+  kAcceptBeforeNotStored,
   kOutcomeWithoutCas,
   kUnknownIsRejected,
-  kTakeoverRejects,
+  kRejectedWithoutLeader,
   kKeyFreedWhileSubmitting,
   kExpiredByOwnClock,
   kExpiredAccepted,
@@ -56,7 +56,7 @@ enum class Mutant : uint8_t {
   kCommitNotRebuilt,
 };
 
-enum class Card : uint8_t { kGood, kDeclined, kAny };
+enum class Card : uint8_t { kGood, kAny };  // kAny may be declined or abandoned.
 
 // The size of a checkout model and the number of faults of each kind. Everything else (time, client
 // retries, takeovers, sweeps, log replays) is unbounded.

@@ -19,16 +19,14 @@ enum class Reason : uint8_t {
   kNone,
   kVerdict,
   kUnavailable,
-  kNoLeader,
-  kQueueFull,
-  kExpired,
+  kNotSubmitted,  // Only a mutant rejects a `submitting` order.
   kAbandoned,
-  kDeclined,  // Declined by an operator in review.
+  kDeclined,  // By the provider, by an operator in review, or canceled by the shopper.
   kSuperseded,
 };
 
 // Final responses to a checkout. A retry with the same key replays them.
-enum class Response : uint8_t { kNone, kAccepted, kInReview, kRejected };
+enum class Response : uint8_t { kNone, kOrder, kRejected };
 
 // A row of the table orders.orders.
 struct Row {
@@ -41,6 +39,7 @@ struct Row {
   uint16_t index = 0;
   bool aborting = false;  // The row is `executing` and has a reason.
   bool acknowledged = false;
+  bool needs_review = false;  // Until an operator approves the order.
   Response response = Response::kNone;
   int8_t key = 0;
   int8_t form = 0;  // Identifies the request body: 0 is the original, 1 the corrected one.
@@ -60,14 +59,12 @@ enum class Pc : uint8_t {
   kClaim,
   kRetake,
   kCheck,
-  kQueryExecutor,
-  kTakeOver,
+  kPay,    // The request waits for Authorise.
   kStart,  // The submission has not started.
   kProbe,  // kProbe, kSubmit and kQuery are steps of executor_client::Submission.
   kSubmit,
   kQuery,
   kRecord,
-  kReject,
 };
 
 // The current session of one orchestrator.
@@ -80,14 +77,11 @@ struct Worker {
   bool supersedes = false;  // kClaim: that order is `received` and its lease has expired.
   int8_t order = -1;
   int16_t attempt = 0;
-  bool lease_active = false;  // At the time the row was read.
-  bool first = false;         // This attempt wrote `submitting`.
   int16_t accept_before = 0;  // The value in the submitted entry.
   SubmissionTrace submission;
   int8_t member = -1;  // kSubmit: the target member. kQuery: the previous target.
   orders::State known = orders::State::kAccepted;  // The state that the executor returned.
   uint16_t known_index = 0;
-  Reason rejection = Reason::kNone;
 };
 
 // A Submit that got no response and may still arrive.
@@ -150,21 +144,30 @@ struct Inventory {
   uint8_t newest_leader = 0;  // Ghost variable: the newest leader that has called.
 };
 
+// The status of an order's intent. The last three values are only responses.
+enum class Intent : uint8_t {
+  kNone,
+  kHeld,
+  kDeclined,
+  kCaptured,
+  kCanceled,
+  kHttp400,
+  kHttp402,
+  kTimeout
+};
+
 // One sequence of provider calls, with the responses received so far.
 struct Job {
   bool active = false;
   bool is_retry = false;
   uint8_t count = 0;
-  std::array<uint8_t, 2> responses{};  // payment::Outcome, or kNoResponse.
+  std::array<Intent, 4> responses{};
 };
-inline constexpr uint8_t kNoResponse = 0xff;
-inline constexpr int kJobKinds = 3;  // Authorise; capture; cancel and void.
+inline constexpr int kJobKinds = 2;  // Capture and cancel.
 
 struct PaymentRow {
   payment::State state = payment::State::kNone;
-  uint8_t reason = 0;
   uint8_t fence = 0;
-  uint8_t intents = 0;             // One bit per step that has a ledger row.
   std::array<uint8_t, 4> facts{};  // payment::Outcome by step: authorise, capture, cancel, void
   std::array<Job, kJobKinds> jobs{};
 };
@@ -175,14 +178,9 @@ struct Payment {
   uint8_t newest_leader = 0;
 };
 
-enum class Effect : uint8_t { kNothing, kApproved, kDeclined };
-
-// The provider's ledger for one order, indexed by key. A correct client uses one key per step.
+// The provider's state for one order.
 struct ProviderOrder {
-  std::array<Effect, 2> authorised{};
-  std::array<bool, 2> closed{};
-  Effect captured = Effect::kNothing;
-  Effect voided = Effect::kNothing;
+  Intent intent = Intent::kNone;
   uint8_t late = 0;  // Calls that may still take effect, one bit per ProviderCall.
 };
 

@@ -50,6 +50,9 @@ std::vector<MutantCase> mutants() {
       {kKeyFreedWhileAwaiting, "A9 another request takes the key of a waiting order",
        kChargedTwice},
       {kNoPolling, "A10 only a webhook repeats Authorise", kLivenessViolation},
+      {kNoLedgerEntry, "M1 the provider is called before anything is stored", kHoldUnknown},
+      {kNewIntentAfterTimeout, "M2 a retry authorises with new keys", kHoldUnknown},
+      {kOnlyHoldsCanceled, "M3 an abort cancels only a recorded hold", kHoldLeftOpen},
   };
 }
 

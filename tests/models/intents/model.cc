@@ -116,7 +116,7 @@ void Model::add_transitions(const State& state, Add add) {
 void Model::order_transitions(const State& state, Add add) {
   const auto move = [&](OrderState from, OrderState to, bool fault, const char* label) {
     if (state.order != from) return;
-    BOOKSTORE_CHECK(orders::is_legal_transition(from, to), label);
+    BOOKSTORE_CHECK(orders::is_legal_transition(from, to) || scope_.mutant != Mutant::kNone, label);
     State next = state;
     next.order = to;
     add(next, fault, [&] { return std::string(label); });

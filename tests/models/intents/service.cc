@@ -89,7 +89,10 @@ class RecordedProvider : public payment::IntentProvider {
   }
   absl::StatusOr<std::string> store_id(const std::string& id) {
     BOOKSTORE_ASSIGN_OR_RETURN(const IntentResponse response, next(Request::kStoreId, id, ""));
-    return mutant_ == Mutant::kConfirmUnstoredIntent ? id : response.intent.id;
+    const bool unchecked = mutant_ == Mutant::kConfirmUnstoredIntent ||
+                           mutant_ == Mutant::kNoLedgerEntry ||
+                           mutant_ == Mutant::kNewIntentAfterTimeout;
+    return unchecked ? id : response.intent.id;
   }
 
   std::optional<Request> next_request() const { return next_request_; }
@@ -133,7 +136,7 @@ payment::OrderStatus status_of(orders::State order) {
 
 LockedRows lock_rows(const Row& row, payment::OrderStatus order) {
   LockedRows locked{.highest_fence = kFence};
-  locked.vault[kToken] = {.order_id = kOrder, .provider_token = kCard, .is_payment_method = true};
+  locked.vault[kToken] = {.order_id = kOrder, .provider_token = kCard};
   locked.order_statuses[kOrder] = order;
   payment::OrderRow& stored = locked.orders[kOrder];
   stored.state = static_cast<payment::State>(row.state);
@@ -152,7 +155,7 @@ LockedRows lock_rows(const Row& row, payment::OrderStatus order) {
 Call requesting(Call::Kind kind, const payment::ProviderTask& task) {
   const auto expected = kind == Call::kCommit ? payment::ProviderAction::kCapture
                                               : payment::ProviderAction::kCancelAndVoid;
-  BOOKSTORE_CHECK(task.uses_intent && task.action == expected, "a task that is not modelled");
+  BOOKSTORE_CHECK(task.action == expected, "a task that is not modelled");
   return {.kind = kind, .intent = intent_number(task.intent_id), .is_retry = task.is_retry};
 }
 
@@ -205,7 +208,8 @@ Call Service::transact(const Call& call, State& state, Work work) {
       row.state = static_cast<uint8_t>(write.row.state);
       row.intent = intent_number(write.row.intent_id);
     }
-    for (const payment::Intent& intent : writes.intents) row.steps |= bit(step_number(intent.key));
+    for (const payment::LedgerEntry& entry : writes.ledger_entries)
+      row.steps |= bit(step_number(entry.key));
   }
   state.row = row;
   return result;
@@ -216,10 +220,13 @@ Call Service::begin(Call::Kind kind, State& state) {
     if (kind == Call::kAuthorise) {
       const auto begun = payment::begin_authorise({kOrder, kToken, kAmount}, locked, writes);
       if (!begun.task) return authorise_reply(begun.reply.status);
+      if (mutant_ == Mutant::kNoLedgerEntry) writes = {};
+      if (mutant_ == Mutant::kNewIntentAfterTimeout) return {.kind = kind};
       return {.kind = kind, .intent = intent_number(begun.task->intent_id)};
     }
     if (kind == Call::kSweep) {
-      const auto task = payment::begin_sweep(kOrder, locked, writes);
+      auto task = payment::begin_sweep(kOrder, locked, writes);
+      if (task && !task->held && mutant_ == Mutant::kOnlyHoldsCanceled) task->intent_id.clear();
       return task ? requesting(kind, *task) : Call{};
     }
     const auto begun =

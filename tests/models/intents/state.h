@@ -7,7 +7,7 @@
 
 #include "orders/state.h"
 
-// The scopes and the state of the model of one order that pays with a payment method
+// The scopes and the state of the model of one order's payment
 // (docs/protocol.md A1 to A10).
 namespace bookstore::models::intents {
 
@@ -27,6 +27,9 @@ enum class Mutant : uint8_t {
   kRejectedWithoutLeader,
   kKeyFreedWhileAwaiting,
   kNoPolling,
+  kNoLedgerEntry,
+  kNewIntentAfterTimeout,
+  kOnlyHoldsCanceled,
 };
 
 inline constexpr size_t kCallsMax = 3;

@@ -15,15 +15,13 @@
 namespace bookstore::checkout {
 namespace {
 
-using executor_client::SubmitResult;
 using orders::KeyAction;
 using telemetry::Level;
 
 // A request that loses this many compare-and-set races gets `in_progress` instead of looping.
 constexpr int kRoundsMax = 3;
 
-// Share of the request timeout reserved for storing the outcome and for the Submit. It is long
-// enough for a leader election.
+// Share of the request timeout reserved for storing the outcome.
 constexpr base::DurationMs kCommitBudgetPercent = 35;
 
 constexpr std::string_view kKeyFormatHint =
@@ -114,10 +112,8 @@ std::optional<Response> Checkout::run_round(bool first) {
                             "Check the order details and send them with a new Idempotency-Key.");
     case KeyAction::kInProgress:
       return in_progress(key_decision.retry_after_ms);
-    case KeyAction::kQueryExecutor:
-      return finish_submitting(*record);
     case KeyAction::kRetake:
-      if (checkout_closed()) return error_response("checkout_closed");
+      if (auto error = executor_error()) return error;
       if (too_late_to_write()) return error_response("overloaded");
       leased =
           services_.orders.retake(record->order_id, record->attempt, config_.lease_ms, deadline_);
@@ -170,20 +166,19 @@ std::optional<Response> Checkout::finish_order(
     const std::shared_ptr<causality::Recorder>& recorder) {
   // accept_before is based on the executor's clock. Fetch its time unless the client already has a
   // sample.
-  if (validation.result.kind == ValidationResult::Kind::kAccept && !services_.executor.time_ms()) {
+  if (validation.result.passed() && !services_.executor.time_ms()) {
     services_.executor.status({.deadline = deadline_, .traceparent = request_context_.traceparent});
   }
-  // The outcome must be durable before it is sent to the shopper or the executor.
-  CheckoutDecision decision = decide(
-      {.order = order,
-       .validation = validation,
-       .shipping_class = request_.shipping_class,
-       .accept_before_ms = context_.accept_before_ms(),
-       .customer_token = customer_token(order.customer),
-       .trace_id = telemetry::trace_id(request_context_.traceparent),
-       .traceparent = request_context_.traceparent,
-       .payment_timeout_ms = request_.payment_method.empty() ? 0 : config_.payment_timeout_ms},
-      *recorder);
+  // The outcome must be durable before it is sent to the shopper or the card is authorised.
+  CheckoutDecision decision = decide({.order = order,
+                                      .validation = validation,
+                                      .shipping_class = request_.shipping_class,
+
+                                      .customer_token = customer_token(order.customer),
+                                      .trace_id = telemetry::trace_id(request_context_.traceparent),
+                                      .traceparent = request_context_.traceparent,
+                                      .payment_timeout_ms = config_.payment_timeout_ms},
+                                     *recorder);
   report_outcome(decision.outcome, validation.failure_reason);
   const absl::StatusOr<bool> won = in_database_span(span_, "store outcome", [&] {
     return services_.orders.write_outcome(decision.outcome, deadline_);
@@ -196,71 +191,27 @@ std::optional<Response> Checkout::finish_order(
   }
   if (!*won) return std::nullopt;
   context_.cleanup_trigger.add();
-  stored_state_ = decision.outcome.to;
-  if (decision.outcome.to != orders::State::kSubmitting) return std::move(decision.response);
-
-  // Return 202 only once the order is in the executor's log. The projection updates the row later.
-  // Until then, a retry that finds the row `submitting` queries the executor.
-  const SubmitResult result = submit(context_, decision.submit, order.attempt, recorder, deadline_,
-                                     request_context_.traceparent);
-  return response_for_submit(result, order.attempt, /*only_submit=*/true,
-                             std::move(decision.response));
-}
-
-// Handles a retry that finds the order `submitting`: the outcome is durable, but the executor may
-// or may not have the order.
-std::optional<Response> Checkout::finish_submitting(const orders::KeyRecord& record) {
-  using orders::ExecutorLookup;
-  using orders::SubmittingAction;
-  order_id_ = record.order_id.value;
-  const auto view = services_.executor.get_order(
-      order_id_, {.deadline = deadline_, .traceparent = request_context_.traceparent});
-  ExecutorLookup executor_lookup = ExecutorLookup::kUnreachable;
-  if (view.ok())
-    executor_lookup = state_of(view->state) ? ExecutorLookup::kFound : ExecutorLookup::kNotFound;
-  switch (orders::decide_submitting(executor_lookup, record.found.lease_left_ms)) {
-    case SubmittingAction::kReplay:
-      return replay(record);
-    case SubmittingAction::kOutcomeUnknown:
-      return error_response("outcome_unknown");
-    case SubmittingAction::kInProgress:
-      return in_progress(orders::in_progress_retry_ms(record.found.lease_left_ms));
-    case SubmittingAction::kTakeOver:
-      break;
+  if (decision.outcome.to == orders::State::kAwaitingPayment) {
+    awaiting_order_ = {.order_id = order.order_id,
+                       .revision = decision.order.revision,
+                       .submit_bytes = std::move(decision.outcome.submit_bytes),
+                       .clock = std::move(decision.outcome.clock),
+                       .needs_review = decision.outcome.needs_review,
+                       .calls = 1,
+                       .wakeups = 1};
+    shown_order_ = std::move(decision.order);
+    customer_ = order.customer;
   }
-  const auto taken = services_.orders.take_over(record.order_id, record.attempt, config_.lease_ms,
-                                                context_.accept_before_ms(), deadline_);
-  if (!taken.ok()) return database_failed(taken.status());
-  if (!taken->has_value()) return std::nullopt;
-  const orders::TakenOverOrder& order = **taken;
-  leased_ = true;
-  count_taken_over(context_, order.order_id, order.attempt, "retry");
-  const ResubmitResult submitted =
-      resubmit(context_, order, deadline_, request_context_.traceparent);
-  Response success_response = with_customer_token(
-      stored_response(order.response.status, order.response.body, order.order_id),
-      customer_token(order.customer));
-  success_response.headers.emplace_back("Idempotency-Replayed", "true");
-  return response_for_submit(submitted.result, order.attempt, /*only_submit=*/false,
-                             std::move(success_response));
+  return std::move(decision.response);
 }
 
-std::optional<Response> Checkout::response_for_submit(const SubmitResult& result, int32_t attempt,
-                                                      bool only_submit, Response success_response) {
-  if (result.kind == SubmitResult::Kind::kUnknown) return error_response("outcome_unknown");
-  if (result.kind != SubmitResult::Kind::kRejected) return success_response;
-  // After a takeover, an earlier Submit may still arrive, so only expiry may reject the order.
-  // After any other error it is submitted again later.
-  if (!only_submit && result.rejection != orders::kReasonExpired)
-    return error_response("outcome_unknown");
-  Response error = error_response(result.rejection, /*detail=*/"", result.retry_after_ms);
-  const bool unavailable = result.rejection == "disk_full" || result.rejection == "checkout_closed";
-  const std::string_view reason = unavailable ? orders::kReasonUnavailable : result.rejection;
-  const auto recorded = services_.orders.reject_submitting({order_id_}, attempt, reason,
-                                                           {error.status, error.body}, deadline_);
-  if (!recorded.ok()) return error_response("outcome_unknown");
-  if (!*recorded) return std::nullopt;
-  return error;
+Response Checkout::respond_after_payment(const orders::PaymentDecision& progress) {
+  awaiting_order_.reset();
+  if (progress.to != orders::State::kAwaitingPayment) ++shown_order_.revision;
+  if (progress.to == orders::State::kAccepted) ++shown_order_.revision;  // After `submitting`.
+  shown_order_.state = progress.to;
+  shown_order_.reason = progress.reason;
+  return finalize(with_customer_token(order_response(shown_order_), customer_token(customer_)));
 }
 
 void Checkout::report_outcome(const orders::Outcome& outcome, const std::string& failure_reason) {
@@ -284,8 +235,7 @@ std::variant<orders::Claim, Response> Checkout::price_order(
   if (!priced.ok()) return database_failed(priced.status());
   if (auto* error = std::get_if<PricingError>(&*priced)) return pricing_error(std::move(*error));
   // Fail before creating an order or contacting the card provider if the executor cannot accept it.
-  if (checkout_closed()) return error_response("checkout_closed");
-  if (services_.executor.disk_full()) return error_response("disk_full");
+  if (auto error = executor_error()) return *std::move(error);
   auto& order = std::get<PricedOrder>(*priced);
   orders::Claim claim;
   claim.order_id = base::make_order_id(services_.clock, services_.random);
@@ -319,9 +269,10 @@ bool Checkout::too_late_to_write() const {
   return deadline_.remaining_ms(services_.clock) < config_.request_ms / 2;
 }
 
-bool Checkout::checkout_closed() {
-  return services_.executor.checkout_closed(
+std::optional<Response> Checkout::executor_error() {
+  const std::string_view code = services_.executor.expected_rejection(
       {.deadline = deadline_, .traceparent = request_context_.traceparent});
+  return code.empty() ? std::nullopt : std::optional(error_response(code));
 }
 
 Response Checkout::replay(const orders::KeyRecord& record) {
@@ -333,12 +284,18 @@ Response Checkout::replay(const orders::KeyRecord& record) {
   }
   Response response =
       stored_response(record.response.status, record.response.body, record.order_id);
-  const bool payment_ended =
-      record.awaited_payment && record.found.state != orders::State::kAwaitingPayment;
-  if ((record.response_is_old || payment_ended) && record.response.status == 202) {
-    // The stored response is out of date. Return the order's current state instead.
-    const auto order = services_.orders.read(record.order_id, deadline_);
+  if (record.response.status == 202 && record.found.state != orders::State::kAwaitingPayment) {
+    auto order = services_.orders.read(record.order_id, deadline_);
     if (!order.ok()) return database_failed(order.status());
+    // The row lags behind the log, and the first response may already have shown `accepted`.
+    if (order->state == orders::State::kSubmitting) {
+      const auto view = services_.executor.get_order(
+          order->id.value, {.deadline = deadline_, .traceparent = request_context_.traceparent});
+      if (view.ok() && state_of(view->state)) {
+        order->state = orders::State::kAccepted;
+        ++order->revision;
+      }
+    }
     response = order_response(*order);
   }
   response = with_customer_token(std::move(response), customer_token(record.customer));
@@ -391,6 +348,7 @@ std::string Checkout::customer_token(const orders::OrderCustomer& customer) cons
 Response Checkout::finalize(Response response) {
   crypto::secure_zero(request_.card.number);
   crypto::secure_zero(request_.card.cvc);
+  if (awaiting_order_) return response;  // respond_after_payment() ends the request.
   span_.set(telemetry::kOrderIdAttribute, order_id_);
   span_.end();
   Runner::Counters& counters = context_.counters;
@@ -400,12 +358,13 @@ Response Checkout::finalize(Response response) {
     ++counters.unavailable;
   } else if (!leased_) {
     ++counters.rejected_early;
-  } else if (response.status != 202) {
+  } else if (response.status != 202 || shown_order_.state == orders::State::kRejected) {
     ++counters.rejected;
-  } else if (awaits_payment()) {
-    ++counters.awaiting_payment;
+  } else if (shown_order_.state == orders::State::kAccepted) {
+    ++counters.accepted;
   } else {
-    ++(stored_state_ == orders::State::kInReview ? counters.in_review : counters.accepted);
+    ++(shown_order_.state == orders::State::kInReview ? counters.in_review
+                                                      : counters.awaiting_payment);
   }
   return response;
 }

@@ -18,15 +18,17 @@
 #include "checkout/runner.h"
 #include "checkout/submission/submit.h"
 #include "checkout/validation/step_runner.h"
+#include "orders/payment/awaiting_orders.h"
+#include "orders/payment/payment_decision.h"
 #include "orders/store.h"
 #include "telemetry/span.h"
 
 namespace bookstore::checkout {
 
 // Executes one POST /v1/checkout request: looks up the idempotency key, prices the order and
-// inserts ("claims") it, validates it (validation/step_graph.h), stores the outcome and submits the
-// order to the executor, the Raft cluster that reserves stock and charges the card. Runner creates
-// one per request. Every call blocks, at most until the request's deadline. Not thread-safe.
+// inserts ("claims") it, validates it (validation/step_graph.h) and stores the outcome.
+// Runner creates one per request, and then runs the payment step (payment/payment_worker.h).
+// Every call blocks, at most until the request's deadline. Not thread-safe.
 //
 // A lease is one request's time-limited right to process an order. After it expires, another
 // request or process may take the order over with the next attempt number.
@@ -35,16 +37,20 @@ class Checkout {
   // `context` must outlive this object. The request's deadline starts here.
   Checkout(Context& context, CheckoutRequest request, RequestContext request_context);
 
-  // Runs the checkout and returns its response. Wipes the card data before returning. Call at most
-  // once.
+  // Runs the checkout up to its outcome, and wipes the card data. Call at most once. The response
+  // is final unless awaiting_order() is set.
   Response run();
   // Returns 503 `overloaded` and wipes the card data. Called instead of run() when the request is
   // shed.
   Response overloaded();
 
-  // After run(): whether it left the order awaiting its payment, and how long it waited for the
-  // payment provider.
-  bool awaits_payment() const { return stored_state_ == orders::State::kAwaitingPayment; }
+  // After run(): the order, if this request has left it awaiting its payment and holds its lease.
+  const std::optional<orders::AwaitingOrder>& awaiting_order() const { return awaiting_order_; }
+  // Returns the final response for that order, whose payment step has reached `progress`.
+  Response respond_after_payment(const orders::PaymentDecision& progress);
+
+  base::Deadline deadline() const { return deadline_; }
+  // Returns how long run() waited for the payment provider.
   base::DurationMs provider_wait_ms() const { return provider_wait_ms_; }
 
  private:
@@ -60,12 +66,6 @@ class Checkout {
   ValidationReport validate(ValidationInput input);
   // Runs the validation steps if the client's card budget allows it (docs/protocol.md C5).
   ValidationReport validate_within_card_budget(ValidationInput input);
-  std::optional<Response> finish_submitting(const orders::KeyRecord& record);
-  // Maps the result of a Submit to a response. `only_submit` means that no earlier Submit of this
-  // order can still reach the executor. Returns `success_response` if the executor has the order.
-  std::optional<Response> response_for_submit(const executor_client::SubmitResult& result,
-                                              int32_t attempt, bool only_submit,
-                                              Response success_response);
 
   // Reports an invalid or declined card to fraud detection and logs each fallback policy that was
   // applied.
@@ -76,10 +76,10 @@ class Checkout {
                                                     const orders::KeyDecision& key_decision);
   // Returns true if so much of the timeout has passed that the writes would probably not finish.
   bool too_late_to_write() const;
-  // Returns true if the executor accepts no orders until an operator acts.
-  bool checkout_closed();
-  // Returns the response stored for the key, or the current order if a stored 202 is over a day
-  // old or the order no longer awaits its payment.
+  // Returns a 503 if the executor is known to accept no orders (docs/protocol.md A12).
+  std::optional<Response> executor_error();
+  // Returns the response stored for the key, or the current order once it has left
+  // awaiting_payment.
   Response replay(const orders::KeyRecord& record);
 
   // Builds a problem response. `retry_after_ms` replaces the code's default if it is longer.
@@ -106,7 +106,7 @@ class Checkout {
   telemetry::Span span_;            // Includes the time in the admission queue.
   RequestContext request_context_;  // Its traceparent is that of span_.
   const base::Deadline deadline_;
-  // Ends validation early enough to leave 35% of the timeout for the outcome and the Submit.
+  // Ends validation early enough to leave 35% of the timeout for the outcome.
   const base::Deadline checks_deadline_;
   base::DurationMs provider_wait_ms_ = 0;
 
@@ -115,7 +115,9 @@ class Checkout {
   std::string order_id_;  // Included in responses. Empty until an order is known.
   bool leased_ = false;   // True if this request acquired the order's lease.
   bool replayed_ = false;
-  orders::State stored_state_ = orders::State::kReceived;  // The outcome that this request stored.
+  std::optional<orders::AwaitingOrder> awaiting_order_;
+  orders::Order shown_order_;  // This and the next are set with awaiting_order_.
+  orders::OrderCustomer customer_;
 };
 
 }  // namespace bookstore::checkout

@@ -9,13 +9,12 @@ namespace {
 using orders::State;
 
 // Builds the order as shown in its 202 response.
-orders::Order initial_order_view(const DecisionInput& input, State state, int64_t revision,
-                                 std::string clock) {
+orders::Order initial_order_view(const DecisionInput& input, std::string clock) {
   const StepOutputs& outputs = input.validation.outputs;
   orders::Order order;
   order.id = input.order.order_id;
-  order.state = state;
-  order.revision = revision;
+  order.state = State::kAwaitingPayment;
+  order.revision = 2;
   // After a retake, the order is older than its lease.
   order.created_at_ms = input.order.customer.since_ms;
   order.updated_at_ms = input.order.database_ms;
@@ -55,14 +54,9 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
   CheckoutDecision decision;
   orders::Outcome& outcome = decision.outcome = outcome_of(input);
   const bool rejected = !result.passed();
-  const bool in_review = result.kind == ValidationResult::Kind::kReview;
-  outcome.to = rejected ? State::kRejected : in_review ? State::kInReview : State::kSubmitting;
-  const bool awaits_payment = !rejected && input.payment_timeout_ms > 0;
-  if (awaits_payment) {
-    outcome.to = State::kAwaitingPayment;
-    outcome.needs_review = in_review;
-    outcome.payment_timeout_ms = input.payment_timeout_ms;
-  }
+  outcome.to = rejected ? State::kRejected : State::kAwaitingPayment;
+  outcome.needs_review = result.kind == ValidationResult::Kind::kReview;
+  outcome.payment_timeout_ms = input.payment_timeout_ms;
   recorder.local(orders::to_text(outcome.to));
   outcome.clock = recorder.clock().encode();
   if (rejected) {
@@ -78,12 +72,8 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
       outcome.policies.push_back(result.code);
     }
   } else {
-    // `submitting` is shown as `accepted`, because the response is sent only after the executor has
-    // accepted the order.
-    decision.response =
-        order_response(outcome.to == State::kSubmitting
-                           ? initial_order_view(input, State::kAccepted, 3, outcome.clock)
-                           : initial_order_view(input, outcome.to, 2, outcome.clock));
+    decision.order = initial_order_view(input, outcome.clock);
+    decision.response = order_response(decision.order);
   }
   const bool used_fallback = !outcome.policies.empty() || !outcome.degraded.empty();
   if (used_fallback) outcome.policy_reason = input.validation.failure_reason;
@@ -91,17 +81,17 @@ CheckoutDecision decide(const DecisionInput& input, causality::Recorder& recorde
     outcome.policy_reason += "; by the policy '" + input.validation.policy_name + "'";
   outcome.response = {decision.response.status, decision.response.body};
   decision.response = with_customer_token(std::move(decision.response), input.customer_token);
-  if (outcome.to != State::kSubmitting && !awaits_payment) return decision;
-  outcome.accept_before_ms = input.accept_before_ms;
-  decision.submit = submit_request({.order_id = input.order.order_id.value,
-                                    .lines = input.order.lines,
-                                    .total = input.order.total,
-                                    .card_token = outcome.card_token,
-                                    .shipping_class = input.shipping_class,
-                                    .clock = outcome.clock,
-                                    .accept_before_ms = input.accept_before_ms});
-  decision.submit.set_traceparent(input.traceparent);
-  outcome.submit_bytes = decision.submit.SerializeAsString();
+  if (rejected) return decision;
+  // end_wait() in payment/authorise.h sets the clock and accept_before.
+  auto submit = submit_request({.order_id = input.order.order_id.value,
+                                .lines = input.order.lines,
+                                .total = input.order.total,
+                                .card_token = outcome.card_token,
+                                .shipping_class = input.shipping_class,
+                                .clock = {},
+                                .accept_before_ms = 0});
+  submit.set_traceparent(input.traceparent);
+  outcome.submit_bytes = submit.SerializeAsString();
   return decision;
 }
 

@@ -125,10 +125,6 @@ class Runner::Impl {
   DeclineReports::Counters decline_reports() const { return context_.decline_reports.counters(); }
   const shop::VoucherAttempts& voucher_attempts() const { return context_.voucher_attempts; }
 
-  void report_decline(std::string order_id) {
-    context_.decline_reports.report(std::move(order_id));
-  }
-
  private:
   base::WorkerPool& threads() { return context_.services.threads; }
 
@@ -147,9 +143,7 @@ class Runner::Impl {
     for (;;) {
       const base::SteadyMs began_ms = now_ms();
       const base::DurationMs cpu_wait_before_ms = thread_cpu_wait_ms();
-      Response response = pending.checkout->run();
-      if (pending.checkout->awaits_payment()) payments_.wake();
-      pending.done(std::move(response));
+      finish(pending, pending.checkout->run());
       record_cpu_wait({now_ms() - began_ms,
                        std::max<base::DurationMs>(0, thread_cpu_wait_ms() - cpu_wait_before_ms)});
       // A slow payment provider is no sign of overload here.
@@ -161,12 +155,23 @@ class Runner::Impl {
     }
   }
 
+  // The payment step has other threads, so a slow provider occupies no slot of admission_.
+  void finish(const PendingCheckout& pending, Response response) {
+    const std::optional<orders::AwaitingOrder> order = pending.checkout->awaiting_order();
+    if (!order) return pending.done(std::move(response));
+    const auto respond = [pending](const orders::PaymentDecision& progress) {
+      pending.done(pending.checkout->respond_after_payment(progress));
+    };
+    payments_.run_first_step(*order, {pending.checkout->deadline(), respond});
+  }
+
   // Returns the number of orders that checkouts have left to the payment worker and the executor.
   int64_t backlog() const {
-    const size_t payments = payments_.in_progress();
+    const size_t woken = payments_.woken_in_progress();
     // Once the worker is nearly full, any number of further orders may be due in the database.
-    if (payments >= PaymentWorker::kWokenThreads * 3 / 4) return resilience::CpuLimit::kWorkMax;
-    return static_cast<int64_t>(payments + context_.services.executor.findings().orders_waiting);
+    if (woken >= PaymentWorker::kWokenThreads * 3 / 4) return resilience::CpuLimit::kWorkMax;
+    return static_cast<int64_t>(woken + payments_.requests_in_progress() +
+                                context_.services.executor.findings().orders_waiting);
   }
 
   void record_cpu_wait(resilience::CpuLimit::Sample sample) {
@@ -255,10 +260,6 @@ void Runner::check_payment(PaymentCheck request,
 absl::StatusOr<bool> Runner::cancel_payment(const base::OrderId& order_id,
                                             base::Deadline deadline) {
   return impl_->payments().cancel(order_id, deadline);
-}
-
-void Runner::report_decline(std::string order_id) {
-  impl_->report_decline(std::move(order_id));
 }
 
 void Runner::start_workers() {

@@ -113,7 +113,7 @@ class Runner {
   // - `unavailable`: any other 503, including those in `shed` (overload) and `unknown`
   //   (`outcome_unknown`);
   // - `rejected_early`, `rejected`: another error, before or after it acquired an order's lease;
-  // - `accepted`, `in_review`, `awaiting_payment`: 202.
+  // - `accepted`, `in_review`, `awaiting_payment` (which includes `submitting`): 202.
   // `checker_restarts` counts repetitions of a checker's steps for one order, not process restarts.
   struct Counters {
     std::atomic<uint64_t> concurrency_limit{
@@ -141,9 +141,10 @@ class Runner {
   // request. Returns nullopt if the caller should proceed to run().
   std::optional<Response> shed(std::string_view traceparent);
 
-  // Starts or queues a checkout. `done` is called exactly once with no lock held, normally on the
-  // checkout's thread. If the request is shed, `done` receives 503 `overloaded` before anything is
-  // read or written, and may run on this thread, another caller's or a pool thread.
+  // Starts or queues a checkout. `done` is called exactly once with no lock held, on a thread
+  // of the checkout or its payment step. If the request is shed, `done` receives 503 `overloaded`
+  // before anything is read or written, and may run on this thread, another caller's or a pool
+  // thread.
   void run(CheckoutRequest request, RequestContext request_context,
            std::function<void(Response)> done);
 
@@ -168,9 +169,6 @@ class Runner {
   // Rejects an order that awaits its payment as `payment_abandoned`. Returns false if there is no
   // such order. Blocks on the database.
   absl::StatusOr<bool> cancel_payment(const base::OrderId& order_id, base::Deadline deadline);
-
-  // Reports to fraud detection that an order failed because its card was declined. Does not block.
-  void report_decline(std::string order_id);
 
   // Starts the background workers. Call at most once.
   void start_workers();

@@ -166,6 +166,8 @@ SubmitResult Client::submit(const executor::SubmitRequest& request, const CallSc
   if (step.kind == Step::Kind::kAccepted) {
     ++accepted_;
     result.kind = Kind::kAccepted;
+    const std::lock_guard lock(mutex_);
+    election_ends_ms_.reset();  // A slow leader can miss the timeout of status().
   } else if (step.kind == Step::Kind::kAlreadyAccepted) {
     ++already_accepted_;
     result.kind = Kind::kAlreadyAccepted;
@@ -363,12 +365,11 @@ std::vector<MemberStatus> Client::status(const CallScope& scope) {
     if (statuses[member].status.ok() && &*statuses[member].status == leading)
       members->record_leader(member);
   }
-  const auto responded = [](const MemberStatus& member) { return member.status.ok(); };
   if (const std::string leader = unlisted_leader(statuses);
       !leader.empty() && !members->find(leader))
     names_.learn(leader);
   remove_duplicate_members(statuses);
-  if (std::ranges::any_of(statuses, responded)) cache_findings(statuses);
+  cache_findings(statuses);
   cache_breakers(statuses);
   return statuses;
 }
@@ -379,7 +380,15 @@ void Client::cache_findings(const std::vector<MemberStatus>& statuses) {
   // Orders that wait for an unavailable participant are no sign of overload.
   if (leader != nullptr && !leader->inventory_paused() && !leader->payment_paused())
     findings.orders_waiting = leader->waiting();
+  findings.queue_full = leader != nullptr && leader->queue_full();
+  const auto responded = [](const MemberStatus& member) { return member.status.ok(); };
   const std::lock_guard lock(mutex_);
+  if (leader != nullptr) {
+    election_ends_ms_.reset();
+  } else if (!election_ends_ms_) {
+    election_ends_ms_ = clock_.steady_ms() + kElectionMs;
+  }
+  if (std::ranges::none_of(statuses, responded)) return;
   findings_ = std::move(findings);
   findings_at_ms_ = clock_.steady_ms();
 }
@@ -389,10 +398,19 @@ Client::Findings Client::findings() const {
   return clock_.steady_ms() - findings_at_ms_ < kStatusFreshMs ? findings_ : Findings();
 }
 
-bool Client::checkout_closed(const CallScope& scope) {
-  if (findings().closure.code.empty()) return false;
+std::string_view Client::cached_rejection() const {
+  const Findings found = findings();
+  if (!found.closure.code.empty()) return "checkout_closed";
+  if (names_.members()->disk_full()) return "disk_full";
+  if (found.queue_full) return "queue_full";
+  const std::lock_guard lock(mutex_);
+  return election_ends_ms_ && clock_.steady_ms() >= *election_ends_ms_ ? "no_leader" : "";
+}
+
+std::string_view Client::expected_rejection(const CallScope& scope) {
+  if (cached_rejection().empty()) return "";
   status(scope);
-  return !findings().closure.code.empty();
+  return cached_rejection();
 }
 
 void Client::cache_breakers(const std::vector<MemberStatus>& statuses) {

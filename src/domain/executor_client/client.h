@@ -20,6 +20,9 @@
 
 namespace bookstore::executor_client {
 
+// An election finishes within this time, so a shorter period without a leader is not an outage.
+inline constexpr base::DurationMs kElectionMs = 3'000;
+
 // The outcome of one submission. A Submit without a reply may still be accepted, so a rejection is
 // reported only with proof (docs/protocol.md S4, S5).
 struct SubmitResult {
@@ -146,12 +149,14 @@ class Client {
     cluster_record::Closure closure;
     bool leader_conflict = false;
     uint64_t orders_waiting = 0;  // accepted orders that the leader has not begun
+    bool queue_full = false;
   };
   // Returns no findings if that call is more than 5 s old.
   Findings findings() const;
-  // Returns true if checkout is closed. Makes no call while findings() has no closure. Otherwise it
-  // calls status(), so that the first checkout after a recovery succeeds.
-  bool checkout_closed(const CallScope& scope);
+  // Returns checkout_closed, disk_full, queue_full or no_leader if the calls of status() predict
+  // that rejection of a Submit, and otherwise an empty string. Calls status() only to confirm a
+  // rejection, so that the first checkout after a recovery succeeds.
+  std::string_view expected_rejection(const CallScope& scope);
 
   // Operator commands. retry_order() resumes an order that needs attention, and abort_order() ends
   // an order without a charge. Unavailable means that no leader was found, FailedPrecondition that
@@ -177,8 +182,6 @@ class Client {
   // from a leader, advanced by the local steady clock. A Submit's expiry time (accept_before_ms)
   // must be computed from it. Empty until a leader has reported one.
   std::optional<base::WallMs> time_ms() const { return names_.members()->time_ms(); }
-  // Returns true if the leader reported in the last 5 s that it has no disk space for new orders.
-  bool disk_full() const { return names_.members()->disk_full(); }
 
   // Returns the addresses of all known members, in the order of status().
   std::vector<std::string> addresses() const { return names_.members()->addresses(); }
@@ -226,6 +229,7 @@ class Client {
   absl::StatusOr<AdminResult> administer(const AdminMethod& method, const std::string& order_id,
                                          const CallScope& scope);
   bool is_foreign(const contracts::executor::StatusReply& status) const;
+  std::string_view cached_rejection() const;
   void cache_findings(const std::vector<MemberStatus>& statuses);
   void cache_breakers(const std::vector<MemberStatus>& statuses);
   // Returns the options of a Status or GetOrder call. Its timeout is at least the time that the
@@ -240,6 +244,8 @@ class Client {
   std::string cluster_id_;
   Findings findings_;
   base::SteadyMs findings_at_ms_ = 0;
+  // Set while no call finds a leader: the time at which an election no longer explains that.
+  std::optional<base::SteadyMs> election_ends_ms_;
   std::vector<rpc::BreakerReport> execution_breakers_;
   MemberNames names_;  // declared last, so that it is destroyed first
 };

@@ -24,8 +24,7 @@ constexpr Statement kFindKeys{
     "WITH ORDINALITY AS wanted(hash, fingerprint, number) LEFT JOIN LATERAL "
     "(SELECT k.order_id, k.rejections, o.fingerprint = wanted.fingerprint AS same_request, "
     "o.state, o.reason, o.acknowledged, o.attempt, o.response_status, o.response_body, "
-    "o.rejected_security_code, o.recovery_hash, o.pay_until IS NOT NULL AS awaited_payment, "
-    "o.created_at < now() - interval '24 hours' AS response_is_old, " LEASE_LEFT_MS
+    "o.rejected_security_code, o.recovery_hash, " LEASE_LEFT_MS
     ", "
     "(extract(epoch FROM now() - o.updated_at) * 1000)::bigint AS "
     "ended_ago_ms, " ORDER_CUSTOMER
@@ -255,9 +254,7 @@ std::vector<std::optional<KeyRecord>> Store::read_keys(const postgres::Result& r
     record.order_id = {row.text("order_id")};
     record.attempt = static_cast<int32_t>(row.int64("attempt"));
     record.response = response_of(row);
-    record.response_is_old = row.boolean("response_is_old");
     record.customer = customer_of(row);
-    record.awaited_payment = row.boolean("awaited_payment");
     record.recovery_hash = row.maybe_bytes("recovery_hash").value_or("");
   }
   return records;

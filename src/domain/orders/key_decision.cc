@@ -17,16 +17,6 @@ KeyDecision decide_received(const FoundKey& found) {
   return {KeyAction::kSupersede, 0, found.rejections};
 }
 
-KeyDecision decide_submitting_row(const FoundKey& found) {
-  // The approver of a review submits the order. The shopper already received a 202, which is
-  // replayed.
-  if (found.acknowledged) return {found.same_request ? KeyAction::kReplay : KeyAction::kReused};
-  if (found.same_request) return {KeyAction::kQueryExecutor, found.lease_left_ms};
-  // It is not yet known whether the first request led to a purchase.
-  return {KeyAction::kInProgress,
-          in_progress_retry_ms(std::max(found.lease_left_ms, kInProgressRetryMs))};
-}
-
 // Handles an order that ended without a purchase. Its state is terminal, so the key is safe to
 // reuse.
 KeyDecision decide_rejected(const FoundKey& found) {
@@ -53,13 +43,12 @@ KeyDecision decide_key(const std::optional<FoundKey>& found) {
   switch (found->state) {
     case State::kReceived:
       return decide_received(*found);
-    case State::kSubmitting:
-      return decide_submitting_row(*found);
     case State::kRejected:
     case State::kFailed:
       return decide_rejected(*found);
     case State::kAwaitingPayment:
       return {found->same_request ? KeyAction::kReplay : KeyAction::kPaymentInProgress};
+    case State::kSubmitting:
     case State::kInReview:
     case State::kAccepted:
     case State::kExecuting:
@@ -78,13 +67,12 @@ KeyStatus key_status(const std::optional<FoundKey>& found) {
   switch (found->state) {
     case State::kReceived:
       return found->lease_left_ms > 0 ? KeyStatus::kInProgress : KeyStatus::kNoPurchase;
-    case State::kSubmitting:
-      return found->acknowledged ? KeyStatus::kOrder : KeyStatus::kInProgress;
     case State::kRejected:
       if (found->acknowledged) return KeyStatus::kOrder;  // The shopper received a 202.
       return is_business_rejection(found->reason) ? KeyStatus::kRejected : KeyStatus::kNoPurchase;
     case State::kAwaitingPayment:
     case State::kInReview:
+    case State::kSubmitting:
     case State::kAccepted:
     case State::kExecuting:
     case State::kCompleted:
@@ -98,19 +86,6 @@ KeyStatus key_status(const std::optional<FoundKey>& found) {
 
 base::DurationMs in_progress_retry_ms(base::DurationMs lease_left_ms) {
   return std::min(lease_left_ms, kInProgressRetryMs);
-}
-
-SubmittingAction decide_submitting(ExecutorLookup lookup, base::DurationMs lease_left_ms) {
-  switch (lookup) {
-    case ExecutorLookup::kFound:
-      return SubmittingAction::kReplay;
-    case ExecutorLookup::kUnreachable:
-      return SubmittingAction::kOutcomeUnknown;
-    case ExecutorLookup::kNotFound:
-      return lease_left_ms > 0 ? SubmittingAction::kInProgress : SubmittingAction::kTakeOver;
-  }
-  BOOKSTORE_CHECK(false, "executor lookup ", static_cast<int>(lookup));
-  return SubmittingAction::kOutcomeUnknown;
 }
 
 }  // namespace bookstore::orders

@@ -13,8 +13,7 @@
 //
 // A lease is one request's time-limited right to process an order; taking over an expired lease
 // increments the order's attempt number. A business rejection is one for the request's content,
-// such as a declined card, and not for an outage. The executor is the Raft cluster that executes
-// validated orders, which it receives in a Submit request.
+// such as a declined card, and not for an outage.
 namespace bookstore::orders {
 
 // The state of a used key and its order, read in one statement.
@@ -22,8 +21,7 @@ struct FoundKey {
   bool same_request = false;  // The request matches the order's, ignoring the security code.
   State state = State::kReceived;
   std::string reason;
-  // The shopper received a 202 before the order was submitted: it has been in review or has awaited
-  // its payment (docs/protocol.md A8).
+  // The order has passed the checks, so the shopper may have received a 202.
   bool acknowledged = false;
   base::DurationMs lease_left_ms = 0;  // By the database clock. 0: expired.
   base::DurationMs ended_ago_ms = 0;  // Since the last row update. Negative if the clock went back.
@@ -42,8 +40,7 @@ enum class KeyAction {
   kReused,             // 422 key_reused: the key was used for a different purchase.
   kInProgress,         // 409 in_progress with Retry-After
   kRetake,             // Validate the same order again as attempt + 1, at the same prices.
-  kReplay,             // Return the stored response, byte for byte.
-  kQueryExecutor,      // The outcome is durable. Check whether the executor has the order.
+  kReplay,             // Return the stored rejection or the order (docs/protocol.md C4).
   kTooManyTries,       // 429: kRejectionsMax business rejections or failed orders under this key.
   kLost,               // 409 order_lost
   kPaymentInProgress,  // 409 payment_in_progress: a different request, while the order awaits
@@ -75,17 +72,5 @@ inline constexpr int32_t kRejectionsMax = 10;
 // Returns the Retry-After delay for an order in progress: one second, in which a live attempt
 // normally finishes, or the remaining lease if that is shorter.
 base::DurationMs in_progress_retry_ms(base::DurationMs lease_left_ms);
-
-// The result of looking the order up at the executor, after KeyAction::kQueryExecutor.
-enum class ExecutorLookup { kFound, kNotFound, kUnreachable };
-// The action for a `submitting` order: kReplay if the executor has it, kOutcomeUnknown if the
-// executor is unreachable, and otherwise one of the other two, depending on the lease.
-enum class SubmittingAction {
-  kReplay,
-  kInProgress,      // The current attempt still holds the lease.
-  kTakeOver,        // Resend the stored Submit as attempt + 1.
-  kOutcomeUnknown,  // 503 outcome_unknown
-};
-SubmittingAction decide_submitting(ExecutorLookup lookup, base::DurationMs lease_left_ms);
 
 }  // namespace bookstore::orders

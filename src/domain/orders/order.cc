@@ -23,9 +23,8 @@ std::optional<ShippingClass> shipping_class_from_text(std::string_view text) {
 }
 
 bool is_business_rejection(std::string_view rejection_reason) {
-  return rejection_reason != kReasonUnavailable && rejection_reason != kReasonNoLeader &&
-         rejection_reason != kReasonQueueFull && rejection_reason != kReasonExpired &&
-         rejection_reason != kReasonAbandoned && rejection_reason != kReasonSuperseded;
+  return rejection_reason != kReasonUnavailable && rejection_reason != kReasonAbandoned &&
+         rejection_reason != kReasonSuperseded;
 }
 
 }  // namespace bookstore::orders

@@ -103,10 +103,6 @@ struct Order {
 // Rejection reasons that are unrelated to the request's content. Every other reason is a business
 // rejection, such as an invalid card or suspected fraud.
 inline constexpr std::string_view kReasonUnavailable = "unavailable";
-inline constexpr std::string_view kReasonNoLeader = "no_leader";
-inline constexpr std::string_view kReasonQueueFull = "queue_full";
-// The executor did not receive the order before its acceptance deadline.
-inline constexpr std::string_view kReasonExpired = "expired";
 // The checkout was interrupted and not retried within 10 minutes.
 inline constexpr std::string_view kReasonAbandoned = "abandoned";
 inline constexpr std::string_view kReasonSuperseded = "superseded";  // By a corrected request.

@@ -25,34 +25,30 @@ using postgres::Statement;
 constexpr Statement kWriteOutcomes{
     "WITH written AS (UPDATE orders.orders o SET state = t.state, reason = t.reason, "
     "revision = o.revision + 1, updated_at = now(), checked_attempt = o.attempt, "
-    "acknowledged = t.state IN ('in_review', 'awaiting_payment'), "
+    "acknowledged = (t.state = 'awaiting_payment'), "
     "rejected_security_code = (t.rejected_security_code = 1), card_token = t.card_token, "
     "card_brand = t.card_brand, card_last4 = t.card_last4, fraud_verdict = t.fraud_verdict, "
     "fraud_score = CASE WHEN t.fraud_verdict IS NOT NULL THEN t.fraud_score END, "
     "fraud_reasons = t.fraud_reasons::text[], policies = t.policies::text[], "
     "degraded = t.degraded::text[], "
     "response_status = t.response_status, response_body = t.response_body, "
-    "submit_bytes = CASE WHEN t.state IN ('submitting', 'awaiting_payment') "
-    " THEN t.submit_bytes END, "
-    "accept_before = CASE WHEN t.state = 'submitting' "
-    " THEN to_timestamp(t.accept_before_ms / 1000.0) END, clock = t.clock, "
-    "review_until = CASE WHEN t.state = 'in_review' THEN " REVIEW_UNTIL
-    " END, "
-    // An order that awaits its payment is due at once, and any orchestrator may lease it.
+    "submit_bytes = CASE WHEN t.state = 'awaiting_payment' THEN t.submit_bytes END, "
+    "clock = t.clock, "
+    // The request keeps its lease for the first payment step (docs/protocol.md A11).
     "needs_review = (t.needs_review = 1), payment_wakeups = (t.state = 'awaiting_payment')::int, "
     "pay_until = CASE WHEN t.state = 'awaiting_payment' "
     " THEN now() + t.payment_timeout_ms * interval '1 millisecond' END, "
     "payment_due_at = CASE WHEN t.state = 'awaiting_payment' THEN now() END, "
-    "lease_until = CASE WHEN t.state = 'awaiting_payment' THEN now() ELSE o.lease_until END, "
+    "payment_calls = (t.state = 'awaiting_payment')::int, "
     "instances = t.instances::text[], policy_reason = t.policy_reason "
     "FROM unnest($1::text[], $2::int[], $3::text[], $4::text[], $5::text[], $6::text[], "
     "$7::text[], $8::text[], $9::float8[], $10::text[], $11::text[], $12::text[], "
     "$13::int[], $14::bytea[], $15::bytea[], $16::bigint[], $17::bytea[], $18::text[], "
-    "$19::int[], $20::text[], $21::int[], $22::bigint[], $23::int[]) "
+    "$19::int[], $20::text[], $21::int[], $22::int[]) "
     "AS t(order_id, attempt, state, reason, card_token, card_brand, "
     "card_last4, fraud_verdict, fraud_score, fraud_reasons, policies, degraded, "
-    "response_status, response_body, submit_bytes, accept_before_ms, clock, instances, cleans_up, "
-    "policy_reason, needs_review, payment_timeout_ms, rejected_security_code) "
+    "response_status, response_body, submit_bytes, payment_timeout_ms, clock, instances, "
+    "cleans_up, policy_reason, needs_review, rejected_security_code) "
     "WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[]) "
     "AND o.state || '' = 'received' AND o.attempt = t.attempt "
     "RETURNING o.order_id, o.attempt, o.instances, o.clock, t.cleans_up), "
@@ -92,13 +88,12 @@ std::vector<Param> outcome_params(Outcomes outcomes) {
           column([](const Outcome& outcome) { return outcome.response.status; }),
           column([](const Outcome& outcome) { return Bytes{outcome.response.body}; }),
           bytes(&Outcome::submit_bytes),
-          column(&Outcome::accept_before_ms),
+          column(&Outcome::payment_timeout_ms),
           bytes(&Outcome::clock),
           lists(&Outcome::instances),
           column([](const Outcome& outcome) { return outcome.needs_cleanup ? 1 : 0; }),
           texts(&Outcome::policy_reason),
           column([](const Outcome& outcome) { return outcome.needs_review ? 1 : 0; }),
-          column(&Outcome::payment_timeout_ms),
           column([](const Outcome& outcome) { return outcome.rejected_security_code ? 1 : 0; })};
 }
 

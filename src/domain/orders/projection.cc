@@ -15,8 +15,8 @@ using postgres::Statement;
 
 // Applies a batch of executor transitions. It notifies for every order in the batch, even if the
 // row is already up to date, because a takeover may have written it without NOTIFY (kAccept). A
-// transition that skips `accepted` adds two revisions, so that revision 3 means `accepted` for
-// every order that was not in review, as in its stored response.
+// transition that skips `accepted` adds two revisions, so that revision 4 means `accepted` for
+// every order that was not in review, as in the checkout's response.
 constexpr Statement kProject{
     "WITH t AS (SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::bigint[], "
     " $6::bytea[]) AS t(order_id, state, reason, index, clock)), "
@@ -34,7 +34,7 @@ constexpr Statement kProject{
     " (extract(epoch FROM o.accept_before) * 1000)::bigint AS accept_before_ms, "
     " (SELECT pg_notify('orders_completed', '') FROM updated m WHERE m.state = 'completed' LIMIT "
     "1), "
-    " pg_notify('order_changed', concat_ws(' ', t.order_id, nullif(t.reason, ''))) "
+    " pg_notify('order_changed', t.order_id) "
     "FROM t LEFT JOIN updated ON updated.order_id = t.order_id "
     "LEFT JOIN orders.published_executions o "
     "ON o.order_id = t.order_id AND o.order_id = ANY($1::text[])"};

@@ -8,25 +8,14 @@ namespace bookstore::orders {
 namespace {
 
 constexpr StateTransition kTransitions[] = {
-    {State::kReceived, State::kRejected},
-    {State::kReceived, State::kInReview},
-    {State::kReceived, State::kSubmitting},
-    {State::kReceived, State::kAwaitingPayment},
-    {State::kAwaitingPayment, State::kSubmitting},
-    {State::kAwaitingPayment, State::kInReview},
-    {State::kAwaitingPayment, State::kRejected},
-    {State::kInReview, State::kSubmitting},
-    {State::kInReview, State::kRejected},
-    {State::kInReview, State::kCanceled},
-    {State::kSubmitting, State::kAccepted},
-    {State::kSubmitting, State::kRejected},  // no_leader, queue_full, expired
-    {State::kAccepted, State::kExecuting},
-    {State::kAccepted, State::kCanceled},
-    {State::kExecuting, State::kCompleted},
-    {State::kExecuting, State::kFailed},
-    {State::kExecuting, State::kNeedsAttention},
-    {State::kNeedsAttention, State::kExecuting},
-    {State::kNeedsAttention, State::kFailed},
+    {State::kReceived, State::kRejected},          {State::kReceived, State::kAwaitingPayment},
+    {State::kAwaitingPayment, State::kSubmitting}, {State::kAwaitingPayment, State::kInReview},
+    {State::kAwaitingPayment, State::kRejected},   {State::kInReview, State::kSubmitting},
+    {State::kInReview, State::kRejected},          {State::kInReview, State::kCanceled},
+    {State::kSubmitting, State::kAccepted},        {State::kAccepted, State::kExecuting},
+    {State::kAccepted, State::kCanceled},          {State::kExecuting, State::kCompleted},
+    {State::kExecuting, State::kFailed},           {State::kExecuting, State::kNeedsAttention},
+    {State::kNeedsAttention, State::kExecuting},   {State::kNeedsAttention, State::kFailed},
 };
 
 constexpr std::string_view kTexts[kStateCount] = {

@@ -30,12 +30,6 @@ constexpr Statement kAccept{
     "executor_index = $3, clock = $4 "
     "WHERE order_id = $1 AND state = 'submitting' AND attempt = $2"};
 
-constexpr Statement kRejectSubmitting{
-    "WITH updated AS (UPDATE orders.orders SET state = 'rejected', reason = $3, "
-    "revision = revision + 1, updated_at = now(), response_status = $4, response_body = $5 "
-    "WHERE order_id = $1 AND state = 'submitting' AND attempt = $2 AND NOT acknowledged "
-    "RETURNING order_id) SELECT pg_notify('order_changed', order_id) FROM updated"};
-
 // --- Reading ----------------------------------------------------------------------------------
 
 constexpr Statement kLockOrder{"SELECT FROM orders.orders WHERE order_id = $1 FOR KEY SHARE"};
@@ -58,8 +52,10 @@ Store::Store(postgres::Pool& pool)
     : pool_(pool),
       claims_(pool.clock(),
               [this](auto claims, auto deadline) { return claim_new_keys(claims, deadline); }),
-      outcomes_(pool.clock(), [this](auto outcomes, auto deadline) {
-        return write_outcomes(outcomes, deadline);
+      outcomes_(pool.clock(), [this](auto outcomes,
+                                     auto deadline) { return write_outcomes(outcomes, deadline); }),
+      payment_results_(pool.clock(), [this](auto decisions, auto deadline) {
+        return end_payment_waits(decisions, deadline);
       }) {}
 
 absl::StatusOr<std::optional<LeasedOrder>> Store::retake(const base::OrderId& order_id,
@@ -91,21 +87,6 @@ absl::StatusOr<bool> Store::accept(const base::OrderId& order_id, int32_t attemp
       pool_.query(kAccept, {order_id.value, attempt, index, Bytes{clock}}, deadline));
   BOOKSTORE_CRASH_AFTER(kAccept);
   return rows.affected() == 1;
-}
-
-absl::StatusOr<bool> Store::reject_submitting(const base::OrderId& order_id, int32_t attempt,
-                                              std::string_view reason,
-                                              const StoredResponse& response,
-                                              base::Deadline deadline) {
-  BOOKSTORE_CHECK(!is_business_rejection(reason), "reason ", base::absl_view(reason));
-  BOOKSTORE_CRASH_BEFORE(kGiveUp);
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      const auto updated,
-      pool_.query(kRejectSubmitting,
-                  {order_id.value, attempt, reason, response.status, Bytes{response.body}},
-                  deadline));
-  BOOKSTORE_CRASH_AFTER(kGiveUp);
-  return !updated.empty();
 }
 
 absl::Status Store::ensure_durable(const base::OrderId& order_id, base::Deadline deadline) {

@@ -53,11 +53,9 @@ struct KeyRecord {
   base::OrderId order_id;
   int32_t attempt = 0;
   StoredResponse response;
-  bool response_is_old = false;  // The order is more than 24 hours old.
   OrderCustomer customer;
   base::OrderId lost_order_id = {};  // Set if found.lost_charge.
   std::string recovery_hash = {};    // As in Claim.
-  bool awaited_payment = false;      // The order is or has been in the state awaiting_payment.
 };
 
 // The order whose key a new order takes over. decide_key() allows this if the old order ended
@@ -131,8 +129,7 @@ struct Outcome {
   // Services that were unavailable and skipped.
   std::vector<std::string> degraded;
   StoredResponse response;   // Also the only copy of the suggestions.
-  std::string submit_bytes;  // The serialised Submit. Only if submitting or awaiting_payment.
-  base::WallMs accept_before_ms = 0;  // Only if submitting. In cluster time.
+  std::string submit_bytes;  // The serialised Submit. Only if awaiting_payment.
   std::string clock;
   // Instances of the checkers (the verification, fraud and suggestions services) that received the
   // order, as "verification=HOST:PORT".
@@ -143,18 +140,14 @@ struct Outcome {
   base::DurationMs payment_timeout_ms = 0;
 };
 
-// A `submitting` order whose expired lease this process has taken over.
+// A `submitting` order whose lease this process has just acquired.
 struct TakenOverOrder {
   base::OrderId order_id;
   int32_t attempt = 0;
   std::string submit_bytes;
-  // The row's value, which overrides the one in submit_bytes. A takeover renews it for approved
-  // orders.
+  // The row's value, which overrides the one in submit_bytes. A takeover renews it.
   base::WallMs accept_before_ms = 0;
-  bool acknowledged = false;
   std::string clock;
-  StoredResponse response;
-  OrderCustomer customer;
 };
 
 // An order as read for a review decision, with all fields needed to build its Submit.
@@ -238,7 +231,7 @@ class Store {
   // Also takes a use of the voucher, or fails with is_voucher_used_up() (docs/protocol.md C7).
   absl::StatusOr<LeasedOrder> claim(const Claim& claim, base::Deadline deadline);
   // Takes a new lease, as attempt + 1, on a `received` order whose lease has expired, so that the
-  // caller can validate it again. For an order that is already validated, see take_over().
+  // caller can validate it again.
   absl::StatusOr<std::optional<LeasedOrder>> retake(const base::OrderId& order_id, int32_t attempt,
                                                     base::DurationMs lease_ms,
                                                     base::Deadline deadline);
@@ -246,25 +239,17 @@ class Store {
   // Changes received → `outcome.to` if `outcome.attempt` is still current. Concurrent calls are
   // batched.
   absl::StatusOr<bool> write_outcome(const Outcome& outcome, base::Deadline deadline);
+  // Changes awaiting_payment → `decision.to`; `by`, `note` and `revision` are not used. Returns the
+  // order's attempt number, or nullopt if it has already left that state. Concurrent calls are
+  // batched.
+  absl::StatusOr<std::optional<int32_t>> end_payment_wait(const ReviewDecision& decision,
+                                                          base::Deadline deadline);
   // Changes submitting → accepted if `attempt` is still current. `index` is the executor's log
   // index of the acceptance. Also returns false if the projection got there first.
   absl::StatusOr<bool> accept(const base::OrderId& order_id, int32_t attempt, uint64_t index,
                               const std::string& clock, base::Deadline deadline);
-  // Changes submitting → rejected if `attempt` is still current and `acknowledged` is not set.
-  // CHECK-fails if `reason` is a business rejection, which only validation or a review may decide.
-  absl::StatusOr<bool> reject_submitting(const base::OrderId& order_id, int32_t attempt,
-                                         std::string_view reason, const StoredResponse& response,
-                                         base::Deadline deadline);
-
-  // Take a new lease, as attempt + 1, on `submitting` orders whose lease has expired: one given
-  // order for a client retry, or the oldest ones for lease recovery. Unlike after retake(), the
-  // caller does not validate again but resends the stored Submit. An order that was in review never
-  // expires, so it gets the new `accept_before_ms`.
-  absl::StatusOr<std::optional<TakenOverOrder>> take_over(const base::OrderId& order_id,
-                                                          int32_t attempt,
-                                                          base::DurationMs lease_ms,
-                                                          base::WallMs accept_before_ms,
-                                                          base::Deadline deadline);
+  // Takes a new lease, as attempt + 1, on the oldest `submitting` orders whose lease has expired,
+  // and stores `accept_before_ms`. The caller resends their stored Submits.
   absl::StatusOr<std::vector<TakenOverOrder>> take_over_expired(size_t limit,
                                                                 base::DurationMs lease_ms,
                                                                 base::WallMs accept_before_ms,
@@ -310,12 +295,14 @@ class Store {
                                                            base::Deadline deadline);
   absl::StatusOr<std::vector<bool>> write_outcomes(std::span<const Outcome* const> outcomes,
                                                    base::Deadline deadline);
+  absl::StatusOr<std::vector<std::optional<int32_t>>> end_payment_waits(
+      std::span<const ReviewDecision* const> decisions, base::Deadline deadline);
   absl::StatusOr<LeasedOrder> claim_alone(const Claim& claim, base::Deadline deadline);
-  absl::StatusOr<std::vector<TakenOverOrder>> take_over_rows(absl::StatusOr<postgres::Result> rows);
 
   postgres::Pool& pool_;
   postgres::Combiner<Claim, base::WallMs> claims_;  // Returns the database time of the claim.
   postgres::Combiner<Outcome, bool> outcomes_;
+  postgres::Combiner<ReviewDecision, std::optional<int32_t>> payment_results_;
   // Held by a claim that locks a voucher, so that at most one connection waits for such a lock.
   std::timed_mutex voucher_mutex_;
   std::atomic<uint64_t> illegal_transitions_{0};

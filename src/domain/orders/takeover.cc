@@ -10,34 +10,18 @@ namespace {
 using postgres::Row;
 using postgres::Statement;
 
-#define TAKEN_OVER                                                                \
-  "RETURNING o.order_id, o.attempt, o.submit_bytes, o.clock, o.response_status, " \
-  "o.response_body, o.acknowledged, "                                             \
-  "(extract(epoch FROM o.accept_before) * 1000)::bigint AS accept_before_ms, " ORDER_CUSTOMER
-
-#define LAPSED LEASE_IS_OVER("lease_until")
-
-// $2 is the lease in ms and $3 the new accept_before for an order that was in review. Every
-// accept_before is stored before a Submit carries it (docs/adr/0006).
-#define TAKE_OVER                                                 \
-  "UPDATE orders.orders o SET attempt = o.attempt + 1, "          \
-  "lease_until = now() + $2::bigint * interval '1 millisecond', " \
-  "accept_before = CASE WHEN o.acknowledged "                     \
-  "THEN to_timestamp($3::bigint / 1000.0) ELSE o.accept_before END "
-
-constexpr Statement kTakeOver{
-    TAKE_OVER
-    "WHERE order_id = $1 AND state = 'submitting' AND attempt = $4 AND " LAPSED TAKEN_OVER};
-
 // Used once for each end of the lease index. A single query with OR would scan the whole index.
 #define OLDEST_SUBMITTING(lease)                                                   \
   "ARRAY(SELECT order_id FROM orders.orders WHERE state = 'submitting' AND " lease \
   " ORDER BY lease_until LIMIT $1 FOR UPDATE SKIP LOCKED)"
 
+// Every accept_before is stored before a Submit carries it (docs/adr/0006).
 constexpr Statement kTakeOverExpired{
-    TAKE_OVER
+    "UPDATE orders.orders SET attempt = attempt + 1, "
+    "lease_until = now() + $2::bigint * interval '1 millisecond', "
+    "accept_before = to_timestamp($3::bigint / 1000.0) "
     "WHERE order_id = ANY((" OLDEST_SUBMITTING("lease_until <= now()") " || " OLDEST_SUBMITTING(
-        LEASE_IS_STRANDED("lease_until")) ")[1:$1::bigint]) " TAKEN_OVER};
+        LEASE_IS_STRANDED("lease_until")) ")[1:$1::bigint]) " "RETURNING order_id, attempt, submit_bytes, clock"};
 
 // Leases left in the future by a backward clock jump are reset to expire now, which starts their
 // ten minutes.
@@ -57,44 +41,23 @@ constexpr Statement kRejectAbandoned{
 
 }  // namespace
 
-absl::StatusOr<std::vector<TakenOverOrder>> Store::take_over_rows(
-    absl::StatusOr<postgres::Result> rows) {
-  if (!rows.ok()) return rows.status();
-  std::vector<TakenOverOrder> taken;
-  for (const Row& row : *rows) {
-    taken.push_back({{row.text("order_id")},
-                     static_cast<int32_t>(row.int64("attempt")),
-                     row.bytes("submit_bytes"),
-                     row.int64("accept_before_ms"),
-                     row.boolean("acknowledged"),
-                     row.bytes("clock"),
-                     response_of(row),
-                     customer_of(row)});
-  }
-  return taken;
-}
-
-absl::StatusOr<std::optional<TakenOverOrder>> Store::take_over(const base::OrderId& order_id,
-                                                               int32_t attempt,
-                                                               base::DurationMs lease_ms,
-                                                               base::WallMs accept_before_ms,
-                                                               base::Deadline deadline) {
-  BOOKSTORE_CRASH_BEFORE(kTakeOver);
-  BOOKSTORE_ASSIGN_OR_RETURN(
-      auto taken, take_over_rows(pool_.query(
-                      kTakeOver, {order_id.value, lease_ms, accept_before_ms, attempt}, deadline)));
-  BOOKSTORE_CRASH_AFTER(kTakeOver);
-  if (taken.empty()) return std::optional<TakenOverOrder>();
-  return std::move(taken.front());
-}
-
 absl::StatusOr<std::vector<TakenOverOrder>> Store::take_over_expired(size_t limit,
                                                                      base::DurationMs lease_ms,
                                                                      base::WallMs accept_before_ms,
                                                                      base::Deadline deadline) {
-  auto taken =
-      take_over_rows(pool_.query(kTakeOverExpired, {limit, lease_ms, accept_before_ms}, deadline));
-  if (taken.ok() && !taken->empty()) BOOKSTORE_CRASH_AFTER(kTakeOver);
+  BOOKSTORE_CRASH_BEFORE(kTakeOver);
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto rows,
+      pool_.query(kTakeOverExpired, {limit, lease_ms, accept_before_ms}, deadline));
+  if (!rows.empty()) BOOKSTORE_CRASH_AFTER(kTakeOver);
+  std::vector<TakenOverOrder> taken;
+  for (const Row& row : rows) {
+    taken.push_back({{row.text("order_id")},
+                     static_cast<int32_t>(row.int64("attempt")),
+                     row.bytes("submit_bytes"),
+                     accept_before_ms,
+                     row.bytes("clock")});
+  }
   return taken;
 }
 

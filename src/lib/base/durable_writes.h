@@ -27,7 +27,6 @@
   X(kRetake, "retake", "orchestrator", "new attempt and lease of a lapsed order")                \
   X(kOutcome, "outcome", "orchestrator", "verdicts, stored response and Submit request")         \
   X(kKeyTransfer, "key_transfer", "orchestrator", "key moved from an unsold order to a new one") \
-  X(kGiveUp, "give_up", "orchestrator", "order rejected, as no executor accepted it")            \
   X(kReview, "review", "orchestrator", "manual review decision")                                 \
   X(kPaymentLease, "payment_lease", "orchestrator", "lease of an order that awaits payment")     \
   X(kPaymentDue, "payment_due", "orchestrator", "order marked as due after a webhook")           \

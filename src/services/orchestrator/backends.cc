@@ -97,7 +97,7 @@ Backends::Backends(const Options& options, const crypto::KeyRing& platform_key,
       status_stream(context, readiness),
       subscriptions(
           {.orders = orders, .limit = database_limit, .database = database, .clock = clock}),
-      order_changes(options.database, subscriptions, runner, refunds, clock) {}
+      order_changes(options.database, subscriptions, refunds, clock) {}
 
 void Backends::stop_subscriptions() {
   subscriptions.stop();

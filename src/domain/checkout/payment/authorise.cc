@@ -52,7 +52,8 @@ base::DurationMs authorise_timeout_ms(const Context& context) {
 }
 
 absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
-    Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check) {
+    Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check,
+    base::Deadline deadline) {
   using Challenge = PaymentCheck::SandboxChallenge;
   BOOKSTORE_ASSIGN_OR_RETURN(const auto submit, draft_submit(order));
   contracts::payment::AuthoriseRequest request;
@@ -72,9 +73,7 @@ absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
                                                          : submit.traceparent();
   return context.services.payment.call_and_wait(
       contracts::payment::kAuthorise, request,
-      {.deadline = base::Deadline::after(context.services.clock, authorise_timeout_ms(context)),
-       .traceparent = traceparent,
-       .idempotent = true});
+      {.deadline = deadline, .traceparent = traceparent, .idempotent = true});
 }
 
 orders::PaymentDecision decide_payment(
@@ -106,7 +105,7 @@ absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder
     row.submit_bytes = submit.SerializeAsString();
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto attempt,
-                             orders::end_payment_wait(context.services.pool, row, deadline));
+                             context.services.orders.end_payment_wait(row, deadline));
   if (!attempt) return EndedWait();
   count_payment(context.counters, decision);
   context.services.histories.add(std::move(prepared.history));
@@ -116,7 +115,7 @@ absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder
                                                 .attempt = *attempt,
                                                 .submit_bytes = std::move(row.submit_bytes),
                                                 .accept_before_ms = row.accept_before_ms,
-                                                .acknowledged = true,
+
                                                 .clock = std::move(row.clock)}};
 }
 

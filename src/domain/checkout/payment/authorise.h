@@ -15,9 +15,11 @@ namespace bookstore::checkout {
 // Returns the failure policy's timeout for one call of Authorise.
 base::DurationMs authorise_timeout_ms(const Context& context);
 
-// Calls Payment.Authorise. `check` is the shopper's request, or null for the worker's call.
+// Calls Payment.Authorise. `check` is the shopper's status request, or null for a call under the
+// lease.
 absl::StatusOr<contracts::payment::AuthoriseReply> call_authorise(
-    Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check);
+    Context& context, const orders::AwaitingOrder& order, const PaymentCheck* check,
+    base::Deadline deadline);
 
 orders::PaymentDecision decide_payment(
     const orders::AwaitingOrder& order,
@@ -25,7 +27,7 @@ orders::PaymentDecision decide_payment(
 
 struct EndedWait {
   bool won = false;  // False if the order had already left the state.
-  // Set if the order is now `submitting`. The caller passes it to resubmit_and_record().
+  // Set if the order is now `submitting`. The caller submits it.
   std::optional<orders::TakenOverOrder> to_submit = {};
 };
 // Stores `decision`, which must leave the state. After an error it may or may not be stored.

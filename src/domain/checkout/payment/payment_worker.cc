@@ -15,13 +15,80 @@ namespace {
 // A new order whose first calls have no result is repeated ahead of the polls, for about 15 s.
 constexpr int64_t kUrgentCallsMax = 5;
 constexpr base::DurationMs kTrimIntervalMs = 5'000;
+// A lease outlasts Authorise by this long. The write that follows then locks the row.
+constexpr base::DurationMs kLeaseMarginMs = 1'000;
 
 }  // namespace
+
+// One payment step of a leased order: Authorise, the write of its result, and the Submit.
+class PaymentWorker::Step {
+ public:
+  Step(PaymentWorker& worker, const orders::AwaitingOrder& order, std::optional<Request> request)
+      : worker_(worker), context_(worker.context_), order_(order), request_(std::move(request)) {}
+
+  // After an error, the lease expires and the order is due again.
+  void run() {
+    worker_.record_status("advance", advance());
+    respond();
+  }
+
+ private:
+  absl::Status advance() {
+    const auto reply = call_authorise(context_, order_, /*check=*/nullptr,
+                                      next_deadline(authorise_timeout_ms(context_)));
+    const orders::PaymentDecision decision = decide_payment(order_, reply);
+    if (decision.to == orders::State::kAwaitingPayment) {
+      return reschedule(reply.ok() && reply->status() ==
+                                          contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED);
+    }
+    BOOKSTORE_ASSIGN_OR_RETURN(const EndedWait ended, end_wait(context_, order_, decision,
+                                                               next_deadline(kDatabaseTimeoutMs)));
+    if (ended.won) reached_ = decision;
+    // The projection updates the row. If the Submit fails, LeaseRecovery repeats it.
+    if (ended.to_submit &&
+        submit(context_, *ended.to_submit, next_deadline(context_.config.request_ms)).accepted())
+      reached_.to = orders::State::kAccepted;
+    return absl::OkStatus();
+  }
+
+  absl::Status reschedule(bool challenged) {
+    respond();
+    const bool urgent = !challenged && order_.wakeups > 0 && order_.calls < kUrgentCallsMax;
+    BOOKSTORE_ASSIGN_OR_RETURN(
+        const bool due, orders::reschedule_payment(context_.services.pool, order_,
+                                                   orders::payment_poll_delay_ms(order_.calls),
+                                                   urgent, worker_.database_deadline()));
+    if (due) worker_.wake();
+    return absl::OkStatus();
+  }
+
+  // A request that has used half of its time gets its response first, so that its deadline does not
+  // interrupt the next call.
+  base::Deadline next_deadline(base::DurationMs timeout_ms) {
+    const base::Clock& clock = context_.services.clock;
+    if (request_ && request_->deadline.remaining_ms(clock) < context_.config.request_ms / 2)
+      respond();
+    return request_ ? request_->deadline.at_most(clock, timeout_ms)
+                    : base::Deadline::after(clock, timeout_ms);
+  }
+
+  void respond() {
+    if (request_) request_->respond(reached_);
+    request_.reset();
+  }
+
+  PaymentWorker& worker_;
+  Context& context_;
+  const orders::AwaitingOrder& order_;
+  std::optional<Request> request_;
+  orders::PaymentDecision reached_;
+};
 
 PaymentWorker::~PaymentWorker() {
   task_.stop();
   // Their tasks call task_.wake().
-  for (base::WorkerPool* threads : {&checks_, &woken_.threads, &polls_.threads}) threads->stop();
+  for (base::WorkerPool* threads : {&requests_, &checks_, &woken_.threads, &polls_.threads})
+    threads->stop();
 }
 
 void PaymentWorker::start() {
@@ -37,10 +104,18 @@ void PaymentWorker::wake() {
   if (started_) task_.wake();
 }
 
+void PaymentWorker::run_first_step(const orders::AwaitingOrder& order, const Request& request) {
+  if (requests_.try_submit([this, order, request] { Step(*this, order, request).run(); })) return;
+  request.respond({});
+  record_status("advance", orders::reschedule_payment(context_.services.pool, order, /*delay_ms=*/0,
+                                                      /*urgent=*/true, database_deadline())
+                               .status());
+  wake();
+}
+
 void PaymentWorker::lease_due_orders() {
-  // Outlasts a call of Authorise and the write after it.
   const base::DurationMs lease_ms =
-      std::min(authorise_timeout_ms(context_) + kDatabaseTimeoutMs, orders::kLeaseMaxMs);
+      std::min(authorise_timeout_ms(context_) + kLeaseMarginMs, orders::kLeaseMaxMs);
   auto leased = orders::lease_awaiting_orders(context_.services.pool, woken_.free(), polls_.free(),
                                               lease_ms, database_deadline());
   record_status("lease", leased.status());
@@ -49,36 +124,12 @@ void PaymentWorker::lease_due_orders() {
     Lane& lane = due.wakeups > 0 ? woken_ : polls_;
     ++lane.leased;
     const bool taken = lane.threads.try_submit([this, &lane, order = std::move(due)] {
-      // After an error, the lease expires and the order is due again.
-      record_status("advance", advance(order).status());
+      Step(*this, order, std::nullopt).run();
       --lane.leased;
       task_.wake();
     });
     if (!taken) --lane.leased;
   }
-}
-
-absl::StatusOr<bool> PaymentWorker::advance(const orders::AwaitingOrder& order) {
-  const auto reply = call_authorise(context_, order, /*check=*/nullptr);
-  const orders::PaymentDecision decision = decide_payment(order, reply);
-  if (decision.to == orders::State::kAwaitingPayment) {
-    const bool challenged =
-        reply.ok() && reply->status() == contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED;
-    const bool urgent = !challenged && order.wakeups > 0 && order.calls < kUrgentCallsMax;
-    return orders::reschedule_payment(context_.services.pool, order,
-                                      orders::payment_poll_delay_ms(order.calls), urgent,
-                                      database_deadline());
-  }
-  // PostgreSQL serialises the writes of all other results, because they notify. They wait here, so
-  // that many declines on a slow disk cannot take all connections from the checkouts.
-  const base::Deadline deadline = database_deadline();
-  std::unique_lock lock(notifying_write_mutex_, std::defer_lock);
-  if (decision.to != orders::State::kSubmitting) lock.lock();
-  if (deadline.passed(context_.services.clock))
-    return absl::DeadlineExceededError("database: timed out waiting for earlier writes");
-  BOOKSTORE_ASSIGN_OR_RETURN(const EndedWait ended, end_wait(context_, order, decision, deadline));
-  if (ended.to_submit) resubmit_and_record(context_, *ended.to_submit);
-  return false;
 }
 
 void PaymentWorker::trim_backlog() {
@@ -118,7 +169,9 @@ absl::StatusOr<PaymentCheckResult> PaymentWorker::run_check(
   BOOKSTORE_ASSIGN_OR_RETURN(const auto order,
                              read(context_.services.pool, request.order_id, database_deadline()));
   if (!order) return PaymentCheckResult();
-  auto reply = call_authorise(context_, *order, &request);
+  auto reply = call_authorise(
+      context_, *order, &request,
+      base::Deadline::after(context_.services.clock, authorise_timeout_ms(context_)));
   // The sandbox sends no webhooks, so this stands in for the one that follows a challenge.
   if (challenge) BOOKSTORE_RETURN_IF_ERROR(mark_due(request.order_id, database_deadline()));
   const orders::PaymentDecision decision = decide_payment(*order, reply);

@@ -2,7 +2,6 @@
 
 #include <atomic>
 #include <functional>
-#include <mutex>
 
 #include "absl/status/statusor.h"
 #include "base/concurrency/periodic_task.h"
@@ -16,12 +15,13 @@ namespace bookstore::checkout {
 // Advances the orders that await their payment (docs/adr/0090). It leases those that are due, calls
 // Payment.Authorise for each, and then moves or reschedules the order. Every orchestrator runs one.
 //
-// New and woken orders, polls, and the shoppers' checks each have their own threads, so that open
-// challenges cannot delay another order. If all threads of a kind are busy, orders stay due and
-// checks are rejected. Thread-safe, except for start().
+// Checkout requests, woken orders, polls, and the shoppers' checks each have their own threads, so
+// that open challenges cannot delay another order. If all threads of a kind are busy, orders stay
+// due and checks are rejected. Thread-safe, except for start().
 class PaymentWorker {
  public:
-  static constexpr size_t kWokenThreads = 128, kPollThreads = 8, kCheckThreads = 128;
+  static constexpr size_t kRequestThreads = 128, kWokenThreads = 128, kPollThreads = 8,
+                          kCheckThreads = 128;
 
   // `context` must outlive this object. The destructor waits for the calls in flight, which all
   // have timeouts.
@@ -30,10 +30,19 @@ class PaymentWorker {
 
   // Begins to lease orders. Call at most once.
   void start();
-  // Looks for due orders now. Does not block.
-  void wake();
-  // Returns the number of new and woken orders in progress, at most kWokenThreads.
-  size_t in_progress() const { return woken_.leased; }
+
+  // A checkout request that waits for its order's first payment step (docs/protocol.md A11).
+  struct Request {
+    base::Deadline deadline;
+    // Called exactly once, by `deadline`, with the state that the order has durably reached.
+    std::function<void(const orders::PaymentDecision&)> respond;
+  };
+  // Starts the step under the request's lease. If no thread is free, responds at once and ends the
+  // lease, which blocks on the database.
+  void run_first_step(const orders::AwaitingOrder& order, const Request& request);
+
+  size_t requests_in_progress() const { return requests_.busy(); }
+  size_t woken_in_progress() const { return woken_.leased; }
 
   // See the methods of Runner.
   absl::Status mark_due(const base::OrderId& order_id, base::Deadline deadline);
@@ -50,10 +59,11 @@ class PaymentWorker {
     base::WorkerPool threads;
   };
 
+  class Step;
+
+  void wake();
   void lease_due_orders();
   void trim_backlog();
-  // Returns true if the order was woken again meanwhile.
-  absl::StatusOr<bool> advance(const orders::AwaitingOrder& order);
   absl::StatusOr<PaymentCheckResult> run_check(const PaymentCheck& request,
                                                std::optional<orders::TakenOverOrder>& to_submit);
   base::Deadline database_deadline() const;
@@ -62,7 +72,7 @@ class PaymentWorker {
   Context& context_;
   std::atomic<bool> started_{false};
   base::SteadyMs trim_at_ms_ = 0;  // Used only by the task's thread.
-  std::mutex notifying_write_mutex_;
+  base::WorkerPool requests_{"payment-request", kRequestThreads, 0};
   Lane woken_{"payment-woken", kWokenThreads};
   Lane polls_{"payment-poll", kPollThreads};
   base::WorkerPool checks_{"payment-check", kCheckThreads, 0};

@@ -10,7 +10,7 @@ namespace bookstore::checkout {
 // Background task that finishes orders whose checkout was interrupted, as shown by an expired lease
 // (a request's time-limited right to process the order). Each round takes over up to 32
 // `submitting` orders and resends their stored Submit request to the executor. This repeats until
-// the executor has the order or rejects it as too old. Every 30th round also rejects orders left
+// the executor has the order. Every 30th round also rejects orders left
 // `received` for 10 minutes after their lease and reviews undecided for four days.
 //
 // It uses one thread, plus one per order in a round. Every orchestrator runs one; compare-and-set

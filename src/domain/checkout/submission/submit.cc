@@ -4,7 +4,6 @@
 #include "base/check.h"
 #include "base/crash_point.h"
 #include "base/status.h"
-#include "checkout/api/response.h"
 #include "checkout/validation/step_messages.h"
 #include "orders/history_writer.h"
 #include "telemetry/log.h"
@@ -16,11 +15,6 @@ namespace {
 
 using executor_client::SubmitResult;
 
-bool executor_has_order(const SubmitResult& result) {
-  return result.kind == SubmitResult::Kind::kAccepted ||
-         result.kind == SubmitResult::Kind::kAlreadyAccepted;
-}
-
 // Parses the stored Submit and sets accept_before from the row.
 contracts::executor::SubmitRequest stored_submit(const orders::TakenOverOrder& order) {
   contracts::executor::SubmitRequest request;
@@ -30,55 +24,44 @@ contracts::executor::SubmitRequest stored_submit(const orders::TakenOverOrder& o
   return request;
 }
 
-// Writes the executor's response to the row: accepted, a later state, or expired. Returns true if
+// Writes the executor's response to the row: accepted or a later state. Returns true if
 // the row changed.
 absl::StatusOr<bool> record_submit_result(Context& context, const orders::TakenOverOrder& order,
-                                          const ResubmitResult& submitted,
-                                          base::Deadline deadline) {
+                                          const Submitted& submitted, base::Deadline deadline) {
   orders::Store& orders = context.services.orders;
   const SubmitResult& result = submitted.result;
-  if (executor_has_order(result)) {
-    const auto state = state_of(result.state).value_or(orders::State::kAccepted);
-    if (state == orders::State::kAccepted) {
-      return orders.accept(order.order_id, order.attempt, result.index, submitted.clock, deadline);
-    }
-    const orders::Transition transition{order.order_id, state, result.reason, result.index};
-    BOOKSTORE_ASSIGN_OR_RETURN(const auto report, orders.project({&transition, 1}, deadline));
-    return report.applied == 1;
+  const auto state = state_of(result.state).value_or(orders::State::kAccepted);
+  if (state == orders::State::kAccepted) {
+    return orders.accept(order.order_id, order.attempt, result.index, submitted.clock, deadline);
   }
-  // An approved order never expires. Its next takeover writes a new accept_before.
-  if (result.rejection != orders::kReasonExpired || order.acknowledged) return false;
-  const Response expired =
-      problem_response(make_problem(orders::kReasonExpired, order.order_id.value, ""));
-  return orders.reject_submitting(order.order_id, order.attempt, orders::kReasonExpired,
-                                  {expired.status, expired.body}, deadline);
+  const orders::Transition transition{order.order_id, state, result.reason, result.index};
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto report, orders.project({&transition, 1}, deadline));
+  return report.applied == 1;
 }
 
 }  // namespace
 
-SubmitResult submit(Context& context, const contracts::executor::SubmitRequest& request,
-                    int32_t attempt, const std::shared_ptr<causality::Recorder>& recorder,
-                    base::Deadline deadline, const std::string& traceparent) {
-  BOOKSTORE_CRASH_BEFORE(kSubmit);
-  SubmitResult result = context.services.executor.submit(
-      request, {.deadline = deadline,
-                .order = {request.order_id(), {static_cast<uint32_t>(attempt), 0}, recorder},
-                .traceparent = traceparent});
-  BOOKSTORE_CRASH_AFTER(kSubmit);
-  if (executor_has_order(result)) recorder->local("accepted");
-  return result;
+bool Submitted::accepted() const {
+  return result.kind == SubmitResult::Kind::kAccepted ||
+         result.kind == SubmitResult::Kind::kAlreadyAccepted;
 }
 
-ResubmitResult resubmit(Context& context, const orders::TakenOverOrder& order,
-                        base::Deadline deadline, const std::string& traceparent) {
+Submitted submit(Context& context, const orders::TakenOverOrder& order, base::Deadline deadline) {
+  const contracts::executor::SubmitRequest request = stored_submit(order);
+  const telemetry::TraceScope trace(request.traceparent());
   // Continue the order's clock under a new host name. This process may have ticked its own entry
   // after the row was written, and that count is not stored.
   const auto recorder = std::make_shared<causality::Recorder>(
       absl::StrCat(context.config.host, "#", order.attempt),
       causality::VectorClock::decode(order.clock).value_or(causality::VectorClock()));
-  ResubmitResult submitted;
-  submitted.result =
-      submit(context, stored_submit(order), order.attempt, recorder, deadline, traceparent);
+  Submitted submitted;
+  BOOKSTORE_CRASH_BEFORE(kSubmit);
+  submitted.result = context.services.executor.submit(
+      request, {.deadline = deadline,
+                .order = {request.order_id(), {static_cast<uint32_t>(order.attempt), 0}, recorder},
+                .traceparent = request.traceparent()});
+  BOOKSTORE_CRASH_AFTER(kSubmit);
+  if (submitted.accepted()) recorder->local("accepted");
   submitted.clock = recorder->clock().encode();
   context.services.histories.add(
       {order.order_id.value, order.attempt, recorder->host(), recorder->encode()});
@@ -96,13 +79,12 @@ void count_taken_over(Context& context, const base::OrderId& order_id, int32_t a
 
 bool resubmit_and_record(Context& context, const orders::TakenOverOrder& order) {
   const base::Clock& clock = context.services.clock;
-  const std::string traceparent = stored_submit(order).traceparent();
-  const telemetry::TraceScope trace(traceparent);
-  const ResubmitResult submitted = resubmit(
-      context, order, base::Deadline::after(clock, context.config.request_ms), traceparent);
+  const Submitted submitted =
+      submit(context, order, base::Deadline::after(clock, context.config.request_ms));
+  if (!submitted.accepted()) return false;
   const auto recorded = record_submit_result(context, order, submitted,
                                              base::Deadline::after(clock, kDatabaseTimeoutMs));
-  if (recorded.ok()) return executor_has_order(submitted.result);
+  if (recorded.ok()) return true;
   telemetry::log(
       telemetry::Level::kWarning, "takeover_write_failed",
       {{"order_id", order.order_id.value}, {"error", base::describe(recorded.status())}});

@@ -52,18 +52,24 @@ constexpr postgres::Statement kReservePaymentRead{
     "RETURNING " AWAITING_COLUMNS};
 
 // Commits that notify are serialised, so they cannot share a sync. An authorised order therefore
-// leaves the notification to the projection.
-constexpr postgres::Statement kEndPaymentWait{
-    "WITH ended AS (UPDATE orders.orders SET state = $2, reason = $3, revision = revision + 1, "
-    "updated_at = now(), clock = $4, attempt = attempt + ($2 = 'submitting')::int, "
-    "lease_until = now() + $5::bigint * interval '1 millisecond', "
-    "submit_bytes = $6, accept_before = to_timestamp($7::bigint / 1000.0), "
-    "review_until = CASE WHEN $2 = 'in_review' THEN " REVIEW_UNTIL
+// leaves the notification to the projection. Of several decisions for one order, one is applied.
+constexpr postgres::Statement kEndPaymentWaits{
+    "WITH ended AS (UPDATE orders.orders o SET state = t.state, reason = nullif(t.reason, ''), "
+    "revision = revision + 1, updated_at = now(), clock = t.clock, "
+    "attempt = attempt + (t.state = 'submitting')::int, "
+    "lease_until = now() + lease_ms * interval '1 millisecond', "
+    "submit_bytes = CASE WHEN t.state = 'submitting' THEN t.submit_bytes END, "
+    "accept_before = CASE WHEN t.state = 'submitting' "
+    " THEN to_timestamp(accept_before_ms / 1000.0) END, "
+    "review_until = CASE WHEN t.state = 'in_review' THEN " REVIEW_UNTIL
     " END "
-    "WHERE " THIS_AWAITING_ORDER
-    "RETURNING order_id, attempt) "
-    "SELECT attempt, CASE WHEN $2 <> 'submitting' THEN pg_notify('order_changed', order_id) END "
-    "FROM ended"};
+    "FROM unnest($1::text[], $2::text[], $3::text[], $4::bytea[], $5::bigint[], $6::bytea[], "
+    " $7::bigint[]) WITH ORDINALITY "
+    " AS t(order_id, state, reason, clock, lease_ms, submit_bytes, accept_before_ms, number) "
+    "WHERE o.order_id = t.order_id AND o.order_id = ANY($1::text[]) "
+    "AND o.state || '' = 'awaiting_payment' RETURNING o.order_id, o.state, attempt, t.number) "
+    "SELECT number, attempt, "
+    "CASE WHEN state <> 'submitting' THEN pg_notify('order_changed', order_id) END FROM ended"};
 
 constexpr postgres::Statement kExpireSurplusPayments{
     "UPDATE orders.orders SET pay_until = now(), payment_due_at = least(payment_due_at, now()) "
@@ -158,27 +164,35 @@ absl::StatusOr<std::optional<AwaitingOrder>> reserve_payment_read(postgres::Pool
   return only_awaiting_order(rows);
 }
 
-absl::StatusOr<std::optional<int32_t>> end_payment_wait(postgres::Pool& pool,
-                                                        const ReviewDecision& decision,
-                                                        base::Deadline deadline) {
-  using postgres::Bytes;
-  using postgres::Param;
+absl::StatusOr<std::optional<int32_t>> Store::end_payment_wait(const ReviewDecision& decision,
+                                                               base::Deadline deadline) {
   BOOKSTORE_CHECK(is_legal_transition(State::kAwaitingPayment, decision.to), "payment to ",
                   base::absl_view(to_text(decision.to)));
-  const bool submits = decision.to == State::kSubmitting;
+  return payment_results_.call(decision, deadline);
+}
+
+absl::StatusOr<std::vector<std::optional<int32_t>>> Store::end_payment_waits(
+    std::span<const ReviewDecision* const> decisions, base::Deadline deadline) {
+  using postgres::Bytes;
+  const auto column = [&](auto field) { return postgres::column(decisions, field); };
   BOOKSTORE_CRASH_BEFORE(kPaymentOutcome);
   BOOKSTORE_ASSIGN_OR_RETURN(
       const auto rows,
-      pool.query(kEndPaymentWait,
-                 {decision.order_id.value, to_text(decision.to),
-                  decision.reason.empty() ? Param(std::nullopt) : Param(decision.reason),
-                  Bytes{decision.clock}, decision.lease_ms,
-                  submits ? Param(Bytes{decision.submit_bytes}) : Param(std::nullopt),
-                  submits ? Param(decision.accept_before_ms) : Param(std::nullopt)},
-                 deadline));
+      pool_.query(kEndPaymentWaits,
+                  {column([](const auto& decision) { return decision.order_id.value; }),
+                   column([](const auto& decision) { return to_text(decision.to); }),
+                   column(&ReviewDecision::reason),
+                   column([](const auto& decision) { return Bytes{decision.clock}; }),
+                   column(&ReviewDecision::lease_ms),
+                   column([](const auto& decision) { return Bytes{decision.submit_bytes}; }),
+                   column(&ReviewDecision::accept_before_ms)},
+                  deadline));
   BOOKSTORE_CRASH_AFTER(kPaymentOutcome);
-  if (rows.empty()) return std::optional<int32_t>();
-  return static_cast<int32_t>(rows[0].int64("attempt"));
+  std::vector<std::optional<int32_t>> attempts(decisions.size());
+  for (const postgres::Row& row : rows)
+    attempts[static_cast<size_t>(row.int64("number") - 1)] =
+        static_cast<int32_t>(row.int64("attempt"));
+  return attempts;
 }
 
 absl::StatusOr<PaymentBacklog> trim_payment_backlog(postgres::Pool& pool, int64_t orders_max,

@@ -57,12 +57,6 @@ absl::StatusOr<std::optional<AwaitingOrder>> reserve_payment_read(postgres::Pool
                                                                   const base::OrderId& order_id,
                                                                   base::Deadline deadline);
 
-// Changes awaiting_payment → `decision.to`; `by`, `note` and `revision` are not used. Returns the
-// order's attempt number, or nullopt if the order has already left that state.
-absl::StatusOr<std::optional<int32_t>> end_payment_wait(postgres::Pool& pool,
-                                                        const ReviewDecision& decision,
-                                                        base::Deadline deadline);
-
 struct PaymentBacklog {
   int64_t orders = 0;               // That await their payment.
   base::DurationMs overdue_ms = 0;  // How long the order that is due longest has been due.

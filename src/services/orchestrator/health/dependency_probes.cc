@@ -174,10 +174,6 @@ base::HealthIssue forced_open_warning(const resilience::ActivePolicy& policies) 
 
 namespace {
 
-// Grace period before a missing leader is reported. An election finishes sooner and causes no order
-// to be rejected.
-constexpr base::DurationMs kElectionMs = 3'000;
-
 base::HealthIssue missing_leader_issue(const executor_client::Client& executor,
                                        const std::vector<executor_client::MemberStatus>& members,
                                        base::DurationMs leaderless_ms) {
@@ -188,7 +184,7 @@ base::HealthIssue missing_leader_issue(const executor_client::Client& executor,
     });
     return {forced ? kForcedOpen : kBreakerOpen, base::str(first.message())};
   }
-  if (leaderless_ms < kElectionMs) return {};
+  if (leaderless_ms < executor_client::kElectionMs) return {};
   // A member that names itself has responded, so it must not be reported as hanging.
   for (const executor_client::MemberStatus& member : members) {
     if (member.active() && member.status->leader_id() != 0 &&

@@ -3,7 +3,6 @@
 #include <algorithm>
 
 #include "base/status.h"
-#include "orders/cards/declines.h"
 
 namespace bookstore::orchestrator {
 namespace {
@@ -17,11 +16,9 @@ constexpr base::DurationMs kReconnectDelayMs = 1'000;
 }  // namespace
 
 OrderChangeListener::OrderChangeListener(std::string conninfo, SubscriptionRegistry& subscriptions,
-                                         checkout::Runner& runner, RefundWorker& refunds,
-                                         const base::Clock& clock)
+                                         RefundWorker& refunds, const base::Clock& clock)
     : conninfo_(std::move(conninfo)),
       subscriptions_(subscriptions),
-      runner_(runner),
       refunds_(refunds),
       clock_(clock) {
   task_.start({.thread_name = "order-changes"}, [this](std::stop_token stop) {
@@ -50,16 +47,7 @@ absl::Status OrderChangeListener::dispatch_next(postgres::Listener& listener) {
     refunds_.wake();
     return absl::OkStatus();
   }
-  // The payload is the order id, followed by a space and the reason if the executor ended the
-  // order.
-  const std::string& payload = notification->payload;
-  const size_t id_length = std::min(payload.find(' '), payload.size());
-  const std::string order_id = payload.substr(0, id_length);
-  subscriptions_.notify(order_id);
-  if (orders::is_card_decline(
-          std::string_view(payload).substr(std::min(id_length + 1, payload.size())))) {
-    runner_.report_decline(order_id);
-  }
+  subscriptions_.notify(notification->payload);  // The order id.
   return absl::OkStatus();
 }
 

@@ -4,7 +4,6 @@
 
 #include "base/clock.h"
 #include "base/concurrency/periodic_task.h"
-#include "checkout/runner.h"
 #include "orchestrator/admin_api/fulfilment/refund_worker.h"
 #include "orchestrator/orders_api/subscription_registry.h"
 #include "postgres/listener.h"
@@ -12,17 +11,17 @@
 namespace bookstore::orchestrator {
 
 // Listens for order state changes by any process (PostgreSQL LISTEN/NOTIFY) on its own thread, and
-// wakes the long-poll and Server-Sent Events requests for those orders. Also passes card declines
-// to checkout::Runner, which reports them to fraud detection, and wakes the refund worker.
+// wakes the long-poll and Server-Sent Events requests for those orders. Also wakes the refund
+// worker.
 //
 // Notifications are lost while the database is unavailable. After reconnecting, all subscriptions
-// read their order again; declines from the gap are never reported.
+// read their order again.
 class OrderChangeListener {
  public:
   // Starts the thread. `conninfo` is the PostgreSQL connection string. The other arguments
   // must outlive this object.
   OrderChangeListener(std::string conninfo, SubscriptionRegistry& subscriptions,
-                      checkout::Runner& runner, RefundWorker& refunds, const base::Clock& clock);
+                      RefundWorker& refunds, const base::Clock& clock);
   OrderChangeListener(const OrderChangeListener&) = delete;
   OrderChangeListener& operator=(const OrderChangeListener&) = delete;
 
@@ -33,7 +32,6 @@ class OrderChangeListener {
 
   const std::string conninfo_;
   SubscriptionRegistry& subscriptions_;
-  checkout::Runner& runner_;
   RefundWorker& refunds_;
   const base::Clock& clock_;
   base::PeriodicTask task_;

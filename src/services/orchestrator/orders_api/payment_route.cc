@@ -51,7 +51,6 @@ std::string_view payment_check_status(const orders::Order& order) {
   // A lost order was charged, so it must not be reported as failed.
   if (order.state == State::kCompleted || order.reason == orders::kReasonLost) return "authorised";
   if (orders::terminal(order.state)) return "failed";
-  // The card of an order that was placed with its number is authorised only during the execution.
   return order.pay_until_ms && order.state != State::kAwaitingPayment ? "authorised" : "pending";
 }
 

@@ -99,6 +99,7 @@ class Node {
     uint64_t term = 0, last_index = 0, applied_index = 0;
     // Order counts. `retired_ids` are kept to detect duplicate Submits.
     uint64_t waiting = 0, executing = 0, needs_attention = 0, unretired = 0, retired_ids = 0;
+    bool queue_full = false;
     // Totals of illegal log entries, orders taken from the queue and lost vector clock events.
     uint64_t illegal = 0, dispatched = 0, clocks_lost = 0;
     base::DurationMs recovery_ms = 0;  // duration of start()

@@ -171,6 +171,7 @@ void Node::publish() {
   now.last_index = replica().driver().log().storage().last_index();
   now.applied_index = replica().driver().applied();
   now.waiting = state_machine.waiting();
+  now.queue_full = now.waiting >= state_machine.configuration().queue_capacity;
   now.executing = state_machine.executing().size();
   now.needs_attention = replica().needs_attention();
   now.unretired = state_machine.orders().size();

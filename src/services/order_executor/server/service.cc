@@ -106,6 +106,7 @@ wire::StatusReply write(const Node::Status& snapshot) {
   reply.set_last_index(snapshot.last_index);
   reply.set_applied_index(snapshot.applied_index);
   reply.set_waiting(snapshot.waiting);
+  reply.set_queue_full(snapshot.queue_full);
   reply.set_executing(snapshot.executing);
   reply.set_needs_attention(snapshot.needs_attention);
   reply.set_inventory_paused(snapshot.inventory_paused);

@@ -107,7 +107,7 @@ constexpr Statement kChangeRows{
     "UPDATE orders.orders o SET state = t.state, reason = nullif(t.reason, ''), updated_at = "
     "now(), "
     " revision = revision + 1 + (o.state = 'submitting')::int FROM t WHERE o.order_id = t.order_id "
-    "RETURNING pg_notify('order_changed', concat_ws(' ', o.order_id, o.reason))"};
+    "RETURNING pg_notify('order_changed', o.order_id)"};
 
 // $3 is the clock of a new row.
 constexpr Statement kChangeHolds{

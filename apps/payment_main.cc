@@ -5,7 +5,6 @@
 #include "payment/intents/authoriser.h"
 #include "payment/intents/daily_comparison.h"
 #include "payment/intents/intent_sweeper.h"
-#include "payment/intents/sandbox_intents.h"
 #include "payment/ledger_check.h"
 #include "payment/payments.h"
 #include "payment/refunds/refund_service.h"
@@ -48,9 +47,13 @@ int run(int argc, char** argv) {
   // tokenisation calls.
   int64_t threads = 32;
   int64_t provider_threads = 32;  // the orders of a batch are sent to the provider in parallel
+  base::DurationMs sandbox_latency_ms = 0;
   process::declare_database(process, &database);
   process.option("sandbox-database", &sandbox_database,
                  "PostgreSQL URL of the sandbox provider (default: --database)");
+  process.duration("sandbox-latency", &sandbox_latency_ms,
+                   "Delay of each payment call to the sandbox provider, for measurements", 0,
+                   10'000);
   process.option("threads", &threads, "Worker threads", 1, 64);
   process.option("provider-threads", &provider_threads, "Maximum concurrent provider calls", 1, 64);
   payment::stripe::Options stripe_options;
@@ -63,31 +66,29 @@ int run(int argc, char** argv) {
   if (const auto status = process.start(); !status.ok()) return process.fail(status);
   if (!process.wait_until("schema", [&] { return postgres::check_schema_version(pool); })) return 0;
   // The sandbox simulates an external provider, so it has its own connections and transactions.
-  // Most of its calls are batched on one connection.
   postgres::Pool sandbox_pool(
       {sandbox_database.empty() ? database : sandbox_database, kSandboxConnections},
       process.clock());
   postgres::HealthProbe probe(pool);
-  payment::SandboxProvider sandbox(sandbox_pool, process.random());
-  payment::SandboxIntents sandbox_intents(sandbox_pool, process.random());
+  payment::SandboxProvider sandbox(sandbox_pool, process.random(), sandbox_latency_ms);
   payment::SandboxRefunds sandbox_refunds(sandbox_pool, process.random());
-  payment::IntentProvider* intents = &sandbox_intents;
+  payment::Provider* provider = &sandbox;
   payment::ProviderLedger* ledger = &sandbox;
   payment::LedgerCheckConfig check_config;
   std::optional<payment::stripe::StripeProvider> stripe;
   if (*stripe_config) {
-    intents = &stripe.emplace(std::move(**stripe_config), process.clock(), process.metrics());
+    provider = &stripe.emplace(std::move(**stripe_config), process.clock(), process.metrics());
     ledger = &*stripe;
     check_config = {.provider_interval_ms = kStripeComparisonIntervalMs,
                     .timeout_ms = kStartupTimeoutMs};
     process.readiness().add_check(
         "stripe", [&stripe] { return stripe->issue(); }, /*required=*/false);
   }
-  check_config.intents = intents;
+  check_config.intents = provider;
   payment::RefundProvider& refund_provider =
       stripe ? static_cast<payment::RefundProvider&>(*stripe) : sandbox_refunds;
   const auto startup_deadline = base::Deadline::after(process.clock(), kStartupTimeoutMs);
-  if (const auto status = payment::check_provider_switch(pool, intents->name(), startup_deadline);
+  if (const auto status = payment::check_provider_switch(pool, provider->name(), startup_deadline);
       !status.ok())
     return process.fail(status);
   // Only a wrong sandbox schema is fatal. After a mismatch or during a provider outage, the
@@ -96,25 +97,22 @@ int run(int argc, char** argv) {
   if (const auto status = ledger_check.compare(startup_deadline);
       absl::IsFailedPrecondition(status))
     return process.fail(status);
-  payment::Vault vault(pool, sandbox, process.random(), "payment", intents);
+  payment::Vault vault(pool, *provider, process.random(), "payment");
   payment::VaultSweeper sweeper(pool, {});
   // The previous process may have exited before its sweep. Otherwise, a process that restarts more
   // often than the sweep interval would never delete a card.
   sweeper.payment_ended();
-  payment::IntentSettlements settlements(*intents, sandbox_intents, process.clock(),
-                                         process.random());
-  payment::Payments payments(pool, sandbox,
+  payment::IntentSettlements settlements(*provider, sandbox, process.clock(), process.random());
+  payment::Payments payments(pool, settlements,
                              {.provider_threads = static_cast<size_t>(provider_threads),
                               .payment_ended = [&sweeper] { sweeper.payment_ended(); },
-                              .ledger_check = &ledger_check,
-                              .intents = &settlements});
-  payment::IntentSweeper intent_sweeper(pool, sandbox, settlements,
-                                        {.ledger_check = &ledger_check});
+                              .ledger_check = &ledger_check});
+  payment::IntentSweeper intent_sweeper(pool, settlements, {.ledger_check = &ledger_check});
   postgres::Pool authorise_pool({database, kAuthoriseConnections}, process.clock());
-  payment::Authoriser authoriser(authorise_pool, *intents, &ledger_check);
-  payment::Refunds refunds(pool, intents->name(), refund_provider, sandbox_refunds,
+  payment::Authoriser authoriser(authorise_pool, *provider, &ledger_check);
+  payment::Refunds refunds(pool, provider->name(), refund_provider, sandbox_refunds,
                            process.metrics());
-  payment::Resolver resolver(pool, sandbox, *intents, refund_provider);
+  payment::Resolver resolver(pool, *provider, refund_provider);
   rpc::Server server({.listen = process.listen(), .threads = static_cast<size_t>(threads)},
                      process.clock());
   payment::add_service(server, vault, payments, process.metrics());

@@ -9,7 +9,7 @@ CREATE TABLE payment.vault (
   order_id          text    NOT NULL,
   attempt           integer NOT NULL,
   restart           integer NOT NULL,
-  provider_token    text,
+  payment_method_id text,
   decline_code      text,
   brand             text    NOT NULL,
   last4             text    NOT NULL CHECK (last4 ~ '^([0-9]{4})?$'),
@@ -18,9 +18,8 @@ CREATE TABLE payment.vault (
   expiry_month      integer,           -- NULL for a declined card
   expiry_year       integer,
   provider          text    NOT NULL DEFAULT 'sandbox',
-  is_payment_method boolean NOT NULL DEFAULT false,  -- provider_token is its id
   PRIMARY KEY (order_id, attempt, restart),
-  CHECK ((decline_code IS NULL) = (provider_token IS NOT NULL))
+  CHECK ((decline_code IS NULL) = (payment_method_id IS NOT NULL))
 );
 
 -- Deletes the cards of those `order_ids` that have finished, without waiting for payment's sweeper.
@@ -54,7 +53,7 @@ CREATE TABLE payment.participant (
   clock             bytea  NOT NULL,
   changed_at        timestamptz NOT NULL DEFAULT now(),
   provider          text   NOT NULL DEFAULT 'sandbox',
-  payment_method_id text,             -- NULL for a raw card
+  payment_method_id text,             -- NULL unless Authorise was the first call
   intent_id         text,             -- NULL until the provider has returned it
   created_at        timestamptz NOT NULL DEFAULT now(),
   sweep_tries       integer NOT NULL DEFAULT 0,
@@ -79,12 +78,14 @@ CREATE TRIGGER mark_unfinished BEFORE INSERT OR UPDATE ON payment.participant
 CREATE FUNCTION payment.is_legal_transition(from_state text, to_state text) RETURNS boolean
 LANGUAGE sql IMMUTABLE AS $$
   SELECT from_state = to_state OR (from_state, to_state) IN (
-    ('preparing', 'prepared'), ('preparing', 'voted_no'), ('preparing', 'aborting'),
+    ('preparing', 'prepared'), ('preparing', 'aborting'),
     ('prepared', 'committing'), ('prepared', 'aborting'),
     ('committing', 'committed'), ('committing', 'capture_declined'),
     ('capture_declined', 'aborting'), ('aborting', 'aborted'),
     -- A call applies an outcome that was recorded since the previous call, and then its own step.
-    ('preparing', 'committing'), ('committing', 'aborting'))
+    ('committing', 'aborting'),
+    -- `reconcile` has found a capture.
+    ('preparing', 'committing'))
 $$;
 
 CREATE FUNCTION payment.guard_participant() RETURNS trigger LANGUAGE plpgsql AS $$
@@ -128,7 +129,7 @@ CREATE TABLE payment.ledger (
   outcome      text   NOT NULL DEFAULT 'unknown' CHECK (outcome IN (
                  'unknown', 'approved', 'declined', 'closed', 'not_needed', 'differs')),
   reason       text   NOT NULL DEFAULT '',
-  intended_at  timestamptz NOT NULL DEFAULT now(),
+  created_at   timestamptz NOT NULL DEFAULT now(),
   outcome_at   timestamptz,
   CHECK (key = order_id || ':' || step)
 ) WITH (fillfactor = 90);
@@ -188,7 +189,7 @@ CREATE TRIGGER guard BEFORE UPDATE OR DELETE ON payment.refund_attempt
 -- currency.
 CREATE TABLE payment.resolution (
   order_id          text   COLLATE "C" PRIMARY KEY,
-  captured_minor    bigint NOT NULL,  -- 0 after a declined void
+  captured_minor    bigint NOT NULL,
   refunded_minor    bigint NOT NULL CHECK (refunded_minor BETWEEN 0 AND captured_minor),
   written_off_minor bigint NOT NULL CHECK (written_off_minor >= 0),
   resolved_at       timestamptz NOT NULL DEFAULT now()
@@ -198,13 +199,11 @@ CREATE TABLE payment.resolution (
 
 CREATE VIEW payment.published_payments AS
   SELECT order_id, state, reason, currency, amount_minor, changed_at, provider,
-         payment_method_id IS NOT NULL AS has_payment_method, intent_id, created_at, unfinished
+         intent_id, created_at, unfinished
   FROM payment.participant;
 
--- The steps for which the provider has returned an outcome, and must therefore have an operation.
-CREATE VIEW payment.published_outcomes AS
-  SELECT key, order_id, outcome_at FROM payment.ledger
-  WHERE step <> 'cancel' AND outcome NOT IN ('unknown', 'not_needed');
+CREATE VIEW payment.published_ledger_entries AS
+  SELECT key, order_id, step, outcome, outcome_at FROM payment.ledger;
 
 CREATE VIEW payment.published_refund_attempts AS
   SELECT attempt_id, order_id, refund_id, amount_minor, status, replaced, provider_refund_id,
@@ -219,16 +218,15 @@ CREATE VIEW payment.published_resolutions AS
 -- The payments that wait for a resolution. Select from it by order id.
 CREATE VIEW payment.published_discrepancies AS
   SELECT l.order_id, CASE l.step WHEN 'capture' THEN 'capture_differs'
-                                 WHEN 'cancel' THEN 'unsold_capture'
-                                 ELSE 'void_declined' END AS discrepancy
+                                 ELSE 'unsold_capture' END AS discrepancy
   FROM payment.ledger l JOIN payment.participant USING (order_id)
-  WHERE ((l.step, l.outcome) IN (('capture', 'differs'), ('void', 'declined'))
+  WHERE ((l.step, l.outcome) = ('capture', 'differs')
          OR (l.outcome, l.reason) = ('unknown', 'foreign_capture'))
     AND NOT EXISTS (SELECT FROM payment.resolution r WHERE r.order_id = l.order_id);
 
 -- One row for each violated invariant.
 CREATE VIEW payment.published_audit AS
-  SELECT 'intents' AS name, key AS subject, 'an outcome, its payment is over' AS expected,
+  SELECT 'ledger' AS name, key AS subject, 'an outcome, its payment is over' AS expected,
          'unknown' AS found
   FROM payment.ledger JOIN payment.participant USING (order_id)
   WHERE outcome = 'unknown' AND state IN ('committed', 'aborted', 'voted_no')
@@ -245,51 +243,3 @@ CREATE VIEW payment.published_audit AS
   WHERE NOT EXISTS (
     SELECT FROM pg_catalog.pg_trigger
     WHERE tgrelid = 'payment.participant'::regclass AND tgname = 'guard' AND tgenabled <> 'D');
-
--- Returns one row for each difference between the payments and `provider_ledger`, a table or view
--- with the columns key, kind, outcome and amount_minor. Skips the payments before `first_order_id`,
--- which `provider_ledger` must not contain either.
-CREATE FUNCTION payment.audit_provider(provider_ledger regclass, first_order_id text DEFAULT '')
-RETURNS TABLE (name text, subject text, expected text, found text) LANGUAGE plpgsql STABLE AS $$
-BEGIN
-  RETURN QUERY EXECUTE format($query$
-  WITH provider AS (
-    SELECT split_part(key, ':', 1) AS order_id,
-           count(*) FILTER (WHERE kind = 'authorise' AND outcome = 'approved') AS authorised,
-           count(*) FILTER (WHERE kind = 'capture' AND outcome = 'approved') AS captured,
-           count(*) FILTER (WHERE kind = 'void' AND outcome = 'approved') AS voided,
-           sum(amount_minor) FILTER (WHERE kind = 'capture' AND outcome = 'approved') AS amount_minor
-    FROM %1$s
-    GROUP BY 1),
-  counted AS (
-    SELECT order_id, coalesce(p.state, 'no row') AS state, p.amount_minor AS due,
-           coalesce(s.authorised, 0) AS authorised, coalesce(s.captured, 0) AS captured,
-           coalesce(s.voided, 0) AS voided, s.amount_minor AS amount_minor
-    FROM (SELECT * FROM payment.participant WHERE order_id >= %2$L) p
-    FULL JOIN provider s USING (order_id))
-  SELECT 'captured' AS name, order_id AS subject,
-         CASE WHEN state = 'committed' THEN '1 capture of ' || due ELSE '0 captures' END AS expected,
-         format('%%s of %%s; payment %%s', captured, coalesce(amount_minor, 0), state) AS found
-  FROM counted
-  WHERE captured > 1
-     OR (captured = 1 AND state NOT IN ('committing', 'committed'))
-     OR (state = 'committed' AND (captured = 0 OR amount_minor IS DISTINCT FROM due))
-  UNION ALL
-  SELECT 'authorised', order_id, 'no open authorisation of a payment that is over',
-         format('%%s authorised, %%s captured, %%s voided; payment %%s',
-                authorised, captured, voided, state)
-  FROM counted
-  WHERE state IN ('aborted', 'voted_no', 'no row') AND authorised <> voided
-  UNION ALL
-  SELECT 'ledger', coalesce(l.key, o.key),
-         'the provider''s outcome: ' || coalesce(o.outcome || ' ' || o.amount_minor, 'none'),
-         coalesce(l.outcome || ' ' || l.amount_minor, 'no intent')
-  FROM (SELECT * FROM payment.ledger WHERE key >= %2$L) l FULL JOIN %1$s o ON o.key = l.key
-  WHERE l.step IS DISTINCT FROM 'cancel'
-    AND (l.key IS NULL
-      OR (o.key IS NULL AND l.outcome IN ('approved', 'declined', 'closed', 'differs'))
-      OR (o.key IS NOT NULL AND l.outcome NOT IN ('unknown', 'differs') AND l.outcome <> o.outcome)
-      OR (l.outcome = 'differs' AND (o.outcome <> 'approved' OR o.amount_minor = l.amount_minor)))
-  $query$, provider_ledger, first_order_id);
-END
-$$;

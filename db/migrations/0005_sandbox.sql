@@ -6,20 +6,15 @@ CREATE SCHEMA sandbox;
 CREATE TABLE sandbox.operation (
   sequence      bigint  GENERATED ALWAYS AS IDENTITY,
   key           text    PRIMARY KEY,  -- the order id, a colon and the step
-  kind          text    NOT NULL CHECK (kind IN ('authorise', 'capture', 'void')),
-  authorisation text    NOT NULL,     -- the key of the authorisation that it belongs to
+  kind          text    NOT NULL CHECK (kind IN ('authorise', 'capture')),
   currency      text    NOT NULL,
   amount_minor  bigint  NOT NULL,
-  outcome       text    NOT NULL CHECK (outcome IN ('approved', 'declined', 'closed', 'open')),
+  outcome       text    NOT NULL CHECK (outcome IN ('approved', 'closed', 'open')),
   reason        text    NOT NULL DEFAULT '',
-  closed        boolean NOT NULL DEFAULT false,  -- canceled by key; later calls are rejected
   created_at    timestamptz NOT NULL DEFAULT now(),
   key_hash      bytea   NOT NULL DEFAULT '',  -- of an authorisation's checkout Idempotency-Key
-  intent_id     text
+  intent_id     text    NOT NULL
 );
--- An authorisation is captured or voided at most once.
-CREATE UNIQUE INDEX operation_ends_once ON sandbox.operation (authorisation)
-  WHERE kind IN ('capture', 'void') AND outcome = 'approved';
 CREATE INDEX operation_by_sequence ON sandbox.operation (sequence);
 
 -- The sandbox's PaymentIntents.
@@ -52,7 +47,7 @@ CREATE TABLE sandbox.refund (
   sequence     bigint GENERATED ALWAYS AS IDENTITY,
   id           text   NOT NULL,
   order_id     text   NOT NULL,
-  intent_id    text,             -- NULL for a raw card
+  intent_id    text   NOT NULL,
   attempt_id   text   NOT NULL,  -- empty for a refund from the dashboard
   currency     text   NOT NULL,
   amount_minor bigint NOT NULL CHECK (amount_minor > 0),
@@ -81,7 +76,7 @@ CREATE TABLE sandbox.dispute (
 CREATE TABLE sandbox.fault (
   authorisation text    NOT NULL,  -- its key
   step          text    NOT NULL CHECK (step IN (
-                  'create', 'authorise', 'capture', 'void', 'cancel', 'refund', 'lookup', 'any')),
+                  'create', 'authorise', 'capture', 'cancel', 'refund', 'lookup', 'any')),
   kind          text    NOT NULL CHECK (kind IN (
                   'lost_before', 'lost_after', 'late', 'slow', 'twice', 'silent', 'refused',
                   'other_amount')),
@@ -92,8 +87,7 @@ CREATE TABLE sandbox.fault (
 );
 
 CREATE VIEW sandbox.published_ledger AS
-  SELECT sequence, key, kind, authorisation, currency, amount_minor, outcome, reason, closed,
-         created_at, key_hash, intent_id
+  SELECT sequence, key, kind, currency, amount_minor, outcome, reason, created_at, key_hash, intent_id
   FROM sandbox.operation;
 
 CREATE VIEW sandbox.published_refunds AS

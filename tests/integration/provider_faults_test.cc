@@ -9,7 +9,7 @@
 #include <vector>
 
 #include "cli/audit/audit.h"
-#include "payment/intents/sandbox_intents.h"
+#include "payment/sandbox.h"
 #include "running_platform.h"
 
 namespace bookstore::integration {
@@ -212,7 +212,7 @@ TEST_F(ProviderFaults, ResolvedCaptureOfUnsoldOrderIsRefundedInFull) {
     payment::apply_sandbox_request(payment::IntentRequest::kPassChallenge, intent);
     return payment::apply_sandbox_request(payment::IntentRequest::kCapture, intent);
   };
-  ASSERT_EQ(payment::SandboxIntents(platform().pool(), platform().random())
+  ASSERT_EQ(payment::SandboxProvider(platform().pool(), platform().random())
                 .change_from_outside(text_of(admin("GET", id), "/operator/payment_intent"),
                                      capture_in_dashboard, within(10'000)),
             absl::OkStatus());

@@ -3,7 +3,7 @@
 #include <utility>
 
 #include "base/check.h"
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 #include "tests/sim/shop.h"
 
 namespace bookstore::sim {

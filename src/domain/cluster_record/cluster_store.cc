@@ -112,7 +112,7 @@ constexpr Statement kResubmitOrders{
     "  CASE WHEN state IN ('executing', 'needs_attention') "
     "    OR order_id IN (SELECT order_id FROM inventory.published_holds) "
     "    OR order_id IN (SELECT order_id FROM payment.published_payments "
-    "      WHERE NOT has_payment_method OR state <> 'prepared') "
+    "      WHERE state <> 'prepared') "
     "   THEN 'executing' ELSE 'accepted' END AS next "
     " FROM orders.orders WHERE state IN ('submitting', 'accepted', 'executing', "
     "'needs_attention')) "

@@ -57,7 +57,7 @@ struct OperatorView {
   std::optional<base::WallMs> anonymised_at_ms;
   // The provider's name and its id of the payment. Each is empty until payment has stored it.
   std::string payment_provider, payment_intent_id;
-  // capture_differs, unsold_capture or void_declined until the payment is resolved, otherwise
+  // capture_differs or unsold_capture until the payment is resolved, otherwise
   // empty.
   std::string payment_discrepancy;
   std::optional<PaymentResolution> payment_resolution;

@@ -17,7 +17,6 @@
 //   it. An order has lapsed if its lease expired.
 // - Clean-up: collecting the checkers' vector clocks and events and freeing their per-order state.
 // - Vault: the payment service's store of encrypted cards. Provider: the card processor.
-// - Intent: a record, written before a provider call, that the call is about to be made.
 // - Needs attention: the executor cannot finish the order without an operator.
 // - Cluster time ("replicated time" in a description below): the time agreed through the Raft log.
 //
@@ -40,19 +39,18 @@
   X(kCleanedUp, "cleaned_up", "orchestrator", "completion of the checker clean-up")              \
   X(kVault, "vault", "payment", "vault row of a tokenised card")                                 \
   X(kVaultSweep, "vault_sweep", "payment", "deletion of a finished order's vault row")           \
-  X(kAuthoriseIntent, "authorise_intent", "payment", "row preparing, intent to authorise")       \
+  X(kPreparing, "preparing", "payment", "row preparing, and its ledger entry")                   \
   X(kCreatePaymentIntent, "create_payment_intent", "payment", "PaymentIntent at the provider")   \
   X(kPaymentIntentId, "payment_intent_id", "payment", "id of the PaymentIntent in the row")      \
   X(kConfirm, "confirm", "payment", "confirmation of the PaymentIntent at the provider")         \
-  X(kSweepIntent, "sweep_intent", "payment", "row aborting, as its order ended unsold")          \
-  X(kAuthorise, "authorise", "payment", "authorisation at the provider")                         \
-  X(kAuthorised, "authorised", "payment", "row prepared or voted_no, per the provider")          \
-  X(kCaptureIntent, "capture_intent", "payment", "row committing, intent to capture")            \
+  X(kSweep, "sweep", "payment", "row aborting, as its order ended unsold")                       \
+  X(kAuthorised, "authorised", "payment", "row prepared")                                        \
+  X(kVote, "vote", "payment", "fencing token and clock of Prepare")                              \
+  X(kCommitting, "committing", "payment", "row committing, and its ledger entry")                \
   X(kCapture, "capture", "payment", "capture at the provider")                                   \
   X(kCaptured, "captured", "payment", "row committed or capture_declined")                       \
-  X(kVoidIntent, "void_intent", "payment", "row aborting, intents to cancel and void")           \
-  X(kCancel, "cancel", "payment", "key closed at the provider")                                  \
-  X(kVoid, "void", "payment", "void at the provider")                                            \
+  X(kAborting, "aborting", "payment", "row aborting, and its ledger entries")                    \
+  X(kCancel, "cancel", "payment", "cancellation of the PaymentIntent at the provider")           \
   X(kVoided, "voided", "payment", "row aborted")                                                 \
   X(kHold, "hold", "inventory", "stock held, or the rejection")                                  \
   X(kConsume, "consume", "inventory", "held stock sold")                                         \

@@ -28,6 +28,9 @@ struct CombinerConfig {
   // A request with less time left runs alone, because a batch uses its earliest deadline.
   base::DurationMs run_alone_below_ms = 100;
 };
+// For callers that make several durable writes within one deadline, so that their waits add up.
+inline constexpr CombinerConfig kConsecutiveWrites{.concurrent_batches_max = 2,
+                                                   .run_alone_below_ms = 1'000};
 
 // Merges concurrent requests from several threads into one database call, because a statement for
 // ten rows costs little more than a statement for one. The first request runs at once, and those

@@ -1,27 +1,25 @@
 # The payment state machine, the provider protocol and the sandbox's card rules. No I/O.
 bookstore_library(NAME payment_core LAYER 3
-  HDRS calls.h participant.h provider.h provider_steps.h sandbox_rules.h
-       intents/intent_calls.h intents/intent_operations.h intents/intent_provider.h intents/intent_steps.h
-       intents/sandbox_intent_rules.h
+  HDRS calls.h participant.h provider.h sandbox_rules.h
+       intents/intent_calls.h intents/intent_operations.h intents/intent_steps.h
        refunds/refund_ledger.h refunds/refund_provider.h refunds/refund_rules.h refunds/refund_steps.h
        resolution/correction.h
-  SRCS calls.cc participant.cc provider_steps.cc sandbox_rules.cc
+  SRCS calls.cc participant.cc sandbox_rules.cc
        intents/intent_calls.cc intents/intent_operations.cc intents/intent_steps.cc
-       intents/sandbox_intent_rules.cc
        refunds/refund_ledger.cc refunds/refund_rules.cc refunds/refund_steps.cc
        resolution/correction.cc
   DEPS base causality participant_core shop_core transaction_verification_core
   EXTERNAL absl)
 
 bookstore_library(NAME payment LAYER 4
-  HDRS ledger_check.h payments.h provider_calls.h rows.h sandbox.h sandbox_faults.h sandbox_ledger.h service.h
+  HDRS ledger_check.h payments.h provider_calls.h rows.h sandbox.h sandbox_faults.h service.h
        vault.h vault_sweeper.h
-       intents/authoriser.h intents/daily_comparison.h intents/intent_settlements.h intents/intent_sweeper.h intents/sandbox_intents.h
+       intents/authoriser.h intents/daily_comparison.h intents/intent_settlements.h intents/intent_sweeper.h
        refunds/refund_comparison.h refunds/refund_service.h refunds/refunds.h refunds/sandbox_refunds.h
        resolution/resolver.h
-  SRCS ledger_check.cc payments.cc provider_calls.cc rows.cc sandbox.cc sandbox_faults.cc sandbox_ledger.cc
+  SRCS ledger_check.cc payments.cc provider_calls.cc rows.cc sandbox.cc sandbox_faults.cc
        service.cc vault.cc vault_sweeper.cc
-       intents/authoriser.cc intents/daily_comparison.cc intents/intent_settlements.cc intents/intent_sweeper.cc intents/sandbox_intents.cc
+       intents/authoriser.cc intents/daily_comparison.cc intents/intent_settlements.cc intents/intent_sweeper.cc
        refunds/refund_comparison.cc refunds/refund_service.cc refunds/refunds.cc refunds/sandbox_refunds.cc
        resolution/resolver.cc
   DEPS base causality contracts crypto participant participant_core payment_core postgres rpc shop_core telemetry)

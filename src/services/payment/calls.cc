@@ -1,21 +1,11 @@
 #include "payment/calls.h"
 
-#include "payment/provider_steps.h"
-
 namespace bookstore::payment {
 namespace {
 
-DecisionContext context_of(Phase phase, const OrderCall& order, const OrderRow& row,
-                           const LockedRows& locked) {
-  DecisionContext context{.outcomes = row.outcomes, .uses_intent = row.uses_intent()};
-  if (row.state == State::kNone) {
-    const auto card = locked.vault.find(order.token);
-    // A payment method has no row here only after a restore. Prepare never authorises one.
-    const bool token_valid =
-        card != locked.vault.end() && card->second.order_id == order.order_id &&
-        !card->second.is_payment_method && card->second.provider == locked.provider;
-    if (phase == Phase::kPrepare && !token_valid) context.rejection = "unknown_token";
-  } else if (phase == Phase::kPrepare && !row.token.empty()) {
+DecisionContext context_of(Phase phase, const OrderCall& order, const OrderRow& row) {
+  DecisionContext context{.outcomes = row.outcomes};
+  if (phase == Phase::kPrepare && !row.token.empty()) {
     context.same_payment = row.token == order.token && row.amount == order.amount;
   } else if (phase == Phase::kCommit) {
     context.same_payment = row.amount == order.amount;
@@ -25,18 +15,14 @@ DecisionContext context_of(Phase phase, const OrderCall& order, const OrderRow& 
 
 // Applies the ledger outcomes and the request to `row`, records each state transition as a vector
 // clock event and fills in `result`.
-Decision advance_order(Phase phase, const OrderCall& order, const LockedRows& locked, OrderRow& row,
+Decision advance_order(Phase phase, const OrderCall& order, OrderRow& row,
                        causality::Recorder& recorder, OrderResult& result) {
   const State before = row.state;
-  const Decision decision = decide(before, phase, context_of(phase, order, row, locked));
+  const Decision decision = decide(before, phase, context_of(phase, order, row));
   if (decision.resolved != before) recorder.local(name_of(decision.resolved));
   if (decision.next != decision.resolved) recorder.local(name_of(decision.next));
   row.state = decision.next;
-  if (decision.next == State::kVotedNo && decision.resolved != before) {
-    row.reason = row.authorise_reason;
-  } else if (decision.next == State::kVotedNo && before == State::kNone) {
-    row.reason = decision.reason;
-  }
+  if (decision.next == State::kVotedNo && before == State::kNone) row.reason = decision.reason;
   result.code = decision.code;
   result.reason = decision.code == ResultCode::kVotedNo ? row.reason : std::string(decision.reason);
   return decision;
@@ -50,10 +36,19 @@ bool is_stale(uint64_t fence, const LockedRows& locked) {
 
 }  // namespace
 
-void add_intents(const std::string& order_id, ProviderAction action, const base::Money& amount,
-                 Writes& writes) {
+std::string step_key(const std::string& order_id, std::string_view step) {
+  return order_id + ":" + std::string(step);
+}
+
+StepKeys step_keys(const std::string& order_id) {
+  return {step_key(order_id, kAuthoriseStep), step_key(order_id, kCaptureStep),
+          step_key(order_id, kCancelStep), step_key(order_id, kVoidStep)};
+}
+
+void add_ledger_entries(const std::string& order_id, ProviderAction action,
+                        const base::Money& amount, Writes& writes) {
   const auto add = [&](std::string_view step) {
-    writes.intents.push_back({step_key(order_id, step), order_id, step, amount});
+    writes.ledger_entries.push_back({step_key(order_id, step), order_id, step, amount});
   };
   if (action == ProviderAction::kAuthorise) add(kAuthoriseStep);
   if (action == ProviderAction::kCapture) add(kCaptureStep);
@@ -62,23 +57,19 @@ void add_intents(const std::string& order_id, ProviderAction action, const base:
 }
 
 ProviderTask task_for(const OrderRow& row, ProviderAction action, bool is_retry) {
-  return {.index = 0,
-          .action = action,
+  return {.action = action,
           .is_retry = is_retry,
-          .provider_token = "",
+
           .amount = row.amount,
           .provider = row.provider,
-          .uses_intent = row.uses_intent(),
+
           .payment_method_id = row.payment_method_id,
           .intent_id = row.intent_id,
           .held = row.outcomes.authorise == Outcome::kApproved};
 }
 
-void set_step_outcome(std::string_view step, Outcome outcome, std::string reason, OrderRow& row) {
-  if (step == kAuthoriseStep) {
-    row.outcomes.authorise = outcome;
-    row.authorise_reason = std::move(reason);
-  }
+void set_step_outcome(std::string_view step, Outcome outcome, OrderRow& row) {
+  if (step == kAuthoriseStep) row.outcomes.authorise = outcome;
   if (step == kCaptureStep) row.outcomes.capture = outcome;
   if (step == kCancelStep) {
     row.outcomes.cancel = outcome;
@@ -104,7 +95,7 @@ BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
     const State before = row.state;
     causality::Recorder recorder(host, row.clock);
     recorder.receive("recv " + method, order.clock);
-    const Decision decision = advance_order(phase, order, locked, row, recorder, result);
+    const Decision decision = advance_order(phase, order, row, recorder, result);
     if (decision.next == State::kNone) continue;  // No row is created, so no events are recorded.
 
     if (decision.action == ProviderAction::kNone) recorder.send("send " + method + " reply");
@@ -117,12 +108,10 @@ BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
     }
     writes.rows.push_back({order.order_id, before, row});
     if (decision.action == ProviderAction::kNone) continue;
-    add_intents(order.order_id, decision.action, row.amount, writes);
+    add_ledger_entries(order.order_id, decision.action, row.amount, writes);
     ProviderTask& task = begin_result.tasks.emplace_back(
         task_for(row, decision.action, /*is_retry=*/decision.next == before));
     task.index = i;
-    task.provider_token = locked.vault[row.token].provider_token;
-    task.key_hash = locked.key_hashes[order.order_id];
   }
   return begin_result;
 }
@@ -142,7 +131,7 @@ void finish_call(const std::string& host, Phase phase, uint64_t fence,
     OrderRow& row = locked.orders[order.order_id];
     const State before = row.state;
     causality::Recorder recorder(host, row.clock);
-    advance_order(phase, order, locked, row, recorder, result);
+    advance_order(phase, order, row, recorder, result);
     result.clock = row.clock = recorder.send("send " + method + " reply");
     for (const auto& event : recorder.events()) result.events.push_back(event);
     writes.rows.push_back({order.order_id, before, row});

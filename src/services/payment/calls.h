@@ -21,6 +21,31 @@ namespace bookstore::payment {
 // The coordinator is the executor's Raft leader. Every call carries its term as a fencing token
 // (`fence`), so that calls from a deposed leader can be rejected.
 
+// Step names, as stored in payment.ledger.
+inline constexpr std::string_view kAuthoriseStep = "authorise";
+inline constexpr std::string_view kCaptureStep = "capture";
+inline constexpr std::string_view kCancelStep = "cancel";
+inline constexpr std::string_view kVoidStep = "void";
+
+// Returns the ledger key of a step, e.g. "ord_…:authorise".
+std::string step_key(const std::string& order_id, std::string_view step);
+
+// The ledger keys of one order.
+struct StepKeys {
+  std::string authorise;
+  std::string capture;
+  std::string cancel;
+  std::string void_;
+};
+StepKeys step_keys(const std::string& order_id);
+
+// The outcome of one provider step, to be written to payment.ledger under its key.
+struct StepResult {
+  std::string key;
+  Outcome outcome = Outcome::kUnknown;
+  std::string reason;
+};
+
 // One order of a batch. Prepare reads `token` and `amount`; Commit reads `amount`.
 struct OrderCall {
   std::string order_id;
@@ -37,32 +62,27 @@ using participant::OrderResult;
 // that records every provider step.
 struct OrderRow {
   State state = State::kNone;
-  // Reason for a vote to abort: a decline code or "unknown_token". Empty otherwise.
+  // Reason for a vote to abort: "unknown_token". Empty otherwise.
   std::string reason;
   std::string token;
   base::Money amount;
   causality::VectorClock clock;
   StepOutcomes outcomes;
-  // The provider's reason for the authorisation's outcome, such as a decline code.
-  std::string authorise_reason;
   shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
-  // Both are empty for a raw card. The intent's id is empty until Authorise has stored it.
+  // The intent's id is empty until Authorise has stored it.
   std::string payment_method_id = {};
   std::string intent_id = {};
   bool cancel_begun = false;  // The ledger has an entry for the step "cancel".
-
-  bool uses_intent() const { return !payment_method_id.empty() || !intent_id.empty(); }
 };
 // Copies one ledger entry into `row`. `step` is "authorise", "capture", "cancel" or "void"; any
 // other is ignored.
-void set_step_outcome(std::string_view step, Outcome outcome, std::string reason, OrderRow& row);
+void set_step_outcome(std::string_view step, Outcome outcome, OrderRow& row);
 
-// The columns of payment.vault that Prepare and Authorise need.
+// The columns of payment.vault that Authorise needs.
 struct VaultRow {
   std::string order_id;
-  std::string provider_token;
+  std::string payment_method_id;
   shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
-  bool is_payment_method = false;  // `provider_token` is the id of a payment method.
 };
 
 // The state of an order, as far as Authorise and the sweeper depend on it. kEndedUnsold stands for
@@ -77,7 +97,7 @@ struct LockedRows {
   // By order id.
   std::map<std::string, OrderRow> orders;
   std::map<std::string, VaultRow> vault;  // By card token.
-  // The keyed hash of each order's Idempotency-Key, by order id. Not read for Commit and Abort.
+  // The keyed hash of each order's Idempotency-Key, by order id. Not read for the coordinator.
   std::map<std::string, std::string> key_hashes = {};
   std::string database_instance = {};                                // See ledger_check.h.
   std::map<std::string, OrderStatus> order_statuses = {};            // Read with `key_hashes`.
@@ -92,8 +112,7 @@ struct RowWrite {
 };
 // A ledger entry that is committed before the provider is called, once per key, so that a crash
 // cannot hide that the call may have been made (docs/protocol.md M1).
-struct Intent {
-  // Idempotency key: "<order id>:<step>".
+struct LedgerEntry {
   std::string key;
   std::string order_id;
   std::string_view step;
@@ -102,23 +121,19 @@ struct Intent {
 // Everything that one transaction must write.
 struct Writes {
   std::vector<RowWrite> rows;
-  std::vector<Intent> intents;
+  std::vector<LedgerEntry> ledger_entries;
 };
-// Appends an intent for each provider step of `action`.
-void add_intents(const std::string& order_id, ProviderAction action, const base::Money& amount,
-                 Writes& writes);
+// Appends an entry for each provider step of `action`.
+void add_ledger_entries(const std::string& order_id, ProviderAction action,
+                        const base::Money& amount, Writes& writes);
 
-// A provider action that one order of the batch still needs.
+// A provider action that one order of the batch still needs (intents/intent_steps.h).
 struct ProviderTask {
-  size_t index;  // Index into the call's orders and results.
+  size_t index = 0;  // Index into the call's orders and results.
   ProviderAction action;
   bool is_retry;  // True if an earlier call may have reached the provider.
-  std::string provider_token;
   base::Money amount;
-  std::string key_hash = {};  // Sent with an authorisation.
-  // Copied from the row. A task that uses an intent is run by run_intent_task() in intent_steps.h.
   shop::PaymentProvider provider = shop::PaymentProvider::kSandbox;
-  bool uses_intent = false;
   std::string payment_method_id = {};
   std::string intent_id = {};
   bool held = false;  // The ledger has an approved authorisation.
@@ -132,10 +147,10 @@ struct BeginResult {
   std::vector<ProviderTask> tasks;
 };
 
-// Executes the part of a call that precedes the provider calls, and appends the rows and intents to
-// `writes`. If it returns no tasks, the results are final. `host` is this service's name in vector
-// clocks. If `fence` is below `locked.highest_fence` or the cluster is foreign, returns kStaleFence
-// for every order and writes nothing (docs/protocol.md P3).
+// Executes the part of a call that precedes the provider calls, and appends the rows and ledger
+// entries to `writes`. If it returns no tasks, the results are final. `host` is this service's name
+// in vector clocks. If `fence` is below `locked.highest_fence` or the cluster is foreign, returns
+// kStaleFence for every order and writes nothing (docs/protocol.md P3).
 BeginResult begin_call(const std::string& host, Phase phase, uint64_t fence,
                        const std::vector<OrderCall>& orders, LockedRows& locked, Writes& writes);
 // Executes the part that follows the provider calls. `locked` must be reloaded and include the new

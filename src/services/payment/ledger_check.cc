@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 #include "telemetry/log.h"
 
 namespace bookstore::payment {
@@ -33,7 +33,7 @@ constexpr postgres::Statement kRestoreIntentIds{
     "UPDATE payment.participant p SET intent_id = listed.intent_id "
     "FROM unnest($1::text[], $2::text[]) AS listed (order_id, intent_id) "
     "WHERE p.order_id = listed.order_id AND p.order_id = ANY ($1::text[]) AND state = 'preparing'"
-    "  AND p.intent_id IS NULL AND payment_method_id IS NOT NULL AND provider = $3"};
+    "  AND p.intent_id IS NULL AND provider = $3"};
 // One statement, and therefore one snapshot. `reconcile` adds the missing rows and clears the code
 // in one transaction, so a snapshot that lacks those rows still has a code and closes nothing.
 constexpr postgres::Statement kCompareKeys{
@@ -84,7 +84,7 @@ absl::Status LedgerCheck::compare(base::Deadline deadline) {
   return record(run_comparison(deadline));
 }
 
-// The provider is read before the ledger, so the intents of all its operations are committed. The
+// The provider is read before the ledger, so the entries for all its operations are committed. The
 // instance is read before both, because operations that follow the read of the provider could
 // otherwise be lost in a restore that precedes the read of the ledger.
 absl::StatusOr<LedgerCheck::Comparison> LedgerCheck::run_comparison(base::Deadline deadline) {
@@ -95,9 +95,9 @@ absl::StatusOr<LedgerCheck::Comparison> LedgerCheck::run_comparison(base::Deadli
                              provider_.newest_operations(kComparedOperations, deadline));
   std::vector<std::string> keys, order_ids, intent_ids;
   for (const ProviderOperation& operation : operations) {
-    if (!operation.intent_id.empty() && operation.kind != kAuthoriseStep) continue;
+    if (operation.kind != kAuthoriseStep) continue;
     keys.push_back(operation.key);
-    if (operation.intent_id.empty() || operation.closed) continue;
+    if (operation.closed) continue;
     order_ids.push_back(operation.key.substr(0, operation.key.find(':')));
     intent_ids.push_back(operation.intent_id);
   }

@@ -10,7 +10,6 @@
 #include "base/concurrency/periodic_task.h"
 #include "base/deadline.h"
 #include "base/health_issue.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 #include "postgres/pool.h"
 
@@ -18,8 +17,8 @@ namespace bookstore::payment {
 
 struct LedgerCheckConfig {
   base::DurationMs interval_ms = 2'000;  // Between two checks on the background thread.
-  // The configured provider's intents. Null stands for the sandbox without intents.
-  IntentProvider* intents = nullptr;
+  // The configured provider. Null stands for the sandbox.
+  Provider* intents = nullptr;
   // Positive for a provider that limits reads. Only the background thread then reads it: after this
   // time, on a new database instance, after `reconcile`, and with back-off after an error.
   base::DurationMs provider_interval_ms = 0;
@@ -27,8 +26,8 @@ struct LedgerCheckConfig {
 };
 
 // LedgerCheck detects a database that is older than the payment provider, even if the Raft log was
-// rolled back with it. Every provider call follows a committed intent (docs/protocol.md M1), so an
-// operation at the provider without a row in payment.ledger proves that the database has lost
+// rolled back with it. Every provider call follows a committed ledger entry (docs/protocol.md M1),
+// so an operation at the provider without a row in payment.ledger proves that the database has lost
 // commits. The check then closes checkout with the code `provider_ahead`.
 //
 // The capture of a PaymentIntent is not compared, because the provider's dashboard can make one. A

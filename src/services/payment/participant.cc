@@ -25,35 +25,14 @@ Decision protocol_violation(State state, std::string_view reason) {
   return {ResultCode::kProtocolViolation, state, ProviderAction::kNone, reason};
 }
 
-// Returns the reason code if a provider outcome blocks `phase` and needs an operator, otherwise an
-// empty string.
-std::string_view provider_violation(State state, Phase phase, const StepOutcomes& outcomes) {
-  if (state == State::kPreparing && phase == Phase::kPrepare &&
-      outcomes.authorise == Outcome::kAmountMismatch) {
-    return "amount_differs";
-  }
-  if (state == State::kCommitting && phase == Phase::kCommit &&
-      outcomes.capture == Outcome::kAmountMismatch) {
-    return "capture_differs";
-  }
-  if (state == State::kAborting && phase == Phase::kAbort && outcomes.void_ == Outcome::kDeclined) {
-    return "void_declined";
-  }
-  return {};
-}
-
 Decision prepare(State state, const DecisionContext& context) {
   if (!context.same_payment) return protocol_violation(state, "amount_differs");
   switch (state) {
+    // Only a restore leaves these two states, and no shopper is present to complete a challenge.
     case State::kNone:
-      if (!context.rejection.empty()) {
-        return {ResultCode::kVotedNo, State::kVotedNo, ProviderAction::kNone, context.rejection};
-      }
-      return {ResultCode::kPending, State::kPreparing, ProviderAction::kAuthorise};
+      return {ResultCode::kVotedNo, State::kVotedNo, ProviderAction::kNone, "unknown_token"};
     case State::kPreparing:
-      // Only a restore leaves such a row, and no shopper is present to complete a challenge.
-      if (context.uses_intent) return {ResultCode::kAborted, State::kAborting};
-      return {ResultCode::kPending, state, ProviderAction::kAuthorise};
+      return {ResultCode::kAborted, State::kAborting};
     case State::kPrepared:
     case State::kCommitting:
     case State::kCaptureDeclined:
@@ -89,6 +68,8 @@ Decision commit(State state, const DecisionContext& context) {
   }
   if (!context.same_payment) return protocol_violation(state, "amount_differs");
   if (state == State::kCommitted) return {ResultCode::kCommitted, state};
+  if (state == State::kCommitting && context.outcomes.capture == Outcome::kAmountMismatch)
+    return protocol_violation(state, "capture_differs");
   return {ResultCode::kPending, State::kCommitting, ProviderAction::kCapture};
 }
 
@@ -126,22 +107,13 @@ Decision decide_request(State state, Phase phase, const DecisionContext& context
 }  // namespace
 
 Decision decide(State state, Phase phase, const DecisionContext& context) {
-  StepOutcomes outcomes = context.outcomes;
-  // Only Authorise checks a hold, and a decline never refuses the row (docs/protocol.md A3, A4).
-  if (context.uses_intent) outcomes.authorise = Outcome::kUnknown;
-  const State resolved = apply_outcomes(state, outcomes);
-  const std::string_view violation_reason = provider_violation(resolved, phase, outcomes);
-  Decision decision = violation_reason.empty() ? decide_request(resolved, phase, context)
-                                               : protocol_violation(resolved, violation_reason);
+  const State resolved = apply_outcomes(state, context.outcomes);
+  Decision decision = decide_request(resolved, phase, context);
   decision.resolved = resolved;
   return decision;
 }
 
 State apply_outcomes(State state, const StepOutcomes& outcomes) {
-  if (state == State::kPreparing && outcomes.authorise == Outcome::kApproved)
-    return State::kPrepared;
-  if (state == State::kPreparing && outcomes.authorise == Outcome::kDeclined)
-    return State::kVotedNo;
   if (state == State::kCommitting && outcomes.capture == Outcome::kApproved)
     return State::kCommitted;
   if (state == State::kCommitting && outcomes.capture == Outcome::kDeclined) {

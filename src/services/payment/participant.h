@@ -8,7 +8,7 @@
 namespace bookstore::payment {
 
 // The state machine of an order at the payment service, which is a participant in the order's
-// two-phase commit: Prepare authorises the amount with the payment provider and votes, Commit
+// two-phase commit: Prepare votes yes if the amount is authorised, Commit
 // captures it and Abort voids the authorisation. Performs no I/O.
 
 // State of an order's row. kNone means that there is no row, and kVotedNo is a vote to abort. In
@@ -28,13 +28,12 @@ enum class State {
 using participant::name_of;
 using participant::Phase;
 using participant::ResultCode;
-// The provider calls that an order needs next. kCancelAndVoid closes the authorisation's
-// idempotency key, so that a delayed request cannot take effect, and then voids any approved
-// authorisation.
+// The provider calls that an order needs next. kCancelAndVoid cancels the intent, which
+// also voids its authorisation. Only Authorise (intents/intent_calls.h) uses kAuthorise.
 enum class ProviderAction { kNone, kAuthorise, kCapture, kCancelAndVoid };
 
 // Outcome of one provider step, as stored in the table payment.ledger. kClosed means that the
-// idempotency key was canceled, and kNotNeeded that there was nothing to void. kAmountMismatch
+// intent was canceled, and kNotNeeded that there was nothing to void. kAmountMismatch
 // means that the provider approved a different amount than requested; it never counts as an
 // approval.
 enum class Outcome { kUnknown, kApproved, kDeclined, kClosed, kNotNeeded, kAmountMismatch };
@@ -43,20 +42,16 @@ enum class Outcome { kUnknown, kApproved, kDeclined, kClosed, kNotNeeded, kAmoun
 struct StepOutcomes {
   Outcome authorise = Outcome::kUnknown;
   Outcome capture = Outcome::kUnknown;
-  Outcome cancel = Outcome::kUnknown;  // kClosed once the authorisation's key is closed.
+  Outcome cancel = Outcome::kUnknown;  // kClosed once the intent is canceled.
   Outcome void_ = Outcome::kUnknown;   // kNotNeeded if nothing was authorised.
 };
 
-// Inputs of decide() that are derived from the request, the order's row, the card vault and the
+// Inputs of decide() that are derived from the request, the order's row and the
 // ledger.
 struct DecisionContext {
-  // Reason to refuse a new order without calling the provider ("unknown_token"), or empty.
-  std::string_view rejection = {};
   // False if the request's amount or token differs from the one in the order's row.
   bool same_payment = true;
   StepOutcomes outcomes = {};
-  // True if the payment is a PaymentIntent, which only Authorise may authorise.
-  bool uses_intent = false;
 };
 
 struct Decision {
@@ -71,21 +66,19 @@ struct Decision {
 // Returns the result, next state and provider action of `phase` for an order in `state`. First
 // applies the ledger outcomes (see apply_outcomes()), then the request:
 //
-//   Prepare: none → preparing | voted_no
-//            preparing → aborting, for a PaymentIntent
+//   Prepare: none → voted_no; preparing → aborting
 //   Commit:  prepared → committing
 //   Abort:   preparing, prepared, capture_declined → aborting; none → aborted
 //
 // A repeated request returns the same result. Abort of an order that voted no returns kAborted, but
 // the row stays refused. The result is kProtocolViolation if the request is impossible in the
 // order's state, or if the provider did something that no retry can repair: it authorised or
-// captured a different amount, or declined a capture or void.
+// captured a different amount, or declined a capture.
 Decision decide(State state, Phase phase, const DecisionContext& context = {});
 
 // Returns the state that follows from the provider's outcomes. Other states, and states whose
 // outcome is still unknown, are returned unchanged.
 //
-//   preparing  → prepared | voted_no
 //   committing → committed | capture_declined
 //   aborting   → aborted
 State apply_outcomes(State state, const StepOutcomes& outcomes);

@@ -9,9 +9,9 @@
 #include "base/crash_point.h"
 #include "base/ids.h"
 #include "base/status.h"
+#include "payment/calls.h"
 #include "payment/intents/intent_calls.h"
 #include "payment/intents/intent_operations.h"
-#include "payment/provider_steps.h"
 #include "telemetry/span.h"
 #include "telemetry/throttle.h"
 #include "telemetry/trace.h"
@@ -39,14 +39,13 @@ bool has_ended(const OrderResult& result) {
 }
 
 // Return the crash injection points of a call's first and second transaction.
-constexpr base::DurableWrite intent_crash_point(Phase phase) {
+constexpr base::DurableWrite begin_crash_point(Phase phase) {
   using base::DurableWrite;
-  if (phase == Phase::kPrepare) return DurableWrite::kAuthoriseIntent;
-  return phase == Phase::kCommit ? DurableWrite::kCaptureIntent : DurableWrite::kVoidIntent;
+  if (phase == Phase::kPrepare) return DurableWrite::kVote;
+  return phase == Phase::kCommit ? DurableWrite::kCommitting : DurableWrite::kAborting;
 }
 constexpr base::DurableWrite outcome_crash_point(Phase phase) {
   using base::DurableWrite;
-  if (phase == Phase::kPrepare) return DurableWrite::kAuthorised;
   return phase == Phase::kCommit ? DurableWrite::kCaptured : DurableWrite::kVoided;
 }
 
@@ -65,17 +64,6 @@ std::string_view step_of(ProviderAction action) {
 absl::Status captured_error(const std::string& order_id) {
   return absl::FailedPreconditionError(step_key(order_id, kAuthoriseStep) +
                                        " was captured and cannot be voided");
-}
-
-absl::Status require_uncaptured(Provider& provider, const std::string& order_id,
-                                base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse capture,
-                             provider.lookup(step_key(order_id, kCaptureStep), deadline));
-  return capture.outcome == Outcome::kApproved ? captured_error(order_id) : absl::OkStatus();
-}
-
-absl::Status no_intents_error() {
-  return absl::FailedPreconditionError("no provider for PaymentIntents is configured");
 }
 
 }  // namespace
@@ -108,16 +96,16 @@ void log_provider_status(const std::string& order_id, ProviderAction action,
             {"error", result.ok() ? "" : base::describe(result)}});
 }
 
-Payments::Payments(postgres::Pool& pool, Provider& provider, Config config)
+Payments::Payments(postgres::Pool& pool, IntentSettlements& settlements, Config config)
     : pool_(pool),
-      provider_(provider),
+      settlements_(settlements),
       config_(std::move(config)),
       rows_(pool, provider_name(), config_.ledger_check),
       recovery_rows_(pool, provider_name(), nullptr),
       provider_calls_(
           pool.clock(), config_.provider_threads, config_.provider_queue,
           config_.provider_timeout_ms, [this](const std::vector<StepResult>& step_results) {
-            // A failed write is harmless: the next call looks up the same key.
+            // A failed write is harmless: the next call reads the intent.
             write_step_results(pool_, step_results,
                                base::Deadline::after(pool_.clock(), kLateWriteTimeoutMs))
                 .IgnoreError();
@@ -144,16 +132,13 @@ absl::StatusOr<std::vector<OrderResult>> Payments::execute(Phase phase, Caller c
   BeginResult begin_result;
   if (orders.empty()) return begin_result.results;
   RowSelection all;
-  for (const OrderCall& order : orders) {
-    all.order_ids.push_back(order.order_id);
-    if (phase == Phase::kPrepare) all.tokens.push_back(order.token);
-  }
-  BOOKSTORE_CRASH_BEFORE_ONE(intent_crash_point(phase));
+  for (const OrderCall& order : orders) all.order_ids.push_back(order.order_id);
+  BOOKSTORE_CRASH_BEFORE_ONE(begin_crash_point(phase));
   BOOKSTORE_RETURN_IF_ERROR(
       rows_.transact(caller, all, deadline, [&](LockedRows& locked, Writes& writes) {
         begin_result = begin_call(config_.host, phase, caller.fence, orders, locked, writes);
       }));
-  BOOKSTORE_CRASH_AFTER_ONE(intent_crash_point(phase));
+  BOOKSTORE_CRASH_AFTER_ONE(begin_crash_point(phase));
   const std::vector<ProviderTask>& tasks = begin_result.tasks;
   if (tasks.empty()) return begin_result.results;
 
@@ -188,9 +173,9 @@ absl::Status Payments::sweep(const std::vector<std::string>& order_ids, base::De
         tasks.emplace_back(*task).index = i;
     }
   };
-  BOOKSTORE_CRASH_BEFORE(kSweepIntent);
+  BOOKSTORE_CRASH_BEFORE(kSweep);
   BOOKSTORE_RETURN_IF_ERROR(rows_.transact(std::nullopt, {order_ids}, deadline, begin));
-  BOOKSTORE_CRASH_AFTER(kSweepIntent);
+  BOOKSTORE_CRASH_AFTER(kSweep);
   const std::vector<StepResult> step_results = call_provider(orders, tasks, pending_time(deadline));
   if (step_results.empty()) return absl::OkStatus();
   const auto finish = [&](LockedRows& locked, Writes& writes) {
@@ -211,8 +196,6 @@ absl::Status Payments::void_authorisation(const std::string& order_id, base::Dea
   BOOKSTORE_RETURN_IF_ERROR(
       recovery_rows_.transact(std::nullopt, {.order_ids = {order_id}}, deadline,
                               [&](LockedRows& locked, Writes&) { row = locked.orders[order_id]; }));
-  if (intent_id.empty() && !row.uses_intent()) return void_raw_card(order_id, deadline);
-  if (config_.intents == nullptr) return no_intents_error();
   ProviderTask task = task_for(row, ProviderAction::kCancelAndVoid, /*is_retry=*/false);
   if (!intent_id.empty() && intent_id != row.intent_id) {
     task.intent_id = intent_id;
@@ -224,7 +207,7 @@ absl::Status Payments::void_authorisation(const std::string& order_id, base::Dea
 absl::Status Payments::void_intent(const std::string& order_id, ProviderTask task,
                                    base::Deadline deadline) {
   if (!task.intent_id.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(IntentProvider* const provider, config_.intents->provider_for(task));
+    BOOKSTORE_ASSIGN_OR_RETURN(Provider* const provider, settlements_.provider_for(task));
     BOOKSTORE_ASSIGN_OR_RETURN(
         const PaymentIntent intent,
         provider->read_intent(task.intent_id, {deadline, Priority::kSettlement}));
@@ -241,35 +224,12 @@ absl::Status Payments::void_intent(const std::string& order_id, ProviderTask tas
         const std::string& stored = locked.orders[order_id].intent_id;
         if (task.intent_id.empty()) task.intent_id = stored;
         is_own = stored.empty() || stored == task.intent_id;
-        add_intents(order_id, ProviderAction::kAuthorise, task.amount, writes);
-        if (is_own) add_intents(order_id, task.action, task.amount, writes);
+        add_ledger_entries(order_id, ProviderAction::kAuthorise, task.amount, writes);
+        if (is_own) add_ledger_entries(order_id, task.action, task.amount, writes);
       }));
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto step_results,
-                             config_.intents->run(order_id, task, deadline));
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto step_results, settlements_.run(order_id, task, deadline));
   if (step_results.empty() || has_foreign_capture(step_results)) return captured_error(order_id);
   return is_own ? write_step_results(pool_, step_results, deadline) : absl::OkStatus();
-}
-
-absl::Status Payments::void_raw_card(const std::string& order_id, base::Deadline deadline) {
-  const StepKeys keys = step_keys(order_id);
-  BOOKSTORE_RETURN_IF_ERROR(require_uncaptured(provider_, order_id, deadline));
-  BOOKSTORE_ASSIGN_OR_RETURN(const ProviderResponse authorised,
-                             provider_.lookup(keys.authorise, deadline));
-  // The authorisation needs an intent too, because the cancel creates its key at the provider.
-  BOOKSTORE_RETURN_IF_ERROR(
-      recovery_rows_.transact(std::nullopt, {}, deadline, [&](LockedRows&, Writes& writes) {
-        add_intents(order_id, ProviderAction::kAuthorise, authorised.amount, writes);
-        add_intents(order_id, ProviderAction::kCancelAndVoid, authorised.amount, writes);
-      }));
-  absl::Status void_error;
-  BOOKSTORE_ASSIGN_OR_RETURN(const auto step_results,
-                             run_cancel_and_void(provider_, keys, deadline, &void_error));
-  BOOKSTORE_RETURN_IF_ERROR(write_step_results(pool_, step_results, deadline));
-  BOOKSTORE_RETURN_IF_ERROR(void_error);
-  // A capture may have been in flight until the key was closed. A void that was declined for
-  // another reason is not an error: nothing can be captured any more, and `audit` reports the
-  // authorisation.
-  return require_uncaptured(provider_, order_id, deadline);
 }
 
 std::vector<StepResult> Payments::call_provider(const std::vector<OrderCall>& orders,
@@ -278,8 +238,7 @@ std::vector<StepResult> Payments::call_provider(const std::vector<OrderCall>& or
   std::vector<std::shared_ptr<ProviderCalls::Ticket>> tickets;
   for (const ProviderTask& task : tasks) {
     const std::string& order_id = orders[task.index].order_id;
-    // The key includes the action, so that a cancel does not join an in-flight authorisation. The
-    // two may race; the provider serialises them.
+    // The key includes the action, so that a cancel does not join an in-flight capture.
     const auto name = absl::StrCat(order_id, ":", static_cast<int>(task.action));
     tickets.push_back(
         provider_calls_.start(name, task.is_retry, job_for(orders[task.index], task)));
@@ -288,22 +247,14 @@ std::vector<StepResult> Payments::call_provider(const std::vector<OrderCall>& or
 }
 
 ProviderCalls::Job Payments::job_for(const OrderCall& order, const ProviderTask& task) {
-  return [&provider = provider_, &calls = provider_calls_, keys = step_keys(order.order_id),
-          order_id = order.order_id, traceparent = order.traceparent, task,
-          intents = config_.intents, &clock = pool_.clock()](base::Deadline deadline) {
+  return [&settlements = settlements_, order_id = order.order_id, traceparent = order.traceparent,
+          task, &clock = pool_.clock()](base::Deadline deadline) {
     const telemetry::TraceScope trace(traceparent);
     telemetry::Span span(traceparent, "provider " + std::string(step_of(task.action)),
                          telemetry::SpanKind::kClient);
     const base::SteadyMs started_ms = clock.steady_ms();
-    absl::Status void_error;
-    absl::StatusOr<std::vector<StepResult>> step_results;
-    if (!task.uses_intent) {
-      step_results = run_provider_task(provider, keys, task, deadline, &void_error);
-    } else {
-      step_results = intents ? intents->run(order_id, task, deadline) : no_intents_error();
-    }
-    if (!void_error.ok()) calls.count_unknown();
-    const absl::Status status = step_results.ok() ? void_error : step_results.status();
+    auto step_results = settlements.run(order_id, task, deadline);
+    const absl::Status status = step_results.status();
     if (!status.ok()) span.fail(absl::StatusCodeToString(status.code()));
     const bool resolved = task.is_retry && status.ok() && !step_results->empty() &&
                           !has_foreign_capture(*step_results);

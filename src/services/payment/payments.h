@@ -30,15 +30,15 @@ void log_provider_status(const std::string& order_id, ProviderAction action,
 
 // Payments charges the cards of orders through the payment provider and keeps their state in
 // PostgreSQL, behind the Payment gRPC service. It is a participant in each order's two-phase
-// commit: Prepare authorises, Commit captures and Abort voids. A call has three steps:
-// 1. One transaction updates the order rows and commits an intent (a row of payment.ledger without
-//    an outcome) for each provider call.
+// commit: Prepare votes, Commit captures and Abort voids. A call has three steps:
+// 1. One transaction updates the order rows and commits a row of payment.ledger without an
+//    outcome for each provider call.
 // 2. The provider calls run outside any transaction, and are awaited for at most
 //    `pending_after_ms`.
 // 3. One transaction writes the provider's results and advances the rows.
 //
 // A result that arrives later is written to the ledger on arrival and applied by the next call. A
-// crash at any point is safe, because a retry uses the same idempotency keys. Thread-safe.
+// crash at any point is safe, because a retry first reads the intent. Thread-safe.
 class Payments {
  public:
   struct Config {
@@ -57,12 +57,9 @@ class Payments {
     // If set, calls are executed only on a database on which this check has passed. It must outlive
     // this object.
     LedgerCheck* ledger_check = nullptr;
-    // Captures and cancels PaymentIntents, and names the configured provider. If it is null, that
-    // is the sandbox, and only raw cards can be charged. It must outlive this object.
-    IntentSettlements* intents = nullptr;
   };
-  // `pool` and `provider` must outlive this object.
-  Payments(postgres::Pool& pool, Provider& provider, Config config);
+  // `pool` and `settlements` must outlive this object.
+  Payments(postgres::Pool& pool, IntentSettlements& settlements, Config config);
 
   // Executes `phase` for `orders` and returns one result per order, in the same order. `fence` is
   // the calling leader's Raft term; if a higher one has been received, or if the database belongs
@@ -83,16 +80,14 @@ class Payments {
   // `aborting`. Returns the errors of call().
   absl::Status sweep(const std::vector<std::string>& order_ids, base::Deadline deadline);
 
-  // Closes the order's authorisation key and voids the authorisation, or cancels its PaymentIntent,
-  // for `reconcile`. `intent_id` defaults to the one in the order's row. Uses the keys of Abort and
-  // writes the ledger, but needs no order row and changes none. Idempotent. Returns
-  // FAILED_PRECONDITION if no reconciliation is running or the payment was captured.
+  // Cancels the order's PaymentIntent for `reconcile`. `intent_id` defaults to the one in the
+  // order's row. Uses the keys of Abort and writes the ledger, but needs no order row and changes
+  // none. Idempotent. Returns FAILED_PRECONDITION if no reconciliation is running or the payment
+  // was captured.
   absl::Status void_authorisation(const std::string& order_id, base::Deadline deadline,
                                   const std::string& intent_id = "");
 
-  shop::PaymentProvider provider_name() const {
-    return config_.intents ? config_.intents->configured().name() : shop::PaymentProvider::kSandbox;
-  }
+  shop::PaymentProvider provider_name() const { return settlements_.configured().name(); }
   ProviderCalls::Counters provider_counters() const { return provider_calls_.counters(); }
 
  private:
@@ -100,7 +95,6 @@ class Payments {
                                                    const std::vector<OrderCall>& orders,
                                                    base::Deadline deadline);
   base::Deadline pending_time(base::Deadline deadline) const;
-  absl::Status void_raw_card(const std::string& order_id, base::Deadline deadline);
   absl::Status void_intent(const std::string& order_id, ProviderTask task, base::Deadline deadline);
   std::vector<StepResult> call_provider(const std::vector<OrderCall>& orders,
                                         const std::vector<ProviderTask>& tasks,
@@ -108,7 +102,7 @@ class Payments {
   ProviderCalls::Job job_for(const OrderCall& order, const ProviderTask& task);
 
   postgres::Pool& pool_;
-  Provider& provider_;
+  IntentSettlements& settlements_;
   const Config config_;
   const RowStore rows_;
   const RowStore recovery_rows_;  // Without the ledger check.

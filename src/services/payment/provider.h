@@ -1,20 +1,20 @@
 #pragma once
 
 #include <cstdint>
+#include <optional>
 #include <string>
 #include <string_view>
 #include <vector>
 
 #include "absl/status/statusor.h"
-#include "base/clock.h"
 #include "base/deadline.h"
 #include "base/money.h"
-#include "payment/participant.h"
+#include "shop/payment_provider.h"
 
+// The interface to a payment provider that collects the card in the shopper's browser and models a
+// payment as a PaymentIntent with manual capture (https://docs.stripe.com/payments/paymentintents/
+// lifecycle). Stripe and the sandbox implement it.
 namespace bookstore::payment {
-
-// The interface to the external payment provider that validates and charges cards, used by Vault
-// (vault.h) and Payments (payments.h). SandboxProvider (sandbox.h) implements it.
 
 // Card details. The views point into buffers that their owner zeroes after use; do not copy them
 // into longer-lived storage.
@@ -26,76 +26,133 @@ struct Card {
 };
 
 struct TokeniseResponse {
-  std::string provider_token;  // Empty if the card was declined.
-  std::string decline_code;    // Empty if accepted; else e.g. incorrect_cvc.
+  std::string payment_method_id;  // Empty if the card was declined.
+  std::string decline_code;       // Empty if accepted; else e.g. incorrect_cvc.
   std::string brand;
 };
 
-// The provider's outcome for one idempotency key. kUnknown means that the provider has no record of
-// the key, and kClosed that the key was canceled.
-struct ProviderResponse {
-  Outcome outcome = Outcome::kUnknown;
-  // Decline code; empty for an approval.
-  std::string reason;
-  base::Money amount = {};  // The approved amount.
+// What the provider discloses about a card. It never includes the number or the security code.
+struct PaymentMethod {
+  // The id to charge. It differs from the requested one for a test alias such as pm_card_visa.
+  std::string id;
+  std::string brand;  // As named by transaction_verification/card_brand.h.
+  std::string last4;
+  uint32_t expiry_month = 0;
+  uint32_t expiry_year = 0;
+  std::string country;      // Of the issuer, ISO 3166-1 alpha-2. May be empty.
+  std::string fingerprint;  // Equal for equal card numbers. May be empty.
 };
 
-// The outcome of one provider step, to be written to payment.ledger under its idempotency key.
-struct StepResult {
-  std::string key;
-  Outcome outcome = Outcome::kUnknown;
-  std::string reason;
+enum class IntentStatus : uint8_t {
+  kRequiresPaymentMethod,  // The last confirmation or challenge failed; see `decline_code`.
+  kRequiresConfirmation,
+  kRequiresAction,  // The shopper must complete a challenge (3-D Secure).
+  kProcessing,
+  kRequiresCapture,  // The amount is held on the card.
+  kSucceeded,        // Captured.
+  kCanceled,
 };
 
-// A payment provider. It does not support fencing tokens and may time out. An error status means
-// that the outcome is unknown: the caller retries with the same idempotency `key`, and the provider
-// returns the original outcome if there is one. A decline is a response, not an error. All methods
-// block. Implementations must be thread-safe.
+struct PaymentIntent {
+  std::string id;
+  IntentStatus status = IntentStatus::kRequiresConfirmation;
+  base::Money amount;
+  int64_t capturable_minor = 0;
+  int64_t received_minor = 0;
+  int64_t refunded_minor = 0;
+  std::string payment_method_id;  // Empty in kRequiresPaymentMethod.
+  // In the vocabulary of orders/cards/declines.h. Empty if no confirmation has failed.
+  std::string decline_code;
+  std::string client_secret;  // Lets a browser confirm the intent. Never store or log it.
+};
+
+struct NewPaymentIntent {
+  std::string order_id;
+  base::Money amount;
+  std::string payment_method_id;
+  // The keyed hash of the checkout's Idempotency-Key. The provider stores it with the order id, so
+  // that they identify the order even if the shop's database loses it.
+  std::string key_hash;
+};
+
+// The provider's response to a request that changes an intent.
+struct IntentResponse {
+  enum class Kind : uint8_t {
+    kOk,
+    kDeclined,     // HTTP 402
+    kInvalid,      // HTTP 400, which includes a request that the intent's status does not allow.
+    kServerError,  // HTTP 500. It is replayed for the same key, and the request may have had
+                   // effect.
+  };
+  Kind kind = Kind::kOk;
+  PaymentIntent intent = {};  // Only for kOk.
+  std::string code = {};      // Otherwise the provider's decline code or error code, if any.
+};
+
+// The order in which calls are served when the provider's rate limit is reached.
+enum class Priority : uint8_t {
+  kSettlement,  // Captures and cancellations, and the reads that belong to them.
+  kShopper,     // A shopper is waiting.
+  kBackground,  // Polling and listing.
+};
+struct IntentCall {
+  base::Deadline deadline;
+  Priority priority = Priority::kShopper;
+};
+
+// An error status proves nothing about the intent: it stands for a timeout, a lost connection, an
+// unreadable response or an HTTP status that IntentResponse does not list. The caller backs off and
+// reads the intent before it sends again (docs/protocol.md A2, A7). All methods block.
+// Implementations must be thread-safe.
 class Provider {
  public:
   virtual ~Provider() = default;
 
-  // Validates the card and its security code and returns a token for it. Charges nothing.
-  virtual absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
-                                                    base::Deadline deadline) = 0;
-  // Reserves `amount` on the card of `provider_token`. The provider stores `key`, which contains
-  // the order id, and `key_hash`, the keyed hash of the checkout's Idempotency-Key. They identify
-  // the order even if the shop's database loses it.
-  virtual absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
-                                                     const base::Money& amount,
-                                                     const std::string& key,
-                                                     const std::string& key_hash,
-                                                     base::Deadline deadline) = 0;
-  // Captures `amount`. `authorisation` is the key that was passed to authorise(). An authorisation
-  // is either captured or voided, at most once.
-  virtual absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
-                                                   const base::Money& amount,
-                                                   const std::string& key,
-                                                   base::Deadline deadline) = 0;
-  // Releases an authorisation that has not been captured.
-  virtual absl::StatusOr<ProviderResponse> void_authorisation(const std::string& authorisation,
-                                                              const std::string& key,
-                                                              base::Deadline deadline) = 0;
-  // Returns the outcome recorded for `key`. Has no side effects.
-  virtual absl::StatusOr<ProviderResponse> lookup(const std::string& key,
-                                                  base::Deadline deadline) = 0;
-  // Closes the key of an authorisation, so that a later authorise() or capture() of it fails.
-  // Returns the key's earlier outcome, or kClosed if it had none.
-  virtual absl::StatusOr<ProviderResponse> cancel(const std::string& key,
-                                                  base::Deadline deadline) = 0;
+  virtual shop::PaymentProvider name() const = 0;
+  // Returns nullopt if the provider has no card with this id.
+  virtual absl::StatusOr<std::optional<PaymentMethod>> read_payment_method(const std::string& id,
+                                                                           IntentCall call) = 0;
+  // Creates an unconfirmed intent, which holds no money.
+  virtual absl::StatusOr<IntentResponse> create_intent(const NewPaymentIntent& intent,
+                                                       const std::string& key, IntentCall call) = 0;
+  virtual absl::StatusOr<PaymentIntent> read_intent(const std::string& id, IntentCall call) = 0;
+  virtual absl::StatusOr<IntentResponse> confirm_intent(const std::string& id,
+                                                        const std::string& key,
+                                                        IntentCall call) = 0;
+  // Captures the whole amount.
+  virtual absl::StatusOr<IntentResponse> capture_intent(const std::string& id,
+                                                        const std::string& key,
+                                                        IntentCall call) = 0;
+  virtual absl::StatusOr<IntentResponse> cancel_intent(const std::string& id,
+                                                       const std::string& key, IntentCall call) = 0;
+
+  // Validates a raw card and its security code, and creates a payment method in place of the
+  // shopper's browser. Only the sandbox supports it.
+  virtual absl::StatusOr<TokeniseResponse> tokenise(const Card& /*card*/, std::string_view /*cvc*/,
+                                                    IntentCall /*call*/) {
+    return absl::FailedPreconditionError(
+        "only the sandbox accepts card numbers; set the orchestrator's --payment-provider to "
+        "stripe");
+  }
+  // Completes a pending challenge in place of the shopper, and does nothing if there is none. Only
+  // the sandbox supports it.
+  virtual absl::Status complete_challenge(const std::string& /*id*/, bool /*passed*/,
+                                          IntentCall /*call*/) {
+    return absl::InvalidArgumentError("only the sandbox can complete a challenge");
+  }
 };
 
 // One entry of the provider's own ledger.
 struct ProviderOperation {
   std::string key;
-  std::string kind;     // authorise, capture, void or refund
+  std::string kind;     // authorise, capture or refund
   std::string outcome;  // approved, declined, closed or open
   std::string reason;
   base::Money amount;
-  bool closed = false;   // The key was canceled.
-  std::string key_hash;  // As passed to authorise().
+  bool closed = false;   // The intent was canceled.
+  std::string key_hash;  // See NewPaymentIntent.
   base::WallMs created_ms = 0;
-  std::string intent_id = {};   // Empty unless derived from an intent (intent_operations.h).
+  std::string intent_id = {};   // See intents/intent_operations.h.
   std::string attempt_id = {};  // Of a refund (refunds/refund_operations.h).
 };
 

@@ -98,11 +98,6 @@ std::vector<std::vector<StepResult>> ProviderCalls::wait(
   return step_results;
 }
 
-void ProviderCalls::count_unknown() {
-  const std::lock_guard lock(mutex_);
-  ++counters_.unknown;
-}
-
 ProviderCalls::Counters ProviderCalls::counters() const {
   const std::lock_guard lock(mutex_);
   return counters_;

@@ -15,7 +15,7 @@
 #include "base/clock.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/deadline.h"
-#include "payment/provider.h"
+#include "payment/calls.h"
 
 namespace bookstore::payment {
 
@@ -59,9 +59,6 @@ class ProviderCalls {
   // ticket; they are empty if the call failed or is still in flight.
   std::vector<std::vector<StepResult>> wait(std::span<const std::shared_ptr<Ticket>> tickets,
                                             base::Deadline deadline);
-  // Increments Counters::unknown. For a job that returns partial results instead of an error,
-  // because only its last step has an unknown outcome.
-  void count_unknown();
   Counters counters() const;
 
  private:

@@ -26,10 +26,10 @@ constexpr Statement kLockOrders{
     " payment_method_id, intent_id "
     "FROM payment.participant WHERE order_id = ANY ($1::text[]) ORDER BY order_id FOR UPDATE"};
 constexpr Statement kReadLedger{
-    "SELECT order_id, step, outcome, reason FROM payment.ledger "
+    "SELECT order_id, step, outcome FROM payment.ledger "
     "WHERE order_id = ANY ($1::text[])"};
 constexpr Statement kReadVault{
-    "SELECT token, order_id, provider_token, provider, is_payment_method FROM payment.vault "
+    "SELECT token, order_id, payment_method_id, provider FROM payment.vault "
     "WHERE order_id = ANY ($1::text[]) AND token = ANY ($2::text[]) AND decline_code IS NULL"};
 constexpr Statement kReadOrderStates{
     "SELECT order_id, state, key_hash FROM orders.published_order_states "
@@ -69,10 +69,10 @@ constexpr Statement kUpdateOrders{
     "AND payment.is_legal_transition(moved.from_state, moved.to_state) RETURNING 1) "
     "SELECT payment.check_row_count($8::bigint, count(*)) FROM written"};
 // ON CONFLICT would write a second WAL record for each row.
-constexpr Statement kInsertIntents{
+constexpr Statement kInsertLedgerEntries{
     "INSERT INTO payment.ledger (key, order_id, step, currency, amount_minor) "
     "SELECT * FROM unnest($1::text[], $2::text[], $3::text[], $4::text[], $5::bigint[])"
-    "  AS intent (key, order_id, step, currency, amount_minor) "
+    "  AS entry (key, order_id, step, currency, amount_minor) "
     "WHERE key NOT IN (SELECT key FROM payment.ledger WHERE key = ANY ($1::text[])) "
     "ORDER BY key COLLATE \"C\""};
 // Runs after kLockOrders, so that two writers of the same results cannot deadlock. A result without
@@ -121,16 +121,16 @@ struct RowColumns {
   }
 };
 
-std::vector<Param> intent_params(const std::vector<Intent>& intents) {
+std::vector<Param> ledger_params(const std::vector<LedgerEntry>& entries) {
   std::vector<std::string> keys, order_ids, currencies;
   std::vector<std::string_view> steps;
   std::vector<int64_t> minors;
-  for (const Intent& intent : intents) {
-    keys.push_back(intent.key);
-    order_ids.push_back(intent.order_id);
-    steps.push_back(intent.step);
-    currencies.push_back(intent.amount.currency);
-    minors.push_back(intent.amount.minor);
+  for (const LedgerEntry& entry : entries) {
+    keys.push_back(entry.key);
+    order_ids.push_back(entry.order_id);
+    steps.push_back(entry.step);
+    currencies.push_back(entry.amount.currency);
+    minors.push_back(entry.amount.minor);
   }
   return {keys, order_ids, steps, currencies, minors};
 }
@@ -159,7 +159,7 @@ absl::StatusOr<OrderRow> read_order(const Row& row) {
 void read_ledger_entry(const Row& row, OrderRow& order) {
   const auto outcome = parse_outcome(row.raw("outcome"));
   BOOKSTORE_CHECK(outcome.has_value(), "unrecognised outcome in payment.ledger");
-  set_step_outcome(row.raw("step"), *outcome, row.text("reason"), order);
+  set_step_outcome(row.raw("step"), *outcome, order);
 }
 
 OrderStatus order_status_of(std::string_view state) {
@@ -171,8 +171,8 @@ OrderStatus order_status_of(std::string_view state) {
 void read_vault_row(const Row& row, LockedRows& locked) {
   const auto provider = shop::parse_payment_provider(row.raw("provider"));
   if (!provider) return;  // The token then counts as unknown.
-  locked.vault[row.text("token")] = {row.text("order_id"), row.text("provider_token"), *provider,
-                                     row.boolean("is_payment_method")};
+  locked.vault[row.text("token")] = {row.text("order_id"), row.text("payment_method_id"),
+                                     *provider};
 }
 
 absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::optional<Caller>& caller,
@@ -184,8 +184,7 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::option
   if (!rows.step_results.empty())
     batch.add(kWriteStepResults, step_result_params(rows.step_results));
   const size_t ledger_index = batch.add(kReadLedger, {rows.order_ids});
-  const bool reads_order_states = !caller || !rows.tokens.empty();
-  if (reads_order_states) batch.add(kReadOrderStates, {rows.order_ids});
+  if (!caller) batch.add(kReadOrderStates, {rows.order_ids});
   if (!rows.tokens.empty()) batch.add(kReadVault, {rows.order_ids, rows.tokens});
   BOOKSTORE_ASSIGN_OR_RETURN(const auto results, batch.run(transaction.deadline()));
 
@@ -200,7 +199,7 @@ absl::StatusOr<LockedRows> lock_rows(Transaction& transaction, const std::option
   }
   for (const Row row : results[ledger_index])
     read_ledger_entry(row, locked.orders[row.text("order_id")]);
-  if (!reads_order_states) return locked;
+  if (caller) return locked;
   for (const Row row : results[ledger_index + 1]) {
     locked.key_hashes[row.text("order_id")] = row.bytes("key_hash");
     locked.order_statuses[row.text("order_id")] = order_status_of(row.raw("state"));
@@ -227,7 +226,8 @@ absl::Status write_and_commit(Transaction& transaction, int64_t fence, const Wri
     batch.add(kUpdateOrders, {fence, updated.order_ids, updated.states, updated.reasons,
                               updated.clocks, updated.from, updated.intent_ids, rows});
   }
-  if (!writes.intents.empty()) batch.add(kInsertIntents, intent_params(writes.intents));
+  if (!writes.ledger_entries.empty())
+    batch.add(kInsertLedgerEntries, ledger_params(writes.ledger_entries));
   const absl::Status status = transaction.commit(std::move(batch)).status();
   return absl::IsAlreadyExists(status) ? absl::AbortedError(status.message()) : status;
 }

@@ -1,42 +1,53 @@
 #pragma once
 
+#include <functional>
+#include <optional>
 #include <string>
-#include <vector>
+#include <string_view>
 
+#include "base/durable_writes.h"
 #include "base/random.h"
 #include "payment/provider.h"
 #include "payment/sandbox_faults.h"
-#include "payment/sandbox_ledger.h"
+#include "payment/sandbox_rules.h"
+#include "postgres/combiner.h"
 #include "postgres/pool.h"
 
 namespace bookstore::payment {
 
-// SandboxProvider is a simulated payment provider for demos and tests. It approves or declines
-// cards deterministically (sandbox_rules.h). It keeps its own ledger (sandbox_ledger.h) on separate
-// connections, so that its operations survive a crash of the caller as a real provider's would.
-//
-// Injects the faults listed in the table sandbox.fault (see README.md in this folder). A fault with
-// a delay blocks the calling thread. Thread-safe.
+// The simulated payment provider for demos and tests (sandbox_rules.h). It stores its intents and
+// its ledger on separate connections, so that they survive a crash of the caller as a real
+// provider's would. It replays the response to a repeated idempotency key, and injects the faults
+// of sandbox.fault. A delay blocks the calling thread, but no connection. Thread-safe.
 class SandboxProvider final : public Provider, public ProviderLedger {
  public:
-  // `pool` must not be the pool that Payments uses. `pool` and `random` must outlive the provider.
-  SandboxProvider(postgres::Pool& pool, base::Random& random)
-      : pool_(pool), random_(random), faults_(pool), ledger_(pool) {}
+  using Change = std::function<IntentResponse(PaymentIntent&)>;
 
+  // `pool` must not be the pool that Payments uses. `pool` and `random` must outlive this object.
+  // Every call of Provider takes `latency_ms` longer.
+  SandboxProvider(postgres::Pool& pool, base::Random& random, base::DurationMs latency_ms = 0);
+
+  shop::PaymentProvider name() const override { return shop::PaymentProvider::kSandbox; }
+  absl::StatusOr<std::optional<PaymentMethod>> read_payment_method(const std::string& id,
+                                                                   IntentCall call) override;
+  absl::StatusOr<IntentResponse> create_intent(const NewPaymentIntent& intent,
+                                               const std::string& key, IntentCall call) override;
+  // Returns NOT_FOUND for an unknown id, as do the methods below.
+  absl::StatusOr<PaymentIntent> read_intent(const std::string& id, IntentCall call) override;
+  absl::StatusOr<IntentResponse> confirm_intent(const std::string& id, const std::string& key,
+                                                IntentCall call) override;
+  absl::StatusOr<IntentResponse> capture_intent(const std::string& id, const std::string& key,
+                                                IntentCall call) override;
+  absl::StatusOr<IntentResponse> cancel_intent(const std::string& id, const std::string& key,
+                                               IntentCall call) override;
   absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
-                                            base::Deadline deadline) override;
-  absl::StatusOr<ProviderResponse> authorise(const std::string& provider_token,
-                                             const base::Money& amount, const std::string& key,
-                                             const std::string& key_hash,
-                                             base::Deadline deadline) override;
-  absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
-                                           const base::Money& amount, const std::string& key,
-                                           base::Deadline deadline) override;
-  absl::StatusOr<ProviderResponse> void_authorisation(const std::string& authorisation,
-                                                      const std::string& key,
-                                                      base::Deadline deadline) override;
-  absl::StatusOr<ProviderResponse> lookup(const std::string& key, base::Deadline deadline) override;
-  absl::StatusOr<ProviderResponse> cancel(const std::string& key, base::Deadline deadline) override;
+                                            IntentCall call) override;
+  absl::Status complete_challenge(const std::string& id, bool passed, IntentCall call) override;
+
+  // Applies `change` without a key and without faults, as a shopper's browser or the provider's
+  // dashboard would.
+  absl::Status change_from_outside(const std::string& id, const Change& change,
+                                   base::Deadline deadline);
 
   // These return FAILED_PRECONDITION if the sandbox's database lacks the current schema.
   absl::StatusOr<std::vector<ProviderOperation>> newest_operations(
@@ -46,14 +57,28 @@ class SandboxProvider final : public Provider, public ProviderLedger {
                                                         base::Deadline deadline) override;
 
  private:
-  absl::StatusOr<ProviderResponse> perform(SandboxCall call, base::Deadline deadline);
-  absl::StatusOr<ProviderResponse> inject_fault(const TriggeredFault& fault, SandboxCall call,
-                                                base::Deadline deadline);
+  struct Request;
+  class Rows;
+  struct Reply {
+    absl::StatusOr<IntentResponse> response = absl::UnknownError("");
+    bool skipped = false;  // The order has a fault, which the caller must look up first.
+  };
+
+  absl::Status wait_for_latency(base::Deadline deadline) const;
+  absl::StatusOr<IntentResponse> send(IntentRequest kind, std::string_view step,
+                                      const std::string& id, const std::string& key,
+                                      base::Deadline deadline);
+  absl::StatusOr<IntentResponse> send(Request request, std::string_view step,
+                                      base::DurableWrite write, base::Deadline deadline);
+  // Executes concurrent requests in one transaction.
+  absl::StatusOr<std::vector<Reply>> execute(std::span<const Request* const> requests,
+                                             base::Deadline deadline);
 
   postgres::Pool& pool_;
   base::Random& random_;
+  const base::DurationMs latency_ms_;
   SandboxFaults faults_;
-  SandboxLedger ledger_;
+  postgres::Combiner<Request, Reply> requests_;
 };
 
 }  // namespace bookstore::payment

@@ -47,7 +47,7 @@ class SandboxFaults {
   // unchanged, so a retry does not rearm a fault.
   absl::Status arm(const std::string& authorisation, std::span<const Fault> faults,
                    base::Deadline deadline);
-  // Returns the fault armed for `step` (create, authorise, capture, void, cancel, refund or lookup)
+  // Returns the fault armed for `step` (create, authorise, capture, cancel, refund or lookup)
   // of `authorisation`, or nullopt if there is none. Decrements the number of calls that the fault
   // still affects, except for kUnresponsive, which lasts for a period from its first call.
   absl::StatusOr<std::optional<TriggeredFault>> trigger(const std::string& authorisation,

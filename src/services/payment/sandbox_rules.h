@@ -1,16 +1,17 @@
 #pragma once
 
-#include <span>
+#include <cstdint>
+#include <optional>
 #include <string>
-#include <string_view>
+#include <vector>
 
 #include "base/clock.h"
 #include "payment/provider.h"
 
+// The rules by which the sandbox changes a PaymentIntent. They follow Stripe's
+// (https://docs.stripe.com/payments/paymentintents/lifecycle, https://docs.stripe.com/testing).
+// The payment README lists the test payment methods. All functions are pure.
 namespace bookstore::payment {
-
-// The rules by which the simulated payment provider (sandbox.h) approves and declines cards.
-// README.md in this folder lists the test cards. All functions are pure.
 
 // A fault to inject into one step of a payment. Becomes a row of sandbox.fault; `kind` is the
 // stored name of a FaultKind (sandbox_faults.h), such as "lost_before".
@@ -21,23 +22,31 @@ struct Fault {
   base::DurationMs delay_ms = 0;
 };
 
-// Validates a card as of `now_ms` and returns a provider token that ends in `token_suffix`, or a
-// decline code. Accepts every valid card except the card processors' public test numbers
-// (400000000000xxxx):
-// - Declined here: …0127 and …0101 incorrect_cvc, …0069 expired_card, …0119 processing_error.
-// - Declined at authorisation: …0002 card_declined, …9995 insufficient_funds, …9987 lost_card,
-//   …9979 stolen_card.
-//
-// The number 4000 0099 NNxx xxxc (c: Luhn check digit) selects the fault scenario NN, from 01 to
-// 15, for any digits x, so that many shoppers can run one scenario with distinct cards. The token
-// encodes the scenario or the later decline code, so the sandbox stores no card numbers.
+// Validates a card as of `now_ms` and returns a decline code, or the test payment method that
+// behaves like it, followed by `suffix`. The sandbox therefore stores no card numbers.
 TokeniseResponse tokenise_card(const Card& card, std::string_view cvc, base::WallMs now_ms,
-                               std::string_view token_suffix);
+                               std::string_view suffix);
+// Returns the faults of a payment method pm_card_visa_faultNN, which the card number
+// 4000 0099 NNxx xxxx becomes. Empty for any other.
+std::vector<Fault> faults_of(std::string_view payment_method_id);
 
-// Returns the code with which an authorisation of this token is declined, or an empty string if it
-// is approved. A token that the sandbox did not issue yields "unknown_token".
-std::string authorisation_decline_code(std::string_view provider_token);
-// Returns the faults of the token's scenario, in static storage. Empty for an ordinary card.
-std::span<const Fault> faults_of(std::string_view provider_token);
+// Returns the card of a test payment method, or nullopt if `id` is none. It is valid at `now_ms`.
+std::optional<PaymentMethod> sandbox_payment_method(const std::string& id, base::WallMs now_ms);
+
+// Returns a new unconfirmed intent with the given id, or kInvalid.
+IntentResponse create_sandbox_intent(const NewPaymentIntent& request, const std::string& id);
+std::string sandbox_client_secret(const std::string& intent_id);
+
+// Returns the parameters of a creation as text, to compare two requests with the same key.
+std::string describe_creation(const NewPaymentIntent& request);
+// Returns the response to a request whose idempotency key was used for another request.
+IntentResponse reused_key_response();
+
+enum class IntentRequest : uint8_t { kConfirm, kCapture, kCancel, kPassChallenge, kFailChallenge };
+// Executes `request` on `intent` and returns the response. A request that the intent's status does
+// not allow is kInvalid and changes nothing.
+IntentResponse apply_sandbox_request(IntentRequest request, PaymentIntent& intent);
+// Declines the pending confirmation or challenge of `intent` with `decline_code`.
+IntentResponse decline_sandbox_intent(std::string decline_code, PaymentIntent& intent);
 
 }  // namespace bookstore::payment

@@ -15,8 +15,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/bytes.h"
+#include "payment/calls.h"
 #include "payment/payments.h"
-#include "payment/provider_steps.h"
 #include "tests/fakes/payment/flaky_intents.h"
 #include "tests/fakes/payment/in_memory_payments.h"
 #include "tests/fakes/payment/in_memory_provider.h"
@@ -126,7 +126,7 @@ class Model {
     if (decision.next == State::kNone) return result;
     row.fence = fence;
     if (decision.action != ProviderAction::kNone) {
-      add_intents(decision.action, row);
+      add_ledger_entries(decision.action, row);
       const auto step_results =
           call_provider(decision.action, call.order_id, declines, decision.next == before);
       for (const StepResult& step_result : step_results) {
@@ -160,7 +160,7 @@ class Model {
     row.state = decision.next;
     return decision;
   }
-  static void add_intents(ProviderAction action, ModelRow& row) {
+  static void add_ledger_entries(ProviderAction action, ModelRow& row) {
     if (action == ProviderAction::kAuthorise)
       row.ledger.try_emplace("authorise", Outcome::kUnknown);
     if (action == ProviderAction::kCapture) row.ledger.try_emplace("capture", Outcome::kUnknown);

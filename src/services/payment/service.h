@@ -10,7 +10,7 @@
 namespace bookstore::payment {
 
 // Registers the gRPC service bookstore.payment.v1.Payment. Tokenise stores a card in `vault` and
-// returns a token for it; Prepare, Commit and Abort authorise, capture and void the payments of a
+// returns a token for it; Prepare, Commit and Abort vote on, capture and void the payments of a
 // batch of orders. Tokenise carries the order's vector clock in the call metadata; the other
 // methods carry one per order in the request message. Call it before server.start(). `vault`,
 // `payments` and `metrics` must outlive the server's last call.

@@ -35,16 +35,17 @@ constexpr Statement kFindEpoch{
 constexpr Statement kSaveClock{
     "UPDATE payment.vault SET clock = $3 WHERE order_id = $1 AND token = $2"};
 constexpr Statement kInsertCards{
-    "INSERT INTO payment.vault (token, order_id, attempt, restart, provider_token, decline_code, "
+    "INSERT INTO payment.vault (token, order_id, attempt, restart, payment_method_id, "
+    "decline_code, "
     "brand,"
-    " last4, expiry_month, expiry_year, clock, is_payment_method, provider) "
+    " last4, expiry_month, expiry_year, clock, provider) "
     "SELECT token, order_id, attempt, restart,"
-    " provider_token, decline_code, brand, last4, nullif(month, 0), nullif(year, 0), clock,"
-    " is_payment_method = 1, $13::text "
+    " payment_method_id, decline_code, brand, last4, nullif(month, 0), nullif(year, 0), clock,"
+    " $12::text "
     "FROM unnest($1::text[], $2::text[], $3::int[], $4::int[], $5::text[], $6::text[], $7::text[],"
-    " $8::text[], $9::int[], $10::int[], $11::bytea[], $12::int[])"
+    " $8::text[], $9::int[], $10::int[], $11::bytea[])"
     " AS card(token, order_id, attempt, restart,"
-    " provider_token, decline_code, brand, last4, month, year, clock, is_payment_method) "
+    " payment_method_id, decline_code, brand, last4, month, year, clock) "
     "ON CONFLICT (order_id, attempt, restart) DO NOTHING RETURNING token"};
 
 absl::Status validate_order_id(const std::string& order_id) {
@@ -75,14 +76,12 @@ void record_events(const std::string& host, std::string_view method,
 
 }  // namespace
 
-Vault::Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host,
-             IntentProvider* intents)
+Vault::Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host)
     : pool_(pool),
       provider_(provider),
       random_(random),
       host_(std::move(host)),
-      intents_(intents),
-      provider_name_(intents ? intents->name() : shop::PaymentProvider::kSandbox),
+
       new_cards_(pool.clock(),
                  [this](auto cards, auto deadline) { return insert_all(cards, deadline); }) {
   BOOKSTORE_CHECK(causality::HostName::of(host_).has_value(), host_);
@@ -90,15 +89,10 @@ Vault::Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std
 
 absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::Deadline deadline) {
   BOOKSTORE_RETURN_IF_ERROR(validate_tokenise_call(call));
-  if (provider_name_ != shop::PaymentProvider::kSandbox) {
-    return absl::FailedPreconditionError(
-        "only the sandbox accepts card numbers; set the orchestrator's --payment-provider to "
-        "stripe");
-  }
   const Call stored_call{"Tokenise", call.order_id, call.epoch, call.clock};
   telemetry::Span span(call.traceparent, "provider tokenise", telemetry::SpanKind::kClient);
-  const absl::StatusOr<TokeniseResponse> response =
-      provider_.tokenise(call.card, call.cvc, deadline.at_most(pool_.clock(), kProviderTimeoutMs));
+  const absl::StatusOr<TokeniseResponse> response = provider_.tokenise(
+      call.card, call.cvc, {deadline.at_most(pool_.clock(), kProviderTimeoutMs)});
   if (!response.ok()) span.fail(absl::StatusCodeToString(response.status().code()));
   span.end();
   if (!response.ok()) {
@@ -111,7 +105,7 @@ absl::StatusOr<TokeniseReply> Vault::tokenise(const TokeniseCall& call, base::De
   if (response->decline_code.empty()) {
     card.expiry_month = call.card.expiry_month;
     card.expiry_year = call.card.expiry_year;
-    card.provider_token = response->provider_token;
+    card.payment_method_id = response->payment_method_id;
   } else {
     card.decline_code = response->decline_code;
   }
@@ -123,15 +117,15 @@ absl::StatusOr<RegisterReply> Vault::register_payment_method(const RegisterCall&
   BOOKSTORE_RETURN_IF_ERROR(validate_order_id(call.order_id));
   if (call.payment_method_id.empty() || call.payment_method_id.size() > kPaymentMethodIdMax)
     return absl::InvalidArgumentError("payment_method_id is missing or too long");
-  if (intents_ == nullptr || call.provider != shop::name_of(provider_name_)) {
+  if (call.provider != shop::name_of(provider_.name())) {
     return absl::FailedPreconditionError(
         "the orchestrator is configured for another payment provider or mode than payment, which "
         "uses " +
-        std::string(shop::name_of(provider_name_)));
+        std::string(shop::name_of(provider_.name())));
   }
   telemetry::Span span(call.traceparent, "provider read payment method",
                        telemetry::SpanKind::kClient);
-  const auto method = intents_->read_payment_method(
+  const auto method = provider_.read_payment_method(
       call.payment_method_id, {deadline.at_most(pool_.clock(), kProviderTimeoutMs)});
   if (!method.ok()) span.fail(absl::StatusCodeToString(method.status().code()));
   span.end();
@@ -140,10 +134,9 @@ absl::StatusOr<RegisterReply> Vault::register_payment_method(const RegisterCall&
   NewCard card{.brand = reply.card.brand,
                .last4 = reply.card.last4,
                .expiry_month = reply.card.expiry_month,
-               .expiry_year = reply.card.expiry_year,
-               .is_payment_method = true};
+               .expiry_year = reply.card.expiry_year};
   if (method->has_value()) {
-    card.provider_token = reply.card.id;
+    card.payment_method_id = reply.card.id;
   } else {
     card.decline_code = "unknown_payment_method";
   }
@@ -219,12 +212,12 @@ absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* con
                   {column(&NewCard::token), column(&NewCard::order_id),
                    column([](const NewCard& card) { return card.epoch.attempt; }),
                    column([](const NewCard& card) { return card.epoch.restart; }),
-                   column(&NewCard::provider_token), column(&NewCard::decline_code),
+                   column(&NewCard::payment_method_id), column(&NewCard::decline_code),
                    column(&NewCard::brand), column(&NewCard::last4), column(&NewCard::expiry_month),
                    column(&NewCard::expiry_year),
                    column([](const NewCard& card) { return Bytes{card.clock}; }),
-                   column([](const NewCard& card) { return card.is_payment_method ? 1 : 0; }),
-                   shop::name_of(provider_name_)},
+
+                   shop::name_of(provider_.name())},
                   deadline));
   BOOKSTORE_CRASH_AFTER(kVault);
   std::set<std::string> inserted;

@@ -12,7 +12,6 @@
 #include "base/deadline.h"
 #include "base/random.h"
 #include "causality/order_lifecycle.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 #include "postgres/combiner.h"
 #include "postgres/pool.h"
@@ -56,16 +55,14 @@ struct RegisterReply {
   PaymentMethod card;
 };
 
-// Vault stores the provider's token, the brand, the last four digits and the expiry date of a card
-// in the table payment.vault. The number, security code and holder name are passed to the payment
-// provider and never stored. All methods block on the database. Thread-safe.
+// Vault stores the payment method's id, the brand, the last four digits and the expiry date of a
+// card in the table payment.vault. The number, security code and holder name are passed to the
+// payment provider and never stored. All methods block on the database. Thread-safe.
 class Vault {
  public:
   // `host` is this service's name in vector clocks. `pool`, `provider` and `random` must outlive
-  // the vault, as must `intents`, the configured provider. Null stands for the sandbox without
-  // payment methods.
-  Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host,
-        IntentProvider* intents = nullptr);
+  // the vault.
+  Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std::string host);
 
   // Validates the card with the provider, then stores its token or the decline. Idempotent by order
   // id and epoch: a retry returns the stored result, even if the provider is unavailable, and
@@ -92,11 +89,10 @@ class Vault {
     std::string token = {};
     std::string order_id = {};
     causality::Epoch epoch = {};
-    std::optional<std::string> provider_token = {}, decline_code = {};
+    std::optional<std::string> payment_method_id = {}, decline_code = {};
     std::string brand, last4;
     uint32_t expiry_month = 0, expiry_year = 0;  // 0 for a declined card.
     std::string clock = {};
-    bool is_payment_method = false;
   };
   // Returns the stored result for the call's order and epoch, and advances its clock. Returns
   // nullopt if there is none.
@@ -113,8 +109,6 @@ class Vault {
   Provider& provider_;
   base::Random& random_;
   const std::string host_;
-  IntentProvider* const intents_;
-  const shop::PaymentProvider provider_name_;
   postgres::Combiner<NewCard, bool> new_cards_;
 };
 

@@ -3,7 +3,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "base/status.h"
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 
 namespace bookstore::order_executor {
 namespace {

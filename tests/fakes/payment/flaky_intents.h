@@ -7,13 +7,13 @@
 #include <string_view>
 #include <vector>
 
-#include "payment/intents/intent_provider.h"
+#include "payment/provider.h"
 
 namespace bookstore::payment {
 
-// Wraps an IntentProvider, records its calls and makes them fail. Thread-safe, but set `fault` only
+// Wraps an Provider, records its calls and makes them fail. Thread-safe, but set `fault` only
 // while no call is in flight.
-class FlakyIntents final : public IntentProvider {
+class FlakyIntents final : public Provider {
  public:
   // The last four are responses, which are replayed for the same key as Stripe's are. A read only
   // fails. Only kReplyLost and kServerErrorAfter reach the provider.
@@ -27,7 +27,7 @@ class FlakyIntents final : public IntentProvider {
     kDeclined
   };
   // `provider` must outlive this object.
-  explicit FlakyIntents(IntentProvider& provider) : provider_(provider) {}
+  explicit FlakyIntents(Provider& provider) : provider_(provider) {}
 
   // Selects the fault of a call: "create", "read", "confirm", "capture" or "cancel". `subject` is
   // the order's id for "create", and otherwise the intent's. Runs without a lock, so it may block
@@ -100,7 +100,7 @@ class FlakyIntents final : public IntentProvider {
     return IntentResponse{.kind = failures_[key] = kind};
   }
 
-  IntentProvider& provider_;
+  Provider& provider_;
   std::mutex mutex_;  // Guards the members below.
   std::vector<std::string> calls_;
   std::map<std::string, IntentResponse::Kind> failures_;  // By idempotency key.

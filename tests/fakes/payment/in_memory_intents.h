@@ -5,14 +5,14 @@
 #include <string>
 #include <vector>
 
-#include "payment/intents/sandbox_intent_rules.h"
 #include "payment/provider.h"
+#include "payment/sandbox_rules.h"
 
 namespace bookstore::payment {
 
-// In-memory version of SandboxIntents and its ledger, without faults. It can stand in for Stripe.
+// In-memory version of SandboxProvider and its ledger, without faults. It can stand in for Stripe.
 // intent_provider_contract.h checks that all three behave alike. Thread-safe.
-class InMemoryIntents final : public IntentProvider, public ProviderLedger {
+class InMemoryIntents final : public Provider, public ProviderLedger {
  public:
   explicit InMemoryIntents(shop::PaymentProvider name = shop::PaymentProvider::kSandbox)
       : name_(name) {}

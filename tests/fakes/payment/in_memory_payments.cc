@@ -44,7 +44,7 @@ LockedRows InMemoryPayments::lock(uint64_t fence, const std::vector<OrderCall>& 
 // Writes each intent at most once, so that its outcome is also recorded at most once.
 void InMemoryPayments::write(Writes writes) {
   for (RowWrite& write : writes.rows) rows_[write.order_id] = std::move(write.row);
-  for (Intent& intent : writes.intents) {
+  for (Intent& intent : writes.ledger_entries) {
     if (intent_keys_.insert(intent.key).second) open_intents_[intent.key] = std::move(intent);
   }
 }
@@ -68,7 +68,7 @@ void InMemoryPayments::transact(const std::string& order_id, const std::string& 
   write(std::move(writes));
 }
 
-Authorisation InMemoryPayments::authorise(IntentProvider& provider, const AuthoriseCall& call) {
+Authorisation InMemoryPayments::authorise(Provider& provider, const AuthoriseCall& call) {
   const std::string& id = call.order_id;
   AuthoriseBegin begun;
   transact(id, call.token, [&](auto&... rows) { begun = begin_authorise(call, rows...); });
@@ -86,14 +86,14 @@ Authorisation InMemoryPayments::authorise(IntentProvider& provider, const Author
   return reply;
 }
 
-void InMemoryPayments::sweep(IntentProvider& provider, const std::string& order_id) {
+void InMemoryPayments::sweep(Provider& provider, const std::string& order_id) {
   std::optional<ProviderTask> task;
   transact(order_id, "", [&](auto&... rows) { task = begin_sweep(order_id, rows...); });
   if (task) run_task(provider, order_id, *task);
   transact(order_id, "", [&](auto&... rows) { finish_sweep(order_id, rows...); });
 }
 
-void InMemoryPayments::run_task(IntentProvider& provider, const std::string& order_id,
+void InMemoryPayments::run_task(Provider& provider, const std::string& order_id,
                                 const ProviderTask& task) {
   const auto step_results =
       run_intent_task(provider, order_id, task, std::to_string(++tries_), kUnusedDeadline);

@@ -34,10 +34,10 @@ class InMemoryPayments {
   void set_order_status(const std::string& order_id, OrderStatus status) {
     order_statuses_[order_id] = status;
   }
-  Authorisation authorise(IntentProvider& provider, const AuthoriseCall& call);
-  void sweep(IntentProvider& provider, const std::string& order_id);
+  Authorisation authorise(Provider& provider, const AuthoriseCall& call);
+  void sweep(Provider& provider, const std::string& order_id);
   // Runs a task of begin() that uses an intent, and writes its results to the ledger.
-  void run_task(IntentProvider& provider, const std::string& order_id, const ProviderTask& task);
+  void run_task(Provider& provider, const std::string& order_id, const ProviderTask& task);
 
   // Returns kNone for an unknown order.
   State state_of(const std::string& order_id) const;

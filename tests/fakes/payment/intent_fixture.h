@@ -22,11 +22,10 @@ class IntentFixture : public PaymentFixture {
   }
 
   // Starts or restarts the service with `provider`. It and `check` must outlive stop().
-  void start(IntentProvider& provider, LedgerCheck* check = nullptr) {
+  void start(Provider& provider, LedgerCheck* check = nullptr) {
     stop();
     provider_ = &provider;
-    IntentProvider& sandbox =
-        provider.name() == sandbox_intents_->name() ? provider : *sandbox_intents_;
+    Provider& sandbox = provider.name() == sandbox_intents_->name() ? provider : *sandbox_intents_;
     settlements_ = std::make_unique<IntentSettlements>(provider, sandbox, clock_, random_);
     vault_ = std::make_unique<Vault>(*pool_, *sandbox_, random_, "payment", &provider);
     authoriser_ = std::make_unique<Authoriser>(*pool_, provider, check);
@@ -107,7 +106,7 @@ class IntentFixture : public PaymentFixture {
         .text("all");
   }
 
-  IntentProvider* provider_ = nullptr;
+  Provider* provider_ = nullptr;
   std::unique_ptr<IntentSettlements> settlements_;
   std::unique_ptr<Vault> vault_;
   std::unique_ptr<Authoriser> authoriser_;

@@ -15,7 +15,7 @@ using Kind = IntentResponse::Kind;
 
 class IntentContract {
  public:
-  IntentContract(IntentProvider& provider, const base::Clock& clock, base::Random& random)
+  IntentContract(Provider& provider, const base::Clock& clock, base::Random& random)
       : provider_(provider), clock_(clock), random_(random) {}
 
   void payment_method_has_card_facts() {
@@ -141,7 +141,7 @@ class IntentContract {
     return value(provider_.cancel_intent(id_, key(step), call())).kind;
   }
 
-  IntentProvider& provider_;
+  Provider& provider_;
   const base::Clock& clock_;
   base::Random& random_;
   NewPaymentIntent request_;  // Of the current intent.
@@ -151,7 +151,7 @@ class IntentContract {
 
 }  // namespace
 
-void check_intent_provider_contract(IntentProvider& provider, ProviderLedger& ledger,
+void check_intent_provider_contract(Provider& provider, ProviderLedger& ledger,
                                     const base::Clock& clock, base::Random& random) {
   IntentContract contract(provider, clock, random);
   contract.payment_method_has_card_facts();

@@ -27,7 +27,7 @@ class IntentSequences : public IntentFixture {
   // Runs the sequences, and expects that exactly the completed orders are captured, that no hold
   // stays open, and that payment.ledger agrees with `ledger`. Returns the number of orders by the
   // final state of their payment rows.
-  std::map<std::string, int> run_sequences(IntentProvider& provider, ProviderLedger& ledger,
+  std::map<std::string, int> run_sequences(Provider& provider, ProviderLedger& ledger,
                                            const Options& options) {
     base::SeededRandom random(options.seed);
     start(provider);

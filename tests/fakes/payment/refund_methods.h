@@ -9,7 +9,7 @@ namespace bookstore::payment {
 // must serve every method. The arguments must outlive it, and it must outlive the server's calls.
 struct RefundMethods {
   RefundMethods(postgres::Pool& pool, postgres::Pool& sandbox_pool, Provider& raw_cards,
-                IntentProvider& intents, base::Random& random)
+                Provider& intents, base::Random& random)
       : clock(pool.clock()),
         sandbox(sandbox_pool, random),
         refunds(pool, shop::PaymentProvider::kSandbox, sandbox, sandbox, metrics),

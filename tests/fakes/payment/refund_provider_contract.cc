@@ -30,7 +30,7 @@ std::map<std::string, int64_t> refunds_in_ledger(ProviderLedger& ledger,
 
 }  // namespace
 
-void check_refund_provider_contract(IntentProvider& intents, RefundProvider& provider,
+void check_refund_provider_contract(Provider& intents, RefundProvider& provider,
                                     ProviderLedger& ledger, const base::Clock& clock,
                                     base::Random& random) {
   using enum IntentResponse::Kind;

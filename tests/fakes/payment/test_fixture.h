@@ -9,7 +9,6 @@
 #include "absl/strings/str_cat.h"
 #include "base/ids.h"
 #include "base/random.h"
-#include "payment/intents/sandbox_intents.h"
 #include "payment/sandbox.h"
 #include "payment/vault.h"
 #include "tests/fakes/payment/refund_methods.h"
@@ -30,7 +29,7 @@ class PaymentFixture : public ::testing::Test {
     pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
     sandbox_pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
     sandbox_ = std::make_unique<SandboxProvider>(*sandbox_pool_, random_);
-    sandbox_intents_ = std::make_unique<SandboxIntents>(*sandbox_pool_, random_);
+    sandbox_intents_ = std::make_unique<SandboxProvider>(*sandbox_pool_, random_);
     refund_methods_ = std::make_unique<RefundMethods>(*pool_, *sandbox_pool_, *sandbox_,
                                                       *sandbox_intents_, random_);
     sql(
@@ -69,7 +68,7 @@ class PaymentFixture : public ::testing::Test {
   std::unique_ptr<postgres::Pool> pool_;
   std::unique_ptr<postgres::Pool> sandbox_pool_;
   std::unique_ptr<SandboxProvider> sandbox_;
-  std::unique_ptr<SandboxIntents> sandbox_intents_;
+  std::unique_ptr<SandboxProvider> sandbox_intents_;
   std::unique_ptr<RefundMethods> refund_methods_;
 };
 

@@ -4,8 +4,8 @@
 
 #include "base/check.h"
 #include "base/status.h"
+#include "payment/calls.h"
 #include "payment/intents/intent_calls.h"
-#include "payment/provider_steps.h"
 
 namespace bookstore::models::intents {
 namespace {
@@ -58,7 +58,7 @@ payment::PaymentIntent intent_of(const Response& response, Mutant mutant) {
 }
 
 // Returns the recorded responses in order and records the first request that has none.
-class RecordedProvider : public payment::IntentProvider {
+class RecordedProvider : public payment::Provider {
  public:
   RecordedProvider(const Call& call, Mutant mutant) : call_(call), mutant_(mutant) {}
 
@@ -136,7 +136,7 @@ payment::OrderStatus status_of(orders::State order) {
 
 LockedRows lock_rows(const Row& row, payment::OrderStatus order) {
   LockedRows locked{.highest_fence = kFence};
-  locked.vault[kToken] = {.order_id = kOrder, .provider_token = kCard};
+  locked.vault[kToken] = {.order_id = kOrder, .payment_method_id = kCard};
   locked.order_statuses[kOrder] = order;
   payment::OrderRow& stored = locked.orders[kOrder];
   stored.state = static_cast<payment::State>(row.state);
@@ -147,7 +147,7 @@ LockedRows lock_rows(const Row& row, payment::OrderStatus order) {
   stored.intent_id = intent_id(row.intent);
   for (size_t step = 0; step < kSteps.size(); ++step) {
     if ((row.steps & bit(step)) == 0) continue;
-    set_step_outcome(kSteps[step], static_cast<payment::Outcome>(row.outcomes[step]), "", stored);
+    set_step_outcome(kSteps[step], static_cast<payment::Outcome>(row.outcomes[step]), stored);
   }
   return locked;
 }

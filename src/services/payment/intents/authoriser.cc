@@ -4,8 +4,8 @@
 
 #include "base/crash_point.h"
 #include "base/status.h"
+#include "payment/calls.h"
 #include "payment/payments.h"
-#include "payment/provider_steps.h"
 #include "telemetry/span.h"
 #include "telemetry/throttle.h"
 #include "telemetry/trace.h"
@@ -34,6 +34,23 @@ absl::StatusOr<Authorisation> Authoriser::authorise(const AuthoriseCall& call,
   return reply;
 }
 
+absl::StatusOr<std::vector<bool>> Authoriser::transact_all(std::span<const Part* const> parts,
+                                                           base::Deadline deadline) {
+  RowSelection rows;
+  std::vector<StepResult> step_results;
+  for (const Part* part : parts) {
+    rows.order_ids.push_back(part->order_id);
+    if (part->token) rows.tokens.push_back(*part->token);
+    if (part->step_result) step_results.push_back(*part->step_result);
+  }
+  rows.step_results = step_results;
+  BOOKSTORE_RETURN_IF_ERROR(
+      rows_.transact(std::nullopt, rows, deadline, [&](LockedRows& locked, Writes& writes) {
+        for (const Part* part : parts) part->decide_writes(locked, writes);
+      }));
+  return std::vector<bool>(parts.size());
+}
+
 bool Authoriser::begin_turn(const std::string& order_id, base::Deadline deadline) {
   std::unique_lock lock(mutex_);
   return turn_ended_.wait_for(lock, std::chrono::milliseconds(deadline.remaining_ms(clock_)),
@@ -49,12 +66,14 @@ void Authoriser::end_turn(const std::string& order_id) {
 absl::StatusOr<Authorisation> Authoriser::advance(const AuthoriseCall& call, const Options& options,
                                                   base::Deadline deadline) {
   AuthoriseBegin begun;
-  BOOKSTORE_CRASH_BEFORE(kAuthoriseIntent);
-  BOOKSTORE_RETURN_IF_ERROR(rows_.transact(
-      std::nullopt, {.order_ids = {call.order_id}, .tokens = {call.token}}, deadline,
-      [&](LockedRows& locked, Writes& writes) { begun = begin_authorise(call, locked, writes); }));
+  const auto begin = [&](LockedRows& locked, Writes& writes) {
+    begun = begin_authorise(call, locked, writes);
+  };
+  BOOKSTORE_CRASH_BEFORE(kPreparing);
+  BOOKSTORE_RETURN_IF_ERROR(
+      transactions_.call({call.order_id, begin, call.token}, deadline).status());
   if (!begun.task) return begun.reply;
-  BOOKSTORE_CRASH_AFTER(kAuthoriseIntent);
+  BOOKSTORE_CRASH_AFTER(kPreparing);
 
   Authorisation reply = call_provider(*begun.task, options, deadline).value_or(Authorisation{});
   if (reply.decline_code == kHoldDiffers) {  // The order records only `card_declined`.
@@ -62,13 +81,13 @@ absl::StatusOr<Authorisation> Authoriser::advance(const AuthoriseCall& call, con
         .log(telemetry::Level::kWarning, {{"order_id", call.order_id}});
   }
   if (reply.status != AuthorisationStatus::kAuthorised) return reply;
-  const StepResult hold = hold_result(call.order_id);
+  const auto finish = [&](LockedRows& locked, Writes& writes) {
+    reply = finish_authorise(call.order_id, locked, writes);
+  };
   BOOKSTORE_CRASH_BEFORE(kAuthorised);
   BOOKSTORE_RETURN_IF_ERROR(
-      rows_.transact(std::nullopt, {.order_ids = {call.order_id}, .step_results = {&hold, 1}},
-                     deadline, [&](LockedRows& locked, Writes& writes) {
-                       reply = finish_authorise(call.order_id, locked, writes);
-                     }));
+      transactions_.call({call.order_id, finish, {}, hold_result(call.order_id)}, deadline)
+          .status());
   BOOKSTORE_CRASH_AFTER(kAuthorised);
   return reply;
 }
@@ -79,11 +98,11 @@ absl::StatusOr<Authorisation> Authoriser::call_provider(const AuthoriseTask& tas
   const std::string& order_id = task.payment.order_id;
   const auto store = [&](const std::string& intent_id) -> absl::StatusOr<std::string> {
     std::string stored;
+    const auto decide_writes = [&](LockedRows& locked, Writes& writes) {
+      stored = store_intent_id(order_id, intent_id, locked, writes);
+    };
     BOOKSTORE_CRASH_BEFORE(kPaymentIntentId);
-    BOOKSTORE_RETURN_IF_ERROR(rows_.transact(
-        std::nullopt, {.order_ids = {order_id}}, deadline, [&](LockedRows& locked, Writes& writes) {
-          stored = store_intent_id(order_id, intent_id, locked, writes);
-        }));
+    BOOKSTORE_RETURN_IF_ERROR(transactions_.call({order_id, decide_writes}, deadline).status());
     BOOKSTORE_CRASH_AFTER(kPaymentIntentId);
     return stored;
   };

@@ -8,17 +8,18 @@
 
 #include "absl/status/statusor.h"
 #include "payment/intents/intent_calls.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/ledger_check.h"
+#include "payment/provider.h"
 #include "payment/rows.h"
+#include "postgres/combiner.h"
 #include "postgres/pool.h"
 
 namespace bookstore::payment {
 
 // Authoriser executes the RPC Payment.Authorise (docs/protocol.md A1 to A4). It holds no database
 // lock or connection during a provider call. Several processes may run calls for one order at once,
-// because they use the same idempotency keys. Within a process they run in turn: the worker and the
-// page both call right after the checkout, and Stripe returns 409 for a key that is in use.
+// because they use the same idempotency keys. Within a process they run in turn, because
+// Stripe returns 409 for a key that is in use.
 // Thread-safe.
 class Authoriser {
  public:
@@ -30,8 +31,13 @@ class Authoriser {
   };
   // `pool` should not be the pool of Payments, so that shoppers cannot use up its connections.
   // `ledger_check` may be null. All arguments must outlive this object.
-  Authoriser(postgres::Pool& pool, IntentProvider& provider, LedgerCheck* ledger_check)
-      : clock_(pool.clock()), provider_(provider), rows_(pool, provider.name(), ledger_check) {}
+  Authoriser(postgres::Pool& pool, Provider& provider, LedgerCheck* ledger_check)
+      : clock_(pool.clock()),
+        provider_(provider),
+        rows_(pool, provider.name(), ledger_check),
+        transactions_(
+            clock_, [this](auto parts, auto deadline) { return transact_all(parts, deadline); },
+            postgres::kConsecutiveWrites) {}
 
   // Advances the authorisation and returns its status, which is kPending if the provider fails or
   // has not responded shortly before `deadline`. Returns INVALID_ARGUMENT for a malformed call or a
@@ -41,6 +47,16 @@ class Authoriser {
                                           base::Deadline deadline);
 
  private:
+  // One order's part of a transaction. Concurrent calls, which have different orders, share one.
+  struct Part {
+    std::string order_id;
+    std::function<void(LockedRows&, Writes&)> decide_writes;
+    std::optional<std::string> token = {};       // To read from the vault.
+    std::optional<StepResult> step_result = {};  // To write to the ledger first.
+  };
+  absl::StatusOr<std::vector<bool>> transact_all(std::span<const Part* const> parts,
+                                                 base::Deadline deadline);
+
   // Returns false if another call for the order is still running at `deadline`.
   bool begin_turn(const std::string& order_id, base::Deadline deadline);
   void end_turn(const std::string& order_id);
@@ -50,8 +66,9 @@ class Authoriser {
                                               base::Deadline deadline);
 
   const base::Clock& clock_;
-  IntentProvider& provider_;
+  Provider& provider_;
   RowStore rows_;
+  postgres::Combiner<Part, bool> transactions_;  // The reply has no meaning.
   std::mutex mutex_;
   std::condition_variable turn_ended_;
   std::set<std::string> running_orders_;  // Guarded by mutex_. At most one per calling thread.

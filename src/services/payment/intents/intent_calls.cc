@@ -1,6 +1,6 @@
 #include "payment/intents/intent_calls.h"
 
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 
 namespace bookstore::payment {
 namespace {
@@ -24,7 +24,7 @@ bool create_preparing_row(const AuthoriseCall& call, LockedRows& locked, Writes&
   OrderRow& row = locked.orders[call.order_id];
   const auto card = locked.vault.find(call.token);
   if (card == locked.vault.end() || card->second.order_id != call.order_id ||
-      !card->second.is_payment_method || card->second.provider != locked.provider) {
+      card->second.provider != locked.provider) {
     return false;
   }
   // An outcome without a row was written by `reconcile`, so the order already has an intent.
@@ -32,9 +32,9 @@ bool create_preparing_row(const AuthoriseCall& call, LockedRows& locked, Writes&
   row.token = call.token;
   row.amount = call.amount;
   row.provider = locked.provider;
-  row.payment_method_id = card->second.provider_token;
+  row.payment_method_id = card->second.payment_method_id;
   move_row(call.order_id, State::kPreparing, row, writes);
-  add_intents(call.order_id, ProviderAction::kAuthorise, call.amount, writes);
+  add_ledger_entries(call.order_id, ProviderAction::kAuthorise, call.amount, writes);
   return true;
 }
 
@@ -48,8 +48,7 @@ AuthoriseBegin begin_authorise(const AuthoriseCall& call, LockedRows& locked, Wr
   if (row.cancel_begun) return unavailable;  // `reconcile` may cancel without changing the row.
   if (row.state == State::kNone && !(awaiting && create_preparing_row(call, locked, writes)))
     return unavailable;
-  if (!row.uses_intent() || row.provider != locked.provider || row.token != call.token ||
-      row.amount != call.amount) {
+  if (row.provider != locked.provider || row.token != call.token || row.amount != call.amount) {
     return unavailable;
   }
   if (row.state != State::kPreparing || !awaiting) return {settled_authorisation(row.state, order)};
@@ -89,13 +88,12 @@ bool should_sweep(State state, OrderStatus order) {
 std::optional<ProviderTask> begin_sweep(const std::string& order_id, LockedRows& locked,
                                         Writes& writes) {
   OrderRow& row = locked.orders[order_id];
-  if (!row.uses_intent() || !should_sweep(row.state, locked.order_statuses[order_id]))
-    return std::nullopt;
+  if (!should_sweep(row.state, locked.order_statuses[order_id])) return std::nullopt;
   const bool is_retry = row.state == State::kAborting;
   finish_sweep(order_id, locked, writes);  // The provider may have responded after the last sweep.
   if (row.state == State::kAborted) return std::nullopt;
   if (!is_retry) move_row(order_id, State::kAborting, row, writes);
-  add_intents(order_id, ProviderAction::kCancelAndVoid, row.amount, writes);
+  add_ledger_entries(order_id, ProviderAction::kCancelAndVoid, row.amount, writes);
   return task_for(row, ProviderAction::kCancelAndVoid, is_retry);
 }
 

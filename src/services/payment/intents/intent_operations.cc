@@ -1,6 +1,6 @@
 #include "payment/intents/intent_operations.h"
 
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 
 namespace bookstore::payment {
 

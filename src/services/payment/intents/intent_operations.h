@@ -4,7 +4,6 @@
 #include <vector>
 
 #include "base/clock.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 
 namespace bookstore::payment {

@@ -18,7 +18,7 @@ constexpr size_t kForeignCapturesMax = 1'024;
 
 }  // namespace
 
-absl::StatusOr<IntentProvider*> IntentSettlements::provider_for(const ProviderTask& task) const {
+absl::StatusOr<Provider*> IntentSettlements::provider_for(const ProviderTask& task) const {
   if (task.provider == configured_.name()) return &configured_;
   if (task.provider == sandbox_.name() && task.action == ProviderAction::kCancelAndVoid)
     return &sandbox_;
@@ -30,7 +30,7 @@ absl::StatusOr<IntentProvider*> IntentSettlements::provider_for(const ProviderTa
 absl::StatusOr<std::vector<StepResult>> IntentSettlements::run(const std::string& order_id,
                                                                const ProviderTask& task,
                                                                base::Deadline deadline) {
-  BOOKSTORE_ASSIGN_OR_RETURN(IntentProvider* const provider, provider_for(task));
+  BOOKSTORE_ASSIGN_OR_RETURN(Provider* const provider, provider_for(task));
   if (is_paused(order_id)) return std::vector<StepResult>{};
   auto step_results =
       run_intent_task(*provider, order_id, task, base::make_ulid(clock_, random_), deadline);

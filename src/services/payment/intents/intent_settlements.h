@@ -9,7 +9,6 @@
 #include "base/clock.h"
 #include "base/random.h"
 #include "payment/calls.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 
 namespace bookstore::payment {
@@ -24,13 +23,13 @@ class IntentSettlements {
  public:
   // `sandbox` may be the configured provider. Otherwise it only cancels the intents that a switch
   // of provider has left. All arguments must outlive this object.
-  IntentSettlements(IntentProvider& configured, IntentProvider& sandbox, const base::Clock& clock,
+  IntentSettlements(Provider& configured, Provider& sandbox, const base::Clock& clock,
                     base::Random& random)
       : configured_(configured), sandbox_(sandbox), clock_(clock), random_(random) {}
 
-  IntentProvider& configured() const { return configured_; }
+  Provider& configured() const { return configured_; }
   // Returns FAILED_PRECONDITION if this process may not run `task`.
-  absl::StatusOr<IntentProvider*> provider_for(const ProviderTask& task) const;
+  absl::StatusOr<Provider*> provider_for(const ProviderTask& task) const;
   // Calls run_intent_task() (intent_steps.h), and logs a capture that was made outside the shop.
   // Such an intent is read less and less often; in between, this returns no results.
   absl::StatusOr<std::vector<StepResult>> run(const std::string& order_id, const ProviderTask& task,
@@ -43,8 +42,8 @@ class IntentSettlements {
   bool is_paused(const std::string& order_id);
   void record_read(const std::string& order_id, const ProviderTask& task, bool foreign_capture);
 
-  IntentProvider& configured_;
-  IntentProvider& sandbox_;
+  Provider& configured_;
+  Provider& sandbox_;
   const base::Clock& clock_;
   base::Random& random_;
   std::mutex mutex_;                                        // Guards foreign_captures_.

@@ -5,8 +5,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
+#include "payment/calls.h"
 #include "payment/intents/intent_operations.h"
-#include "payment/provider_steps.h"
 
 namespace bookstore::payment {
 namespace {
@@ -51,7 +51,7 @@ Authorisation authorisation_from_failure(const IntentResponse& response) {
   return {AuthorisationStatus::kUnavailable};
 }
 
-absl::StatusOr<Authorisation> confirm_stored_intent(IntentProvider& provider, const std::string& id,
+absl::StatusOr<Authorisation> confirm_stored_intent(Provider& provider, const std::string& id,
                                                     const NewPaymentIntent& payment,
                                                     IntentCall call) {
   BOOKSTORE_ASSIGN_OR_RETURN(
@@ -68,7 +68,7 @@ absl::StatusOr<Authorisation> confirm_stored_intent(IntentProvider& provider, co
 // One try to capture or cancel an intent.
 class Settlement {
  public:
-  Settlement(IntentProvider& provider, const std::string& order_id, const ProviderTask& task,
+  Settlement(Provider& provider, const std::string& order_id, const ProviderTask& task,
              std::string_view try_id, base::Deadline deadline)
       : provider_(provider),
         task_(task),
@@ -90,7 +90,14 @@ class Settlement {
         provider_.capture_intent(task_.intent_id, keys_.capture + key_suffix_, call_));
     if (response.kind == ResponseKind::kDeclined) return give_up_capture();
     BOOKSTORE_ASSIGN_OR_RETURN(const PaymentIntent intent, intent_after(response));
-    return capture_results(intent);
+    BOOKSTORE_ASSIGN_OR_RETURN(StepResults results, capture_results(intent));
+    // This request made the capture, so the provider has changed the amount (E6).
+    if (response.kind == ResponseKind::kOk && has_foreign_capture(results)) {
+      results = {{keys_.capture, Outcome::kAmountMismatch,
+                  absl::StrCat("approved ", intent.received_minor, " ", intent.amount.currency,
+                               " instead")}};
+    }
+    return results;
   }
 
   absl::StatusOr<StepResults> cancel() {
@@ -153,7 +160,7 @@ class Settlement {
             {keys_.void_, voided ? Outcome::kApproved : Outcome::kNotNeeded, ""}};
   }
 
-  IntentProvider& provider_;
+  Provider& provider_;
   const ProviderTask& task_;
   const StepKeys keys_;
   const std::string key_suffix_;
@@ -162,8 +169,7 @@ class Settlement {
 
 }  // namespace
 
-absl::StatusOr<Authorisation> run_authorise_intent(IntentProvider& provider,
-                                                   const AuthoriseTask& task,
+absl::StatusOr<Authorisation> run_authorise_intent(Provider& provider, const AuthoriseTask& task,
                                                    const StoreIntentId& store, IntentCall call) {
   const NewPaymentIntent& payment = task.payment;
   std::string id = task.intent_id;
@@ -183,7 +189,7 @@ absl::StatusOr<Authorisation> run_authorise_intent(IntentProvider& provider,
   return confirm_stored_intent(provider, id, payment, call);
 }
 
-absl::StatusOr<std::vector<StepResult>> run_intent_task(IntentProvider& provider,
+absl::StatusOr<std::vector<StepResult>> run_intent_task(Provider& provider,
                                                         const std::string& order_id,
                                                         const ProviderTask& task,
                                                         std::string_view try_id,

@@ -8,7 +8,6 @@
 
 #include "absl/status/statusor.h"
 #include "payment/calls.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 
 // The sequences of provider calls that authorise, capture or cancel an order's PaymentIntent
@@ -47,14 +46,13 @@ using StoreIntentId = std::function<absl::StatusOr<std::string>(const std::strin
 // Creates the intent unless its id is stored, and confirms it unless it is confirmed. kAuthorised
 // means that the provider holds the order's amount on the order's card; the caller must record
 // that with finish_authorise() before it reports it.
-absl::StatusOr<Authorisation> run_authorise_intent(IntentProvider& provider,
-                                                   const AuthoriseTask& task,
+absl::StatusOr<Authorisation> run_authorise_intent(Provider& provider, const AuthoriseTask& task,
                                                    const StoreIntentId& store, IntentCall call);
 
 // Captures (kCapture) or cancels (kCancelAndVoid) the intent of `task`, and returns the results to
 // write to payment.ledger. A retry reads the intent first. `try_id` must be unique: it is part of
 // the idempotency keys, because the provider would replay a stored error for a repeated key.
-absl::StatusOr<std::vector<StepResult>> run_intent_task(IntentProvider& provider,
+absl::StatusOr<std::vector<StepResult>> run_intent_task(Provider& provider,
                                                         const std::string& order_id,
                                                         const ProviderTask& task,
                                                         std::string_view try_id,

@@ -23,7 +23,7 @@ constexpr int64_t kUnreleasedWarningSeconds = 300;
 constexpr postgres::Statement kClaimDueRows{
     "WITH due AS MATERIALIZED (SELECT order_id FROM payment.participant p"
     "  WHERE unfinished AND p.state IN ('preparing', 'prepared', 'aborting')"
-    "    AND provider IN ($1, 'sandbox') AND num_nonnulls(payment_method_id, intent_id) > 0"
+    "    AND provider IN ($1, 'sandbox')"
     "    AND (sweep_after IS NULL OR sweep_after <= now()"
     "         OR sweep_after > now() + 2 * $2::float8 * interval '1 millisecond')"
     "    AND" PAYMENT_ENDED_AT
@@ -39,8 +39,7 @@ constexpr postgres::Statement kReadBacklog{
     "    CASE WHEN p.state <> 'preparing' THEN ARRAY(SELECT CASE WHEN outcome = 'unknown'"
     "      THEN reason ELSE step || ' ' || outcome END"
     "      FROM payment.ledger l WHERE l.order_id = p.order_id COLLATE \"default\") END AS facts"
-    "  FROM payment.participant p WHERE unfinished"
-    "    AND num_nonnulls(payment_method_id, intent_id) > 0) "
+    "  FROM payment.participant p WHERE unfinished) "
     "SELECT count(*) FILTER (WHERE state <> 'capture_declined'"
     "    AND 'authorise approved' = ANY (facts)) AS holds,"
     "  count(ended_at) AS unreleased,"
@@ -51,24 +50,22 @@ constexpr postgres::Statement kReadBacklog{
 constexpr postgres::Statement kOtherProviders{
     "SELECT provider, count(*) AS payments, min(order_id) AS order_id FROM payment.participant p "
     "WHERE unfinished AND provider <> $1"
-    "  AND NOT (provider = 'sandbox' AND (state = 'aborting' OR (payment_method_id IS NOT NULL"
-    "    AND (state = 'preparing' OR (state = 'prepared' AND" PAYMENT_ENDED_AT
-    "IS NOT NULL))))) "
+    "  AND NOT (provider = 'sandbox' AND (state IN ('preparing', 'aborting')"
+    "    OR (state = 'prepared' AND" PAYMENT_ENDED_AT
+    "IS NOT NULL))) "
     "GROUP BY provider ORDER BY provider LIMIT 1"};
 
 }  // namespace
 
-IntentSweeper::IntentSweeper(postgres::Pool& pool, Provider& provider, IntentSettlements& intents,
-                             Config config)
+IntentSweeper::IntentSweeper(postgres::Pool& pool, IntentSettlements& intents, Config config)
     : pool_(pool),
       config_(config),
       provider_(intents.configured().name()),
-      payments_(pool, provider,
+      payments_(pool, intents,
                 {.pending_after_ms = config.wait_ms,
                  .provider_threads = config.rows_max,
                  .provider_queue = config.rows_max,
-                 .ledger_check = config.ledger_check,
-                 .intents = &intents}) {
+                 .ledger_check = config.ledger_check}) {
   task_.start({.initial_delay_ms = config.interval_ms}, [this](std::stop_token) {
     const absl::Status status = sweep(base::Deadline::after(pool_.clock(), kIntentSweepTimeoutMs));
     if (!status.ok()) {

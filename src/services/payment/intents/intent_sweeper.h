@@ -36,8 +36,7 @@ class IntentSweeper {
     std::string foreign_capture_order = {};  // One of them.
   };
   // Starts the background thread. The references and the ledger check must outlive the sweeper.
-  IntentSweeper(postgres::Pool& pool, Provider& provider, IntentSettlements& intents,
-                Config config);
+  IntentSweeper(postgres::Pool& pool, IntentSettlements& intents, Config config);
 
   // Tries every row that is due, then updates backlog(). Blocks on the database and the provider.
   absl::Status sweep(base::Deadline deadline);

@@ -2,7 +2,7 @@
 
 #include <array>
 
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 
 namespace bookstore::payment {
 

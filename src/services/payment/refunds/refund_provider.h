@@ -7,7 +7,7 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/money.h"
-#include "payment/intents/intent_provider.h"
+#include "payment/provider.h"
 
 // The interface to the refunds and disputes of a payment provider (https://docs.stripe.com/refunds,
 // https://docs.stripe.com/disputes). Stripe and the sandbox implement it.
@@ -16,7 +16,7 @@ namespace bookstore::payment {
 // Identifies a captured payment at the provider.
 struct PaymentReference {
   std::string order_id;
-  std::string intent_id;  // Empty for a raw card, which only the sandbox accepts.
+  std::string intent_id;
 };
 
 // In the order in which they can occur: a refund can fail after it has succeeded.

@@ -6,7 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/ids.h"
 #include "base/status.h"
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 #include "payment/refunds/refund_ledger.h"
 
 namespace bookstore::payment {
@@ -20,19 +20,19 @@ constexpr postgres::Statement kListSandboxDisputes{
     "SELECT id, status, currency, amount_minor, " SANDBOX_CREATED_MS
     "FROM sandbox.dispute WHERE order_id = $1 ORDER BY sequence"};
 
-// The intent is locked before its capture, as in SandboxIntents.
+// The intent is locked before its capture, as in SandboxProvider.
 constexpr postgres::Statement kLockCapturedIntent{
     "SELECT FROM sandbox.intent WHERE id ="
     " (SELECT intent_id FROM sandbox.operation WHERE key = $1::text || ':capture') FOR UPDATE"};
 constexpr postgres::Statement kLockCapture{
-    "SELECT currency, amount_minor, coalesce(intent_id, '') AS intent_id FROM sandbox.operation "
+    "SELECT currency, amount_minor, intent_id FROM sandbox.operation "
     "WHERE key = $1::text || ':capture' AND outcome = 'approved' FOR UPDATE"};
 constexpr postgres::Statement kReadRefundConditions{
     "SELECT EXISTS (SELECT FROM sandbox.refund_hold WHERE order_id = $1) AS held,"
     " EXISTS (SELECT FROM sandbox.dispute WHERE order_id = $1 AND status <> 'won') AS disputed"};
 constexpr postgres::Statement kInsertSandboxRefund{
     "INSERT INTO sandbox.refund (key, id, order_id, intent_id, attempt_id, currency, amount_minor,"
-    " outcome) VALUES ($1, $2, $3, nullif($4, ''), $5, $6, $7, $8)"};
+    " outcome) VALUES ($1, $2, $3, $4, $5, $6, $7, $8)"};
 // Keeps an intent and its capture as operations_of() derives them.
 constexpr postgres::Statement kUpdateRefundedAmount{
     "WITH intent AS (UPDATE sandbox.intent SET refunded_minor ="

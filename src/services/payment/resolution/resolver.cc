@@ -6,8 +6,8 @@
 #include "base/status.h"
 #include "contracts/methods.h"
 #include "participant/result.h"
+#include "payment/calls.h"
 #include "payment/intents/intent_operations.h"
-#include "payment/provider_steps.h"
 #include "payment/resolution/correction.h"
 #include "telemetry/log.h"
 
@@ -15,10 +15,10 @@ namespace bookstore::payment {
 namespace {
 
 constexpr postgres::Statement kReadResolvable{
-    "SELECT state IN ('committing', 'committed') AS sold, state = 'committing' AS capturing,"
+    "SELECT state IN ('committing', 'committed') AS sold,"
     "  amount_minor, provider, coalesce(intent_id, '') AS intent_id,"
-    "  EXISTS (SELECT FROM payment.ledger"
-    "          WHERE key = $1::text || ':void' AND outcome = 'declined') AS void_declined "
+    "  state = 'committing' AND NOT EXISTS (SELECT FROM payment.ledger"
+    "          WHERE key = $1::text || ':capture' AND outcome = 'differs') AS capturing "
     "FROM payment.participant WHERE order_id = $1::text"
     "  AND state IN ('committing', 'committed', 'aborting', 'aborted')"};
 // Returns no row, and writes nothing, if the capture was found declined in the meantime. The ledger
@@ -37,7 +37,7 @@ constexpr postgres::Statement kStoreResolution{
     "ON CONFLICT (order_id) DO UPDATE SET refunded_minor = excluded.refunded_minor RETURNING 1"};
 
 ResolveRejection nothing_to_resolve() {
-  return {"nothing_to_resolve", "The provider has neither a wrong capture nor a declined void."};
+  return {"nothing_to_resolve", "The provider has no wrong capture."};
 }
 
 ResolveRejection refund_refused(const std::string& code) {
@@ -53,7 +53,7 @@ absl::StatusOr<ResolveRejection> Resolver::resolve(const std::string& order_id,
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows, pool_.query(kReadResolvable, {order_id}, deadline));
   if (rows.empty()) return nothing_to_resolve();
   const postgres::Row row = rows[0];
-  if (row.raw("provider") != shop::name_of(intents_.name()))
+  if (row.raw("provider") != shop::name_of(provider_.name()))
     return ResolveRejection{"other_provider",
                             "The payment belongs to " + row.text("provider") + "."};
   const IntentCall call{deadline, Priority::kSettlement};
@@ -61,9 +61,8 @@ absl::StatusOr<ResolveRejection> Resolver::resolve(const std::string& order_id,
       {order_id, row.text("intent_id")}, row.boolean("sold"), row.int64("amount_minor")};
   BOOKSTORE_ASSIGN_OR_RETURN(captured.captured_minor,
                              read_captured_minor(captured.payment, row.boolean("capturing"), call));
-  if (captured.captured_minor == 0
-          ? !row.boolean("void_declined")
-          : captured.sold && captured.captured_minor == captured.total_minor)
+  if (captured.captured_minor == 0 ||
+      (captured.sold && captured.captured_minor == captured.total_minor))
     return nothing_to_resolve();
 
   BOOKSTORE_ASSIGN_OR_RETURN(const auto refunds, refunds_.list_refunds(captured.payment, call));
@@ -94,14 +93,9 @@ absl::StatusOr<ResolveRejection> Resolver::resolve(const std::string& order_id,
 
 absl::StatusOr<int64_t> Resolver::read_captured_minor(const PaymentReference& payment,
                                                       bool capturing, IntentCall call) {
-  if (payment.intent_id.empty()) {
-    BOOKSTORE_ASSIGN_OR_RETURN(
-        const ProviderResponse capture,
-        raw_cards_.lookup(step_key(payment.order_id, kCaptureStep), call.deadline));
-    return capture.outcome == Outcome::kApproved ? capture.amount.minor : 0;
-  }
+  if (payment.intent_id.empty()) return 0;
   BOOKSTORE_ASSIGN_OR_RETURN(const PaymentIntent intent,
-                             intents_.read_intent(payment.intent_id, call));
+                             provider_.read_intent(payment.intent_id, call));
   // Commit treats a fully refunded capture as declined (docs/protocol.md A7).
   if (capturing && is_fully_refunded(intent)) return 0;
   return intent.status == IntentStatus::kSucceeded ? intent.received_minor : 0;

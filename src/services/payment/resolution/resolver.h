@@ -4,7 +4,6 @@
 
 #include "absl/status/statusor.h"
 #include "base/deadline.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 #include "payment/refunds/refund_provider.h"
 #include "postgres/pool.h"
@@ -18,16 +17,15 @@ struct ResolveRejection {
   std::string message = {};  // For the operator.
 };
 
-// Ends a payment whose capture or void the provider did not carry out as requested, in the
+// Ends a payment whose capture the shop did not request with that amount, in the
 // direction that its row already has (docs/protocol.md E9). The row's state proves the decision, so
 // no fencing token is needed. Thread-safe.
 class Resolver {
  public:
-  // `intents` and `refunds` belong to the configured provider. All arguments must outlive this
+  // `provider` and `refunds` belong to the configured provider. All arguments must outlive this
   // object.
-  Resolver(postgres::Pool& pool, Provider& raw_cards, IntentProvider& intents,
-           RefundProvider& refunds)
-      : pool_(pool), raw_cards_(raw_cards), intents_(intents), refunds_(refunds) {}
+  Resolver(postgres::Pool& pool, Provider& provider, RefundProvider& refunds)
+      : pool_(pool), provider_(provider), refunds_(refunds) {}
 
   // Reads the capture, sends the corrective refund (correction.h) unless the provider lists it, and
   // then stores the resolution and moves the row to `committed` or `aborted` in one transaction.
@@ -41,8 +39,7 @@ class Resolver {
   absl::StatusOr<ResolveRejection> send_refund(const NewRefund& refund, IntentCall call);
 
   postgres::Pool& pool_;
-  Provider& raw_cards_;
-  IntentProvider& intents_;
+  Provider& provider_;
   RefundProvider& refunds_;
 };
 

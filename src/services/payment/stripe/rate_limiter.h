@@ -3,7 +3,7 @@
 #include <cstdint>
 
 #include "base/clock.h"
-#include "payment/intents/intent_provider.h"
+#include "payment/provider.h"
 
 namespace bookstore::payment::stripe {
 

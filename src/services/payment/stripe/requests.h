@@ -5,7 +5,7 @@
 #include <string_view>
 
 #include "absl/status/statusor.h"
-#include "payment/intents/intent_provider.h"
+#include "payment/provider.h"
 #include "payment/refunds/refund_provider.h"
 
 // Builds the requests to Stripe's API (https://docs.stripe.com/api). A function returns

@@ -7,7 +7,7 @@
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
-#include "payment/intents/intent_provider.h"
+#include "payment/provider.h"
 #include "payment/refunds/refund_provider.h"
 
 // Parses the responses of Stripe's API. Unknown members are ignored. A function returns UNAVAILABLE

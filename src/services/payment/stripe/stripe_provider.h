@@ -8,7 +8,6 @@
 #include "base/clock.h"
 #include "base/concurrency/periodic_task.h"
 #include "base/health_issue.h"
-#include "payment/intents/intent_provider.h"
 #include "payment/provider.h"
 #include "payment/refunds/refund_ledger.h"
 #include "payment/stripe/stripe_config.h"
@@ -25,7 +24,7 @@ struct ReversalQuery;
 // timeout, NOT_FOUND for an intent that the account lacks, INVALID_ARGUMENT for a malformed
 // argument, which is not sent, and otherwise UNAVAILABLE. Its message contains no key, client
 // secret or text of Stripe. Thread-safe.
-class StripeProvider final : public IntentProvider,
+class StripeProvider final : public Provider,
                              public RefundProvider,
                              public ProviderLedger,
                              public DisputeLedger {

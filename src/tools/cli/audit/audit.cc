@@ -37,10 +37,10 @@ constexpr AuditedRelation kAuditedRelations[] = {
     {"payment", "published_payments"},
     {"payment", "resolution"},
     {"payment", "published_refund_attempts"},
-    {"payment", "published_outcomes", "key >= FIRST"},
+    {"payment", "published_ledger_entries", "key >= FIRST"},
     // The ledger's index has another collation than that of the payments.
     {"payment", "published_audit",
-     "CASE name WHEN 'intents' THEN subject COLLATE \"default\" >= FIRST ELSE subject >= FIRST "
+     "CASE name WHEN 'ledger' THEN subject COLLATE \"default\" >= FIRST ELSE subject >= FIRST "
      "END"},
     {"sandbox", "published_ledger", "key >= FIRST"},
     {"sandbox", "published_refunds", "key >= FIRST"}};
@@ -81,26 +81,25 @@ constexpr Statement kCopySandbox{
     "  FROM pg_temp.published_refunds) "
     "INSERT INTO pg_temp.provider_ledger "
     "SELECT key, split_part(key, ':', 1), kind, outcome, currency, amount_minor, reason,"
-    "       coalesce(intent_id, '') "
+    "       intent_id "
     "FROM pg_temp.published_ledger"};
-// The copy precedes the snapshot, so every operation in it has its intent (docs/protocol.md M1).
-// However, it may lack operations whose outcome arrived after it began, at time $1; the next audit
-// checks those orders. Lost orders are reported by kLost only. The copy has no payments of another
-// provider than $2, and none that began before $3.
+// The copy precedes the snapshot, so every operation in it has its ledger entry (docs/protocol.md
+// M1). However, it may lack operations whose outcome arrived after it began, at time $1; the next
+// audit checks those orders. Lost orders are reported by kLost only. The copy has no payments of
+// another provider than $2, and none that began before $3.
 constexpr Statement kExempt{
-    "INSERT INTO pg_temp.exempt SELECT order_id FROM pg_temp.published_outcomes o "
-    "WHERE outcome_at BETWEEN $1::timestamptz AND clock_timestamp()"
-    "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger p WHERE p.key = o.key) "
+    "INSERT INTO pg_temp.exempt SELECT order_id FROM pg_temp.published_ledger_entries "
+    "WHERE outcome_at BETWEEN $1::timestamptz AND clock_timestamp() "
     "UNION SELECT order_id FROM pg_temp.published_payments "
     "WHERE provider <> $2 OR ($3::bigint > 0 AND created_at < to_timestamp($3::bigint / 1000.0))"
-    "  OR (has_payment_method AND changed_at BETWEEN $1::timestamptz AND clock_timestamp()) "
+    "  OR changed_at BETWEEN $1::timestamptz AND clock_timestamp() "
     "UNION SELECT order_id FROM orders.published_lost_orders"};
 // A capture outside the shop that was refunded in full counts as a cancellation (docs/protocol.md
 // A7).
 constexpr Statement kDropRefundedCaptures{
     "DELETE FROM pg_temp.provider_ledger WHERE intent_id IN ("
     "  SELECT intent_id FROM pg_temp.provider_ledger c"
-    "  WHERE intent_id <> '' AND kind = 'capture' AND reason = 'refunded' AND NOT EXISTS ("
+    "  WHERE kind = 'capture' AND reason = 'refunded' AND NOT EXISTS ("
     "    SELECT FROM pg_temp.published_payments p"
     "    WHERE p.order_id = c.order_id AND p.state IN ('committing', 'committed')))"};
 
@@ -126,17 +125,17 @@ constexpr Statement kExemptResolved{
     "INSERT INTO pg_temp.exempt SELECT order_id FROM pg_temp.resolution "
     "ON CONFLICT DO NOTHING"};
 
-// Compares raw-card payments step by step. A PaymentIntent has only its current status, which
-// kOpenIntents and kOrders compare.
-constexpr Statement kProvider{
-    "SELECT name, subject, expected, found, count(*) OVER () AS wrong "
-    "FROM payment.audit_provider('pg_temp.provider_ledger', $2) "
-    "WHERE NOT EXISTS (SELECT FROM ("
-    "  SELECT order_id FROM pg_temp.exempt"
-    "  UNION ALL SELECT order_id FROM pg_temp.provider_ledger WHERE intent_id <> ''"
-    "  UNION ALL SELECT order_id FROM pg_temp.published_payments WHERE has_payment_method) skipped"
-    "  WHERE order_id = split_part(subject, ':', 1)) "
-    "ORDER BY name, subject LIMIT $1"};
+// Every authorisation at the provider has a ledger entry (M1), and every approval in the ledger has
+// an operation. An intent has only its current status, which kOpenIntents and kOrders compare.
+constexpr Statement kLedger{
+    "SELECT 'ledger' AS name, key AS subject, 'a ledger entry and its operation' AS expected,"
+    "       format('entry %s; operation %s', coalesce(l.outcome, 'missing'),"
+    "              coalesce(p.outcome, 'missing')) AS found, count(*) OVER () AS wrong "
+    "FROM pg_temp.published_ledger_entries l FULL JOIN pg_temp.provider_ledger p USING (key) "
+    "WHERE ((l.key IS NULL AND kind = 'authorise')"
+    "    OR (p.key IS NULL AND step <> 'void' AND l.outcome IN ('approved', 'differs')))"
+    "  AND NOT EXISTS (SELECT FROM pg_temp.exempt e WHERE e.order_id = split_part(key, ':', 1)) "
+    "ORDER BY key LIMIT $1"};
 // Finds intents that hold money, or can still be confirmed, and that payment will never end.
 constexpr Statement kOpenIntents{
     "SELECT 'authorised' AS name, order_id AS subject,"
@@ -145,7 +144,7 @@ constexpr Statement kOpenIntents{
     "found,"
     "       count(*) OVER () AS wrong "
     "FROM pg_temp.provider_ledger i LEFT JOIN pg_temp.published_payments p USING (order_id) "
-    "WHERE i.intent_id <> '' AND kind = 'authorise' AND outcome IN ('approved', 'open')"
+    "WHERE kind = 'authorise' AND outcome IN ('approved', 'open')"
     "  AND (state IN ('aborted', 'voted_no') OR p.intent_id IS DISTINCT FROM i.intent_id)"
     "  AND NOT EXISTS (SELECT FROM pg_temp.provider_ledger c"
     "                  WHERE c.intent_id = i.intent_id AND c.kind = 'capture')"
@@ -178,8 +177,8 @@ constexpr Statement kUnlogged{
 
 // Cross-service invariants: an order's state must agree with its stock hold and its payment. An
 // order that is in flight or needs attention may be in any intermediate state. If $2 is true, an
-// in-flight order is itself a violation. Captures are compared only if $3 is true. An order with a
-// payment method is authorised while it awaits payment or review. If it ends unsold and $2 is
+// in-flight order is itself a violation. Captures are compared only if $3 is true. An order is
+// authorised while it awaits payment or review. If it ends unsold and $2 is
 // false, the sweeper has a minute to release the authorisation.
 constexpr Statement kOrders{
     "WITH captures AS ("
@@ -190,7 +189,7 @@ constexpr Statement kOrders{
     "  SELECT order_id, coalesce(o.state, 'no order') AS state, o.reason, o.total_minor,"
     "         o.currency, coalesce(h.state, 'none') AS hold, coalesce(p.state, 'none') AS payment,"
     "         coalesce(c.n, 0) AS captures, c.minor, c.currency AS captured_currency,"
-    "         p.has_payment_method AND CASE"
+    "         CASE"
     "           WHEN o.state IN ('awaiting_payment', 'in_review')"
     "             THEN p.state IN ('preparing', 'prepared')"
     "           ELSE p.state IN ('preparing', 'prepared', 'aborting') AND NOT $2"
@@ -267,7 +266,7 @@ constexpr Statement kInFlight{
     "UNION ALL SELECT CASE WHEN o.state = 'awaiting_payment' THEN 'authorised'"
     "                      ELSE 'with an authorisation to release' END, count(*) "
     "FROM payment.published_payments p JOIN orders.published_order_states o USING (order_id) "
-    "WHERE unfinished AND has_payment_method AND p.state IN ('preparing', 'prepared', 'aborting')"
+    "WHERE unfinished AND p.state IN ('preparing', 'prepared', 'aborting')"
     "  AND (o.state IN ('rejected', 'failed', 'canceled')"
     "    OR (o.state, p.state) = ('awaiting_payment', 'prepared')) GROUP BY 1 ORDER BY 1"};
 
@@ -400,9 +399,9 @@ absl::StatusOr<AuditReport> audit_snapshot(Connection& connection, base::Deadlin
     BOOKSTORE_RETURN_IF_ERROR(collect(kAuditProviderRefunds, {limit, inputs.provider_read_at}));
     BOOKSTORE_RETURN_IF_ERROR(collect(kResolutions, {limit, inputs.provider_read_at}));
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kExemptResolved).status());
+    BOOKSTORE_RETURN_IF_ERROR(collect(kLedger, {limit}));
     BOOKSTORE_RETURN_IF_ERROR(transaction.query(kDropRefundedCaptures).status());
     BOOKSTORE_RETURN_IF_ERROR(collect(kCapturesWithoutOrder, {lost_limit}));
-    BOOKSTORE_RETURN_IF_ERROR(collect(kProvider, {limit, inputs.first_order_id}));
     BOOKSTORE_RETURN_IF_ERROR(collect(kOpenIntents, {limit}));
     report.provider = inputs.provider;
     report.provider_since_ms = inputs.provider_since_ms;

@@ -7,7 +7,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/check.h"
 #include "orders/order.h"
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 
 namespace bookstore::cli::reconcile {
 namespace {
@@ -54,7 +54,6 @@ struct Facts : OrderRecords {
         capture(operation_of(order, kCaptureStep)),
         voiding(operation_of(order, kVoidStep)) {
     if (row && log && log->index < row->executor_index) log.reset();
-    has_payment_method |= !authorisation.intent_id.empty();
     // A capture that the shop has not recorded and that was refunded in full counts as a
     // cancellation (docs/protocol.md A7).
     if (capture.reason == "refunded" && payment != PaymentState::kCommitted) {
@@ -68,7 +67,7 @@ struct Facts : OrderRecords {
   bool authorisation_open() const {
     if (captured()) return false;
     if (!authorisation.intent_id.empty()) return authorisation.outcome != Outcome::kClosed;
-    if (has_payment_method && payment == PaymentState::kAborted) return false;
+    if (payment == PaymentState::kAborted) return false;
     return approved(authorisation) && !has_outcome(voiding);
   }
   // False if the provider has an intent whose id the database has lost, so that payment could
@@ -82,8 +81,8 @@ struct Facts : OrderRecords {
   }
   bool called_participant() const {
     if (hold != HoldState::kNone) return true;
-    // A payment method is authorised before the executor receives the order.
-    if (has_payment_method && payment == PaymentState::kPrepared) return false;
+    // A payment is authorised before the executor receives the order.
+    if (payment == PaymentState::kPrepared) return false;
     return payment != PaymentState::kNone || !provider.empty();
   }
   // True if a participant can never commit the order.
@@ -129,8 +128,7 @@ Operations missing_ledger_entries(const Facts& order) {
     const auto known = order.ledger.find(step);
     if (known != order.ledger.end() && (has_outcome(known->second) || !has_outcome(operation)))
       continue;
-    if (order.row && step != kVoidStep && approved(operation) &&
-        operation.amount != order.row->amount) {
+    if (order.row && approved(operation) && operation.amount != order.row->amount) {
       operation.outcome = Outcome::kAmountMismatch;
       operation.reason = "approved " + base::format_money(operation.amount) + " instead";
     }
@@ -140,9 +138,9 @@ Operations missing_ledger_entries(const Facts& order) {
   return missing;
 }
 
-// Payment commits an intent before each provider call (docs/protocol.md M1), so an operation
+// Payment commits a ledger entry before each provider call (docs/protocol.md M1), so an operation
 // without one proves a rollback.
-bool lacks_intent(const Facts& order) {
+bool lacks_ledger_entry(const Facts& order) {
   return std::any_of(order.provider.begin(), order.provider.end(),
                      [&](const auto& step) { return !order.ledger.contains(step.first); });
 }
@@ -150,7 +148,7 @@ bool lacks_intent(const Facts& order) {
 // True if the orchestrators or payment's sweeper will finish this uncaptured order without help.
 // They read the intent's status themselves (docs/protocol.md A2, A5).
 bool finishes_without_executor(const Facts& order) {
-  if (!order.has_payment_method || !order.intent_stored() || lacks_intent(order) ||
+  if (!order.intent_stored() || lacks_ledger_entry(order) ||
       among(order.hold, {HoldState::kPrepared, HoldState::kCommitted}))
     return false;
   const bool open = among(order.payment, {PaymentState::kPreparing, PaymentState::kPrepared});
@@ -202,8 +200,6 @@ std::optional<Abort> earlier_failure(const Facts& order) {
     return failure(order.log->state == State::kNeedsAttention ? "" : order.log->reason,
                    "a log has ended it without a charge");
   }
-  if (order.authorisation.outcome == Outcome::kDeclined)
-    return failure(order.authorisation.reason, "the provider declined it");
   if (order.capture.outcome == Outcome::kDeclined)
     return failure("capture_declined", "the provider declined the capture");
   if (order.participant_refuses()) return failure(order.refusal, "a participant has ended it");
@@ -360,12 +356,9 @@ class Planner {
     // The shopper can see the end of a failed or canceled order in its row.
     if (order.row && among(order.row->state, {State::kFailed, State::kCanceled})) return;
     // Retention deletes rejected orders, but not their payment rows.
-    if (order.has_payment_method &&
-        (order.ended_unsold() || order.payment == PaymentState::kAborted))
-      return;
+    if (order.ended_unsold() || order.payment == PaymentState::kAborted) return;
     const bool accepted = approved(order.authorisation) || approved(order.voiding) ||
-                          (order.log && !order.ended_in_log() &&
-                           (order.has_payment_method || !has_outcome(order.authorisation)));
+                          (order.log && !order.ended_in_log());
     if (accepted) {
       record_lost(order,
                   order.row ? "the database has it as " + text_of(order.row->state)
@@ -451,8 +444,8 @@ Plan make_plan(const Records& records) {
       OrderPlan order_plan = planner.plan(id, order);
       if (order_plan.explanation.empty()) continue;
       // The row of an order in a running executor normally lags behind the log and the provider.
-      const bool running = order.left_to_executor() && !lacks_intent(order) && !order_plan.lost &&
-                           !order.contradicted() &&
+      const bool running = order.left_to_executor() && !lacks_ledger_entry(order) &&
+                           !order_plan.lost && !order.contradicted() &&
                            (captured || planner.captured_duplicate(id, order).empty());
       plan.needs_new_cluster |= !running && order_plan.changes_anything();
       plan.orders.push_back(std::move(order_plan));

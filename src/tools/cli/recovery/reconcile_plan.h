@@ -53,7 +53,7 @@ struct Operation {
   base::Money amount = {};
   bool closed = false;        // provider only: the authorisation can no longer be captured
   std::string key_hash = {};  // provider only; may be empty
-  // Provider only: the PaymentIntent, or empty for a raw card. An authorisation of an intent has
+  // Provider only: the PaymentIntent. An authorisation has
   // the outcome kUnknown while the intent can still be confirmed.
   std::string intent_id = {};
 };
@@ -79,7 +79,6 @@ struct OrderRecords {
   Operations provider = {};  // may omit operations whose outcome is in `ledger`
   Operations ledger = {};
   std::optional<LostOrder> lost = {};  // from an earlier run; only `charged` and `key_hash` are set
-  bool has_payment_method = false;     // according to the payment row or the vault
   std::string intent_id = {};          // as stored in the payment row
 };
 

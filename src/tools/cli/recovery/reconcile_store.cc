@@ -4,7 +4,7 @@
 
 #include "base/status.h"
 #include "causality/vector_clock.h"
-#include "payment/provider_steps.h"
+#include "payment/calls.h"
 
 namespace bookstore::cli::reconcile {
 namespace {
@@ -35,10 +35,8 @@ constexpr Statement kMatchApprovals{
 
 constexpr Statement kSettledOperations{
     "SELECT l.key FROM payment.ledger l LEFT JOIN orders.orders o USING (order_id) "
-    "LEFT JOIN payment.participant p USING (order_id) "
     "WHERE l.key = ANY($1::text[]) AND l.outcome NOT IN ('unknown', 'not_needed') "
-    "AND (o.state = 'completed' OR (o.state IN ('failed', 'canceled') "
-    " AND p.payment_method_id IS NULL AND (l.step <> 'capture' OR l.outcome = 'declined'))) "
+    "AND o.state = 'completed' "
     // The capture of a resolved, unsold payment has been returned (docs/protocol.md E9).
     "UNION ALL SELECT key FROM unnest($1::text[]) AS key JOIN payment.published_resolutions "
     "ON order_id = split_part(key, ':', 1) WHERE NOT sold "
@@ -71,7 +69,6 @@ constexpr Statement kOrderRecords{
     "    OR h.state NOT IN ('voted_no', 'aborted') OR p.state NOT IN ('voted_no', 'aborted') END) "
     "SELECT w.order_id, o.state, o.reason, o.revision, o.executor_index, o.key_hash, o.currency, "
     " o.total_minor, lines.*, ledger.*, h.state AS hold, p.state AS payment, p.intent_id, "
-    " p.payment_method_id IS NOT NULL OR o.state = 'awaiting_payment' AS has_payment_method, "
     " coalesce(nullif(h.reason, ''), p.reason) AS refusal, "
     " lost.charged, lost.key_hash AS lost_key_hash, "
     " EXISTS (SELECT FROM payment.vault v WHERE v.token = o.card_token "
@@ -135,7 +132,7 @@ constexpr Statement kRestoreIntents{
     "amount_minor, "
     " clock, provider, payment_method_id, intent_id) "
     "SELECT t.order_id, 'preparing', highest, card_token, currency, total_minor, $4, $3, "
-    " coalesce(provider_token, ''), t.intent_id "
+    " coalesce(vault.payment_method_id, ''), t.intent_id "
     "FROM unnest($1::text[], $2::text[]) AS t(order_id, intent_id) JOIN orders.orders USING "
     "(order_id) "
     "LEFT JOIN payment.vault ON token = card_token, payment.fencing_token WHERE card_token IS NOT "
@@ -147,7 +144,7 @@ constexpr Statement kBeginPaymentChanges{
     "UPDATE payment.participant p SET changed_at = now(), "
     " state = CASE WHEN t.state = 'committed' THEN 'committing' ELSE 'aborting' END "
     "FROM unnest($1::text[], $2::text[]) AS t(order_id, state) WHERE p.order_id = t.order_id"};
-// Also ends the intents that payment will no longer carry out. $3 is the clock of a new row.
+// Also ends the ledger entries that payment will no longer carry out. $3 is the clock of a new row.
 constexpr Statement kFinishPaymentChanges{
     "WITH t AS (SELECT * FROM unnest($1::text[], $2::text[]) AS t(order_id, state)), "
     "changed AS (UPDATE payment.participant p SET state = t.state FROM t WHERE p.order_id = "
@@ -219,8 +216,6 @@ void read_order_records(const postgres::Row& row, Records& records) {
   order.payment =
       ::bookstore::payment::parse_state(row.raw("payment")).value_or(PaymentState::kNone);
   order.refusal = row.raw("refusal");
-  order.has_payment_method =
-      !row.is_null("has_payment_method") && row.boolean("has_payment_method");
   order.intent_id = row.raw("intent_id");
   const auto steps = row.texts("steps"), outcomes = row.texts("outcomes"),
              reasons = row.texts("reasons");
@@ -354,7 +349,7 @@ absl::Status match_approvals(postgres::Pool& pool, const ProviderPage& page,
   for (const auto& operation : page.operations()) {
     keys.push_back(operation.key());
     // An intent has no separate operation for its cancellation.
-    if (!operation.intent_id().empty() && operation.kind() == payment::kAuthoriseStep)
+    if (operation.kind() == payment::kAuthoriseStep)
       keys.push_back(payment::step_key(operation.order_id(), payment::kVoidStep));
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
@@ -374,7 +369,7 @@ absl::Status add_provider_page(postgres::Pool& pool, const ProviderPage& page, R
   std::vector<std::string_view> keys, canceled;
   for (const auto& operation : page.operations()) {
     keys.push_back(operation.key());
-    if (!operation.intent_id().empty() && operation.closed()) canceled.push_back(operation.key());
+    if (operation.closed()) canceled.push_back(operation.key());
   }
   BOOKSTORE_ASSIGN_OR_RETURN(const auto rows,
                              pool.query(kSettledOperations, {keys, canceled}, deadline));

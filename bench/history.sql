@@ -50,7 +50,7 @@ CREATE FUNCTION pg_temp.cloned_value(relation text, name text, type regtype) RET
   WHEN relation LIKE 'fraud.%' AND name IN ('intent', 'order_key', 'card', 'email', 'address') THEN
     'hashint8extended(%s, c.number)'
   WHEN name = 'customer_id' THEN 'c.customer_id'
-  WHEN name IN ('order_id', 'buyer', 'key', 'authorisation', 'intent_id')
+  WHEN name IN ('order_id', 'buyer', 'key', 'intent_id')
     OR (relation, name) = ('sandbox.intent', 'id') THEN 'replace(%s, c.original_id, c.order_id)'
   WHEN type = 'timestamptz'::regtype THEN '%s - c.shift'
   ELSE '%s' END, 't.' || quote_ident(name));

@@ -79,7 +79,7 @@ CREATE TABLE sandbox.fault (
                   'create', 'authorise', 'capture', 'cancel', 'refund', 'lookup', 'any')),
   kind          text    NOT NULL CHECK (kind IN (
                   'lost_before', 'lost_after', 'late', 'slow', 'twice', 'silent', 'refused',
-                  'other_amount')),
+                  'other_amount', 'excess')),
   calls         integer NOT NULL DEFAULT 1 CHECK (calls >= 0),  -- remaining calls to affect
   delay_ms      bigint  NOT NULL DEFAULT 0 CHECK (delay_ms BETWEEN 0 AND 600000),
   silent_until  timestamptz,       -- for `silent`: delay_ms after the first affected call

@@ -1,7 +1,6 @@
 // Kills the executor repeatedly with SIGKILL under a load of 20 orders per second. Checks that
 // every order accepted with 202 ends, that each completed order is charged exactly once and that
 // nothing else is charged. Starts its own platform: `./bookstore test --suite executor-kill`.
-// It pays with raw cards, for which a 202 implies a committed Submit (docs/protocol.md S1).
 #include <gtest/gtest.h>
 #include <stdlib.h>
 
@@ -144,7 +143,7 @@ TEST(ExecutorKill, NoAcceptedOrderIsLostOrChargedTwice) {
   }
 
   postgres::Pool pool({.conninfo = endpoints->database, .connections_max = 1}, clock);
-  // A 503 outcome_unknown leaves the order in `submitting` until its lease expires and it is taken
+  // An unknown Submit leaves the order in `submitting` until its lease expires and it is taken
   // over.
   const absl::Status drained = cli::wait_until_idle(pool, base::Deadline::after(clock, kTimeoutMs));
   ASSERT_TRUE(drained.ok()) << drained;

@@ -24,108 +24,79 @@ struct WriteCoverage {
   std::vector<CrashPoint> prerequisites = {};
 };
 
-std::vector<WriteCoverage> raw_card_coverage() {
+std::vector<Scenario> operator+(std::vector<Scenario> first, const std::vector<Scenario>& second) {
+  first.insert(first.end(), second.begin(), second.end());
+  return first;
+}
+
+// Scenarios that are equal up to a write and recover from it in the same way are represented by one
+// of them. A raw card differs from a payment method only until the outcome.
+std::vector<WriteCoverage> checkout_coverage() {
   // kCorrected and kSuperseded differ from the others only in their use of the idempotency key.
-  const std::vector<Scenario> all = scenarios(kCompleted, kNoLeader);
-  const std::vector<Scenario> captured = {kCompleted, kApproved};
-  const std::vector<Scenario> authorised = {kCompleted, kApproved, kDeclined, kCaptureDeclined};
-  const std::vector<Scenario> executed = {kCompleted, kDeclined, kOutOfStock,
-                                          kApproved,  kAborted,  kCaptureDeclined};
-  std::vector<Scenario> submitted = executed;
-  submitted.push_back(kNoLeader);
-  const std::vector<Scenario> decided_at_once = {kCompleted, kDeclined,        kOutOfStock,
-                                                 kAborted,   kCaptureDeclined, kNoLeader};
+  const auto all = scenarios(kCompleted, kNoLeader) + scenarios(kMethodCompleted, kMethodVoucher);
+  const std::vector authorised = {kCompleted, kApproved, kCaptureDeclined, kChallengePassed};
+  const auto confirmed = authorised + std::vector{kDeclined};
   const CrashPoint claimed{DurableWrite::kClaim, CrashSide::kAfter};
-  const CrashPoint concluded{DurableWrite::kOutcome, CrashSide::kAfter};
-  const CrashPoint logged{DurableWrite::kSubmitEntry, CrashSide::kAfter};
   return {
       {DurableWrite::kClaim, all},
       {DurableWrite::kRetake, all, {claimed}},
       {DurableWrite::kVault, all},
-      {DurableWrite::kVaultSweep, executed},
       {DurableWrite::kOutcome, all},
-      {DurableWrite::kKeyTransfer, {kNoLeader, kCorrected}},
+      {DurableWrite::kKeyTransfer, {kCorrected}},
       {DurableWrite::kKeyTransfer, {kSuperseded}, {claimed}},
-      {DurableWrite::kGiveUp, {kNoLeader}},
-      {DurableWrite::kReview, {kApproved, kRejected}},
-      {DurableWrite::kSubmit, submitted},
-      {DurableWrite::kTakeOver, decided_at_once, {concluded}},
-      {DurableWrite::kSubmitEntry, submitted},
-      // The order row is normally updated by projection from the log. Only an approval and the
-      // sweep write it directly (ADR 9), and in this suite the shopper retries before the sweep
-      // runs.
-      {DurableWrite::kAccept, {kApproved}},
-      {DurableWrite::kBeginEntry, executed},
-      {DurableWrite::kHold, {kCompleted, kDeclined, kOutOfStock, kApproved, kCaptureDeclined}},
-      {DurableWrite::kPreparing, authorised},
-      {DurableWrite::kAuthorise, authorised},
-      {DurableWrite::kAuthorised, authorised},
-      {DurableWrite::kDecideEntry, executed},
-      {DurableWrite::kCommitting, {kCompleted, kApproved, kCaptureDeclined}},
-      {DurableWrite::kCapture, {kCompleted, kApproved, kCaptureDeclined}},
-      {DurableWrite::kCaptured, {kCompleted, kApproved, kCaptureDeclined}},
-      {DurableWrite::kConsume, captured},
-      {DurableWrite::kNeedsAttentionEntry, {kCaptureDeclined}},
-      {DurableWrite::kResumeEntry, {kCaptureDeclined}},
-      {DurableWrite::kFailEntry, {kCaptureDeclined}},
-      {DurableWrite::kAborting, {kAborted, kCaptureDeclined}},
-      {DurableWrite::kCancel, {kCaptureDeclined}},
-      {DurableWrite::kVoid, {kCaptureDeclined}},
-      {DurableWrite::kVoided, {kCaptureDeclined}},
-      {DurableWrite::kRelease, {kDeclined, kAborted, kCaptureDeclined}},
-      {DurableWrite::kFinishEntry, executed},
-      {DurableWrite::kProjection, executed},
-      {DurableWrite::kRetireEntry, executed},
-      {DurableWrite::kTimeEntry, {kCompleted}},
-      {DurableWrite::kLeadEntry, executed, {logged}},
-  };
-}
-
-// Scenarios that are equal up to a write and recover from it in the same way are represented by one
-// of them.
-std::vector<WriteCoverage> payment_method_coverage() {
-  const std::vector<Scenario> claimed = {kMethodCompleted, kMethodVoucher};
-  const std::vector<Scenario> confirmed = {kMethodCompleted, kMethodDeclined, kChallengePassed};
-  const std::vector<Scenario> executed = {kMethodCompleted, kMethodOutOfStock};
-  const std::vector<Scenario> captured = {kMethodCompleted, kMethodCaptureDeclined};
-  const std::vector<Scenario> swept = {kMethodDeclined,  kMethodRejected,     kMethodOutOfStock,
-                                       kChallengeFailed, kChallengeAbandoned, kChallengeCanceled};
-  return {
-      {DurableWrite::kClaim, claimed},
-      {DurableWrite::kRetake, claimed, {{DurableWrite::kClaim, CrashSide::kAfter}}},
-      {DurableWrite::kVault, claimed},
-      {DurableWrite::kVaultSweep, {kMethodDeclined}},
-      {DurableWrite::kOutcome, {kMethodCompleted, kMethodVoucher, kMethodApproved}},
       {DurableWrite::kPaymentLease, {kChallengePassed, kChallengeAbandoned}},
       {DurableWrite::kPreparing, confirmed},
       {DurableWrite::kCreatePaymentIntent, confirmed},
       {DurableWrite::kPaymentIntentId, confirmed},
       {DurableWrite::kConfirm, confirmed},
       {DurableWrite::kPaymentDue, {kChallengePassed, kChallengeFailed}},
-      {DurableWrite::kAuthorised, {kMethodCompleted, kChallengePassed}},
-      {DurableWrite::kPaymentOutcome, scenarios(kMethodCompleted, kChallengeCanceled)},
-      {DurableWrite::kReview, {kMethodApproved, kMethodRejected}},
-      {DurableWrite::kSubmit, {kMethodCompleted, kMethodApproved}},
-      {DurableWrite::kSubmitEntry, executed},
-      {DurableWrite::kAccept, {kMethodCompleted}},
+      {DurableWrite::kAuthorised, authorised},
+      {DurableWrite::kPaymentOutcome, std::vector{kDeclined, kOutOfStock, kApproved, kRejected} +
+                                          scenarios(kMethodCompleted, kChallengeCanceled)},
+      {DurableWrite::kReview, {kApproved, kRejected}},
+  };
+}
+
+std::vector<WriteCoverage> execution_coverage() {
+  const std::vector executed = {kCompleted, kOutOfStock, kApproved, kAborted, kCaptureDeclined};
+  const std::vector not_captured = {kCaptureDeclined, kMethodCaptureDeclined};
+  const auto prepared = not_captured + std::vector{kCompleted, kApproved};
+  const auto aborted = not_captured + std::vector{kAborted};
+  const auto swept = std::vector{kDeclined, kRejected, kOutOfStock} +
+                     scenarios(kChallengeFailed, kChallengeCanceled);
+  const CrashPoint authorised{DurableWrite::kPaymentOutcome, CrashSide::kAfter};
+  const CrashPoint logged{DurableWrite::kSubmitEntry, CrashSide::kAfter};
+  return {
+      {DurableWrite::kSubmit, executed + std::vector{kNoLeader}},
+      {DurableWrite::kTakeOver,
+       {kCompleted, kOutOfStock, kAborted, kCaptureDeclined, kNoLeader},
+       {authorised}},
+      {DurableWrite::kSubmitEntry, executed + std::vector{kNoLeader}},
+      // After the request's own Submit, only the projection updates the row (ADR 9).
+      {DurableWrite::kAccept, {kApproved}},
+      {DurableWrite::kAccept, {kCompleted}, {authorised}},
       {DurableWrite::kBeginEntry, executed},
-      {DurableWrite::kHold, executed},
+      {DurableWrite::kHold, {kCompleted, kOutOfStock, kApproved, kCaptureDeclined}},
+      {DurableWrite::kVote, prepared},
       {DurableWrite::kDecideEntry, executed},
-      {DurableWrite::kCommitting, captured},
-      {DurableWrite::kCapture, captured},
-      {DurableWrite::kCaptured, captured},
-      {DurableWrite::kConsume, {kMethodCompleted}},
-      {DurableWrite::kNeedsAttentionEntry, {kMethodCaptureDeclined}},
-      {DurableWrite::kResumeEntry, {kMethodCaptureDeclined}},
-      {DurableWrite::kFailEntry, {kMethodCaptureDeclined}},
-      {DurableWrite::kAborting, {kMethodCaptureDeclined}},
-      {DurableWrite::kRelease, {kMethodCaptureDeclined}},
+      {DurableWrite::kCommitting, prepared},
+      {DurableWrite::kCapture, prepared},
+      {DurableWrite::kCaptured, prepared},
+      {DurableWrite::kConsume, {kCompleted, kApproved}},
+      {DurableWrite::kNeedsAttentionEntry, not_captured},
+      {DurableWrite::kResumeEntry, not_captured},
+      {DurableWrite::kFailEntry, not_captured},
+      {DurableWrite::kAborting, aborted},
+      {DurableWrite::kSweep, swept},
+      {DurableWrite::kCancel, aborted + swept},
+      {DurableWrite::kVoided, aborted + swept},
+      {DurableWrite::kRelease, aborted},
       {DurableWrite::kFinishEntry, executed},
       {DurableWrite::kProjection, executed},
       {DurableWrite::kRetireEntry, executed},
-      {DurableWrite::kSweep, swept},
-      {DurableWrite::kCancel, swept},
-      {DurableWrite::kVoided, swept},
+      {DurableWrite::kVaultSweep, executed + std::vector{kDeclined}},
+      {DurableWrite::kTimeEntry, {kCompleted}},
+      {DurableWrite::kLeadEntry, executed, {logged}},
   };
 }
 
@@ -203,14 +174,6 @@ std::string_view name_of(Scenario scenario) {
       return "method_completed";
     case kMethodVoucher:
       return "method_voucher";
-    case kMethodDeclined:
-      return "method_declined";
-    case kMethodApproved:
-      return "method_approved";
-    case kMethodRejected:
-      return "method_rejected";
-    case kMethodOutOfStock:
-      return "method_refused_stock";
     case kMethodCaptureDeclined:
       return "method_given_up";
     case kChallengePassed:
@@ -243,8 +206,8 @@ std::string Case::plan() const {
 
 std::vector<Case> all_cases() {
   std::vector<Case> cases;
-  std::vector<WriteCoverage> writes = raw_card_coverage();
-  std::ranges::copy(payment_method_coverage(), std::back_inserter(writes));
+  std::vector<WriteCoverage> writes = checkout_coverage();
+  std::ranges::copy(execution_coverage(), std::back_inserter(writes));
   std::ranges::copy(after_payment_coverage(), std::back_inserter(writes));
   for (const WriteCoverage& coverage : writes) {
     for (const CrashSide side : {CrashSide::kBefore, CrashSide::kAfter}) {

@@ -13,7 +13,7 @@ namespace bookstore::crash_points {
 // The path that an order takes, and its result, when nothing crashes.
 enum class Scenario {
   kCompleted,
-  kDeclined,                // The provider declines the authorisation: failed.
+  kDeclined,                // The provider declines the authorisation: rejected.
   kOutOfStock,              // The book sells out before the order is executed: failed.
   kCardDeclinedAtTokenise,  // The card is declined at tokenisation: 422.
   kApproved,                // Held for review, then approved: completed.
@@ -29,11 +29,7 @@ enum class Scenario {
   // These scenarios pay with a payment method instead of a raw card.
   kMethodCompleted,        // Authorised at once: completed.
   kMethodVoucher,          // The same, with the only use of a voucher.
-  kMethodDeclined,         // The provider declines the authorisation: rejected.
-  kMethodApproved,         // Authorised, held for review, then approved: completed.
-  kMethodRejected,         // Authorised, held for review, then declined: rejected.
-  kMethodOutOfStock,       // Authorised, but the book sells out: failed.
-  kMethodCaptureDeclined,  // As kCaptureDeclined: failed.
+  kMethodCaptureDeclined,  // As kCaptureDeclined, but the hold has expired: failed.
   kChallengePassed,        // The shopper passes the challenge: completed.
   kChallengeFailed,        // The shopper fails the challenge: rejected.
   kChallengeAbandoned,     // The challenge is still open at `pay_until`: rejected.
@@ -65,7 +61,7 @@ constexpr bool is_clean_up_write(base::DurableWrite write) {
   return write == kCleanUpClaim || write == kFinalClock || write == kCleanedUp;
 }
 
-// Returns all cases, first those with a raw card.
+// Returns all cases.
 std::vector<Case> all_cases();
 
 // Returns the cases that the environment selects. BOOKSTORE_CRASH_ONLY is a comma-separated list of

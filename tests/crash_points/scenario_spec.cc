@@ -32,7 +32,7 @@ ScenarioSpec spec_of(Scenario scenario) {
     case Scenario::kSuperseded:
       return {.card = kWrongCvcCard, .end = "completed"};
     case Scenario::kDeclined:
-      return {.card = kDeclinedCard, .end = "failed card_declined"};
+      return {.card = kDeclinedCard, .end = "rejected card_declined"};
     case Scenario::kOutOfStock:
       return {.book = integration::kSoldOut, .end = "failed out_of_stock"};
     case Scenario::kCardDeclinedAtTokenise:
@@ -49,19 +49,6 @@ ScenarioSpec spec_of(Scenario scenario) {
       return {.payment_method = kApprovedMethod, .end = "completed"};
     case Scenario::kMethodVoucher:
       return {.payment_method = kApprovedMethod, .has_voucher = true, .end = "completed"};
-    case Scenario::kMethodDeclined:
-      return {.payment_method = "pm_card_chargeDeclined", .end = "rejected card_declined"};
-    case Scenario::kMethodApproved:
-      return {.copies = kReviewCopies, .payment_method = kApprovedMethod, .end = "completed"};
-    case Scenario::kMethodRejected:
-      return {.copies = kReviewCopies,
-              .payment_method = kApprovedMethod,
-              .review_declines = true,
-              .end = "rejected review_declined"};
-    case Scenario::kMethodOutOfStock:
-      return {.book = integration::kSoldOut,
-              .payment_method = kApprovedMethod,
-              .end = "failed out_of_stock"};
     case Scenario::kMethodCaptureDeclined:
       return {.payment_method = "pm_card_captureDeclined", .end = "failed aborted_by_operator"};
     case Scenario::kChallengePassed:

@@ -19,7 +19,7 @@ bookstore_fakes(postgres_two_servers SRCS postgres/two_servers.cc DEPS platform 
 
 # The participants' production logic, backed by in-memory maps instead of PostgreSQL.
 bookstore_fakes(participants_in_memory
-  SRCS inventory/in_memory_inventory.cc payment/in_memory_payments.cc payment/in_memory_provider.cc
+  SRCS inventory/in_memory_inventory.cc payment/in_memory_payments.cc
        payment/in_memory_intents.cc
   DEPS inventory_core payment_core)
 bookstore_fakes(order_executor_fakes

@@ -48,16 +48,16 @@ constexpr Statement kNewestOrder{
 // Clears the faults of the sandbox provider.
 constexpr Statement kClearProviderFaults{"UPDATE sandbox.fault SET calls = 0"};
 
-// Keeps the payment worker from new orders, so that a fault can begin between the 202 and the
+// Blocks the write of the outcome, so that a fault can begin between the checks and the
 // authorisation.
 constexpr char kDeferPayments[] =
-    "CREATE FUNCTION orders.defer_payment() RETURNS trigger LANGUAGE plpgsql AS "
-    "$$ BEGIN NEW.payment_due_at = now() + interval '30 seconds'; RETURN NEW; END $$;"
-    "CREATE TRIGGER defer_payment BEFORE UPDATE ON orders.orders FOR EACH ROW "
-    "WHEN (NEW.state = 'awaiting_payment') EXECUTE FUNCTION orders.defer_payment()";
-constexpr char kResumePayments[] =
-    "DROP FUNCTION orders.defer_payment CASCADE;"
-    "UPDATE orders.orders SET payment_due_at = now() WHERE state = 'awaiting_payment'";
+    "CREATE OR REPLACE FUNCTION orders.defer_payment() RETURNS trigger LANGUAGE plpgsql AS "
+    "$$ BEGIN PERFORM pg_advisory_xact_lock_shared(1); RETURN NEW; END $$;"
+    "CREATE OR REPLACE TRIGGER defer_payment BEFORE UPDATE ON orders.orders FOR EACH ROW "
+    "WHEN (NEW.state = 'awaiting_payment') EXECUTE FUNCTION orders.defer_payment();"
+    "SELECT pg_advisory_lock(1)";
+constexpr Statement kDeferredPayments{
+    "SELECT FROM pg_locks WHERE locktype = 'advisory' AND objid = 1 AND NOT granted"};
 
 // Returns the SQL that arms `fault` in the sandbox provider (see src/services/payment/README.md).
 std::string provider_fault_sql(const std::string& fault, const std::string& order_id) {
@@ -178,15 +178,29 @@ class FaultMatrix : public integration::RunningPlatform,
     platform().network().close_connections(target_.service);
   }
 
-  // Injects the fault before the checkout or, if it concerns the authorisation, after the response.
+  // Returns the thread that injects the fault once the next order has passed its checks.
+  std::jthread inject_before_authorisation() {
+    const auto deadline = within(kRecoveryTimeoutMs);
+    auto lease = platform().pool().acquire(deadline).value();
+    EXPECT_EQ(lease->run(kDeferPayments, deadline), absl::OkStatus());
+    return std::jthread([this, deadline, connection = std::move(lease)](std::stop_token stop) {
+      while (!stop.stop_requested() &&
+             connection->query(kDeferredPayments, {}, deadline).value().empty())
+        continue;
+      inject(GetParam().fault);
+      EXPECT_EQ(connection->run("SELECT pg_advisory_unlock(1)", deadline), absl::OkStatus());
+    });
+  }
+
+  // Injects the fault before the checkout or, if it concerns the authorisation, after the checks.
   absl::StatusOr<http::Response> checkout_with_fault(const std::string& body,
                                                      const std::string& key) {
     const Cell& cell = GetParam();
-    const bool after_response = cell.component == "authorise" || cell.component == "provider";
+    std::jthread injection;
     target_ = target_of(cell.component);
     injector().track_shopper(buyer_.email);
-    if (after_response) {
-      run_sql(kDeferPayments);
+    if (cell.component == "authorise" || cell.component == "provider") {
+      injection = inject_before_authorisation();
     } else {
       inject(cell.fault);
       if (is_persistent(cell.fault)) pause(kSettleMs);
@@ -195,10 +209,6 @@ class FaultMatrix : public integration::RunningPlatform,
     auto response = shop().checkout(body, key);
     EXPECT_LT(platform().clock().steady_ms() - start_ms, kResponseTimeoutMs)
         << "the response took too long";
-    if (after_response) {
-      inject(cell.fault);
-      run_sql(kResumePayments);
-    }
     return response;
   }
 

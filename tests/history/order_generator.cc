@@ -65,14 +65,31 @@ absl::StatusOr<contracts::executor::SubmitRequest> OrderGenerator::make(
   orders::Outcome outcome;
   outcome.order_id = held.order_id;
   outcome.attempt = held.attempt;
-  outcome.to = orders::State::kSubmitting;
+  outcome.to = orders::State::kAwaitingPayment;
   outcome.card_token = token;
   outcome.response = {202, "{}"};
   outcome.submit_bytes = submit.SerializeAsString();
-  outcome.accept_before_ms = accept_before_ms;
+  outcome.payment_timeout_ms = 60'000;
   outcome.needs_cleanup = false;  // No checker was called.
   BOOKSTORE_ASSIGN_OR_RETURN(const bool written, store.write_outcome(outcome, deadline));
-  if (!written) return absl::AbortedError("an orchestrator took over " + held.order_id.value);
+  contracts::payment::AuthoriseRequest authorise;
+  authorise.set_order_id(held.order_id.value);
+  authorise.set_token(token);
+  *authorise.mutable_amount() = submit.amount();
+  BOOKSTORE_ASSIGN_OR_RETURN(
+      const auto reply,
+      payment_.call_and_wait(contracts::payment::kAuthorise, authorise, {.deadline = deadline}));
+  if (reply.status() != contracts::payment::AUTHORISATION_STATUS_AUTHORISED)
+    return absl::UnavailableError("the card of " + held.order_id.value + " is not authorised");
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto attempt,
+                             store.end_payment_wait({.order_id = held.order_id,
+                                                     .to = orders::State::kSubmitting,
+                                                     .lease_ms = claim.lease_ms,
+                                                     .submit_bytes = outcome.submit_bytes,
+                                                     .accept_before_ms = accept_before_ms},
+                                                    deadline));
+  if (!written || !attempt)
+    return absl::AbortedError("an orchestrator took over " + held.order_id.value);
   return submit;
 }
 

@@ -184,7 +184,7 @@ TEST_F(Orders, CardDeclinedAtCheckoutReturns422) {
   EXPECT_EQ(text_of(response, "/code"), "card_declined");
 }
 
-TEST_F(Orders, DeclinedPaymentFailsOrderAndReleasesStock) {
+TEST_F(Orders, DeclinedPaymentRejectsOrderAndHoldsNoStock) {
   const int64_t before = stock(kAlsoPlenty);
   cli::Shopper buyer = shopper();
   buyer.card_number = "4000000000000002";
@@ -192,7 +192,7 @@ TEST_F(Orders, DeclinedPaymentFailsOrderAndReleasesStock) {
   ASSERT_TRUE(response.ok()) << response.status();
   ASSERT_EQ(response->status, 202) << response->body;
   const std::string id = text_of(response, "/id");
-  EXPECT_EQ(wait_for_outcome(id), "failed card_declined");
+  EXPECT_EQ(wait_for_outcome(id), "rejected card_declined");
   EXPECT_EQ(stock(kAlsoPlenty), before);
   EXPECT_EQ(captures(id), 0);
 }
@@ -223,7 +223,7 @@ TEST_F(Orders, OutOfStockIsRejectedAndKeyIsReusableForSmallerQuantity) {
   EXPECT_EQ(stock(kFifty), before - 1);
 }
 
-// After a decline during execution, the shopper retries with another card and the same key.
+// After a declined authorisation, the shopper retries with another card and the same key.
 TEST_F(Orders, KeyIsReusableWithAnotherCardAfterDecline) {
   cli::Shopper ada = shopper();
   const std::string good_card = ada.card_number;
@@ -232,7 +232,7 @@ TEST_F(Orders, KeyIsReusableWithAnotherCardAfterDecline) {
   const auto declined = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
   ASSERT_TRUE(declined.ok()) << declined.status();
   ASSERT_EQ(declined->status, 202) << declined->body;
-  EXPECT_EQ(wait_for_outcome(text_of(declined, "/id")), "failed card_declined");
+  EXPECT_EQ(wait_for_outcome(text_of(declined, "/id")), "rejected card_declined");
   ada.card_number = good_card;
   const auto paid = shop().checkout(body_of(ada, kAlsoPlenty, 1), key);
   ASSERT_TRUE(paid.ok()) << paid.status();
@@ -248,13 +248,14 @@ TEST_F(Orders, RepeatedKeyCreatesOneOrderAndReplaysResponse) {
   ASSERT_TRUE(first.ok() && second.ok()) << first.status() << second.status();
   ASSERT_EQ(first->status, 202) << first->body;
   EXPECT_EQ(second->status, 202);
-  EXPECT_EQ(second->body, first->body);
+  expect_same_order(second, first);
   EXPECT_EQ(second->headers.get("Idempotency-Replayed"), "true");
   EXPECT_EQ(wait_for_outcome(text_of(first, "/id")), "completed");
   const auto third = shop().checkout(body, key);
   ASSERT_TRUE(third.ok()) << third.status();
-  EXPECT_EQ(third->body, first->body)
-      << "the replay should not change after the order has finished";
+  expect_same_order(third, first);
+  EXPECT_EQ(text_of(first, "/status"), "accepted");
+  EXPECT_EQ(text_of(third, "/status"), "completed");
   EXPECT_EQ(captures(text_of(first, "/id")), 1);
 }
 

@@ -32,8 +32,8 @@ constexpr Scenario kScenarios[] = {
     {"4000009909000005", "completed"},
     {"4000009910000002", "needs_attention payment: capture_declined"},
     {"4000009911000001", "needs_attention payment: capture_declined"},
-    {"4000009912000000", "needs_attention payment: amount_differs"},
-    {"4000009914000008", "failed do_not_honor"},
+    {"4000009912000000", "rejected card_declined"},
+    {"4000009914000008", "rejected do_not_honor"},
     {"4000009915000007", "completed"}};
 
 class ProviderFaults : public RunningPlatform {
@@ -69,13 +69,13 @@ class ProviderFaults : public RunningPlatform {
     expect_eventually(id, "/status", "failed");
     EXPECT_EQ(wait_for_outcome(id), "failed aborted_by_operator");
   }
-  // Waits for `discrepancy`, which must fail the audit unless it is a declined void, and resolves
+  // Waits for `discrepancy`, which must fail the audit, and resolves
   // it twice. Returns the captured, refunded and written-off amounts.
   std::vector<int64_t> resolve(const std::string& id, const std::string& discrepancy,
                                const std::string& final_status) {
     expect_eventually(id, "/operator/payment_discrepancy", discrepancy);
     EXPECT_EQ(admin_json(id).at("operator").at("actions").at(0), "resolve");
-    EXPECT_EQ(audit(cli::AuditMode::kUnderLoad).ok(), discrepancy == "void_declined");
+    EXPECT_FALSE(audit(cli::AuditMode::kUnderLoad).ok());
     act("resolve", id);
     expect_eventually(id, "/status", final_status);
     act("resolve", id);
@@ -156,8 +156,9 @@ TEST_F(ProviderFaults, EveryScenarioCardHasDocumentedOutcome) {
         shop().checkout(cli::checkout_body(buyer, {kAlsoPlenty.id, 1}), new_key());
     ASSERT_TRUE(response.ok()) << response.status();
     ASSERT_EQ(response->status, 202) << scenario.card << " " << response->body;
-    accepted.push_back(text_of(response, "/id"));
-    placed[accepted.back()] = &scenario;
+    const std::string id = text_of(response, "/id");
+    placed[id] = &scenario;
+    if (!std::string(scenario.outcome).starts_with("rejected")) accepted.push_back(id);
   }
   for (const auto& [id, scenario] : placed)
     EXPECT_EQ(wait_for_outcome(id), scenario->outcome) << scenario->card;
@@ -167,6 +168,7 @@ TEST_F(ProviderFaults, EveryScenarioCardHasDocumentedOutcome) {
 
   postgres::Pool pool({.conninfo = platform().endpoints().database, .connections_max = 1},
                       platform().clock());
+  ASSERT_EQ(cli::wait_until_idle(pool, within(20'000)), absl::OkStatus());
   const auto report = cli::audit(pool, within(20'000), accepted);
   ASSERT_TRUE(report.ok()) << report.status();
   EXPECT_TRUE(report->ok()) << report->to_string();
@@ -193,17 +195,6 @@ TEST_F(ProviderFaults, ResolvedShortCaptureCompletesAndLimitsRefunds) {
   EXPECT_THAT(resolve(id, "capture_differs", "completed"),
               ::testing::ElementsAre(total_of(id) - 1, 0, 1));
   EXPECT_EQ(refund_all(id), total_of(id) - 1);
-}
-
-TEST_F(ProviderFaults, ResolvedRefusedVoidFailsOrderAndReleasesStock) {
-  const int64_t stock = shop().available_stock(kAlsoPlenty.id).value();
-  const std::string id = place_with_card("4000009912000000");
-  ASSERT_EQ(wait_for_outcome(id), "needs_attention payment: amount_differs");
-  arm(id, "void", "refused");
-  act("abort", id);
-  expect_eventually(id, "/reason", "payment: void_declined");
-  EXPECT_THAT(resolve(id, "void_declined", "failed"), ::testing::ElementsAre(0, 0, 0));
-  EXPECT_EQ(shop().available_stock(kAlsoPlenty.id).value(), stock);
 }
 
 TEST_F(ProviderFaults, ResolvedCaptureOfUnsoldOrderIsRefundedInFull) {

@@ -242,7 +242,7 @@ TEST_F(TwoOrchestrators, OrderIsVisibleOnBothOrchestrators) {
     ASSERT_EQ(response->status, 202) << response->body;
     const auto replay = other.checkout(body, key);
     ASSERT_TRUE(replay.ok()) << replay.status();
-    EXPECT_EQ(replay->body, response->body);
+    expect_same_order(replay, response);
     EXPECT_EQ(replay->headers.get("Idempotency-Replayed"), "true");
     const base::SteadyMs sent_ms = platform().clock().steady_ms();
     const auto end = other.order(text_of(response, "/id"), within(10'000));

@@ -79,7 +79,7 @@ TEST_F(Review, ApprovedOrderExecutesOnceAndReplaysOriginalResponse) {
   EXPECT_EQ(captures(id), 1);
   const auto again = shop().checkout(body, key);
   ASSERT_TRUE(again.ok()) << again.status();
-  EXPECT_EQ(again->body, first->body);
+  expect_same_order(again, first);
   EXPECT_EQ(again->headers.get("Idempotency-Replayed"), "true");
 }
 

@@ -123,4 +123,11 @@ inline std::string text_of(const absl::StatusOr<http::Response>& response, const
   return body.ok() ? cli::text_at(*body, pointer) : "invalid JSON: " + response->body;
 }
 
+// Expects that a replay has the order and token of the first response (docs/protocol.md C4).
+inline void expect_same_order(const absl::StatusOr<http::Response>& replay,
+                              const absl::StatusOr<http::Response>& first) {
+  for (const char* field : {"/id", "/created_at", "/customer_token"})
+    EXPECT_EQ(text_of(replay, field), text_of(first, field));
+}
+
 }  // namespace bookstore::integration

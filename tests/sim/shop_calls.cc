@@ -29,42 +29,35 @@ class ShopSimulation::LossyProvider final : public payment::Provider {
   explicit LossyProvider(ShopSimulation& shop)
       : simulation_(shop), provider_(shop.participants_.provider()) {}
 
-  absl::StatusOr<payment::TokeniseResponse> tokenise(const payment::Card& card,
-                                                     std::string_view cvc,
-                                                     base::Deadline by) override {
-    return provider_.tokenise(card, cvc, by);
+  using IntentCall = payment::IntentCall;
+  using Response = absl::StatusOr<payment::IntentResponse>;
+
+  shop::PaymentProvider name() const override { return provider_.name(); }
+  absl::StatusOr<std::optional<payment::PaymentMethod>> read_payment_method(
+      const std::string& id, IntentCall by) override {
+    return provider_.read_payment_method(id, by);
   }
-  absl::StatusOr<payment::ProviderResponse> authorise(const std::string& token,
-                                                      const base::Money& amount,
-                                                      const std::string& key,
-                                                      const std::string& key_hash,
-                                                      base::Deadline by) override {
-    return call_with_faults(
-        [=, &to = provider_] { return to.authorise(token, amount, key, key_hash, by); });
+  Response create_intent(const payment::NewPaymentIntent& intent, const std::string& key,
+                         IntentCall by) override {
+    return call_with_faults([=, &to = provider_] { return to.create_intent(intent, key, by); });
   }
-  absl::StatusOr<payment::ProviderResponse> capture(const std::string& of,
-                                                    const base::Money& amount,
-                                                    const std::string& key,
-                                                    base::Deadline by) override {
-    return call_with_faults([=, &to = provider_] { return to.capture(of, amount, key, by); });
+  absl::StatusOr<payment::PaymentIntent> read_intent(const std::string& id,
+                                                     IntentCall by) override {
+    return call_with_faults([=, &to = provider_] { return to.read_intent(id, by); });
   }
-  absl::StatusOr<payment::ProviderResponse> void_authorisation(const std::string& of,
-                                                               const std::string& key,
-                                                               base::Deadline by) override {
-    return call_with_faults([=, &to = provider_] { return to.void_authorisation(of, key, by); });
+  Response confirm_intent(const std::string& id, const std::string& key, IntentCall by) override {
+    return call_with_faults([=, &to = provider_] { return to.confirm_intent(id, key, by); });
   }
-  absl::StatusOr<payment::ProviderResponse> lookup(const std::string& key,
-                                                   base::Deadline by) override {
-    return call_with_faults([=, &to = provider_] { return to.lookup(key, by); });
+  Response capture_intent(const std::string& id, const std::string& key, IntentCall by) override {
+    return call_with_faults([=, &to = provider_] { return to.capture_intent(id, key, by); });
   }
-  absl::StatusOr<payment::ProviderResponse> cancel(const std::string& key,
-                                                   base::Deadline by) override {
-    return call_with_faults([=, &to = provider_] { return to.cancel(key, by); });
+  Response cancel_intent(const std::string& id, const std::string& key, IntentCall by) override {
+    return call_with_faults([=, &to = provider_] { return to.cancel_intent(id, key, by); });
   }
 
  private:
   template <class Call>
-  absl::StatusOr<payment::ProviderResponse> call_with_faults(Call call) {
+  std::invoke_result_t<Call> call_with_faults(Call call) {
     const absl::Status timed_out = absl::DeadlineExceededError("timed out");
     if (!simulation_.chance(simulation_.conditions_.lost_percent)) return call();
     switch (simulation_.random_.below(3)) {
@@ -81,7 +74,7 @@ class ShopSimulation::LossyProvider final : public payment::Provider {
   }
 
   ShopSimulation& simulation_;
-  payment::InMemoryProvider& provider_;
+  payment::Provider& provider_;
 };
 
 void ShopSimulation::call(Node& node, Replica::OutgoingBatch batch) {
@@ -128,8 +121,9 @@ void ShopSimulation::arrive(const PendingCallPtr& pending) {
 void ShopSimulation::pay(const PendingCallPtr& pending) {
   const OutgoingCall& call = pending->batch.call;
   const uint64_t newest = newest_fence_[number_of(call.participant)];
+  LossyProvider lossy_provider(*this);
   const auto begun = std::make_shared<order_executor::FakeParticipants::PaymentCall>(
-      participants_.begin_payment(call));
+      participants_.begin_payment(call, lossy_provider));
   for (const auto& order : call.orders) {
     database_.orders.at(order.id).known_to_payment =
         participants_.payment_state(order.id) != payment::State::kNone;
@@ -170,9 +164,7 @@ uint64_t ShopSimulation::start_provider_job(
   schedule(duration_us, [this, name, order_id, task] {
     provider_jobs_.erase(name);
     LossyProvider lossy_provider(*this);
-    const auto facts = payment::run_provider_task(lossy_provider, payment::step_keys(order_id),
-                                                  task, base::Deadline::at(now_ms() + 5'000));
-    if (facts.ok()) participants_.record_step_results(*facts);
+    participants_.run_task(lossy_provider, order_id, task);
   });
   return job->second = now_us_ + duration_us;
 }

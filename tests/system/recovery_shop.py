@@ -253,7 +253,7 @@ class Shop:
         """Returns the provider's captures as a map from the order id to the hash of its idempotency key."""
         rows = sql(self.provider or self.database,
                    "SELECT split_part(c.key, ':', 1), encode(a.key_hash, 'hex') FROM sandbox.operation c "
-                   "JOIN sandbox.operation a ON a.key = c.authorisation "
+                   "JOIN sandbox.operation a ON a.key = replace(c.key, ':capture', ':authorise') "
                    "WHERE c.kind = 'capture' AND c.outcome = 'approved'")
         captures = dict(row.split("|") for row in rows)
         assert len(captures) == len(rows), "an order has two captures"

@@ -21,8 +21,6 @@ const ATTENTION_REASONS: Record<string, [title: string, attentionDetails: (amoun
     `It authorised ${amount}, then permanently declined the capture. Nothing was charged; ${reserved} reserved.`],
   'payment: capture_differs': ['The provider captured a different amount', (amount) =>
     `Expected ${amount}. The card was charged, so the order cannot be aborted. Resolving it settles the difference.`],
-  'payment: void_declined': ['The provider declined the void', (amount, reserved) =>
-    `The order was aborted, but ${amount} is still authorised on the customer’s card; ${reserved} reserved.`],
 };
 
 // Title and details of the reason why an order needs attention.
@@ -68,13 +66,6 @@ const resolutions = (amount: string, reserved: string): Record<Discrepancy, Omit
     money: 'The card was charged although the order is not sold. All of it is refunded.',
     stock: 'Nothing is sold.',
     customer: 'Sees that the order was not completed.',
-    afterwards: 'Final.',
-  },
-  void_declined: {
-    name: 'Resolve and end the order',
-    money: `The hold of ${amount} is never captured, and expires by itself.`,
-    stock: 'Nothing is sold.',
-    customer: 'Sees “not completed, not charged”.',
     afterwards: 'Final.',
   },
 });

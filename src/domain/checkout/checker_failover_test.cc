@@ -166,7 +166,9 @@ TEST_F(CheckerFailoverTest, DeclineIsReportedToAllFraudInstances) {
       return contracts::fraud::ReportReply();
     };
   });
-  platform_->runner.report_decline("ord_1");
+  CheckoutRequest declined = cart();
+  declined.card.number = "4000000000000127";
+  ASSERT_EQ(checkout(declined).status, 422);
   received.wait();
   const auto wait_deadline = deadline();
   while (platform_->runner.decline_reports().sent == 0)

@@ -20,7 +20,7 @@ class OutcomeTest : public ::testing::Test {
     validation_.result.code = code;
     return decide({.order = order_,
                    .validation = validation_,
-                   .accept_before_ms = 5'000,
+
                    .customer_token = "cus.secret",
                    .trace_id = "t",
                    .traceparent = "parent"},
@@ -46,15 +46,14 @@ TEST_F(OutcomeTest, CustomerTokenIsReturnedButNotStored) {
   }
 }
 
-// A takeover resends the stored bytes, so they must equal the first Submit.
-TEST_F(OutcomeTest, SubmitRequestIsStoredOnlyForAcceptedOrder) {
-  const CheckoutDecision accepted = decide_as(ResultKind::kAccept);
-  EXPECT_EQ(accepted.outcome.to, State::kSubmitting);
-  EXPECT_EQ(accepted.outcome.submit_bytes, accepted.submit.SerializeAsString());
-  EXPECT_EQ(accepted.submit.accept_before_ms(), accepted.outcome.accept_before_ms);
-  EXPECT_EQ(accepted.submit.clock(), accepted.outcome.clock);
-  for (const ResultKind kind :
-       {ResultKind::kReview, ResultKind::kReject, ResultKind::kUnavailable}) {
+TEST_F(OutcomeTest, OnlyOrderThatPassedAwaitsPaymentWithStoredSubmit) {
+  for (const ResultKind kind : {ResultKind::kAccept, ResultKind::kReview}) {
+    const orders::Outcome passed = decide_as(kind).outcome;
+    EXPECT_EQ(passed.to, State::kAwaitingPayment);
+    EXPECT_EQ(passed.needs_review, kind == ResultKind::kReview);
+    EXPECT_NE(passed.submit_bytes, "");
+  }
+  for (const ResultKind kind : {ResultKind::kReject, ResultKind::kUnavailable}) {
     EXPECT_EQ(decide_as(kind, "card_declined").outcome.submit_bytes, "");
   }
 }

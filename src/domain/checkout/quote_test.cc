@@ -62,7 +62,7 @@ TEST_F(QuotedCheckout, OrderHasAndKeepsFiguresOfQuote) {
   ASSERT_EQ(placed.status, 202) << placed.body;
   // Neither the new price nor the used-up voucher affects the order or a retry.
   shop_.use(with_delivery_price(900));
-  EXPECT_EQ(checkout(with_voucher("SPRING")).body, placed.body);
+  EXPECT_EQ(replayed_part(checkout(with_voucher("SPRING"))), replayed_part(placed));
   const Response stored = order_response(only_order());
   for (const char* pointer : {"/totals", "/lines", "/voucher", "/delivery_days"}) {
     EXPECT_EQ(at(placed, pointer), at(quoted, pointer));

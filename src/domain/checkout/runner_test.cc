@@ -26,7 +26,7 @@ TEST_F(RunnerTest, ValidOrderIsAcceptedAndSubmitted) {
   const orders::Order order = only_order();
   // The executor's projection sets the row to `accepted` later. The checkout does not wait for it.
   EXPECT_EQ(order.state, State::kSubmitting);
-  EXPECT_EQ(order.revision, 2);
+  EXPECT_EQ(order.revision, 3);
   EXPECT_EQ(order.card_last4, "4242");
   EXPECT_EQ(order.total, (base::Money{"EUR", 2'598}));
   const auto submitted = services().submitted();
@@ -225,7 +225,7 @@ TEST_F(RunnerTest, FraudOutageAcceptsSmallOrdersAndReviewsLargeOnes) {
   EXPECT_EQ(sql("SELECT policy_reason FROM orders.orders")[0].text("policy_reason"),
             "fraud_init: INTERNAL: down; by the policy 'none'")
       << "the cause is stored too";
-  EXPECT_EQ(checkout(cart(20), "a-large-order-0001").body, large.body);
+  EXPECT_EQ(replayed_part(checkout(cart(20), "a-large-order-0001")), replayed_part(large));
 }
 
 TEST_F(RunnerTest, SuggestionsOutageDoesNotBlockOrder) {
@@ -265,37 +265,6 @@ TEST_F(RunnerTest, StepsRestartWhenCheckerLosesOrderState) {
       << "the restart is not the cause of the degraded fraud counters";
 }
 
-TEST_F(RunnerTest, NoLeaderRejectsOrderAndKeyCanBeRetried) {
-  set([](FakeServices::Handlers& handlers) {
-    handlers.status = [] { return contracts::executor::StatusReply(); };
-    handlers.submit = [](const auto&) {
-      contracts::executor::SubmitReply reply;
-      reply.set_outcome(contracts::executor::SUBMIT_OUTCOME_NOT_LEADER);
-      return reply;
-    };
-  });
-  const Response response = checkout();
-  EXPECT_EQ(response.status, 503);
-  EXPECT_EQ(code(response), "no_leader");
-  EXPECT_EQ(only_order().state, State::kRejected);
-  EXPECT_EQ(code(checkout()), "no_leader") << "the same key may be tried again at once";
-  EXPECT_EQ(count("orders.orders"), 2);
-}
-
-TEST_F(RunnerTest, FullExecutorQueueReturns429) {
-  set([](FakeServices::Handlers& handlers) {
-    handlers.submit = [](const auto&) {
-      contracts::executor::SubmitReply reply;
-      reply.set_outcome(contracts::executor::SUBMIT_OUTCOME_QUEUE_FULL);
-      return reply;
-    };
-  });
-  const Response response = checkout();
-  EXPECT_EQ(response.status, 429);
-  EXPECT_EQ(code(response), "queue_full");
-  EXPECT_EQ(only_order().reason, "queue_full");
-}
-
 // The executor accepts the order but its response is lost. A retry with the same key finds the
 // order.
 TEST_F(RunnerTest, RetryFindsOrderAfterLostSubmitResponse) {
@@ -308,8 +277,8 @@ TEST_F(RunnerTest, RetryFindsOrderAfterLostSubmitResponse) {
   });
   const Response first = checkout();
   const Response second = checkout();
-  EXPECT_EQ(second.status, 202) << second.body;
-  EXPECT_TRUE(first.status == 202 || code(first) == "outcome_unknown") << first.body;
+  EXPECT_EQ(status_of(second), "accepted") << second.body;
+  EXPECT_EQ(status_of(first), "accepted") << first.body;
   EXPECT_EQ(services().submit_count(), 1u) << "a started Submit is never sent again";
   EXPECT_EQ(count("orders.orders"), 1);
 }
@@ -327,10 +296,10 @@ TEST_F(RunnerTest, LeaseRecoveryResubmitsAfterUnknownSubmitResult) {
     handlers.submit = [](const auto&) { return unavailable_error(); };
   });
   const Response first = checkout();
-  ASSERT_EQ(code(first), "outcome_unknown") << first.body;
+  ASSERT_EQ(status_of(first), "submitting") << first.body;
   EXPECT_NE(header(first, "Location"), "");
   EXPECT_EQ(only_order().state, State::kSubmitting);
-  EXPECT_EQ(code(checkout()), "in_progress") << "the lease has not expired";
+  EXPECT_EQ(status_of(checkout()), "submitting") << "the lease has not expired";
 
   std::latch submitted(1);
   set([&](FakeServices::Handlers& handlers) {
@@ -343,55 +312,10 @@ TEST_F(RunnerTest, LeaseRecoveryResubmitsAfterUnknownSubmitResult) {
   platform_->runner.start_workers();
   submitted.wait();
   Response later = checkout();
-  while (later.status == 409) later = checkout();  // 409 while lease recovery holds the lease.
-  EXPECT_EQ(later.status, 202) << later.body;
+  while (status_of(later) == "submitting") later = checkout();
+  EXPECT_EQ(status_of(later), "accepted") << later.body;
   EXPECT_EQ(services().submitted().size(), 1u);
   EXPECT_EQ(platform_->runner.counters().taken_over, 1u);
-}
-
-TEST_F(RunnerTest, RetryTakesOverSubmissionWithExpiredLease) {
-  const telemetry::CapturedLog log;
-  start_platform(kShortRequestMs);
-  const auto good = [this] {
-    decltype(FakeServices::Handlers::submit) submit;
-    set([&](FakeServices::Handlers& handlers) { submit = handlers.submit; });
-    return submit;
-  }();
-  set([](FakeServices::Handlers& handlers) {
-    handlers.submit = [](const auto&) { return unavailable_error(); };
-  });
-  ASSERT_EQ(code(checkout()), "outcome_unknown");
-  set([&](FakeServices::Handlers& handlers) { handlers.submit = good; });
-  expire_leases();
-  const Response response = checkout();
-  EXPECT_EQ(response.status, 202) << response.body;
-  EXPECT_EQ(header(response, "Idempotency-Replayed"), "true");
-  EXPECT_EQ(only_order().state, State::kSubmitting);  // Until the executor projects it.
-  EXPECT_THAT(
-      log.lines_of("order_taken_over"),
-      ElementsAre("order_taken_over order_id=" + only_order().id.value + " attempt=2 by=retry"));
-}
-
-// Another orchestrator takes the order over while this Submit is being rejected. Its Submit may
-// still arrive, so only expiry or the executor may end the order.
-TEST_F(RunnerTest, SupersededAttemptDoesNotRejectOrder) {
-  std::atomic<int> submits{0};
-  set([&](FakeServices::Handlers& handlers) {
-    handlers.submit = [&](const auto&) {
-      if (++submits == 1) {
-        sql("UPDATE orders.orders SET attempt = attempt + 1, "
-            "lease_until = now() - interval '1 second'");
-      }
-      contracts::executor::SubmitReply reply;
-      reply.set_outcome(contracts::executor::SUBMIT_OUTCOME_QUEUE_FULL);
-      return reply;
-    };
-  });
-  const Response response = checkout();
-  EXPECT_EQ(code(response), "outcome_unknown") << response.body;
-  EXPECT_EQ(submits, 2) << "once for each attempt";
-  EXPECT_EQ(only_order().state, State::kSubmitting);
-  EXPECT_EQ(count("orders.idempotency_key"), 1);
 }
 
 // The orchestrator crashed between the claim and the outcome. The shopper's retry completes the
@@ -413,7 +337,8 @@ TEST_F(RunnerTest, RetryResumesOrphanedOrderAtOriginalPrice) {
   EXPECT_EQ(response.status, 202) << response.body;
   EXPECT_EQ(text(parse(response), "id"), id);
   EXPECT_EQ(only_order().total.minor, 2'598) << "the price of the first claim stays";
-  EXPECT_EQ(sql("SELECT attempt FROM orders.orders")[0].int64("attempt"), 2);
+  EXPECT_EQ(sql("SELECT attempt FROM orders.orders")[0].int64("attempt"), 3)
+      << "claim, retake, Submit";
 }
 
 TEST_F(RunnerTest, CardNumberAndCvcAreNeverStoredOrReturned) {

@@ -36,8 +36,7 @@ TEST(KeyDecision, MatchesDecisionTable) {
   const std::map<State, Expected> table = {
       {State::kReceived,
        {Action::kInProgress, Action::kRetake, Action::kInProgress, Action::kSupersede}},
-      {State::kSubmitting,
-       {Action::kQueryExecutor, Action::kQueryExecutor, Action::kInProgress, Action::kInProgress}},
+      {State::kSubmitting, bought},
       {State::kRejected, rejected},
       {State::kFailed, rejected},
       {State::kAwaitingPayment,
@@ -58,9 +57,6 @@ TEST(KeyDecision, MatchesDecisionTable) {
           Action want = same
                             ? (lease_left_ms > 0 ? expected.same_running : expected.same_expired)
                             : (lease_left_ms > 0 ? expected.other_running : expected.other_expired);
-          if (state == State::kSubmitting && reviewed) {
-            want = same ? Action::kReplay : Action::kReused;
-          }
           EXPECT_EQ(decide_key(found).action, want)
               << to_text(state) << " same=" << same << " reviewed=" << reviewed
               << " lease=" << lease_left_ms;
@@ -97,8 +93,7 @@ TEST(KeyDecision, OnlyBusinessRejectionsCountTowardLimit) {
   }
   found.rejections = kRejectionsMax - 1;
   EXPECT_EQ(decide_key(found).action, Action::kTooManyTries);
-  for (const std::string_view reason : {kReasonUnavailable, kReasonNoLeader, kReasonQueueFull,
-                                        kReasonExpired, kReasonAbandoned, kReasonSuperseded}) {
+  for (const std::string_view reason : {kReasonUnavailable, kReasonAbandoned, kReasonSuperseded}) {
     found.reason = reason;
     for (const bool same : {false, true}) {
       found.same_request = same;
@@ -120,41 +115,17 @@ TEST(KeyStatus, ReportsNoPurchaseOnlyWhenCertain) {
   EXPECT_EQ(key_status(std::nullopt), KeyStatus::kNoPurchase);
   for (const State state : kStates) {
     const FoundKey found{false, state, "card_declined", false, 100, 0};
-    const KeyStatus want = state == State::kReceived || state == State::kSubmitting
-                               ? KeyStatus::kInProgress
+    const KeyStatus want = state == State::kReceived   ? KeyStatus::kInProgress
                            : state == State::kRejected ? KeyStatus::kRejected
                                                        : KeyStatus::kOrder;
     EXPECT_EQ(key_status(found), want) << to_text(state);
   }
   EXPECT_EQ(key_status(FoundKey{false, State::kReceived, "", false, 0}), KeyStatus::kNoPurchase);
-  EXPECT_EQ(key_status(FoundKey{false, State::kSubmitting, "", false, 0}), KeyStatus::kInProgress)
-      << "lease recovery will resubmit it";
   EXPECT_EQ(key_status(FoundKey{false, State::kSubmitting, "", true, 0}), KeyStatus::kOrder);
   EXPECT_EQ(key_status(FoundKey{false, State::kRejected, "review_declined", true, 0}),
             KeyStatus::kOrder);
-  EXPECT_EQ(key_status(FoundKey{false, State::kRejected, std::string(kReasonExpired), false, 0}),
+  EXPECT_EQ(key_status(FoundKey{false, State::kRejected, std::string(kReasonAbandoned), false, 0}),
             KeyStatus::kNoPurchase);
-}
-
-TEST(KeyDecision, SubmittingOrderDependsOnExecutorLookup) {
-  using Lookup = ExecutorLookup;
-  using Then = SubmittingAction;
-  struct Case {
-    Lookup lookup;
-    base::DurationMs lease_left_ms;
-    Then then;
-  };
-  for (const Case& c : std::vector<Case>{
-           {Lookup::kFound, 100, Then::kReplay},
-           {Lookup::kFound, 0, Then::kReplay},
-           {Lookup::kNotFound, 100, Then::kInProgress},
-           {Lookup::kNotFound, 0, Then::kTakeOver},
-           {Lookup::kUnreachable, 100, Then::kOutcomeUnknown},
-           {Lookup::kUnreachable, 0, Then::kOutcomeUnknown},
-       }) {
-    EXPECT_EQ(decide_submitting(c.lookup, c.lease_left_ms), c.then)
-        << static_cast<int>(c.lookup) << " with " << c.lease_left_ms << " ms";
-  }
 }
 
 }  // namespace

@@ -28,11 +28,9 @@ TEST_F(Lease, RetryRetakesOrderAfterClockIsSetBack) {
 }
 
 TEST_F(Lease, SubmittingOrderIsTakenOverAfterClockIsSetBack) {
-  const LeasedOrder named = submitting();
   const LeasedOrder swept = submitting();
   EXPECT_TRUE(store_->take_over_expired(10, 5'000, 0, deadline())->empty());
   set_clock_back();
-  EXPECT_TRUE(store_->take_over(named.order_id, 1, 5'000, 0, deadline())->has_value());
   const auto taken = store_->take_over_expired(10, 5'000, 0, deadline());
   ASSERT_TRUE(taken.ok()) << taken.status();
   ASSERT_EQ(taken->size(), 1u);

@@ -166,14 +166,5 @@ TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
   }
 }
 
-TEST_F(Review, RejectSubmittingIgnoresApprovedOrder) {
-  const base::OrderId id = in_review();
-  ASSERT_TRUE(decide(approval(read_for_review(id))));
-  for (const std::string_view reason : {kReasonNoLeader, kReasonQueueFull, kReasonExpired}) {
-    EXPECT_FALSE(*store_->reject_submitting(id, 2, reason, {503, "{}"}, deadline())) << reason;
-  }
-  EXPECT_EQ(read(id).state, State::kSubmitting);
-}
-
 }  // namespace
 }  // namespace bookstore::orders

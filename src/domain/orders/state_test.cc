@@ -13,9 +13,8 @@ namespace {
 // Compares the table with an independent, hand-written copy.
 TEST(OrderStates, TransitionTableMatchesDesign) {
   const std::set<std::string> design = {
-      "received>rejected",         "received>in_review",          "received>submitting",
-      "in_review>submitting",      "in_review>rejected",          "in_review>canceled",
-      "submitting>accepted",       "submitting>rejected",         "accepted>executing",
+      "received>rejected",         "in_review>submitting",        "in_review>rejected",
+      "in_review>canceled",        "submitting>accepted",         "accepted>executing",
       "accepted>canceled",         "executing>completed",         "executing>failed",
       "executing>needs_attention", "needs_attention>executing",   "needs_attention>failed",
       "received>awaiting_payment", "awaiting_payment>submitting", "awaiting_payment>in_review",

@@ -54,7 +54,6 @@ TEST_F(OrdersStore, ClaimedOrderCanBeReadBack) {
   ASSERT_TRUE(record.has_value());
   EXPECT_EQ(record->order_id, claimed.order_id);
   EXPECT_TRUE(record->found.same_request);
-  EXPECT_FALSE(record->response_is_old);
   EXPECT_GT(record->found.lease_left_ms, 0);
   EXPECT_LE(record->found.lease_left_ms, 5'000);
   EXPECT_EQ(decide_key(record->found).action, KeyAction::kInProgress);
@@ -127,10 +126,10 @@ TEST_F(OrdersStore, OutcomeIsWrittenOnceAndResponseIsPreserved) {
   const auto record = find(claimed);
   EXPECT_EQ(record->response.status, 202);
   EXPECT_EQ(record->response.body, written.response.body);
-  EXPECT_EQ(decide_key(record->found).action, KeyAction::kQueryExecutor);
+  EXPECT_EQ(decide_key(record->found).action, KeyAction::kReplay);
   const Order order = read(leased.order_id);
   EXPECT_EQ(order.state, State::kSubmitting);
-  EXPECT_EQ(order.revision, 2);
+  EXPECT_EQ(order.revision, 3);
   EXPECT_EQ(order.card_last4, "4242");
   EXPECT_EQ(order.degraded, written.degraded);
   EXPECT_EQ(order.suggestions_json, R"(["bk_0003"])");
@@ -237,18 +236,7 @@ TEST_F(OrdersStore, OnlyCurrentAttemptCanAccept) {
   EXPECT_TRUE(*store_->accept(leased.order_id, leased.attempt, 7, "c", deadline()));
   EXPECT_FALSE(*store_->accept(leased.order_id, leased.attempt, 7, "c", deadline()));
   EXPECT_EQ(read(leased.order_id).state, State::kAccepted);
-  EXPECT_EQ(read(leased.order_id).revision, 3);
-}
-
-TEST_F(OrdersStore, RejectedSubmissionCanBeRetriedImmediately) {
-  const Claim claimed = new_claim();
-  const LeasedOrder leased = claim(claimed);
-  write(outcome(leased, State::kSubmitting));
-  EXPECT_TRUE(
-      *store_->reject_submitting(leased.order_id, 1, kReasonNoLeader, {503, "{}"}, deadline()));
-  EXPECT_EQ(read(leased.order_id).state, State::kRejected);
-  EXPECT_EQ(read(leased.order_id).reason, "no_leader");
-  EXPECT_EQ(decide_key(find(claimed)->found).action, KeyAction::kTryAgain);
+  EXPECT_EQ(read(leased.order_id).revision, 4);
 }
 
 TEST_F(OrdersStore, EachExpiredSubmissionIsTakenOverByOneWorker) {
@@ -268,9 +256,8 @@ TEST_F(OrdersStore, EachExpiredSubmissionIsTakenOverByOneWorker) {
   for (const auto& mine : taken) {
     for (const TakenOverOrder& each : mine) {
       seen.insert(each.order_id.value);
-      EXPECT_EQ(each.attempt, 2);
+      EXPECT_EQ(each.attempt, 3);
       EXPECT_EQ(each.submit_bytes, std::string("sub\0mit", 7));
-      EXPECT_EQ(each.response.status, 202);
     }
   }
   EXPECT_EQ(std::set<std::string>(seen.begin(), seen.end()).size(), seen.size()) << "taken twice";
@@ -278,18 +265,6 @@ TEST_F(OrdersStore, EachExpiredSubmissionIsTakenOverByOneWorker) {
   ASSERT_TRUE(left.ok()) << left.status();
   for (const TakenOverOrder& each : *left) seen.insert(each.order_id.value);
   EXPECT_EQ(std::set<std::string>(seen.begin(), seen.end()), expected);
-}
-
-TEST_F(OrdersStore, OldAttemptCannotRejectAfterTakeover) {
-  const LeasedOrder leased = submitting();
-  expire_leases();
-  const auto taken = store_->take_over(leased.order_id, 1, 5'000, 120'000, deadline());
-  ASSERT_TRUE(taken.ok() && taken->has_value());
-  EXPECT_EQ((*taken)->attempt, 2);
-  EXPECT_FALSE(store_->take_over(leased.order_id, 2, 5'000, 120'000, deadline())->has_value());
-  EXPECT_FALSE(
-      *store_->reject_submitting(leased.order_id, 1, kReasonNoLeader, {503, "{}"}, deadline()));
-  EXPECT_EQ(read(leased.order_id).state, State::kSubmitting);
 }
 
 TEST_F(OrdersStore, OrderIsAbandonedOnlyTenMinutesAfterLeaseExpiry) {

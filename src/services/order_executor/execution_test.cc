@@ -15,7 +15,7 @@
 #include "order_executor/storage/posix_disk.h"
 #include "payment/service.h"
 #include "tests/fakes/order_executor/bootstrapped_disk.h"
-#include "tests/fakes/payment/test_fixture.h"
+#include "tests/fakes/payment/intent_fixture.h"
 
 namespace bookstore::order_executor {
 namespace {
@@ -82,7 +82,7 @@ class Executor {
   Node node_;
 };
 
-class ExecutionTest : public payment::PaymentFixture {
+class ExecutionTest : public payment::IntentFixture {
  protected:
   void SetUp() override {
     PaymentFixture::SetUp();
@@ -95,9 +95,7 @@ class ExecutionTest : public payment::PaymentFixture {
     std::string pattern = (std::filesystem::temp_directory_path() / "execution_XXXXXX").string();
     folder_ = mkdtemp(pattern.data());
     stock_ = std::make_unique<inventory::Store>(*pool_, "inventory");
-    payments_ = std::make_unique<payment::Payments>(*pool_, *sandbox_, payment::Payments::Config{});
-    vault_ = std::make_unique<payment::Vault>(*pool_, *sandbox_, random_, "payment");
-    authoriser_ = std::make_unique<payment::Authoriser>(*pool_, *sandbox_intents_, nullptr);
+    start(*sandbox_);
     rows_ = std::make_unique<orders::Store>(*pool_);
     peers_.payment = {serve_payment("127.0.0.1:0")};
     peers_.inventory = {serve_inventory("127.0.0.1:0")};
@@ -132,10 +130,9 @@ class ExecutionTest : public payment::PaymentFixture {
     executor_ = std::make_unique<Executor>(folder_ + "/log", peers_, *rows_, clock_, random_);
   }
 
-  // Creates an order row in state `submitting`, stores its card in the vault, and returns the
+  // Creates an order row in state `submitting`, authorises its card, and returns the
   // Submit command.
-  Submit order(const std::string& book, uint32_t quantity,
-               const std::string& card = "4242424242424242") {
+  Submit order(const std::string& book, uint32_t quantity, bool authorised = true) {
     orders::Claim claim;
     claim.order_id = base::make_order_id(clock_, random_);
     claim.key_hash = absl::StrCat(claim.order_id.value, "..");
@@ -151,18 +148,22 @@ class ExecutionTest : public payment::PaymentFixture {
     orders::Outcome outcome;
     outcome.order_id = claim.order_id;
     outcome.attempt = 1;
-    outcome.to = State::kSubmitting;
+    outcome.to = State::kAwaitingPayment;
     outcome.response = {202, "{}"};
     outcome.submit_bytes = "bytes";
-    outcome.accept_before_ms = clock_.wall_ms() + 120'000;
+    const base::WallMs accept_before_ms = clock_.wall_ms() + 120'000;
     EXPECT_TRUE(rows_->write_outcome(outcome, deadline()).value_or(false));
-    return {claim.order_id,
-            {{book, quantity}},
-            claim.total,
-            vault_card(claim.order_id.value, card),
-            ShippingClass::kStandard,
-            causality::VectorClock().encode(),
-            outcome.accept_before_ms};
+    const std::string token = vault_card(claim.order_id.value);
+    if (authorised) authorise({claim.order_id.value, token, claim.total});
+    EXPECT_TRUE(rows_
+                    ->end_payment_wait({.order_id = claim.order_id,
+                                        .to = State::kSubmitting,
+                                        .accept_before_ms = accept_before_ms},
+                                       deadline())
+                    .ok());
+    return {claim.order_id,  {{book, quantity}},       claim.total,
+            token,           ShippingClass::kStandard, causality::VectorClock().encode(),
+            accept_before_ms};
   }
   orders::Order row(const Submit& submit) { return rows_->read(submit.id, deadline()).value(); }
   int64_t segments() {
@@ -177,9 +178,6 @@ class ExecutionTest : public payment::PaymentFixture {
   telemetry::Registry metrics_;
   std::string folder_;
   std::unique_ptr<inventory::Store> stock_;
-  std::unique_ptr<payment::Payments> payments_;
-  std::unique_ptr<payment::Authoriser> authoriser_;
-  std::unique_ptr<payment::Vault> vault_;
   std::unique_ptr<orders::Store> rows_;
   std::unique_ptr<rpc::Server> inventory_server_;
   std::unique_ptr<rpc::Server> payment_server_;
@@ -194,10 +192,10 @@ constexpr std::string_view kCompleted =
 constexpr std::string_view kSold = "SELECT sum(sold)::bigint AS n FROM inventory.stock";
 constexpr std::string_view kHeld = "SELECT sum(held)::bigint AS n FROM inventory.stock";
 
-TEST_F(ExecutionTest, CompletedDeclinedAndOutOfStockOrdersMatchRowsAndLedger) {
+TEST_F(ExecutionTest, CompletedUnauthorisedAndOutOfStockOrdersMatchRowsAndLedger) {
   restart();
   const Submit good = order("plenty", 2);
-  const Submit declined = order("plenty", 1, "4000000000000002");
+  const Submit declined = order("plenty", 1, /*authorised=*/false);
   const Submit too_many = order("rare", 4);
   for (const Submit& submit : {good, declined, too_many}) {
     EXPECT_EQ(executor_->submit(submit).outcome, Node::Outcome::kAccepted);
@@ -211,14 +209,14 @@ TEST_F(ExecutionTest, CompletedDeclinedAndOutOfStockOrdersMatchRowsAndLedger) {
   EXPECT_GT(clock->at("inventory"), 2u);
   EXPECT_GT(clock->at("payment"), 2u);
   EXPECT_EQ(row(declined).state, State::kFailed);
-  EXPECT_EQ(row(declined).reason, "card_declined");
+  EXPECT_EQ(row(declined).reason, "unknown_token");
   EXPECT_EQ(row(too_many).state, State::kFailed);
   EXPECT_EQ(row(too_many).reason, "out_of_stock");
   EXPECT_EQ(count(kCaptures), 1);
   EXPECT_EQ(count(kSold), 2);
   EXPECT_EQ(count(kHeld), 0);
-  EXPECT_EQ(count("SELECT count(*) AS n FROM payment.participant"), 2)
-      << "an out-of-stock order must not reach payment";
+  sweep();
+  EXPECT_EQ(row_state({too_many.id.value}), "aborted");
 }
 
 TEST_F(ExecutionTest, OrderCompletesAfterInventoryOutage) {
@@ -237,7 +235,7 @@ TEST_F(ExecutionTest, EachOrderExecutesExactlyOnceAcrossRestarts) {
   for (int run = 0; run < 6; ++run) {
     restart();
     for (int i = 0; i < 5; ++i) {
-      const Submit submit = order("plenty", 1, i == 0 ? "4000000000000002" : "4242424242424242");
+      const Submit submit = order("plenty", 1, /*authorised=*/i > 0);
       EXPECT_EQ(executor_->submit(submit).outcome, Node::Outcome::kAccepted);
       ids.insert(submit.id.value);
     }

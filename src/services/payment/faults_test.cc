@@ -5,7 +5,7 @@
 
 #include "absl/strings/str_cat.h"
 #include "payment/payments.h"
-#include "tests/fakes/payment/test_fixture.h"
+#include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/telemetry/captured_log.h"
 
 namespace bookstore::payment {
@@ -14,17 +14,16 @@ namespace {
 using ::testing::ElementsAre;
 using ::testing::HasSubstr;
 
-const base::Money kPrice{"EUR", 2599};
-
 // Injects each provider fault through a test card or a row of sandbox.fault, and retries like the
 // coordinator until the result is final. Every test must end with at most one capture, no open
 // authorisation for an aborted order, and a payment ledger that matches the provider's.
-class FaultsTest : public PaymentFixture {
+class FaultsTest : public IntentFixture {
  protected:
   void SetUp() override {
     PaymentFixture::SetUp();
     if (IsSkipped()) return;
     sql({"TRUNCATE sandbox.fault"});
+    start(*sandbox_);
     restart();
   }
   void TearDown() override {
@@ -32,22 +31,23 @@ class FaultsTest : public PaymentFixture {
     payments_.reset();  // Waits for in-flight calls, so that their late results are written.
     const auto violations =
         sql({"SELECT name, subject, expected, found FROM payment.published_audit "
-             "UNION ALL SELECT * FROM payment.audit_provider('sandbox.published_ledger')"});
+             "UNION ALL SELECT 'intent', order_id, state, status FROM payment.participant "
+             "JOIN sandbox.intent USING (order_id) WHERE id <> intent_id OR (NOT unfinished AND "
+             "(state, status) NOT IN (('committed', 'succeeded'), ('aborted', 'canceled')))"});
     for (const auto row : violations) {
       ADD_FAILURE() << row.text("name") << " " << row.text("subject") << ": expected "
                     << row.text("expected") << ", found " << row.text("found");
     }
+    IntentFixture::TearDown();
   }
   // Simulates a restart: only the database rows survive. By default, calls return kPending after a
   // short wait.
   void restart(base::DurationMs pending_after_ms = 40) {
-    payments_.reset();
-    payments_ = std::make_unique<Payments>(*pool_, *sandbox_,
-                                           Payments::Config{.pending_after_ms = pending_after_ms});
+    restart_payments({.pending_after_ms = pending_after_ms});
   }
   OrderCall new_call(const std::string& number = "4242424242424242") {
-    const std::string order = new_order();
-    return {order, vault_card(order, number), kPrice, {}};
+    const AuthoriseCall order = place(number);
+    return {order.order_id, order.token, order.amount, {}};
   }
   // Returns a new order with a fault of `kind` armed for `step`.
   OrderCall new_call_with(const std::string& step, const std::string& kind, int64_t delay_ms = 0,
@@ -62,7 +62,14 @@ class FaultsTest : public PaymentFixture {
          "VALUES ($1::text || ':authorise', $2, $3, $4, $5)"},
         {call.order_id, step, kind, delay_ms, calls});
   }
+  // Authorise precedes a Prepare, and its decline is returned as a no vote.
   OrderResult send_one(Phase phase, const OrderCall& call) {
+    if (phase == Phase::kPrepare) {
+      const Authorisation result = authorise({call.order_id, call.token, call.amount});
+      if (result.status == AuthorisationStatus::kPending) return {.code = ResultCode::kPending};
+      if (result.status == AuthorisationStatus::kDeclined)
+        return {.code = ResultCode::kVotedNo, .reason = result.decline_code};
+    }
     const auto results = payments_->call(phase, 1, {call}, deadline());
     EXPECT_TRUE(results.ok()) << results.status();
     return results.ok() ? results->front() : OrderResult{};
@@ -83,23 +90,12 @@ class FaultsTest : public PaymentFixture {
     EXPECT_EQ(send_until_final(Phase::kCommit, call).code, ResultCode::kCommitted);
     EXPECT_EQ(provider_ledger(call), "authorise approved; capture approved");
   }
-  std::string provider_ledger(const OrderCall& call) {
-    std::string text;
-    const auto rows = sql({"SELECT kind, outcome FROM sandbox.published_ledger "
-                           "WHERE authorisation LIKE $1 || ':%' ORDER BY sequence"},
-                          {call.order_id});
-    for (const auto row : rows) {
-      absl::StrAppend(&text, text.empty() ? "" : "; ", row.text("kind"), " ", row.text("outcome"));
-    }
-    return text;
-  }
 
-  std::unique_ptr<Payments> payments_;
   int pending_count_ = 0;
 };
 
-TEST_F(FaultsTest, LostRequestIsRetriedWithSameKey) {
-  for (const char* step : {"authorise", "capture"}) {
+TEST_F(FaultsTest, LostRequestIsRetried) {
+  for (const char* step : {"create", "authorise", "capture"}) {
     expect_charged_once(new_call_with(step, "lost_before", 0, 3));
   }
 }
@@ -117,7 +113,7 @@ TEST_F(FaultsTest, LogsTimeoutAndLaterResponseWithOrderId) {
 
 TEST_F(FaultsTest, LostVoidIsLoggedAndCountedAsUnknown) {
   restart(/*pending_after_ms=*/10'000);  // Only lost calls are pending, even on a slow host.
-  const OrderCall call = new_call_with("void", "lost_before", 0, 2);
+  const OrderCall call = new_call_with("cancel", "lost_before", 0, 2);
   ASSERT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
   const telemetry::CapturedLog log;
   const auto of_order = HasSubstr("order_id=" + call.order_id);
@@ -149,7 +145,7 @@ TEST_F(FaultsTest, LateResponseIsRecordedOnArrival) {
   for (const char* step : {"authorise", "capture"}) {
     const OrderCall call = new_call_with(step, "late", 1'000);
     expect_charged_once(call);
-    EXPECT_EQ(payments_->provider_counters().late, step == std::string("authorise") ? 1u : 2u);
+    EXPECT_EQ(payments_->provider_counters().late, step == std::string("authorise") ? 0u : 1u);
   }
 }
 
@@ -160,20 +156,12 @@ TEST_F(FaultsTest, DelayedRequestTakesEffectOnce) {
 }
 
 TEST_F(FaultsTest, RestartDuringSlowProviderCallChargesOnce) {
-  for (const char* step : {"authorise", "capture"}) {
-    const OrderCall call = new_call_with(step, "slow", 120);
-    const Phase phase = step == std::string("authorise") ? Phase::kPrepare : Phase::kCommit;
-    if (phase == Phase::kCommit) {
-      EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
-    }
-    EXPECT_EQ(send_one(phase, call).code, ResultCode::kPending);
-    restart();
-    if (phase == Phase::kPrepare) {
-      EXPECT_EQ(send_until_final(phase, call).code, ResultCode::kPrepared);
-    }
-    EXPECT_EQ(send_until_final(Phase::kCommit, call).code, ResultCode::kCommitted);
-    EXPECT_EQ(provider_ledger(call), "authorise approved; capture approved");
-  }
+  const OrderCall call = new_call_with("capture", "slow", 120);
+  EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
+  EXPECT_EQ(send_one(Phase::kCommit, call).code, ResultCode::kPending);
+  restart();
+  EXPECT_EQ(send_until_final(Phase::kCommit, call).code, ResultCode::kCommitted);
+  EXPECT_EQ(provider_ledger(call), "authorise approved; capture approved");
 }
 
 TEST_F(FaultsTest, DuplicateRequestTakesEffectOnce) {
@@ -189,31 +177,30 @@ TEST_F(FaultsTest, ChargesOnceAfterUnresponsiveProviderRecovers) {
 
 TEST_F(FaultsTest, AbortIsPendingWhileProviderIsUnresponsive) {
   restart(/*pending_after_ms=*/20);
-  const OrderCall call = new_call_with("any", "silent", 300);
-  EXPECT_EQ(send_one(Phase::kPrepare, call).code, ResultCode::kPending);
+  const OrderCall call = new_call();
+  EXPECT_EQ(send_one(Phase::kPrepare, call).code, ResultCode::kPrepared);
+  arm(call, "any", "silent", 300);
   EXPECT_EQ(send_one(Phase::kAbort, call).code, ResultCode::kPending);
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
   EXPECT_GT(pending_count_, 0);
   EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kAborted);
 }
 
-TEST_F(FaultsTest, AuthorisationArrivingAfterAbortFindsKeyClosed) {
-  restart(/*pending_after_ms=*/10);
+TEST_F(FaultsTest, AbortDuringDelayedConfirmationLeavesNoHold) {
   const OrderCall call = new_call_with("authorise", "slow", 300);
-  EXPECT_EQ(send_one(Phase::kPrepare, call).code, ResultCode::kPending);
+  std::jthread confirmation([&] { send_one(Phase::kPrepare, call); });
+  while (intent_id({call.order_id}).empty()) continue;
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
-  payments_.reset();  // Waits until the delayed authorisation has arrived.
+  confirmation.join();
   EXPECT_EQ(provider_ledger(call), "authorise closed");
-  restart();
 }
 
 TEST_F(FaultsTest, AbortVoidsOnceDespiteFaults) {
-  for (const char* kind : {"lost_before", "lost_after", "twice", "late", "slow"}) {
-    const OrderCall call = new_call_with("void", kind, 60);
-    arm(call, "cancel", kind, 60);
+  for (const char* kind : {"lost_before", "lost_after", "twice", "late", "slow", "refused"}) {
+    const OrderCall call = new_call_with("cancel", kind, 60);
     EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
     EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted) << kind;
-    EXPECT_EQ(provider_ledger(call), "authorise approved; void approved") << kind;
+    EXPECT_EQ(provider_ledger(call), "authorise closed") << kind;
   }
 }
 
@@ -224,7 +211,7 @@ TEST_F(FaultsTest, DeclinedAuthorisationIsFinal) {
   EXPECT_EQ(refused.reason, "do_not_honor");
   EXPECT_EQ(send_until_final(Phase::kPrepare, call).reason, "do_not_honor");
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
-  EXPECT_EQ(provider_ledger(call), "authorise declined");
+  EXPECT_EQ(provider_ledger(call), "authorise closed");
 }
 
 TEST_F(FaultsTest, AbortVoidsAfterDeclinedCapture) {
@@ -233,23 +220,22 @@ TEST_F(FaultsTest, AbortVoidsAfterDeclinedCapture) {
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "capture_declined");
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
-  EXPECT_EQ(provider_ledger(call), "authorise approved; capture declined; void approved");
+  EXPECT_EQ(provider_ledger(call), "authorise closed");
 }
 
 TEST_F(FaultsTest, WrongAuthorisedAmountBlocksCaptureButAllowsAbort) {
   const OrderCall call = new_call_with("authorise", "other_amount");
   for (int i = 0; i < 2; ++i) {
     const auto differs = send_until_final(Phase::kPrepare, call);
-    EXPECT_EQ(differs.code, ResultCode::kProtocolViolation);
-    EXPECT_EQ(differs.reason, "amount_differs");
+    EXPECT_EQ(differs.reason, kHoldDiffers);
   }
   EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "not_prepared");
   EXPECT_EQ(send_until_final(Phase::kAbort, call).code, ResultCode::kAborted);
-  EXPECT_EQ(provider_ledger(call), "authorise approved; void approved");
+  EXPECT_EQ(provider_ledger(call), "authorise closed");
 }
 
 TEST_F(FaultsTest, WrongCapturedAmountIsProtocolViolation) {
-  const OrderCall call = new_call_with("capture", "other_amount");
+  const OrderCall call = new_call_with("capture", "excess");
   EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
   for (int i = 0; i < 2; ++i)
     EXPECT_EQ(send_until_final(Phase::kCommit, call).reason, "capture_differs");
@@ -259,29 +245,20 @@ TEST_F(FaultsTest, WrongCapturedAmountIsProtocolViolation) {
   EXPECT_EQ(ledger[0].text("reason"), "approved 2600 EUR instead");
 }
 
-TEST_F(FaultsTest, DeclinedVoidIsProtocolViolation) {
-  const OrderCall call = new_call_with("void", "refused");
-  EXPECT_EQ(send_until_final(Phase::kPrepare, call).code, ResultCode::kPrepared);
-  for (int i = 0; i < 2; ++i) {
-    const auto stuck = send_until_final(Phase::kAbort, call);
-    EXPECT_EQ(stuck.code, ResultCode::kProtocolViolation);
-    EXPECT_EQ(stuck.reason, "void_declined");
-  }
-}
-
 TEST_F(FaultsTest, RetriesDoNotStarveFirstAttempts) {
-  payments_ = std::make_unique<Payments>(
-      *pool_, *sandbox_,
-      Payments::Config{
-          .pending_after_ms = 20, .provider_timeout_ms = 1'000, .provider_threads = 2});
+  restart_payments({.pending_after_ms = 20, .provider_timeout_ms = 1'000, .provider_threads = 2});
   std::vector<OrderCall> unresponsive;
-  for (int i = 0; i < 2; ++i) unresponsive.push_back(new_call_with("any", "silent", 60'000));
-  ASSERT_TRUE(payments_->call(Phase::kPrepare, 1, unresponsive, deadline()).ok());
+  for (int i = 0; i < 2; ++i) unresponsive.push_back(new_call());
+  for (const OrderCall& call : unresponsive) {
+    send_one(Phase::kPrepare, call);
+    arm(call, "any", "silent", 60'000);
+  }
+  ASSERT_TRUE(payments_->call(Phase::kCommit, 1, unresponsive, deadline()).ok());
   const auto expiry = deadline();
   while (payments_->provider_counters().unknown < 2) ASSERT_FALSE(expiry.passed(clock_));
   // The retries run in the retry pool, which leaves the first-attempt pool free.
-  ASSERT_TRUE(payments_->call(Phase::kPrepare, 1, unresponsive, deadline()).ok());
-  EXPECT_EQ(send_until_final(Phase::kPrepare, new_call()).code, ResultCode::kPrepared);
+  ASSERT_TRUE(payments_->call(Phase::kCommit, 1, unresponsive, deadline()).ok());
+  expect_charged_once(new_call());
   EXPECT_EQ(payments_->provider_counters().unknown, 2u);
 }
 
@@ -295,10 +272,10 @@ TEST_F(FaultsTest, ScenarioCardsBehaveAsDocumented) {
       {"4000009905000009", "authorise approved; capture approved"},
       {"4000009907000007", "authorise approved; capture approved"},
       {"4000009908000006", "authorise approved; capture approved"},
-      {"4000009910000002", "authorise approved; capture declined; void approved"},
-      {"4000009911000001", "authorise approved; capture declined; void approved"},
-      {"4000009912000000", "authorise approved; void approved"},
-      {"4000009914000008", "authorise declined"},
+      {"4000009910000002", "authorise closed"},
+      {"4000009911000001", "authorise closed"},
+      {"4000009912000000", "authorise closed"},
+      {"4000009914000008", "authorise closed"},
       {"4000009915000007", "authorise approved; capture approved"}};
   for (const auto& [number, end] : quick) {
     const OrderCall call = new_call(number);

@@ -2,26 +2,25 @@
 
 #include "gmock/gmock.h"
 #include "payment/payments.h"
-#include "tests/fakes/payment/test_fixture.h"
+#include "tests/fakes/payment/intent_fixture.h"
 
 namespace bookstore::payment {
 namespace {
 
-class LedgerCheckTest : public PaymentFixture {
+class LedgerCheckTest : public IntentFixture {
  protected:
   void SetUp() override {
     PaymentFixture::SetUp();
     if (IsSkipped()) return;
     check_ = std::make_unique<LedgerCheck>(*pool_, *sandbox_, LedgerCheckConfig{3'600'000});
-    payments_ = std::make_unique<Payments>(
-        *pool_, *sandbox_,
-        Payments::Config{.pending_after_ms = 10'000, .ledger_check = check_.get()});
+    start(*sandbox_, check_.get());
   }
   absl::Status prepare_new_order() {
-    const std::string order = new_order();
-    return payments_
-        ->call(Phase::kPrepare, 1, {{order, vault_card(order), {"EUR", 940}, {}}}, deadline())
-        .status();
+    const AuthoriseCall order = place();
+    const absl::Status status = authoriser_->authorise(order, {}, deadline()).status();
+    const OrderCall prepare{order.order_id, order.token, order.amount, {}};
+    EXPECT_EQ(payments_->call(Phase::kPrepare, 1, {prepare}, deadline()).status(), status);
+    return status;
   }
   std::string closed_code() {
     return sql({"SELECT closed_code FROM executor.cluster"})[0].text("closed_code");
@@ -29,7 +28,6 @@ class LedgerCheckTest : public PaymentFixture {
   size_t provider_operations() { return sandbox_->newest_operations(10, deadline())->size(); }
 
   std::unique_ptr<LedgerCheck> check_;
-  std::unique_ptr<Payments> payments_;
 };
 
 TEST_F(LedgerCheckTest, FirstCallOnMatchingDatabaseComparesAndSucceeds) {

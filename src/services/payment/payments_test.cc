@@ -6,8 +6,8 @@
 
 #include "absl/strings/str_cat.h"
 #include "gmock/gmock.h"
-#include "tests/fakes/payment/flaky_provider.h"
-#include "tests/fakes/payment/test_fixture.h"
+#include "tests/fakes/payment/flaky_intents.h"
+#include "tests/fakes/payment/intent_fixture.h"
 
 namespace bookstore::payment {
 namespace {
@@ -17,23 +17,29 @@ using ::testing::IsEmpty;
 
 const base::Money kPaymentsPrice{"EUR", 2599};
 
-class PaymentsTest : public PaymentFixture {
+class PaymentsTest : public IntentFixture {
  protected:
   void SetUp() override {
     PaymentFixture::SetUp();
     if (IsSkipped()) return;
-    flaky_provider_ = std::make_unique<FlakyProvider>(*sandbox_);
-    restart();
+    flaky_provider_ = std::make_unique<FlakyIntents>(*sandbox_);
+    flaky_provider_->fault = [this](auto&&...) {
+      paused_.wait(true);
+      return fault_;
+    };
+    start(*flaky_provider_);
   }
   void TearDown() override {
-    if (flaky_provider_) flaky_provider_->resume();
-    payments_.reset();
+    resume();
+    IntentFixture::TearDown();
+  }
+  void resume() {
+    paused_ = false;
+    paused_.notify_all();
   }
   // Simulates a restart: only the database rows survive.
   void restart(base::DurationMs pending_after_ms = 10'000) {
-    payments_.reset();
-    payments_ = std::make_unique<Payments>(*pool_, *flaky_provider_,
-                                           Payments::Config{.pending_after_ms = pending_after_ms});
+    restart_payments({.pending_after_ms = pending_after_ms});
   }
   std::vector<OrderResult> send_batch(Phase phase, uint64_t fence,
                                       const std::vector<OrderCall>& orders) {
@@ -44,20 +50,11 @@ class PaymentsTest : public PaymentFixture {
   OrderResult send_one(Phase phase, uint64_t fence, const OrderCall& order) {
     return send_batch(phase, fence, {order})[0];
   }
-  OrderCall new_call(const std::string& number = "4242424242424242") {
-    const std::string order = new_order();
-    return {order, vault_card(order, number), kPaymentsPrice, {}};
+  static OrderCall call_of(const AuthoriseCall& order) {
+    return {order.order_id, order.token, order.amount, {}};
   }
-  // Returns the provider's ledger for `order`, e.g. "authorise approved; void approved".
-  std::string provider_ledger(const OrderCall& order) {
-    std::string text;
-    const auto rows = sql({"SELECT kind, outcome FROM sandbox.published_ledger "
-                           "WHERE authorisation LIKE $1 || ':%' ORDER BY sequence"},
-                          {order.order_id});
-    for (const auto row : rows) {
-      absl::StrAppend(&text, text.empty() ? "" : "; ", row.text("kind"), " ", row.text("outcome"));
-    }
-    return text;
+  OrderCall new_call(const std::string& number = "4242424242424242") {
+    return call_of(place_held(number));
   }
   std::string ledger(const OrderCall& order) {
     std::string text;
@@ -70,8 +67,9 @@ class PaymentsTest : public PaymentFixture {
     return text;
   }
 
-  std::unique_ptr<FlakyProvider> flaky_provider_;
-  std::unique_ptr<Payments> payments_;
+  std::unique_ptr<FlakyIntents> flaky_provider_;
+  FlakyIntents::Fault fault_ = FlakyIntents::Fault::kNone;
+  std::atomic<bool> paused_ = false;  // Blocks the provider's calls.
 };
 
 TEST_F(PaymentsTest, AuthorisesThenCapturesOnce) {
@@ -87,28 +85,27 @@ TEST_F(PaymentsTest, AuthorisesThenCapturesOnce) {
   EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kProtocolViolation);
 }
 
-TEST_F(PaymentsTest, CallFromForeignClusterAuthorisesNothingAndKeepsFence) {
+TEST_F(PaymentsTest, CallFromForeignClusterCapturesNothingAndKeepsFence) {
   sql({"UPDATE payment.fencing_token SET cluster_id = 'ours'"});
   const OrderCall order = new_call();
-  const auto prepare = [&](uint64_t fence, const char* cluster_id) {
-    return payments_->call(Phase::kPrepare, fence, {order}, deadline(), cluster_id).value()[0].code;
+  const auto commit = [&](uint64_t fence, const char* cluster_id) {
+    return payments_->call(Phase::kCommit, fence, {order}, deadline(), cluster_id).value()[0].code;
   };
-  EXPECT_EQ(prepare(9, "theirs"), ResultCode::kStaleFence);
-  EXPECT_EQ(provider_ledger(order), "");
-  EXPECT_EQ(prepare(1, "ours"), ResultCode::kPrepared);
+  EXPECT_EQ(commit(9, "theirs"), ResultCode::kStaleFence);
+  EXPECT_EQ(provider_ledger(order), "authorise approved");
+  EXPECT_EQ(commit(1, "ours"), ResultCode::kCommitted);
 }
 
-TEST_F(PaymentsTest, VoidAuthorisationOfLostOrderNeedsReconciliationAndIsIdempotent) {
+TEST_F(PaymentsTest, VoidAuthorisationNeedsReconciliationAndIsIdempotent) {
   const OrderCall order = new_call();
   send_one(Phase::kPrepare, 1, order);
-  sql({"TRUNCATE payment.participant, payment.ledger"});
   EXPECT_TRUE(
       absl::IsFailedPrecondition(payments_->void_authorisation(order.order_id, deadline())));
   sql({"SELECT executor.close_checkout('reconciling')"});
   for (int i = 0; i < 2; ++i) {
     EXPECT_EQ(payments_->void_authorisation(order.order_id, deadline()), absl::OkStatus());
   }
-  EXPECT_EQ(provider_ledger(order), "authorise approved; void approved");
+  EXPECT_EQ(provider_ledger(order), "authorise closed");
   EXPECT_EQ(ledger(order), "authorise approved; cancel closed; void approved");
 }
 
@@ -122,29 +119,21 @@ TEST_F(PaymentsTest, VoidAuthorisationOfCapturedPaymentChangesNothing) {
   EXPECT_EQ(ledger(order), "authorise approved; capture approved");
 }
 
-TEST_F(PaymentsTest, DeclinedCardIsRefusedPermanently) {
-  const OrderCall order = new_call("4000000000000002");
-  const auto refused = send_one(Phase::kPrepare, 1, order);
-  EXPECT_EQ(refused.code, ResultCode::kVotedNo);
-  EXPECT_EQ(refused.reason, "card_declined");
-  EXPECT_EQ(send_one(Phase::kPrepare, 2, order).reason, "card_declined");
-  EXPECT_EQ(send_one(Phase::kAbort, 2, order).code, ResultCode::kAborted);
-  EXPECT_EQ(provider_ledger(order), "authorise declined");
-}
-
 TEST_F(PaymentsTest, AbortVoidsAuthorisation) {
   const OrderCall order = new_call();
   send_one(Phase::kPrepare, 1, order);
   EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kAborted);
-  EXPECT_EQ(provider_ledger(order), "authorise approved; void approved");
+  EXPECT_EQ(provider_ledger(order), "authorise closed");
   EXPECT_EQ(ledger(order), "authorise approved; cancel closed; void approved");
   EXPECT_EQ(send_one(Phase::kCommit, 1, order).reason, "was_aborted");
   EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kAborted);
 }
 
-TEST_F(PaymentsTest, PrepareAfterAbortAuthorisesNothing) {
-  const OrderCall order = new_call();
+TEST_F(PaymentsTest, NothingIsAuthorisedAfterAbort) {
+  const AuthoriseCall placed = place();
+  const OrderCall order = call_of(placed);
   EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kAborted);
+  EXPECT_EQ(authorise(placed).status, AuthorisationStatus::kUnavailable);
   EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kAborted);
   EXPECT_EQ(provider_ledger(order), "");
 }
@@ -167,46 +156,39 @@ TEST_F(PaymentsTest, DifferentAmountIsProtocolViolation) {
 }
 
 TEST_F(PaymentsTest, DeclinedCaptureAllowsOnlyAbort) {
-  const OrderCall order = new_call();
-  send_one(Phase::kPrepare, 1, order);
-  flaky_provider_->decline_captures = true;
+  const OrderCall order = new_call("4000009910000002");
   for (int i = 0; i < 2; ++i) {
     const auto refused = send_one(Phase::kCommit, 1, order);
     EXPECT_EQ(refused.code, ResultCode::kProtocolViolation);
     EXPECT_EQ(refused.reason, "capture_declined");
   }
   EXPECT_EQ(send_one(Phase::kAbort, 1, order).code, ResultCode::kAborted);
-  EXPECT_EQ(provider_ledger(order), "authorise approved; void approved");
+  EXPECT_EQ(provider_ledger(order), "authorise closed");
 }
 
-TEST_F(PaymentsTest, PrepareIsPendingUntilProviderResponds) {
+TEST_F(PaymentsTest, CommitIsPendingUntilProviderResponds) {
   restart(/*pending_after_ms=*/30);
   const OrderCall order = new_call();
-  flaky_provider_->pause();
-  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPending);
-  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPending);
+  paused_ = true;
+  for (int i = 0; i < 2; ++i)
+    EXPECT_EQ(send_one(Phase::kCommit, 1, order).code, ResultCode::kPending);
   EXPECT_EQ(payments_->provider_counters().started, 1u);  // The second call joined the first.
-  EXPECT_EQ(ledger(order), "authorise unknown");          // The intent precedes the call.
-  flaky_provider_->resume();
-  while (send_one(Phase::kPrepare, 1, order).code == ResultCode::kPending) {
-  }
-  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPrepared);
-  EXPECT_EQ(provider_ledger(order), "authorise approved");
+  EXPECT_EQ(ledger(order), "authorise approved; capture unknown");  // The entry precedes the call.
+  resume();
+  while (send_one(Phase::kCommit, 1, order).code == ResultCode::kPending) continue;
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order).code, ResultCode::kCommitted);
 }
 
 TEST_F(PaymentsTest, RestartAfterLostResponseChargesOnce) {
   const OrderCall order = new_call();
-  for (const Phase phase : {Phase::kPrepare, Phase::kCommit}) {
-    flaky_provider_->fault = [] { return FlakyProvider::Fault::kReplyLost; };
-    EXPECT_EQ(send_one(phase, 1, order).code, ResultCode::kPending);
-    restart();
-    EXPECT_EQ(send_one(phase, 1, order).code, ResultCode::kPending);
-    flaky_provider_->fault = [] { return FlakyProvider::Fault::kNone; };
-    const ResultCode done =
-        phase == Phase::kPrepare ? ResultCode::kPrepared : ResultCode::kCommitted;
-    EXPECT_EQ(send_one(phase, 1, order).code, done);
-  }
-  EXPECT_EQ(provider_ledger(order), "authorise approved; capture approved");
+  fault_ = FlakyIntents::Fault::kReplyLost;
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order).code, ResultCode::kPending);
+  restart();
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order).code, ResultCode::kPending);
+  fault_ = FlakyIntents::Fault::kNone;
+  EXPECT_EQ(send_one(Phase::kCommit, 1, order).code, ResultCode::kCommitted);
+  EXPECT_THAT(flaky_provider_->take_calls(),
+              ElementsAre("create", "confirm", "capture", "read", "read"));
 }
 
 TEST_F(PaymentsTest, PendingOrderDoesNotBlockItsBatch) {
@@ -215,53 +197,37 @@ TEST_F(PaymentsTest, PendingOrderDoesNotBlockItsBatch) {
   const OrderCall waiting = new_call();
   OrderCall foreign = refused;
   foreign.order_id = new_order();
-  flaky_provider_->pause();
-  const auto results = send_batch(Phase::kPrepare, 1, {foreign, waiting});
-  EXPECT_EQ(results[0].code, ResultCode::kVotedNo);
+  paused_ = true;
+  const auto results = send_batch(Phase::kAbort, 1, {foreign, waiting});
+  EXPECT_EQ(results[0].code, ResultCode::kAborted);
   EXPECT_EQ(results[1].code, ResultCode::kPending);
-}
-
-TEST_F(PaymentsTest, AbortDuringAuthorisationWaitsForProvider) {
-  restart(/*pending_after_ms=*/30);
-  const OrderCall order = new_call();
-  flaky_provider_->pause();
-  EXPECT_EQ(send_one(Phase::kPrepare, 1, order).code, ResultCode::kPending);
-  EXPECT_EQ(send_one(Phase::kAbort, 2, order).code, ResultCode::kPending);
-  flaky_provider_->resume();
-  // Authorise and cancel now race. In either order, no authorisation may stay open.
-  while (send_one(Phase::kAbort, 2, order).code == ResultCode::kPending) {
-  }
-  EXPECT_EQ(send_one(Phase::kAbort, 2, order).code, ResultCode::kAborted);
-  payments_.reset();  // Waits for the authorisation if it is still in flight.
-  const std::string end = provider_ledger(order);
-  EXPECT_TRUE(end == "authorise closed" || end == "authorise approved; void approved") << end;
 }
 
 TEST_F(PaymentsTest, StaleFencingTokenHasNoEffect) {
   const OrderCall order = new_call();
   send_one(Phase::kPrepare, 5, order);
-  const OrderCall unknown = new_call();
+  const OrderCall unknown = call_of(place());
   EXPECT_EQ(send_one(Phase::kCommit, 4, order).code, ResultCode::kStaleFence);
   EXPECT_EQ(send_one(Phase::kPrepare, 4, unknown).code, ResultCode::kStaleFence);
-  EXPECT_EQ(provider_ledger(unknown), "");
+  EXPECT_EQ(row_state({unknown.order_id}), "");
   EXPECT_EQ(send_one(Phase::kCommit, 6, order).code, ResultCode::kCommitted);
 }
 
 TEST_F(PaymentsTest, LeaderReplacedDuringProviderCallGetsStaleFence) {
   restart(/*pending_after_ms=*/10'000);
   const OrderCall order = new_call();
-  flaky_provider_->pause();
+  paused_ = true;
   OrderResult old_result;
-  std::thread old_leader([&] { old_result = send_one(Phase::kPrepare, 1, order); });
-  // Once the intent exists, the old leader's first transaction has committed.
-  while (ledger(order).empty()) {
+  std::thread old_leader([&] { old_result = send_one(Phase::kCommit, 1, order); });
+  // Once the entry exists, the old leader's first transaction has committed.
+  while (ledger(order) == "authorise approved") {
   }
   send_one(Phase::kPrepare, 2, OrderCall{order.order_id, "another", kPaymentsPrice, {}});
-  flaky_provider_->resume();
+  resume();
   old_leader.join();
   EXPECT_EQ(old_result.code, ResultCode::kStaleFence);
-  EXPECT_EQ(send_one(Phase::kPrepare, 2, order).code, ResultCode::kPrepared);
-  EXPECT_EQ(provider_ledger(order), "authorise approved");
+  EXPECT_EQ(send_one(Phase::kCommit, 2, order).code, ResultCode::kCommitted);
+  EXPECT_EQ(provider_ledger(order), "authorise approved; capture approved");
 }
 
 TEST_F(PaymentsTest, VectorClockPersistsAcrossCalls) {
@@ -271,11 +237,11 @@ TEST_F(PaymentsTest, VectorClockPersistsAcrossCalls) {
   const auto prepared = send_one(Phase::kPrepare, 1, order);
   std::vector<std::string> texts;
   for (const auto& event : prepared.events) texts.push_back(event.text);
-  EXPECT_THAT(texts, ElementsAre("recv Prepare", "preparing", "prepared", "send Prepare reply"));
-  EXPECT_EQ(prepared.clock.to_json(), "{\"executor-1.1\":1, \"payment\":4}");
+  EXPECT_THAT(texts, ElementsAre("recv Prepare", "send Prepare reply"));
+  EXPECT_EQ(prepared.clock.to_json(), "{\"executor-1.1\":1, \"payment\":2}");
   order.clock = leader.send("send Commit");
   const auto committed = send_one(Phase::kCommit, 1, order);
-  EXPECT_EQ(committed.clock.to_json(), "{\"executor-1.1\":2, \"payment\":8}");
+  EXPECT_EQ(committed.clock.to_json(), "{\"executor-1.1\":2, \"payment\":6}");
   order.order_id = new_order();
   EXPECT_THAT(send_one(Phase::kCommit, 1, order).events, IsEmpty());
 }
@@ -296,12 +262,11 @@ TEST_F(PaymentsTest, RejectsMalformedCallEntirely) {
 
 TEST_F(PaymentsTest, DatabaseAllowsOnlyLegalTransitions) {
   const std::set<std::pair<std::string, std::string>> allowed = {
-      {"preparing", "prepared"},   {"preparing", "voted_no"},
-      {"preparing", "committing"}, {"preparing", "aborting"},
-      {"prepared", "committing"},  {"prepared", "aborting"},
-      {"committing", "committed"}, {"committing", "capture_declined"},
-      {"committing", "aborting"},  {"capture_declined", "aborting"},
-      {"aborting", "aborted"}};
+      {"preparing", "prepared"},          {"preparing", "committing"},
+      {"preparing", "aborting"},          {"prepared", "committing"},
+      {"prepared", "aborting"},           {"committing", "committed"},
+      {"committing", "capture_declined"}, {"committing", "aborting"},
+      {"capture_declined", "aborting"},   {"aborting", "aborted"}};
   const std::vector<std::string> states = {"preparing",  "prepared",  "voted_no",
                                            "committing", "committed", "capture_declined",
                                            "aborting",   "aborted"};
@@ -343,7 +308,7 @@ TEST_F(PaymentsTest, UpdatesOfOpenStateAndOutcomeAreHeapOnly) {
 }
 
 TEST_F(PaymentsTest, PrepareThatConflictsWithConcurrentInsertIsRetried) {
-  const OrderCall order = new_call();
+  const OrderCall order = call_of(place());
   std::jthread prepare;
   const auto insert = [&](postgres::Transaction& transaction) {
     const auto inserted = transaction.query({"INSERT INTO payment.participant (order_id, state, "
@@ -363,21 +328,17 @@ TEST_F(PaymentsTest, PrepareThatConflictsWithConcurrentInsertIsRetried) {
 TEST_F(PaymentsTest, BatchWritesAllOutcomesInOneTransaction) {
   std::vector<OrderCall> batch;
   for (size_t i = 0; i < kBatchOrdersMax; ++i) batch.push_back(new_call());
-  for (const Phase phase : {Phase::kPrepare, Phase::kCommit}) {
-    for (const auto& result : send_batch(phase, 1, batch)) {
-      EXPECT_EQ(result.code,
-                phase == Phase::kPrepare ? ResultCode::kPrepared : ResultCode::kCommitted);
-    }
-    // The second transaction wrote all order rows and all ledger outcomes.
-    const auto written = sql({"SELECT count(*) AS rows, count(DISTINCT p.xmin::text) AS n, "
-                              "  count(DISTINCT l.xmin::text) AS ledger "
-                              "FROM payment.participant p JOIN payment.ledger l USING (order_id) "
-                              "WHERE l.step = $1"},
-                             {phase == Phase::kPrepare ? "authorise" : "capture"});
-    EXPECT_EQ(written[0].int64("rows"), 32);
-    EXPECT_EQ(written[0].int64("n"), 1);
-    EXPECT_EQ(written[0].int64("ledger"), 1);
-  }
+  for (const auto& result : send_batch(Phase::kCommit, 1, batch))
+    EXPECT_EQ(result.code, ResultCode::kCommitted);
+  // The second transaction wrote all order rows and all ledger outcomes.
+  const auto written =
+      sql({"SELECT count(*) AS rows, count(DISTINCT p.xmin::text) AS n, "
+           "  count(DISTINCT l.xmin::text) AS ledger "
+           "FROM payment.participant p JOIN payment.ledger l USING (order_id) "
+           "WHERE l.step = 'capture'"});
+  EXPECT_EQ(written[0].int64("rows"), 32);
+  EXPECT_EQ(written[0].int64("n"), 1);
+  EXPECT_EQ(written[0].int64("ledger"), 1);
 }
 
 }  // namespace

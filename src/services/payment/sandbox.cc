@@ -141,8 +141,10 @@ IntentResponse apply_with_fault(IntentRequest request, const std::optional<Trigg
   const bool wrong_amount = has_kind(fault, FaultKind::kWrongAmount);
   if (wrong_amount && confirms) intent.amount.minor += 1;
   IntentResponse response = apply_sandbox_request(request, intent);
-  if (wrong_amount && captures && intent.received_minor > 0)
-    response.intent.received_minor = ++intent.received_minor;
+  if (!captures || intent.received_minor == 0) return response;
+  if (wrong_amount) --intent.received_minor;
+  if (has_kind(fault, FaultKind::kExcessCapture)) ++intent.received_minor;
+  response.intent = intent;
   return response;
 }
 

@@ -14,8 +14,9 @@ namespace {
 
 using postgres::Statement;
 
-constexpr std::array<std::string_view, 8> kKinds = {
-    "lost_before", "lost_after", "late", "slow", "twice", "silent", "refused", "other_amount"};
+constexpr std::array<std::string_view, 9> kKinds = {"lost_before", "lost_after",   "late",
+                                                    "slow",        "twice",        "silent",
+                                                    "refused",     "other_amount", "excess"};
 
 constexpr Statement kArm{
     "INSERT INTO sandbox.fault (authorisation, step, kind, calls, delay_ms) "

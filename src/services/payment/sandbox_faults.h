@@ -28,7 +28,8 @@ enum class FaultKind {
   kDuplicated,       // The request is delivered twice.
   kUnresponsive,     // All requests are lost for a period.
   kDeclined,         // The request is declined permanently.
-  kWrongAmount,      // The request is approved for a different amount.
+  kWrongAmount,      // The request authorises too much, or captures too little.
+  kExcessCapture,    // The request captures too much.
 };
 
 // A fault that applies to the current call.

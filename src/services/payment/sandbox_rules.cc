@@ -60,7 +60,7 @@ constexpr auto kScenarioFaults = std::to_array<std::pair<std::string_view, Fault
     {"11", {"capture", "refused", kAllCalls}},
     {"11", {"cancel", "lost_after", 1, kLostMs}},
     {"12", {"authorise", "other_amount"}},
-    {"13", {"capture", "other_amount"}},
+    {"13", {"capture", "excess"}},
     {"14", {"authorise", "refused"}},
     {"15", {"authorise", "lost_after", 1, kLostMs}},
     {"15", {"lookup", "lost_before", 1, kLostMs}},

@@ -1,6 +1,7 @@
 #include "payment/sandbox.h"
 
-#include <latch>
+#include <future>
+#include <set>
 #include <thread>
 
 #include "absl/strings/str_cat.h"
@@ -9,104 +10,57 @@
 namespace bookstore::payment {
 namespace {
 
-const base::Money kSandboxPrice{"EUR", 2599};
-const std::string kGood = "sbx_approved.1";
-
+// intent_provider_contract.h has the rules that the sandbox shares with Stripe.
 class SandboxTest : public PaymentFixture {
  protected:
-  Outcome authorise(const std::string& key, const std::string& token = kGood) {
-    return value(sandbox_->authorise(token, kSandboxPrice, key, "", deadline())).outcome;
+  std::string create(Provider& provider, const std::string& order) {
+    return provider
+        .create_intent({order, {"EUR", 2599}, "pm_card_visa"}, order + ":create", {deadline()})
+        .value()
+        .intent.id;
   }
-  ProviderResponse capture(const std::string& authorisation, const std::string& key,
-                           const base::Money& amount = kSandboxPrice) {
-    return value(sandbox_->capture(authorisation, amount, key, deadline()));
+  std::string hold(Provider& provider, const std::string& order) {
+    const std::string id = create(provider, order);
+    EXPECT_TRUE(succeeded(provider.confirm_intent(id, order + ":confirm", {deadline()})));
+    return id;
   }
-  ProviderResponse void_(const std::string& authorisation, const std::string& key) {
-    return value(sandbox_->void_authorisation(authorisation, key, deadline()));
+  static bool succeeded(const absl::StatusOr<IntentResponse>& response) {
+    return response.value().kind == IntentResponse::Kind::kOk;
   }
-  ProviderResponse lookup(const std::string& key) {
-    return value(sandbox_->lookup(key, deadline()));
-  }
-  Outcome cancel(const std::string& key) {
-    return value(sandbox_->cancel(key, deadline())).outcome;
-  }
-  int64_t approved(const std::string& kind) {
-    return sql({"SELECT count(*) AS n FROM sandbox.published_ledger "
-                "WHERE kind = $1 AND outcome = 'approved'"},
-               {kind})[0]
-        .int64("n");
-  }
-
- private:
-  static ProviderResponse value(absl::StatusOr<ProviderResponse> response) {
-    EXPECT_TRUE(response.ok()) << response.status();
-    return response.ok() ? *response : ProviderResponse{};
+  // Returns the results of `call` for the numbers 0 to 7, which share transactions.
+  static auto concurrently(const auto& call) {
+    std::vector<std::future<decltype(call(0))>> calls;
+    for (int i = 0; i < 8; ++i) calls.push_back(std::async(std::launch::async, call, i));
+    std::multiset<decltype(call(0))> results;
+    for (auto& result : calls) results.insert(result.get());
+    return results;
   }
 };
 
-TEST_F(SandboxTest, RepeatedKeyTakesEffectOnce) {
-  for (int i = 0; i < 3; ++i) {
-    EXPECT_EQ(authorise("a"), Outcome::kApproved);
-    EXPECT_EQ(capture("a", "c").outcome, Outcome::kApproved);
-  }
-  EXPECT_EQ(approved("authorise"), 1);
-  EXPECT_EQ(approved("capture"), 1);
-  EXPECT_EQ(lookup("c").outcome, Outcome::kApproved);
-  EXPECT_EQ(lookup("unused key").outcome, Outcome::kUnknown);
-}
-
-TEST_F(SandboxTest, DeclineIsStoredWithReason) {
-  EXPECT_EQ(authorise("a", "sbx_insufficient_funds.1"), Outcome::kDeclined);
-  EXPECT_EQ(authorise("a"), Outcome::kDeclined);  // A good token does not change the key's outcome.
-  EXPECT_EQ(lookup("a").reason, "insufficient_funds");
-  EXPECT_EQ(capture("a", "c").reason, "not_authorised");
-}
-
-TEST_F(SandboxTest, AuthorisationIsCapturedOrVoidedOnce) {
-  authorise("a");
-  EXPECT_EQ(capture("a", "c").outcome, Outcome::kApproved);
-  EXPECT_EQ(void_("a", "v").reason, "already_ended");
-  EXPECT_EQ(capture("a", "c2").reason, "already_ended");
-  authorise("b");
-  EXPECT_EQ(void_("b", "v2").outcome, Outcome::kApproved);
-  EXPECT_EQ(capture("b", "c3").reason, "already_ended");
-}
-
-TEST_F(SandboxTest, CapturesOnlyAuthorisedAmount) {
-  authorise("a");
-  EXPECT_EQ(capture("a", "c", {"EUR", 2600}).reason, "amount_differs");
-  EXPECT_EQ(capture("a", "c2", {"USD", 2599}).reason, "amount_differs");
-  EXPECT_EQ(capture("a", "c3").outcome, Outcome::kApproved);
-}
-
-TEST_F(SandboxTest, CanceledKeyRejectsLaterAuthoriseAndCapture) {
-  EXPECT_EQ(cancel("a"), Outcome::kClosed);
-  EXPECT_EQ(authorise("a"), Outcome::kClosed);
-  EXPECT_EQ(approved("authorise"), 0);
-
-  authorise("b");
-  // Returns the earlier outcome, so that it can be voided.
-  EXPECT_EQ(cancel("b"), Outcome::kApproved);
-  EXPECT_EQ(capture("b", "c").reason, "authorisation_closed");
-  EXPECT_EQ(void_("b", "v").outcome, Outcome::kApproved);
-  EXPECT_EQ(cancel("b"), Outcome::kApproved);
-}
-
-TEST_F(SandboxTest, ConcurrentCaptureAndVoidApproveExactlyOne) {
+TEST_F(SandboxTest, ConcurrentRequestsWithOneKeyTakeEffectOnce) {
   for (int round = 0; round < 20; ++round) {
-    const std::string a = absl::StrCat("a", round);
-    authorise(a);
-    std::latch start(2);
-    ProviderResponse voided;
-    std::thread other([&] {
-      start.arrive_and_wait();
-      voided = void_(a, a + ":void");
-    });
-    start.arrive_and_wait();
-    const ProviderResponse captured = capture(a, a + ":capture");
-    other.join();
-    EXPECT_NE(captured.outcome == Outcome::kApproved, voided.outcome == Outcome::kApproved);
+    const std::string order = new_order();
+    const auto ids = concurrently([&](int) { return hold(*sandbox_, order); });
+    EXPECT_EQ(*ids.begin(), *ids.rbegin());
   }
+  EXPECT_EQ(sql({"SELECT FROM sandbox.intent"}).rows(), 20u);
+}
+
+TEST_F(SandboxTest, ExactlyOneOfConcurrentCapturesAndCancellationsSucceeds) {
+  for (int round = 0; round < 20; ++round) {
+    const std::string id = hold(*sandbox_, new_order());
+    const auto results = concurrently([&](int i) {
+      const auto end = i % 2 == 0 ? &Provider::capture_intent : &Provider::cancel_intent;
+      return succeeded((*sandbox_.*end)(id, absl::StrCat(id, i), {deadline()}));
+    });
+    EXPECT_EQ(results.count(true), 1u);
+  }
+}
+
+TEST_F(SandboxTest, LatencyBeyondTheDeadlineIsTimeout) {
+  SandboxProvider slow(*sandbox_pool_, random_, /*latency_ms=*/10'000);
+  EXPECT_TRUE(
+      absl::IsDeadlineExceeded(slow.read_payment_method("pm_card_visa", {in_ms(20)}).status()));
 }
 
 // A connection caches its query plans. A plan made while the table is empty would keep using a
@@ -115,14 +69,16 @@ TEST_F(SandboxTest, CaptureDoesNotScanLargeLedger) {
   postgres::Pool single_connection({postgres::TestDatabase::shared().conninfo(), 1}, clock_);
   SandboxProvider provider(single_connection, random_);
   const auto buy = [&](const std::string& key) {
-    EXPECT_TRUE(provider.authorise(kGood, kSandboxPrice, key, "", deadline()).ok());
-    EXPECT_TRUE(provider.capture(key, kSandboxPrice, key + ":capture", deadline()).ok());
+    EXPECT_TRUE(succeeded(provider.capture_intent(hold(provider, key), key, {deadline()})));
   };
   buy("first");
   sql(
-      {"INSERT INTO sandbox.operation (key, kind, authorisation, currency, amount_minor, outcome) "
-       "SELECT 'old' || i, 'capture', 'old' || i, 'EUR', 1, 'approved' "
-       "FROM generate_series(1, 5000) i"});
+      {"WITH old AS (INSERT INTO sandbox.intent (id, order_id, key_hash, currency, amount_minor,"
+       " payment_method_id) SELECT i, i, '', 'EUR', 1, '' FROM generate_series(1, 5000) i"
+       " RETURNING id), requests AS (INSERT INTO sandbox.intent_request SELECT id, '', id FROM "
+       "old) "
+       "INSERT INTO sandbox.operation (key, kind, intent_id, currency, amount_minor, outcome) "
+       "SELECT id, 'capture', id, 'EUR', 1, 'approved' FROM old"});
   const int64_t before = postgres::rows_read(single_connection);
   buy("second");
   EXPECT_LT(postgres::rows_read(single_connection) - before, 1'000);

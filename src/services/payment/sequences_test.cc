@@ -1,11 +1,11 @@
 // Model-based test with random call sequences. Payments and the sandbox must return the same
 // results and leave the same rows as a model built on decide(). InMemoryPayments and
-// InMemoryProvider, which the simulators use, must return the same results too.
+// InMemoryIntents, which the simulators use, must return the same results too.
 //
 // Each order receives its own sequence of Prepare, Commit and Abort, in random order and batches,
 // with retries, stale fencing tokens, lost provider requests and responses, and restarts of
 // Payments. BOOKSTORE_SEQUENCES sets the number of orders. BOOKSTORE_SEED replays a run: which
-// calls are lost depends only on the seed and the idempotency key.
+// calls are lost depends only on the seed and the order's number.
 #include <gtest/gtest.h>
 
 #include <cstdlib>
@@ -18,8 +18,8 @@
 #include "payment/calls.h"
 #include "payment/payments.h"
 #include "tests/fakes/payment/flaky_intents.h"
+#include "tests/fakes/payment/in_memory_intents.h"
 #include "tests/fakes/payment/in_memory_payments.h"
-#include "tests/fakes/payment/in_memory_provider.h"
 #include "tests/fakes/payment/intent_sequences.h"
 #include "tests/fakes/payment/test_fixture.h"
 
@@ -33,86 +33,52 @@ uint64_t env_or(const char* variable, uint64_t fallback) {
   return text == nullptr ? fallback : std::strtoull(text, nullptr, 10);
 }
 
-// Wraps a provider and drops 10% of the requests and 10% of the responses. With equal seeds, the
-// n-th call for a key is treated the same in every instance, regardless of the calling thread.
-class LossyProvider final : public Provider {
- public:
-  LossyProvider(Provider& provider, uint64_t seed) : provider_(provider), seed_(seed) {}
-
-  absl::StatusOr<TokeniseResponse> tokenise(const Card& card, std::string_view cvc,
-                                            base::Deadline deadline) override {
-    return provider_.tokenise(card, cvc, deadline);
-  }
-  absl::StatusOr<ProviderResponse> authorise(const std::string& token, const base::Money& amount,
-                                             const std::string& key, const std::string& key_hash,
-                                             base::Deadline call_deadline) override {
-    return maybe_drop("authorise", key, [&] {
-      return provider_.authorise(token, amount, key, key_hash, call_deadline);
-    });
-  }
-  absl::StatusOr<ProviderResponse> capture(const std::string& authorisation,
-                                           const base::Money& amount, const std::string& key,
-                                           base::Deadline call_deadline) override {
-    return maybe_drop("capture", key,
-                      [&] { return provider_.capture(authorisation, amount, key, call_deadline); });
-  }
-  absl::StatusOr<ProviderResponse> void_authorisation(const std::string& authorisation,
-                                                      const std::string& key,
-                                                      base::Deadline call_deadline) override {
-    return maybe_drop("void", key, [&] {
-      return provider_.void_authorisation(authorisation, key, call_deadline);
-    });
-  }
-  absl::StatusOr<ProviderResponse> lookup(const std::string& key,
-                                          base::Deadline call_deadline) override {
-    return maybe_drop("lookup", key, [&] { return provider_.lookup(key, call_deadline); });
-  }
-  absl::StatusOr<ProviderResponse> cancel(const std::string& key,
-                                          base::Deadline call_deadline) override {
-    return maybe_drop("cancel", key, [&] { return provider_.cancel(key, call_deadline); });
+// Drops 10% of the requests and 10% of the responses for the intents in `order_numbers`. With equal
+// seeds, an order's n-th call is treated the same in every instance, regardless of the thread.
+struct LossyProvider {
+  LossyProvider(Provider& provider, uint64_t seed) : flaky(provider) {
+    flaky.fault = [this, seed](std::string_view, const std::string& id) {
+      const std::lock_guard lock(mutex);
+      if (!order_numbers.contains(id)) return FlakyIntents::Fault::kNone;
+      base::SeededRandom random(
+          base::hash64(std::to_string(order_numbers[id]), seed + calls[id]++));
+      const uint64_t roll = random.below(10);
+      return static_cast<FlakyIntents::Fault>(roll <= 2 ? roll : 0);
+    };
   }
 
- private:
-  template <class Call>
-  absl::StatusOr<ProviderResponse> maybe_drop(const std::string& operation_name,
-                                              const std::string& key, Call call) {
-    uint64_t roll;
-    {
-      const std::lock_guard lock(mutex_);
-      const std::string name = operation_name + "/" + key;
-      base::SeededRandom random(base::hash64(name, seed_ + calls_[name]++));
-      roll = random.below(10);
-    }
-    if (roll == 0) return absl::UnavailableError("request lost");
-    auto result = call();
-    if (roll == 1) return absl::DeadlineExceededError("response lost");
-    return result;
-  }
-
-  Provider& provider_;
-  const uint64_t seed_;
-  std::mutex mutex_;  // Guards calls_.
-  std::map<std::string, uint64_t> calls_;
+  FlakyIntents flaky;
+  std::mutex mutex;  // Guards the maps, which are by intent id.
+  std::map<std::string, uint64_t> order_numbers, calls;
 };
-
-std::string token_of(bool declines) {
-  return declines ? "sbx_insufficient_funds.1" : "sbx_approved.1";
-}
 
 struct ModelRow {
   State state = State::kNone;
   std::string reason;
   uint64_t fence = 0;
   std::map<std::string, Outcome> ledger;  // By step.
+  ProviderTask task = {};
 };
 
-// Reference model of Payments, built from decide() and the functions of provider_steps.h.
+// Reference model of Payments, built from decide() and the functions of intent_steps.h.
 class Model {
  public:
   explicit Model(Provider& provider) : provider_(provider) {}
   std::map<std::string, ModelRow> rows;
 
-  OrderResult execute(Phase phase, uint64_t fence, const OrderCall& call, bool declines) {
+  void authorise(const std::string& order, const std::string& method) {
+    ModelRow& row = rows[order];
+    row.task = {.amount = kSequencesPrice, .payment_method_id = method};
+    const auto store = [&](const std::string& id) { return row.task.intent_id = id; };
+    const auto result = run_authorise_intent(provider_, {{order, kSequencesPrice, method}}, store,
+                                             {base::Deadline::at(0)});
+    row.task.held = result->status == AuthorisationStatus::kAuthorised;
+    row.state = row.task.held ? State::kPrepared : State::kPreparing;
+    row.ledger["authorise"] = row.task.held ? Outcome::kApproved : Outcome::kUnknown;
+    row.fence = highest_;
+  }
+
+  OrderResult execute(Phase phase, uint64_t fence, const OrderCall& call) {
     OrderResult result{.order_id = call.order_id};
     highest_ = std::max(highest_, fence);
     if (fence < highest_) {
@@ -127,14 +93,15 @@ class Model {
     row.fence = fence;
     if (decision.action != ProviderAction::kNone) {
       add_ledger_entries(decision.action, row);
-      const auto step_results =
-          call_provider(decision.action, call.order_id, declines, decision.next == before);
+      row.task.action = decision.action;
+      row.task.is_retry = decision.next == before;
+      const auto step_results = run_intent_task(provider_, call.order_id, row.task,
+                                                std::to_string(++tries_), base::Deadline::at(0))
+                                    .value_or(std::vector<StepResult>{});
       for (const StepResult& step_result : step_results) {
         Outcome& stored = row.ledger[step_result.key.substr(step_result.key.find(':') + 1)];
         if (stored != Outcome::kUnknown) continue;
         stored = step_result.outcome;
-        if (step_result.key.ends_with(":authorise"))
-          authorise_reasons_[call.order_id] = step_result.reason;
       }
       step(phase, row, result);
     }
@@ -151,9 +118,7 @@ class Model {
     const StepOutcomes step_results{step_result("authorise"), step_result("capture"),
                                     step_result("cancel"), step_result("void")};
     const Decision decision = decide(row.state, phase, {.outcomes = step_results});
-    if (decision.resolved == State::kVotedNo && row.state != State::kVotedNo) {
-      row.reason = authorise_reasons_[result.order_id];
-    }
+    if (decision.next == State::kVotedNo) row.reason = "unknown_token";
     result.code = decision.code;
     result.reason =
         decision.code == ResultCode::kVotedNo ? row.reason : std::string(decision.reason);
@@ -161,53 +126,29 @@ class Model {
     return decision;
   }
   static void add_ledger_entries(ProviderAction action, ModelRow& row) {
-    if (action == ProviderAction::kAuthorise)
-      row.ledger.try_emplace("authorise", Outcome::kUnknown);
     if (action == ProviderAction::kCapture) row.ledger.try_emplace("capture", Outcome::kUnknown);
     if (action != ProviderAction::kCancelAndVoid) return;
     row.ledger.try_emplace("cancel", Outcome::kUnknown);
     row.ledger.try_emplace("void", Outcome::kUnknown);
   }
-  std::vector<StepResult> call_provider(ProviderAction action, const std::string& order,
-                                        bool declines, bool is_retry) {
-    const StepKeys keys = step_keys(order);
-    const auto never = base::Deadline::at(0);
-    absl::StatusOr<std::vector<StepResult>> step_results;
-    if (action == ProviderAction::kAuthorise) {
-      step_results =
-          run_authorise(provider_, keys, token_of(declines), kSequencesPrice, is_retry, never);
-    }
-    if (action == ProviderAction::kCapture)
-      step_results = run_capture(provider_, keys, kSequencesPrice, is_retry, never);
-    if (action == ProviderAction::kCancelAndVoid)
-      step_results = run_cancel_and_void(provider_, keys, never);
-    return step_results.ok() ? *step_results : std::vector<StepResult>{};
-  }
 
   Provider& provider_;
   uint64_t highest_ = 0;
-  std::map<std::string, std::string> authorise_reasons_;
+  uint64_t tries_ = 0;
 };
 
 std::vector<OrderResult> send_batch(InMemoryPayments& payments, Provider& provider, Phase phase,
                                     uint64_t fence, const std::vector<OrderCall>& calls) {
   const BeginResult begin_result = payments.begin(phase, fence, calls);
   for (const ProviderTask& task : begin_result.tasks) {
-    const auto keys = step_keys(calls[task.index].order_id);
-    const auto step_results = run_provider_task(provider, keys, task, base::Deadline::at(0));
-    if (step_results.ok()) payments.record_step_results(*step_results);
+    payments.run_task(provider, calls[task.index].order_id, task);
   }
   return begin_result.tasks.empty() ? begin_result.results
                                     : payments.finish(phase, fence, calls, begin_result);
 }
 
-class PaymentSequences : public PaymentFixture {
+class PaymentSequences : public IntentFixture {
  protected:
-  void restart(Provider& provider) {
-    payments_.reset();
-    payments_ =
-        std::make_unique<Payments>(*pool_, provider, Payments::Config{.pending_after_ms = 15'000});
-  }
   void expect_same_rows(const Model& model, const std::vector<OrderCall>& batch) {
     std::vector<std::string> ids;
     for (const OrderCall& call : batch) ids.push_back(call.order_id);
@@ -238,22 +179,15 @@ class PaymentSequences : public PaymentFixture {
     }
   }
   // Compares the sandbox's entire ledger with `model`, key by key.
-  void expect_same_operations(const InMemoryProvider& model) {
-    std::map<std::string, std::string> at_sandbox, expected;
-    for (const auto row :
-         sql({"SELECT key, outcome, reason, closed::text FROM sandbox.operation"})) {
-      at_sandbox[row.text("key")] =
-          absl::StrCat(row.text("outcome"), " ", row.text("reason"), " ", row.text("closed"));
-    }
-    for (const auto& [key, operation] : model.operations()) {
-      const std::string_view outcome = name_of(operation.outcome);
-      expected[key] = std::string(outcome) + " " + operation.reason + " " +
-                      (operation.closed ? "true" : "false");
-    }
-    EXPECT_EQ(at_sandbox, expected);
+  void expect_same_operations(InMemoryIntents& model) {
+    const auto outcomes = [&](ProviderLedger& ledger) {
+      std::map<std::string, std::string> by_key;
+      const auto page = ledger.list_operations("", 1'000'000, deadline()).value();
+      for (const auto& operation : page.operations) by_key[operation.key] = operation.outcome;
+      return by_key;
+    };
+    EXPECT_EQ(outcomes(*sandbox_), outcomes(model));
   }
-
-  std::unique_ptr<Payments> payments_;
 };
 
 TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
@@ -262,20 +196,17 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
   SCOPED_TRACE(absl::StrCat("BOOKSTORE_SEED=", seed, " BOOKSTORE_SEQUENCES=", sequences));
   base::SeededRandom random(seed);
   constexpr size_t kActiveOrders = 24;
-  // Derives ids and tokens from the seed only, so that a replay uses the same idempotency keys.
-  base::SeededRandom ids(seed + 1);
   LossyProvider provider(*sandbox_, seed);
-  InMemoryProvider model_provider;
+  InMemoryIntents model_provider;
   LossyProvider lossy_model_provider(model_provider, seed);
-  Model model(lossy_model_provider);
-  restart(provider);
+  Model model(lossy_model_provider.flaky);
+  start(provider.flaky);
   InMemoryPayments in_memory;
-  InMemoryProvider in_memory_provider;
+  InMemoryIntents in_memory_provider;
   LossyProvider lossy_in_memory_provider(in_memory_provider, seed);
 
   struct ActiveOrder {
     OrderCall call;
-    bool declines;
   };
   std::vector<ActiveOrder> active, last_batch;
   Phase last_phase = Phase::kPrepare;
@@ -285,19 +216,24 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
   std::map<ResultCode, int> result_counts;
   while (created < sequences || !active.empty()) {
     while (created < sequences && active.size() < kActiveOrders) {
-      const bool declines = random.below(4) == 0;
-      std::string id = "ord_";
-      for (int i = 0; i < 26; ++i)
-        id += "0123456789ABCDEFGHJKMNPQRSTVWXYZ"[ids.below(i == 0 ? 8 : 32)];
-      sql({"INSERT INTO payment.vault (token, order_id, attempt, restart, provider_token,"
-           " brand, last4, clock) VALUES ($1::text || ':t', $1, 1, 0, $2, 'visa', '4242', '')"},
-          {id, token_of(declines)});
-      in_memory.add_card(id + ":t", {id, token_of(declines)});
-      active.push_back({{id, id + ":t", kSequencesPrice, {}}, declines});
+      constexpr std::array kMethods = {"pm_card_visa", "pm_card_visa", "pm_card_chargeDeclined",
+                                       "pm_card_captureDeclined"};
+      const std::string method = kMethods[random.below(kMethods.size())];
+      const AuthoriseCall order = place(method);
+      const std::string& id = order.order_id;
+      active.push_back({{id, order.token, order.amount, {}}});
       ++created;
+      if (random.below(5) == 0) continue;  // A restore has lost the authorisation.
+      in_memory.add_card(order.token, {id, method});
+      in_memory.set_order_status(id, OrderStatus::kAwaitingPayment);
+      ASSERT_EQ(in_memory.authorise(in_memory_provider, order).status, authorise(order).status);
+      model.authorise(id, method);
+      provider.order_numbers[intent_id(order)] = created;
+      lossy_model_provider.order_numbers[model_provider.intent_of(id)->id] = created;
+      lossy_in_memory_provider.order_numbers[in_memory_provider.intent_of(id)->id] = created;
     }
     if (random.below(30) == 0) ++term;
-    if (random.below(60) == 0) restart(provider);
+    if (random.below(60) == 0) start(provider.flaky);
     const uint64_t fence = random.below(12) == 0 && term > 1 ? term - 1 : term;
     const bool retry = !last_batch.empty() && random.below(6) == 0;
     std::vector<ActiveOrder> batch = last_batch;
@@ -315,11 +251,10 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
     const auto results = payments_->call(last_phase, fence, calls, deadline());
     ASSERT_TRUE(results.ok()) << results.status();
     const auto in_memory_results =
-        send_batch(in_memory, lossy_in_memory_provider, last_phase, fence, calls);
+        send_batch(in_memory, lossy_in_memory_provider.flaky, last_phase, fence, calls);
     const bool reply_lost = random.below(20) == 0;
     for (size_t i = 0; i < batch.size(); ++i) {
-      const OrderResult expected =
-          model.execute(last_phase, fence, batch[i].call, batch[i].declines);
+      const OrderResult expected = model.execute(last_phase, fence, batch[i].call);
       ++result_counts[expected.code];
       ASSERT_EQ(name_of(in_memory_results[i].code), name_of((*results)[i].code));
       ASSERT_EQ(in_memory_results[i].reason, (*results)[i].reason);
@@ -337,23 +272,25 @@ TEST_F(PaymentSequences, PaymentsAndFakesMatchModel) {
     });
   }
   expect_same_operations(model_provider);
-  // The audit view checks that only committed orders were captured, that no aborted order has an
-  // open authorisation, and that the payment ledger matches the provider's.
+  stop();
+  // Only committed orders may be captured, and no aborted order may have an open intent.
   for (const auto row : sql({"SELECT name, subject, found FROM payment.published_audit "
-                             "UNION ALL SELECT name, subject, found FROM "
-                             "payment.audit_provider('sandbox.published_ledger')"})) {
+                             "UNION ALL SELECT state, order_id, status FROM payment.participant "
+                             "JOIN sandbox.intent USING (order_id) WHERE state <> 'committing' "
+                             "AND ((state = 'committed') <> (status = 'succeeded') "
+                             "OR (state = 'aborted' AND status <> 'canceled'))"})) {
     ADD_FAILURE() << row.text("name") << " " << row.text("subject") << " " << row.text("found");
   }
-  // Checks coverage: sequences ended in every state except kCaptureDeclined, and every result code
+  // Checks coverage: sequences ended in every state, and every result code
   // occurred.
-  EXPECT_EQ(final_states.size(), 8u);
+  EXPECT_EQ(final_states.size(), 9u);
   EXPECT_EQ(result_counts.size(), participant::kResultCodes.size());
 }
 
 TEST_F(PaymentSequences, EmptyBatchDoesNotRaiseFencingToken) {
-  restart(*sandbox_);
+  start(*sandbox_);
   InMemoryPayments in_memory;
-  InMemoryProvider provider;
+  InMemoryIntents provider;
   const std::vector<OrderCall> orders = {{new_order(), "", kSequencesPrice, {}}};
 
   ASSERT_TRUE(payments_->call(Phase::kAbort, 2, {}, deadline()).ok());
@@ -372,7 +309,7 @@ TEST_F(IntentSequences, FaultySandboxCapturesOnlyCompletedOrdersAndKeepsNoHold) 
   const uint64_t sequences = env_or("BOOKSTORE_SEQUENCES", 500);
   SCOPED_TRACE(absl::StrCat("BOOKSTORE_SEED=", seed, " BOOKSTORE_SEQUENCES=", sequences));
   base::SeededRandom random(seed);
-  FlakyIntents flaky(*sandbox_intents_);
+  FlakyIntents flaky(*sandbox_);
   flaky.fault = [&](std::string_view, const std::string&) {
     const uint64_t roll = random.below(24);
     return static_cast<FlakyIntents::Fault>(roll <= 6 ? roll : 0);

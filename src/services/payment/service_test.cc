@@ -4,7 +4,7 @@
 #include "gmock/gmock.h"
 #include "rpc/client.h"
 #include "rpc/error_detail.h"
-#include "tests/fakes/payment/test_fixture.h"
+#include "tests/fakes/payment/intent_fixture.h"
 #include "tests/fakes/payment/tokenise_contract.h"
 
 namespace bookstore::payment {
@@ -13,16 +13,14 @@ namespace {
 namespace wire = contracts::payment;
 
 // Tests the service over a socket, as the orchestrator and the executor call it.
-class PaymentServiceTest : public PaymentFixture {
+class PaymentServiceTest : public IntentFixture {
  protected:
   void SetUp() override {
     PaymentFixture::SetUp();
     if (IsSkipped()) return;
-    vault_ = std::make_unique<Vault>(*pool_, *sandbox_, random_, "payment");
-    payments_ = std::make_unique<Payments>(*pool_, *sandbox_, Payments::Config{});
+    start(*sandbox_);
     server_ = std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0"}, clock_);
     add_service(*server_, *vault_, *payments_, metrics_);
-    authoriser_ = std::make_unique<Authoriser>(*pool_, *sandbox_intents_, nullptr);
     add_intent_methods(*server_, *vault_, *authoriser_, clock_);
     add_recovery_methods(*server_, *sandbox_, *payments_);
     refund_methods_->add_to(*server_);
@@ -43,16 +41,14 @@ class PaymentServiceTest : public PaymentFixture {
     return request;
   }
 
-  std::unique_ptr<Vault> vault_;
-  std::unique_ptr<Payments> payments_;
-  std::unique_ptr<Authoriser> authoriser_;
   telemetry::Registry metrics_;
   std::unique_ptr<rpc::Server> server_;
   std::unique_ptr<rpc::Client> client_;
 };
 
 TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
-  const std::string order = new_order();
+  const std::string order = place().order_id;
+  sql({"DELETE FROM payment.vault"});
   auto recorder = std::make_shared<causality::Recorder>("orchestrator-1");
   const auto tokenised =
       client_->call_and_wait(wire::kTokenise, card_of(order, "4242424242424242"),
@@ -61,6 +57,7 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   EXPECT_EQ(tokenised->last4(), "4242");
   EXPECT_EQ(recorder->clock().at("payment"), 2u);  // One receive event and one send event.
 
+  authorise({order, tokenised->token(), kAmount});
   wire::PrepareRequest prepare;
   prepare.set_fence(1);
   auto& prepare_order = *prepare.add_orders();
@@ -72,7 +69,7 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
   const auto prepared = client_->call_and_wait(wire::kPrepare, prepare, {.deadline = deadline()});
   ASSERT_TRUE(prepared.ok()) << prepared.status();
   EXPECT_EQ(prepared->orders(0).state(), contracts::common::PARTICIPANT_STATE_PREPARED);
-  EXPECT_EQ(causality::VectorClock::decode(prepared->orders(0).clock())->at("payment"), 6u);
+  EXPECT_EQ(causality::VectorClock::decode(prepared->orders(0).clock())->at("payment"), 4u);
 
   wire::FinishRequest finish;
   finish.set_fence(1);
@@ -88,20 +85,9 @@ TEST_F(PaymentServiceTest, PropagatesVectorClockFromTokeniseToCapture) {
 }
 
 TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
-  const std::string order = new_order();
-  const std::string key_hash(32, '\xfe');
-  sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
-       "tax_included, tax_country, delivery_days_min, delivery_days_max,"
-       " key_hash, fingerprint, customer_name, customer_email, customer_key, billing_address,"
-       " shipping_class, currency, total_minor) "
-       "VALUES ($1, 'received', 1, 1, now(), true, 'DE', 0, 0, $2, $2, 'Ada', 'ada@example.org', "
-       "'',"
-       " '{a,b,c,d,e,f}', 'standard', 'EUR', 940)"},
-      {order, postgres::Bytes{key_hash}});
-  const auto prepared = payments_->call(Phase::kPrepare, 1,
-                                        {{order, vault_card(order), {"EUR", 940}, {}}}, deadline());
-  sql({"DELETE FROM orders.orders WHERE order_id = $1"}, {order});
-  ASSERT_TRUE(prepared.ok()) << prepared.status();
+  const std::string order = place_held().order_id;
+  const std::string key_hash =
+      sql({"SELECT sha256($1::text::bytea) AS hash"}, {order})[0].bytes("hash");
 
   wire::ListProviderOperationsRequest request;
   auto page =
@@ -110,7 +96,7 @@ TEST_F(PaymentServiceTest, ListedAuthorisationHasOrderIdAndKeyHash) {
   ASSERT_EQ(page->operations_size(), 1);
   EXPECT_EQ(page->operations(0).order_id(), order);
   EXPECT_EQ(page->operations(0).key_hash(), key_hash);
-  EXPECT_EQ(page->operations(0).amount().minor(), 940);
+  EXPECT_EQ(page->operations(0).amount().minor(), kAmount.minor);
   EXPECT_EQ(page->next_page_token(), "");
   EXPECT_EQ(page->provider(), "sandbox");
   request.set_page_token(page->operations(0).key());

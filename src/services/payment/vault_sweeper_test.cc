@@ -91,14 +91,14 @@ TEST_F(VaultSweeperTest, DeletesUnreferencedCardAfterOneHour) {
 
 TEST_F(VaultSweeperTest, EndedPaymentTriggersSweep) {
   VaultSweeper sweeper(*pool_, {.interval_ms = 3'600'000, .wake_delay_ms = 1});
-  Payments payments(*pool_, *sandbox_, {.payment_ended = [&] { sweeper.payment_ended(); }});
+  IntentSettlements settlements(*sandbox_, *sandbox_, clock_, random_);
+  Payments payments(*pool_, settlements, {.payment_ended = [&] { sweeper.payment_ended(); }});
   const std::string order = new_order();
   const std::string token = vault_card(order);
-  sql(kOrder, {order, "completed", token});
+  sql(kOrder, {order, "failed", token});
   const OrderCall call{order, token, {"EUR", 2599}, {}};
-  ASSERT_TRUE(payments.call(Phase::kPrepare, 1, {call}, deadline()).ok());
   EXPECT_TRUE(card_exists(token));
-  ASSERT_TRUE(payments.call(Phase::kCommit, 1, {call}, deadline()).ok());
+  ASSERT_TRUE(payments.call(Phase::kAbort, 1, {call}, deadline()).ok());
   const auto expiry = deadline();
   while (card_exists(token)) ASSERT_FALSE(expiry.passed(clock_));
 }

@@ -6,6 +6,7 @@
 #include "absl/strings/str_cat.h"
 #include "base/status.h"
 #include "gmock/gmock.h"
+#include "tests/fakes/payment/in_memory_intents.h"
 #include "tests/fakes/payment/test_fixture.h"
 
 namespace bookstore::payment {
@@ -15,34 +16,6 @@ using ::testing::HasSubstr;
 using ::testing::Not;
 
 constexpr char kNumber[] = "4242424242424242";
-
-// A provider whose calls all fail with UNAVAILABLE.
-class UnavailableProvider final : public Provider {
- public:
-  absl::StatusOr<TokeniseResponse> tokenise(const Card&, std::string_view,
-                                            base::Deadline) override {
-    return absl::UnavailableError("provider is down");
-  }
-  absl::StatusOr<ProviderResponse> authorise(const std::string&, const base::Money&,
-                                             const std::string&, const std::string&,
-                                             base::Deadline) override {
-    return absl::UnavailableError("provider is down");
-  }
-  absl::StatusOr<ProviderResponse> capture(const std::string&, const base::Money&,
-                                           const std::string&, base::Deadline) override {
-    return absl::UnavailableError("provider is down");
-  }
-  absl::StatusOr<ProviderResponse> void_authorisation(const std::string&, const std::string&,
-                                                      base::Deadline) override {
-    return absl::UnavailableError("provider is down");
-  }
-  absl::StatusOr<ProviderResponse> lookup(const std::string&, base::Deadline) override {
-    return absl::UnavailableError("provider is down");
-  }
-  absl::StatusOr<ProviderResponse> cancel(const std::string&, base::Deadline) override {
-    return absl::UnavailableError("provider is down");
-  }
-};
 
 class VaultTest : public PaymentFixture {
  protected:
@@ -72,8 +45,8 @@ TEST_F(VaultTest, StoresOnlyProviderTokenBrandLastFourDigitsAndExpiry) {
   EXPECT_EQ(reply.last4, "4242");
   EXPECT_EQ(reply.brand, "visa");
   const auto rows = sql(
-      {"SELECT (to_jsonb(v) - '{token,order_id,attempt,restart,clock,created_at,provider_token}'"
-       "::text[])::text AS card FROM payment.vault v WHERE provider_token IS NOT NULL"});
+      {"SELECT (to_jsonb(v) - '{token,order_id,attempt,restart,clock,created_at,payment_method_id}'"
+       "::text[])::text AS card FROM payment.vault v WHERE payment_method_id IS NOT NULL"});
   EXPECT_EQ(rows[0].text("card"),
             R"({"brand": "visa", "last4": "4242", "provider": "sandbox", )"
             R"("expiry_year": 2040, "decline_code": null, "expiry_month": 12, )"
@@ -118,7 +91,7 @@ TEST_F(VaultTest, RetryReturnsSameTokenAndContinuesClock) {
 TEST_F(VaultTest, RetrySucceedsWhileProviderIsUnavailable) {
   const std::string order = new_order();
   const std::string token = tokenise(order).token;
-  UnavailableProvider unavailable;
+  InMemoryIntents unavailable;  // It fails every call of tokenise().
   vault_ = make(unavailable);
   EXPECT_EQ(tokenise(order).token, token);
   const auto first_call = vault_->tokenise({.order_id = new_order(),
@@ -127,7 +100,7 @@ TEST_F(VaultTest, RetrySucceedsWhileProviderIsUnavailable) {
                                             .cvc = "987",
                                             .clock = {}},
                                            deadline());
-  EXPECT_EQ(first_call.status().code(), absl::StatusCode::kUnavailable);
+  EXPECT_EQ(first_call.status().code(), absl::StatusCode::kFailedPrecondition);
 }
 
 TEST_F(VaultTest, ConcurrentCallsReturnSameToken) {

@@ -164,6 +164,14 @@ class RunnerTest : public testing::Test {
   // Returns the problem code of an error response, or an empty string.
   static std::string code(const Response& response) { return text(parse(response), "code"); }
 
+  static std::string status_of(const Response& response) { return text(parse(response), "status"); }
+  // Returns what a replay must preserve: all but the time of the last update.
+  static json::Object replayed_part(const Response& response) {
+    json::Object body = parse(response);
+    body.erase("updated_at");
+    return body;
+  }
+
   // Returns the only order in the database. Fails the test unless there is exactly one.
   orders::Order only_order() {
     const auto rows = sql("SELECT order_id FROM orders.orders");

@@ -31,26 +31,25 @@ causality::VectorClock clock_of(const OutgoingOrder& order) {
   return *clock;
 }
 
-// Maps a test card token to the sandbox token with that behaviour (see payment/README.md).
-std::string provider_token_of(const std::string& card_token) {
-  if (card_token == "declined") return "sbx_card_declined.1";
-  if (card_token == "pending") return "sbx_s06.1";
-  if (card_token == "no_capture") return "sbx_s10.1";
-  return "sbx_approved.1";
+// Maps a test card token to the sandbox's payment method (see payment/README.md).
+std::string payment_method_of(const std::string& card_token) {
+  return card_token == "no_capture" ? "pm_card_captureDeclined" : "pm_card_visa_" + card_token;
 }
 
 }  // namespace
 
 std::vector<ClockedResult> FakeParticipants::call(const OutgoingCall& call) {
   if (call.participant == Participant::kInventory) return call_inventory(call);
-  const PaymentCall begun = begin_payment(call);
-  for (const payment::ProviderTask& task : begun.begin_result.tasks) {
-    const auto keys = payment::step_keys(begun.orders[task.index].order_id);
-    const auto step_results =
-        payment::run_provider_task(provider_, keys, task, base::Deadline::at(0));
-    if (step_results.ok()) record_step_results(*step_results);
-  }
+  const PaymentCall begun = begin_payment(call, provider_);
+  for (const payment::ProviderTask& task : begun.begin_result.tasks)
+    run_task(provider_, begun.orders[task.index].order_id, task);
   return finish_payment(begun);
+}
+
+void FakeParticipants::run_task(payment::Provider& provider, const std::string& order_id,
+                                const payment::ProviderTask& task) {
+  if (outage_ended_ || task.payment_method_id != payment_method_of("pending"))
+    payments_.run_task(provider, order_id, task);
 }
 
 std::vector<ClockedResult> FakeParticipants::call_inventory(const OutgoingCall& call) {
@@ -65,13 +64,18 @@ std::vector<ClockedResult> FakeParticipants::call_inventory(const OutgoingCall& 
   return to_coordinator(inventory_.call(operation, call.fence, orders));
 }
 
-FakeParticipants::PaymentCall FakeParticipants::begin_payment(const OutgoingCall& call) {
+FakeParticipants::PaymentCall FakeParticipants::begin_payment(const OutgoingCall& call,
+                                                              payment::Provider& provider) {
   PaymentCall out{static_cast<payment::Phase>(call.call), call.fence, {}, {}};
   for (const OutgoingOrder& order : call.orders) {
     // The vault holds one card per order, so make the token unique.
     const std::string token = absl::StrCat(order.id.value, " ", order.card_token);
-    if (out.operation == payment::Phase::kPrepare) {
-      payments_.add_card(token, {order.id.value, provider_token_of(order.card_token)});
+    if (out.operation == payment::Phase::kPrepare && order.card_token != "declined") {
+      payments_.add_card(token, {order.id.value, payment_method_of(order.card_token)});
+      payments_.set_order_status(order.id.value, payment::OrderStatus::kAwaitingPayment);
+      while (payments_.authorise(provider, {order.id.value, token, order.amount}).status ==
+             payment::AuthorisationStatus::kPending)
+        continue;
     }
     out.orders.push_back({order.id.value, token, order.amount, clock_of(order)});
   }

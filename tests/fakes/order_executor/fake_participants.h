@@ -7,16 +7,17 @@
 
 #include "order_executor/coordinator/participants.h"
 #include "tests/fakes/inventory/in_memory_inventory.h"
+#include "tests/fakes/payment/in_memory_intents.h"
 #include "tests/fakes/payment/in_memory_payments.h"
-#include "tests/fakes/payment/in_memory_provider.h"
 
 namespace bookstore::order_executor {
 
 // In-memory inventory and payment services, the participants of two-phase commit, for tests and the
-// simulator. They run the production decision logic and keep a ledger that can be audited. The card
-// token selects the payment provider's behaviour: "declined" is declined, "pending" times out until
-// resolve_pending(), "no_capture" is authorised but its capture is permanently declined, and any
-// other token is approved. Not thread-safe.
+// simulator. They run the production decision logic and keep a ledger that can be audited. There
+// is no orchestrator, so an order is authorised just before its first Prepare. The card token
+// selects the behaviour: "declined" is not authorised, so payment votes no; the capture of
+// "pending" times out until resolve_pending(); that of "no_capture" is permanently declined; and
+// any other token is charged. Not thread-safe.
 class FakeParticipants {
  public:
   explicit FakeParticipants(const std::map<std::string, int64_t>& stock) : inventory_(stock) {}
@@ -26,8 +27,8 @@ class FakeParticipants {
   std::vector<ClockedResult> call(const OutgoingCall& call);
 
   // The steps of call(), for simulations in which payment and the provider take time.
-  // begin_payment() returns the provider requests in `begin_result.tasks`; pass their results to
-  // record_step_results() before finish_payment().
+  // begin_payment() returns the provider requests in `begin_result.tasks`; pass them to
+  // run_task() before finish_payment(). `provider` wraps provider().
   std::vector<ClockedResult> call_inventory(const OutgoingCall& call);
   struct PaymentCall {
     payment::Phase operation;
@@ -35,14 +36,13 @@ class FakeParticipants {
     std::vector<payment::OrderCall> orders;
     payment::BeginResult begin_result;
   };
-  PaymentCall begin_payment(const OutgoingCall& call);
-  void record_step_results(const std::vector<payment::StepResult>& step_results) {
-    payments_.record_step_results(step_results);
-  }
+  PaymentCall begin_payment(const OutgoingCall& call, payment::Provider& provider);
+  void run_task(payment::Provider& provider, const std::string& order_id,
+                const payment::ProviderTask& task);
   std::vector<ClockedResult> finish_payment(const PaymentCall& call);
 
-  payment::InMemoryProvider& provider() { return provider_; }
-  void resolve_pending() { provider_.end_outage(); }
+  payment::InMemoryIntents& provider() { return provider_; }
+  void resolve_pending() { outage_ended_ = true; }
 
   inventory::State inventory_state(const base::OrderId& id) const {
     return inventory_.state_of(id.value);
@@ -50,7 +50,7 @@ class FakeParticipants {
   payment::State payment_state(const base::OrderId& id) const {
     return payments_.state_of(id.value);
   }
-  payment::InMemoryProvider::Effects effects(const base::OrderId& id) const {
+  payment::InMemoryIntents::Effects effects(const base::OrderId& id) const {
     return provider_.effects_of(id.value);
   }
 
@@ -63,7 +63,8 @@ class FakeParticipants {
  private:
   inventory::InMemoryInventory inventory_;
   payment::InMemoryPayments payments_;
-  payment::InMemoryProvider provider_;
+  payment::InMemoryIntents provider_;
+  bool outage_ended_ = false;
 };
 
 }  // namespace bookstore::order_executor

@@ -67,20 +67,29 @@ class OrdersStore : public testing::Test {
     outcome.reason = reason;
     outcome.response = {202, R"({"status":"accepted"})"};
     outcome.submit_bytes = std::string("sub\0mit", 7);
-    outcome.accept_before_ms = leased.database_ms + 120'000;
+    outcome.payment_timeout_ms = 1'800'000;
     outcome.clock = std::string("\x01\x00", 2);
     return outcome;
   }
   // Stores the outcome. Returns false if its compare-and-set fails.
-  bool write(const Outcome& outcome) {
-    const auto won = store_->write_outcome(outcome, deadline());
-    EXPECT_TRUE(won.ok()) << won.status();
-    return won.value_or(false);
+  // An order reaches `submitting` and `in_review` through an authorised payment.
+  bool write(Outcome outcome) {
+    const State to = outcome.to;
+    if (to != State::kRejected) outcome.to = State::kAwaitingPayment;
+    if (!store_->write_outcome(outcome, deadline()).value()) return false;
+    const ReviewDecision authorised{.order_id = outcome.order_id,
+                                    .to = to,
+                                    .clock = outcome.clock,
+                                    .lease_ms = 5'000,
+                                    .submit_bytes = outcome.submit_bytes,
+                                    .accept_before_ms = clock_.wall_ms() + 120'000};
+    return to == outcome.to || store_->end_payment_wait(authorised, deadline()).value().has_value();
   }
   // Creates an order in the state `submitting`.
   LeasedOrder submitting() {
-    const LeasedOrder leased = claim(new_claim("key" + std::to_string(++keys_)));
+    LeasedOrder leased = claim(new_claim("key" + std::to_string(++keys_)));
     EXPECT_TRUE(write(outcome(leased, State::kSubmitting)));
+    ++leased.attempt;
     return leased;
   }
   std::optional<KeyRecord> find(const Claim& claim) {

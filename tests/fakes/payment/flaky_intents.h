@@ -11,7 +11,7 @@
 
 namespace bookstore::payment {
 
-// Wraps an Provider, records its calls and makes them fail. Thread-safe, but set `fault` only
+// Wraps a Provider, records its calls and makes them fail. Thread-safe, but set `fault` only
 // while no call is in flight.
 class FlakyIntents final : public Provider {
  public:

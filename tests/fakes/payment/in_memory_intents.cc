@@ -19,7 +19,9 @@ absl::StatusOr<IntentResponse> InMemoryIntents::create_intent(const NewPaymentIn
   IntentResponse& response = stored->second.response;
   if (!is_new) return stored->second.request == request ? response : reused_key_response();
   response = create_sandbox_intent(intent, "pi_" + std::to_string(entries_.size()));
-  if (response.kind == IntentResponse::Kind::kOk) entries_.push_back({intent, response.intent});
+  if (response.kind != IntentResponse::Kind::kOk) return response;
+  positions_[response.intent.id] = entries_.size();
+  entries_.push_back({intent, response.intent});
   return response;
 }
 
@@ -37,6 +39,8 @@ absl::StatusOr<IntentResponse> InMemoryIntents::send(IntentRequest request, cons
   const std::string text = std::to_string(static_cast<int>(request)) + " " + id;
   const auto [stored, is_new] = responses_.try_emplace(key, StoredResponse{text, {}});
   if (is_new) stored->second.response = apply_sandbox_request(request, *intent);
+  if (is_new && stored->second.response.intent.status == IntentStatus::kRequiresCapture)
+    holds_.emplace(entries_[positions_[id]].request.order_id, positions_[id]);
   return stored->second.request == text ? stored->second.response : reused_key_response();
 }
 
@@ -81,10 +85,21 @@ void InMemoryIntents::expire_keys() {
   responses_.clear();
 }
 
+InMemoryIntents::Effects InMemoryIntents::effects_of(const std::string& order_id) const {
+  const std::lock_guard lock(mutex_);
+  Effects effects;
+  for (auto [hold, end] = holds_.equal_range(order_id); hold != end; ++hold) {
+    const IntentStatus status = entries_[hold->second].intent.status;
+    ++effects.authorised;
+    effects.captured += status == IntentStatus::kSucceeded ? 1 : 0;
+    effects.voided += status == IntentStatus::kCanceled ? 1 : 0;
+  }
+  return effects;
+}
+
 PaymentIntent* InMemoryIntents::find(const std::string& id) {
-  const auto found =
-      std::ranges::find_if(entries_, [&](const Entry& entry) { return entry.intent.id == id; });
-  return found == entries_.end() ? nullptr : &found->intent;
+  const auto found = positions_.find(id);
+  return found == positions_.end() ? nullptr : &entries_[found->second].intent;
 }
 
 }  // namespace bookstore::payment

@@ -48,6 +48,11 @@ class InMemoryIntents final : public Provider, public ProviderLedger {
   PaymentIntent* intent_of(const std::string& order_id);
   // Forgets all idempotency keys, as Stripe may after 24 hours.
   void expire_keys();
+  // Numbers of holds that confirm_intent() has made for one order, and how they have ended.
+  struct Effects {
+    int authorised = 0, captured = 0, voided = 0;
+  };
+  Effects effects_of(const std::string& order_id) const;
 
  private:
   struct Entry {
@@ -63,8 +68,10 @@ class InMemoryIntents final : public Provider, public ProviderLedger {
   PaymentIntent* find(const std::string& id);  // Requires mutex_.
 
   const shop::PaymentProvider name_;
-  std::mutex mutex_;                                 // Guards the members below.
+  mutable std::mutex mutex_;                         // Guards the members below.
   std::vector<Entry> entries_;                       // Oldest first.
+  std::map<std::string, size_t> positions_;          // In entries_, by intent id.
+  std::multimap<std::string, size_t> holds_;         // The same, by order id.
   std::map<std::string, StoredResponse> responses_;  // By idempotency key.
 };
 

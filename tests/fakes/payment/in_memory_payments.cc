@@ -41,21 +41,20 @@ LockedRows InMemoryPayments::lock(uint64_t fence, const std::vector<OrderCall>& 
   return locked;
 }
 
-// Writes each intent at most once, so that its outcome is also recorded at most once.
+// Writes each ledger entry at most once, so that its outcome is also recorded at most once.
 void InMemoryPayments::write(Writes writes) {
   for (RowWrite& write : writes.rows) rows_[write.order_id] = std::move(write.row);
-  for (Intent& intent : writes.ledger_entries) {
-    if (intent_keys_.insert(intent.key).second) open_intents_[intent.key] = std::move(intent);
+  for (LedgerEntry& entry : writes.ledger_entries) {
+    if (ledger_keys_.insert(entry.key).second) open_entries_[entry.key] = std::move(entry);
   }
 }
 
 void InMemoryPayments::record_step_results(std::span<const StepResult> step_results) {
   for (const StepResult& step_result : step_results) {
-    const auto intent = open_intents_.find(step_result.key);
-    if (step_result.outcome == Outcome::kUnknown || intent == open_intents_.end()) continue;
-    set_step_outcome(intent->second.step, step_result.outcome, step_result.reason,
-                     rows_.at(intent->second.order_id));
-    open_intents_.erase(intent);
+    const auto entry = open_entries_.find(step_result.key);
+    if (step_result.outcome == Outcome::kUnknown || entry == open_entries_.end()) continue;
+    set_step_outcome(entry->second.step, step_result.outcome, rows_.at(entry->second.order_id));
+    open_entries_.erase(entry);
   }
 }
 

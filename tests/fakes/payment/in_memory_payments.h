@@ -30,13 +30,13 @@ class InMemoryPayments {
   std::vector<OrderResult> finish(Phase phase, uint64_t fence, const std::vector<OrderCall>& orders,
                                   const BeginResult& begin_result);
 
-  // For PaymentIntents. These call `provider` themselves, and may be called from its calls.
+  // These call `provider` themselves, and may be called from its calls.
   void set_order_status(const std::string& order_id, OrderStatus status) {
     order_statuses_[order_id] = status;
   }
   Authorisation authorise(Provider& provider, const AuthoriseCall& call);
   void sweep(Provider& provider, const std::string& order_id);
-  // Runs a task of begin() that uses an intent, and writes its results to the ledger.
+  // Runs a task of begin(), and writes its results to the ledger.
   void run_task(Provider& provider, const std::string& order_id, const ProviderTask& task);
 
   // Returns kNone for an unknown order.
@@ -50,9 +50,9 @@ class InMemoryPayments {
                 const std::function<void(LockedRows&, Writes&)>& decide_writes);
 
   std::map<std::string, OrderRow> rows_;
-  // Idempotency keys of all intents (records written before a provider call).
-  std::set<std::string> intent_keys_;
-  std::map<std::string, Intent> open_intents_;  // Intents without an outcome, by key.
+  // The keys of all ledger entries, and the entries without an outcome.
+  std::set<std::string> ledger_keys_;
+  std::map<std::string, LedgerEntry> open_entries_;
   std::map<std::string, VaultRow> vault_;
   std::map<std::string, OrderStatus> order_statuses_;
   uint64_t highest_fence_ = 0;

@@ -9,7 +9,7 @@
 
 namespace bookstore::payment {
 
-// Test fixture with the payment service's classes for PaymentIntents. The test plays the
+// Test fixture with the payment service's classes. The test plays the
 // orchestrator and the executor, and runs the sweeper by hand. Call start() first.
 class IntentFixture : public PaymentFixture {
  protected:
@@ -25,24 +25,25 @@ class IntentFixture : public PaymentFixture {
   void start(Provider& provider, LedgerCheck* check = nullptr) {
     stop();
     provider_ = &provider;
-    Provider& sandbox = provider.name() == sandbox_intents_->name() ? provider : *sandbox_intents_;
+    Provider& sandbox = provider.name() == sandbox_->name() ? provider : *sandbox_;
     settlements_ = std::make_unique<IntentSettlements>(provider, sandbox, clock_, random_);
-    vault_ = std::make_unique<Vault>(*pool_, *sandbox_, random_, "payment", &provider);
+    vault_ = std::make_unique<Vault>(*pool_, provider, random_, "payment");
     authoriser_ = std::make_unique<Authoriser>(*pool_, provider, check);
-    payments_ = std::make_unique<Payments>(
-        *pool_, *sandbox_,
-        Payments::Config{
-            .pending_after_ms = 15'000, .ledger_check = check, .intents = settlements_.get()});
+    restart_payments({.pending_after_ms = 15'000, .ledger_check = check});
     sweeper_ = std::make_unique<IntentSweeper>(
-        *pool_, *sandbox_, *settlements_,
+        *pool_, *settlements_,
         IntentSweeper::Config{.interval_ms = kNeverMs, .wait_ms = 15'000, .ledger_check = check});
+  }
+  void restart_payments(const Payments::Config& config) {
+    payments_.reset();
+    payments_ = std::make_unique<Payments>(*pool_, *settlements_, config);
   }
   void stop() {
     sweeper_.reset();
     payments_.reset();
   }
 
-  // Stores an order that awaits its payment, and registers its payment method.
+  // Stores an order that awaits its payment, and registers its payment method or card number.
   AuthoriseCall place(const std::string& payment_method = "pm_card_visa") {
     const std::string order = new_order();
     sql({"INSERT INTO orders.orders (order_id, state, revision, attempt, lease_until, "
@@ -54,6 +55,8 @@ class IntentFixture : public PaymentFixture {
          " 'ada@example.org', '', '{a,b,c,d,e,f}', 'standard', 'EUR', 2599, '', '', now(), now(),"
          " now(), now() FROM sha256($1::text::bytea) AS hash"},
         {order});
+    if (!payment_method.starts_with("pm_"))
+      return {order, vault_card(order, payment_method), kAmount};
     const auto reply = vault_->register_payment_method(
         {order, {1, 0}, payment_method, std::string(shop::name_of(provider_->name())), {}},
         deadline());
@@ -103,6 +106,14 @@ class IntentFixture : public PaymentFixture {
                 "all "
                 "FROM payment.ledger WHERE order_id = $1"},
                {order.order_id})[0]
+        .text("all");
+  }
+
+  // Returns the order's operations at the sandbox, such as "authorise approved; capture approved".
+  std::string provider_ledger(const auto& order) {
+    return sql({"SELECT coalesce(string_agg(kind || ' ' || outcome, '; ' ORDER BY key), '') AS all "
+                "FROM sandbox.published_ledger WHERE starts_with(key, $1)"},
+               {std::string(order.order_id)})[0]
         .text("all");
   }
 

@@ -8,12 +8,12 @@ namespace bookstore::payment {
 // The payment service's refund and resolution methods with the sandbox, for a test's server, which
 // must serve every method. The arguments must outlive it, and it must outlive the server's calls.
 struct RefundMethods {
-  RefundMethods(postgres::Pool& pool, postgres::Pool& sandbox_pool, Provider& raw_cards,
-                Provider& intents, base::Random& random)
+  RefundMethods(postgres::Pool& pool, postgres::Pool& sandbox_pool, Provider& provider,
+                base::Random& random)
       : clock(pool.clock()),
         sandbox(sandbox_pool, random),
         refunds(pool, shop::PaymentProvider::kSandbox, sandbox, sandbox, metrics),
-        resolver(pool, raw_cards, intents, sandbox) {}
+        resolver(pool, provider, sandbox) {}
 
   void add_to(rpc::Server& server) {
     add_refund_methods(server, refunds, sandbox, clock);

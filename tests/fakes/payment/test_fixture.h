@@ -29,9 +29,7 @@ class PaymentFixture : public ::testing::Test {
     pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
     sandbox_pool_ = std::make_unique<postgres::Pool>(postgres::PoolOptions{conninfo, 8}, clock_);
     sandbox_ = std::make_unique<SandboxProvider>(*sandbox_pool_, random_);
-    sandbox_intents_ = std::make_unique<SandboxProvider>(*sandbox_pool_, random_);
-    refund_methods_ = std::make_unique<RefundMethods>(*pool_, *sandbox_pool_, *sandbox_,
-                                                      *sandbox_intents_, random_);
+    refund_methods_ = std::make_unique<RefundMethods>(*pool_, *sandbox_pool_, *sandbox_, random_);
     sql(
         {"TRUNCATE payment.vault, payment.participant, payment.ledger, payment.refund_attempt, "
          "sandbox.refund, sandbox.refund_hold, sandbox.dispute, sandbox.operation"});
@@ -68,7 +66,6 @@ class PaymentFixture : public ::testing::Test {
   std::unique_ptr<postgres::Pool> pool_;
   std::unique_ptr<postgres::Pool> sandbox_pool_;
   std::unique_ptr<SandboxProvider> sandbox_;
-  std::unique_ptr<SandboxProvider> sandbox_intents_;
   std::unique_ptr<RefundMethods> refund_methods_;
 };
 

@@ -45,7 +45,7 @@ def cards_tokenised(shop):
 
 
 def authorisations_declined(shop):
-    return int(sql(shop, "SELECT count(*) FROM sandbox.operation WHERE reason = 'do_not_honor'"))
+    return int(sql(shop, "SELECT count(*) FROM sandbox.intent WHERE decline_code = 'do_not_honor'"))
 
 
 def wait_until_idle(shop):

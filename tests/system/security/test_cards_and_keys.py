@@ -70,8 +70,8 @@ def test_payment_has_no_column_for_ciphertext(shop):
 
     assert columns("data_type = 'bytea'") == ["participant.clock", "vault.clock"]
     assert columns("table_name = 'vault' AND data_type NOT IN ('bytea', 'integer', 'timestamp with time zone')") == [
-        "vault.brand", "vault.decline_code", "vault.is_payment_method", "vault.last4", "vault.order_id",
-        "vault.provider", "vault.provider_token", "vault.token"]
+        "vault.brand", "vault.decline_code", "vault.last4", "vault.order_id", "vault.payment_method_id",
+        "vault.provider", "vault.token"]
 
 
 def test_stored_fingerprint_does_not_identify_card_number(shop):

@@ -7,7 +7,7 @@ import pytest
 from shop_client import checkout, checkout_body, finished_order, random_card, request, sql, wait_for
 
 STATUS_FIELDS = {"id", "version", "status", "created_at", "updated_at", "payment", "fulfillment", "links"}
-DECLINED_AT_EXECUTION = "4000009914"
+DECLINED_AT_AUTHORISATION = "4000009914"
 
 
 class Purchase:
@@ -61,11 +61,11 @@ def test_every_route_shows_details_only_to_the_orders_customer(shop, victim, str
     assert views(shop, victim, victim.token) == [victim.order] * 4
 
 
-def test_reason_of_a_failed_order_is_shown_only_to_its_customer(shop):
-    declined = Purchase(shop, card=random_card(DECLINED_AT_EXECUTION))
+def test_reason_of_a_declined_order_is_shown_only_to_its_customer(shop):
+    declined = Purchase(shop, card=random_card(DECLINED_AT_AUTHORISATION))
     assert declined.order["reason"]
     for order in views(shop, declined, None):
-        assert_status_only(order, "failed")
+        assert_status_only(order, "rejected")
 
 
 def test_only_the_recovery_secret_of_the_checkout_yields_the_token(shop, victim, stranger):

@@ -101,7 +101,7 @@ def test_two_orchestrators_apply_the_periods_and_the_records_still_agree(platfor
     body = canary_body()
     bought = checkout(platform, body, key)
     assert finished_order(platform, bought)["status"] == "completed"
-    assert finished_order(platform, checkout(platform, canary_body(card=DECLINED_CARD)))["status"] == "failed"
+    assert finished_order(platform, checkout(platform, canary_body(card=DECLINED_CARD)))["status"] == "rejected"
     assert checkout(platform, canary_body(expiry_year=2020)).status == 422
 
     def age_orders(days, expected):

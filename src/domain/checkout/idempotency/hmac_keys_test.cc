@@ -19,7 +19,7 @@ TEST_F(RunnerTest, SameKeyReplaysIdenticalResponse) {
   ASSERT_EQ(first.status, 202);
   const Response second = checkout();
   EXPECT_EQ(second.status, 202);
-  EXPECT_EQ(second.body, first.body);
+  EXPECT_EQ(replayed_part(second), replayed_part(first));
   EXPECT_EQ(header(second, "Location"), header(first, "Location"));
   EXPECT_EQ(header(second, "Idempotency-Replayed"), "true");
   EXPECT_EQ(header(first, "Idempotency-Replayed"), "");
@@ -43,7 +43,7 @@ TEST_F(RunnerTest, KeyOfSuccessfulOrderCannotCreateAnother) {
     EXPECT_EQ(text(parse(response), "order_id"), text(parse(first), "id"));
     EXPECT_EQ(header(response, "Location"), header(first, "Location"));
   }
-  EXPECT_EQ(checkout().body, first.body) << "the same request is replayed";
+  EXPECT_EQ(replayed_part(checkout()), replayed_part(first)) << "the same request is replayed";
   sql("UPDATE orders.orders SET created_at = created_at - interval '3 months'");
   const Response much_later = checkout();
   EXPECT_EQ(much_later.status, 202);

@@ -83,7 +83,7 @@ TEST_F(StatusByKeyTest, SecretOfOrderWithoutCustomerYieldsStatusOnly) {
 TEST_F(StatusByKeyTest, SameBodyIsReplayedOnlyWithSameSecret) {
   const Response bought = checkout_with_secret();
   complete();
-  EXPECT_EQ(checkout_with_secret().body, bought.body);
+  EXPECT_EQ(replayed_part(checkout_with_secret()), replayed_part(bought));
   EXPECT_EQ(code(checkout_with_secret("")), "key_reused");
   EXPECT_EQ(code(checkout_with_secret(kOtherSecret)), "key_reused");
 }

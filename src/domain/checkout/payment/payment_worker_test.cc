@@ -35,16 +35,52 @@ class AwaitingPayment : public RunnerTest {
     });
   }
   static base::OrderId id_of(const Response& response) { return {text(parse(response), "id")}; }
-  // Waits, without a timeout, until the order is neither awaiting its payment nor submitting.
+  // Waits, without a timeout, until the order is no longer awaiting its payment.
   orders::Order settled(const base::OrderId& id) {
     for (;; std::this_thread::yield()) {
       orders::Order order = platform_->orders.read(id, deadline()).value();
-      if (order.state != State::kAwaitingPayment && order.state != State::kSubmitting) return order;
+      if (order.state != State::kAwaitingPayment) return order;
     }
   }
 };
 
-TEST_F(AwaitingPayment, AuthorisedOrderIsSubmittedAndReplayShowsCurrentState) {
+TEST_F(AwaitingPayment, RequestAuthorisesAfterTheDurableOutcomeAndSubmitsWithoutWorker) {
+  set([](auto& handlers) {
+    handlers.authorise = [approve = handlers.authorise](rpc::ServerCall& call,
+                                                        const auto& request) {
+      EXPECT_EQ(count("orders.orders WHERE state = 'awaiting_payment' AND lease_until > now()"), 1);
+      return approve(call, request);
+    };
+  });
+  const Response first = checkout(paid_cart());
+  EXPECT_EQ(status_of(first), "accepted");
+  EXPECT_EQ(services().submitted().size(), 1u);
+  EXPECT_EQ(replayed_part(checkout(paid_cart())), replayed_part(first));
+}
+
+TEST_F(AwaitingPayment, SlowAuthorisationsOccupyNoCheckoutSlots) {
+  start_platform(15'000, /*checkouts_max=*/4);
+  std::promise<void> release;
+  const auto events = std::make_shared<base::Mailbox<std::string>>();
+  set([&](auto& handlers) {
+    handlers.authorise = [events, released = release.get_future().share()](auto&, const auto&) {
+      events->put("authorise");
+      released.wait();
+      return AuthoriseReply();
+    };
+  });
+  constexpr int kOrders = 8;
+  for (int i = 0; i < kOrders; ++i) {
+    platform_->runner.run(paid_cart(), {kKey + std::to_string(i), "", "203.0.113.9"},
+                          [events](const Response& response) { events->put(status_of(response)); });
+    ASSERT_EQ(events->take(), "authorise");
+  }
+  release.set_value();
+  for (int i = 0; i < kOrders; ++i) EXPECT_EQ(events->take(), "awaiting_payment");
+}
+
+TEST_F(AwaitingPayment, WorkerContinuesAfterChallengeAndReplayShowsCurrentState) {
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED);
   const Response first = checkout(paid_cart());
   ASSERT_EQ(first.status, 202) << first.body;
   EXPECT_EQ(text(parse(first), "status"), "awaiting_payment");
@@ -52,9 +88,10 @@ TEST_F(AwaitingPayment, AuthorisedOrderIsSubmittedAndReplayShowsCurrentState) {
   EXPECT_EQ(code(checkout(paid_cart("pm_2"))), "payment_in_progress");
   EXPECT_EQ(services().submit_count() + services().tokenise_count(), 0u);
 
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_AUTHORISED);
   platform_->runner.start_workers();
   const orders::Order order = settled(id_of(first));
-  EXPECT_EQ(order.state, State::kAccepted);
+  while (services().submitted().empty()) std::this_thread::yield();
   EXPECT_EQ(order.card_brand + order.card_last4, "mastercard4444");
   EXPECT_EQ(services().submitted().at(order.id.value).card_token(), "tok_" + order.id.value);
   const json::Object replayed = parse(checkout(paid_cart()));
@@ -94,8 +131,8 @@ TEST_F(AwaitingPayment, UnknownMethodIsInvalidAndUnreachablePaymentIsUnavailable
 
 TEST_F(AwaitingPayment, ReviewFollowsTheAuthorisation) {
   score_with(contracts::fraud::VERDICT_REVIEW);
-  platform_->runner.start_workers();
-  EXPECT_EQ(settled(id_of(checkout(paid_cart()))).state, State::kInReview);
+  EXPECT_EQ(status_of(checkout(paid_cart())), "in_review");
+  EXPECT_EQ(only_order().state, State::kInReview);
   EXPECT_EQ(services().submit_count(), 0u);
 }
 
@@ -108,8 +145,10 @@ TEST_F(AwaitingPayment, DeclineIsReportedAndFreesTheKeyAsOneRefusal) {
     };
   });
   authorise_with(contracts::payment::AUTHORISATION_STATUS_DECLINED, "stolen_card");
-  platform_->runner.start_workers();
-  const orders::Order order = settled(id_of(checkout(paid_cart())));
+  const Response response = checkout(paid_cart());
+  EXPECT_EQ(status_of(response), "rejected");
+  EXPECT_EQ(text(parse(response), "reason"), "card_declined");
+  const orders::Order order = only_order();
   EXPECT_EQ(order.reason, "card_declined");
   EXPECT_EQ(reports->take(), order.id.value);
   EXPECT_NE(id_of(checkout(paid_cart("pm_2"))), order.id);
@@ -131,6 +170,7 @@ TEST_F(AwaitingPayment, ExpiredOrderIsAbandonedAlthoughPaymentFails) {
 TEST_F(AwaitingPayment, OpenChallengesUseUpTheClientsCardBudget) {
   unconfirmed_cards_max_ = 2;
   start_platform(15'000);
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED);
   EXPECT_EQ(checkout(paid_cart("pm_1"), "the-first-long-key").status, 202);
   EXPECT_EQ(checkout(paid_cart("pm_2"), "the-second-long-key").status, 202);
   sql("UPDATE orders.card_attempt SET at_ms = at_ms - 60000");
@@ -138,9 +178,10 @@ TEST_F(AwaitingPayment, OpenChallengesUseUpTheClientsCardBudget) {
 }
 
 TEST_F(AwaitingPayment, NewOrderProceedsWhileEveryPollHangs) {
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_ACTION_REQUIRED);
   for (size_t i = 0; i <= PaymentWorker::kPollThreads; ++i)
     checkout(paid_cart(), "an-abandoned-key-" + std::to_string(i));
-  sql("UPDATE orders.orders SET payment_wakeups = 0");
+  authorise_with(contracts::payment::AUTHORISATION_STATUS_AUTHORISED);
   std::promise<void> release;
   const auto polls = std::make_shared<base::Mailbox<bool>>();
   set([&](auto& handlers) {
@@ -156,7 +197,7 @@ TEST_F(AwaitingPayment, NewOrderProceedsWhileEveryPollHangs) {
   });
   platform_->runner.start_workers();
   for (size_t i = 0; i < PaymentWorker::kPollThreads; ++i) polls->take();
-  EXPECT_EQ(settled(id_of(checkout(paid_cart()))).state, State::kAccepted);
+  EXPECT_EQ(status_of(checkout(paid_cart())), "accepted");
   release.set_value();
 }
 

@@ -62,10 +62,12 @@ class ReviewTest : public RunnerTest {
                "FROM orders.orders")[0]
         .int64("ms");
   }
-  void expect_first_response_is_replayed() {
+  void expect_order_is_replayed() {
     const Response again = checkout();
     EXPECT_EQ(again.status, 202);
-    EXPECT_EQ(again.body, first_.body);
+    for (const char* field : {"id", "customer_token"})
+      EXPECT_EQ(text(parse(again), field), text(parse(first_), field));
+    EXPECT_EQ(status_of(again), orders::to_text(only_order().state));
     EXPECT_EQ(header(again, "Idempotency-Replayed"), "true");
   }
 
@@ -99,7 +101,7 @@ TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
   const auto clock = causality::VectorClock::decode(request.clock());
   ASSERT_TRUE(clock.has_value());
   EXPECT_GE(clock->at("verification"), 5u) << "the clock includes the original checks";
-  expect_first_response_is_replayed();
+  expect_order_is_replayed();
   EXPECT_EQ(platform_->runner.counters().reviews_approved, 1u);
 }
 
@@ -108,7 +110,7 @@ TEST_F(ReviewTest, DeclinedOrderIsNotSubmittedAndKeepsResponse) {
   EXPECT_EQ(only_order().state, State::kRejected);
   EXPECT_EQ(only_order().reason, "review_declined");
   EXPECT_EQ(services().submit_count(), 0u);
-  expect_first_response_is_replayed();
+  expect_order_is_replayed();
   const auto row = sql("SELECT reviewed_by, review_note FROM orders.orders");
   EXPECT_EQ(row[0].text("reviewed_by"), "ada");
   EXPECT_EQ(row[0].text("review_note"), "why");
@@ -158,7 +160,7 @@ TEST_F(ReviewTest, ApprovedOrderIsSubmittedAfterCrashAndExpiry) {
   submitted.wait();
   while (only_order().state == State::kSubmitting) std::this_thread::yield();
   EXPECT_EQ(only_order().state, State::kAccepted);
-  expect_first_response_is_replayed();
+  expect_order_is_replayed();
 }
 
 TEST_F(ReviewTest, ApprovedOrderIsRetriedUntilAccepted) {
@@ -184,7 +186,7 @@ TEST_F(ReviewTest, SweepDeclinesOverdueReview) {
   EXPECT_EQ(only_order().reason, "review_overdue");
   EXPECT_EQ(decide(true), ReviewResult::kNotInReview) << "too late";
   EXPECT_EQ(services().submit_count(), 0u);
-  expect_first_response_is_replayed();
+  expect_order_is_replayed();
   EXPECT_EQ(platform_->runner.counters().reviews_overdue, 1u);
 }
 

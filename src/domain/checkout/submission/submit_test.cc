@@ -97,23 +97,6 @@ TEST_F(SubmitTest, FullExecutorDiskRejectsBeforeCreatingOrder) {
   EXPECT_EQ(checkout().status, 202) << "the same key";
 }
 
-TEST_F(SubmitTest, DiskFullOnSubmitAllowsRetryWithSameKey) {
-  std::atomic<bool> full = true;
-  set([&](FakeServices::Handlers& handlers) {
-    handlers.submit = [&](const auto&) {
-      executor::SubmitReply reply;
-      reply.set_outcome(full ? executor::SUBMIT_OUTCOME_DISK_FULL
-                             : executor::SUBMIT_OUTCOME_ACCEPTED);
-      return reply;
-    };
-  });
-  EXPECT_EQ(code(checkout()), "disk_full");
-  EXPECT_EQ(only_order().state, State::kRejected);
-  full = false;
-  EXPECT_EQ(checkout().status, 202) << "the same key tries again";
-  platform_.reset();  // `full` must outlive the handler.
-}
-
 TEST_F(SubmitTest, FullDatabaseDiskReturnsDiskFull) {
   fill_database("INSERT");
   EXPECT_EQ(code(checkout()), "disk_full");
@@ -139,28 +122,51 @@ TEST_F(SubmitTest, ClosedCheckoutRejectsBeforeCreatingOrderUntilReopened) {
   EXPECT_EQ(checkout().status, 202) << "without a status refresh";
 }
 
-TEST_F(SubmitTest, ClosedOnSubmitIsNotBusinessRejection) {
-  set_submit_outcome(executor::SUBMIT_OUTCOME_CLOSED);
-  EXPECT_EQ(code(checkout()), "checkout_closed");
-  EXPECT_EQ(only_order().reason, orders::kReasonUnavailable);
+TEST_F(SubmitTest, RejectedSubmitLeavesAuthorisedOrderSubmitting) {
+  for (const auto outcome :
+       {executor::SUBMIT_OUTCOME_CLOSED, executor::SUBMIT_OUTCOME_DISK_FULL,
+        executor::SUBMIT_OUTCOME_QUEUE_FULL, executor::SUBMIT_OUTCOME_NOT_LEADER,
+        executor::SUBMIT_OUTCOME_EXPIRED}) {
+    set_submit_outcome(outcome);
+    const std::string key = kKey + std::to_string(outcome);
+    for (int tries = 0; tries < 2; ++tries)
+      EXPECT_EQ(status_of(checkout(cart(), key)), "submitting");
+  }
+  EXPECT_EQ(count("orders.orders WHERE state = 'submitting'"), 5);
+}
+
+TEST_F(SubmitTest, FullQueueRejectsBeforeCreatingOrder) {
+  set([](FakeServices::Handlers& handlers) {
+    handlers.status = [leader = handlers.status] {
+      auto reply = leader();
+      reply->set_queue_full(true);
+      return reply;
+    };
+  });
+  refresh_executor_status();
+  const Response rejected = checkout();
+  EXPECT_EQ(rejected.status, 429);
+  EXPECT_EQ(code(rejected), "queue_full");
+  EXPECT_EQ(count("orders.orders"), 0);
+  set_executor_status(5'000'000, false);
+  EXPECT_EQ(status_of(checkout()), "accepted");
+}
+
+TEST_F(SubmitTest, MissingLeaderRejectsBeforeCreatingOrderOnlyAfterAnElection) {
+  set([](auto& handlers) { handlers.status = [] { return executor::StatusReply(); }; });
+  const auto election = base::Deadline::after(platform_->clock, executor_client::kElectionMs);
+  while (platform_->executor.expected_rejection({deadline()}).empty()) refresh_executor_status();
+  EXPECT_TRUE(election.passed(platform_->clock));
+  EXPECT_EQ(code(checkout()), "no_leader");
+  EXPECT_EQ(count("orders.orders"), 0);
+  set_executor_status(5'000'000, false);
+  EXPECT_EQ(status_of(checkout()), "accepted");
 }
 
 TEST_F(SubmitTest, ClosedCheckoutStillReplaysAcceptedOrder) {
   ASSERT_EQ(checkout().status, 202);
   report_closure();
   EXPECT_EQ(checkout().status, 202);
-}
-
-TEST_F(SubmitTest, TakeoverWhileClosedKeepsOrderSubmitting) {
-  set([](FakeServices::Handlers& handlers) {
-    handlers.submit = [](const auto&) { return absl::UnavailableError("the reply was lost"); };
-  });
-  ASSERT_EQ(code(checkout()), "outcome_unknown");
-  set_submit_outcome(executor::SUBMIT_OUTCOME_CLOSED);
-  report_closure();
-  expire_leases();
-  EXPECT_EQ(code(checkout()), "outcome_unknown");
-  EXPECT_EQ(only_order().state, State::kSubmitting);
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 #include "orders/payment/awaiting_orders.h"
 
+#include <thread>
+
 #include "postgres/listener.h"
 #include "tests/fakes/orders/store_fixture.h"
 
@@ -13,8 +15,8 @@ class AwaitingOrders : public OrdersStore {
   base::OrderId awaiting() {
     Outcome checked =
         outcome(claim(new_claim("key" + std::to_string(++keys_))), State::kAwaitingPayment);
-    checked.payment_timeout_ms = 1'800'000;
     EXPECT_TRUE(write(checked));
+    sql("UPDATE orders.orders SET lease_until = now() WHERE payment_calls = 1");
     return checked.order_id;
   }
   static postgres::Pool& pool() { return database().pool(); }
@@ -27,10 +29,10 @@ class AwaitingOrders : public OrdersStore {
   static bool mark(const base::OrderId& id) {
     return mark_payment_due(pool(), id, deadline()).value();
   }
-  static bool end(const base::OrderId& id, State to, const std::string& reason = "") {
+  bool end(const base::OrderId& id, State to, const std::string& reason = "") {
     const ReviewDecision decision{
         .order_id = id, .to = to, .reason = reason, .submit_bytes = "submit"};
-    return end_payment_wait(pool(), decision, deadline()).value().has_value();
+    return store_->end_payment_wait(decision, deadline()).value().has_value();
   }
 };
 
@@ -79,6 +81,28 @@ TEST_F(AwaitingOrders, UrgentOrderIsLeasedBeforePollsButOnlyAfterItsPause) {
   EXPECT_EQ(lease(1, 0).size(), 1u);
 }
 
+TEST_F(AwaitingOrders, RequestKeepsItsLeaseUntilItReschedules) {
+  const LeasedOrder order = claim(new_claim());
+  ASSERT_TRUE(write(outcome(order, State::kAwaitingPayment)));
+  EXPECT_TRUE(lease().empty());
+  EXPECT_TRUE(reschedule({.order_id = order.order_id, .calls = 1, .wakeups = 1}, 0));
+  EXPECT_EQ(lease().size(), 1u);
+}
+
+TEST_F(AwaitingOrders, ExactlyOneOfConcurrentResultsIsAppliedToEachOrder) {
+  std::vector<base::OrderId> ids(8);
+  for (base::OrderId& id : ids) id = awaiting();
+  std::vector<std::jthread> callers;
+  for (const base::OrderId& id : ids) {
+    for (const State to : {State::kSubmitting, State::kInReview}) {
+      callers.emplace_back([this, id, to] {
+        const bool won = end(id, to);
+        EXPECT_EQ(read(id).state == to, won);
+      });
+    }
+  }
+}
+
 TEST_F(AwaitingOrders, OnlyFirstResultEndsTheWait) {
   const base::OrderId id = awaiting();
   EXPECT_TRUE(end(id, State::kRejected, "payment_abandoned"));
@@ -98,13 +122,17 @@ TEST_F(AwaitingOrders, AuthorisedOrderSendsNoNotification) {
   EXPECT_EQ(listener->wait(deadline()).value().value().payload, declined.value);
 }
 
-TEST_F(AwaitingOrders, AuthorisedOrderIsNeverRejectedForLackOfLeader) {
+TEST_F(AwaitingOrders, TakeoverOfAuthorisedOrderStoresNewAcceptBefore) {
   const base::OrderId id = awaiting();
   ASSERT_TRUE(end(id, State::kSubmitting));
-  EXPECT_FALSE(store_->reject_submitting(id, 2, kReasonNoLeader, {503, "{}"}, deadline()).value());
   EXPECT_EQ(
       store_->take_over_expired(1, kLongMs, 777'000, deadline()).value().at(0).accept_before_ms,
       777'000);
+  EXPECT_EQ(pool()
+                .query({"SELECT FROM orders.orders WHERE accept_before = to_timestamp(777)"}, {},
+                       deadline())
+                ->rows(),
+            1u);
 }
 
 TEST_F(AwaitingOrders, ReviewAfterAuthorisationEndsAfterFourDays) {

@@ -21,15 +21,15 @@ class IntentPaymentsTest : public IntentFixture {
   void SetUp() override {
     IntentFixture::SetUp();
     if (IsSkipped()) return;
-    flaky_ = std::make_unique<FlakyIntents>(*sandbox_intents_);
+    flaky_ = std::make_unique<FlakyIntents>(*sandbox_);
     start(*flaky_);
   }
   IntentStatus status_of(const AuthoriseCall& order) {
-    return sandbox_intents_->read_intent(intent_id(order), {deadline()}).value().status;
+    return sandbox_->read_intent(intent_id(order), {deadline()}).value().status;
   }
   void change_intent(const AuthoriseCall& order, const std::function<void(PaymentIntent&)>& edit) {
     const auto change = [&](PaymentIntent& intent) { return edit(intent), IntentResponse{}; };
-    ASSERT_EQ(sandbox_intents_->change_from_outside(intent_id(order), change, deadline()),
+    ASSERT_EQ(sandbox_->change_from_outside(intent_id(order), change, deadline()),
               absl::OkStatus());
   }
   void capture_in_dashboard(const AuthoriseCall& order) {
@@ -65,7 +65,7 @@ class IntentPaymentsTest : public IntentFixture {
 };
 
 TEST_F(IntentPaymentsTest, SandboxSatisfiesContract) {
-  check_intent_provider_contract(*sandbox_intents_, *sandbox_, clock_, random_);
+  check_intent_provider_contract(*sandbox_, *sandbox_, clock_, random_);
 }
 
 TEST_F(IntentPaymentsTest, PassedChallengeIsCapturedWithoutVaultRow) {
@@ -120,7 +120,7 @@ TEST_F(IntentPaymentsTest, ConcurrentAuthoriseFromSeveralReplicasCapturesOnce) {
       }));
     }
     for (auto& reply : replies) EXPECT_EQ(reply.get(), expected);
-    ASSERT_TRUE(sandbox_intents_->complete_challenge(intent_id(order), true, {deadline()}).ok());
+    ASSERT_TRUE(sandbox_->complete_challenge(intent_id(order), true, {deadline()}).ok());
   }
   EXPECT_EQ(call(Phase::kCommit, order).code, ResultCode::kCommitted);
   EXPECT_EQ(authorise(order).status, kAuthorised);
@@ -238,7 +238,7 @@ TEST_F(IntentPaymentsTest, LostIntentStopsPaymentsUntilReconcileCancelsIt) {
   sql({"UPDATE executor.cluster SET closed_code = 'reconciling'"});
   for (int repeat = 0; repeat < 2; ++repeat)
     EXPECT_EQ(payments_->void_authorisation(lost.order_id, deadline(), id), absl::OkStatus());
-  EXPECT_EQ(sandbox_intents_->read_intent(id, {deadline()})->status, IntentStatus::kCanceled);
+  EXPECT_EQ(sandbox_->read_intent(id, {deadline()})->status, IntentStatus::kCanceled);
   EXPECT_EQ(ledger_of(lost), "authorise closed, cancel closed, void approved");
   EXPECT_EQ(authorise(lost).status, kUnavailable);
   // The row of `ended` had lost only the id of its intent, which the check has stored again.
@@ -249,8 +249,8 @@ TEST_F(IntentPaymentsTest, LostIntentStopsPaymentsUntilReconcileCancelsIt) {
 
 TEST_F(IntentPaymentsTest, VoidOfCapturedOrSecondIntentLeavesLedgerUnchanged) {
   const AuthoriseCall order = place_held();
-  const auto second = sandbox_intents_->create_intent({order.order_id, kAmount, "pm_card_visa", ""},
-                                                      "another key", {deadline()});
+  const auto second = sandbox_->create_intent({order.order_id, kAmount, "pm_card_visa", ""},
+                                              "another key", {deadline()});
   sql({"UPDATE executor.cluster SET closed_code = 'reconciling'"});
   EXPECT_EQ(payments_->void_authorisation(order.order_id, deadline(), second->intent.id),
             absl::OkStatus());

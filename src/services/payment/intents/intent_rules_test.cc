@@ -23,7 +23,7 @@ class IntentRules : public ::testing::Test {
   IntentRules() { place("pm_card_visa"); }
   void place(const std::string& payment_method) {
     order_ = {"ord_" + std::to_string(++orders_), "token", {"EUR", 2599}};
-    payments_.add_card("token", {order_.order_id, payment_method, provider_.name(), true});
+    payments_.add_card("token", {order_.order_id, payment_method, provider_.name()});
     set_order(OrderStatus::kAwaitingPayment);
     flaky_.take_calls();
   }

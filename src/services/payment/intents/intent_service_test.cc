@@ -19,7 +19,7 @@ class IntentServiceTest : public IntentFixture {
   void SetUp() override {
     IntentFixture::SetUp();
     if (IsSkipped()) return;
-    flaky_ = std::make_unique<FlakyIntents>(*sandbox_intents_);
+    flaky_ = std::make_unique<FlakyIntents>(*sandbox_);
     start(*flaky_);
     server_ = std::make_unique<rpc::Server>(
         rpc::Server::Config{.listen = "127.0.0.1:0", .threads = 1}, clock_);

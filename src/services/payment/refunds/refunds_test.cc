@@ -14,19 +14,13 @@
 namespace bookstore::payment {
 namespace {
 
-// The parameter is true for an order paid with a raw card.
-class RefundsTest : public IntentFixture, public ::testing::WithParamInterface<bool> {
+class RefundsTest : public IntentFixture {
  protected:
   void SetUp() override {
     IntentFixture::SetUp();
     if (IsSkipped()) return;
-    start(*sandbox_intents_);
-    AuthoriseCall order = GetParam() ? place() : place_held();
-    if (GetParam()) {
-      sql({"DELETE FROM payment.vault"});
-      order.token = vault_card(order.order_id);
-      call(Phase::kPrepare, order);
-    }
+    start(*sandbox_);
+    const AuthoriseCall order = place_held();
     call(Phase::kCommit, order);
     ASSERT_EQ(row_state(order), "committed");
     order_ = order;
@@ -79,10 +73,9 @@ class RefundsTest : public IntentFixture, public ::testing::WithParamInterface<b
   RefundAttempts requested_;
   RefundState state_;
 };
-INSTANTIATE_TEST_SUITE_P(Payment, RefundsTest, ::testing::Bool());
 
 // https://github.com/saleor/apps/issues/2446: a repeated request got a new idempotency key.
-TEST_P(RefundsTest, LostResponseYieldsOneRefundAndEqualAmountsYieldTwo) {
+TEST_F(RefundsTest, LostResponseYieldsOneRefundAndEqualAmountsYieldTwo) {
   arm("lost_after");
   request("r", 500);
   EXPECT_EQ(sync(), "requested");
@@ -95,7 +88,7 @@ TEST_P(RefundsTest, LostResponseYieldsOneRefundAndEqualAmountsYieldTwo) {
 
 // https://github.com/woocommerce/woocommerce-gateway-stripe/issues/2724: the webhook overtook the
 // response, and the refund was booked twice.
-TEST_P(RefundsTest, ConcurrentSyncsSendOneRefundAndNeverReportItAsUnmatched) {
+TEST_F(RefundsTest, ConcurrentSyncsSendOneRefundAndNeverReportItAsUnmatched) {
   arm("twice");
   request("r", 500);
   std::vector<std::future<RefundState>> syncs;
@@ -114,7 +107,7 @@ TEST_P(RefundsTest, ConcurrentSyncsSendOneRefundAndNeverReportItAsUnmatched) {
 
 // https://github.com/woocommerce/woocommerce-gateway-stripe/issues/4405: a refund that failed later
 // was still shown as paid.
-TEST_P(RefundsTest, RefundThatFailsAfterSucceedingCanBeRetriedInFull) {
+TEST_F(RefundsTest, RefundThatFailsAfterSucceedingCanBeRetriedInFull) {
   simulate(SandboxEvent::kHoldRefunds);
   request("r", kAmount.minor);
   EXPECT_EQ(sync(), "pending");
@@ -129,7 +122,7 @@ TEST_P(RefundsTest, RefundThatFailsAfterSucceedingCanBeRetriedInFull) {
       pool_->query({"UPDATE payment.refund_attempt SET status = 'pending'"}, {}, deadline()).ok());
 }
 
-TEST_P(RefundsTest, DeclinedAndExcessiveAttemptsFailAndReserveNothing) {
+TEST_F(RefundsTest, DeclinedAndExcessiveAttemptsFailAndReserveNothing) {
   arm("refused");
   request("r", 2000);
   request("s", 600);
@@ -138,7 +131,7 @@ TEST_P(RefundsTest, DeclinedAndExcessiveAttemptsFailAndReserveNothing) {
   EXPECT_EQ(sync(), "card_declined exceeds_capture succeeded");
 }
 
-TEST_P(RefundsTest, StoredServerErrorBecomesUnknownAfter12HoursAndALateRefundBlocksTheRetry) {
+TEST_F(RefundsTest, StoredServerErrorBecomesUnknownAfter12HoursAndALateRefundBlocksTheRetry) {
   sql({"INSERT INTO sandbox.intent_request (key, request, intent_id, http_code) "
        "VALUES ('try_0', $1, '', 500)"},
       {"refund " + order_.order_id + " 500"});
@@ -161,7 +154,7 @@ TEST_P(RefundsTest, StoredServerErrorBecomesUnknownAfter12HoursAndALateRefundBlo
   EXPECT_EQ(refunded_minor(), 500);
 }
 
-TEST_P(RefundsTest, DashboardRefundBlocksUntilItIsAssignedWithItsAmount) {
+TEST_F(RefundsTest, DashboardRefundBlocksUntilItIsAssignedWithItsAmount) {
   simulate(SandboxEvent::kDashboardRefund, 300);
   request("r", 500);
   ASSERT_EQ(sync(), "requested 300");
@@ -174,7 +167,7 @@ TEST_P(RefundsTest, DashboardRefundBlocksUntilItIsAssignedWithItsAmount) {
   EXPECT_EQ(refunded_minor(), 800);
 }
 
-TEST_P(RefundsTest, RestoredDatabaseMatchesKnownAttemptsAndReportsLostOnesAsUnmatched) {
+TEST_F(RefundsTest, RestoredDatabaseMatchesKnownAttemptsAndReportsLostOnesAsUnmatched) {
   request("r", 500);
   request("s", 400);
   EXPECT_EQ(sync(), "succeeded succeeded");
@@ -183,7 +176,7 @@ TEST_P(RefundsTest, RestoredDatabaseMatchesKnownAttemptsAndReportsLostOnesAsUnma
   EXPECT_EQ(sync(), "succeeded 400");
 }
 
-TEST_P(RefundsTest, OpenDisputeDelaysARefundAndLostDisputeFailsIt) {
+TEST_F(RefundsTest, OpenDisputeDelaysARefundAndLostDisputeFailsIt) {
   EXPECT_TRUE(absl::IsFailedPrecondition(try_event(SandboxEvent::kWinDispute)));
   simulate(SandboxEvent::kOpenDispute);
   request("r", 500);
@@ -199,14 +192,12 @@ TEST_P(RefundsTest, OpenDisputeDelaysARefundAndLostDisputeFailsIt) {
 
 // The remaining tests do not depend on how the order was paid.
 class RefundServiceTest : public RefundsTest {};
-INSTANTIATE_TEST_SUITE_P(Payment, RefundServiceTest, ::testing::Values(true));
 
-TEST_P(RefundServiceTest, SandboxSatisfiesContract) {
-  check_refund_provider_contract(*sandbox_intents_, refund_methods_->sandbox, *sandbox_, clock_,
-                                 random_);
+TEST_F(RefundServiceTest, SandboxSatisfiesContract) {
+  check_refund_provider_contract(*sandbox_, refund_methods_->sandbox, *sandbox_, clock_, random_);
 }
 
-TEST_P(RefundServiceTest, InvalidRequestOrUnreadableProviderSendsNothing) {
+TEST_F(RefundServiceTest, InvalidRequestOrUnreadableProviderSendsNothing) {
   Refunds& refunds = refund_methods_->refunds;
   request("r", 500);
   EXPECT_TRUE(absl::IsFailedPrecondition(refunds.sync(new_order(), {}, deadline()).status()));
@@ -226,7 +217,7 @@ TEST_P(RefundServiceTest, InvalidRequestOrUnreadableProviderSendsNothing) {
   EXPECT_EQ(refunded_minor(), 500);
 }
 
-TEST_P(RefundServiceTest, PaymentOfAFormerProviderCannotBeRefunded) {
+TEST_F(RefundServiceTest, PaymentOfAFormerProviderCannotBeRefunded) {
   const std::string order = new_order();
   sql({"INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
        "amount_minor,"
@@ -237,12 +228,12 @@ TEST_P(RefundServiceTest, PaymentOfAFormerProviderCannotBeRefunded) {
   EXPECT_EQ(sync(), "provider_changed");
 }
 
-TEST_P(RefundServiceTest, RefundsDoNotMakeTheProviderAppearAhead) {
+TEST_F(RefundServiceTest, RefundsDoNotMakeTheProviderAppearAhead) {
   simulate(SandboxEvent::kDashboardRefund);
   EXPECT_EQ(LedgerCheck(*pool_, *sandbox_).compare(deadline()), absl::OkStatus());
 }
 
-TEST_P(RefundServiceTest, DailyComparisonRequestsASyncOnlyForDifferencesAndUnknownAttempts) {
+TEST_F(RefundServiceTest, DailyComparisonRequestsASyncOnlyForDifferencesAndUnknownAttempts) {
   struct Disputes final : DisputeLedger {
     absl::StatusOr<DisputePage> list_recent_disputes(const std::string&, base::Deadline) override {
       return page;
@@ -284,7 +275,7 @@ TEST_P(RefundServiceTest, DailyComparisonRequestsASyncOnlyForDifferencesAndUnkno
   EXPECT_TRUE(requests_sync());
 }
 
-TEST_P(RefundServiceTest, MethodsReturnAttemptsUnmatchedRefundsAndDisputes) {
+TEST_F(RefundServiceTest, MethodsReturnAttemptsUnmatchedRefundsAndDisputes) {
   namespace v1 = contracts::payment;
   rpc::Server server({.listen = "127.0.0.1:0"}, clock_);
   add_service(server, *vault_, *payments_, refund_methods_->metrics);

@@ -22,8 +22,8 @@ enum class SandboxEvent : uint8_t {
   kLoseDispute,
 };
 
-// The refunds and disputes of the simulated payment provider (sandbox.h), for raw cards and
-// PaymentIntents. It replays the response to a repeated idempotency key, and injects the faults of
+// The refunds and disputes of the simulated payment provider (sandbox.h).
+// It replays the response to a repeated idempotency key, and injects the faults of
 // sandbox.fault for the steps `refund` and `lookup`. Thread-safe.
 class SandboxRefunds final : public RefundProvider {
  public:

@@ -1,4 +1,4 @@
-// Tests the resolution of wrong captures and declined voids against PostgreSQL and the sandbox.
+// Tests the resolution of wrong captures against PostgreSQL and the sandbox.
 #include "payment/resolution/resolver.h"
 
 #include <gmock/gmock.h>
@@ -43,13 +43,13 @@ class ResolverTest : public IntentFixture {
   void SetUp() override {
     IntentFixture::SetUp();
     if (IsSkipped()) return;
-    start(*sandbox_intents_);
+    start(*sandbox_);
     refunds_ = std::make_unique<SandboxRefunds>(*sandbox_pool_, random_);
-    resolver_ = std::make_unique<Resolver>(*pool_, *sandbox_, *sandbox_intents_, *refunds_);
+    resolver_ = std::make_unique<Resolver>(*pool_, *sandbox_, *refunds_);
   }
   void TearDown() override {
     if (pool_) {
-      EXPECT_TRUE(sql({"SELECT FROM payment.published_audit WHERE name = 'intents'"}).empty());
+      EXPECT_TRUE(sql({"SELECT FROM payment.published_audit WHERE name = 'ledger'"}).empty());
     }
     IntentFixture::TearDown();
   }
@@ -58,15 +58,9 @@ class ResolverTest : public IntentFixture {
          "ON CONFLICT (authorisation, step) DO UPDATE SET kind = $3, calls = 1"},
         {order.order_id + ":authorise", step, kind});
   }
-  AuthoriseCall prepared_raw_card() {
-    const std::string id = new_order();
-    const AuthoriseCall order{id, vault_card(id), kAmount};
-    EXPECT_EQ(call(Phase::kPrepare, order).code, ResultCode::kPrepared);
-    return order;
-  }
   AuthoriseCall captured_with_excess() {
-    const AuthoriseCall order = prepared_raw_card();
-    arm(order, "capture", "other_amount");
+    const AuthoriseCall order = place_held();
+    arm(order, "capture", "excess");
     EXPECT_EQ(call(Phase::kCommit, order).reason, "capture_differs");
     return order;
   }
@@ -77,7 +71,7 @@ class ResolverTest : public IntentFixture {
       intent.received_minor = minor;
       return response;
     };
-    EXPECT_EQ(sandbox_intents_->change_from_outside(intent_id(order), capture, deadline()),
+    EXPECT_EQ(sandbox_->change_from_outside(intent_id(order), capture, deadline()),
               absl::OkStatus());
     return order;
   }
@@ -170,19 +164,6 @@ TEST_F(ResolverTest, RefusedRefundLeavesPaymentOpen) {
   EXPECT_EQ(resolve(order), "refund_refused");
   EXPECT_EQ(row_state(order), "aborting");
   EXPECT_EQ(published(order), "unsold_capture");
-}
-
-TEST_F(ResolverTest, RefusedVoidEndsWithoutRefundAndCannotBeCaptured) {
-  const AuthoriseCall order = prepared_raw_card();
-  arm(order, "void", "refused");
-  EXPECT_EQ(call(Phase::kAbort, order).reason, "void_declined");
-  EXPECT_EQ(published(order), "void_declined");
-  EXPECT_EQ(resolve(order), "resolved");
-  EXPECT_EQ(published(order), "0 0 0");
-  EXPECT_EQ(call(Phase::kAbort, order).code, ResultCode::kAborted);
-  const auto capture = sandbox_->capture(order.order_id + ":authorise", kAmount,
-                                         order.order_id + ":capture", deadline());
-  EXPECT_EQ(capture.value().outcome, Outcome::kDeclined);
 }
 
 TEST_F(ResolverTest, PaymentWithoutDiscrepancyIsUnchanged) {

@@ -32,14 +32,14 @@ constexpr postgres::Statement kHold{
     " '')"};
 constexpr postgres::Statement kPayment{
     "INSERT INTO payment.participant (order_id, state, fencing_token, token, currency, "
-    "amount_minor, clock)"
-    " VALUES ($1, $2, 1, 't', 'EUR', 940, '')"};
-constexpr postgres::Statement kIntent{
+    "amount_minor, clock, intent_id)"
+    " VALUES ($1::text, $2, 1, 't', 'EUR', 940, '', 'pi_' || $1::text)"};
+constexpr postgres::Statement kLedgerEntry{
     "INSERT INTO payment.ledger (key, order_id, step, currency, amount_minor, outcome) "
     "VALUES ($1::text || ':' || $2::text, $1::text, $2::text, 'EUR', 940, $3)"};
 constexpr postgres::Statement kOperation{
-    "INSERT INTO sandbox.operation (key, kind, authorisation, currency, amount_minor, outcome) "
-    "VALUES ($1::text || ':' || $2::text, $2::text, $1::text || ':authorise', 'EUR', $4, $3)"};
+    "INSERT INTO sandbox.operation (key, kind, intent_id, currency, amount_minor, outcome) "
+    "VALUES ($1::text || ':' || $2::text, $2::text, 'pi_' || $1::text, 'EUR', $4, $3)"};
 constexpr postgres::Statement kLostOrder{
     "INSERT INTO orders.lost_order (order_id, charged, currency, amount_minor, items, source, "
     "cause)"
@@ -72,8 +72,11 @@ class AuditTest : public testing::Test {
   }
   void at_provider(const std::string& id, const std::string& step, const std::string& outcome,
                    int64_t minor = 940) {
-    sql(kIntent, {id, step, outcome});
+    sql(kLedgerEntry, {id, step, outcome});
     sql(kOperation, {id, step, outcome, minor});
+  }
+  void cancel_at_provider(const std::string& id) {
+    sql({"UPDATE sandbox.operation SET outcome = 'closed' WHERE starts_with(key, $1)"}, {id});
   }
   std::string completed_order() {
     const std::string id = new_order("completed");
@@ -89,10 +92,10 @@ class AuditTest : public testing::Test {
     sql(kHold, {id, "aborted"});
     sql(kPayment, {id, "aborted"});
     at_provider(id, "authorise", "approved");
-    sql(kIntent, {id, "cancel", "closed"});
+    sql(kLedgerEntry, {id, "cancel", "closed"});
     return id;
   }
-  // Returns the names of the violated invariants in query order, e.g. "charged captured".
+  // Returns the names of the violated invariants in query order, e.g. "ledger charged".
   std::string violated_invariants(const std::vector<std::string>& accepted = {},
                                   const AuditSources& sources = {}) {
     const auto report =
@@ -115,7 +118,7 @@ TEST_F(AuditTest, ConsistentOrdersHaveNoViolations) {
   EXPECT_EQ(violated_invariants(), "");
   const std::string done = completed_order();
   const std::string failed = failed_order();
-  at_provider(failed, "void", "approved");
+  cancel_at_provider(failed);
   const std::string needs_attention = new_order("needs_attention", "capture_declined");
   EXPECT_EQ(violated_invariants({done, failed, needs_attention}), "");
   const auto report = audit(database_->pool(), database_->deadline());
@@ -161,6 +164,7 @@ class IntentAuditTest : public AuditTest {
   }
   void list(const std::string& id, const std::string& kind, const std::string& outcome,
             const std::string& reason = "") {
+    if (kind == "authorise") sql(kLedgerEntry, {id, kind, "approved"});
     auto& operation = *page_.add_operations();
     operation.set_key(id + ":" + kind);
     operation.set_order_id(id);
@@ -255,7 +259,7 @@ class RefundAuditTest : public AuditTest {
   }
   void refund_at_provider(const std::string& refund_id, const std::string& attempt_id) {
     sql({"INSERT INTO sandbox.refund (key, id, order_id, attempt_id, currency, amount_minor, "
-         "outcome) VALUES ($2::text, $2::text, $1, $3, 'EUR', 470, 'approved')"},
+         "outcome, intent_id) VALUES ($2::text, $2::text, $1, $3, 'EUR', 470, 'approved', '')"},
         {id_, refund_id, attempt_id});
   }
 
@@ -362,22 +366,22 @@ TEST_F(AuditTest, DetectsCaptureForFailedOrder) {
   const std::string id = new_order("failed", "out_of_stock");
   at_provider(id, "authorise", "approved");
   at_provider(id, "capture", "approved");
-  EXPECT_EQ(violated_invariants(), "authorised captured charged");
+  EXPECT_EQ(violated_invariants(), "charged");
 }
 
 TEST_F(AuditTest, DetectsAuthorisationThatWasNotVoided) {
   const std::string id = failed_order();
   EXPECT_EQ(violated_invariants(), "authorised");
-  at_provider(id, "void", "approved");
+  cancel_at_provider(id);
   EXPECT_EQ(violated_invariants(), "");
 }
 
 TEST_F(AuditTest, DetectsMissingOrWrongCapture) {
   const std::string id = completed_order();
   sql({"DELETE FROM sandbox.operation WHERE kind = 'capture'"});
-  EXPECT_EQ(violated_invariants(), "captured ledger charged");
+  EXPECT_EQ(violated_invariants(), "ledger charged");
   sql(kOperation, {id, "capture", "approved", 941});
-  EXPECT_EQ(violated_invariants(), "captured charged");
+  EXPECT_EQ(violated_invariants(), "charged");
 }
 
 TEST_F(AuditTest, DetectsStockThatDoesNotMatchOrders) {
@@ -411,13 +415,14 @@ TEST_F(AuditTest, DetectsHoldOfFinishedOrder) {
   EXPECT_EQ(violated_invariants(), "executed");
 }
 
-TEST_F(AuditTest, DetectsProviderCallWithoutIntentAndIntentWithoutOutcome) {
+TEST_F(AuditTest, DetectsProviderCallWithoutLedgerEntryAndEntryWithoutOutcome) {
   const std::string id = failed_order();
-  sql(kOperation, {id, "void", "approved", 0});
+  cancel_at_provider(id);
+  sql({"DELETE FROM payment.ledger"});
   EXPECT_EQ(violated_invariants(), "ledger");
-  sql(kIntent, {id, "void", "unknown"});
-  EXPECT_EQ(violated_invariants(), "intents");
-  sql({"UPDATE payment.ledger SET outcome = 'approved' WHERE step = 'void'"});
+  sql(kLedgerEntry, {id, "authorise", "unknown"});
+  EXPECT_EQ(violated_invariants(), "ledger");
+  sql({"UPDATE payment.ledger SET outcome = 'approved'"});
   EXPECT_EQ(violated_invariants(), "");
 }
 
@@ -444,7 +449,7 @@ TEST_F(AuditTest, NamesCaptureWithoutOrderUntilLostOrderIsResolved) {
   const std::string id = base::make_order_id(database_->clock(), random_).value;
   at_provider(id, "authorise", "approved");
   at_provider(id, "capture", "approved");
-  EXPECT_EQ(violated_invariants(), "orphaned authorised captured");
+  EXPECT_EQ(violated_invariants(), "orphaned");
   sql(kLostOrder, {id, true});
   EXPECT_EQ(violated_invariants(), "lost");
   sql({"UPDATE orders.lost_order SET resolved_at = now(), note = 'refunded'"});
@@ -464,7 +469,7 @@ TEST_F(AuditTest, ReadsProviderFromSourceInsteadOfLocalSandbox) {
   capture.set_order_id(id);
   capture.set_kind("capture");
   capture.set_outcome("approved");
-  EXPECT_EQ(violated_invariants({}, sources), "captured ledger charged");
+  EXPECT_EQ(violated_invariants({}, sources), "charged");
 }
 
 TEST_F(AuditTest, OrderThatCompletesAfterProviderWasReadIsNoViolation) {
@@ -475,8 +480,7 @@ TEST_F(AuditTest, OrderThatCompletesAfterProviderWasReadIsNoViolation) {
   };
   EXPECT_EQ(violated_invariants({}, {.read_provider = read_then_sell}), "");
   const auto read_nothing = [](const auto&) { return absl::OkStatus(); };
-  EXPECT_EQ(violated_invariants({}, {.read_provider = read_nothing}),
-            "captured ledger ledger charged");
+  EXPECT_EQ(violated_invariants({}, {.read_provider = read_nothing}), "ledger ledger charged");
 }
 
 TEST_F(AuditTest, UnreachableSourcesFailTheAuditWithoutFindings) {

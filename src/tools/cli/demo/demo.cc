@@ -60,9 +60,11 @@ class Demo {
     if (first.status != 202) return describe_error(first);
     const std::string replay =
         second.headers.get("Idempotency-Replayed") == "true" ? "replayed" : "not replayed";
-    const std::string bytes = first.body == second.body ? "the same body" : "a different body";
+    const std::string order = first.headers.get("Location") == second.headers.get("Location")
+                                  ? "the same order"
+                                  : "a different order";
     BOOKSTORE_ASSIGN_OR_RETURN(const std::string end, describe_outcome(first, book_id, before));
-    return std::to_string(second.status) + " " + replay + " with " + bytes + "; " + end;
+    return std::to_string(second.status) + " " + replay + " with " + order + "; " + end;
   }
 
   // Orders 99 copies with express shipping and a disposable e-mail address.
@@ -306,7 +308,7 @@ std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, bas
          shopper.expiry_year -= 3;
          return demo->place_typical(shopper, 1);
        }},
-      {"a declined payment", "202, failed card_declined, stock +0, 0 captures",
+      {"a declined payment", "202, rejected card_declined, stock +0, 0 captures",
        [demo] {
          Shopper shopper = demo->shopper();
          shopper.card_number = "4000000000000002";  // the provider's test card for a decline
@@ -316,7 +318,7 @@ std::vector<DemoStep> demo_steps(ShopClient& shop, const base::Clock& clock, bas
       {"an order that exceeds the stock", "409 out_of_stock, /items/0/quantity out_of_stock",
        [demo] { return demo->place_exceeding_stock(); }},
       {"a repeated Idempotency-Key",
-       "202 replayed with the same body; 202, completed, stock -1, 1 capture",
+       "202 replayed with the same order; 202, completed, stock -1, 1 capture",
        [demo] { return demo->place_twice_with_one_key(); }},
   };
 }

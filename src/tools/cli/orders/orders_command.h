@@ -38,8 +38,8 @@ int orders_show(const CtlOptions& options, const std::string& id);
 // or "shiviz" (the log format of the ShiViz visualiser) for the unmodified response.
 int orders_timeline(const CtlOptions& options, const std::string& id, const std::string& format);
 // Performs `action`: "retry" resumes an order that needs attention, and "abort" ends an order and
-// releases its stock and payment authorisation. "resolve" ends a payment with a wrong capture or a
-// declined void. `reason` is recorded with the action.
+// releases its stock and payment authorisation. "resolve" ends a payment with a wrong capture.
+// `reason` is recorded with the action.
 int orders_act(const CtlOptions& options, const std::string& action, const std::string& id,
                const std::string& reason);
 // Approves or declines an order in review. Reads it first and sends its ETag, so a concurrent

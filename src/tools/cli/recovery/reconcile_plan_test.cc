@@ -10,13 +10,15 @@ using orders::State;
 using ::testing::HasSubstr;
 
 const base::Money kPrice{"EUR", 940};
-const Operation kApproved{.outcome = Outcome::kApproved, .amount = kPrice, .key_hash = "key"};
+const Operation kApproved{
+    .outcome = Outcome::kApproved, .amount = kPrice, .key_hash = "key", .intent_id = "pi_1"};
 const Operations kAuthorised = {{"authorise", kApproved}};
 const Operations kCaptured = {{"authorise", kApproved}, {"capture", kApproved}};
 const Operations kVoided = {{"authorise", kApproved}, {"void", kApproved}};
-const Operations kDeclined = {{"authorise", {Outcome::kDeclined, "lost_card", kPrice}}};
+const Operations kOpen = {{"authorise", {.intent_id = "pi_1"}}};
+const Operations kClosed = {
+    {"authorise", {.outcome = Outcome::kClosed, .closed = true, .intent_id = "pi_1"}}};
 const Operations kCaptureDeclined = {{"authorise", kApproved}, {"capture", {Outcome::kDeclined}}};
-const Operations kClosed = {{"authorise", {Outcome::kClosed}}};
 
 StoredOrder row_in(State state, std::string key = "key") {
   return {.state = state, .key_hash = std::move(key), .amount = kPrice, .lines = {{"emma", 1}}};
@@ -72,10 +74,9 @@ TEST(ReconcilePlan, SingleOrderMatchesDecisionTable) {
        "abort executing aborted_by_operator hold=aborted"},
       {{executing, aborting, HoldState::kPrepared, PaymentState::kCommitting, "", kAuthorised},
        "abort executing aborted_by_operator void hold=aborted payment=aborting"},
-      {{.row = accepted, .provider = kDeclined}, "abort executing lost_card"},
-      {{.row = accepted, .provider = kVoided}, "abort executing aborted"},
       {{.row = accepted, .provider = kClosed}, "abort executing aborted"},
-      {{.row = accepted, .provider = kCaptureDeclined}, "abort executing capture_declined void"},
+      {{.row = accepted, .provider = kClosed, .ledger = kCaptureDeclined},
+       "abort executing capture_declined"},
       {{.row = without_card, .provider = kCaptured}, "record_lost failed order_lost charged"},
       {{.row = executing, .hold = HoldState::kVotedNo, .provider = kCaptured},
        "record_lost failed order_lost charged"},
@@ -90,8 +91,6 @@ TEST(ReconcilePlan, SingleOrderMatchesDecisionTable) {
        "repair hold=committed payment=committed"},
       {{.provider = kCaptured}, "record_lost charged"},
       {{.provider = kAuthorised}, "record_lost void uncharged"},
-      {{.provider = kVoided}, "record_lost uncharged"},
-      {{.provider = kDeclined}, "repair"},
       {{.log = begun, .hold = HoldState::kPrepared}, "record_lost hold=aborted uncharged"},
       {{.log = canceled}, "none"},
   };
@@ -112,7 +111,7 @@ OrderRecords paying(State state, PaymentState payment, Operations provider,
   OrderRecords order{.row = row_in(state),
                      .payment = payment,
                      .provider = std::move(provider),
-                     .has_payment_method = true,
+
                      .intent_id = std::move(stored_id)};
   if (payment != PaymentState::kNone) order.ledger["authorise"] = {};
   return order;
@@ -185,9 +184,8 @@ TEST(ReconcilePlan, LastCopyGoesToOneCapturedOrder) {
 
 TEST(ReconcilePlan, CapturedOrderGetsStockOfAbortedOrder) {
   Records records = shop_with({.row = row_in(State::kAccepted), .provider = kCaptured}, 0);
-  records.orders["b"] = {.row = row_in(State::kExecuting, "other"),
-                         .hold = HoldState::kPrepared,
-                         .provider = kDeclined};
+  records.orders["b"] = {
+      .row = row_in(State::kExecuting, "other"), .hold = HoldState::kPrepared, .provider = kClosed};
   EXPECT_EQ(plan_for(records).action, Action::kComplete);
 }
 
@@ -261,13 +259,16 @@ std::vector<OrderRecords> all_combinations() {
     logs.push_back(LoggedOrder{state});
   }
   std::vector<OrderRecords> all;
-  for (const Operations& provider :
-       {Operations{}, kAuthorised, kCaptured, kVoided, kDeclined, kCaptureDeclined, kClosed}) {
+  for (const Operations& provider : {Operations{}, kAuthorised, kCaptured, kOpen, kClosed}) {
     for (int hold = 0; hold <= static_cast<int>(HoldState::kAborted); ++hold) {
       for (int paid = 0; paid <= static_cast<int>(PaymentState::kAborted); ++paid) {
         for (const auto& row : rows) {
-          for (const auto& log : logs)
-            all.push_back({row, log, HoldState(hold), PaymentState(paid), "", provider});
+          for (const auto& log : logs) {
+            OrderRecords order{row, log, HoldState(hold), PaymentState(paid), "", provider};
+            all.push_back(order);
+            order.intent_id = "pi_1";
+            if (order.payment != PaymentState::kNone && !provider.empty()) all.push_back(order);
+          }
         }
       }
     }
@@ -290,9 +291,7 @@ OrderRecords after_reconcile(Records records) {
   OrderRecords& order = records.orders["a"];
   if (plan_for(records).void_first) {
     EXPECT_FALSE(is_captured(order));
-    order.provider.insert(*kClosed.begin());
-    if (outcome_of(order.provider, "authorise") == Outcome::kApproved)
-      order.provider["void"] = kApproved;
+    order.provider = kClosed;
   }
   const OrderPlan plan = plan_for(records);
   EXPECT_FALSE(plan.void_first);
@@ -356,10 +355,10 @@ TEST(ReconcilePlan, OpenAuthorisationIsVoidedOrLeftToPayment) {
   for (const OrderRecords& before : all_combinations()) {
     const OrderRecords after = after_reconcile(shop_with(before));
     if (outcome_of(after.provider, "authorise") != Outcome::kApproved || is_captured(after) ||
-        after.provider.contains("void") || (after.row && after.row->state == State::kCompleted)) {
+        (after.row && after.row->state == State::kCompleted)) {
       continue;
     }
-    ASSERT_TRUE(after.row && after.row->state == State::kExecuting);
+    ASSERT_TRUE(after.row && !orders::terminal(after.row->state));
     ASSERT_TRUE(proceeds(after) ||
                 payment::decide(after.payment, participant::Phase::kAbort).action ==
                     payment::ProviderAction::kCancelAndVoid);

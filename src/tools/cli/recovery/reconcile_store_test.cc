@@ -67,14 +67,17 @@ class ReconcileStore : public testing::Test {
         "INSERT INTO payment.ledger VALUES (" +
         order + " || ':capture', " + order + ", 'capture', 'EUR', 940)");
   }
-  // Adds an approved authorisation, and its capture or void.
+  // Adds the operations of a captured or voided intent.
   void at_provider(char name, const std::string& last_step, char key) {
     for (const std::string& step : {std::string("authorise"), last_step}) {
+      if (step == "void") continue;
       auto& operation = *page_.add_operations();
       operation.set_key(id(name) + ":" + step);
+      operation.set_intent_id("pi_" + id(name));
+      operation.set_closed(last_step == "void");
       operation.set_order_id(id(name));
       operation.set_kind(step);
-      operation.set_outcome("approved");
+      operation.set_outcome(operation.closed() ? "closed" : "approved");
       operation.mutable_amount()->set_currency("EUR");
       operation.mutable_amount()->set_minor(940);
       operation.set_key_hash(std::string(32, key));
@@ -155,9 +158,9 @@ TEST_F(ReconcileStore, RolledBackDatabaseIsRepairedOnce) {
   EXPECT_EQ(states("inventory.participant"), "A prepared, C committed, D aborted, G aborted");
   EXPECT_EQ(states("payment.participant"), "A committed, C committed, D aborting, G aborted");
   EXPECT_EQ(values("SELECT right(order_id, 1) || ' ' || charged AS v FROM orders.lost_order"),
-            "E true, G false, L true");
+            "E true, L true");
   EXPECT_EQ(values("SELECT outcome || ' ' || count(*) AS v FROM payment.ledger GROUP BY outcome"),
-            "approved 12, not_needed 2");
+            "approved 8, closed 2, not_needed 2");
   EXPECT_EQ(values("SELECT name AS v FROM inventory.published_audit UNION SELECT name FROM "
                    "payment.published_audit"),
             "");

@@ -84,7 +84,7 @@ def assert_released(shop, placed, status, reason):
 def test_approved_card_is_charged_once_without_a_call_from_the_page(shop):
     body, key = paid_body(shop), str(uuid.uuid4())
     placed = place(shop, body, key)
-    assert (placed.json["status"], placed.json["payment"]["status"]) == ("awaiting_payment", "awaiting_payment")
+    assert (placed.json["status"], placed.json["payment"]["status"]) == ("accepted", "authorised")
     assert_charged_once(shop, placed)
     replayed = place(shop, body, key).json
     assert (replayed["id"], replayed["status"]) == (placed.json["id"], "completed")

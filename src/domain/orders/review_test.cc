@@ -60,7 +60,7 @@ TEST_F(Review, ReadReturnsAllFieldsNeededForSubmit) {
   const base::OrderId id = in_review();
   const OrderForReview order = read_for_review(id);
   EXPECT_EQ(order.state, State::kInReview);
-  EXPECT_EQ(order.revision, 2);
+  EXPECT_EQ(order.revision, 3);
   EXPECT_EQ(order.lines, new_claim().lines);
   EXPECT_EQ(order.total, (base::Money{"EUR", 2599}));
   EXPECT_EQ(order.shipping_class, ShippingClass::kExpress);
@@ -75,7 +75,7 @@ TEST_F(Review, ApprovalStartsNewAttemptAndLease) {
   const OrderForReview order = read_for_review(id);
   EXPECT_EQ(decide(approval(order)), 2);
   EXPECT_EQ(read(id).state, State::kSubmitting);
-  EXPECT_EQ(read(id).revision, 3);
+  EXPECT_EQ(read(id).revision, 4);
   EXPECT_TRUE(store_->take_over_expired(100, 5'000, 120'000, deadline())->empty())
       << "the approver holds the lease";
   EXPECT_TRUE(*store_->accept(id, 2, 7, std::string("\x01\x00", 2), deadline()));
@@ -110,7 +110,7 @@ TEST_F(Review, OneOfConcurrentDecisionsWins) {
   }
   for (std::thread& each : operators) each.join();
   EXPECT_EQ(won, 1);
-  EXPECT_EQ(read(id).revision, 3);
+  EXPECT_EQ(read(id).revision, 4);
 }
 
 TEST_F(Review, DecisionFailsOnStaleRevisionOrDecidedOrder) {

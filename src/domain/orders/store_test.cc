@@ -338,7 +338,7 @@ TEST_F(OrdersStore, ProjectionUsesNewestTransitionInBatch) {
   EXPECT_EQ(report->applied, 1u);
   EXPECT_EQ(report->missing, 1u);
   EXPECT_EQ(read(leased.order_id).state, State::kCompleted);
-  EXPECT_EQ(read(leased.order_id).revision, 4) << "the skipped accepted state counts as revision 3";
+  EXPECT_EQ(read(leased.order_id).revision, 5) << "the skipped accepted state counts as revision 4";
 }
 
 // The executor keeps a finished order's id until the row's latest accept_before (docs/adr/0006).
@@ -367,7 +367,7 @@ TEST_F(OrdersStore, ProjectionMergesVectorClocks) {
   causality::VectorClock row, updated;
   ASSERT_TRUE(row.tick("orchestrator-1") && row.tick("orchestrator-1"));
   ASSERT_TRUE(updated.tick("orchestrator-1") && updated.tick("executor-1.1"));
-  ASSERT_TRUE(store_->accept(leased.order_id, 1, 5, row.encode(), deadline()).value_or(false));
+  ASSERT_TRUE(store_->accept(leased.order_id, 2, 5, row.encode(), deadline()).value_or(false));
   ASSERT_TRUE(
       store_->project({{{leased.order_id, State::kExecuting, "", 6, updated.encode()}}}, deadline())
           .ok());

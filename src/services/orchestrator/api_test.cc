@@ -238,7 +238,7 @@ TEST_F(HttpApiTest, LongPollSeesRejectionByAnotherOrchestrator) {
   std::thread other([&] {
     while (platform_->backends.subscriptions.size() == 0) std::this_thread::yield();
     const orders::ReviewDecision declined{.order_id = {id},
-                                          .revision = 2,
+                                          .revision = 3,
                                           .to = orders::State::kRejected,
                                           .reason = std::string(orders::kReasonReviewDeclined),
                                           .by = "another",
@@ -250,7 +250,7 @@ TEST_F(HttpApiTest, LongPollSeesRejectionByAnotherOrchestrator) {
   });
   const base::SteadyMs start_ms = clock_.steady_ms();
   const http::Response response =
-      send("GET", "/v1/orders/" + id, {{"Prefer", "wait=30"}, {"If-None-Match", "\"2\""}});
+      send("GET", "/v1/orders/" + id, {{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
   other.join();
   EXPECT_THAT(response.body, HasSubstr("\"status\":\"rejected\""));
   EXPECT_LT(clock_.steady_ms() - start_ms, 20'000);

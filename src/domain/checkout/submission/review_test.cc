@@ -87,10 +87,10 @@ TEST_F(ReviewTest, CustomerCancellationPreventsApproval) {
 
 TEST_F(ReviewTest, ApprovalSubmitsOrderRebuiltFromRow) {
   EXPECT_EQ(services().submit_count(), 0u);
-  EXPECT_EQ(decide(true, 2), ReviewResult::kDecided);
+  EXPECT_EQ(decide(true, 3), ReviewResult::kDecided);
   const orders::Order order = only_order();
   EXPECT_EQ(order.state, State::kAccepted);
-  EXPECT_EQ(order.revision, 4);
+  EXPECT_EQ(order.revision, 5);
   ASSERT_EQ(services().submitted().size(), 1u);
   const auto request = services().submitted().at(id_.value);
   EXPECT_EQ(request.amount().minor(), 2'598);

@@ -79,7 +79,7 @@ TEST_F(AdminOrderRoutesTest, AllRoutesRejectMissingOrWrongToken) {
 TEST_F(AdminOrderRoutesTest, OrderListsAllowedActions) {
   const auto response = admin_request("GET", "orders/" + order_id_);
   EXPECT_EQ(response.status, 200) << response.body;
-  EXPECT_EQ(response.headers.get("ETag"), "\"2\"");
+  EXPECT_EQ(response.headers.get("ETag"), "\"3\"");
   EXPECT_THAT(response.body, HasSubstr("ada@example.org"));
   EXPECT_EQ(actions(), json::Value({"approve", "decline"}));
 
@@ -125,7 +125,7 @@ TEST_F(AdminOrderRoutesTest, ReviewChecksRevisionAndStoresOperatorAndReason) {
   EXPECT_EQ(code(post_action("approve", {{"If-Match", "\"9\""}})), "revision_mismatch");
   EXPECT_EQ(code(post_action("approve", {{"If-Match", "yes"}})), "revision_mismatch");
   const auto declined =
-      post_action("decline", {{"If-Match", "\"2\""}}, R"({"reason":"a stolen card","by":"ada"})");
+      post_action("decline", {{"If-Match", "\"3\""}}, R"({"reason":"a stolen card","by":"ada"})");
   EXPECT_EQ(declined.status, 200) << declined.body;
   EXPECT_THAT(declined.body, HasSubstr("\"status\":\"rejected\""));
   const auto row = sql("SELECT reviewed_by, review_note FROM orders.orders");

@@ -31,12 +31,12 @@ class OrderEventStreamTest : public SubscriptionTest {
 TEST_F(OrderEventStreamTest, SendsOrderImmediatelyAndOnEachChangeUntilTerminal) {
   const auto stream = follow();
   EXPECT_EQ(stream->response().headers.get("Content-Type"), "text/event-stream");
-  EXPECT_THAT(stream->events("\n\n"), StartsWith("id: 3\ndata: {\"id\":\"ord_"));
+  EXPECT_THAT(stream->events("\n\n"), StartsWith("id: 4\ndata: {\"id\":\"ord_"));
   project(order_id_, State::kExecuting);
-  EXPECT_THAT(stream->events("id: 4\n"), HasSubstr("\"status\":\"executing\""));
+  EXPECT_THAT(stream->events("id: 5\n"), HasSubstr("\"status\":\"executing\""));
   project(order_id_, State::kCompleted);
   EXPECT_TRUE(stream->finished());
-  EXPECT_THAT(stream->events("id: 5\n"), HasSubstr("\"status\":\"completed\""));
+  EXPECT_THAT(stream->events("id: 6\n"), HasSubstr("\"status\":\"completed\""));
 }
 
 TEST_F(OrderEventStreamTest, EventDataEqualsGetResponse) {
@@ -53,17 +53,17 @@ TEST_F(OrderEventStreamTest, EventsHaveDetailsOnlyForOrdersCustomer) {
 }
 
 TEST_F(OrderEventStreamTest, ReconnectSkipsLastEventId) {
-  const auto stream = follow("3");
+  const auto stream = follow("4");
   stream->response();
   project(order_id_, State::kExecuting);
-  EXPECT_THAT(stream->events("id: 4\n"), Not(HasSubstr("id: 3\n")));
-  EXPECT_THAT(follow("2")->events("\n\n"), StartsWith("id: 4\n"));
-  EXPECT_THAT(follow("nonsense")->events("\n\n"), StartsWith("id: 4\n"));
+  EXPECT_THAT(stream->events("id: 5\n"), Not(HasSubstr("id: 4\n")));
+  EXPECT_THAT(follow("3")->events("\n\n"), StartsWith("id: 5\n"));
+  EXPECT_THAT(follow("nonsense")->events("\n\n"), StartsWith("id: 5\n"));
 }
 
 TEST_F(OrderEventStreamTest, ReconnectAfterTerminalStateReturns204) {
   finish_order();
-  EXPECT_EQ(follow("5")->response().status, 204);
+  EXPECT_EQ(follow("6")->response().status, 204);
 }
 
 TEST_F(OrderEventStreamTest, UnknownOrderReturns404) {
@@ -73,7 +73,7 @@ TEST_F(OrderEventStreamTest, UnknownOrderReturns404) {
 
 TEST_F(OrderEventStreamTest, StreamSurvivesDatabaseOutage) {
   const auto stream = follow();
-  stream->events("id: 3\n");
+  stream->events("id: 4\n");
   TestDatabase::shared().allow_connections(false);
   subscriptions().notify(order_id_);  // Triggers a read that fails.
   const int fresh = follow()->response().status;
@@ -81,7 +81,7 @@ TEST_F(OrderEventStreamTest, StreamSurvivesDatabaseOutage) {
   EXPECT_EQ(fresh, 503);
   wait_for_listener();
   project(order_id_, State::kExecuting);
-  EXPECT_THAT(stream->events("id: 4\n"), HasSubstr("\"status\":\"executing\""));
+  EXPECT_THAT(stream->events("id: 5\n"), HasSubstr("\"status\":\"executing\""));
 }
 
 TEST_F(OrderEventStreamTest, StopEndsStreams) {

@@ -14,7 +14,7 @@ using ::testing::HasSubstr;
 TEST_F(SubscriptionTest, RespondsImmediatelyWithoutPreferWait) {
   const http::Response response = get_order()->response();
   EXPECT_EQ(response.status, 200);
-  EXPECT_EQ(response.headers.get("ETag"), "\"3\"");
+  EXPECT_EQ(response.headers.get("ETag"), "\"4\"");
   EXPECT_THAT(response.body, HasSubstr("\"status\":\"accepted\""));
   EXPECT_FALSE(response.headers.has("Preference-Applied"));
 }
@@ -31,8 +31,8 @@ TEST_F(SubscriptionTest, ShowsDetailsOnlyToOrdersCustomerAndForbidsCaching) {
 }
 
 TEST_F(SubscriptionTest, MatchingEtagReturns304) {
-  EXPECT_EQ(get_order({{"If-None-Match", "\"3\""}})->response().status, 304);
-  EXPECT_EQ(get_order({{"If-None-Match", "\"2\""}})->response().status, 200);
+  EXPECT_EQ(get_order({{"If-None-Match", "\"4\""}})->response().status, 304);
+  EXPECT_EQ(get_order({{"If-None-Match", "\"3\""}})->response().status, 200);
 }
 
 TEST_F(SubscriptionTest, UnknownOrMalformedIdReturns404) {
@@ -52,7 +52,7 @@ TEST_F(SubscriptionTest, LongPollEndsWhenOrderSettles) {
 }
 
 TEST_F(SubscriptionTest, LongPollWithEtagEndsOnAnyChange) {
-  const auto exchange = get_order({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
+  const auto exchange = get_order({{"Prefer", "wait=30"}, {"If-None-Match", "\"4\""}});
   wait_for_subscription();
   project(order_id_, State::kExecuting);
   EXPECT_THAT(exchange->response().body, HasSubstr("\"status\":\"executing\""));
@@ -127,7 +127,7 @@ TEST_F(SubscriptionTest, NotifyAllDetectsMissedChange) {
 }
 
 TEST_F(SubscriptionTest, DatabaseOutageReturns503AndLongPollResumes) {
-  const auto waiting = get_order({{"Prefer", "wait=30"}, {"If-None-Match", "\"3\""}});
+  const auto waiting = get_order({{"Prefer", "wait=30"}, {"If-None-Match", "\"4\""}});
   wait_for_subscription();
   TestDatabase::shared().allow_connections(false);
   const int status = get_order()->response().status;

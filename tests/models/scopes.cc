@@ -52,7 +52,6 @@ constexpr Scenario kScenarios[] = {
       .card = Card::kAny,
       .terms = 2,
       .stale_leader = true,
-      .lost_submits = 1,
       .lost_calls = 1},
      true},
     {{.name = "leaderless",

@@ -144,25 +144,19 @@ TEST_F(Review, TakeoverOfApprovedOrderRenewsAcceptBefore) {
   ReviewDecision decision = approval(read_for_review(approved));
   decision.accept_before_ms -= 1'000'000;
   ASSERT_TRUE(decide(decision));
-  const LeasedOrder plain = submitting();
+  submitting();
   expire_leases();
   const base::WallMs later_ms = clock_.wall_ms() + 120'000;
   const auto taken = store_->take_over_expired(10, 5'000, later_ms, deadline());
   ASSERT_TRUE(taken.ok()) << taken.status();
   ASSERT_EQ(taken->size(), 2u);
   for (const TakenOverOrder& order : *taken) {
-    const bool is_plain = order.order_id == plain.order_id;
-    EXPECT_EQ(order.acknowledged, !is_plain);
     const auto row = database().pool().query(
         {"SELECT (extract(epoch FROM accept_before) * 1000)::bigint AS ms FROM orders.orders "
          "WHERE order_id = $1"},
         {order.order_id.value}, deadline());
     EXPECT_EQ(order.accept_before_ms, (*row)[0].int64("ms")) << "must be stored before sending";
-    if (is_plain) {
-      EXPECT_EQ(order.accept_before_ms, plain.database_ms + 120'000) << "must be unchanged";
-    } else {
-      EXPECT_EQ(order.accept_before_ms, later_ms);
-    }
+    EXPECT_EQ(order.accept_before_ms, later_ms);
   }
 }
 

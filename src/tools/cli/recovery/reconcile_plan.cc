@@ -82,7 +82,7 @@ struct Facts : OrderRecords {
   bool called_participant() const {
     if (hold != HoldState::kNone) return true;
     // A payment is authorised before the executor receives the order.
-    if (payment == PaymentState::kPrepared) return false;
+    if (payment == PaymentState::kPrepared && executable()) return false;
     return payment != PaymentState::kNone || !provider.empty();
   }
   // True if a participant can never commit the order.
@@ -356,7 +356,7 @@ class Planner {
     // The shopper can see the end of a failed or canceled order in its row.
     if (order.row && among(order.row->state, {State::kFailed, State::kCanceled})) return;
     // Retention deletes rejected orders, but not their payment rows.
-    if (order.ended_unsold() || order.payment == PaymentState::kAborted) return;
+    if (order.ended_unsold() || (order.payment == PaymentState::kAborted && !order.log)) return;
     const bool accepted = approved(order.authorisation) || approved(order.voiding) ||
                           (order.log && !order.ended_in_log());
     if (accepted) {

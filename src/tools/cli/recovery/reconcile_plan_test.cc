@@ -3,6 +3,8 @@
 #include <gmock/gmock.h>
 #include <gtest/gtest.h>
 
+#include "payment/intents/intent_calls.h"
+
 namespace bookstore::cli::reconcile {
 namespace {
 
@@ -111,7 +113,6 @@ OrderRecords paying(State state, PaymentState payment, Operations provider,
   OrderRecords order{.row = row_in(state),
                      .payment = payment,
                      .provider = std::move(provider),
-
                      .intent_id = std::move(stored_id)};
   if (payment != PaymentState::kNone) order.ledger["authorise"] = {};
   return order;
@@ -358,7 +359,9 @@ TEST(ReconcilePlan, OpenAuthorisationIsVoidedOrLeftToPayment) {
         (after.row && after.row->state == State::kCompleted)) {
       continue;
     }
-    ASSERT_TRUE(after.row && !orders::terminal(after.row->state));
+    ASSERT_TRUE(after.row);
+    ASSERT_TRUE(!orders::terminal(after.row->state) ||
+                payment::should_sweep(after.payment, payment::OrderStatus::kEndedUnsold));
     ASSERT_TRUE(proceeds(after) ||
                 payment::decide(after.payment, participant::Phase::kAbort).action ==
                     payment::ProviderAction::kCancelAndVoid);

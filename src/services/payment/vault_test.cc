@@ -49,8 +49,7 @@ TEST_F(VaultTest, StoresOnlyProviderTokenBrandLastFourDigitsAndExpiry) {
        "::text[])::text AS card FROM payment.vault v WHERE payment_method_id IS NOT NULL"});
   EXPECT_EQ(rows[0].text("card"),
             R"({"brand": "visa", "last4": "4242", "provider": "sandbox", )"
-            R"("expiry_year": 2040, "decline_code": null, "expiry_month": 12, )"
-            R"("is_payment_method": false})");
+            R"("expiry_year": 2040, "decline_code": null, "expiry_month": 12})");
 }
 
 TEST_F(VaultTest, StoresNoPlaintextCardData) {

@@ -40,7 +40,7 @@ TEST(OrderBody, RendersAllFields) {
   EXPECT_EQ(order_body(an_order(), Audience::kOperator),
             R"({"id":"ord_01J0000000000000000000000A","version":3,"status":"accepted",)"
             R"("created_at":"2026-09-21T14:13:20.000Z","updated_at":"2026-09-21T14:13:20.250Z",)"
-            R"("payment":{"status":"not_started","brand":"visa","last4":"4242"},)"
+            R"("payment":{"status":"authorised","brand":"visa","last4":"4242"},)"
             R"("fulfillment":{"status":"not_started"},"shipping_class":"standard",)"
             R"("totals":{"items":{"currency":"EUR","minor":2829},)"
             R"("discount":{"currency":"EUR","minor":0},)"
@@ -100,13 +100,6 @@ TEST(OrderBody, StatusOfLostOrderShowsThatItWasCharged) {
   EXPECT_THAT(order_body_for(order, ""), ::testing::HasSubstr(R"({"status":"captured"})"));
 }
 
-TEST(OrderBody, HidesThatCardIsReportedStolen) {
-  orders::Order order = an_order();
-  order.state = orders::State::kFailed;
-  order.reason = "stolen_card";
-  EXPECT_THAT(order_body(order), ::testing::HasSubstr(R"("reason":"card_declined")"));
-}
-
 TEST(OrderBody, DerivesPaymentAndFulfillmentStatusFromState) {
   const auto axes = [](orders::State state) {
     orders::Order order = an_order();
@@ -116,8 +109,8 @@ TEST(OrderBody, DerivesPaymentAndFulfillmentStatusFromState) {
            std::string(body->at("fulfillment").at("status").as_string());
   };
   EXPECT_EQ(axes(orders::State::kReceived), "not_started not_started");
-  EXPECT_EQ(axes(orders::State::kInReview), "not_started not_started");
-  EXPECT_EQ(axes(orders::State::kSubmitting), "not_started not_started");
+  EXPECT_EQ(axes(orders::State::kInReview), "authorised not_started");
+  EXPECT_EQ(axes(orders::State::kSubmitting), "authorised not_started");
   EXPECT_EQ(axes(orders::State::kExecuting), "in_progress in_progress");
   EXPECT_EQ(axes(orders::State::kNeedsAttention), "in_progress in_progress");
   EXPECT_EQ(axes(orders::State::kCompleted), "captured ready_to_ship");

@@ -9,6 +9,7 @@
 #include "checkout/context.h"
 #include "checkout/payment/payment_check.h"
 #include "orders/payment/awaiting_orders.h"
+#include "orders/payment/payment_decision.h"
 
 namespace bookstore::checkout {
 

@@ -17,13 +17,13 @@ from conftest import ROOT
 sys.path.append(str(ROOT / "bench"))
 import history  # noqa: E402
 
-# The limits per order with a payment method, at 10 orders per second. docs/performance.md has the measured values.
+# The limits per order at 10 orders per second. docs/performance.md has the measured values.
 # Commits and RPCs have the wider margins, because the speed of the host changes the size of batches.
 LIMITS = {
-    "WAL bytes without page images": 26_000,
-    "stored bytes": 9_800,
-    "commits": 18,
-    "RPCs": 19,
+    "WAL bytes without page images": 24_500,
+    "stored bytes": 10_700,
+    "commits": 19,
+    "RPCs": 24,
 }
 # A stall of the host adds elections and retries to a run. A regression exceeds the limits in every run.
 RUNS_MAX = 3

@@ -90,6 +90,7 @@ class PersonalData : public OrdersStore {
     sql("UPDATE orders.orders SET state = '" + state +
         "', completed_transaction = 1, review_until = now(), review_note = 'Ada phoned', "
         "pay_until = now(), payment_due_at = now(), fulfilment = 'shipped', language = 'et', "
+        "acknowledged = false, "
         "updated_at = now() - interval '" +
         std::to_string(days) + " days' WHERE order_id = " + id +
         "; INSERT INTO orders.event VALUES (" + id + ", 1, 'host', '')" +

@@ -351,12 +351,11 @@ TEST_F(OrdersStore, TerminalProjectionReportsLatestAcceptBefore) {
     return report->settled.empty() ? 0 : report->settled[0].accept_before_ms;
   };
   EXPECT_EQ(accept_before(State::kExecuting, 5), 0) << "not terminal";
-  // Simulate the takeover of an approved order, which renews accept_before.
+  // Simulate a takeover, which renews accept_before.
   constexpr postgres::Statement kTakenOver{
-      "UPDATE orders.orders SET accept_before = accept_before + interval '1 hour' "
-      "WHERE order_id = $1"};
+      "UPDATE orders.orders SET accept_before = to_timestamp(4000000000) WHERE order_id = $1"};
   ASSERT_TRUE(database().pool().query(kTakenOver, {leased.order_id.value}, deadline()).ok());
-  const base::WallMs newest_ms = leased.database_ms + 120'000 + 3'600'000;
+  const base::WallMs newest_ms = 4'000'000'000'000;
   EXPECT_EQ(accept_before(State::kCompleted, 6), newest_ms);
   EXPECT_EQ(accept_before(State::kCompleted, 6), newest_ms) << "projected once more";
   EXPECT_EQ(accept_before(State::kFailed, 9), 0) << "illegal: this order must not be retired";

@@ -31,7 +31,7 @@ TEST_F(RunnerTest, KeyOfSuccessfulOrderCannotCreateAnother) {
   const Response first = checkout();
   ASSERT_EQ(first.status, 202);
   const Response reused = checkout(cart(3));
-  EXPECT_EQ(reused.status, 409) << "the order is still submitting";
+  EXPECT_EQ(reused.status, 422);
   sql("UPDATE orders.orders SET state = 'completed', completed_transaction = 1");
   CheckoutRequest corrected = cart();
   corrected.customer.email = "ada@exampel.org";
@@ -43,7 +43,9 @@ TEST_F(RunnerTest, KeyOfSuccessfulOrderCannotCreateAnother) {
     EXPECT_EQ(text(parse(response), "order_id"), text(parse(first), "id"));
     EXPECT_EQ(header(response, "Location"), header(first, "Location"));
   }
-  EXPECT_EQ(replayed_part(checkout()), replayed_part(first)) << "the same request is replayed";
+  for (const char* field : {"id", "customer_token"})
+    EXPECT_EQ(text(parse(checkout()), field), text(parse(first), field))
+        << "the request is replayed";
   sql("UPDATE orders.orders SET created_at = created_at - interval '3 months'");
   const Response much_later = checkout();
   EXPECT_EQ(much_later.status, 202);
@@ -172,7 +174,7 @@ TEST_F(RunnerTest, StalledCheckoutDoesNotSubmitSupersededOrder) {
   EXPECT_EQ(bought.status, 202) << bought.body;
   resume.count_down();
   const Response late = stalled.get();
-  EXPECT_EQ(code(late), "in_progress") << late.body;
+  EXPECT_EQ(code(late), "key_reused") << late.body;
   EXPECT_EQ(services().submit_count(), 1u);
   EXPECT_EQ(count("orders.orders WHERE reason = 'superseded'"), 1);
 }

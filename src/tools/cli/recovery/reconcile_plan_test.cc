@@ -266,7 +266,8 @@ std::vector<OrderRecords> all_combinations() {
         for (const auto& row : rows) {
           for (const auto& log : logs) {
             OrderRecords order{row, log, HoldState(hold), PaymentState(paid), "", provider};
-            all.push_back(order);
+            // A payment is prepared only after its intent id is stored (docs/protocol.md A1).
+            if (order.payment != PaymentState::kPrepared || provider.empty()) all.push_back(order);
             order.intent_id = "pi_1";
             if (order.payment != PaymentState::kNone && !provider.empty()) all.push_back(order);
           }

@@ -22,15 +22,26 @@ class Breakers : public RunningPlatform {
   static cli::AdminResponse set_payment_mode(const std::string& mode) {
     return admin().post("/breakers/payment/execution/" + mode, {}, "").value();
   }
+  // Returns an authorised order whose capture is blocked by the payment breaker.
+  static std::string blocked_order() {
+    EXPECT_EQ(admin().post("/breakers/inventory/execution/forced_open", {}, "").value().status,
+              200);
+    const std::string id =
+        text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
+    EXPECT_EQ(set_payment_mode("forced_open").status, 200);
+    EXPECT_EQ(admin().post("/breakers/inventory/execution/automatic", {}, "").value().status, 200);
+    return id;
+  }
   // Waits up to 30 s until the executor leader's payment breaker satisfies `predicate`.
   static bool wait_for_payment_breaker(const std::function<bool(const json::Value&)>& predicate) {
     for (const auto deadline = within(30'000); !deadline.passed(platform().clock());) {
       const cli::AdminResponse breakers = admin().get("/breakers").value();
+      std::vector<json::Value> found;  // The orchestrator's breaker, then the leader's.
       for (const json::Value& breaker : breakers.body.at("items").as_array()) {
-        const bool it =
-            breaker.at("target") == "payment" && breaker.at("traffic_class") == "execution";
-        if (it && predicate(breaker)) return true;
+        if (breaker.at("target") == "payment" && breaker.at("traffic_class") == "execution")
+          found.push_back(breaker);
       }
+      if (found.size() == 2 && predicate(found.back())) return true;
     }
     return false;
   }
@@ -49,18 +60,17 @@ class Breakers : public RunningPlatform {
 };
 
 TEST_F(Breakers, ForcedOpenBlocksChargesAcrossLeaderChangesAndRestarts) {
+  const std::string id = blocked_order();
   const cli::AdminResponse forced = set_payment_mode("forced_open");
   ASSERT_EQ(forced.status, 200) << forced.body;
   EXPECT_EQ(forced.body.at_pointer("/forced/0/traffic_class"), "execution");
-  const std::string id =
-      text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
   ASSERT_TRUE(wait_for_rejected_payment_call());
 
   const json::Value breakers = admin().get("/breakers").value().body;
   EXPECT_EQ(std::ranges::count_if(
                 breakers.at("items").as_array(),
                 [](const json::Value& one) { return one.at("state") == "forced_open"; }),
-            1)
+            2)
       << breakers;
 
   const int64_t first = leader();
@@ -93,9 +103,7 @@ TEST_F(Breakers, ForcedOpenBlocksChargesAcrossLeaderChangesAndRestarts) {
 }
 
 TEST_F(Breakers, OverrideIsUnconfirmedWhileFrozenPaymentHasPendingCalls) {
-  ASSERT_EQ(set_payment_mode("forced_open").status, 200);
-  const std::string id =
-      text_of(shop().checkout(cli::checkout_body(shopper(), {kPlenty.id, 1}), new_key()), "/id");
+  const std::string id = blocked_order();
   const pid_t payment = platform().view("payment").pid;
   ASSERT_EQ(kill(payment, SIGSTOP), 0);
   absl::Cleanup thaw = [payment] { kill(payment, SIGCONT); };

@@ -136,6 +136,7 @@ class Shop:
         self.url = f"http://127.0.0.1:{self.platform.port}"
         self.provider = server.create(server.template)
         self.orders = {}  # by buyer: the ids of all orders that got 202
+        self.statuses = {}  # by buyer: the status in the last response
         self.forgotten = set()  # buyers of whose first order the test has destroyed every record
 
     def options_for(self, words):
@@ -185,6 +186,7 @@ class Shop:
         reply = json.loads(body) if status else {}
         if status == 202 and reply["id"] not in ids:
             ids.append(reply["id"])
+        self.statuses[buyer] = reply.get("status")
         return status, reply.get("code")
 
     def pay(self, buyer, card):
@@ -207,7 +209,8 @@ class Shop:
     def buy(self, *buyers):
         """Repeats each buyer's checkout until it is accepted."""
         for buyer in buyers:
-            wait_for(lambda: self.checkout(buyer)[0] == 202, f"the checkout of {buyer}")
+            wait_for(lambda: self.checkout(buyer)[0] == 202
+                     and self.statuses[buyer] not in ("awaiting_payment", "submitting"), f"the checkout of {buyer}")
 
     def sell(self, *buyers):
         """Like buy(), but also waits until the orders have completed."""
@@ -220,15 +223,15 @@ class Shop:
     def completed(self):
         return set(sql(self.database, "SELECT order_id FROM orders.orders WHERE state = 'completed'"))
 
-    def pause_payments(self):
+    def pause_execution(self):
         """Keeps accepted orders unfinished, as a backlog does."""
         self._set_breaker("open", "--reason", "test")
 
-    def resume_payments(self):
+    def resume_execution(self):
         self._set_breaker("release")
 
     def _set_breaker(self, action, *options):
-        command = self.command("breakers", action, "payment/execution", *options)
+        command = self.command("breakers", action, "inventory/execution", *options)
         wait_for(lambda: self._execute(command, (0, 3)).returncode == 0, "the breaker override")
 
     def cluster(self):

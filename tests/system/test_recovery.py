@@ -102,7 +102,7 @@ def test_old_executor_directories_close_checkout_until_reconcile_resubmits_the_o
     for member in (1, 2, 3):
         copy(shop.data(member), shop.folder / f"old-{member}")
     shop.up()
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("b", "c", "d")
     shop.down()
     for member in (1, 2, 3):
@@ -112,7 +112,7 @@ def test_old_executor_directories_close_checkout_until_reconcile_resubmits_the_o
     shop.wait_until_closed("log_older")
     diagnosis = shop.runbook("log-older-than-database", "Diagnosis", exits=(2, 3))
     assert "the Raft log is older than the database" in diagnosis
-    shop.run("breakers", "release", "payment/execution", exits=(0, 3))
+    shop.run("breakers", "release", "inventory/execution", exits=(0, 3))
     output = shop.runbook("log-older-than-database", "Commands")
     assert all(shop.orders[buyer][0] in output for buyer in "bcd")
     shop.verify()
@@ -127,7 +127,7 @@ def test_two_old_directories_and_a_current_one_elect_no_leader_until_reconcile(m
         copy(manual.data(member), manual.data(f"old-{member}"))
     manual.start(1, 2, 3)
     manual.wait_until_formed()
-    manual.pause_payments()
+    manual.pause_execution()
     manual.buy("b", "c")
     manual.kill(1, 2, 3)
     for member in (2, 3):
@@ -135,21 +135,21 @@ def test_two_old_directories_and_a_current_one_elect_no_leader_until_reconcile(m
 
     start_in_order(manual, order, needed={"reconcile"})
     manual.run("reconcile", "--yes")
-    manual.resume_payments()
+    manual.resume_execution()
     manual.verify()
 
 
 def roll_back(shop, path):
     """Restores `path` to a time at which order a was unfinished. Since then a and b were charged and c was accepted."""
     shop.up()
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("a")
     shop.down()
     copy(path, shop.folder / "old")
     shop.up()
-    shop.resume_payments()
+    shop.resume_execution()
     shop.sell("a", "b")
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("c")
     shop.down()
     copy(shop.folder / "old", path)
@@ -165,7 +165,7 @@ def test_old_database_closes_checkout_and_a_lost_order_is_not_charged_again(shop
     diagnosis = shop.runbook("database-older-than-log", "Diagnosis", exits=(1, 2, 3))
     assert "the database is older" in diagnosis and re.search(f"orphaned +{shop.orders['b'][0]}", diagnosis)
     shop.runbook("database-older-than-log", "Commands")
-    shop.resume_payments()
+    shop.resume_execution()
     for order in shop.verify(lost="bc"):
         shop.runbook("database-older-than-log", "Resolve the lost orders", ORDER=order)
     shop.run("audit")
@@ -180,7 +180,7 @@ def test_old_state_folder_is_detected_from_the_provider(shop):
     shop.up()
     shop.wait_until_closed("provider_ahead")
     shop.run("reconcile", "--yes")
-    shop.resume_payments()
+    shop.resume_execution()
     shop.verify(lost="b")
 
 
@@ -224,7 +224,7 @@ def sell_after_snapshot(shop, server):
     shop.sell("a")
     old = server.snapshot(shop.database)
     shop.sell("b")
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("c")
     return old
 
@@ -325,7 +325,7 @@ def test_restore_beside_surviving_logs_names_the_later_orders(shop):
     shop.sell("a")
     shop.run("backup", shop.folder / "backup", "--quick")
     shop.sell("b")
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("c")
 
     output = shop.runbook("restore-from-backup", "Replace the database of a state folder",
@@ -368,7 +368,7 @@ def test_restore_keeps_earlier_refunds_and_reports_later_ones_without_sending_th
 def test_missing_database_and_wrong_provider_are_refused_and_restored_orders_can_be_reviewed(shop, server):
     shop.up()
     shop.sell("a")
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("b", "c")
     shop.run("backup", shop.folder / "backup", "--quick")
     key = (shop.state / "platform.key").rename(shop.folder / "key")
@@ -384,20 +384,20 @@ def test_missing_database_and_wrong_provider_are_refused_and_restored_orders_can
     provider, shop.provider = shop.provider, None
     shop.up()
     assert "provider lacks the approved" in shop.run("status", exits=(1,))
-    assert "provider lacks 2 operations" in shop.run("reconcile", "--yes", exits=(1,))
+    assert "provider lacks 4 operations" in shop.run("reconcile", "--yes", exits=(1,))
     shop.run("reconcile", "--dry-run", "--accept-provider-loss")
     shop.down()
 
     shop.provider = provider
     shop.up()
-    shop.run("breakers", "release", "payment/execution", exits=(0, 3))
+    shop.run("breakers", "release", "inventory/execution", exits=(0, 3))
     output = shop.runbook("restore-from-backup", "Review the unfinished orders", exits=(0, 3))
     assert "unfinished orders: 2." in output
     assert "voters" not in shop.run("status", exits=(0, 1))
     order, = shop.orders.pop("c")
     assert order in output.partition("checkout is open")[2]
     shop.run("orders", "abort", order, "--reason", "canceled later")
-    shop.resume_payments()
+    shop.run("breakers", "release", "payment/execution")
     shop.verify()
     assert order not in shop.captures()
 
@@ -457,7 +457,7 @@ def test_deployment_bootstraps_without_the_supervisor_and_survives_a_later_migra
     (manual.folder / "books.csv").write_text(CATALOGUE)
     bookstore("import", manual.folder / "books.csv", "--database", manual.database)
     manual.up()
-    manual.pause_payments()
+    manual.pause_execution()
     manual.buy("a")
     cluster_id = manual.cluster()["cluster_id"]
     manual.kill(*manual.processes)
@@ -465,7 +465,7 @@ def test_deployment_bootstraps_without_the_supervisor_and_survives_a_later_migra
     bookstore("migrate", "--database", manual.database)
     manual.up()
     assert manual.cluster()["cluster_id"] == cluster_id
-    manual.resume_payments()
+    manual.resume_execution()
     manual.verify()
 
 
@@ -473,7 +473,7 @@ def test_deployment_bootstraps_without_the_supervisor_and_survives_a_later_migra
 def test_wiped_member_bootstraps_no_second_cluster_and_is_admitted_again(manual, order):
     manual.up()
     manual.sell("a")
-    manual.pause_payments()
+    manual.pause_execution()
     manual.buy("b")
     cluster_id = manual.cluster()["cluster_id"]
     manual.kill(1, 2, 3)
@@ -483,7 +483,7 @@ def test_wiped_member_bootstraps_no_second_cluster_and_is_admitted_again(manual,
     wait_until_recovered(manual, 1)
     assert manual.cluster()["cluster_id"] == cluster_id
     manual.kill(2)
-    manual.resume_payments()
+    manual.resume_execution()
     manual.verify()
 
 
@@ -524,7 +524,7 @@ def test_directory_of_another_shop_is_refused_until_it_is_moved_away(shop, manua
 @long
 def test_members_with_swapped_directories_exit_and_change_nothing(manual):
     manual.up()
-    manual.pause_payments()
+    manual.pause_execution()
     manual.buy("a")
     manual.kill(2, 3)
 
@@ -539,7 +539,7 @@ def test_members_with_swapped_directories_exit_and_change_nothing(manual):
         assert f"the data directory belongs to member {owner}" in manual.log(member)
     swap()
     manual.wait_until_formed()
-    manual.resume_payments()
+    manual.resume_execution()
     manual.verify()
 
 
@@ -584,7 +584,7 @@ def test_damaged_member_does_not_elect_a_member_that_lacks_accepted_orders(manua
     manual.up()
     manual.kill(3)
     manual.sell("a")
-    manual.pause_payments()
+    manual.pause_execution()
     manual.processes[2].send_signal(signal.SIGSTOP)
     copy(manual.data(2), manual.data("old"))
     manual.processes[2].send_signal(signal.SIGCONT)
@@ -599,7 +599,7 @@ def test_damaged_member_does_not_elect_a_member_that_lacks_accepted_orders(manua
     start_in_order(manual, order, needed={1, 3})
     wait_until_recovered(manual, 2)
     manual.kill(1)
-    manual.resume_payments()
+    manual.resume_execution()
     manual.verify()
 
 
@@ -646,7 +646,7 @@ def test_member_is_rebuilt_from_the_leader_while_the_shop_sells(shop):
 def test_force_new_after_a_lost_majority_completes_every_order(shop, wiped):
     shop.up()
     shop.sell("a")
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("b", "c")
     assert "has a leader" in shop.run("cluster", "force-new", "--yes", exits=(1,))
     shop.down()
@@ -655,7 +655,7 @@ def test_force_new_after_a_lost_majority_completes_every_order(shop, wiped):
 
     assert "WARNING: checkout is closed" in shop.up()
     assert "force-new" in shop.runbook("lost-quorum", "Diagnosis", exits=(3,))
-    shop.run("breakers", "release", "payment/execution", exits=(0, 3))
+    shop.run("breakers", "release", "inventory/execution", exits=(0, 3))
     assert "what may be lost" in shop.runbook("lost-quorum", "Commands")
     shop.wait_until_healthy()
     shop.verify()
@@ -664,7 +664,7 @@ def test_force_new_after_a_lost_majority_completes_every_order(shop, wiped):
 @pytest.mark.parametrize("survivors", [(3,), pytest.param((), marks=long)], ids=["one-survivor", "no-survivor"])
 def test_old_majority_that_returns_after_force_new_joins_the_new_cluster(manual, survivors):
     manual.up()
-    manual.pause_payments()
+    manual.pause_execution()
     manual.buy("a", "b")
     old_id = manual.cluster()["cluster_id"]
     stopped = [member for member in (1, 2, 3) if member not in survivors]
@@ -677,7 +677,7 @@ def test_old_majority_that_returns_after_force_new_joins_the_new_cluster(manual,
     manual.start(*stopped)
     manual.wait_until_formed()
     assert manual.cluster()["cluster_id"] != old_id
-    manual.resume_payments()
+    manual.resume_execution()
     manual.verify()
 
 
@@ -728,14 +728,17 @@ def test_listener_accepts_again_after_running_out_of_file_descriptors(manual):
 def test_wrong_fencing_token_stops_execution_until_reconcile(shop, token):
     shop.up()
     shop.sell("a")
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("b")
+    shop.run("breakers", "open", "payment/execution", "--reason", "test")
+    shop.resume_execution()
+    wait_for(lambda: sql(shop.database, "SELECT 1 FROM inventory.participant WHERE state = 'prepared'"), "the hold")
     sql(shop.database, f"""
         UPDATE inventory.fencing_token SET highest = {token};
         UPDATE inventory.participant SET fencing_token = {token} WHERE state = 'prepared';
         INSERT INTO inventory.participant (order_id, state, fencing_token, book_ids, quantities, clock)
         VALUES ('ord_00000000000000000000000002', 'aborted', {token}, '{{}}', '{{}}', '')""")
-    shop.resume_payments()
+    shop.run("breakers", "release", "payment/execution")
 
     wait_for(lambda: "has seen a newer leader" in shop.runbook("wrong-fencing-token", "Diagnosis", exits=(0, 1, 2, 3)),
              "the fenced leader")
@@ -822,7 +825,7 @@ def test_folder_with_other_schema_files_is_refused_unchanged_and_its_catalogue_m
 def test_missing_platform_key_is_named_and_can_be_restored_or_reset(shop):
     key = shop.state / "platform.key"
     shop.up()
-    shop.pause_payments()
+    shop.pause_execution()
     shop.buy("a")
     shop.down()
     saved = key.rename(shop.folder / "key")
@@ -834,5 +837,5 @@ def test_missing_platform_key_is_named_and_can_be_restored_or_reset(shop):
     shop.down()
     key.unlink()
     assert "the platform key was reset" in shop.runbook("lost-platform-key", "If no copy exists")
-    shop.resume_payments()
+    shop.resume_execution()
     shop.verify(repeat=False)  # A reset loses the idempotency keys, as the runbook states.

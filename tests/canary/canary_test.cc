@@ -218,7 +218,9 @@ TEST_F(Canary, CardNumberIsErasedFromProcessMemory) {
   // Scan after every order, because the next order's buffers could overwrite a leak.
   for (int i = 0; i < 5; ++i) {
     EXPECT_EQ(checkout(body()).status, 422) << "a four-digit code is invalid for Visa";
-    const http::Response response = checkout(replaced(body(), kCode, "739"));
+    // With the quotes, because the random card number can contain the same digits.
+    const http::Response response =
+        checkout(replaced(body(), '"' + std::string(kCode) + '"', R"("739")"));
     ASSERT_EQ(response.status, 202) << response.body;
     wait_for_outcome(text_of(response, "/id"));
     for (const auto& group : platform::service_groups()) {

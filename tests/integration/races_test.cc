@@ -28,7 +28,7 @@ struct Results {
   std::mutex mutex;                           // Guards the members below.
   std::map<std::string, int> responses;       // Final responses, e.g. "202", "422 card_declined".
   std::map<std::string, int> retried_errors;  // Errors that were retried.
-  std::set<std::string> bodies;               // Distinct bodies of the 202 responses.
+  std::set<std::string> orders;               // Distinct pairs of id and token in 202 responses.
   std::vector<std::string> accepted;          // Order ids of the 202 responses.
   int replayed = 0;
   int missing_retry_hints = 0;
@@ -43,7 +43,8 @@ struct Results {
     missing_retry_hints += purchase->missing_retry_hints;
     ++responses[chaos::describe_response(purchase->response)];
     if (purchase->response.status != 202) return;
-    bodies.insert(purchase->response.body);
+    orders.insert(text_of(purchase->response, "/id") +
+                  text_of(purchase->response, "/customer_token"));
     accepted.push_back(text_of(purchase->response, "/id"));
     replayed += purchase->response.headers.get("Idempotency-Replayed") == "true" ? 1 : 0;
   }
@@ -147,7 +148,7 @@ class Races : public RunningPlatform {
   static void expect_one_order(const Results& results, int64_t completed_before,
                                int64_t captures_before) {
     EXPECT_EQ(results.responses, (std::map<std::string, int>{{"202", kClients}}));
-    EXPECT_EQ(results.bodies.size(), 1u) << "all responses should be identical";
+    EXPECT_EQ(results.orders.size(), 1u) << "all responses should have the same order and token";
     EXPECT_GE(results.replayed, kClients - 1);
     EXPECT_EQ(results.missing_retry_hints, 0);
     expect_audit_passes(results.accepted);

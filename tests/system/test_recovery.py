@@ -74,7 +74,9 @@ def start_in_order(shop, order, needed):
             shop.buy(f"started-{count}")
         else:
             # The checkout waits for a leader, so a wrong election has time to happen.
-            assert shop.checkout(f"started-{count}")[0] == 503
+            # Until the orchestrator knows that there is none, the order waits (docs/protocol.md A12).
+            buyer = f"started-{count}"
+            assert shop.checkout(buyer)[0] == 503 or shop.statuses[buyer] == "submitting"
             assert shop.cluster()["leader"] is None
 
 

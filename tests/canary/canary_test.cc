@@ -24,6 +24,8 @@ using ::testing::IsEmpty;
 using ::testing::Not;
 
 constexpr char kCode[] = "7391";
+// A random card number can contain the same digits, but not the quotes.
+constexpr char kQuotedCode[] = "\"7391\"";
 
 std::string output_of(const std::string& command) {
   std::string output;
@@ -141,11 +143,11 @@ TEST_F(Canary, CardDataIsNotReturnedLoggedOrStored) {
   // Cover each checkout outcome: accepted, out of stock, invalid card and in review.
   std::vector<std::string> accepted;
   for (int i = 0; i < 5; ++i) {
-    const http::Response response = checkout(replaced(body(), kCode, "739"));
+    const http::Response response = checkout(replaced(body(), kQuotedCode, "\"739\""));
     EXPECT_EQ(response.status, 202) << response.body;
     accepted.push_back(text_of(response, "/id"));
   }
-  EXPECT_EQ(checkout(replaced(body(kSoldOut), kCode, "739")).status, 409);
+  EXPECT_EQ(checkout(replaced(body(kSoldOut), kQuotedCode, "\"739\"")).status, 409);
   for (const std::string& id : accepted) wait_for_outcome(id);
   EXPECT_EQ(checkout(body()).status, 422) << "a four-digit code is invalid for Visa";
   std::string wrong_digit = cli::make_card_number(platform().random());
@@ -218,9 +220,7 @@ TEST_F(Canary, CardNumberIsErasedFromProcessMemory) {
   // Scan after every order, because the next order's buffers could overwrite a leak.
   for (int i = 0; i < 5; ++i) {
     EXPECT_EQ(checkout(body()).status, 422) << "a four-digit code is invalid for Visa";
-    // With the quotes, because the random card number can contain the same digits.
-    const http::Response response =
-        checkout(replaced(body(), '"' + std::string(kCode) + '"', R"("739")"));
+    const http::Response response = checkout(replaced(body(), kQuotedCode, "\"739\""));
     ASSERT_EQ(response.status, 202) << response.body;
     wait_for_outcome(text_of(response, "/id"));
     for (const auto& group : platform::service_groups()) {

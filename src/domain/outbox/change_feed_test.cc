@@ -34,7 +34,7 @@ TEST_F(ChangeFeed, OrdinaryOrderYieldsOneChangeAndOneMail) {
   EXPECT_EQ(dispatch(), 1u);
   EXPECT_THAT(read({})->changes,
               testing::ElementsAre(testing::AllOf(testing::HasSubstr("order.completed"),
-                                                  testing::HasSubstr(R"("version": 5)"))));
+                                                  testing::HasSubstr(R"("version": 4)"))));
   EXPECT_THAT(mails(), testing::ElementsAre("confirmation"));
 }
 

@@ -23,7 +23,7 @@ class Breakers : public RunningPlatform {
     return admin().post("/breakers/payment/execution/" + mode, {}, "").value();
   }
   // Returns an authorised order whose capture is blocked by the payment breaker.
-  static std::string blocked_order() {
+  std::string blocked_order() {
     EXPECT_EQ(admin().post("/breakers/inventory/execution/forced_open", {}, "").value().status,
               200);
     const std::string id =

@@ -177,13 +177,12 @@ def test_old_database_closes_checkout_and_a_lost_order_is_not_charged_again(shop
 @long
 def test_old_state_folder_is_detected_from_the_provider(shop):
     roll_back(shop, shop.state)
-    shop.forgotten = {"c"}
 
     shop.up()
     shop.wait_until_closed("provider_ahead")
     shop.run("reconcile", "--yes")
     shop.resume_execution()
-    shop.verify(lost="b")
+    shop.verify(lost="bc")
 
 
 @long
@@ -217,7 +216,7 @@ def test_old_database_with_payment_intents_ends_with_no_open_hold_and_names_the_
     assert {(finding["name"], finding["subject"]) for finding in findings} == {("lost", charged), ("lost", held)}
     assert passed in shop.completed() and not shop.json("reconcile", "--dry-run")["needed"]
     assert intents() == {passed: "succeeded", charged: "succeeded", canceled: "canceled", held: "canceled",
-                         challenged: "canceled"}
+                         challenged: "canceled", shop.orders["after-recovery"][0]: "succeeded"}
 
 
 def sell_after_snapshot(shop, server):

@@ -38,6 +38,9 @@ orchestrator server POST /v1/checkout
         payment server Payment/Tokenise
           payment client provider tokenise
     orchestrator client store outcome
+    orchestrator client Payment/Authorise
+      payment server Payment/Authorise
+        payment client provider authorise
     orchestrator client OrderExecutor/Submit
       order_executor server OrderExecutor/Submit
         order_executor internal raft commit
@@ -49,7 +52,6 @@ orchestrator server POST /v1/checkout
       inventory server Inventory/Prepare
     order_executor client Payment/Prepare
       payment server Payment/Prepare
-        payment client provider authorise
     order_executor client Payment/Commit
       payment server Payment/Commit
         payment client provider capture

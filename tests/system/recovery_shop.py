@@ -247,7 +247,13 @@ class Shop:
 
     def wait_until_closed(self, *codes):
         wait_for(lambda: (self.cluster()["closed"] or {}).get("code") in codes, f"the closure {codes}")
-        wait_for(lambda: self.checkout("while-closed") == (503, "checkout_closed"), "503 checkout_closed")
+        # Until the orchestrator knows of the closure, a valid order would get 202 and wait (docs/protocol.md A12).
+        invalid = checkout_request("probe")
+        invalid["card"]["expiry_year"] = 2020
+        wait_for(lambda: "checkout_closed" in http(f"{self.url}/v1/checkout", invalid, {
+            "Content-Type": "application/json", "Idempotency-Key": f"closure-probe-{os.urandom(8).hex()}"}).body,
+            "503 checkout_closed")
+        assert self.checkout("while-closed") == (503, "checkout_closed")
         assert not self.orders["while-closed"]
         assert http(f"{self.url}/v1/books/{BOOK}").status == 200
         wait_for(lambda: http(f"{self.url}/readyz").status == 503, "/readyz to fail")

@@ -240,7 +240,7 @@ def test_old_database_is_detected_by_whichever_service_starts_first(manual, serv
 
     manual.start(*first)
     wait_for(lambda: re.search("event=(checkout_closed|provider_ahead)", "".join(map(manual.log, first))), "a closure")
-    assert manual.checkout("b")[0] == 503
+    assert manual.checkout("b")[0] == 503 or manual.statuses["b"] in ("awaiting_payment", "submitting")
     manual.start(*second)
     manual.wait_until_closed("database_older", "provider_ahead")
     manual.runbook("database-older-than-log", "Commands")

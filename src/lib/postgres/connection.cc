@@ -102,11 +102,14 @@ absl::StatusOr<std::unique_ptr<Connection>> Connection::open(const std::string& 
 }
 
 absl::Status Connection::start_session(base::Deadline deadline) {
-  // Ignore all notices ("relation already exists, skipping") except the replication warning.
+  // Ignore all notices ("relation already exists, skipping") except the replication warning and
+  // the error that ends an idle session, which libpq also delivers as a notice.
   PQsetNoticeReceiver(
       connection_,
       [](void* self, const PGresult* notice) {
-        if (is_replication_warning(notice)) static_cast<Connection*>(self)->unreplicated_ = true;
+        auto& connection = *static_cast<Connection*>(self);
+        if (is_replication_warning(notice)) connection.unreplicated_ = true;
+        if (field(notice, PG_DIAG_SEVERITY_NONLOCALIZED) == "FATAL") connection.broken_ = true;
       },
       this);
   if (PQsetnonblocking(connection_, 1) != 0) {
@@ -146,6 +149,7 @@ bool Connection::alive() {
   pollfd entry{.fd = PQsocket(connection_), .events = POLLIN, .revents = 0};
   while (!broken_ && poll(&entry, 1, 0) > 0) {
     if (PQconsumeInput(connection_) == 0) broken_ = true;
+    PQisBusy(connection_);  // Parses the input, which calls the notice receiver.
   }
   if (PQstatus(connection_) != CONNECTION_OK) broken_ = true;
   return !broken_;

@@ -233,6 +233,29 @@ TEST(HealthProbe, ReplacesConnectionClosedByServer) {
   EXPECT_TRUE(wait_for_readiness(probe, true)) << probe.issue().reason;
 }
 
+TEST(Pool, ReplacesTerminatedSessionWhoseSocketIsStillOpen) {
+  if (!TestDatabase::available()) GTEST_SKIP() << TestDatabase::kSkipReason;
+  TestDatabase database(/*migrated=*/false);
+  const base::Deadline deadline = database.deadline();
+  Pool pool({database.conninfo(), 1}, database.clock());
+  ASSERT_TRUE(pool.query(Statement{"CREATE TEMPORARY TABLE scratch ()"}, {}, deadline).ok());
+  auto other = Connection::open(database.conninfo(), database.clock(), deadline);
+  ASSERT_TRUE(other.ok()) << other.status();
+  // The terminated session must drop its table before it exits, and waits for this lock.
+  const absl::Status terminated = (*other)->run(R"(
+      BEGIN;
+      LOCK pg_depend IN SHARE MODE;
+      SELECT pg_terminate_backend(pid) FROM pg_stat_activity
+      WHERE datname = current_database() AND pid <> pg_backend_pid();
+      DO $$ BEGIN
+        WHILE NOT EXISTS (SELECT FROM pg_locks WHERE pg_backend_pid() = ANY (pg_blocking_pids(pid)))
+        LOOP END LOOP;
+      END $$)",
+                                                deadline);
+  ASSERT_TRUE(terminated.ok()) << terminated;
+  EXPECT_EQ(pool.query(Statement{"SELECT 1"}, {}, deadline).status(), absl::OkStatus());
+}
+
 // The kernel still accepts connections for a frozen server, but neither queries nor cancel requests
 // get a response.
 TEST(Pool, QueryOnFrozenDatabaseEndsSoonAfterDeadline) {

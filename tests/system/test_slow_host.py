@@ -146,6 +146,22 @@ def test_syncs_of_300_ms_cause_no_election_and_no_refusal_and_are_reported(slow_
     slow_shop.check_all_orders_complete()
 
 
+@pytest.mark.parametrize("crash", [False, True], ids=["shutdown", "crash"])
+def test_shop_restarts_with_syncs_of_300_ms(slow_shop, crash):
+    platform = slow_shop.platform
+    slow_shop.sell(rate=2, seconds=2)
+    if crash:
+        for pid in list(process_tree(platform.json("status")["pid"])):
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(pid, signal.SIGKILL)
+    slow_shop.delay_syncs(300, "postgres", *EXECUTORS)
+    platform.run("down")
+    platform.up()
+    assert ("automatic recovery" in (platform.state / "logs" / "postgres.log").read_text()) == crash
+    assert slow_shop.sell(rate=2, seconds=5).responses == {"accepted": 10}
+    slow_shop.check_all_orders_complete()
+
+
 def test_syncs_of_one_second_keep_the_leader_and_allow_a_failover(slow_shop):
     slow_shop.delay_syncs(1000, *EXECUTORS)
     sales = slow_shop.sell(rate=1, seconds=60)

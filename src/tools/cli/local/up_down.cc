@@ -18,7 +18,8 @@ namespace bookstore::cli {
 namespace {
 
 // Exceeds the sum of the shutdown grace periods of all service groups and the database.
-constexpr int kStopTimeoutMs = 90'000;
+constexpr int kStopTimeoutMs = platform::kCheckpointTimeoutMs + 90'000;
+constexpr int kSilentWaitMs = 15'000;
 constexpr base::DurationMs kOwnerPollMs = 1'000;
 
 absl::StatusOr<std::optional<platform::Daemon>> detach_if_requested(bool detach,
@@ -101,6 +102,8 @@ int down(const std::filesystem::path& path) {
                           ")");
   kill(*pid, SIGCONT);  // A stopped process would not handle the signal.
   pollfd event{process.get(), POLLIN, 0};
+  if (process.open() && poll(&event, 1, kSilentWaitMs) == 0)
+    console.line("still stopping; PostgreSQL's last checkpoint can take minutes on a slow disk");
   if (process.open() && poll(&event, 1, kStopTimeoutMs) == 0)
     return terminal::fail("process " + std::to_string(*pid) +
                           " did not stop in time; check './bookstore logs'");

@@ -1,6 +1,8 @@
 #include "platform/postgres/embedded_postgres.h"
 
+#include <fcntl.h>
 #include <sys/stat.h>
+#include <unistd.h>
 
 #include <algorithm>
 #include <cerrno>
@@ -193,25 +195,28 @@ absl::Status EmbeddedPostgres::init_cluster() const {
   const fs::path part = data_.parent_path() / "data.part";
   std::error_code ignored;
   fs::remove_all(part, ignored);
-  std::vector<std::string> arguments = {"-D",
-                                        part.string(),
-                                        "-U",
-                                        "postgres",
-                                        "--auth-local=peer",
-                                        "--auth-host=reject",
-                                        "-E",
-                                        "UTF8",
-                                        "--locale=C.UTF-8",
-                                        "--data-checksums",
-                                        "--no-instructions"};
-  if (!options_.durable) arguments.push_back("--no-sync");
+  const std::vector<std::string> arguments = {"-D",
+                                              part.string(),
+                                              "-U",
+                                              "postgres",
+                                              "--auth-local=peer",
+                                              "--auth-host=reject",
+                                              "-E",
+                                              "UTF8",
+                                              "--locale=C.UTF-8",
+                                              "--data-checksums",
+                                              "--no-instructions",
+                                              "--no-sync"};
   BOOKSTORE_ASSIGN_OR_RETURN(const SubprocessResult finished,
                              run_subprocess(program("initdb", arguments)));
   if (!finished.ok())
     return absl::UnavailableError("PostgreSQL's initdb failed: " + last_lines(finished.output));
-  fs::rename(part, data_, ignored);
-  if (ignored) return absl::UnavailableError("cannot rename " + part.string());
-  return absl::OkStatus();
+  if (options_.durable) {
+    // One sync instead of initdb's, which are one for each of about 1,000 files.
+    const Fd folder(open(part.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC));
+    if (!folder.open() || syncfs(folder.get()) != 0) return base::file_error("cannot sync", part);
+  }
+  return base::rename_durably(part, data_);
 }
 
 // Only the user that runs the platform can connect as the superuser or the owner. The services'
@@ -252,6 +257,8 @@ ServiceSpec EmbeddedPostgres::service(const base::Clock& clock) const {
            "max_parallel_maintenance_workers=0", "log_checkpoints=off",
            // The first change of a page after each checkpoint writes the whole page to the WAL.
            "checkpoint_timeout=15min", "wal_compression=" + compression,
+           // By default, crash recovery begins with one sync for each of over 1,500 files.
+           "recovery_init_sync_method=syncfs",
            // The defaults take 13 MB more memory.
            "wal_buffers=4MB", "max_logical_replication_workers=0",
            // With the default delay, a vacuum takes a whole CPU away from requests for about a
@@ -267,7 +274,7 @@ ServiceSpec EmbeddedPostgres::service(const base::Clock& clock) const {
   // SIGINT requests a fast shutdown, which ends sessions and flushes all data.
   spec.child.death_signal = SIGINT;
   spec.stop_signal = SIGINT;
-  spec.stop_grace_ms = 20'000;
+  spec.stop_grace_ms = kCheckpointTimeoutMs;
   spec.escalation_signal = SIGQUIT;
   spec.can_start = make_start_condition(stale_locks(), clock);
   return spec;

@@ -14,6 +14,10 @@
 
 namespace bookstore::platform {
 
+// Time limit of the server's start and of its shutdown. Crash recovery and shutdown both end with a
+// checkpoint, which syncs each changed file separately and takes minutes on a slow disk.
+inline constexpr base::DurationMs kCheckpointTimeoutMs = 600'000;
+
 struct EmbeddedPostgresOptions {
   // If false, disables fsync. Only for disposable databases, such as those of tests.
   bool durable = true;

@@ -16,8 +16,6 @@
 namespace bookstore::platform {
 namespace {
 
-constexpr base::DurationMs kTemporaryDatabaseStartTimeoutMs = 60'000;
-
 // A temporary folder that is removed recursively on destruction.
 class TemporaryFolder {
  public:
@@ -60,9 +58,8 @@ absl::Status with_embedded_postgres(const StateDir& state, const EmbeddedPostgre
   LogCollector logs(state.logs());
   Supervisor supervisor(logs, clock, random);
   supervisor.start(database.service(clock));
-  absl::Status status =
-      wait_for_postgres(database, supervisor, logs, stop, clock,
-                        base::Deadline::after(clock, kTemporaryDatabaseStartTimeoutMs));
+  absl::Status status = wait_for_postgres(database, supervisor, logs, stop, clock,
+                                          base::Deadline::after(clock, kCheckpointTimeoutMs));
   const bool started = status.ok();
   if (started) status = work(database);
   supervisor.stop({"postgres"});

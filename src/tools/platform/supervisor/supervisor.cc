@@ -130,6 +130,8 @@ void Supervisor::request_stop(Service& service) {
     set_state(service, ServiceState::kStopped);
   } else if (service.state != ServiceState::kStopping) {
     kill(service.child->pid, service.spec.stop_signal);
+    // A suspended process would not handle the signal.
+    for (const pid_t pid : with_descendants(service.child->pid)) kill(pid, SIGCONT);
     service.escalate_at_ms = clock_.steady_ms() + service.spec.stop_grace_ms;
     set_state(service, ServiceState::kStopping);
   }

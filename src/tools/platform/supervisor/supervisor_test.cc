@@ -93,7 +93,7 @@ TEST_F(SupervisorTest, KeepsLastLineOfCrashLoopingService) {
   EXPECT_EQ(supervisor.service("broken").state, ServiceState::kStopped);
 }
 
-TEST_F(SupervisorTest, StopSendsStopSignalAndDoesNotRestart) {
+TEST_F(SupervisorTest, StopResumesServiceSendsStopSignalAndDoesNotRestart) {
   Supervisor supervisor(logs_, clock_, random_);
   supervisor.start(service(
       "polite",
@@ -102,6 +102,7 @@ TEST_F(SupervisorTest, StopSendsStopSignalAndDoesNotRestart) {
     ASSERT_FALSE(supervisor.wait(
         "polite", [](const ServiceView& view) { return view.unexpected_exits > 0; },
         base::Deadline::after(clock_, 1)));
+  ASSERT_TRUE(supervisor.signal("polite", SIGSTOP));
   supervisor.stop({"polite"});
   EXPECT_EQ(logs_.last_line("polite"), "drained");
   EXPECT_EQ(supervisor.service("polite").state, ServiceState::kStopped);

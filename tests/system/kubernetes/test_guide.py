@@ -140,6 +140,6 @@ def test_commands_of_the_guide_install_operate_restore_and_remove_a_shop(guide, 
 
 
 def test_ingress_values_of_the_guide_render_an_ingress(kubernetes_programs):
-    (values,) = code_blocks(PAGE.read_text(), "yaml")
+    values = "\n".join(code_blocks(PAGE.read_text(), "yaml")).replace("pk_test_...", "pk_test_1")
     command = [kubernetes_programs / "helm", "template", CHART, "--set=image.repository=a,database.host=b", "-f-"]
     assert "kind: Ingress" in subprocess.check_output(command, input=values, text=True)

@@ -10,6 +10,7 @@ import re
 import shutil
 import signal
 import string
+import subprocess
 import time
 
 import pytest
@@ -182,6 +183,20 @@ def test_leader_with_the_only_slow_disk_is_replaced_once(slow_shop):
     assert (sales.responses, sales.new_terms) == ({"accepted": 80}, 1)
     assert slow_shop.leader() != leader
     slow_shop.check_all_orders_complete()
+
+
+def test_leader_transfer_is_repeated_after_a_stall_of_the_target(slow_shop):
+    leader = slow_shop.leader()
+    target = next(name for name in EXECUTORS if name != leader)
+    log = slow_shop.platform.state / "logs" / f"{leader}.log"
+    acquired = log.read_text().count("leadership_acquired")
+    slow_shop.delay_syncs(3000, target)
+    slow_shop.sell(rate=1, seconds=1)
+    with subprocess.Popen([BIN / "bookstorectl", "cluster", "transfer", str(EXECUTORS.index(target) + 1),
+                           "--state", slow_shop.platform.state]) as transfer:
+        wait_for(lambda: log.read_text().count("leadership_acquired") > acquired, "an aborted transfer")
+        slow_shop.delay_syncs(0, target)
+    assert transfer.returncode == 0 and slow_shop.leader() == target
 
 
 def test_leader_on_a_normal_disk_is_replaced_within_a_second(slow_shop):

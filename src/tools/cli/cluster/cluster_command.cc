@@ -31,6 +31,7 @@ using executor_client::ClusterReport;
 
 constexpr base::DurationMs kStatusTimeoutMs = 1'000;
 constexpr base::DurationMs kChangeTimeoutMs = 10'000;
+constexpr base::DurationMs kTransferRetryMs = 2'000;
 constexpr base::DurationMs kCatchUpTimeoutMs = 300'000;  // a new member must receive every order
 constexpr base::DurationMs kStatusPollIntervalMs = 200;
 
@@ -213,15 +214,19 @@ void print_diagnosis_json(const Diagnosis& diagnosis) {
   std::puts(json::write(object).c_str());
 }
 
-// Requests a membership or leadership change. Returns nullopt on success, else the exit code.
-std::optional<int> change(ClusterConnection& cluster, executor::ClusterChange kind, uint64_t id,
-                          const std::string& address = "") {
+auto send_change(ClusterConnection& cluster, executor::ClusterChange kind, uint64_t id,
+                 const std::string& address = "") {
   executor::ChangeClusterRequest request;
   request.set_change(kind);
   request.set_id(id);
   request.set_address(address);
-  const auto reply =
-      cluster.client().change_cluster(request, cluster.scope_with_timeout(kChangeTimeoutMs));
+  return cluster.client().change_cluster(request, cluster.scope_with_timeout(kChangeTimeoutMs));
+}
+
+// Requests a membership or leadership change. Returns nullopt on success, else the exit code.
+std::optional<int> change(ClusterConnection& cluster, executor::ClusterChange kind, uint64_t id,
+                          const std::string& address = "") {
+  const auto reply = send_change(cluster, kind, id, address);
   if (!reply.ok()) return report_error(base::str(reply.status().message()), kCtlUnreachable);
   if (reply->outcome() == executor::ADMIN_OUTCOME_DONE) return std::nullopt;
   return report_error(reply->rejection(), kCtlRejected);
@@ -392,15 +397,19 @@ int cluster_transfer(const ClusterOptions& options, uint64_t id) {
   }
   if (const auto exit_code = change(**cluster, executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id))
     return *exit_code;
-  const bool is_leader =
-      wait_until(**cluster, id, kChangeTimeoutMs,
-                 [id](const ClusterReport& report) { return report.leader == id; });
-  if (!is_leader) {
-    return report_error(
-        absl::StrCat("member ", id,
-                     " did not become the leader in time; check 'bookstorectl cluster "
-                     "status'"),
-        kCtlUnreachable);
+  // The leader aborts the transfer if the member has not caught up within one election timeout
+  // (Raft thesis §3.10). It accepts orders again until the next attempt.
+  const auto is_leader = [id](const ClusterReport& report) { return report.leader == id; };
+  const base::Deadline deadline = base::Deadline::after((*cluster)->clock(), kChangeTimeoutMs);
+  while (!wait_until(**cluster, id, kTransferRetryMs, is_leader)) {
+    if (deadline.passed((*cluster)->clock())) {
+      return report_error(
+          absl::StrCat("member ", id,
+                       " did not become the leader in time; check 'bookstorectl cluster status'"),
+          kCtlUnreachable);
+    }
+    // This fails if the previous attempt has started an election.
+    send_change(**cluster, executor::CLUSTER_CHANGE_TRANSFER_LEADERSHIP, id).IgnoreError();
   }
   std::printf("leadership transferred to member %llu\n", static_cast<unsigned long long>(id));
   return kCtlSuccess;

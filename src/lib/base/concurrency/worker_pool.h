@@ -18,7 +18,7 @@ namespace bookstore::base {
 // except for concurrent calls to stop().
 class WorkerPool {
  public:
-  // `name` is the thread name, truncated to 15 bytes. `max_threads` must be positive. A positive
+  // `name` is the thread name, truncated to 15 bytes. `max_threads` must be positive.
   WorkerPool(std::string name, size_t max_threads, size_t queue_capacity);
   ~WorkerPool();
   WorkerPool(const WorkerPool&) = delete;

@@ -5,6 +5,7 @@
 #include "checkout/api/cart_json.h"
 #include "checkout/api/problems.h"
 #include "json/json.h"
+#include "orders/cards/declines.h"
 
 namespace bookstore::checkout {
 namespace {
@@ -136,7 +137,7 @@ std::string order_body(const orders::Order& order, Audience audience) {
   body["id"] = order.id.value;
   body["version"] = order.revision;
   body["status"] = orders::to_text(order.state);
-  if (!order.reason.empty()) body["reason"] = order.reason;
+  if (!order.reason.empty()) body["reason"] = orders::reason_for_buyer(order.reason);
   body["created_at"] = base::format_rfc3339(order.created_at_ms);
   body["updated_at"] = base::format_rfc3339(order.updated_at_ms);
   body["payment"] = payment(order);

@@ -149,7 +149,7 @@ TEST_F(AwaitingPayment, DeclineIsReportedAndFreesTheKeyAsOneRefusal) {
   EXPECT_EQ(status_of(response), "rejected");
   EXPECT_EQ(text(parse(response), "reason"), "card_declined");
   const orders::Order order = only_order();
-  EXPECT_EQ(order.reason, "card_declined");
+  EXPECT_EQ(order.reason, "stolen_card");
   EXPECT_EQ(reports->take(), order.id.value);
   EXPECT_NE(id_of(checkout(paid_cart("pm_2"))), order.id);
   EXPECT_EQ(count("orders.idempotency_key WHERE rejections = 1"), 1);

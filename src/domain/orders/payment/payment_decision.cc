@@ -12,7 +12,7 @@ PaymentDecision decide_payment(const PaymentFacts& facts) {
     case Authorisation::kAuthorised:
       return {facts.needs_review ? State::kInReview : State::kSubmitting};
     case Authorisation::kDeclined:
-      return {State::kRejected, std::string(decline_code_for_buyer(facts.decline_code)), true};
+      return {State::kRejected, std::string(decline_reason(facts.decline_code)), true};
     case Authorisation::kUnavailable:
       return {State::kRejected, std::string(kReasonUnavailable)};
     case Authorisation::kPending:

@@ -2,6 +2,7 @@
 
 #include <gtest/gtest.h>
 
+#include "orders/cards/declines.h"
 #include "orders/order.h"
 
 namespace bookstore::orders {
@@ -31,7 +32,7 @@ TEST(PaymentDecision, DeclineShowsOnlySafeCodesAndIsReported) {
     EXPECT_EQ(decide_payment({Authorisation::kDeclined, code}).reason, code);
   for (const char* code : {"lost_card", "unavailable", "order_lost", ""}) {
     const PaymentDecision declined = decide_payment({Authorisation::kDeclined, code});
-    EXPECT_EQ(declined.reason, "card_declined") << code;
+    EXPECT_EQ(reason_for_buyer(declined.reason), "card_declined") << code;
     EXPECT_TRUE(declined.card_declined);
   }
 }

@@ -12,6 +12,7 @@
 #include "orchestrator/middleware/database_dispatch.h"
 #include "orchestrator/middleware/problems.h"
 #include "orchestrator/orders_api/pagination.h"
+#include "orders/cards/declines.h"
 #include "orders/customer_orders.h"
 
 namespace bookstore::orchestrator {
@@ -42,7 +43,7 @@ json::Object customer_order_json(const orders::CustomerOrder& order) {
     if (line.condition != "new") lines.back().as_object()["condition"] = line.condition;
   }
   json::Object object{{"id", order.id.value}, {"status", orders::to_text(order.state)}};
-  if (!order.reason.empty()) object["reason"] = order.reason;
+  if (!order.reason.empty()) object["reason"] = orders::reason_for_buyer(order.reason);
   object["created_at"] = base::format_rfc3339(order.created_at_ms);
   object["updated_at"] = base::format_rfc3339(order.updated_at_ms);
   object["fulfillment"] = {{"status", checkout::fulfillment_status(order.state, order.fulfilment)}};

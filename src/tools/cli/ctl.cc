@@ -124,8 +124,7 @@ void add_abort(CLI::App& orders, const CtlArgumentsPtr& ctl) {
 }
 
 void add_resolve(CLI::App& orders, const CtlArgumentsPtr& ctl) {
-  CLI::App* const resolve =
-      add(orders, ctl, "resolve", "End an order with a wrong capture");
+  CLI::App* const resolve = add(orders, ctl, "resolve", "End an order with a wrong capture");
   add_id(*resolve, ctl);
   add_reason_and_actor(*resolve, ctl, false);
   resolve->callback(

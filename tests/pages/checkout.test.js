@@ -2,7 +2,7 @@
 // declines.
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { DECLINED, SLOW, addToCart, allStorage, buy, fillIn, hasHeading, newCard, newShopper, sentOrders, storedState, toCheckout, visit, waitForTotal } from './shopper.js';
+import { DECLINED, SLOW_CAPTURE, addToCart, allStorage, buy, fillIn, hasHeading, newCard, newShopper, sentOrders, storedState, toCheckout, visit, waitForTotal } from './shopper.js';
 
 const orderIdOf = (page) => /\/orders\/(ord_\w{26})$/.exec(page.url())?.[1];
 
@@ -173,8 +173,8 @@ test('a decline restores the cart, and a second card completes the order', async
   assert.equal((await storedState(page)).cart, undefined);
 });
 
-test('the order page updates during a slow payment', async (t) => {
-  const page = await toCheckout(t, { fields: { 'Card number': newCard(SLOW) } });
+test('the order page updates during a slow capture', async (t) => {
+  const page = await toCheckout(t, { fields: { 'Card number': newCard(SLOW_CAPTURE) } });
   await buy(page).click();
   await hasHeading(page, 'We are setting your books aside.');
   await waitUntilPaid(page);

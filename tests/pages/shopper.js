@@ -116,5 +116,5 @@ export function newCard(scenario = '') {
   return body + (10 - sum % 10) % 10;
 }
 export const DECLINED = '14';
-export const SLOW = '03';
+export const SLOW_CAPTURE = '09';
 export const CHALLENGE_CARD = '4000000000003220';

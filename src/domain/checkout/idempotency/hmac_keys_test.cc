@@ -217,13 +217,17 @@ TEST_F(RunnerTest, ConcurrentRequestsWithSameKeyCreateOneOrder) {
   for (auto& future : futures) {
     const Response response = future.get();
     if (response.status == 202) {
-      bodies.insert(response.body);
+      // A replay shows the progress that the order has made by then (docs/protocol.md C4).
+      json::Object body = replayed_part(response);
+      for (const char* progress : {"status", "version"}) body.erase(progress);
+      body.at("payment").as_object().erase("status");
+      bodies.insert(json::write(body));
     } else {
       EXPECT_EQ(response.status, 409) << response.body;
       EXPECT_EQ(code(response), "in_progress");
     }
   }
-  EXPECT_EQ(bodies.size(), 1u);
+  EXPECT_EQ(bodies.size(), 1u) << testing::PrintToString(bodies);
   EXPECT_EQ(count("orders.orders"), 1);
   EXPECT_EQ(services().submit_count(), 1u);
 }

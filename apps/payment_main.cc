@@ -55,7 +55,8 @@ int run(int argc, char** argv) {
                    "Delay of each payment call to the sandbox provider, for measurements", 0,
                    10'000);
   process.option("threads", &threads, "Worker threads", 1, 64);
-  process.option("provider-threads", &provider_threads, "Maximum concurrent provider calls", 1, 64);
+  process.option("provider-threads", &provider_threads,
+                 "Maximum concurrent authorisations, and as many captures", 1, 64);
   payment::stripe::Options stripe_options;
   stripe_options.declare(process);
   if (const auto exit_code = process.parse()) return *exit_code;

@@ -55,7 +55,8 @@ Response Checkout::overloaded() {
   return finalize(error_response("overloaded"));
 }
 
-Response Checkout::run() {
+Response Checkout::run(ProviderWait wait_for_provider) {
+  wait_for_provider_ = std::move(wait_for_provider);
   const telemetry::TraceScope trace(span_.traceparent());
   if (request_context_.idempotency_key.empty())
     return finalize(error_response("idempotency_key_missing"));

@@ -1,6 +1,7 @@
 #pragma once
 
 #include <cstdint>
+#include <functional>
 #include <memory>
 #include <optional>
 #include <string>
@@ -37,9 +38,11 @@ class Checkout {
   // `context` must outlive this object. The request's deadline starts here.
   Checkout(Context& context, CheckoutRequest request, RequestContext request_context);
 
+  // Runs `call`, which waits for the payment provider, on the calling thread.
+  using ProviderWait = std::function<void(const std::function<void()>& call)>;
   // Runs the checkout up to its outcome, and wipes the card data. Call at most once. The response
   // is final unless awaiting_order() is set.
-  Response run();
+  Response run(ProviderWait wait_for_provider);
   // Returns 503 `overloaded` and wipes the card data. Called instead of run() when the request is
   // shed.
   Response overloaded();
@@ -50,8 +53,6 @@ class Checkout {
   Response respond_after_payment(const orders::PaymentDecision& progress);
 
   base::Deadline deadline() const { return deadline_; }
-  // Returns how long run() waited for the payment provider.
-  base::DurationMs provider_wait_ms() const { return provider_wait_ms_; }
 
  private:
   // Runs one round: a key lookup and the action that follows from it. The functions that return an
@@ -108,7 +109,7 @@ class Checkout {
   const base::Deadline deadline_;
   // Ends validation early enough to leave 35% of the timeout for the outcome.
   const base::Deadline checks_deadline_;
-  base::DurationMs provider_wait_ms_ = 0;
+  ProviderWait wait_for_provider_;
 
   std::string key_hash_;
   std::string fingerprint_;

@@ -143,16 +143,29 @@ class Runner::Impl {
     for (;;) {
       const base::SteadyMs began_ms = now_ms();
       const base::DurationMs cpu_wait_before_ms = thread_cpu_wait_ms();
-      finish(pending, pending.checkout->run());
+      base::DurationMs provider_wait_ms = 0;
+      const auto wait_for_provider = [&](const auto& call) {
+        provider_wait_ms += run_without_slot(call);
+      };
+      finish(pending, pending.checkout->run(wait_for_provider));
       record_cpu_wait({now_ms() - began_ms,
                        std::max<base::DurationMs>(0, thread_cpu_wait_ms() - cpu_wait_before_ms)});
       // A slow payment provider is no sign of overload here.
-      std::vector<PendingCheckout> next =
-          leave(now_ms() - began_ms - pending.checkout->provider_wait_ms());
+      std::vector<PendingCheckout> next = leave(now_ms() - began_ms - provider_wait_ms);
       if (next.empty()) return;
       pending = take_last(next);
       start(std::move(next));
     }
+  }
+
+  // Lets another checkout use this one's slot during `call`. Returns the duration of the call.
+  base::DurationMs run_without_slot(const std::function<void()>& call) {
+    start(update_admission([&] { return admission_.suspend(now_ms()); }));
+    const base::SteadyMs began_ms = now_ms();
+    call();
+    const std::lock_guard lock(mutex_);
+    admission_.resume();
+    return now_ms() - began_ms;
   }
 
   // The payment step has other threads, so a slow provider occupies no slot of admission_.

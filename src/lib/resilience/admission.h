@@ -81,11 +81,20 @@ class Admission {
     return decide(now_ms);
   }
 
+  // Frees the slot of a running request while it waits for an external system. The request still
+  // counts towards `limit.max` and the ceiling. Call resume() before leave().
+  Decision suspend(base::SteadyMs now_ms) {
+    ++suspended_;
+    return decide(now_ms);
+  }
+  // The request continues at once, even above the limit: it has priority over queued ones.
+  void resume() { --suspended_; }
+
   // Sets or removes a positive upper bound on limit(). It applies from the next arrive() or
   // leave().
   void set_ceiling(std::optional<int64_t> ceiling) { ceiling_ = ceiling; }
   bool at_ceiling() const { return ceiling_ && *ceiling_ < latency_limit(); }
-  // Returns the current concurrency limit.
+  // Returns the current limit on running requests, including the suspended ones.
   int64_t limit() const { return at_ceiling() ? *ceiling_ : latency_limit(); }
   int64_t running() const { return running_; }
 
@@ -98,10 +107,9 @@ class Admission {
   };
 
   int64_t latency_limit() const {
-    const int64_t full_limit = limit_.value();
-    return excess_ > kHeavyOverloadExcess
-               ? std::max<int64_t>(1, full_limit * config_.heavy_overload_percent / 100)
-               : full_limit;
+    const int64_t percent = excess_ > kHeavyOverloadExcess ? config_.heavy_overload_percent : 100;
+    const int64_t slots = std::max<int64_t>(1, limit_.value() * percent / 100);
+    return std::min(slots + suspended_, config_.limit.max);
   }
   bool overloaded(base::SteadyMs now_ms) const {
     return (last_rejection_ms_ && now_ms - *last_rejection_ms_ < config_.recovery_ms) ||
@@ -156,6 +164,7 @@ class Admission {
   LatencyLimit limit_;
   std::optional<int64_t> ceiling_;
   int64_t running_ = 0;                              // Positive whenever the queue is not empty.
+  int64_t suspended_ = 0;                            // Included in running_.
   std::deque<QueuedRequest> queue_;                  // Oldest first.
   std::optional<base::SteadyMs> full_since_ms_;      // Since when all slots have been busy.
   std::optional<base::SteadyMs> last_rejection_ms_;  // Time of the last rejection due to overload.

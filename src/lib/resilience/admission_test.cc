@@ -171,6 +171,16 @@ TEST(Admission, ReturnsEachRequestOnceAndQueuesOnlyWhenFull) {
   }
 }
 
+TEST(Admission, SuspendedRequestFreesItsSlotButCountsTowardsTheCeiling) {
+  Admission<int> admission({.limit = {.min = 2, .max = 12}});
+  for (int request = 0; request < 6; ++request) admission.arrive(request, 0);
+  EXPECT_EQ(admission.suspend(0).run.size(), 1u);
+  admission.resume();
+  EXPECT_EQ(admission.leave(10, 10).run.size(), 0u);
+  admission.set_ceiling(2);
+  EXPECT_EQ(admission.suspend(10).run.size(), 0u);
+}
+
 TEST(Admission, CeilingQueuesRequestsUntilItIsRemoved) {
   Admission<int> admission({});
   admission.set_ceiling(2);

@@ -189,10 +189,12 @@ void add_intent_methods(rpc::Server& server, Vault& vault, Authoriser& authorise
   const auto make_pool = [&](const char* name, size_t threads) {
     return std::make_shared<base::WorkerPool>(name, threads, limits.queue_capacity);
   };
+  // No read is queued behind slow ones, because its checkout waits for it.
+  const auto reads =
+      std::make_shared<base::WorkerPool>("register", limits.threads + limits.queue_capacity, 0);
   server.handle_async(
-      wire::kRegisterPaymentMethod, [&vault, pool = make_pool("register", limits.threads)](
-                                        auto call, auto request, auto respond) {
-        if (pool->try_submit([&vault, call, request, respond] {
+      wire::kRegisterPaymentMethod, [&vault, reads](auto call, auto request, auto respond) {
+        if (reads->try_submit([&vault, call, request, respond] {
               respond(register_payment_method(vault, *call, request));
             })) {
           return;

@@ -19,10 +19,10 @@ void add_service(rpc::Server& server, Vault& vault, Payments& payments,
 
 // The capacity for the calls that depend on a shopper's PaymentIntent.
 struct IntentCallLimits {
-  // Threads for each of RegisterPaymentMethod and Authorise. Background calls of Authorise have a
-  // quarter as many of their own.
+  // Threads for Authorise. Its background calls have a quarter as many of their own.
   size_t threads = 32;
-  size_t queue_capacity = 256;  // Of each of the three.
+  // Of each of the two. RegisterPaymentMethod has no queue, and this many more threads.
+  size_t queue_capacity = 256;
 };
 // Registers RegisterPaymentMethod and Authorise. They run on threads of their own, so that a slow
 // provider cannot delay the coordinator's calls. At the limit, RegisterPaymentMethod fails with

@@ -158,7 +158,7 @@ FakeServices::Handler<FakeServices::Authorise> FakeServices::authorise_with(
 }
 
 std::unique_ptr<rpc::Server> FakeServices::make_server(causality::OrderRegistry* registry) {
-  return std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0", .threads = 16},
+  return std::make_unique<rpc::Server>(rpc::Server::Config{.listen = "127.0.0.1:0", .threads = 64},
                                        clock_, registry);
 }
 

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "base/concurrency/mailbox.h"
+#include "resilience/latency_limit.h"
 #include "tests/fakes/checkout/runner_fixture.h"
 
 namespace bookstore::checkout {
@@ -77,6 +78,30 @@ TEST_F(AwaitingPayment, SlowAuthorisationsOccupyNoCheckoutSlots) {
   }
   release.set_value();
   for (int i = 0; i < kOrders; ++i) EXPECT_EQ(events->take(), "awaiting_payment");
+}
+
+TEST_F(AwaitingPayment, SlowReadsOfPaymentMethodsOccupyNoCheckoutSlots) {
+  const int64_t orders = resilience::LatencyLimit::Config().min + 8;
+  start_platform(15'000, /*checkouts_max=*/64);
+  std::promise<void> release;
+  const auto events = std::make_shared<base::Mailbox<std::string>>();
+  set([&](auto& handlers) {
+    handlers.register_payment_method = [events, released = release.get_future().share(),
+                                        read = handlers.register_payment_method](
+                                           rpc::ServerCall& call, const auto& request) {
+      events->put("read");
+      released.wait();
+      return read(call, request);
+    };
+  });
+  for (int i = 0; i < orders; ++i) {
+    platform_->runner.run(
+        paid_cart(), {kKey + std::to_string(i), "", "203.0.113." + std::to_string(i)},
+        [events](const Response& response) { events->put(std::to_string(response.status)); });
+    ASSERT_EQ(events->take(), "read") << i;
+  }
+  release.set_value();
+  for (int i = 0; i < orders; ++i) EXPECT_EQ(events->take(), "202");
 }
 
 TEST_F(AwaitingPayment, WorkerContinuesAfterChallengeAndReplayShowsCurrentState) {

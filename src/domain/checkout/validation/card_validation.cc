@@ -37,9 +37,8 @@ Response Checkout::card_not_accepted() {
 
 ValidationReport Checkout::validate(ValidationInput input) {
   if (request_.payment_method.empty()) return validate_within_card_budget(std::move(input));
-  const base::SteadyMs began_ms = services_.clock.steady_ms();
-  RegisteredMethod registered = register_payment_method(context_, input);
-  provider_wait_ms_ += services_.clock.steady_ms() - began_ms;
+  RegisteredMethod registered;
+  wait_for_provider_([&] { registered = register_payment_method(context_, input); });
   if (!registered.card) return std::move(registered.report);
   input.card = &*registered.card;
   ValidationReport validation = validate_within_card_budget(std::move(input));

@@ -798,6 +798,8 @@ def test_folder_with_other_schema_files_is_refused_unchanged_and_its_catalogue_m
     shop.sell("a")
     sql(shop.database, "SELECT inventory.import_stock('{bk_0001}', '{3}'); UPDATE schema_migration SET checksum = 'x'")
     catalogue = shop.run("export")
+    for command in (["import", "data/catalogue.csv"], ["tokens", "list"], ["reconcile"]):
+        assert "the database was made with other schema files" in shop.run(*command, exits=(1,))
     shop.down()
     assert "the database was made with other schema files" in shop.up(exits=(1,))
 

@@ -48,6 +48,13 @@ absl::Status check_schema_files(Connection& connection, base::Deadline deadline)
   return check_schema_checksums(applied, "the database", "--database URL");
 }
 
+absl::Status check_schema_files(Pool& pool) {
+  constexpr base::DurationMs kTimeoutMs = 10'000;
+  const auto deadline = base::Deadline::after(pool.clock(), kTimeoutMs);
+  BOOKSTORE_ASSIGN_OR_RETURN(const auto lease, pool.acquire(deadline));
+  return check_schema_files(*lease, deadline);
+}
+
 absl::Status check_schema_version(Pool& pool) {
   const auto deadline = base::Deadline::after(pool.clock(), kSchemaCheckTimeoutMs);
   const auto rows = pool.query(kSchemaVersion, {}, deadline);

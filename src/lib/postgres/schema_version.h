@@ -28,6 +28,8 @@ absl::Status check_schema_checksums(std::string_view checksums, const std::strin
 
 // Applies check_schema_checksums() to a database, unless it is empty. Changes nothing.
 absl::Status check_schema_files(Connection& connection, base::Deadline deadline);
+// The same on a connection of `pool`. Blocks for up to 10 s.
+absl::Status check_schema_files(Pool& pool);
 
 // Returns OK if the database passes check_schema_files() and has at least built_schema_version(). A
 // newer schema is logged: it is normal after a rollback. Otherwise returns FAILED_PRECONDITION with

@@ -12,6 +12,7 @@
 #include "cli/catalogue/import_report_text.h"
 #include "cli/commands.h"
 #include "cli/operators/record_command.h"
+#include "postgres/schema_version.h"
 #include "suggestions/vectors/vector_loader.h"
 #include "terminal/console.h"
 #include "terminal/local_time.h"
@@ -173,6 +174,8 @@ int import_file(const ImportOptions& options) {
   const auto platform = target(options);
   if (!platform.ok()) return terminal::fail(platform.status());
   postgres::Pool pool({.conninfo = platform->database, .connections_max = 2}, clock);
+  if (const absl::Status schema = postgres::check_schema_files(pool); !schema.ok())
+    return terminal::fail(schema);
   terminal::Console console(options.as_json ? stderr : stdout);
   const auto loaders = open_loaders(options, *platform, pool);
   if (!loaders.ok()) return terminal::fail(loaders.status());

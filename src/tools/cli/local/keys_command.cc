@@ -26,6 +26,7 @@
 #include "platform/postgres/database_checks.h"
 #include "platform/state/endpoints.h"
 #include "platform/state/state_dir.h"
+#include "postgres/schema_version.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli {
@@ -210,6 +211,7 @@ absl::Status reset_key(const KeysOptions& options) {
   const auto deadline = base::Deadline::after(clock, kResetTimeoutMs);
   BOOKSTORE_ASSIGN_OR_RETURN(const auto connection,
                              postgres::Connection::open(options.database, clock, deadline));
+  BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(*connection, deadline));
   BOOKSTORE_ASSIGN_OR_RETURN(const std::string stored,
                              platform::stored_key_check(*connection, deadline));
   terminal::Console console(stdout);

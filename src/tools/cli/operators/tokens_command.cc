@@ -13,6 +13,7 @@
 #include "json/json.h"
 #include "operators/token_store.h"
 #include "platform/state/endpoints.h"
+#include "postgres/schema_version.h"
 #include "terminal/console.h"
 #include "terminal/local_time.h"
 
@@ -175,6 +176,8 @@ int OperatorCommandOptions::run(
   }
   const base::SystemClock clock;
   postgres::Pool pool({conninfo, 1}, clock);
+  if (const absl::Status schema = postgres::check_schema_files(pool); !schema.ok())
+    return terminal::fail(schema);
   const absl::Status status = work(pool, base::Deadline::after(clock, kTimeoutMs));
   return status.ok() ? 0 : terminal::fail(status);
 }

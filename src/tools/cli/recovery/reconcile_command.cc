@@ -21,6 +21,7 @@
 #include "platform/certificates.h"
 #include "platform/cluster_startup.h"
 #include "platform/state/endpoints.h"
+#include "postgres/schema_version.h"
 #include "terminal/console.h"
 
 namespace bookstore::cli::reconcile {
@@ -228,6 +229,7 @@ absl::Status run_reconciliation(const ReconcileOptions& given) {
   const base::SystemClock clock;
   const auto deadline = [&] { return base::Deadline::after(clock, kQueryTimeoutMs); };
   postgres::Pool pool({.conninfo = options.database, .connections_max = 2}, clock);
+  BOOKSTORE_RETURN_IF_ERROR(postgres::check_schema_files(pool));
   if (!options.resolve.empty()) {
     BOOKSTORE_RETURN_IF_ERROR(resolve_lost_order(pool, options.resolve, options.note, deadline()));
     record_command(options.database, "order.resolve", options.resolve, true);

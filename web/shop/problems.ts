@@ -32,7 +32,7 @@ const TONES: Record<string, Notice['tone']> = {
 };
 // Codes that share the summary, or the advice, of another notice.
 const SUMMARIES = {
-  busy: ['queue_full', 'cards_pending', 'overloaded', 'expired'],
+  busy: ['queue_full', 'cards_pending', 'overloaded'],
   unavailable: ['timeout', 'no_leader', 'payment_unavailable', 'fraud_unavailable', 'verification_unavailable', 'database_unavailable'],
   stopped: ['cart_changed', 'gave_up'],
 };

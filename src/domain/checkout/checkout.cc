@@ -174,7 +174,6 @@ std::optional<Response> Checkout::finish_order(
   CheckoutDecision decision = decide({.order = order,
                                       .validation = validation,
                                       .shipping_class = request_.shipping_class,
-
                                       .customer_token = customer_token(order.customer),
                                       .trace_id = telemetry::trace_id(request_context_.traceparent),
                                       .traceparent = request_context_.traceparent,

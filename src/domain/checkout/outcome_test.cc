@@ -20,7 +20,6 @@ class OutcomeTest : public ::testing::Test {
     validation_.result.code = code;
     return decide({.order = order_,
                    .validation = validation_,
-
                    .customer_token = "cus.secret",
                    .trace_id = "t",
                    .traceparent = "parent"},

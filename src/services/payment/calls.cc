@@ -59,10 +59,8 @@ void add_ledger_entries(const std::string& order_id, ProviderAction action,
 ProviderTask task_for(const OrderRow& row, ProviderAction action, bool is_retry) {
   return {.action = action,
           .is_retry = is_retry,
-
           .amount = row.amount,
           .provider = row.provider,
-
           .payment_method_id = row.payment_method_id,
           .intent_id = row.intent_id,
           .held = row.outcomes.authorise == Outcome::kApproved};

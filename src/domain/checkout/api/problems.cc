@@ -32,7 +32,6 @@ constexpr ProblemKind kKinds[] = {
     {"payment_unavailable", 503, "Payment is temporarily unavailable", true, 1'000},
     {"no_leader", 503, "Orders cannot be accepted right now", true, 1'000},
     {"queue_full", 429, "Too many orders are waiting", true, 5'000},
-    {"expired", 503, "The order could not be accepted in time", true, 1'000},
     {"disk_full", 503, "The shop cannot take new orders right now; nothing was charged", true,
      30'000},
     // Does not state that nothing was charged: the database may have lost this key's earlier order.

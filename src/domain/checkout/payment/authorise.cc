@@ -115,7 +115,6 @@ absl::StatusOr<EndedWait> end_wait(Context& context, const orders::AwaitingOrder
                                                 .attempt = *attempt,
                                                 .submit_bytes = std::move(row.submit_bytes),
                                                 .accept_before_ms = row.accept_before_ms,
-
                                                 .clock = std::move(row.clock)}};
 }
 

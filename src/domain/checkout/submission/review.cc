@@ -110,7 +110,6 @@ absl::StatusOr<ReviewResult> decide_review(Context& context, const ReviewRequest
                                 .attempt = *attempt,
                                 .submit_bytes = std::move(decision.submit_bytes),
                                 .accept_before_ms = decision.accept_before_ms,
-
                                 .clock = std::move(decision.clock)});
   return ReviewResult::kDecided;
 }

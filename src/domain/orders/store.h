@@ -115,7 +115,7 @@ struct LeasedOrder {
 struct Outcome {
   base::OrderId order_id;
   int32_t attempt = 0;
-  State to = State::kRejected;          // rejected, awaiting_payment, in_review or submitting
+  State to = State::kRejected;          // rejected or awaiting_payment
   std::string reason;                   // Only if rejected.
   bool rejected_security_code = false;  // See FoundKey.
   std::string card_token, card_brand, card_last4;

@@ -71,7 +71,7 @@ struct Decision {
 //   Abort:   preparing, prepared, capture_declined → aborting; none → aborted
 //
 // A repeated request returns the same result. Abort of an order that voted no returns kAborted, but
-// the row stays refused. The result is kProtocolViolation if the request is impossible in the
+// its row is unchanged. The result is kProtocolViolation if the request is impossible in the
 // order's state, or if the provider did something that no retry can repair: it
 // captured a different amount, or declined a capture.
 Decision decide(State state, Phase phase, const DecisionContext& context = {});

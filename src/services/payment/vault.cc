@@ -36,9 +36,7 @@ constexpr Statement kSaveClock{
     "UPDATE payment.vault SET clock = $3 WHERE order_id = $1 AND token = $2"};
 constexpr Statement kInsertCards{
     "INSERT INTO payment.vault (token, order_id, attempt, restart, payment_method_id, "
-    "decline_code, "
-    "brand,"
-    " last4, expiry_month, expiry_year, clock, provider) "
+    "decline_code, brand, last4, expiry_month, expiry_year, clock, provider) "
     "SELECT token, order_id, attempt, restart,"
     " payment_method_id, decline_code, brand, last4, nullif(month, 0), nullif(year, 0), clock,"
     " $12::text "
@@ -81,7 +79,6 @@ Vault::Vault(postgres::Pool& pool, Provider& provider, base::Random& random, std
       provider_(provider),
       random_(random),
       host_(std::move(host)),
-
       new_cards_(pool.clock(),
                  [this](auto cards, auto deadline) { return insert_all(cards, deadline); }) {
   BOOKSTORE_CHECK(causality::HostName::of(host_).has_value(), host_);
@@ -216,7 +213,6 @@ absl::StatusOr<std::vector<bool>> Vault::insert_all(std::span<const NewCard* con
                    column(&NewCard::brand), column(&NewCard::last4), column(&NewCard::expiry_month),
                    column(&NewCard::expiry_year),
                    column([](const NewCard& card) { return Bytes{card.clock}; }),
-
                    shop::name_of(provider_.name())},
                   deadline));
   BOOKSTORE_CRASH_AFTER(kVault);

@@ -9,7 +9,7 @@ namespace bookstore::orchestrator {
 // - GET /orders and /orders/{id} list and show orders.
 // - POST /orders/{id}/approve and /decline decide an order that awaits manual review.
 // - POST /orders/{id}/retry and /abort send that command to the executor; abort requires a reason.
-// - POST /orders/{id}/resolve ends a payment with a wrong capture or a declined void.
+// - POST /orders/{id}/resolve ends a payment with a wrong capture.
 // - GET /cluster returns the executor cluster's status, and GET /events serves `status_stream`.
 //
 // Every action on an order is logged with the operator's name.

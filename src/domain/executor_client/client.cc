@@ -48,6 +48,21 @@ std::optional<Submission::Outcome> outcome_of(executor::SubmitOutcome outcome) {
   }
 }
 
+// Adds the leader's address as reported by the followers to `names`, if none of the queried members
+// is the leader itself. This finds a member that was added after this process started.
+void learn_unlisted_leader(const std::vector<MemberStatus>& statuses, MemberNames& names) {
+  std::string address;
+  uint64_t term = 0;
+  for (const MemberStatus& member : statuses) {
+    if (!member.active()) continue;
+    if (member.status->leader()) return;
+    if (member.status->leader_id() == 0 || member.status->term() < term) continue;
+    term = member.status->term();
+    address = member.status->leader_address();
+  }
+  if (!address.empty() && !names.members()->find(address)) names.learn(address);
+}
+
 bool has_order(const executor::GetOrderReply& reply) {
   return reply.state() != executor::ORDER_STATE_UNSPECIFIED;
 }
@@ -208,6 +223,7 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
   };
   result.retry_after_ms = breaker_wait_ms(replies.front());
   std::vector<std::optional<Submission::Probe>> probes;
+  std::vector<MemberStatus> statuses;
   for (size_t member = 0; member < replies.size(); ++member) {
     const auto& reply = replies[member];
     result.retry_after_ms = std::min(result.retry_after_ms, breaker_wait_ms(reply));
@@ -216,7 +232,9 @@ std::vector<std::optional<Submission::Probe>> Client::probe(Members& members,
     const bool foreign = is_foreign(*reply);
     members.record_status(member, *reply, foreign);
     if (!foreign) probes.back() = Submission::Probe{reply->leader(), reply->term()};
+    statuses.push_back({members.address(member), reply, foreign});
   }
+  learn_unlisted_leader(statuses, names_);
   return probes;
 }
 
@@ -319,22 +337,6 @@ absl::StatusOr<OrderView> Client::get_order(const std::string& order_id, const C
 
 namespace {
 
-// Returns the leader's address as reported by the followers, if none of the queried members is the
-// leader itself. This finds a member that was added after this process started. Returns an empty
-// string if there is no leader or it is among `statuses`.
-std::string unlisted_leader(const std::vector<MemberStatus>& statuses) {
-  std::string address;
-  uint64_t term = 0;
-  for (const MemberStatus& member : statuses) {
-    if (!member.active()) continue;
-    if (member.status->leader()) return "";
-    if (member.status->leader_id() == 0 || member.status->term() < term) continue;
-    term = member.status->term();
-    address = member.status->leader_address();
-  }
-  return address;
-}
-
 // Removes duplicates of a member that is reachable at several addresses. Two processes with one
 // member id differ in their cluster, state or role, and are both kept.
 void remove_duplicate_members(std::vector<MemberStatus>& statuses) {
@@ -365,9 +367,7 @@ std::vector<MemberStatus> Client::status(const CallScope& scope) {
     if (statuses[member].status.ok() && &*statuses[member].status == leading)
       members->record_leader(member);
   }
-  if (const std::string leader = unlisted_leader(statuses);
-      !leader.empty() && !members->find(leader))
-    names_.learn(leader);
+  learn_unlisted_leader(statuses, names_);
   remove_duplicate_members(statuses);
   cache_findings(statuses);
   cache_breakers(statuses);

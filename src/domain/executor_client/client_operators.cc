@@ -58,10 +58,10 @@ template <class M>
 absl::StatusOr<typename M::Reply> Client::call_leader(const M& method,
                                                       const typename M::Request& request,
                                                       const CallScope& scope) {
-  const auto members = names_.members();
   const auto search_deadline = scope.deadline.at_most(clock_, leader_wait_ms(scope));
   const base::SteadyMs started_ms = clock_.steady_ms();
   for (bool first = true;; first = false) {
+    const auto members = names_.members();  // The last probe may have added the leader.
     auto leader = first ? members->leader(config_.leader_fresh_ms) : std::nullopt;
     SubmitResult ignored;
     if (!leader) leader = Submission::leader_among(probe(*members, scope, started_ms, ignored));

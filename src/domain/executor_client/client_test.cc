@@ -378,6 +378,17 @@ TEST_F(ClientTest, AdminRequestFollowsLeaderChangeButIsNotRetriedAfterError) {
   EXPECT_EQ(done, 1) << "a request with an unknown outcome must not be resent";
 }
 
+TEST_F(ClientTest, AdminRequestFindsLeaderThatIsNotConfigured) {
+  a_.status = [leader = b_.start(clock_)] {
+    executor::StatusReply reply = follower();
+    reply.set_leader_id(4);
+    reply.set_leader_address(leader);
+    return reply;
+  };
+  Client client({.members = {a_.start(clock_)}}, clock_, random_);
+  EXPECT_EQ(client.abort_order("ord_1", within(10'000)).status(), absl::OkStatus());
+}
+
 TEST_F(ClientTest, AdminRequestWithoutLeaderIsUnavailable) {
   a_.status = [] { return follower(); };
   connect({a_.start(clock_), kClosedPort});

@@ -29,7 +29,7 @@ namespace executor = contracts::executor;
 using executor_client::Client;
 using executor_client::ClusterReport;
 
-constexpr base::DurationMs kStatusTimeoutMs = 1'000;
+constexpr base::DurationMs kStatusTimeoutMs = 2'000;  // includes the connection setup
 constexpr base::DurationMs kChangeTimeoutMs = 10'000;
 constexpr base::DurationMs kTransferRetryMs = 2'000;
 constexpr base::DurationMs kCatchUpTimeoutMs = 300'000;  // a new member must receive every order
@@ -108,7 +108,7 @@ class ClusterConnection {
   }
   // Returns the status of the process at `address`, which need not be a cluster member.
   absl::StatusOr<executor::StatusReply> member_status(const std::string& address) {
-    Client only({.members = {address}}, clock_, random_);
+    Client only({.members = {address}, .probe_timeout_ms = kStatusTimeoutMs}, clock_, random_);
     return only.status(scope_with_timeout(kStatusTimeoutMs)).at(0).status;
   }
   Client& client() { return *client_; }
@@ -122,7 +122,8 @@ class ClusterConnection {
     connect();
   }
   void connect() {
-    client_ = std::make_unique<Client>(Client::Config{.members = members_}, clock_, random_);
+    client_ = std::make_unique<Client>(
+        Client::Config{.members = members_, .probe_timeout_ms = kStatusTimeoutMs}, clock_, random_);
   }
 
   const base::SystemClock clock_;

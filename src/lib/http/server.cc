@@ -28,6 +28,9 @@ using Acceptor = asio::basic_socket_acceptor<Tcp, Executor>;
 constexpr size_t kMaxShedConnections = 64;
 // Delay after a failed accept, for example when file descriptors are exhausted.
 constexpr base::DurationMs kAcceptRetryMs = 100;
+// Connections accepted per round of the event loop. With only one, a new client would wait a whole
+// round of all busy connections for each client ahead of it in the backlog.
+constexpr int kAcceptBatchMax = 32;
 // Throttling window for warnings about connection limits.
 constexpr base::DurationMs kLimitLogWindowMs = 5'000;
 
@@ -51,6 +54,7 @@ struct Listener {
     if (!error) acceptor.set_option(Acceptor::reuse_address(true), error);
     if (const int on = 1; !error && reuse_port)
       setsockopt(acceptor.native_handle(), SOL_SOCKET, SO_REUSEPORT, &on, sizeof on);
+    if (!error) acceptor.non_blocking(true, error);
     if (!error) acceptor.bind(endpoint, error);
     if (!error) acceptor.listen(asio::socket_base::max_listen_connections, error);
     return error;
@@ -175,6 +179,12 @@ void Server::Impl::on_accept(Listener& listener, const ErrorCode& error, Socket 
   }
   accept_log_.accepted(core_->clock.steady_ms());
   open_session(std::move(socket));
+  for (int accepted = 1; accepted < kAcceptBatchMax; ++accepted) {
+    ErrorCode failed;
+    Socket next = listener.acceptor.accept(core_->io.get_executor(), failed);
+    if (failed) break;  // The backlog is empty, or the next async_accept() reports the error.
+    open_session(std::move(next));
+  }
   accept(listener);
 }
 

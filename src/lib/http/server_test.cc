@@ -4,6 +4,8 @@
 #include <gtest/gtest.h>
 #include <sys/resource.h>
 
+#include <latch>
+#include <list>
 #include <thread>
 
 #include "base/status.h"
@@ -57,6 +59,31 @@ TEST_F(ServerTest, PipelinedResponsesKeepRequestOrder) {
   ASSERT_NE(three, std::string::npos) << text;
   EXPECT_LT(one, two);
   EXPECT_LT(two, three);
+}
+
+TEST_F(ServerTest, BusyConnectionDoesNotDelayTheBacklog) {
+  std::latch blocked(1), resume(1);
+  int served = 0;
+  router_.add("GET", "/count", [&](const std::shared_ptr<Exchange>& exchange) {
+    if (++served == 1) {
+      blocked.count_down();
+      resume.wait();
+    }
+    exchange->respond(text_response(200, std::to_string(served)));
+  });
+  start();
+  std::string pipelined;
+  for (int i = 0; i < 100; ++i) pipelined += "GET /count HTTP/1.1\r\nHost: x\r\n\r\n";
+  RawConnection busy(port_);
+  busy.send(pipelined);
+  blocked.wait();
+  std::list<RawConnection> backlog;
+  for (int i = 0; i < 100; ++i) backlog.emplace_back(port_);
+  backlog.back().send("GET /count HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n");
+  resume.count_down();
+  const std::string response = backlog.back().read();
+  server_.reset();  // The handler uses local variables.
+  EXPECT_LT(std::stoi(response.substr(response.rfind('\n'))), 12);
 }
 
 TEST_F(ServerTest, HeadReturnsGetHeadersWithoutBody) {

@@ -25,6 +25,7 @@ namespace {
 
 using namespace bookstore;
 
+constexpr base::DurationMs kFirstSweepTimeoutMs = 1'000;
 constexpr base::DurationMs kStartupTimeoutMs = 10'000;
 // Enough for the coordinator's in-flight order batches, plus a few for the vault, the health probe
 // and late provider responses. Concurrent card writes share one connection.
@@ -101,8 +102,8 @@ int run(int argc, char** argv) {
   payment::Vault vault(pool, *provider, process.random(), "payment");
   payment::VaultSweeper sweeper(pool, {});
   // The previous process may have exited before its sweep. Otherwise, a process that restarts more
-  // often than the sweep interval would never delete a card.
-  sweeper.payment_ended();
+  // often than the sweep interval would never delete a card. The next sweep reports a failure.
+  sweeper.sweep(base::Deadline::after(process.clock(), kFirstSweepTimeoutMs)).IgnoreError();
   payment::IntentSettlements settlements(*provider, sandbox, process.clock(), process.random());
   payment::Payments payments(pool, settlements,
                              {.provider_threads = static_cast<size_t>(provider_threads),

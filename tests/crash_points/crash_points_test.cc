@@ -109,7 +109,7 @@ class CrashPoints : public ::testing::TestWithParam<Case> {
     if (platform_ == nullptr) return;
     if (HasFailure()) {
       results_[GetParam().name()] = "**FAILED**";
-      std::printf("replay it with: ./bookstore test --suite crash-points --only %s\n",
+      std::printf("replay it with: BOOKSTORE_CRASH_ONLY=%s ./bookstore test --suite crash-points\n",
                   GetParam().name().c_str());
       platform_.reset();
     } else {

@@ -147,6 +147,7 @@ void Replica::configure(const std::function<void(Configure&)>& edit,
 }
 
 void Replica::step_down(base::SteadyMs now_ms) {
+  if (!proposals_.empty()) append(now_ms);  // Raft refuses proposals during the transfer.
   driver_->step_down();
   process_applied(now_ms);
 }

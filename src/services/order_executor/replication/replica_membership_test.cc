@@ -119,6 +119,15 @@ TEST_F(ReplicaClusterTest, RepliesToCoordinatorBeforeFailedTransferAreIgnored) {
   });
 }
 
+TEST_F(ReplicaClusterTest, StepDownCommitsTheSubmitsThatWaitForTheirBatch) {
+  std::optional<absl::StatusOr<Replica::Submitted>> result;
+  submit_order("order-1", [&](const auto& submitted) { result = submitted; });
+  leader()->step_down(now_ms_);
+  run_until([&] { return result.has_value(); });
+  ASSERT_TRUE(result && result->ok());
+  EXPECT_EQ((*result)->outcome, Replica::Outcome::kAccepted);
+}
+
 // Regression test from a chaos run: a client read "completed" from a follower, resubmitted the
 // order and received "executing", because the leader had not applied that entry yet.
 TEST_F(ReplicaClusterTest, ResubmittedOrderReturnsLinearizableState) {

@@ -177,6 +177,10 @@ absl::StatusOr<OrderRegistry::Sealed> OrderRegistry::seal(const std::string& ord
     } else if (found != states_.end()) {
       State& state = found->second;
       const Phase before = state.lifecycle.phase;
+      // The sealed attempt never reached this checker. As its Init would have done, discard the
+      // earlier attempt's events, whose counters collide with those of the sealed attempt.
+      if (before != Phase::kSealed && state.lifecycle.epoch.attempt < attempt)
+        state.recorder = std::make_shared<Recorder>(state.recorder->host());
       state.recorder->locked([&](History& history) {
         sealed.outcome = state.lifecycle.seal(attempt, incoming, &history);
         if (sealed.outcome != OrderLifecycle::SealResult::kSealed) return;

@@ -115,6 +115,18 @@ TEST_F(OrderRegistryTest, SealIsBusyUntilCallHandleIsDestroyed) {
   EXPECT_EQ(seal("o1").outcome, SealResult::kSealed);
 }
 
+TEST_F(OrderRegistryTest, SealOfLaterAttemptReturnsNoEventsOfEarlierAttempt) {
+  History abandoned("orchestrator-2");
+  registry_.init("o1", {1, 0}, clock_.wall_ms())
+      ->recorder()
+      ->receive("recv Init", abandoned.send("send Init"));
+  const auto sealed = seal("o1", 2);
+  EXPECT_EQ(sealed.clock.at("orchestrator-2"), 0u);
+  EXPECT_EQ(sealed.clock.at("fraud"), 2u) << "only the two events of the Seal";
+  EXPECT_EQ(seal("o1", 2).events, sealed.events);
+  EXPECT_EQ(clear("o1", sealed.clock, 2), ClearResult::kCleared);
+}
+
 TEST_F(OrderRegistryTest, ConflictReturnsLocalClockAndAllowsNewSeal) {
   ASSERT_TRUE(init("o1").ok());
   const auto sealed = seal("o1");

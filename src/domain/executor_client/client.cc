@@ -256,6 +256,9 @@ absl::StatusOr<executor::SubmitReply> Client::call_submit(Members& members, size
              std::future_status::timeout &&
          !scope.deadline.passed(clock_)) {
     next_query = probe_options(scope).deadline;
+    // A leader that responds to other calls is slow but not frozen. Queries from every waiting
+    // Submit would add to its load, and their timeouts would open the circuit breakers.
+    if (members.leader(config_.leader_fresh_ms / 2) == member) continue;
     SubmitResult ignored;
     const QueryResult query = query_order(members, request.order_id(), sent_term, unrecorded,
                                           clock_.steady_ms(), ignored);

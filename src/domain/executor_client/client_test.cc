@@ -5,6 +5,7 @@
 #include <gtest/gtest.h>
 
 #include <atomic>
+#include <future>
 #include <latch>
 #include <thread>
 
@@ -221,6 +222,25 @@ TEST_F(ClientTest, SlowSubmitSucceedsAndIsNoBreakerFailure) {
   EXPECT_EQ(submit().kind, Kind::kAccepted);
   for (const auto& breaker : client_->breakers()) EXPECT_EQ(breaker.snapshot.failures, 0u);
   a_.server.reset();  // the handlers must return before the mailbox is destroyed
+}
+
+TEST_F(ClientTest, SlowSubmitSendsNoQueriesWhileTheLeaderResponds) {
+  std::promise<void> queried;
+  std::atomic<int> queries{0};
+  a_.get_order = [&](const auto&) {
+    if (++queries == 1) queried.set_value();
+    return executor::GetOrderReply();
+  };
+  a_.submit = [&](const auto&) {
+    queried.get_future().wait_for(std::chrono::milliseconds(2 * Client::Config().probe_timeout_ms));
+    return submit_reply(executor::SUBMIT_OUTCOME_ACCEPTED);
+  };
+  client_ = std::make_unique<Client>(
+      Client::Config{.members = {a_.start(clock_)}, .leader_fresh_ms = 60'000}, clock_, random_);
+  client_->status(within(5'000));
+  EXPECT_EQ(submit().kind, Kind::kAccepted);
+  a_.server.reset();
+  EXPECT_EQ(queries, 0);
 }
 
 TEST_F(ClientTest, SubmitToFrozenLeaderIsResentToItsSuccessor) {

@@ -39,7 +39,7 @@ if(BOOKSTORE_UNITY)
   set_target_properties(test_headers PROPERTIES POSITION_INDEPENDENT_CODE OFF)
   target_compile_options(test_headers PRIVATE -fPIE -O0 -fpch-preprocess)  # must match the tests
   target_precompile_headers(test_headers PRIVATE ${BOOKSTORE_COMMON_HEADERS}
-    <google/protobuf/message.h> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
+    <google/protobuf/descriptor.pb.h> <gmock/gmock.h> <gtest/gtest.h> <rapidcheck/gtest.h>)
 endif()
 
 # bookstore_test(NAME name SRCS file... DEPS library... [EXTERNAL name...] [LABELS label...]

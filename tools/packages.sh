@@ -9,6 +9,7 @@ ninja-build                             runs the build
 g++                                     C++ compiler (12 or later)
 ccache                                  speeds up rebuilds
 protobuf-compiler                       generates the messages of proto/
+python3                                 generates the method constants of proto/
 libprotobuf-dev                         messages between processes
 protobuf-compiler-grpc                  gRPC plugin for protoc
 libgrpc++-dev                           calls between processes

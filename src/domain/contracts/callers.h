@@ -1,13 +1,12 @@
 #pragma once
 
 #include <array>
-#include <span>
 #include <string>
 #include <string_view>
 
 // RPC authorisation for mutual TLS. Each process has a role, which is encoded in the DNS name of
-// its certificate, and each method may be called by a fixed set of roles. All functions are
-// thread-safe.
+// its certificate, and each method's policy in proto/ lists the roles that may call it. All
+// functions are thread-safe.
 namespace bookstore::contracts {
 
 // All roles. `operator` is the role of the process supervisor and of bookstorectl, which use it to
@@ -20,9 +19,5 @@ inline constexpr std::array<std::string_view, 8> kRoles = {
 std::string certificate_name(std::string_view role);
 // Returns the role for a certificate's DNS name, or an empty string if the name is unknown.
 std::string_view role_of(std::string_view certificate_name);
-
-// Returns the roles that may call a method. CHECK-fails if `service` has no rule, so a new service
-// cannot be served until its callers are declared.
-std::span<const std::string_view> callers(std::string_view service, std::string_view method);
 
 }  // namespace bookstore::contracts

@@ -1,89 +1,108 @@
 #include "contracts/methods.h"
 
+#include <gmock/gmock.h>
 #include <google/protobuf/descriptor.h>
 #include <gtest/gtest.h>
 
+#include <filesystem>
+#include <fstream>
 #include <set>
 #include <string>
+
+#include "contracts/callers.h"
 
 namespace bookstore::contracts {
 namespace {
 
+using enum resilience::TrafficClass;
+
+// Reads the files, because the descriptor pool lacks any service that this test does not use.
+size_t count_declared_methods() {
+  size_t count = 0;
+  for (const auto& entry :
+       std::filesystem::recursive_directory_iterator(BOOKSTORE_SOURCE_DIR "/proto")) {
+    if (entry.path().extension() != ".proto") continue;
+    std::ifstream file(entry.path());
+    for (std::string line; std::getline(file >> std::ws, line);) {
+      if (line.starts_with("rpc ")) ++count;
+    }
+  }
+  return count;
+}
+
 class Methods : public ::testing::Test {
  protected:
   template <class M>
-  void expect_described(const M& method) {
-    const auto* pool = google::protobuf::DescriptorPool::generated_pool();
-    const auto* found = pool->FindMethodByName(std::string(method.service) + "." + method.name);
-    ASSERT_NE(found, nullptr) << method.service << "." << method.name;
-    EXPECT_EQ(found->input_type(), M::Request::descriptor()) << found->full_name();
-    EXPECT_EQ(found->output_type(), M::Reply::descriptor()) << found->full_name();
+  void expect(const M& method, std::initializer_list<std::string_view> callers,
+              resilience::TrafficClass traffic_class) {
+    const std::string name = std::string(method.service) + "." + method.name;
+    SCOPED_TRACE(name);
+    seen_.insert(name);
+    const auto* found = google::protobuf::DescriptorPool::generated_pool()->FindMethodByName(name);
+    ASSERT_NE(found, nullptr);
+    EXPECT_EQ(found->input_type(), M::Request::descriptor());
+    EXPECT_EQ(found->output_type(), M::Reply::descriptor());
     EXPECT_FALSE(found->client_streaming() || found->server_streaming());
-    seen_.insert(found->full_name());
+    const std::set<std::string_view> declared(method.callers.begin(), method.callers.end());
+    EXPECT_EQ(declared, std::set<std::string_view>(callers));
+    EXPECT_THAT(declared, ::testing::IsSubsetOf(kRoles));
+    EXPECT_EQ(to_text(method.traffic_class), to_text(traffic_class));
   }
 
   std::set<std::string> seen_;
 };
 
-TEST_F(Methods, MatchProtoDescriptors) {
-  expect_described(clean_up::kSeal);
-  expect_described(clean_up::kClear);
-  expect_described(verification::kInit);
-  expect_described(verification::kCheckCard);
-  expect_described(fraud::kInit);
-  expect_described(fraud::kReport);
-  expect_described(fraud::kGetAssessment);
-  expect_described(fraud::kPutLabels);
-  expect_described(fraud::kWithdrawLabel);
-  expect_described(fraud::kListLabels);
-  expect_described(fraud::kPutListEntry);
-  expect_described(fraud::kRemoveListEntry);
-  expect_described(fraud::kListEntries);
-  expect_described(fraud::kListModels);
-  expect_described(fraud::kPromoteModel);
-  expect_described(fraud::kDemoteModel);
-  expect_described(suggestions::kInit);
-  expect_described(suggestions::kSuggest);
-  expect_described(suggestions::kSimilar);
-  expect_described(suggestions::kSearch);
-  expect_described(suggestions::kRecommend);
-  expect_described(suggestions::kIndexStatus);
-  expect_described(inventory::kPrepare);
-  expect_described(inventory::kCommit);
-  expect_described(inventory::kAbort);
-  expect_described(payment::kTokenise);
-  expect_described(payment::kRegisterPaymentMethod);
-  expect_described(payment::kAuthorise);
-  expect_described(payment::kPrepare);
-  expect_described(payment::kCommit);
-  expect_described(payment::kAbort);
-  expect_described(payment::kSyncRefunds);
-  expect_described(payment::kSimulateSandboxEvent);
-  expect_described(payment::kResolvePayment);
-  expect_described(payment::kListProviderOperations);
-  expect_described(payment::kVoidAuthorisation);
-  expect_described(executor::kSubmit);
-  expect_described(executor::kGetOrder);
-  expect_described(executor::kStatus);
-  expect_described(executor::kRetryOrder);
-  expect_described(executor::kAbortOrder);
-  expect_described(executor::kCancelOrder);
-  expect_described(executor::kDescribeOrder);
-  expect_described(executor::kChangeCluster);
-  expect_described(executor::kConfigure);
-  expect_described(executor::kListOrders);
-  expect_described(executor::kDeliver);
-  expect_described(executor::kJoin);
-  size_t declared = 0;
-  for (const char* service : {clean_up::kService, verification::kService, fraud::kService,
-                              fraud::kAdminService, suggestions::kService, inventory::kService,
-                              payment::kService, executor::kService, executor::kPeersService}) {
-    const auto* found =
-        google::protobuf::DescriptorPool::generated_pool()->FindServiceByName(service);
-    ASSERT_NE(found, nullptr) << service;
-    declared += static_cast<size_t>(found->method_count());
-  }
-  EXPECT_EQ(seen_.size(), declared) << "a proto method is missing from methods.h or from this test";
+// This list repeats the policies in proto/ on purpose: a mistake there must not grant access.
+TEST_F(Methods, HaveExactlyTheListedCallersAndTrafficClass) {
+  expect(clean_up::kSeal, {"orchestrator"}, kBackground);
+  expect(clean_up::kClear, {"orchestrator"}, kBackground);
+  expect(verification::kInit, {"orchestrator"}, kCheckout);
+  expect(verification::kCheckCard, {"orchestrator"}, kCheckout);
+  expect(fraud::kInit, {"orchestrator"}, kCheckout);
+  expect(fraud::kReport, {"orchestrator"}, kBackground);
+  expect(fraud::kGetAssessment, {"orchestrator"}, kBackground);
+  expect(fraud::kPutLabels, {"orchestrator"}, kBackground);
+  expect(fraud::kWithdrawLabel, {"orchestrator"}, kBackground);
+  expect(fraud::kListLabels, {"orchestrator"}, kBackground);
+  expect(fraud::kPutListEntry, {"orchestrator"}, kBackground);
+  expect(fraud::kRemoveListEntry, {"orchestrator"}, kBackground);
+  expect(fraud::kListEntries, {"orchestrator"}, kBackground);
+  expect(fraud::kListModels, {"orchestrator"}, kBackground);
+  expect(fraud::kPromoteModel, {"orchestrator"}, kBackground);
+  expect(fraud::kDemoteModel, {"orchestrator"}, kBackground);
+  expect(suggestions::kInit, {"orchestrator"}, kCheckout);
+  expect(suggestions::kSuggest, {"orchestrator"}, kCheckout);
+  expect(suggestions::kSimilar, {"orchestrator"}, kBrowse);
+  expect(suggestions::kSearch, {"orchestrator"}, kBrowse);
+  expect(suggestions::kRecommend, {"orchestrator"}, kBrowse);
+  expect(suggestions::kIndexStatus, {"orchestrator", "operator"}, kBackground);
+  expect(inventory::kPrepare, {"executor"}, kExecution);
+  expect(inventory::kCommit, {"executor"}, kExecution);
+  expect(inventory::kAbort, {"executor"}, kExecution);
+  expect(payment::kTokenise, {"orchestrator"}, kCheckout);
+  expect(payment::kRegisterPaymentMethod, {"orchestrator"}, kCheckout);
+  expect(payment::kAuthorise, {"orchestrator"}, kExecution);
+  expect(payment::kPrepare, {"executor"}, kExecution);
+  expect(payment::kCommit, {"executor"}, kExecution);
+  expect(payment::kAbort, {"executor"}, kExecution);
+  expect(payment::kSyncRefunds, {"orchestrator"}, kBackground);
+  expect(payment::kSimulateSandboxEvent, {"orchestrator"}, kExecution);
+  expect(payment::kResolvePayment, {"orchestrator"}, kExecution);
+  expect(payment::kListProviderOperations, {"operator"}, kExecution);
+  expect(payment::kVoidAuthorisation, {"operator"}, kExecution);
+  expect(executor::kSubmit, {"orchestrator"}, kCheckout);
+  expect(executor::kGetOrder, {"orchestrator"}, kBackground);
+  expect(executor::kRetryOrder, {"orchestrator"}, kBackground);
+  expect(executor::kAbortOrder, {"orchestrator"}, kBackground);
+  expect(executor::kCancelOrder, {"orchestrator"}, kBackground);
+  expect(executor::kDescribeOrder, {"orchestrator"}, kBackground);
+  expect(executor::kStatus, {"orchestrator", "operator"}, kBackground);
+  expect(executor::kChangeCluster, {"orchestrator", "operator"}, kBackground);
+  expect(executor::kConfigure, {"orchestrator", "operator"}, kBackground);
+  expect(executor::kListOrders, {"operator"}, kBackground);
+  expect(executor::kDeliver, {"executor"}, kConsensus);
+  expect(executor::kJoin, {"executor"}, kConsensus);
+  EXPECT_EQ(seen_.size(), count_declared_methods()) << "add the new method to this list";
 }
 
 }  // namespace

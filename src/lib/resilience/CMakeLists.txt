@@ -1,9 +1,12 @@
+# A separate target, so that method descriptors in layer 1 can name their traffic class.
+bookstore_library(NAME traffic_class LAYER 0 HDRS traffic_class.h SRCS traffic_class.cc)
+
 # Failure-handling algorithms without I/O, used by rpc, http and checkout.
 bookstore_library(NAME resilience LAYER 1
   HDRS adaptive_limit.h admission.h circuit_breaker.h cpu_limit.h failure_policy.h guard.h latency_limit.h retry_budget.h
     token_buckets.h
   SRCS adaptive_limit.cc circuit_breaker.cc cpu_limit.cc failure_policy.cc guard.cc latency_limit.cc token_buckets.cc
-  DEPS base)
+  DEPS base traffic_class)
 
 bookstore_test(NAME resilience_test LABELS fast pure DEPS resilience
   SRCS adaptive_limit_test.cc admission_test.cc circuit_breaker_test.cc cpu_limit_test.cc guard_test.cc token_buckets_test.cc)

@@ -2,22 +2,6 @@
 
 namespace bookstore::resilience {
 
-std::string_view to_text(TrafficClass traffic_class) {
-  switch (traffic_class) {
-    case TrafficClass::kCheckout:
-      return "checkout";
-    case TrafficClass::kExecution:
-      return "execution";
-    case TrafficClass::kBrowse:
-      return "browse";
-    case TrafficClass::kBackground:
-      return "background";
-    case TrafficClass::kConsensus:
-      return "consensus";
-  }
-  return "";
-}
-
 CallPolicy FailurePolicy::for_target(const Target& target) const {
   const auto found = calls.find(target);
   CallPolicy policy = found == calls.end() ? CallPolicy() : found->second;

@@ -6,14 +6,14 @@ namespace {
 using resilience::CircuitBreaker;
 
 template <class Counted>
-void write_calls(const Counted& from, contracts::common::BreakerCalls& to) {
+void write_calls(const Counted& from, common::v1::BreakerCalls& to) {
   to.set_all(from.calls);
   to.set_failures(from.failures);
   to.set_slow(from.slow);
 }
 
 template <class Counted>
-void read_calls(const contracts::common::BreakerCalls& from, Counted& to) {
+void read_calls(const common::v1::BreakerCalls& from, Counted& to) {
   to.calls = from.all();
   to.failures = from.failures();
   to.slow = from.slow();
@@ -29,8 +29,8 @@ std::optional<Value> value_named(const std::array<Value, kCount>& values, std::s
 
 }  // namespace
 
-contracts::common::Breaker write_breaker(const BreakerReport& report) {
-  contracts::common::Breaker breaker;
+common::v1::Breaker write_breaker(const BreakerReport& report) {
+  common::v1::Breaker breaker;
   breaker.set_target(report.peer);
   breaker.set_traffic_class(std::string(resilience::to_text(report.traffic_class)));
   breaker.set_name(report.name);
@@ -52,7 +52,7 @@ contracts::common::Breaker write_breaker(const BreakerReport& report) {
   return breaker;
 }
 
-std::optional<BreakerReport> read_breaker(const contracts::common::Breaker& breaker) {
+std::optional<BreakerReport> read_breaker(const common::v1::Breaker& breaker) {
   const auto traffic_class = value_named(resilience::kTrafficClasses, breaker.traffic_class());
   const auto state = value_named(CircuitBreaker::kStates, breaker.state());
   if (!traffic_class || !state) return std::nullopt;

@@ -3,13 +3,13 @@
 #include <string>
 #include <utility>
 
-#include "contracts/methods.h"
+#include "bookstore/clean_up/v1/clean_up.rpc.h"
 #include "rpc/error_detail.h"
 
 namespace bookstore::rpc {
 namespace {
 
-namespace wire = contracts::clean_up;
+namespace wire = ::bookstore::clean_up::v1;
 using causality::OrderLifecycle;
 using causality::OrderRegistry;
 using causality::VectorClock;

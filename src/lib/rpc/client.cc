@@ -19,7 +19,6 @@
 #include "rpc/hedged_call.h"
 #include "rpc/instance.h"
 #include "rpc/order_metadata.h"
-#include "rpc/traffic_class.h"
 #include "rpc/tsan_annotations.h"
 #include "rpc/wire.h"
 #include "telemetry/metrics.h"
@@ -451,21 +450,23 @@ Client::~Client() {
 }
 
 CallHandle Client::start(const char* service, const char* name,
+                         resilience::TrafficClass traffic_class,
                          const google::protobuf::MessageLite& request,
                          google::protobuf::MessageLite* reply, CallOptions options,
                          std::function<void(absl::Status)> done) {
-  auto attempts = std::make_shared<Impl::Attempts>(impl_, traffic_class_of(service, name),
-                                                   absl::StrCat("/", service, "/", name), name,
-                                                   to_buffer(request), std::move(options));
+  auto attempts =
+      std::make_shared<Impl::Attempts>(impl_, traffic_class, absl::StrCat("/", service, "/", name),
+                                       name, to_buffer(request), std::move(options));
   return attempts->start(reply, std::move(done));
 }
 
 absl::Status Client::start_and_wait(const char* service, const char* name,
+                                    resilience::TrafficClass traffic_class,
                                     const google::protobuf::MessageLite& request,
                                     google::protobuf::MessageLite* reply, CallOptions options) {
   absl::Status result;
   std::latch ended(1);
-  start(service, name, request, reply, std::move(options), [&](absl::Status status) {
+  start(service, name, traffic_class, request, reply, std::move(options), [&](absl::Status status) {
     result = std::move(status);
     ended.count_down();
   });

@@ -9,7 +9,6 @@
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/random.h"
-#include "contracts/method.h"
 #include "resilience/failure_policy.h"
 #include "rpc/breaker_report.h"
 #include "rpc/call_context.h"
@@ -36,8 +35,8 @@ class Call {
 using CallHandle = std::shared_ptr<Call>;
 
 // gRPC client for one service. Applies the failure policy (deadline, retries, hedging and circuit
-// breaker from data/failure_policy.json) of each method's traffic class (rpc/traffic_class.h), and
-// balances load across the service's instances. Thread-safe.
+// breaker from data/failure_policy.json) of each method's traffic class, and balances load across
+// the service's instances. Thread-safe.
 //
 // The deadline is checked first, then the circuit breaker, and then the call is attempted:
 // - With too little time left, the call fails with DEADLINE_EXCEEDED and is not sent.
@@ -95,7 +94,8 @@ class Client {
                   std::function<void(absl::StatusOr<typename M::Reply>)> done) {
     auto reply = std::make_shared<typename M::Reply>();
     google::protobuf::MessageLite* raw = reply.get();
-    return start(method.service, method.name, request, raw, std::move(options),
+    return start(method.service, method.name, method.traffic_class, request, raw,
+                 std::move(options),
                  [reply = std::move(reply), done = std::move(done)](absl::Status status) {
                    if (status.ok()) {
                      done(std::move(*reply));
@@ -111,8 +111,8 @@ class Client {
                                                   const typename M::Request& request,
                                                   CallOptions options) {
     typename M::Reply reply;
-    absl::Status status =
-        start_and_wait(method.service, method.name, request, &reply, std::move(options));
+    absl::Status status = start_and_wait(method.service, method.name, method.traffic_class, request,
+                                         &reply, std::move(options));
     if (!status.ok()) return status;
     return reply;
   }
@@ -139,11 +139,12 @@ class Client {
 
  private:
   class Impl;
-  CallHandle start(const char* service, const char* name,
+  CallHandle start(const char* service, const char* name, resilience::TrafficClass traffic_class,
                    const google::protobuf::MessageLite& request,
                    google::protobuf::MessageLite* reply, CallOptions options,
                    std::function<void(absl::Status)> done);
   absl::Status start_and_wait(const char* service, const char* name,
+                              resilience::TrafficClass traffic_class,
                               const google::protobuf::MessageLite& request,
                               google::protobuf::MessageLite* reply, CallOptions options);
   std::shared_ptr<Impl> impl_;

@@ -121,7 +121,7 @@ TEST_F(RpcTest, OnlySampledCallHasSpansAndTheyOmitTheErrorMessage) {
   const telemetry::SpanData &served = spans[0], &called = spans[1];
   EXPECT_EQ(called.parent_span_id, telemetry::kTestSpanId);
   EXPECT_EQ(served.parent_span_id, telemetry::span_id(called.traceparent));
-  EXPECT_EQ(served.name, std::string(verification::kService) + "/CheckCard");
+  EXPECT_EQ(served.name, std::string(verification::kCheckCard.service) + "/CheckCard");
   EXPECT_EQ(attributes_of(served),
             "rpc.system.name=grpc rpc.method=" + called.name + " rpc.status_code=NOT_FOUND");
   EXPECT_TRUE(called.failed);

@@ -21,7 +21,6 @@
 #include "base/check.h"
 #include "base/concurrency/worker_pool.h"
 #include "base/status.h"
-#include "contracts/callers.h"
 #include "resilience/adaptive_limit.h"
 #include "rpc/call_span.h"
 #include "rpc/caller.h"
@@ -30,7 +29,6 @@
 #include "rpc/error_detail.h"
 #include "rpc/grpc_logging.h"
 #include "rpc/order_metadata.h"
-#include "rpc/traffic_class.h"
 #include "rpc/tsan_annotations.h"
 #include "rpc/wire.h"
 #include "telemetry/log.h"
@@ -203,7 +201,8 @@ class Server::Impl {
 
   ~Impl() { shutdown(base::Deadline::after(clock_, 0)); }
 
-  void add(const char* service, const char* name, bool blocking, MakeRequest make_request,
+  void add(const char* service, const char* name, resilience::TrafficClass traffic_class,
+           std::span<const std::string_view> callers, bool blocking, MakeRequest make_request,
            Invoke invoke) {
     BOOKSTORE_CHECK(server_ == nullptr, "handlers are added before start");
     const auto* method = google::protobuf::DescriptorPool::generated_pool()->FindMethodByName(
@@ -213,11 +212,11 @@ class Server::Impl {
     BOOKSTORE_CHECK(handled_[service].insert(name).second, name, " is handled twice");
     services_[service].add(
         absl::StrCat("/", service, "/", name),
-        [this, handler = Handler{name, absl::StrCat(service, "/", name), blocking,
-                                 traffic_class_of(service, name), contracts::callers(service, name),
-                                 served_[name], std::move(make_request), std::move(invoke)}](
-            grpc::CallbackServerContext* context, const grpc::ByteBuffer* request,
-            grpc::ByteBuffer* response) {
+        [this, handler = Handler{name, absl::StrCat(service, "/", name), blocking, traffic_class,
+                                 callers, served_[name], std::move(make_request),
+                                 std::move(invoke)}](grpc::CallbackServerContext* context,
+                                                     const grpc::ByteBuffer* request,
+                                                     grpc::ByteBuffer* response) {
           const GrpcCallbackScope callback_scope;
           auto call = std::make_shared<CallImpl>(context, response, handler.name, handler.full_name,
                                                  handler.served.cancelled, clock_);
@@ -399,9 +398,11 @@ Server::Server(Config config, const base::Clock& clock, causality::OrderRegistry
 
 Server::~Server() = default;
 
-void Server::add(const char* service, const char* name, bool blocking, MakeRequest make_request,
+void Server::add(const char* service, const char* name, resilience::TrafficClass traffic_class,
+                 std::span<const std::string_view> callers, bool blocking, MakeRequest make_request,
                  Invoke invoke) {
-  impl_->add(service, name, blocking, std::move(make_request), std::move(invoke));
+  impl_->add(service, name, traffic_class, callers, blocking, std::move(make_request),
+             std::move(invoke));
 }
 
 absl::StatusOr<int> Server::start() {

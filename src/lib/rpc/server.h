@@ -2,14 +2,16 @@
 
 #include <functional>
 #include <memory>
+#include <span>
 #include <string>
+#include <string_view>
 
 #include "absl/status/status.h"
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "causality/order_registry.h"
-#include "contracts/method.h"
+#include "resilience/traffic_class.h"
 #include "rpc/call_context.h"
 #include "rpc/transport.h"
 #include "telemetry/metrics.h"
@@ -42,8 +44,8 @@ class ServerCall {
 };
 
 // gRPC server for this process's services, with health checking and reflection.
-// - With mutual TLS, each method is restricted to the kinds of process listed in
-//   src/domain/contracts/callers.h. The health service accepts any valid certificate.
+// - With mutual TLS, each method is restricted to the roles in its `callers`. The health service
+//   accepts any valid certificate.
 // - Handlers registered with handle() run on a bounded pool and may block. Calls above the
 //   concurrency limit (resilience::AdaptiveLimit) fail at once with RESOURCE_EXHAUSTED
 //   `overloaded`.
@@ -82,7 +84,7 @@ class Server {
       std::function<absl::StatusOr<typename M::Reply>(ServerCall&, const typename M::Request&)>
           handler) {
     add(
-        method.service, method.name, /*blocking=*/true,
+        method.service, method.name, method.traffic_class, method.callers, /*blocking=*/true,
         [] { return std::unique_ptr<google::protobuf::MessageLite>(new typename M::Request); },
         [handler = std::move(handler)](const std::shared_ptr<ServerCall>& call,
                                        google::protobuf::MessageLite* request,
@@ -104,7 +106,7 @@ class Server {
                                        std::function<void(absl::StatusOr<typename M::Reply>)>)>
                         handler) {
     add(
-        method.service, method.name, /*blocking=*/false,
+        method.service, method.name, method.traffic_class, method.callers, /*blocking=*/false,
         [] { return std::unique_ptr<google::protobuf::MessageLite>(new typename M::Request); },
         [handler = std::move(handler)](const std::shared_ptr<ServerCall>& call,
                                        google::protobuf::MessageLite* request,
@@ -140,7 +142,8 @@ class Server {
   using MakeRequest = std::function<std::unique_ptr<google::protobuf::MessageLite>()>;
   using Invoke = std::function<void(const std::shared_ptr<ServerCall>&,
                                     google::protobuf::MessageLite*, const Respond&)>;
-  void add(const char* service, const char* name, bool blocking, MakeRequest make_request,
+  void add(const char* service, const char* name, resilience::TrafficClass traffic_class,
+           std::span<const std::string_view> callers, bool blocking, MakeRequest make_request,
            Invoke invoke);
   class Impl;
   std::unique_ptr<Impl> impl_;

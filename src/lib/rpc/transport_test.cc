@@ -64,7 +64,7 @@ class TransportTest : public ::testing::Test {
   void serve(TransportPtr transport, const std::string& listen = "127.0.0.1:0") {
     server_ = std::make_unique<Server>(
         Server::Config{.listen = listen, .transport = std::move(transport)}, clock_);
-    server_->handle(executor::kDeliver, [this](ServerCall&, const executor::DeliverRequest&) {
+    server_->handle(deliver_, [this](ServerCall&, const executor::DeliverRequest&) {
       ++votes_;
       return absl::StatusOr<executor::DeliverReply>(executor::DeliverReply());
     });
@@ -113,6 +113,7 @@ class TransportTest : public ::testing::Test {
   const std::filesystem::path folder_ =
       std::filesystem::temp_directory_path() / ("transport_test." + std::to_string(getpid()));
   const crypto::Identity authority_ = crypto::make_authority("Test shop", 1).value();
+  contracts::Method<executor::DeliverRequest, executor::DeliverReply> deliver_ = executor::kDeliver;
   std::atomic<int> votes_{0};
   std::atomic<uint64_t> fence_{0};
   std::string address_;
@@ -139,6 +140,16 @@ TEST_F(TransportTest, RejectsOtherRoles) {
     EXPECT_EQ(error_detail->code, "wrong_role");
     expect_calls_rejected();
   }
+}
+
+TEST_F(TransportTest, MethodWithoutCallersRejectsEveryRole) {
+  deliver_.callers = {};
+  serve(with_certificate("executor"));
+  for (const std::string_view role : contracts::kRoles) {
+    connect(with_certificate(role));
+    EXPECT_EQ(vote().code(), absl::StatusCode::kPermissionDenied) << role;
+  }
+  EXPECT_EQ(votes_, 0);
 }
 
 TEST_F(TransportTest, RejectsCertificateFromOtherAuthority) {

@@ -103,14 +103,17 @@ def admits(objects, target, port, labels, namespace=None):
 
 
 def permitted_calls():
-    """Returns the pairs of caller and service in the table that the services enforce."""
-    source = (programs.ROOT / "src/domain/contracts/callers.cc").read_text()
-    groups = {name: re.findall(r'"(\w+)"', roles) for name, roles in re.findall(r"> (k\w+) = \{(.*?)\};", source, re.S)}
-    rules = re.findall(r"\{(\w+)::k\w*Service,[^{}]*,\s+(k\w+)\}", source)
-    assert len(rules) == len(re.findall(r"::k\w*Service,", source))
-    hosts = {"clean_up": ["verification", "fraud", "suggestions"]}
-    return {(caller, target) for service, group in rules for caller in groups[group]
-            for target in hosts.get(service, [service])}
+    """Returns the pairs of caller and service in the policies that the services enforce."""
+    hosts = {"clean_up": ["verification", "fraud", "suggestions"], "transaction_verification": ["verification"],
+             "fraud_detection": ["fraud"], "order_executor": ["executor"]}
+    calls = set()
+    for file in programs.ROOT.glob("proto/bookstore/*/v1/*.proto"):
+        package, source = file.parts[-3], file.read_text()
+        lists = re.findall(r"callers: \[(.*?)\]", source)
+        assert len(lists) == len(re.findall(r"^\s*rpc ", source, re.M)), file
+        callers = re.findall(r"\w+", " ".join(lists).lower())
+        calls.update(itertools.product(callers, hosts.get(package, [package])))
+    return calls
 
 
 @pytest.mark.parametrize("options", [BUILT_IN, ALL_OPTIONS, STRIPE + MAIL], ids=["built_in", "all_options", "selling"])

@@ -1,7 +1,7 @@
 {{/* Unless stated otherwise, a template takes a list of the root context and a component's name. */}}
 
 {{/*
-The services. `callers` follows src/domain/contracts/callers.cc, and `job` is the Prometheus job that data/alerts.yml
+The services. `callers` follows the methods' policies in proto/, and `job` is the Prometheus job that data/alerts.yml
 expects. The metrics port is the port + 1000.
 */}}
 {{- define "bookstore.services" -}}

@@ -52,27 +52,6 @@ struct OrderView {
   std::string clock = {};  // encoded vector clock; empty once the executor has dropped the details
 };
 
-// The leader's response to a retry, abort or cancel request.
-struct AdminResult {
-  enum class Kind { kDone, kRejected, kUnknownOrder };
-  Kind kind = Kind::kDone;
-  // Unless kDone, one of:
-  //   unknown_order   the executor has no record of the order
-  //   finished        the order is in a terminal state
-  //   no_attention_needed
-  //                   retry: the order is not in `needs_attention`
-  //   decided_commit  abort: the two-phase commit has decided to commit
-  //   decided_abort   abort: the order is already being aborted
-  //   begun           cancel: execution has started
-  std::string code;
-  std::string message;  // human-readable form of `code`
-  // The order's current state (kDone and kRejected only).
-  contracts::executor::OrderState state = contracts::executor::ORDER_STATE_UNSPECIFIED;
-  std::string reason;
-  uint64_t index = 0;
-  std::string clock = {};  // as OrderView::clock
-};
-
 // One member's Status reply, or the error of the call.
 struct MemberStatus {
   std::string address;
@@ -162,11 +141,14 @@ class Client {
   // an order without a charge. Unavailable means that no leader was found, FailedPrecondition that
   // checkout is closed and InvalidArgument that the request is malformed; in these cases nothing
   // was changed. After any other error the outcome is unknown; check the order's state before
-  // retrying.
-  absl::StatusOr<AdminResult> retry_order(const std::string& order_id, const CallScope& scope);
-  absl::StatusOr<AdminResult> abort_order(const std::string& order_id, const CallScope& scope);
+  // retrying. A reply's outcome is DONE, REJECTED or UNKNOWN_ORDER.
+  absl::StatusOr<contracts::executor::AdminReply> retry_order(const std::string& order_id,
+                                                              const CallScope& scope);
+  absl::StatusOr<contracts::executor::AdminReply> abort_order(const std::string& order_id,
+                                                              const CallScope& scope);
   // Cancels a waiting order for its customer. Rejected with `begun` once execution has started.
-  absl::StatusOr<AdminResult> cancel_order(const std::string& order_id, const CallScope& scope);
+  absl::StatusOr<contracts::executor::AdminReply> cancel_order(const std::string& order_id,
+                                                               const CallScope& scope);
   // change_cluster() changes the membership or the leader, and configure() the queue settings.
   // Errors are as for retry_order().
   absl::StatusOr<contracts::executor::ChangeClusterReply> change_cluster(
@@ -226,8 +208,9 @@ class Client {
   template <class M>
   absl::StatusOr<typename M::Reply> call_leader(const M& method, const typename M::Request& request,
                                                 const CallScope& scope);
-  absl::StatusOr<AdminResult> administer(const AdminMethod& method, const std::string& order_id,
-                                         const CallScope& scope);
+  absl::StatusOr<contracts::executor::AdminReply> administer(const AdminMethod& method,
+                                                             const std::string& order_id,
+                                                             const CallScope& scope);
   bool is_foreign(const contracts::executor::StatusReply& status) const;
   std::string_view cached_rejection() const;
   void cache_findings(const std::vector<MemberStatus>& statuses);

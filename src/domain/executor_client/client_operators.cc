@@ -13,44 +13,20 @@ namespace {
 
 namespace executor = contracts::executor;
 
-absl::StatusOr<AdminResult> read_admin(const executor::AdminReply& reply) {
-  AdminResult result;
-  switch (reply.outcome()) {
-    case executor::ADMIN_OUTCOME_DONE:
-      result.kind = AdminResult::Kind::kDone;
-      break;
-    case executor::ADMIN_OUTCOME_REJECTED:
-      result.kind = AdminResult::Kind::kRejected;
-      break;
-    case executor::ADMIN_OUTCOME_UNKNOWN_ORDER:
-      result.kind = AdminResult::Kind::kUnknownOrder;
-      break;
-    default:
-      return absl::UnknownError("the executor returned an outcome unknown to this build");
-  }
-  result.code = reply.rejection_code();
-  result.message = reply.rejection();
-  result.state = reply.state();
-  result.reason = reply.reason();
-  result.index = reply.index();
-  result.clock = reply.clock();
-  return result;
-}
-
 }  // namespace
 
-absl::StatusOr<AdminResult> Client::retry_order(const std::string& order_id,
-                                                const CallScope& scope) {
+absl::StatusOr<executor::AdminReply> Client::retry_order(const std::string& order_id,
+                                                         const CallScope& scope) {
   return administer(executor::kRetryOrder, order_id, scope);
 }
 
-absl::StatusOr<AdminResult> Client::abort_order(const std::string& order_id,
-                                                const CallScope& scope) {
+absl::StatusOr<executor::AdminReply> Client::abort_order(const std::string& order_id,
+                                                         const CallScope& scope) {
   return administer(executor::kAbortOrder, order_id, scope);
 }
 
-absl::StatusOr<AdminResult> Client::cancel_order(const std::string& order_id,
-                                                 const CallScope& scope) {
+absl::StatusOr<executor::AdminReply> Client::cancel_order(const std::string& order_id,
+                                                          const CallScope& scope) {
   return administer(executor::kCancelOrder, order_id, scope);
 }
 
@@ -93,14 +69,17 @@ absl::StatusOr<typename M::Reply> Client::call_leader(const M& method,
   }
 }
 
-absl::StatusOr<AdminResult> Client::administer(const AdminMethod& method,
-                                               const std::string& order_id,
-                                               const CallScope& scope) {
+absl::StatusOr<executor::AdminReply> Client::administer(const AdminMethod& method,
+                                                        const std::string& order_id,
+                                                        const CallScope& scope) {
   executor::AdminRequest request;
   request.set_order_id(order_id);
-  const auto reply = call_leader(method, request, scope);
+  auto reply = call_leader(method, request, scope);
   if (!reply.ok()) return reply.status();
-  return read_admin(*reply);
+  if (reply->outcome() == executor::ADMIN_OUTCOME_UNSPECIFIED ||
+      !executor::AdminOutcome_IsValid(reply->outcome()))
+    return absl::UnknownError("the executor returned an outcome unknown to this build");
+  return reply;
 }
 
 absl::StatusOr<executor::ChangeClusterReply> Client::change_cluster(

@@ -362,10 +362,10 @@ TEST_F(ClientTest, AdminRequestGoesToLeader) {
   connect({a_.start(clock_), b_.start(clock_)});
   const auto rejected = client_->abort_order("ord_1", within(5'000));
   ASSERT_TRUE(rejected.ok()) << rejected.status();
-  EXPECT_EQ(rejected->kind, AdminResult::Kind::kRejected);
-  EXPECT_EQ(rejected->code, "decided_commit");
-  EXPECT_EQ(rejected->state, executor::ORDER_STATE_EXECUTING);
-  EXPECT_EQ(client_->retry_order("ord_1", within(5'000))->kind, AdminResult::Kind::kDone);
+  EXPECT_EQ(rejected->outcome(), executor::ADMIN_OUTCOME_REJECTED);
+  EXPECT_EQ(rejected->rejection_code(), "decided_commit");
+  EXPECT_EQ(rejected->state(), executor::ORDER_STATE_EXECUTING);
+  EXPECT_EQ(client_->retry_order("ord_1", within(5'000))->outcome(), executor::ADMIN_OUTCOME_DONE);
   EXPECT_EQ(follower_calls, 0);
 }
 

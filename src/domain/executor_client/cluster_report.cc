@@ -99,21 +99,11 @@ Row row_of(const MemberStatus& member, const executor::StatusReply* leader) {
       .id = status.member(),
       .address = member.address,
       .role = role_of(member, leader),
-      .term = status.term(),
-      .last = status.last_index(),
-      .committed = status.committed_index(),
-      .applied = status.applied_index(),
-      .snapshot = status.snapshot_index(),
-      .version = status.version(),
-      .max_readable_format = status.max_readable_format(),
-      .state_index = status.state_index(),
-      .state_hash = status.state_hash(),
-      .sync_ms = status.sync_ms(),
-      .slow_disk = status.slow_disk(),
+      .status = status,
       .problem = status.not_ready_reason().empty() ? status.warning() : status.not_ready_reason()};
   if (row.role == "foreign") row.problem = "its cluster id is " + status.cluster_id();
-  if (leader != nullptr && leader->last_index() > row.last) {
-    row.lag_entries = leader->last_index() - row.last;
+  if (leader != nullptr && leader->last_index() > status.last_index()) {
+    row.lag_entries = leader->last_index() - status.last_index();
   }
   return row;
 }
@@ -205,7 +195,7 @@ std::string no_leader_issue(const ClusterReport& report, const Voters& voters) {
   // A closure names its own remedy, and a cluster that has not been formed cannot be forced.
   if (!report.closure.code.empty() || voters.total == 0) return issue;
   if (voters.available >= voters.quorum()) {
-    const auto is_slow = [](const Row& row) { return !row.slow_disk.empty(); };
+    const auto is_slow = [](const Row& row) { return !row.status.slow_disk().empty(); };
     return issue + (std::ranges::any_of(report.members, is_slow)
                         ? ". The election waits for a slow disk"
                         : ". If the election does not end, check the network between the members");
@@ -230,11 +220,12 @@ std::string member_issue(const ClusterReport& report, const Row& row,
     return absl::StrCat(subject, " has lost log entries and does not vote", cause);
   if (row.role == "refused") return absl::StrCat(subject, " is refused", cause);
   if (row.role == "foreign") return absl::StrCat(subject, " belongs to another cluster", cause);
-  if (row.max_readable_format != 0 && row.max_readable_format < report.format) {
-    return absl::StrCat(
-        subject, " is too old for this cluster: it reads formats up to ", row.max_readable_format,
-        " and the cluster writes ", report.format, "; install version ",
-        format_version.empty() ? "that the others run" : format_version, " or a newer one");
+  const uint32_t readable = row.status.max_readable_format();
+  if (readable != 0 && readable < report.format) {
+    return absl::StrCat(subject, " is too old for this cluster: it reads formats up to ", readable,
+                        " and the cluster writes ", report.format, "; install version ",
+                        format_version.empty() ? "that the others run" : format_version,
+                        " or a newer one");
   }
   if (!cause.empty()) return subject + cause;
   if (row.role == "non_member")
@@ -343,9 +334,9 @@ ClusterReport report_cluster(const std::vector<MemberStatus>& members) {
     std::string issue =
         member_issue(report, row, leader == nullptr ? "" : leader->format_version());
     if (!issue.empty()) report.issues.push_back(std::move(issue));
-    if (row.slow_disk.empty()) continue;
+    if (row.status.slow_disk().empty()) continue;
     report.issues.push_back(
-        absl::StrCat("member ", row.id, " (", row.address, "): ", row.slow_disk));
+        absl::StrCat("member ", row.id, " (", row.address, "): ", row.status.slow_disk()));
   }
   explain_shared_ids(report);
   explain_divergence(report, members);
@@ -355,22 +346,22 @@ ClusterReport report_cluster(const std::vector<MemberStatus>& members) {
 json::Object to_json(const ClusterReport& report) {
   json::Array members;
   for (const Row& row : report.members) {
-    members.push_back(
-        json::Object{{"id", row.id},
-                     {"address", row.address},
-                     {"role", row.role},
-                     {"term", row.term},
-                     {"last", row.last},
-                     {"committed", row.committed},
-                     {"applied", row.applied},
-                     {"behind", row.lag_entries},
-                     {"snapshot", row.snapshot},
-                     {"version", row.version},
-                     {"max_readable_format", row.max_readable_format},
-                     {"state_index", row.state_index},
-                     {"state_hash", absl::StrCat(absl::Hex(row.state_hash, absl::kZeroPad16))},
-                     {"sync_ms", row.sync_ms},
-                     {"problem", row.problem}});
+    members.push_back(json::Object{
+        {"id", row.id},
+        {"address", row.address},
+        {"role", row.role},
+        {"term", row.status.term()},
+        {"last", row.status.last_index()},
+        {"committed", row.status.committed_index()},
+        {"applied", row.status.applied_index()},
+        {"behind", row.lag_entries},
+        {"snapshot", row.status.snapshot_index()},
+        {"version", row.status.version()},
+        {"max_readable_format", row.status.max_readable_format()},
+        {"state_index", row.status.state_index()},
+        {"state_hash", absl::StrCat(absl::Hex(row.status.state_hash(), absl::kZeroPad16))},
+        {"sync_ms", row.status.sync_ms()},
+        {"problem", row.problem}});
   }
   json::Array issues;
   for (const std::string& message : report.issues) issues.emplace_back(message);

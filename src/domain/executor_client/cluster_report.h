@@ -19,17 +19,9 @@ struct ClusterReport {
     // leader, follower, learner, non_member, starting, lost_entries, refused, foreign (a member of
     // another cluster) or unreachable
     std::string role;
-    // The Raft term and the indexes of the last, committed, applied and snapshot log entries.
-    uint64_t term = 0, last = 0, committed = 0, applied = 0, snapshot = 0;
-    uint64_t lag_entries = 0;  // log entries behind the leader
-    std::string version;
-    uint32_t max_readable_format = 0;  // newest data format that it can read; 0 if unknown
-    // Members compare hashes of their state to detect divergence. These are the log index of the
-    // last check (0 if none yet) and this member's hash at that index.
-    uint64_t state_index = 0, state_hash = 0;
-    base::DurationMs sync_ms = 0;  // median of its recent log writes, or the age of a stalled one
-    std::string slow_disk;         // the member's message if that is too long
-    std::string problem;           // as reported by the member, or the error of the Status call
+    contracts::executor::StatusReply status;  // empty if the member is unreachable
+    uint64_t lag_entries = 0;                 // log entries behind the leader
+    std::string problem;  // as reported by the member, or the error of the Status call
   };
   std::string name;                 // cluster name; empty without a leader
   std::string cluster_id;           // the leader's, or else a member's; empty if unknown

@@ -170,7 +170,7 @@ TEST_F(ThreeMemberReport, ElectionOnASlowDiskNamesTheDiskInsteadOfTheNetwork) {
   const ClusterReport report = report_cluster(members_);
   EXPECT_THAT(report.issues, ElementsAre(::testing::EndsWith("The election waits for a slow disk"),
                                          "member 2 (a:2): the disk is slow"));
-  EXPECT_EQ(report.members[1].sync_ms, 1'000);
+  EXPECT_EQ(report.members[1].status.sync_ms(), 1'000);
 }
 
 }  // namespace

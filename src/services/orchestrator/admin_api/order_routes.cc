@@ -25,7 +25,7 @@ namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
 using checkout::ReviewResult;
-using executor_client::AdminResult;
+using contracts::executor::AdminReply;
 
 constexpr size_t kQueryBytesMin = 2, kQueryBytesMax = 200;
 constexpr size_t kFindingCharactersMax = 40;
@@ -193,7 +193,7 @@ void review(const RouteContext& context, const ExchangePtr& exchange, const base
 }
 
 void respond_to_command(const RouteContext& context, const ExchangePtr& exchange,
-                        const base::OrderId& order_id, const absl::StatusOr<AdminResult>& result) {
+                        const base::OrderId& order_id, const absl::StatusOr<AdminReply>& result) {
   if (absl::IsUnavailable(result.status()))
     return respond_error(*exchange, "no_leader",
                          "The executor cluster has no leader. Retry after one is elected.");
@@ -201,17 +201,13 @@ void respond_to_command(const RouteContext& context, const ExchangePtr& exchange
     return respond_error(*exchange, "checkout_closed", std::string(result.status().message()));
   if (!result.ok())
     return respond_error(*exchange, "outcome_unknown", "Check the order's state before retrying.");
-  switch (result->kind) {
-    case AdminResult::Kind::kDone:
-      return show_admin_order(context, exchange, order_id);
-    case AdminResult::Kind::kRejected:
-      return respond_error(*exchange, "action_refused", result->message,
-                           {{"", result->code, result->message}});
-    case AdminResult::Kind::kUnknownOrder:
-      return respond_error(
-          *exchange, "action_refused", "The executor does not have this order.",
-          {{"", "unknown_order", "Use approve or decline for an order in review."}});
-  }
+  if (result->outcome() == contracts::executor::ADMIN_OUTCOME_DONE)
+    return show_admin_order(context, exchange, order_id);
+  if (result->outcome() == contracts::executor::ADMIN_OUTCOME_REJECTED)
+    return respond_error(*exchange, "action_refused", result->rejection(),
+                         {{"", result->rejection_code(), result->rejection()}});
+  respond_error(*exchange, "action_refused", "The executor does not have this order.",
+                {{"", "unknown_order", "Use approve or decline for an order in review."}});
 }
 
 using ExecutorCommand = decltype(&executor_client::Client::retry_order);
@@ -225,9 +221,9 @@ void run_executor_command(const RouteContext& context, const ExchangePtr& exchan
   const auto result = (context.executor.*method)(
       order_id.value,
       {.deadline = admin_deadline(context), .traceparent = exchange->request().traceparent});
-  const bool done = result.ok() && result->kind == AdminResult::Kind::kDone;
+  const bool done = result.ok() && result->outcome() == contracts::executor::ADMIN_OUTCOME_DONE;
   log_action(action, order_id, action_request,
-             done ? "done" : (result.ok() ? result->code : "not_done"));
+             done ? "done" : (result.ok() ? result->rejection_code() : "not_done"));
   respond_to_command(context, exchange, order_id, result);
 }
 

@@ -19,7 +19,6 @@ namespace bookstore::orchestrator {
 namespace {
 
 using ExchangePtr = std::shared_ptr<http::Exchange>;
-using executor_client::AdminResult;
 
 // --- Order history ---
 
@@ -139,14 +138,15 @@ void cancel_at_executor(const RouteContext& context, const ExchangePtr& exchange
   if (absl::IsFailedPrecondition(result.status()))
     return respond_error(*exchange, "checkout_closed");
   if (!result.ok()) return respond_error(*exchange, "outcome_unknown");
-  const auto state = checkout::state_of(result->state);
+  const auto state = checkout::state_of(result->state());
   // The submission is still in flight, so the executor does not have the order yet.
-  if (result->kind == AdminResult::Kind::kUnknownOrder || !state)
+  if (result->outcome() == contracts::executor::ADMIN_OUTCOME_UNKNOWN_ORDER || !state)
     return respond_error(*exchange, "outcome_unknown");
   if (*state == orders::State::kFailed) return respond_error(*exchange, "too_late_to_cancel");
   // This includes an order that has completed in the log but not yet in its row.
   if (*state != orders::State::kCanceled) return respond_error(*exchange, "order_executing");
-  const orders::Transition canceled{order_id, *state, result->reason, result->index, result->clock};
+  const orders::Transition canceled{order_id, *state, result->reason(), result->index(),
+                                    result->clock()};
   const auto projected = context.orders.project({&canceled, 1}, deadline);
   if (!projected.ok()) return respond_database_error(*exchange, projected.status());
   respond_with_canceled_order(context, exchange, viewer, order_id, deadline);

@@ -49,7 +49,7 @@ bool repeats_report(const std::string& issue, const ClusterReport& report) {
   // The two messages about a disk may have different figures.
   const auto repeats_member = [&](const ClusterReport::Row& row) {
     return repeats(row.problem) ||
-           (!row.slow_disk.empty() && issue.find("degraded: disk: ") != std::string::npos);
+           (!row.status.slow_disk().empty() && issue.find("degraded: disk: ") != std::string::npos);
   };
   return repeats(report.closure.reason) || std::ranges::any_of(report.issues, repeats) ||
          (issue.starts_with("executor") && std::ranges::any_of(report.members, repeats_member));
@@ -137,12 +137,12 @@ class ClusterConnection {
 std::string format_line(const ClusterReport& report) {
   uint32_t newest = report.format;
   for (const ClusterReport::Row& row : report.members)
-    newest = std::max(newest, row.max_readable_format);
+    newest = std::max(newest, row.status.max_readable_format());
   std::string line = absl::StrCat("format: ", report.format);
   if (newest == report.format) return line;
   std::vector<uint64_t> older;
   for (const ClusterReport::Row& row : report.members) {
-    if (row.max_readable_format < newest) older.push_back(row.id);
+    if (row.status.max_readable_format() < newest) older.push_back(row.id);
   }
   if (older.empty())
     return absl::StrCat(line, "; upgrades to ", newest, " once all members confirm it");
@@ -154,7 +154,7 @@ std::string sync_line(const ClusterReport& report) {
   std::vector<std::string> times;
   for (const ClusterReport::Row& row : report.members) {
     if (row.role == "unreachable") continue;
-    times.push_back(absl::StrCat(row.sync_ms, " ms on member ", row.id));
+    times.push_back(absl::StrCat(row.status.sync_ms(), " ms on member ", row.id));
   }
   return "recent disk syncs: " + (times.empty() ? "unknown" : absl::StrJoin(times, ", "));
 }
@@ -169,17 +169,18 @@ void print_cluster(const ClusterReport& report) {
     const auto number = [&](uint64_t value) -> Cell {
       return {row.role == "unreachable" ? "" : std::to_string(value)};
     };
+    const uint32_t readable = row.status.max_readable_format();
     rows.push_back({{row.id == 0 ? "?" : std::to_string(row.id)},
                     {row.role, healthy ? Colour::kGreen : Colour::kRed},
-                    number(row.term),
-                    number(row.last),
-                    number(row.committed),
-                    number(row.applied),
+                    number(row.status.term()),
+                    number(row.status.last_index()),
+                    number(row.status.committed_index()),
+                    number(row.status.applied_index()),
                     number(row.lag_entries),
-                    number(row.snapshot),
+                    number(row.status.snapshot_index()),
                     {row.address},
-                    {row.version},
-                    {row.max_readable_format == 0 ? "" : std::to_string(row.max_readable_format)}});
+                    {row.status.version()},
+                    {readable == 0 ? "" : std::to_string(readable)}});
   }
   console.table({"member", "role", "term", "last index", "committed", "applied", "lag", "snapshot",
                  "address", "version", "max format"},
@@ -255,8 +256,8 @@ bool wait_until(ClusterConnection& cluster, uint64_t id, base::DurationMs timeou
     }
     if (const auto* row = find_row(report, id); row != nullptr && row->lag_entries > 0) {
       console.progress({.description = "entries",
-                        .done = row->last,
-                        .total = row->last + row->lag_entries,
+                        .done = row->status.last_index(),
+                        .total = row->status.last_index() + row->lag_entries,
                         .elapsed_ms = cluster.clock().steady_ms() - start_ms});
     }
     std::this_thread::sleep_for(std::chrono::milliseconds(kStatusPollIntervalMs));

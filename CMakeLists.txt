@@ -17,7 +17,7 @@ foreach(folder IN ITEMS
     lib/markup lib/spreadsheet
     domain/contracts
     # layer 2
-    lib/embedding lib/rpc lib/otlp lib/http lib/postgres
+    lib/embedding lib/rpc lib/http lib/otlp lib/postgres
     # layer 3
     domain/shop domain/catalogue domain/orders domain/cluster_record domain/executor_client domain/operators domain/participant lib/process
     # layer 4

@@ -60,7 +60,7 @@ bookstore_external(toml        "platform;settings"                   tomlplusplu
 bookstore_external(jemalloc    "process"                             ${JEMALLOC_LIBRARY})
 # Header-only. http uses Beast; json uses Boost.JSON, which is compiled in json/json.cc.
 bookstore_external(boost       "http;json"                           )
-bookstore_external(curl        "cli;covers;otlp;outbox;stripe"              CURL::libcurl)
+bookstore_external(curl        "http"                                CURL::libcurl)
 bookstore_external(zlib        "http;learning;orders"                ZLIB::ZLIB)
 bookstore_external(lbfgs       "learning"                            ${LBFGS_LIBRARY})
 bookstore_external(expat       "markup"                              ${EXPAT_LIBRARY})

@@ -8,8 +8,8 @@ bookstore_library(NAME covers_core LAYER 1
 bookstore_library(NAME covers LAYER 4
   HDRS download.h fetcher.h store.h
   SRCS download.cc fetcher.cc store.cc
-  DEPS base catalogue covers_core crypto postgres telemetry
-  EXTERNAL absl curl threads)
+  DEPS base catalogue covers_core crypto http_user_agent postgres telemetry
+  EXTERNAL absl threads)
 
 bookstore_test(NAME covers_core_test LABELS fast pure DEPS covers_core
   SRCS image_info_test.cc public_address_test.cc)

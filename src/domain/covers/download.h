@@ -9,7 +9,7 @@
 
 namespace bookstore::covers {
 
-// Limits for download(), the HTTP client that the cover fetcher uses for untrusted URLs.
+// Limits for download(), which the cover fetcher uses for untrusted URLs.
 struct DownloadPolicy {
   // Required. Called with the resolved IP address of every connection, including redirects, which
   // prevents DNS rebinding. Returning false blocks the connection.

@@ -2,9 +2,9 @@
 
 #include <functional>
 #include <string>
-#include <vector>
 
 #include "absl/status/status.h"
+#include "http/user_agent.h"
 #include "outbox/mime.h"
 #include "outbox/retry_policy.h"
 #include "outbox/smtp_server.h"
@@ -15,13 +15,12 @@ namespace bookstore::outbox {
 // without credentials. An IP address in it must pass may_receive_webhooks(). Thread-safe.
 absl::Status check_webhook_url(const std::string& url);
 
-// Sends messages with libcurl, and keeps the connection open between calls. The calls block, a
+// Sends messages, and keeps the connection open between calls. The calls block, a
 // webhook for at most 15 s and an e-mail for at most 60 s. Not thread-safe.
 class Transport {
  public:
   // `may_continue` is called at least once per second during a call. False aborts the call.
-  explicit Transport(std::function<bool()> may_continue);
-  ~Transport() { close(); }
+  explicit Transport(const std::function<bool()>& may_continue);
   Transport(const Transport&) = delete;
   Transport& operator=(const Transport&) = delete;
 
@@ -29,15 +28,14 @@ class Transport {
   Attempt send_mail(const SmtpServer& server, const Mail& mail, std::string_view content);
   // Posts JSON. Follows no redirect, uses no proxy, and checks every resolved address with
   // may_receive_webhooks(). Reads at most 64 KiB of the response body.
-  Attempt post(const std::string& url, std::vector<std::string> headers, const std::string& body);
+  Attempt post(const std::string& url, http::Headers headers, const std::string& body);
   // Closes the connection without waiting for the server.
   void close();
 
  private:
-  void prepare(const std::string& url, const char* protocols, base::DurationMs timeout_ms);
-
-  std::function<bool()> may_continue_;
-  void* curl_ = nullptr;  // A CURL handle, or null while closed.
+  bool webhook_uses_tls_ = false;  // Of the call in progress, for the address filter.
+  http::UserAgent mail_agent_;
+  http::UserAgent webhook_agent_;
 };
 
 }  // namespace bookstore::outbox

@@ -21,13 +21,14 @@ std::string webhook_secret_text(const crypto::Secret& secret) {
   return "whsec_" + absl::Base64Escape(base::absl_view(secret.reveal()));
 }
 
-std::vector<std::string> webhook_headers(const Message& message, const crypto::Secret& secret,
-                                         base::WallMs now_ms) {
+http::Headers webhook_headers(const Message& message, const crypto::Secret& secret,
+                              base::WallMs now_ms) {
   const std::string timestamp = std::to_string(now_ms / 1'000);
   const std::string signature = crypto::hmac_sha256(
       secret.reveal(), message.reference + "." + timestamp + "." + message.body);
-  return {"webhook-id: " + message.reference, "webhook-timestamp: " + timestamp,
-          "webhook-signature: v1," + absl::Base64Escape(signature)};
+  return {{"webhook-id", message.reference},
+          {"webhook-timestamp", timestamp},
+          {"webhook-signature", "v1," + absl::Base64Escape(signature)}};
 }
 
 SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key) {

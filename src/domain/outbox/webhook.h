@@ -2,11 +2,11 @@
 
 #include <optional>
 #include <string>
-#include <vector>
 
 #include "base/clock.h"
 #include "base/ip_address.h"
 #include "crypto/platform_key.h"
+#include "http/response.h"
 #include "outbox/message.h"
 
 // Signatures according to Standard Webhooks (https://www.standardwebhooks.com), their secrets, and
@@ -18,9 +18,9 @@ inline constexpr size_t kWebhookSecretBytes = 32;
 // Returns the secret in the form that receivers use: "whsec_" and Base64.
 std::string webhook_secret_text(const crypto::Secret& secret);
 
-// Returns the header lines webhook-id, webhook-timestamp and webhook-signature for `message`.
-std::vector<std::string> webhook_headers(const Message& message, const crypto::Secret& secret,
-                                         base::WallMs now_ms);
+// Returns the headers webhook-id, webhook-timestamp and webhook-signature for `message`.
+http::Headers webhook_headers(const Message& message, const crypto::Secret& secret,
+                              base::WallMs now_ms);
 
 // Encrypts `secret`, which has kWebhookSecretBytes bytes, under the newest version of `key`.
 SealedSecret seal_secret(const crypto::Secret& secret, const crypto::PlatformKey& key);

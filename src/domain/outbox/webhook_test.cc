@@ -16,10 +16,13 @@ TEST(Webhook, SignatureMatchesReferenceImplementation) {
   const Message message = {.reference = "msg_p5jXN8AQM9LWM0D4loKWxJek",
                            .body = R"({"test": 2432232314})"};
   EXPECT_EQ(webhook_secret_text(secret), "whsec_MfKQ9r8GKYqrTwjUPD8ILPZIo2LaLaSw");
-  EXPECT_THAT(webhook_headers(message, secret, 1'614'265'330'999),
+  const http::Headers headers = webhook_headers(message, secret, 1'614'265'330'999);
+  using testing::Pair;
+  EXPECT_THAT(std::vector(headers.begin(), headers.end()),
               testing::ElementsAre(
-                  "webhook-id: msg_p5jXN8AQM9LWM0D4loKWxJek", "webhook-timestamp: 1614265330",
-                  "webhook-signature: v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE="));
+                  Pair("webhook-id", "msg_p5jXN8AQM9LWM0D4loKWxJek"),
+                  Pair("webhook-timestamp", "1614265330"),
+                  Pair("webhook-signature", "v1,g0hM9SsE+OTPJTGt/tmIKtSyZlE3uFJELVlNIOLJ1OE=")));
 }
 
 TEST(Webhook, SealedSecretNeedsItsKeyVersion) {

@@ -1,7 +1,13 @@
+bookstore_library(NAME http_user_agent LAYER 1
+  HDRS response.h user_agent.h
+  SRCS response.cc user_agent.cc
+  DEPS base
+  EXTERNAL absl curl)
+
 bookstore_library(NAME http LAYER 2
   HDRS accept.h address.h body_limit_override.h chunk_decoder.h client.h compression.h cross_origin.h forwarding_exchange.h message.h net.h pending_exchange.h problem.h public_url.h request_reader.h router.h server.h session.h trusted_proxies.h
   SRCS accept.cc address.cc chunk_decoder.cc client.cc compression.cc cross_origin.cc message.cc problem.cc public_url.cc render_response.cc request_reader.cc router.cc server.cc session.cc session_stream.cc trusted_proxies.cc
-  DEPS base json telemetry
+  DEPS base http_user_agent json telemetry
   EXTERNAL absl boost threads zlib)
 
 if(BOOKSTORE_SANITIZE STREQUAL "thread")
@@ -10,4 +16,4 @@ if(BOOKSTORE_SANITIZE STREQUAL "thread")
 endif()
 
 bookstore_test(NAME http_test LABELS fast pure DEPS http
-  SRCS accept_test.cc address_test.cc browsers_test.cc compression_test.cc cross_origin_test.cc message_test.cc problem_test.cc public_url_test.cc request_reader_test.cc router_test.cc server_test.cc session_stream_test.cc trusted_proxies_test.cc)
+  SRCS accept_test.cc address_test.cc browsers_test.cc compression_test.cc cross_origin_test.cc message_test.cc problem_test.cc public_url_test.cc request_reader_test.cc router_test.cc server_test.cc session_stream_test.cc trusted_proxies_test.cc user_agent_test.cc)

@@ -1,33 +1,28 @@
 #pragma once
 
 #include <functional>
-#include <memory>
 #include <string>
 
 #include "absl/status/statusor.h"
 #include "base/clock.h"
 #include "base/deadline.h"
 #include "http/message.h"
+#include "http/user_agent.h"
 
 namespace bookstore::http {
 
-// A blocking HTTP/1.1 client for the command line tools, the demo and tests. It reuses its
-// connection. If a reused connection fails before any response byte is read, a GET or HEAD request
-// is retried once on a new connection. Not thread-safe.
+// A UserAgent for the plain HTTP port of one trusted server, as probes, the demo and tests need it.
+// Not thread-safe.
 class Client {
  public:
-  // `clock` must outlive the client. `max_body_bytes` limits the size of response bodies.
-  Client(std::string host, int port, const base::Clock& clock,
-         size_t max_body_bytes = 16 * 1024 * 1024);
-  ~Client();
-  Client(const Client&) = delete;
-  Client& operator=(const Client&) = delete;
+  // `clock` must outlive the client.
+  Client(const std::string& host, int port, const base::Clock& clock);
 
   // Sends a request and returns the response, whatever its HTTP status. `target` is the path and
   // query. Returns UNAVAILABLE if the connection fails or the response is invalid or too large, and
-  // DEADLINE_EXCEEDED on timeout. The deadline does not cover resolving the host name.
-  absl::StatusOr<Response> request(std::string method, std::string target, Headers headers,
-                                   std::string body, base::Deadline deadline);
+  // DEADLINE_EXCEEDED on timeout.
+  absl::StatusOr<Response> request(const std::string& method, const std::string& target,
+                                   Headers headers, std::string_view body, base::Deadline deadline);
 
   // A callback that request() invokes with every response before returning it.
   using ResponseObserver =
@@ -35,8 +30,9 @@ class Client {
   void set_response_observer(ResponseObserver observer);
 
  private:
-  class Impl;
-  std::unique_ptr<Impl> impl_;
+  const std::string address_;  // HOST:PORT
+  const base::Clock& clock_;
+  UserAgent agent_{UserAgentOptions()};
   ResponseObserver observer_;
 };
 

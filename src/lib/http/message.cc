@@ -20,37 +20,6 @@ int hex_digit(char c) {
 
 }  // namespace
 
-bool header_names_equal(std::string_view a, std::string_view b) {
-  return std::equal(a.begin(), a.end(), b.begin(), b.end(),
-                    [](char x, char y) { return lower(x) == lower(y); });
-}
-
-void Headers::add(std::string name, std::string value) {
-  fields_.emplace_back(std::move(name), std::move(value));
-}
-
-void Headers::set(std::string_view name, std::string value) {
-  std::erase_if(fields_, [&](const auto& field) { return header_names_equal(field.first, name); });
-  fields_.emplace_back(std::string(name), std::move(value));
-}
-
-std::string_view Headers::get(std::string_view name) const {
-  for (const auto& [field, value] : fields_) {
-    if (header_names_equal(field, name)) return value;
-  }
-  return {};
-}
-
-bool Headers::has(std::string_view name) const {
-  return count(name) > 0;
-}
-
-size_t Headers::count(std::string_view name) const {
-  return static_cast<size_t>(std::count_if(fields_.begin(), fields_.end(), [&](const auto& field) {
-    return header_names_equal(field.first, name);
-  }));
-}
-
 const std::string& Request::path_param(const std::string& name) const {
   const auto found = path_params.find(name);
   BOOKSTORE_CHECK(found != path_params.end(), "no path parameter ", name);

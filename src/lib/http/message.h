@@ -7,34 +7,10 @@
 #include <utility>
 #include <vector>
 
+#include "http/response.h"
 #include "json/fwd.h"
 
 namespace bookstore::http {
-
-// Compares two header names, ignoring ASCII case.
-bool header_names_equal(std::string_view a, std::string_view b);
-
-// An ordered list of HTTP header fields with case-insensitive names. Not thread-safe.
-class Headers {
- public:
-  Headers() = default;
-  Headers(std::initializer_list<std::pair<std::string, std::string>> fields) : fields_(fields) {}
-
-  // Appends a field, keeping existing fields of the same name.
-  void add(std::string name, std::string value);
-  // Replaces all fields named `name` with one new field.
-  void set(std::string_view name, std::string value);
-  // Returns the value of the first field named `name`, or an empty string if there is none.
-  std::string_view get(std::string_view name) const;
-  bool has(std::string_view name) const;
-  size_t count(std::string_view name) const;
-
-  auto begin() const { return fields_.begin(); }
-  auto end() const { return fields_.end(); }
-
- private:
-  std::vector<std::pair<std::string, std::string>> fields_;
-};
 
 // A parsed HTTP request, as passed to handlers.
 struct Request {
@@ -54,13 +30,6 @@ struct Request {
   const std::string& path_param(const std::string& name) const;
   // Returns the first query parameter named `name`, or nullopt if there is none.
   std::optional<std::string> query_value(std::string_view name) const;
-};
-
-// An HTTP response. The server adds Date, Content-Length, Connection and default security headers.
-struct Response {
-  int status = 200;
-  Headers headers;
-  std::string body;
 };
 
 Response json_response(int status, const json::Value& body);

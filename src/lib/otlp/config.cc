@@ -1,10 +1,8 @@
 #include "otlp/config.h"
 
-#include <curl/curl.h>
 #include <unistd.h>
 
 #include <algorithm>
-#include <memory>
 
 #include "absl/strings/ascii.h"
 #include "absl/strings/numbers.h"
@@ -13,6 +11,7 @@
 #include "absl/strings/strip.h"
 #include "base/status.h"
 #include "base/text/utf8.h"
+#include "http/user_agent.h"
 
 namespace bookstore::otlp {
 namespace {
@@ -52,13 +51,6 @@ absl::Status read_file_name(const Variable& from, std::string& to) {
   return from.invalid("name a PEM file that this service can read");
 }
 
-std::string percent_decoded(const std::string& text) {
-  int size = 0;
-  const std::unique_ptr<char, void (*)(void*)> decoded(
-      curl_easy_unescape(nullptr, text.c_str(), 0, &size), curl_free);
-  return decoded ? std::string(decoded.get(), static_cast<size_t>(size)) : "";
-}
-
 // A control character could inject a header, and a collector rejects a batch with invalid UTF-8.
 bool is_printable(const std::string& text) {
   return std::ranges::none_of(base::utf8::decode(text), [](char32_t code_point) {
@@ -70,7 +62,7 @@ absl::Status read_pairs(const Variable& from, Attributes& to) {
   for (const absl::string_view item : absl::StrSplit(from.value, ',', absl::SkipWhitespace())) {
     const size_t equals = item.find('=');
     const auto part = [](absl::string_view text) {
-      return percent_decoded(base::str(absl::StripAsciiWhitespace(text)));
+      return http::percent_decode_leniently(base::str(absl::StripAsciiWhitespace(text)));
     };
     const std::string key = part(item.substr(0, equals)), value = part(item.substr(equals + 1));
     if (equals == absl::string_view::npos || key.empty() || !is_printable(key + "=" + value))
@@ -84,9 +76,7 @@ absl::Status read_url(const Variable& from, std::string& to) {
   to = from.value;
   if (from.name == "OTEL_EXPORTER_OTLP_ENDPOINT")
     to = absl::StrCat(absl::StripSuffix(from.value, "/"), "/v1/traces");
-  const std::unique_ptr<CURLU, void (*)(CURLU*)> url(curl_url(), curl_url_cleanup);
-  if ((to.starts_with("http://") || to.starts_with("https://")) &&
-      curl_url_set(url.get(), CURLUPART_URL, to.c_str(), 0) == CURLUE_OK)
+  if ((to.starts_with("http://") || to.starts_with("https://")) && http::parse_server_url(to))
     return absl::OkStatus();
   return from.invalid("be an http or https URL, such as http://collector:4318");
 }

@@ -86,7 +86,7 @@ Exporter::Exporter(Config config, const base::Clock& clock, telemetry::Registry&
       failed_requests_(metrics.counter("bookstore_trace_export_failures_total",
                                        "Requests to the collector that failed.")),
       queue_size_(metrics.gauge("bookstore_trace_spans_queued", "Spans that wait for export.")),
-      collector_(config_, [this] { return clock_.steady_ms() >= flush_ends_ms_; }) {
+      collector_(config_, [this] { return clock_.steady_ms() < flush_ends_ms_; }) {
   task_.start({.thread_name = "trace-export", .initial_delay_ms = config_.schedule_delay_ms},
               [this](const std::stop_token&) { return export_batch(); });
   telemetry::set_span_sink([this](telemetry::SpanData span) { add(std::move(span)); },

@@ -42,7 +42,7 @@ bookstore_library(NAME cli LAYER 7
   DEPS base json catalogue_core catalogue catalogue_files catalogue_tables causality checkout_core cluster_record contracts crypto embedding embedding_core executor_client failure_policy_file http operators operators_core orders_core platform rpc
        fraud_detection_core fraud_detection_evaluation fraud_detection_learning fraud_store learning
        payment_core postgres process reconcile_core shop_core shop_settings suggestions suggestions_core suggestions_training_core telemetry terminal transaction_verification_core documents_core
-  EXTERNAL absl cli11 curl threads)
+  EXTERNAL absl cli11 threads)
 
 bookstore_test(NAME cli_test LABELS fast database DEPS cli postgres_test_database
   SRCS admin_client_test.cc audit/audit_test.cc command_summary_test.cc common_options_test.cc ctl_test.cc catalogue/embed_jsonl_test.cc orders/override_periods_test.cc log_events_test.cc orders/order_trace_test.cc orders/order_text_test.cc

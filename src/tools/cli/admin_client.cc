@@ -1,7 +1,5 @@
 #include "cli/admin_client.h"
 
-#include <curl/curl.h>
-
 #include "base/bytes.h"
 #include "base/ip_address.h"
 #include "base/status.h"
@@ -53,23 +51,6 @@ absl::StatusOr<AdminTarget> target_from_url(const AdminOptions& options) {
   return AdminTarget{*address, options.token_file, https, options.ca_file, base_path};
 }
 
-size_t append_response_bytes(char* bytes, size_t, size_t count, void* data) {
-  auto& body = *static_cast<std::string*>(data);
-  if (body.size() + count > kAdminResponseBytesMax) return 0;
-  body.append(bytes, count);
-  return count;
-}
-
-absl::Status transfer_error(const std::string& address, CURLcode result, const char* detail) {
-  const std::string reason = *detail != '\0' ? detail : curl_easy_strerror(result);
-  if (result == CURLE_PEER_FAILED_VERIFICATION || result == CURLE_SSL_CACERT_BADFILE)
-    return absl::UnavailableError("cannot verify the certificate of " + address + ": " + reason +
-                                  "; check the host name, or pass its CA with --ca-file");
-  return {result == CURLE_OPERATION_TIMEDOUT ? absl::StatusCode::kDeadlineExceeded
-                                             : absl::StatusCode::kUnavailable,
-          address + " is not responding: " + reason};
-}
-
 }  // namespace
 
 bool is_responding(const AdminTarget& target, const base::Clock& clock) {
@@ -111,14 +92,11 @@ AdminClient::AdminClient(const AdminTarget& target, crypto::Secret token)
     : target_(target),
       address_(target.address.host + ":" + std::to_string(target.address.port)),
       token_(std::move(token)),
-      curl_(curl_easy_init(), curl_easy_cleanup) {}
+      agent_({.body_bytes_max = kAdminResponseBytesMax, .ca_file = target.ca_file}) {}
 
 absl::StatusOr<AdminClient> AdminClient::open(const AdminTarget& target) {
-  [[maybe_unused]] static const CURLcode once = curl_global_init(CURL_GLOBAL_DEFAULT);
   BOOKSTORE_ASSIGN_OR_RETURN(auto token, crypto::load_key_file(target.token_file));
-  AdminClient client(target, std::move(token));
-  if (client.curl_ == nullptr) return absl::UnavailableError("failed to allocate a libcurl handle");
-  return client;
+  return AdminClient(target, std::move(token));
 }
 
 absl::StatusOr<AdminResponse> AdminClient::get(const std::string& path) {
@@ -127,85 +105,52 @@ absl::StatusOr<AdminResponse> AdminClient::get(const std::string& path) {
 }
 
 absl::StatusOr<http::Response> AdminClient::get_text(const std::string& path) {
-  return send("GET", path, {}, nullptr);
+  return send("GET", path);
 }
 
 absl::StatusOr<AdminResponse> AdminClient::post(const std::string& path, const json::Object& body,
                                                 const std::string& if_match) {
-  std::vector<std::string> headers = {"Content-Type: application/json"};
-  if (!if_match.empty()) headers.push_back("If-Match: " + if_match);
-  const std::string text = json::write(body);
+  http::Headers headers = {{"Content-Type", "application/json"}};
+  if (!if_match.empty()) headers.add("If-Match", if_match);
   BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,
-                             send("POST", path, std::move(headers), &text));
+                             send("POST", path, std::move(headers), json::write(body)));
   return parse(response);
 }
 
 absl::StatusOr<AdminResponse> AdminClient::create(const std::string& path, const json::Object& body,
                                                   const std::string& key) {
-  const std::string text = json::write(body);
   BOOKSTORE_ASSIGN_OR_RETURN(
       const http::Response response,
-      send("POST", path, {"Content-Type: application/json", "Idempotency-Key: " + key}, &text));
+      send("POST", path, {{"Content-Type", "application/json"}, {"Idempotency-Key", key}},
+           json::write(body)));
   return parse(response);
 }
 
 absl::StatusOr<AdminResponse> AdminClient::post_csv(const std::string& path,
                                                     const std::string& contents) {
   BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response,
-                             send("POST", path, {"Content-Type: text/csv"}, &contents));
+                             send("POST", path, {{"Content-Type", "text/csv"}}, contents));
   return parse(response);
 }
 
 absl::StatusOr<AdminResponse> AdminClient::remove(const std::string& path) {
-  BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response, send("DELETE", path, {}, nullptr));
+  BOOKSTORE_ASSIGN_OR_RETURN(const http::Response response, send("DELETE", path));
   return parse(response);
 }
 
 absl::StatusOr<http::Response> AdminClient::send(const std::string& method, const std::string& path,
-                                                 std::vector<std::string> headers,
-                                                 const std::string* body) {
-  headers.push_back("Authorization: Bearer " + base::to_hex(token_.reveal()));
-  curl_slist* list = nullptr;
-  for (const std::string& header : headers) list = curl_slist_append(list, header.c_str());
-  const std::unique_ptr<curl_slist, void (*)(curl_slist*)> owner(list, curl_slist_free_all);
-  const auto set = [&](CURLoption option, auto value) {
-    curl_easy_setopt(curl_.get(), option, value);
-  };
-  http::Response response;
-  char detail[CURL_ERROR_SIZE] = "";
+                                                 http::Headers headers, std::string_view body) {
+  headers.add("Authorization", "Bearer " + base::to_hex(token_.reveal()));
   const std::string url =
       (target_.https ? "https://" : "http://") + address_ + target_.base_path + "/admin/v1" + path;
-  set(CURLOPT_URL, url.c_str());
-  set(CURLOPT_HTTPHEADER, list);
-  set(CURLOPT_PROXY, "");  // A proxy variable would send a loopback request over the network.
-  set(CURLOPT_SSLVERSION, static_cast<long>(CURL_SSLVERSION_TLSv1_2));
-  if (!target_.ca_file.empty()) {
-    set(CURLOPT_CAINFO, target_.ca_file.c_str());
-    set(CURLOPT_CAPATH, static_cast<const char*>(nullptr));
-  }
-  if (body != nullptr) {
-    set(CURLOPT_POSTFIELDS, body->data());
-    set(CURLOPT_POSTFIELDSIZE, static_cast<long>(body->size()));
-  }
-  if (method != "GET") {
-    set(CURLOPT_CUSTOMREQUEST, method.c_str());
-    set(CURLOPT_FRESH_CONNECT, 1L);  // libcurl repeats a request if a reused connection fails.
-  }
-  set(CURLOPT_TIMEOUT_MS, static_cast<long>(kRequestTimeoutMs));
-  set(CURLOPT_NOSIGNAL, 1L);
-  set(CURLOPT_ERRORBUFFER, detail);
-  set(CURLOPT_WRITEFUNCTION, append_response_bytes);
-  set(CURLOPT_WRITEDATA, static_cast<void*>(&response.body));
-  const CURLcode result = curl_easy_perform(curl_.get());
-  long status = 0;
-  curl_easy_getinfo(curl_.get(), CURLINFO_RESPONSE_CODE, &status);
-  response.status = static_cast<int>(status);
-  curl_header* etag = nullptr;
-  if (curl_easy_header(curl_.get(), "ETag", 0, CURLH_HEADER, -1, &etag) == CURLHE_OK)
-    response.headers.set("ETag", etag->value);
-  curl_easy_reset(curl_.get());  // The options point to local variables.
-  if (result != CURLE_OK) return transfer_error(address_, result, detail);
-  return response;
+  // An action is never sent twice, so it would fail on a connection that the server is closing.
+  if (method != "GET") agent_.close();
+  http::Transfer transfer = agent_.send({method, url, std::move(headers), body}, kRequestTimeoutMs);
+  if (transfer.failure == http::Transfer::Failure::kCertificate)
+    return transfer.error("cannot verify the certificate of " + address_ + ": " + transfer.detail +
+                          "; check the host name, or pass its CA with --ca-file");
+  if (!transfer.ok()) return transfer.error(address_ + " is not responding: " + transfer.detail);
+  return std::move(transfer.response);
 }
 
 absl::StatusOr<AdminResponse> AdminClient::parse(const http::Response& response) const {

@@ -1,7 +1,6 @@
 #pragma once
 
 #include <filesystem>
-#include <memory>
 #include <string>
 #include <vector>
 
@@ -9,6 +8,7 @@
 #include "base/clock.h"
 #include "crypto/secret.h"
 #include "http/message.h"
+#include "http/user_agent.h"
 #include "json/json.h"
 #include "platform/state/address.h"
 #include "platform/state/install_paths.h"
@@ -78,15 +78,14 @@ class AdminClient {
 
  private:
   AdminClient(const AdminTarget& target, crypto::Secret token);
-  // `body` may be null.
   absl::StatusOr<http::Response> send(const std::string& method, const std::string& path,
-                                      std::vector<std::string> headers, const std::string* body);
+                                      http::Headers headers = {}, std::string_view body = {});
   absl::StatusOr<AdminResponse> parse(const http::Response& response) const;
 
   const AdminTarget target_;
   const std::string address_;
   crypto::Secret token_;
-  std::unique_ptr<void, void (*)(void*)> curl_;  // libcurl handle, which keeps the connection
+  http::UserAgent agent_;
 };
 
 // Opens a client for the result of find_admin(), using the system clock.

@@ -115,11 +115,13 @@ absl::StatusOr<http::Response> ShopClient::checkout(const std::string& body,
   return response;
 }
 
-absl::StatusOr<http::Response> ShopClient::request(std::string method, std::string target,
-                                                   std::string body, const std::string& order_id) {
+absl::StatusOr<http::Response> ShopClient::request(const std::string& method,
+                                                   const std::string& target,
+                                                   const std::string& body,
+                                                   const std::string& order_id) {
   http::Headers headers = authorization(order_id);
   if (!body.empty()) headers.set("Content-Type", "application/json");
-  return client_.request(std::move(method), std::move(target), std::move(headers), std::move(body),
+  return client_.request(method, target, std::move(headers), body,
                          base::Deadline::after(clock_, kCheckoutRequestMs));
 }
 

@@ -67,8 +67,9 @@ class ShopClient {
   absl::StatusOr<http::Response> checkout(const std::string& body, const std::string& key);
   // Sends another request, with the token of `order_id` if this client placed it. An HTTP error
   // status is not an error here.
-  absl::StatusOr<http::Response> request(std::string method, std::string target,
-                                         std::string body = "", const std::string& order_id = "");
+  absl::StatusOr<http::Response> request(const std::string& method, const std::string& target,
+                                         const std::string& body = "",
+                                         const std::string& order_id = "");
   // Waits until the order is final or needs attention from an operator, and
   // returns its JSON. Returns DeadlineExceeded, or the first error of order().
   absl::StatusOr<json::Value> wait_for_end(const std::string& order_id, base::Deadline deadline);
